@@ -15,6 +15,7 @@ import {
 import { MigrationMode } from "../../proto/gen/godwit/v1/spec.ts";
 import { isId } from "../../proto/contract/ids.ts";
 import { yieldCheck } from "./apply-placement.ts";
+import { isPutOut } from "./barred-hosts.ts";
 import { insertEnded, keptName, nameOf, reindex, type Cluster } from "./cluster.ts";
 import { followOrigin } from "./evacuation.ts";
 import { leaveCheck, modeCheck, resolveMode, targetCheck } from "./move-check.ts";
@@ -160,6 +161,13 @@ export const migrationStarted = (
   return undefined;
 };
 
+/**
+ * Refuses to hand a container to a host that an operator has put out since the step was planned. A host that
+ * is merely lost needs no such check, because the same planning rounds decide that, one after the other.
+ */
+const putOutCheck = ({ state }: Cluster, node: string): Outcome =>
+  isPutOut(state, node) ? reject("refused", `node ${node} was put out: it gets no container`) : undefined;
+
 /** The switch: gives the container to the target. No other command does this. */
 export const migrationSwitched = (
   cluster: Cluster,
@@ -170,6 +178,8 @@ export const migrationSwitched = (
   if (migration === undefined) return missing(id);
   if (migration.state !== MigrationState.RUNNING) return tooLate(migration);
   if (migration.cancelRequested) return reject("refused", `migration ${id} is being cancelled`);
+  const barred = putOutCheck(cluster, migration.to);
+  if (barred !== undefined) return barred;
   const container = cluster.state.containers[migration.containerId];
   const allocation = container?.allocation;
   if (
@@ -267,7 +277,7 @@ export const migrationReturned = (
   if (migration === undefined) return missing(id);
   if (migration.state !== MigrationState.SWITCHED)
     return reject("refused", `migration ${id} has not been switched, so there is nothing to return`);
-  return returnToSource(cluster, migration, reason, atMs);
+  return putOutCheck(cluster, migration.from) ?? returnToSource(cluster, migration, reason, atMs);
 };
 
 export const migrationFinished = (

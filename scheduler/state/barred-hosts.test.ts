@@ -3,7 +3,7 @@ import { NodeState, type NodeInfo } from "../../proto/gen/godwit/v1/log.ts";
 import { command } from "../plan/command.ts";
 import { knownPeer } from "../plan/desired.ts";
 import { planPutOut } from "../plan/put-out.ts";
-import { Drive } from "../testing/drive.ts";
+import { Drive, idOf } from "../testing/drive.ts";
 import { sampleNode } from "../testing/sample.ts";
 import { isPutOut } from "./barred-hosts.ts";
 import type { Outcome } from "./rejection.ts";
@@ -95,4 +95,19 @@ test("a host that was only removed can join again, and its certificate is rememb
   });
   expect(join(drive, "n2", STOLEN)).toBeUndefined();
   expect(drive.try(command("hostBarred", { node: "n9", putOut: true }))).toMatchObject({ code: "not-found" });
+});
+
+test("a step of a move that was planned before a host was put out does not give it the container", () => {
+  const drive = new Drive("n1", "n2");
+  drive.run(1, "arriving", "n1");
+  drive.run(2, "leaving", "n2");
+  expect([drive.startMove(11, 1, "n2"), drive.startMove(12, 2, "n1")]).toEqual([undefined, undefined]);
+  drive.must(command("migrationSwitched", { id: idOf(12) }));
+  putOut(drive, "n2");
+  for (const step of [
+    command("migrationSwitched", { id: idOf(11) }),
+    command("migrationReturned", { id: idOf(12), reason: "" }),
+  ])
+    expect(drive.try(step)?.message).toMatch(/n2 was put out/);
+  expect([1, 2].map((number) => drive.container(number).allocation?.node)).toEqual(["n1", "n1"]);
 });
