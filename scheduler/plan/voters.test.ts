@@ -4,7 +4,7 @@ import { Drive } from "../testing/drive.ts";
 import { FakeObservedCluster } from "../testing/fake-observed-cluster.ts";
 import { sampleNode, sampleVoter } from "../testing/sample.ts";
 import { command } from "./command.ts";
-import { voterCount, VoterPlanner } from "./voters.ts";
+import { ADD_AFTER_MS, voterCount, VoterPlanner } from "./voters.ts";
 
 const LEASE_MS = 15_000;
 
@@ -55,15 +55,17 @@ test.each([
 ])("of %i hosts %i vote", (hosts, voters) => expect(voterCount(hosts)).toBe(voters));
 
 describe("voters", () => {
-  test("are chosen when the hosts have been the same for a lease", () => {
+  test("are chosen when the hosts have been the same for two seconds, and dropped after a lease", () => {
     const world = new World().join("n1", "n2", "n3", "n4");
     const planner = new VoterPlanner();
     const plan = (nowMs: number): number =>
       planner.plan(world.drive.cluster, world.observed, { leaseMs: LEASE_MS, nowMs }).length;
-    expect([plan(0), plan(LEASE_MS - 1)]).toEqual([0, 0]);
+    expect([plan(0), plan(ADD_AFTER_MS - 1)]).toEqual([0, 0]);
     world.join("n5");
-    expect([plan(LEASE_MS), plan(2 * LEASE_MS - 1), plan(2 * LEASE_MS)]).toEqual([0, 0, 1]);
+    expect([plan(ADD_AFTER_MS), plan(2 * ADD_AFTER_MS - 1), plan(2 * ADD_AFTER_MS)]).toEqual([0, 0, 1]);
     expect(world.run().voters).toEqual({ version: 1, nodes: ["n1", "n2", "n3", "n4", "n5"], previous: [] });
+    world.fence("n5");
+    expect([plan(LEASE_MS), plan(2 * LEASE_MS - 1), plan(2 * LEASE_MS)]).toEqual([0, 0, 1]);
   });
 
   test("are not chosen while most hosts run an agent that cannot vote", () => {

@@ -45,8 +45,14 @@ const wishedVoters = (cluster: Cluster, observed: ObservedNodes): readonly strin
 };
 
 /**
- * Replaces the voters once the same other set has been preferable for a whole lease, because hosts often come
- * and go together.
+ * Voters are added after this time, which lets hosts that start together join first. It is short because a
+ * cluster without voters freezes its containers when the control plane is away.
+ */
+export const ADD_AFTER_MS = 2_000;
+
+/**
+ * Adds voters soon, but drops one only when the same other set has been preferable for a whole lease, because
+ * hosts often go and come back together.
  */
 export class VoterPlanner {
   #wished = "";
@@ -67,7 +73,9 @@ export class VoterPlanner {
       this.#wished = text;
       this.#sinceMs = nowMs;
     }
-    if (text === "" || nowMs - this.#sinceMs < leaseMs) return [];
+    const onlyAdds = present.every((name) => wished.includes(name));
+    const waitMs = onlyAdds ? Math.min(ADD_AFTER_MS, leaseMs) : leaseMs;
+    if (text === "" || nowMs - this.#sinceMs < waitMs) return [];
     return [command("votersSet", { version: version + 1, nodes: [...wished] })];
   }
 }
