@@ -1,8 +1,10 @@
 import { defineConfig } from "vitest/config";
 
+import { CODE_CACHE } from "./services/dev/mod.ts";
+
 /** On a busy machine everything takes longer, and a limit that is not reached costs nothing. */
-const PATIENT = { expect: { poll: { timeout: 60_000 } } };
-/** Of whole clusters on the real kernel. */
+const PATIENT = { expect: { poll: { timeout: 60_000 } }, env: CODE_CACHE };
+/** Settings for tests of whole clusters on the real kernel. */
 const CLUSTER = {
   ...PATIENT,
   testTimeout: 600_000,
@@ -57,7 +59,7 @@ export default defineConfig({
           exclude: ["test/faults/states.test.ts", ...MEASURING],
           ...CLUSTER,
           sequence: { groupOrder: 2 },
-          maxWorkers: 2,
+          maxWorkers: 4,
         },
       },
       {

@@ -265,7 +265,11 @@ precompile agent/shim/main
 precompile services/api/main
 
 # --- the command -----------------------------------------------------------------------------------
+# Compiled code is kept between runs, but not in Node's default folder below /tmp, where another user could
+# plant code for root.
 wrapper="#!/bin/sh
+if [ -w '$prefix/cache/node' ]; then export NODE_COMPILE_CACHE='$prefix/cache/node'
+elif [ -O \"\$HOME\" ]; then export NODE_COMPILE_CACHE=\"\$HOME/.cache/godwit\"; fi
 exec '$node' --disable-warning=ExperimentalWarning '$repo/services/cli/main.ts' \"\$@\""
 if [ "$(cat "$bindir/godwit" 2>/dev/null)" != "$wrapper" ]; then
   mkdir -p "$bindir"

@@ -1,11 +1,7 @@
 /** Entry point of the `godwit` command. */
 
-import { enableCompileCache } from "node:module";
 import { EXIT, ending, ExitWith } from "./failure.ts";
 import { remark } from "./say.ts";
-
-// Keep the compiled form of the large generated protobuf code between runs, where the system allows it.
-enableCompileCache();
 
 // In `godwit ps | head -1`, the reader closes the pipe early. That is not a failure to report.
 for (const stream of [process.stdout, process.stderr]) {

@@ -47,7 +47,7 @@ const toolsDir = join(prefix, "tools/bin");
  * Node's cache of compiled code. With it, programs start in a third of the time and need no
  * TypeScript compiler in their memory.
  */
-const codeCache = join(prefix, "cache/node");
+export const CODE_CACHE = { NODE_COMPILE_CACHE: join(prefix, "cache/node") };
 /**
  * Makes the environment of daemons: the caller's PATH, after the programs that setup.sh has installed, and a
  * few more of the caller's variables.
@@ -58,7 +58,7 @@ export function daemonEnvironment(): { [name: string]: string } {
     const value = process.env[name];
     return value === undefined ? [] : [[name, value] as const];
   });
-  return { PATH: path, NODE_COMPILE_CACHE: codeCache, ...Object.fromEntries(kept) };
+  return { PATH: path, ...CODE_CACHE, ...Object.fromEntries(kept) };
 }
 
 /** Starts a process of the cluster, appends its output to `logPath`, and records it under `name`. */
@@ -72,6 +72,7 @@ export function launch(name: string, logPath: string, order: LaunchOrder): Launc
       stdio: ["ignore", log, log],
       detached: true,
       cwd: "/",
+      env: { ...process.env, ...CODE_CACHE },
     });
   } finally {
     closeSync(log);

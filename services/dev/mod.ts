@@ -2,3 +2,4 @@
 export { DevCluster } from "./cluster.ts";
 export { devDown } from "./down.ts";
 export { devUp, type DevUpOptions } from "./up.ts";
+export { CODE_CACHE } from "./launch.ts";

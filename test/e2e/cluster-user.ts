@@ -16,6 +16,7 @@ import {
 } from "../../proto/gen/godwit/v1/api.ts";
 import { MigrationMode } from "../../proto/gen/godwit/v1/spec.ts";
 import { containerRow } from "../../services/cli/shape/container.ts";
+import { CODE_CACHE } from "../../services/dev/mod.ts";
 
 export const CLI = fileURLToPath(new URL("../../services/cli/main.ts", import.meta.url));
 
@@ -69,7 +70,7 @@ export class ClusterUser {
   async cli(args: readonly string[], input?: string): Promise<CliResult> {
     const child = spawn(process.execPath, [CLI, ...args], {
       stdio: [input === undefined ? "ignore" : "pipe", "pipe", "pipe"],
-      env: { ...process.env, GODWIT_API: this.target },
+      env: { ...process.env, ...CODE_CACHE, GODWIT_API: this.target },
       timeout: this.#patienceMs,
       killSignal: "SIGKILL",
     });
