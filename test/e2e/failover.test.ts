@@ -3,6 +3,7 @@
 import { execFile } from "node:child_process";
 import { appendFileSync, existsSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { setTimeout as delay } from "node:timers/promises";
 import { promisify } from "node:util";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 
@@ -79,6 +80,17 @@ describe("lost hosts", () => {
     await until("it to count on", () => count("n1", id) > before + 10);
   });
 
+  test("commands that come while a checkpoint is taken wait for it", async () => {
+    await cluster.must("run", "--node", "n1", "--stop-signal", "KILL", "asked", "redis", "--", ...COUNTER);
+    const id = await idOf("asked");
+    let isTaken = false;
+    const taking = cluster.must("checkpoint", "create", "asked").finally(() => (isTaken = true));
+    while (!isTaken && cluster.runningOn(id).length > 0) await delay(1);
+    expect(await cluster.sh("asked", "echo here")).toBe("here\n");
+    await taking;
+    await cluster.must("rm", "-f", "asked");
+  });
+
   test("a host that is cut off freezes its containers before any start elsewhere, and thaws the rest later", async () => {
     // This container has to wait for its host, because no user has allowed its files to be given up.
     await cluster.must("run", "--node", "n2", "waiting", "redis", "--", ...COUNTER);
@@ -91,17 +103,19 @@ describe("lost hosts", () => {
         ...others.map((name) => cluster.dev.node(name).underlayAddress),
       ]);
       let seenRunning: string[] = [];
+      let mostCopies = 0;
       const elsewhere = await until(
         "it to run elsewhere",
         async () => {
           const running = cluster.runningOn(moving);
-          if (running.length > 1) throw new Error(`two copies run: ${running.join()}`);
+          mostCopies = Math.max(mostCopies, running.length);
           seenRunning = [...new Set([...seenRunning, ...running])];
           const now = await row("moving");
           return now.state === "running" && now.node !== "n2" ? now.node : undefined;
         },
         ELSEWHERE_WITHIN_MS,
       );
+      expect(mostCopies).toBeLessThan(2);
       expect(seenRunning.filter((node) => node !== "n2" && node !== elsewhere)).toEqual([]);
       // The first copy stopped counting before the second one began, and does not count any more.
       const last = count("n2", moving);

@@ -193,6 +193,11 @@ class Service implements ExecService {
       const open = decodeOpen(message.data);
       await this.#pauses.get(open.containerId);
       await this.#thawed(open.containerId);
+      const barred = this.#barred.get(open.containerId);
+      if (barred !== undefined) {
+        answer({ error: barred, passing: true });
+        return;
+      }
       const inputSubject = execInputSubject(this.#options.node, newSessionId());
       session = this.#admitSession(open, inputSubject);
       await session.run(

@@ -3,6 +3,7 @@
  * sent against credits, so a client that reads slowly slows the command down instead of filling memory.
  */
 
+import { setTimeout as delay } from "node:timers/promises";
 import type { NatsConnection } from "@nats-io/transport-node";
 import { ExecFrame, ExecOpen, ExecOpened, type ExecExit } from "../../../proto/gen/godwit/v1/agent.ts";
 import type { ExecRequest, ExecResponse, ExecStart } from "../../../proto/gen/godwit/v1/api.ts";
@@ -27,6 +28,8 @@ const TOP_UP_BYTES = WINDOW_BYTES / 8;
 const MAX_QUEUED_BYTES = 4 * WINDOW_BYTES;
 /** How long a session waits for a container that is on its way to another node. */
 const MOVE_TIMEOUT_MS = 30_000;
+/** Time between two attempts to open a session while a checkpoint of the container is taken. */
+const RETRY_MS = 100;
 const PROBE_MS = 5_000;
 /**
  * Exit codes of commands that never ran: the runtime could not start it (125), it cannot be executed (126),
@@ -161,6 +164,10 @@ async function openSession(
     try {
       const opened = ExecOpened.decode(await askAgent(connection, execSubject(place.node), place.node, open));
       if (opened.error === "") return { place, inputSubject: opened.inputSubject };
+      if (opened.passing && performance.now() < giveUpAtMs) {
+        await delay(RETRY_MS, undefined, { signal });
+        continue;
+      }
       failure = new GodwitError(
         "unavailable",
         `the command could not be started on ${place.node}: ${opened.error}`,

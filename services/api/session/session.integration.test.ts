@@ -55,7 +55,7 @@ function serveExec(
           callback: (__, input) => script(ExecFrame.decode(input.data).frame, send, open),
         }),
       );
-      message.respond(ExecOpened.encode({ inputSubject, error: "" }).finish());
+      message.respond(ExecOpened.encode({ inputSubject, error: "", passing: false }).finish());
       script(undefined, send, open);
     },
   });

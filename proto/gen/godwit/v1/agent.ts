@@ -759,6 +759,8 @@ export interface ExecOpen_EnvEntry {
 export interface ExecOpened {
   inputSubject: string;
   error: string;
+  /** The container is being dumped. Nothing was started, and the request may be repeated in a moment. */
+  passing: boolean;
 }
 
 export interface ExecFrame {
@@ -5374,7 +5376,7 @@ export const ExecOpen_EnvEntry: MessageFns<ExecOpen_EnvEntry> = {
 };
 
 function createBaseExecOpened(): ExecOpened {
-  return { inputSubject: "", error: "" };
+  return { inputSubject: "", error: "", passing: false };
 }
 
 export const ExecOpened: MessageFns<ExecOpened> = {
@@ -5384,6 +5386,9 @@ export const ExecOpened: MessageFns<ExecOpened> = {
     }
     if (message.error !== "") {
       writer.uint32(18).string(message.error);
+    }
+    if (message.passing !== false) {
+      writer.uint32(24).bool(message.passing);
     }
     return writer;
   },
@@ -5417,6 +5422,14 @@ export const ExecOpened: MessageFns<ExecOpened> = {
             message.error = reader.string();
             continue;
           }
+          case 3: {
+            if (tag !== 24) {
+              break;
+            }
+
+            message.passing = reader.bool();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -5437,6 +5450,7 @@ export const ExecOpened: MessageFns<ExecOpened> = {
         ? globalThis.String(object.input_subject)
         : "",
       error: isSet(object.error) ? globalThis.String(object.error) : "",
+      passing: isSet(object.passing) ? globalThis.Boolean(object.passing) : false,
     };
   },
 
@@ -5448,6 +5462,9 @@ export const ExecOpened: MessageFns<ExecOpened> = {
     if (message.error !== "") {
       obj.error = message.error;
     }
+    if (message.passing !== false) {
+      obj.passing = message.passing;
+    }
     return obj;
   },
 
@@ -5458,6 +5475,7 @@ export const ExecOpened: MessageFns<ExecOpened> = {
     const message = createBaseExecOpened();
     message.inputSubject = object.inputSubject ?? "";
     message.error = object.error ?? "";
+    message.passing = object.passing ?? false;
     return message;
   },
 };
