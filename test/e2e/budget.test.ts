@@ -16,15 +16,16 @@ const PYTHON_IMAGE = `${process.env["GODWIT_PREFIX"] ?? "/opt/godwit"}/images/py
  * /tmp/pages.
  */
 const WRITER = `
-import os
+import os, time
 PAGES = 40 * 256
 memory = bytearray(os.urandom(4096) * PAGES)
 written = 0
 while True:
     at = written % PAGES * 4096
-    # Most of the work is thrown away: some 30 MB a second are written at its full pace.
-    for _ in range(12): noise = os.urandom(4096)
-    memory[at:at + 4096] = noise
+    # Each page takes 0.1 ms of CPU time on any machine, so some 30 MB a second are written at the full pace.
+    done = time.process_time() + 0.0001
+    memory[at:at + 4096] = os.urandom(4096)
+    while time.process_time() < done: pass
     written += 1
     if written % 500 == 0:
         with open("/tmp/pages.new", "w") as out: out.write(str(written))

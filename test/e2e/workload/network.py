@@ -184,6 +184,8 @@ def short_connections():
 def udp_outside():
     """Answers each datagram with itself; the client notes which were lost."""
     server = socket.socket(type=socket.SOCK_DGRAM)
+    # All datagrams of a blackout arrive at once. The default buffer holds those of only half a second.
+    server.setsockopt(socket.SOL_SOCKET, socket.SO_RCVBUF, 4 << 20)
     server.bind(("0.0.0.0", 7006))
 
     def serve():

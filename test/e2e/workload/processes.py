@@ -40,9 +40,10 @@ def tree():
         parent, me = os.getppid(), os.getpid()
         while not page[8000]:
             (n,) = struct.unpack_from("q", page, index * 16)
-            struct.pack_into("qq", page, index * 16, n + 1, me)
+            # Not pack_into, which clears the bytes first: a reader could see zeros.
+            page[index * 16 : index * 16 + 16] = struct.pack("qq", n + 1, me)
             assert os.getppid() == parent and os.getpid() == me
-            time.sleep(0.01)
+            time.sleep(0.1)
         while True:
             try:
                 os.wait()
@@ -60,16 +61,17 @@ def tree():
                             live(base + 4 + j * 3 + k)
                     live(base + 1 + j)
             live(base)
-    while struct.unpack_from("q", page, 38 * 16)[0] < 2:
+    while any(struct.unpack_from("q", page, i * 16)[0] < 2 for i in range(39)):
         time.sleep(0.01)
-    time.sleep(0.3)
     pids = [struct.unpack_from("qq", page, i * 16)[1] for i in range(39)]
     assert len(set(pids)) == 39 and 0 not in pids, pids
     while (yield):
         pass
     counts = [struct.unpack_from("qq", page, i * 16) for i in range(39)]
-    time.sleep(0.5)
+    deadline = time.monotonic() + 30
     for i in range(39):
+        while struct.unpack_from("qq", page, i * 16) == counts[i] and time.monotonic() < deadline:
+            time.sleep(0.05)
         now = struct.unpack_from("qq", page, i * 16)
         assert now[0] > counts[i][0] and now[1] == pids[i], (i, counts[i], now)
     page[8000] = 1
