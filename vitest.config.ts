@@ -3,10 +3,14 @@ import { defineConfig } from "vitest/config";
 import { CODE_CACHE } from "./services/dev/mod.ts";
 
 /** On a busy machine everything takes longer, and a limit that is not reached costs nothing. */
-const PATIENT = { expect: { poll: { timeout: 60_000 } }, env: CODE_CACHE };
+const SHARED = {
+  expect: { poll: { timeout: 60_000 } },
+  env: CODE_CACHE,
+  setupFiles: ["test/ci/equal-buffers.ts"],
+};
 /** Settings for tests of whole clusters on the real kernel. */
 const CLUSTER = {
-  ...PATIENT,
+  ...SHARED,
   testTimeout: 600_000,
   hookTimeout: 600_000,
   globalSetup: ["test/e2e/leftovers.ts"],
@@ -27,7 +31,7 @@ export default defineConfig({
             "test/{ci,faults}/{docs,states}.test.ts",
           ],
           exclude: ["**/*.integration.test.ts"],
-          ...PATIENT,
+          ...SHARED,
           testTimeout: 240_000,
           hookTimeout: 240_000,
           isolate: false,
@@ -43,7 +47,7 @@ export default defineConfig({
             "{agent,scheduler,services,deploy}/**/*.integration.test.ts",
             "test/{sim,compat,fuzz}/*.test.ts",
           ],
-          ...PATIENT,
+          ...SHARED,
           testTimeout: 240_000,
           hookTimeout: 240_000,
           isolate: false,
@@ -52,14 +56,14 @@ export default defineConfig({
         },
       },
       {
-        // They wait more than they work, so two of them share the machine.
+        // Three at a time keep two cores busy; more only make each of them slower.
         test: {
           name: "cluster",
           include: ["test/{e2e,faults}/**/*.test.ts"],
           exclude: ["test/faults/states.test.ts", ...MEASURING],
           ...CLUSTER,
           sequence: { groupOrder: 2 },
-          maxWorkers: 4,
+          maxWorkers: 3,
         },
       },
       {

@@ -3,6 +3,7 @@
  * off while commands keep coming.
  */
 
+import { setTimeout as delay } from "node:timers/promises";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { GodwitError } from "../../proto/contract/error.ts";
 import { LogEntry } from "../../proto/gen/godwit/v1/log.ts";
@@ -141,6 +142,8 @@ class Stream {
       if (generation !== next)
         throw new Error(`after ${next} acknowledged commands the state has counted ${generation}`);
       this.acknowledged = next;
+      // Three streams still keep a command under way most of the time, without taking both cores.
+      await delay(10);
     }
   }
   goesOn(): Promise<void> {

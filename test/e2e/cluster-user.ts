@@ -1,6 +1,5 @@
 /** Drives a cluster as its users do: with the `godwit` command and the public API. */
 
-import { spawn } from "node:child_process";
 import { fileURLToPath } from "node:url";
 
 import { credentials } from "@grpc/grpc-js";
@@ -16,15 +15,15 @@ import {
 } from "../../proto/gen/godwit/v1/api.ts";
 import { MigrationMode } from "../../proto/gen/godwit/v1/spec.ts";
 import { containerRow } from "../../services/cli/shape/container.ts";
+import { type CommandResult, runCommand } from "../../services/cli/testing/run-command.ts";
 import { CODE_CACHE } from "../../services/dev/mod.ts";
+import { CommandProcess } from "./command-process.ts";
 
 export const CLI = fileURLToPath(new URL("../../services/cli/main.ts", import.meta.url));
 
-export interface CliResult {
-  readonly code: number;
-  readonly stdout: string;
-  readonly stderr: string;
-}
+const TREE = fileURLToPath(new URL("../..", import.meta.url));
+/** These verbs pass their output on to other programs, so they need a process of their own. */
+const STARTS_PROGRAMS: ReadonlySet<string> = new Set(["dev", "maintenance"]);
 
 export interface ContainerRow {
   readonly name: string;
@@ -56,34 +55,35 @@ export class ClusterUser {
   /** Address in the form of $GODWIT_API. */
   readonly target: string;
   readonly #patienceMs: number;
+  readonly #owned = new DisposableStack();
+  readonly #idle: CommandProcess[] = [];
 
   readonly api: GodwitClient;
 
   /** @param patienceMs Longest time that one command may take. */
-  constructor(target: string, patienceMs = 200_000) {
+  constructor(target: string, patienceMs = 400_000) {
     this.target = target;
     this.#patienceMs = patienceMs;
     this.api = new GodwitClient(target, credentials.createInsecure());
   }
 
   /** Runs `godwit …` and waits until it ends. */
-  async cli(args: readonly string[], input?: string): Promise<CliResult> {
-    const child = spawn(process.execPath, [CLI, ...args], {
-      stdio: [input === undefined ? "ignore" : "pipe", "pipe", "pipe"],
-      env: { ...process.env, ...CODE_CACHE, GODWIT_API: this.target },
-      timeout: this.#patienceMs,
-      killSignal: "SIGKILL",
-    });
-    let stdout = "";
-    let stderr = "";
-    child.stdout?.setEncoding("utf8").on("data", (text: string) => (stdout += text));
-    child.stderr?.setEncoding("utf8").on("data", (text: string) => (stderr += text));
-    if (input !== undefined) child.stdin?.end(input);
-    const code = await new Promise<number>((resolve, reject) => {
-      child.once("error", reject);
-      child.once("close", (exit) => resolve(exit ?? 128));
-    });
-    return { code, stdout, stderr };
+  async cli(args: readonly string[], input?: string): Promise<CommandResult> {
+    const timeoutMs = this.#patienceMs;
+    const env = { ...CODE_CACHE, GODWIT_API: this.target };
+    if (input !== undefined || STARTS_PROGRAMS.has(args[0] ?? ""))
+      return await runCommand(args, { env, stdin: Buffer.from(input ?? ""), timeoutMs });
+    const command =
+      this.#idle.pop() ?? this.#owned.use(new CommandProcess(TREE, { env: { ...process.env, ...env } }));
+    const result = await command.run(args, timeoutMs);
+    this.#idle.push(command);
+    return result;
+  }
+
+  /** Closes the connection to the API and ends the processes that run commands. */
+  protected close(): void {
+    this.api.close();
+    this.#owned.dispose();
   }
 
   async must(...args: string[]): Promise<string> {

@@ -7,7 +7,7 @@ import { setTimeout as delay } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
 
 import { type DevCluster, devUp, type DevUpOptions } from "../../services/dev/mod.ts";
-import { CLI, ClusterUser } from "./cluster-user.ts";
+import { ClusterUser } from "./cluster-user.ts";
 
 export type { ContainerRow, MoveRow } from "./cluster-user.ts";
 
@@ -42,6 +42,12 @@ export class TestCluster extends ClusterUser implements AsyncDisposable {
       throw error;
     }
     return cluster;
+  }
+
+  /** Returns the program and arguments that run a script of the tests inside a host. */
+  scriptArgv(node: string, script: string, ...args: string[]): string[] {
+    const enter = [process.execPath, `${repo}services/dev/enter.ts`, this.dev.dataDir, node];
+    return [...enter, process.execPath, script, ...args];
   }
 
   /** Returns the pids, in this pid namespace, of all processes in the container's cgroup on that node. */
@@ -86,7 +92,7 @@ export class TestCluster extends ClusterUser implements AsyncDisposable {
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
-    this.api.close();
+    this.close();
     await this.dev.down();
   }
 }
@@ -108,7 +114,7 @@ export async function until<T>(
 ): Promise<T> {
   const deadlineMs = performance.now() + timeoutMs;
   let last: unknown;
-  for (;;) {
+  for (let pauseMs = 50; ; pauseMs = Math.min(pauseMs + 10, 250)) {
     try {
       const found = await look();
       if (found !== undefined && found !== false) return found;
@@ -119,14 +125,13 @@ export async function until<T>(
       const why = last instanceof Error ? ` (last: ${last.message})` : "";
       throw new Error(`waited ${timeoutMs} ms in vain for ${what}${why}`);
     }
-    await delay(50);
+    await delay(pauseMs);
   }
 }
 
-/** Returns the arguments that run the demo's redis client in a host of the cluster. */
-export function redisClientArgv(cluster: TestCluster, node: string, address: string): string[] {
-  return [
-    ...[process.execPath, CLI, "dev", "exec", "--data", cluster.dev.dataDir, node, "--"],
-    ...[process.execPath, `${repo}test/demo/redis-client.ts`, address],
-  ];
-}
+/**
+ * Returns the arguments that run the demo's redis client in a host of the cluster.
+ * @param pauseMs Time between two requests. Without any, the client and redis take a whole core.
+ */
+export const redisClientArgv = (cluster: TestCluster, node: string, address: string, pauseMs = 5): string[] =>
+  cluster.scriptArgv(node, `${repo}test/demo/redis-client.ts`, address, String(pauseMs));

@@ -5,7 +5,7 @@ import { fileURLToPath } from "node:url";
 
 import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
 
-import { type MoveRow, redisClientArgv, TestCluster, until } from "./cluster.ts";
+import { type MoveRow, TestCluster, until } from "./cluster.ts";
 import { PYTHON_IMAGE, workloadCommand, writtenBy } from "./workload-program.ts";
 
 const MOVES = 8;
@@ -33,8 +33,8 @@ test(
       () => "short_connections" in writtenBy(cluster, { node: "n1", id }, "ready"),
     );
     const script = fileURLToPath(new URL("connecting-client.ts", import.meta.url));
-    const [program = "", ...rest] = redisClientArgv(cluster, "n3", address);
-    const client = spawn(program, [...rest.slice(0, -2), script, address], {
+    const [program = "", ...rest] = cluster.scriptArgv("n3", script, address);
+    const client = spawn(program, rest, {
       stdio: ["pipe", "pipe", "inherit"],
     });
     onTestFinished(() => void client.kill("SIGKILL"));

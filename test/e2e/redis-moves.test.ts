@@ -15,7 +15,7 @@ describe("redis under constant load", () => {
   test("is moved six times in a row: one TCP connection, no wrong, repeated or lost answer", async () => {
     await cluster.must("run", "--node", "n1", "--memory", "512m", "cache", "redis", "--", ...REDIS_COMMAND);
     const { address, id } = await cluster.container("cache");
-    await using client = new RedisClient(redisClientArgv(cluster, "n3", address));
+    await using client = new RedisClient(redisClientArgv(cluster, "n3", address, 0));
     await client.fill(100);
     const felt: number[] = [];
     for (let round = 0; round < 6; round += 1) {

@@ -5,7 +5,7 @@ import { fileURLToPath } from "node:url";
 
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
 
-import { type ContainerRow, type MoveRow, redisClientArgv, TestCluster, until } from "./cluster.ts";
+import { type ContainerRow, type MoveRow, TestCluster, until } from "./cluster.ts";
 import { kindsOf, PYTHON_IMAGE, workloadCommand, writtenBy } from "./workload-program.ts";
 
 /**
@@ -201,8 +201,8 @@ class OutsideClient {
 
   static async start(cluster: TestCluster, address: string): Promise<OutsideClient> {
     const script = fileURLToPath(new URL("workload-client.ts", import.meta.url));
-    const [program = "", ...rest] = redisClientArgv(cluster, "n3", address);
-    const child = spawn(program, [...rest.slice(0, -2), script, address], {
+    const [program = "", ...rest] = cluster.scriptArgv("n3", script, address);
+    const child = spawn(program, rest, {
       stdio: ["pipe", "pipe", "inherit"],
     });
     if (child.stdout === null) throw new Error("no pipe to the client");

@@ -3,12 +3,16 @@ import { setTimeout as delay } from "node:timers/promises";
 
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } from "vitest";
 
+import { MigrationMode } from "../../proto/gen/godwit/v1/spec.ts";
 import { RedisClient } from "../demo/client-process.ts";
 import { REDIS_COMMAND, redisClientArgv, TestCluster, until } from "../e2e/cluster.ts";
 
 /** Phases of a migration with the names that the API uses, in their order. */
 const SOURCE_PHASES = ["copying", "frozen", "dumped"];
 const TARGET_PHASES = ["preparing", "ready", "receiving"];
+const KEYS_MB = 20;
+/** At this rate the copy takes two seconds, which is long enough to strike during it. */
+const BYTES_PER_SECOND = 10e6;
 
 describe("faults around a move", () => {
   let cluster: TestCluster;
@@ -25,7 +29,7 @@ describe("faults around a move", () => {
     const row = await cluster.container("cache");
     id = row.id;
     client = new RedisClient(redisClientArgv(cluster, "n3", row.address));
-    await client.fill(150);
+    await client.fill(KEYS_MB);
     await client.mark();
   });
   afterEach(async () => {
@@ -38,7 +42,7 @@ describe("faults around a move", () => {
   /** Kills the agent of `node` as soon as the migration has reached `phase`. */
   async function killAt(node: string, phase: string): Promise<void> {
     const pid = await cluster.dev.node(node).agentPid();
-    const { id: migration } = await cluster.startMove("cache", "n2");
+    const { id: migration } = await cluster.startMove("cache", "n2", MigrationMode.AUTO, BYTES_PER_SECOND);
     await cluster.watchMigration(migration, (info) => info.phase === phase);
     process.kill(pid, "SIGKILL");
     await goesOn(migration);
@@ -81,7 +85,7 @@ describe("faults around a move", () => {
    * switch.
    */
   async function holdRestored(): Promise<{ migration: string; api: number }> {
-    const { id: migration } = await cluster.startMove("cache", "n2");
+    const { id: migration } = await cluster.startMove("cache", "n2", MigrationMode.AUTO, BYTES_PER_SECOND);
     await cluster.watchMigration(migration, (info) => info.phase === "receiving");
     const api = cluster.dev.processes().find((one) => one.name === "api")?.pid ?? 0;
     process.kill(api, "SIGSTOP");

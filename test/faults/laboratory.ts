@@ -86,7 +86,7 @@ export class Laboratory implements AsyncDisposable {
     );
     const { id, address } = await this.cluster.info(CONTAINER);
     this.#id = id;
-    const argv = [...redisClientArgv(this.cluster, "n3", address), String(CLIENT_PAUSE_MS)];
+    const argv = redisClientArgv(this.cluster, "n3", address, CLIENT_PAUSE_MS);
     this.#client = new RedisClient(argv);
     await this.#client.fill(this.#megabytes);
     this.#harm = "";

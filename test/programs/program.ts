@@ -9,7 +9,7 @@ import { expect } from "vitest";
 import { LoadClient } from "../demo/client-process.ts";
 import type { Window } from "../demo/redis-client.ts";
 import { type MoveRow, REDIS_IMAGE, type TestCluster, until } from "../e2e/cluster.ts";
-import type { CliResult } from "../e2e/cluster-user.ts";
+import type { CommandResult } from "../../services/cli/testing/run-command.ts";
 
 /** The hosts to which a container moves in turn. It starts on n1, and visits the other two twice. */
 const ROUTE = ["n2", "n3", "n1", "n2", "n3"];
@@ -31,20 +31,8 @@ export function loadOn(
   port: number,
   connections: number,
 ): LoadClient {
-  const file = (path: string): string => fileURLToPath(new URL(path, import.meta.url));
-  return new LoadClient([
-    ...[process.execPath, file("../../services/cli/main.ts"), "dev", "exec", "--data", cluster.dev.dataDir],
-    ...[
-      "n3",
-      "--",
-      process.execPath,
-      file("load/main.ts"),
-      protocol,
-      address,
-      String(port),
-      `${connections}`,
-    ],
-  ]);
+  const script = fileURLToPath(new URL("load/main.ts", import.meta.url));
+  return new LoadClient(cluster.scriptArgv("n3", script, protocol, address, `${port}`, `${connections}`));
 }
 
 /**
@@ -134,10 +122,10 @@ export class GeneratorContainer {
   }
 
   /**
-   * @param argv Arguments of the load generator. They must include a time limit shorter than the 200 s that a
+   * @param argv Arguments of the load generator. They must include a time limit shorter than the 400 s that a
    * command may take.
    */
-  async run(...argv: string[]): Promise<CliResult> {
+  async run(...argv: string[]): Promise<CommandResult> {
     return await this.#cluster.cli(["exec", this.#name, "--", ...argv]);
   }
 

@@ -38,7 +38,7 @@ export async function redisTenant(cluster: TestCluster, node: string, clientNode
   );
   await until("redis", async () => (await cluster.info(name)).state === "running");
   const { address, id } = await cluster.info(name);
-  const client = new RedisClient([...redisClientArgv(cluster, clientNode, address), String(CLIENT_PAUSE_MS)]);
+  const client = new RedisClient(redisClientArgv(cluster, clientNode, address, CLIENT_PAUSE_MS));
   await client.fill(KEYS_MB);
   const mark = async (): Promise<boolean> => {
     const { connections, wrong, lost, error, requests } = await client.mark();

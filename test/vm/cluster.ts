@@ -124,7 +124,7 @@ export class VmCluster extends ClusterUser implements AsyncDisposable {
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
-    this.api.close();
+    this.close();
     await this.#stack.disposeAsync();
   }
 }

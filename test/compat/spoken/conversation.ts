@@ -3,18 +3,18 @@
  * code.
  */
 
-import { execFile, fork } from "node:child_process";
-import { once } from "node:events";
+import { execFile } from "node:child_process";
 import { readFile } from "node:fs/promises";
 import { join } from "node:path";
 import { promisify } from "node:util";
 import type { JsonValue } from "@bufbuild/protobuf";
 import { parseAllDocuments } from "yaml";
+import { CommandProcess } from "../../e2e/command-process.ts";
 import type { Asked, StandInApi } from "./stand-in-api.ts";
 
 export const VERSION_FOLDER = new URL("v1", import.meta.url).pathname;
 const SHOW_FLAGS = new URL("show-flags.ts", import.meta.url).pathname;
-const SPEAKER = new URL("speaker.ts", import.meta.url).pathname;
+const COMMAND_MS = 120_000;
 const DEV_VERBS = ["up", "start", "down", "exec", "status"];
 /** Matches requests that only find or follow something. A later version may use others for that. */
 const LOOKS = /^(Leader|Inspect|Watch)/;
@@ -53,26 +53,14 @@ export interface Said {
 
 /** Runs the tree's command with each line of arguments, one after the other. */
 export async function* speak(tree: string, address: string, lines: Iterable<string>): AsyncGenerator<Said> {
-  const speaker = fork(SPEAKER, [tree], {
+  using command = new CommandProcess(tree, {
     // The arguments name files in this folder.
     cwd: VERSION_FOLDER,
     env: { PATH: process.env["PATH"], GODWIT_API: address },
-    stdio: ["ignore", "ignore", "ignore", "ipc"],
   });
-  let latest = "";
-  const failure = once(speaker, "exit").then(() => {
-    throw new Error(`'godwit ${latest}' has ended the process`);
-  });
-  failure.catch(() => undefined); // the process also ends when this one kills it
-  try {
-    for (const line of lines) {
-      latest = line;
-      speaker.send(words(line));
-      const [said] = (await Promise.race([once(speaker, "message"), failure])) as [Omit<Said, "line">];
-      yield { line, ...said };
-    }
-  } finally {
-    speaker.kill("SIGKILL");
+  for (const line of lines) {
+    const { code, stdout } = await command.run(words(line), COMMAND_MS);
+    yield { line, exitCode: code ?? -1, stdout };
   }
 }
 

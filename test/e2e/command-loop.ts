@@ -10,14 +10,16 @@ const [, , tree = ""] = process.argv;
 const main = pathToFileURL(join(tree, "services/cli/main.ts")).href;
 const program = process.argv.slice(0, 2);
 
-let output: Buffer[] = [];
+const output = { stdout: [] as Buffer[], stderr: [] as Buffer[] };
+const take = (name: keyof typeof output): string => Buffer.concat(output[name].splice(0)).toString();
 let ended = Promise.withResolvers<number>();
-process.stdout.write = ((data: Uint8Array | string, ...rest: unknown[]): boolean => {
-  output.push(Buffer.from(data as string));
-  const done = rest.at(-1);
-  if (typeof done === "function") queueMicrotask(() => (done as () => void)());
-  return true;
-}) as typeof process.stdout.write;
+for (const name of ["stdout", "stderr"] as const)
+  process[name].write = ((data: Uint8Array | string, ...rest: unknown[]): boolean => {
+    output[name].push(Buffer.from(data as string));
+    const done = rest.at(-1);
+    if (typeof done === "function") queueMicrotask(() => (done as () => void)());
+    return true;
+  }) as typeof process.stdout.write;
 process.exit = ((code: number): void => ended.resolve(code)) as typeof process.exit;
 process.setMaxListeners(0);
 process.stdout.setMaxListeners(0);
@@ -26,13 +28,12 @@ process.stderr.setMaxListeners(0);
 let turn = 0;
 process.on("message", (args: string[]) => {
   void (async () => {
-    output = [];
     ended = Promise.withResolvers();
     process.argv = [...program, ...args];
     turn += 1;
     await import(`${main}?${turn}`);
-    const exitCode = await ended.promise;
-    process.send?.({ exitCode, stdout: Buffer.concat(output).toString() });
+    const code = await ended.promise;
+    process.send?.({ code, stdout: take("stdout"), stderr: take("stderr") });
   })();
 });
 process.on("disconnect", () => process.kill(process.pid, "SIGKILL"));
