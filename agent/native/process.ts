@@ -196,6 +196,15 @@ export function detachMount(target: string): void {
   if (umount2(target, MNT_DETACH) !== 0) throw failed(`umount ${target}`);
 }
 
+const UMOUNT_NOFOLLOW = 8;
+/**
+ * Works like `detachMount`, but on another thread, because the kernel may have to write or free gigabytes first.
+ * It does not report a failure: the caller looks at what is still mounted.
+ */
+export function tryDetachMount(target: string): Promise<void> {
+  return new Promise((resolve) => umount2.async(target, MNT_DETACH | UMOUNT_NOFOLLOW, () => resolve()));
+}
+
 export function setHostName(name: string): void {
   if (sethostname(name, Buffer.byteLength(name)) !== 0) throw failed("sethostname");
 }

@@ -1,8 +1,11 @@
 /** Deletes folders that may have mounts below them. */
 
+import { lstatSync } from "node:fs";
+
 import { GodwitError } from "../../proto/contract/error.ts";
-import { mustRun, runCommand } from "./command.ts";
+import { mustRun } from "./command.ts";
 import { mountPointsBelow } from "./mountinfo.ts";
+import { tryDetachMount } from "./process.ts";
 
 /**
  * Unmounts everything at or below `folder`. A busy mount is detached and disappears when its last user does.
@@ -11,10 +14,7 @@ export async function unmountBelow(folder: string): Promise<void> {
   for (let round = 0; round < 10; round += 1) {
     const mounts = await mountPointsBelow(folder);
     if (mounts.length === 0) return;
-    for (const mount of mounts) {
-      const { code } = await runCommand("umount", ["--", mount]);
-      if (code !== 0) await runCommand("umount", ["--lazy", "--", mount]);
-    }
+    for (const mount of mounts) await tryDetachMount(mount);
   }
   throw new GodwitError("internal", `mounts below ${folder} cannot be unmounted`);
 }
@@ -25,6 +25,7 @@ export async function unmountBelow(folder: string): Promise<void> {
  * mounted below.
  */
 export async function unmountAndRemove(folder: string): Promise<void> {
+  if (lstatSync(folder, { throwIfNoEntry: false }) === undefined) return;
   await unmountBelow(folder);
   await mustRun("rm", ["-rf", "--one-file-system", "--", folder], { timeoutMs: 300_000 });
 }
