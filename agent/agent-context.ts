@@ -31,6 +31,8 @@ export interface AgentContext {
   readonly criuVersion: string;
   /** Path of the library built from deploy/criu/corrections.c; undefined if it is not built. */
   readonly criuCorrections: string | undefined;
+  /** Path of the library built from deploy/criu/namespaces.c; undefined if it is not built. */
+  readonly criuNamespaces: string | undefined;
   /** Path of the library built from deploy/criu/guardian; undefined if it is not built or switched off. */
   readonly criuGuardian: string | undefined;
   /** Path of the program built from deploy/sockets/sockets.c; undefined if it is not built. */

@@ -10,12 +10,11 @@ import { criuVersion } from "./criu/criu.ts";
 import {
   type AgentConfig,
   CRIU_TRACKING_LIBRARY,
-  findCorrections,
-  findGuardian,
+  findCriuLibrary,
   findSocketsProgram,
   findProgram,
 } from "./config.ts";
-import { environmentOf, openFilesLimit } from "./runtime/container/bundle.ts";
+import { environmentOf, restrictionsOf } from "./runtime/container/bundle.ts";
 import { CheckpointStore } from "./checkpoints/store.ts";
 import { CgroupTree } from "./runtime/container/cgroup.ts";
 import { reserveForHost } from "./runtime/container/host-reserve.ts";
@@ -101,9 +100,10 @@ export async function runAgent({
     runc,
     criuPath,
     criuVersion: await criuVersion(criuPath),
-    criuCorrections: findCorrections(),
+    criuCorrections: findCriuLibrary("corrections"),
+    criuNamespaces: findCriuLibrary("namespaces"),
     // Off by default: a dump has hung with it when the host's fence froze and thawed the container meanwhile.
-    criuGuardian: process.env["GODWIT_CRIU_GUARDIAN"] === "1" ? findGuardian() : undefined,
+    criuGuardian: process.env["GODWIT_CRIU_GUARDIAN"] === "1" ? findCriuLibrary("guardian") : undefined,
     socketsProgram: findSocketsProgram(),
     writeTracking: detectWriteTracking(config.criuTrackingLibrary ?? CRIU_TRACKING_LIBRARY),
     cgroups,
@@ -180,7 +180,7 @@ export async function runAgent({
           return {
             env: environmentOf(record.spec, record.image.config),
             cwd: record.spec.workingDir || record.image.config.workingDir || "/",
-            ...openFilesLimit(record.spec.limits?.openFiles ?? 0, hardLimit("open files")),
+            ...restrictionsOf(record.spec, hardLimit("open files")),
             user: record.spec.user || record.image.config.user,
           };
         },

@@ -150,15 +150,9 @@ const TOOLS = `${process.env["GODWIT_PREFIX"] ?? "/opt/godwit"}/tools`;
 const PRIVATE_TOOLS = `${TOOLS}/bin`;
 export const CRIU_TRACKING_LIBRARY = `${TOOLS}/lib/libgodwit-tracking.so`;
 
-/** Finds the library built from deploy/criu/corrections.c; undefined if setup.sh has not built it. */
-export function findCorrections(): string | undefined {
-  const path = `${TOOLS}/lib/libgodwit-corrections.so`;
-  return (statSync(path, { throwIfNoEntry: false })?.isFile() ?? false) ? path : undefined;
-}
-
-/** Finds the library built from deploy/criu/guardian; undefined if setup.sh has not built it. */
-export function findGuardian(): string | undefined {
-  const path = `${TOOLS}/lib/libgodwit-guardian.so`;
+/** Finds a library built from deploy/criu; undefined if setup.sh has not built it. */
+export function findCriuLibrary(name: "corrections" | "guardian" | "namespaces"): string | undefined {
+  const path = `${TOOLS}/lib/libgodwit-${name}.so`;
   return (statSync(path, { throwIfNoEntry: false })?.isFile() ?? false) ? path : undefined;
 }
 

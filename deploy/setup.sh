@@ -96,6 +96,7 @@ need runc runc "creates the containers"
 need mount mount "overlayfs for containers, bind mounts for hosts on one machine"
 need losetup mount "loop devices that a crash left behind are taken down with it"
 need tar tar "CRIU packs a container's tmpfs with it"
+need tini-static tini "the init of containers that are run with --init"
 need xz xz-utils "unpacks images that are compressed with it"
 need bzip2 bzip2 "the same"
 
@@ -178,73 +179,38 @@ if [ -e "$tools/bin/runc" ] || ! works runc runc; then
   fi
 fi
 say_unreachable
-# deploy/criu/tracking.c is for kernels that have no soft-dirty tracking but can write-protect memory.
-tracking=$(sha256sum "$repo/deploy/criu/tracking.c" | cut -d' ' -f1)
-if [ "$(cat "$tools/lib/tracking.recipe" 2>/dev/null)" != "$tracking" ] &&
-  "$node" --disable-warning=ExperimentalWarning --input-type=module -e '
+
+# --- Godwit's own C code -----------------------------------------------------------------------------
+# Compiles a program (bin/…) or a library that is preloaded into CRIU (lib/….so), unless it is up to date.
+build() { # NAME OUTPUT WHY SOURCE...
+  local stamp=$tools/lib/$1.recipe output=$2 why=$3 built=$scratch/${2##*/} recipe source flags=()
+  shift 3
+  recipe=$(cat "$@" | sha256sum | cut -d' ' -f1)
+  [ "$(cat "$stamp" 2>/dev/null)" != "$recipe" ] || [ ! -e "$tools/$output" ] || return 0
+  need gcc g++ "compiles Godwit's C code"
+  say "building ${output##*/}: $why"
+  [[ $output != *.so ]] || flags=(-shared -fPIC)
+  for source; do [[ $source != *.c ]] || flags+=("$source"); done
+  gcc -O2 -o "$built" "${flags[@]}" >"$scratch/gcc.log" 2>&1 ||
+    die "$1 does not compile: $(grep -m1 error "$scratch/gcc.log" || tail -n 1 "$scratch/gcc.log")"
+  [[ $output != *.so ]] ||
+    PATH=$tools/bin:$PATH timeout 20 env GODWIT_FREEZER=/nonexistent LD_PRELOAD="$built" criu --version >/dev/null ||
+    die "CRIU does not start with $1"
+  mkdir -p "$tools/lib"
+  # Replace the file instead of writing into it: a running program keeps the old one.
+  mv "$built" "$tools/$output"
+  printf '%s' "$recipe" >"$stamp"
+}
+if [ -e "$tools/lib/tracking.recipe" ] || "$node" --disable-warning=ExperimentalWarning --input-type=module -e '
     const { canWriteProtect } = await import(process.argv[1]);
     process.exit(canWriteProtect() ? 0 : 1);' "$repo/agent/memory/tracking/support.ts" 2>/dev/null; then
-  need gcc g++ "a small library, without which a frozen container's whole memory is compared"
-  say "adding memory tracking to CRIU: this kernel has no soft-dirty tracking"
-  gcc -shared -fPIC -O2 -o "$scratch/libgodwit-tracking.so" "$repo/deploy/criu/tracking.c" >"$scratch/gcc.log" 2>&1 ||
-    die "deploy/criu/tracking.c does not compile: $(grep -m1 error "$scratch/gcc.log" || tail -n 1 "$scratch/gcc.log")"
-  LD_PRELOAD="$scratch/libgodwit-tracking.so" timeout 20 "$tools/bin/criu" --version >/dev/null 2>&1 ||
-    LD_PRELOAD="$scratch/libgodwit-tracking.so" timeout 20 criu --version >/dev/null || die "CRIU does not start with deploy/criu/tracking.c"
-  mkdir -p "$tools/lib"
-  mv "$scratch/libgodwit-tracking.so" "$tools/lib/"
-  printf '%s' "$tracking" >"$tools/lib/tracking.recipe"
+  build tracking lib/libgodwit-tracking.so "tracks written memory without soft-dirty bits" "$repo/deploy/criu/tracking.c"
 fi
-# Without deploy/criu/corrections.c, CRIU refuses some programs, and others lose their terminal.
-corrections=$(sha256sum "$repo/deploy/criu/corrections.c" | cut -d' ' -f1)
-if [ "$(cat "$tools/lib/corrections.recipe" 2>/dev/null)" != "$corrections" ] || [ ! -e "$tools/lib/libgodwit-corrections.so" ]; then
-  need gcc g++ "a small library, with which CRIU checkpoints what it refuses otherwise"
-  say "building the corrections of CRIU"
-  gcc -shared -fPIC -O2 -o "$scratch/libgodwit-corrections.so" "$repo/deploy/criu/corrections.c" >"$scratch/gcc.log" 2>&1 ||
-    die "deploy/criu/corrections.c does not compile: $(grep -m1 error "$scratch/gcc.log" || tail -n 1 "$scratch/gcc.log")"
-  LD_PRELOAD="$scratch/libgodwit-corrections.so" timeout 20 "$tools/bin/criu" --version >/dev/null 2>&1 ||
-    LD_PRELOAD="$scratch/libgodwit-corrections.so" timeout 20 criu --version >/dev/null || die "CRIU does not start with deploy/criu/corrections.c"
-  mkdir -p "$tools/lib"
-  mv "$scratch/libgodwit-corrections.so" "$tools/lib/"
-  printf '%s' "$corrections" >"$tools/lib/corrections.recipe"
-fi
-# Without deploy/criu/guardian (see forward.c), a CRIU that is killed can take its container with it.
-guardian=$(cat "$repo"/deploy/criu/guardian/*.[ch] | sha256sum | cut -d' ' -f1)
-if [ "$(cat "$tools/lib/guardian.recipe" 2>/dev/null)" != "$guardian" ] || [ ! -e "$tools/lib/libgodwit-guardian.so" ]; then
-  need gcc g++ "a small library, with which a container outlives a CRIU that is killed"
-  say "building CRIU's guardian"
-  gcc -shared -fPIC -O2 -o "$scratch/libgodwit-guardian.so" "$repo"/deploy/criu/guardian/*.c >"$scratch/gcc.log" 2>&1 ||
-    die "deploy/criu/guardian does not compile: $(grep -m1 error "$scratch/gcc.log" || tail -n 1 "$scratch/gcc.log")"
-  export GODWIT_FREEZER=/nonexistent
-  LD_PRELOAD="$scratch/libgodwit-guardian.so" timeout 20 "$tools/bin/criu" --version >/dev/null 2>&1 ||
-    LD_PRELOAD="$scratch/libgodwit-guardian.so" timeout 20 criu --version >/dev/null || die "CRIU does not start with deploy/criu/guardian"
-  unset GODWIT_FREEZER
-  mkdir -p "$tools/lib"
-  mv "$scratch/libgodwit-guardian.so" "$tools/lib/"
-  printf '%s' "$guardian" >"$tools/lib/guardian.recipe"
-fi
-# Without deploy/fence/fence.c, a lost host's containers are not started elsewhere automatically.
-fence=$(sha256sum "$repo/deploy/fence/fence.c" | cut -d' ' -f1)
-if [ "$(cat "$tools/lib/fence.recipe" 2>/dev/null)" != "$fence" ] || [ ! -x "$tools/bin/godwit-fence" ]; then
-  need gcc g++ "a small program that stops a host's containers when the host has lost the cluster"
-  say "building the fence of this host"
-  gcc -O2 -o "$scratch/godwit-fence" "$repo/deploy/fence/fence.c" >"$scratch/gcc.log" 2>&1 ||
-    die "deploy/fence/fence.c does not compile: $(grep -m1 error "$scratch/gcc.log" || tail -n 1 "$scratch/gcc.log")"
-  mkdir -p "$tools/bin" "$tools/lib"
-  # Replace the file instead of writing into it: a running fence keeps the old one.
-  mv "$scratch/godwit-fence" "$tools/bin/"
-  printf '%s' "$fence" >"$tools/lib/fence.recipe"
-fi
-# deploy/sockets/sockets.c keeps settings of a container's sockets that CRIU does not restore.
-sockets=$(sha256sum "$repo/deploy/sockets/sockets.c" | cut -d' ' -f1)
-if [ "$(cat "$tools/lib/sockets.recipe" 2>/dev/null)" != "$sockets" ] || [ ! -x "$tools/bin/godwit-sockets" ]; then
-  need gcc g++ "a small program that keeps sockets' settings in a move"
-  say "building the helper that preserves socket settings during moves"
-  gcc -O2 -o "$scratch/godwit-sockets" "$repo/deploy/sockets/sockets.c" >"$scratch/gcc.log" 2>&1 ||
-    die "deploy/sockets/sockets.c does not compile: $(grep -m1 error "$scratch/gcc.log" || tail -n 1 "$scratch/gcc.log")"
-  mkdir -p "$tools/bin" "$tools/lib"
-  mv "$scratch/godwit-sockets" "$tools/bin/"
-  printf '%s' "$sockets" >"$tools/lib/sockets.recipe"
-fi
+build corrections lib/libgodwit-corrections.so "lets CRIU dump what it otherwise refuses" "$repo/deploy/criu/corrections.c"
+build namespaces lib/libgodwit-namespaces.so "restores user and cgroup namespaces" "$repo/deploy/criu/namespaces.c"
+build guardian lib/libgodwit-guardian.so "lets a container outlive a CRIU that is killed" "$repo"/deploy/criu/guardian/*.[ch]
+build fence bin/godwit-fence "freezes the containers of a host that has lost the cluster" "$repo/deploy/fence/fence.c"
+build sockets bin/godwit-sockets "preserves socket settings during moves" "$repo/deploy/sockets/sockets.c"
 
 # --- the images of the demo and the tests ----------------------------------------------------------
 GODWIT_PREFIX=$prefix "$repo/deploy/images/build.sh" || die "could not build an image for the demo and the tests"

@@ -23,6 +23,13 @@ export interface CriuSessionOptions {
   readonly trackingLibrary?: string | undefined;
   /** The library built from deploy/criu/corrections.c, which is preloaded too. */
   readonly correctionsLibrary?: string | undefined;
+  /** The library built from deploy/criu/namespaces.c, for the restore of a container with a sandbox. */
+  readonly namespacesLibrary?: string | undefined;
+  /**
+   * For a system container, that library needs the file of its user namespace, and the index of
+   * /dev/userfaultfd among the inherited descriptors.
+   */
+  readonly guest?: { readonly userNamespace: string; readonly faultDeviceIndex: number } | undefined;
   /** Traces the container's processes on behalf of a dumping CRIU, and restores their state when CRIU dies. */
   readonly guardian?: Guardian | undefined;
   /** Root of the dumped container, as in /proc/PID/root. The corrections look for terminals there. */
@@ -166,7 +173,8 @@ export class CriuSession implements AsyncDisposable {
 
 function environmentOf(options: CriuSessionOptions): NodeJS.ProcessEnv {
   const { containerRoot, correctionsLibrary, guardian, planFile, trackingLibrary } = options;
-  const libraries = [trackingLibrary, correctionsLibrary, guardian?.library].filter(
+  const { guest, namespacesLibrary } = options;
+  const libraries = [trackingLibrary, correctionsLibrary, namespacesLibrary, guardian?.library].filter(
     (library) => library !== undefined,
   );
   return {
@@ -176,6 +184,12 @@ function environmentOf(options: CriuSessionOptions): NodeJS.ProcessEnv {
     ...(trackingLibrary === undefined ? {} : { GODWIT_NAME_MAPPINGS: "1", CRIU_PMC_OFF: "1" }),
     ...(guardian === undefined ? {} : { GODWIT_FREEZER: guardian.freezerPath }),
     ...(containerRoot === undefined ? {} : { GODWIT_ROOT: containerRoot }),
+    ...(guest === undefined
+      ? {}
+      : {
+          GODWIT_USERNS: guest.userNamespace,
+          GODWIT_FAULT_DEVICE: String(CriuSession.inheritedAs(guest.faultDeviceIndex)),
+        }),
     ...(planFile === undefined ? {} : { GODWIT_PLAN: planFile }),
   };
 }

@@ -23,7 +23,7 @@ import { setTimeout as delay } from "node:timers/promises";
 import { afterAll, beforeAll, expect, test } from "vitest";
 
 import { NetworkLock, Options, RequestType } from "../../proto/gen/criu/rpc.ts";
-import { findCorrections, findGuardian, findProgram } from "../config.ts";
+import { findCriuLibrary, findProgram } from "../config.ts";
 import { CgroupTree } from "../runtime/container/cgroup.ts";
 import { endSocketRepair } from "../native/socket-repair.ts";
 import { CriuSession } from "./criu-session.ts";
@@ -79,7 +79,7 @@ test("processes continue unharmed whenever CRIU dies in a dump", { timeout: 1_20
 
 /** Returns whether CRIU died. */
 async function dump(step: number): Promise<boolean> {
-  const guardian = findGuardian();
+  const guardian = findCriuLibrary("guardian");
   if (guardian === undefined) throw new Error("deploy/criu/guardian is not built: run deploy/setup.sh");
   const images = join(folder, "images");
   rmSync(images, { recursive: true, force: true });
@@ -88,7 +88,7 @@ async function dump(step: number): Promise<boolean> {
   process.env["DIES_AT"] = `${step}`;
   await using session = await CriuSession.start({
     criuPath: findProgram("criu"),
-    correctionsLibrary: [findCorrections(), mortal].filter((one) => one !== undefined).join(":"),
+    correctionsLibrary: [findCriuLibrary("corrections"), mortal].filter((one) => one !== undefined).join(":"),
     guardian: { library: guardian, freezerPath: cgroup.freezerPath },
   });
   const imagesDirFd = openSync(images, "r");

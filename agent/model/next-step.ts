@@ -158,7 +158,7 @@ function ownerStep(desired: DesiredAllocation, observed: Observation, migrationI
       if (desired.spec !== undefined && isAmended(record.spec, desired.spec)) return { kind: "amend" };
       if (desired.desired !== DesiredState.RUNNING) return NONE;
       if (desired.restartGeneration > record.restartGeneration) return { kind: "start" };
-      if (!status.failed && !isRestarted(record.spec.restart, status.exitCode)) return NONE;
+      if (!status.failed && !isRestarted(record.spec, status.exitCode)) return NONE;
       return leftDelayMs(status.startAtMs, observed.nowMs, record.spec.backoff) === 0
         ? { kind: "start" }
         : { kind: "wait", untilMs: status.startAtMs };
@@ -190,7 +190,7 @@ export function restartInMs(
 ): number {
   if (status.kind !== "stopped" || desired?.role !== Role.OWNER || desired.desired !== DesiredState.RUNNING)
     return 0;
-  const isComing = status.failed || isRestarted(spec.restart, status.exitCode);
+  const isComing = status.failed || isRestarted(spec, status.exitCode);
   return isComing ? leftDelayMs(status.startAtMs, nowMs, spec.backoff) : 0;
 }
 

@@ -1,6 +1,7 @@
 /** Whether and when a container that has ended is restarted. No I/O. */
 
-import { RestartPolicy, type RestartBackoff } from "../../proto/gen/godwit/v1/spec.ts";
+import { RestartPolicy, type ContainerSpec, type RestartBackoff } from "../../proto/gen/godwit/v1/spec.ts";
+import { GuestExit, isGuest } from "./guest.ts";
 
 const FIRST_DELAY_MS = 500;
 const LONGEST_DELAY_MS = 30_000;
@@ -12,9 +13,12 @@ export function hasRecovered(ranMs: number, backoff: RestartBackoff | undefined)
 }
 
 /** Whether a container that ended by itself with `exitCode` is restarted. */
-export function isRestarted(policy: RestartPolicy, exitCode: number): boolean {
-  if (policy === RestartPolicy.NEVER) return false;
-  if (policy === RestartPolicy.ON_FAILURE) return exitCode !== 0;
+export function isRestarted(spec: ContainerSpec, exitCode: number): boolean {
+  // A server that was rebooted or shut down from inside does just that, whatever its policy.
+  if (isGuest(spec) && exitCode === GuestExit.reboot) return true;
+  if (isGuest(spec) && (exitCode === GuestExit.halt || exitCode === 0)) return false;
+  if (spec.restart === RestartPolicy.NEVER) return false;
+  if (spec.restart === RestartPolicy.ON_FAILURE) return exitCode !== 0;
   return true;
 }
 

@@ -99,3 +99,9 @@ function readPiece(descriptor: number, piece: Buffer): number {
 
 /** Returns the random number that the kernel has given to this boot of the machine. */
 export const readBootId = (): string => readFileSync("/proc/sys/kernel/random/boot_id", "utf8").trim();
+
+/** Returns a thread's number inside its container, or 0 when it is in none. */
+export function innerId(pid: number, tid: number): number {
+  const status = readText(`/proc/${pid}/task/${tid}/status`);
+  return Number(/^NSpid:\t\d+\t.*?(\d+)$/m.exec(status)?.[1] ?? 0);
+}

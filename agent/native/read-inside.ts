@@ -8,7 +8,9 @@ import {
   closeSync,
   constants,
   fchmodSync,
+  fchownSync,
   fstatSync,
+  lchownSync,
   mkdirSync,
   openSync,
   readSync,
@@ -60,8 +62,9 @@ export function readInside(root: string, path: string, mostBytes: number): Buffe
  * missing file is made, and its folder too, but not in place of a link that leads nowhere.
  *
  * @param parent folder directly below the container's root, such as /etc
+ * @param owner user and group of what is made, by the host's ids
  */
-export function fillInside(root: string, parent: string, name: string, content: string): void {
+export function fillInside(root: string, parent: string, name: string, content: string, owner = 0): void {
   const found = locate(root, `${parent}/${name}`, ON_ITS_DISK);
   if (found !== undefined) {
     try {
@@ -72,7 +75,10 @@ export function fillInside(root: string, parent: string, name: string, content: 
     }
     return;
   }
-  unlessThere(() => mkdirSync(`${root}${parent}`));
+  unlessThere(() => {
+    mkdirSync(`${root}${parent}`);
+    lchownSync(`${root}${parent}`, owner, owner);
+  });
   using folder = folderInside(root, parent);
   if (folder === undefined) return;
   unlessThere(() => {
@@ -81,6 +87,7 @@ export function fillInside(root: string, parent: string, name: string, content: 
     try {
       writeFileSync(file, content);
       fchmodSync(file, 0o644);
+      fchownSync(file, owner, owner);
     } finally {
       closeSync(file);
     }

@@ -25,6 +25,9 @@
  *
  * Exit codes. CRIU keeps only the lower seven bits of the exit code of a process that has ended and was not
  * waited for yet. A line "exit PID CODE" makes it end with all eight bits again.
+ *
+ * Cgroups. CRIU dumps them even when it is told to leave them alone. In a cgroup namespace it takes the threads
+ * of one process for members of different cgroups, and then cannot restore them. Here it finds no cgroups at all.
  */
 #define _GNU_SOURCE
 #include <dlfcn.h>
@@ -372,6 +375,10 @@ int openat64(int folder, const char *path, int flags, ...)
 	va_end(arguments);
 	if (next == NULL)
 		next = dlsym(RTLD_NEXT, "openat64");
+	int matched = 0;
+	if (sscanf(path, "task/%*d/cgroup%n", &matched) == 0 && matched > 0 && path[matched] == '\0' &&
+	    getenv("GODWIT_ROOT") != NULL)
+		path = "/dev/null";
 	const char *number = strstr(path, "ptmx:");
 	if (number == NULL || plan == NULL)
 		return next(folder, path, flags, mode);

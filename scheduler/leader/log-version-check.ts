@@ -6,9 +6,10 @@
 import { GodwitError } from "../../proto/contract/error.ts";
 import type { ContainerSpec } from "../../proto/gen/godwit/v1/spec.ts";
 import { constraintText, needsOperatorLabel } from "../model/labels.ts";
+import type { Cluster } from "../state/cluster.ts";
 
 /** The LOG_VERSION from which on schedulers know the commands for each of these features. */
-export const SINCE = { defaultLimits: 2, barredHosts: 3, zones: 4, hostNames: 5 } as const;
+export const SINCE = { defaultLimits: 2, barredHosts: 3, zones: 4, hostNames: 5, sandboxes: 6 } as const;
 
 const UPGRADE = 'upgrade it first ("godwit status" lists them)';
 
@@ -21,15 +22,20 @@ export const checkUpgraded = (logVersion: number, since: number, instead = UPGRA
     );
 };
 
+/** Whether every scheduler and every agent knows sandboxes, so that all new containers can have one. */
+export const hasSandboxes = ({ index }: Cluster, logVersion: number): boolean =>
+  logVersion >= SINCE.sandboxes && index.nodesWithoutSandboxes.size === 0;
+
 /**
- * Refuses host names, which earlier schedulers would drop, and constraints that they misread: they would look
+ * Refuses settings that earlier schedulers would drop, and constraints that they misread: they would look
  * for a label of that name, which no node has.
  */
 export const checkKnownToAll = (
-  { constraints = [], hostname = "" }: Partial<Pick<ContainerSpec, "constraints" | "hostname">>,
+  { constraints = [], hostname = "", sandbox }: Partial<ContainerSpec>,
   logVersion: number,
 ): void => {
   if (hostname !== "") checkUpgraded(logVersion, SINCE.hostNames);
+  if (sandbox !== undefined) checkUpgraded(logVersion, SINCE.sandboxes);
   const unknown = logVersion < SINCE.zones ? constraints.find(needsOperatorLabel) : undefined;
   if (unknown !== undefined)
     throw new GodwitError(

@@ -22,9 +22,9 @@ const SILENT_BEATS = 5;
  * at; see log-version-check.ts.
  *
  * 1: votersSet, previousVotersDropped, nodeStoodStill. 2: defaultLimitsSet. 3: hostBarred. 4: nodeZoneSet, and
- * constraints on what operators say. 5: host names of containers.
+ * constraints on what operators say. 5: host names of containers. 6: their sandboxes.
  */
-export const LOG_VERSION = 5;
+export const LOG_VERSION = 6;
 
 export interface MembershipOptions {
   readonly id: string;

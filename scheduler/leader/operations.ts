@@ -14,6 +14,7 @@ import {
 import { ContainerSpec, FailoverPolicy, type Image } from "../../proto/gen/godwit/v1/spec.ts";
 import { formatBytes, formatCpus } from "../model/quantity.ts";
 import { checkedForecast } from "../model/forecast-check.ts";
+import { resolveSpec } from "../model/resolve-spec.ts";
 import { checkImage, checkSpec } from "../model/spec-check.ts";
 import { command } from "../plan/command.ts";
 import { chooseTarget, stayCheck, targetRefusals } from "../plan/movable.ts";
@@ -25,7 +26,7 @@ import { resolveMode } from "../state/move-check.ts";
 import type { Outcome } from "../state/rejection.ts";
 import { idFrom, type Machine } from "../log/machine.ts";
 import { allow } from "./allow.ts";
-import { checkKnownToAll } from "./log-version-check.ts";
+import { checkKnownToAll, hasSandboxes } from "./log-version-check.ts";
 import { takeRequestId } from "./request.ts";
 import { unknownContainer, unknownImage, unknownNode } from "./unknown.ts";
 
@@ -104,7 +105,11 @@ export class Operations {
       );
     this.#checkEverFits(given);
     const failoverSaid = given.failover === FailoverPolicy.AUTO;
-    const spec: ContainerSpec = { ...given, imageDigest: image.digest, failoverSaid };
+    const spec = resolveSpec(
+      { ...given, failoverSaid },
+      image,
+      hasSandboxes(this.#cluster, this.#logVersion()),
+    );
     await this.#propose(command("containerCreated", { id, spec }), request);
     return { id };
   }

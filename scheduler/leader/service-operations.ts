@@ -7,6 +7,7 @@ import { GodwitError } from "../../proto/contract/error.ts";
 import { RolloutState, type Command, type Service } from "../../proto/gen/godwit/v1/log.ts";
 import { ServiceSpec } from "../../proto/gen/godwit/v1/service.ts";
 import { ContainerSpec } from "../../proto/gen/godwit/v1/spec.ts";
+import { resolveSpec } from "../model/resolve-spec.ts";
 import { checkServiceSpec } from "../model/service-check.ts";
 import { sameValue, templateChange } from "../model/service-policy.ts";
 import { command } from "../plan/command.ts";
@@ -17,7 +18,7 @@ import { isAvailable } from "../state/availability.ts";
 import type { Cluster } from "../state/cluster.ts";
 import type { Outcome } from "../state/rejection.ts";
 import { allow } from "./allow.ts";
-import { checkKnownToAll } from "./log-version-check.ts";
+import { checkKnownToAll, hasSandboxes } from "./log-version-check.ts";
 import { asRequested, isRequestDone } from "./request.ts";
 
 const changeKinds = (service: Service, before: ServiceSpec, after: ServiceSpec): ServiceChangeKind[] => {
@@ -66,7 +67,13 @@ export class ServiceOperations implements Services {
         "not-found",
         `there is no image ${given.template?.image ?? ""}, which the service ${given.name} needs: import it first ("godwit image import")`,
       );
-    const template = ContainerSpec.fromPartial({ ...given.template, imageDigest: image.digest });
+    const templateOf = (withSandbox: boolean): ContainerSpec =>
+      resolveSpec(ContainerSpec.fromPartial(given.template ?? {}), image, withSandbox);
+    const before = this.#cluster.state.services[given.name]?.spec?.template;
+    const asBefore = templateOf(before?.sandbox !== undefined);
+    // Containers are never replaced only because the cluster was upgraded since the file was last applied.
+    const isKept = before !== undefined && templateChange(before, asBefore) !== "rolling";
+    const template = isKept ? asBefore : templateOf(hasSandboxes(this.#cluster, this.#logVersion()));
     return ServiceSpec.fromPartial({ ...given, template });
   }
 

@@ -16,6 +16,7 @@ import { isLabelKey } from "../../proto/contract/node-labels.ts";
 import { limitsFault } from "./limits-check.ts";
 import { checkPlacementRules } from "./placement-check.ts";
 import { formatBytes } from "./quantity.ts";
+import { checkSandbox } from "./sandbox-check.ts";
 
 /** Largest encoded specification. It is part of a log entry, which must fit into a NATS message (1 MiB). */
 const MAX_SPEC_BYTES = 256 * 1024;
@@ -139,6 +140,7 @@ export const checkSpec = (spec: ContainerSpec): void => {
   const limits = spec.limits === undefined ? undefined : limitsFault(spec.limits);
   if (limits !== undefined) throw invalid(limits);
   checkPlacementRules(spec);
+  checkSandbox(spec);
   if (spec.hostname !== "" && (spec.hostname.length > MAX_HOST_NAME || !HOST_NAME.test(spec.hostname)))
     throw invalid(
       `${quoted(spec.hostname)} is not a valid host name: use 1 to ${MAX_HOST_NAME} letters, digits, dashes and dots, such as db.example.org`,

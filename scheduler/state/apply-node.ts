@@ -16,7 +16,7 @@ import { nodeInfoFault } from "../model/report-check.ts";
 import { keyCheck, sameKey } from "./node-key.ts";
 import { endDrain } from "./apply-drain.ts";
 import { endMovesOf } from "./apply-fence.ts";
-import { reindexNode, type Cluster } from "./cluster.ts";
+import { indexFeatures, reindexNode, type Cluster } from "./cluster.ts";
 import { touchNode, touchPeers } from "./touched.ts";
 import { forgetEvacuees } from "./evacuation.ts";
 import { isFenced } from "./failover.ts";
@@ -64,6 +64,7 @@ export const nodeJoined = (cluster: Cluster, { info, incarnation }: NodeJoined):
     // Forget what another machine, or this one before it was restarted, has reported about its fence.
     if (known.incarnation !== incarnation) Object.assign(known, { fenceMs: 0, fenceFault: "" });
     Object.assign(known, { info, incarnation });
+    indexFeatures(cluster, info.name);
     if (moved) touchPeers(cluster, info.name);
     touchNode(cluster, info.name);
     cluster.news.freed.add(info.name);

@@ -5,6 +5,7 @@
  * change, so no copy is needed to undo one, and the cost of a command does not grow with the number of containers.
  */
 
+import { Feature } from "../../proto/contract/sandbox.ts";
 import { CheckpointState, type Checkpoint } from "../../proto/gen/godwit/v1/checkpoint.ts";
 import type { Container, Migration, Service, State } from "../../proto/gen/godwit/v1/log.ts";
 import { MigrationState, State as StateMessage } from "../../proto/gen/godwit/v1/log.ts";
@@ -53,6 +54,8 @@ interface ClusterIndex {
   readonly moving: Set<string>;
   /** Ids of ended migrations, oldest end first (by time, then id). */
   readonly ended: string[];
+  /** Nodes whose agents are too old for ContainerSpec.sandbox. */
+  readonly nodesWithoutSandboxes: Set<string>;
   readonly draining: Set<string>;
   /** Nodes that are getting back what was evacuated from them. */
   readonly returning: Set<string>;
@@ -226,7 +229,15 @@ export const reindexNode = (cluster: Cluster, name: string, change: () => void):
   for (const container of containers) leave(cluster, container);
   change();
   cluster.altered.add(name);
+  indexFeatures(cluster, name);
   for (const container of containers) enter(cluster, container);
+};
+
+/** Call this when a node has joined, has described itself anew, or was removed. */
+export const indexFeatures = ({ index, state }: Cluster, name: string): void => {
+  if (state.nodes[name]?.info?.features.includes(Feature.sandbox) === false)
+    index.nodesWithoutSandboxes.add(name);
+  else index.nodesWithoutSandboxes.delete(name);
 };
 
 /**
@@ -338,6 +349,7 @@ export const clusterOf = (given: State, templates = new Templates()): Cluster =>
       removing: new Set(),
       moving: new Set(),
       ended: [],
+      nodesWithoutSandboxes: new Set(),
       draining: new Set(),
       returning: new Set(),
       imageUsers: new Map(),
@@ -370,6 +382,7 @@ export const clusterOf = (given: State, templates = new Templates()): Cluster =>
   ended.sort((a, b) => (before(a, b) ? -1 : 1));
   for (const migration of ended) cluster.index.ended.push(migration.id);
   for (const [name, node] of Object.entries(state.nodes)) {
+    indexFeatures(cluster, name);
     if (node.drain?.outcome === "") cluster.index.draining.add(name);
     if (node.return?.outcome === "") cluster.index.returning.add(name);
   }

@@ -87,6 +87,12 @@ export class CompactSpec implements ContainerSpec {
   get hostname(): ContainerSpec["hostname"] {
     return this.#template.spec.hostname;
   }
+  get sandbox(): ContainerSpec["sandbox"] {
+    return this.#template.spec.sandbox;
+  }
+  get keepEntrypoint(): ContainerSpec["keepEntrypoint"] {
+    return this.#template.spec.keepEntrypoint;
+  }
   get constraints(): ContainerSpec["constraints"] {
     return this.#template.spec.constraints;
   }

@@ -1,5 +1,6 @@
 /** Tells whether a running container can continue on another host without a restart. Pure functions. */
 
+import { Feature } from "../../proto/contract/sandbox.ts";
 import type { NodeInfo } from "../../proto/gen/godwit/v1/log.ts";
 import { someOf } from "../model/quantity.ts";
 
@@ -79,8 +80,25 @@ export const hostDifferences = (from: NodeInfo, to: NodeInfo): string[] => {
 export const missingFeatures = (needs: readonly string[], to: NodeInfo): string[] =>
   needs
     .filter((need) => !to.features.includes(need))
-    .map((need) =>
-      need === "ipv6"
-        ? `node ${to.name} has no IPv6, and a process has an IPv6 socket open: enable IPv6 there, or let the program listen only on IPv4`
-        : `the kernel of node ${to.name} lacks ${need}, which the container uses`,
+    .map(
+      (need) =>
+        `node ${to.name} ${LACKS.get(need) ?? `has a kernel without ${need}, which the container uses`}`,
     );
+
+const OTHER_CGROUPS = "has another version of cgroups than the container sees: move it with --mode cold";
+const LACKS: ReadonlyMap<string, string> = new Map([
+  [
+    "ipv6",
+    "has no IPv6, and a process has an IPv6 socket open: enable IPv6 there, or let the program listen only on IPv4",
+  ],
+  [
+    Feature.sandbox,
+    "runs an earlier version of Godwit than the container needs: upgrade it, and run deploy/setup.sh there",
+  ],
+  [
+    Feature.system,
+    "cannot run system containers: they need Linux 6.1, user namespaces and a mounted cgroup v2 hierarchy",
+  ],
+  [Feature.cgroupV1, OTHER_CGROUPS],
+  [Feature.cgroupV2, OTHER_CGROUPS],
+]);

@@ -98,6 +98,7 @@ const hostOf = (
     criuPath: "/simulated",
     criuVersion: "4.2",
     criuCorrections: undefined,
+    criuNamespaces: undefined,
     criuGuardian: undefined,
     socketsProgram: undefined,
     shim,

@@ -34,7 +34,8 @@ const containerFault = (cluster: SimCluster, container: Container): string | und
   }
   if (
     allocation.state === AllocationState.EXITED &&
-    !isRestarted(spec?.restart ?? "RESTART_POLICY_UNSPECIFIED", allocation.exitCode)
+    spec !== undefined &&
+    !isRestarted(spec, allocation.exitCode)
   )
     return running.length > 0 ? `${id} has ended and runs on ${where}` : undefined;
   if (running.length !== 1 || running[0]?.name !== allocation.node)

@@ -2,9 +2,8 @@
 
 import { readFileSync, writeFileSync } from "node:fs";
 
-import { listFolder } from "../../native/proc.ts";
+import { innerId, listFolder } from "../../native/proc.ts";
 import { affinityOf, setAffinityOf, setIoPriorityOf } from "../../native/scheduling.ts";
-import { innerId } from "./read-settings.ts";
 import { cpusHere, type ProcessSettings, settingsFile, type ThreadSettings } from "./settings.ts";
 
 /** Reads the settings that came with a dump. There are none from a host with an older version of Godwit. */

@@ -3,7 +3,7 @@
 import { writeFileSync } from "node:fs";
 
 import { longTurns } from "../../native/fair-turns.ts";
-import { listFolder, readText } from "../../native/proc.ts";
+import { innerId, listFolder, readText } from "../../native/proc.ts";
 import { affinityOf, ioPriorityOf } from "../../native/scheduling.ts";
 import { groupThreads, type ProcessSettings, settingsFile, type ThreadSettings } from "./settings.ts";
 
@@ -72,10 +72,4 @@ function settingsOf(tid: number, usualCpus: string | undefined): ThreadSettings 
     // Realtime threads have no timer slack.
     ...(timerSlackNs === DEFAULT_SLACK_NS || timerSlackNs === 0 ? {} : { timerSlackNs }),
   };
-}
-
-/** Returns a thread's number inside its container, or 0 when it is in none. */
-export function innerId(pid: number, tid: number): number {
-  const status = readText(`/proc/${pid}/task/${tid}/status`);
-  return Number(/^NSpid:\t\d+\t.*?(\d+)$/m.exec(status)?.[1] ?? 0);
 }

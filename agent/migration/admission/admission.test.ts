@@ -32,7 +32,7 @@ beforeEach(() => {
   paths = containerPaths({ stateDir: folder, dataDir: folder } as AgentConfig, "c1");
   for (const place of [paths.bundle, paths.rootfs, paths.dev, paths.shm])
     mkdirSync(place, { recursive: true });
-  writeFileSync(`${paths.bundle}/config.json`, JSON.stringify(usualConfig()));
+  writeFileSync(`${paths.bundle}/config.json`, JSON.stringify(usualConfig(paths)));
   cpSync(`${import.meta.dirname}/fixture/redis`, paths.images, { recursive: true });
 });
 afterEach(() => rmSync(folder, { recursive: true }));
@@ -51,7 +51,7 @@ test("a dump is accepted, and its mounts over /proc are adapted to this host's k
     imageEntries(readFileSync(`${paths.images}/mountpoints-13.img`), 0x5556_3928),
     (message) => readMessage(MountEntry, message).path ?? "",
   );
-  const { linux } = usualConfig();
+  const { linux } = usualConfig(paths);
   const covered = [...linux.maskedPaths, ...linux.readonlyPaths].filter((path) => existsSync(path));
   expect(mounts.filter((path) => path.startsWith("/proc/")).toSorted()).toEqual(covered.toSorted());
 });

@@ -58,9 +58,11 @@ export class Admission {
     return new Admission(paths, rules, isBeyondKnownCriu(criuVersion));
   }
 
-  /** Mount points in the container at which this host mounts something of its own. */
-  get provided(): readonly string[] {
-    return [...this.#rules.mounts].flatMap(([path, { type }]) => (type === undefined ? [path] : []));
+  /** Lists the mounts that this host provides. A masked file is covered with /dev/null. */
+  get provided(): readonly { readonly path: string; readonly source: string }[] {
+    return [...this.#rules.mounts].flatMap(([path, { source = "/dev/null", type }]) =>
+      type === undefined ? [{ path, source }] : [],
+    );
   }
 
   /**
@@ -110,14 +112,11 @@ export class Admission {
 
   /** @param isMountPoint whether to look beneath a mount at this path instead of into it */
   #lookAt(path: string, isMountPoint: boolean): FileFacts | undefined {
-    const { dev, rootfs, shm } = this.#paths;
-    const isBelow = (mount: string): boolean =>
-      path.startsWith(`${mount}/`) || (path === mount && !isMountPoint);
-    const place = isBelow("/dev/shm")
-      ? `${shm}${path.slice("/dev/shm".length)}`
-      : isBelow("/dev")
-        ? `${dev}${path.slice("/dev".length)}`
-        : `${rootfs}${path}`;
+    let place = `${this.#paths.rootfs}${path}`;
+    // Parents come first, so the innermost mount wins.
+    for (const [mount, { source }] of this.#rules.mounts)
+      if (source !== undefined && (path.startsWith(`${mount}/`) || (path === mount && !isMountPoint)))
+        place = `${source}${path.slice(mount.length)}`;
     const found = lstatSync(Buffer.from(place, "latin1"), { bigint: true, throwIfNoEntry: false });
     return found === undefined
       ? undefined

@@ -26,7 +26,7 @@ export function checkImage(
   { lookAt, lookBelow, networkKey }: Surroundings,
 ): void {
   const alive = checkTasks(image, rules);
-  const own = checkNamespaces(image, alive, networkKey);
+  const own = checkNamespaces(image, alive, networkKey, rules.hasUserNamespace);
   checkMounts(image.mountpoints, own.mnt, rules.mounts);
   checkMountPoints(rules, lookBelow);
   checkMemory(image, alive);

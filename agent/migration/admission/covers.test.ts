@@ -11,9 +11,11 @@ import { readMessage } from "./strict-message.ts";
 const FILE = readFileSync(`${import.meta.dirname}/fixture/redis/mountpoints-13.img`);
 const rules = hostRules(
   {
-    process: { capabilities: { bounding: [] } },
-    mounts: [{ destination: "/proc", type: "proc" }],
+    process: { capabilities: { bounding: [] }, noNewPrivileges: true },
+    root: { readonly: false },
+    mounts: [{ destination: "/proc", type: "proc", source: "proc" }],
     linux: {
+      namespaces: [],
       maskedPaths: ["/proc/keys", "/proc/timer_list", "/proc/latency_stats"],
       readonlyPaths: ["/proc/acpi", "/proc/bus", "/proc/fs", "/proc/irq", "/proc/scsi", "/proc/sys"],
     },

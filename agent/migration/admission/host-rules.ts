@@ -1,14 +1,25 @@
 /** Derives what a container of this host is allowed from the configuration that the host's own runc gets. Pure. */
 
+import { CAPABILITIES } from "../../../proto/contract/sandbox.ts";
+
 /** The parts of an OCI configuration that are compared with a dump. */
 export interface RuntimeConfig {
-  readonly process: { readonly capabilities: { readonly bounding: readonly string[] } };
+  readonly process: {
+    readonly capabilities: { readonly bounding: readonly string[] };
+    readonly noNewPrivileges: boolean;
+  };
+  readonly root: { readonly readonly: boolean };
   readonly mounts: readonly {
     readonly destination: string;
     readonly type: string;
+    readonly source: string;
     readonly options?: readonly string[];
   }[];
-  readonly linux: { readonly maskedPaths: readonly string[]; readonly readonlyPaths: readonly string[] };
+  readonly linux: {
+    readonly namespaces: readonly { readonly type: string }[];
+    readonly maskedPaths: readonly string[];
+    readonly readonlyPaths: readonly string[];
+  };
 }
 
 export interface MountRule {
@@ -16,6 +27,8 @@ export interface MountRule {
   readonly type: number | undefined;
   /** The folder of that file system that is mounted. */
   readonly root: string;
+  /** The host's folder, if one is bound there. */
+  readonly source?: string;
   /** Flags of mount(2), all of which must be set. */
   readonly flags: number;
 }
@@ -23,6 +36,9 @@ export interface MountRule {
 export interface HostRules {
   /** The bounding set, by the kernel's numbers for capabilities. */
   readonly capabilities: ReadonlySet<number>;
+  readonly noNewPrivileges: boolean;
+  /** Whether it is a system container, whose capabilities are harmless only inside its user namespace. */
+  readonly hasUserNamespace: boolean;
   /** Mounts by their path in the container. It has these and no others. */
   readonly mounts: ReadonlyMap<string, MountRule>;
   /** Paths that must be covered if the kernel has them. */
@@ -38,42 +54,38 @@ export interface HostRules {
   readonly limits: { readonly nice: number; readonly realtime: number };
 }
 
-/** Names of capabilities in the order of their numbers (linux/capability.h). */
-const CAPABILITIES = [
-  "CHOWN", "DAC_OVERRIDE", "DAC_READ_SEARCH", "FOWNER", "FSETID", "KILL", "SETGID", "SETUID", "SETPCAP",
-  "LINUX_IMMUTABLE", "NET_BIND_SERVICE", "NET_BROADCAST", "NET_ADMIN", "NET_RAW", "IPC_LOCK", "IPC_OWNER",
-  "SYS_MODULE", "SYS_RAWIO", "SYS_CHROOT", "SYS_PTRACE", "SYS_PACCT", "SYS_ADMIN", "SYS_BOOT", "SYS_NICE",
-  "SYS_RESOURCE", "SYS_TIME", "SYS_TTY_CONFIG", "MKNOD", "LEASE", "AUDIT_WRITE", "AUDIT_CONTROL", "SETFCAP",
-  "MAC_OVERRIDE", "MAC_ADMIN", "SYSLOG", "WAKE_ALARM", "BLOCK_SUSPEND", "AUDIT_READ", "PERFMON", "BPF",
-  "CHECKPOINT_RESTORE",
-]; // prettier-ignore
-
 export const capabilityName = (number: number): string => `CAP_${CAPABILITIES[number] ?? number}`;
 
 /** CRIU's numbers for types of file systems (images/mnt.proto). */
 const TYPES: Readonly<Record<string, number>> = { proc: 1, sysfs: 2, devpts: 6, mqueue: 14 };
 /** CRIU's number for the container's root: an overlay of its OCI image and of the files that it has written. */
 const OVERLAY = 17;
-const FLAGS: Readonly<Record<string, number>> = { ro: 1, nosuid: 2, nodev: 4, noexec: 8 };
+const READ_ONLY = 1;
+const FLAGS: Readonly<Record<string, number>> = { ro: READ_ONLY, nosuid: 2, nodev: 4, noexec: 8 };
 const PROC = "/proc";
 
 export function hostRules(
-  { linux, mounts, process }: RuntimeConfig,
+  { linux, mounts, process, root }: RuntimeConfig,
   rest: Pick<HostRules, "ioUring" | "label" | "limits">,
 ): HostRules {
   const { maskedPaths, readonlyPaths } = linux;
-  const rules = new Map<string, MountRule>([["/", { type: OVERLAY, root: "/", flags: 0 }]]);
-  for (const { destination, options = [], type } of mounts)
+  const rules = new Map<string, MountRule>([
+    ["/", { type: OVERLAY, root: "/", flags: root.readonly ? READ_ONLY : 0 }],
+  ]);
+  for (const { destination, options = [], source, type } of mounts)
     rules.set(destination, {
       type: TYPES[type],
+      ...(type === "bind" ? { source } : {}),
       root: "/",
       flags: options.reduce((sum, option) => sum | (FLAGS[option] ?? 0), 0),
     });
   for (const path of readonlyPaths)
-    rules.set(path, { type: TYPES["proc"], root: path.slice(PROC.length), flags: FLAGS["ro"] ?? 0 });
+    rules.set(path, { type: TYPES["proc"], root: path.slice(PROC.length), flags: READ_ONLY });
   for (const path of maskedPaths) rules.set(path, { type: undefined, root: "/", flags: 0 });
   return {
     capabilities: new Set(process.capabilities.bounding.map((name) => CAPABILITIES.indexOf(name.slice(4)))),
+    noNewPrivileges: process.noNewPrivileges,
+    hasUserNamespace: linux.namespaces.some(({ type }) => type === "user"),
     mounts: rules,
     covers: [...readonlyPaths, ...maskedPaths],
     ...rest,

@@ -8,6 +8,7 @@ import {
   FileDescriptor,
   Folders,
   HostName,
+  IdMaps,
   Inventory,
   IpcSettings,
   KernelIds,
@@ -55,6 +56,7 @@ const KINDS = {
   seccomp: one(0x6441_3049, SeccompFilters),
   timens: one(0x4311_4433, Clocks),
   "tty-info": many(0x5945_3036, Terminal),
+  userns: one(0x5547_4906, IdMaps),
   utsns: one(0x5447_3203, HostName),
 } satisfies Record<string, Kind<unknown>>;
 type Kinds = typeof KINDS;

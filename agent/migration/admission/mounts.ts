@@ -39,7 +39,12 @@ export function checkMounts(
 /** Refuses symbolic links in place of mount points. CRIU would follow them and mount over a folder of the host. */
 export function checkMountPoints({ covers, mounts }: HostRules, lookAt: LookAt): void {
   for (const path of mounts.keys())
-    if (!covers.includes(path) && lookAt(path)?.isLink === true) refuse(`'${path}' is a symbolic link`);
+    for (
+      let part = covers.includes(path) ? "" : path;
+      part !== "";
+      part = part.slice(0, part.lastIndexOf("/"))
+    )
+      if (lookAt(part)?.isLink === true) refuse(`'${part}' is a symbolic link`);
 }
 
 function checkMount(mount: MountEntry, path: string, rule: MountRule): void {

@@ -23,7 +23,12 @@ const LOCKS_NOTHING = 2;
  * @param alive processes that have not ended
  * @param networkKey name by which CRIU is given the container's network namespace
  */
-export function checkNamespaces(image: Image, alive: ReadonlySet<number>, networkKey: string): KernelIds {
+export function checkNamespaces(
+  image: Image,
+  alive: ReadonlySet<number>,
+  networkKey: string,
+  hasUserNamespace: boolean,
+): KernelIds {
   const first = image.pstree.get("")?.[0];
   if (first?.pid !== INIT || first.parent !== 0 || !alive.has(INIT))
     refuse("its first process does not have pid 1 or has ended");
@@ -31,12 +36,12 @@ export function checkNamespaces(image: Image, alive: ReadonlySet<number>, networ
     image.ids.get(String(pid))?.[0] ?? refuse(`the namespaces of process ${pid} are missing`);
   const own = idsOf(INIT);
   const host = hostIds(image.inventory);
-  for (const name of OWN)
+  for (const name of hasUserNamespace ? ([...OWN, "user"] as const) : OWN)
     if ((own[name] ?? 0) === 0 || own[name] === host[name])
       refuse(`it would share the host's ${name} namespace`);
   // The container may have its own cgroup and time namespaces: these would only hide or shift something. A
-  // user namespace of its own is refused, because nothing in it would be mapped to the host's users.
-  if (own.user !== host.user) refuse("it has a user namespace of its own");
+  // user namespace is refused unless this host has prepared one, because the dump would choose its users.
+  if (!hasUserNamespace && own.user !== host.user) refuse("it has a user namespace of its own");
   for (const pid of alive) {
     const ids = idsOf(pid);
     const other = ALL.find((name) => ids[name] !== own[name]);

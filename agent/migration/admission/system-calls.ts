@@ -5,7 +5,10 @@
  * version on may be added here only when no container from an earlier version can exist any more. Pure.
  */
 
+import type { HostRules } from "./host-rules.ts";
 import { type Call, SeccompProgram } from "./seccomp-program.ts";
+
+type Exceptions = Pick<HostRules, "hasUserNamespace" | "ioUring">;
 
 const X86_64 = 0xc000_003e;
 const I386 = 0x4000_0003;
@@ -40,7 +43,6 @@ const FORBIDDEN_CALLS: Readonly<Record<string, Numbers>> = {
   mount_setattr: [442, 442, 442],
   move_mount: [429, 429, 429],
   move_pages: [279, 317, 533],
-  name_to_handle_at: [303, 341, 303],
   nfsservctl: [180, 169, undefined],
   open_by_handle_at: [304, 342, 304],
   open_tree: [428, 428, 428],
@@ -51,7 +53,6 @@ const FORBIDDEN_CALLS: Readonly<Record<string, Numbers>> = {
   query_module: [178, 167, undefined],
   quotactl: [179, 131, 179],
   quotactl_fd: [443, 443, 443],
-  reboot: [169, 88, 169],
   request_key: [249, 287, 249],
   setns: [308, 346, 308],
   settimeofday: [164, 79, 164],
@@ -80,6 +81,9 @@ const CURES = {
   io_uring_register: [427, 427, 427],
 } as const;
 
+/** Only system containers may make these calls. */
+const GUEST_CALLS = { name_to_handle_at: [303, 341, 303], reboot: [169, 88, 169] } as const;
+
 const CLONE: Numbers = [56, 120, 56];
 /** Flags for new namespaces: CLONE_NEWNS, NEWCGROUP, NEWUTS, NEWIPC, NEWUSER, NEWPID and NEWNET (linux/sched.h). */
 const NEW_NAMESPACES = [0x2_0000, 0x200_0000, 0x400_0000, 0x800_0000, 0x1000_0000, 0x2000_0000, 0x4000_0000];
@@ -96,9 +100,14 @@ function callsOf([x64, i386, x32]: Numbers): Call[] {
  * Returns the first call that the filter allows and that a container may not make. Undefined means that the
  * filter is strict enough.
  */
-function missingIn(filter: Uint8Array, { ioUring }: { readonly ioUring: boolean }): string | undefined {
+function missingIn(filter: Uint8Array, { hasUserNamespace, ioUring }: Exceptions): string | undefined {
   const program = new SeccompProgram(filter);
-  for (const [name, numbers] of Object.entries({ ...FORBIDDEN_CALLS, ...(ioUring ? {} : CURES) }))
+  const forbidden = {
+    ...FORBIDDEN_CALLS,
+    ...(ioUring ? {} : CURES),
+    ...(hasUserNamespace ? {} : GUEST_CALLS),
+  };
+  for (const [name, numbers] of Object.entries(forbidden))
     if (!callsOf(numbers).every((call) => program.denies(call))) return name;
   const clones = callsOf(CLONE).flatMap((call) => NEW_NAMESPACES.map((flags) => ({ ...call, flags })));
   return clones.every((call) => program.denies(call)) ? undefined : "clone with new namespaces";
@@ -108,8 +117,8 @@ function missingIn(filter: Uint8Array, { ioUring }: { readonly ioUring: boolean 
 const known = new Map<string, boolean>();
 const MOST_KNOWN = 64;
 
-export function isStrict(program: Uint8Array, options: { readonly ioUring: boolean }): boolean {
-  const key = `${options.ioUring}${Buffer.from(program).toString("latin1")}`;
+export function isStrict(program: Uint8Array, options: Exceptions): boolean {
+  const key = `${options.hasUserNamespace}${options.ioUring}${Buffer.from(program).toString("latin1")}`;
   const before = known.get(key);
   if (before !== undefined) return before;
   const found = missingIn(program, options) === undefined;

@@ -58,13 +58,17 @@ function checkThread({ thread }: Core, tid: number, rules: HostRules): void {
     refuse(`thread ${tid} has realtime priority, which containers may not have`);
 }
 
-function checkCredentials(credentials: Credentials, tid: number, { capabilities, label }: HostRules): void {
+function checkCredentials(
+  credentials: Credentials,
+  tid: number,
+  { capabilities, label, noNewPrivileges }: HostRules,
+): void {
   const { ambient, bounding, effective, inheritable, permitted } = credentials;
   for (const set of [bounding, permitted, effective, inheritable, ambient])
     for (const number of numbersIn(set))
       if (!capabilities.has(number))
         refuse(`thread ${tid} has ${capabilityName(number)}, which containers do not have`);
-  if (credentials.noNewPrivileges !== 1)
+  if (noNewPrivileges && credentials.noNewPrivileges !== 1)
     refuse(`thread ${tid} could get new privileges (no_new_privs is not set)`);
   // On a host where containers have no label, any label is accepted, because it can only restrict a process
   // further. Some programs get one because of their path.

@@ -2,6 +2,7 @@
  * Copies a container's files and its log: all of them while it runs, and what has changed since while it is frozen.
  */
 
+import type { ContainerRecord } from "../../model/record.ts";
 import type { ContainerRuntime } from "../../runtime/container/runtime.ts";
 import type { Copied } from "./copied.ts";
 import { sendLog } from "./log-copy.ts";
@@ -22,7 +23,7 @@ export class FilesCopy {
    * @param isBuiltUpon whether a later copy will build upon this one, and so need `states`
    */
   constructor(
-    runtime: ContainerRuntime,
+    { record, runtime }: { readonly record: ContainerRecord; readonly runtime: ContainerRuntime },
     writer: RecordWriter,
     base: Pick<Copied, "trees" | "logOffset"> | undefined,
     isBuiltUpon: boolean,
@@ -30,7 +31,7 @@ export class FilesCopy {
     this.#runtime = runtime;
     this.#writer = writer;
     this.#logSent = base?.logOffset ?? 0;
-    this.#trees = treesOf(runtime.paths).map(
+    this.#trees = treesOf(record.spec, runtime.paths).map(
       (tree) => new TreeCopy(tree, writer, base?.trees.get(tree.name), isBuiltUpon),
     );
   }

@@ -13,7 +13,7 @@ import { scanLayer } from "../../runtime/layer/scan.ts";
 import type { EntryStamp } from "../../runtime/layer/stamp.ts";
 import type { RecordWriter } from "./record-writer.ts";
 
-/** A tree of files that moves with a container: its writable layer, or what is in its /dev and /dev/shm. */
+/** A tree of files that moves with a container: its writable layer, or one of its file systems in memory. */
 export interface Tree {
   /** Name of the tree in the stream; "" is the writable layer. */
   readonly name: string;

@@ -1,13 +1,14 @@
 /** Lists the trees of files that move with a container. */
 
-import { DEV_MOUNTS, devMountFolder } from "../../runtime/container/dev-mounts.ts";
+import type { ContainerSpec } from "../../../proto/gen/godwit/v1/spec.ts";
+import { memoryMountsOf } from "../../runtime/container/memory-mounts.ts";
 import type { ContainerPaths } from "../../runtime/container/paths.ts";
 import type { Tree } from "./tree-copy.ts";
 
-export function treesOf(paths: ContainerPaths): Tree[] {
-  const mounts = DEV_MOUNTS.map(({ name, destination }) => ({
+export function treesOf(spec: ContainerSpec, paths: ContainerPaths): Tree[] {
+  const mounts = memoryMountsOf(spec, paths).map(({ name, destination, folder }) => ({
     name,
-    folder: devMountFolder(paths, name),
+    folder,
     place: destination.slice(1),
   }));
   return [{ name: "", folder: paths.upper, place: "" }, ...mounts];

@@ -2,9 +2,10 @@
 
 import { statSync } from "node:fs";
 
+import { Feature } from "../../../proto/contract/sandbox.ts";
 import type { Blocker } from "../../../proto/gen/godwit/v1/spec.ts";
 import { longTurns } from "../../native/fair-turns.ts";
-import { MASKED_PATHS, READONLY_PATHS } from "../../runtime/container/bundle.ts";
+import { CGROUP_MOUNT, MASKED_PATHS, READONLY_PATHS } from "../../runtime/container/bundle.ts";
 import { GHOST_LIMIT_BYTES } from "../../criu/criu.ts";
 import { readMappings } from "../../memory/mappings.ts";
 import { MOST_RESERVED_BYTES } from "../../memory/pagemap-read.ts";
@@ -52,7 +53,8 @@ const MAX_DESCRIPTORS = 20_000;
 const MAX_MAPS = 64;
 
 const NAMESPACES = ["user", "mnt", "pid", "net", "ipc", "uts", "time"] as const;
-const MASKED = new Set([...MASKED_PATHS, ...READONLY_PATHS]);
+/** Every host mounts something of its own at these places. */
+const MASKED = new Set([...MASKED_PATHS, ...READONLY_PATHS, CGROUP_MOUNT]);
 
 /**
  * Inspects a container's processes. What they open afterwards is not seen.
@@ -89,7 +91,7 @@ export async function inspect(
   }
   return {
     blockers: look.found,
-    needs: usesIpv6 ? ["ipv6"] : [],
+    needs: [...look.needs, ...(usesIpv6 ? ["ipv6"] : [])],
     backlog: waiting,
     partial: look.isFull || members.length > MAX_PROCESSES,
   };
@@ -121,6 +123,7 @@ async function own(
 class Look {
   readonly found: Blocker[] = [];
   readonly watches: Watch[] = [];
+  readonly needs = new Set<string>();
   readonly #initPid: number;
   readonly #namespaces: readonly string[];
   readonly #devices: ReadonlySet<number>;
@@ -148,8 +151,13 @@ class Look {
   }
 
   mounts(): void {
-    for (const mount of parseMountinfo(readText(`/proc/${this.#initPid}/mountinfo`)))
+    // A system container sees the same kind of cgroups on every host.
+    const isGuest = !this.#namespaces.includes(readLink("/proc/self/ns/user"));
+    for (const mount of parseMountinfo(readText(`/proc/${this.#initPid}/mountinfo`))) {
       this.add(mountBlocker(mount, MASKED));
+      if (mount.mountPoint === CGROUP_MOUNT && !isGuest)
+        this.needs.add(mount.fileSystem === "cgroup2" ? Feature.cgroupV2 : Feature.cgroupV1);
+    }
   }
 
   /** Inspects one process. Other work can get its turn at each step. */

@@ -145,12 +145,12 @@ export function deviceBlocker(who: string, file: DeviceFile): Blocker | undefine
 }
 
 /** File systems that Godwit's containers have of their own. */
-const OWN_FILE_SYSTEMS = new Set(["proc", "sysfs", "tmpfs", "devpts", "mqueue"]);
+const OWN_FILE_SYSTEMS = new Set(["sysfs", "tmpfs", "devpts", "mqueue"]);
 
 export function mountBlocker(mount: Mount, masked: ReadonlySet<string>): Blocker | undefined {
   if (mount.mountPoint === "/" || masked.has(mount.mountPoint)) return undefined;
-  if (OWN_FILE_SYSTEMS.has(mount.fileSystem) && (mount.root === "/" || mount.fileSystem === "proc"))
-    return undefined;
+  if (mount.fileSystem === "proc" || mount.fileSystem === "cgroup") return undefined;
+  if (OWN_FILE_SYSTEMS.has(mount.fileSystem) && mount.root === "/") return undefined;
   return blocker(
     "mount",
     `${mount.mountPoint} is mounted from the host (${mount.fileSystem})`,

@@ -94,6 +94,7 @@ export async function rehearseDump(inputs: RehearsalInputs): Promise<void> {
     await freezeAtRest(runtime, init.pid, { plug, stragglers }, signal);
     deadline.set(inputs.limitMs, `the dump took longer than ${Math.round(inputs.limitMs)} ms`);
     await dumpWithoutMemory(inputs, {
+      spec: before.spec,
       initPid: init.pid,
       link: { plug, stragglers },
       waitingDump,
@@ -138,6 +139,7 @@ async function refusalElsewhere(
 }
 
 interface FrozenOptions {
+  readonly spec: ContainerRecord["spec"];
   readonly initPid: number;
   readonly link: { readonly plug: NetworkPlug; readonly stragglers: Stragglers };
   readonly waitingDump: PreparedDump;
@@ -146,7 +148,7 @@ interface FrozenOptions {
 
 async function dumpWithoutMemory(
   { host, runtime }: RehearsalInputs,
-  { initPid, link, signal, waitingDump }: FrozenOptions,
+  { initPid, link, signal, spec, waitingDump }: FrozenOptions,
 ): Promise<void> {
   const { pageSocket, session } = waitingDump;
   runFirst(session.pid);
@@ -160,7 +162,7 @@ async function dumpWithoutMemory(
   const hang = endWhenHanging(waitingDump, host, signal);
   try {
     await dump({
-      ...dumpOptionsOf(runtime, initPid),
+      ...dumpOptionsOf(runtime, spec, initPid),
       session,
       pageSocketIndex: 0,
       tracked: isTracked,

@@ -56,7 +56,7 @@ export async function copyThrough(
             pids: () => runtime.cgroup.processes(),
           }),
         );
-  const files = new FilesCopy(runtime, writer, chain?.base, chain !== undefined);
+  const files = new FilesCopy(inputs, writer, chain?.base, chain !== undefined);
   await files.sendAll(signal);
   await sender.drain();
   const isOffered = sender.offersPages && order.mode !== MigrationMode.POSTCOPY;

@@ -2,13 +2,15 @@
 
 import { statSync } from "node:fs";
 
+import type { ContainerSpec } from "../../../proto/gen/godwit/v1/spec.ts";
 import type { DumpInputs } from "../../criu/criu.ts";
 import { MASKED_PATHS } from "../../runtime/container/bundle.ts";
-import { DEV_MOUNTS } from "../../runtime/container/dev-mounts.ts";
+import { providedMountsOf } from "../../runtime/container/provided-mounts.ts";
 import type { ContainerRuntime } from "../../runtime/container/runtime.ts";
 
 export const dumpOptionsOf = (
   runtime: ContainerRuntime,
+  spec: ContainerSpec,
   initPid: number,
 ): Pick<
   DumpInputs,
@@ -19,13 +21,13 @@ export const dumpOptionsOf = (
   imagesDir: runtime.paths.images,
   freezerPath: runtime.cgroup.freezerPath,
   netnsInode: statSync(runtime.attachment.namespacePath).ino,
-  externalMounts: providedIn(initPid),
+  externalMounts: providedIn(runtime, spec, initPid),
 });
 
-/** Mounts that the target makes itself: /dev, /dev/shm, and those of the masked files that this kernel has. */
-export function providedIn(initPid: number): string[] {
+/** Lists the mounts that the target makes itself: its own folders, and covers for the masked files of this kernel. */
+export function providedIn(runtime: ContainerRuntime, spec: ContainerSpec, initPid: number): string[] {
   const masked = MASKED_PATHS.filter(
     (path) => statSync(`/proc/${initPid}/root${path}`, { throwIfNoEntry: false }) !== undefined,
   );
-  return [...DEV_MOUNTS.map(({ destination }) => destination), ...masked];
+  return [...providedMountsOf(spec, runtime).map(({ destination }) => destination), ...masked];
 }

@@ -13,12 +13,15 @@ import { dump } from "../../criu/criu.ts";
 import { keepTimersGoing } from "../../criu/dump-files/files-image.ts";
 import { pageServerHeader } from "../../criu/page-server.ts";
 import { makeParentImage } from "../../criu/dump-files/parent-image.ts";
+import { openPinnedPrograms } from "../../criu/dump-files/pinned-programs.ts";
 import { noteWatchedFiles } from "../../criu/dump-files/watched-files.ts";
+import { isGuest } from "../../model/guest.ts";
 import { sharesLittle } from "../../model/move-costs.ts";
 import type { RecordStatus } from "../../model/record.ts";
 import { PAGE_BYTES } from "../../model/page-size.ts";
 import { runFirst } from "../../native/scheduling.ts";
 import { shutdownSocket } from "../../native/sockets.ts";
+import { saveCgroups } from "../../runtime/guest/cgroups.ts";
 import { noteCutOff } from "../../runtime/network/cut-off.ts";
 import type { NetworkPlug } from "../../runtime/network/plug.ts";
 import type { Stragglers } from "../../runtime/network/stragglers.ts";
@@ -167,7 +170,7 @@ export class FrozenCopy {
     settings.catch(() => undefined); // awaited there, too
     try {
       await dump({
-        ...dumpOptionsOf(runtime, init.pid),
+        ...dumpOptionsOf(runtime, inputs.record.spec, init.pid),
         session,
         pageSocketIndex: 0,
         tracked: isTracked,
@@ -221,6 +224,7 @@ export class FrozenCopy {
     await files.sendChange(signal);
     const log = await files.sendLog();
     await settings;
+    if (isGuest(inputs.record.spec)) completeGuestDump(runtime);
     correctTimers(`${runtime.paths.images}/files.img`);
     await writer.writeFiles(runtime.paths.images, await listDumpFiles(runtime.paths.images));
     const description = this.#describe({ memoryBytes, ownMemoryBytes, log, partial });
@@ -258,7 +262,7 @@ export class FrozenCopy {
       criuVersion: host.criuVersion,
       stdoutPipe: output.stdout,
       stderrPipe: output.stderr,
-      externalMounts: providedIn(pid),
+      externalMounts: providedIn(runtime, record.spec, pid),
       memoryBytes,
       ownMemoryBytes,
       watchedFiles: runtime.watchedPaths.count,
@@ -286,4 +290,10 @@ interface Described {
 function correctTimers(filesImage: string): void {
   const image = readFileSync(filesImage);
   if (keepTimersGoing(image) > 0) writeFileSync(filesImage, image);
+}
+
+function completeGuestDump({ cgroup, paths }: OutgoingMove["runtime"]): void {
+  const filesImage = `${paths.images}/files.img`;
+  writeFileSync(filesImage, openPinnedPrograms(readFileSync(filesImage)));
+  saveCgroups(cgroup.v2Folder, paths.images);
 }

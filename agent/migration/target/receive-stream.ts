@@ -55,7 +55,7 @@ export async function receiveStream(
   let isStill = false;
   using log = new LogImport(runtime.paths.log, record.spec.limits?.logBytes || undefined);
   using pages = new PageStore(runtime.paths.images, cached);
-  const folders = new Map(treesOf(runtime.paths).map(({ name, folder }) => [name, folder]));
+  const folders = new Map(treesOf(record.spec, runtime.paths).map(({ name, folder }) => [name, folder]));
   const folderOf = (name: string): string => {
     // It is too late for files: the folders are being mounted already.
     if (files > 0) throw new GodwitError("corrupt", "the container's files arrived after its dump");

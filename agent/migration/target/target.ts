@@ -13,9 +13,12 @@ import { CriuSession } from "../../criu/criu-session.ts";
 import { endFilling, filled, forgetFilling, isUnfinished, LazyPages } from "../../pager/lazy-pages.ts";
 import { planFile, writePlan } from "../../criu/restore-plan.ts";
 import { contentsOf } from "../forecast/contents.ts";
-import { DEV_MOUNTS, devMountFolder, dropDevMounts } from "../../runtime/container/dev-mounts.ts";
+import { dropMemoryMounts } from "../../runtime/container/memory-mounts.ts";
 import { OutputPipes } from "../../runtime/container/output-pipes.ts";
-import type { ContainerPaths } from "../../runtime/container/paths.ts";
+import { restoreCgroups } from "../../runtime/guest/cgroups.ts";
+import { checkInside } from "../../runtime/guest/namespaces.ts";
+import { shareDump } from "../../runtime/guest/staging.ts";
+import { isGuest } from "../../model/guest.ts";
 import type { ContainerRuntime } from "../../runtime/container/runtime.ts";
 import type { AgentContext } from "../../agent-context.ts";
 import { learnArrival } from "../../model/move-costs.ts";
@@ -61,7 +64,7 @@ export async function beginReceiving({ migrationId, runtime, setStatus }: Target
   setStatus({ kind: "restoring", migrationId, stage: "receiving" });
   await mkdir(runtime.paths.upper, { recursive: true });
   // An earlier attempt may have left files in them. This one begins with empty ones.
-  await dropDevMounts(runtime.paths);
+  await dropMemoryMounts(runtime.paths);
   await makeDumpFolder(runtime.paths.images);
 }
 
@@ -241,23 +244,27 @@ export class RestorePlace implements AsyncDisposable {
     await holdClosings(runtime.attachment);
     // CRIU's own processes start in the container's cgroups, where its limits would slow them down.
     runtime.cgroup.liftLimits();
-    const netns = openSync(runtime.attachment.namespacePath, "r");
-    try {
-      const session = await CriuSession.start({
-        criuPath: host.criuPath,
-        inherit: [netns, pipes.writeStdout, pipes.writeStderr],
-        correctionsLibrary: host.criuCorrections,
-        planFile: planFile(runtime.paths.images),
-        cgroupProcs: runtime.cgroup.procsFiles,
-        // When the lease ends, these processes are frozen too. By the time it is renewed, the cluster may
-        // have gone on without this host, so they must be killed then.
-        killedIn: host.cgroups.ownFreezerProcs,
-      });
-      opened.move();
-      return new RestorePlace(session, pipes, placeholderPid, admission);
-    } finally {
-      closeSync(netns);
-    }
+    using lent = new DisposableStack();
+    const lend = (path: string): number => lent.adopt(openSync(path, "r"), closeSync);
+    const inherit = [lend(runtime.attachment.namespacePath), pipes.writeStdout, pipes.writeStderr];
+    const guest = isGuest(record.spec)
+      ? { userNamespace: runtime.paths.userNamespace, faultDeviceIndex: inherit.length }
+      : undefined;
+    if (guest !== undefined) inherit.push(lend("/dev/userfaultfd"));
+    const session = await CriuSession.start({
+      criuPath: host.criuPath,
+      inherit,
+      correctionsLibrary: host.criuCorrections,
+      namespacesLibrary: record.spec.sandbox === undefined ? undefined : host.criuNamespaces,
+      guest,
+      planFile: planFile(runtime.paths.images),
+      cgroupProcs: runtime.cgroup.procsFiles,
+      // When the lease ends, these processes are frozen too. By the time it is renewed, the cluster may
+      // have gone on without this host, so they must be killed then.
+      killedIn: host.cgroups.ownFreezerProcs,
+    });
+    opened.move();
+    return new RestorePlace(session, pipes, placeholderPid, admission);
   }
 
   async restore(
@@ -268,11 +275,15 @@ export class RestorePlace implements AsyncDisposable {
     const { host, runtime, record, migrationId, progress } = inputs;
     if (isMounted !== true) await runtime.mountRootfs(record, inputs.signal);
     this.#admission.admit(description, EXTERNAL_NETNS);
+    const enterCgroups = isGuest(record.spec)
+      ? restoreCgroups(runtime.cgroup.v2Folder, runtime.paths.images)
+      : undefined;
     const plug = await runtime.plug(record);
     await filling;
     const settings = settingsIn(runtime.paths.images);
     if (host.criuCorrections !== undefined)
       writePlan(runtime.paths.images, personalitiesOf(settings), exitCodesOf(settings));
+    if (isGuest(record.spec)) shareDump(runtime.paths.images);
     let init: InitProcess | undefined;
     let attached: Promise<void> | undefined;
     let switchedAt = 0;
@@ -284,12 +295,9 @@ export class RestorePlace implements AsyncDisposable {
     inputs.signal.addEventListener("abort", abort, { once: true });
     using _ = { [Symbol.dispose]: () => inputs.signal.removeEventListener("abort", abort) };
     await restore({
-      rootfs: runtime.paths.rootfs,
+      rootfs: runtime.reachable(record.spec, runtime.paths.rootfs),
       imagesDir: runtime.paths.images,
-      externalMounts: this.#admission.provided.map((path) => ({
-        path,
-        source: providedFor(path, runtime.paths),
-      })),
+      externalMounts: this.#admission.provided,
       inheritedPipes: [
         { key: description.stdoutPipe, index: 1 },
         { key: description.stderrPipe, index: 2 },
@@ -299,6 +307,7 @@ export class RestorePlace implements AsyncDisposable {
       lazy,
       session: this.#session,
       onInit: (pid) => {
+        if (isGuest(record.spec)) checkInside(runtime.paths.userNamespace, pid);
         init = runtime.initProcess(pid);
         attached = runtime.attachOutput(record, this.#pipes, init, {
           o: description.partialStdout,
@@ -311,6 +320,7 @@ export class RestorePlace implements AsyncDisposable {
           throw new GodwitError("internal", "CRIU never named the container's first process");
         process.kill(this.#placeholderPid, "SIGKILL");
         raiseOomScores(runtime.cgroup.processes());
+        enterCgroups?.(runtime.cgroup.processes().filter((pid) => pid !== this.#placeholderPid));
         await attached;
         const differences = applySettings(settings, runtime.cgroup.processes());
         if (differences.length > 0)
@@ -350,12 +360,6 @@ export class RestorePlace implements AsyncDisposable {
     await this.#session[Symbol.asyncDispose]();
     this.#pipes[Symbol.dispose]();
   }
-}
-
-/** Returns the source of a mount that this host makes itself. A masked file is covered with /dev/null. */
-function providedFor(path: string, paths: ContainerPaths): string {
-  const mount = DEV_MOUNTS.find(({ destination }) => destination === path);
-  return mount === undefined ? "/dev/null" : devMountFolder(paths, mount.name);
 }
 
 /** Restores the settings of sockets that CRIU leaves out. */

@@ -8,7 +8,14 @@ const configOf = (spec: ContainerSpec): object =>
   ociConfig({
     spec,
     image,
-    ...{ rootfs: "/r", dev: "/d", shm: "/s", netnsPath: "/n", cgroupsPath: "/c", mostOpenFiles: 20_000 },
+    ...{
+      rootfs: "/r",
+      provided: [],
+      usernsPath: "/u",
+      netnsPath: "/n",
+      cgroupsPath: "/c",
+      mostOpenFiles: 20_000,
+    },
     user: { uid: 0, gid: 0, additionalGids: [] },
   });
 

@@ -2,17 +2,30 @@
 
 import type { ContainerSpec, ImageConfig } from "../../../proto/gen/godwit/v1/spec.ts";
 import { signalNumber } from "../../../proto/contract/signals.ts";
-import { DEFAULT_CAPABILITIES, seccompProfile } from "./confinement.ts";
+import { GUEST_IDS, GUEST_ROOT, isGuest, SHUTDOWN_SIGNALS } from "../../model/guest.ts";
+import { capabilitiesOf, seccompProfile } from "./confinement.ts";
+
+/** The place where a container sees its own cgroups. */
+export const CGROUP_MOUNT = "/sys/fs/cgroup";
+/** The place of the init in containers that ask for one. */
+export const INIT_PROGRAM = "/dev/init";
+
+/** A folder of the host that is bound into a container; see provided-mounts.ts. */
+export interface ProvidedMount {
+  readonly destination: string;
+  readonly source: string;
+  readonly options: readonly string[];
+}
 
 /** Everything on which a bundle's config.json depends. The caller chooses paths and ids. */
 export interface BundleInputs {
   readonly spec: ContainerSpec;
   readonly image: ImageConfig;
   readonly rootfs: string;
-  /** Host folders that become the container's /dev and /dev/shm; see dev-mounts.ts. */
-  readonly dev: string;
-  readonly shm: string;
+  readonly provided: readonly ProvidedMount[];
   readonly netnsPath: string;
+  /** Only a system container uses it. */
+  readonly usernsPath: string;
   /** Cgroup path as CgroupTree.runcPath returns it. */
   readonly cgroupsPath: string;
   /** The agent's own hard limit of open files. It cannot give a higher one to other processes. */
@@ -27,6 +40,9 @@ export interface Rlimit {
 }
 
 const SIGTERM = 15;
+const GUEST_ID_MAP = [{ containerID: 0, hostID: GUEST_ROOT, size: GUEST_IDS }];
+/** This tells an init that it runs in a container. */
+const GUEST_ENVIRONMENT = ["container=godwit"];
 const DEFAULT_PATH = "PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
 
 /** Returns the command line that a container runs: the spec's, or else the image's. */
@@ -56,7 +72,7 @@ export const hostNameOf = (spec: ContainerSpec): string => spec.hostname || spec
 /** Returns the environment as K=V. The spec's variables override the image's. */
 export function environmentOf(spec: ContainerSpec, image: ImageConfig): string[] {
   const merged = new Map<string, string>();
-  for (const entry of [DEFAULT_PATH, ...image.env]) {
+  for (const entry of [DEFAULT_PATH, ...(isGuest(spec) ? GUEST_ENVIRONMENT : []), ...image.env]) {
     const at = entry.indexOf("=");
     if (at > 0) merged.set(entry.slice(0, at), entry.slice(at + 1));
   }
@@ -68,10 +84,13 @@ export function environmentOf(spec: ContainerSpec, image: ImageConfig): string[]
 
 /**
  * Returns the number of the signal that asks the container to end: the spec's, or else the image's, or else
- * SIGTERM.
+ * the one that its init expects, or else SIGTERM.
+ *
+ * @param program Name of the program that its first process runs.
  */
-export function stopSignalOf(spec: ContainerSpec, image: ImageConfig | undefined): number {
-  return signalNumber(spec.stopSignal || image?.stopSignal || "") ?? SIGTERM;
+export function stopSignalOf(spec: ContainerSpec, image: ImageConfig | undefined, program = ""): number {
+  const ofInit = isGuest(spec) ? SHUTDOWN_SIGNALS.get(program) : undefined;
+  return signalNumber(spec.stopSignal || image?.stopSignal || ofInit || "") ?? SIGTERM;
 }
 
 /**
@@ -82,56 +101,23 @@ export const ORDINARY_OOM_SCORE = 0;
 
 export function ociConfig(inputs: BundleInputs): object {
   const { spec, image } = inputs;
-  const limits = spec.limits;
+  const { limits, sandbox } = spec;
+  const capabilities = capabilitiesOf(spec);
   return {
     ociVersion: "1.0.2",
     process: {
       terminal: false,
       user: { uid: inputs.user.uid, gid: inputs.user.gid, additionalGids: inputs.user.additionalGids },
-      args: commandOf(spec, image),
+      args: [...(sandbox?.init === true ? [INIT_PROGRAM, "--"] : []), ...commandOf(spec, image)],
       env: environmentOf(spec, image),
       cwd: spec.workingDir || image.workingDir || "/",
-      // All other limits are inherited from the agent: a hard limit cannot be raised without
-      // CAP_SYS_RESOURCE.
-      ...openFilesLimit(limits?.openFiles ?? 0, inputs.mostOpenFiles),
-      capabilities: {
-        bounding: DEFAULT_CAPABILITIES,
-        effective: DEFAULT_CAPABILITIES,
-        permitted: DEFAULT_CAPABILITIES,
-      },
-      noNewPrivileges: true,
+      ...restrictionsOf(spec, inputs.mostOpenFiles),
+      capabilities: { bounding: capabilities, effective: capabilities, permitted: capabilities },
       oomScoreAdj: ORDINARY_OOM_SCORE,
     },
-    root: { path: inputs.rootfs, readonly: false },
+    root: { path: inputs.rootfs, readonly: sandbox?.readOnly ?? false },
     hostname: hostNameOf(spec),
-    mounts: [
-      { destination: "/proc", type: "proc", source: "proc" },
-      {
-        destination: "/dev",
-        type: "bind",
-        source: inputs.dev,
-        options: ["bind", "nosuid", "strictatime"],
-      },
-      {
-        destination: "/dev/pts",
-        type: "devpts",
-        source: "devpts",
-        options: ["nosuid", "noexec", "newinstance", "ptmxmode=0666", "mode=0620", "gid=5"],
-      },
-      {
-        destination: "/dev/shm",
-        type: "bind",
-        source: inputs.shm,
-        options: ["bind", "nosuid", "noexec", "nodev"],
-      },
-      {
-        destination: "/dev/mqueue",
-        type: "mqueue",
-        source: "mqueue",
-        options: ["nosuid", "noexec", "nodev"],
-      },
-      { destination: "/sys", type: "sysfs", source: "sysfs", options: ["nosuid", "noexec", "nodev", "ro"] },
-    ],
+    mounts: mountsOf(inputs.provided),
     linux: {
       // systemd makes all mounts of the host shared. If a container's mount were a slave of one of them, the
       // dump would refer to that host mount, and no other host could restore it.
@@ -153,32 +139,60 @@ export function ociConfig(inputs: BundleInputs): object {
         { type: "uts" },
         { type: "mount" },
         { type: "network", path: inputs.netnsPath },
+        ...(sandbox === undefined ? [] : [{ type: "cgroup" }]),
+        ...(isGuest(spec) ? [{ type: "user", path: inputs.usernsPath }] : []),
       ],
-      seccomp: seccompProfile({ ioUring: spec.noCures }),
+      ...(isGuest(spec) ? { uidMappings: GUEST_ID_MAP, gidMappings: GUEST_ID_MAP } : {}),
+      sysctl: Object.fromEntries((sandbox?.sysctls ?? []).map(({ name, value }) => [name, value])),
+      seccomp: seccompProfile(spec),
       maskedPaths: MASKED_PATHS,
       readonlyPaths: READONLY_PATHS,
     },
   };
 }
 
-/**
- * Returns the part of an OCI process that limits its open files. `most` is the agent's own limit, which the
- * process inherits when this part is empty.
- */
-export function openFilesLimit(wanted: number, most: number): { readonly rlimits?: readonly Rlimit[] } {
-  if (wanted === 0 || wanted >= most) return {};
-  return { rlimits: [{ type: "RLIMIT_NOFILE", hard: wanted, soft: wanted }] };
+const KERNEL_MOUNTS = [
+  { destination: "/proc", type: "proc", source: "proc" },
+  {
+    destination: "/dev/pts",
+    type: "devpts",
+    source: "devpts",
+    options: ["nosuid", "noexec", "newinstance", "ptmxmode=0666", "mode=0620", "gid=5"],
+  },
+  { destination: "/dev/mqueue", type: "mqueue", source: "mqueue", options: ["nosuid", "noexec", "nodev"] },
+  { destination: "/sys", type: "sysfs", source: "sysfs", options: ["nosuid", "noexec", "nodev", "ro"] },
+];
+
+/** Returns all mounts, parents first. */
+const mountsOf = (provided: readonly ProvidedMount[]): object[] =>
+  [
+    ...KERNEL_MOUNTS,
+    ...provided.map((mount) => ({ ...mount, type: "bind", options: ["bind", ...mount.options] })),
+  ].sort((a, b) => (a.destination < b.destination ? -1 : 1));
+
+/** The settings of an OCI process that the container's command shares with those started by `exec`. */
+export interface Restrictions {
+  readonly noNewPrivileges: boolean;
+  /** Limits that are absent are inherited from the agent. */
+  readonly rlimits?: readonly Rlimit[];
 }
 
-/**
- * Returns the size of /dev/shm: half of the memory limit, but at least 64 MiB. Without a limit it is 1 GiB,
- * because runc's customary 64 MiB would starve databases.
- */
-export function shmBytes(memoryLimitBytes: number): number {
-  const unlimited = 1024 ** 3;
-  const least = 64 * 1024 ** 2;
-  return memoryLimitBytes > 0 ? Math.max(least, Math.floor(memoryLimitBytes / 2)) : unlimited;
+/** @param mostOpenFiles The agent's own hard limit, which cannot be raised without CAP_SYS_RESOURCE. */
+export function restrictionsOf({ limits, sandbox }: ContainerSpec, mostOpenFiles: number): Restrictions {
+  const rlimits = (sandbox?.ulimits ?? []).map(({ hard = Infinity, name, soft = Infinity }) => ({
+    type: `RLIMIT_${name.toUpperCase()}`,
+    hard,
+    soft,
+  }));
+  const files = limits?.openFiles ?? 0;
+  if (files > 0 && files < mostOpenFiles && !rlimits.some(({ type }) => type === "RLIMIT_NOFILE"))
+    rlimits.push({ type: "RLIMIT_NOFILE", hard: files, soft: files });
+  return { noNewPrivileges: sandbox?.noNewPrivileges ?? true, ...(rlimits.length === 0 ? {} : { rlimits }) };
 }
+
+/** Writes a configuration for runc. An infinite limit becomes RLIM_INFINITY, which no JavaScript number holds. */
+export const ociJson = (config: object): string =>
+  JSON.stringify(config).replace(/"(hard|soft)":null/g, `"$1":${2n ** 64n - 1n}`);
 
 /**
  * Only files are masked. Masking a folder needs a tmpfs, and each tmpfs costs CRIU some 7 ms at dump and at

@@ -10,6 +10,7 @@ import { parseCgroupMounts, type CgroupMode, v2ContainersParents } from "./cgrou
 /** The usual mount point of the v2 hierarchy, where runc looks for it. */
 const V2_MOUNT = "/sys/fs/cgroup";
 const V2_CONTROLLERS = ["cpu", "cpuset", "io", "memory", "pids"];
+const V1_LIMITS = ["cpu", "cpuacct", "cpuset", "memory", "pids"];
 
 /**
  * The cgroup hierarchies of this host as this process sees them: v1 (one per controller), v2, or both
@@ -132,6 +133,16 @@ export class ContainerCgroup {
   /** The folder whose freezer CRIU uses. */
   get freezerPath(): string {
     return this.#folder("freezer");
+  }
+
+  /** The cgroup's folder in the v2 hierarchy, which the host must have. */
+  get v2Folder(): string {
+    return this.#folder("");
+  }
+
+  /** The folders in which programs look for their limits, by controller. Empty on v2. */
+  get v1LimitFolders(): ReadonlyMap<string, string> {
+    return new Map([...this.#folders].filter(([controller]) => V1_LIMITS.includes(controller)));
   }
 
   /** One file per hierarchy. A process whose pid is written to each of them moves into the container's cgroup. */

@@ -1,7 +1,11 @@
 /** Defines what a container's processes may do: their capabilities and system calls. */
 
+import { ALL_CAPABILITIES } from "../../../proto/contract/sandbox.ts";
+import type { ContainerSpec } from "../../../proto/gen/godwit/v1/spec.ts";
+import { isGuest } from "../../model/guest.ts";
+
 /** The capabilities that container engines customarily grant, without CAP_SYS_RESOURCE and raw sockets. */
-export const DEFAULT_CAPABILITIES = [
+const DEFAULT_CAPABILITIES = [
   "CAP_CHOWN",
   "CAP_DAC_OVERRIDE",
   "CAP_FSETID",
@@ -16,6 +20,34 @@ export const DEFAULT_CAPABILITIES = [
   "CAP_KILL",
   "CAP_AUDIT_WRITE",
 ];
+
+/**
+ * A system container also has these, which count only inside its user namespace. It lacks CAP_SYS_ADMIN, because
+ * its init would then give services namespaces of their own, which cannot be moved. It lacks CAP_NET_ADMIN and
+ * CAP_NET_RAW, with which it could take its neighbours' addresses.
+ */
+const GUEST_CAPABILITIES = [
+  "CAP_DAC_READ_SEARCH",
+  "CAP_IPC_LOCK",
+  "CAP_IPC_OWNER",
+  "CAP_LEASE",
+  "CAP_SYS_BOOT",
+  "CAP_SYS_NICE",
+  "CAP_SYS_PTRACE",
+  "CAP_SYS_RESOURCE",
+  "CAP_SYS_TTY_CONFIG",
+];
+
+export function capabilitiesOf(spec: ContainerSpec): string[] {
+  const { capAdd = [], capDrop = [] } = spec.sandbox ?? {};
+  const named = (names: readonly string[]): Set<string> => new Set(names.map((name) => `CAP_${name}`));
+  const usual = [...DEFAULT_CAPABILITIES, ...(isGuest(spec) ? GUEST_CAPABILITIES : [])];
+  const kept = new Set(capDrop.includes(ALL_CAPABILITIES) ? [] : usual).difference(named(capDrop));
+  return [...kept.union(named(capAdd))];
+}
+
+/** Whether setuid programs and file capabilities take effect. */
+export const allowsSetuid = (spec: ContainerSpec): boolean => spec.sandbox?.noNewPrivileges === false;
 
 /** System calls that fail with EPERM: administration of the host, and ways around the namespaces. */
 const FORBIDDEN = [
@@ -33,6 +65,16 @@ const FORBIDDEN = [
  */
 const ABSENT = ["clone3"];
 const IO_URING = ["io_uring_setup", "io_uring_enter", "io_uring_register"];
+/**
+ * System containers also lack this. systemd would recognize processes by the inode numbers of their pidfds, which
+ * change in a move. It would then ignore its services' messages, and kill those that have a watchdog.
+ */
+const PIDFDS = ["pidfd_open"];
+/**
+ * System containers may make these calls: reboot(2) ends only their own pid namespace, and systemd asks for
+ * handles to learn the ids of cgroups and mounts. Nobody may open a file by its handle.
+ */
+const GUEST_CALLS = ["reboot", "name_to_handle_at"];
 const EPERM = 1;
 const ENOSYS = 38;
 /** CLONE_NEWNS, NEWCGROUP, NEWUTS, NEWIPC, NEWUSER, NEWPID, NEWNET (linux/sched.h). */
@@ -41,15 +83,23 @@ const CLONE_NAMESPACE_FLAGS = [
 ];
 
 /**
- * Returns the seccomp profile of a container. With `ioUring`, its programs may use io_uring, and the
- * container then cannot be moved.
+ * Returns the seccomp profile of a container. With `noCures`, its programs may use io_uring, and the container
+ * then cannot be moved.
  */
-export const seccompProfile = ({ ioUring }: { readonly ioUring: boolean }): object => ({
+export const seccompProfile = (spec: ContainerSpec): object => ({
   defaultAction: "SCMP_ACT_ALLOW",
   architectures: ["SCMP_ARCH_X86_64", "SCMP_ARCH_X86", "SCMP_ARCH_X32"],
   syscalls: [
-    { names: FORBIDDEN, action: "SCMP_ACT_ERRNO", errnoRet: EPERM },
-    { names: ioUring ? ABSENT : [...ABSENT, ...IO_URING], action: "SCMP_ACT_ERRNO", errnoRet: ENOSYS },
+    {
+      names: FORBIDDEN.filter((name) => !isGuest(spec) || !GUEST_CALLS.includes(name)),
+      action: "SCMP_ACT_ERRNO",
+      errnoRet: EPERM,
+    },
+    {
+      names: spec.noCures ? ABSENT : [...ABSENT, ...IO_URING, ...(isGuest(spec) ? PIDFDS : [])],
+      action: "SCMP_ACT_ERRNO",
+      errnoRet: ENOSYS,
+    },
     ...CLONE_NAMESPACE_FLAGS.map((flag) => ({
       names: ["clone"],
       action: "SCMP_ACT_ERRNO",

@@ -7,6 +7,7 @@
 import { createHash } from "node:crypto";
 import { lstatSync, readdirSync, rmdirSync, unlinkSync } from "node:fs";
 
+import { rootIdOf } from "../../model/guest.ts";
 import type { ContainerRecord } from "../../model/record.ts";
 import { getAttribute } from "../../native/files.ts";
 import { fillInside, readInside } from "../../native/read-inside.ts";
@@ -36,7 +37,8 @@ export function etcFiles({ address, containerId, spec }: Identity): ReadonlyMap<
  * @param rootfs the mounted root file system of a container that does not run yet
  */
 export function fillEtc(rootfs: string, identity: Identity): void {
-  for (const [name, content] of etcFiles(identity)) fillInside(rootfs, "/etc", name, content);
+  for (const [name, content] of etcFiles(identity))
+    fillInside(rootfs, "/etc", name, content, rootIdOf(identity.spec));
 }
 
 /**

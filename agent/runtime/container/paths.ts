@@ -9,9 +9,17 @@ export interface ContainerPaths {
   readonly record: string;
   readonly bundle: string;
   readonly rootfs: string;
-  /** Host folders of the container's /dev and /dev/shm; see dev-mounts.ts. */
+  /** Host folders of the container's /dev and /dev/shm; see memory-mounts.ts. */
   readonly dev: string;
   readonly shm: string;
+  /** Folder that holds its other file systems in memory. */
+  readonly tmpfs: string;
+  /** On cgroup v1, the folder with a mount point for each controller that the container sees. */
+  readonly cgroupMounts: string;
+  /** These three exist only for system containers; see ../guest. */
+  readonly userNamespace: string;
+  readonly mappedLayers: string;
+  readonly staging: string;
   readonly log: string;
   /** File with the names of the output pipes; see output-names.ts. */
   readonly outputNames: string;
@@ -46,6 +54,11 @@ export function containerPaths(config: AgentConfig, containerId: string): Contai
     rootfs: `${dir}/root`,
     dev: `${dir}/dev`,
     shm: `${dir}/shm`,
+    tmpfs: `${dir}/tmpfs`,
+    cgroupMounts: `${dir}/cgroups`,
+    userNamespace: `${dir}/user-namespace`,
+    mappedLayers: `${dir}/layers`,
+    staging: `/run/godwit-guests/${containerId}`,
     log: `${dir}/log`,
     outputNames: `${dir}/output-pipes.json`,
     data,

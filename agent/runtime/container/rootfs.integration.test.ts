@@ -5,7 +5,7 @@ import { expect, test } from "vitest";
 
 import { detachMount } from "../../native/process.ts";
 import { temporaryFolder } from "../layer/testing/tree.ts";
-import { mountOverlay } from "./rootfs.ts";
+import { prepareOverlay } from "./rootfs.ts";
 
 test.each([1, 127])("a container's root file system is mounted from %i layers", async (count) => {
   await using folder = await temporaryFolder();
@@ -16,7 +16,9 @@ test.each([1, 127])("a container's root file system is mounted from %i layers", 
     writeFileSync(join(layer, `file${index}`), "");
     writeFileSync(join(layer, "shared"), String(index));
   }
-  await mountOverlay({ lower, upper: at("upper"), work: at("work"), target: at("target") });
+  const folders = { lower, upper: at("upper"), work: at("work"), target: at("target") };
+  const mountIt = await prepareOverlay({ ...folders, allowsSetuid: true });
+  mountIt();
   try {
     expect(readdirSync(at("target"))).toHaveLength(count + 1);
     expect(readFileSync(at("target/shared"), "utf8")).toBe("0");

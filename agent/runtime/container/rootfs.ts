@@ -15,11 +15,11 @@ export interface OverlayMount {
   /** Empty folder on the same file system as `upper`. */
   readonly work: string;
   readonly target: string;
-}
-
-export async function mountOverlay(overlay: OverlayMount): Promise<void> {
-  const mountIt = await prepareOverlay(overlay);
-  mountIt();
+  /**
+   * Without this, the kernel also ignores file capabilities, instead of refusing to start programs with
+   * capabilities that the container lacks.
+   */
+  readonly allowsSetuid: boolean;
 }
 
 /**
@@ -38,12 +38,9 @@ export async function prepareOverlay(overlay: OverlayMount): Promise<() => void>
 /** mount(2) takes one page of options, which ends with a zero. That is enough for the paths of 38 layers. */
 const MAX_OPTION_BYTES = 4095;
 
-function mountNow({ lower, target, upper, work }: OverlayMount): void {
-  // The mount has the option nosuid, with which the kernel ignores file capabilities. Otherwise it would
-  // refuse to start programs with capabilities that containers do not have, such as Debian 12's ping. Nothing
-  // is lost, because containers run with no_new_privs, and setuid programs have no effect then anyway.
+function mountNow({ allowsSetuid, lower, target, upper, work }: OverlayMount): void {
   const mountWith = (folders: readonly string[]): void =>
-    mount("overlay", target, "overlay", MountFlag.noSuid, optionsOf(folders));
+    mount("overlay", target, "overlay", allowsSetuid ? MountFlag.none : MountFlag.noSuid, optionsOf(folders));
   const optionsOf = (folders: readonly string[]): string =>
     `lowerdir=${folders.join(":")},upperdir=${upper},workdir=${work},xino=off`;
   if (Buffer.byteLength(optionsOf(lower)) <= MAX_OPTION_BYTES) {

@@ -2,6 +2,7 @@
 
 import { closeSync } from "node:fs";
 import { mkdir, writeFile } from "node:fs/promises";
+import { basename } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 
 import { GodwitError } from "../../../proto/contract/error.ts";
@@ -11,20 +12,28 @@ import type { AgentContext } from "../../agent-context.ts";
 import type { ContainerRecord, InitProcess } from "../../model/record.ts";
 import { unmountAndRemove, unmountBelow } from "../../native/remove-tree.ts";
 import { isAlive, hardLimit, processStat } from "../../native/process.ts";
-import type { ContainerSpec } from "../../../proto/gen/godwit/v1/spec.ts";
+import { isGuest } from "../../model/guest.ts";
+import { readLink } from "../../native/proc.ts";
+import { type ContainerSpec, ImageConfig } from "../../../proto/gen/godwit/v1/spec.ts";
 import type { AttachRequest } from "../../shim/protocol.ts";
 import { WatchedPaths } from "../../criu/watches.ts";
 import { type Attachment, attachmentOf, prepareAttachment, removeAttachment } from "../network/attachment.ts";
-import { commandOf, ociConfig, shmBytes, stopSignalOf } from "./bundle.ts";
-import { keepDevMounts, makeDevMounts } from "./dev-mounts.ts";
+import { withMappedLayers } from "../guest/layers.ts";
+import { makeGuestNamespaces } from "../guest/namespaces.ts";
+import { stage, stagedPath } from "../guest/staging.ts";
+import { commandOf, ociConfig, ociJson, stopSignalOf } from "./bundle.ts";
+import { allowsSetuid, capabilitiesOf } from "./confinement.ts";
+import { checkMountPoints, keepMemoryMounts, makeMemoryMounts } from "./memory-mounts.ts";
 import { fillEtc } from "./etc-files.ts";
 import { NetworkPlug } from "../network/plug.ts";
 import type { ContainerCgroup } from "./cgroup.ts";
 import { findPipe, type OutputNames, readOutputNames, writeOutputNames } from "./output-names.ts";
 import { OutputPipes } from "./output-pipes.ts";
 import { type ContainerPaths, containerPaths } from "./paths.ts";
+import { dropPingCapability } from "./ping.ts";
+import { prepareProvidedMounts, providedMountsOf } from "./provided-mounts.ts";
 import { forgetRecord } from "./record-store.ts";
-import { mountOverlay, prepareOverlay, resolveUser } from "./rootfs.ts";
+import { type OverlayMount, prepareOverlay, resolveUser } from "./rootfs.ts";
 
 /** One container's presence on this host: its folders, mounts, network, cgroup and processes. */
 export class ContainerRuntime {
@@ -65,18 +74,18 @@ export class ContainerRuntime {
 
   /** Prepares the container up to its first instruction. It is not connected to the container network yet. */
   async create(record: ContainerRecord, signal: AbortSignal): Promise<InitProcess> {
-    const { lowerDirs } = await this.#host.images.ensure(record.image, signal);
+    const { spec } = record;
+    await this.#host.images.ensure(record.image, signal);
     await this.tearDown();
     await this.makeFolders();
-    await mountOverlay({
-      lower: lowerDirs,
-      upper: this.paths.upper,
-      work: this.paths.work,
-      target: this.paths.rootfs,
-    });
-    fillEtc(this.paths.rootfs, record);
-    await makeDevMounts(this.paths, shmBytes(record.spec.limits?.memoryBytes ?? 0));
+    await makeMemoryMounts(spec, this.paths);
+    await prepareProvidedMounts(spec, this);
     await this.prepareNetwork(record);
+    await this.mountRootfs(record, signal);
+    checkMountPoints(spec, this.paths.rootfs);
+    fillEtc(this.paths.rootfs, record);
+    if (allowsSetuid(spec) && !capabilitiesOf(spec).includes("CAP_NET_RAW"))
+      dropPingCapability(this.paths.rootfs);
     await this.writeBundle(record, this.paths.rootfs);
     signal.throwIfAborted();
     using pipes = new OutputPipes();
@@ -103,15 +112,12 @@ export class ContainerRuntime {
    * runc sets up (device rules, limits, namespaces) is thereby right for this host.
    */
   async createPlaceholder(record: ContainerRecord, pipes: OutputPipes, signal: AbortSignal): Promise<number> {
-    const { lowerDirs } = await this.#host.images.ensure(record.image, signal);
-    await mountOverlay({
-      lower: lowerDirs,
-      upper: this.paths.placeholderUpper,
-      work: this.paths.placeholderWork,
-      target: this.paths.placeholderRootfs,
-    });
-    await keepDevMounts(this.paths, shmBytes(record.spec.limits?.memoryBytes ?? 0));
+    await keepMemoryMounts(record.spec, this.paths);
+    await prepareProvidedMounts(record.spec, this);
     await this.prepareNetwork(record);
+    const { placeholderRootfs: target, placeholderUpper: upper, placeholderWork: work } = this.paths;
+    const mountIt = await this.#prepareOverlay(record, { upper, work, target }, signal);
+    mountIt();
     await this.writeBundle(record, this.paths.placeholderRootfs);
     return await this.#host.runc.create(
       this.id,
@@ -132,8 +138,8 @@ export class ContainerRuntime {
   }
 
   async removePlaceholder(): Promise<void> {
-    await unmountBelow(this.paths.placeholderRootfs);
     for (const folder of [
+      stagedPath(this.paths, this.paths.placeholderRootfs),
       this.paths.placeholderRootfs,
       this.paths.placeholderUpper,
       this.paths.placeholderWork,
@@ -153,13 +159,28 @@ export class ContainerRuntime {
    * function that mounts it when the layer is complete.
    */
   async prepareRootfs(record: ContainerRecord, signal: AbortSignal): Promise<() => void> {
-    const { lowerDirs } = await this.#host.images.ensure(record.image, signal);
-    return await prepareOverlay({
-      lower: lowerDirs,
-      upper: this.paths.upper,
-      work: this.paths.work,
-      target: this.paths.rootfs,
-    });
+    const { rootfs: target, upper, work } = this.paths;
+    return await this.#prepareOverlay(record, { upper, work, target }, signal);
+  }
+
+  async #prepareOverlay(
+    { image, spec }: ContainerRecord,
+    folders: Pick<OverlayMount, "target" | "upper" | "work">,
+    signal: AbortSignal,
+  ): Promise<() => void> {
+    const { lowerDirs } = await this.#host.images.ensure(image, signal);
+    const overlay = { ...folders, lower: lowerDirs, allowsSetuid: allowsSetuid(spec) };
+    if (!isGuest(spec)) return await prepareOverlay(overlay);
+    const mountIt = await prepareOverlay(await withMappedLayers(overlay, this.paths));
+    return () => {
+      mountIt();
+      stage(this.paths, folders.target);
+    };
+  }
+
+  /** Returns the path by which runc and CRIU reach a mounted root file system of the container. */
+  reachable(spec: ContainerSpec, rootfs: string): string {
+    return isGuest(spec) ? stagedPath(this.paths, rootfs) : rootfs;
   }
 
   async prepareNetwork(record: ContainerRecord): Promise<void> {
@@ -168,11 +189,11 @@ export class ContainerRuntime {
     }
     await this.#host.ports.check(record.spec.ports);
     this.#dropPlug();
-    await prepareAttachment(this.attachment, {
-      address: record.address,
-      mac: record.mac,
-      mtu: this.#host.network.mtu,
-    });
+    await prepareAttachment(
+      this.attachment,
+      { address: record.address, mac: record.mac, mtu: this.#host.network.mtu },
+      isGuest(record.spec) ? (name) => makeGuestNamespaces(this.paths.userNamespace, name) : undefined,
+    );
   }
 
   /** Returns the container's connection to the container network. Its network namespace must exist. */
@@ -187,33 +208,26 @@ export class ContainerRuntime {
   }
 
   async writeBundle(record: ContainerRecord, rootfs: string): Promise<void> {
-    const config = record.image.config ?? {
-      entrypoint: [],
-      cmd: [],
-      env: [],
-      workingDir: "",
-      user: "",
-      stopSignal: "",
-    };
+    const config = record.image.config ?? ImageConfig.create();
     if (commandOf(record.spec, config).length === 0) {
       throw new GodwitError(
         "invalid",
         `the image ${record.image.name} has no default command; give one after --`,
       );
     }
-    const user = resolveUser(rootfs, record.spec.user || config.user);
+    const user = resolveUser(rootfs, isGuest(record.spec) ? "" : record.spec.user || config.user);
     const bundle = ociConfig({
       spec: record.spec,
       image: config,
-      rootfs,
-      dev: this.paths.dev,
-      shm: this.paths.shm,
+      rootfs: this.reachable(record.spec, rootfs),
+      provided: providedMountsOf(record.spec, this),
+      usernsPath: this.paths.userNamespace,
       netnsPath: this.attachment.namespacePath,
       cgroupsPath: this.#host.cgroups.runcPath(this.paths.cgroup),
       user,
       mostOpenFiles: hardLimit("open files"),
     });
-    await writeFile(`${this.paths.bundle}/config.json`, JSON.stringify(bundle), { mode: 0o600 });
+    await writeFile(`${this.paths.bundle}/config.json`, ociJson(bundle), { mode: 0o600 });
   }
 
   initProcess(pid: number): InitProcess {
@@ -287,8 +301,9 @@ export class ContainerRuntime {
   async stop(record: ContainerRecord, init: InitProcess, signal: AbortSignal): Promise<void> {
     const deadlineMs = performance.now() + stopGraceMs(record.spec);
     this.cgroup.thaw();
+    const program = basename(readLink(`/proc/${init.pid}/exe`), " (deleted)");
     if (this.isRunning(init))
-      await this.#host.runc.kill(this.id, stopSignalOf(record.spec, record.image.config));
+      await this.#host.runc.kill(this.id, stopSignalOf(record.spec, record.image.config, program));
     while (this.isRunning(init) && performance.now() < deadlineMs && !signal.aborted) await delay(20);
     await this.tearDown();
   }
@@ -300,6 +315,7 @@ export class ContainerRuntime {
     this.#dropSpareReaders();
     this.#dropPlug();
     await removeAttachment(this.attachment);
+    await unmountAndRemove(this.paths.staging);
     await unmountBelow(this.paths.dir);
     await this.removePlaceholder();
     endFilling(this.paths.lazyPages);

@@ -41,10 +41,16 @@ const SETTINGS = [
 /**
  * Makes the namespace with its address, but without a link to the container network. Sockets can be restored in it
  * (they need a route) while no packet comes in or goes out. Idempotent: what an earlier attempt left is replaced.
+ *
+ * @param makeNamespace Makes an empty network namespace with this name.
  */
-export async function prepareAttachment(attachment: Attachment, address: AttachmentAddress): Promise<void> {
+export async function prepareAttachment(
+  attachment: Attachment,
+  address: AttachmentAddress,
+  makeNamespace = (name: string): Promise<unknown> => mustRun("ip", ["netns", "add", name]),
+): Promise<void> {
   await removeAttachment(attachment);
-  await mustRun("ip", ["netns", "add", attachment.namespace]);
+  await makeNamespace(attachment.namespace);
   await mustRun("ip", ["-batch", "-"], {
     input: [
       `link add ${attachment.hostInterface} mtu ${address.mtu} type veth peer name eth0 netns ${attachment.namespace}`,

@@ -4,18 +4,16 @@ import { isAbsolute } from "node:path";
 
 import { GodwitError } from "../../../proto/contract/error.ts";
 import type { ExecOpen } from "../../../proto/gen/godwit/v1/agent.ts";
-import { ORDINARY_OOM_SCORE, type Rlimit } from "../../runtime/container/bundle.ts";
+import { ORDINARY_OOM_SCORE, type Restrictions } from "../../runtime/container/bundle.ts";
 import { resolveUser } from "../../runtime/container/rootfs.ts";
 import { runCommand } from "../../native/command.ts";
 import { checkOutputSubject } from "../clients.ts";
 import type { OciProcess } from "./runc-exec.ts";
 
-export interface ExecDefaults {
+export interface ExecDefaults extends Partial<Restrictions> {
   readonly env: readonly string[];
   readonly cwd: string;
   readonly user?: string;
-  /** The limit of open files that the container's own processes have. */
-  readonly rlimits?: readonly Rlimit[];
 }
 
 /** @throws GodwitError `invalid`, with what is wrong in the request */
@@ -66,7 +64,7 @@ export async function processOf(
     args: open.command,
     env: [...env].map(([key, value]) => `${key}=${value}`),
     cwd: open.workingDir || defaults.cwd || "/",
-    noNewPrivileges: true,
+    noNewPrivileges: defaults.noNewPrivileges ?? true,
     oomScoreAdj: ORDINARY_OOM_SCORE,
     ...(defaults.rlimits === undefined ? {} : { rlimits: defaults.rlimits }),
   };

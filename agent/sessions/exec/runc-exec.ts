@@ -14,7 +14,7 @@ import { openTerminal, type TerminalPair } from "../../native/pty.ts";
 import { type ExecInput, NO_INPUT, PipeInput, TerminalInput } from "./exec-input.ts";
 import { describeFailure, EXIT_KILLED, type ExecOutcome } from "./outcome.ts";
 import { inTimeNamespaceOf, removeOwnState, type RuncInvocation } from "./time-namespace.ts";
-import type { Rlimit } from "../../runtime/container/bundle.ts";
+import { ociJson, type Restrictions } from "../../runtime/container/bundle.ts";
 import { describeLeader, KILL_WITHIN_MS, killUnixSession, type SessionLeader } from "./unix-session.ts";
 
 /** Names of the files in the folder of one exec. */
@@ -24,7 +24,7 @@ export const LEADER_FILE = "leader.json";
 const LOG_FILE = "runc.log";
 
 /** The fields of an OCI process that exec sets. Capabilities are absent, so the process gets the container's. */
-export interface OciProcess {
+export interface OciProcess extends Restrictions {
   readonly terminal: boolean;
   /**
    * Initial size of the terminal. Without it, the process would see a wrong size at first, because runc
@@ -35,10 +35,7 @@ export interface OciProcess {
   readonly args: readonly string[];
   readonly env: readonly string[];
   readonly cwd: string;
-  readonly noNewPrivileges: true;
   readonly oomScoreAdj?: number;
-  /** Limits that are absent are inherited from the agent. */
-  readonly rlimits?: readonly Rlimit[];
 }
 
 export interface ExecCommand {
@@ -85,7 +82,7 @@ export class RuncExec implements AsyncDisposable {
   static async start(command: ExecCommand): Promise<RuncExec> {
     await mkdir(command.folder, { mode: 0o700 });
     try {
-      await writeFile(join(command.folder, PROCESS_FILE), JSON.stringify(command.process), { mode: 0o600 });
+      await writeFile(join(command.folder, PROCESS_FILE), ociJson(command.process), { mode: 0o600 });
       const { runcPath: program, runcArguments, containerId, folder } = command;
       return new RuncExec(
         command,

@@ -5,6 +5,7 @@ import { existsSync, readFileSync, statfsSync } from "node:fs";
 import { arch, cpus, freemem, loadavg, release, totalmem } from "node:os";
 
 import { checkLabels } from "../../../proto/contract/node-labels.ts";
+import { Feature } from "../../../proto/contract/sandbox.ts";
 import type { Load } from "../../../proto/gen/godwit/v1/agent.ts";
 import { NodeInfo } from "../../../proto/gen/godwit/v1/log.ts";
 import type { Pressure } from "../../../proto/gen/godwit/v1/spec.ts";
@@ -29,7 +30,7 @@ export async function describeNode(host: AgentContext): Promise<NodeInfo> {
     cpuFlags: cpuFlags(),
     keepsCopies: true,
     streamKey: Buffer.from(host.identity.publicKey),
-    features: kernelFeatures(),
+    features: featuresOf(host),
     checkpointFault: await checkpointFault(host.criuPath),
     diskBytes: config.diskBytes ?? diskBytes(config.dataDir),
     labels: sortedLabels(checkLabels(config.labels ?? {}).valid),
@@ -41,9 +42,17 @@ export async function describeNode(host: AgentContext): Promise<NodeInfo> {
   });
 }
 
-/** Features of this kernel that programs may rely on, and that other kernels may lack. */
-function kernelFeatures(): string[] {
-  return existsSync("/proc/net/if_inet6") ? ["ipv6"] : [];
+/** Lists the features of this host that containers may rely on, and that other hosts may lack. */
+function featuresOf({ cgroups, criuNamespaces }: AgentContext): string[] {
+  const has = {
+    ipv6: existsSync("/proc/net/if_inet6"),
+    [Feature.sandbox]: criuNamespaces !== undefined,
+    // Kernels with that device can also put idmapped mounts below an overlay.
+    [Feature.system]: cgroups.mode !== "v1" && ["/dev/userfaultfd", "/proc/self/ns/user"].every(existsSync),
+    [Feature.cgroupV1]: cgroups.mode !== "v2",
+    [Feature.cgroupV2]: cgroups.mode === "v2",
+  };
+  return Object.entries(has).flatMap(([feature, isThere]) => (isThere ? feature : []));
 }
 
 /** Flags of the first CPU; a restored program may have chosen its code by them. */

@@ -3,6 +3,7 @@
  * functions.
  */
 
+import { Feature } from "../../../proto/contract/sandbox.ts";
 import type { Container, Node, NodeInfo } from "../../../proto/gen/godwit/v1/log.ts";
 import {
   MigrationMode,
@@ -46,7 +47,7 @@ export interface Demand {
   readonly isCold: boolean;
   /** The spread rules of its service that limit how unevenly the containers may be distributed. */
   readonly spread: readonly SpreadDemand[];
-  /** Kernel features that the container uses. */
+  /** Features of the kernel and the agent that the container uses. */
   readonly needs: readonly string[];
   /** The trust zone that the container must stay in; undefined means any. */
   readonly zone: string | undefined;
@@ -143,7 +144,10 @@ export const demandOf = (cluster: Cluster, container: Container, context: Demand
       : cluster.state.nodes[container.allocation?.node ?? ""]?.info,
     isCold: mode === MigrationMode.COLD,
     spread: spreadDemandsOf(cluster, container),
-    needs,
+    needs:
+      spec?.sandbox === undefined
+        ? needs
+        : [...needs, Feature.sandbox, ...(spec.sandbox.system ? [Feature.system] : [])],
     zone: ownZone(cluster, container),
   };
 };

@@ -23,16 +23,22 @@ export const HOST: Filter = {
   blocks: (demand, spot) => {
     const { info } = spot.node;
     if (info === undefined) return false;
-    if (demand.needs.length === 0 && (demand.source === undefined || isAlike(demand.source, info)))
-      return false;
+    for (const need of demand.needs) if (!info.features.includes(need)) return true;
+    if (demand.source === undefined || isAlike(demand.source, info)) return false;
     return differences(demand, spot).length > 0;
   },
   obstacles: (demand, spot) =>
     differences(demand, spot).map((message): Obstacle => ({
       code: "refused",
       message,
-      one: "is incompatible with the container's host",
-      many: "are incompatible with the container's host",
+      one:
+        demand.source === undefined
+          ? "lacks a feature that the container needs"
+          : "is incompatible with the container's host",
+      many:
+        demand.source === undefined
+          ? "lack a feature that the container needs"
+          : "are incompatible with the container's host",
       particular: true,
     })),
 };

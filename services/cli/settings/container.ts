@@ -31,6 +31,7 @@ import { limits } from "./limits.ts";
 import { durationText, type Fields } from "./plain.ts";
 import { PLACEMENT } from "./placement.ts";
 import { restart, type Restart } from "./restart.ts";
+import { sandbox } from "./sandbox.ts";
 
 /** A container's spec as users see it: how it restarts is one setting. */
 interface Settings extends Omit<ContainerSpec, "restart" | "backoff"> {
@@ -69,6 +70,19 @@ const CONTAINER: Table<Settings> = {
     ),
     absent: [],
   },
+  keepEntrypoint: {
+    flag: bareFlag(
+      "--args",
+      "pass the words after -- to the image's entrypoint instead of replacing it",
+      true,
+    ),
+    key: key<boolean>(
+      "keepEntrypoint",
+      (map, name) => map.flag(name),
+      (keeps) => keeps || undefined,
+    ),
+    absent: false,
+  },
   env: {
     flag: flag(
       "-e, --env <name=value>",
@@ -97,6 +111,7 @@ const CONTAINER: Table<Settings> = {
     key: textKey("hostname", "a host name"),
     absent: "",
   },
+  sandbox,
   limits,
   labels: {
     flag: flag("--label <name=value>", "add a label; can be repeated", (text, before = {}) =>

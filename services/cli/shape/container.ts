@@ -5,6 +5,7 @@ import { MigrationPolicy, type ContainerSpec } from "../../../proto/gen/godwit/v
 import type { Column } from "../output.ts";
 import { formatAge, formatBytes, formatCpus, formatDuration } from "../quantity.ts";
 import { containerFields as writtenContainer } from "../settings/container.ts";
+import { sandboxFields } from "../settings/sandbox.ts";
 import { limitsDocument, memoryLimitCell, memoryLimitText, processLimitFields } from "./limits.ts";
 import { constraintText, matchText, portText } from "./placement.ts";
 import {
@@ -124,6 +125,7 @@ export function containerDetail(info: ContainerInfo): Record<string, unknown> {
             stopGraceSeconds: spec.stopGraceSeconds,
             stopSignal: textOrNull(spec.stopSignal),
             hostname: textOrNull(spec.hostname),
+            sandbox: spec.sandbox === undefined ? null : (sandboxFields(spec.sandbox) ?? {}),
             health: writtenContainer(spec)["health"] ?? null,
             backoff: spec.backoff ?? null,
             constraints: spec.constraints.map(constraintText),
@@ -218,6 +220,10 @@ export function containerFields(info: ContainerInfo, nowMs: number): (readonly [
   ];
   if (info.health !== "")
     rows.push(["Health", info.healthOutput === "" ? info.health : `${info.health}: ${info.healthOutput}`]);
+  const sandbox = Object.entries(sandboxFields(spec?.sandbox) ?? {}).map(([name, value]) =>
+    Array.isArray(value) ? `${name} ${value.join(", ")}` : name,
+  );
+  if (sandbox.length > 0) rows.push(["Sandbox", sandbox.join("; ")]);
   const kills = memoryKillsText(info);
   if (kills !== undefined) rows.push(["Killed", kills]);
   if (info.restartInMs > 0) rows.push(["Restarting", `in ${Math.ceil(info.restartInMs / 1_000)} s`]);

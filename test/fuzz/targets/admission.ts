@@ -19,6 +19,8 @@ const RULES = {
   capabilities: new Set(Array.from({ length: 32 }, (_, number) => number)),
   mounts: new Map(),
   covers: [],
+  noNewPrivileges: true,
+  hasUserNamespace: false,
   ioUring: false,
   label: undefined,
   limits: { nice: 0, realtime: 0 },

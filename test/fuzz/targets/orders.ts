@@ -32,7 +32,7 @@ function follow(orders: Orders, desired: Desired): void {
     if (spec === undefined || image?.config === undefined) continue;
     environmentOf(spec, image.config);
     stopSignalOf(spec, image.config);
-    const paths = { rootfs: "/r", dev: "/d", shm: "/s", netnsPath: "/n", cgroupsPath: "/c" };
+    const paths = { rootfs: "/r", provided: [], usernsPath: "/u", netnsPath: "/n", cgroupsPath: "/c" };
     const user = { uid: 0, gid: 0, additionalGids: [] };
     JSON.stringify(ociConfig({ spec, image: image.config, user, mostOpenFiles: 1_024, ...paths }));
   }

@@ -2,15 +2,19 @@
 
 import { ContainerSpec, ImageConfig } from "../../../../proto/gen/godwit/v1/spec.ts";
 import { ociConfig } from "../../../runtime/container/bundle.ts";
+import { memoryMountsOf } from "../../../runtime/container/memory-mounts.ts";
 import type { RuntimeConfig } from "../host-rules.ts";
 
-export const usualConfig = (): RuntimeConfig =>
+export const usualConfig = (
+  paths = { dev: "/dev-of-it", shm: "/shm-of-it", tmpfs: "/tmpfs-of-it" },
+  spec = ContainerSpec.create(),
+): RuntimeConfig =>
   ociConfig({
-    spec: ContainerSpec.fromPartial({ name: "cache", command: ["redis-server"] }),
+    spec,
     image: ImageConfig.fromPartial({}),
     rootfs: "/rootfs",
-    dev: "/dev-of-it",
-    shm: "/shm-of-it",
+    provided: memoryMountsOf(spec, paths).map((mount) => ({ ...mount, source: mount.folder })),
+    usernsPath: "/user-namespace",
     netnsPath: "/run/netns/it",
     cgroupsPath: "/godwit/it",
     mostOpenFiles: 20_000,

@@ -621,6 +621,15 @@ export interface ContainerSpec {
   stopSignal: string;
   /** Host name that the container's programs see. Empty: the container's name. */
   hostname: string;
+  /**
+   * The scheduler sets it for every new container once all parts of the cluster know it. Without it, a
+   * container has no_new_privs and does not see its cgroups.
+   */
+  sandbox:
+    | Sandbox
+    | undefined;
+  /** `command` holds arguments for the image's entrypoint. The scheduler joins the two and clears this field. */
+  keepEntrypoint: boolean;
   /** All constraints must hold for the node on which the container runs. */
   constraints: Constraint[];
   /**
@@ -663,6 +672,45 @@ export interface ContainerSpec_EnvEntry {
 
 export interface ContainerSpec_LabelsEntry {
   key: string;
+  value: string;
+}
+
+/** The privileges, mounts and kernel settings of a container. */
+export interface Sandbox {
+  /**
+   * A whole server: its command is an init, and it has a user namespace and a cgroup tree of its own. The
+   * scheduler sets this if the command is a known init.
+   */
+  system: boolean;
+  /** Runs the command below a small init that forwards signals and reaps orphans. */
+  init: boolean;
+  readOnly: boolean;
+  tmpfs: Tmpfs[];
+  /** Capabilities in upper case and without "CAP_". `cap_drop` may also hold "ALL". */
+  capAdd: string[];
+  capDrop: string[];
+  /** Setuid programs and file capabilities have no effect. */
+  noNewPrivileges: boolean;
+  ulimits: Ulimit[];
+  sysctls: Sysctl[];
+}
+
+/** A file system in memory. It moves with the running container, and is empty after each start. */
+export interface Tmpfs {
+  path: string;
+  /** 0: half of the container's memory limit */
+  sizeBytes: number;
+}
+
+/** A limit of setrlimit(2), such as "nofile". An absent value means unlimited. */
+export interface Ulimit {
+  name: string;
+  soft?: number | undefined;
+  hard?: number | undefined;
+}
+
+export interface Sysctl {
+  name: string;
   value: string;
 }
 
@@ -1329,6 +1377,8 @@ function createBaseContainerSpec(): ContainerSpec {
     noCures: false,
     stopSignal: "",
     hostname: "",
+    sandbox: undefined,
+    keepEntrypoint: false,
     constraints: [],
     affinity: [],
     antiAffinity: [],
@@ -1397,6 +1447,12 @@ export const ContainerSpec: MessageFns<ContainerSpec> = {
     }
     if (message.hostname !== "") {
       writer.uint32(138).string(message.hostname);
+    }
+    if (message.sandbox !== undefined) {
+      Sandbox.encode(message.sandbox, writer.uint32(146).fork()).join();
+    }
+    if (message.keepEntrypoint !== false) {
+      writer.uint32(152).bool(message.keepEntrypoint);
     }
     for (const v of message.constraints) {
       Constraint.encode(v!, writer.uint32(882).fork()).join();
@@ -1595,6 +1651,22 @@ export const ContainerSpec: MessageFns<ContainerSpec> = {
             message.hostname = reader.string();
             continue;
           }
+          case 18: {
+            if (tag !== 146) {
+              break;
+            }
+
+            message.sandbox = Sandbox.decode(reader, reader.uint32());
+            continue;
+          }
+          case 19: {
+            if (tag !== 152) {
+              break;
+            }
+
+            message.keepEntrypoint = reader.bool();
+            continue;
+          }
           case 110: {
             if (tag !== 882) {
               break;
@@ -1780,6 +1852,12 @@ export const ContainerSpec: MessageFns<ContainerSpec> = {
         ? globalThis.String(object.stop_signal)
         : "",
       hostname: isSet(object.hostname) ? globalThis.String(object.hostname) : "",
+      sandbox: isSet(object.sandbox) ? Sandbox.fromJSON(object.sandbox) : undefined,
+      keepEntrypoint: isSet(object.keepEntrypoint)
+        ? globalThis.Boolean(object.keepEntrypoint)
+        : isSet(object.keep_entrypoint)
+        ? globalThis.Boolean(object.keep_entrypoint)
+        : false,
       constraints: globalThis.Array.isArray(object?.constraints)
         ? object.constraints.map((e: any) => Constraint.fromJSON(e))
         : [],
@@ -1791,7 +1869,9 @@ export const ContainerSpec: MessageFns<ContainerSpec> = {
         : globalThis.Array.isArray(object?.anti_affinity)
         ? object.anti_affinity.map((e: any) => LabelMatch.fromJSON(e))
         : [],
-      ports: globalThis.Array.isArray(object?.ports) ? object.ports.map((e: any) => PublishedPort.fromJSON(e)) : [],
+      ports: globalThis.Array.isArray(object?.ports)
+        ? object.ports.map((e: any) => PublishedPort.fromJSON(e))
+        : [],
       strategy: isSet(object.strategy) ? placementStrategyFromJSON(object.strategy) : PlacementStrategy.UNSPECIFIED,
       project: isSet(object.project) ? globalThis.String(object.project) : "",
       priority: isSet(object.priority) ? globalThis.Number(object.priority) : 0,
@@ -1877,6 +1957,12 @@ export const ContainerSpec: MessageFns<ContainerSpec> = {
     if (message.hostname !== "") {
       obj.hostname = message.hostname;
     }
+    if (message.sandbox !== undefined) {
+      obj.sandbox = Sandbox.toJSON(message.sandbox);
+    }
+    if (message.keepEntrypoint !== false) {
+      obj.keepEntrypoint = message.keepEntrypoint;
+    }
     if (message.constraints?.length) {
       obj.constraints = message.constraints.map((e) => Constraint.toJSON(e));
     }
@@ -1959,6 +2045,10 @@ export const ContainerSpec: MessageFns<ContainerSpec> = {
     message.noCures = object.noCures ?? false;
     message.stopSignal = object.stopSignal ?? "";
     message.hostname = object.hostname ?? "";
+    message.sandbox = (object.sandbox !== undefined && object.sandbox !== null)
+      ? Sandbox.fromPartial(object.sandbox)
+      : undefined;
+    message.keepEntrypoint = object.keepEntrypoint ?? false;
     message.constraints = object.constraints?.map((e) => Constraint.fromPartial(e)) || [];
     message.affinity = object.affinity?.map((e) => LabelMatch.fromPartial(e)) || [];
     message.antiAffinity = object.antiAffinity?.map((e) => LabelMatch.fromPartial(e)) || [];
@@ -2145,6 +2235,508 @@ export const ContainerSpec_LabelsEntry: MessageFns<ContainerSpec_LabelsEntry> = 
   fromPartial(object: DeepPartial<ContainerSpec_LabelsEntry>): ContainerSpec_LabelsEntry {
     const message = createBaseContainerSpec_LabelsEntry();
     message.key = object.key ?? "";
+    message.value = object.value ?? "";
+    return message;
+  },
+};
+
+function createBaseSandbox(): Sandbox {
+  return {
+    system: false,
+    init: false,
+    readOnly: false,
+    tmpfs: [],
+    capAdd: [],
+    capDrop: [],
+    noNewPrivileges: false,
+    ulimits: [],
+    sysctls: [],
+  };
+}
+
+export const Sandbox: MessageFns<Sandbox> = {
+  encode(message: Sandbox, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.system !== false) {
+      writer.uint32(8).bool(message.system);
+    }
+    if (message.init !== false) {
+      writer.uint32(16).bool(message.init);
+    }
+    if (message.readOnly !== false) {
+      writer.uint32(24).bool(message.readOnly);
+    }
+    for (const v of message.tmpfs) {
+      Tmpfs.encode(v!, writer.uint32(34).fork()).join();
+    }
+    for (const v of message.capAdd) {
+      writer.uint32(42).string(v!);
+    }
+    for (const v of message.capDrop) {
+      writer.uint32(50).string(v!);
+    }
+    if (message.noNewPrivileges !== false) {
+      writer.uint32(56).bool(message.noNewPrivileges);
+    }
+    for (const v of message.ulimits) {
+      Ulimit.encode(v!, writer.uint32(66).fork()).join();
+    }
+    for (const v of message.sysctls) {
+      Sysctl.encode(v!, writer.uint32(74).fork()).join();
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): Sandbox {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseSandbox();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 8) {
+              break;
+            }
+
+            message.system = reader.bool();
+            continue;
+          }
+          case 2: {
+            if (tag !== 16) {
+              break;
+            }
+
+            message.init = reader.bool();
+            continue;
+          }
+          case 3: {
+            if (tag !== 24) {
+              break;
+            }
+
+            message.readOnly = reader.bool();
+            continue;
+          }
+          case 4: {
+            if (tag !== 34) {
+              break;
+            }
+
+            message.tmpfs.push(Tmpfs.decode(reader, reader.uint32()));
+            continue;
+          }
+          case 5: {
+            if (tag !== 42) {
+              break;
+            }
+
+            message.capAdd.push(reader.string());
+            continue;
+          }
+          case 6: {
+            if (tag !== 50) {
+              break;
+            }
+
+            message.capDrop.push(reader.string());
+            continue;
+          }
+          case 7: {
+            if (tag !== 56) {
+              break;
+            }
+
+            message.noNewPrivileges = reader.bool();
+            continue;
+          }
+          case 8: {
+            if (tag !== 66) {
+              break;
+            }
+
+            message.ulimits.push(Ulimit.decode(reader, reader.uint32()));
+            continue;
+          }
+          case 9: {
+            if (tag !== 74) {
+              break;
+            }
+
+            message.sysctls.push(Sysctl.decode(reader, reader.uint32()));
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  fromJSON(object: any): Sandbox {
+    return {
+      system: isSet(object.system) ? globalThis.Boolean(object.system) : false,
+      init: isSet(object.init) ? globalThis.Boolean(object.init) : false,
+      readOnly: isSet(object.readOnly)
+        ? globalThis.Boolean(object.readOnly)
+        : isSet(object.read_only)
+        ? globalThis.Boolean(object.read_only)
+        : false,
+      tmpfs: globalThis.Array.isArray(object?.tmpfs) ? object.tmpfs.map((e: any) => Tmpfs.fromJSON(e)) : [],
+      capAdd: globalThis.Array.isArray(object?.capAdd)
+        ? object.capAdd.map((e: any) => globalThis.String(e))
+        : globalThis.Array.isArray(object?.cap_add)
+        ? object.cap_add.map((e: any) => globalThis.String(e))
+        : [],
+      capDrop: globalThis.Array.isArray(object?.capDrop)
+        ? object.capDrop.map((e: any) => globalThis.String(e))
+        : globalThis.Array.isArray(object?.cap_drop)
+        ? object.cap_drop.map((e: any) => globalThis.String(e))
+        : [],
+      noNewPrivileges: isSet(object.noNewPrivileges)
+        ? globalThis.Boolean(object.noNewPrivileges)
+        : isSet(object.no_new_privileges)
+        ? globalThis.Boolean(object.no_new_privileges)
+        : false,
+      ulimits: globalThis.Array.isArray(object?.ulimits)
+        ? object.ulimits.map((e: any) => Ulimit.fromJSON(e))
+        : [],
+      sysctls: globalThis.Array.isArray(object?.sysctls)
+        ? object.sysctls.map((e: any) => Sysctl.fromJSON(e))
+        : [],
+    };
+  },
+
+  toJSON(message: Sandbox): unknown {
+    const obj: any = {};
+    if (message.system !== false) {
+      obj.system = message.system;
+    }
+    if (message.init !== false) {
+      obj.init = message.init;
+    }
+    if (message.readOnly !== false) {
+      obj.readOnly = message.readOnly;
+    }
+    if (message.tmpfs?.length) {
+      obj.tmpfs = message.tmpfs.map((e) => Tmpfs.toJSON(e));
+    }
+    if (message.capAdd?.length) {
+      obj.capAdd = message.capAdd;
+    }
+    if (message.capDrop?.length) {
+      obj.capDrop = message.capDrop;
+    }
+    if (message.noNewPrivileges !== false) {
+      obj.noNewPrivileges = message.noNewPrivileges;
+    }
+    if (message.ulimits?.length) {
+      obj.ulimits = message.ulimits.map((e) => Ulimit.toJSON(e));
+    }
+    if (message.sysctls?.length) {
+      obj.sysctls = message.sysctls.map((e) => Sysctl.toJSON(e));
+    }
+    return obj;
+  },
+
+  create(base?: DeepPartial<Sandbox>): Sandbox {
+    return Sandbox.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<Sandbox>): Sandbox {
+    const message = createBaseSandbox();
+    message.system = object.system ?? false;
+    message.init = object.init ?? false;
+    message.readOnly = object.readOnly ?? false;
+    message.tmpfs = object.tmpfs?.map((e) => Tmpfs.fromPartial(e)) || [];
+    message.capAdd = object.capAdd?.map((e) => e) || [];
+    message.capDrop = object.capDrop?.map((e) => e) || [];
+    message.noNewPrivileges = object.noNewPrivileges ?? false;
+    message.ulimits = object.ulimits?.map((e) => Ulimit.fromPartial(e)) || [];
+    message.sysctls = object.sysctls?.map((e) => Sysctl.fromPartial(e)) || [];
+    return message;
+  },
+};
+
+function createBaseTmpfs(): Tmpfs {
+  return { path: "", sizeBytes: 0 };
+}
+
+export const Tmpfs: MessageFns<Tmpfs> = {
+  encode(message: Tmpfs, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.path !== "") {
+      writer.uint32(10).string(message.path);
+    }
+    if (message.sizeBytes !== 0) {
+      writer.uint32(16).uint64(message.sizeBytes);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): Tmpfs {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseTmpfs();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.path = reader.string();
+            continue;
+          }
+          case 2: {
+            if (tag !== 16) {
+              break;
+            }
+
+            message.sizeBytes = longToNumber(reader.uint64());
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  fromJSON(object: any): Tmpfs {
+    return {
+      path: isSet(object.path) ? globalThis.String(object.path) : "",
+      sizeBytes: isSet(object.sizeBytes)
+        ? globalThis.Number(object.sizeBytes)
+        : isSet(object.size_bytes)
+        ? globalThis.Number(object.size_bytes)
+        : 0,
+    };
+  },
+
+  toJSON(message: Tmpfs): unknown {
+    const obj: any = {};
+    if (message.path !== "") {
+      obj.path = message.path;
+    }
+    if (message.sizeBytes !== 0) {
+      obj.sizeBytes = Math.round(message.sizeBytes);
+    }
+    return obj;
+  },
+
+  create(base?: DeepPartial<Tmpfs>): Tmpfs {
+    return Tmpfs.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<Tmpfs>): Tmpfs {
+    const message = createBaseTmpfs();
+    message.path = object.path ?? "";
+    message.sizeBytes = object.sizeBytes ?? 0;
+    return message;
+  },
+};
+
+function createBaseUlimit(): Ulimit {
+  return { name: "", soft: undefined, hard: undefined };
+}
+
+export const Ulimit: MessageFns<Ulimit> = {
+  encode(message: Ulimit, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.name !== "") {
+      writer.uint32(10).string(message.name);
+    }
+    if (message.soft !== undefined) {
+      writer.uint32(16).uint64(message.soft);
+    }
+    if (message.hard !== undefined) {
+      writer.uint32(24).uint64(message.hard);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): Ulimit {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseUlimit();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.name = reader.string();
+            continue;
+          }
+          case 2: {
+            if (tag !== 16) {
+              break;
+            }
+
+            message.soft = longToNumber(reader.uint64());
+            continue;
+          }
+          case 3: {
+            if (tag !== 24) {
+              break;
+            }
+
+            message.hard = longToNumber(reader.uint64());
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  fromJSON(object: any): Ulimit {
+    return {
+      name: isSet(object.name) ? globalThis.String(object.name) : "",
+      soft: isSet(object.soft) ? globalThis.Number(object.soft) : undefined,
+      hard: isSet(object.hard) ? globalThis.Number(object.hard) : undefined,
+    };
+  },
+
+  toJSON(message: Ulimit): unknown {
+    const obj: any = {};
+    if (message.name !== "") {
+      obj.name = message.name;
+    }
+    if (message.soft !== undefined) {
+      obj.soft = Math.round(message.soft);
+    }
+    if (message.hard !== undefined) {
+      obj.hard = Math.round(message.hard);
+    }
+    return obj;
+  },
+
+  create(base?: DeepPartial<Ulimit>): Ulimit {
+    return Ulimit.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<Ulimit>): Ulimit {
+    const message = createBaseUlimit();
+    message.name = object.name ?? "";
+    message.soft = object.soft ?? undefined;
+    message.hard = object.hard ?? undefined;
+    return message;
+  },
+};
+
+function createBaseSysctl(): Sysctl {
+  return { name: "", value: "" };
+}
+
+export const Sysctl: MessageFns<Sysctl> = {
+  encode(message: Sysctl, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.name !== "") {
+      writer.uint32(10).string(message.name);
+    }
+    if (message.value !== "") {
+      writer.uint32(18).string(message.value);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): Sysctl {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseSysctl();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.name = reader.string();
+            continue;
+          }
+          case 2: {
+            if (tag !== 18) {
+              break;
+            }
+
+            message.value = reader.string();
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  fromJSON(object: any): Sysctl {
+    return {
+      name: isSet(object.name) ? globalThis.String(object.name) : "",
+      value: isSet(object.value) ? globalThis.String(object.value) : "",
+    };
+  },
+
+  toJSON(message: Sysctl): unknown {
+    const obj: any = {};
+    if (message.name !== "") {
+      obj.name = message.name;
+    }
+    if (message.value !== "") {
+      obj.value = message.value;
+    }
+    return obj;
+  },
+
+  create(base?: DeepPartial<Sysctl>): Sysctl {
+    return Sysctl.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<Sysctl>): Sysctl {
+    const message = createBaseSysctl();
+    message.name = object.name ?? "";
     message.value = object.value ?? "";
     return message;
   },

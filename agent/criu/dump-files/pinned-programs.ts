@@ -1,0 +1,27 @@
+/**
+ * Corrects the dump of programs that one process runs while another holds them open with O_PATH, as systemd does
+ * with its executor. CRIU writes one entry for both, and the kernel then refuses that file as a program. Pure.
+ */
+
+import { edited } from "./edited-message.ts";
+import { fieldsOf, FILES_MAGIC, imageEntries, imageOf, readMessages } from "./image-entries.ts";
+
+/** Field numbers of CRIU's messages (fdinfo.proto, regfile.proto). */
+const REGULAR_FILE = 3;
+const RegularFile = { flags: 2, mode: 10 } as const;
+const O_PATH = 0o10_000_000;
+/** A regular file that everybody may read and execute, so that opening it gives no process a new right. */
+const isPublicProgram = (mode: number): boolean => (mode & 0o170_555) === 0o100_555;
+
+function opened(entry: Uint8Array): Uint8Array {
+  const regular = fieldsOf(entry).bytes.get(REGULAR_FILE);
+  if (regular === undefined) return entry;
+  const { numbers } = fieldsOf(regular);
+  const flags = numbers.get(RegularFile.flags) ?? 0;
+  const isPinned = (flags & O_PATH) !== 0 && isPublicProgram(numbers.get(RegularFile.mode) ?? 0);
+  return isPinned ? edited(entry, [REGULAR_FILE, RegularFile.flags], flags & ~O_PATH) : entry;
+}
+
+/** Returns the list of open files with such programs opened for reading instead. */
+export const openPinnedPrograms = (files: Uint8Array): Buffer =>
+  readMessages(() => imageOf(FILES_MAGIC, imageEntries(files, FILES_MAGIC).map(opened)));

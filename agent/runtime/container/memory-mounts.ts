@@ -1,0 +1,161 @@
+/** Provides a container's file systems in memory from the host, so that CRIU does not have to dump them. */
+
+import { constants, copyFileSync, lchownSync, mkdirSync, readdirSync, statSync, symlinkSync } from "node:fs";
+import { basename, dirname } from "node:path";
+
+import { GodwitError } from "../../../proto/contract/error.ts";
+import type { ContainerSpec } from "../../../proto/gen/godwit/v1/spec.ts";
+import { findProgram } from "../../config.ts";
+import { isGuest, rootIdOf } from "../../model/guest.ts";
+import { makeNode } from "../../native/files.ts";
+import { mount, MountFlag } from "../../native/process.ts";
+import { unmountBelow } from "../../native/remove-tree.ts";
+import { statEntry } from "../layer/scan.ts";
+import { INIT_PROGRAM } from "./bundle.ts";
+import type { ContainerPaths } from "./paths.ts";
+
+/**
+ * A container's /dev, its /dev/shm, or another tmpfs. The host mounts it, and the container sees it as a bind
+ * mount, which CRIU leaves alone.
+ *
+ * For tmpfs mounts of the container's own, CRIU would make archives with `tar` and `gzip` during the
+ * blackout. That takes some 7 ms for each mount at the dump and again at the restore, and longer for a large
+ * shared memory file. The content of these mounts is sent like the writable layer instead: once while the
+ * container runs, and then what has changed.
+ */
+export interface MemoryMount {
+  /** Name of the content in a stream. */
+  readonly name: string;
+  /** Path in the container. */
+  readonly destination: string;
+  /** Path on the host. */
+  readonly folder: string;
+  readonly sizeBytes: number;
+  readonly options: readonly (keyof typeof FLAGS)[];
+}
+
+const FLAGS = { nosuid: MountFlag.noSuid, nodev: MountFlag.noDev, noexec: MountFlag.noExec };
+/** An init would mount these itself, but may not. */
+const GUEST_MOUNTS = ["/run", "/run/lock", "/tmp"];
+
+/** The devices and links that runc creates when /dev is the container's own mount. */
+const DEVICES: readonly (readonly [name: string, major: number, minor: number])[] = [
+  ["null", 1, 3],
+  ["zero", 1, 5],
+  ["full", 1, 7],
+  ["random", 1, 8],
+  ["urandom", 1, 9],
+  ["tty", 5, 0],
+];
+const LINKS: readonly (readonly [name: string, target: string])[] = [
+  ["fd", "/proc/self/fd"],
+  ["stdin", "/proc/self/fd/0"],
+  ["stdout", "/proc/self/fd/1"],
+  ["stderr", "/proc/self/fd/2"],
+  ["ptmx", "pts/ptmx"],
+];
+const MOUNT_POINTS = ["pts", "shm", "mqueue"];
+const DEV_BYTES = 64 * 1024 * 1024;
+
+/**
+ * Returns the size of a tmpfs: half of the memory limit, but at least 64 MiB. Without a limit it is 1 GiB,
+ * because runc's customary 64 MiB would starve databases.
+ */
+function defaultBytes(memoryLimitBytes: number): number {
+  const unlimited = 1024 ** 3;
+  const least = 64 * 1024 ** 2;
+  return memoryLimitBytes > 0 ? Math.max(least, Math.floor(memoryLimitBytes / 2)) : unlimited;
+}
+
+/** Lists the mounts, parents first. Their names are the same on every host. */
+export function memoryMountsOf(
+  spec: ContainerSpec,
+  paths: Pick<ContainerPaths, "dev" | "shm" | "tmpfs">,
+): MemoryMount[] {
+  const usualBytes = defaultBytes(spec.limits?.memoryBytes ?? 0);
+  const sizes = new Map([
+    ...(isGuest(spec) ? GUEST_MOUNTS : []).map((path) => [path, 0] as const),
+    ...(spec.sandbox?.tmpfs ?? []).map(({ path, sizeBytes }) => [path, sizeBytes] as const),
+  ]);
+  return [
+    { name: "dev", destination: "/dev", folder: paths.dev, sizeBytes: DEV_BYTES, options: ["nosuid"] },
+    {
+      name: "shm",
+      destination: "/dev/shm",
+      folder: paths.shm,
+      sizeBytes: usualBytes,
+      options: ["nosuid", "noexec", "nodev"],
+    },
+    ...[...sizes.keys()].sort().map((destination, index): MemoryMount => ({
+      name: `tmpfs-${index}`,
+      destination,
+      folder: `${paths.tmpfs}/${index}`,
+      sizeBytes: sizes.get(destination) || usualBytes,
+      options: ["nosuid", "nodev"],
+    })),
+  ];
+}
+
+/**
+ * Refuses mount points behind symbolic links. runc would follow them, and other hosts would then find a mount
+ * where the spec has none.
+ *
+ * @param rootfs the mounted root file system of a container that does not run yet
+ */
+export function checkMountPoints(spec: ContainerSpec, rootfs: string): void {
+  for (const { path } of spec.sandbox?.tmpfs ?? []) {
+    let walked = "";
+    for (const name of path.split("/").slice(1)) {
+      walked += `/${name}`;
+      if (statEntry(Buffer.from(`${rootfs}${walked}`))?.isSymbolicLink() === true)
+        throw new GodwitError(
+          "invalid",
+          `cannot mount a tmpfs at ${path}: ${walked} is a symbolic link; name its target instead`,
+        );
+    }
+  }
+}
+
+/** Makes the mounts with the content that a container starts with. Mounts of an earlier start are removed. */
+export async function makeMemoryMounts(spec: ContainerSpec, paths: ContainerPaths): Promise<void> {
+  await dropMemoryMounts(paths);
+  const root = rootIdOf(spec);
+  for (const { destination, folder, name, options, sizeBytes } of memoryMountsOf(spec, paths)) {
+    const isGuestsRun = isGuest(spec) && destination === "/run";
+    const mode = isGuestsRun || destination === "/dev" ? "755" : "1777";
+    const flags = options.reduce((sum, option) => sum + FLAGS[option], 0);
+    mkdirSync(folder, { recursive: true, mode: 0o700 });
+    mount(`godwit-${name}`, folder, "tmpfs", flags, `mode=${mode},size=${sizeBytes},uid=${root},gid=${root}`);
+  }
+  fillDev(spec, paths.dev);
+}
+
+function fillDev(spec: ContainerSpec, dev: string): void {
+  const umask = process.umask(0);
+  try {
+    for (const [name, major, minor] of DEVICES)
+      makeNode(Buffer.from(`${dev}/${name}`), constants.S_IFCHR | 0o666, BigInt(major * 256 + minor));
+  } finally {
+    process.umask(umask);
+  }
+  for (const [name, target] of LINKS) symlinkSync(target, `${dev}/${name}`);
+  for (const name of MOUNT_POINTS) mkdirSync(`${dev}/${name}`, { mode: 0o755 });
+  // The container gets a copy, which moves with it: another host may have another version.
+  if (spec.sandbox?.init === true)
+    copyFileSync(findProgram("tini-static"), `${dev}/${basename(INIT_PROGRAM)}`);
+  const root = rootIdOf(spec);
+  for (const name of readdirSync(dev)) lchownSync(`${dev}/${name}`, root, root);
+}
+
+export async function dropMemoryMounts({ dev, shm, tmpfs }: ContainerPaths): Promise<void> {
+  for (const folder of [tmpfs, shm, dev]) await unmountBelow(folder);
+}
+
+/** Makes the mounts unless all exist already. After a crash they do, with the content that was received. */
+export async function keepMemoryMounts(spec: ContainerSpec, paths: ContainerPaths): Promise<void> {
+  const there = memoryMountsOf(spec, paths).every(({ folder }) => {
+    const own = statSync(folder, { throwIfNoEntry: false });
+    return own !== undefined && own.dev !== statSync(dirname(folder)).dev;
+  });
+  if (!there) await makeMemoryMounts(spec, paths);
+}

@@ -1,0 +1,64 @@
+/**
+ * Lists the host's folders that are bound into a container. CRIU does not dump them: each host provides its own
+ * at the same places.
+ */
+
+import { mkdirSync } from "node:fs";
+
+import type { ContainerSpec } from "../../../proto/gen/godwit/v1/spec.ts";
+import { isGuest } from "../../model/guest.ts";
+import { unmountBelow } from "../../native/remove-tree.ts";
+import { delegateCgroup } from "../guest/cgroups.ts";
+import { stage, stagedPath } from "../guest/staging.ts";
+import { CGROUP_MOUNT, type ProvidedMount } from "./bundle.ts";
+import type { ContainerCgroup } from "./cgroup.ts";
+import { memoryMountsOf } from "./memory-mounts.ts";
+import type { ContainerPaths } from "./paths.ts";
+
+interface Place {
+  readonly paths: ContainerPaths;
+  readonly cgroup: ContainerCgroup;
+}
+
+const RESTRICTED = ["nosuid", "noexec", "nodev"];
+
+/** Returns the mounts in which programs such as Java look for their limits, and an init keeps its services. */
+function cgroupMountsOf(spec: ContainerSpec, { cgroup, paths }: Place): ProvidedMount[] {
+  if (spec.sandbox === undefined) return [];
+  if (isGuest(spec)) return [{ destination: CGROUP_MOUNT, source: cgroup.v2Folder, options: RESTRICTED }];
+  const options = [...RESTRICTED, "ro"];
+  const folders = [...cgroup.v1LimitFolders];
+  return [
+    {
+      destination: CGROUP_MOUNT,
+      source: folders.length === 0 ? cgroup.v2Folder : paths.cgroupMounts,
+      options,
+    },
+    ...folders.map(([controller, source]) => ({
+      destination: `${CGROUP_MOUNT}/${controller}`,
+      source,
+      options,
+    })),
+  ];
+}
+
+export function providedMountsOf(spec: ContainerSpec, place: Place): ProvidedMount[] {
+  const inMemory = memoryMountsOf(spec, place.paths).map(({ destination, folder, options }) => ({
+    destination,
+    source: isGuest(spec) ? stagedPath(place.paths, folder) : folder,
+    options,
+  }));
+  return [...inMemory, ...cgroupMountsOf(spec, place)];
+}
+
+/** Makes the sources of the provided mounts. The container's mounts in memory must exist. */
+export async function prepareProvidedMounts(spec: ContainerSpec, { cgroup, paths }: Place): Promise<void> {
+  if (isGuest(spec)) {
+    await unmountBelow(paths.staging);
+    for (const { folder } of memoryMountsOf(spec, paths)) stage(paths, folder);
+    delegateCgroup(cgroup.v2Folder);
+  } else if (spec.sandbox !== undefined) {
+    for (const controller of cgroup.v1LimitFolders.keys())
+      mkdirSync(`${paths.cgroupMounts}/${controller}`, { recursive: true });
+  }
+}

@@ -1,0 +1,90 @@
+/**
+ * The cgroups that a system container makes below its own, in the v2 hierarchy. Its init uses them to keep track
+ * of services. They get no controllers, so they are the same on hosts with either version of cgroups. CRIU
+ * leaves all cgroups alone, so the agent carries them to the next host.
+ */
+
+import { chownSync, mkdirSync, readdirSync, readFileSync, rmdirSync, statSync, writeFileSync } from "node:fs";
+
+import { GodwitError } from "../../../proto/contract/error.ts";
+import { GUEST_IDS, GUEST_ROOT } from "../../model/guest.ts";
+import { innerId } from "../../native/proc.ts";
+
+/** Name of the file with the cgroups. It travels with CRIU's dump files. */
+export const CGROUPS_FILE = "godwit-cgroups.json";
+/** These bound the work of a move. The deepest path also stays below the kernel's limit of 4,095 bytes. */
+const MOST_CGROUPS = 1_024;
+const MOST_LEVELS = 12;
+
+interface GuestCgroup {
+  /** Path below the container's cgroup, such as "system.slice/cron.service". */
+  readonly path: string;
+  /** The owner, by the host's ids. */
+  readonly uid: number;
+  readonly gid: number;
+  /** Its processes, as the container numbers them. */
+  readonly pids: readonly number[];
+}
+
+/** Lets a container's root user make cgroups below `folder`. The limits in the folder itself stay the host's. */
+export function delegateCgroup(folder: string): void {
+  mkdirSync(folder, { recursive: true });
+  writeFileSync(`${folder}/cgroup.max.descendants`, String(MOST_CGROUPS));
+  writeFileSync(`${folder}/cgroup.max.depth`, String(MOST_LEVELS));
+  for (const name of [".", "cgroup.procs", "cgroup.threads"])
+    chownSync(`${folder}/${name}`, GUEST_ROOT, GUEST_ROOT);
+}
+
+/** Lists the cgroups below `folder`, parents first. */
+const pathsBelow = (folder: string): string[] =>
+  readdirSync(folder, { withFileTypes: true })
+    .filter((entry) => entry.isDirectory())
+    .flatMap(({ name }) => [name, ...pathsBelow(`${folder}/${name}`).map((path) => `${name}/${path}`)]);
+
+/** Adds the cgroups of a frozen container to its dump. */
+export function saveCgroups(folder: string, imagesDir: string): void {
+  const cgroups = pathsBelow(folder).map((path): GuestCgroup => {
+    const { gid, uid } = statSync(`${folder}/${path}`);
+    const pids = readFileSync(`${folder}/${path}/cgroup.procs`, "utf8")
+      .split("\n")
+      .filter(Boolean)
+      .map(Number);
+    return { path, uid, gid, pids: pids.map((pid) => innerId(pid, pid)) };
+  });
+  writeFileSync(`${imagesDir}/${CGROUPS_FILE}`, JSON.stringify(cgroups), { mode: 0o600 });
+}
+
+const isGuestId = (id: unknown): boolean =>
+  Number.isInteger(id) && Number(id) >= GUEST_ROOT && Number(id) < GUEST_ROOT + GUEST_IDS;
+
+function isCgroup(value: unknown): value is GuestCgroup {
+  const { gid, path, pids, uid } = (value ?? {}) as Record<string, unknown>;
+  const isBelow = typeof path === "string" && path.split("/").every((name) => !/^\.{0,2}$/.test(name));
+  return isBelow && isGuestId(uid) && isGuestId(gid) && Array.isArray(pids) && pids.every(Number.isInteger);
+}
+
+/**
+ * Makes the cgroups that a dump from another host lists. That must precede the restore, because processes have
+ * their files open. Returns a function that moves the restored processes into them.
+ *
+ * @throws GodwitError `refused` when the list names anything that is not the container's own
+ */
+export function restoreCgroups(folder: string, imagesDir: string): (pids: readonly number[]) => void {
+  const cgroups: unknown = JSON.parse(readFileSync(`${imagesDir}/${CGROUPS_FILE}`, "utf8"));
+  if (!Array.isArray(cgroups) || cgroups.length > MOST_CGROUPS || !cgroups.every(isCgroup))
+    throw new GodwitError("refused", "this host rejects the dump: its list of cgroups is invalid");
+  // An earlier attempt to restore it may have left some.
+  for (const path of pathsBelow(folder).toReversed()) rmdirSync(`${folder}/${path}`);
+  for (const { gid, path, uid } of cgroups) {
+    mkdirSync(`${folder}/${path}`);
+    for (const name of [".", ...readdirSync(`${folder}/${path}`)])
+      chownSync(`${folder}/${path}/${name}`, uid, gid);
+  }
+  const pathOf = new Map(cgroups.flatMap(({ path, pids }) => pids.map((pid) => [pid, path] as const)));
+  return (pids) => {
+    for (const pid of pids) {
+      const path = pathOf.get(innerId(pid, pid));
+      if (path !== undefined) writeFileSync(`${folder}/${path}/cgroup.procs`, String(pid));
+    }
+  };
+}

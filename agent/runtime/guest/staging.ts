@@ -1,0 +1,39 @@
+/**
+ * Lets runc and CRIU reach the folders of a system container. Both build its mounts as the container's root
+ * user, who may not enter the agent's folders. So these are mounted once more, in a folder below /run that only
+ * that user and the host's root can enter.
+ */
+
+import { chmodSync, chownSync, lchownSync, mkdirSync, readdirSync } from "node:fs";
+import { basename, dirname } from "node:path";
+
+import { GUEST_ROOT } from "../../model/guest.ts";
+import { mount, MountFlag } from "../../native/process.ts";
+import type { ContainerPaths } from "../container/paths.ts";
+
+export const stagedPath = ({ staging }: ContainerPaths, folder: string): string =>
+  `${staging}/${basename(folder)}`;
+
+/** Mounts one of the container's folders at its `stagedPath`. */
+export function stage(paths: ContainerPaths, folder: string): void {
+  const target = stagedPath(paths, folder);
+  mkdirSync(target, { recursive: true, mode: 0o700 });
+  for (const parent of [dirname(paths.staging), paths.staging]) {
+    chownSync(parent, 0, GUEST_ROOT);
+    chmodSync(parent, 0o710);
+  }
+  mount(folder, target, null, MountFlag.bind);
+  // On hosts with systemd the new mount would be a peer of the first, and pass on whatever is mounted on it.
+  mount("none", target, null, MountFlag.private);
+}
+
+/**
+ * Lets the processes that CRIU restores read their dump. They get the folder as an open descriptor: no path leads
+ * there for them, or for any other container.
+ */
+export function shareDump(folder: string): void {
+  chownSync(folder, GUEST_ROOT, GUEST_ROOT);
+  for (const entry of readdirSync(folder, { withFileTypes: true }))
+    if (entry.isDirectory()) shareDump(`${folder}/${entry.name}`);
+    else if (entry.name.endsWith(".img")) lchownSync(`${folder}/${entry.name}`, GUEST_ROOT, GUEST_ROOT);
+}

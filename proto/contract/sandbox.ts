@@ -1,0 +1,24 @@
+/** Names that schedulers and agents share for the sandboxes of containers. */
+
+/** Entries of NodeInfo.features. */
+export const Feature = {
+  /** The agent follows ContainerSpec.sandbox. Earlier ones would ignore it. */
+  sandbox: "sandbox",
+  system: "system-containers",
+  /** The version of cgroups in which containers find their limits. */
+  cgroupV1: "cgroup-v1",
+  cgroupV2: "cgroup-v2",
+} as const;
+
+/** Stands for every capability in Sandbox.capDrop. */
+export const ALL_CAPABILITIES = "ALL";
+
+/** Names of capabilities in the order of their numbers (linux/capability.h). */
+export const CAPABILITIES = [
+  "CHOWN", "DAC_OVERRIDE", "DAC_READ_SEARCH", "FOWNER", "FSETID", "KILL", "SETGID", "SETUID", "SETPCAP",
+  "LINUX_IMMUTABLE", "NET_BIND_SERVICE", "NET_BROADCAST", "NET_ADMIN", "NET_RAW", "IPC_LOCK", "IPC_OWNER",
+  "SYS_MODULE", "SYS_RAWIO", "SYS_CHROOT", "SYS_PTRACE", "SYS_PACCT", "SYS_ADMIN", "SYS_BOOT", "SYS_NICE",
+  "SYS_RESOURCE", "SYS_TIME", "SYS_TTY_CONFIG", "MKNOD", "LEASE", "AUDIT_WRITE", "AUDIT_CONTROL", "SETFCAP",
+  "MAC_OVERRIDE", "MAC_ADMIN", "SYSLOG", "WAKE_ALARM", "BLOCK_SUSPEND", "AUDIT_READ", "PERFMON", "BPF",
+  "CHECKPOINT_RESTORE",
+]; // prettier-ignore

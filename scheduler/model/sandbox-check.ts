@@ -1,0 +1,84 @@
+/** Checks a container's sandbox: its capabilities, mounts and kernel settings. */
+
+import { ALL_CAPABILITIES, CAPABILITIES } from "../../proto/contract/sandbox.ts";
+import {
+  type ContainerSpec,
+  MigrationPolicy,
+  type Sandbox,
+  type Tmpfs,
+  type Ulimit,
+} from "../../proto/gen/godwit/v1/spec.ts";
+import { invalid, quoted } from "./invalid.ts";
+
+const MOST_ENTRIES = 64;
+/** Limits on priorities are left out: they would let a container take the CPU from its host. */
+const ULIMITS =
+  "as core cpu data fsize locks memlock msgqueue nofile nproc rss rttime sigpending stack".split(" ");
+/** Kernel settings that belong to the container's own network and IPC namespaces. */
+const OWN_SYSCTL =
+  /^(net(\.[\w-]+)+|fs\.mqueue\.\w+|kernel\.(sem|msg(max|mnb|mni)|shm(all|max|mni|_rmid_forced)))$/;
+/** An absolute path without "." and "..", of characters that mean nothing to CRIU or to mount(2). */
+const MOUNT_POINT = /^(\/(?!\.\.?(\/|$))[\w.@+-]+)+$/;
+const LONGEST_TEXT = 255;
+
+const checkList = (names: readonly string[], what: string): void => {
+  if (names.length > MOST_ENTRIES) throw invalid(`more than ${MOST_ENTRIES} ${what} are given`);
+  const twice = names.find((name, at) => names.indexOf(name) !== at);
+  if (twice !== undefined) throw invalid(`${quoted(twice)} is given twice among the ${what}`);
+};
+
+const checkCapabilities = ({ capAdd, capDrop }: Sandbox): void => {
+  checkList([...capAdd, ...capDrop], "capabilities");
+  for (const name of [...capAdd, ...capDrop.filter((one) => one !== ALL_CAPABILITIES)])
+    if (!CAPABILITIES.includes(name))
+      throw invalid(`unknown capability ${quoted(name)}: name each one, such as IPC_LOCK`);
+};
+
+const checkUlimit = ({ hard = Infinity, name, soft = Infinity }: Ulimit): void => {
+  if (!ULIMITS.includes(name)) throw invalid(`unknown ulimit ${quoted(name)}: use ${ULIMITS.join(", ")}`);
+  if (soft > hard) throw invalid(`the soft limit of ${name} is above its hard limit`);
+};
+
+const checkTmpfs = ({ path }: Tmpfs): void => {
+  if (path.length > LONGEST_TEXT || !MOUNT_POINT.test(path))
+    throw invalid(
+      `cannot mount a tmpfs at ${quoted(path)}: use an absolute path of letters, digits and . _ - + @, such as /tmp`,
+    );
+  if (/^\/(dev|proc|sys)(\/|$)/.test(path))
+    throw invalid(`cannot mount a tmpfs at ${path}: /dev, /proc and /sys are mounted already`);
+};
+
+/** @throws GodwitError `invalid` with what is wrong */
+export const checkSandbox = ({ migration, noCures, sandbox, user }: ContainerSpec): void => {
+  if (sandbox === undefined) return;
+  const { init, sysctls, system, tmpfs, ulimits } = sandbox;
+  checkCapabilities(sandbox);
+  checkList(
+    ulimits.map(({ name }) => name),
+    "ulimits",
+  );
+  checkList(
+    tmpfs.map(({ path }) => path),
+    "tmpfs mounts",
+  );
+  checkList(
+    sysctls.map(({ name }) => name),
+    "sysctls",
+  );
+  ulimits.forEach(checkUlimit);
+  tmpfs.forEach(checkTmpfs);
+  for (const { name, value } of sysctls) {
+    if (name.length > LONGEST_TEXT || !OWN_SYSCTL.test(name))
+      throw invalid(
+        `a container cannot set the sysctl ${quoted(name)}: use net.*, fs.mqueue.*, kernel.shm*, kernel.msg* or kernel.sem`,
+      );
+    if (value.length > LONGEST_TEXT || !/^[\t -~]+$/.test(value))
+      throw invalid(`${quoted(value)} is not a valid value for the sysctl ${name}`);
+  }
+  if (system && noCures && migration !== MigrationPolicy.COLD && migration !== MigrationPolicy.NEVER)
+    throw invalid(
+      "with --no-cures, a live move would make systemd lose track of its services: add --migration cold",
+    );
+  if (system && init) throw invalid("a system container has an init of its own: leave out --init");
+  if (system && user !== "") throw invalid("the init of a system container runs as root: leave out --user");
+};

@@ -1,0 +1,152 @@
+/** A container's sandbox: its privileges, mounts and kernel settings. The flags have Docker's names. */
+
+import { GodwitError } from "../../../proto/contract/error.ts";
+import { Sandbox, type Sysctl, type Tmpfs, type Ulimit } from "../../../proto/gen/godwit/v1/spec.ts";
+import { parseBytes } from "../quantity.ts";
+import {
+  bareFlag,
+  flag,
+  flagsOf,
+  fromKeys,
+  key,
+  keyNamesOf,
+  toKeys,
+  type Field,
+  type Flag,
+  type Table,
+} from "./field.ts";
+import { listKey } from "./keys.ts";
+import { compact, type Fields, sizeText } from "./plain.ts";
+
+const wrong = (what: string, text: string, form: string): GodwitError =>
+  new GodwitError("invalid", `invalid ${what} ${JSON.stringify(text)}; use ${form}`);
+
+const parseCapability = (text: string): string => text.toUpperCase().replace(/^CAP_/, "");
+
+const UNLIMITED = "unlimited";
+const parseUlimit = (text: string): Ulimit => {
+  const [, name, soft, hard = soft] =
+    /^([a-z]+)=(\d{1,15}|-1|unlimited)(?::(\d{1,15}|-1|unlimited))?$/.exec(text) ?? [];
+  if (name === undefined)
+    throw wrong("ulimit", text, "NAME=SOFT[:HARD], such as nofile=1024:4096 or core=unlimited");
+  const limit = (word: string | undefined): number | undefined =>
+    Number(word) >= 0 ? Number(word) : undefined;
+  return { name, soft: limit(soft), hard: limit(hard) };
+};
+const ulimitText = ({ hard, name, soft }: Ulimit): string =>
+  `${name}=${soft ?? UNLIMITED}${hard === soft ? "" : `:${hard ?? UNLIMITED}`}`;
+
+const parseSysctl = (text: string): Sysctl => {
+  const [, name, value = ""] = /^([^=]+)=(.+)$/.exec(text) ?? [];
+  if (name === undefined) throw wrong("sysctl", text, "NAME=VALUE, such as net.core.somaxconn=1024");
+  return { name, value };
+};
+
+const parseTmpfs = (text: string): Tmpfs => {
+  const [, path, size] = /^([^:]+?)\/?(?::(?:size=)?(\d[\w.]*))?$/.exec(text) ?? [];
+  if (path === undefined) throw wrong("tmpfs", text, "PATH[:SIZE], such as /tmp:64m");
+  return { path, sizeBytes: size === undefined ? 0 : parseBytes(size) };
+};
+const tmpfsText = ({ path, sizeBytes }: Tmpfs): string =>
+  sizeBytes === 0 ? path : `${path}:${sizeText(sizeBytes)}`;
+
+const parseSecurityOption = (text: string): boolean => {
+  if (/^no-new-privileges([:=]true)?$/.test(text)) return true;
+  throw wrong("security option", text, "no-new-privileges");
+};
+
+const toggle = (name: string, given: Flag<boolean>): Field<boolean> => ({
+  flag: given,
+  key: key<boolean>(
+    name,
+    (map) => map.flag(name),
+    (isOn) => isOn || undefined,
+  ),
+  absent: false,
+});
+
+const list = <T>(
+  [name, expected]: readonly [string, string],
+  [flags, help]: readonly [string, string],
+  parse: (text: string) => T,
+  textOf: (item: T) => string,
+): Field<T[]> => {
+  const add = (text: string, before: readonly T[] = []): T[] => [...before, parse(text)];
+  return {
+    flag: flag<T[]>(flags, `${help}; can be repeated`, add),
+    key: listKey(name, expected, add, textOf),
+    absent: [],
+  };
+};
+
+const SANDBOX: Table<Sandbox> = {
+  system: toggle(
+    "system",
+    bareFlag(
+      "--system",
+      "boot it as a whole server, with its own init and a root user who has no rights on the host (default if its command is an init)",
+      true,
+    ),
+  ),
+  init: toggle(
+    "init",
+    bareFlag("--init", "run its command below a small init that forwards signals and reaps orphans", true),
+  ),
+  readOnly: toggle("readOnly", bareFlag("--read-only", "mount its root file system read-only", true)),
+  tmpfs: list(
+    ["tmpfs", "a path such as /tmp or /tmp:64m"],
+    ["--tmpfs <path[:size]>", "mount a file system in memory, which moves with it"],
+    parseTmpfs,
+    tmpfsText,
+  ),
+  capAdd: list(
+    ["capAdd", "a capability such as IPC_LOCK"],
+    ["--cap-add <capability>", "add a capability, such as IPC_LOCK"],
+    parseCapability,
+    String,
+  ),
+  capDrop: list(
+    ["capDrop", "a capability, or ALL"],
+    ["--cap-drop <capability>", "drop a capability, or ALL"],
+    parseCapability,
+    String,
+  ),
+  noNewPrivileges: toggle(
+    "noNewPrivileges",
+    flag(
+      "--security-opt <option>",
+      "no-new-privileges: setuid programs and file capabilities have no effect",
+      parseSecurityOption,
+    ),
+  ),
+  ulimits: list(
+    ["ulimits", "a limit such as nofile=1024:4096"],
+    ["--ulimit <name=soft[:hard]>", "set a resource limit of its processes"],
+    parseUlimit,
+    ulimitText,
+  ),
+  sysctls: list(
+    ["sysctls", "a setting such as net.core.somaxconn=1024"],
+    ["--sysctl <name=value>", "set a kernel parameter of its network or IPC namespace"],
+    parseSysctl,
+    ({ name, value }) => `${name}=${value}`,
+  ),
+};
+
+/** Returns the settings that differ from the defaults, as a file has them; undefined if there are none. */
+export const sandboxFields = (given = Sandbox.create()): Fields | undefined =>
+  compact(toKeys(SANDBOX, given));
+
+/** A sandbox without any setting is not sent, so that clusters which know no sandboxes accept the container. */
+const unlessDefault = (given: Sandbox): Sandbox | undefined =>
+  sandboxFields(given) === undefined ? undefined : given;
+
+export const sandbox: Field<Sandbox | undefined> = {
+  flag: flagsOf(SANDBOX, unlessDefault),
+  key: {
+    names: keyNamesOf(SANDBOX),
+    read: (map) => unlessDefault(fromKeys(SANDBOX, map)),
+    write: (given) => sandboxFields(given) ?? {},
+  },
+  absent: undefined,
+};

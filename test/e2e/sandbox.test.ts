@@ -1,0 +1,108 @@
+/** Tests what containers are given and what they are denied, before and after moves. */
+
+import { readFileSync } from "node:fs";
+
+import { afterAll, beforeAll, describe, expect, test } from "vitest";
+
+import { REDIS_IMAGE, TestCluster, until } from "./cluster.ts";
+import { moveSandboxed, moveSystemContainer } from "./sandbox-moves.ts";
+
+let cluster: TestCluster;
+beforeAll(async () => {
+  cluster = await TestCluster.start(2);
+});
+afterAll(async () => {
+  await cluster[Symbol.asyncDispose]();
+});
+
+test("a container keeps its sandbox in a move", async () => {
+  await moveSandboxed(cluster);
+});
+
+test("--args keeps the image's entrypoint, and setuid programs work by default", async () => {
+  await cluster.must("image", "import", "--entrypoint", "sleep", "--cmd", "1", "sleeper", REDIS_IMAGE);
+  await cluster.must("run", "--args", "usual", "sleeper", "--", "9999");
+  expect(await cluster.sh("usual", "xargs -0 </proc/1/cmdline")).toBe("sleep 9999\n");
+  // Busybox would give the privileges up again, so redis is the setuid program.
+  await cluster.sh("usual", "chmod u+s $(which redis-server)");
+  const script = "redis-server --port 0 --logfile /made; stat -c %u /made";
+  expect(await cluster.must("exec", "-u", "nobody", "usual", "--", "sh", "-c", script)).toBe("0\n");
+});
+
+test("a tmpfs behind a symbolic link is refused", async () => {
+  const { code, stderr } = await cluster.cli([
+    "run",
+    "--tmpfs",
+    "/bin/sh/x",
+    "linked",
+    "redis",
+    "--",
+    "true",
+  ]);
+  expect([code, stderr]).toEqual([1, expect.stringContaining("/bin/sh is a symbolic link")]);
+  await cluster.must("rm", "-f", "linked");
+});
+
+describe("a system container that has moved there and back", () => {
+  beforeAll(() => moveSystemContainer(cluster));
+
+  const answers = (): Promise<string> =>
+    until("redis to answer", () => cluster.sh("server", "redis-cli ping"));
+
+  test("runs as nobody that the host knows", async () => {
+    const { id, node } = await cluster.container("server");
+    const users = cluster
+      .processesOn(node, id)
+      .map((pid) => /^Uid:\t(\d+)/m.exec(readFileSync(`/proc/${pid}/status`, "utf8"))?.[1]);
+    expect(new Set(users)).toEqual(new Set(["1000000000"]));
+  });
+
+  // Files are only opened, so that nothing would happen if a guard were missing.
+  test.each([
+    "mknod /device c 1 3",
+    "mount -t tmpfs none /root",
+    "unshare -U true",
+    "ip link set lo mtu 65535",
+    "true >>/proc/sys/kernel/core_pattern",
+    "true >>/sys/fs/cgroup/cgroup.freeze",
+    "true >>/sys/fs/cgroup/cgroup.max.descendants",
+    "true >>/sys/fs/cgroup/cgroup.subtree_control",
+    "true </proc/kpageflags",
+  ])("may not: %s", async (script) => {
+    const { stderr } = await cluster.cli(["exec", "server", "--", "sh", "-c", script]);
+    expect(stderr).toMatch(/not permitted|permission denied|read-only/i);
+  });
+
+  test("returns to a checkpoint after a clean shutdown", async () => {
+    await cluster.sh("server", "redis-cli flushall; redis-cli set moment then; rm -f /shut-down");
+    const { id } = await cluster.json<{ id: string }>("checkpoint", "create", "server");
+    await cluster.must("restart", "server");
+    await answers();
+    expect(await cluster.sh("server", "ls /shut-down; ls /run")).toBe("/shut-down\nlock\n");
+    await cluster.must("stop", "server");
+    await cluster.must("checkpoint", "restore", id);
+    await answers();
+    expect(await cluster.sh("server", "redis-cli get moment")).toBe("then\n");
+  });
+
+  test("keeps the owners of its files in a cold move, and leaves no mount behind", async () => {
+    const { id, node } = await cluster.container("server");
+    await cluster.must("move", "server", "--mode", "cold");
+    await answers();
+    expect(await cluster.sh("server", "stat -c %u:%g /owned /")).toBe("33:70000\n0:0\n");
+    const agent = await cluster.dev.node(node).agentPid();
+    expect(readFileSync(`/proc/${agent}/mountinfo`, "utf8")).not.toContain(id);
+  });
+
+  test("starts again after a reboot from inside, and stays off after a poweroff", async () => {
+    const { restarts } = await cluster.container("server");
+    await cluster.cli(["exec", "server", "--", "reboot"]);
+    await until("the reboot", async () => (await cluster.container("server")).restarts === restarts + 1);
+    await answers();
+    await cluster.cli(["exec", "server", "--", "poweroff"]);
+    await until("the poweroff", async () => (await cluster.container("server")).state === "exited");
+    expect(await cluster.info("server")).toMatchObject({ state: "exited", restartInMs: 0 });
+    await cluster.must("start", "server");
+    await answers();
+  });
+});
