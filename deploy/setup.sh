@@ -97,6 +97,7 @@ need mount mount "overlayfs for containers, bind mounts for hosts on one machine
 need losetup mount "loop devices that a crash left behind are taken down with it"
 need tar tar "CRIU packs a container's tmpfs with it"
 need tini-static tini "the init of containers that are run with --init"
+need skopeo skopeo "fetches images from registries for 'godwit image pull'"
 need xz xz-utils "unpacks images that are compressed with it"
 need bzip2 bzip2 "the same"
 

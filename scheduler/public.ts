@@ -5,7 +5,13 @@ import type { Logger } from "pino";
 import type { Load, MigrationReport } from "../proto/gen/godwit/v1/agent.ts";
 import type { Event } from "../proto/gen/godwit/v1/api.ts";
 import type { Disk } from "../proto/gen/godwit/v1/scheduler.ts";
-import type { AllocationState, Container, Migration, State } from "../proto/gen/godwit/v1/log.ts";
+import type {
+  AllocationState,
+  Container,
+  ContainerUpdated,
+  Migration,
+  State,
+} from "../proto/gen/godwit/v1/log.ts";
 import type {
   Blocker,
   ContainerSpec,
@@ -224,6 +230,7 @@ export interface Scheduler extends AsyncDisposable, FailoverOperations, Checkpoi
    */
   createContainer(spec: ContainerSpec): Promise<Pick<Container, "id">>;
   setDesired(containerId: string, action: "start" | "stop" | "restart"): Promise<void>;
+  updateContainer(update: ContainerUpdated): Promise<void>;
   /** Resolves when the removal is recorded. Refuses to remove a running container without `force`. */
   removeContainer(containerId: string, force: boolean): Promise<void>;
 

@@ -1,9 +1,12 @@
 /** Changes of a container's spec that need no restart. No I/O. */
 
-import type { ContainerSpec } from "../../proto/gen/godwit/v1/spec.ts";
+import { type ContainerSpec, Resources } from "../../proto/gen/godwit/v1/spec.ts";
 
 /** The fields that can change while the container runs: the agent reads each of them only when it needs it. */
 const later = (spec: ContainerSpec) => ({
+  name: spec.name,
+  hostname: spec.hostname,
+  ports: spec.ports,
   restart: spec.restart,
   backoff: spec.backoff,
   migration: spec.migration,
@@ -13,9 +16,20 @@ const later = (spec: ContainerSpec) => ({
   stopSignal: spec.stopSignal,
 });
 
+/** The limits that the container's cgroup enforces, which the agent changes there. */
+const cgroupLimits = ({ limits }: ContainerSpec) => ({
+  memoryBytes: limits?.memoryBytes ?? 0,
+  cpuMillis: limits?.cpuMillis ?? 0,
+  pids: limits?.pids ?? 0,
+});
+
+export const hasOtherLimits = (spec: ContainerSpec, wanted: ContainerSpec): boolean =>
+  JSON.stringify(cgroupLimits(spec)) !== JSON.stringify(cgroupLimits(wanted));
+
 export const amended = (spec: ContainerSpec, wanted: ContainerSpec): ContainerSpec => ({
   ...spec,
   ...later(wanted),
+  limits: Resources.fromPartial({ ...spec.limits, ...cgroupLimits(wanted) }),
 });
 
 const text = (spec: ContainerSpec): string => {
@@ -23,4 +37,5 @@ const text = (spec: ContainerSpec): string => {
   return JSON.stringify([rest, Object.entries(labels).toSorted(([a], [b]) => (a < b ? -1 : 1))]);
 };
 
-export const isAmended = (spec: ContainerSpec, wanted: ContainerSpec): boolean => text(spec) !== text(wanted);
+export const isAmended = (spec: ContainerSpec, wanted: ContainerSpec): boolean =>
+  text(spec) !== text(wanted) || hasOtherLimits(spec, wanted);

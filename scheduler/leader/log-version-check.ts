@@ -9,7 +9,14 @@ import { constraintText, needsOperatorLabel } from "../model/labels.ts";
 import type { Cluster } from "../state/cluster.ts";
 
 /** The LOG_VERSION from which on schedulers know the commands for each of these features. */
-export const SINCE = { defaultLimits: 2, barredHosts: 3, zones: 4, hostNames: 5, sandboxes: 6 } as const;
+export const SINCE = {
+  defaultLimits: 2,
+  barredHosts: 3,
+  zones: 4,
+  hostNames: 5,
+  sandboxes: 6,
+  updates: 6,
+} as const;
 
 const UPGRADE = 'upgrade it first ("godwit status" lists them)';
 

@@ -10,6 +10,7 @@ import {
   DesiredState,
   Migration,
   type Command,
+  type ContainerUpdated,
 } from "../../proto/gen/godwit/v1/log.ts";
 import { ContainerSpec, FailoverPolicy, type Image } from "../../proto/gen/godwit/v1/spec.ts";
 import { formatBytes, formatCpus } from "../model/quantity.ts";
@@ -26,7 +27,7 @@ import { resolveMode } from "../state/move-check.ts";
 import type { Outcome } from "../state/rejection.ts";
 import { idFrom, type Machine } from "../log/machine.ts";
 import { allow } from "./allow.ts";
-import { checkKnownToAll, hasSandboxes } from "./log-version-check.ts";
+import { checkKnownToAll, checkUpgraded, hasSandboxes, SINCE } from "./log-version-check.ts";
 import { takeRequestId } from "./request.ts";
 import { unknownContainer, unknownImage, unknownNode } from "./unknown.ts";
 
@@ -160,6 +161,19 @@ export class Operations {
     const next = restartGeneration + 1;
     await this.#propose(
       command("containerDesiredSet", { id, desired: DesiredState.RUNNING, restartGeneration: next }),
+    );
+  }
+
+  async updateContainer({ after, before, id, restart }: ContainerUpdated): Promise<void> {
+    if (before === undefined || after === undefined)
+      throw new GodwitError("invalid", "an update needs the container's present spec and its new one");
+    checkUpgraded(this.#logVersion(), SINCE.updates);
+    // This also keeps oversized specs out of the log.
+    [before, after].forEach(checkSpec);
+    const failoverSaid =
+      after.failover === before.failover ? before.failoverSaid : after.failover === FailoverPolicy.AUTO;
+    await this.#propose(
+      command("containerUpdated", { id, before, after: { ...after, failoverSaid }, restart }),
     );
   }
 

@@ -2,7 +2,7 @@
 
 import type { Logger } from "pino";
 import type { Event } from "../../proto/gen/godwit/v1/api.ts";
-import type { Container, Migration } from "../../proto/gen/godwit/v1/log.ts";
+import type { Container, ContainerUpdated, Migration } from "../../proto/gen/godwit/v1/log.ts";
 import type { Disk } from "../../proto/gen/godwit/v1/scheduler.ts";
 import type { ContainerSpec, Image } from "../../proto/gen/godwit/v1/spec.ts";
 import { Committer } from "../log/committer.ts";
@@ -371,6 +371,9 @@ export class RunningScheduler implements Scheduler {
   }
   setDesired(containerId: string, action: "start" | "stop" | "restart"): Promise<void> {
     return this.#operations.setDesired(containerId, action);
+  }
+  updateContainer(update: ContainerUpdated): Promise<void> {
+    return this.#operations.updateContainer(update);
   }
   removeContainer(containerId: string, force: boolean): Promise<void> {
     return this.#operations.removeContainer(containerId, force);

@@ -15,6 +15,7 @@ import { HealthState, PlacementStrategy, type DefaultLimits } from "../../proto/
 import { drainAbortReason } from "../state/apply-drain.ts";
 import { isHeldBySource, isLostWithSource } from "../state/apply-migration.ts";
 import { formatBytes, formatSeconds } from "../model/quantity.ts";
+import { changedSettings } from "../model/spec-update.ts";
 import { nameOf, type Cluster } from "../state/cluster.ts";
 import { completeCheckpoints } from "../state/checkpoint-fit.ts";
 import { whyItWaits } from "../state/failover.ts";
@@ -310,6 +311,15 @@ export const happeningsOf = (cluster: Cluster, { command }: Command): Happening[
           : [aborted(migration, `the container was ${stops ? "stopped" : "restarted"}`)]),
         happening(stops ? "container.stop" : "container.start", containerName(id)),
       ];
+    }
+    case "containerUpdated": {
+      const { after, before } = command.value;
+      if (after === undefined || before === undefined) return [];
+      // Values are left out, because variables may hold secrets.
+      const what = changedSettings(before, after).map((name) =>
+        name === "name" ? `name (was ${before.name})` : name,
+      );
+      return [happening("container.updated", after.name, `changed: ${what.join(", ") || "nothing"}`)];
     }
     case "containerRemoveRequested": {
       const { id } = command.value;

@@ -23,6 +23,7 @@ import {
 import { dataGivenUp, failoverSet, nodeFenced, nodeFenceSet } from "./apply-fence.ts";
 import { balanceAdvised, balanceMeasured, balancePaused, balanceSet } from "./apply-balance.ts";
 import { nodeStoodStill } from "./apply-standstill.ts";
+import { containerUpdated } from "./apply-update.ts";
 import { previousVotersDropped, votersSet } from "./apply-voters.ts";
 import { keepSet, keptCopyRestored } from "./apply-kept.ts";
 import { imageAdded, imageRemoved } from "./apply-image.ts";
@@ -156,6 +157,8 @@ const applyOne = (
       return containerCreated(cluster, command.value, context);
     case "containerDesiredSet":
       return containerDesiredSet(cluster, command.value, context);
+    case "containerUpdated":
+      return containerUpdated(cluster, command.value, context);
     case "containerRemoveRequested":
       return containerRemoveRequested(cluster, command.value, context);
     case "containerRemoved":

@@ -80,10 +80,7 @@ export const hostDifferences = (from: NodeInfo, to: NodeInfo): string[] => {
 export const missingFeatures = (needs: readonly string[], to: NodeInfo): string[] =>
   needs
     .filter((need) => !to.features.includes(need))
-    .map(
-      (need) =>
-        `node ${to.name} ${LACKS.get(need) ?? `has a kernel without ${need}, which the container uses`}`,
-    );
+    .map((need) => `node ${to.name} ${LACKS.get(need) ?? `lacks ${need}, which the container uses`}`);
 
 const OTHER_CGROUPS = "has another version of cgroups than the container sees: move it with --mode cold";
 const LACKS: ReadonlyMap<string, string> = new Map([

@@ -17,14 +17,17 @@ const MEASURES = [
   { of: "diskBytes", text: formatBytes, what: "disk", flag: "--disk" },
 ] as const;
 
-/** Returns why the project cannot have one more container like this; undefined means that it can. */
-export const quotaCheck = (cluster: Cluster, spec: ContainerSpec): Outcome => {
+/**
+ * Returns why the project cannot have one more container like this; undefined means that it can.
+ * @param replaced the spec that the container has had so far, if it exists already
+ */
+export const quotaCheck = (cluster: Cluster, spec: ContainerSpec, replaced?: ContainerSpec): Outcome => {
   const name = spec.project || DEFAULT_PROJECT;
   const limits: Project | undefined = cluster.state.projects[name];
   if (limits === undefined) return undefined;
   const use = projectUse(cluster, name);
   const raise = `remove some of its containers, or raise the limit with "godwit project set ${name}"`;
-  if (limits.containers > 0 && use.containers >= limits.containers)
+  if (replaced === undefined && limits.containers > 0 && use.containers >= limits.containers)
     return reject(
       "exhausted",
       `project ${name} has ${use.containers} of at most ${limits.containers} containers: ${raise}`,
@@ -32,15 +35,16 @@ export const quotaCheck = (cluster: Cluster, spec: ContainerSpec): Outcome => {
   for (const { of, text, what, flag } of MEASURES) {
     if (limits[of] === 0) continue;
     const wanted = spec.limits?.[of] ?? 0;
-    if (wanted === 0)
+    const more = wanted - (replaced?.limits?.[of] ?? 0);
+    if (wanted === 0 && (replaced === undefined || more < 0))
       return reject(
         "refused",
         `project ${name} has a ${what} limit, so its containers need one too: add ${flag}`,
       );
-    if (use[of] + wanted > limits[of])
+    if (more > 0 && use[of] + more > limits[of])
       return reject(
         "exhausted",
-        `project ${name} uses ${text(use[of])} of at most ${text(limits[of])} of ${what}, so there is no room for ${text(wanted)} more: ${raise}`,
+        `project ${name} uses ${text(use[of])} of at most ${text(limits[of])} of ${what}, so there is no room for ${text(more)} more: ${raise}`,
       );
   }
   return undefined;

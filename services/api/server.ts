@@ -166,6 +166,7 @@ function handlers(
     inspectContainer: calls.unary((request) => containers.inspect(request)),
     watchContainer: calls.leaderStream((request, signal) => containers.watch(request, signal)),
     setDesired: calls.change((request) => containers.setDesired(request)),
+    updateContainer: calls.change((request) => containers.update(request)),
     removeContainer: calls.change((request) => containers.remove(request)),
     exec: calls.duplex((requests, signal) => runExec(scheduler, connection, requests, signal)),
     logs: calls.bulkStream((request, signal) => readLogs({ scheduler, connection, feeds }, request, signal)),

@@ -98,6 +98,10 @@ describe("commands that change something refuse an incomplete name", () => {
     why: READS,
     logs: READS,
     exec: [container, "--", "true"],
+    enter: [container],
+    update: [container, "--label", "a=b"],
+    rename: [container, "shop"],
+    "image pull": NAMES_NOTHING,
     stop: ["other", container],
     start: ["other", container],
     restart: ["other", container],
@@ -209,6 +213,7 @@ describe("API calls that change something refuse an incomplete name, as older co
     watchContainer: READS,
     why: READS,
     setDesired: [{ nameOrId: container, action: "stop" }],
+    updateContainer: [{ nameOrId: container, restart: true }],
     removeContainer: [{ nameOrId: container, force: true }],
     exec: [
       {

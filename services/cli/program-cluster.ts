@@ -24,7 +24,7 @@ export function addClusterVerbs(program: Command): void {
       const { status } = await import("./verb/inspect.ts");
       await status(self.optsWithGlobals<Common>());
     });
-  addImageVerbs(program.command("image").description("manage images: import, ls, rm"));
+  addImageVerbs(program.command("image").description("manage images: import, pull, ls, rm"));
   program
     .command("migrations")
     .description("list running and past migrations, with phases and times")
@@ -129,6 +129,18 @@ function addImageVerbs(image: Command): void {
       };
       const { importImage } = await import("./verb/image.ts");
       await importImage(name, path, { ...flags, config });
+    });
+  image
+    .command("pull")
+    .description("import an image from a registry")
+    .argument("<reference>", "such as redis:7 or registry.example.org/team/app:1.2")
+    .option("--name <name>", "its name in the cluster (default: the reference)")
+    .option("--insecure", "accept a registry without TLS or with an unknown certificate", false)
+    .addOption(outputOption())
+    .addOption(apiOption())
+    .action(async (reference: string, _: unknown, self: Command) => {
+      const { pullImage } = await import("./verb/pull.ts");
+      await pullImage(reference, self.optsWithGlobals());
     });
   image
     .command("ls")

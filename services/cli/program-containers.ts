@@ -99,6 +99,16 @@ export function addContainerVerbs(program: Command): void {
       await exec(name, command[0] === "--" ? command.slice(1) : command, self.optsWithGlobals());
     });
   program
+    .command("enter")
+    .description("open a login shell in a container")
+    .argument("<name>")
+    .option("-u, --user <user[:group]>", "run it as this user instead of root", "0")
+    .addOption(apiOption())
+    .action(async (name: string, _: unknown, self: Command) => {
+      const { enter } = await import("./verb/exec.ts");
+      await enter(name, self.optsWithGlobals());
+    });
+  program
     .command("logs")
     .description("print the output of a container, including that from before a move")
     .argument("<name>")

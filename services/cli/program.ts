@@ -4,6 +4,7 @@ import { Command, CommanderError } from "commander";
 import { EXIT, ExitWith } from "./failure.ts";
 import { addBalanceVerbs } from "./program-balance.ts";
 import { addContainerVerbs } from "./program-containers.ts";
+import { addChangeVerbs } from "./program-changes.ts";
 import { addCheckpointVerbs } from "./program-checkpoints.ts";
 import { addFailoverVerbs } from "./program-failover.ts";
 import { addClusterVerbs } from "./program-cluster.ts";
@@ -32,6 +33,7 @@ export function makeProgram(): Command {
     .allowUnknownOption()
     .argument("[args...]");
   addContainerVerbs(program);
+  addChangeVerbs(program);
   addServiceVerbs(program);
   addClusterVerbs(program);
   addFailoverVerbs(program);

@@ -4,7 +4,7 @@ import { readFileSync } from "node:fs";
 
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 
-import { REDIS_IMAGE, TestCluster, until } from "./cluster.ts";
+import { REDIS_COMMAND, REDIS_IMAGE, TestCluster, until } from "./cluster.ts";
 import { moveSandboxed, moveSystemContainer } from "./sandbox-moves.ts";
 
 let cluster: TestCluster;
@@ -21,12 +21,49 @@ test("a container keeps its sandbox in a move", async () => {
 
 test("--args keeps the image's entrypoint, and setuid programs work by default", async () => {
   await cluster.must("image", "import", "--entrypoint", "sleep", "--cmd", "1", "sleeper", REDIS_IMAGE);
+  expect((await cluster.cli(["run", "mistaken", "sleeper", "--", "9999"])).stderr).toContain("with --args");
+  await cluster.must("rm", "-f", "mistaken");
   await cluster.must("run", "--args", "usual", "sleeper", "--", "9999");
   expect(await cluster.sh("usual", "xargs -0 </proc/1/cmdline")).toBe("sleep 9999\n");
   // Busybox would give the privileges up again, so redis is the setuid program.
   await cluster.sh("usual", "chmod u+s $(which redis-server)");
   const script = "redis-server --port 0 --logfile /made; stat -c %u /made";
   expect(await cluster.must("exec", "-u", "nobody", "usual", "--", "sh", "-c", script)).toBe("0\n");
+});
+
+test("update and rename change a running container, and a move keeps the changes", async () => {
+  const first = ["--node", "n1", "--memory", "64m", "--pids", "50", "-e", "A=1", "--publish", "7000:6379"];
+  await cluster.must("run", ...first, "before", "redis", "--", ...REDIS_COMMAND);
+  await cluster.must("update", "before", "--memory", "96m", "--publish", "7001:6379", "--unpublish", "7000");
+  await cluster.must("rename", "before", "after");
+  const limits = (): Promise<string> =>
+    cluster.sh(
+      "after",
+      "cd /sys/fs/cgroup; cat memory.max pids.max memory/memory.limit_in_bytes pids/pids.max; hostname",
+    );
+  const isOpen = async (port: number): Promise<boolean> =>
+    (
+      await cluster.dev.run("n2", [
+        "bash",
+        "-c",
+        `: </dev/tcp/${cluster.dev.node("n1").underlayAddress}/${port}`,
+      ])
+    ).code === 0;
+  await expect.poll(limits).toBe(`${96 * 2 ** 20}\n50\nbefore\n`);
+  await expect.poll(async () => [await isOpen(7000), await isOpen(7001)]).toEqual([false, true]);
+  await cluster.must("move", "after", "n2");
+  await cluster.must("update", "after", "--pids", "none");
+  await expect.poll(limits).toBe(`${96 * 2 ** 20}\nmax\nbefore\n`);
+  expect(await cluster.container("after")).toMatchObject({ restarts: 0 });
+
+  await cluster.sh("after", "echo kept >/file");
+  expect(await cluster.cli(["update", "after", "-e", "B=2"])).toMatchObject({ code: 3 });
+  expect(await cluster.must("update", "after", "-e", "B=2", "--restart")).toBe(
+    "after updated and restarted\n",
+  );
+  expect((await cluster.cli(["enter", "after"], "echo $A $B $PWD; cat /file")).stdout).toBe(
+    "1 2 /root\nkept\n",
+  );
 });
 
 test("a tmpfs behind a symbolic link is refused", async () => {

@@ -59,6 +59,13 @@ test("a dump of an ordinary container is accepted", () => {
   expect(() => check()).not.toThrow();
 });
 
+test("a dump without a user namespace is refused for a system container", () => {
+  const image = readImage(FILES.keys(), (name) => FILES.get(name) ?? new Uint8Array(0));
+  expect(() => checkImage(image, { ...rules, hasUserNamespace: true }, USUAL)).toThrow(
+    "the host's user namespace",
+  );
+});
+
 describe("a dump is refused, with the reason, for", () => {
   test.each<[string, RegExp, Edit]>([
     [

@@ -378,9 +378,7 @@ export class ContainerCgroup {
    * them again.
    */
   liftLimits(): void {
-    this.#write("memory", "memory.max", "memory.limit_in_bytes", "max", "-1");
-    this.#write("pids", "pids.max", "pids.max", "max", "max");
-    this.limitCpu(0);
+    this.applyLimits();
   }
 
   get canLimitCpu(): boolean {
@@ -396,13 +394,17 @@ export class ContainerCgroup {
     this.#write("cpu", "cpu.max", "cpu.cfs_quota_us", `${quota ?? "max"} ${CPU_PERIOD_USEC}`, quota ?? "-1");
   }
 
-  applyLimits(limits: Resources | undefined): void {
-    if (limits === undefined) return;
-    const memory = limits.memoryBytes > 0 ? String(limits.memoryBytes) : undefined;
-    if (memory !== undefined) this.#write("memory", "memory.max", "memory.limit_in_bytes", memory, memory);
-    if (limits.pids > 0)
-      this.#write("pids", "pids.max", "pids.max", String(limits.pids), String(limits.pids));
-    if (limits.cpuMillis > 0) this.limitCpu(limits.cpuMillis);
+  /** Sets the limits of memory, processes and CPU time. Those that are 0 or absent are lifted. */
+  applyLimits({ cpuMillis = 0, memoryBytes = 0, pids = 0 }: Partial<Resources> = {}): void {
+    this.#write(
+      "memory",
+      "memory.max",
+      "memory.limit_in_bytes",
+      `${memoryBytes || "max"}`,
+      `${memoryBytes || -1}`,
+    );
+    this.#write("pids", "pids.max", "pids.max", `${pids || "max"}`, `${pids || "max"}`);
+    this.limitCpu(cpuMillis);
   }
 
   #write(controller: string, v2File: string, v1File: string, v2Value: string, v1Value: string): void {

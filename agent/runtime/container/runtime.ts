@@ -89,12 +89,11 @@ export class ContainerRuntime {
     await this.writeBundle(record, this.paths.rootfs);
     signal.throwIfAborted();
     using pipes = new OutputPipes();
-    const pid = await this.#host.runc.create(
-      this.id,
-      this.paths.bundle,
-      [pipes.writeStdout, pipes.writeStderr],
-      signal,
-    );
+    const pid = await this.#host.runc
+      .create(this.id, this.paths.bundle, [pipes.writeStdout, pipes.writeStderr], signal)
+      .catch((error: unknown) => {
+        throw withEntrypointHint(GodwitError.from(error), record);
+      });
     const init = this.initProcess(pid);
     await this.attachOutput(record, pipes, init);
     return init;
@@ -344,4 +343,13 @@ export class ContainerRuntime {
     for (const descriptor of this.#spareReaders) closeSync(descriptor);
     this.#spareReaders = [];
   }
+}
+
+/** Users of Docker expect a command to be passed to the image's entrypoint, but here it replaces that. */
+function withEntrypointHint(error: GodwitError, { image, spec }: ContainerRecord): GodwitError {
+  const [entrypoint] = image.config?.entrypoint ?? [];
+  const isReplaced = entrypoint !== undefined && (spec.command[0] ?? entrypoint) !== entrypoint;
+  if (!isReplaced || !error.message.includes("exec: ")) return error;
+  const hint = `to pass the command to the image's entrypoint ${entrypoint}, run it with --args`;
+  return new GodwitError(error.code, `${error.message}; ${hint}`, { cause: error });
 }

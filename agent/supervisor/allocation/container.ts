@@ -10,7 +10,7 @@ import { ContainerSpec, Image, type HealthState } from "../../../proto/gen/godwi
 import { readRecord, writeRecord } from "../../runtime/container/record-store.ts";
 import { ContainerRuntime } from "../../runtime/container/runtime.ts";
 import type { AgentContext } from "../../agent-context.ts";
-import { amended } from "../../model/amendment.ts";
+import { amended, hasOtherLimits } from "../../model/amendment.ts";
 import type { ContainerRecord, RecordStatus } from "../../model/record.ts";
 
 const LOOK_MS = 100;
@@ -129,6 +129,8 @@ export class RecordedContainer {
   /** Takes over those changes of the spec that need no restart. Persists before it returns. */
   amend(wanted: ContainerSpec): void {
     if (this.#record === undefined) throw new GodwitError("internal", "a spec without a record");
+    // The cgroup comes first, so that the change is repeated if the agent dies in between.
+    if (hasOtherLimits(this.#record.spec, wanted)) this.runtime.cgroup.applyLimits(wanted.limits);
     this.#write({ ...this.#record, spec: amended(this.#record.spec, wanted) });
   }
 

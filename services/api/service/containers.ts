@@ -10,6 +10,7 @@ import type {
   RemoveContainerResponse,
   RunRequest,
   SetDesiredRequest,
+  UpdateContainerRequest,
   WhyReport,
 } from "../../../proto/gen/godwit/v1/api.ts";
 import { GodwitError } from "../../../proto/contract/error.ts";
@@ -92,6 +93,20 @@ export class ContainerService {
         );
       await this.#scheduler.giveUpFiles(id);
     } else await this.#scheduler.setDesired(id, action);
+    return this.#info(id);
+  }
+
+  async update({ nameOrId, ...change }: UpdateContainerRequest): Promise<ContainerInfo> {
+    const { id } = findContainer(this.#scheduler.state(), nameOrId);
+    const { memoryBytes: usedBytes, spec, state } = this.#info(id);
+    const limitBytes = change.after?.limits?.memoryBytes ?? 0;
+    const isNew = limitBytes > 0 && limitBytes !== spec?.limits?.memoryBytes;
+    if (isNew && limitBytes < usedBytes && state === "running" && !change.restart)
+      throw new GodwitError(
+        "refused",
+        `${spec?.name} uses ${Math.ceil(usedBytes / 2 ** 20)} MiB, and a lower limit could kill its processes; add --restart`,
+      );
+    await this.#scheduler.updateContainer({ id, ...change });
     return this.#info(id);
   }
 

@@ -44,7 +44,7 @@ const parseSeconds = (text: string): number => Math.ceil(parseDurationMs(text) /
 /** A field that has neither a flag nor a key. */
 const setElsewhere = <V>(absent: V): Field<V> => ({ flag: undefined, key: undefined, absent });
 
-const CONTAINER: Table<Settings> = {
+export const CONTAINER: Table<Settings> = {
   // An argument of `run`; for services, the scheduler chooses it.
   name: setElsewhere(""),
   // Set by the scheduler.

@@ -3,7 +3,17 @@
 import type { Resources } from "../../../proto/gen/godwit/v1/spec.ts";
 import { NONE, parseOpenFiles, parseProcesses, parseSizeOrNone } from "../limit-flags.ts";
 import { formatCpus, parseBytes, parseCpuMillis } from "../quantity.ts";
-import { flag, flagsOf, fromKeys, key, sectionOf, type Field, type Table } from "./field.ts";
+import {
+  flag,
+  flagsOf,
+  fromFlags,
+  fromKeys,
+  key,
+  sectionOf,
+  type Field,
+  type GivenFlags,
+  type Table,
+} from "./field.ts";
 import { sizeText } from "./plain.ts";
 
 /**
@@ -62,7 +72,7 @@ export const LIMITS: Table<Limits> = {
     absent: undefined,
   },
   disk: {
-    flag: flag("--disk <size>", "disk limit for the files that it writes, such as 1g", parseBytes),
+    flag: flag("--disk <size>", "disk space to reserve for its files, such as 1g; not enforced", parseBytes),
     key: key("disk", (map, name) => map.bytes(name), size),
     absent: undefined,
   },
@@ -108,6 +118,12 @@ const toLimits = (resources: Partial<Resources>): Limits => ({
   files: resources.openFiles,
   logSize: resources.logBytes,
 });
+
+/** Returns the limits with those replaced for which a flag was given. */
+export const changedLimits = (before: Resources | undefined, given: GivenFlags): Resources => {
+  const changes = Object.entries(fromFlags(LIMITS, given)).filter(([, limit]) => limit !== undefined);
+  return toResources({ ...toLimits(before ?? {}), ...Object.fromEntries(changes) });
+};
 
 export const limits: Field<Resources | undefined> = {
   flag: flagsOf(LIMITS, toResources),

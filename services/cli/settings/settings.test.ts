@@ -67,6 +67,14 @@ test.each([
     ["--pack", "--project", "shop", "--priority", "-5"],
     ["strategy: pack", "project: shop", "priority: -5"],
   ],
+  [
+    ["--system", "--read-only", "--args", "--security-opt", "no-new-privileges", "--tmpfs", "/tmp:size=1m"],
+    ["system: true", "readOnly: true", "keepEntrypoint: true", "noNewPrivileges: true", "tmpfs: [/tmp:1m]"],
+  ],
+  [
+    ["--cap-add", "cap_kill", "--cap-drop", "all", "--ulimit", "core=-1", "--sysctl", "kernel.sem=1 2 3 4"],
+    ["capAdd: [KILL]", "capDrop: [ALL]", "ulimits: [core=unlimited]", "sysctls: [kernel.sem=1 2 3 4]"],
+  ],
   [["--hostname", "db.example.org"], ["hostname: db.example.org"]],
 ])("flags %j mean the same as keys %j", (flags, lines) => {
   const defaults = {

@@ -1,5 +1,6 @@
-/** `exec`: runs a command in a container as if it ran on this machine. */
+/** `exec` and `enter`: run a command in a container as if it ran on this machine. */
 
+import { isatty } from "node:tty";
 import type { ClientDuplexStream } from "@grpc/grpc-js";
 import type { ExecRequest, ExecResponse } from "../../../proto/gen/godwit/v1/api.ts";
 import { GodwitError } from "../../../proto/contract/error.ts";
@@ -83,6 +84,18 @@ export async function exec(
     );
   throw new ExitWith(exitCode & 0xff);
 }
+
+const LOGIN_SHELL = "cd 2>/dev/null; if [ -x /bin/bash ]; then exec /bin/bash -l; else exec /bin/sh -l; fi";
+
+/** Runs a shell, in a terminal if this command has one. */
+export const enter = (nameOrId: string, options: Pick<ExecOptions, "api" | "user">): Promise<never> =>
+  exec(nameOrId, ["/bin/sh", "-c", LOGIN_SHELL], {
+    ...options,
+    interactive: true,
+    tty: isatty(0),
+    env: {},
+    workdir: "",
+  });
 
 async function sendInput(call: ClientDuplexStream<ExecRequest, ExecResponse>): Promise<void> {
   try {

@@ -108,7 +108,7 @@ export async function act(action: Action, names: readonly string[], options: Wai
  * Waits until the action has taken effect.
  * @throws ExitWith when it cannot.
  */
-async function settled(
+export async function settled(
   api: ApiClient,
   action: Action,
   before: ContainerInfo,

@@ -306,6 +306,17 @@ export interface ListContainersResponse {
   containers: ContainerInfo[];
 }
 
+export interface UpdateContainerRequest {
+  nameOrId: string;
+  /** The spec as the caller has read it. The update is refused if the container has another one by now. */
+  before: ContainerSpec | undefined;
+  after:
+    | ContainerSpec
+    | undefined;
+  /** Restarts the container unless it is stopped. Settings that apply only at a start need this. */
+  restart: boolean;
+}
+
 export interface SetDesiredRequest {
   nameOrId: string;
   /** start|stop|restart */
@@ -3927,6 +3938,131 @@ export const ListContainersResponse: MessageFns<ListContainersResponse> = {
   fromPartial(object: DeepPartial<ListContainersResponse>): ListContainersResponse {
     const message = createBaseListContainersResponse();
     message.containers = object.containers?.map((e) => ContainerInfo.fromPartial(e)) || [];
+    return message;
+  },
+};
+
+function createBaseUpdateContainerRequest(): UpdateContainerRequest {
+  return { nameOrId: "", before: undefined, after: undefined, restart: false };
+}
+
+export const UpdateContainerRequest: MessageFns<UpdateContainerRequest> = {
+  encode(message: UpdateContainerRequest, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.nameOrId !== "") {
+      writer.uint32(10).string(message.nameOrId);
+    }
+    if (message.before !== undefined) {
+      ContainerSpec.encode(message.before, writer.uint32(18).fork()).join();
+    }
+    if (message.after !== undefined) {
+      ContainerSpec.encode(message.after, writer.uint32(26).fork()).join();
+    }
+    if (message.restart !== false) {
+      writer.uint32(32).bool(message.restart);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): UpdateContainerRequest {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseUpdateContainerRequest();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.nameOrId = reader.string();
+            continue;
+          }
+          case 2: {
+            if (tag !== 18) {
+              break;
+            }
+
+            message.before = ContainerSpec.decode(reader, reader.uint32());
+            continue;
+          }
+          case 3: {
+            if (tag !== 26) {
+              break;
+            }
+
+            message.after = ContainerSpec.decode(reader, reader.uint32());
+            continue;
+          }
+          case 4: {
+            if (tag !== 32) {
+              break;
+            }
+
+            message.restart = reader.bool();
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  fromJSON(object: any): UpdateContainerRequest {
+    return {
+      nameOrId: isSet(object.nameOrId)
+        ? globalThis.String(object.nameOrId)
+        : isSet(object.name_or_id)
+        ? globalThis.String(object.name_or_id)
+        : "",
+      before: isSet(object.before) ? ContainerSpec.fromJSON(object.before) : undefined,
+      after: isSet(object.after) ? ContainerSpec.fromJSON(object.after) : undefined,
+      restart: isSet(object.restart) ? globalThis.Boolean(object.restart) : false,
+    };
+  },
+
+  toJSON(message: UpdateContainerRequest): unknown {
+    const obj: any = {};
+    if (message.nameOrId !== "") {
+      obj.nameOrId = message.nameOrId;
+    }
+    if (message.before !== undefined) {
+      obj.before = ContainerSpec.toJSON(message.before);
+    }
+    if (message.after !== undefined) {
+      obj.after = ContainerSpec.toJSON(message.after);
+    }
+    if (message.restart !== false) {
+      obj.restart = message.restart;
+    }
+    return obj;
+  },
+
+  create(base?: DeepPartial<UpdateContainerRequest>): UpdateContainerRequest {
+    return UpdateContainerRequest.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<UpdateContainerRequest>): UpdateContainerRequest {
+    const message = createBaseUpdateContainerRequest();
+    message.nameOrId = object.nameOrId ?? "";
+    message.before = (object.before !== undefined && object.before !== null)
+      ? ContainerSpec.fromPartial(object.before)
+      : undefined;
+    message.after = (object.after !== undefined && object.after !== null)
+      ? ContainerSpec.fromPartial(object.after)
+      : undefined;
+    message.restart = object.restart ?? false;
     return message;
   },
 };
@@ -12841,6 +12977,16 @@ export const GodwitService = {
     responseSerialize: (value: ContainerInfo): Buffer => Buffer.from(ContainerInfo.encode(value).finish()),
     responseDeserialize: (value: Buffer): ContainerInfo => ContainerInfo.decode(value),
   },
+  updateContainer: {
+    path: "/godwit.v1.Godwit/UpdateContainer" as const,
+    requestStream: false as const,
+    responseStream: false as const,
+    requestSerialize: (value: UpdateContainerRequest): Buffer =>
+      Buffer.from(UpdateContainerRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): UpdateContainerRequest => UpdateContainerRequest.decode(value),
+    responseSerialize: (value: ContainerInfo): Buffer => Buffer.from(ContainerInfo.encode(value).finish()),
+    responseDeserialize: (value: Buffer): ContainerInfo => ContainerInfo.decode(value),
+  },
   removeContainer: {
     path: "/godwit.v1.Godwit/RemoveContainer" as const,
     requestStream: false as const,
@@ -13318,6 +13464,7 @@ export interface GodwitServer extends UntypedServiceImplementation {
   /** Explains why the container is where it is, and where it can be moved. */
   why: handleUnaryCall<ContainerRef, WhyReport>;
   setDesired: handleUnaryCall<SetDesiredRequest, ContainerInfo>;
+  updateContainer: handleUnaryCall<UpdateContainerRequest, ContainerInfo>;
   removeContainer: handleUnaryCall<RemoveContainerRequest, RemoveContainerResponse>;
   exec: handleBidiStreamingCall<ExecRequest, ExecResponse>;
   logs: handleServerStreamingCall<LogsRequest, LogsResponse>;
@@ -13555,6 +13702,21 @@ export interface GodwitClient extends Client {
   ): ClientUnaryCall;
   setDesired(
     request: SetDesiredRequest,
+    metadata: Metadata,
+    options: Partial<CallOptions>,
+    callback: (error: ServiceError | null, response: ContainerInfo) => void,
+  ): ClientUnaryCall;
+  updateContainer(
+    request: UpdateContainerRequest,
+    callback: (error: ServiceError | null, response: ContainerInfo) => void,
+  ): ClientUnaryCall;
+  updateContainer(
+    request: UpdateContainerRequest,
+    metadata: Metadata,
+    callback: (error: ServiceError | null, response: ContainerInfo) => void,
+  ): ClientUnaryCall;
+  updateContainer(
+    request: UpdateContainerRequest,
     metadata: Metadata,
     options: Partial<CallOptions>,
     callback: (error: ServiceError | null, response: ContainerInfo) => void,

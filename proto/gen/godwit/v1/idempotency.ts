@@ -59,4 +59,5 @@ export const REPEATABLE_CALLS = [
   "setProject",
   "setSchedulable",
   "trustNodeKey",
+  "updateContainer",
 ] as const;

@@ -497,6 +497,7 @@ export interface Command {
     | { $case: "defaultLimitsSet"; value: DefaultLimitsSet }
     | { $case: "hostBarred"; value: HostBarred }
     | { $case: "nodeZoneSet"; value: NodeZoneSet }
+    | { $case: "containerUpdated"; value: ContainerUpdated }
     | undefined;
   /**
    * Id of the client's request that this command belongs to. A second command with the same request changes
@@ -1419,6 +1420,14 @@ export interface Migration {
   forContainerId?: string | undefined;
 }
 
+/** Changes the settings of a container that still has the spec `before`; see UpdateContainerRequest. */
+export interface ContainerUpdated {
+  id: string;
+  before: ContainerSpec | undefined;
+  after: ContainerSpec | undefined;
+  restart: boolean;
+}
+
 function createBaseLogEntry(): LogEntry {
   return { id: "", epoch: 0, atMs: 0, prevHash: Buffer.alloc(0), commands: [] };
 }
@@ -1758,6 +1767,9 @@ export const Command: MessageFns<Command> = {
         break;
       case "nodeZoneSet":
         NodeZoneSet.encode(message.command.value, writer.uint32(2402).fork()).join();
+        break;
+      case "containerUpdated":
+        ContainerUpdated.encode(message.command.value, writer.uint32(2482).fork()).join();
         break;
     }
     if (message.requestId !== undefined) {
@@ -2333,6 +2345,14 @@ export const Command: MessageFns<Command> = {
             message.command = { $case: "nodeZoneSet", value: NodeZoneSet.decode(reader, reader.uint32()) };
             continue;
           }
+          case 310: {
+            if (tag !== 2482) {
+              break;
+            }
+
+            message.command = { $case: "containerUpdated", value: ContainerUpdated.decode(reader, reader.uint32()) };
+            continue;
+          }
           case 100: {
             if (tag !== 802) {
               break;
@@ -2632,6 +2652,10 @@ export const Command: MessageFns<Command> = {
         ? { $case: "nodeZoneSet", value: NodeZoneSet.fromJSON(object.nodeZoneSet) }
         : isSet(object.node_zone_set)
         ? { $case: "nodeZoneSet", value: NodeZoneSet.fromJSON(object.node_zone_set) }
+        : isSet(object.containerUpdated)
+        ? { $case: "containerUpdated", value: ContainerUpdated.fromJSON(object.containerUpdated) }
+        : isSet(object.container_updated)
+        ? { $case: "containerUpdated", value: ContainerUpdated.fromJSON(object.container_updated) }
         : undefined,
       requestId: isSet(object.requestId)
         ? globalThis.String(object.requestId)
@@ -2771,6 +2795,8 @@ export const Command: MessageFns<Command> = {
       obj.hostBarred = HostBarred.toJSON(message.command.value);
     } else if (message.command?.$case === "nodeZoneSet") {
       obj.nodeZoneSet = NodeZoneSet.toJSON(message.command.value);
+    } else if (message.command?.$case === "containerUpdated") {
+      obj.containerUpdated = ContainerUpdated.toJSON(message.command.value);
     }
     if (message.requestId !== undefined) {
       obj.requestId = message.requestId;
@@ -3207,6 +3233,12 @@ export const Command: MessageFns<Command> = {
       case "nodeZoneSet": {
         if (object.command?.value !== undefined && object.command?.value !== null) {
           message.command = { $case: "nodeZoneSet", value: NodeZoneSet.fromPartial(object.command.value) };
+        }
+        break;
+      }
+      case "containerUpdated": {
+        if (object.command?.value !== undefined && object.command?.value !== null) {
+          message.command = { $case: "containerUpdated", value: ContainerUpdated.fromPartial(object.command.value) };
         }
         break;
       }
@@ -15841,6 +15873,127 @@ export const Migration: MessageFns<Migration> = {
       : undefined;
     message.returnId = object.returnId ?? undefined;
     message.forContainerId = object.forContainerId ?? undefined;
+    return message;
+  },
+};
+
+function createBaseContainerUpdated(): ContainerUpdated {
+  return { id: "", before: undefined, after: undefined, restart: false };
+}
+
+export const ContainerUpdated: MessageFns<ContainerUpdated> = {
+  encode(message: ContainerUpdated, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.id !== "") {
+      writer.uint32(10).string(message.id);
+    }
+    if (message.before !== undefined) {
+      ContainerSpec.encode(message.before, writer.uint32(18).fork()).join();
+    }
+    if (message.after !== undefined) {
+      ContainerSpec.encode(message.after, writer.uint32(26).fork()).join();
+    }
+    if (message.restart !== false) {
+      writer.uint32(32).bool(message.restart);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): ContainerUpdated {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseContainerUpdated();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.id = reader.string();
+            continue;
+          }
+          case 2: {
+            if (tag !== 18) {
+              break;
+            }
+
+            message.before = ContainerSpec.decode(reader, reader.uint32());
+            continue;
+          }
+          case 3: {
+            if (tag !== 26) {
+              break;
+            }
+
+            message.after = ContainerSpec.decode(reader, reader.uint32());
+            continue;
+          }
+          case 4: {
+            if (tag !== 32) {
+              break;
+            }
+
+            message.restart = reader.bool();
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  fromJSON(object: any): ContainerUpdated {
+    return {
+      id: isSet(object.id) ? globalThis.String(object.id) : "",
+      before: isSet(object.before) ? ContainerSpec.fromJSON(object.before) : undefined,
+      after: isSet(object.after) ? ContainerSpec.fromJSON(object.after) : undefined,
+      restart: isSet(object.restart) ? globalThis.Boolean(object.restart) : false,
+    };
+  },
+
+  toJSON(message: ContainerUpdated): unknown {
+    const obj: any = {};
+    if (message.id !== "") {
+      obj.id = message.id;
+    }
+    if (message.before !== undefined) {
+      obj.before = ContainerSpec.toJSON(message.before);
+    }
+    if (message.after !== undefined) {
+      obj.after = ContainerSpec.toJSON(message.after);
+    }
+    if (message.restart !== false) {
+      obj.restart = message.restart;
+    }
+    return obj;
+  },
+
+  create(base?: DeepPartial<ContainerUpdated>): ContainerUpdated {
+    return ContainerUpdated.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<ContainerUpdated>): ContainerUpdated {
+    const message = createBaseContainerUpdated();
+    message.id = object.id ?? "";
+    message.before = (object.before !== undefined && object.before !== null)
+      ? ContainerSpec.fromPartial(object.before)
+      : undefined;
+    message.after = (object.after !== undefined && object.after !== null)
+      ? ContainerSpec.fromPartial(object.after)
+      : undefined;
+    message.restart = object.restart ?? false;
     return message;
   },
 };

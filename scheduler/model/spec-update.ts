@@ -1,0 +1,61 @@
+/** Says which settings of a container can be changed, and which of them need a restart. Pure functions. */
+
+import type { ContainerSpec } from "../../proto/gen/godwit/v1/spec.ts";
+import { sameValue } from "./service-policy.ts";
+
+/** "live" settings take effect while the container runs, "restart" ones at its next start. */
+type Change = "live" | "restart" | "never";
+
+/** The agent takes over the live ones that concern it: see agent/model/amendment.ts. */
+const CHANGES: Readonly<Record<keyof ContainerSpec | "openFiles" | "logBytes", Change>> = {
+  name: "live",
+  limits: "live",
+  labels: "live",
+  ports: "live",
+  restart: "live",
+  backoff: "live",
+  migration: "live",
+  blackoutBudgetMs: "live",
+  stopGraceSeconds: "live",
+  stopSignal: "live",
+  priority: "live",
+  preemption: "live",
+  failover: "live",
+  failoverSaid: "live",
+  checkpointEverySeconds: "live",
+  command: "restart",
+  env: "restart",
+  workingDir: "restart",
+  user: "restart",
+  health: "restart",
+  openFiles: "restart",
+  logBytes: "restart",
+  // The container's files and checkpoints depend on these.
+  image: "never",
+  imageDigest: "never",
+  hostname: "never",
+  sandbox: "never",
+  noCures: "never",
+  keepEntrypoint: "never",
+  // Its place was chosen by these.
+  node: "never",
+  project: "never",
+  constraints: "never",
+  affinity: "never",
+  antiAffinity: "never",
+  strategy: "never",
+};
+type Setting = keyof typeof CHANGES;
+
+const valueOf = (spec: ContainerSpec, setting: Setting): unknown => {
+  if (setting === "openFiles" || setting === "logBytes") return spec.limits?.[setting];
+  return setting === "hostname" ? spec.hostname || spec.name : spec[setting];
+};
+
+/** Returns the names of the settings that differ: those of one kind, or all. */
+export const changedSettings = (before: ContainerSpec, after: ContainerSpec, kind?: Change): string[] =>
+  (Object.keys(CHANGES) as Setting[]).filter(
+    (setting) =>
+      (kind === undefined || CHANGES[setting] === kind) &&
+      !sameValue(valueOf(before, setting), valueOf(after, setting)),
+  );

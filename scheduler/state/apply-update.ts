@@ -1,0 +1,103 @@
+/** The command that changes the settings of an existing container. */
+
+import { GodwitError } from "../../proto/contract/error.ts";
+import { type Container, type ContainerUpdated, DesiredState } from "../../proto/gen/godwit/v1/log.ts";
+import type { ContainerSpec } from "../../proto/gen/godwit/v1/spec.ts";
+import { labelText } from "../model/labels.ts";
+import { checkSpec } from "../model/spec-check.ts";
+import { changedSettings } from "../model/spec-update.ts";
+import { containerDesiredSet } from "./apply-container.ts";
+import { limitsOf, nameOf, reindex, type Cluster } from "./cluster.ts";
+import { demandOf, hasLabel } from "./fit/demand.ts";
+import { spotOf } from "./fit/fit.ts";
+import { ANTI_AFFINITY, PORTS } from "./fit/neighbours.ts";
+import { ROOM } from "./fit/room.ts";
+import { portKey } from "./placement-index.ts";
+import { quotaCheck } from "./quota.ts";
+import { reject, type ApplyContext, type Outcome } from "./rejection.ts";
+
+const stateCheck = (container: Container): Outcome => {
+  const name = nameOf(container);
+  if (container.service !== "")
+    return reject(
+      "refused",
+      `${name} belongs to the service ${container.service}: change that with "godwit apply"`,
+    );
+  if (container.removing) return reject("refused", `${name} is being removed`);
+  if (container.migrationId !== "") return reject("refused", `${name} is being moved: try again afterwards`);
+  return undefined;
+};
+
+const specCheck = ({ index }: Cluster, before: ContainerSpec, after: ContainerSpec): Outcome => {
+  try {
+    checkSpec(after);
+  } catch (error) {
+    const { code, message } = GodwitError.from(error);
+    return reject(code, message);
+  }
+  const fixed = changedSettings(before, after, "never");
+  if (fixed.length > 0) return reject("invalid", `these settings cannot be changed: ${fixed.join(", ")}`);
+  if (after.name !== before.name && index.idByName.has(after.name))
+    return reject("exists", `there is a container named ${after.name} already: choose another name`);
+  return undefined;
+};
+
+/** Checks that the container's node can take what is added: room, ports and labels. */
+const nodeCheck = (cluster: Cluster, container: Container, after: ContainerSpec): Outcome => {
+  const name = container.allocation?.node ?? "";
+  const node = cluster.state.nodes[name];
+  if (node === undefined) return undefined;
+  // Agents that do not know sandboxes do not change the limits of a running container either.
+  if (cluster.index.nodesWithoutSandboxes.has(name))
+    return reject(
+      "refused",
+      `node ${name} runs an earlier version of Godwit, which cannot do this: upgrade it first`,
+    );
+  const limits = { ...limitsOf(container) };
+  for (const of of ["memoryBytes", "cpuMillis", "pids", "diskBytes"] as const)
+    limits[of] = Math.max(0, (after.limits?.[of] ?? 0) - limits[of]);
+  const ownPorts = new Set(container.spec?.ports.map(portKey));
+  const ports = after.ports.filter((port) => !ownPorts.has(portKey(port)));
+  const shunned = Object.entries(after.labels)
+    .map(([key, value]) => labelText(key, value))
+    .filter((label) => !hasLabel(container, label))
+    .map((label) => ({ label, nodes: cluster.index.placement.repelling.get(label) }));
+  const demand = { ...demandOf(cluster, container), limits, ports, shunned, apart: [] };
+  const [obstacle] = [ROOM, PORTS, ANTI_AFFINITY].flatMap((filter) =>
+    filter.obstacles(demand, spotOf(cluster, name, node)),
+  );
+  return obstacle === undefined
+    ? undefined
+    : reject(obstacle.code, `${obstacle.message}: move ${nameOf(container)} first`);
+};
+
+export const containerUpdated = (
+  cluster: Cluster,
+  { after, before, id, restart }: ContainerUpdated,
+  context: ApplyContext,
+): Outcome => {
+  const container = cluster.state.containers[id];
+  if (container?.spec === undefined) return reject("not-found", `there is no container ${id}`);
+  if (before === undefined || after === undefined) return reject("invalid", "no specification given");
+  if (changedSettings(container.spec, before).length > 0)
+    return reject("refused", `${nameOf(container)} was changed by somebody else just now: try again`);
+  const refused =
+    stateCheck(container) ??
+    specCheck(cluster, before, after) ??
+    quotaCheck(cluster, after, before) ??
+    nodeCheck(cluster, container, after);
+  if (refused !== undefined) return refused;
+  const { desired, restartGeneration } = container;
+  const isWanted = desired === DesiredState.RUNNING;
+  const atStart = changedSettings(before, after, "restart");
+  if (isWanted && !restart && atStart.length > 0)
+    return reject(
+      "refused",
+      `a change of ${atStart.join(", ")} needs a restart: add --restart, which keeps the files of ${before.name}`,
+    );
+  reindex(cluster, container, () => {
+    container.spec = cluster.index.templates.compact(after);
+  });
+  if (!isWanted || !restart) return undefined;
+  return containerDesiredSet(cluster, { id, desired, restartGeneration: restartGeneration + 1 }, context);
+};

@@ -1,0 +1,67 @@
+/** The flags of `update`, most of which are those of `run`, and what they make of a container's spec. Pure. */
+
+import type { Option } from "commander";
+import { GodwitError } from "../../../proto/contract/error.ts";
+import type { ContainerSpec, PublishedPort } from "../../../proto/gen/godwit/v1/spec.ts";
+import { parseRestart } from "../shape/words.ts";
+import { CONTAINER } from "./container.ts";
+import { flag, type Flag, type GivenFlags } from "./field.ts";
+import { changedLimits } from "./limits.ts";
+
+/** A flag for one of these replaces the setting. */
+const REPLACED = [
+  "workingDir", "user", "health", "migration", "blackoutBudgetMs", "stopGraceSeconds", "stopSignal", "priority",
+  "preemption", "failover", "checkpointEverySeconds",
+] as const; // prettier-ignore
+/** A flag for one of these changes or adds one entry. */
+const MERGED = ["limits", "env", "labels", "ports"] as const;
+
+const names = (flags: string, help: string): Flag<string[]> =>
+  flag<string[]>(flags, `${help}; can be repeated`, (text, before = []) => [...before, text]);
+const OWN = {
+  unsetEnv: names("--unset-env <name>", "remove an environment variable"),
+  unsetLabel: names("--unset-label <name>", "remove a label"),
+  unpublish: names("--unpublish <port>", "stop forwarding this port of its node, such as 8080 or 5353/udp"),
+  policy: flag("--restart-policy <policy>", "when to restart it: always, on-failure or never", parseRestart),
+};
+
+export const changeOptions: readonly Option[] = [
+  ...[...MERGED, ...REPLACED].flatMap((name) => CONTAINER[name].flag?.options ?? []),
+  ...Object.values(OWN).flatMap(({ options }) => options),
+];
+
+function merged<T>(
+  what: string,
+  before: Record<string, T>,
+  added: Record<string, T> = {},
+  removed: readonly string[] = [],
+): Record<string, T> {
+  const unknown = removed.find((name) => !Object.hasOwn(before, name));
+  if (unknown !== undefined) throw new GodwitError("not-found", `the container has no ${what} ${unknown}`);
+  return {
+    ...Object.fromEntries(Object.entries(before).filter(([name]) => !removed.includes(name))),
+    ...added,
+  };
+}
+
+const byHostPort = (ports: readonly PublishedPort[] = []): Record<string, PublishedPort> =>
+  Object.fromEntries(ports.map((port) => [`${port.hostPort}/${port.protocol || "tcp"}`, port]));
+
+/** Returns the spec with the changes that the flags ask for. Everything else stays as it is. */
+export function changedSpec(before: ContainerSpec, given: GivenFlags): ContainerSpec {
+  if (changeOptions.every((option) => given[option.attributeName()] === undefined))
+    throw new GodwitError("invalid", "no change given; see 'godwit update --help'");
+  const { env, labels, ports } = CONTAINER;
+  const unpublished = OWN.unpublish.value(given)?.map((port) => (port.includes("/") ? port : `${port}/tcp`));
+  return {
+    ...before,
+    ...Object.fromEntries(REPLACED.map((name) => [name, CONTAINER[name].flag?.value(given) ?? before[name]])),
+    restart: OWN.policy.value(given) ?? before.restart,
+    limits: changedLimits(before.limits, given),
+    env: merged("variable", before.env, env.flag?.value(given), OWN.unsetEnv.value(given)),
+    labels: merged("label", before.labels, labels.flag?.value(given), OWN.unsetLabel.value(given)),
+    ports: Object.values(
+      merged("published port", byHostPort(before.ports), byHostPort(ports.flag?.value(given)), unpublished),
+    ),
+  };
+}
