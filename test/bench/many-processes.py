@@ -1,4 +1,4 @@
-"""A few words of redis, in as many processes as are wanted: many-processes.py PROCESSES MEGABYTES_EACH.
+"""Serves a few redis commands, with its memory spread over many processes: many-processes.py PROCESSES MEGABYTES_EACH.
 
 The first one answers; it gets its memory from the client. The others hold as much, and sleep.
 """

@@ -130,7 +130,7 @@ def unix_half_closed():
 
 @kind
 def unix_datagrams():
-    """Boundaries are kept, of named, abstract and connected sockets, and of SOCK_SEQPACKET."""
+    """Message boundaries survive on named, abstract and connected sockets, and with SOCK_SEQPACKET."""
     named = socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM)
     named.bind("/data/datagrams")
     sender = socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM)
@@ -166,7 +166,7 @@ def unix_abstract():
 
 @kind
 def passed_descriptors():
-    """Descriptors that have been received, and some that are on their way."""
+    """Holds descriptors that were received, and others that are still in a socket's queue."""
     one, two = socket.socketpair(socket.AF_UNIX, socket.SOCK_STREAM)
     with open("/data/passed", "w") as file:
         file.write("0123456789")
@@ -333,7 +333,7 @@ def terminal():
 
 @kind
 def inotify():
-    """Watches of a folder, a file of the image, one that was renamed, and one on a tmpfs keep their numbers and go on."""
+    """Watches keep their numbers and still fire: on a folder, a file of the image, a renamed file and a tmpfs."""
     os.makedirs("/data/watched/deep"), os.makedirs("/dev/shm/watched")
     open("/data/watched/before", "w").close()
     descriptor = libc.inotify_init1(0o4000)
@@ -381,7 +381,7 @@ def inotify():
 
 @kind
 def many_watches():
-    """More watched files than fit a request to CRIU with their names, as a file watcher of a large project has them."""
+    """Watches more files than one request to CRIU can name, as the file watcher of a large project does."""
     os.makedirs("/data/project")
     descriptor = libc.inotify_init1(0o4000)
     paths = ["/data/project/%s-%d" % ("source" * 8, n) for n in range(5_000)]

@@ -19,7 +19,7 @@ def deleted_but_open():
 
 @kind
 def open_name_removed():
-    """Two names, open by one of them, which is then removed."""
+    """Opens a file by one of its two names, and then removes that name."""
     descriptor = os.open("/data/first-name", os.O_RDWR | os.O_CREAT)
     os.link("/data/first-name", "/data/second-name")
     os.unlink("/data/first-name")
@@ -53,7 +53,7 @@ def replaced_while_open():
 
 @kind
 def positions():
-    """Append, and positions that are shared by fork and dup or are not."""
+    """Checks O_APPEND, and file positions both separate and shared through fork and dup."""
     append = os.open("/data/append", os.O_WRONLY | os.O_APPEND | os.O_CREAT)
     other = os.open("/data/append", os.O_WRONLY | os.O_APPEND)
     shared = os.open("/data/shared-position", os.O_RDWR | os.O_CREAT)
@@ -119,7 +119,7 @@ def locks():
 
 @kind
 def sparse():
-    """1 GB with 1 MB of data in it, some of it written during the move."""
+    """Keeps a sparse file of 1 GB with 1 MB of data, some of which is written during the move."""
     with open("/data/sparse", "wb") as file:
         file.truncate(1 << 30)
     descriptor = os.open("/data/sparse", os.O_RDWR)
@@ -208,7 +208,7 @@ def attributes_of_files():
 
 @kind
 def small_files():
-    """3,000 of them, of which some are changed, made, renamed and removed all the time."""
+    """Keeps 3,000 files, and changes, creates, renames and removes some of them all the time."""
     want, chance = {}, random.Random(4)
     os.makedirs("/data/small")
     for n in range(3000):
@@ -274,7 +274,7 @@ def folders():
 
 @kind
 def log_rotation():
-    """A log that is appended to, renamed away and begun anew, as daemons do."""
+    """Appends to a log and rotates it, as daemons do."""
     n, file, generation = 0, open("/data/log.0", "a"), 0
     while (yield):
         n += 1
@@ -308,7 +308,7 @@ def tmpfs_files():
 
 @kind
 def in_dev():
-    """What programs leave in /dev and /dev/shm: a deleted file, mapped ones, a FIFO, a socket's name, a link."""
+    """Keeps a deleted file, mapped files, a FIFO, a socket and a link in /dev and /dev/shm."""
     log = socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM)
     log.bind("/dev/log")
     sender = socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM)
@@ -347,6 +347,6 @@ def in_dev():
 
 @kind
 def standard_input():
-    """It is at its end, and stays so."""
+    """Standard input is at its end before and after a move."""
     while (yield):
         assert os.read(0, 100) == b""

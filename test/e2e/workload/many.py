@@ -1,4 +1,4 @@
-"""100,000 small files; a container of its own, for they take their time."""
+"""Keeps 100,000 small files. They take long to copy, so they get a container of their own."""
 import hashlib
 from harness import *
 

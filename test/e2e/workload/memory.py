@@ -6,7 +6,7 @@ MIB = 1 << 20
 
 @kind
 def heap():
-    """200 MB, of which a thread changes about 20 MB a second; each page carries its number, version and checksum."""
+    """Keeps changing pages among 200 MB; each page carries its number and version."""
     pages = 200 * 256
     area = mmap.mmap(-1, pages * 4096, flags=mmap.MAP_PRIVATE | mmap.MAP_ANONYMOUS)
     versions = [0] * pages

@@ -88,7 +88,7 @@ def tcp6_loopback():
 
 @kind
 def udp():
-    """Bound, connected and broadcast-able sockets; UDP itself promises nothing of what is in flight."""
+    """Holds bound, connected and broadcast sockets. Datagrams in flight are not checked: UDP may lose them."""
     server, client = socket.socket(type=socket.SOCK_DGRAM), socket.socket(type=socket.SOCK_DGRAM)
     server.bind(("0.0.0.0", 7002))
     client.setsockopt(socket.SOL_SOCKET, socket.SO_BROADCAST, 1)

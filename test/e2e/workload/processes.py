@@ -130,7 +130,7 @@ def state(pid):
 
 @kind
 def zombie():
-    """A child that has ended and was not waited for, with a code of which CRIU keeps a part."""
+    """Keeps a zombie child whose exit code CRIU would truncate."""
     dead = os.fork()
     if dead == 0:
         os._exit(200)
@@ -142,7 +142,7 @@ def zombie():
 
 @kind
 def attributes():
-    """What a process has besides memory and files."""
+    """Checks the attributes of a process other than its memory and files."""
     os.nice(5)
     resource.setrlimit(resource.RLIMIT_NOFILE, (200, 300))
     resource.setrlimit(resource.RLIMIT_CORE, (0, 0))
@@ -246,7 +246,7 @@ def programs():
 
 @kind
 def vforks():
-    """A process that half of the time waits, in the kernel, for the child that it has made to begin a program or end."""
+    """Spends half of its time in vfork, waiting for a child to exec or exit."""
     clone = ctypes.CDLL(None).syscall
     ended = 0
     while (yield):
@@ -262,7 +262,7 @@ def vforks():
 
 @kind
 def exit_codes():
-    """Exit codes of 128 and more, asked for a while after the end."""
+    """Collects exit codes of 128 and more a while after the children have ended."""
     while (yield):
         pid = os.fork()
         if pid == 0:
@@ -274,7 +274,7 @@ def exit_codes():
 
 @kind
 def own_filter():
-    """A seccomp filter that a process has laid upon itself, beside the container's."""
+    """Installs a seccomp filter of its own on top of the container's."""
     libc = ctypes.CDLL(None, use_errno=True)
     getpgid, errno = 121, 77
     # Answer 77 to getpgid, and allow all other calls (linux/filter.h, linux/seccomp.h).
@@ -290,7 +290,7 @@ def own_filter():
 
 @kind
 def capabilities():
-    """Fewer in each set than the container has, and one that is ambient."""
+    """Drops some capabilities from each set, and raises an ambient one."""
     libc = ctypes.CDLL(None, use_errno=True)
     chown, override, kill, net_bind, mknod = 0, 1, 5, 10, 27  # override: the result's folder may be another user's
     assert libc.prctl(24, mknod, 0, 0, 0) == 0  # PR_CAPBSET_DROP
@@ -313,7 +313,7 @@ def capabilities():
 
 @kind
 def parenthood():
-    """A signal at the parent's death, a subreaper, a pidfd."""
+    """Uses a parent-death signal, a subreaper and a pidfd."""
     libc = ctypes.CDLL(None, use_errno=True)
     assert libc.prctl(36, 1, 0, 0, 0) == 0  # PR_SET_CHILD_SUBREAPER
     read, write_end = os.pipe()

@@ -1,4 +1,4 @@
-"""What cannot move: each has to be refused, and go on where it is."""
+"""These workloads cannot move. Each move must be refused, and the workload must keep running."""
 import ctypes, socket, struct
 from harness import *
 
@@ -11,7 +11,7 @@ def state(pid):
 
 @kind
 def stopped():
-    """A process that stands still by SIGSTOP, as a shell's ^Z leaves it."""
+    """Keeps a process stopped with SIGSTOP, as Ctrl-Z in a shell would."""
     pid = os.fork()
     if pid == 0:
         while True:

@@ -1,4 +1,4 @@
-"""What processes set for themselves outside of memory and files, and the terminals of their sessions."""
+"""Checks the settings that processes make for themselves, and the terminals of their sessions."""
 import ctypes, fcntl, os, pty, select, signal, struct, termios, threading
 from harness import *
 

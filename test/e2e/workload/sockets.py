@@ -46,7 +46,7 @@ def settings(one):
 
 
 def set_all(one):
-    """Gives each option that takes a number another one than it has."""
+    """Changes each numeric option from its present value."""
     for level in LEVELS:
         for name in NAMES:
             if name in STATES.get(level, ()) or name in NOT_SET.get(level, ()):
@@ -72,7 +72,7 @@ def connected(family, address):
 
 @kind
 def socket_options():
-    """Sockets of each kind, plain ones and others with everything set: all is as it was."""
+    """Sockets of each kind keep their options, whether those are the defaults or were all changed."""
     sockets = {}
     for way in ("plain", "set"):
         some = connected(socket.AF_INET, "127.0.0.1")
@@ -105,7 +105,7 @@ def socket_options():
 
 @kind
 def multicast():
-    """Hears two groups, one of them from certain senders only, and not the others that somebody here has joined."""
+    """Receives two groups, one of them from certain senders only, but not those that other sockets have joined."""
     group, chosen, port = "239.77.1.1", "232.77.1.1", 7101
     own = own_address()
     sender = socket.socket(type=socket.SOCK_DGRAM)
@@ -147,7 +147,7 @@ def own_address():
 
 @kind
 def closed_at_once():
-    """What was sent and closed comes whole to one who reads slowly, or its connection is reset: nobody waits for ever."""
+    """A slow reader gets all data of a closed connection, or a reset. It never waits for ever."""
     listener = socket.create_server(("127.0.0.1", 7102))
     sent, outcomes = {}, {"whole": 0, "reset": 0}
     problems = []

@@ -6,7 +6,7 @@ libc = ctypes.CDLL(None, use_errno=True)
 
 @kind
 def clocks():
-    """None jumps back."""
+    """No clock jumps back."""
     last = {}
     while (yield):
         for clock in (time.CLOCK_MONOTONIC, time.CLOCK_BOOTTIME, time.CLOCK_REALTIME):
@@ -17,7 +17,7 @@ def clocks():
 
 @kind
 def timerfd():
-    """A periodic timer's ticks: counted by the kernel, never fewer than time has passed while it ran."""
+    """A periodic timer ticks at least as often as the time for which it ran demands."""
     descriptor = libc.timerfd_create(1, 0o4000)
     interval = 10_000_000
     libc.timerfd_settime(descriptor, 0, struct.pack("qqqq", 0, interval, 0, interval), None)
@@ -64,7 +64,7 @@ def interval_timers():
 
 @kind
 def alarm():
-    """A one-shot alarm far away keeps what was left of it."""
+    """A one-shot alarm in the far future keeps its remaining time."""
     signal.alarm(1000)
     started = time.monotonic()
     while (yield):
