@@ -6,6 +6,8 @@ import type { Outcome } from "./simulation.ts";
 /** CPU time after which a seed counts as endless. A seed normally takes a fraction of a second. */
 const SEED_LIMIT_SECONDS = 120;
 const LOOK_MS = 5_000;
+/** Each seed leaves about a megabyte in its worker, so a worker is replaced after this many. */
+const SEEDS_PER_WORKER = 700;
 
 export interface PoolOptions {
   readonly threads: number;
@@ -62,7 +64,7 @@ export const runSeeds = async (seeds: Iterable<number>, options: PoolOptions): P
       workerData: { bug: options.bug, keepLines: options.keepLines ?? 0 },
     });
     try {
-      while (goesOn) {
+      for (let count = 0; goesOn && count < SEEDS_PER_WORKER; count += 1) {
         const next = queue.next();
         if (next.done === true) return;
         const outcome = await one(worker, next.value);
@@ -72,6 +74,7 @@ export const runSeeds = async (seeds: Iterable<number>, options: PoolOptions): P
     } finally {
       await worker.terminate();
     }
+    if (goesOn) await thread();
   };
   await Promise.all(Array.from({ length: options.threads }, thread));
 };
