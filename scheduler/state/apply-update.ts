@@ -54,8 +54,8 @@ const nodeCheck = (cluster: Cluster, container: Container, after: ContainerSpec)
       `node ${name} runs an earlier version of Godwit, which cannot do this: upgrade it first`,
     );
   const limits = { ...limitsOf(container) };
-  for (const of of ["memoryBytes", "cpuMillis", "pids", "diskBytes"] as const)
-    limits[of] = Math.max(0, (after.limits?.[of] ?? 0) - limits[of]);
+  for (const measure of ["memoryBytes", "cpuMillis", "pids", "diskBytes"] as const)
+    limits[measure] = Math.max(0, (after.limits?.[measure] ?? 0) - limits[measure]);
   const ownPorts = new Set(container.spec?.ports.map(portKey));
   const ports = after.ports.filter((port) => !ownPorts.has(portKey(port)));
   const shunned = Object.entries(after.labels)
