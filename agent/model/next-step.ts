@@ -30,7 +30,7 @@ export type Step =
    * is to be done.
    */
   | { readonly kind: "rehearse" }
-  /** Owner that has no copy yet: restore the container from a checkpoint that this host keeps. */
+  /** This host owns the container but has no copy yet, so it restores a checkpoint that it keeps. */
   | { readonly kind: "restore"; readonly checkpointId: string }
   /** Source: copy, freeze, dump, send. */
   | { readonly kind: "copy"; readonly migrationId: string }

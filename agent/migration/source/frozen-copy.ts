@@ -3,17 +3,14 @@
  * processes, the changed files, and the records that complete the dump. Clients wait for every millisecond of it.
  */
 
-import { readFileSync, writeFileSync } from "node:fs";
-
 import { GodwitError } from "../../../proto/contract/error.ts";
 import { MigrationPhase } from "../../../proto/gen/godwit/v1/agent.ts";
 import { MigrationMode } from "../../../proto/gen/godwit/v1/spec.ts";
 import { CheckpointDescription, RecordKind } from "../../../proto/gen/godwit/v1/stream.ts";
 import { dump } from "../../criu/criu.ts";
-import { keepTimersGoing } from "../../criu/dump-files/files-image.ts";
+import { correctFiles } from "../../criu/dump-files/correct-files.ts";
 import { pageServerHeader } from "../../criu/page-server.ts";
 import { makeParentImage } from "../../criu/dump-files/parent-image.ts";
-import { openPinnedPrograms } from "../../criu/dump-files/pinned-programs.ts";
 import { noteWatchedFiles } from "../../criu/dump-files/watched-files.ts";
 import { isGuest } from "../../model/guest.ts";
 import { sharesLittle } from "../../model/move-costs.ts";
@@ -224,8 +221,8 @@ export class FrozenCopy {
     await files.sendChange(signal);
     const log = await files.sendLog();
     await settings;
-    if (isGuest(inputs.record.spec)) completeGuestDump(runtime);
-    correctTimers(`${runtime.paths.images}/files.img`);
+    if (isGuest(inputs.record.spec)) saveCgroups(runtime.cgroup.v2Folder, runtime.paths.images);
+    correctFiles(runtime.paths.images, { isGuest: isGuest(inputs.record.spec) });
     await writer.writeFiles(runtime.paths.images, await listDumpFiles(runtime.paths.images));
     const description = this.#describe({ memoryBytes, ownMemoryBytes, log, partial });
     const sent = (state: "maybe" | "yes"): void => {
@@ -285,15 +282,4 @@ interface Described {
    * error.
    */
   readonly partial: { readonly o: string; readonly e: string };
-}
-
-function correctTimers(filesImage: string): void {
-  const image = readFileSync(filesImage);
-  if (keepTimersGoing(image) > 0) writeFileSync(filesImage, image);
-}
-
-function completeGuestDump({ cgroup, paths }: OutgoingMove["runtime"]): void {
-  const filesImage = `${paths.images}/files.img`;
-  writeFileSync(filesImage, openPinnedPrograms(readFileSync(filesImage)));
-  saveCgroups(cgroup.v2Folder, paths.images);
 }

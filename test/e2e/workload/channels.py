@@ -396,3 +396,20 @@ def many_watches():
         with open(paths[n], "a") as file:
             file.write("x")
         assert struct.unpack_from("iI", os.read(descriptor, 4096)) == (watches[n], 0x2)
+
+
+@kind
+def pair_held_unevenly():
+    """The parent holds one end of a socket pair and its child holds both, which CRIU alone cannot restore."""
+    near, far = socket.socketpair()
+    pid = os.fork()
+    if pid == 0:
+        while far.recv(1) == b"?":
+            far.send(b"!")
+        os._exit(0)
+    far.close()
+    while (yield):
+        near.send(b"?")
+        assert near.recv(1) == b"!"
+    near.send(b".")
+    assert os.waitpid(pid, 0)[1] == 0

@@ -3,7 +3,7 @@
 import { context } from "../context.ts";
 import { sleep } from "./timers.ts";
 
-/** Time after which a CRIU that was told to continue has begun to. */
+/** CRIU takes this long to resume a container after it was told to. */
 const AT_WORK_MS = 40;
 
 export async function mayHaveResumed(imagesDir: string): Promise<boolean> {
