@@ -99,6 +99,7 @@ describe("commands that change something refuse an incomplete name", () => {
     logs: READS,
     exec: [container, "--", "true"],
     enter: [container],
+    cp: [import.meta.filename, `${container}:/tmp`],
     update: [container, "--label", "a=b"],
     rename: [container, "shop"],
     "image pull": NAMES_NOTHING,

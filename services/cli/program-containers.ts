@@ -109,6 +109,16 @@ export function addContainerVerbs(program: Command): void {
       await enter(name, self.optsWithGlobals());
     });
   program
+    .command("cp")
+    .description("copy a file or a folder into a running container or out of it; needs sh and tar there")
+    .argument("<source>", "a local path, or CONTAINER:PATH")
+    .argument("<destination>", "the other kind; an existing folder receives the copy")
+    .addOption(apiOption())
+    .action(async (source: string, destination: string, _: unknown, self: Command) => {
+      const { copy } = await import("./verb/cp.ts");
+      await copy(source, destination, self.optsWithGlobals());
+    });
+  program
     .command("logs")
     .description("print the output of a container, including that from before a move")
     .argument("<name>")

@@ -1,6 +1,15 @@
 /** Tests what containers are given and what they are denied, before and after moves. */
 
-import { readFileSync } from "node:fs";
+import { randomBytes } from "node:crypto";
+import {
+  mkdirSync,
+  mkdtempDisposableSync,
+  readFileSync,
+  readlinkSync,
+  symlinkSync,
+  writeFileSync,
+} from "node:fs";
+import { tmpdir } from "node:os";
 
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 
@@ -108,6 +117,29 @@ describe("a system container that has moved there and back", () => {
   ])("may not: %s", async (script) => {
     const { stderr } = await cluster.cli(["exec", "server", "--", "sh", "-c", script]);
     expect(stderr).toMatch(/not permitted|permission denied|read-only/i);
+  });
+
+  test("takes files from cp as its own root's, and gives them back unchanged", async () => {
+    using local = mkdtempDisposableSync(`${tmpdir()}/godwit-cp-`);
+    const content = randomBytes(3_000_000);
+    mkdirSync(`${local.path}/-out/inner`, { recursive: true });
+    writeFileSync(`${local.path}/-out/inner/data`, content, { mode: 0o750 });
+    symlinkSync("inner/data", `${local.path}/-out/link`);
+    await cluster.must("cp", `${local.path}/-out`, "server:/root/a & b;c");
+    await cluster.must("cp", `${local.path}/-out/inner/data`, "server:/root");
+    expect(await cluster.sh("server", "stat -c '%u %a' /root/data")).toBe("0 750\n");
+    await cluster.must("cp", "server:/root/a & b;c", `${local.path}/back`);
+    await cluster.must("cp", "server:/root/data", local.path);
+    expect(readlinkSync(`${local.path}/back/link`)).toBe("inner/data");
+    for (const name of ["back/link", "data"]) expect(readFileSync(`${local.path}/${name}`)).toEqual(content);
+    for (const paths of [
+      ["server:/none", local.path],
+      [local.path, "server:/none/below"],
+    ])
+      expect(await cluster.cli(["cp", ...paths])).toMatchObject({
+        code: 1,
+        stderr: expect.stringContaining("No such file") as unknown,
+      });
   });
 
   test("returns to a checkpoint after a clean shutdown", async () => {

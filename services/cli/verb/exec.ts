@@ -58,7 +58,7 @@ export async function exec(
   };
   call.write({ part: { $case: "start", value: start } });
   if (options.tty) terminal.onResize((size) => call.write({ part: { $case: "resize", value: size } }));
-  if (options.interactive) void sendInput(call);
+  if (options.interactive) void sendInput(call, process.stdin);
   const modes = new TerminalModes();
   let exitCode: number | undefined;
   try {
@@ -97,9 +97,12 @@ export const enter = (nameOrId: string, options: Pick<ExecOptions, "api" | "user
     workdir: "",
   });
 
-async function sendInput(call: ClientDuplexStream<ExecRequest, ExecResponse>): Promise<void> {
+export async function sendInput(
+  call: ClientDuplexStream<ExecRequest, ExecResponse>,
+  input: AsyncIterable<Buffer>,
+): Promise<void> {
   try {
-    for await (const chunk of process.stdin as AsyncIterable<Buffer>) {
+    for await (const chunk of input) {
       for (let from = 0; from < chunk.length; from += STDIN_CHUNK_BYTES) {
         const value = chunk.subarray(from, from + STDIN_CHUNK_BYTES);
         if (call.destroyed) return;
@@ -111,7 +114,7 @@ async function sendInput(call: ClientDuplexStream<ExecRequest, ExecResponse>): P
     call.end();
   } catch (error) {
     // Cancel the call: the command must not mistake a read error here for the end of its input.
-    remark(`godwit: standard input: ${error instanceof Error ? error.message : String(error)}`);
+    remark(`godwit: cannot read the input: ${error instanceof Error ? error.message : String(error)}`);
     call.cancel();
   }
 }

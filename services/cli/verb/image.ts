@@ -115,7 +115,7 @@ async function openSource(path: string): Promise<Source> {
         "invalid",
         `${path} contains neither an image (oci-layout) nor a root file system (${ROOT_FOLDERS.join(", ")}); if it is one without those folders, import it as a tar archive`,
       );
-    const { tarOfRoot } = await import("../root-tar.ts");
+    const { tarOfRoot } = await import("../local-tar.ts");
     return { chunks: tarOfRoot(path), totalBytes: 0 };
   }
   const { tarOfFolder } = await import("../folder-tar.ts");

@@ -1,16 +1,25 @@
-/** Packs a folder that holds a root file system, with GNU tar. */
+/** Packs files of this machine with GNU tar. */
 
 import { spawn } from "node:child_process";
+import { join } from "node:path";
 import { GodwitError } from "../../proto/contract/error.ts";
 
 /** Attributes that images keep. Others belong to the host's policy or to its overlayfs. */
 const ATTRIBUTES = ["user.*", "security.capability"];
 
-/** Yields the tar. File systems that are mounted below the folder, such as /proc, are left out. */
-export async function* tarOfRoot(folder: string): AsyncGenerator<Buffer, void, undefined> {
-  const args = ["--numeric-owner", "--one-file-system", "--sparse", "--acls", "--xattrs"];
+/** Packs a root file system. File systems that are mounted below the folder, such as /proc, are left out. */
+export function tarOfRoot(folder: string): AsyncIterable<Buffer> {
   const included = ATTRIBUTES.map((name) => `--xattrs-include=${name}`);
-  const tar = spawn("tar", ["-C", folder, ...args, ...included, "-cf", "-", "."], {
+  return tarOf(folder, ".", ["--one-file-system", "--sparse", "--acls", "--xattrs", ...included]);
+}
+
+/** Yields the tar of the file or folder `name` in `folder`. */
+export async function* tarOf(
+  folder: string,
+  name: string,
+  flags: readonly string[],
+): AsyncGenerator<Buffer, void, undefined> {
+  const tar = spawn("tar", [...flags, "-C", folder, "--numeric-owner", "-cf", "-", "--", name], {
     stdio: ["ignore", "pipe", "inherit"],
   });
   const ended = new Promise<number | null>((resolve, reject) => {
@@ -25,7 +34,7 @@ export async function* tarOfRoot(folder: string): AsyncGenerator<Buffer, void, u
     if (code !== 0 && code !== 1)
       throw new GodwitError(
         "invalid",
-        `tar could not read all of ${folder}; run this as a user who can, such as root`,
+        `tar could not read all of ${join(folder, name)}; run this as a user who can, such as root`,
       );
   } finally {
     tar.kill();
