@@ -42,7 +42,7 @@ export async function unpackCopy(tar: AsyncIterable<Buffer>, target: string): Pr
     .pipe(entries);
   let leftOut = 0;
   for await (const entry of entries) {
-    const { linkname, mode = 0, mtime = new Date(), name, type } = entry.header;
+    const { linkname, mode, mtime, name, type } = entry.header;
     const path = placeOf(name);
     if (type === "file") {
       await replace(path, (draft) =>

@@ -26,7 +26,7 @@ async function expectEverywhere(
 }
 
 /** Runs and moves the container "boxed". Redis has threads, and is not its first process. */
-export async function moveSandboxed(cluster: ClusterUser, patienceMs?: number): Promise<void> {
+export async function expectSandboxMoves(cluster: ClusterUser, patienceMs?: number): Promise<void> {
   await cluster.must(
     ...["run", "--node", "n1", "--memory", "128m", "--init", "--read-only", "--tmpfs", "/var/scratch:8m"],
     ...["--cap-drop", "all", "--cap-add", "ipc_lock", "--security-opt", "no-new-privileges"],
@@ -67,7 +67,7 @@ printf '::respawn:/bin/sh /etc/service\\n::shutdown:/bin/touch /shut-down\\n' >/
 exec /bin/init`;
 
 /** Runs and moves the system container "server". It has enough memory to be restored by the pager. */
-export async function moveSystemContainer(cluster: ClusterUser, patienceMs?: number): Promise<void> {
+export async function expectSystemContainerMoves(cluster: ClusterUser, patienceMs?: number): Promise<void> {
   await cluster.must(
     "run",
     "--node",

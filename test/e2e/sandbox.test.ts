@@ -14,7 +14,7 @@ import { tmpdir } from "node:os";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 
 import { REDIS_COMMAND, REDIS_IMAGE, TestCluster, until } from "./cluster.ts";
-import { moveSandboxed, moveSystemContainer } from "./sandbox-moves.ts";
+import { expectSandboxMoves, expectSystemContainerMoves } from "./sandbox-moves.ts";
 
 let cluster: TestCluster;
 beforeAll(async () => {
@@ -25,7 +25,7 @@ afterAll(async () => {
 });
 
 test("a container keeps its sandbox in a move", async () => {
-  await moveSandboxed(cluster);
+  await expectSandboxMoves(cluster);
 });
 
 test("--args keeps the image's entrypoint, and setuid programs work by default", async () => {
@@ -90,7 +90,7 @@ test("a tmpfs behind a symbolic link is refused", async () => {
 });
 
 describe("a system container that has moved there and back", () => {
-  beforeAll(() => moveSystemContainer(cluster));
+  beforeAll(() => expectSystemContainerMoves(cluster));
 
   const answers = (): Promise<string> =>
     until("redis to answer", () => cluster.sh("server", "redis-cli ping"));

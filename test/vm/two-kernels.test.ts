@@ -2,7 +2,7 @@ import { afterAll, afterEach, beforeAll, describe, expect, onTestFailed, test } 
 
 import { RedisClient } from "../demo/client-process.ts";
 import { type MoveRow, REDIS_COMMAND, until } from "../e2e/cluster.ts";
-import { moveSandboxed, moveSystemContainer } from "../e2e/sandbox-moves.ts";
+import { expectSandboxMoves, expectSystemContainerMoves } from "../e2e/sandbox-moves.ts";
 import { TREE } from "../e2e/workload/tree.ts";
 import { VmCluster } from "./cluster.ts";
 
@@ -203,12 +203,12 @@ describe("two machines with different kernels, cgroup v2 and systemd", () => {
 
   test("a container keeps its sandbox in a move", async () => {
     explain();
-    await moveSandboxed(cluster, PATIENCE_MS);
+    await expectSandboxMoves(cluster, PATIENCE_MS);
   });
 
   test("a system container keeps its sandbox in a move", async () => {
     explain();
-    await moveSystemContainer(cluster, PATIENCE_MS);
+    await expectSystemContainerMoves(cluster, PATIENCE_MS);
   });
 
   test("a host is drained", async () => {
