@@ -156,6 +156,8 @@ describe("a system container that has moved there and back", () => {
 
   test("keeps the owners of its files in a cold move, and leaves no mount behind", async () => {
     const { id, node } = await cluster.container("server");
+    // Its cgroups must be removed whatever their names are.
+    await cluster.sh("server", String.raw`mkdir -p "$(printf '/sys/fs/cgroup/\377/\376')"`);
     await cluster.must("move", "server", "--mode", "cold");
     await answers();
     expect(await cluster.sh("server", "stat -c %u:%g /owned /")).toBe("33:70000\n0:0\n");

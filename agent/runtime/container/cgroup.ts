@@ -5,6 +5,7 @@ import { setTimeout as delay } from "node:timers/promises";
 
 import { GodwitError } from "../../../proto/contract/error.ts";
 import type { Resources } from "../../../proto/gen/godwit/v1/spec.ts";
+import { mustRun } from "../../native/command.ts";
 import { parseCgroupMounts, type CgroupMode, v2ContainersParents } from "./cgroup-layout.ts";
 
 /** The usual mount point of the v2 hierarchy, where runc looks for it. */
@@ -194,6 +195,8 @@ export class ContainerCgroup {
 
   /** Whether this cgroup or one below it contains a process. */
   get isPopulated(): boolean {
+    // On v2, a system container could hide from `processes` in a cgroup whose path is too long or not UTF-8.
+    if (this.#v2) return /^populated 1$/m.test(read(`${this.freezerPath}/cgroup.events`));
     return this.processes().length > 0;
   }
 
@@ -250,9 +253,8 @@ export class ContainerCgroup {
   /** Sends SIGKILL to everything inside. Resolves when nothing is left. Frozen tasks die without running again. */
   async killAll(): Promise<void> {
     const deadlineMs = performance.now() + KILL_DEADLINE_MS;
-    while (this.exists()) {
+    while (this.isPopulated) {
       const pids = this.processes();
-      if (pids.length === 0) return;
       if (this.#v2 && exists(`${this.freezerPath}/cgroup.kill`))
         writeFileSync(`${this.freezerPath}/cgroup.kill`, "1");
       else {
@@ -420,10 +422,11 @@ export class ContainerCgroup {
   /** Removes the cgroup, which must have no processes, from every hierarchy. */
   async remove(): Promise<void> {
     const removeFolder = async (folder: string): Promise<void> => {
-      for (const entry of list(folder)) await removeFolder(`${folder}/${entry}`);
       for (let attempt = 0; exists(folder); attempt += 1) {
         try {
-          rmdirSync(folder);
+          // A system container chooses the names of those below, and find(1) copes with any.
+          if (list(folder).length > 0) await mustRun("find", [folder, "-xdev", "-type", "d", "-delete"]);
+          else rmdirSync(folder);
         } catch (cause) {
           // A dying process is counted until it is reaped.
           if (attempt === 200)

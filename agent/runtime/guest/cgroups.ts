@@ -12,7 +12,7 @@ import { innerId } from "../../native/proc.ts";
 
 /** Name of the file with the cgroups. It travels with CRIU's dump files. */
 export const CGROUPS_FILE = "godwit-cgroups.json";
-/** These bound the work of a move. The deepest path also stays below the kernel's limit of 4,095 bytes. */
+/** These bound the work of a move. */
 const MOST_CGROUPS = 1_024;
 const MOST_LEVELS = 12;
 
