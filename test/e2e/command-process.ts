@@ -18,6 +18,9 @@ export class CommandProcess implements Disposable {
       execArgv: [],
       stdio: ["ignore", "ignore", "ignore", "ipc"],
     });
+    // An idle process must not keep a script from ending; it ends by itself when its parent has.
+    this.#child.unref();
+    this.#child.channel?.unref();
     this.#ended = new Promise((resolve) => this.#child.once("exit", () => resolve(undefined)));
   }
 

@@ -11,6 +11,7 @@ const STATE_ENTRIES = new Set([
   "record.json.synced",
   "output-pipes.json",
   "bundle",
+  "cgroups",
   "root",
   "dev",
   "shm",

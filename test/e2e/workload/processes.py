@@ -282,6 +282,7 @@ def own_filter():
     code += struct.pack("HBBI", 0x06, 0, 0, 0x00050000 | errno) + struct.pack("HBBI", 0x06, 0, 0, 0x7FFF0000)
     area = ctypes.create_string_buffer(code)
     program = struct.pack("HxxxxxxQ", 4, ctypes.addressof(area))
+    assert libc.prctl(38, 1, 0, 0, 0) == 0  # PR_SET_NO_NEW_PRIVS, which a filter requires
     assert libc.prctl(22, 2, ctypes.c_char_p(program), 0, 0) == 0  # PR_SET_SECCOMP, filter
     while (yield):
         assert libc.syscall(getpgid, 0) == -1 and ctypes.get_errno() == errno
