@@ -1,6 +1,5 @@
 /** Commands of containers and their allocations. */
 
-import { GodwitError } from "../../proto/contract/error.ts";
 import { isId } from "../../proto/contract/ids.ts";
 import {
   AllocationState,
@@ -29,7 +28,7 @@ import { endWaiting, enter, keptName, leave, nameOf, nextEpoch, reindex, type Cl
 import { touchContainer } from "./touched.ts";
 import { targetCheck } from "./move-check.ts";
 import { quotaCheck } from "./quota.ts";
-import { reject, type ApplyContext, type Outcome } from "./rejection.ts";
+import { outcomeOf, reject, type ApplyContext, type Outcome } from "./rejection.ts";
 import { rememberZone } from "./zones.ts";
 
 const missing = (id: string): Outcome => reject("not-found", `there is no container ${id}`);
@@ -70,12 +69,8 @@ export const containerCreated = (
 ): Outcome => {
   if (!isId(id)) return reject("invalid", `${id} is not a valid container id`);
   if (spec === undefined) return reject("invalid", "no specification given");
-  try {
-    checkSpec(spec);
-  } catch (error) {
-    const { code, message } = GodwitError.from(error);
-    return reject(code, message);
-  }
+  const invalid = outcomeOf(() => checkSpec(spec));
+  if (invalid !== undefined) return invalid;
   if (cluster.state.containers[id] !== undefined)
     return reject("exists", `there is a container ${id} already`);
   if (cluster.index.idByName.has(spec.name))

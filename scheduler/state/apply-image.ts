@@ -2,12 +2,11 @@
 
 import type { ImageAdded, ImageRemoved } from "../../proto/gen/godwit/v1/log.ts";
 import type { ContainerSpec, Image } from "../../proto/gen/godwit/v1/spec.ts";
-import { GodwitError } from "../../proto/contract/error.ts";
 import { someOf } from "../model/quantity.ts";
 import { checkImage } from "../model/spec-check.ts";
 import { nameOf, type Cluster } from "./cluster.ts";
 import { touchContainer } from "./touched.ts";
-import { reject, type Outcome } from "./rejection.ts";
+import { outcomeOf, reject, type Outcome } from "./rejection.ts";
 
 /** Returns the image that a container was created from, even if its name now stands for another image. */
 export const imageOf = (cluster: Cluster, spec: ContainerSpec): Image | undefined => {
@@ -27,12 +26,8 @@ export const dropUnusedReplaced = (cluster: Cluster, digest: string): void => {
 
 export const imageAdded = (cluster: Cluster, { image }: ImageAdded): Outcome => {
   if (image === undefined) return reject("invalid", "no image given");
-  try {
-    checkImage(image);
-  } catch (error) {
-    const { code, message } = GodwitError.from(error);
-    return reject(code, message);
-  }
+  const invalid = outcomeOf(() => checkImage(image));
+  if (invalid !== undefined) return invalid;
   const known = cluster.state.images[image.name];
   if (known !== undefined && known.digest !== image.digest) keepReplaced(cluster, known);
   cluster.state.images[image.name] = image;

@@ -1,6 +1,5 @@
 /** Commands about services as a whole; those about their containers are in apply-service-container.ts. */
 
-import { GodwitError } from "../../proto/contract/error.ts";
 import {
   RolloutState,
   type Rollout,
@@ -19,7 +18,7 @@ import { checkServiceSpec } from "../model/service-check.ts";
 import { sameValue, templateChange, updateRules } from "../model/service-policy.ts";
 import { dropUnusedReplaced, imageOf } from "./apply-image.ts";
 import { reindexService, type Cluster } from "./cluster.ts";
-import { reject, type ApplyContext, type Outcome } from "./rejection.ts";
+import { outcomeOf, reject, type ApplyContext, type Outcome } from "./rejection.ts";
 
 /** Number of revisions that are kept, so that a service can be rolled back to them. */
 const MAX_HISTORY = 10;
@@ -62,12 +61,8 @@ const remember = (service: Service, template: ContainerSpec, atMs: number): void
 /** Returns why the specification cannot be applied, or undefined; changes nothing. */
 const applicationCheck = (cluster: Cluster, { spec, expectedVersion }: ServiceApplied): Outcome => {
   if (spec === undefined) return reject("invalid", "no service specification given");
-  try {
-    checkServiceSpec(spec);
-  } catch (error) {
-    const { code, message } = GodwitError.from(error);
-    return reject(code, message);
-  }
+  const invalid = outcomeOf(() => checkServiceSpec(spec));
+  if (invalid !== undefined) return invalid;
   const { name, template } = spec;
   const service = cluster.state.services[name];
   if (service?.removing === true) return reject("refused", `the service ${name} is being removed`);
@@ -154,12 +149,8 @@ export const serviceScaled = (cluster: Cluster, { name, replicas }: ServiceScale
   if (service?.spec === undefined) return missing(name);
   if (service.removing) return reject("refused", `the service ${name} is being removed`);
   const spec: ServiceSpec = { ...service.spec, replicas };
-  try {
-    checkServiceSpec(spec);
-  } catch (error) {
-    const { code, message } = GodwitError.from(error);
-    return reject(code, message);
-  }
+  const invalid = outcomeOf(() => checkServiceSpec(spec));
+  if (invalid !== undefined) return invalid;
   if (service.spec.replicas === replicas) return undefined;
   change(cluster, service, () => {
     service.spec = spec;

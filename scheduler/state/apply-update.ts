@@ -1,6 +1,5 @@
 /** The command that changes the settings of an existing container. */
 
-import { GodwitError } from "../../proto/contract/error.ts";
 import { type Container, type ContainerUpdated, DesiredState } from "../../proto/gen/godwit/v1/log.ts";
 import type { ContainerSpec } from "../../proto/gen/godwit/v1/spec.ts";
 import { labelText } from "../model/labels.ts";
@@ -14,7 +13,7 @@ import { ANTI_AFFINITY, PORTS } from "./fit/neighbours.ts";
 import { ROOM } from "./fit/room.ts";
 import { portKey } from "./placement-index.ts";
 import { quotaCheck } from "./quota.ts";
-import { reject, type ApplyContext, type Outcome } from "./rejection.ts";
+import { outcomeOf, reject, type ApplyContext, type Outcome } from "./rejection.ts";
 
 const stateCheck = (container: Container): Outcome => {
   const name = nameOf(container);
@@ -29,12 +28,8 @@ const stateCheck = (container: Container): Outcome => {
 };
 
 const specCheck = ({ index }: Cluster, before: ContainerSpec, after: ContainerSpec): Outcome => {
-  try {
-    checkSpec(after);
-  } catch (error) {
-    const { code, message } = GodwitError.from(error);
-    return reject(code, message);
-  }
+  const invalid = outcomeOf(() => checkSpec(after));
+  if (invalid !== undefined) return invalid;
   const fixed = changedSettings(before, after, "never");
   if (fixed.length > 0) return reject("invalid", `these settings cannot be changed: ${fixed.join(", ")}`);
   if (after.name !== before.name && index.idByName.has(after.name))
