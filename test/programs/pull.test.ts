@@ -20,7 +20,7 @@ test("an image is pulled from a registry and runs; TLS is required unless the us
   const addr = `127.0.0.1:${await freePort()}`;
   const config = { version: "0.1", storage: { inmemory: {} }, http: { addr } };
   await writeFile(`${folder.path}/config.yml`, JSON.stringify(config));
-  using _registry = spawn("usr/bin/docker-registry", ["serve", "config.yml"], {
+  using _registry = spawn(`${folder.path}/usr/bin/docker-registry`, ["serve", "config.yml"], {
     ...options,
     stdio: "ignore",
   });
