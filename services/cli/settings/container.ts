@@ -20,6 +20,7 @@ import {
   fromKeys,
   key,
   optionsOf,
+  toggle,
   toKeys,
   type Field,
   type GivenFlags,
@@ -70,19 +71,10 @@ export const CONTAINER: Table<Settings> = {
     ),
     absent: [],
   },
-  keepEntrypoint: {
-    flag: bareFlag(
-      "--args",
-      "pass the words after -- to the image's entrypoint instead of replacing it",
-      true,
-    ),
-    key: key<boolean>(
-      "keepEntrypoint",
-      (map, name) => map.flag(name),
-      (keeps) => keeps || undefined,
-    ),
-    absent: false,
-  },
+  keepEntrypoint: toggle(
+    "keepEntrypoint",
+    bareFlag("--args", "pass the words after -- to the image's entrypoint instead of replacing it", true),
+  ),
   env: {
     flag: flag(
       "-e, --env <name=value>",

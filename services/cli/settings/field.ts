@@ -117,3 +117,14 @@ export const flagsOf = <M, V>(table: Table<M>, valueOf: (message: M) => V | unde
 /** Writes a table under one key. */
 export const sectionOf = <M>(table: Table<M>, message: M): Fields | undefined =>
   compact(toKeys(table, message));
+
+/** Describes a setting that is off unless its flag or the key `name` turns it on. */
+export const toggle = (name: string, given: Flag<boolean>): Field<boolean> => ({
+  flag: given,
+  key: key<boolean>(
+    name,
+    (map) => map.flag(name),
+    (isOn) => isOn || undefined,
+  ),
+  absent: false,
+});

@@ -8,11 +8,10 @@ import {
   flag,
   flagsOf,
   fromKeys,
-  key,
   keyNamesOf,
+  toggle,
   toKeys,
   type Field,
-  type Flag,
   type Table,
 } from "./field.ts";
 import { listKey } from "./keys.ts";
@@ -54,16 +53,6 @@ const parseSecurityOption = (text: string): boolean => {
   if (/^no-new-privileges([:=]true)?$/.test(text)) return true;
   throw wrong("security option", text, "no-new-privileges");
 };
-
-const toggle = (name: string, given: Flag<boolean>): Field<boolean> => ({
-  flag: given,
-  key: key<boolean>(
-    name,
-    (map) => map.flag(name),
-    (isOn) => isOn || undefined,
-  ),
-  absent: false,
-});
 
 const list = <T>(
   [name, expected]: readonly [string, string],
