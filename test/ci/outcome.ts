@@ -13,7 +13,13 @@ import { join, relative } from "node:path";
 interface TestFile {
   readonly name: string;
   readonly status: "passed" | "failed";
-  readonly assertionResults: readonly { readonly fullName: string; readonly status: string }[];
+  /** Says why the file failed outside its tests. */
+  readonly message?: string;
+  readonly assertionResults: readonly {
+    readonly fullName: string;
+    readonly status: string;
+    readonly failureMessages?: readonly string[];
+  }[];
 }
 
 const repo = join(import.meta.dirname, "../..");
@@ -37,6 +43,14 @@ const count = (files: readonly TestFile[], status: string): number =>
 
 /** Counts a file's failures. A file that cannot be loaded has no failed test, but still counts as one. */
 const failuresIn = (file: TestFile): number => Math.max(count([file], "failed"), 1);
+
+/** Describes a file's first failure in one line, for those who see only the end of the output. */
+function firstFailure(file: TestFile): string {
+  const text = file.assertionResults.flatMap((one) => one.failureMessages ?? [])[0] ?? file.message ?? "";
+  const line = text.split(`${file.name}:`)[1]?.split(":")[0];
+  const reason = (text.split(/\n\s+at /)[0] ?? "").replaceAll(/\s+/g, " ").slice(0, 500);
+  return line === undefined ? `  ${reason}` : `  line ${line}: ${reason}`;
+}
 
 function repeat(file: TestFile): TestFile | undefined {
   const folder = mkdtempSync(join(tmpdir(), "godwit-ci-"));
@@ -80,6 +94,7 @@ for (const file of failedFiles) {
     failed += failuresIn(file);
     notes.push(`FAILED ${name}`);
   }
+  notes.push(firstFailure(again?.status === "failed" ? again : file));
 }
 for (const note of notes) console.log(note);
 console.log(`${passed} passed, ${failed} failed`);

@@ -14,10 +14,19 @@ import { TestCluster, until } from "./cluster.ts";
 
 const CLIENT = fileURLToPath(new URL("many-connections.ts", import.meta.url));
 /** CPU of each host, small enough that a busy machine can still provide all of it. */
-const CPU_MILLIS = 240;
-/** Runs a server, and beside it a loop that uses about 5 % of the host. */
+const CPU_MILLIS = 400;
+/**
+ * Runs a server, and beside it a loop that uses 7 % of the host: three clock ticks in a second. The loop counts
+ * CPU time and not rounds, so that it is the same load on a slow machine. A move resets that count.
+ */
 const WORK = `redis-server --bind 0.0.0.0 --protected-mode no --save "" >/dev/null &
-while :; do i=0; while [ $i -lt 1500 ]; do i=$((i+1)); done; sleep 0.2; done`;
+ticks() { read -r line </proc/self/stat; set -- $line; now=$((\${14} + \${15})); }
+while :; do
+  ticks; from=$now
+  while [ $now -ge $from ] && [ $now -lt $((from + 3)) ]; do ticks; done
+  sleep 1
+done`;
+const HOG = ["--cpus", "0.16", "hog", "redis", "--", "sh", "-c", "while :; do :; done"];
 const SETTINGS = {
   "--threshold": "12",
   "--round": "1s",
@@ -85,59 +94,41 @@ describe("balancing", () => {
     let output = "";
     client.stdout.setEncoding("utf8").on("data", (text: string) => (output += text));
     try {
-      await cluster.must("balance", "set", "--policy", "auto", ...Object.entries(SETTINGS).flat());
-      await cluster.must(
-        "run",
-        "--node",
-        "n1",
-        "--cpus",
-        "0.08",
-        "hog",
-        "redis",
-        "--",
-        "sh",
-        "-c",
-        "while :; do :; done",
-      );
-      const begunMs = performance.now();
+      await cluster.must("balance", "set", ...Object.entries(SETTINGS).flat());
+      await cluster.must("run", "--node", "n1", ...HOG);
+      // Starting a container is load, too. Wait until the hog is the only difference between the hosts.
       const uneven = await until("the imbalance to be seen", async () => {
         const now = await status();
-        if (now.imbalance <= 0.12) throw new Error(JSON.stringify(now.nodes));
+        const [n1, n2, n3] = [loadOf(now, "n1"), loadOf(now, "n2"), loadOf(now, "n3")];
+        if (n1 - Math.max(n2, n3) < 0.25 || Math.abs(n2 - n3) > 0.1) throw new Error(JSON.stringify(now.nodes));
         return now;
       });
-      expect(uneven.nodes[0]?.node).toBe("n1");
-      const even = await until(
-        "the load to be even",
+      expect(uneven.imbalance).toBeGreaterThan(0.12);
+      expect(uneven.moves).toEqual([]);
+      await cluster.must("balance", "set", "--policy", "auto");
+      let lastMoveMs = performance.now();
+      let moveCount = 0;
+      const measured = await until(
+        "an even load, and ten rounds without a move",
         async () => {
           const now = await status();
-          const isOver = now.moves.length > 0 && now.moves.every(({ state }) => state === "finished");
-          const isEven = loadOf(now, "n1") < loadOf(uneven, "n1") && now.imbalance <= 0.12;
-          if (!isOver || !isEven) throw new Error(JSON.stringify({ ...now, settings: undefined }));
-          return now;
+          if (now.moves.length > moveCount || now.moves.some(({ state }) => state !== "finished"))
+            lastMoveMs = performance.now();
+          moveCount = now.moves.length;
+          const isMeasured = moveCount > 0 && now.moves.every(({ outcome }) => outcome !== null);
+          if (isMeasured && now.imbalance <= 0.12 && performance.now() - lastMoveMs > 10_000) return now;
+          throw new Error(JSON.stringify({ ...now, settings: undefined }));
         },
         300_000,
       );
-      process.stdout.write(
-        `evened in ${Math.round((performance.now() - begunMs) / 1000)} s by ${even.moves.length} moves: imbalance ${uneven.imbalance} to ${even.imbalance}\n`,
-      );
-      const measured = await until("what the moves gained to be measured", async () => {
-        const now = await status();
-        return now.moves.every(({ outcome }) => outcome !== null) && now;
-      });
+      process.stdout.write(`${moveCount} moves took the imbalance from ${uneven.imbalance} to ${measured.imbalance}\n`);
+      expect(moveCount).toBeLessThanOrEqual(3);
       expect(measured.moves.every(({ from }) => from === "n1")).toBe(true);
       expect(measured.moves[0]?.outcome?.remark).toBeNull();
       expect(measured.paused).toBeNull();
       const why = await cluster.must("why", measured.moves[0]?.container ?? "");
       expect(why).toMatch(/to balance the load: expected to bring .* closer; it gained -?\d+ points/);
       expect(await cluster.must("events")).toMatch(/balance\.measured/);
-      const { length } = measured.moves;
-      // Wait ten more rounds: if the balancer still wanted to move something, it would do so in the last of
-      // them.
-      const stillUntilMs = performance.now() + 10_000;
-      await until("ten rounds without a move", async () => {
-        expect((await status()).moves).toHaveLength(length);
-        return performance.now() > stillUntilMs;
-      });
     } finally {
       client.stdin.end();
       if (client.exitCode === null) await once(client, "exit");

@@ -7,7 +7,7 @@ import { connect } from "node:net";
 import { once } from "node:events";
 import { setTimeout as delay } from "node:timers/promises";
 
-const PAUSE_MS = 50;
+const PAUSE_MS = 150;
 const LAST_ANSWER_MS = 20_000;
 
 const problems: string[] = [];
