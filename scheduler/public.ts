@@ -112,6 +112,8 @@ export interface NodeRuntime {
   readonly leaseMs: number;
   /** Whether the node's containers are frozen because its lease ended. */
   readonly fenceClosed: boolean;
+  /** Whether the node had read its latest orders when it last reported. */
+  readonly isCurrent: boolean;
   readonly load: Load;
   /** Digests of the images that are unpacked on the node. */
   readonly images: readonly string[];

@@ -17,6 +17,7 @@ export const runtimeOf = (cluster: Cluster, reports: Reports | undefined, nowMs:
       return {
         leaseMs: reports.leaseLeftMs(name, nowMs),
         fenceClosed: seen?.report.fenceClosed === true,
+        isCurrent: seen?.current === true && !cluster.touched.has(name),
         load: loadOf(seen),
         images: [...(seen?.images ?? [])],
       };

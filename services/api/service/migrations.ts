@@ -7,16 +7,19 @@ import type {
   MigrationRef,
   MoveRequest,
 } from "../../../proto/gen/godwit/v1/api.ts";
+import { AllocationState, NodeState } from "../../../proto/gen/godwit/v1/log.ts";
 import { MigrationFigures, MigrationMode } from "../../../proto/gen/godwit/v1/spec.ts";
 import { GodwitError } from "../../../proto/contract/error.ts";
 import type { NatsConnection } from "@nats-io/transport-node";
 import { requestId, type Scheduler } from "../../../scheduler/mod.ts";
 import { askForecast, NO_FORECAST } from "../session/forecast.ts";
 import { findContainer, findMigration, findNode } from "../find.ts";
-import { follow } from "../follow.ts";
+import { follow, waitFor } from "../follow.ts";
 import { migrationEnded, migrationInfo } from "../view/migration.ts";
 
 const DEFAULT_LIMIT = 100;
+/** A source that takes longer to resume its container is in trouble, and the abort is told without it. */
+const RESUME_LIMIT_MS = 10_000;
 
 export class MigrationService {
   readonly #scheduler: Scheduler;
@@ -88,10 +91,41 @@ export class MigrationService {
   /** Yields the migration each time it changes, until it has ended. */
   async *watch(request: MigrationRef, signal: AbortSignal): AsyncGenerator<MigrationInfo> {
     const { id } = findMigration(this.#scheduler.state(), request.id, { byPrefix: true });
-    yield* follow(this.#scheduler, signal, () => this.#view(id), {
+    const changes = follow(this.#scheduler, signal, () => this.#view(id), {
       key: (info) => JSON.stringify(info),
       last: ({ state }) => state === "finished" || state === "aborted" || state === "lost",
     });
+    for await (const info of changes) {
+      if (info.state === "aborted") await this.#resumed(info, signal);
+      yield info;
+    }
+  }
+
+  /**
+   * Waits until the source of an aborted move has resumed the container. The abort is in the log before that,
+   * and a script's next command would find the container frozen.
+   */
+  async #resumed({ containerId, from }: MigrationInfo, signal: AbortSignal): Promise<void> {
+    const isOver = (): boolean => {
+      const { containers, nodes } = this.#scheduler.state();
+      const container = containers[containerId];
+      if (container?.allocation?.node !== from || container.migrationId !== "") return true;
+      if (nodes[from]?.state !== NodeState.READY) return true;
+      const runtime = this.#scheduler.runtime();
+      const states = [container.allocation.state, runtime.container(containerId)?.state];
+      return runtime.node(from)?.isCurrent === true && !states.includes(AllocationState.FROZEN);
+    };
+    try {
+      await waitFor(
+        this.#scheduler,
+        signal,
+        RESUME_LIMIT_MS,
+        () => "still frozen",
+        () => isOver() || undefined,
+      );
+    } catch (error) {
+      if (!(error instanceof GodwitError && error.code === "deadline")) throw error;
+    }
   }
 
   /** Lists running migrations first, then the others from the newest on. */

@@ -85,7 +85,10 @@ class World {
     }
     for (const [name, node] of Object.entries(state.nodes)) {
       const load = this.reports.nodes.get(name)?.report.load;
-      const runtime = load === undefined ? undefined : { leaseMs: 1, fenceClosed: false, load, images: [] };
+      const runtime =
+        load === undefined
+          ? undefined
+          : { leaseMs: 1, fenceClosed: false, load, isCurrent: true, images: [] };
       NodeSummary.encode(nodeSummary(state, name, node, runtime)).finish();
       NodeStats.encode(nodeStats(name, node, 1, load, this.reports.balancer.book.node(name))).finish();
     }
