@@ -1,7 +1,7 @@
 import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import type { Command, Container } from "../../proto/gen/godwit/v1/log.ts";
-import { MigrationMode } from "../../proto/gen/godwit/v1/spec.ts";
+import { MigrationMode, Sandbox } from "../../proto/gen/godwit/v1/spec.ts";
 import { nextEpoch, type Cluster } from "../state/cluster.ts";
 import { targetCheck } from "../state/move-check.ts";
 import { anyRules } from "../testing/arbitrary-placement.ts";
@@ -235,4 +235,15 @@ test("placements that did not reach the log are planned again", () => {
   expect(again).toEqual(["allocationPlaced", "allocationObserved"]);
   expect(settle(drive, room)).toEqual([]);
   expect(drive.container(1).allocation?.node).toBe("n1");
+});
+
+test("a container that waits for a feature of hosts does not hold up one that is alike but for that", () => {
+  const drive = new Drive("n1");
+  drive.create(1, "server", { sandbox: Sandbox.create({ system: true }) });
+  drive.create(2, "plain");
+  settle(drive, new WaitingRoom());
+  expect([1, 2].map((n) => drive.cluster.state.containers[idOf(n)]?.allocation?.node)).toEqual([
+    undefined,
+    "n1",
+  ]);
 });

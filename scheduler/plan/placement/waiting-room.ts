@@ -58,6 +58,7 @@ const keyOf = (cluster: Cluster, container: Container, withLabels: boolean): str
     spec?.affinity.length === 0 ? undefined : spec?.labels,
     spec?.imageDigest,
     spec?.priority,
+    spec?.sandbox,
     ownZone(cluster, container),
     // The service may have rules about where its containers run.
     container.service,
