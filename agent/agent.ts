@@ -24,6 +24,8 @@ import { CostBook } from "./migration/forecast/cost-book.ts";
 import { serveForecasts } from "./migration/forecast/forecast-service.ts";
 import type { AgentContext } from "./agent-context.ts";
 import { PageCache } from "./migration/page-cache/page-cache.ts";
+import { serveLayers } from "./commit/layer-service.ts";
+import { pruneImages } from "./runtime/image/pruner.ts";
 import { serveKept } from "./runtime/kept/kept-service.ts";
 import { KeptStore } from "./runtime/kept/kept-store.ts";
 import { openImageStore } from "./runtime/image/mod.ts";
@@ -217,9 +219,24 @@ export async function runAgent({
     }),
   );
   stack.use(serveKept({ connection, node: config.node, kept: host.kept, logger }));
+  stack.use(
+    serveLayers(host, (id) => {
+      const container = node.container(id);
+      if (container?.record === undefined) return undefined;
+      const { record, runtime } = container;
+      return {
+        record,
+        upper: runtime.paths.upper,
+        run: (errand, signal) => container.runErrand(errand, signal),
+      };
+    }),
+  );
   node.onLeave = (id, reason) => logs.end(id, reason);
   node.start();
   stack.use(node);
+  stack.use(
+    pruneImages(host.images, () => [...node.containers].flatMap(({ record }) => record?.image ?? []), logger),
+  );
   reporter.start(node);
   stack.use(reporter);
   logger.info(

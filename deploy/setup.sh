@@ -97,7 +97,9 @@ need mount mount "overlayfs for containers, bind mounts for hosts on one machine
 need losetup mount "loop devices that a crash left behind are taken down with it"
 need tar tar "CRIU packs a container's tmpfs with it"
 need tini-static tini "the init of containers that are run with --init"
+need lxcfs lxcfs "shows containers their own memory in /proc"
 need skopeo skopeo "fetches images from registries for 'godwit image pull'"
+need sqfs2tar squashfs-tools-ng "reads the squashfs of Incus images for 'godwit image import'"
 need xz xz-utils "unpacks images that are compressed with it"
 need bzip2 bzip2 "the same"
 

@@ -22,3 +22,10 @@ export const SHUTDOWN_SIGNALS: ReadonlyMap<string, string> = new Map([
   ["systemd", "SIGRTMIN+4"],
   ["busybox", "SIGUSR2"],
 ]);
+
+/** These inits have no such signal, and are shut down by a command inside. "init" is sysvinit. */
+export const SHUTDOWN_COMMANDS: ReadonlyMap<string, readonly string[]> = new Map([
+  ["init", ["telinit", "0"]],
+  ["openrc-init", ["openrc-shutdown", "--poweroff", "now"]],
+  ["runit", ["init", "0"]],
+]);

@@ -30,6 +30,8 @@ export type Step =
    * is to be done.
    */
   | { readonly kind: "rehearse" }
+  /** Owner: work on the container's files for a client; see errand.ts. Only when nothing else is to be done. */
+  | { readonly kind: "errand" }
   /** This host owns the container but has no copy yet, so it restores a checkpoint that it keeps. */
   | { readonly kind: "restore"; readonly checkpointId: string }
   /** Source: copy, freeze, dump, send. */
@@ -52,6 +54,10 @@ export interface Observation {
   readonly begunCheckpoint?: string | undefined;
   readonly nowMs: number;
 }
+
+/** Whether the container is frozen during the step, or at its end. */
+export const freezes = ({ kind }: Step): boolean =>
+  ["copy", "checkpoint", "rehearse", "errand"].includes(kind);
 
 const NONE: Step = { kind: "none" };
 
@@ -180,6 +186,24 @@ export function isLeftAlone(desired: DesiredAllocation | undefined, observed: Ob
   const { init, startedAtMs } = status;
   const running = { ...record, status: { kind: "running", init, startedAtMs } } as const;
   return nextStep(desired, { ...observed, record: running }).kind === "none";
+}
+
+/**
+ * Whether an errand may begin or continue. It gives way to moves, stops and removals. Starts, checkpoints and
+ * updates wait for it, or else a container that keeps crashing could never be committed.
+ */
+export function allowsErrand(
+  desired: DesiredAllocation | undefined,
+  record: ContainerRecord | undefined,
+): boolean {
+  if (desired?.role !== Role.OWNER || desired.migration !== undefined || record?.epoch !== desired.epoch)
+    return false;
+  if (record.status.kind === "stopped") return true;
+  return (
+    desired.desired === DesiredState.RUNNING &&
+    desired.restartGeneration <= record.restartGeneration &&
+    !lacksMemory(record.status)
+  );
 }
 
 /** Milliseconds until the container restarts by itself; 0 if it is not about to. */

@@ -56,6 +56,7 @@ export const MountFlag = {
   noSuid: 2,
   noDev: 4,
   noExec: 8,
+  remount: 32,
   bind: 4096,
   move: 8192,
   recursive: 16384,

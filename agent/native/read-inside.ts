@@ -63,13 +63,20 @@ export function readInside(root: string, path: string, mostBytes: number): Buffe
  *
  * @param parent folder directly below the container's root, such as /etc
  * @param owner user and group of what is made, by the host's ids
+ * @param replaces whether a file with content is written, too
  */
-export function fillInside(root: string, parent: string, name: string, content: string, owner = 0): void {
+export function fillInside(
+  root: string,
+  parent: string,
+  name: string,
+  content: string,
+  { owner = 0, replaces = false } = {},
+): void {
   const found = locate(root, `${parent}/${name}`, ON_ITS_DISK);
   if (found !== undefined) {
     try {
       const status = fstatSync(found);
-      if (status.isFile() && status.size === 0) writeFileSync(pathOf(found), content);
+      if (status.isFile() && (replaces || status.size === 0)) writeFileSync(pathOf(found), content);
     } finally {
       closeSync(found);
     }

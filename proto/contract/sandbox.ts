@@ -5,10 +5,17 @@ export const Feature = {
   /** The agent follows ContainerSpec.sandbox. Earlier ones would ignore it. */
   sandbox: "sandbox",
   system: "system-containers",
+  lxcfs: "lxcfs",
   /** The version of cgroups in which containers find their limits. */
   cgroupV1: "cgroup-v1",
   cgroupV2: "cgroup-v2",
 } as const;
+
+/** The devices that a container may ask for. They have the same numbers on every host, and no hardware behind them. */
+export const OPTIONAL_DEVICES = [
+  { path: "/dev/net/tun", major: 10, minor: 200 },
+  { path: "/dev/fuse", major: 10, minor: 229 },
+] as const;
 
 /** Stands for every capability in Sandbox.capDrop. */
 export const ALL_CAPABILITIES = "ALL";

@@ -33,6 +33,8 @@ export const sessionOutputSubject = (session: string): string => `godwit.session
 export const forecastSubject = (node: string): string => `godwit.node.${node}.forecast`;
 /** Takes requests about the files that the node keeps of replaced copies of containers. */
 export const keptSubject = (node: string): string => `godwit.node.${node}.kept`;
+/** Takes requests for the files of containers that are committed; see LayerQuestion. */
+export const layerSubject = (node: string): string => `godwit.node.${node}.layer`;
 /** Prefix of the subjects on which a node receives answers. No other node can read them. */
 export const nodeInbox = (node: string): string => `_INBOX.node.${node}`;
 /** The same prefix for schedulers and APIs. */

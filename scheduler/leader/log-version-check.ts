@@ -4,7 +4,7 @@
  */
 
 import { GodwitError } from "../../proto/contract/error.ts";
-import type { ContainerSpec } from "../../proto/gen/godwit/v1/spec.ts";
+import type { ContainerSpec, Image } from "../../proto/gen/godwit/v1/spec.ts";
 import { constraintText, needsOperatorLabel } from "../model/labels.ts";
 import type { Cluster } from "../state/cluster.ts";
 
@@ -16,6 +16,7 @@ export const SINCE = {
   hostNames: 5,
   sandboxes: 6,
   updates: 6,
+  imageHints: 6,
 } as const;
 
 const UPGRADE = 'upgrade it first ("godwit status" lists them)';
@@ -50,3 +51,9 @@ export const checkKnownToAll = (
       `a scheduler of an earlier version is still running and does not support the constraint ${constraintText(unknown)}: ${UPGRADE}`,
     );
 };
+
+/** Leaves out the volumes, ports and health check of an image while there are schedulers that would drop them. */
+export const imageForAll = (image: Image, logVersion: number): Image =>
+  image.config === undefined || logVersion >= SINCE.imageHints
+    ? image
+    : { ...image, config: { ...image.config, volumes: [], exposedPorts: [], health: undefined } };

@@ -22,7 +22,8 @@ const SILENT_BEATS = 5;
  * at; see log-version-check.ts.
  *
  * 1: votersSet, previousVotersDropped, nodeStoodStill. 2: defaultLimitsSet. 3: hostBarred. 4: nodeZoneSet, and
- * constraints on what operators say. 5: host names of containers. 6: their sandboxes, and containerUpdated.
+ * constraints on what operators say. 5: host names of containers. 6: their sandboxes, containerUpdated, and the
+ * volumes, ports and health checks of images.
  */
 export const LOG_VERSION = 6;
 

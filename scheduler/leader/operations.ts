@@ -15,7 +15,7 @@ import {
 import { ContainerSpec, FailoverPolicy, type Image } from "../../proto/gen/godwit/v1/spec.ts";
 import { formatBytes, formatCpus } from "../model/quantity.ts";
 import { checkedForecast } from "../model/forecast-check.ts";
-import { resolveSpec } from "../model/resolve-spec.ts";
+import { resolveSpec, withLxcfs } from "../model/resolve-spec.ts";
 import { checkImage, checkSpec } from "../model/spec-check.ts";
 import { command } from "../plan/command.ts";
 import { chooseTarget, stayCheck, targetRefusals } from "../plan/movable.ts";
@@ -27,7 +27,7 @@ import { resolveMode } from "../state/move-check.ts";
 import type { Outcome } from "../state/rejection.ts";
 import { idFrom, type Machine } from "../log/machine.ts";
 import { allow } from "./allow.ts";
-import { checkKnownToAll, checkUpgraded, hasSandboxes, SINCE } from "./log-version-check.ts";
+import { checkKnownToAll, checkUpgraded, hasSandboxes, imageForAll, SINCE } from "./log-version-check.ts";
 import { takeRequestId } from "./request.ts";
 import { unknownContainer, unknownImage, unknownNode } from "./unknown.ts";
 
@@ -79,7 +79,7 @@ export class Operations {
 
   async addImage(image: Image): Promise<void> {
     checkImage(image);
-    await this.#propose(command("imageAdded", { image }));
+    await this.#propose(command("imageAdded", { image: imageForAll(image, this.#logVersion()) }));
   }
   async removeImage(name: string): Promise<void> {
     await this.#propose(command("imageRemoved", { name }));
@@ -111,7 +111,7 @@ export class Operations {
       image,
       hasSandboxes(this.#cluster, this.#logVersion()),
     );
-    await this.#propose(command("containerCreated", { id, spec }), request);
+    await this.#propose(command("containerCreated", { id, spec: withLxcfs(spec, state.nodes) }), request);
     return { id };
   }
 

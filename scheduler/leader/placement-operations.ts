@@ -4,6 +4,7 @@ import { GodwitError } from "../../proto/contract/error.ts";
 import { isName } from "../../proto/contract/ids.ts";
 import { Container, type Command } from "../../proto/gen/godwit/v1/log.ts";
 import { ContainerSpec, type PlacementStrategy } from "../../proto/gen/godwit/v1/spec.ts";
+import { resolveSpec } from "../model/resolve-spec.ts";
 import { checkSpec } from "../model/spec-check.ts";
 import { command } from "../plan/command.ts";
 import type { ObservedMoves } from "../plan/observed-cluster.ts";
@@ -45,7 +46,7 @@ export class PlacementOperations implements PlacementScheduling {
         `a container named ${given.name} already exists: remove it or choose another name`,
       );
     allow(quotaCheck(this.#cluster, given));
-    const spec = ContainerSpec.fromPartial({ ...given, imageDigest: image.digest });
+    const spec = resolveSpec(ContainerSpec.fromPartial(given), image, false);
     return viewPlacement(this.#cluster, this.#seen(), Container.fromPartial({ spec }));
   }
 

@@ -46,6 +46,8 @@ test.each<[DeepPartial<Sandbox>, RegExp]>([
   [{ tmpfs: [{ path: "/a/../proc" }] }, /absolute path/],
   [{ tmpfs: [{ path: "/a]:/b" }] }, /absolute path/],
   [{ tmpfs: [{ path: "/proc/sys" }] }, /mounted already/],
+  [{ devices: ["/dev/sda"] }, /cannot have the device/],
+  [{ devices: ["/dev/fuse"] }, /may mount/],
   [{ system: true, init: true }, /init of its own/],
 ])("the sandbox %j is refused", (sandbox, reason) => {
   expect(() => checkSandbox(ContainerSpec.fromPartial({ sandbox }))).toThrow(reason);

@@ -46,6 +46,9 @@ describe("appending", () => {
         workingDir: "",
         user: "",
         stopSignal: "",
+        volumes: [],
+        exposedPorts: [],
+        health: undefined,
       };
       return a.committer.propose(command("imageAdded", { image: { ...sampleImage(name), config } }));
     };

@@ -1,11 +1,61 @@
 /** Completes a user's specification with what depends on its image and on the cluster. Pure functions. */
 
-import { type ContainerSpec, type Image, Sandbox } from "../../proto/gen/godwit/v1/spec.ts";
+import { Feature } from "../../proto/contract/sandbox.ts";
+import type { State } from "../../proto/gen/godwit/v1/log.ts";
+import {
+  type ContainerSpec,
+  type Image,
+  ImageConfig,
+  type PublishedPort,
+  Sandbox,
+} from "../../proto/gen/godwit/v1/spec.ts";
+import { invalid, quoted } from "./invalid.ts";
 
 const INIT = "/sbin/init";
 const INITS = /^(\/usr)?(\/sbin\/(init|openrc-init|runit-init)|\/lib\/systemd\/systemd)$/;
 /** A whole server takes longer to shut down than a single program. */
 const SYSTEM_STOP_GRACE_SECONDS = 90;
+
+/** Returns the ports that the image exposes and the container does not publish yet. */
+const exposedPortsOf = ({ image, ports }: ContainerSpec, { exposedPorts }: ImageConfig): PublishedPort[] => {
+  if (exposedPorts.length === 0)
+    throw invalid(`the image ${image} exposes no ports: name them with --publish`);
+  return exposedPorts.flatMap((text) => {
+    const [, digits, protocol = "tcp"] = /^(\d{1,5})(?:\/(tcp|udp))?$/.exec(text) ?? [];
+    if (digits === undefined)
+      throw invalid(`cannot publish the image's port ${quoted(text)}: name ports with --publish`);
+    const port = Number(digits);
+    const isGiven = ports.some((one) => one.containerPort === port && (one.protocol || "tcp") === protocol);
+    return isGiven ? [] : { hostPort: port, containerPort: port, protocol };
+  });
+};
+
+/** Follows the image's configuration, and clears the fields that say how. */
+const withImage = (given: ContainerSpec, { config = ImageConfig.create(), digest }: Image): ContainerSpec => {
+  const hasCommand = given.command.length > 0;
+  // The image's check is meant for the image's own program. Any other would be restarted over and over.
+  const isChecked =
+    !given.noHealthcheck && given.sandbox?.system !== true && (given.keepEntrypoint || !hasCommand);
+  return {
+    ...given,
+    imageDigest: digest,
+    command: given.keepEntrypoint && hasCommand ? [...config.entrypoint, ...given.command] : given.command,
+    health: given.health ?? (isChecked ? config.health : undefined),
+    ports: [...given.ports, ...(given.publishExposed ? exposedPortsOf(given, config) : [])],
+    keepEntrypoint: false,
+    noHealthcheck: false,
+    publishExposed: false,
+  };
+};
+
+/** Refuses a read-only root if the image says that it writes there, because its program would fail later. */
+const checkVolumes = ({ readOnly, tmpfs }: Sandbox, volumes: readonly string[]): void => {
+  const unwritable = volumes.find((volume) => !tmpfs.some(({ path }) => `${volume}/`.startsWith(`${path}/`)));
+  if (readOnly && unwritable !== undefined)
+    throw invalid(
+      `the image writes to its volume ${quoted(unwritable)}: leave out --read-only, or add a --tmpfs there if those files need not outlast a restart`,
+    );
+};
 
 /**
  * Returns the specification as it goes into the log.
@@ -14,13 +64,13 @@ const SYSTEM_STOP_GRACE_SECONDS = 90;
  * for none gets none, so that it can run on every host.
  */
 export const resolveSpec = (given: ContainerSpec, image: Image, hasSandboxes: boolean): ContainerSpec => {
-  const { cmd = [], entrypoint = [] } = image.config ?? {};
-  const isAppended = given.keepEntrypoint && given.command.length > 0;
-  const command = isAppended ? [...entrypoint, ...given.command] : given.command;
-  const spec = { ...given, command, imageDigest: image.digest, keepEntrypoint: false };
+  const { cmd = [], entrypoint = [], volumes = [] } = image.config ?? {};
+  const spec = withImage(given, image);
+  const { command } = spec;
   if (given.sandbox === undefined && !hasSandboxes) return spec;
 
   const sandbox = given.sandbox ?? Sandbox.create();
+  checkVolumes(sandbox, volumes);
   const runsInit = INITS.test(command[0] ?? entrypoint[0] ?? cmd[0] ?? "");
   const suitsSystem = !sandbox.init && !given.noCures && given.user === "";
   if (!sandbox.system && !(runsInit && suitsSystem)) return { ...spec, sandbox };
@@ -30,4 +80,12 @@ export const resolveSpec = (given: ContainerSpec, image: Image, hasSandboxes: bo
     stopGraceSeconds: given.stopGraceSeconds || SYSTEM_STOP_GRACE_SECONDS,
     sandbox: { ...sandbox, system: true },
   };
+};
+
+/** Gives a system container lxcfs without being asked, unless that would keep it off some node. */
+export const withLxcfs = (spec: ContainerSpec, nodes: State["nodes"]): ContainerSpec => {
+  if (spec.sandbox?.system !== true) return spec;
+  const all = Object.values(nodes);
+  const isEverywhere = all.length > 0 && all.every(({ info }) => info?.features.includes(Feature.lxcfs));
+  return isEverywhere ? { ...spec, sandbox: { ...spec.sandbox, lxcfs: true } } : spec;
 };

@@ -1,6 +1,6 @@
 /** Checks a container's sandbox: its capabilities, mounts and kernel settings. */
 
-import { ALL_CAPABILITIES, CAPABILITIES } from "../../proto/contract/sandbox.ts";
+import { ALL_CAPABILITIES, CAPABILITIES, OPTIONAL_DEVICES } from "../../proto/contract/sandbox.ts";
 import {
   type ContainerSpec,
   MigrationPolicy,
@@ -48,11 +48,22 @@ const checkTmpfs = ({ path }: Tmpfs): void => {
     throw invalid(`cannot mount a tmpfs at ${path}: /dev, /proc and /sys are mounted already`);
 };
 
+const checkDevices = ({ capAdd, devices, system }: Sandbox): void => {
+  checkList(devices, "devices");
+  const known: readonly string[] = OPTIONAL_DEVICES.map(({ path }) => path);
+  for (const path of devices)
+    if (!known.includes(path))
+      throw invalid(`a container cannot have the device ${quoted(path)}: use ${known.join(" or ")}`);
+  if (devices.includes("/dev/fuse") && !(system && capAdd.includes("SYS_ADMIN")))
+    throw invalid("/dev/fuse is of use only to a container that may mount: add --system --cap-add SYS_ADMIN");
+};
+
 /** @throws GodwitError `invalid` with what is wrong */
 export const checkSandbox = ({ migration, noCures, sandbox, user }: ContainerSpec): void => {
   if (sandbox === undefined) return;
   const { init, sysctls, system, tmpfs, ulimits } = sandbox;
   checkCapabilities(sandbox);
+  checkDevices(sandbox);
   checkList(
     ulimits.map(({ name }) => name),
     "ulimits",
@@ -75,7 +86,12 @@ export const checkSandbox = ({ migration, noCures, sandbox, user }: ContainerSpe
     if (value.length > LONGEST_TEXT || !/^[\t -~]+$/.test(value))
       throw invalid(`${quoted(value)} is not a valid value for the sysctl ${name}`);
   }
-  if (system && noCures && migration !== MigrationPolicy.COLD && migration !== MigrationPolicy.NEVER)
+  const movesLive = migration !== MigrationPolicy.COLD && migration !== MigrationPolicy.NEVER;
+  if (system && movesLive && sandbox.capAdd.includes("SYS_ADMIN"))
+    throw invalid(
+      "with SYS_ADMIN, a system container makes mounts and namespaces that cannot move live: add --migration cold",
+    );
+  if (system && movesLive && noCures)
     throw invalid(
       "with --no-cures, a live move would make systemd lose track of its services: add --migration cold",
     );

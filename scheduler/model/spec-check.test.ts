@@ -99,6 +99,9 @@ test("an invalid image is refused", () => {
         workingDir: "",
         user: "",
         stopSignal: "",
+        volumes: [],
+        exposedPorts: [],
+        health: undefined,
       },
     },
   ])

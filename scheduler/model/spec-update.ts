@@ -37,6 +37,8 @@ const CHANGES: Readonly<Record<keyof ContainerSpec | "openFiles" | "logBytes", C
   sandbox: "never",
   noCures: "never",
   keepEntrypoint: "never",
+  noHealthcheck: "never",
+  publishExposed: "never",
   // Its place was chosen by these.
   node: "never",
   project: "never",

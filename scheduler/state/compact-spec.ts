@@ -90,6 +90,12 @@ export class CompactSpec implements ContainerSpec {
   get sandbox(): ContainerSpec["sandbox"] {
     return this.#template.spec.sandbox;
   }
+  get noHealthcheck(): ContainerSpec["noHealthcheck"] {
+    return this.#template.spec.noHealthcheck;
+  }
+  get publishExposed(): ContainerSpec["publishExposed"] {
+    return this.#template.spec.publishExposed;
+  }
   get keepEntrypoint(): ContainerSpec["keepEntrypoint"] {
     return this.#template.spec.keepEntrypoint;
   }

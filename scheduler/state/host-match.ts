@@ -96,6 +96,7 @@ const LACKS: ReadonlyMap<string, string> = new Map([
     Feature.system,
     "cannot run system containers: they need Linux 6.1, user namespaces and a mounted cgroup v2 hierarchy",
   ],
+  [Feature.lxcfs, "has no lxcfs, which the container needs: start that service there, and restart the agent"],
   [Feature.cgroupV1, OTHER_CGROUPS],
   [Feature.cgroupV2, OTHER_CGROUPS],
 ]);

@@ -14,6 +14,7 @@ import type { Scheduler } from "../../scheduler/mod.ts";
 import { Calls } from "./calls.ts";
 import type { ListenAddress, TlsFiles } from "./config.ts";
 import { LayerLedger, type LayerObjects } from "./image/layer-ledger.ts";
+import type { PieceSource } from "./image/serve-pieces.ts";
 import { SpoolFolder } from "./image/spool.ts";
 import { LeaderGate } from "./leader-gate.ts";
 import { bind } from "./listen.ts";
@@ -23,6 +24,7 @@ import { BalanceService } from "./service/balance.ts";
 import { ContainerService } from "./service/containers.ts";
 import { CheckpointService } from "./service/checkpoints.ts";
 import { setFailover } from "./service/failover.ts";
+import { commitContainer } from "./service/commit.ts";
 import { ImageService } from "./service/images.ts";
 import { KeptService } from "./service/kept.ts";
 import { getDefaultLimits, setDefaultLimits } from "./service/limits.ts";
@@ -38,7 +40,7 @@ import { readLogs } from "./session/logs.ts";
 export interface ApiOptions {
   readonly scheduler: Scheduler;
   readonly connection: NatsConnection;
-  readonly layers: LayerObjects;
+  readonly layers: LayerObjects & PieceSource;
   readonly logger: Logger;
   readonly listen: readonly ListenAddress[];
   readonly tls?: TlsFiles;
@@ -69,13 +71,8 @@ export async function startApi(options: ApiOptions): Promise<Api> {
   const stopping = new AbortController();
   const spool = await SpoolFolder.open(options.dataDir, options.maxImageBytes);
   const ledger = new LayerLedger(options.layers, logger);
-  const images = new ImageService(scheduler, {
-    spool,
-    ledger,
-    logger,
-    maxImageBytes: options.maxImageBytes,
-    nowMs,
-  });
+  const settings = { spool, ledger, logger, maxImageBytes: options.maxImageBytes, nowMs };
+  const images = new ImageService(scheduler, settings, options.layers);
   const gate = new LeaderGate(scheduler, stopping.signal);
   const nodes = new NodeService(scheduler, gate, {
     godwit: options.version,
@@ -91,7 +88,10 @@ export async function startApi(options: ApiOptions): Promise<Api> {
     ...(options.tls === undefined ? {} : { interceptors: [operatorsOnly(() => scheduler.state())] }),
   });
   const calls = new Calls(logger, stopping.signal, gate);
-  const implementation = {
+  const implementation: Partial<GodwitServer> = {
+    commitContainer: calls.leaderStream((request, signal) =>
+      commitContainer({ connection, scheduler, settings }, request, signal),
+    ),
     ...handlers(calls, scheduler, connection, images, nodes),
     ...balanceHandlers(calls, new BalanceService(scheduler, nowMs)),
   };
@@ -157,6 +157,7 @@ function handlers(
     status: calls.anywhere((request, signal) => nodes.status(request, signal)),
     leader: calls.unary(() => Promise.resolve({ id: scheduler.id })),
     importImage: calls.clientStream((requests, signal) => images.import(requests, signal)),
+    exportImage: calls.bulkStream((request, signal) => images.export(request, signal)),
     listImages: calls.unary(() => images.list()),
     removeImage: calls.change((request) => images.remove(request)),
     run: calls.change((request) => containers.run(request)),

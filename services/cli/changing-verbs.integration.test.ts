@@ -204,6 +204,8 @@ describe("API calls that change something refuse an incomplete name, as older co
     status: READS,
     leader: READS,
     importImage: NAMES_NOTHING,
+    exportImage: READS,
+    commitContainer: [{ nameOrId: container, image: "new" }],
     listImages: READS,
     removeImage: [{ name: image }],
     run: NAMES_NOTHING,

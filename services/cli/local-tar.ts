@@ -1,4 +1,4 @@
-/** Packs files of this machine with GNU tar. */
+/** Packs files of this machine as tars, with GNU tar and sqfs2tar. */
 
 import { spawn } from "node:child_process";
 import { join } from "node:path";
@@ -14,29 +14,45 @@ export function tarOfRoot(folder: string): AsyncIterable<Buffer> {
 }
 
 /** Yields the tar of the file or folder `name` in `folder`. */
-export async function* tarOf(
+export function tarOf(
   folder: string,
   name: string,
   flags: readonly string[],
 ): AsyncGenerator<Buffer, void, undefined> {
-  const tar = spawn("tar", [...flags, "-C", folder, "--numeric-owner", "-cf", "-", "--", name], {
-    stdio: ["ignore", "pipe", "inherit"],
+  const args = [...flags, "-C", folder, "--numeric-owner", "-cf", "-", "--", name];
+  // 1 means that a file changed while it was read, which tar itself reports.
+  return outputOf(
+    "tar",
+    args,
+    [0, 1],
+    `tar could not read all of ${join(folder, name)}; run this as a user who can, such as root`,
+  );
+}
+
+/** Yields the files of a squashfs as a tar. This needs no mount, and so no privileges. */
+export const tarOfSquashfs = (file: string): AsyncIterable<Buffer> =>
+  outputOf(
+    "sqfs2tar",
+    ["--", file],
+    [0],
+    `could not read the squashfs ${file}; it is damaged, or the package squashfs-tools-ng is missing`,
+  );
+
+async function* outputOf(
+  program: string,
+  args: readonly string[],
+  goodCodes: readonly number[],
+  complaint: string,
+): AsyncGenerator<Buffer, void, undefined> {
+  const child = spawn(program, args, { stdio: ["ignore", "pipe", "inherit"] });
+  const ended = new Promise<number | null>((resolve) => {
+    child.once("error", () => resolve(null));
+    child.once("close", resolve);
   });
-  const ended = new Promise<number | null>((resolve, reject) => {
-    tar.once("error", reject);
-    tar.once("close", resolve);
-  });
-  ended.catch(() => undefined); // awaited below
   try {
-    for await (const chunk of tar.stdout) yield chunk as Buffer;
-    // 1 means that a file changed while it was read, which tar itself reports.
-    const code = await ended;
-    if (code !== 0 && code !== 1)
-      throw new GodwitError(
-        "invalid",
-        `tar could not read all of ${join(folder, name)}; run this as a user who can, such as root`,
-      );
+    for await (const chunk of child.stdout) yield chunk as Buffer;
+    if (!goodCodes.includes((await ended) ?? -1)) throw new GodwitError("invalid", complaint);
   } finally {
-    tar.kill();
+    child.kill();
   }
 }

@@ -1,10 +1,9 @@
 /** Flags of the verbs for the cluster, its nodes, images and migrations. */
 
 import type { Command } from "commander";
-import type { ImageConfig } from "../../proto/gen/godwit/v1/spec.ts";
 import { GodwitError } from "../../proto/contract/error.ts";
-import { addAssignment } from "./assignment.ts";
 import type { OutputFormat } from "./output.ts";
+import { addImageVerbs } from "./program-images.ts";
 import { addMaintenanceVerbs } from "./program-maintenance.ts";
 import { apiOption, outputOption } from "./shared-flags.ts";
 import { parseCount, parseKey, parseSinceMs } from "./quantity.ts";
@@ -24,7 +23,7 @@ export function addClusterVerbs(program: Command): void {
       const { status } = await import("./verb/inspect.ts");
       await status(self.optsWithGlobals<Common>());
     });
-  addImageVerbs(program.command("image").description("manage images: import, pull, ls, rm"));
+  addImageVerbs(program);
   program
     .command("migrations")
     .description("list running and past migrations, with phases and times")
@@ -79,86 +78,6 @@ export function addClusterVerbs(program: Command): void {
     .action(async (_: unknown, self: Command) => {
       const { version } = await import("./verb/version.ts");
       await version(self.optsWithGlobals<Common>().output);
-    });
-}
-
-interface ImportFlags extends Common {
-  readonly stopSignal: string;
-  readonly format: string;
-  readonly entrypoint: string[];
-  readonly cmd: string[];
-  readonly env: { readonly [name: string]: string };
-  readonly workdir: string;
-  readonly user: string;
-}
-const more = (word: string, before: readonly string[]): string[] => [...before, word];
-const NO_WORDS: string[] = [];
-
-function addImageVerbs(image: Command): void {
-  image
-    .command("import")
-    .description(
-      "import a root file system (a folder or a tar), a docker-archive, an OCI layout or an Incus image",
-    )
-    .argument("<name>")
-    .argument("<path>", "a file (also .gz, .zst, .xz or .bz2), a folder, or - for standard input")
-    .option("--format <format>", "auto, tar, docker-archive, oci or incus (default auto)", "auto")
-    .option("--entrypoint <word>", "replace the image's entrypoint; repeat it for each word", more, NO_WORDS)
-    .option("--cmd <word>", "replace the image's command; repeat it for each word", more, NO_WORDS)
-    .option(
-      "-e, --env <name=value>",
-      "add an environment variable; can be repeated",
-      (text: string, before: { [name: string]: string }) => addAssignment(text, before, "variable"),
-      {},
-    )
-    .option("-w, --workdir <path>", "replace the image's working directory", "")
-    .option("-u, --user <user[:group]>", "replace the image's user", "")
-    .option("--stop-signal <signal>", "replace the image's stop signal, such as SIGINT", "")
-    .addOption(outputOption())
-    .addOption(apiOption())
-    .action(async (name: string, path: string, _: unknown, self: Command) => {
-      const flags = self.optsWithGlobals<ImportFlags>();
-      const env = Object.entries(flags.env).map(([key, value]) => `${key}=${value}`);
-      const config: ImageConfig = {
-        entrypoint: flags.entrypoint,
-        cmd: flags.cmd,
-        env,
-        workingDir: flags.workdir,
-        user: flags.user,
-        stopSignal: flags.stopSignal,
-      };
-      const { importImage } = await import("./verb/image.ts");
-      await importImage(name, path, { ...flags, config });
-    });
-  image
-    .command("pull")
-    .description("import an image from a registry")
-    .argument("<reference>", "such as redis:7 or registry.example.org/team/app:1.2")
-    .option("--name <name>", "its name in the cluster (default: the reference)")
-    .option("--insecure", "accept a registry without TLS or with an unknown certificate", false)
-    .addOption(outputOption())
-    .addOption(apiOption())
-    .action(async (reference: string, _: unknown, self: Command) => {
-      const { pullImage } = await import("./verb/pull.ts");
-      await pullImage(reference, self.optsWithGlobals());
-    });
-  image
-    .command("ls")
-    .description("list images")
-    .addOption(outputOption())
-    .addOption(apiOption())
-    .action(async (_: unknown, self: Command) => {
-      const { images } = await import("./verb/inspect.ts");
-      await images(self.optsWithGlobals<Common>());
-    });
-  image
-    .command("rm")
-    .description("remove images that no container uses")
-    .argument("<names...>")
-    .addOption(apiOption())
-    .action(async (names: string[], _: unknown, self: Command) => {
-      const { removeImages } = await import("./verb/image.ts");
-      await removeImages(names, self.optsWithGlobals());
     });
 }
 

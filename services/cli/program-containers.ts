@@ -109,6 +109,15 @@ export function addContainerVerbs(program: Command): void {
       await enter(name, self.optsWithGlobals());
     });
   program
+    .command("console")
+    .description("open the login prompt of a system container, which needs no network")
+    .argument("<name>")
+    .addOption(apiOption())
+    .action(async (name: string, _: unknown, self: Command) => {
+      const { logIn } = await import("./verb/exec.ts");
+      await logIn(name, self.optsWithGlobals());
+    });
+  program
     .command("cp")
     .description("copy a file or a folder into a running container or out of it; needs sh and tar there")
     .argument("<source>", "a local path, or CONTAINER:PATH")

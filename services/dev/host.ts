@@ -8,6 +8,7 @@
  * Everything here is synchronous and on one thread, because namespaces belong to a thread.
  */
 
+import { spawnSync } from "node:child_process";
 import { closeSync, existsSync, mkdirSync, openSync, readFileSync, rmdirSync, symlinkSync } from "node:fs";
 import { join } from "node:path";
 
@@ -22,6 +23,7 @@ import {
   setHostName,
   unshare,
 } from "../../agent/native/process.ts";
+import { hasLxcfs, LXCFS } from "../../agent/runtime/container/lxcfs.ts";
 import { GodwitError } from "../../proto/contract/error.ts";
 import { enableControllers, isPureV2, joinGroup } from "./cgroups.ts";
 import type { HostOrder, LaunchOrder } from "./launch.ts";
@@ -64,6 +66,14 @@ function becomeHost(order: LaunchOrder, host: HostOrder): void {
     joinGroup(own);
     enableControllers("/sys/fs/cgroup");
   }
+  if (host.lxcfs === true && !hasLxcfs()) startLxcfs();
+}
+
+/** The daemon stays in the host's cgroups, and ends with them. The agent tells the cluster whether it runs. */
+function startLxcfs(): void {
+  const script = `lxcfs --enable-cfs ${LXCFS} & until mountpoint -q ${LXCFS}; do kill -0 $! && sleep 0.02 || exit; done`;
+  const { status } = spawnSync("sh", ["-c", script], { stdio: "ignore", cwd: "/", timeout: 30_000 });
+  if (status !== 0) process.stderr.write("godwit dev: this host runs without lxcfs, which did not start\n");
 }
 
 const mounts = (): Mount[] => parseMountinfo(readFileSync("/proc/self/mountinfo", "utf8"));

@@ -29,6 +29,7 @@ export type Place =
 export interface HostOrder {
   readonly name: string;
   readonly hierarchies: readonly CgroupHierarchy[];
+  readonly lxcfs?: boolean;
 }
 
 export interface Launched {

@@ -100,6 +100,7 @@ export function launchHost(plan: ClusterPlan, record: DevRecord, node: NodePlan)
       netnsPath: `/run/netns/${node.netns}`,
       name: node.name,
       hierarchies: record.hierarchies,
+      lxcfs: record.lxcfs === true,
     },
   });
 }

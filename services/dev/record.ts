@@ -45,6 +45,8 @@ export interface DevRecord {
   /** Programs that replace services/api/main.ts and agent/main.ts in tests. */
   readonly apiMain?: string;
   readonly agentMain?: string;
+  /** Whether each host runs lxcfs. */
+  readonly lxcfs?: boolean;
 }
 
 /**

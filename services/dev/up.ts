@@ -51,6 +51,8 @@ export interface DevUpOptions extends StartSettings {
   /** Programs that replace services/api/main.ts and agent/main.ts in tests. */
   readonly apiMain?: string;
   readonly agentMain?: string;
+  /** Runs lxcfs on each host. Default: only in a cluster that is announced. */
+  readonly lxcfs?: boolean;
   readonly signal?: AbortSignal;
   /** Called with each step, described for people. */
   readonly onProgress?: (step: string) => void;
@@ -80,6 +82,7 @@ export async function devUp(options: DevUpOptions = {}): Promise<DevCluster> {
     owner: { pid: process.pid, startTicks: processStat(process.pid)?.startTicks ?? 0 },
     hierarchies,
     processes: {},
+    lxcfs: options.lxcfs ?? options.announce !== false,
     ...(options.apiMain === undefined ? {} : { apiMain: options.apiMain }),
     ...(options.agentMain === undefined ? {} : { agentMain: options.agentMain }),
   });

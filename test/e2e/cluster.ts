@@ -29,7 +29,14 @@ export class TestCluster extends ClusterUser implements AsyncDisposable {
     nodes = 3,
     options: Pick<
       DevUpOptions,
-      "leaseMs" | "agentMain" | "apiMain" | "cpuMillis" | "memoryBytes" | "rehearsals" | "schedulers"
+      | "leaseMs"
+      | "lxcfs"
+      | "agentMain"
+      | "apiMain"
+      | "cpuMillis"
+      | "memoryBytes"
+      | "rehearsals"
+      | "schedulers"
     > = {},
   ): Promise<TestCluster> {
     const dataDir = `/var/lib/godwit-test-${process.pid}-${Math.random().toString(36).slice(2, 8)}`;

@@ -18,7 +18,7 @@ import { expectSandboxMoves, expectSystemContainerMoves } from "./sandbox-moves.
 
 let cluster: TestCluster;
 beforeAll(async () => {
-  cluster = await TestCluster.start(2);
+  cluster = await TestCluster.start(2, { lxcfs: true });
 });
 afterAll(async () => {
   await cluster[Symbol.asyncDispose]();
@@ -75,6 +75,75 @@ test("update and rename change a running container, and a move keeps the changes
   );
 });
 
+test("a container moves with more in /dev/shm than its lowered memory limit would give room for", async () => {
+  await cluster.must(
+    "run",
+    "--node",
+    "n1",
+    "--memory",
+    "256m",
+    "--lxcfs",
+    "shrunk",
+    "redis",
+    "--",
+    "sleep",
+    "9999",
+  );
+  await cluster.sh("shrunk", "yes | head -c 70000000 >/dev/shm/large");
+  await cluster.must("update", "shrunk", "--memory", "128m");
+  await cluster.must("move", "shrunk", "n2");
+  expect(await cluster.sh("shrunk", "wc -c </dev/shm/large; head -1 /proc/meminfo | xargs")).toBe(
+    "70000000\nMemTotal: 131072 kB\n",
+  );
+  await cluster.must("update", "shrunk", "--memory", "512m");
+  await expect.poll(() => cluster.sh("shrunk", "df -m /dev/shm | awk 'END {print $2}'")).toBe("256\n");
+  await cluster.must("rm", "-f", "shrunk");
+});
+
+test("a device can be opened only if it was asked for, also after a move", async () => {
+  await cluster.must(
+    "run",
+    "--node",
+    "n1",
+    "--device",
+    "/dev/net/tun",
+    "tunnel",
+    "redis",
+    "--",
+    "sleep",
+    "9999",
+  );
+  await cluster.must("move", "tunnel", "n2");
+  const script = "true <>/dev/net/tun && echo open; mknod /dev/fuse c 10 229; (true <>/dev/fuse) 2>&1; true";
+  expect(await cluster.sh("tunnel", script)).toMatch(/^open\n.*not permitted\n$/);
+});
+
+test("a system container with SYS_ADMIN may mount, but gets no further user namespace", async () => {
+  const rest = [
+    "--system",
+    "--cap-add",
+    "SYS_ADMIN",
+    "--device",
+    "/dev/fuse",
+    "mounter",
+    "redis",
+    "--",
+    "sleep",
+    "9999",
+  ];
+  expect((await cluster.cli(["run", ...rest])).stderr).toContain("--migration cold");
+  await cluster.must("run", "--migration", "cold", ...rest);
+  await cluster.sh(
+    "mounter",
+    "unshare -m mount -t fuse -o fd=9,rootmode=40000,user_id=0,group_id=0 test /root 9<>/dev/fuse",
+  );
+  for (const script of ["unshare -U true", "umount /proc/sys && true >>/proc/sys/kernel/core_pattern"])
+    expect((await cluster.cli(["exec", "mounter", "--", "sh", "-c", script])).stderr).toMatch(
+      /not permitted|permission denied/i,
+    );
+  await cluster.must("rm", "-f", "mounter");
+});
+
 test("a tmpfs behind a symbolic link is refused", async () => {
   const { code, stderr } = await cluster.cli([
     "run",
@@ -101,6 +170,10 @@ describe("a system container that has moved there and back", () => {
       .processesOn(node, id)
       .map((pid) => /^Uid:\t(\d+)/m.exec(readFileSync(`/proc/${pid}/status`, "utf8"))?.[1]);
     expect(new Set(users)).toEqual(new Set(["1000000000"]));
+  });
+
+  test("sees its own memory", async () => {
+    expect(await cluster.sh("server", "head -1 /proc/meminfo | xargs")).toBe("MemTotal: 262144 kB\n");
   });
 
   // Files are only opened, so that nothing would happen if a guard were missing.

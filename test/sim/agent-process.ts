@@ -7,6 +7,7 @@ import { Reporter } from "../../agent/supervisor/node/reporter.ts";
 import { NodeInfo } from "../../proto/gen/godwit/v1/log.ts";
 import { SimCheckpoints } from "./checkpoints.ts";
 import { context } from "./context.ts";
+import { askForErrands } from "./errands.ts";
 import { SimFence } from "./fence.ts";
 import { LeaseThread } from "./lease-thread.ts";
 import { keyOf, type Machine } from "./machine.ts";
@@ -145,6 +146,7 @@ export const startAgent = (machine: Machine, skewMs: number): Process => {
     const node = new Node(host, reporter.wake);
     node.start();
     reporter.start(node);
+    void askForErrands(node);
   };
   if (machine.isOld) {
     world.after(0, owner, () => begin(undefined));

@@ -62,6 +62,8 @@ export const runSeeds = async (seeds: Iterable<number>, options: PoolOptions): P
   const thread = async (): Promise<void> => {
     const worker = new Worker(new URL("./worker.ts", import.meta.url), {
       workerData: { bug: options.bug, keepLines: options.keepLines ?? 0 },
+      // Nearly all objects die with their seed, and are cheapest to collect while they are young.
+      resourceLimits: { maxYoungGenerationSizeMb: 192 },
     });
     try {
       for (let count = 0; goesOn && count < SEEDS_PER_WORKER; count += 1) {

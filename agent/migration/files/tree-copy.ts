@@ -31,9 +31,12 @@ export interface TreeState {
   readonly mapped: ReadonlySet<string>;
 }
 
+/** Takes the paths that were deleted with `write`, and tars with `writePieces`. */
+export type TreeSink = Pick<RecordWriter, "write" | "writePieces">;
+
 export class TreeCopy {
   readonly #tree: Tree;
-  readonly #writer: RecordWriter;
+  readonly #writer: TreeSink;
   readonly #sent: Map<string, EntryStamp>;
   readonly #blocks: SentBlocks;
   /** Files that were mapped shared and writable around the first pass. */
@@ -45,7 +48,7 @@ export class TreeCopy {
    * @param base what the other end has of the tree already
    * @param isBuiltUpon whether a later copy will build upon this one, and so need `state`
    */
-  constructor(tree: Tree, writer: RecordWriter, base?: TreeState, isBuiltUpon = false) {
+  constructor(tree: Tree, writer: TreeSink, base?: TreeState, isBuiltUpon = false) {
     this.#tree = tree;
     this.#writer = writer;
     this.#base = base;

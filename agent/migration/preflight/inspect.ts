@@ -6,6 +6,7 @@ import { Feature } from "../../../proto/contract/sandbox.ts";
 import type { Blocker } from "../../../proto/gen/godwit/v1/spec.ts";
 import { longTurns } from "../../native/fair-turns.ts";
 import { CGROUP_MOUNT, MASKED_PATHS, READONLY_PATHS } from "../../runtime/container/bundle.ts";
+import { LXCFS_FILES } from "../../runtime/container/lxcfs.ts";
 import { GHOST_LIMIT_BYTES } from "../../criu/criu.ts";
 import { readMappings } from "../../memory/mappings.ts";
 import { MOST_RESERVED_BYTES } from "../../memory/pagemap-read.ts";
@@ -54,7 +55,7 @@ const MAX_MAPS = 64;
 
 const NAMESPACES = ["user", "mnt", "pid", "net", "ipc", "uts", "time"] as const;
 /** Every host mounts something of its own at these places. */
-const MASKED = new Set([...MASKED_PATHS, ...READONLY_PATHS, CGROUP_MOUNT]);
+const MASKED = new Set([...MASKED_PATHS, ...READONLY_PATHS, ...LXCFS_FILES, CGROUP_MOUNT]);
 
 /**
  * Inspects a container's processes. What they open afterwards is not seen.

@@ -17,7 +17,8 @@ import { dropMemoryMounts } from "../../runtime/container/memory-mounts.ts";
 import { OutputPipes } from "../../runtime/container/output-pipes.ts";
 import { restoreCgroups } from "../../runtime/guest/cgroups.ts";
 import { checkInside } from "../../runtime/guest/namespaces.ts";
-import { shareDump } from "../../runtime/guest/staging.ts";
+import { fitMemoryMounts } from "../../runtime/container/memory-mounts.ts";
+import { reachablePath, shareDump } from "../../runtime/guest/staging.ts";
 import { isGuest } from "../../model/guest.ts";
 import type { ContainerRuntime } from "../../runtime/container/runtime.ts";
 import type { AgentContext } from "../../agent-context.ts";
@@ -274,6 +275,7 @@ export class RestorePlace implements AsyncDisposable {
   ): Promise<InitProcess> {
     const { host, runtime, record, migrationId, progress } = inputs;
     if (isMounted !== true) await runtime.mountRootfs(record, inputs.signal);
+    fitMemoryMounts(record.spec, runtime.paths);
     this.#admission.admit(description, EXTERNAL_NETNS);
     const enterCgroups = isGuest(record.spec)
       ? restoreCgroups(runtime.cgroup.v2Folder, runtime.paths.images)
@@ -295,7 +297,7 @@ export class RestorePlace implements AsyncDisposable {
     inputs.signal.addEventListener("abort", abort, { once: true });
     using _ = { [Symbol.dispose]: () => inputs.signal.removeEventListener("abort", abort) };
     await restore({
-      rootfs: runtime.reachable(record.spec, runtime.paths.rootfs),
+      rootfs: reachablePath(record.spec, runtime.paths, runtime.paths.rootfs),
       imagesDir: runtime.paths.images,
       externalMounts: this.#admission.provided,
       inheritedPipes: [

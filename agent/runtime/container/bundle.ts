@@ -3,7 +3,7 @@
 import type { ContainerSpec, ImageConfig } from "../../../proto/gen/godwit/v1/spec.ts";
 import { signalNumber } from "../../../proto/contract/signals.ts";
 import { GUEST_IDS, GUEST_ROOT, isGuest, SHUTDOWN_SIGNALS } from "../../model/guest.ts";
-import { capabilitiesOf, seccompProfile } from "./confinement.ts";
+import { capabilitiesOf, devicesOf, seccompProfile } from "./confinement.ts";
 
 /** The place where a container sees its own cgroups. */
 export const CGROUP_MOUNT = "/sys/fs/cgroup";
@@ -123,7 +123,16 @@ export function ociConfig(inputs: BundleInputs): object {
       // dump would refer to that host mount, and no other host could restore it.
       rootfsPropagation: "rprivate",
       resources: {
-        devices: [{ allow: false, access: "rwm" }],
+        devices: [
+          { allow: false, access: "rwm" },
+          ...devicesOf(spec).map(({ major, minor }) => ({
+            allow: true,
+            type: "c",
+            major,
+            minor,
+            access: "rw",
+          })),
+        ],
         ...(limits === undefined
           ? {}
           : {

@@ -1,6 +1,6 @@
 /** Defines what a container's processes may do: their capabilities and system calls. */
 
-import { ALL_CAPABILITIES } from "../../../proto/contract/sandbox.ts";
+import { ALL_CAPABILITIES, OPTIONAL_DEVICES } from "../../../proto/contract/sandbox.ts";
 import type { ContainerSpec } from "../../../proto/gen/godwit/v1/spec.ts";
 import { isGuest } from "../../model/guest.ts";
 
@@ -46,6 +46,9 @@ export function capabilitiesOf(spec: ContainerSpec): string[] {
   return [...kept.union(named(capAdd))];
 }
 
+export const devicesOf = ({ sandbox }: ContainerSpec): (typeof OPTIONAL_DEVICES)[number][] =>
+  OPTIONAL_DEVICES.filter(({ path }) => sandbox?.devices.includes(path));
+
 /** Whether setuid programs and file capabilities take effect. */
 export const allowsSetuid = (spec: ContainerSpec): boolean => spec.sandbox?.noNewPrivileges === false;
 
@@ -75,6 +78,15 @@ const PIDFDS = ["pidfd_open"];
  * handles to learn the ids of cgroups and mounts. Nobody may open a file by its handle.
  */
 const GUEST_CALLS = ["reboot", "name_to_handle_at"];
+/** A system container with CAP_SYS_ADMIN may also make these, which act only on its own namespaces. */
+const MOUNT_CALLS = [
+  "fsconfig", "fsmount", "fsopen", "fspick", "mount", "mount_setattr", "move_mount", "open_tree", "pivot_root",
+  "setns", "umount", "umount2", "unshare",
+]; // prettier-ignore
+const mayMount = (spec: ContainerSpec): boolean =>
+  isGuest(spec) && capabilitiesOf(spec).includes("CAP_SYS_ADMIN");
+/** In a further user namespace, it would have the capabilities that it was denied. */
+const CLONE_NEWUSER = 0x10000000;
 const EPERM = 1;
 const ENOSYS = 38;
 /** CLONE_NEWNS, NEWCGROUP, NEWUTS, NEWIPC, NEWUSER, NEWPID, NEWNET (linux/sched.h). */
@@ -91,7 +103,10 @@ export const seccompProfile = (spec: ContainerSpec): object => ({
   architectures: ["SCMP_ARCH_X86_64", "SCMP_ARCH_X86", "SCMP_ARCH_X32"],
   syscalls: [
     {
-      names: FORBIDDEN.filter((name) => !isGuest(spec) || !GUEST_CALLS.includes(name)),
+      names: FORBIDDEN.filter(
+        (name) =>
+          !(isGuest(spec) && GUEST_CALLS.includes(name)) && !(MOUNT_CALLS.includes(name) && mayMount(spec)),
+      ),
       action: "SCMP_ACT_ERRNO",
       errnoRet: EPERM,
     },
@@ -100,8 +115,8 @@ export const seccompProfile = (spec: ContainerSpec): object => ({
       action: "SCMP_ACT_ERRNO",
       errnoRet: ENOSYS,
     },
-    ...CLONE_NAMESPACE_FLAGS.map((flag) => ({
-      names: ["clone"],
+    ...(mayMount(spec) ? [CLONE_NEWUSER] : CLONE_NAMESPACE_FLAGS).map((flag) => ({
+      names: mayMount(spec) ? ["clone", "unshare"] : ["clone"],
       action: "SCMP_ACT_ERRNO",
       errnoRet: EPERM,
       args: [{ index: 0, value: flag, valueTwo: flag, op: "SCMP_CMP_MASKED_EQ" }],

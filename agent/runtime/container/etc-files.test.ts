@@ -54,6 +54,19 @@ test("files with content stay as they are, and empty ones are filled", () => {
   expect(read("machine-id")).toBe(etcFiles(identity).get("machine-id"));
 });
 
+test("an image's files give way to the container's own identity, but not those that it has written", () => {
+  for (const etc of ["etc", "upper/etc"]) {
+    mkdirSync(`${root}/${etc}`, { recursive: true });
+    writeFileSync(`${root}/${etc}/hostname`, "chosen\n");
+  }
+  writeFileSync(`${root}/etc/hosts`, "127.0.0.1 localhost\n10.80.0.2\tdb # before\n10.0.0.1 mine");
+  writeFileSync(`${root}/etc/machine-id`, "of the builder");
+  fillEtc(root, { ...identity, spec: ContainerSpec.create({ name: "db", sandbox: {} }) }, `${root}/upper`);
+  expect(read("hosts")).toBe(`${etcFiles(identity).get("hosts")}10.0.0.1 mine\n`);
+  expect(read("machine-id")).toBe(etcFiles(identity).get("machine-id"));
+  expect(read("hostname")).toBe("chosen\n");
+});
+
 test("files that nobody changed are removed from a layer that is kept, and all others stay", () => {
   fillEtc(root, identity);
   removeUnchangedEtc(root, identity);

@@ -5,12 +5,12 @@
  */
 
 import { createHash } from "node:crypto";
-import { lstatSync, readdirSync, rmdirSync, unlinkSync } from "node:fs";
+import { lstatSync, readdirSync, rmdirSync, type Stats, unlinkSync } from "node:fs";
 
 import { rootIdOf } from "../../model/guest.ts";
 import type { ContainerRecord } from "../../model/record.ts";
 import { getAttribute } from "../../native/files.ts";
-import { fillInside, readInside } from "../../native/read-inside.ts";
+import { fillInside, type FolderInside, folderInside, readInside } from "../../native/read-inside.ts";
 import { OPAQUE_ATTRIBUTE } from "../layer/attributes.ts";
 import { hostNameOf } from "./bundle.ts";
 
@@ -31,14 +31,38 @@ export function etcFiles({ address, containerId, spec }: Identity): ReadonlyMap<
   ]);
 }
 
+const LONGEST_BYTES = 1024 * 1024;
+
+/** Adds the lines of an image's /etc/hosts, but none that would give the container's names another address. Pure. */
+function withOtherHosts(own: string, ofImage: string): string {
+  const namesIn = (line: string): string[] => (line.split("#", 1)[0] ?? "").trim().split(/\s+/).slice(1);
+  const known = new Set(own.split("\n").flatMap(namesIn));
+  const others = ofImage.split("\n").filter((line) => namesIn(line).some((name) => !known.has(name)));
+  return own + others.map((line) => `${line}\n`).join("");
+}
+
 /**
- * Writes those files that are missing or empty. What the image or a user has written stays.
+ * Writes those files that are missing or empty, and those that describe the machine on which the image was made.
+ * What a user has written stays. A container without a sandbox has always had its image's files, and keeps them.
  *
  * @param rootfs the mounted root file system of a container that does not run yet
+ * @param upper its writable layer
  */
-export function fillEtc(rootfs: string, identity: Identity): void {
-  for (const [name, content] of etcFiles(identity))
-    fillInside(rootfs, "/etc", name, content, rootIdOf(identity.spec));
+export function fillEtc(rootfs: string, identity: Identity, upper = rootfs): void {
+  const { spec } = identity;
+  using written = folderInside(upper, "/etc");
+  using seen = folderInside(rootfs, "/etc");
+  const entry = (folder: FolderInside | undefined, name: string): Stats | undefined =>
+    folder && lstatSync(`${folder.path}/${name}`, { throwIfNoEntry: false });
+  for (const [name, own] of etcFiles(identity)) {
+    const isImages =
+      spec.sandbox !== undefined &&
+      entry(written, name) === undefined &&
+      entry(seen, name)?.isFile() === true;
+    const ofImage = isImages ? readInside(rootfs, `/etc/${name}`, LONGEST_BYTES)?.toString() : undefined;
+    const content = name === "hosts" ? withOtherHosts(own, ofImage ?? "") : own;
+    fillInside(rootfs, "/etc", name, content, { owner: rootIdOf(spec), replaces: ofImage !== undefined });
+  }
 }
 
 /**

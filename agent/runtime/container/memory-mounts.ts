@@ -1,6 +1,15 @@
 /** Provides a container's file systems in memory from the host, so that CRIU does not have to dump them. */
 
-import { constants, copyFileSync, lchownSync, mkdirSync, readdirSync, statSync, symlinkSync } from "node:fs";
+import {
+  constants,
+  copyFileSync,
+  lchownSync,
+  mkdirSync,
+  readdirSync,
+  statfsSync,
+  statSync,
+  symlinkSync,
+} from "node:fs";
 import { basename, dirname } from "node:path";
 
 import { GodwitError } from "../../../proto/contract/error.ts";
@@ -12,6 +21,7 @@ import { mount, MountFlag } from "../../native/process.ts";
 import { unmountBelow } from "../../native/remove-tree.ts";
 import { statEntry } from "../layer/scan.ts";
 import { INIT_PROGRAM } from "./bundle.ts";
+import { devicesOf } from "./confinement.ts";
 import type { ContainerPaths } from "./paths.ts";
 
 /**
@@ -35,6 +45,8 @@ export interface MemoryMount {
 }
 
 const FLAGS = { nosuid: MountFlag.noSuid, nodev: MountFlag.noDev, noexec: MountFlag.noExec };
+const flagsOf = (options: MemoryMount["options"]): number =>
+  options.reduce((sum, option) => sum + FLAGS[option], 0);
 /** An init would mount these itself, but may not. */
 const GUEST_MOUNTS = ["/run", "/run/lock", "/tmp"];
 
@@ -123,7 +135,7 @@ export async function makeMemoryMounts(spec: ContainerSpec, paths: ContainerPath
   for (const { destination, folder, name, options, sizeBytes } of memoryMountsOf(spec, paths)) {
     const isGuestsRun = isGuest(spec) && destination === "/run";
     const mode = isGuestsRun || destination === "/dev" ? "755" : "1777";
-    const flags = options.reduce((sum, option) => sum + FLAGS[option], 0);
+    const flags = flagsOf(options);
     mkdirSync(folder, { recursive: true, mode: 0o700 });
     mount(`godwit-${name}`, folder, "tmpfs", flags, `mode=${mode},size=${sizeBytes},uid=${root},gid=${root}`);
   }
@@ -133,8 +145,13 @@ export async function makeMemoryMounts(spec: ContainerSpec, paths: ContainerPath
 function fillDev(spec: ContainerSpec, dev: string): void {
   const umask = process.umask(0);
   try {
-    for (const [name, major, minor] of DEVICES)
+    const asked = devicesOf(spec).map(
+      ({ major, minor, path }) => [path.slice("/dev/".length), major, minor] as const,
+    );
+    for (const [name, major, minor] of [...DEVICES, ...asked]) {
+      mkdirSync(dirname(`${dev}/${name}`), { recursive: true, mode: 0o755 });
       makeNode(Buffer.from(`${dev}/${name}`), constants.S_IFCHR | 0o666, BigInt(major * 256 + minor));
+    }
   } finally {
     process.umask(umask);
   }
@@ -151,11 +168,32 @@ export async function dropMemoryMounts({ dev, shm, tmpfs }: ContainerPaths): Pro
   for (const folder of [tmpfs, shm, dev]) await unmountBelow(folder);
 }
 
-/** Makes the mounts unless all exist already. After a crash they do, with the content that was received. */
+function isMounted({ folder }: MemoryMount): boolean {
+  const own = statSync(folder, { throwIfNoEntry: false });
+  return own !== undefined && own.dev !== statSync(dirname(folder)).dev;
+}
+
+const resize = ({ folder, options }: MemoryMount, bytes: number): void =>
+  mount("none", folder, null, MountFlag.remount + flagsOf(options), `size=${bytes}`);
+
+/** Gives the mounts the sizes that the spec says. One that holds more than that keeps its size. */
+export function fitMemoryMounts(spec: ContainerSpec, paths: ContainerPaths): void {
+  for (const one of memoryMountsOf(spec, paths).filter(isMounted)) {
+    const { bfree, blocks, bsize } = statfsSync(one.folder);
+    const wanted = Math.ceil(one.sizeBytes / bsize);
+    if (blocks !== wanted && blocks - bfree <= wanted) resize(one, one.sizeBytes);
+  }
+}
+
+/**
+ * Makes the mounts for a container that arrives, unless all exist already. After a crash they do, with the content
+ * that was received. Until `fitMemoryMounts`, they have room for what was written before the memory limit was lowered.
+ */
 export async function keepMemoryMounts(spec: ContainerSpec, paths: ContainerPaths): Promise<void> {
-  const there = memoryMountsOf(spec, paths).every(({ folder }) => {
-    const own = statSync(folder, { throwIfNoEntry: false });
-    return own !== undefined && own.dev !== statSync(dirname(folder)).dev;
-  });
-  if (!there) await makeMemoryMounts(spec, paths);
+  const mounts = memoryMountsOf(spec, paths);
+  if (mounts.every(isMounted)) return;
+  await makeMemoryMounts(spec, paths);
+  const limitBytes = spec.limits?.memoryBytes ?? 0;
+  for (const one of mounts)
+    if (one.sizeBytes === defaultBytes(limitBytes) && one.sizeBytes < limitBytes) resize(one, limitBytes);
 }

@@ -9,9 +9,10 @@ import type { ContainerSpec } from "../../../proto/gen/godwit/v1/spec.ts";
 import { isGuest } from "../../model/guest.ts";
 import { unmountBelow } from "../../native/remove-tree.ts";
 import { delegateCgroup } from "../guest/cgroups.ts";
-import { stage, stagedPath } from "../guest/staging.ts";
+import { reachablePath, stage } from "../guest/staging.ts";
 import { CGROUP_MOUNT, type ProvidedMount } from "./bundle.ts";
 import type { ContainerCgroup } from "./cgroup.ts";
+import { LXCFS, LXCFS_FILES } from "./lxcfs.ts";
 import { memoryMountsOf } from "./memory-mounts.ts";
 import type { ContainerPaths } from "./paths.ts";
 
@@ -45,10 +46,15 @@ function cgroupMountsOf(spec: ContainerSpec, { cgroup, paths }: Place): Provided
 export function providedMountsOf(spec: ContainerSpec, place: Place): ProvidedMount[] {
   const inMemory = memoryMountsOf(spec, place.paths).map(({ destination, folder, options }) => ({
     destination,
-    source: isGuest(spec) ? stagedPath(place.paths, folder) : folder,
+    source: reachablePath(spec, place.paths, folder),
     options,
   }));
-  return [...inMemory, ...cgroupMountsOf(spec, place)];
+  const ofLxcfs = (spec.sandbox?.lxcfs === true ? LXCFS_FILES : []).map((destination) => ({
+    destination,
+    source: LXCFS + destination,
+    options: [],
+  }));
+  return [...inMemory, ...ofLxcfs, ...cgroupMountsOf(spec, place)];
 }
 
 /** Makes the sources of the provided mounts. The container's mounts in memory must exist. */

@@ -12,7 +12,7 @@ import type { AgentContext } from "../../agent-context.ts";
 import type { ContainerRecord, InitProcess } from "../../model/record.ts";
 import { unmountAndRemove, unmountBelow } from "../../native/remove-tree.ts";
 import { isAlive, hardLimit, processStat } from "../../native/process.ts";
-import { isGuest } from "../../model/guest.ts";
+import { isGuest, SHUTDOWN_COMMANDS } from "../../model/guest.ts";
 import { readLink } from "../../native/proc.ts";
 import { type ContainerSpec, ImageConfig } from "../../../proto/gen/godwit/v1/spec.ts";
 import type { AttachRequest } from "../../shim/protocol.ts";
@@ -20,10 +20,10 @@ import { WatchedPaths } from "../../criu/watches.ts";
 import { type Attachment, attachmentOf, prepareAttachment, removeAttachment } from "../network/attachment.ts";
 import { withMappedLayers } from "../guest/layers.ts";
 import { makeGuestNamespaces } from "../guest/namespaces.ts";
-import { stage, stagedPath } from "../guest/staging.ts";
+import { reachablePath, stage, stagedPath } from "../guest/staging.ts";
 import { commandOf, ociConfig, ociJson, stopSignalOf } from "./bundle.ts";
 import { allowsSetuid, capabilitiesOf } from "./confinement.ts";
-import { checkMountPoints, keepMemoryMounts, makeMemoryMounts } from "./memory-mounts.ts";
+import { checkMountPoints, fitMemoryMounts, keepMemoryMounts, makeMemoryMounts } from "./memory-mounts.ts";
 import { fillEtc } from "./etc-files.ts";
 import { NetworkPlug } from "../network/plug.ts";
 import type { ContainerCgroup } from "./cgroup.ts";
@@ -75,6 +75,7 @@ export class ContainerRuntime {
   /** Prepares the container up to its first instruction. It is not connected to the container network yet. */
   async create(record: ContainerRecord, signal: AbortSignal): Promise<InitProcess> {
     const { spec } = record;
+    // Fetch the image first, so that nothing is half made while that takes long, or if it fails.
     await this.#host.images.ensure(record.image, signal);
     await this.tearDown();
     await this.makeFolders();
@@ -83,7 +84,7 @@ export class ContainerRuntime {
     await this.prepareNetwork(record);
     await this.mountRootfs(record, signal);
     checkMountPoints(spec, this.paths.rootfs);
-    fillEtc(this.paths.rootfs, record);
+    fillEtc(this.paths.rootfs, record, this.paths.upper);
     if (allowsSetuid(spec) && !capabilitiesOf(spec).includes("CAP_NET_RAW"))
       dropPingCapability(this.paths.rootfs);
     await this.writeBundle(record, this.paths.rootfs);
@@ -177,9 +178,10 @@ export class ContainerRuntime {
     };
   }
 
-  /** Returns the path by which runc and CRIU reach a mounted root file system of the container. */
-  reachable(spec: ContainerSpec, rootfs: string): string {
-    return isGuest(spec) ? stagedPath(this.paths, rootfs) : rootfs;
+  /** Changes the limits of a container that may be running. */
+  applyLimits(spec: ContainerSpec): void {
+    this.cgroup.applyLimits(spec.limits);
+    fitMemoryMounts(spec, this.paths);
   }
 
   async prepareNetwork(record: ContainerRecord): Promise<void> {
@@ -218,7 +220,7 @@ export class ContainerRuntime {
     const bundle = ociConfig({
       spec: record.spec,
       image: config,
-      rootfs: this.reachable(record.spec, rootfs),
+      rootfs: reachablePath(record.spec, this.paths, rootfs),
       provided: providedMountsOf(record.spec, this),
       usernsPath: this.paths.userNamespace,
       netnsPath: this.attachment.namespacePath,
@@ -300,11 +302,26 @@ export class ContainerRuntime {
   async stop(record: ContainerRecord, init: InitProcess, signal: AbortSignal): Promise<void> {
     const deadlineMs = performance.now() + stopGraceMs(record.spec);
     this.cgroup.thaw();
-    const program = basename(readLink(`/proc/${init.pid}/exe`), " (deleted)");
-    if (this.isRunning(init))
-      await this.#host.runc.kill(this.id, stopSignalOf(record.spec, record.image.config, program));
+    if (this.isRunning(init)) await this.#askToStop(record, init, signal);
     while (this.isRunning(init) && performance.now() < deadlineMs && !signal.aborted) await delay(20);
     await this.tearDown();
+  }
+
+  async #askToStop({ image, spec }: ContainerRecord, init: InitProcess, signal: AbortSignal): Promise<void> {
+    const program = basename(readLink(`/proc/${init.pid}/exe`), " (deleted)");
+    const hasSignal = Boolean(spec.stopSignal || image.config?.stopSignal);
+    const command = isGuest(spec) && !hasSignal ? SHUTDOWN_COMMANDS.get(program) : undefined;
+    if (command === undefined)
+      return await this.#host.runc.kill(this.id, stopSignalOf(spec, image.config, program));
+    const inTime = AbortSignal.any([signal, AbortSignal.timeout(stopGraceMs(spec))]);
+    const outcome = await this.#host
+      .exec()
+      .command(this.id, command, inTime)
+      .catch((error: unknown) => ({ err: error }));
+    this.#host.logger.info(
+      { container: this.id, command, ...outcome },
+      "asked the container's init to shut down",
+    );
   }
 
   /** Kills all processes of the container and removes its mounts, network and cgroup. Its files stay. Idempotent. */

@@ -7,12 +7,17 @@
 import { chmodSync, chownSync, lchownSync, mkdirSync, readdirSync } from "node:fs";
 import { basename, dirname } from "node:path";
 
-import { GUEST_ROOT } from "../../model/guest.ts";
+import type { ContainerSpec } from "../../../proto/gen/godwit/v1/spec.ts";
+import { GUEST_ROOT, isGuest } from "../../model/guest.ts";
 import { mount, MountFlag } from "../../native/process.ts";
 import type { ContainerPaths } from "../container/paths.ts";
 
 export const stagedPath = ({ staging }: ContainerPaths, folder: string): string =>
   `${staging}/${basename(folder)}`;
+
+/** Returns the path by which runc and CRIU reach a mounted folder of any container. */
+export const reachablePath = (spec: ContainerSpec, paths: ContainerPaths, folder: string): string =>
+  isGuest(spec) ? stagedPath(paths, folder) : folder;
 
 /** Mounts one of the container's folders at its `stagedPath`. */
 export function stage(paths: ContainerPaths, folder: string): void {

@@ -293,7 +293,7 @@ test("a layer of many files leaves the event loop to others while it is unpacked
   }, 1);
   const [lower = ""] = (await store.ensure(image, signal)).lowerDirs;
   expect(readdirSync(lower)).toHaveLength(5_000);
-  await store.prune(new Set());
+  await store.prune(new Set(), () => []);
   clearInterval(watch);
   expect(layersIn(folder.path)).toEqual([]);
   expect(worstMs).toBeLessThan(150);
@@ -313,10 +313,11 @@ test("prune keeps layers in use, shared ones too, and follows no links", async (
   await store.ensure(first, signal);
   const { lowerDirs } = await store.ensure(second, signal);
   symlinkSync(join(folder.path, "precious"), join(lowerDirs[0] ?? "", "link"));
-  await store.prune(new Set([first.digest]));
+  await store.prune(new Set([first.digest]), () => []);
+  await store.prune(new Set(), () => [first]);
   expect(await store.list()).toEqual([first.digest]);
   expect(layersIn(join(folder.path, "store"))).toEqual([shared, one].sort());
-  await store.prune(new Set());
+  await store.prune(new Set(), () => []);
   expect(layersIn(join(folder.path, "store"))).toEqual([]);
   expect(existsSync(join(folder.path, "precious/file"))).toBe(true);
 });

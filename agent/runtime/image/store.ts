@@ -1,6 +1,7 @@
 /** Keeps the images of this host unpacked, so that containers can use them as their root file systems. */
 
 import { randomBytes } from "node:crypto";
+import { renameSync } from "node:fs";
 import { chmod, mkdir, open, readFile, readdir, rename, stat, unlink } from "node:fs/promises";
 import { join } from "node:path";
 
@@ -34,10 +35,11 @@ export interface ImageStore {
    */
   ensure(image: Image, signal: AbortSignal): Promise<ImageRoot>;
   /**
-   * Removes every image that is not in `keep`, and the layers that no other image has. `keep` must name the
-   * images of all containers here, because a mounted layer must not be removed.
+   * Removes every image that is not in `keep`, and the layers that no other image has.
+   * @param inUse returns the images of all containers here. It is asked before each removal, because containers
+   * start meanwhile, and a mounted layer must not be removed.
    */
-  prune(keep: ReadonlySet<string>): Promise<void>;
+  prune(keep: ReadonlySet<string>, inUse: () => readonly Image[]): Promise<void>;
 }
 
 const DIGEST = /^sha256:([0-9a-f]{64})$/;
@@ -150,10 +152,11 @@ class DiskImageStore implements ImageStore {
     }
   }
 
-  async prune(keep: ReadonlySet<string>): Promise<void> {
+  async prune(keep: ReadonlySet<string>, inUse: () => readonly Image[]): Promise<void> {
     const used = new Set<string>();
     for (const hex of await this.#imageNames()) {
-      if (keep.has(`sha256:${hex}`)) for (const layer of (await this.#readImage(hex)) ?? []) used.add(layer);
+      const isKept = keep.has(`sha256:${hex}`) || inUse().some(({ digest }) => digest === `sha256:${hex}`);
+      if (isKept) for (const layer of (await this.#readImage(hex)) ?? []) used.add(layer);
       else {
         await unlink(join(this.#imagesDir, `${hex}.json`));
         this.#logger.info({ image: `sha256:${hex}` }, "removed an unused image");
@@ -161,10 +164,11 @@ class DiskImageStore implements ImageStore {
     }
     for (const hex of await readdir(this.#layersDir)) {
       if (!HEX.test(hex) || used.has(hex) || this.#pinned.has(hex)) continue;
+      if (inUse().some(({ layers }) => layers.some(({ diffId }) => diffId === `sha256:${hex}`))) continue;
       // Rename the folder before it is deleted. Otherwise a half-deleted layer would count as complete after
       // a crash.
       const doomed = join(this.#layersDir, `${HALF_MADE}${hex}-${randomBytes(4).toString("hex")}`);
-      await rename(join(this.#layersDir, hex), doomed);
+      renameSync(join(this.#layersDir, hex), doomed);
       await removeInBackground(doomed);
       this.#logger.info({ layer: hex }, "removed an unused image layer");
     }

@@ -11,11 +11,7 @@ import { readTar, type TarEntry } from "../layer/tar-reader.ts";
 import { TreeWriter, type NewEntry } from "../layer/tree-writer.ts";
 import { setAttribute } from "../../native/files.ts";
 import { NamedAcls } from "./named-acls.ts";
-
-/** Files with these names mark what an OCI image layer deletes. */
-const WHITEOUT_PREFIX = ".wh.";
-const OPAQUE_WHITEOUT = ".wh..wh..opq";
-const RESERVED_PREFIX = ".wh..wh.";
+import { OPAQUE_WHITEOUT, RESERVED_PREFIX, WHITEOUT_PREFIX } from "./whiteouts.ts";
 
 const WHITEOUT: NewEntry = {
   kind: "character",

@@ -286,7 +286,7 @@ function segmentsOf(descriptor: number, stats: BigIntStats): Segment[] {
 }
 
 /** Collects bytes into pieces of one size. Files are read directly into them. */
-class Pieces {
+export class Pieces {
   #piece = Buffer.allocUnsafeSlow(PIECE_BYTES);
   #used = 0;
 

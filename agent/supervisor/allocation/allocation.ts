@@ -18,7 +18,9 @@ import type { ContainerRuntime } from "../../runtime/container/runtime.ts";
 import { HealthMonitor } from "./health-monitor.ts";
 import type { AgentContext } from "../../agent-context.ts";
 import { thaw } from "../../migration/source/thaw.ts";
+import type { Errand } from "../../model/errand.ts";
 import {
+  allowsErrand,
   belongsHere,
   isLeftAlone,
   nextStep,
@@ -33,6 +35,7 @@ import { IncomingMigration, type IncomingOrder } from "./incoming-migration.ts";
 import { Checkpointing } from "./checkpointing.ts";
 import { RecordedContainer } from "./container.ts";
 import { OutgoingMigration } from "./outgoing-migration.ts";
+import { Errands } from "./errands.ts";
 import { FenceRecovery } from "./fence-recovery.ts";
 import { Lifecycle } from "./lifecycle.ts";
 import { KillWatch } from "./memory-kills.ts";
@@ -43,6 +46,7 @@ import { CurrentStep } from "./current-step.ts";
 
 /** Pause before a failed step is tried again: the reason may pass. */
 const RETRY_MS = 1_000;
+const OTHER_ORDERS = "it is being moved, stopped or removed; try again afterwards";
 
 /**
  * One container on this host. It compares the orders with the container's state and takes one step at a time
@@ -57,6 +61,7 @@ export class Allocation {
   readonly #departure: OutgoingMigration;
   readonly #checkpointing: Checkpointing;
   readonly #rehearsing: Rehearsing;
+  readonly #errands: Errands;
   readonly #account: MigrationAccount;
   readonly #fenceRecovery: FenceRecovery;
   readonly #leaves: (reason: "moved" | "removed") => Promise<void>;
@@ -89,6 +94,7 @@ export class Allocation {
     this.#departure = new OutgoingMigration(this.#container);
     this.#checkpointing = new Checkpointing(this.#container);
     this.#rehearsing = new Rehearsing(this.#container);
+    this.#errands = new Errands(this.#container);
     this.#account = new MigrationAccount(this.#container);
     this.#fenceRecovery = new FenceRecovery(this.#container, this.#currentStep, {
       isOurs: () => belongsHere(this.#desired, this.#container.record),
@@ -226,6 +232,13 @@ export class Allocation {
     );
   }
 
+  /** Runs an errand after the present step. Resolves with the milliseconds for which the container was frozen. */
+  runErrand(errand: Errand, signal: AbortSignal): Promise<number> {
+    const done = this.#errands.ask(errand, signal);
+    this.#wakeUp();
+    return done;
+  }
+
   /** Whether a step other than a rehearsal is under way. */
   get isBusy(): boolean {
     return !["none", "wait", "rehearse"].includes(this.#currentStep.step.kind);
@@ -254,6 +267,13 @@ export class Allocation {
     // A rehearsal gives way to any other order.
     if (this.#currentStep.step.kind === "rehearse" && !isLeftAlone(this.#desired, this.#observed()))
       this.#currentStep.abort(new GodwitError("cancelled", "other orders for the container have arrived"));
+    if (this.#closed || !allowsErrand(this.#desired, this.record)) {
+      this.#errands.refuseAll(
+        this.#closed || !this.#ordered ? "its agent is restarting; try again" : OTHER_ORDERS,
+      );
+      if (this.#currentStep.step.kind === "errand")
+        this.#currentStep.abort(new GodwitError("refused", OTHER_ORDERS));
+    }
     this.#wake.resolve();
   }
 
@@ -314,6 +334,7 @@ export class Allocation {
       return status?.kind === "frozen" && mayResumeAlone(status) ? { kind: "thaw" } : { kind: "none" };
     }
     const step = nextStep(this.#desired, this.#observed());
+    if (this.#errands.isAsked && (step.kind === "none" || step.kind === "wait")) return { kind: "errand" };
     const isRehearsed = step.kind === "none" && this.#rehearsing.isAsked && this.#mayRehearse;
     return isRehearsed ? { kind: "rehearse" } : step;
   }
@@ -354,6 +375,8 @@ export class Allocation {
       }
       case "rehearse":
         return await this.#rehearsing.take(this.#currentStep.signal);
+      case "errand":
+        return await this.#errands.take(this.#currentStep.signal);
       case "restore": {
         const wanted = this.#wanted();
         if (wanted.restore === undefined) return;

@@ -130,7 +130,7 @@ export class RecordedContainer {
   amend(wanted: ContainerSpec): void {
     if (this.#record === undefined) throw new GodwitError("internal", "a spec without a record");
     // The cgroup comes first, so that the change is repeated if the agent dies in between.
-    if (hasOtherLimits(this.#record.spec, wanted)) this.runtime.cgroup.applyLimits(wanted.limits);
+    if (hasOtherLimits(this.#record.spec, wanted)) this.runtime.applyLimits(wanted);
     this.#write({ ...this.#record, spec: amended(this.#record.spec, wanted) });
   }
 

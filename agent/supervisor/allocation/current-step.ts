@@ -2,7 +2,7 @@
 
 import { GodwitError } from "../../../proto/contract/error.ts";
 import { type DesiredAllocation, Role } from "../../../proto/gen/godwit/v1/agent.ts";
-import { interruption, type Step } from "../../model/next-step.ts";
+import { freezes, interruption, type Step } from "../../model/next-step.ts";
 
 /** Aborts a step when it is no longer ordered, and tells it of the switch for which it may be waiting. */
 export class CurrentStep {
@@ -18,9 +18,8 @@ export class CurrentStep {
     return this.#abort.signal;
   }
 
-  /** Whether the container is frozen during the step, or at its end. */
   get freezes(): boolean {
-    return ["copy", "checkpoint", "rehearse"].includes(this.#step.kind);
+    return freezes(this.#step);
   }
 
   begin(step: Step): void {

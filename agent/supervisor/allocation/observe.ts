@@ -6,7 +6,7 @@ import { networkBytes } from "../../native/network-bytes.ts";
 import { AllocationState } from "../../../proto/gen/godwit/v1/log.ts";
 import { type Blocker, HealthState } from "../../../proto/gen/godwit/v1/spec.ts";
 import type { ContainerCgroup } from "../../runtime/container/cgroup.ts";
-import type { Step } from "../../model/next-step.ts";
+import { freezes, type Step } from "../../model/next-step.ts";
 import { groupPressure } from "../pressure.ts";
 import type { Findings } from "../../migration/preflight/inspect.ts";
 import type { ContainerRecord, RecordStatus } from "../../model/record.ts";
@@ -78,9 +78,7 @@ function stateOf(status: RecordStatus, step: Step): AllocationState {
     case "frozen":
     case "halted":
       // That a container is frozen for a move is reported as a phase of the migration; the container itself
-      // still counts as running. The same applies to checkpoints and rehearsals.
-      return step.kind === "copy" || step.kind === "checkpoint" || step.kind === "rehearse"
-        ? AllocationState.RUNNING
-        : AllocationState.FROZEN;
+      // still counts as running. The same applies to checkpoints, rehearsals and errands.
+      return freezes(step) ? AllocationState.RUNNING : AllocationState.FROZEN;
   }
 }

@@ -11,6 +11,7 @@ import { NodeInfo } from "../../../proto/gen/godwit/v1/log.ts";
 import type { Pressure } from "../../../proto/gen/godwit/v1/spec.ts";
 import { checkpointFault } from "../../criu/criu.ts";
 import type { AgentContext } from "../../agent-context.ts";
+import { hasLxcfs } from "../../runtime/container/lxcfs.ts";
 import { VERSION } from "../../version.ts";
 
 /** Describes what this node is and can do. */
@@ -49,6 +50,7 @@ function featuresOf({ cgroups, criuNamespaces }: AgentContext): string[] {
     [Feature.sandbox]: criuNamespaces !== undefined,
     // Kernels with that device can also put idmapped mounts below an overlay.
     [Feature.system]: cgroups.mode !== "v1" && ["/dev/userfaultfd", "/proc/self/ns/user"].every(existsSync),
+    [Feature.lxcfs]: hasLxcfs(),
     [Feature.cgroupV1]: cgroups.mode !== "v2",
     [Feature.cgroupV2]: cgroups.mode === "v2",
   };

@@ -147,7 +147,12 @@ export const demandOf = (cluster: Cluster, container: Container, context: Demand
     needs:
       spec?.sandbox === undefined
         ? needs
-        : [...needs, Feature.sandbox, ...(spec.sandbox.system ? [Feature.system] : [])],
+        : [
+            ...needs,
+            Feature.sandbox,
+            ...(spec.sandbox.system ? [Feature.system] : []),
+            ...(spec.sandbox.lxcfs ? [Feature.lxcfs] : []),
+          ],
     zone: ownZone(cluster, container),
   };
 };

@@ -88,6 +88,11 @@ export class ArchiveIndex {
     return this.#files.keys().some((name) => name.startsWith(`${path}/`));
   }
 
+  /** Returns whether a file or link lies outside these entries of the archive's root. */
+  hasBeside(names: readonly string[]): boolean {
+    return this.#files.keys().some((path) => !names.includes(path.split("/", 1)[0] ?? ""));
+  }
+
   has(path: string): boolean {
     return this.#find(path) !== undefined;
   }
@@ -164,7 +169,7 @@ async function checkTarStart(spool: SpoolFile): Promise<void> {
   if ((await spool.slice(0, 4)).toString("latin1") === "hsqs")
     throw new GodwitError(
       "invalid",
-      "the file is a squashfs file system; unpack it with unsquashfs as root, and import the folder",
+      "the file is a squashfs file system; give 'godwit image import' its path, not standard input",
     );
   throw new GodwitError(
     "invalid",
@@ -189,5 +194,10 @@ export function detectFormat(index: ArchiveIndex): Exclude<Format, "auto"> {
   if (index.has("oci-layout") && index.has("index.json")) return "oci";
   if (index.has("manifest.json")) return "docker-archive";
   if (index.has(INCUS_METADATA) && index.hasFolder(INCUS_ROOT)) return "incus";
+  if (index.has(INCUS_METADATA) && !index.hasBeside([INCUS_METADATA, "templates"]))
+    throw new GodwitError(
+      "invalid",
+      "the archive has only the metadata of an Incus image; import its other file, such as rootfs.squashfs",
+    );
   return "tar";
 }

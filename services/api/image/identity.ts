@@ -37,7 +37,11 @@ export function mergeConfig(base: ImageConfig, overrides: ImageConfig | undefine
       throw new GodwitError("invalid", `invalid variable ${JSON.stringify(variable)}; use NAME=VALUE`);
   }
   const names = new Set(overrides.env.map(nameOf));
+  const isSameProgram = overrides.entrypoint.length + overrides.cmd.length === 0;
   return {
+    volumes: [...new Set([...base.volumes, ...overrides.volumes])],
+    exposedPorts: [...new Set([...base.exposedPorts, ...overrides.exposedPorts])],
+    health: overrides.health ?? (isSameProgram ? base.health : undefined),
     // A new entry point makes the old arguments meaningless, as it does for `docker run --entrypoint`.
     entrypoint: overrides.entrypoint.length > 0 ? overrides.entrypoint : base.entrypoint,
     cmd: overrides.cmd.length > 0 ? overrides.cmd : overrides.entrypoint.length > 0 ? [] : base.cmd,

@@ -108,6 +108,8 @@ describe("formats", () => {
     const image = await imported(archive);
     expect(image.layers.map((layer) => layer.diffId)).toEqual(tars.map((tar) => `sha256:${sha256(tar)}`));
     expect(image.config).toEqual({
+      volumes: [],
+      exposedPorts: [],
       entrypoint: ["/bin/app"],
       cmd: ["--serve"],
       env: ["PATH=/bin"],
@@ -145,10 +147,15 @@ describe("formats", () => {
           workingDir: "",
           user: "",
           stopSignal: "",
+          volumes: [],
+          exposedPorts: [],
+          health: undefined,
         },
       },
     });
     expect(after.config).toEqual({
+      volumes: [],
+      exposedPorts: [],
       entrypoint: ["/bin/sh"],
       cmd: [],
       env: ["PATH=/sbin", "A=b"],
@@ -443,7 +450,7 @@ describe("damage is found and named", () => {
       message: expect.stringContaining("zip"),
     });
     await expect(imported(Buffer.concat([Buffer.from("hsqs"), randomBytes(600)]))).rejects.toMatchObject({
-      message: expect.stringContaining("unsquashfs"),
+      message: expect.stringContaining("its path"),
     });
     await expect(imported(randomBytes(40_000))).rejects.toMatchObject({ code: "invalid" });
   });

@@ -4,7 +4,7 @@
  */
 
 import type { Logger } from "pino";
-import type { Image, ImageLayer } from "../../../proto/gen/godwit/v1/spec.ts";
+import { type Image, ImageConfig, type ImageLayer } from "../../../proto/gen/godwit/v1/spec.ts";
 import type { ImportImageHeader } from "../../../proto/gen/godwit/v1/api.ts";
 import { GodwitError } from "../../../proto/contract/error.ts";
 import {
@@ -48,34 +48,36 @@ const UPLOAD_ATTEMPTS = 3;
 
 /**
  * Imports the archive in `chunks`. `record` makes the image known once all of its layers are stored. Until it
- * has returned, no layer of the image is deleted as unused.
+ * has returned, no layer of the image is deleted as unused. With a `base`, the archive is a further layer of that image.
  */
 export async function importImage(
   settings: ImportSettings,
-  header: ImportImageHeader,
+  { base, ...header }: ImportImageHeader & { readonly base?: Image },
   chunks: AsyncIterable<Buffer>,
   record: (image: Image) => Promise<void>,
   signal: AbortSignal,
 ): Promise<{ readonly image: Image; readonly notices: string[] }> {
   checkImageName(header.name);
   const format = checkFormat(header.format);
+  const below = base?.layers ?? [];
+  using _below = settings.ledger.pin(below.map((layer) => layer.object));
   await using received = await settings.spool.write(chunks, "the archive", signal);
   await using unpacked = await uncompressed(received, settings.spool, signal);
   const archive = unpacked ?? received;
   const source = await openArchive(archive, format, header.name);
-  if (source.layers.length > MAX_LAYERS) {
+  if (below.length + source.layers.length > MAX_LAYERS) {
     throw new GodwitError(
       "invalid",
-      `the image has ${source.layers.length} layers; the limit is ${MAX_LAYERS}`,
+      `the image has ${below.length + source.layers.length} layers; the limit is ${MAX_LAYERS}`,
     );
   }
-  const config = mergeConfig(source.config, header.config);
+  const config = mergeConfig(base?.config ?? source.config, header.config);
 
   const layers: ImageLayer[] = [];
   const devices = new LeftOutDevices();
   const notices: string[] = [];
   const onNotice = (text: string): void => void notices.push(text);
-  let sizeBytes = 0;
+  let sizeBytes = base?.sizeBytes ?? 0;
   // Files for hard links that lead to earlier layers are kept until everything is stored.
   await using stack = new AsyncDisposableStack();
   const sources: LayerSource[] = [];
@@ -104,6 +106,7 @@ export async function importImage(
       throw new GodwitError("internal", "a layer disappeared between its check and its upload");
     await upload(settings, layer, () => compressedLayer(from), signal);
   }
+  layers.unshift(...below);
   const image: Image = {
     name: header.name,
     digest: imageDigest(
@@ -114,7 +117,7 @@ export async function importImage(
     layers,
     sizeBytes,
     importedAtMs: settings.nowMs(),
-    arch: source.arch ?? "",
+    arch: base?.arch ?? source.arch ?? "",
   };
   signal.throwIfAborted();
   await record(image);
@@ -198,7 +201,7 @@ async function openArchive(archive: SpoolFile, format: Format, name: string): Pr
       return openDockerArchive(index, name);
     case "incus":
     case "tar": {
-      const config = { entrypoint: [], cmd: [], env: [], workingDir: "", user: "", stopSignal: "" };
+      const config = ImageConfig.create();
       const changes = found === "incus" ? { root: INCUS_ROOT } : {};
       return { config, layers: [{ where: "the archive", open: () => archive.read(), changes }] };
     }

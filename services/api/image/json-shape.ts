@@ -37,6 +37,18 @@ export class Shape {
     return this.absent ? "" : this.string();
   }
 
+  optionalNumber(): number {
+    if (this.absent) return 0;
+    return typeof this.#value === "number" ? this.#value : this.#wrong("a number");
+  }
+
+  optionalKeys(): string[] {
+    if (this.absent) return [];
+    return typeof this.#value === "object" && !Array.isArray(this.#value)
+      ? Object.keys(this.#value ?? {})
+      : this.#wrong("an object");
+  }
+
   array(): Shape[] {
     if (!Array.isArray(this.#value)) this.#wrong("an array");
     return (this.#value as unknown[]).map((item, i) => new Shape(item, `${this.#where}[${i}]`));

@@ -1,7 +1,7 @@
-/** Reads the image configuration that docker-archives and OCI layouts share. */
+/** Reads and writes the image configuration that docker-archives and OCI layouts share. */
 
 import { isImageDigest } from "../../../proto/contract/image-name.ts";
-import type { ImageConfig } from "../../../proto/gen/godwit/v1/spec.ts";
+import { type HealthCheck, type Image, ImageConfig } from "../../../proto/gen/godwit/v1/spec.ts";
 import { GodwitError } from "../../../proto/contract/error.ts";
 import type { Shape } from "./json-shape.ts";
 
@@ -27,12 +27,7 @@ export function readOciConfig(json: Shape, layers: number): OciImageConfig {
   }
   for (const id of diffIds) checkDigest(id);
   const config = json.field("config");
-  if (config.absent)
-    return {
-      config: { entrypoint: [], cmd: [], env: [], workingDir: "", user: "", stopSignal: "" },
-      diffIds,
-      arch: architecture,
-    };
+  if (config.absent) return { config: ImageConfig.create(), diffIds, arch: architecture };
   return {
     config: {
       entrypoint: config.field("Entrypoint").optionalStrings(),
@@ -41,9 +36,71 @@ export function readOciConfig(json: Shape, layers: number): OciImageConfig {
       workingDir: config.field("WorkingDir").optionalString(),
       user: config.field("User").optionalString(),
       stopSignal: config.field("StopSignal").optionalString(),
+      volumes: config.field("Volumes").optionalKeys(),
+      exposedPorts: config.field("ExposedPorts").optionalKeys(),
+      health: healthOf(config.field("Healthcheck")),
     },
     diffIds,
     arch: architecture,
+  };
+}
+
+const NS_IN_MS = 1e6;
+/** Docker's default for the interval and the timeout of a health check. */
+const USUAL_MS = 30_000;
+/** Docker takes any times and counts. These bounds are within what schedulers accept. */
+const HEALTH_BOUNDS = { leastMs: 1_000, mostMs: 86_400_000, mostRetries: 100 };
+
+function healthOf(check: Shape): HealthCheck | undefined {
+  const [kind, ...words] = check.absent ? [] : check.field("Test").optionalStrings();
+  if ((kind !== "CMD" && kind !== "CMD-SHELL") || (words[0] ?? "") === "") return undefined;
+  const { leastMs, mostMs, mostRetries } = HEALTH_BOUNDS;
+  const within = (value: number, least: number, most: number): number =>
+    Math.round(Math.min(Math.max(value, least), most));
+  const msOf = (name: string): number => check.field(name).optionalNumber() / NS_IN_MS;
+  return {
+    probe: { $case: "command", value: { arguments: kind === "CMD" ? words : ["/bin/sh", "-c", ...words] } },
+    intervalMs: within(msOf("Interval") || USUAL_MS, leastMs, mostMs),
+    timeoutMs: within(msOf("Timeout") || USUAL_MS, leastMs, mostMs),
+    startPeriodMs: within(msOf("StartPeriod"), 0, mostMs),
+    retries: within(check.field("Retries").optionalNumber(), 0, mostRetries),
+  };
+}
+
+/** Returns the image's configuration as a document that `readOciConfig` and other tools read. */
+export function ociConfigOf(
+  { config = ImageConfig.create(), importedAtMs }: Image,
+  diffIds: readonly string[],
+): object {
+  const setOf = (keys: readonly string[]): object => Object.fromEntries(keys.map((key) => [key, {}]));
+  const { health } = config;
+  const created = new Date(importedAtMs).toISOString();
+  return {
+    architecture: "amd64",
+    os: "linux",
+    created,
+    history: diffIds.map(() => ({ created })),
+    rootfs: { type: "layers", diff_ids: diffIds },
+    config: {
+      Entrypoint: config.entrypoint,
+      Cmd: config.cmd,
+      Env: config.env,
+      WorkingDir: config.workingDir,
+      User: config.user,
+      StopSignal: config.stopSignal,
+      Volumes: setOf(config.volumes),
+      ExposedPorts: setOf(config.exposedPorts),
+      Healthcheck:
+        health?.probe?.$case === "command"
+          ? {
+              Test: ["CMD", ...health.probe.value.arguments],
+              Interval: health.intervalMs * NS_IN_MS,
+              Timeout: health.timeoutMs * NS_IN_MS,
+              StartPeriod: health.startPeriodMs * NS_IN_MS,
+              Retries: health.retries,
+            }
+          : undefined,
+    },
   };
 }
 

@@ -68,6 +68,36 @@ export async function* rewriteTar(
   if (rest.length > 0) yield rest;
 }
 
+/** Yields a stored layer with its sparse files in GNU's format 0.1, which other tools read. */
+export async function* withGnuSparseFiles(
+  layer: AsyncIterable<Buffer>,
+): AsyncGenerator<Buffer, void, undefined> {
+  const scanner = new TarScanner();
+  for await (const chunk of layer)
+    yield Buffer.concat(
+      Array.from(scanner.push(chunk), ({ member, raw }) => {
+        const { [SPARSE_MAP]: map, [SPARSE_SIZE]: size = "", ...pax } = member?.pax ?? {};
+        if (member === undefined || map === undefined) return raw;
+        // An empty run marks the end of the file.
+        const numbers = [...(map === "" ? [] : map.split(",")), size, "0"];
+        return encodeMember({ ...member, pax }, member.name, member.link, {
+          "GNU.sparse.size": size,
+          "GNU.sparse.numblocks": String(numbers.length / 2),
+          "GNU.sparse.map": numbers.join(),
+        });
+      }),
+    );
+  yield scanner.rest();
+}
+
+/** Returns the header of a plain file that belongs to root. */
+export function fileHeader(name: string, bodyBytes: number): Buffer {
+  const block = Buffer.alloc(BLOCK_BYTES);
+  // These are the mode, the user, the group, the size and the time.
+  block.write(["0000644", "0000000", "0000000", "00000000000", "00000000000"].join("\0"), 100, "latin1");
+  return encodeMember({ name, type: "0", link: "", pax: {}, block, bodyBytes }, name, "");
+}
+
 function join(before: Buffer, after: Buffer): Buffer | undefined {
   if (before.buffer !== after.buffer || before.byteOffset + before.length !== after.byteOffset)
     return undefined;
@@ -133,8 +163,9 @@ function encodeMember(
   { block, bodyBytes, pax, sparse, type }: TarMember,
   name: string,
   link: string,
+  more: PaxRecords = {},
 ): Buffer {
-  const records: PaxRecords = Object.create(null) as PaxRecords;
+  const records = Object.assign(Object.create(null) as PaxRecords, more);
   for (const [key, value] of Object.entries(pax)) {
     const isSettled = ["path", "linkpath", "size"].includes(key) || key.startsWith("GNU.sparse.");
     if (!isSettled && !isEmptyAcl([key, value])) records[key] = value;

@@ -8,19 +8,28 @@ import type {
   RemoveImageRequest,
   RemoveImageResponse,
 } from "../../../proto/gen/godwit/v1/api.ts";
+import type { ExportImageRequest, ExportImageResponse } from "../../../proto/gen/godwit/v1/commit.ts";
 import type { Image } from "../../../proto/gen/godwit/v1/spec.ts";
 import { GodwitError } from "../../../proto/contract/error.ts";
 import type { Scheduler } from "../../../scheduler/mod.ts";
 import { findImage } from "../find.ts";
+import { exportImage } from "../image/export.ts";
+import type { PieceSource } from "../image/serve-pieces.ts";
 import { importImage, type ImportSettings } from "../image/import.ts";
-import { imageInfo, referencedLayers } from "../view/image.ts";
+import { imageInfo, type ImageRecord, referencedLayers } from "../view/image.ts";
+
+const hasHints = (config: ImageRecord["config"]): boolean =>
+  config !== undefined &&
+  (config.health !== undefined || config.volumes.length + config.exposedPorts.length > 0);
 
 export class ImageService {
   readonly #scheduler: Scheduler;
   readonly #settings: ImportSettings;
+  readonly #store: PieceSource;
   readonly #logger: Logger;
 
-  constructor(scheduler: Scheduler, settings: ImportSettings) {
+  constructor(scheduler: Scheduler, settings: ImportSettings, store: PieceSource) {
+    this.#store = store;
     this.#scheduler = scheduler;
     this.#settings = settings;
     this.#logger = settings.logger;
@@ -52,7 +61,16 @@ export class ImageService {
     );
     // If the name stood for another image before, that image's layers may be unused now.
     await this.#collect(before);
+    if (hasHints(image.config) && !hasHints(this.#scheduler.state().images[image.name]?.config))
+      notices.push(
+        "left out its volumes, ports and health check: import it again when all schedulers are upgraded",
+      );
     return { ...this.#info(image), notices };
+  }
+
+  async *export({ name }: ExportImageRequest, signal: AbortSignal): AsyncGenerator<ExportImageResponse> {
+    const image = structuredClone(findImage(this.#scheduler.state(), name)) as Image;
+    for await (const data of exportImage(image, this.#store, signal)) if (data.length > 0) yield { data };
   }
 
   async list(): Promise<ListImagesResponse> {

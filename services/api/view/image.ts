@@ -15,6 +15,9 @@ export function imageInfo(state: DeepReadonlyState, image: ImageRecord): ImageIn
     usedBy: Object.values(state.containers).filter(
       (container) => container.spec?.imageDigest === image.digest,
     ).length,
+    usedByServices: Object.values(state.services).filter(({ history }) =>
+      history.some(({ template }) => template?.imageDigest === image.digest),
+    ).length,
     notices: [],
   };
 }

@@ -75,6 +75,14 @@ export const CONTAINER: Table<Settings> = {
     "keepEntrypoint",
     bareFlag("--args", "pass the words after -- to the image's entrypoint instead of replacing it", true),
   ),
+  noHealthcheck: toggle(
+    "noHealthcheck",
+    bareFlag("--no-healthcheck", "do not run the image's health check", true),
+  ),
+  publishExposed: toggle(
+    "publishAll",
+    bareFlag("-P, --publish-all", "publish each port that the image exposes, under its own number", true),
+  ),
   env: {
     flag: flag(
       "-e, --env <name=value>",

@@ -88,6 +88,20 @@ const SANDBOX: Table<Sandbox> = {
     parseTmpfs,
     tmpfsText,
   ),
+  lxcfs: toggle(
+    "lxcfs",
+    bareFlag(
+      "--lxcfs",
+      "let 'free' and 'top' show its own memory (default for system containers if all nodes have lxcfs)",
+      true,
+    ),
+  ),
+  devices: list(
+    ["devices", "/dev/net/tun or /dev/fuse"],
+    ["--device <path>", "give it /dev/net/tun or /dev/fuse; it cannot move live while one is open"],
+    String,
+    String,
+  ),
   capAdd: list(
     ["capAdd", "a capability such as IPC_LOCK"],
     ["--cap-add <capability>", "add a capability, such as IPC_LOCK"],

@@ -1,4 +1,4 @@
-/** `exec` and `enter`: run a command in a container as if it ran on this machine. */
+/** `exec`, `enter` and `console`: run a command in a container as if it ran on this machine. */
 
 import { isatty } from "node:tty";
 import type { ClientDuplexStream } from "@grpc/grpc-js";
@@ -96,6 +96,20 @@ export const enter = (nameOrId: string, options: Pick<ExecOptions, "api" | "user
     env: {},
     workdir: "",
   });
+
+/** Runs the container's own login(1), which asks for a user and a password and opens a PAM session. */
+export function logIn(nameOrId: string, options: Pick<ExecOptions, "api">): Promise<never> {
+  if (!isatty(0))
+    throw new GodwitError("invalid", "a console needs a terminal; scripts can use 'godwit exec'");
+  return exec(nameOrId, ["login"], {
+    ...options,
+    user: "0",
+    interactive: true,
+    tty: true,
+    env: {},
+    workdir: "/",
+  });
+}
 
 export async function sendInput(
   call: ClientDuplexStream<ExecRequest, ExecResponse>,

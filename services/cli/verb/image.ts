@@ -2,6 +2,7 @@
 
 import { createReadStream } from "node:fs";
 import { readdir, stat } from "node:fs/promises";
+import { text } from "node:stream/consumers";
 import type { ClientWritableStream } from "@grpc/grpc-js";
 import type { ImageInfo, ImportImageRequest } from "../../../proto/gen/godwit/v1/api.ts";
 import type { ImageConfig } from "../../../proto/gen/godwit/v1/spec.ts";
@@ -19,6 +20,7 @@ import { remark, say } from "../say.ts";
 const CHUNK_BYTES = 256 * 1024;
 /** A folder with one of these is taken for a root file system; "rootfs" is where Incus images have theirs. */
 const ROOT_FOLDERS = ["bin", "etc", "usr", "rootfs"];
+const SQUASHFS_MAGIC = "hsqs";
 
 interface Source {
   readonly chunks: AsyncIterable<Buffer>;
@@ -104,6 +106,10 @@ async function openSource(path: string): Promise<Source> {
       `cannot read ${path}: ${error instanceof Error ? error.message : String(error)}`,
       { cause: error },
     );
+  }
+  if (found.isFile() && (await text(createReadStream(path, { end: 3 }))) === SQUASHFS_MAGIC) {
+    const { tarOfSquashfs } = await import("../local-tar.ts");
+    return { chunks: tarOfSquashfs(path), totalBytes: 0 };
   }
   if (!found.isDirectory())
     return { chunks: createReadStream(path, { highWaterMark: CHUNK_BYTES }), totalBytes: found.size };

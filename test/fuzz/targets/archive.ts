@@ -48,7 +48,17 @@ async function imageIn(index: ArchiveIndex, archive: SpoolFile): Promise<ImageSo
       return await openDockerArchive(index, "app:1");
     case "incus":
     case "tar": {
-      const config = { entrypoint: [], cmd: [], env: [], workingDir: "", user: "", stopSignal: "" };
+      const config = {
+        entrypoint: [],
+        cmd: [],
+        env: [],
+        workingDir: "",
+        user: "",
+        stopSignal: "",
+        volumes: [],
+        exposedPorts: [],
+        health: undefined,
+      };
       return { config, layers: [{ where: "the archive", open: () => archive.read() }] };
     }
   }

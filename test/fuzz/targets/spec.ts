@@ -77,4 +77,14 @@ export const target: Target = {
     ];
   },
 };
-const sampleConfig = { entrypoint: [], cmd: [], env: ["A=b"], workingDir: "", user: "", stopSignal: "" };
+const sampleConfig = {
+  entrypoint: [],
+  cmd: [],
+  env: ["A=b"],
+  workingDir: "",
+  user: "",
+  stopSignal: "",
+  volumes: [],
+  exposedPorts: [],
+  health: undefined,
+};

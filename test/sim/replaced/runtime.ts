@@ -69,7 +69,6 @@ class SimCgroup {
   }
   limitCpu(): void {}
   liftLimits(): void {}
-  applyLimits(): void {}
 }
 
 export class ContainerRuntime {
@@ -88,6 +87,8 @@ export class ContainerRuntime {
     // container.
     this.paths = { images: `${this.#machine.name}/${id}`, rootfs: "", log: "", bundle: "", lazyPages: "" };
   }
+
+  applyLimits(): void {}
 
   async makeFolders(): Promise<void> {
     await Promise.resolve();

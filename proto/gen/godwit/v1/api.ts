@@ -34,6 +34,7 @@ import {
   RestoreCheckpointRequest,
   RestoreCheckpointResponse,
 } from "./checkpoint.ts";
+import { CommitProgress, CommitRequest, ExportImageRequest, ExportImageResponse } from "./commit.ts";
 import {
   ListKeptRequest,
   ListKeptResponse,
@@ -156,6 +157,8 @@ export interface ImageInfo {
   layers: number;
   importedAtMs: number;
   usedBy: number;
+  /** Services that run the image, or can be rolled back to it. */
+  usedByServices: number;
   /** Only in the answer to ImportImage: what was left out or changed, in sentences for the user. */
   notices: string[];
 }
@@ -1992,7 +1995,7 @@ export const ImportImageHeader: MessageFns<ImportImageHeader> = {
 };
 
 function createBaseImageInfo(): ImageInfo {
-  return { name: "", digest: "", sizeBytes: 0, layers: 0, importedAtMs: 0, usedBy: 0, notices: [] };
+  return { name: "", digest: "", sizeBytes: 0, layers: 0, importedAtMs: 0, usedBy: 0, usedByServices: 0, notices: [] };
 }
 
 export const ImageInfo: MessageFns<ImageInfo> = {
@@ -2014,6 +2017,9 @@ export const ImageInfo: MessageFns<ImageInfo> = {
     }
     if (message.usedBy !== 0) {
       writer.uint32(48).uint32(message.usedBy);
+    }
+    if (message.usedByServices !== 0) {
+      writer.uint32(56).uint32(message.usedByServices);
     }
     for (const v of message.notices) {
       writer.uint32(1922).string(v!);
@@ -2082,6 +2088,14 @@ export const ImageInfo: MessageFns<ImageInfo> = {
             message.usedBy = reader.uint32();
             continue;
           }
+          case 7: {
+            if (tag !== 56) {
+              break;
+            }
+
+            message.usedByServices = reader.uint32();
+            continue;
+          }
           case 240: {
             if (tag !== 1922) {
               break;
@@ -2122,6 +2136,11 @@ export const ImageInfo: MessageFns<ImageInfo> = {
         : isSet(object.used_by)
         ? globalThis.Number(object.used_by)
         : 0,
+      usedByServices: isSet(object.usedByServices)
+        ? globalThis.Number(object.usedByServices)
+        : isSet(object.used_by_services)
+        ? globalThis.Number(object.used_by_services)
+        : 0,
       notices: globalThis.Array.isArray(object?.notices)
         ? object.notices.map((e: any) => globalThis.String(e))
         : [],
@@ -2148,6 +2167,9 @@ export const ImageInfo: MessageFns<ImageInfo> = {
     if (message.usedBy !== 0) {
       obj.usedBy = Math.round(message.usedBy);
     }
+    if (message.usedByServices !== 0) {
+      obj.usedByServices = Math.round(message.usedByServices);
+    }
     if (message.notices?.length) {
       obj.notices = message.notices;
     }
@@ -2165,6 +2187,7 @@ export const ImageInfo: MessageFns<ImageInfo> = {
     message.layers = object.layers ?? 0;
     message.importedAtMs = object.importedAtMs ?? 0;
     message.usedBy = object.usedBy ?? 0;
+    message.usedByServices = object.usedByServices ?? 0;
     message.notices = object.notices?.map((e) => e) || [];
     return message;
   },
@@ -12890,6 +12913,25 @@ export const GodwitService = {
     responseSerialize: (value: ImageInfo): Buffer => Buffer.from(ImageInfo.encode(value).finish()),
     responseDeserialize: (value: Buffer): ImageInfo => ImageInfo.decode(value),
   },
+  exportImage: {
+    path: "/godwit.v1.Godwit/ExportImage" as const,
+    requestStream: false as const,
+    responseStream: true as const,
+    requestSerialize: (value: ExportImageRequest): Buffer => Buffer.from(ExportImageRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): ExportImageRequest => ExportImageRequest.decode(value),
+    responseSerialize: (value: ExportImageResponse): Buffer => Buffer.from(ExportImageResponse.encode(value).finish()),
+    responseDeserialize: (value: Buffer): ExportImageResponse => ExportImageResponse.decode(value),
+  },
+  /** Makes an image of a container's image and the files that the container has written. */
+  commitContainer: {
+    path: "/godwit.v1.Godwit/CommitContainer" as const,
+    requestStream: false as const,
+    responseStream: true as const,
+    requestSerialize: (value: CommitRequest): Buffer => Buffer.from(CommitRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): CommitRequest => CommitRequest.decode(value),
+    responseSerialize: (value: CommitProgress): Buffer => Buffer.from(CommitProgress.encode(value).finish()),
+    responseDeserialize: (value: Buffer): CommitProgress => CommitProgress.decode(value),
+  },
   listImages: {
     path: "/godwit.v1.Godwit/ListImages" as const,
     requestStream: false as const,
@@ -13451,6 +13493,9 @@ export interface GodwitServer extends UntypedServiceImplementation {
   leader: handleUnaryCall<LeaderRequest, LeaderInfo>;
   /** Imports an image. The first message contains the header, the following ones the data. */
   importImage: handleClientStreamingCall<ImportImageRequest, ImageInfo>;
+  exportImage: handleServerStreamingCall<ExportImageRequest, ExportImageResponse>;
+  /** Makes an image of a container's image and the files that the container has written. */
+  commitContainer: handleServerStreamingCall<CommitRequest, CommitProgress>;
   listImages: handleUnaryCall<ListImagesRequest, ListImagesResponse>;
   removeImage: handleUnaryCall<RemoveImageRequest, RemoveImageResponse>;
   /** Records a container and returns. WatchContainer shows when it runs. */
@@ -13582,6 +13627,19 @@ export interface GodwitClient extends Client {
     options: Partial<CallOptions>,
     callback: (error: ServiceError | null, response: ImageInfo) => void,
   ): ClientWritableStream<ImportImageRequest>;
+  exportImage(request: ExportImageRequest, options?: Partial<CallOptions>): ClientReadableStream<ExportImageResponse>;
+  exportImage(
+    request: ExportImageRequest,
+    metadata?: Metadata,
+    options?: Partial<CallOptions>,
+  ): ClientReadableStream<ExportImageResponse>;
+  /** Makes an image of a container's image and the files that the container has written. */
+  commitContainer(request: CommitRequest, options?: Partial<CallOptions>): ClientReadableStream<CommitProgress>;
+  commitContainer(
+    request: CommitRequest,
+    metadata?: Metadata,
+    options?: Partial<CallOptions>,
+  ): ClientReadableStream<CommitProgress>;
   listImages(
     request: ListImagesRequest,
     callback: (error: ServiceError | null, response: ListImagesResponse) => void,

@@ -4,6 +4,7 @@
 export const READING_CALLS = [
   "balanceStatus",
   "events",
+  "exportImage",
   "getDefaultLimits",
   "getPlacementDefault",
   "inspectContainer",

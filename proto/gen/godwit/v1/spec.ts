@@ -630,6 +630,10 @@ export interface ContainerSpec {
     | undefined;
   /** `command` holds arguments for the image's entrypoint. The scheduler joins the two and clears this field. */
   keepEntrypoint: boolean;
+  /** Do not use the image's health check. The scheduler follows and clears this field, and the next one. */
+  noHealthcheck: boolean;
+  /** Publish each port that the image exposes under its own number, unless `ports` has it. */
+  publishExposed: boolean;
   /** All constraints must hold for the node on which the container runs. */
   constraints: Constraint[];
   /**
@@ -693,6 +697,10 @@ export interface Sandbox {
   noNewPrivileges: boolean;
   ulimits: Ulimit[];
   sysctls: Sysctl[];
+  /** "/dev/net/tun" or "/dev/fuse". */
+  devices: string[];
+  /** /proc shows the container's own memory and CPUs. It then runs only on hosts with lxcfs. */
+  lxcfs: boolean;
 }
 
 /** A file system in memory. It moves with the running container, and is empty after each start. */
@@ -822,6 +830,11 @@ export interface ImageConfig {
   workingDir: string;
   user: string;
   stopSignal: string;
+  /** The scheduler reads the next three when it creates a container. They are no part of the image's digest. */
+  volumes: string[];
+  /** such as "80/tcp" */
+  exposedPorts: string[];
+  health: HealthCheck | undefined;
 }
 
 /** A layer blob in the image store (JetStream object store "godwit-images"). */
@@ -1379,6 +1392,8 @@ function createBaseContainerSpec(): ContainerSpec {
     hostname: "",
     sandbox: undefined,
     keepEntrypoint: false,
+    noHealthcheck: false,
+    publishExposed: false,
     constraints: [],
     affinity: [],
     antiAffinity: [],
@@ -1453,6 +1468,12 @@ export const ContainerSpec: MessageFns<ContainerSpec> = {
     }
     if (message.keepEntrypoint !== false) {
       writer.uint32(152).bool(message.keepEntrypoint);
+    }
+    if (message.noHealthcheck !== false) {
+      writer.uint32(160).bool(message.noHealthcheck);
+    }
+    if (message.publishExposed !== false) {
+      writer.uint32(168).bool(message.publishExposed);
     }
     for (const v of message.constraints) {
       Constraint.encode(v!, writer.uint32(882).fork()).join();
@@ -1667,6 +1688,22 @@ export const ContainerSpec: MessageFns<ContainerSpec> = {
             message.keepEntrypoint = reader.bool();
             continue;
           }
+          case 20: {
+            if (tag !== 160) {
+              break;
+            }
+
+            message.noHealthcheck = reader.bool();
+            continue;
+          }
+          case 21: {
+            if (tag !== 168) {
+              break;
+            }
+
+            message.publishExposed = reader.bool();
+            continue;
+          }
           case 110: {
             if (tag !== 882) {
               break;
@@ -1858,6 +1895,16 @@ export const ContainerSpec: MessageFns<ContainerSpec> = {
         : isSet(object.keep_entrypoint)
         ? globalThis.Boolean(object.keep_entrypoint)
         : false,
+      noHealthcheck: isSet(object.noHealthcheck)
+        ? globalThis.Boolean(object.noHealthcheck)
+        : isSet(object.no_healthcheck)
+        ? globalThis.Boolean(object.no_healthcheck)
+        : false,
+      publishExposed: isSet(object.publishExposed)
+        ? globalThis.Boolean(object.publishExposed)
+        : isSet(object.publish_exposed)
+        ? globalThis.Boolean(object.publish_exposed)
+        : false,
       constraints: globalThis.Array.isArray(object?.constraints)
         ? object.constraints.map((e: any) => Constraint.fromJSON(e))
         : [],
@@ -1963,6 +2010,12 @@ export const ContainerSpec: MessageFns<ContainerSpec> = {
     if (message.keepEntrypoint !== false) {
       obj.keepEntrypoint = message.keepEntrypoint;
     }
+    if (message.noHealthcheck !== false) {
+      obj.noHealthcheck = message.noHealthcheck;
+    }
+    if (message.publishExposed !== false) {
+      obj.publishExposed = message.publishExposed;
+    }
     if (message.constraints?.length) {
       obj.constraints = message.constraints.map((e) => Constraint.toJSON(e));
     }
@@ -2049,6 +2102,8 @@ export const ContainerSpec: MessageFns<ContainerSpec> = {
       ? Sandbox.fromPartial(object.sandbox)
       : undefined;
     message.keepEntrypoint = object.keepEntrypoint ?? false;
+    message.noHealthcheck = object.noHealthcheck ?? false;
+    message.publishExposed = object.publishExposed ?? false;
     message.constraints = object.constraints?.map((e) => Constraint.fromPartial(e)) || [];
     message.affinity = object.affinity?.map((e) => LabelMatch.fromPartial(e)) || [];
     message.antiAffinity = object.antiAffinity?.map((e) => LabelMatch.fromPartial(e)) || [];
@@ -2251,6 +2306,8 @@ function createBaseSandbox(): Sandbox {
     noNewPrivileges: false,
     ulimits: [],
     sysctls: [],
+    devices: [],
+    lxcfs: false,
   };
 }
 
@@ -2282,6 +2339,12 @@ export const Sandbox: MessageFns<Sandbox> = {
     }
     for (const v of message.sysctls) {
       Sysctl.encode(v!, writer.uint32(74).fork()).join();
+    }
+    for (const v of message.devices) {
+      writer.uint32(82).string(v!);
+    }
+    if (message.lxcfs !== false) {
+      writer.uint32(88).bool(message.lxcfs);
     }
     return writer;
   },
@@ -2371,6 +2434,22 @@ export const Sandbox: MessageFns<Sandbox> = {
             message.sysctls.push(Sysctl.decode(reader, reader.uint32()));
             continue;
           }
+          case 10: {
+            if (tag !== 82) {
+              break;
+            }
+
+            message.devices.push(reader.string());
+            continue;
+          }
+          case 11: {
+            if (tag !== 88) {
+              break;
+            }
+
+            message.lxcfs = reader.bool();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -2414,6 +2493,8 @@ export const Sandbox: MessageFns<Sandbox> = {
       sysctls: globalThis.Array.isArray(object?.sysctls)
         ? object.sysctls.map((e: any) => Sysctl.fromJSON(e))
         : [],
+      devices: globalThis.Array.isArray(object?.devices) ? object.devices.map((e: any) => globalThis.String(e)) : [],
+      lxcfs: isSet(object.lxcfs) ? globalThis.Boolean(object.lxcfs) : false,
     };
   },
 
@@ -2446,6 +2527,12 @@ export const Sandbox: MessageFns<Sandbox> = {
     if (message.sysctls?.length) {
       obj.sysctls = message.sysctls.map((e) => Sysctl.toJSON(e));
     }
+    if (message.devices?.length) {
+      obj.devices = message.devices;
+    }
+    if (message.lxcfs !== false) {
+      obj.lxcfs = message.lxcfs;
+    }
     return obj;
   },
 
@@ -2463,6 +2550,8 @@ export const Sandbox: MessageFns<Sandbox> = {
     message.noNewPrivileges = object.noNewPrivileges ?? false;
     message.ulimits = object.ulimits?.map((e) => Ulimit.fromPartial(e)) || [];
     message.sysctls = object.sysctls?.map((e) => Sysctl.fromPartial(e)) || [];
+    message.devices = object.devices?.map((e) => e) || [];
+    message.lxcfs = object.lxcfs ?? false;
     return message;
   },
 };
@@ -3872,7 +3961,17 @@ export const Blocker: MessageFns<Blocker> = {
 };
 
 function createBaseImageConfig(): ImageConfig {
-  return { entrypoint: [], cmd: [], env: [], workingDir: "", user: "", stopSignal: "" };
+  return {
+    entrypoint: [],
+    cmd: [],
+    env: [],
+    workingDir: "",
+    user: "",
+    stopSignal: "",
+    volumes: [],
+    exposedPorts: [],
+    health: undefined,
+  };
 }
 
 export const ImageConfig: MessageFns<ImageConfig> = {
@@ -3894,6 +3993,15 @@ export const ImageConfig: MessageFns<ImageConfig> = {
     }
     if (message.stopSignal !== "") {
       writer.uint32(50).string(message.stopSignal);
+    }
+    for (const v of message.volumes) {
+      writer.uint32(58).string(v!);
+    }
+    for (const v of message.exposedPorts) {
+      writer.uint32(66).string(v!);
+    }
+    if (message.health !== undefined) {
+      HealthCheck.encode(message.health, writer.uint32(74).fork()).join();
     }
     return writer;
   },
@@ -3959,6 +4067,30 @@ export const ImageConfig: MessageFns<ImageConfig> = {
             message.stopSignal = reader.string();
             continue;
           }
+          case 7: {
+            if (tag !== 58) {
+              break;
+            }
+
+            message.volumes.push(reader.string());
+            continue;
+          }
+          case 8: {
+            if (tag !== 66) {
+              break;
+            }
+
+            message.exposedPorts.push(reader.string());
+            continue;
+          }
+          case 9: {
+            if (tag !== 74) {
+              break;
+            }
+
+            message.health = HealthCheck.decode(reader, reader.uint32());
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -3989,6 +4121,15 @@ export const ImageConfig: MessageFns<ImageConfig> = {
         : isSet(object.stop_signal)
         ? globalThis.String(object.stop_signal)
         : "",
+      volumes: globalThis.Array.isArray(object?.volumes)
+        ? object.volumes.map((e: any) => globalThis.String(e))
+        : [],
+      exposedPorts: globalThis.Array.isArray(object?.exposedPorts)
+        ? object.exposedPorts.map((e: any) => globalThis.String(e))
+        : globalThis.Array.isArray(object?.exposed_ports)
+        ? object.exposed_ports.map((e: any) => globalThis.String(e))
+        : [],
+      health: isSet(object.health) ? HealthCheck.fromJSON(object.health) : undefined,
     };
   },
 
@@ -4012,6 +4153,15 @@ export const ImageConfig: MessageFns<ImageConfig> = {
     if (message.stopSignal !== "") {
       obj.stopSignal = message.stopSignal;
     }
+    if (message.volumes?.length) {
+      obj.volumes = message.volumes;
+    }
+    if (message.exposedPorts?.length) {
+      obj.exposedPorts = message.exposedPorts;
+    }
+    if (message.health !== undefined) {
+      obj.health = HealthCheck.toJSON(message.health);
+    }
     return obj;
   },
 
@@ -4026,6 +4176,11 @@ export const ImageConfig: MessageFns<ImageConfig> = {
     message.workingDir = object.workingDir ?? "";
     message.user = object.user ?? "";
     message.stopSignal = object.stopSignal ?? "";
+    message.volumes = object.volumes?.map((e) => e) || [];
+    message.exposedPorts = object.exposedPorts?.map((e) => e) || [];
+    message.health = (object.health !== undefined && object.health !== null)
+      ? HealthCheck.fromPartial(object.health)
+      : undefined;
     return message;
   },
 };

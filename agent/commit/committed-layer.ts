@@ -1,0 +1,42 @@
+/** Makes a layer for an image of what a container has written. */
+
+import type { LayerAnswer } from "../../proto/gen/godwit/v1/commit.ts";
+import type { Errand } from "../model/errand.ts";
+import { rootIdOf } from "../model/guest.ts";
+import type { ContainerRecord } from "../model/record.ts";
+import { unmountAndRemove } from "../native/remove-tree.ts";
+import { removeUnchangedEtc } from "../runtime/container/etc-files.ts";
+import { packLayer, Pieces } from "../runtime/layer/pack.ts";
+import { ociLayerOf } from "./oci-layer.ts";
+import { snapshotErrand } from "./snapshot.ts";
+
+export interface Committable {
+  readonly record: ContainerRecord;
+  readonly upper: string;
+  /** Resolves with the milliseconds for which the container was frozen. */
+  readonly run: (errand: Errand, signal: AbortSignal) => Promise<number>;
+}
+
+export type LayerPieces = AsyncGenerator<Pick<LayerAnswer, "blackoutMs" | "data">, void, undefined>;
+
+/**
+ * Yields the layer in pieces that fit a NATS message. From the first piece on, the container is no longer needed.
+ * @param folder holds the snapshot meanwhile
+ */
+export async function* committedLayer(
+  { record, run, upper }: Committable,
+  folder: string,
+  signal: AbortSignal,
+): LayerPieces {
+  try {
+    const blackoutMs = await run(snapshotErrand(upper, folder), signal);
+    removeUnchangedEtc(folder, record);
+    const tar = packLayer(folder, "all", { signal, tolerateVanished: false });
+    const pieces = new Pieces();
+    for await (const bytes of ociLayerOf(tar, rootIdOf(record.spec), signal))
+      for (const piece of pieces.add(bytes)) yield { blackoutMs, data: Buffer.from(piece) };
+    for (const piece of pieces.end()) yield { blackoutMs, data: Buffer.from(piece) };
+  } finally {
+    await unmountAndRemove(folder);
+  }
+}

@@ -1,0 +1,45 @@
+/** Answers the API's questions for the files of containers that are committed. */
+
+import { mkdirSync } from "node:fs";
+
+import type { Msg } from "@nats-io/transport-node";
+
+import { GodwitError } from "../../proto/contract/error.ts";
+import { layerSubject } from "../../proto/contract/subjects.ts";
+import { LayerAnswer, LayerQuestion } from "../../proto/gen/godwit/v1/commit.ts";
+import type { AgentContext } from "../agent-context.ts";
+import { unmountAndRemove } from "../native/remove-tree.ts";
+import { type Committable, committedLayer } from "./committed-layer.ts";
+import { LayerSessions } from "./layer-sessions.ts";
+
+export function serveLayers(
+  { config, connection, logger }: AgentContext,
+  find: (containerId: string) => Committable | undefined,
+): AsyncDisposable {
+  const folder = `${config.dataDir}/snapshots`;
+  const warn = (error: unknown): void => logger.warn({ err: error }, "could not finish a commit");
+  // An earlier agent may have died during a commit. This one's start does not wait for the removal.
+  const emptied = unmountAndRemove(folder).catch(warn);
+  const stack = new AsyncDisposableStack();
+  const sessions = stack.use(
+    new LayerSessions(async function* ({ containerId, session }, signal) {
+      await emptied;
+      const container = find(containerId);
+      if (container === undefined) throw new GodwitError("not-found", `${config.node} has no files of it`);
+      mkdirSync(folder, { recursive: true, mode: 0o700 });
+      yield* committedLayer(container, `${folder}/${session}`, signal);
+    }, warn),
+  );
+  const serve = async (message: Msg): Promise<void> => {
+    const answer = await sessions.answer(LayerQuestion.decode(message.data)).catch((error: unknown) => {
+      const failure = GodwitError.from(error);
+      return { error: failure.message, errorCode: failure.code };
+    });
+    message.respond(LayerAnswer.encode(LayerAnswer.fromPartial(answer)).finish());
+  };
+  const subscription = connection.subscribe(layerSubject(config.node), {
+    callback: (error, message) => (error === null ? void serve(message).catch(warn) : warn(error)),
+  });
+  stack.defer(() => subscription.unsubscribe());
+  return stack;
+}

@@ -1,0 +1,85 @@
+/** Hands out layers piece by piece, at the pace of those who ask for them. */
+
+import { GodwitError } from "../../proto/contract/error.ts";
+import type { LayerAnswer, LayerQuestion } from "../../proto/gen/godwit/v1/commit.ts";
+import type { LayerPieces } from "./committed-layer.ts";
+
+/** Each session keeps a copy of a container's files on the disk. */
+const MOST_SESSIONS = 4;
+/** After this time, a question is answered with "not yet", so that the API knows that the agent is there. */
+const ANSWER_MS = 2_000;
+/** A session without questions for this long has lost its API. */
+const ABANDONED_MS = 60_000;
+
+interface Session {
+  readonly pieces: LayerPieces;
+  readonly stop: AbortController;
+  readonly abandoned: NodeJS.Timeout;
+  piece: number;
+  next: ReturnType<LayerPieces["next"]>;
+}
+
+type Open = (question: LayerQuestion, signal: AbortSignal) => LayerPieces;
+
+export class LayerSessions implements AsyncDisposable {
+  readonly #sessions = new Map<string, Session>();
+  readonly #open: Open;
+  readonly #onError: (error: unknown) => void;
+
+  /** @param onError called if a session cannot be cleaned up */
+  constructor(open: Open, onError: (error: unknown) => void) {
+    this.#open = open;
+    this.#onError = onError;
+  }
+
+  async answer(question: LayerQuestion): Promise<Partial<LayerAnswer>> {
+    if (question.close) {
+      await this.#close(question.session);
+      return { end: true };
+    }
+    const session = this.#sessions.get(question.session) ?? this.#begin(question);
+    session.abandoned.refresh();
+    if (question.piece === session.piece + 1) {
+      session.piece += 1;
+      // A generator that has thrown says that it is done, which must not pass for the end of the layer.
+      session.next = session.next.then(() => session.pieces.next());
+    }
+    if (question.piece !== session.piece)
+      throw new GodwitError("invalid", "pieces must be asked for in order");
+    const late = Promise.withResolvers<void>();
+    const timer = setTimeout(late.resolve, ANSWER_MS);
+    const next = await Promise.race([session.next, late.promise]).finally(() => clearTimeout(timer));
+    if (next === undefined) return {};
+    return next.done === true ? { end: true } : next.value;
+  }
+
+  #begin(question: LayerQuestion): Session {
+    const id = question.session;
+    if (!/^[0-9a-f]{16}$/.test(id)) throw new GodwitError("invalid", "invalid id of a session");
+    if (question.piece > 0) throw new GodwitError("unavailable", "its agent has restarted; try again");
+    if (this.#sessions.size >= MOST_SESSIONS)
+      throw new GodwitError(
+        "exhausted",
+        `${MOST_SESSIONS} commits are in progress on its host; try again later`,
+      );
+    const stop = new AbortController();
+    const pieces = this.#open(question, stop.signal);
+    const abandoned = setTimeout(() => void this.#close(id), ABANDONED_MS);
+    const session = { pieces, stop, abandoned, piece: 0, next: pieces.next() };
+    this.#sessions.set(id, session);
+    return session;
+  }
+
+  async #close(id: string): Promise<void> {
+    const session = this.#sessions.get(id);
+    if (session === undefined) return;
+    this.#sessions.delete(id);
+    clearTimeout(session.abandoned);
+    session.stop.abort(new GodwitError("cancelled", "the commit was cancelled"));
+    await session.pieces.return().catch(this.#onError);
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    await Promise.all(this.#sessions.keys().map((id) => this.#close(id)));
+  }
+}

@@ -1,0 +1,86 @@
+/** Converts the tar of a writable layer, which has the marks of overlayfs, into a layer of an OCI image. */
+
+import { GodwitError } from "../../proto/contract/error.ts";
+import { type PaxRecords, SPARSE_MAP, SPARSE_SIZE, XATTR_PREFIX } from "../../proto/contract/pax.ts";
+import { OPAQUE_WHITEOUT, WHITEOUT_PREFIX } from "../runtime/image/whiteouts.ts";
+import { OPAQUE_ATTRIBUTE } from "../runtime/layer/attributes.ts";
+import { entryOf } from "../runtime/layer/entries.ts";
+import { joinPath, splitPath } from "../runtime/layer/paths.ts";
+import { encodeTarHeader, paddingOf, TAR_END, type TarMember } from "../runtime/layer/tar-header.ts";
+import { readTar, type TarHeader } from "../runtime/layer/tar-reader.ts";
+import type { Owned } from "../runtime/layer/tree-writer.ts";
+import { attributeInside, idInside } from "./ids-inside.ts";
+
+const EMPTY_FILE = { type: "file", mode: 0, uid: 0, gid: 0, mtimeNs: 0n, bodyBytes: 0, pax: {} } as const;
+/** With these, overlayfs looks for an entry's content in the image. Debian's kernels do not use them. */
+const REFERENCES = ["trusted.overlay.redirect", "trusted.overlay.metacopy"];
+
+const refusal = (name: string, why: string): GodwitError =>
+  new GodwitError("refused", `an image cannot hold '/${Buffer.from(name, "latin1").toString()}': ${why}`);
+
+/** @param rootId the host's id of the container's root user and group */
+export async function* ociLayerOf(
+  tar: AsyncIterable<Uint8Array>,
+  rootId: number,
+  signal: AbortSignal,
+): AsyncGenerator<Uint8Array, void, undefined> {
+  const leftOut = new Set<string>();
+  for await (const { body, header } of readTar(tar, signal)) {
+    for (const member of membersOf(header, rootId, leftOut)) yield encodeTarHeader(member);
+    yield* body;
+    yield Buffer.alloc(paddingOf(header.size));
+  }
+  yield TAR_END;
+}
+
+/** @param leftOut collects the paths of sockets and devices, so that their other names are left out, too */
+function membersOf(header: TarHeader, rootId: number, leftOut: Set<string>): TarMember[] {
+  const components = splitPath(header.name);
+  const [name, last = ""] = [joinPath(components), components.at(-1)];
+  if (last.startsWith(WHITEOUT_PREFIX)) throw refusal(name, "such a name marks a deleted file; rename it");
+  const whiteout = { ...EMPTY_FILE, name: joinPath([...components.slice(0, -1), WHITEOUT_PREFIX + last]) };
+  const entry = entryOf(header);
+  switch (entry.kind) {
+    case "link":
+      return [
+        leftOut.has(entry.target) ? whiteout : { ...EMPTY_FILE, name, type: "link", linkName: entry.target },
+      ];
+    // The whiteouts of overlayfs are devices. Real ones and sockets also hide what the image has at their path.
+    case "character":
+    case "block":
+    case "socket":
+      leftOut.add(name);
+      return [whiteout];
+    case "symlink":
+      return [{ ...describe(name, entry, rootId), type: "symlink", linkName: entry.target }];
+    case "fifo":
+      return [{ ...describe(name, entry, rootId), type: "fifo" }];
+    case "directory": {
+      const isOpaque = entry.attributes.get(OPAQUE_ATTRIBUTE)?.toString() === "y";
+      const mark = { ...EMPTY_FILE, name: joinPath([...components, OPAQUE_WHITEOUT]) };
+      return [{ ...describe(name, entry, rootId), type: "directory" }, ...(isOpaque ? [mark] : [])];
+    }
+    case "file": {
+      const file = describe(name, entry, rootId);
+      for (const key of [SPARSE_MAP, SPARSE_SIZE])
+        if (header.pax?.[key] !== undefined) file.pax[key] = header.pax[key];
+      return [{ ...file, type: "file", bodyBytes: header.size }];
+    }
+    case "patch":
+      throw new GodwitError("internal", "a whole layer was packed with differences");
+  }
+}
+
+function describe(
+  name: string,
+  { attributes, gid, mode, mtimeNs, uid }: Owned,
+  rootId: number,
+): Omit<TarMember, "type"> {
+  const pax: PaxRecords = {};
+  for (const [key, value] of attributes) {
+    if (REFERENCES.includes(key)) throw refusal(name, "this host's overlayfs uses redirect_dir or metacopy");
+    if (!key.startsWith("trusted.overlay."))
+      pax[XATTR_PREFIX + key] = attributeInside(key, value, rootId).toString("latin1");
+  }
+  return { name, mode, mtimeNs, pax, bodyBytes: 0, uid: idInside(uid, rootId), gid: idInside(gid, rootId) };
+}

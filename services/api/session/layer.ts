@@ -1,0 +1,40 @@
+/** Fetches what a container has written from its agent, as a layer for an image. */
+
+import { randomBytes } from "node:crypto";
+import type { NatsConnection } from "@nats-io/transport-node";
+import { GodwitError, isErrorCode } from "../../../proto/contract/error.ts";
+import { layerSubject } from "../../../proto/contract/subjects.ts";
+import { LayerAnswer, LayerQuestion } from "../../../proto/gen/godwit/v1/commit.ts";
+import { askAgent } from "./agent-request.ts";
+
+const LONGEST_ERROR = 1_000;
+
+/** Yields the agent's answers. Those without data say that it is still taking the snapshot. */
+export async function* fetchLayer(
+  connection: NatsConnection,
+  node: string,
+  containerId: string,
+): AsyncGenerator<LayerAnswer, void, undefined> {
+  const session = randomBytes(8).toString("hex");
+  const ask = async (piece: number, close: boolean): Promise<LayerAnswer> => {
+    const question = LayerQuestion.encode({ session, containerId, piece, close }).finish();
+    return LayerAnswer.decode(await askAgent(connection, layerSubject(node), node, question));
+  };
+  try {
+    for (let piece = 0; ;) {
+      const answer = await ask(piece, false);
+      const { data, end, error, errorCode } = answer;
+      if (error !== "")
+        throw new GodwitError(
+          isErrorCode(errorCode) ? errorCode : "unavailable",
+          `cannot copy the container's files: ${error.slice(0, LONGEST_ERROR)}`,
+        );
+      if (end) return;
+      if (data.length > 0) piece += 1;
+      yield answer;
+    }
+  } finally {
+    // An agent that does not get this closes the session by itself.
+    ask(0, true).catch(() => undefined);
+  }
+}

@@ -1,0 +1,143 @@
+/** Flags of the verbs that make and manage images. */
+
+import type { Command } from "commander";
+import type { ImageConfig } from "../../proto/gen/godwit/v1/spec.ts";
+import { addAssignment } from "./assignment.ts";
+import type { OutputFormat } from "./output.ts";
+import { apiOption, detachOption, outputOption } from "./shared-flags.ts";
+
+interface Common {
+  readonly api?: string;
+  readonly output: OutputFormat;
+}
+interface ConfigFlags extends Common {
+  readonly stopSignal: string;
+  readonly entrypoint: string[];
+  readonly cmd: string[];
+  readonly env: { readonly [name: string]: string };
+  readonly workdir: string;
+  readonly user: string;
+}
+const more = (word: string, before: readonly string[]): string[] => [...before, word];
+const NO_WORDS: string[] = [];
+
+const withConfigFlags = (verb: Command): Command =>
+  verb
+    .option("--entrypoint <word>", "replace the image's entrypoint; repeat it for each word", more, NO_WORDS)
+    .option("--cmd <word>", "replace the image's command; repeat it for each word", more, NO_WORDS)
+    .option(
+      "-e, --env <name=value>",
+      "add an environment variable; can be repeated",
+      (text: string, before: { [name: string]: string }) => addAssignment(text, before, "variable"),
+      {},
+    )
+    .option("-w, --workdir <path>", "replace the image's working directory", "")
+    .option("-u, --user <user[:group]>", "replace the image's user", "")
+    .option("--stop-signal <signal>", "replace the image's stop signal, such as SIGINT", "");
+
+const configOf = ({ cmd, entrypoint, env, stopSignal, user, workdir }: ConfigFlags): ImageConfig => ({
+  entrypoint,
+  cmd,
+  user,
+  stopSignal,
+  workingDir: workdir,
+  env: Object.entries(env).map(([name, value]) => `${name}=${value}`),
+  volumes: [],
+  exposedPorts: [],
+  health: undefined,
+});
+
+export function addImageVerbs(program: Command): void {
+  addCommitVerbs(program);
+  const image = program.command("image").description("manage images: import, pull, export, ls, rm, prune");
+  withConfigFlags(image.command("import"))
+    .description(
+      "import a root file system (a folder, a tar or a squashfs), a docker-archive, an OCI layout or an Incus image",
+    )
+    .argument("<name>")
+    .argument("<path>", "a file (also .gz, .zst, .xz or .bz2), a folder, or - for standard input")
+    .option("--format <format>", "auto, tar, docker-archive, oci or incus (default auto)", "auto")
+    .addOption(outputOption())
+    .addOption(apiOption())
+    .action(async (name: string, path: string, _: unknown, self: Command) => {
+      const flags = self.optsWithGlobals<ConfigFlags & { format: string }>();
+      const { importImage } = await import("./verb/image.ts");
+      await importImage(name, path, { ...flags, config: configOf(flags) });
+    });
+  image
+    .command("pull")
+    .description("import an image from a registry")
+    .argument("<reference>", "such as redis:7 or registry.example.org/team/app:1.2")
+    .option("--name <name>", "its name in the cluster (default: the reference)")
+    .option("--insecure", "accept a registry without TLS or with an unknown certificate", false)
+    .addOption(outputOption())
+    .addOption(apiOption())
+    .action(async (reference: string, _: unknown, self: Command) => {
+      const { pullImage } = await import("./verb/pull.ts");
+      await pullImage(reference, self.optsWithGlobals());
+    });
+  image
+    .command("ls")
+    .description("list images")
+    .addOption(outputOption())
+    .addOption(apiOption())
+    .action(async (_: unknown, self: Command) => {
+      const { images } = await import("./verb/inspect.ts");
+      await images(self.optsWithGlobals<Common>());
+    });
+  image
+    .command("rm")
+    .description("remove images that no container uses")
+    .argument("<names...>")
+    .addOption(apiOption())
+    .action(async (names: string[], _: unknown, self: Command) => {
+      const { removeImages } = await import("./verb/image.ts");
+      await removeImages(names, self.optsWithGlobals());
+    });
+  image
+    .command("export")
+    .description("write an image as a tar, for 'image import', 'docker load' or 'podman load'")
+    .argument("<name>")
+    .argument("<path>", "a file, or - for standard output")
+    .addOption(apiOption())
+    .action(async (name: string, path: string, _: unknown, self: Command) => {
+      const { exportImage } = await import("./verb/image-export.ts");
+      await exportImage(name, path, self.optsWithGlobals());
+    });
+  image
+    .command("prune")
+    .description("list the images that no container, service or kept files need")
+    .option("-y, --yes", "remove them", false)
+    .addOption(apiOption())
+    .action(async (_: unknown, self: Command) => {
+      const { pruneImages } = await import("./verb/image-prune.ts");
+      await pruneImages(self.optsWithGlobals());
+    });
+}
+
+function addCommitVerbs(program: Command): void {
+  withConfigFlags(program.command("commit"))
+    .description("make an image of a container's files, while it runs")
+    .argument("<container>")
+    .argument("<image>", "name of the new image")
+    .addOption(outputOption())
+    .addOption(apiOption())
+    .action(async (nameOrId: string, image: string, _: unknown, self: Command) => {
+      const flags = self.optsWithGlobals<ConfigFlags>();
+      const { commit } = await import("./verb/commit.ts");
+      await commit({ nameOrId, image, config: configOf(flags) }, flags);
+    });
+  program
+    .command("clone")
+    .description("start a new container with the files and settings of another")
+    .argument("<container>")
+    .argument("<new-name>")
+    .option("--node <name>", "start it on this node", "")
+    .addOption(detachOption())
+    .addOption(outputOption())
+    .addOption(apiOption())
+    .action(async (nameOrId: string, name: string, _: unknown, self: Command) => {
+      const { clone } = await import("./verb/commit.ts");
+      await clone(nameOrId, name, self.optsWithGlobals());
+    });
+}

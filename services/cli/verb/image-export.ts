@@ -1,0 +1,51 @@
+/** `image export`. */
+
+import { createWriteStream, statSync } from "node:fs";
+import { rename, rm } from "node:fs/promises";
+import { pipeline } from "node:stream/promises";
+import { GodwitError } from "../../../proto/contract/error.ts";
+import type { ExportImageResponse } from "../../../proto/gen/godwit/v1/commit.ts";
+import { startProgress } from "../progress.ts";
+import { formatBytes } from "../quantity.ts";
+import { say } from "../say.ts";
+import { connectApi, waitInterruptibly } from "../session.ts";
+
+export async function exportImage(
+  name: string,
+  path: string,
+  options: { readonly api?: string },
+): Promise<void> {
+  if (path === "-" && process.stdout.isTTY)
+    throw new GodwitError("invalid", "standard output is a terminal; redirect it, or name a file");
+  if (path !== "-" && statSync(path, { throwIfNoEntry: false })?.isFile() === false)
+    throw new GodwitError("invalid", `${path} is not a file; name one, or - for standard output`);
+  using api = await connectApi(options.api);
+  await api.findLeader();
+  let bytes = 0;
+  async function* archive(): AsyncGenerator<Buffer> {
+    using progress = await startProgress();
+    const call = api.stub.exportImage({ name });
+    try {
+      for await (const { data } of call as AsyncIterable<ExportImageResponse>) {
+        progress.update((bytes += data.length), 0, name);
+        yield data;
+      }
+    } finally {
+      call.cancel();
+    }
+  }
+  if (path === "-") return await pipeline(archive, process.stdout, { end: false });
+  // An export that fails must not cost an earlier one of the same name.
+  const partial = `${path}.${process.pid}.part`;
+  try {
+    await waitInterruptibly(
+      () => "nothing was exported",
+      (signal) =>
+        pipeline(archive, createWriteStream(partial, { flags: "wx", mode: 0o600, flush: true }), { signal }),
+    );
+    await rename(partial, path);
+  } finally {
+    await rm(partial, { force: true });
+  }
+  say(`${name} exported to ${path}: ${formatBytes(bytes)}`);
+}

@@ -1,0 +1,25 @@
+/** `image prune`. */
+
+import { GodwitError } from "../../../proto/contract/error.ts";
+import { formatBytes } from "../quantity.ts";
+import { remark, say } from "../say.ts";
+import { connectApi } from "../session.ts";
+
+/** A committed image may be the only copy of its files, so nothing is removed without `yes`. */
+export async function pruneImages(options: { readonly api?: string; readonly yes: boolean }): Promise<void> {
+  using api = await connectApi(options.api);
+  const { copies, silent } = await api.call("listKept", {});
+  if (silent.length > 0)
+    throw new GodwitError("unavailable", `cannot tell which images kept files need: ${silent.join("; ")}`);
+  const needed = new Set(copies.map(({ copy }) => copy?.spec?.imageDigest));
+  const { images } = await api.call("listImages", {});
+  const unused = images.filter(
+    ({ digest, usedBy, usedByServices }) => usedBy + usedByServices === 0 && !needed.has(digest),
+  );
+  for (const { name, sizeBytes } of unused) {
+    if (options.yes) await api.call("removeImage", { name });
+    say(`${name} ${options.yes ? "removed" : "is unused"} (${formatBytes(sizeBytes)})`);
+  }
+  if (unused.length === 0) say("no image is unused");
+  else if (!options.yes) remark("nothing was removed; add --yes to remove these");
+}
