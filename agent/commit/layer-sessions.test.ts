@@ -3,14 +3,14 @@ import { expect, onTestFinished, test, vi } from "vitest";
 import { LayerSessions } from "./layer-sessions.ts";
 
 function sessionsOf(...pieces: (string | Error)[]) {
-  const cleanedUp = vi.fn();
+  const cleanedUp = vi.fn<() => void>();
   const sessions = new LayerSessions(async function* () {
     using _ = { [Symbol.dispose]: cleanedUp };
     for (const piece of pieces) {
       if (piece instanceof Error) throw piece;
       yield { data: Buffer.from(piece), blackoutMs: 0 };
     }
-  }, vi.fn());
+  }, vi.fn<() => void>());
   onTestFinished(() => sessions[Symbol.asyncDispose]());
   const ask = async (piece: number, session = "0".repeat(16)): Promise<string> => {
     const { data, end } = await sessions.answer({ session, containerId: "", piece, close: false });

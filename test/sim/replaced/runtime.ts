@@ -69,6 +69,7 @@ class SimCgroup {
   }
   limitCpu(): void {}
   liftLimits(): void {}
+  applyLimits(): void {}
 }
 
 export class ContainerRuntime {
