@@ -16,6 +16,8 @@ import { setTimeout as delay } from "node:timers/promises";
 
 import { Redis } from "ioredis";
 
+import { untilListening } from "./listening.ts";
+
 export interface Window {
   readonly requests: number;
   /** Longest time that one request waited for its answer. */
@@ -132,7 +134,9 @@ class RedisLoad {
   }
 }
 
-const load = new RedisLoad(process.argv[2] ?? "127.0.0.1", Number(process.argv[3] ?? 0));
+const address = process.argv[2] ?? "127.0.0.1";
+await untilListening(address, 6379);
+const load = new RedisLoad(address, Number(process.argv[3] ?? 0));
 for await (const line of createInterface({ input: process.stdin })) {
   const [verb, argument] = line.split(" ");
   let answer: unknown;

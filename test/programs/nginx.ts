@@ -27,6 +27,7 @@ export async function startNginx(
     ...["run", "--node", "n1", "--memory", "128m", "--stop-signal", "SIGQUIT"],
     ...["-e", `CONFIGURATION=${CONFIGURATION}`, "web", "nginx", "--", "sh", "-c", START],
   );
+  await expect.poll(() => cluster.sh("web", "netstat -ltn"), { timeout: 60_000 }).toContain(":80 ");
   const { address } = await cluster.container("web");
   // With this CPU limit, the load generator keeps nginx busy without using the whole machine.
   return { address, generator: await GeneratorContainer.start(cluster, "nginx", "--cpus", "0.2") };

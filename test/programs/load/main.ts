@@ -12,6 +12,7 @@
 import { setTimeout as delay } from "node:timers/promises";
 import { createInterface } from "node:readline";
 
+import { untilListening } from "../../demo/listening.ts";
 import type { Window as ClientWindow } from "../../demo/redis-client.ts";
 import { Connection } from "./connection.ts";
 import { HttpConversation } from "./http.ts";
@@ -50,6 +51,7 @@ async function converse(index: number, conversation: { exchange(): Promise<strin
   }
 }
 
+await untilListening(host, Number(port));
 const conversations = await Promise.all(
   Array.from({ length: Number(count) }, async (_, index) => {
     const connection = await Connection.open(host, Number(port));
