@@ -90,7 +90,7 @@ describe("commands that change something refuse an incomplete name", () => {
   const READS = "reads";
   const NAMES_NOTHING = "names nothing that is there already";
   const { container, image, node, project, service } = SLIP;
-  const VERBS: { readonly [verb: string]: typeof READS | typeof NAMES_NOTHING | readonly string[] } = {
+  const VERBS: { readonly [verb: string]: string | readonly string[] } = {
     dev: NAMES_NOTHING,
     run: NAMES_NOTHING,
     ps: READS,
@@ -99,6 +99,11 @@ describe("commands that change something refuse an incomplete name", () => {
     logs: READS,
     exec: [container, "--", "true"],
     enter: [container],
+    console: "needs a terminal, and is an exec otherwise",
+    commit: [container, "new"],
+    clone: [container, "new"],
+    "image export": READS,
+    "image prune": NAMES_NOTHING,
     cp: [import.meta.filename, `${container}:/tmp`],
     update: [container, "--label", "a=b"],
     rename: [container, "shop"],

@@ -21,9 +21,16 @@ import { type Attachment, attachmentOf, prepareAttachment, removeAttachment } fr
 import { withMappedLayers } from "../guest/layers.ts";
 import { makeGuestNamespaces } from "../guest/namespaces.ts";
 import { reachablePath, stage, stagedPath } from "../guest/staging.ts";
+import { prepareSystemd } from "../guest/systemd.ts";
 import { commandOf, ociConfig, ociJson, stopSignalOf } from "./bundle.ts";
 import { allowsSetuid, capabilitiesOf } from "./confinement.ts";
-import { checkMountPoints, fitMemoryMounts, keepMemoryMounts, makeMemoryMounts } from "./memory-mounts.ts";
+import {
+  checkMountPoints,
+  fitMemoryMounts,
+  keepMemoryMounts,
+  makeMemoryMounts,
+  memoryMountsOf,
+} from "./memory-mounts.ts";
 import { fillEtc } from "./etc-files.ts";
 import { NetworkPlug } from "../network/plug.ts";
 import type { ContainerCgroup } from "./cgroup.ts";
@@ -85,6 +92,8 @@ export class ContainerRuntime {
     await this.mountRootfs(record, signal);
     checkMountPoints(spec, this.paths.rootfs);
     fillEtc(this.paths.rootfs, record, this.paths.upper);
+    const run = memoryMountsOf(spec, this.paths).find(({ destination }) => destination === "/run");
+    if (isGuest(spec) && run !== undefined) prepareSystemd(this.paths.rootfs, run.folder);
     if (allowsSetuid(spec) && !capabilitiesOf(spec).includes("CAP_NET_RAW"))
       dropPingCapability(this.paths.rootfs);
     await this.writeBundle(record, this.paths.rootfs);
