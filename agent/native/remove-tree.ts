@@ -11,6 +11,8 @@ import { tryDetachMount } from "./process.ts";
  * Unmounts everything at or below `folder`. A busy mount is detached and disappears when its last user does.
  */
 export async function unmountBelow(folder: string): Promise<void> {
+  // Reading the table of mounts takes longer with each container of the host.
+  if (lstatSync(folder, { throwIfNoEntry: false }) === undefined) return;
   for (let round = 0; round < 10; round += 1) {
     const mounts = await mountPointsBelow(folder);
     if (mounts.length === 0) return;

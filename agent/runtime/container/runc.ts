@@ -1,7 +1,7 @@
 /** Runs the runc program, which creates and starts the containers of this host. */
 
 import { closeSync } from "node:fs";
-import { readFile, rename, rm, writeFile } from "node:fs/promises";
+import { readFile, rename, rm, rmdir, writeFile } from "node:fs/promises";
 
 import { GodwitError } from "../../../proto/contract/error.ts";
 import { type CommandResult, mustRun, runCommand } from "../../native/command.ts";
@@ -92,10 +92,11 @@ export class Runc {
     await rm(`${this.root}/${id}/state.json`, { force: true });
     await rm(`${this.root}/${id}/exec.fifo`, { force: true });
     await rm(`${this.root}/${id}/notify.sock`, { force: true });
-    const { code, stderr } = await runCommand("rmdir", ["--ignore-fail-on-non-empty", `${this.root}/${id}`]);
-    if (code !== 0 && !stderr.includes("No such file")) {
-      throw new GodwitError("internal", `could not remove runc's state of ${id}: ${stderr.trim()}`);
-    }
+    await rmdir(`${this.root}/${id}`).catch((cause: unknown) => {
+      const { code, message } = cause as NodeJS.ErrnoException;
+      if (code !== "ENOENT" && code !== "ENOTEMPTY")
+        throw new GodwitError("internal", `could not remove runc's state of ${id}: ${message}`, { cause });
+    });
   }
 
   /**

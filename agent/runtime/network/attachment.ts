@@ -61,8 +61,10 @@ export async function prepareAttachment(
       `link set ${attachment.hostInterface} up`,
     ].join("\n"),
   });
-  await mustRun("ip", ["netns", "exec", attachment.namespace, "sysctl", "-q", "-w", ...SETTINGS]);
-  await mustRun("ip", ["-n", attachment.namespace, "-batch", "-"], {
+  // `ip netns exec` would copy all mounts of the host, which takes longer with each container.
+  const inside = `--net=${attachment.namespacePath}`;
+  await mustRun("nsenter", [inside, "sysctl", "-q", "-w", ...SETTINGS]);
+  await mustRun("nsenter", [inside, "ip", "-batch", "-"], {
     input: [
       "link set lo up",
       `link set eth0 address ${address.mac} mtu ${address.mtu}`,
@@ -75,7 +77,8 @@ export async function prepareAttachment(
 }
 
 export async function removeAttachment(attachment: Attachment): Promise<void> {
-  await runCommand("ip", ["link", "del", attachment.hostInterface]);
+  if (await isThere(`/proc/sys/net/ipv4/conf/${attachment.hostInterface}`))
+    await runCommand("ip", ["link", "del", attachment.hostInterface]);
   if (await isThere(attachment.namespacePath)) await mustRun("ip", ["netns", "del", attachment.namespace]);
 }
 
