@@ -7,7 +7,7 @@ import type { Baseline, BaselineMove, BaselinePlace } from "./baseline.ts";
 import { BaselineError, type BenchHost, type HostAnswer } from "./bench-host.ts";
 
 const NAME = "bench";
-const IMAGE = "localhost/godwit-bench:latest";
+export const IMAGE = "localhost/godwit-bench:latest";
 
 /**
  * Moves a container with `podman container checkpoint --export` and `podman container restore --import`, as
@@ -51,38 +51,38 @@ export class PodmanBaseline implements Baseline {
     const [first, ...others] = hosts;
     if (first === undefined) throw new Error("a baseline needs hosts");
     if ((await this.#podman(first, "info")).code !== 0) this.#driver = "vfs";
-    await this.#must(first, "import", imageTar, IMAGE);
+    await this.must(first, "import", imageTar, IMAGE);
     // Use save and load, so that the image has the same identity on all hosts.
     const saved = join(sharedDir, "image.tar");
-    await this.#must(first, "save", "--output", saved, IMAGE);
-    for (const host of others) await this.#must(host, "load", "--input", saved);
+    await this.must(first, "save", "--output", saved, IMAGE);
+    for (const host of others) await this.must(host, "load", "--input", saved);
     rmSync(saved, { force: true });
   }
 
   async start(host: BenchHost): Promise<void> {
     const network = ["--network", `ns:${this.#place.address.netnsPath}`];
     const options = ["--detach", "--name", NAME, ...network, "--ulimit", "host"];
-    await this.#must(host, "run", ...options, IMAGE, ...this.#place.command);
+    await this.must(host, "run", ...options, IMAGE, ...this.#place.command);
   }
 
   async move(from: BenchHost, to: BenchHost): Promise<BaselineMove> {
     rmSync(this.#archive, { force: true });
     const out = ["--export", this.#archive, "--compress", "zstd"];
-    const checkpoint = await this.#must(from, "container", "checkpoint", ...out, "--tcp-established", NAME);
+    const checkpoint = await this.must(from, "container", "checkpoint", ...out, "--tcp-established", NAME);
     const route = this.#place.address.routeTo(to);
     const into = ["container", "restore", "--import", this.#archive, "--tcp-established"];
-    const [restore] = await Promise.all([this.#must(to, ...into), route]);
+    const [restore] = await Promise.all([this.must(to, ...into), route]);
     const imageBytes = statSync(this.#archive).size;
     return { phasesMs: { checkpointMs: checkpoint.elapsedMs, restoreMs: restore.elapsedMs }, imageBytes };
   }
 
   async tidy(from: BenchHost): Promise<void> {
     rmSync(this.#archive, { force: true });
-    await this.#must(from, "rm", NAME);
+    await this.must(from, "rm", NAME);
   }
 
   async remove(host: BenchHost): Promise<void> {
-    await this.#must(host, "rm", "--force", "--time", "0", NAME);
+    await this.must(host, "rm", "--force", "--time", "0", NAME);
   }
 
   #argv(host: BenchHost, args: readonly string[]): string[] {
@@ -106,7 +106,8 @@ export class PodmanBaseline implements Baseline {
     return await host.run(this.#argv(host, args), { env: this.#environment() });
   }
 
-  async #must(host: BenchHost, ...args: string[]): Promise<HostAnswer> {
+  /** Runs `podman` with the storage and the settings of the benchmark. */
+  async must(host: BenchHost, ...args: string[]): Promise<HostAnswer> {
     const answer = await this.#podman(host, ...args);
     if (answer.code === 0) return answer;
     const why = answer.stderr.trim().split("\n").slice(-2).join("; ");

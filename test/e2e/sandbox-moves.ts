@@ -92,6 +92,7 @@ export async function expectSystemContainerMoves(cluster: ClusterUser, patienceM
     "stat -c %u:%g / /bin/busybox /etc/hosts /dev/null /tmp /sys/fs/cgroup/empty | sort -u": "0:0",
     "stat -c %u:%g /owned /run/owned | sort -u": "33:70000",
     "grep ^0: /proc/$(pidof redis-server)/cgroup": "0::/services/redis",
+    "head -n 1 /proc/meminfo": "MemTotal: 262144 kB",
     "redis-cli bitcount large": "245000000",
   });
 }

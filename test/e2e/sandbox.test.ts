@@ -172,10 +172,6 @@ describe("a system container that has moved there and back", () => {
     expect(new Set(users)).toEqual(new Set(["1000000000"]));
   });
 
-  test("sees its own memory", async () => {
-    expect(await cluster.sh("server", "head -1 /proc/meminfo | xargs")).toBe("MemTotal: 262144 kB\n");
-  });
-
   // Files are only opened, so that nothing would happen if a guard were missing.
   test.each([
     "mknod /device c 1 3",

@@ -209,6 +209,9 @@ describe("two machines with different kernels, cgroup v2 and systemd", () => {
   test("a system container keeps its sandbox in a move", async () => {
     explain();
     await expectSystemContainerMoves(cluster, PATIENCE_MS);
+    await cluster.must("clone", "server", "twin", "--node", "n2");
+    expect(await cluster.sh("twin", "stat -c %u:%g /owned")).toBe("33:70000\n");
+    await cluster.must("rm", "-f", "twin");
   });
 
   test("a host is drained", async () => {

@@ -11,6 +11,7 @@ import { afterAll, beforeAll, expect, test } from "vitest";
 import { type MoveRow, TestCluster, until } from "../../e2e/cluster.ts";
 import { importImages, workload } from "../program.ts";
 import { type Program, PROGRAMS } from "./catalogue.ts";
+import { buildShaped, SHAPES } from "./popular-images.ts";
 
 const ROUTE = ["n2", "n3", "n1"];
 const PAGE = fileURLToPath(new URL("../../../docs/live-migration.md", import.meta.url));
@@ -39,6 +40,8 @@ afterAll(async () => {
 
 test.each(PROGRAMS)("$name", async (program) => {
   rows.set(program.name, "no");
+  const shape = SHAPES[program.name];
+  if (shape !== undefined) await buildShaped(cluster, program, shape);
   await using server = await start(program);
   const first = await server.transactions("the first transactions");
   const blackouts: number[] = [];
@@ -51,6 +54,7 @@ test.each(PROGRAMS)("$name", async (program) => {
   }
   const { done, longestMs } = await server.transactions("more transactions");
   expect(done).toBeGreaterThan(first.done);
+  expect((await cluster.info("server")).health).toBe(shape === undefined ? "" : "healthy");
   rows.set(program.name, "yes");
   process.stdout.write(
     `${program.name}: ${done} transactions, the longest of ${longestMs} ms, blackouts ${blackouts.join(", ")} ms\n`,
@@ -66,6 +70,7 @@ async function start({
   client,
   inside,
   memory = "128m",
+  name: programName,
   start: script,
   transactions = 10,
 }: Program): Promise<Server> {
@@ -80,7 +85,9 @@ async function start({
   try {
     await cluster.must(
       ...["run", "--node", "n1", "--memory", memory, ...(isInside ? harness : []), ...program],
-      ...["server", "servers", "--", "bash", "-c", `${background}${script}`],
+      ...(programName in SHAPES
+        ? ["--publish-all", "server", "shaped"]
+        : ["server", "servers", "--", "bash", "-c", `${background}${script}`]),
     );
     if (!isInside) {
       const { address } = await cluster.container("server");

@@ -1,0 +1,191 @@
+/**
+ * npm run bench:containers [-- --idle 300] [--rounds 9] [--json FILE]
+ *
+ * Measures what containers cost on one host, beside podman with its default network. Both are driven by their command
+ * lines. Asserts nothing.
+ */
+
+import { mkdirSync, mkdtempDisposableSync, readFileSync, writeFileSync } from "node:fs";
+import { setTimeout as delay } from "node:timers/promises";
+import { parseArgs } from "node:util";
+
+import Table from "cli-table3";
+
+import { CLI } from "../e2e/cluster-user.ts";
+import { type MoveRow, TestCluster, until } from "../e2e/cluster.ts";
+import { BenchAddress } from "./bench-address.ts";
+import { BenchHost, type HostAnswer } from "./bench-host.ts";
+import { IMAGE, PodmanBaseline } from "./podman-baseline.ts";
+import { median } from "./statistics.ts";
+
+const PREFIX = process.env["GODWIT_PREFIX"] ?? "/opt/godwit";
+const PYTHON_IMAGE = `${PREFIX}/images/python.tar`;
+const WORK = ["python3", "-c", readFileSync(`${import.meta.dirname}/overhead.py`, "utf8")];
+const SETTLE_MS = 5_000;
+
+const { values } = parseArgs({
+  options: {
+    idle: { type: "string", default: "300" },
+    rounds: { type: "string", default: "9" },
+    json: { type: "string" },
+  },
+});
+const [idle, rounds] = [Number(values.idle), Number(values.rounds)];
+
+interface Engine {
+  readonly name: string;
+  readonly command: (...args: string[]) => Promise<HostAnswer>;
+  readonly run: (name: string, ...argv: string[]) => Promise<unknown>;
+  readonly exec: (name: string, ...argv: string[]) => Promise<HostAnswer>;
+  readonly remove: (...names: string[]) => Promise<unknown>;
+}
+
+const figures: Record<string, Record<string, number>> = {};
+function note(what: string, engine: string, value: number): void {
+  (figures[what] ??= {})[engine] = Number(value.toFixed(1));
+  process.stderr.write(`${engine}: ${what}: ${value.toFixed(1)}\n`);
+}
+
+async function repeated<T>(measure: (round: number) => Promise<T>): Promise<T[]> {
+  const results: T[] = [];
+  for (let round = 0; round < rounds; round += 1) results.push(await measure(round));
+  return results;
+}
+
+async function firstOutputMs(engine: Engine): Promise<number> {
+  const begunMs = Date.now();
+  await engine.run("first", "sh", "-c", "echo here; exec sleep 9999");
+  const line = await until(
+    "its output",
+    async () => (await engine.command("logs", "--timestamps", "first")).stdout || undefined,
+  );
+  await engine.remove("first");
+  return Date.parse(line.split(" ", 1)[0] ?? "") - begunMs;
+}
+
+/** Counts what processes and the kernel hold for themselves on the whole machine, without caches. */
+async function usedMebibytes(): Promise<number> {
+  await delay(SETTLE_MS);
+  const kinds = /^(?:AnonPages|Shmem|SUnreclaim|KernelStack|PageTables|Percpu): +(\d+)/gm;
+  return readFileSync("/proc/meminfo", "utf8")
+    .matchAll(kinds)
+    .reduce((sum, [, size]) => sum + Number(size) / 1024, 0);
+}
+
+async function measureIdle(engine: Engine): Promise<void> {
+  const names = Array.from({ length: idle }, (_, at) => `idle${at}`);
+  const before = await usedMebibytes();
+  const begunMs = performance.now();
+  for (const name of names) await engine.run(name, "sleep", "9999");
+  note(
+    `${idle} idle containers: started per second, one by one`,
+    engine.name,
+    idle / ((performance.now() - begunMs) / 1000),
+  );
+  note(`${idle} idle containers: MiB each`, engine.name, ((await usedMebibytes()) - before) / idle);
+  note(
+    `${idle} idle containers: ps, ms`,
+    engine.name,
+    median(await repeated(async () => (await engine.command("ps")).elapsedMs)),
+  );
+  await engine.remove(...names);
+}
+
+/** Runs inside and outside in turns, and compares the best times, which other work has disturbed least. */
+async function measureOverhead(engine: Engine, outside: () => Promise<HostAnswer>): Promise<void> {
+  await engine.run("worker", "sleep", "9999");
+  const timesOf = ({ stdout }: HostAnswer): Record<string, number> =>
+    JSON.parse(stdout) as Record<string, number>;
+  const pairs = await repeated(async () => ({
+    inside: timesOf(await engine.exec("worker", ...WORK)),
+    outside: timesOf(await outside()),
+  }));
+  for (const kind of Object.keys(pairs[0]?.inside ?? {})) {
+    const best = (where: "inside" | "outside"): number =>
+      Math.min(...pairs.map((pair) => pair[where][kind] ?? Number.NaN));
+    note(`overhead, ${kind}, %`, engine.name, (best("inside") / best("outside") - 1) * 100);
+  }
+  await engine.remove("worker");
+}
+
+async function measureGuest(cluster: TestCluster): Promise<void> {
+  await cluster.must("image", "import", "debian", `${PREFIX}/images/init-systemd.tar`);
+  await cluster.must("run", "--node", "n1", "--system", "server", "debian");
+  const booted = (): Promise<string> =>
+    until("the boot", () => cluster.sh("server", "systemctl is-system-running --wait"));
+  await booted();
+  const boots = await repeated(async () => {
+    await cluster.must("stop", "server");
+    const begunMs = performance.now();
+    await cluster.must("start", "server");
+    await booted();
+    return performance.now() - begunMs;
+  });
+  note("idle server with systemd: boot, ms", "godwit", median(boots));
+  const moves = await repeated(() => cluster.json<MoveRow>("move", "server"));
+  note("idle server with systemd: blackout, ms", "godwit", median(moves.map(({ blackoutMs }) => blackoutMs)));
+  await cluster.must("rm", "-f", "server");
+}
+
+async function enginesOf(cluster: TestCluster, host: BenchHost, sharedDir: string): Promise<Engine[]> {
+  const env = { NODE_COMPILE_CACHE: `${host.scratch}/code-cache`, GODWIT_API: cluster.target };
+  const godwit: Engine = {
+    name: "godwit",
+    command: (...args) => host.must([process.execPath, CLI, ...args], { env }),
+    run: (name, ...argv) => godwit.command("run", "--node", host.name, name, "python", "--", ...argv),
+    exec: (name, ...argv) => godwit.command("exec", name, "--", ...argv),
+    remove: (...names) => godwit.command("rm", "--force", ...names),
+  };
+  await godwit.command("image", "import", "python", PYTHON_IMAGE);
+  const baseline = new PodmanBaseline({
+    sharedDir,
+    imageTar: PYTHON_IMAGE,
+    command: [],
+    address: new BenchAddress(host),
+  });
+  const missing = await baseline.missing(host);
+  if (missing !== undefined) {
+    process.stderr.write(`no baseline: ${missing}\n`);
+    return [godwit];
+  }
+  await baseline.prepare([host]);
+  const podman: Engine = {
+    name: "podman",
+    command: (...args) => baseline.must(host, ...args),
+    run: (name, ...argv) =>
+      podman.command("run", "--detach", "--ulimit", "host", "--name", name, IMAGE, ...argv),
+    exec: (name, ...argv) => podman.command("exec", name, ...argv),
+    remove: (...names) => podman.command("rm", "--force", "--time", "0", ...names),
+  };
+  return [godwit, podman];
+}
+
+// podman keeps its state here. The host's runner covers these folders with memory, but cannot make them.
+for (const folder of ["/var/lib/cni", "/var/lib/containers"]) mkdirSync(folder, { recursive: true });
+using shared = mkdtempDisposableSync("/dev/shm/godwit-bench-");
+await using cluster = await TestCluster.start(2, { lxcfs: true });
+const { dataDir } = cluster.dev;
+const { underlayAddress } = cluster.dev.node("n1");
+await using host = new BenchHost({ name: "n1", underlayAddress, dataDir, toolsDir: `${PREFIX}/tools/bin` });
+const root = `${host.scratch}/python`;
+await host.must(["mkdir", root]);
+await host.must(["tar", "-xf", PYTHON_IMAGE, "-C", root]);
+const engines = await enginesOf(cluster, host, shared.path);
+for (const engine of engines) {
+  note("start to first output, ms", engine.name, median(await repeated(() => firstOutputMs(engine))));
+  // The host's own network namespace has firewall rules that a container's lacks.
+  await measureOverhead(engine, () =>
+    host.must(["unshare", "--net", "sh", "-c", 'ip link set lo up; chroot "$@"', "-", root, ...WORK]),
+  );
+}
+await measureGuest(cluster);
+for (const engine of engines) await measureIdle(engine);
+
+const table = new Table({
+  head: ["", ...engines.map(({ name }) => name)],
+  style: { head: [], border: [], compact: true },
+});
+for (const [what, by] of Object.entries(figures))
+  table.push([what, ...engines.map(({ name }) => by[name] ?? "")]);
+process.stdout.write(`${table.toString()}\n`);
+if (values.json !== undefined) writeFileSync(values.json, `${JSON.stringify(figures, undefined, 2)}\n`);
