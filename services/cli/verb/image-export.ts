@@ -3,6 +3,7 @@
 import { createWriteStream, statSync } from "node:fs";
 import { rename, rm } from "node:fs/promises";
 import { pipeline } from "node:stream/promises";
+import { getSystemErrorMessage } from "node:util";
 import { GodwitError } from "../../../proto/contract/error.ts";
 import type { ExportImageResponse } from "../../../proto/gen/godwit/v1/commit.ts";
 import { startProgress } from "../progress.ts";
@@ -44,6 +45,10 @@ export async function exportImage(
         pipeline(archive, createWriteStream(partial, { flags: "wx", mode: 0o600, flush: true }), { signal }),
     );
     await rename(partial, path);
+  } catch (cause) {
+    const { errno } = cause as NodeJS.ErrnoException;
+    if (errno === undefined) throw cause;
+    throw new GodwitError("invalid", `cannot write ${path}: ${getSystemErrorMessage(errno)}`, { cause });
   } finally {
     await rm(partial, { force: true });
   }
