@@ -144,6 +144,20 @@ test("a system container with SYS_ADMIN may mount, but gets no further user name
   await cluster.must("rm", "-f", "mounter");
 });
 
+test("a dry run warns of a program that is known to notice moves", async () => {
+  await cluster.must(
+    "run",
+    "noticing",
+    "redis",
+    "--",
+    "sh",
+    "-c",
+    "printf runsvdir >/proc/self/comm; sleep 9999; true",
+  );
+  await until("its name", () => cluster.sh("noticing", "grep runsvdir /proc/1/comm"));
+  expect(await cluster.must("move", "noticing", "--dry-run")).toContain("warning: runit's runsvdir");
+});
+
 test("a tmpfs behind a symbolic link is refused", async () => {
   const { code, stderr } = await cluster.cli([
     "run",

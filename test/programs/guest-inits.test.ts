@@ -37,8 +37,8 @@ test.each(["systemd", "sysvinit", "openrc", "runit"])("%s", async (init) => {
   expect(before).toMatch(/^256\n\d+ \d+ \d+\n$/);
   for (const to of ["n2", "n1"]) {
     await cluster.must("move", init, to);
-    // runit looks at its services every five seconds.
-    expect(await sh(`sleep 6; ${look}`)).toBe(before);
+    // With runit, too, these two daemons are started by their init scripts, and not by runsvdir.
+    expect(await sh(`sleep 2; ${look}`)).toBe(before);
   }
   // Redis saves its data this early only if it is shut down in order.
   await cluster.must("stop", init);

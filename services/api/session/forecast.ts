@@ -12,7 +12,7 @@ export interface ForecastAnswer {
   readonly forecast: MigrationForecast | undefined;
   /** Result of the rehearsal, if one was requested: whether CRIU can dump the container. */
   readonly rehearsal?: string;
-  /** Explains why there is no forecast. Empty when there is one, or when none was requested. */
+  /** Explains why there is no forecast, or warns of what programs will notice. It may be empty. */
   readonly remark: string;
 }
 
@@ -35,7 +35,7 @@ export async function askForecast(
     const reply = ForecastReply.decode(await askAgent(connection, forecastSubject(from), from, request));
     if (reply.error !== "")
       throw new GodwitError(isErrorCode(reply.errorCode) ? reply.errorCode : "unavailable", reply.error);
-    return { forecast: reply.forecast, remark: "", rehearsal: reply.rehearsal };
+    return { forecast: reply.forecast, remark: reply.warning, rehearsal: reply.rehearsal };
   } catch (error) {
     const failure = GodwitError.from(error, "unavailable");
     if (failure.code === "refused" || failure.code === "exhausted") throw failure;

@@ -218,7 +218,7 @@ def transact(s, n): s.sendmail("joe@localhost", ["joe@localhost"], f"Subject: {n
   {
     name: "PostgreSQL",
     start: `version=$(ls /etc/postgresql); echo 'host all all all trust' >>/etc/postgresql/$version/main/pg_hba.conf
-echo "listen_addresses = '*'" >>/etc/postgresql/$version/main/postgresql.conf; exec pg_ctlcluster --foreground $version main start`,
+echo "listen_addresses = '*'" >>/etc/postgresql/$version/main/postgresql.conf; exec pg_ctlcluster --foreground $(ls /etc/postgresql) main start`,
     client: `
 import psycopg2
 def connect():

@@ -708,6 +708,8 @@ export interface ForecastReply {
   errorCode: string;
   /** Result of the rehearsal. Empty: none was requested, or the agent has an older version. */
   rehearsal: string;
+  /** What programs of the container will notice of the move. */
+  warning: string;
 }
 
 /**
@@ -4676,7 +4678,7 @@ export const ForecastRequest: MessageFns<ForecastRequest> = {
 };
 
 function createBaseForecastReply(): ForecastReply {
-  return { forecast: undefined, error: "", errorCode: "", rehearsal: "" };
+  return { forecast: undefined, error: "", errorCode: "", rehearsal: "", warning: "" };
 }
 
 export const ForecastReply: MessageFns<ForecastReply> = {
@@ -4692,6 +4694,9 @@ export const ForecastReply: MessageFns<ForecastReply> = {
     }
     if (message.rehearsal !== "") {
       writer.uint32(322).string(message.rehearsal);
+    }
+    if (message.warning !== "") {
+      writer.uint32(1154).string(message.warning);
     }
     return writer;
   },
@@ -4741,6 +4746,14 @@ export const ForecastReply: MessageFns<ForecastReply> = {
             message.rehearsal = reader.string();
             continue;
           }
+          case 144: {
+            if (tag !== 1154) {
+              break;
+            }
+
+            message.warning = reader.string();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -4763,6 +4776,7 @@ export const ForecastReply: MessageFns<ForecastReply> = {
         ? globalThis.String(object.error_code)
         : "",
       rehearsal: isSet(object.rehearsal) ? globalThis.String(object.rehearsal) : "",
+      warning: isSet(object.warning) ? globalThis.String(object.warning) : "",
     };
   },
 
@@ -4780,6 +4794,9 @@ export const ForecastReply: MessageFns<ForecastReply> = {
     if (message.rehearsal !== "") {
       obj.rehearsal = message.rehearsal;
     }
+    if (message.warning !== "") {
+      obj.warning = message.warning;
+    }
     return obj;
   },
 
@@ -4794,6 +4811,7 @@ export const ForecastReply: MessageFns<ForecastReply> = {
     message.error = object.error ?? "";
     message.errorCode = object.errorCode ?? "";
     message.rehearsal = object.rehearsal ?? "";
+    message.warning = object.warning ?? "";
     return message;
   },
 };

@@ -440,7 +440,7 @@ export interface MigrationInfo {
   errorCode?:
     | string
     | undefined;
-  /** For a planned move: why there is no forecast. */
+  /** For a planned move: why there is no forecast, or else what programs of the container will notice. */
   remark?:
     | string
     | undefined;
