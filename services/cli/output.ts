@@ -44,13 +44,12 @@ export async function printList<T>(
 
 /** Prints "KEY  value" lines. */
 export async function printFields(fields: readonly (readonly [string, string])[]): Promise<void> {
-  const { default: Table } = await import("cli-table3");
-  const lines = new Table({
-    chars: BORDERLESS,
-    style: { "padding-left": 0, "padding-right": 2, head: [], border: [] },
-  });
-  for (const [key, value] of fields) lines.push([key, oneLine(value)]);
-  process.stdout.write(trimmed(lines.toString()));
+  process.stdout.write(
+    await aligned(
+      fields.map(([key, value]) => [key, oneLine(value)]),
+      [false, false],
+    ),
+  );
 }
 
 export async function table<T>(
@@ -59,33 +58,24 @@ export async function table<T>(
   wide: boolean,
 ): Promise<string> {
   const shown = columns.filter((column) => wide || column.wide !== true);
-  const { default: Table } = await import("cli-table3");
-  const lines = new Table({
-    head: shown.map((column) => column.title),
-    colAligns: shown.map((column) => (column.right === true ? "right" : "left")),
-    chars: BORDERLESS,
-    style: { "padding-left": 0, "padding-right": 2, head: [], border: [] },
-  });
-  for (const item of items) lines.push(shown.map((column) => oneLine(column.cell(item))));
-  return trimmed(lines.toString());
+  const rows = items.map((item) => shown.map((column) => oneLine(column.cell(item))));
+  return await aligned(
+    [shown.map(({ title }) => title), ...rows],
+    shown.map(({ right }) => right === true),
+  );
 }
 
-const BORDERLESS = {
-  top: "",
-  "top-mid": "",
-  "top-left": "",
-  "top-right": "",
-  bottom: "",
-  "bottom-mid": "",
-  "bottom-left": "",
-  "bottom-right": "",
-  left: "",
-  "left-mid": "",
-  mid: "",
-  "mid-mid": "",
-  right: "",
-  "right-mid": "",
-  middle: "",
-};
-
-const trimmed = (text: string): string => text.replace(/[ \t]+$/gm, "").concat("\n");
+/** @param isRight whether each column is aligned to the right */
+async function aligned(rows: readonly (readonly string[])[], isRight: readonly boolean[]): Promise<string> {
+  // Loading the widths of all characters takes longer than printing most tables.
+  const isAscii = rows.every((row) => row.every((cell) => /^[ -~]*$/.test(cell)));
+  const widthOf = isAscii ? (cell: string) => cell.length : (await import("string-width")).default;
+  const widths = isRight.map((_, at) =>
+    rows.reduce((most, row) => Math.max(most, widthOf(row[at] ?? "")), 0),
+  );
+  const padded = (cell: string, at: number): string => {
+    const gap = " ".repeat((widths[at] ?? 0) - widthOf(cell));
+    return isRight[at] === true ? gap + cell : cell + gap;
+  };
+  return rows.map((row) => `${row.map(padded).join("  ").trimEnd()}\n`).join("");
+}
