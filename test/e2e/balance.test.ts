@@ -100,7 +100,8 @@ describe("balancing", () => {
       const uneven = await until("the imbalance to be seen", async () => {
         const now = await status();
         const [n1, n2, n3] = [loadOf(now, "n1"), loadOf(now, "n2"), loadOf(now, "n3")];
-        if (n1 - Math.max(n2, n3) < 0.25 || Math.abs(n2 - n3) > 0.1) throw new Error(JSON.stringify(now.nodes));
+        if (n1 - Math.max(n2, n3) < 0.25 || Math.abs(n2 - n3) > 0.1)
+          throw new Error(JSON.stringify(now.nodes));
         return now;
       });
       expect(uneven.imbalance).toBeGreaterThan(0.12);
@@ -121,7 +122,9 @@ describe("balancing", () => {
         },
         300_000,
       );
-      process.stdout.write(`${moveCount} moves took the imbalance from ${uneven.imbalance} to ${measured.imbalance}\n`);
+      process.stdout.write(
+        `${moveCount} moves took the imbalance from ${uneven.imbalance} to ${measured.imbalance}\n`,
+      );
       expect(moveCount).toBeLessThanOrEqual(3);
       expect(measured.moves.every(({ from }) => from === "n1")).toBe(true);
       expect(measured.moves[0]?.outcome?.remark).toBeNull();

@@ -16,7 +16,9 @@ test("an image is removed a day after its last use", async () => {
     list: () => Promise.resolve(unpacked),
     prune: (keep: ReadonlySet<string>) => Promise.resolve(void (unpacked = [...keep])),
   };
-  using _ = pruneImages(store, () => used.map((digest) => Image.create({ digest })), { warn: vi.fn<() => void>() });
+  using _ = pruneImages(store, () => used.map((digest) => Image.create({ digest })), {
+    warn: vi.fn<() => void>(),
+  });
   await vi.advanceTimersByTimeAsync(24 * HOUR_MS);
   expect(unpacked).toEqual(["a", "b", "c"]);
   used = ["a"];
