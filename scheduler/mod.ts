@@ -2,6 +2,7 @@
 
 export { connectionOptions } from "./log/connection.ts";
 export { requestId, withRequest } from "./leader/request.ts";
+export { imageOf } from "./state/apply-image.ts";
 export { isPutOut } from "./state/barred-hosts.ts";
 export { beginsAnew, isResting, whyItWaits } from "./state/failover.ts";
 export { zoneOf } from "./state/zones.ts";

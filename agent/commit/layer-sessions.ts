@@ -1,7 +1,9 @@
 /** Hands out layers piece by piece, at the pace of those who ask for them. */
 
 import { GodwitError } from "../../proto/contract/error.ts";
+import { isId } from "../../proto/contract/ids.ts";
 import type { LayerAnswer, LayerQuestion } from "../../proto/gen/godwit/v1/commit.ts";
+import { withDeadline } from "../native/deadline.ts";
 import type { LayerPieces } from "./committed-layer.ts";
 
 /** Each session keeps a copy of a container's files on the disk. */
@@ -46,16 +48,14 @@ export class LayerSessions implements AsyncDisposable {
     }
     if (question.piece !== session.piece)
       throw new GodwitError("invalid", "pieces must be asked for in order");
-    const late = Promise.withResolvers<void>();
-    const timer = setTimeout(late.resolve, ANSWER_MS);
-    const next = await Promise.race([session.next, late.promise]).finally(() => clearTimeout(timer));
+    const next = await withDeadline(session.next, ANSWER_MS);
     if (next === undefined) return {};
     return next.done === true ? { end: true } : next.value;
   }
 
   #begin(question: LayerQuestion): Session {
     const id = question.session;
-    if (!/^[0-9a-f]{16}$/.test(id)) throw new GodwitError("invalid", "invalid id of a session");
+    if (!isId(id)) throw new GodwitError("invalid", "invalid id of a session");
     if (question.piece > 0) throw new GodwitError("unavailable", "its agent has restarted; try again");
     if (this.#sessions.size >= MOST_SESSIONS)
       throw new GodwitError(

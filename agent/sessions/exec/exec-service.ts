@@ -9,6 +9,7 @@ import type { Msg, Subscription } from "@nats-io/transport-node";
 import { GodwitError } from "../../../proto/contract/error.ts";
 import { execInputSubject, execSubject } from "../../../proto/contract/subjects.ts";
 import { ExecOpen, ExecOpened } from "../../../proto/gen/godwit/v1/agent.ts";
+import { withDeadline } from "../../native/deadline.ts";
 import { type ClientWatchOptions, watchClients } from "../clients.ts";
 import { checkRequest, type ExecDefaults, initPidOf, processOf } from "./exec-request.ts";
 import { ExecSession } from "./exec-session.ts";
@@ -291,17 +292,5 @@ function decodeOpen(bytes: Uint8Array): ExecOpen {
     return ExecOpen.decode(bytes);
   } catch (cause) {
     throw new GodwitError("invalid", "the request is not a valid ExecOpen", { cause });
-  }
-}
-
-/** Resolves with undefined when `promise` takes longer than `ms`. */
-async function withDeadline<T>(promise: Promise<T>, ms: number): Promise<T | undefined> {
-  const abort = new AbortController();
-  try {
-    const late = delay(ms, undefined, { signal: abort.signal });
-    late.catch(() => undefined);
-    return await Promise.race([promise, late]);
-  } finally {
-    abort.abort();
   }
 }

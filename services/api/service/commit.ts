@@ -6,7 +6,7 @@ import { GodwitError } from "../../../proto/contract/error.ts";
 import { Feature } from "../../../proto/contract/sandbox.ts";
 import { CommitProgress, type CommitRequest } from "../../../proto/gen/godwit/v1/commit.ts";
 import type { Image } from "../../../proto/gen/godwit/v1/spec.ts";
-import type { Scheduler } from "../../../scheduler/mod.ts";
+import { imageOf, type Scheduler } from "../../../scheduler/mod.ts";
 import { findContainer } from "../find.ts";
 import { importImage, type ImportSettings } from "../image/import.ts";
 import { fetchLayer } from "../session/layer.ts";
@@ -24,8 +24,7 @@ export async function* commitContainer(
 ): AsyncGenerator<CommitProgress> {
   const state = scheduler.state();
   const { allocation, id, spec } = findContainer(state, request.nameOrId);
-  const named = state.images[spec?.image ?? ""];
-  const found = named?.digest === spec?.imageDigest ? named : state.images[spec?.imageDigest ?? ""];
+  const found = spec && imageOf({ state }, spec);
   if (allocation === undefined || found === undefined)
     throw new GodwitError("refused", `${request.nameOrId} has not run yet, and has no files`);
   const { node } = allocation;
