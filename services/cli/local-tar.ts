@@ -31,12 +31,7 @@ export function tarOf(
 
 /** Yields the files of a squashfs as a tar. This needs no mount, and so no privileges. */
 export const tarOfSquashfs = (file: string): AsyncIterable<Buffer> =>
-  outputOf(
-    "sqfs2tar",
-    ["--", file],
-    [0],
-    `could not read the squashfs ${file}; it is damaged, or the package squashfs-tools-ng is missing`,
-  );
+  outputOf("sqfs2tar", ["--", file], [0], `could not read the squashfs ${file}; it may be damaged`);
 
 async function* outputOf(
   program: string,
@@ -45,13 +40,15 @@ async function* outputOf(
   complaint: string,
 ): AsyncGenerator<Buffer, void, undefined> {
   const child = spawn(program, args, { stdio: ["ignore", "pipe", "inherit"] });
-  const ended = new Promise<number | null>((resolve) => {
-    child.once("error", () => resolve(null));
+  const ended = new Promise<number | null | Error>((resolve) => {
+    child.once("error", resolve);
     child.once("close", resolve);
   });
   try {
     for await (const chunk of child.stdout) yield chunk as Buffer;
-    if (!goodCodes.includes((await ended) ?? -1)) throw new GodwitError("invalid", complaint);
+    const end = await ended;
+    if (end instanceof Error) throw end;
+    if (!goodCodes.includes(end ?? -1)) throw new GodwitError("invalid", complaint);
   } finally {
     child.kill();
   }
