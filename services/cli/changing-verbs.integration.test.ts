@@ -90,7 +90,10 @@ describe("commands that change something refuse an incomplete name", () => {
   const READS = "reads";
   const NAMES_NOTHING = "names nothing that is there already";
   const { container, image, node, project, service } = SLIP;
-  const VERBS: { readonly [verb: string]: string | readonly string[] } = {
+  const NEEDS_TERMINAL = "needs a terminal, and is an exec otherwise";
+  const VERBS: {
+    readonly [verb: string]: typeof READS | typeof NAMES_NOTHING | typeof NEEDS_TERMINAL | readonly string[];
+  } = {
     dev: NAMES_NOTHING,
     run: NAMES_NOTHING,
     ps: READS,
@@ -99,7 +102,7 @@ describe("commands that change something refuse an incomplete name", () => {
     logs: READS,
     exec: [container, "--", "true"],
     enter: [container],
-    console: "needs a terminal, and is an exec otherwise",
+    console: NEEDS_TERMINAL,
     commit: [container, "new"],
     clone: [container, "new"],
     "image export": READS,

@@ -105,8 +105,11 @@ describe("balancing", () => {
         return now;
       });
       expect(uneven.imbalance).toBeGreaterThan(0.12);
+      expect(uneven.nodes[0]?.node).toBe("n1");
       expect(uneven.moves).toEqual([]);
       await cluster.must("balance", "set", "--policy", "auto");
+      // The smoothed load may still be rising, so the moves are held against its peak.
+      let peak = loadOf(uneven, "n1");
       let lastMoveMs = performance.now();
       let moveCount = 0;
       const measured = await until(
@@ -117,7 +120,9 @@ describe("balancing", () => {
             lastMoveMs = performance.now();
           moveCount = now.moves.length;
           const isMeasured = moveCount > 0 && now.moves.every(({ outcome }) => outcome !== null);
-          if (isMeasured && now.imbalance <= 0.12 && performance.now() - lastMoveMs > 10_000) return now;
+          peak = Math.max(peak, loadOf(now, "n1"));
+          const isEven = loadOf(now, "n1") < peak - 0.05 && now.imbalance <= 0.12;
+          if (isMeasured && isEven && performance.now() - lastMoveMs > 10_000) return now;
           throw new Error(JSON.stringify({ ...now, settings: undefined }));
         },
         300_000,

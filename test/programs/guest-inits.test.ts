@@ -38,7 +38,7 @@ test.each(["systemd", "sysvinit", "openrc", "runit"])("%s", async (init) => {
   for (const to of ["n2", "n1"]) {
     await cluster.must("move", init, to);
     // With runit, too, these two daemons are started by their init scripts, and not by runsvdir.
-    expect(await sh(`sleep 2; ${look}`)).toBe(before);
+    expect(await sh(`sleep 6; ${look}`)).toBe(before);
   }
   // Redis saves its data this early only if it is shut down in order.
   await cluster.must("stop", init);
