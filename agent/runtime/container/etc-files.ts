@@ -33,7 +33,7 @@ export function etcFiles({ address, containerId, spec }: Identity): ReadonlyMap<
 
 const LONGEST_BYTES = 1024 * 1024;
 
-/** Adds the lines of an image's /etc/hosts, but none that would give the container's names another address. Pure. */
+/** Appends those lines of an image's /etc/hosts that have a name which the container's own lines lack. Pure. */
 function withOtherHosts(own: string, ofImage: string): string {
   const namesIn = (line: string): string[] => (line.split("#", 1)[0] ?? "").trim().split(/\s+/).slice(1);
   const known = new Set(own.split("\n").flatMap(namesIn));
@@ -43,7 +43,7 @@ function withOtherHosts(own: string, ofImage: string): string {
 
 /**
  * Writes those files that are missing or empty, and those that describe the machine on which the image was made.
- * What a user has written stays. A container without a sandbox has always had its image's files, and keeps them.
+ * It leaves a user's changes alone. A container without a sandbox keeps its image's files.
  *
  * @param rootfs the mounted root file system of a container that does not run yet
  * @param upper its writable layer

@@ -708,7 +708,7 @@ export interface ForecastReply {
   errorCode: string;
   /** Result of the rehearsal. Empty: none was requested, or the agent has an older version. */
   rehearsal: string;
-  /** What programs of the container will notice of the move. */
+  /** Names the container's programs that will notice the move. */
   warning: string;
 }
 
