@@ -15,6 +15,7 @@ export interface AnyMapping extends Mapping {
   readonly own: boolean;
   /** The mapping can be read or written, so it may hold data. */
   readonly usable: boolean;
+  readonly writable: boolean;
   /** Path of the file, or the kernel's name for the mapping; empty for ordinary memory. */
   readonly name: string;
 }
@@ -49,6 +50,7 @@ export function parseMapping(line: string): AnyMapping | undefined {
     executable: line[flags + 2] === "x",
     own: line[flags + 3] === "p" && !KERNEL_MAPPINGS.has(name),
     usable: line[flags] === "r" || line[flags + 1] === "w",
+    writable: line[flags + 1] === "w",
     name,
   };
 }

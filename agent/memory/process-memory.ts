@@ -113,6 +113,12 @@ export class ProcessMemory implements Disposable {
     return Math.floor(this.#read(this.#memory, buffer, offset, address, pages * PAGE_BYTES) / PAGE_BYTES);
   }
 
+  /** Returns fewer bytes than requested where the process has no memory. */
+  read(address: number, bytes: number): Buffer {
+    const buffer = Buffer.allocUnsafe(bytes);
+    return buffer.subarray(0, this.#read(this.#memory, buffer, 0, address, bytes));
+  }
+
   #read(descriptor: number, buffer: Buffer, offset: number, position: number, bytes: number): number {
     try {
       return readSync(descriptor, buffer, offset, bytes, position);

@@ -18,6 +18,7 @@ import {
   writeFileSync,
 } from "node:fs";
 
+import { readText } from "./proc.ts";
 import { syscall } from "./system-call.ts";
 
 /** The number of this system call is the same on every architecture. */
@@ -54,6 +55,26 @@ export function readInside(root: string, path: string, mostBytes: number): Buffe
     }
   } finally {
     closeSync(found);
+  }
+}
+
+/**
+ * Reads the first bytes of a file that a process has open. Returns undefined unless it is a regular file with data
+ * on a disk or in memory, which rules out those of /proc and /sys. A file with a lease is left alone, because
+ * opening it would break the lease.
+ */
+export function readStartOfOpenFile(pid: number, descriptor: number, bytes: number): Buffer | undefined {
+  using opened = new DisposableStack();
+  try {
+    const found = opened.adopt(openSync(`/proc/${pid}/fd/${descriptor}`, O_PATH), closeSync);
+    const status = fstatSync(found);
+    if (!status.isFile() || status.blocks === 0) return undefined;
+    if (readText(`/proc/${pid}/fdinfo/${descriptor}`).includes(" LEASE ")) return undefined;
+    const flags = constants.O_RDONLY | constants.O_NONBLOCK | constants.O_NOATIME;
+    const start = Buffer.allocUnsafe(bytes);
+    return start.subarray(0, readSync(opened.adopt(openSync(pathOf(found), flags), closeSync), start));
+  } catch {
+    return undefined; // the process has closed it
   }
 }
 

@@ -4,5 +4,5 @@
 # A recipe is a script of this folder. Images are rebuilt when its text changes, even a comment.
 set -euo pipefail
 here=$(dirname "${BASH_SOURCE[0]}")
-[ $# -gt 0 ] || set -- redis python memcached nginx
+[ $# -gt 0 ] || set -- redis python memcached nginx inodes
 for image in "$@"; do bash "$here/$image.sh"; done

@@ -3,11 +3,12 @@ import { afterAll, beforeAll, expect, test } from "vitest";
 import { TestCluster, until } from "./cluster.ts";
 import { PYTHON_IMAGE } from "./workload-program.ts";
 
-/** Tests programs that detach from their output, or from the process that started them. */
+/** Tests habits of daemons: they detach from their output and their parents, and remember inode numbers. */
 let cluster: TestCluster;
 beforeAll(async () => {
   cluster = await TestCluster.start(3);
   await cluster.must("image", "import", "python", PYTHON_IMAGE);
+  await cluster.must("image", "import", "inodes", PYTHON_IMAGE.replace("python.tar", "inodes.tar"));
 });
 afterAll(async () => {
   await cluster[Symbol.asyncDispose]();
@@ -36,4 +37,44 @@ test("a daemon that was started by exec after a move sees the container's clocks
   expect(new Set((await cluster.sh("host", clocks)).trim().split("\n")).size).toBe(1);
   await cluster.must("move", "host", "n3");
   expect(await cluster.sh("host", "cat /proc/[0-9]*/cmdline | tr '\\0' ' '")).toContain("sleep 2000");
+});
+
+/** Starts SQLite, runsvdir and tail. Returns a function that writes to two open databases, and returns the output. */
+async function startRemembering(name: string, ...flags: string[]): Promise<() => Promise<string>> {
+  const script = `
+    mkdir -p /sv/one; printf '#!/bin/sh\\necho started\\nexec sleep 9999\\n' >/sv/one/run; chmod +x /sv/one/run
+    mkfifo /in; touch /out; /usr/bin/tail -F ---disable-inotify -s 0.1 /out &
+    sqlite3 -cmd "attach '/b' as b" -cmd 'create table t(x)' -cmd 'create table b.u(x)' /a <>/in >>/out 2>&1 &
+    exec runsvdir /sv`;
+  await cluster.must("run", "--node", "n1", ...flags, name, "inodes", "--", "sh", "-c", script);
+  await until("its service", async () => (await cluster.must("logs", name)).includes("started"));
+  let round = 0;
+  return async () => {
+    round += 1;
+    const sql = `insert into t values(1); insert into u values(1);\nselect 'round ${round}', count(*) from u;`;
+    await cluster.sh(name, `echo "${sql}" >/in`);
+    return await until("SQLite's answer", async () => {
+      const output = await cluster.must("logs", name);
+      return output.includes(`round ${round}|`) && output;
+    });
+  };
+}
+
+test("SQLite, runsvdir and tail recognize their files after a move", async () => {
+  const write = await startRemembering("remembers");
+  await write();
+  await cluster.must("move", "remembers", "n2");
+  await write();
+  await cluster.must("move", "remembers", "n3", "--mode", "postcopy");
+  // Once it has started another service, runsvdir has compared all folders with those that it knows.
+  await cluster.sh("remembers", "mkdir /sv/.two; touch /sv/.two/down; mv /sv/.two /sv/two");
+  await until("runsvdir's next look", () => cluster.sh("remembers", "sleep 1; ls /sv/two/supervise/ok"));
+  expect(await write()).toBe("started\nround 1|1\nround 2|2\nround 3|3\n");
+});
+
+test("with --no-cures, a program's memory is left as it is", async () => {
+  const write = await startRemembering("uncured", "--no-cures");
+  await write();
+  await cluster.must("move", "uncured", "n2");
+  expect(await write()).toContain("attempt to write a readonly database");
 });

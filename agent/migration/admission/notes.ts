@@ -2,12 +2,14 @@
 
 import type { CheckpointDescription } from "../../../proto/gen/godwit/v1/stream.ts";
 import type { ProcessSettings } from "../../criu/settings/settings.ts";
+import { MOST_REMEMBERED_FILES } from "../inodes/remembered-files.ts";
 import { refuse } from "./refusal.ts";
 
 /** Name by which CRIU knows the container's output; see OutputPipes. Empty if the first process has closed it. */
 const PIPE = /^(pipe:\[\d+\])?$/;
 
-export function checkDescription({ stderrPipe, stdoutPipe }: CheckpointDescription): void {
+export function checkDescription({ rememberedFiles, stderrPipe, stdoutPipe }: CheckpointDescription): void {
+  if (rememberedFiles.length > MOST_REMEMBERED_FILES) refuse("it lists too many inode numbers to correct");
   for (const pipe of [stdoutPipe, stderrPipe])
     if (!PIPE.test(pipe)) refuse(`its output goes to '${pipe}' instead of a pipe`);
 }

@@ -6,7 +6,11 @@
 import { GodwitError } from "../../../proto/contract/error.ts";
 import { MigrationPhase } from "../../../proto/gen/godwit/v1/agent.ts";
 import { MigrationMode } from "../../../proto/gen/godwit/v1/spec.ts";
-import { CheckpointDescription, RecordKind } from "../../../proto/gen/godwit/v1/stream.ts";
+import {
+  CheckpointDescription,
+  RecordKind,
+  type RememberedFile,
+} from "../../../proto/gen/godwit/v1/stream.ts";
 import { dump } from "../../criu/criu.ts";
 import { correctFiles } from "../../criu/dump-files/correct-files.ts";
 import { pageServerHeader } from "../../criu/page-server.ts";
@@ -30,6 +34,7 @@ import type { FilesCopy } from "../files/files-copy.ts";
 import { dumpOptionsOf, providedIn } from "./dump-options.ts";
 import { finishStream } from "./finish-stream.ts";
 import { listDumpFiles } from "../files/dump-folder.ts";
+import { findRememberedFiles, programsWithSqlite } from "../inodes/remembered-files.ts";
 import type { LastRound } from "../pages/last-round.ts";
 import type { MemoryRounds } from "../pages/memory-rounds.ts";
 import { PostcopyRound } from "../pages/postcopy-round.ts";
@@ -58,6 +63,7 @@ interface UnderWay {
   readonly lastRound: Promise<RoundFigures>;
   readonly output: Promise<{ readonly partial: { readonly o: string; readonly e: string } }>;
   readonly settings: Promise<void>;
+  readonly remembered: Promise<RememberedFile[]>;
 }
 
 export class FrozenCopy {
@@ -90,6 +96,7 @@ export class FrozenCopy {
   async send(): Promise<void> {
     const { inputs, running } = this.#options;
     const { runtime } = inputs;
+    const withSqlite = await programsWithSqlite(this.#curable());
     const watches = watchesOf(runtime.cgroup.processes());
     noteWatchedFiles(
       runtime.paths.images,
@@ -97,7 +104,21 @@ export class FrozenCopy {
     );
     await this.#options.sockets?.ready();
     await this.#freeze();
-    await this.#dump();
+    await this.#dump(withSqlite);
+  }
+
+  /** Returns the processes whose memory may be corrected. */
+  #curable(): readonly number[] {
+    const { record, runtime } = this.#options.inputs;
+    return record.spec.noCures ? [] : runtime.cgroup.processes();
+  }
+
+  async #findRemembered(withSqlite: ReadonlySet<string>): Promise<RememberedFile[]> {
+    const { host, order } = this.#options.inputs;
+    const { files, isComplete } = await findRememberedFiles(this.#curable(), withSqlite);
+    if (!isComplete)
+      host.logger.warn({ migration: order.id }, "too many open files; some processes keep old inode numbers");
+    return files;
   }
 
   #frozen(sent: "no" | "maybe" | "yes"): RecordStatus {
@@ -137,7 +158,7 @@ export class FrozenCopy {
     this.#frozenAt = performance.now();
   }
 
-  async #dump(): Promise<void> {
+  async #dump(withSqlite: ReadonlySet<string>): Promise<void> {
     const { inputs, link, job, memory, running, waitingDump } = this.#options;
     const { host, runtime } = inputs;
     const { signal } = job.pilot;
@@ -165,6 +186,8 @@ export class FrozenCopy {
     output.catch(() => undefined); // awaited when the rest is sent, unless something else fails first
     const settings = keepSettings(runtime.paths.images, toServe.pids, this.#exitCodes);
     settings.catch(() => undefined); // awaited there, too
+    const remembered = this.#findRemembered(withSqlite);
+    remembered.catch(() => undefined); // likewise
     try {
       await dump({
         ...dumpOptionsOf(runtime, inputs.record.spec, init.pid),
@@ -182,7 +205,7 @@ export class FrozenCopy {
         onDumped: async () => {
           // CRIU has thawed the cgroup and stops the tasks by tracing them. If it died now, they would run.
           await runtime.cgroup.freeze(signal);
-          await this.#sendRest({ lastRound, output, settings });
+          await this.#sendRest({ lastRound, output, remembered, settings });
         },
       });
     } catch (error) {
@@ -197,7 +220,7 @@ export class FrozenCopy {
   }
 
   /** Sends everything except the memory, which is already on its way. */
-  async #sendRest({ lastRound, output, settings }: UnderWay): Promise<void> {
+  async #sendRest({ lastRound, output, remembered, settings }: UnderWay): Promise<void> {
     const { files, inputs, link, job, memory, sentSoFar, writer } = this.#options;
     const { progress, runtime } = inputs;
     const { chain, pilot, sender } = job;
@@ -225,6 +248,7 @@ export class FrozenCopy {
     correctFiles(runtime.paths.images, { isGuest: isGuest(inputs.record.spec) });
     await writer.writeFiles(runtime.paths.images, await listDumpFiles(runtime.paths.images));
     const description = this.#describe({ memoryBytes, ownMemoryBytes, log, partial });
+    description.rememberedFiles = await remembered;
     const sent = (state: "maybe" | "yes"): void => {
       inputs.setStatus(this.#frozen(state));
       if (state === "maybe") pilot.committed();

@@ -34,6 +34,7 @@ import { restoreSocketSettings } from "../../criu/settings/socket-settings.ts";
 import { openReceiver } from "../../stream/receiver.ts";
 import { readRecords } from "../../stream/records.ts";
 import { makeDumpFolder } from "../files/dump-folder.ts";
+import { correctRememberedFiles } from "../inodes/remembered-files.ts";
 import { tellOfImages } from "./preparation.ts";
 import { Offer } from "../offer.ts";
 import { makeWhole } from "./criu-lists.ts";
@@ -322,7 +323,9 @@ export class RestorePlace implements AsyncDisposable {
           throw new GodwitError("internal", "CRIU never named the container's first process");
         process.kill(this.#placeholderPid, "SIGKILL");
         raiseOomScores(runtime.cgroup.processes());
-        enterCgroups?.(runtime.cgroup.processes().filter((pid) => pid !== this.#placeholderPid));
+        const restored = runtime.cgroup.processes().filter((pid) => pid !== this.#placeholderPid);
+        enterCgroups?.(restored);
+        await correctRememberedFiles(description.rememberedFiles, restored);
         await attached;
         const differences = applySettings(settings, runtime.cgroup.processes());
         if (differences.length > 0)

@@ -334,6 +334,17 @@ export interface CheckpointDescription {
   ownMemoryBytes: number;
   /** Number of files that inotify watches. Restoring a watched file takes as long as restoring a descriptor. */
   watchedFiles: number;
+  rememberedFiles: RememberedFile[];
+}
+
+/** A place in a process's memory that holds a file's device and inode numbers. Pids are those inside the container. */
+export interface RememberedFile {
+  pid: number;
+  address: number;
+  inodeFirst: boolean;
+  /** The process that has the file open, and its descriptor; -100 stands for its working directory. */
+  holderPid: number;
+  descriptor: number;
 }
 
 function createBaseChunk(): Chunk {
@@ -845,6 +856,7 @@ function createBaseCheckpointDescription(): CheckpointDescription {
     partialStderr: "",
     ownMemoryBytes: 0,
     watchedFiles: 0,
+    rememberedFiles: [],
   };
 }
 
@@ -891,6 +903,9 @@ export const CheckpointDescription: MessageFns<CheckpointDescription> = {
     }
     if (message.watchedFiles !== 0) {
       writer.uint32(144).uint32(message.watchedFiles);
+    }
+    for (const v of message.rememberedFiles) {
+      RememberedFile.encode(v!, writer.uint32(154).fork()).join();
     }
     return writer;
   },
@@ -1020,6 +1035,14 @@ export const CheckpointDescription: MessageFns<CheckpointDescription> = {
             message.watchedFiles = reader.uint32();
             continue;
           }
+          case 19: {
+            if (tag !== 154) {
+              break;
+            }
+
+            message.rememberedFiles.push(RememberedFile.decode(reader, reader.uint32()));
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -1100,6 +1123,11 @@ export const CheckpointDescription: MessageFns<CheckpointDescription> = {
         : isSet(object.watched_files)
         ? globalThis.Number(object.watched_files)
         : 0,
+      rememberedFiles: globalThis.Array.isArray(object?.rememberedFiles)
+        ? object.rememberedFiles.map((e: any) => RememberedFile.fromJSON(e))
+        : globalThis.Array.isArray(object?.remembered_files)
+        ? object.remembered_files.map((e: any) => RememberedFile.fromJSON(e))
+        : [],
     };
   },
 
@@ -1147,6 +1175,9 @@ export const CheckpointDescription: MessageFns<CheckpointDescription> = {
     if (message.watchedFiles !== 0) {
       obj.watchedFiles = Math.round(message.watchedFiles);
     }
+    if (message.rememberedFiles?.length) {
+      obj.rememberedFiles = message.rememberedFiles.map((e) => RememberedFile.toJSON(e));
+    }
     return obj;
   },
 
@@ -1169,6 +1200,148 @@ export const CheckpointDescription: MessageFns<CheckpointDescription> = {
     message.partialStderr = object.partialStderr ?? "";
     message.ownMemoryBytes = object.ownMemoryBytes ?? 0;
     message.watchedFiles = object.watchedFiles ?? 0;
+    message.rememberedFiles = object.rememberedFiles?.map((e) => RememberedFile.fromPartial(e)) || [];
+    return message;
+  },
+};
+
+function createBaseRememberedFile(): RememberedFile {
+  return { pid: 0, address: 0, inodeFirst: false, holderPid: 0, descriptor: 0 };
+}
+
+export const RememberedFile: MessageFns<RememberedFile> = {
+  encode(message: RememberedFile, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.pid !== 0) {
+      writer.uint32(8).uint32(message.pid);
+    }
+    if (message.address !== 0) {
+      writer.uint32(16).uint64(message.address);
+    }
+    if (message.inodeFirst !== false) {
+      writer.uint32(24).bool(message.inodeFirst);
+    }
+    if (message.holderPid !== 0) {
+      writer.uint32(32).uint32(message.holderPid);
+    }
+    if (message.descriptor !== 0) {
+      writer.uint32(40).sint32(message.descriptor);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): RememberedFile {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseRememberedFile();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 8) {
+              break;
+            }
+
+            message.pid = reader.uint32();
+            continue;
+          }
+          case 2: {
+            if (tag !== 16) {
+              break;
+            }
+
+            message.address = longToNumber(reader.uint64());
+            continue;
+          }
+          case 3: {
+            if (tag !== 24) {
+              break;
+            }
+
+            message.inodeFirst = reader.bool();
+            continue;
+          }
+          case 4: {
+            if (tag !== 32) {
+              break;
+            }
+
+            message.holderPid = reader.uint32();
+            continue;
+          }
+          case 5: {
+            if (tag !== 40) {
+              break;
+            }
+
+            message.descriptor = reader.sint32();
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  fromJSON(object: any): RememberedFile {
+    return {
+      pid: isSet(object.pid) ? globalThis.Number(object.pid) : 0,
+      address: isSet(object.address) ? globalThis.Number(object.address) : 0,
+      inodeFirst: isSet(object.inodeFirst)
+        ? globalThis.Boolean(object.inodeFirst)
+        : isSet(object.inode_first)
+        ? globalThis.Boolean(object.inode_first)
+        : false,
+      holderPid: isSet(object.holderPid)
+        ? globalThis.Number(object.holderPid)
+        : isSet(object.holder_pid)
+        ? globalThis.Number(object.holder_pid)
+        : 0,
+      descriptor: isSet(object.descriptor) ? globalThis.Number(object.descriptor) : 0,
+    };
+  },
+
+  toJSON(message: RememberedFile): unknown {
+    const obj: any = {};
+    if (message.pid !== 0) {
+      obj.pid = Math.round(message.pid);
+    }
+    if (message.address !== 0) {
+      obj.address = Math.round(message.address);
+    }
+    if (message.inodeFirst !== false) {
+      obj.inodeFirst = message.inodeFirst;
+    }
+    if (message.holderPid !== 0) {
+      obj.holderPid = Math.round(message.holderPid);
+    }
+    if (message.descriptor !== 0) {
+      obj.descriptor = Math.round(message.descriptor);
+    }
+    return obj;
+  },
+
+  create(base?: DeepPartial<RememberedFile>): RememberedFile {
+    return RememberedFile.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<RememberedFile>): RememberedFile {
+    const message = createBaseRememberedFile();
+    message.pid = object.pid ?? 0;
+    message.address = object.address ?? 0;
+    message.inodeFirst = object.inodeFirst ?? false;
+    message.holderPid = object.holderPid ?? 0;
+    message.descriptor = object.descriptor ?? 0;
     return message;
   },
 };

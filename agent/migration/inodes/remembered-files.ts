@@ -1,0 +1,103 @@
+/**
+ * Files have other device and inode numbers on the next host, and no system call can choose them. A program that
+ * has remembered the old ones would take its files for replaced. For known programs, the source finds the numbers
+ * in the frozen processes, and the target writes the new ones there before the processes run.
+ */
+
+import { GodwitError } from "../../../proto/contract/error.ts";
+import type { RememberedFile } from "../../../proto/gen/godwit/v1/stream.ts";
+import { ProcessMemory } from "../../memory/process-memory.ts";
+import { longTurns } from "../../native/fair-turns.ts";
+import { innerId, readLink } from "../../native/proc.ts";
+import { writeMemory } from "../../native/write-memory.ts";
+import { heldFile, openFilesOf, withInodeFirst } from "./held-files.ts";
+import { listerFor, searchMemory } from "./small-programs.ts";
+import { isDatabase, isSqliteLibrary, mappingsOf, searchSqlite } from "./sqlite.ts";
+
+export const MOST_REMEMBERED_FILES = 4_096;
+/** Bounds each search. A step takes between 5 and 100 microseconds. */
+const MOST_STEPS = 100_000;
+
+class SearchTooLong extends Error {}
+
+/** Calls `search` for each process, and returns false if that was cut short. */
+async function eachProcess(
+  pids: readonly number[],
+  search: (pid: number, program: string, step: () => Promise<void>) => Promise<void>,
+): Promise<boolean> {
+  const turn = longTurns();
+  let steps = 0;
+  const step = (): Promise<void> => (++steps > MOST_STEPS ? Promise.reject(new SearchTooLong()) : turn());
+  try {
+    for (const pid of pids) {
+      await step();
+      await search(pid, readLink(`/proc/${pid}/exe`).replace(/ \(deleted\)$/, ""), step);
+    }
+    return true;
+  } catch (error) {
+    if (error instanceof SearchTooLong) return false;
+    throw error;
+  }
+}
+
+/** Returns the paths of programs that use SQLite. Finding that out before the freeze keeps the blackout short. */
+export async function programsWithSqlite(pids: readonly number[]): Promise<Set<string>> {
+  const [found, seen] = [new Set<string>(), new Set<string>()];
+  await eachProcess(pids, async (pid, program, step) => {
+    if (!seen.has(program) && (await mappingsOf(pid, step)).some(isSqliteLibrary)) found.add(program);
+    seen.add(program);
+    for (const file of found.has(program) ? [] : await openFilesOf(pid, step)) {
+      await step();
+      if (isDatabase(file)) found.add(program);
+    }
+  });
+  return found;
+}
+
+/** Searches frozen processes. */
+export async function findRememberedFiles(
+  pids: readonly number[],
+  withSqlite: ReadonlySet<string>,
+): Promise<{ readonly files: RememberedFile[]; readonly isComplete: boolean }> {
+  const files: RememberedFile[] = [];
+  const isComplete = await eachProcess(pids, async (pid, program, step) => {
+    const list = listerFor(program);
+    if (list === undefined && !withSqlite.has(program)) return;
+    const held = await (list ?? openFilesOf)(pid, step);
+    using memory = held.length === 0 ? undefined : ProcessMemory.open(pid);
+    if (memory === undefined) return;
+    const found = await (list === undefined ? searchSqlite : searchMemory)(memory, held, step);
+    if (files.length + found.length > MOST_REMEMBERED_FILES) throw new SearchTooLong();
+    for (const { address, file, inodeFirst } of found) {
+      const holderPid = file.pid === pid ? memory.innerPid : innerId(file.pid, file.pid);
+      files.push({ pid: memory.innerPid, address, inodeFirst, holderPid, descriptor: file.descriptor });
+    }
+  });
+  return { files, isComplete };
+}
+
+/**
+ * Writes this host's numbers into restored processes that do not run yet. The other host gains nothing by naming
+ * wrong places: it has provided all of their memory.
+ *
+ * @param pids the restored processes, and no others
+ */
+export async function correctRememberedFiles(
+  files: readonly RememberedFile[],
+  pids: readonly number[],
+): Promise<void> {
+  if (files.length === 0) return;
+  const byInner = new Map(pids.map((pid) => [innerId(pid, pid), pid]));
+  // CRIU's own process is in the container's cgroup, too, but not in its pid namespace.
+  byInner.delete(0);
+  for (const { address, descriptor, holderPid, inodeFirst, pid } of files) {
+    const [process, holder] = [byInner.get(pid), byInner.get(holderPid)];
+    const id = holder === undefined ? undefined : heldFile(holder, descriptor)?.id;
+    const isWritten =
+      process !== undefined &&
+      id !== undefined &&
+      (await writeMemory(process, address, inodeFirst ? withInodeFirst(id) : id));
+    if (!isWritten)
+      throw new GodwitError("internal", `cannot give process ${pid} its files' new inode numbers`);
+  }
+}
