@@ -6,7 +6,7 @@ import { CODE_CACHE } from "./services/dev/mod.ts";
 const SHARED = {
   expect: { poll: { timeout: 60_000 } },
   env: CODE_CACHE,
-  setupFiles: ["test/ci/equal-buffers.ts"],
+  setupFiles: ["test/ci/equal-buffers.ts", "test/ci/property-seed.ts"],
 };
 /** Settings for tests of whole clusters on the real kernel. */
 const CLUSTER = {

@@ -110,7 +110,7 @@ test("a chunk of any bytes is either decoded or refused as `corrupt`", () => {
           return error instanceof GodwitError && error.code === "corrupt" ? { kind: "corrupt" } : error;
         }
       })();
-      expect(outcome).toMatchObject({ kind: expect.stringMatching(/^(data|probe|abort|corrupt)$/) });
+      expect(outcome).toMatchObject({ kind: expect.stringMatching(/^(data|probe|abort|farewell|corrupt)$/) });
     }),
   );
 });
