@@ -4,7 +4,7 @@ import { GodwitError } from "../../proto/contract/error.ts";
 import { type PaxRecords, SPARSE_MAP, SPARSE_SIZE, XATTR_PREFIX } from "../../proto/contract/pax.ts";
 import { OPAQUE_WHITEOUT, WHITEOUT_PREFIX } from "../runtime/image/whiteouts.ts";
 import { OPAQUE_ATTRIBUTE } from "../runtime/layer/attributes.ts";
-import { entryOf } from "../runtime/layer/entries.ts";
+import { entryOf, ownedBy } from "../runtime/layer/entries.ts";
 import { joinPath, splitPath } from "../runtime/layer/paths.ts";
 import { encodeTarHeader, paddingOf, TAR_END, type TarMember } from "../runtime/layer/tar-header.ts";
 import { readTar, type TarHeader } from "../runtime/layer/tar-reader.ts";
@@ -15,6 +15,8 @@ const EMPTY_FILE = { type: "file", mode: 0, uid: 0, gid: 0, mtimeNs: 0n, bodyByt
 /** With these, overlayfs looks for an entry's content in the image. Debian's kernels do not use them. */
 const REFERENCES = ["trusted.overlay.redirect", "trusted.overlay.metacopy"];
 
+const CAPABILITY = "security.capability";
+
 const refusal = (name: string, why: string): GodwitError =>
   new GodwitError("refused", `an image cannot hold '/${Buffer.from(name, "latin1").toString()}': ${why}`);
 
@@ -24,27 +26,38 @@ export async function* ociLayerOf(
   rootId: number,
   signal: AbortSignal,
 ): AsyncGenerator<Uint8Array, void, undefined> {
-  const leftOut = new Set<string>();
+  const earlier: Earlier = { leftOut: new Set(), capabilities: new Map() };
   for await (const { body, header } of readTar(tar, signal)) {
-    for (const member of membersOf(header, rootId, leftOut)) yield encodeTarHeader(member);
+    for (const member of membersOf(header, rootId, earlier)) yield encodeTarHeader(member);
     yield* body;
     yield Buffer.alloc(paddingOf(header.size));
   }
   yield TAR_END;
 }
 
-/** @param leftOut collects the paths of sockets and devices, so that their other names are left out, too */
-function membersOf(header: TarHeader, rootId: number, leftOut: Set<string>): TarMember[] {
+/** Collects what hard links need to know about their targets, by path. */
+interface Earlier {
+  /** Sockets and devices, whose other names are left out, too. */
+  readonly leftOut: Set<string>;
+  readonly capabilities: Map<string, Buffer>;
+}
+
+function membersOf(header: TarHeader, rootId: number, { capabilities, leftOut }: Earlier): TarMember[] {
   const components = splitPath(header.name);
   const [name, last = ""] = [joinPath(components), components.at(-1)];
   if (last.startsWith(WHITEOUT_PREFIX)) throw refusal(name, "such a name marks a deleted file; rename it");
   const whiteout = { ...EMPTY_FILE, name: joinPath([...components.slice(0, -1), WHITEOUT_PREFIX + last]) };
   const entry = entryOf(header);
   switch (entry.kind) {
-    case "link":
+    case "link": {
+      if (leftOut.has(entry.target)) return [whiteout];
+      // Docker and podman give the file the owner and mode of each of its links, which clears its capabilities.
+      const capability = capabilities.get(entry.target);
+      const attributes = new Map(capability === undefined ? [] : [[CAPABILITY, capability]]);
       return [
-        leftOut.has(entry.target) ? whiteout : { ...EMPTY_FILE, name, type: "link", linkName: entry.target },
+        { ...describe(name, ownedBy(header, attributes), rootId), type: "link", linkName: entry.target },
       ];
+    }
     // The whiteouts of overlayfs are devices. Real ones and sockets also hide what the image has at their path.
     case "character":
     case "block":
@@ -61,6 +74,8 @@ function membersOf(header: TarHeader, rootId: number, leftOut: Set<string>): Tar
       return [{ ...describe(name, entry, rootId), type: "directory" }, ...(isOpaque ? [mark] : [])];
     }
     case "file": {
+      const capability = entry.attributes.get(CAPABILITY);
+      if (capability !== undefined) capabilities.set(name, capability);
       const file = describe(name, entry, rootId);
       for (const key of [SPARSE_MAP, SPARSE_SIZE])
         if (header.pax?.[key] !== undefined) file.pax[key] = header.pax[key];

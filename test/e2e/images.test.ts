@@ -31,6 +31,11 @@ test.each([
   await cluster.must("commit", "--cmd", "sleep", "--cmd", "9999", name, `${name}:1`);
   using folder = mkdtempDisposableSync(`${tmpdir()}/godwit-export-`);
   await cluster.must("image", "export", `${name}:1`, `${folder.path}/out.tar`);
+  // Docker and podman apply the owner and mode of a hard link to its file.
+  const list = `tar xf out.tar; for blob in blobs/*/*; do tar tvf $blob --numeric-owner 2>&1; done; true`;
+  expect(execFileSync("sh", ["-c", list], { cwd: folder.path }).toString()).toMatch(
+    /^hrwsr-x--- 33\/70000 /m,
+  );
   const form = name === "plain" ? "docker-archive" : "oci-archive";
   execFileSync("skopeo", [
     "copy",

@@ -26,6 +26,20 @@ const MAX_DEVICE = 0xffff_ffff;
 const corrupt = (name: string, what: string): GodwitError =>
   new GodwitError("corrupt", `the tar entry '${Buffer.from(name, "latin1").toString("utf8")}' ${what}`);
 
+/** Returns the owner, mode and time that a tar header gives its entry. */
+export function ownedBy(
+  { gid, mode, mtime, name, pax, uid }: TarHeader,
+  attributes: Owned["attributes"],
+): Owned {
+  return {
+    mode: mode & 0o7777,
+    uid: idOf(name, pax?.["uid"], uid),
+    gid: idOf(name, pax?.["gid"], gid),
+    mtimeNs: pax?.["mtime"] === undefined ? timeOf(name, mtime) : parseTime(pax["mtime"]),
+    attributes,
+  };
+}
+
 /** Returns the entry that a tar header describes. `keepsAttribute` says which extended attributes the tar may set. */
 export function entryOf(header: TarHeader, keepsAttribute: (name: string) => boolean = isPortable): NewEntry {
   const pax = header.pax ?? EMPTY;
@@ -38,13 +52,7 @@ export function entryOf(header: TarHeader, keepsAttribute: (name: string) => boo
     const attribute = key.slice(XATTR_PREFIX.length);
     if (keepsAttribute(attribute)) attributes.set(attribute, Buffer.from(value, "latin1"));
   }
-  const owned: Owned = {
-    mode: header.mode & 0o7777,
-    uid: idOf(name, pax["uid"], header.uid),
-    gid: idOf(name, pax["gid"], header.gid),
-    mtimeNs: pax["mtime"] === undefined ? timeOf(name, header.mtime) : parseTime(pax["mtime"]),
-    attributes,
-  };
+  const owned = ownedBy(header, attributes);
   switch (header.type) {
     case "file":
     case "contiguous-file":
