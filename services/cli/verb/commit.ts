@@ -57,8 +57,10 @@ export async function clone(
     ports: [],
     imageDigest: "",
   };
-  // Refuse a name that is invalid or taken before any files are copied.
-  await api.call("planRun", { spec });
+  // Refuse a name that is invalid or taken before any files are copied. The plan needs an image, but the
+  // original's may have lost its name since.
+  const { images } = await api.call("listImages", {});
+  if (images.some((image) => image.name === spec.image)) await api.call("planRun", { spec });
   const { image } = await committed(api, { nameOrId, image: `clone/${name}`, config: undefined });
   if (original.ports.length > 0)
     remark(`notice: ${name} publishes no ports; 'godwit update ${name} --publish' adds them`);
