@@ -326,11 +326,13 @@ export class ContainerRuntime {
     const outcome = await this.#host
       .exec()
       .command(this.id, command, inTime)
-      .catch((error: unknown) => ({ err: error }));
-    this.#host.logger.info(
-      { container: this.id, command, ...outcome },
-      "asked the container's init to shut down",
-    );
+      .catch((error: unknown) => ({ code: undefined, err: error }));
+    // The shutdown itself may end the command.
+    if (outcome.code !== 0 && this.isRunning(init))
+      this.#host.logger.warn(
+        { container: this.id, command, ...outcome },
+        "the shutdown command failed; the container will be killed after its grace period",
+      );
   }
 
   /** Kills all processes of the container and removes its mounts, network and cgroup. Its files stay. Idempotent. */
