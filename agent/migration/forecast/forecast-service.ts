@@ -17,7 +17,6 @@ import { bytesPerSecondTo, cappedRate, overheadMs, unmeasuredRate } from "../../
 import { tellable } from "../../model/tellable.ts";
 import type { RehearsalOutcome } from "../../model/rehearsal-course.ts";
 import { inspect } from "../preflight/inspect.ts";
-import { warningFor } from "../preflight/warnings.ts";
 import { forecastMessage, moveToForecast } from "./forecaster.ts";
 import { serveProbes } from "./peer-probe.ts";
 import { SubjectSampler } from "./subject-sampler.ts";
@@ -122,7 +121,6 @@ async function forecast(
   });
   return {
     forecast: forecastMessage(move, forecastMove(move)),
-    warning: warningFor(runtime.cgroup.processes()),
     ...(rehearsal === undefined ? {} : { rehearsal }),
   };
 }

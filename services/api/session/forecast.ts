@@ -35,7 +35,7 @@ export async function askForecast(
     const reply = ForecastReply.decode(await askAgent(connection, forecastSubject(from), from, request));
     if (reply.error !== "")
       throw new GodwitError(isErrorCode(reply.errorCode) ? reply.errorCode : "unavailable", reply.error);
-    return { forecast: reply.forecast, remark: reply.warning, rehearsal: reply.rehearsal };
+    return { forecast: reply.forecast, remark: "", rehearsal: reply.rehearsal };
   } catch (error) {
     const failure = GodwitError.from(error, "unavailable");
     if (failure.code === "refused" || failure.code === "exhausted") throw failure;

@@ -230,7 +230,7 @@ export function migrationSummary(info: MigrationInfo): string {
     if (predicted.mode === MigrationMode.COLD) return `${would}: ${forecastWords(predicted)}`;
     const writes = `it writes ${rate(predicted.dirtyBytesPerSecond)}, ${rate(predicted.copyBytesPerSecond)} can be copied`;
     const tried = info.rehearsal ? `; ${info.rehearsal}` : "";
-    return `${would}: ${forecastWords(predicted)} (${writes})${tried}${info.remark ? `; warning: ${info.remark}` : ""}`;
+    return `${would}: ${forecastWords(predicted)} (${writes})${tried}`;
   }
   const parts = [
     `blackout ${known(figures?.blackoutMs, formatDuration)}`,

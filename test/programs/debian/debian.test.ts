@@ -34,8 +34,7 @@ beforeAll(async () => {
 });
 afterAll(async () => {
   await cluster[Symbol.asyncDispose]();
-  // Only a complete run updates the table.
-  if (rows.size === PROGRAMS.length) writeTable();
+  writeTable();
 });
 
 test.each(PROGRAMS)("$name", async (program) => {
@@ -125,8 +124,12 @@ async function start({
 
 function writeTable(): void {
   const text = readFileSync(PAGE, "utf8");
+  // Programs that this run has left out stay where they are.
+  const [, movedBefore = ""] = /^\| --- \| --- \|\n\| (.*?) \|/m.exec(TABLE.exec(text)?.[0] ?? "") ?? [];
+  const result = (name: string): string =>
+    rows.get(name) ?? (`, ${movedBefore}, `.includes(`, ${name}, `) ? "yes" : "no");
   const by = (answer: string): string =>
-    [...rows].flatMap(([name, moved]) => (moved === answer ? [name] : [])).join(", ") || "none";
+    PROGRAMS.flatMap(({ name }) => (result(name) === answer ? name : [])).join(", ") || "none";
   const table = `| moved three times under load, nothing lost | not |\n| --- | --- |\n| ${by("yes")} | ${by("no")} |`;
   writeFileSync(
     PAGE,

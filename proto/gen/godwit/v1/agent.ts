@@ -708,8 +708,6 @@ export interface ForecastReply {
   errorCode: string;
   /** Result of the rehearsal. Empty: none was requested, or the agent has an older version. */
   rehearsal: string;
-  /** Names the container's programs that will notice the move. */
-  warning: string;
 }
 
 /**
@@ -4678,7 +4676,7 @@ export const ForecastRequest: MessageFns<ForecastRequest> = {
 };
 
 function createBaseForecastReply(): ForecastReply {
-  return { forecast: undefined, error: "", errorCode: "", rehearsal: "", warning: "" };
+  return { forecast: undefined, error: "", errorCode: "", rehearsal: "" };
 }
 
 export const ForecastReply: MessageFns<ForecastReply> = {
@@ -4694,9 +4692,6 @@ export const ForecastReply: MessageFns<ForecastReply> = {
     }
     if (message.rehearsal !== "") {
       writer.uint32(322).string(message.rehearsal);
-    }
-    if (message.warning !== "") {
-      writer.uint32(1154).string(message.warning);
     }
     return writer;
   },
@@ -4746,14 +4741,6 @@ export const ForecastReply: MessageFns<ForecastReply> = {
             message.rehearsal = reader.string();
             continue;
           }
-          case 144: {
-            if (tag !== 1154) {
-              break;
-            }
-
-            message.warning = reader.string();
-            continue;
-          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -4776,7 +4763,6 @@ export const ForecastReply: MessageFns<ForecastReply> = {
         ? globalThis.String(object.error_code)
         : "",
       rehearsal: isSet(object.rehearsal) ? globalThis.String(object.rehearsal) : "",
-      warning: isSet(object.warning) ? globalThis.String(object.warning) : "",
     };
   },
 
@@ -4794,9 +4780,6 @@ export const ForecastReply: MessageFns<ForecastReply> = {
     if (message.rehearsal !== "") {
       obj.rehearsal = message.rehearsal;
     }
-    if (message.warning !== "") {
-      obj.warning = message.warning;
-    }
     return obj;
   },
 
@@ -4811,7 +4794,6 @@ export const ForecastReply: MessageFns<ForecastReply> = {
     message.error = object.error ?? "";
     message.errorCode = object.errorCode ?? "";
     message.rehearsal = object.rehearsal ?? "";
-    message.warning = object.warning ?? "";
     return message;
   },
 };
