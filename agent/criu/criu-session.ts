@@ -179,6 +179,8 @@ function environmentOf(options: CriuSessionOptions): NodeJS.ProcessEnv {
   );
   return {
     ...process.env,
+    // CRIU runs tar on each tmpfs that a container has mounted itself.
+    TAR_OPTIONS: "--acls --xattrs --xattrs-include=* --numeric-owner",
     ...(libraries.length === 0 ? {} : { LD_PRELOAD: libraries.join(":") }),
     // This turns off CRIU's cache of pagemaps, so that CRIU asks about one mapping at a time.
     ...(trackingLibrary === undefined ? {} : { GODWIT_NAME_MAPPINGS: "1", CRIU_PMC_OFF: "1" }),

@@ -29,3 +29,11 @@ export const SHUTDOWN_COMMANDS: ReadonlyMap<string, readonly string[]> = new Map
   ["openrc-init", ["openrc-shutdown", "--poweroff", "now"]],
   ["runit", ["init", "0"]],
 ]);
+
+/** A system container with CAP_SYS_ADMIN may make these system calls, which act only on its own namespaces. */
+export const MOUNT_CALLS = [
+  "fsconfig", "fsmount", "fsopen", "fspick", "mount", "mount_setattr", "move_mount", "open_tree", "pivot_root",
+  "setns", "umount", "umount2", "unshare",
+]; // prettier-ignore
+/** It moves with up to this many mounts in all of its namespaces. A sandboxed unit of systemd has about 40. */
+export const MOST_MOUNTS = 4_096;

@@ -3,6 +3,8 @@
 import { readFile } from "node:fs/promises";
 
 export interface Mount {
+  /** "major:minor", which all mounts of one file system share. */
+  readonly device: string;
   /** The part of the file system that is mounted: "/" for all of it. */
   readonly root: string;
   readonly mountPoint: string;
@@ -18,10 +20,10 @@ export function parseMountinfo(text: string): Mount[] {
     const fields = line.split(" ");
     // Optional fields, whose number varies, come before the separator.
     const separator = fields.indexOf("-");
-    const [root, mountPoint] = [fields[3], fields[4]];
+    const [device = "", root, mountPoint] = fields.slice(2);
     if (separator < 0 || root === undefined || mountPoint === undefined) return [];
     const [fileSystem = "", source = "", options = ""] = fields.slice(separator + 1);
-    return { root: unescape(root), mountPoint: unescape(mountPoint), fileSystem, source, options };
+    return { device, root: unescape(root), mountPoint: unescape(mountPoint), fileSystem, source, options };
   });
 }
 

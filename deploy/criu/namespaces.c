@@ -13,6 +13,9 @@
  * /dev/userfaultfd instead (Linux 6.1). The container's cgroup forbids opening that, so CRIU inherits it as the
  * descriptor GODWIT_FAULT_DEVICE, and its privileged helper lends it to them.
  *
+ * Bind mounts. CRIU makes them while it still sees the host's files, so a symbolic link among the container's files
+ * could lead it there. The kernel names the source of a mount without links, so here none is followed.
+ *
  * Memory pressure. A program that waits for it writes a trigger to its cgroup's memory.pressure. The trigger
  * cannot be read back, and without one poll(2) returns at once, so the program would spin. Each such file that
  * was open for writing gets the trigger that systemd and its services use.
@@ -22,6 +25,7 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <fnmatch.h>
+#include <linux/openat2.h>
 #include <linux/sched.h>
 #include <sched.h>
 #include <signal.h>
@@ -106,6 +110,17 @@ static long userfaultfd_by_device(long flags)
 	return made;
 }
 
+static long open_tree_without_links(long folder, long path, long flags)
+{
+	struct open_how how = { .flags = O_PATH | O_CLOEXEC, .resolve = RESOLVE_NO_SYMLINKS };
+	long source = next_syscall(SYS_openat2, folder, path, &how, sizeof(how));
+	if (source < 0)
+		return -1;
+	long tree = next_syscall(SYS_open_tree, source, "", flags | AT_EMPTY_PATH);
+	close((int)source);
+	return tree;
+}
+
 long syscall(long number, ...)
 {
 	const unsigned long of_first_process = CLONE_NEWPID | CLONE_NEWNS;
@@ -119,6 +134,8 @@ long syscall(long number, ...)
 		next_syscall = dlsym(RTLD_NEXT, "syscall");
 	if (number == SYS_userfaultfd && is_inside)
 		return userfaultfd_by_device(given[0]);
+	if (number == SYS_open_tree && is_inside)
+		return open_tree_without_links(given[0], given[1], given[2]);
 	struct clone_args wanted = { 0 };
 	if (number == SYS_clone3 && given[0] != 0 && (size_t)given[1] <= sizeof(wanted))
 		memcpy(&wanted, (void *)given[0], (size_t)given[1]);

@@ -87,10 +87,6 @@ export const checkSandbox = ({ migration, noCures, sandbox, user }: ContainerSpe
       throw invalid(`${quoted(value)} is not a valid value for the sysctl ${name}`);
   }
   const movesLive = migration !== MigrationPolicy.COLD && migration !== MigrationPolicy.NEVER;
-  if (system && movesLive && sandbox.capAdd.includes("SYS_ADMIN"))
-    throw invalid(
-      "with SYS_ADMIN, a system container makes mounts and namespaces that cannot move live: add --migration cold",
-    );
   if (system && movesLive && noCures)
     throw invalid(
       "with --no-cures, a live move would make systemd lose track of its services: add --migration cold",

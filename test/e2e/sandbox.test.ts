@@ -131,8 +131,7 @@ test("a system container with SYS_ADMIN may mount, but gets no further user name
     "sleep",
     "9999",
   ];
-  expect((await cluster.cli(["run", ...rest])).stderr).toContain("--migration cold");
-  await cluster.must("run", "--migration", "cold", ...rest);
+  await cluster.must("run", ...rest);
   await cluster.sh(
     "mounter",
     "unshare -m mount -t fuse -o fd=9,rootmode=40000,user_id=0,group_id=0 test /root 9<>/dev/fuse",
@@ -144,18 +143,25 @@ test("a system container with SYS_ADMIN may mount, but gets no further user name
   await cluster.must("rm", "-f", "mounter");
 });
 
-test("a dry run warns of a program that is known to notice moves", async () => {
-  await cluster.must(
-    "run",
-    "noticing",
-    "redis",
-    "--",
-    "sh",
-    "-c",
-    "printf runsvdir >/proc/self/comm; sleep 9999; true",
+test("a system container moves with its own mounts and mount namespaces, and names those that cannot", async () => {
+  const unit =
+    "mount --bind /tmp/own /tmp; mount -t tmpfs own /root; echo kept >/root/file; mount -o remount,ro,bind /; touch /tmp/ready; exec sleep 9999";
+  const script = `mkdir /tmp/own; unshare -m sh -ec '${unit}' & echo $! >/pid; wait`;
+  const flags = "--node n1 --system --cap-add SYS_ADMIN".split(" ");
+  await cluster.must("run", ...flags, "units", "redis", "--", "sh", "-c", script);
+  await until("its mounts", () => cluster.sh("units", "ls /tmp/own/ready"));
+  for (const to of ["n2", "n1"]) {
+    await cluster.must("move", "units", to);
+    const look = "cd /proc/$(cat /pid)/root; ls tmp; cat root/file; touch file 2>&1; ls /root";
+    expect(await cluster.sh("units", look)).toBe("ready\nkept\ntouch: file: Read-only file system\n");
+  }
+  await cluster.sh("units", "mount -t tmpfs other /tmp");
+  expect((await cluster.cli(["move", "units", "n2"])).stderr).toContain("something else at /tmp");
+  await cluster.sh("units", "umount /tmp; mount -t ramfs other /root");
+  await until("the obstacle", async () =>
+    (await cluster.cli(["why", "units"])).stdout.includes("ramfs at /root"),
   );
-  await until("its name", () => cluster.sh("noticing", "grep runsvdir /proc/1/comm"));
-  expect(await cluster.must("move", "noticing", "--dry-run")).toContain("warning: runit's runsvdir");
+  await cluster.must("rm", "-f", "units");
 });
 
 test("a tmpfs behind a symbolic link is refused", async () => {

@@ -32,12 +32,12 @@ test.each(["systemd", "sysvinit", "openrc", "runit"])("%s", async (init) => {
   const sh = await boot(init, init);
   await sh("redis-cli set word kept; su nobody -s /bin/sh -c 'ping -c 1 $(hostname)'");
   await sh("setsid -f top -b -d 1 </dev/null >/dev/null 2>&1");
-  const look = "free -m | awk '/Mem/ {print $2}'; pidof cron redis-server top";
+  const look = "free -m | awk '/Mem/ {print $2}'; pidof cron redis-server top runsv";
   const before = await sh(look);
-  expect(before).toMatch(/^256\n\d+ \d+ \d+\n$/);
+  expect(before).toMatch(/^256\n\d+ \d+( \d+)+\n$/);
   for (const to of ["n2", "n1"]) {
     await cluster.must("move", init, to);
-    // With runit, too, these two daemons are started by their init scripts, and not by runsvdir.
+    // runsvdir looks at its services every five seconds.
     expect(await sh(`sleep 6; ${look}`)).toBe(before);
   }
   // Redis saves its data this early only if it is shut down in order.
@@ -52,7 +52,7 @@ test.each(["systemd", "sysvinit", "openrc", "runit"])("%s", async (init) => {
 });
 
 test("with SYS_ADMIN, systemd's units have namespaces of their own", async () => {
-  const sh = await boot("strict", "systemd", "--cap-add", "SYS_ADMIN", "--migration", "cold");
+  const sh = await boot("strict", "systemd", "--cap-add", "SYS_ADMIN");
   const unit =
     "systemd-run -qP --wait -p PrivateTmp=yes -p ProtectSystem=strict sh -c 'ls /tmp; touch /file 2>&1; true'";
   expect(await sh(`touch /tmp/outside; ${unit}`)).toMatch(/^touch: .*Read-only file system\n$/);

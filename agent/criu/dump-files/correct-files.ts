@@ -1,7 +1,8 @@
-/** Corrects the list of open files in a dump that was just made, where CRIU would restore it wrongly or not at all. */
+/** Corrects the open files and mounts of a dump that was just made, where CRIU would restore them wrongly or not at all. */
 
 import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 
+import { withCgroupRoots } from "./cgroup-mounts.ts";
 import { keepTimersGoing } from "./files-image.ts";
 import { fieldsOf, imageEntries } from "./image-entries.ts";
 import { openPinnedPrograms } from "./pinned-programs.ts";
@@ -42,4 +43,7 @@ export function correctFiles(imagesDir: string, { isGuest }: { readonly isGuest:
   const ordered = orderSocketPairs(dumped, (id) => (holders ??= readHolders(imagesDir)).get(id) ?? []);
   const corrected = isGuest ? openPinnedPrograms(ordered) : ordered;
   if (timers > 0 || corrected !== dumped) writeFileSync(path, corrected);
+  for (const name of isGuest ? readdirSync(imagesDir) : [])
+    if (name.startsWith("mountpoints-"))
+      writeFileSync(`${imagesDir}/${name}`, withCgroupRoots(readFileSync(`${imagesDir}/${name}`)));
 }

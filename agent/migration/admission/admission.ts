@@ -79,6 +79,8 @@ export class Admission {
       checkDescription(description);
       this.#check(names, networkKey);
     });
+    // Such a container can remove its covers anyway. Its user namespace protects what lies below them.
+    if (this.#rules.mayMount) return;
     for (const name of names.filter((one) => one.startsWith("mountpoints-"))) {
       const adapted = adaptCovers(readFileSync(`${images}/${name}`), this.#rules, existsSync);
       if (adapted !== undefined) writeFileSync(`${images}/${name}`, adapted, { mode: 0o600 });

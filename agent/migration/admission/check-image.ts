@@ -8,6 +8,7 @@ import { checkMemory } from "./mappings.ts";
 import { checkMountPoints, checkMounts } from "./mounts.ts";
 import { checkNamespaces } from "./namespaces.ts";
 import { checkFiles, type LookAt } from "./open-files.ts";
+import { checkOwnMounts } from "./own-mounts.ts";
 import { checkTasks } from "./tasks.ts";
 
 export interface Surroundings {
@@ -26,8 +27,8 @@ export function checkImage(
   { lookAt, lookBelow, networkKey }: Surroundings,
 ): void {
   const alive = checkTasks(image, rules);
-  const own = checkNamespaces(image, alive, networkKey, rules.hasUserNamespace);
-  checkMounts(image.mountpoints, own.mnt, rules.mounts);
+  const own = checkNamespaces(image, alive, networkKey, rules);
+  (rules.mayMount ? checkOwnMounts : checkMounts)(image.mountpoints, own.mnt, rules.mounts);
   checkMountPoints(rules, lookBelow);
   checkMemory(image, alive);
   checkFiles(image, own, lookAt);

@@ -4,6 +4,7 @@
  * lacked a path that has to be covered here, or the other way round. Pure.
  */
 
+import { MOUNTS_MAGIC } from "../../criu/dump-files/cgroup-mounts.ts";
 import { imageEntries, imageOf } from "../../criu/dump-files/image-entries.ts";
 import { MountEntry } from "./criu-messages.ts";
 import { edited } from "../../criu/dump-files/edited-message.ts";
@@ -11,7 +12,6 @@ import type { HostRules } from "./host-rules.ts";
 import { refuse } from "./refusal.ts";
 import { readMessage } from "./strict-message.ts";
 
-const MOUNTS_MAGIC = 0x5556_3928;
 /** Numbers of the fields of a MountEntry. */
 const Field = { id: 2, parent: 4, root: 6, path: 7, externalKey: 18 } as const;
 /** The file in the container's /dev that is mounted over a file to cover it. */

@@ -145,6 +145,8 @@ export const MountEntry = message(
     flags: uint32(5),
     root: text(6),
     path: text(7),
+    source: text(8),
+    options: text(9),
     shared: uint32(10),
     master: uint32(11),
     byPlugin: uint32(12),
@@ -154,7 +156,7 @@ export const MountEntry = message(
     isDeleted: uint32(16),
     externalKey: text(18),
   },
-  [8, 9, 17],
+  [17],
 );
 export type MountEntry = ContentOf<typeof MountEntry>;
 

@@ -39,7 +39,9 @@ export interface HostRules {
   readonly noNewPrivileges: boolean;
   /** Whether it is a system container, whose capabilities are harmless only inside its user namespace. */
   readonly hasUserNamespace: boolean;
-  /** Mounts by their path in the container. It has these and no others. */
+  /** Whether it may make mounts and mount namespaces of its own. */
+  readonly mayMount: boolean;
+  /** Mounts by their path in the container. Unless it may mount, it has these and no others. */
   readonly mounts: ReadonlyMap<string, MountRule>;
   /** Paths that must be covered if the kernel has them. */
   readonly covers: readonly string[];
@@ -57,7 +59,13 @@ export interface HostRules {
 export const capabilityName = (number: number): string => `CAP_${CAPABILITIES[number] ?? number}`;
 
 /** CRIU's numbers for types of file systems (images/mnt.proto). */
-const TYPES: Readonly<Record<string, number>> = { proc: 1, sysfs: 2, devpts: 6, mqueue: 14 };
+export const MOUNT_TYPES: Readonly<Record<string, number>> = {
+  proc: 1,
+  sysfs: 2,
+  tmpfs: 5,
+  devpts: 6,
+  mqueue: 14,
+};
 /** CRIU's number for the container's root: an overlay of its OCI image and of the files that it has written. */
 const OVERLAY = 17;
 const READ_ONLY = 1;
@@ -74,18 +82,20 @@ export function hostRules(
   ]);
   for (const { destination, options = [], source, type } of mounts)
     rules.set(destination, {
-      type: TYPES[type],
+      type: MOUNT_TYPES[type],
       ...(type === "bind" ? { source } : {}),
       root: "/",
       flags: options.reduce((sum, option) => sum | (FLAGS[option] ?? 0), 0),
     });
   for (const path of readonlyPaths)
-    rules.set(path, { type: TYPES["proc"], root: path.slice(PROC.length), flags: READ_ONLY });
+    rules.set(path, { type: MOUNT_TYPES["proc"], root: path.slice(PROC.length), flags: READ_ONLY });
   for (const path of maskedPaths) rules.set(path, { type: undefined, root: "/", flags: 0 });
+  const hasUserNamespace = linux.namespaces.some(({ type }) => type === "user");
   return {
     capabilities: new Set(process.capabilities.bounding.map((name) => CAPABILITIES.indexOf(name.slice(4)))),
     noNewPrivileges: process.noNewPrivileges,
-    hasUserNamespace: linux.namespaces.some(({ type }) => type === "user"),
+    hasUserNamespace,
+    mayMount: hasUserNamespace && process.capabilities.bounding.includes("CAP_SYS_ADMIN"),
     mounts: rules,
     covers: [...readonlyPaths, ...maskedPaths],
     ...rest,

@@ -2,6 +2,7 @@
 
 import { IMAGE_VERSION } from "../../criu/dump-files/parent-image.ts";
 import type { Inventory, KernelIds } from "./criu-messages.ts";
+import type { HostRules } from "./host-rules.ts";
 import type { Image } from "./image.ts";
 import { refuse } from "./refusal.ts";
 
@@ -27,7 +28,7 @@ export function checkNamespaces(
   image: Image,
   alive: ReadonlySet<number>,
   networkKey: string,
-  hasUserNamespace: boolean,
+  { hasUserNamespace, mayMount }: HostRules,
 ): KernelIds {
   const first = image.pstree.get("")?.[0];
   if (first?.pid !== INIT || first.parent !== 0 || !alive.has(INIT))
@@ -44,7 +45,8 @@ export function checkNamespaces(
   if (!hasUserNamespace && own.user !== host.user) refuse("it has a user namespace of its own");
   for (const pid of alive) {
     const ids = idsOf(pid);
-    const other = ALL.find((name) => ids[name] !== own[name]);
+    const hasOwnMounts = mayMount && ids.mnt !== host.mnt && image.mountpoints.has(String(ids.mnt));
+    const other = ALL.find((name) => ids[name] !== own[name] && !(name === "mnt" && hasOwnMounts));
     if (other !== undefined) refuse(`process ${pid} is not in the ${other} namespace of the container`);
   }
   const networks = [...image.netns];

@@ -1,9 +1,13 @@
 /** Checks which files the processes of a dump have open. */
 
+import { dirname, join } from "node:path";
+
 import { splitDeviceNumber } from "../../native/files.ts";
 import { SOCK_RAW } from "../../native/kernel-constants.ts";
-import type { KernelIds, OpenFile } from "./criu-messages.ts";
+import type { KernelIds, MountEntry, OpenFile } from "./criu-messages.ts";
 import type { Image } from "./image.ts";
+import { providedAmong } from "./own-mounts.ts";
+import { isPlain, pathBelow } from "./paths.ts";
 import { refuse } from "./refusal.ts";
 
 export interface FileFacts {
@@ -58,8 +62,9 @@ const TERMINALS = new Set([1, 4]);
 
 export function checkFiles(image: Image, own: KernelIds, lookAt: LookAt): void {
   const files = image.files.get("") ?? [];
-  const mounts = new Set(image.mountpoints.get(String(own.mnt))?.map(({ id }) => id));
-  const names = new Map<number | undefined, string>();
+  const mounts = new Map([...image.mountpoints.values()].flat().map((mount) => [mount.id, mount]));
+  const provided = providedAmong(image.mountpoints.get(String(own.mnt)) ?? []);
+  const places = new Map<number | undefined, Place>();
   for (const file of files) {
     checkFile(file, own);
     if (file.regular === undefined) continue;
@@ -68,7 +73,8 @@ export function checkFiles(image: Image, own: KernelIds, lookAt: LookAt): void {
     if ((isExternal ?? 0) !== 0) refuse(`'${name}' is open, but exists only on its source host`);
     if (mount !== undefined && mount !== -1 && !mounts.has(mount))
       refuse(`'${name}' is open on an unknown mount`);
-    names.set(file.id, name);
+    const on = mounts.get(mount);
+    places.set(file.id, { name, origins: () => (on === undefined ? [name] : originsOf(name, on, provided)) });
     if (isDevice(mode)) {
       const device = lookAt(name);
       if (device !== undefined && isForeign(mode, device))
@@ -77,19 +83,10 @@ export function checkFiles(image: Image, own: KernelIds, lookAt: LookAt): void {
   }
   for (const { type } of image["tty-info"].get("") ?? [])
     if (!TERMINALS.has(type ?? 0)) refuse("a terminal of the host is open");
-  checkDeleted(image, names, lookAt);
+  checkDeleted(image, places, lookAt);
 }
 
 const isDevice = (mode: number): boolean => [CHARACTER_DEVICE, BLOCK_DEVICE].includes(mode & FORMAT);
-
-/** Returns whether a path is absolute and without detours, as the kernel names open files. */
-function isPlain(name: string): boolean {
-  const parts = name.split("/");
-  return (
-    name === "/" ||
-    (parts[0] === "" && parts.length > 1 && parts.slice(1).every((part) => !["", ".", ".."].includes(part)))
-  );
-}
 
 function checkFile(file: OpenFile, own: KernelIds): void {
   for (const [kind, name] of Object.entries(FOREIGN))
@@ -107,22 +104,41 @@ function checkFile(file: OpenFile, own: KernelIds): void {
  * Checks deleted files that are still open. CRIU creates such a file under its name and removes it again, in
  * a process with the host's root folder. A symbolic link on the way would lead to files of the host.
  */
-function checkDeleted(image: Image, names: ReadonlyMap<number | undefined, string>, lookAt: LookAt): void {
+function checkDeleted(image: Image, places: ReadonlyMap<number | undefined, Place>, lookAt: LookAt): void {
   for (const { file, kind, source } of image["remap-fpath"].get("") ?? []) {
     if (kind === undefined || kind > Remade.asProcess)
       refuse("a deleted file would be restored in an unknown way");
-    const paths = [names.get(file), ...(kind === Remade.asLink ? [names.get(source)] : [])];
-    for (const path of paths) {
-      if (path === undefined) refuse("a deleted file is listed that is not open");
-      const folders = path.split("/").slice(1, -1);
-      for (let depth = 1; depth <= folders.length; depth += 1) {
-        const folder = `/${folders.slice(0, depth).join("/")}`;
-        if (lookAt(folder)?.isLink === true)
-          refuse(`'${path}' is open and deleted, and '${folder}' is a symbolic link`);
-      }
+    for (const id of kind === Remade.asLink ? [file, source] : [file]) {
+      const { name, origins } = places.get(id) ?? refuse("a deleted file is listed that is not open");
+      for (const path of kind === Remade.asProcess ? [] : origins())
+        for (let folder = dirname(path); folder !== "/"; folder = dirname(folder))
+          if (lookAt(folder)?.isLink === true)
+            refuse(`'${name}' is open and deleted, and '${folder}' is a symbolic link`);
     }
   }
   for (const [{ device = 0, mode = 0 } = {}] of image["ghost-file"].values())
     if (isDevice(mode) && isForeign(mode, splitDeviceNumber(BigInt(device))))
       refuse("a deleted device file is open, which containers may not use");
+}
+
+interface Place {
+  readonly name: string;
+  readonly origins: () => readonly string[];
+}
+
+/** Returns the paths at which `LookAt` sees a file that is open on this mount. */
+function originsOf(name: string, mount: MountEntry, provided: readonly MountEntry[]): string[] {
+  const hidden = (): never => refuse(`'${name}' is open and deleted in a folder that cannot be checked`);
+  const inMount = pathBelow(mount.path, name) ?? hidden();
+  const origins = provided.filter(({ device }) => device === mount.device);
+  if (origins.length === 0 && inMount.lastIndexOf("/") > 0) hidden();
+  return origins.flatMap((origin) => {
+    const inOrigin = pathBelow(origin.root, mount.root);
+    if (inOrigin === undefined) return [];
+    const path = join(origin.path ?? "/", inOrigin, inMount);
+    const isCovered = provided.some(
+      (other) => Boolean(pathBelow(origin.path, other.path)) && pathBelow(other.path, path) !== undefined,
+    );
+    return isCovered ? hidden() : path;
+  });
 }

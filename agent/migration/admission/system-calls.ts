@@ -5,10 +5,11 @@
  * version on may be added here only when no container from an earlier version can exist any more. Pure.
  */
 
+import { MOUNT_CALLS } from "../../model/guest.ts";
 import type { HostRules } from "./host-rules.ts";
 import { type Call, SeccompProgram } from "./seccomp-program.ts";
 
-type Exceptions = Pick<HostRules, "hasUserNamespace" | "ioUring">;
+type Exceptions = Pick<HostRules, "hasUserNamespace" | "ioUring" | "mayMount">;
 
 const X86_64 = 0xc000_003e;
 const I386 = 0x4000_0003;
@@ -85,6 +86,7 @@ const CURES = {
 const GUEST_CALLS = { name_to_handle_at: [303, 341, 303], reboot: [169, 88, 169] } as const;
 
 const CLONE: Numbers = [56, 120, 56];
+const UNSHARE: Numbers = [272, 310, 272];
 /** Flags for new namespaces: CLONE_NEWNS, NEWCGROUP, NEWUTS, NEWIPC, NEWUSER, NEWPID and NEWNET (linux/sched.h). */
 const NEW_NAMESPACES = [0x2_0000, 0x200_0000, 0x400_0000, 0x800_0000, 0x1000_0000, 0x2000_0000, 0x4000_0000];
 
@@ -100,7 +102,10 @@ function callsOf([x64, i386, x32]: Numbers): Call[] {
  * Returns the first call that the filter allows and that a container may not make. Undefined means that the
  * filter is strict enough.
  */
-function missingIn(filter: Uint8Array, { hasUserNamespace, ioUring }: Exceptions): string | undefined {
+function missingIn(
+  filter: Uint8Array,
+  { hasUserNamespace, ioUring, mayMount }: Exceptions,
+): string | undefined {
   const program = new SeccompProgram(filter);
   const forbidden = {
     ...FORBIDDEN_CALLS,
@@ -108,8 +113,12 @@ function missingIn(filter: Uint8Array, { hasUserNamespace, ioUring }: Exceptions
     ...(hasUserNamespace ? {} : GUEST_CALLS),
   };
   for (const [name, numbers] of Object.entries(forbidden))
-    if (!callsOf(numbers).every((call) => program.denies(call))) return name;
-  const clones = callsOf(CLONE).flatMap((call) => NEW_NAMESPACES.map((flags) => ({ ...call, flags })));
+    if (!(mayMount && MOUNT_CALLS.includes(name)) && !callsOf(numbers).every((call) => program.denies(call)))
+      return name;
+  const namespaces = NEW_NAMESPACES.slice(mayMount ? 1 : 0);
+  const clones = [CLONE, UNSHARE]
+    .flatMap(callsOf)
+    .flatMap((call) => namespaces.map((flags) => ({ ...call, flags })));
   return clones.every((call) => program.denies(call)) ? undefined : "clone with new namespaces";
 }
 
@@ -118,7 +127,7 @@ const known = new Map<string, boolean>();
 const MOST_KNOWN = 64;
 
 export function isStrict(program: Uint8Array, options: Exceptions): boolean {
-  const key = `${options.hasUserNamespace}${options.ioUring}${Buffer.from(program).toString("latin1")}`;
+  const key = `${options.hasUserNamespace}${options.ioUring}${options.mayMount}${Buffer.from(program).toString("latin1")}`;
   const before = known.get(key);
   if (before !== undefined) return before;
   const found = missingIn(program, options) === undefined;

@@ -2,8 +2,9 @@
 
 import { statSync } from "node:fs";
 
-import { Feature } from "../../../proto/contract/sandbox.ts";
+import { CAPABILITIES, Feature } from "../../../proto/contract/sandbox.ts";
 import type { Blocker } from "../../../proto/gen/godwit/v1/spec.ts";
+import { MOST_MOUNTS } from "../../model/guest.ts";
 import { longTurns } from "../../native/fair-turns.ts";
 import { CGROUP_MOUNT, MASKED_PATHS, READONLY_PATHS } from "../../runtime/container/bundle.ts";
 import { LXCFS_FILES } from "../../runtime/container/lxcfs.ts";
@@ -11,10 +12,10 @@ import { GHOST_LIMIT_BYTES } from "../../criu/criu.ts";
 import { readMappings } from "../../memory/mappings.ts";
 import { MOST_RESERVED_BYTES } from "../../memory/pagemap-read.ts";
 import { BLOCK_BYTES, socketProtocol } from "../../native/files.ts";
-import { parseMountinfo } from "../../native/mountinfo.ts";
+import { type Mount, parseMountinfo } from "../../native/mountinfo.ts";
 import { canScanPagemap } from "../../native/pagemap-scan.ts";
 import { processStat } from "../../native/process.ts";
-import { namesIn, readLink, readText } from "../../native/proc.ts";
+import { linesOf, namesIn, readLink, readText } from "../../native/proc.ts";
 import { readSockets } from "./backlog.ts";
 import { parseWatches, type Watch, type WatchedPaths } from "../../criu/watches.ts";
 import {
@@ -23,6 +24,7 @@ import {
   deviceBlocker,
   mappingBlocker,
   mountBlocker,
+  ownMountBlocker,
   protocolBlocker,
   tlsBlocker,
   reservationBlocker,
@@ -131,6 +133,9 @@ class Look {
   readonly #inside: ReadonlySet<number>;
   /** Pipes from which a process can read. */
   readonly #pipes = new Set<string>();
+  readonly #isGuest: boolean;
+  /** A process of each mount namespace; undefined if the container may not mount. */
+  readonly #mountNamespaces: Map<string, number> | undefined;
   #descriptors = 0;
   #maps = 0;
 
@@ -138,6 +143,8 @@ class Look {
     this.#initPid = initPid;
     this.#inside = new Set(pids);
     this.#namespaces = NAMESPACES.map((name) => readLink(`/proc/${initPid}/ns/${name}`));
+    this.#isGuest = !this.#namespaces.includes(readLink("/proc/self/ns/user"));
+    this.#mountNamespaces = this.#isGuest && hasSysAdmin(initPid) ? new Map() : undefined;
     const places = ["/", "/dev", "/dev/pts"];
     this.#devices = new Set(places.map((place) => deviceOf(`/proc/${initPid}/root${place}`)));
   }
@@ -152,11 +159,12 @@ class Look {
   }
 
   mounts(): void {
-    // A system container sees the same kind of cgroups on every host.
-    const isGuest = !this.#namespaces.includes(readLink("/proc/self/ns/user"));
+    if (this.#mountNamespaces !== undefined)
+      return this.add(ownMountsBlocker([this.#initPid, ...this.#mountNamespaces.values()]));
     for (const mount of parseMountinfo(readText(`/proc/${this.#initPid}/mountinfo`))) {
       this.add(mountBlocker(mount, MASKED));
-      if (mount.mountPoint === CGROUP_MOUNT && !isGuest)
+      // A system container sees the same kind of cgroups on every host.
+      if (mount.mountPoint === CGROUP_MOUNT && !this.#isGuest)
         this.needs.add(mount.fileSystem === "cgroup2" ? Feature.cgroupV2 : Feature.cgroupV1);
     }
   }
@@ -176,6 +184,10 @@ class Look {
     NAMESPACES.forEach((namespace, index) => {
       const its = readLink(`/proc/${pid}/ns/${namespace}`);
       if (its === "" || its === this.#namespaces[index]) return;
+      if (namespace === "mnt" && this.#mountNamespaces !== undefined) {
+        this.#mountNamespaces.set(its, pid);
+        return;
+      }
       const what = `${who} has a ${namespace} namespace of its own within the container`;
       this.add(blocker("namespace", what, "CRIU cannot restore nested namespaces"));
     });
@@ -264,6 +276,26 @@ class Look {
       this.add(blocker("deleted-file", what, "have it close that, or restart it"));
     }
   }
+}
+
+function hasSysAdmin(pid: number): boolean {
+  const bounding = /^CapBnd:\t(\w+)$/m.exec(readText(`/proc/${pid}/status`))?.[1] ?? "0";
+  return (BigInt(`0x${bounding}`) >> BigInt(CAPABILITIES.indexOf("SYS_ADMIN"))) % 2n === 1n;
+}
+
+/** @param pids a process of each mount namespace, the container's first one first */
+function ownMountsBlocker(pids: readonly number[]): Blocker | undefined {
+  const mounts: Mount[] = [];
+  const provided = new Map<string, Mount>();
+  for (const pid of pids)
+    for (const lines of linesOf(`/proc/${pid}/mountinfo`))
+      for (const mount of parseMountinfo(lines.join("\n"))) {
+        if (mounts.push(mount) > MOST_MOUNTS)
+          return blocker("mount", `the container has more than ${MOST_MOUNTS} mounts`, "unmount some");
+        if (pid === pids[0] && (mount.mountPoint === "/" || MASKED.has(mount.mountPoint)))
+          provided.set(mount.device, mount);
+      }
+  return mounts.flatMap((mount) => ownMountBlocker(mount, provided) ?? [])[0];
 }
 
 /**

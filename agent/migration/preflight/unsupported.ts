@@ -5,6 +5,7 @@
 
 import { shorten } from "../../../proto/contract/shorten.ts";
 import type { Blocker } from "../../../proto/gen/godwit/v1/spec.ts";
+import { cgroupMountedAt } from "../../criu/dump-files/cgroup-mounts.ts";
 import type { Mount } from "../../native/mountinfo.ts";
 
 /**
@@ -156,6 +157,21 @@ export function mountBlocker(mount: Mount, masked: ReadonlySet<string>): Blocker
     `${mount.mountPoint} is mounted from the host (${mount.fileSystem})`,
     "other hosts do not have its files; unmount it first",
   );
+}
+
+/**
+ * Checks a mount of a container that may mount.
+ *
+ * @param provided mounts that every host provides, by their devices
+ */
+export function ownMountBlocker(mount: Mount, provided: ReadonlyMap<string, Mount>): Blocker | undefined {
+  const { device, fileSystem, mountPoint, root } = mount;
+  if (root.endsWith("//deleted"))
+    return blocker("mount", `a deleted file is mounted at ${mountPoint}`, "unmount it, or restart its unit");
+  if (fileSystem === "cgroup2" && root !== `${provided.get(device)?.root}${cgroupMountedAt(mountPoint)}`)
+    return blocker("mount", `another cgroup is mounted at ${mountPoint}`, "unmount it first");
+  if (provided.has(device) || fileSystem === "proc" || OWN_FILE_SYSTEMS.has(fileSystem)) return undefined;
+  return blocker("mount", `the container has mounted ${fileSystem} at ${mountPoint}`, "unmount it first");
 }
 
 /** @param path last column of a line in /proc/PID/maps */

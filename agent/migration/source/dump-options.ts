@@ -2,9 +2,15 @@
 
 import { statSync } from "node:fs";
 
+import { GodwitError } from "../../../proto/contract/error.ts";
 import type { ContainerSpec } from "../../../proto/gen/godwit/v1/spec.ts";
 import type { DumpInputs } from "../../criu/criu.ts";
+import { splitDeviceNumber } from "../../native/files.ts";
+import { parseMountinfo } from "../../native/mountinfo.ts";
+import { readText } from "../../native/proc.ts";
 import { MASKED_PATHS } from "../../runtime/container/bundle.ts";
+import { mayMount } from "../../runtime/container/confinement.ts";
+import { memoryMountsOf } from "../../runtime/container/memory-mounts.ts";
 import { providedMountsOf } from "../../runtime/container/provided-mounts.ts";
 import type { ContainerRuntime } from "../../runtime/container/runtime.ts";
 
@@ -26,8 +32,26 @@ export const dumpOptionsOf = (
 
 /** Lists the mounts that the target makes itself: its own folders, and covers for the masked files of this kernel. */
 export function providedIn(runtime: ContainerRuntime, spec: ContainerSpec, initPid: number): string[] {
+  if (mayMount(spec)) checkUnreplaced(memoryMountsOf(spec, runtime.paths), initPid);
   const masked = MASKED_PATHS.filter(
     (path) => statSync(`/proc/${initPid}/root${path}`, { throwIfNoEntry: false }) !== undefined,
   );
   return [...providedMountsOf(spec, runtime).map(({ destination }) => destination), ...masked];
+}
+
+/** CRIU recognizes the host's mounts by their paths alone. It would drop the files of another mount at such a path. */
+function checkUnreplaced(
+  provided: readonly { destination: string; folder: string }[],
+  initPid: number,
+): void {
+  const mounts = parseMountinfo(readText(`/proc/${initPid}/mountinfo`));
+  for (const { destination, folder } of provided) {
+    const { major, minor } = splitDeviceNumber(statSync(folder, { bigint: true }).dev);
+    for (const { device, mountPoint, root } of mounts)
+      if (mountPoint === destination && (device !== `${major}:${minor}` || root !== "/"))
+        throw new GodwitError(
+          "refused",
+          `the container has mounted something else at ${destination}; unmount it first`,
+        );
+  }
 }

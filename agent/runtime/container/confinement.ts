@@ -2,7 +2,7 @@
 
 import { ALL_CAPABILITIES, OPTIONAL_DEVICES } from "../../../proto/contract/sandbox.ts";
 import type { ContainerSpec } from "../../../proto/gen/godwit/v1/spec.ts";
-import { isGuest } from "../../model/guest.ts";
+import { isGuest, MOUNT_CALLS } from "../../model/guest.ts";
 
 /** The capabilities that container engines customarily grant, without CAP_SYS_RESOURCE and raw sockets. */
 const DEFAULT_CAPABILITIES = [
@@ -23,7 +23,7 @@ const DEFAULT_CAPABILITIES = [
 
 /**
  * A system container also has these, which count only inside its user namespace. It lacks CAP_SYS_ADMIN, because
- * its init would then give services namespaces of their own, which cannot be moved. It lacks CAP_NET_ADMIN and
+ * its init would then give services namespaces of their own, which slow down moves. It lacks CAP_NET_ADMIN and
  * CAP_NET_RAW, with which it could take its neighbours' addresses.
  */
 const GUEST_CAPABILITIES = [
@@ -78,12 +78,7 @@ const PIDFDS = ["pidfd_open"];
  * handles to learn the ids of cgroups and mounts. Nobody may open a file by its handle.
  */
 const GUEST_CALLS = ["reboot", "name_to_handle_at"];
-/** A system container with CAP_SYS_ADMIN may also make these, which act only on its own namespaces. */
-const MOUNT_CALLS = [
-  "fsconfig", "fsmount", "fsopen", "fspick", "mount", "mount_setattr", "move_mount", "open_tree", "pivot_root",
-  "setns", "umount", "umount2", "unshare",
-]; // prettier-ignore
-const mayMount = (spec: ContainerSpec): boolean =>
+export const mayMount = (spec: ContainerSpec): boolean =>
   isGuest(spec) && capabilitiesOf(spec).includes("CAP_SYS_ADMIN");
 /** In a further user namespace, it would have the capabilities that it was denied. */
 const CLONE_NEWUSER = 0x10000000;
@@ -93,6 +88,12 @@ const ENOSYS = 38;
 const CLONE_NAMESPACE_FLAGS = [
   0x00020000, 0x02000000, 0x04000000, 0x08000000, 0x10000000, 0x20000000, 0x40000000,
 ];
+
+function deniedNamespaces(spec: ContainerSpec): readonly number[] {
+  if (!mayMount(spec)) return CLONE_NAMESPACE_FLAGS;
+  // CRIU restores nested mount namespaces, but no others. systemd runs its units without those that it is denied.
+  return spec.noCures ? [CLONE_NEWUSER] : CLONE_NAMESPACE_FLAGS.slice(1);
+}
 
 /**
  * Returns the seccomp profile of a container. With `noCures`, its programs may use io_uring, and the container
@@ -115,7 +116,7 @@ export const seccompProfile = (spec: ContainerSpec): object => ({
       action: "SCMP_ACT_ERRNO",
       errnoRet: ENOSYS,
     },
-    ...(mayMount(spec) ? [CLONE_NEWUSER] : CLONE_NAMESPACE_FLAGS).map((flag) => ({
+    ...deniedNamespaces(spec).map((flag) => ({
       names: mayMount(spec) ? ["clone", "unshare"] : ["clone"],
       action: "SCMP_ACT_ERRNO",
       errnoRet: EPERM,

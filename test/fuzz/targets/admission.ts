@@ -21,6 +21,7 @@ const RULES = {
   covers: [],
   noNewPrivileges: true,
   hasUserNamespace: false,
+  mayMount: false,
   ioUring: false,
   label: undefined,
   limits: { nice: 0, realtime: 0 },

@@ -1,0 +1,17 @@
+/** Compares the paths in a dump. Pure. */
+
+/** Returns whether a path is absolute and without detours, as the kernel names open files. */
+export function isPlain(name: string): boolean {
+  const parts = name.split("/");
+  return (
+    name === "/" ||
+    (parts[0] === "" && parts.length > 1 && parts.slice(1).every((part) => !["", ".", ".."].includes(part)))
+  );
+}
+
+/** Returns the rest of `path` after `folder`: "" or "/a/b". Undefined means that it lies elsewhere. */
+export function pathBelow(folder = "/", path = "/"): string | undefined {
+  if (path === folder) return "";
+  if (folder === "/") return path;
+  return path.startsWith(`${folder}/`) ? path.slice(folder.length) : undefined;
+}
