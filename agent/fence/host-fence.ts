@@ -79,7 +79,7 @@ export class HostFence implements Disposable {
     this.#look = setInterval(() => this.#lookAtClock(), LOOK_MS);
   }
 
-  /** Resolves when the fence has told its state, or when it is known that there is none for now. */
+  /** Resolves when the fence has reported its state, or when it is known that there is none for now. */
   static async open(options: HostFenceOptions): Promise<HostFence> {
     const fence = new HostFence(options);
     if (options.program !== undefined) {

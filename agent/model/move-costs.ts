@@ -10,7 +10,7 @@ import {
   withNewMeasures,
 } from "./learned-cost.ts";
 
-/** Those sizes of a container on which the length of its blackout depends. */
+/** The length of a blackout depends on these sizes of the container. */
 export interface MoveSize {
   readonly memoryBytes: number;
   readonly processes: number;

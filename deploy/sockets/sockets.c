@@ -257,7 +257,7 @@ static ino_t namespace_of(int pid, const char *name) {
 static int open_pid(int pid) { return (int)syscall(SYS_pidfd_open, pid, 0); }
 static int take(int process, int descriptor) { return (int)syscall(SYS_pidfd_getfd, process, descriptor, 0); }
 
-/* What is known of a socket, by its inode number. Several processes may have it open. */
+/* Sockets are remembered by inode number. Several processes may have the same one open. */
 struct known {
   ino_t inode;
   int look; /* the last look that found it */

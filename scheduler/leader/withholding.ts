@@ -22,7 +22,7 @@ interface Confirmation {
 export interface Withheld {
   /** Voters other than the host. */
   readonly others: readonly string[];
-  /** Those of `others` that have confirmed. */
+  /** The members of `others` that have confirmed. */
   readonly confirmed: readonly string[];
   /** Number of voters that have to confirm. */
   readonly needed: number;

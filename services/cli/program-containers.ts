@@ -121,7 +121,7 @@ export function addContainerVerbs(program: Command): void {
     .command("cp")
     .description("copy a file or a folder into a running container or out of it; needs sh and tar there")
     .argument("<source>", "a local path, or CONTAINER:PATH")
-    .argument("<destination>", "the other kind; an existing folder receives the copy")
+    .argument("<destination>", "a path on the other side; an existing folder receives the copy")
     .addOption(apiOption())
     .action(async (source: string, destination: string, _: unknown, self: Command) => {
       const { copy } = await import("./verb/cp.ts");

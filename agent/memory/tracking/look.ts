@@ -7,7 +7,7 @@ import type { AddressRange, PagemapScanner } from "../../native/pagemap-scan.ts"
 export interface FoundPages {
   /** Pages with content of their own, sorted by address, with adjacent runs joined. */
   readonly there: readonly Pages[];
-  /** Those of them that are not write-protected, and so were written. */
+  /** The pages among them that have lost their write protection, and so were written. */
   readonly written: readonly Pages[];
 }
 

@@ -37,7 +37,7 @@ const COMPARED_PAGES = 512;
 export interface LastMapping extends AddressRange {
   /** Pages with content of their own. */
   readonly there: readonly Pages[];
-  /** Those of them that were written since the last round; undefined means that this is not known. */
+  /** The pages among them that were written since the last round; undefined means that this is not known. */
   readonly written: readonly MemoryRun[] | undefined;
 }
 

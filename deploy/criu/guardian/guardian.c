@@ -48,7 +48,7 @@
 #define CALL_CODE 0xcccccccccccc050fUL
 #define SHORT_CALL_CODE 0xcccccccccccc80cdUL
 
-/* What only the guardian needs to know of a thread. */
+/* The guardian keeps this for each thread, and does not share it with CRIU. */
 struct tracee {
 	/* The thread was told to continue, and has not stopped since. */
 	uint8_t runs;

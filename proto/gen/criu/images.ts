@@ -17,7 +17,7 @@ export interface PagemapHead {
 
 export interface PagemapEntry {
   vaddr: number;
-  /** Of CRIU before 4.2, and still required by those after it. */
+  /** CRIU used this before 4.2, and later versions still require it. */
   compatNrPages: number;
   flags?: number | undefined;
   nrPages?: number | undefined;

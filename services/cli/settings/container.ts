@@ -148,7 +148,7 @@ export const CONTAINER: Table<Settings> = {
   noCures: {
     flag: bareFlag(
       "--no-cures",
-      "do not set the variables that turn off features which block moves: GODEBUG=multipathtcp=0 (Go) and UV_USE_IO_URING=0 (Node)",
+      "do not adapt its programs to moves: allow io_uring and multipath TCP, and leave inode numbers in their memory alone",
       true,
     ),
     key: key(

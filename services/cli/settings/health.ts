@@ -35,7 +35,7 @@ const probeKeys: Key<Probe> = {
     const command = map.textOrTexts("command", "a command for a shell, or a list of words");
     const tcpPort = map.count("tcp", "a port", 1, MAX_PORT);
     const http = map.within("http", "a port and a path", (inner) => {
-      inner.require("port", "the port that is asked");
+      inner.require("port", "the port to check");
       return {
         port: inner.count("port", "a port", 1, MAX_PORT) ?? 0,
         path: inner.text("path", "a path such as /health") ?? "/",

@@ -502,7 +502,7 @@ export interface NodeSummary {
   lastStandstill: string;
   /** empty: none */
   zone: string;
-  /** Those of `labels` that the host set itself, not an operator. */
+  /** The entries of `labels` that the host set itself, not an operator. */
   ownLabels: { [key: string]: string };
   runcVersion: string;
   /** of its agent */
