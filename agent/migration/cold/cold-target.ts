@@ -7,6 +7,7 @@ import { MigrationPhase, type MigrationOrder } from "../../../proto/gen/godwit/v
 import { CheckpointDescription, RecordKind } from "../../../proto/gen/godwit/v1/stream.ts";
 import { applyDeletions, applyLayer } from "../../runtime/layer/apply.ts";
 import { decodePaths } from "../../runtime/layer/paths.ts";
+import { UnsyncedFiles } from "../../runtime/layer/unsynced.ts";
 import type { InitProcess } from "../../model/record.ts";
 import { LogImport } from "../../shim/log-store.ts";
 import { openReceiver } from "../../stream/receiver.ts";
@@ -63,6 +64,7 @@ async function takeInFiles(
 ): Promise<void> {
   let description: CheckpointDescription | undefined;
   using log = new LogImport(runtime.paths.log, record.spec.limits?.logBytes || undefined);
+  using unsynced = new UnsyncedFiles(runtime.paths.upper);
   const iterator = records[Symbol.asyncIterator]();
   try {
     for (let first = true; ; first = false) {
@@ -74,7 +76,11 @@ async function takeInFiles(
         throw new GodwitError("corrupt", `unexpected file tree '${header.name}' in a cold move`);
       switch (header.kind) {
         case RecordKind.LAYER:
-          await applyLayer(runtime.paths.upper, layerBytes(body, header.length, iterator), { signal });
+          await applyLayer(runtime.paths.upper, layerBytes(body, header.length, iterator), {
+            signal,
+            unsynced,
+          });
+          await unsynced.sync();
           break;
         case RecordKind.LAYER_DELETIONS:
           await applyDeletions(runtime.paths.upper, decodePaths(await collect(body)));

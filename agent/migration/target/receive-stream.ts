@@ -10,6 +10,7 @@ import type { ContainerRuntime } from "../../runtime/container/runtime.ts";
 import type { CachedMemory } from "../page-cache/cached-memory.ts";
 import { applyDeletions, applyLayer } from "../../runtime/layer/apply.ts";
 import { decodePaths } from "../../runtime/layer/paths.ts";
+import { UnsyncedFiles } from "../../runtime/layer/unsynced.ts";
 import type { ContainerRecord } from "../../model/record.ts";
 import { isFilledLater } from "../../model/move-costs.ts";
 import { PAGE_BYTES } from "../../model/page-size.ts";
@@ -37,16 +38,22 @@ export interface ReceiveEvents {
   readonly filesComplete?: () => void;
 }
 
-/**
- * Writes the received records to the writable layer, the log and the dump folder. Returns the description of
- * the dump, whether its memory is left to the pager, and its number of processes.
- */
+export interface Received {
+  readonly description: CheckpointDescription;
+  /** Whether the memory is left to the pager. */
+  readonly lazy: boolean;
+  readonly processes: number;
+  /** Resolves when the container's files are on the disk. */
+  readonly synced: Promise<void>;
+}
+
+/** Writes the received records to the writable layer, the log and the dump folder. */
 export async function receiveStream(
   { record, runtime, lazyPages, cached, isPostcopy }: ReceiveOptions,
   records: AsyncIterable<StreamRecord>,
   signal: AbortSignal,
   events: ReceiveEvents = {},
-): Promise<{ description: CheckpointDescription; lazy: boolean; processes: number }> {
+): Promise<Received> {
   let lazy = false;
   let processes = 1;
   let description: CheckpointDescription | undefined;
@@ -54,6 +61,7 @@ export async function receiveStream(
   let files = 0;
   let isStill = false;
   using log = new LogImport(runtime.paths.log, record.spec.limits?.logBytes || undefined);
+  using unsynced = new UnsyncedFiles(runtime.paths.upper);
   using pages = new PageStore(runtime.paths.images, cached);
   const folders = new Map(treesOf(record.spec, runtime.paths).map(({ name, folder }) => [name, folder]));
   const folderOf = (name: string): string => {
@@ -74,7 +82,12 @@ export async function receiveStream(
       const { header, body } = next.value;
       switch (header.kind) {
         case RecordKind.LAYER:
-          await applyLayer(folderOf(header.name), layerBytes(body, header.length, iterator), { signal });
+          await applyLayer(folderOf(header.name), layerBytes(body, header.length, iterator), {
+            signal,
+            unsynced: header.name === "" ? unsynced : undefined,
+          });
+          // The source waits for this before it freezes the container.
+          if (!isStill) await unsynced.sync();
           break;
         case RecordKind.LAYER_DELETIONS: {
           await applyDeletions(folderOf(header.name), decodePaths(await collect(body)));
@@ -156,7 +169,10 @@ export async function receiveStream(
   if (description === undefined) throw new GodwitError("corrupt", "the dump arrived without its description");
   if (description.containerId !== runtime.id)
     throw new GodwitError("corrupt", "the dump belongs to another container");
-  return { description, lazy, processes };
+  // The last changes go to the disk while CRIU restores the container.
+  const synced = unsynced.sync();
+  synced.catch(() => undefined); // awaited by the restore, unless something else fails first
+  return { description, lazy, processes, synced };
 }
 
 /** Joins consecutive LAYER records, up to the empty one, to one tar stream. */

@@ -42,7 +42,7 @@ import { raiseOomScores } from "./oom-scores.ts";
 import type { PageFetcher } from "../postcopy/page-fetcher.ts";
 import type { MigrationProgress } from "../progress.ts";
 import { STREAM_IDLE_MS, streamEnds } from "../stream-ends.ts";
-import { receiveStream } from "./receive-stream.ts";
+import { type Received, receiveStream } from "./receive-stream.ts";
 
 export interface TargetInputs {
   readonly host: AgentContext;
@@ -127,7 +127,7 @@ export async function restoreReceived(
   inputs: TargetInputs,
   place: RestorePlace,
   lazyPages: LazyPages,
-  { description, lazy, processes }: Awaited<ReturnType<typeof receiveStream>>,
+  { description, lazy, processes, synced }: Received,
   options: Pick<RestoreOptions, "closesConnections" | "hold" | "isMounted"> & {
     /** Where the rest of the memory is, if most of it is still on the source. */
     readonly following?: FollowingMemory;
@@ -165,6 +165,7 @@ export async function restoreReceived(
     receivedAt,
     lazy,
     filling,
+    synced,
     ...rest,
     // Learn only from moves: restoring a checkpoint says nothing about their duration.
     ...(rest.closesConnections === true
@@ -205,6 +206,8 @@ interface RestoreOptions {
   readonly hold?: PacketHold;
   /** Resolves when the pager is ready. */
   readonly filling?: Promise<void>;
+  /** Resolves when the container's files are on the disk. The switch waits for that. */
+  readonly synced?: Promise<void>;
   /** Called with the milliseconds from `receivedAt` until the container ran. */
   readonly took?: (ms: number) => void;
 }
@@ -272,7 +275,7 @@ export class RestorePlace implements AsyncDisposable {
   async restore(
     inputs: TargetInputs,
     description: CheckpointDescription,
-    { closesConnections = false, receivedAt, lazy, hold, isMounted, filling, took }: RestoreOptions,
+    { closesConnections = false, receivedAt, lazy, hold, isMounted, filling, synced, took }: RestoreOptions,
   ): Promise<InitProcess> {
     const { host, runtime, record, migrationId, progress } = inputs;
     if (isMounted !== true) await runtime.mountRootfs(record, inputs.signal);
@@ -334,6 +337,7 @@ export class RestorePlace implements AsyncDisposable {
             "could not restore some settings of the processes",
           );
         await restoreSockets(inputs, init);
+        await synced;
         const restoreMs = performance.now() - receivedAt;
         progress.figures({ restoreMs });
         progress.enter(MigrationPhase.RESTORED);

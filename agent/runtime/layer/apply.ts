@@ -6,6 +6,7 @@ import { GodwitError } from "../../../proto/contract/error.ts";
 import { entryOf } from "./entries.ts";
 import { readTar } from "./tar-reader.ts";
 import { TreeWriter } from "./tree-writer.ts";
+import type { UnsyncedFiles } from "./unsynced.ts";
 
 /**
  * Largest number of entries in a stream. It is more than any container has, and limits what a hostile stream
@@ -29,7 +30,7 @@ const TURN_MS = 10;
 export async function applyLayer(
   upperDir: string,
   tar: AsyncIterable<Uint8Array>,
-  options: { readonly signal: AbortSignal },
+  options: { readonly signal: AbortSignal; readonly unsynced?: UnsyncedFiles | undefined },
 ): Promise<{ entries: number; bytes: number }> {
   const writer = new TreeWriter(Buffer.from(upperDir));
   let turnMs = performance.now();
@@ -37,7 +38,9 @@ export async function applyLayer(
     for await (const { header, body } of readTar(tar, options.signal)) {
       options.signal.throwIfAborted();
       if (writer.entries >= MAX_ENTRIES) throw new GodwitError("refused", "the layer has too many entries");
-      await writer.place(header.name, entryOf(header), body);
+      const entry = entryOf(header);
+      await writer.place(header.name, entry, body);
+      if (["file", "patch", "directory"].includes(entry.kind)) options.unsynced?.add(header.name);
       if (performance.now() - turnMs > TURN_MS) {
         await setImmediate();
         turnMs = performance.now();

@@ -1,0 +1,51 @@
+/**
+ * Brings received files to the disk. The source of a move deletes its copy soon after the switch, so a power cut on
+ * the target would otherwise lose even files that the container had synced long ago.
+ */
+
+import { closeSync, constants, fsync, openSync } from "node:fs";
+import { promisify } from "node:util";
+
+import { syncFileSystem } from "../../native/files.ts";
+import { atPath, joinPath, splitPath } from "./paths.ts";
+
+/** For more files than this, the whole file system is synced, which also waits for what neighbours have written. */
+const MOST_FILES = 512;
+/** The other threads of libuv's pool must stay free for CRIU's answers. */
+const THREADS = 2;
+
+export class UnsyncedFiles implements Disposable {
+  readonly #root: Buffer;
+  readonly #descriptors: number[] = [];
+
+  constructor(layer: string) {
+    this.#root = Buffer.from(layer);
+  }
+
+  /** Notes a file or folder that has just been written. Other entries reach the disk with their folders. */
+  add(path: string): void {
+    if (this.#descriptors.length > MOST_FILES) return;
+    const place = atPath(this.#root, joinPath(splitPath(path)));
+    this.#descriptors.push(openSync(place, constants.O_RDONLY | constants.O_NOFOLLOW));
+  }
+
+  /** Resolves when everything that was noted so far is on the disk. */
+  async sync(): Promise<void> {
+    const descriptors = this.#descriptors.splice(0);
+    const waiting = descriptors.values();
+    const work = async (): Promise<void> => {
+      for (const descriptor of waiting) await promisify(fsync)(descriptor);
+    };
+    const results = await Promise.allSettled(
+      descriptors.length > MOST_FILES
+        ? descriptors.slice(0, 1).map(syncFileSystem)
+        : Array.from({ length: THREADS }, work),
+    );
+    for (const descriptor of descriptors) closeSync(descriptor);
+    for (const result of results) if (result.status === "rejected") throw result.reason;
+  }
+
+  [Symbol.dispose](): void {
+    for (const descriptor of this.#descriptors.splice(0)) closeSync(descriptor);
+  }
+}
