@@ -17,6 +17,7 @@ export const SINCE = {
   sandboxes: 6,
   updates: 6,
   imageHints: 6,
+  nameServers: 7,
 } as const;
 
 const UPGRADE = 'upgrade it first ("godwit status" lists them)';
@@ -44,6 +45,7 @@ export const checkKnownToAll = (
 ): void => {
   if (hostname !== "") checkUpgraded(logVersion, SINCE.hostNames);
   if (sandbox !== undefined) checkUpgraded(logVersion, SINCE.sandboxes);
+  if (sandbox?.nameServers[0] !== undefined) checkUpgraded(logVersion, SINCE.nameServers);
   const unknown = logVersion < SINCE.zones ? constraints.find(needsOperatorLabel) : undefined;
   if (unknown !== undefined)
     throw new GodwitError(

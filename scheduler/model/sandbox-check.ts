@@ -58,12 +58,23 @@ const checkDevices = ({ capAdd, devices, system }: Sandbox): void => {
     throw invalid("/dev/fuse is of use only to a container that may mount: add --system --cap-add SYS_ADMIN");
 };
 
+const IPV4 = /^((25[0-5]|(2[0-4]|1\d|[1-9]?)\d)(\.(?!$)|$)){4}$/;
+/** The C library ignores further ones. */
+const MOST_NAME_SERVERS = 3;
+
+const checkNameServers = ({ nameServers }: Sandbox): void => {
+  if (nameServers.length > MOST_NAME_SERVERS) throw invalid(`use at most ${MOST_NAME_SERVERS} name servers`);
+  const wrong = nameServers.find((address) => !IPV4.test(address));
+  if (wrong !== undefined) throw invalid(`the name server ${quoted(wrong)} is not an IPv4 address`);
+};
+
 /** @throws GodwitError `invalid` with what is wrong */
 export const checkSandbox = ({ migration, noCures, sandbox, user }: ContainerSpec): void => {
   if (sandbox === undefined) return;
   const { init, sysctls, system, tmpfs, ulimits } = sandbox;
   checkCapabilities(sandbox);
   checkDevices(sandbox);
+  checkNameServers(sandbox);
   checkList(
     ulimits.map(({ name }) => name),
     "ulimits",

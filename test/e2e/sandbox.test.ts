@@ -266,3 +266,16 @@ describe("a system container that has moved there and back", () => {
     await answers();
   });
 });
+
+test("a system container has its own uptime and name server, also after a move", async () => {
+  const beganMs = performance.now();
+  await cluster.must(..."run --node n1 --system --dns 10.80.0.9 young redis -- sleep 9999".split(" "));
+  const uptime = async (): Promise<number> => parseFloat(await cluster.sh("young", "cat /proc/uptime"));
+  const before = await uptime();
+  await cluster.must("move", "young", "n2");
+  const after = await uptime();
+  expect(after).toBeGreaterThan(before);
+  expect(after).toBeLessThan((performance.now() - beganMs) / 1000 + 2);
+  expect(await cluster.sh("young", "cat /etc/resolv.conf")).toBe("nameserver 10.80.0.9\n");
+  await cluster.must("rm", "-f", "young");
+});

@@ -1,7 +1,7 @@
 /**
  * Gives a container the files in /etc that programs expect of every machine, and that images made with 'docker
- * build' lack: /etc/hosts, /etc/hostname and /etc/machine-id. They are ordinary files of the writable layer, so
- * they move with the container.
+ * build' lack: /etc/hosts, /etc/hostname, /etc/machine-id and /etc/resolv.conf. They are ordinary files of the
+ * writable layer, so they move with the container.
  */
 
 import { createHash } from "node:crypto";
@@ -21,7 +21,9 @@ export function etcFiles({ address, containerId, spec }: Identity): ReadonlyMap<
   const [ip = ""] = address.split("/");
   const hostName = hostNameOf(spec);
   const names = hostName === spec.name ? hostName : `${hostName} ${spec.name}`;
+  const resolver = (spec.sandbox?.nameServers ?? []).map((server) => `nameserver ${server}\n`).join("");
   return new Map([
+    ...(resolver === "" ? [] : [["resolv.conf", resolver] as const]),
     ["hosts", `127.0.0.1\tlocalhost\n::1\tlocalhost ip6-localhost ip6-loopback\n${ip}\t${names}\n`],
     ["hostname", `${hostName}\n`],
     [

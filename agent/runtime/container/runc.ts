@@ -5,7 +5,15 @@ import { readFile, rename, rm, rmdir, writeFile } from "node:fs/promises";
 
 import { GodwitError } from "../../../proto/contract/error.ts";
 import { type CommandResult, mustRun, runCommand } from "../../native/command.ts";
+import { processStat } from "../../native/process.ts";
 import { openPipe } from "../../native/sockets.ts";
+
+interface StateFile {
+  init_process_pid: number;
+  init_process_start: number;
+  namespace_paths: Record<string, string>;
+  config: { rootfs: string };
+}
 
 export type RuncStatus = "creating" | "created" | "running" | "paused" | "stopped";
 
@@ -42,13 +50,17 @@ export class Runc {
   /**
    * Creates the container with `descriptors` as its standard output and standard error. Its init waits for
    * `start`. Returns the init's pid. The host's shim, a subreaper, becomes the init's parent when runc exits.
+   *
+   * @param launcher command that starts runc in a new time namespace, which runc 1.1 cannot make itself
    */
   async create(
     id: string,
     bundle: string,
     descriptors: readonly [number, number],
     signal: AbortSignal,
+    launcher: readonly string[] = [],
   ): Promise<number> {
+    const [program, ...leading] = [...launcher, this.path];
     const pidFile = `${bundle}/init.pid`;
     // Standard input is a pipe without a writer, so reading it returns the end of file. The host's /dev/null would
     // do the same, but it is not among the container's mounts, and a checkpoint could not find it again.
@@ -57,15 +69,19 @@ export class Runc {
     let result: CommandResult;
     try {
       result = await runCommand(
-        this.path,
-        [...this.globalArguments, "create", "--bundle", bundle, "--pid-file", pidFile, id],
+        program,
+        [...leading, ...this.globalArguments, "create", "--bundle", bundle, "--pid-file", pidFile, id],
         { inputDescriptor, outputDescriptors: descriptors, signal },
       );
     } finally {
       closeSync(inputDescriptor);
     }
     if (result.code !== 0) throw new GodwitError("internal", `runc create: ${await this.#lastError()}`);
-    return Number(await readFile(pidFile, "utf8"));
+    const pid = Number(await readFile(pidFile, "utf8"));
+    // runc recognizes the init by its start time, which it has read on the other clock.
+    if (launcher.length > 0)
+      await this.#editState(id, (state) => (state.init_process_start = processStat(pid)?.startTicks ?? 0));
+    return pid;
   }
 
   /** Makes the init run the container's command. If the init is frozen, this waits until it is thawed. */
@@ -104,25 +120,26 @@ export class Runc {
    * restored container lives in the cgroups of a placeholder that runc made on this host.
    */
   async adoptInit(id: string, pid: number, startTime: number, rootfs: string): Promise<void> {
-    const file = `${this.root}/${id}/state.json`;
-    const state = JSON.parse(await readFile(file, "utf8")) as {
-      init_process_pid: number;
-      init_process_start: number;
-      namespace_paths: Record<string, string>;
-      config: { rootfs: string; namespaces: { type: string; path: string }[] };
-    };
-    state.init_process_pid = pid;
-    state.init_process_start = startTime;
-    state.config.rootfs = rootfs;
-    for (const [type, path] of Object.entries(state.namespace_paths)) {
-      // runc writes /proc/<pid>/ns/<name> for each namespace that it made, and the real path for each that it
-      // was given.
-      state.namespace_paths[type] = path.replace(/^\/proc\/\d+\/ns\//, `/proc/${pid}/ns/`);
-    }
-    await writeFile(`${file}.new`, JSON.stringify(state), { mode: 0o600 });
-    await rename(`${file}.new`, file);
+    await this.#editState(id, (state) => {
+      state.init_process_pid = pid;
+      state.init_process_start = startTime;
+      state.config.rootfs = rootfs;
+      for (const [type, path] of Object.entries(state.namespace_paths)) {
+        // runc writes /proc/<pid>/ns/<name> for each namespace that it made, and the real path for each that it
+        // was given.
+        state.namespace_paths[type] = path.replace(/^\/proc\/\d+\/ns\//, `/proc/${pid}/ns/`);
+      }
+    });
     // While this file exists, runc believes that the init still waits for `runc start`.
     await rm(`${this.root}/${id}/exec.fifo`, { force: true });
+  }
+
+  async #editState(id: string, edit: (state: StateFile) => unknown): Promise<void> {
+    const file = `${this.root}/${id}/state.json`;
+    const state = JSON.parse(await readFile(file, "utf8")) as StateFile;
+    edit(state);
+    await writeFile(`${file}.new`, JSON.stringify(state), { mode: 0o600 });
+    await rename(`${file}.new`, file);
   }
 
   async #lastError(): Promise<string> {

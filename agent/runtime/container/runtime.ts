@@ -18,6 +18,7 @@ import { type ContainerSpec, ImageConfig } from "../../../proto/gen/godwit/v1/sp
 import type { AttachRequest } from "../../shim/protocol.ts";
 import { WatchedPaths } from "../../criu/watches.ts";
 import { type Attachment, attachmentOf, prepareAttachment, removeAttachment } from "../network/attachment.ts";
+import { withOwnClocks } from "../guest/clocks.ts";
 import { withMappedLayers } from "../guest/layers.ts";
 import { makeGuestNamespaces } from "../guest/namespaces.ts";
 import { reachablePath, stage, stagedPath } from "../guest/staging.ts";
@@ -99,8 +100,9 @@ export class ContainerRuntime {
     await this.writeBundle(record, this.paths.rootfs);
     signal.throwIfAborted();
     using pipes = new OutputPipes();
+    const launcher = isGuest(spec) ? withOwnClocks() : [];
     const pid = await this.#host.runc
-      .create(this.id, this.paths.bundle, [pipes.writeStdout, pipes.writeStderr], signal)
+      .create(this.id, this.paths.bundle, [pipes.writeStdout, pipes.writeStderr], signal, launcher)
       .catch((error: unknown) => {
         throw withEntrypointHint(GodwitError.from(error), record);
       });

@@ -96,6 +96,12 @@ const SANDBOX: Table<Sandbox> = {
       true,
     ),
   ),
+  nameServers: list(
+    ["dns", "an IPv4 address"],
+    ["--dns <address>", "a name server for its /etc/resolv.conf"],
+    String,
+    String,
+  ),
   devices: list(
     ["devices", "/dev/net/tun or /dev/fuse"],
     ["--device <path>", "give it /dev/net/tun or /dev/fuse; it cannot move live while one is open"],

@@ -701,6 +701,8 @@ export interface Sandbox {
   devices: string[];
   /** /proc shows the container's own memory and CPUs. It then runs only on hosts with lxcfs. */
   lxcfs: boolean;
+  /** IPv4 addresses for /etc/resolv.conf. Empty: the image's file stays. */
+  nameServers: string[];
 }
 
 /** A file system in memory. It moves with the running container, and is empty after each start. */
@@ -2308,6 +2310,7 @@ function createBaseSandbox(): Sandbox {
     sysctls: [],
     devices: [],
     lxcfs: false,
+    nameServers: [],
   };
 }
 
@@ -2345,6 +2348,9 @@ export const Sandbox: MessageFns<Sandbox> = {
     }
     if (message.lxcfs !== false) {
       writer.uint32(88).bool(message.lxcfs);
+    }
+    for (const v of message.nameServers) {
+      writer.uint32(98).string(v!);
     }
     return writer;
   },
@@ -2450,6 +2456,14 @@ export const Sandbox: MessageFns<Sandbox> = {
             message.lxcfs = reader.bool();
             continue;
           }
+          case 12: {
+            if (tag !== 98) {
+              break;
+            }
+
+            message.nameServers.push(reader.string());
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -2495,6 +2509,11 @@ export const Sandbox: MessageFns<Sandbox> = {
         : [],
       devices: globalThis.Array.isArray(object?.devices) ? object.devices.map((e: any) => globalThis.String(e)) : [],
       lxcfs: isSet(object.lxcfs) ? globalThis.Boolean(object.lxcfs) : false,
+      nameServers: globalThis.Array.isArray(object?.nameServers)
+        ? object.nameServers.map((e: any) => globalThis.String(e))
+        : globalThis.Array.isArray(object?.name_servers)
+        ? object.name_servers.map((e: any) => globalThis.String(e))
+        : [],
     };
   },
 
@@ -2533,6 +2552,9 @@ export const Sandbox: MessageFns<Sandbox> = {
     if (message.lxcfs !== false) {
       obj.lxcfs = message.lxcfs;
     }
+    if (message.nameServers?.length) {
+      obj.nameServers = message.nameServers;
+    }
     return obj;
   },
 
@@ -2552,6 +2574,7 @@ export const Sandbox: MessageFns<Sandbox> = {
     message.sysctls = object.sysctls?.map((e) => Sysctl.fromPartial(e)) || [];
     message.devices = object.devices?.map((e) => e) || [];
     message.lxcfs = object.lxcfs ?? false;
+    message.nameServers = object.nameServers?.map((e) => e) || [];
     return message;
   },
 };
