@@ -68,7 +68,8 @@ describe("durations", () => {
 
 test("parses numbers of CPUs and whole numbers", () => {
   expect(["0.5", "2", "250m", "0"].map(parseCpuMillis)).toEqual([500, 2000, 250, 0]);
-  for (const text of ["", "x", "-1", "0.0001"]) expect(() => parseCpuMillis(text)).toThrow("number of cpus");
+  for (const text of ["", "x", "-1", "0.0001", "8888888388888819m"])
+    expect(() => parseCpuMillis(text)).toThrow("number of cpus");
   expect(parseCount("12", "number of lines")).toBe(12);
   for (const text of ["", "1.5", "-1", "99999999999"])
     expect(() => parseCount(text, "number of lines")).toThrow("invalid number of lines");

@@ -89,7 +89,7 @@ export function parseKey(text: string): Buffer {
 export function parseCpuMillis(text: string): number {
   const match = /^([0-9]+(?:\.[0-9]+)?)(m?)$/.exec(text.trim());
   const millis = Math.round(Number(match?.[1]) * (match?.[2] === "m" ? 1 : 1_000));
-  if (match === null || !Number.isSafeInteger(millis) || (millis === 0 && Number(match[1]) !== 0)) {
+  if (match === null || millis >= 2 ** 32 || (millis === 0 && Number(match[1]) !== 0)) {
     throw wrong("number of cpus", text, "a value such as 0.5 or 2, at least 0.001");
   }
   return millis;
