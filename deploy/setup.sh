@@ -95,6 +95,7 @@ need conntrack conntrack "leads UDP clients of a published port to its next cont
 need runc runc "creates the containers"
 need mount mount "overlayfs for containers, bind mounts for hosts on one machine"
 need losetup mount "loop devices that a crash left behind are taken down with it"
+need mkfs.btrfs btrfs-progs "makes and resizes the file systems that enforce --disk"
 need tar tar "CRIU packs a container's tmpfs with it"
 need tini-static tini "the init of containers that are run with --init"
 need lxcfs lxcfs "shows containers their own memory in /proc"

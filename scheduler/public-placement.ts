@@ -1,10 +1,11 @@
 /** The scheduler's interface for placement, node labels and projects. Part of public.ts. */
 
+import type { Rates } from "../proto/contract/rates.ts";
 import type { ContainerSpec, PlacementStrategy } from "../proto/gen/godwit/v1/spec.ts";
 import type { PlacementView } from "./plan/placement/view.ts";
 
 /** Resources of all containers of a project together. In limits, 0 means no limit. */
-export interface ProjectShare {
+export interface ProjectShare extends Readonly<Rates> {
   readonly memoryBytes: number;
   readonly cpuMillis: number;
   readonly containers: number;

@@ -131,6 +131,7 @@ export interface ContainerRuntime {
   readonly state: AllocationState;
   /** Undefined means that the kernel has killed none of its processes for lack of memory. */
   readonly memoryKills?: MemoryKills | undefined;
+  readonly diskUsedBytes?: number | undefined;
 }
 export interface MigrationRuntime {
   readonly source?: MigrationReport;

@@ -129,9 +129,9 @@ function fileInside(root: string, path: string): ReturnType<typeof fileAt> {
 
 function fileAt(path: string): { readonly file: string; readonly isFolder: boolean } | undefined {
   try {
-    // An overlay may use all 64 bits of an inode number.
+    // An overlay may use all 64 bits of an inode number, and Node takes the highest for a sign.
     const stat = lstatSync(path, { bigint: true });
-    return { file: `${stat.dev}:${stat.ino}`, isFolder: stat.isDirectory() };
+    return { file: `${stat.dev}:${BigInt.asUintN(64, stat.ino)}`, isFolder: stat.isDirectory() };
   } catch {
     return undefined; // the file is gone
   }

@@ -1,5 +1,6 @@
 /** Changes of a container's spec that need no restart. No I/O. */
 
+import { RATES } from "../../proto/contract/rates.ts";
 import { type ContainerSpec, Resources } from "../../proto/gen/godwit/v1/spec.ts";
 
 /** The fields that can change while the container runs: the agent reads each of them only when it needs it. */
@@ -16,20 +17,26 @@ const later = (spec: ContainerSpec) => ({
   stopSignal: spec.stopSignal,
 });
 
-/** The limits that the container's cgroup enforces, which the agent changes there. */
-const cgroupLimits = ({ limits }: ContainerSpec) => ({
+/** The limits that the agent changes in the kernel. */
+const liveLimits = ({ limits }: ContainerSpec) => ({
   memoryBytes: limits?.memoryBytes ?? 0,
   cpuMillis: limits?.cpuMillis ?? 0,
   pids: limits?.pids ?? 0,
+  cpuWeight: limits?.cpuWeight,
+  cpuset: limits?.cpuset,
+  swapBytes: limits?.swapBytes,
+  diskBytes: limits?.diskBytes ?? 0,
+  diskEnforced: limits?.diskEnforced,
+  ...Object.fromEntries(RATES.map(({ of }) => [of, limits?.[of]])),
 });
 
 export const hasOtherLimits = (spec: ContainerSpec, wanted: ContainerSpec): boolean =>
-  JSON.stringify(cgroupLimits(spec)) !== JSON.stringify(cgroupLimits(wanted));
+  JSON.stringify(liveLimits(spec)) !== JSON.stringify(liveLimits(wanted));
 
 export const amended = (spec: ContainerSpec, wanted: ContainerSpec): ContainerSpec => ({
   ...spec,
   ...later(wanted),
-  limits: Resources.fromPartial({ ...spec.limits, ...cgroupLimits(wanted) }),
+  limits: Resources.fromPartial({ ...spec.limits, ...liveLimits(wanted) }),
 });
 
 const text = (spec: ContainerSpec): string => {

@@ -25,6 +25,7 @@ const USES = {
   pressure: undefined,
   healthOutput: "",
   memoryKills: undefined,
+  diskUsedBytes: undefined,
 } as const;
 
 /** A container's resource use and the output of its last health check, which change without any event. */

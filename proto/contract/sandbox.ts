@@ -1,15 +1,34 @@
 /** Names that schedulers and agents share for the sandboxes of containers. */
 
+import type { Sandbox } from "../gen/godwit/v1/spec.ts";
+
 /** Entries of NodeInfo.features. */
 export const Feature = {
   /** The agent follows ContainerSpec.sandbox. Earlier ones would ignore it. */
   sandbox: "sandbox",
   system: "system-containers",
   lxcfs: "lxcfs",
+  nameServers: "name-servers",
+  /** Limits that the host can enforce; see rates.ts. */
+  diskQuota: "disk-quota",
+  ioRates: "io-rates",
+  netRate: "net-rate",
+  cpuShares: "cpu-shares",
+  swap: "swap-limit",
   /** The version of cgroups in which containers find their limits. */
   cgroupV1: "cgroup-v1",
   cgroupV2: "cgroup-v2",
 } as const;
+
+export const featuresOfSandbox = (sandbox: Sandbox | undefined): string[] =>
+  sandbox === undefined
+    ? []
+    : [
+        Feature.sandbox,
+        ...(sandbox.system ? [Feature.system] : []),
+        ...(sandbox.lxcfs ? [Feature.lxcfs] : []),
+        ...(sandbox.nameServers.length > 0 ? [Feature.nameServers] : []),
+      ];
 
 /** The devices that a container may ask for. They have the same numbers on every host, and no hardware behind them. */
 export const OPTIONAL_DEVICES = [

@@ -4,6 +4,8 @@
  */
 
 import { GodwitError } from "../../proto/contract/error.ts";
+import { RATES } from "../../proto/contract/rates.ts";
+import { Feature } from "../../proto/contract/sandbox.ts";
 import type { ContainerSpec, Image } from "../../proto/gen/godwit/v1/spec.ts";
 import { constraintText, needsOperatorLabel } from "../model/labels.ts";
 import type { Cluster } from "../state/cluster.ts";
@@ -18,6 +20,7 @@ export const SINCE = {
   updates: 6,
   imageHints: 6,
   nameServers: 7,
+  rates: 7,
 } as const;
 
 const UPGRADE = 'upgrade it first ("godwit status" lists them)';
@@ -35,17 +38,35 @@ export const checkUpgraded = (logVersion: number, since: number, instead = UPGRA
 export const hasSandboxes = ({ index }: Cluster, logVersion: number): boolean =>
   logVersion >= SINCE.sandboxes && index.nodesWithoutSandboxes.size === 0;
 
+/** Makes a new container's disk size a quota, once every scheduler knows that and every host can enforce it. */
+export const withDiskQuota = (spec: ContainerSpec, { state }: Cluster, logVersion: number): ContainerSpec => {
+  if (!spec.limits?.diskBytes || logVersion < SINCE.rates) return spec;
+  const isEverywhere = Object.values(state.nodes).every(({ info }) =>
+    info?.features.includes(Feature.diskQuota),
+  );
+  return isEverywhere ? { ...spec, limits: { ...spec.limits, diskEnforced: true } } : spec;
+};
+
+const NEWER_LIMITS = [
+  ...RATES.map(({ of }) => of),
+  "cpuWeight",
+  "cpuset",
+  "swapBytes",
+  "diskEnforced",
+] as const;
+
 /**
  * Refuses settings that earlier schedulers would drop, and constraints that they misread: they would look
  * for a label of that name, which no node has.
  */
 export const checkKnownToAll = (
-  { constraints = [], hostname = "", sandbox }: Partial<ContainerSpec>,
+  { constraints = [], hostname = "", limits, sandbox }: Partial<ContainerSpec>,
   logVersion: number,
 ): void => {
   if (hostname !== "") checkUpgraded(logVersion, SINCE.hostNames);
   if (sandbox !== undefined) checkUpgraded(logVersion, SINCE.sandboxes);
   if (sandbox?.nameServers[0] !== undefined) checkUpgraded(logVersion, SINCE.nameServers);
+  if (NEWER_LIMITS.some((name) => limits?.[name] !== undefined)) checkUpgraded(logVersion, SINCE.rates);
   const unknown = logVersion < SINCE.zones ? constraints.find(needsOperatorLabel) : undefined;
   if (unknown !== undefined)
     throw new GodwitError(

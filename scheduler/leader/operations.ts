@@ -27,7 +27,14 @@ import { resolveMode } from "../state/move-check.ts";
 import type { Outcome } from "../state/rejection.ts";
 import { idFrom, type Machine } from "../log/machine.ts";
 import { allow } from "./allow.ts";
-import { checkKnownToAll, checkUpgraded, hasSandboxes, imageForAll, SINCE } from "./log-version-check.ts";
+import {
+  checkKnownToAll,
+  checkUpgraded,
+  hasSandboxes,
+  imageForAll,
+  SINCE,
+  withDiskQuota,
+} from "./log-version-check.ts";
 import { takeRequestId } from "./request.ts";
 import { unknownContainer, unknownImage, unknownNode } from "./unknown.ts";
 
@@ -107,7 +114,7 @@ export class Operations {
     this.#checkEverFits(given);
     const failoverSaid = given.failover === FailoverPolicy.AUTO;
     const spec = resolveSpec(
-      { ...given, failoverSaid },
+      withDiskQuota({ ...given, failoverSaid }, this.#cluster, this.#logVersion()),
       image,
       hasSandboxes(this.#cluster, this.#logVersion()),
     );
@@ -168,6 +175,7 @@ export class Operations {
     if (before === undefined || after === undefined)
       throw new GodwitError("invalid", "an update needs the container's present spec and its new one");
     checkUpgraded(this.#logVersion(), SINCE.updates);
+    checkKnownToAll(after, this.#logVersion());
     // This also keeps oversized specs out of the log.
     [before, after].forEach(checkSpec);
     const failoverSaid =

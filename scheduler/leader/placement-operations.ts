@@ -1,5 +1,6 @@
 /** Carries out the API's calls about placement, node labels and projects; `apply` makes the final decision. */
 
+import { ratesOf } from "../../proto/contract/rates.ts";
 import { GodwitError } from "../../proto/contract/error.ts";
 import { isName } from "../../proto/contract/ids.ts";
 import { Container, type Command } from "../../proto/gen/godwit/v1/log.ts";
@@ -14,6 +15,7 @@ import type { Cluster } from "../state/cluster.ts";
 import { projectUse, quotaCheck } from "../state/quota.ts";
 import type { Outcome } from "../state/rejection.ts";
 import { allow } from "./allow.ts";
+import { checkUpgraded, SINCE } from "./log-version-check.ts";
 import { asRequested } from "./request.ts";
 import { unknownImage, unknownNode } from "./unknown.ts";
 
@@ -23,8 +25,15 @@ export class PlacementOperations implements PlacementScheduling {
   readonly #cluster: Cluster;
   readonly #proposeCommand: (command: Command) => Promise<Outcome>;
   readonly #seen: () => ObservedMoves;
+  readonly #logVersion: () => number;
 
-  constructor(cluster: Cluster, propose: (command: Command) => Promise<Outcome>, seen: () => ObservedMoves) {
+  constructor(
+    cluster: Cluster,
+    propose: (command: Command) => Promise<Outcome>,
+    seen: () => ObservedMoves,
+    logVersion: () => number,
+  ) {
+    this.#logVersion = logVersion;
     this.#cluster = cluster;
     this.#proposeCommand = propose;
     this.#seen = seen;
@@ -76,9 +85,14 @@ export class PlacementOperations implements PlacementScheduling {
         "invalid",
         `invalid project name ${JSON.stringify(name.slice(0, 80))}: use 1 to 63 lower-case letters, digits and dashes`,
       );
-    const { containers, cpuMillis, diskBytes, memoryBytes } = { ...this.#project(name).limits, ...limits };
+    const { containers, cpuMillis, diskBytes, memoryBytes, ...rest } = {
+      ...this.#project(name).limits,
+      ...limits,
+    };
+    const rates = ratesOf(rest);
+    if (Object.keys(rates).length > 0) checkUpgraded(this.#logVersion(), SINCE.rates);
     await this.#propose(
-      command("projectSet", { project: { name, containers, cpuMillis, diskBytes, memoryBytes } }),
+      command("projectSet", { project: { name, containers, cpuMillis, diskBytes, memoryBytes, ...rates } }),
     );
     return this.#project(name);
   }

@@ -29,6 +29,7 @@ export const runtimeOf = (cluster: Cluster, reports: Reports | undefined, nowMs:
       return {
         memoryBytes: observed.memoryBytes,
         cpuUsageUsec: observed.cpuUsageUsec,
+        diskUsedBytes: observed.diskUsedBytes,
         state: observed.state,
         blockers: observed.blockers,
         healthOutput: observed.healthOutput,

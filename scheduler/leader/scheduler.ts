@@ -177,6 +177,7 @@ export class RunningScheduler implements Scheduler {
       replica.cluster,
       (command) => this.#committer.propose(command),
       () => this.#seen,
+      logVersion,
     );
     this.kept = new KeptOperations(replica.cluster, (command) => this.#committer.propose(command), machine);
     this.limits = new LimitsOperations(

@@ -18,7 +18,7 @@ import { isAvailable } from "../state/availability.ts";
 import type { Cluster } from "../state/cluster.ts";
 import type { Outcome } from "../state/rejection.ts";
 import { allow } from "./allow.ts";
-import { checkKnownToAll, hasSandboxes } from "./log-version-check.ts";
+import { checkKnownToAll, hasSandboxes, withDiskQuota } from "./log-version-check.ts";
 import { asRequested, isRequestDone } from "./request.ts";
 
 const changeKinds = (service: Service, before: ServiceSpec, after: ServiceSpec): ServiceChangeKind[] => {
@@ -71,9 +71,16 @@ export class ServiceOperations implements Services {
       resolveSpec(ContainerSpec.fromPartial(given.template ?? {}), image, withSandbox);
     const before = this.#cluster.state.services[given.name]?.spec?.template;
     const asBefore = templateOf(before?.sandbox !== undefined);
+    if (asBefore.limits !== undefined) asBefore.limits.diskEnforced ??= before?.limits?.diskEnforced;
     // Containers are never replaced only because the cluster was upgraded since the file was last applied.
     const isKept = before !== undefined && templateChange(before, asBefore) !== "rolling";
-    const template = isKept ? asBefore : templateOf(hasSandboxes(this.#cluster, this.#logVersion()));
+    const template = isKept
+      ? asBefore
+      : withDiskQuota(
+          templateOf(hasSandboxes(this.#cluster, this.#logVersion())),
+          this.#cluster,
+          this.#logVersion(),
+        );
     return ServiceSpec.fromPartial({ ...given, template });
   }
 

@@ -1,5 +1,6 @@
 /** Checks which resource limits a container can have. Pure functions. */
 
+import { cpuRanges, RATES } from "../../proto/contract/rates.ts";
 import type { Resources } from "../../proto/gen/godwit/v1/spec.ts";
 import { formatBytes } from "./quantity.ts";
 
@@ -35,5 +36,24 @@ export const limitsFault = (limits: Resources): string | undefined => {
     return `a limit of ${openFiles} open files is too small to start a program: use at least ${MIN_OPEN_FILES}`;
   if (logBytes !== 0 && (logBytes < MIN_LOG_BYTES || logBytes > MAX_LOG_BYTES))
     return `a log limit of ${formatBytes(logBytes)} is out of range: use ${formatBytes(MIN_LOG_BYTES)} to ${formatBytes(MAX_LOG_BYTES)}`;
+  return sharesFault(limits);
+};
+
+/** Below these rates, a single large request would hold a process in the kernel for minutes. */
+const RATE_RANGE = { bytes: [16 * 1024, 2 ** 40], operations: [10, 1_000_000_000] } as const;
+const MAX_CPU_WEIGHT = 10_000;
+
+const sharesFault = (limits: Resources): string | undefined => {
+  const { cpuset, cpuWeight = 0, memoryBytes, swapBytes } = limits;
+  for (const { flag, isBytes, of } of RATES) {
+    const [least, most] = isBytes ? RATE_RANGE.bytes : RATE_RANGE.operations;
+    const [rate, text] = [limits[of] ?? 0, isBytes ? formatBytes : String];
+    if (rate !== 0 && !(rate >= least && rate <= most))
+      return `${flag} is out of range: use ${text(least)} to ${text(most)} a second`;
+  }
+  if (cpuWeight > MAX_CPU_WEIGHT) return `--cpu-weight is out of range: use 1 to ${MAX_CPU_WEIGHT}`;
+  if (cpuset && cpuRanges(cpuset) === undefined) return "--cpuset is not a list of CPUs such as 0-3,8";
+  if (swapBytes !== undefined && memoryBytes === 0)
+    return "--swap is in addition to a memory limit: add --memory";
   return undefined;
 };

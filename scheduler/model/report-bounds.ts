@@ -48,6 +48,7 @@ const COUNTS = [
   "writtenBytes",
   "receivedBytes",
   "sentBytes",
+  "diskUsedBytes",
 ] as const;
 
 function boundAllocation(observed: ObservedAllocation): void {

@@ -7,7 +7,7 @@ import { sameValue } from "./service-policy.ts";
 type Change = "live" | "restart" | "never";
 
 /** The agent takes over the live ones that concern it: see agent/model/amendment.ts. */
-const CHANGES: Readonly<Record<keyof ContainerSpec | "openFiles" | "logBytes", Change>> = {
+const CHANGES: Readonly<Record<keyof ContainerSpec | "openFiles" | "logBytes" | "diskEnforced", Change>> = {
   name: "live",
   limits: "live",
   labels: "live",
@@ -30,6 +30,8 @@ const CHANGES: Readonly<Record<keyof ContainerSpec | "openFiles" | "logBytes", C
   health: "restart",
   openFiles: "restart",
   logBytes: "restart",
+  // The files are copied into a file system of their own.
+  diskEnforced: "restart",
   // The container's files and checkpoints depend on these.
   image: "never",
   imageDigest: "never",
@@ -50,7 +52,8 @@ const CHANGES: Readonly<Record<keyof ContainerSpec | "openFiles" | "logBytes", C
 type Setting = keyof typeof CHANGES;
 
 const valueOf = (spec: ContainerSpec, setting: Setting): unknown => {
-  if (setting === "openFiles" || setting === "logBytes") return spec.limits?.[setting];
+  if (setting === "openFiles" || setting === "logBytes" || setting === "diskEnforced")
+    return spec.limits?.[setting];
   return setting === "hostname" ? spec.hostname || spec.name : spec[setting];
 };
 

@@ -173,4 +173,5 @@ const apply = (observed: ObservedAllocation, usage: Usage): void => {
   observed.pressure = usage.pressure;
   observed.healthOutput = usage.healthOutput;
   observed.memoryKills = usage.memoryKills;
+  observed.diskUsedBytes = usage.diskUsedBytes;
 };

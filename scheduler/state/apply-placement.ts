@@ -40,7 +40,7 @@ export const projectSet = (cluster: Cluster, { project }: ProjectSet): Outcome =
   if (project === undefined || !isName(project.name))
     return reject("invalid", `${quoted(project?.name ?? "")} is not a valid project name`);
   const { name, ...limits } = project;
-  for (const [what, value] of Object.entries(limits))
+  for (const [what, value = 0] of Object.entries(limits))
     if (!Number.isSafeInteger(value) || value < 0)
       return reject("invalid", `the limit ${what} of project ${name} is not a whole number: ${value}`);
   cluster.state.projects[name] = project;

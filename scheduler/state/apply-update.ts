@@ -1,5 +1,6 @@
 /** The command that changes the settings of an existing container. */
 
+import { featuresFor } from "../../proto/contract/rates.ts";
 import { type Container, type ContainerUpdated, DesiredState } from "../../proto/gen/godwit/v1/log.ts";
 import type { ContainerSpec } from "../../proto/gen/godwit/v1/spec.ts";
 import { labelText } from "../model/labels.ts";
@@ -7,10 +8,12 @@ import { checkSpec } from "../model/spec-check.ts";
 import { changedSettings } from "../model/spec-update.ts";
 import { containerDesiredSet } from "./apply-container.ts";
 import { limitsOf, nameOf, reindex, type Cluster } from "./cluster.ts";
+import { CPUSET } from "./fit/cpuset.ts";
 import { demandOf, hasLabel } from "./fit/demand.ts";
 import { spotOf } from "./fit/fit.ts";
 import { ANTI_AFFINITY, PORTS } from "./fit/neighbours.ts";
 import { ROOM } from "./fit/room.ts";
+import { missingFeatures } from "./host-match.ts";
 import { portKey } from "./placement-index.ts";
 import { quotaCheck } from "./quota.ts";
 import { outcomeOf, reject, type ApplyContext, type Outcome } from "./rejection.ts";
@@ -48,7 +51,9 @@ const nodeCheck = (cluster: Cluster, container: Container, after: ContainerSpec)
       "refused",
       `node ${name} runs an earlier version of Godwit, which cannot do this: upgrade it first`,
     );
-  const limits = { ...limitsOf(container) };
+  const [missing] = node.info === undefined ? [] : missingFeatures(featuresFor(after.limits), node.info);
+  if (missing !== undefined) return reject("refused", missing);
+  const limits = { ...limitsOf(container), cpuset: after.limits?.cpuset };
   for (const measure of ["memoryBytes", "cpuMillis", "pids", "diskBytes"] as const)
     limits[measure] = Math.max(0, (after.limits?.[measure] ?? 0) - limits[measure]);
   const ownPorts = new Set(container.spec?.ports.map(portKey));
@@ -58,7 +63,7 @@ const nodeCheck = (cluster: Cluster, container: Container, after: ContainerSpec)
     .filter((label) => !hasLabel(container, label))
     .map((label) => ({ label, nodes: cluster.index.placement.repelling.get(label) }));
   const demand = { ...demandOf(cluster, container), limits, ports, shunned, apart: [] };
-  const [obstacle] = [ROOM, PORTS, ANTI_AFFINITY].flatMap((filter) =>
+  const [obstacle] = [ROOM, CPUSET, PORTS, ANTI_AFFINITY].flatMap((filter) =>
     filter.obstacles(demand, spotOf(cluster, name, node)),
   );
   return obstacle === undefined

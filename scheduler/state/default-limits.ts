@@ -69,6 +69,7 @@ export const specWithDefaults = ({
   if (defaultLimits === undefined || spec === undefined) return spec;
   const { logBytes, memoryBytes, openFiles, pids } = limitsInForce(spec.limits, defaultLimits);
   const limits: Resources = {
+    ...spec.limits,
     cpuMillis: spec.limits?.cpuMillis ?? 0,
     diskBytes: spec.limits?.diskBytes ?? 0,
     memoryBytes: memoryBytes.value,

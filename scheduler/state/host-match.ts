@@ -83,7 +83,17 @@ export const missingFeatures = (needs: readonly string[], to: NodeInfo): string[
     .map((need) => `node ${to.name} ${LACKS.get(need) ?? `lacks ${need}, which the container uses`}`);
 
 const OTHER_CGROUPS = "has another version of cgroups than the container sees: move it with --mode cold";
+const UPGRADED = "this version of Godwit";
 const LACKS: ReadonlyMap<string, string> = new Map([
+  [Feature.nameServers, `cannot follow --dns, which needs ${UPGRADED}`],
+  [Feature.diskQuota, `cannot enforce --disk, which needs ${UPGRADED}, btrfs-progs and loop devices`],
+  [Feature.ioRates, `cannot limit I/O, which needs ${UPGRADED} and a data folder on a block device`],
+  [Feature.netRate, `cannot enforce --net-rate, which needs ${UPGRADED} and tc`],
+  [
+    Feature.cpuShares,
+    `cannot follow --cpu-weight and --cpuset, which need ${UPGRADED} and their controllers`,
+  ],
+  [Feature.swap, `cannot enforce --swap, which needs ${UPGRADED} and a kernel that accounts for swap`],
   [
     "ipv6",
     "has no IPv6, and a process has an IPv6 socket open: enable IPv6 there, or let the program listen only on IPv4",

@@ -3,6 +3,7 @@
  * command.
  */
 
+import { RATES, type Rates } from "../../proto/contract/rates.ts";
 import type { Container } from "../../proto/gen/godwit/v1/log.ts";
 import type { PublishedPort } from "../../proto/gen/godwit/v1/spec.ts";
 import { labelText, matchText } from "../model/labels.ts";
@@ -10,7 +11,7 @@ import { labelText, matchText } from "../model/labels.ts";
 /** Number of containers on each node that have a label, or whose anti-affinity names it. */
 export type LabelCounts = ReadonlyMap<string, number>;
 
-export interface ProjectUse {
+export interface ProjectUse extends Rates {
   memoryBytes: number;
   cpuMillis: number;
   diskBytes: number;
@@ -113,6 +114,7 @@ export const countContainer = (index: PlacementIndex, container: Container, sign
   use.memoryBytes += sign * (limits?.memoryBytes ?? 0);
   use.cpuMillis += sign * (limits?.cpuMillis ?? 0);
   use.diskBytes += sign * (limits?.diskBytes ?? 0);
+  for (const { of } of RATES) if (limits?.[of]) use[of] = (use[of] ?? 0) + sign * limits[of] || undefined;
   use.containers += sign;
   if (use.containers === 0) index.projects.delete(project);
 

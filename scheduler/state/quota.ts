@@ -1,5 +1,6 @@
 /** Limits on what all containers of a project may use together. Pure functions. */
 
+import { RATES } from "../../proto/contract/rates.ts";
 import type { Project } from "../../proto/gen/godwit/v1/log.ts";
 import type { ContainerSpec } from "../../proto/gen/godwit/v1/spec.ts";
 import { formatBytes, formatCpus } from "../model/quantity.ts";
@@ -15,6 +16,10 @@ const MEASURES = [
   { of: "memoryBytes", text: formatBytes, what: "memory", flag: "--memory" },
   { of: "cpuMillis", text: formatCpus, what: "cpu", flag: "--cpus" },
   { of: "diskBytes", text: formatBytes, what: "disk", flag: "--disk" },
+  ...RATES.map((rate) => ({
+    ...rate,
+    text: rate.isBytes ? (bytes: number) => `${formatBytes(bytes)}/s` : String,
+  })),
 ] as const;
 
 /**
@@ -33,7 +38,8 @@ export const quotaCheck = (cluster: Cluster, spec: ContainerSpec, replaced?: Con
       `project ${name} has ${use.containers} of at most ${limits.containers} containers: ${raise}`,
     );
   for (const { of, text, what, flag } of MEASURES) {
-    if (limits[of] === 0) continue;
+    const [used = 0, most = 0] = [use[of], limits[of]];
+    if (most === 0) continue;
     const wanted = spec.limits?.[of] ?? 0;
     const more = wanted - (replaced?.limits?.[of] ?? 0);
     if (wanted === 0 && (replaced === undefined || more < 0))
@@ -41,10 +47,10 @@ export const quotaCheck = (cluster: Cluster, spec: ContainerSpec, replaced?: Con
         "refused",
         `project ${name} has a ${what} limit, so its containers need one too: add ${flag}`,
       );
-    if (more > 0 && use[of] + more > limits[of])
+    if (more > 0 && used + more > most)
       return reject(
         "exhausted",
-        `project ${name} uses ${text(use[of])} of at most ${text(limits[of])} of ${what}, so there is no room for ${text(more)} more: ${raise}`,
+        `project ${name} uses ${text(used)} of at most ${text(most)} of ${what}, so there is no room for ${text(more)} more: ${raise}`,
       );
   }
   return undefined;

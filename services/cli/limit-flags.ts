@@ -1,7 +1,7 @@
 /** Parses limits as people write them. Pure. */
 
 import type { SetDefaultLimitsRequest } from "../../proto/gen/godwit/v1/api.ts";
-import { parseBytes, parseCount } from "./quantity.ts";
+import { parseBytes, parseCount, parseRate } from "./quantity.ts";
 
 export const NONE = "none";
 
@@ -14,6 +14,10 @@ const orNone =
 export const parseSizeOrNone = orNone(parseBytes);
 export const parseProcesses = orNone((text) => parseCount(text, "number of processes"));
 export const parseOpenFiles = orNone((text) => parseCount(text, "number of open files"));
+
+/** As for other limits, 0 means none, too. */
+export const parseRateOrNone = orNone((text) => (text === "0" ? 0 : parseRate(text)));
+export const parseIops = orNone((text) => parseCount(text, "number of operations"));
 
 export type MemoryDefault = Pick<SetDefaultLimitsRequest, "memoryBytes" | "memoryPercent">;
 

@@ -4,6 +4,8 @@ import type { Command } from "commander";
 import type { SetProjectRequest } from "../../proto/gen/godwit/v1/api.ts";
 import type { OutputFormat } from "./output.ts";
 import { parseBytes, parseCount, parseCpuMillis } from "./quantity.ts";
+import { fromFlags, optionsOf } from "./settings/field.ts";
+import { RATE_LIMITS } from "./settings/limits.ts";
 import { apiOption, outputOption } from "./shared-flags.ts";
 import { parseStrategy } from "./shape/words.ts";
 
@@ -46,7 +48,7 @@ function addProjectVerbs(project: Command): void {
       const { projects } = await import("./verb/placement.ts");
       await projects(self.optsWithGlobals<Common>());
     });
-  project
+  const set = project
     .command("set")
     .description(
       "limit the total of a project's containers; limits not given stay as they are, 0 removes one",
@@ -57,7 +59,9 @@ function addProjectVerbs(project: Command): void {
     .option("--disk <size>", "total of their disk limits, such as 100g", parseBytes)
     .option("--containers <number>", "number of containers", (text: string) =>
       parseCount(text, "number of containers"),
-    )
+    );
+  for (const option of optionsOf(RATE_LIMITS)) set.addOption(option);
+  set
     .addOption(outputOption())
     .addOption(apiOption())
     .action(async (name: string, _: unknown, self: Command) => {
@@ -65,6 +69,7 @@ function addProjectVerbs(project: Command): void {
       const { setProject } = await import("./verb/placement.ts");
       const request: SetProjectRequest = {
         name,
+        ...fromFlags(RATE_LIMITS, self.opts()),
         ...(flags.memory === undefined ? {} : { memoryBytes: flags.memory }),
         ...(flags.cpus === undefined ? {} : { cpuMillis: flags.cpus }),
         ...(flags.disk === undefined ? {} : { diskBytes: flags.disk }),

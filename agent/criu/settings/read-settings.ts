@@ -5,7 +5,7 @@ import { writeFileSync } from "node:fs";
 import { longTurns } from "../../native/fair-turns.ts";
 import { innerId, listFolder, readText } from "../../native/proc.ts";
 import { affinityOf, ioPriorityOf } from "../../native/scheduling.ts";
-import { groupThreads, type ProcessSettings, settingsFile, type ThreadSettings } from "./settings.ts";
+import { groupThreads, maskOf, type ProcessSettings, settingsFile, type ThreadSettings } from "./settings.ts";
 
 /** In a container with more threads than this, only the settings of the first ones are kept. */
 const MAX_THREADS = 20_000;
@@ -18,19 +18,24 @@ const DEFAULT_SLACK_NS = 50_000;
  *
  * @param pids Processes that have not ended, as the host numbers them.
  * @param exitCodes Exit codes of processes that have ended, by pid inside the container.
+ * @param cpuset The container's own list of CPUs, if it has one.
  */
 export async function keepSettings(
   imagesDir: string,
   pids: Iterable<number>,
   exitCodes: ReadonlyMap<string, number>,
+  cpuset: string | undefined,
 ): Promise<void> {
   const ended = Array.from(exitCodes, ([pid, exitCode]) => ({ pid: Number(pid), exitCode, threads: [] }));
-  const settings = [...(await readSettings(pids)), ...ended];
+  const settings = [...(await readSettings(pids, cpuset)), ...ended];
   if (settings.length > 0) writeFileSync(settingsFile(imagesDir), JSON.stringify(settings), { mode: 0o600 });
 }
 
-async function readSettings(pids: Iterable<number>): Promise<ProcessSettings[]> {
-  const usual = { cpus: affinityOf(0), coreFilter: readText("/proc/self/coredump_filter").trim() };
+async function readSettings(pids: Iterable<number>, cpuset: string | undefined): Promise<ProcessSettings[]> {
+  const usual = {
+    cpus: cpuset ? maskOf(cpuset) : affinityOf(0),
+    coreFilter: readText("/proc/self/coredump_filter").trim(),
+  };
   const found: ProcessSettings[] = [];
   let seen = 0;
   const turn = longTurns();

@@ -3,6 +3,8 @@
  * timer slack, core dump filter, personality and the niceness of their sessions' groups. Pure.
  */
 
+import { cpuRanges } from "../../../proto/contract/rates.ts";
+
 /** File that holds the settings. It travels with CRIU's dump files. */
 export const settingsFile = (imagesDir: string): string => `${imagesDir}/godwit-settings.json`;
 
@@ -57,6 +59,14 @@ export function cpusHere(
     cpus: both.toString("hex"),
     isKept: want.every((byte, index) => (byte & ~(have[index] ?? 0)) === 0),
   };
+}
+
+/** Converts a list of CPUs such as "0-3,8" to the form of `ThreadSettings.cpus`. */
+export function maskOf(list: string): string {
+  const bytes: number[] = [];
+  for (const [first, last] of cpuRanges(list) ?? [])
+    for (let cpu = first; cpu <= last; cpu += 1) bytes[cpu >> 3] = (bytes[cpu >> 3] ?? 0) | (1 << (cpu & 7));
+  return Buffer.from(bytes).toString("hex");
 }
 
 /** Lists exit codes of ended processes, which CRIU would truncate. */

@@ -1,7 +1,5 @@
 /** The target's part of a cold move, in which the container is stopped and started again on the target. */
 
-import { mkdir } from "node:fs/promises";
-
 import { GodwitError } from "../../../proto/contract/error.ts";
 import { MigrationPhase, type MigrationOrder } from "../../../proto/gen/godwit/v1/agent.ts";
 import { CheckpointDescription, RecordKind } from "../../../proto/gen/godwit/v1/stream.ts";
@@ -26,7 +24,7 @@ export async function receiveStopped(inputs: TargetInputs, order: MigrationOrder
   progress.enter(MigrationPhase.PREPARING);
   await runtime.makeFolders();
   inputs.setStatus({ kind: "restoring", migrationId, stage: "receiving" });
-  await mkdir(runtime.paths.upper, { recursive: true });
+  await runtime.prepareLayer(record, signal);
   {
     using _telling = tellOfImages(progress, host.images);
     await host.images.ensure(record.image, signal);

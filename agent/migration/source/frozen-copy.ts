@@ -184,7 +184,12 @@ export class FrozenCopy {
     // The frozen container writes no more output, so this collects all of it.
     const output = host.shim.detach(runtime.id);
     output.catch(() => undefined); // awaited when the rest is sent, unless something else fails first
-    const settings = keepSettings(runtime.paths.images, toServe.pids, this.#exitCodes);
+    const settings = keepSettings(
+      runtime.paths.images,
+      toServe.pids,
+      this.#exitCodes,
+      inputs.record.spec.limits?.cpuset,
+    );
     settings.catch(() => undefined); // awaited there, too
     const remembered = this.#findRemembered(withSqlite);
     remembered.catch(() => undefined); // likewise

@@ -1,9 +1,10 @@
 /** The target's part of a migration: receives the container, restores it, and runs it after the switch. */
 
 import { closeSync, openSync } from "node:fs";
-import { mkdir, rm } from "node:fs/promises";
+import { rm } from "node:fs/promises";
 
 import { GodwitError } from "../../../proto/contract/error.ts";
+import { diskQuotaOf } from "../../../proto/contract/rates.ts";
 import { MigrationPhase, type MigrationOrder } from "../../../proto/gen/godwit/v1/agent.ts";
 import { MigrationMode } from "../../../proto/gen/godwit/v1/spec.ts";
 import { CheckpointDescription } from "../../../proto/gen/godwit/v1/stream.ts";
@@ -61,10 +62,16 @@ export interface TargetInputs {
 }
 
 /** Makes the folders that receive a dump, and notes this in the record. */
-export async function beginReceiving({ migrationId, runtime, setStatus }: TargetInputs): Promise<void> {
+export async function beginReceiving({
+  migrationId,
+  record,
+  runtime,
+  setStatus,
+  signal,
+}: TargetInputs): Promise<void> {
   await runtime.makeFolders();
   setStatus({ kind: "restoring", migrationId, stage: "receiving" });
-  await mkdir(runtime.paths.upper, { recursive: true });
+  await runtime.prepareLayer(record, signal);
   // An earlier attempt may have left files in them. This one begins with empty ones.
   await dropMemoryMounts(runtime.paths);
   await makeDumpFolder(runtime.paths.images);
@@ -249,6 +256,8 @@ export class RestorePlace implements AsyncDisposable {
     await holdClosings(runtime.attachment);
     // CRIU's own processes start in the container's cgroups, where its limits would slow them down.
     runtime.cgroup.liftLimits();
+    // Setting this later would reset the CPU affinity of the restored threads.
+    if (record.spec.limits?.cpuset) runtime.cgroup.pinTo(record.spec.limits.cpuset);
     using lent = new DisposableStack();
     const lend = (path: string): number => lent.adopt(openSync(path, "r"), closeSync);
     const inherit = [lend(runtime.attachment.namespacePath), pipes.writeStdout, pipes.writeStderr];
@@ -337,7 +346,7 @@ export class RestorePlace implements AsyncDisposable {
             "could not restore some settings of the processes",
           );
         await restoreSockets(inputs, init);
-        await synced;
+        await Promise.all([synced, runtime.disk.enforce(diskQuotaOf(record.spec.limits))]);
         const restoreMs = performance.now() - receivedAt;
         progress.figures({ restoreMs });
         progress.enter(MigrationPhase.RESTORED);
@@ -359,7 +368,7 @@ export class RestorePlace implements AsyncDisposable {
     took?.(runningAt - receivedAt);
     host.logger.info({ migration: migrationId, heldPackets }, "the container is running here");
     await host.runc.adoptInit(runtime.id, init.pid, init.startTicks, runtime.paths.rootfs);
-    runtime.cgroup.applyLimits(record.spec.limits);
+    await runtime.applyLimits(record.spec);
     return init;
   }
 

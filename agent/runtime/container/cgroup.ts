@@ -4,8 +4,10 @@ import { mkdirSync, readFileSync, readdirSync, rmdirSync, writeFileSync } from "
 import { setTimeout as delay } from "node:timers/promises";
 
 import { GodwitError } from "../../../proto/contract/error.ts";
+import type { Rates } from "../../../proto/contract/rates.ts";
 import type { Resources } from "../../../proto/gen/godwit/v1/spec.ts";
 import { mustRun } from "../../native/command.ts";
+import { type CgroupSetting, ioSettings, weightSetting } from "../limits/cgroup-rates.ts";
 import { parseCgroupMounts, type CgroupMode, v2ContainersParents } from "./cgroup-layout.ts";
 
 /** The usual mount point of the v2 hierarchy, where runc looks for it. */
@@ -63,6 +65,13 @@ export class CgroupTree {
     return this.mode === "v2" ? undefined : `${this.#base.get("freezer")}/cgroup.procs`;
   }
 
+  /** Returns whether containers' cgroups have a setting, which is named for both versions. */
+  has(controller: string, v1File: string, v2File: string): boolean {
+    const isV2 = this.mode === "v2";
+    const base = this.#base.get(isV2 ? "" : controller);
+    return base !== undefined && exists(isV2 ? `${base}/godwit/${v2File}` : `${base}/${v1File}`);
+  }
+
   /** @param relative a path such as "godwit/<id>" */
   container(relative: string): ContainerCgroup {
     const folders = new Map<string, string>();
@@ -110,6 +119,7 @@ const CPU_PERIOD_USEC = 100_000;
 export class ContainerCgroup {
   readonly #mode: CgroupMode;
   readonly #folders: ReadonlyMap<string, string>;
+  #io: { readonly rates: Rates; readonly disk: string } | undefined;
 
   constructor(mode: CgroupMode, folders: ReadonlyMap<string, string>) {
     this.#mode = mode;
@@ -224,6 +234,13 @@ export class ContainerCgroup {
   /** Freezes the cgroup. Resolves when every task inside is frozen. Idempotent. */
   async freeze(signal: AbortSignal): Promise<void> {
     const deadlineMs = performance.now() + FREEZE_DEADLINE_MS;
+    // A process cannot be frozen while it waits for throttled I/O, and the others would wait for it.
+    using lifted = new DisposableStack();
+    if (this.#io !== undefined) {
+      const { disk, rates } = this.#io;
+      lifted.defer(() => this.limitIo(rates, disk));
+      this.limitIo({}, disk);
+    }
     for (let round = 0; ; round += 1) {
       signal.throwIfAborted();
       // v1: a freezer that stays in the state FREEZING must be asked again, as the kernel documents.
@@ -409,6 +426,38 @@ export class ContainerCgroup {
     this.limitCpu(cpuMillis);
   }
 
+  /** @param disk "major:minor" */
+  limitIo(rates: Rates, disk: string): void {
+    this.#io = { rates, disk };
+    for (const setting of ioSettings(rates, disk, this.#v2)) this.#set(setting);
+  }
+
+  weighCpu(weight: number | undefined): void {
+    this.#set(weightSetting(weight, this.#v2));
+  }
+
+  /** Without a list, the container may run on all CPUs. */
+  pinTo(cpus: string | undefined): void {
+    const all = this.#v2 ? "\n" : read(`${this.#folder("cpuset")}/../cpuset.cpus`);
+    this.#set({ controller: "cpuset", file: "cpuset.cpus", value: cpus || all });
+  }
+
+  /** @param swapBytes undefined lifts the limit */
+  limitSwap(swapBytes: number | undefined, memoryBytes: number): void {
+    const both = swapBytes === undefined ? -1 : memoryBytes + swapBytes;
+    this.#write(
+      "memory",
+      "memory.swap.max",
+      "memory.memsw.limit_in_bytes",
+      `${swapBytes ?? "max"}`,
+      `${both}`,
+    );
+  }
+
+  #set({ controller, file, value }: CgroupSetting): void {
+    this.#write(controller, file, file, value, value);
+  }
+
   #write(controller: string, v2File: string, v1File: string, v2Value: string, v1Value: string): void {
     const folder = this.#folders.get(this.#v2 ? "" : controller);
     if (folder === undefined || !exists(folder)) return;
@@ -421,6 +470,7 @@ export class ContainerCgroup {
 
   /** Removes the cgroup, which must have no processes, from every hierarchy. */
   async remove(): Promise<void> {
+    this.#io = undefined;
     const removeFolder = async (folder: string): Promise<void> => {
       for (let attempt = 0; exists(folder); attempt += 1) {
         try {

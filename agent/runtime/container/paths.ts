@@ -1,6 +1,7 @@
 /** Says where the files of each container are on this host. */
 
 import type { AgentConfig } from "../../config.ts";
+import { layerParentIn } from "../limits/quota-disk.ts";
 
 /** Folders and files of one container on this host. */
 export interface ContainerPaths {
@@ -16,14 +17,16 @@ export interface ContainerPaths {
   readonly tmpfs: string;
   /** On cgroup v1, the folder with a mount point for each controller that the container sees. */
   readonly cgroupMounts: string;
-  /** These three exist only for system containers; see ../guest. */
+  /** These four exist only for system containers; see ../guest. */
   readonly userNamespace: string;
+  readonly timeNamespace: string;
   readonly mappedLayers: string;
   readonly staging: string;
   readonly log: string;
   /** File with the names of the output pipes; see output-names.ts. */
   readonly outputNames: string;
   readonly data: string;
+  /** These two change when the container gets a disk quota. */
   readonly upper: string;
   readonly work: string;
   /** Root file system of the placeholder, whose cgroups and runc state a restored container takes over. */
@@ -57,13 +60,18 @@ export function containerPaths(config: AgentConfig, containerId: string): Contai
     tmpfs: `${dir}/tmpfs`,
     cgroupMounts: `${dir}/cgroups`,
     userNamespace: `${dir}/user-namespace`,
+    timeNamespace: `${dir}/time-namespace`,
     mappedLayers: `${dir}/layers`,
     staging: `/run/godwit-guests/${containerId}`,
     log: `${dir}/log`,
     outputNames: `${dir}/output-pipes.json`,
     data,
-    upper: `${data}/upper`,
-    work: `${data}/work`,
+    get upper() {
+      return `${layerParentIn(data)}/upper`;
+    },
+    get work() {
+      return `${layerParentIn(data)}/work`;
+    },
     placeholderRootfs: `${dir}/placeholder`,
     placeholderUpper: `${data}/placeholder-upper`,
     placeholderWork: `${data}/placeholder-work`,

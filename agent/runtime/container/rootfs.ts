@@ -1,6 +1,6 @@
 /** Mounts a container's root file system, and looks up the users that it defines. */
 
-import { closeSync, constants, openSync } from "node:fs";
+import { closeSync, constants, openSync, statSync } from "node:fs";
 import { mkdir } from "node:fs/promises";
 
 import { GodwitError } from "../../../proto/contract/error.ts";
@@ -39,10 +39,13 @@ export async function prepareOverlay(overlay: OverlayMount): Promise<() => void>
 const MAX_OPTION_BYTES = 4095;
 
 function mountNow({ allowsSetuid, lower, target, upper, work }: OverlayMount): void {
+  // With layers on two file systems, files would otherwise have other device numbers than the overlay itself,
+  // and those that inotify watches could not be found.
+  const xino = statSync(upper).dev === statSync(lower[0] ?? upper).dev ? "off" : "on";
   const mountWith = (folders: readonly string[]): void =>
     mount("overlay", target, "overlay", allowsSetuid ? MountFlag.none : MountFlag.noSuid, optionsOf(folders));
   const optionsOf = (folders: readonly string[]): string =>
-    `lowerdir=${folders.join(":")},upperdir=${upper},workdir=${work},xino=off`;
+    `lowerdir=${folders.join(":")},upperdir=${upper},workdir=${work},xino=${xino}`;
   if (Buffer.byteLength(optionsOf(lower)) <= MAX_OPTION_BYTES) {
     mountWith(lower);
     return;

@@ -51,7 +51,7 @@ export class Runc {
    * Creates the container with `descriptors` as its standard output and standard error. Its init waits for
    * `start`. Returns the init's pid. The host's shim, a subreaper, becomes the init's parent when runc exits.
    *
-   * @param launcher command that starts runc in a new time namespace, which runc 1.1 cannot make itself
+   * @param launcher command that starts runc in a time namespace, which runc 1.1 cannot join itself
    */
   async create(
     id: string,

@@ -6,6 +6,7 @@ import { basename } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 
 import { GodwitError } from "../../../proto/contract/error.ts";
+import { diskQuotaOf, featuresFor } from "../../../proto/contract/rates.ts";
 import { stopGraceMs } from "../../../proto/contract/stop-grace.ts";
 import { endFilling } from "../../pager/lazy-pages.ts";
 import type { AgentContext } from "../../agent-context.ts";
@@ -18,11 +19,12 @@ import { type ContainerSpec, ImageConfig } from "../../../proto/gen/godwit/v1/sp
 import type { AttachRequest } from "../../shim/protocol.ts";
 import { WatchedPaths } from "../../criu/watches.ts";
 import { type Attachment, attachmentOf, prepareAttachment, removeAttachment } from "../network/attachment.ts";
-import { withOwnClocks } from "../guest/clocks.ts";
 import { withMappedLayers } from "../guest/layers.ts";
 import { makeGuestNamespaces } from "../guest/namespaces.ts";
 import { reachablePath, stage, stagedPath } from "../guest/staging.ts";
 import { prepareSystemd } from "../guest/systemd.ts";
+import { enforceLimits } from "../limits/container-limits.ts";
+import { QuotaDisk } from "../limits/quota-disk.ts";
 import { commandOf, ociConfig, ociJson, stopSignalOf } from "./bundle.ts";
 import { allowsSetuid, capabilitiesOf } from "./confinement.ts";
 import {
@@ -51,6 +53,7 @@ export class ContainerRuntime {
   readonly paths: ContainerPaths;
   readonly attachment: Attachment;
   readonly cgroup: ContainerCgroup;
+  readonly disk: QuotaDisk;
   readonly #host: AgentContext;
   /**
    * Reading ends of the output pipes. The container's writes succeed as long as one reader is open: the
@@ -65,12 +68,19 @@ export class ContainerRuntime {
     this.paths = containerPaths(host.config, id);
     this.attachment = attachmentOf(id);
     this.cgroup = host.cgroups.container(this.paths.cgroup);
+    this.disk = new QuotaDisk(this.paths.data, host.logger.child({ container: id }));
   }
 
   async makeFolders(): Promise<void> {
     for (const folder of [this.paths.dir, this.paths.bundle, this.paths.log, this.paths.data]) {
       await mkdir(folder, { recursive: true, mode: 0o700 });
     }
+  }
+
+  /** Makes the writable layer, unless it exists. The container's folders must exist. */
+  async prepareLayer({ spec }: ContainerRecord, signal: AbortSignal): Promise<void> {
+    await this.disk.prepare(diskQuotaOf(spec.limits), signal);
+    await mkdir(this.paths.upper, { recursive: true });
   }
 
   /** Starts the container from its image and writable layer. Resolves when it runs. */
@@ -87,6 +97,7 @@ export class ContainerRuntime {
     await this.#host.images.ensure(record.image, signal);
     await this.tearDown();
     await this.makeFolders();
+    await this.prepareLayer(record, signal);
     await makeMemoryMounts(spec, this.paths);
     await prepareProvidedMounts(spec, this);
     await this.prepareNetwork(record);
@@ -100,7 +111,7 @@ export class ContainerRuntime {
     await this.writeBundle(record, this.paths.rootfs);
     signal.throwIfAborted();
     using pipes = new OutputPipes();
-    const launcher = isGuest(spec) ? withOwnClocks() : [];
+    const launcher = isGuest(spec) ? ["nsenter", `--time=${this.paths.timeNamespace}`] : [];
     const pid = await this.#host.runc
       .create(this.id, this.paths.bundle, [pipes.writeStdout, pipes.writeStderr], signal, launcher)
       .catch((error: unknown) => {
@@ -108,6 +119,7 @@ export class ContainerRuntime {
       });
     const init = this.initProcess(pid);
     await this.attachOutput(record, pipes, init);
+    await this.applyOwnLimits(spec);
     return init;
   }
 
@@ -190,9 +202,14 @@ export class ContainerRuntime {
   }
 
   /** Changes the limits of a container that may be running. */
-  applyLimits(spec: ContainerSpec): void {
-    this.cgroup.applyLimits(spec.limits);
+  async applyLimits(spec: ContainerSpec, before = spec): Promise<void> {
+    await enforceLimits(this, spec.limits, before.limits);
     fitMemoryMounts(spec, this.paths);
+  }
+
+  /** Applies the limits if there are any that runc does not set. */
+  async applyOwnLimits({ limits }: ContainerSpec): Promise<void> {
+    if (featuresFor(limits).length > 0) await enforceLimits(this, limits);
   }
 
   async prepareNetwork(record: ContainerRecord): Promise<void> {
@@ -204,7 +221,7 @@ export class ContainerRuntime {
     await prepareAttachment(
       this.attachment,
       { address: record.address, mac: record.mac, mtu: this.#host.network.mtu },
-      isGuest(record.spec) ? (name) => makeGuestNamespaces(this.paths.userNamespace, name) : undefined,
+      isGuest(record.spec) ? (name) => makeGuestNamespaces(this.paths, name) : undefined,
     );
   }
 

@@ -1,26 +1,36 @@
-/** Makes the user namespace of a system container, and a network namespace that belongs to it. */
+/** Makes the user namespace of a system container, and the network and time namespaces that belong to it. */
 
 import { spawn } from "node:child_process";
 import { statSync, writeFileSync } from "node:fs";
+import { uptime } from "node:os";
 
 import { GodwitError } from "../../../proto/contract/error.ts";
 import { GUEST_IDS, GUEST_ROOT } from "../../model/guest.ts";
 import { mustRun } from "../../native/command.ts";
 import { mount, MountFlag } from "../../native/process.ts";
 import { unmountBelow } from "../../native/remove-tree.ts";
+import type { ContainerPaths } from "../container/paths.ts";
 
 const TIMEOUT_MS = 30_000;
 
+/** Returns the options for clocks that begin now, as after a boot. CRIU keeps them going through moves. */
+function ownClocks(): string[] {
+  // A second is left, because no clock may be negative, and no process may have started at 0.
+  const back = (seconds: number): number => 1 - Math.floor(seconds);
+  return ["--time", `--boottime=${back(uptime())}`, `--monotonic=${back(process.hrtime()[0])}`];
+}
+
 /**
- * Both namespaces outlive this call as mounts, so that runc and CRIU can join them. A process with threads
+ * The namespaces outlive this call as mounts, so that runc and CRIU can join them. A process with threads
  * cannot make a user namespace, so a child does, and holds it until its input ends.
  *
- * @param userPath File on which the user namespace is mounted.
  * @param networkName Name of the network namespace for `ip netns`.
  */
-export async function makeGuestNamespaces(userPath: string, networkName: string): Promise<void> {
-  await unmountBelow(userPath);
-  using holder = spawn("unshare", ["--user", "--net", "cat"], { cwd: "/", timeout: TIMEOUT_MS });
+export async function makeGuestNamespaces(paths: ContainerPaths, networkName: string): Promise<void> {
+  using holder = spawn("unshare", ["--user", "--net", ...ownClocks(), "cat"], {
+    cwd: "/",
+    timeout: TIMEOUT_MS,
+  });
   await new Promise((resolve, reject) => {
     let complaint = "";
     holder.stderr.setEncoding("utf8").on("data", (text: string) => (complaint += text));
@@ -34,8 +44,14 @@ export async function makeGuestNamespaces(userPath: string, networkName: string)
   });
   for (const map of ["uid_map", "gid_map"])
     writeFileSync(`/proc/${holder.pid}/${map}`, `0 ${GUEST_ROOT} ${GUEST_IDS}\n`);
-  writeFileSync(userPath, "");
-  mount(`/proc/${holder.pid}/ns/user`, userPath, null, MountFlag.bind);
+  for (const [name, path] of Object.entries({
+    user: paths.userNamespace,
+    time_for_children: paths.timeNamespace,
+  })) {
+    await unmountBelow(path);
+    writeFileSync(path, "");
+    mount(`/proc/${holder.pid}/ns/${name}`, path, null, MountFlag.bind);
+  }
   await mustRun("ip", ["netns", "attach", networkName, String(holder.pid)]);
 }
 

@@ -5,12 +5,13 @@
  * The host keeps them for the time that is set for the cluster. If its disk is too full for that, it removes
  * the oldest ones earlier.
  *
- * A kept copy is a folder `<container>-<epoch>` with the writable layer and a description. The layer is moved
- * by one rename within the same file system, so it is always complete and in one of the two places.
+ * A kept copy is a folder `<container>-<epoch>` with a description and the writable layer, or the file system
+ * of a disk quota. That is moved by one rename, so it is always complete and in one of the two places.
  */
 
 import {
   closeSync,
+  existsSync,
   fsyncSync,
   mkdirSync,
   openSync,
@@ -21,7 +22,7 @@ import {
   writeFileSync,
   writeSync,
 } from "node:fs";
-import { dirname, join } from "node:path";
+import { basename, join } from "node:path";
 
 import type { Logger } from "pino";
 
@@ -33,10 +34,13 @@ import { removeUnchangedEtc } from "../container/etc-files.ts";
 import type { ContainerPaths } from "../container/paths.ts";
 import type { ContainerRecord } from "../../model/record.ts";
 import { runCommand } from "../../native/command.ts";
-import { unmountAndRemove } from "../../native/remove-tree.ts";
+import { unmountAndRemove, unmountBelow } from "../../native/remove-tree.ts";
+import { DISK_FOLDER } from "../limits/quota-disk.ts";
 
 const DESCRIPTION = "copy.json";
-const LAYER = "upper";
+/** Returns the folder with a container's files, in its data folder or in a kept copy. */
+const filesIn = (folder: string): string =>
+  join(folder, existsSync(join(folder, DISK_FOLDER)) ? DISK_FOLDER : "upper");
 /** File in a container's data folder that names the kept copy from which the container's files came. */
 const ORIGIN = "kept-copy";
 const LOOK_MS = 10_000;
@@ -129,10 +133,12 @@ export class KeptStore implements AsyncDisposable {
    * it can be called again. If the disk has no room for the description even without older copies, it throws,
    * and the layer stays where it is.
    */
-  async keep(record: ContainerRecord, { upper }: ContainerPaths): Promise<void> {
+  async keep(record: ContainerRecord, { data, upper }: ContainerPaths): Promise<void> {
     const { containerId, epoch, spec } = record;
     removeUnchangedEtc(upper, record);
-    if (!hasEntries(upper)) return;
+    const files = filesIn(data);
+    if (!hasEntries(existsSync(upper) ? upper : files)) return;
+    await unmountBelow(files);
     const id = `${containerId}-${epoch}`;
     const kept = {
       copy: KeptCopy.fromPartial({ id, containerId, epoch, spec, keptAtMs: Date.now() }),
@@ -151,7 +157,7 @@ export class KeptStore implements AsyncDisposable {
           throw error;
       }
     }
-    renameSync(upper, join(this.#folder, id, LAYER));
+    renameSync(files, join(this.#folder, id, basename(files)));
     this.#copies.set(id, kept);
     this.#logger.info(
       { copy: id, container: spec.name },
@@ -164,17 +170,18 @@ export class KeptStore implements AsyncDisposable {
    * Gives the copy's files to a container that is about to start. After a crash at any point, it can be
    * called again.
    */
-  giveBack(id: string, { data, upper }: ContainerPaths): void {
+  giveBack(id: string, { data }: ContainerPaths): void {
     const origin = join(data, ORIGIN);
-    const layer = join(this.#folder, id, LAYER);
+    const layer = filesIn(join(this.#folder, id));
     if (!hasEntries(layer)) {
       if (readOr(origin) === id) return;
       throw new GodwitError("not-found", `this host no longer keeps the files ${id}; see 'godwit kept ls'`);
     }
-    mkdirSync(dirname(upper), { recursive: true, mode: 0o700 });
+    if (hasEntries(filesIn(data)))
+      throw new GodwitError("refused", `the files ${id} would replace those that the container has here`);
+    mkdirSync(data, { recursive: true, mode: 0o700 });
     writeFileSync(origin, id, { mode: 0o600 });
-    // This fails unless the folder at the new place is empty, so no files are ever overwritten.
-    renameSync(layer, upper);
+    renameSync(layer, join(data, basename(layer)));
     this.#copies.delete(id);
     this.#queue(() => unmountAndRemove(join(this.#folder, id)));
   }
@@ -200,9 +207,9 @@ export class KeptStore implements AsyncDisposable {
   #load(id: string): void {
     const folder = join(this.#folder, id);
     // The description was written, but the container still has the layer, or has it again.
-    if (!hasEntries(join(folder, LAYER))) {
+    if (!hasEntries(filesIn(folder))) {
       this.#queue(async () => {
-        if (!hasEntries(join(folder, LAYER))) await unmountAndRemove(folder);
+        if (!hasEntries(filesIn(folder))) await unmountAndRemove(folder);
       });
       return;
     }
@@ -257,7 +264,7 @@ export class KeptStore implements AsyncDisposable {
     const kept = this.#copies.get(id);
     if (kept === undefined) return;
     // du runs as a separate process because there may be very many files.
-    const path = join(this.#folder, id, LAYER);
+    const path = filesIn(join(this.#folder, id));
     const { code, stdout } = await runCommand("du", ["-sx", "--block-size=1", "--", path], {
       timeoutMs: MEASURE_MS,
     });

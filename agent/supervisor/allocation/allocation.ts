@@ -191,6 +191,7 @@ export class Allocation {
       restartAtMs: inMs === 0 ? 0 : nowMs + inMs,
       use: () => ({
         ...usageOf(status, this.runtime.cgroup),
+        diskUsedBytes: this.runtime.disk.usedBytes(),
         healthOutput: status.kind === "running" ? this.#health.output : "",
         memoryKills: this.#kills.note(this.runtime.cgroup.outOfMemoryKills()),
       }),
@@ -396,7 +397,7 @@ export class Allocation {
       case "give-up":
         return await this.#lifecycle.giveUp(this.#health.output, this.#currentStep.signal);
       case "amend":
-        return this.#container.amend(this.#wanted().spec ?? ContainerSpec.fromPartial({}));
+        return await this.#container.amend(this.#wanted().spec ?? ContainerSpec.fromPartial({}));
       case "inherit":
         return this.#container.inherit(this.#wanted().epoch);
       case "none":
@@ -409,6 +410,7 @@ export class Allocation {
   async #adopt(): Promise<void> {
     const { record, status } = this.#container;
     try {
+      if (this.runtime.disk.exists) await this.runtime.disk.mount();
       if (record !== undefined && status?.kind === "running" && this.runtime.isRunning(status.init)) {
         await this.runtime.reattachOutput(record, status.init);
         // If the container is frozen, the leader's first orders tell whether it may run. Its usual CPU limit
@@ -417,6 +419,9 @@ export class Allocation {
         this.#arrival.dropImage();
       } else await this.#arrival.adopt();
       this.#arrival.follow(this.#desired);
+      // The earlier agent may have died during a freeze, for which it had lifted the limits of I/O.
+      if (record !== undefined && (status?.kind === "running" || status?.kind === "frozen"))
+        await this.runtime.applyOwnLimits(record.spec);
     } catch (error) {
       this.#container.logger.error(
         { err: error },

@@ -127,10 +127,10 @@ export class RecordedContainer {
   }
 
   /** Takes over those changes of the spec that need no restart. Persists before it returns. */
-  amend(wanted: ContainerSpec): void {
+  async amend(wanted: ContainerSpec): Promise<void> {
     if (this.#record === undefined) throw new GodwitError("internal", "a spec without a record");
-    // The cgroup comes first, so that the change is repeated if the agent dies in between.
-    if (hasOtherLimits(this.#record.spec, wanted)) this.runtime.applyLimits(wanted);
+    // The limits come first, so that the change is repeated if the agent dies in between.
+    if (hasOtherLimits(this.#record.spec, wanted)) await this.runtime.applyLimits(wanted, this.#record.spec);
     this.#write({ ...this.#record, spec: amended(this.#record.spec, wanted) });
   }
 

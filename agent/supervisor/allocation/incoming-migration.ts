@@ -286,7 +286,7 @@ export class IncomingMigration {
         // CRIU may have finished on its own, before these steps were taken.
         (await runtime.plug(record)).plugIn();
         await host.runc.adoptInit(id, init.pid, init.startTicks, runtime.paths.rootfs);
-        runtime.cgroup.applyLimits(record.spec.limits);
+        await runtime.applyLimits(record.spec);
         await runtime.reattachOutput(record, init);
       }
       this.#runs(init, undefined);

@@ -12,6 +12,7 @@ import type { Pressure } from "../../../proto/gen/godwit/v1/spec.ts";
 import { checkpointFault } from "../../criu/criu.ts";
 import type { AgentContext } from "../../agent-context.ts";
 import { hasLxcfs } from "../../runtime/container/lxcfs.ts";
+import { supportedLimits } from "../../runtime/limits/host-support.ts";
 import { VERSION } from "../../version.ts";
 
 /** Describes what this node is and can do. */
@@ -31,7 +32,7 @@ export async function describeNode(host: AgentContext): Promise<NodeInfo> {
     cpuFlags: cpuFlags(),
     keepsCopies: true,
     streamKey: Buffer.from(host.identity.publicKey),
-    features: featuresOf(host),
+    features: await featuresOf(host),
     checkpointFault: await checkpointFault(host.criuPath),
     diskBytes: config.diskBytes ?? diskBytes(config.dataDir),
     labels: sortedLabels(checkLabels(config.labels ?? {}).valid),
@@ -44,7 +45,7 @@ export async function describeNode(host: AgentContext): Promise<NodeInfo> {
 }
 
 /** Lists the features of this host that containers may rely on, and that other hosts may lack. */
-function featuresOf({ cgroups, criuNamespaces }: AgentContext): string[] {
+async function featuresOf({ cgroups, config, criuNamespaces }: AgentContext): Promise<string[]> {
   const has = {
     ipv6: existsSync("/proc/net/if_inet6"),
     [Feature.sandbox]: criuNamespaces !== undefined,
@@ -53,6 +54,8 @@ function featuresOf({ cgroups, criuNamespaces }: AgentContext): string[] {
     [Feature.lxcfs]: hasLxcfs(),
     [Feature.cgroupV1]: cgroups.mode !== "v2",
     [Feature.cgroupV2]: cgroups.mode === "v2",
+    [Feature.nameServers]: true,
+    ...(await supportedLimits(cgroups, config.dataDir)),
   };
   return Object.entries(has).flatMap(([feature, isThere]) => (isThere ? feature : []));
 }

@@ -3,7 +3,8 @@
  * functions.
  */
 
-import { Feature } from "../../../proto/contract/sandbox.ts";
+import { featuresFor } from "../../../proto/contract/rates.ts";
+import { featuresOfSandbox } from "../../../proto/contract/sandbox.ts";
 import type { Container, Node, NodeInfo } from "../../../proto/gen/godwit/v1/log.ts";
 import {
   MigrationMode,
@@ -144,15 +145,7 @@ export const demandOf = (cluster: Cluster, container: Container, context: Demand
       : cluster.state.nodes[container.allocation?.node ?? ""]?.info,
     isCold: mode === MigrationMode.COLD,
     spread: spreadDemandsOf(cluster, container),
-    needs:
-      spec?.sandbox === undefined
-        ? needs
-        : [
-            ...needs,
-            Feature.sandbox,
-            ...(spec.sandbox.system ? [Feature.system] : []),
-            ...(spec.sandbox.lxcfs ? [Feature.lxcfs] : []),
-          ],
+    needs: [...needs, ...featuresOfSandbox(spec?.sandbox), ...featuresFor(spec?.limits)],
     zone: ownZone(cluster, container),
   };
 };

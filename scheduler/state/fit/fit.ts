@@ -9,6 +9,7 @@ import type { Cluster } from "../cluster.ts";
 import { ARCHITECTURE, CONSTRAINTS } from "./constraints.ts";
 import { NO_CONTAINERS, type Demand, type Spot } from "./demand.ts";
 import type { Filter, Obstacle } from "./filter.ts";
+import { CPUSET } from "./cpuset.ts";
 import { HOST } from "./host.ts";
 import { AFFINITY, ANTI_AFFINITY, PORTS } from "./neighbours.ts";
 import { NODE_STATE } from "./node-state.ts";
@@ -23,6 +24,7 @@ const FILTERS: readonly Filter[] = [
   CONSTRAINTS,
   ARCHITECTURE,
   HOST,
+  CPUSET,
   PORTS,
   ANTI_AFFINITY,
   AFFINITY,
@@ -37,7 +39,7 @@ export const filtersFor = (demand: Demand): readonly Filter[] =>
   FILTERS.filter((filter) => filter.concerns(demand));
 
 /** The filters whose answer does not depend on which other containers are on the node. */
-const LASTING: readonly Filter[] = [NODE_STATE, TRUST_ZONE, CONSTRAINTS, ARCHITECTURE, HOST];
+const LASTING: readonly Filter[] = [NODE_STATE, TRUST_ZONE, CONSTRAINTS, ARCHITECTURE, HOST, CPUSET];
 export const lastingFiltersFor = (demand: Demand): readonly Filter[] =>
   LASTING.filter((filter) => filter.concerns(demand));
 

@@ -98,7 +98,13 @@ export class ContainerService {
 
   async update({ nameOrId, ...change }: UpdateContainerRequest): Promise<ContainerInfo> {
     const { id } = findContainer(this.#scheduler.state(), nameOrId);
-    const { memoryBytes: usedBytes, spec, state } = this.#info(id);
+    const { diskUsedBytes = 0, memoryBytes: usedBytes, spec, state } = this.#info(id);
+    const quotaBytes = change.after?.limits?.diskBytes || Infinity;
+    if (quotaBytes < diskUsedBytes && quotaBytes < (spec?.limits?.diskBytes || Infinity))
+      throw new GodwitError(
+        "refused",
+        `the files of ${spec?.name} take ${Math.ceil(diskUsedBytes / 2 ** 20)} MiB; delete some first`,
+      );
     const limitBytes = change.after?.limits?.memoryBytes ?? 0;
     const isNew = limitBytes > 0 && limitBytes !== spec?.limits?.memoryBytes;
     if (isNew && limitBytes < usedBytes && state === "running" && !change.restart)

@@ -142,6 +142,7 @@ export function containerInfo(
     ...(zone === "" ? {} : { zone }),
     memoryBytes: runtime?.memoryBytes ?? 0,
     ...(runtime?.memoryKills === undefined ? {} : { memoryKills: { ...runtime.memoryKills } }),
+    diskUsedBytes: runtime?.diskUsedBytes,
     blockers: [...(runtime?.blockers ?? [])],
     health: HEALTH[allocation?.health ?? HealthState.UNSPECIFIED],
     healthOutput: runtime?.healthOutput ?? "",

@@ -59,6 +59,7 @@ export function nodeSummary(
     labels: { ...node.info?.labels, ...node.labels },
     ...(pressure === undefined ? {} : { pressure }),
     diskBytes: node.info?.diskBytes ?? 0,
+    cgroupMode: node.info?.cgroupMode,
     diskReservedBytes,
     standstills: node.standstills?.count ?? 0,
     stoodStillMs: node.standstills?.totalMs ?? 0,

@@ -1,8 +1,16 @@
 /** A container's limits. */
 
+import type { Rates } from "../../../proto/contract/rates.ts";
 import type { Resources } from "../../../proto/gen/godwit/v1/spec.ts";
-import { NONE, parseOpenFiles, parseProcesses, parseSizeOrNone } from "../limit-flags.ts";
-import { formatCpus, parseBytes, parseCpuMillis } from "../quantity.ts";
+import {
+  NONE,
+  parseIops,
+  parseOpenFiles,
+  parseProcesses,
+  parseRateOrNone,
+  parseSizeOrNone,
+} from "../limit-flags.ts";
+import { formatCpus, parseBytes, parseCount, parseCpuMillis } from "../quantity.ts";
 import {
   flag,
   flagsOf,
@@ -20,13 +28,17 @@ import { sizeText } from "./plain.ts";
  * Limits that a user set for one container. 0 means explicitly unlimited; undefined leaves the cluster's
  * default.
  */
-interface Limits {
+interface Limits extends AllOf<Rates> {
   readonly memory: number | undefined;
   readonly pids: number | undefined;
   readonly cpus: number | undefined;
   readonly disk: number | undefined;
   readonly files: number | undefined;
   readonly logSize: number | undefined;
+  readonly cpuWeight: number | undefined;
+  readonly cpuset: string | undefined;
+  /** Here 0 is a limit, and Infinity means none. */
+  readonly swap: number | undefined;
 }
 
 const isNone = (text: string): boolean => text.trim().toLowerCase() === NONE;
@@ -35,6 +47,49 @@ const orNone =
   (limit: number | undefined): string | number | undefined =>
     limit === 0 ? NONE : limit === undefined ? undefined : write(limit);
 const size = (bytes: number | undefined): string | undefined => sizeText(bytes ?? 0);
+
+/** Describes a limit that a file writes as its flag does. Its key is the flag's name in camel case. */
+function limit<V>(
+  flags: string,
+  help: string,
+  parse: (text: string) => V,
+  write: (value: V) => string | number | undefined,
+): Field<V | undefined> {
+  const given = flag(flags, help, parse);
+  return {
+    flag: given,
+    key: key<V | undefined>(
+      given.options[0]?.attributeName() ?? "",
+      (map, name) => map.parsed(name, help, parse),
+      (value) => (value === undefined ? undefined : write(value)),
+    ),
+    absent: undefined,
+  };
+}
+
+/** Projects have the same flags. */
+export const RATE_LIMITS: Table<Rates> = {
+  ioReadRate: limit(
+    "--io-read <rate>",
+    "disk reads a second, such as 10m, or none",
+    parseRateOrNone,
+    sizeText,
+  ),
+  ioWriteRate: limit(
+    "--io-write <rate>",
+    "disk writes a second, such as 10m, or none",
+    parseRateOrNone,
+    sizeText,
+  ),
+  readIops: limit("--iops-read <number>", "read operations a second, or none", parseIops, Number),
+  writeIops: limit("--iops-write <number>", "write operations a second, or none", parseIops, Number),
+  netRate: limit(
+    "--net-rate <rate>",
+    "network rate in each direction, such as 100mbit, or none",
+    parseRateOrNone,
+    sizeText,
+  ),
+};
 
 /** In files, 0 has always meant "not given" for memory and pids, so only the word "none" removes them. */
 export const LIMITS: Table<Limits> = {
@@ -72,7 +127,7 @@ export const LIMITS: Table<Limits> = {
     absent: undefined,
   },
   disk: {
-    flag: flag("--disk <size>", "disk space to reserve for its files, such as 1g; not enforced", parseBytes),
+    flag: flag("--disk <size>", "quota for the files that it writes, such as 1g, or none", parseSizeOrNone),
     key: key("disk", (map, name) => map.bytes(name), size),
     absent: undefined,
   },
@@ -90,6 +145,25 @@ export const LIMITS: Table<Limits> = {
     key: key("logSize", (map, name) => map.bytes(name), size),
     absent: undefined,
   },
+  ...RATE_LIMITS,
+  cpuWeight: limit(
+    "--cpu-weight <number>",
+    "share of busy CPUs, from 1 to 10000 (default 100)",
+    (text) => parseCount(text, "weight", 1),
+    Number,
+  ),
+  cpuset: limit(
+    "--cpuset <cpus>",
+    "CPUs of the host to run on, such as 0-3,8, or all",
+    (text) => (text === "all" ? "" : text),
+    String,
+  ),
+  swap: limit(
+    "--swap <size>",
+    "swap in addition to its memory limit, such as 1g, 0 or unlimited",
+    (text) => (text === "unlimited" ? Infinity : parseBytes(text)),
+    (bytes) => sizeText(bytes) ?? 0,
+  ),
 };
 
 /** Has every field of the message, so that the compiler reports a new one that is not set here. */
@@ -99,7 +173,16 @@ type AllOf<M> = { readonly [F in keyof Required<M>]: M[F] };
  * Builds the API's limits. The cluster's defaults apply to limits that are left out, not to those set to
  * "none".
  */
-const toResources = ({ cpus, disk, files, logSize, memory, pids }: Limits): AllOf<Resources> => ({
+const toResources = ({
+  cpus,
+  disk,
+  files,
+  logSize,
+  memory,
+  pids,
+  swap,
+  ...rest
+}: Limits): AllOf<Resources> => ({
   memoryBytes: memory ?? 0,
   memoryUnlimited: memory === 0 ? true : undefined,
   cpuMillis: cpus ?? 0,
@@ -108,6 +191,15 @@ const toResources = ({ cpus, disk, files, logSize, memory, pids }: Limits): AllO
   diskBytes: disk ?? 0,
   openFiles: files,
   logBytes: logSize,
+  ioReadRate: rest.ioReadRate || undefined,
+  ioWriteRate: rest.ioWriteRate || undefined,
+  readIops: rest.readIops || undefined,
+  writeIops: rest.writeIops || undefined,
+  netRate: rest.netRate || undefined,
+  cpuWeight: rest.cpuWeight,
+  cpuset: rest.cpuset || undefined,
+  swapBytes: swap === Infinity ? undefined : swap,
+  diskEnforced: undefined,
 });
 
 const toLimits = (resources: Partial<Resources>): Limits => ({
@@ -117,12 +209,24 @@ const toLimits = (resources: Partial<Resources>): Limits => ({
   disk: resources.diskBytes || undefined,
   files: resources.openFiles,
   logSize: resources.logBytes,
+  ioReadRate: resources.ioReadRate,
+  ioWriteRate: resources.ioWriteRate,
+  readIops: resources.readIops,
+  writeIops: resources.writeIops,
+  netRate: resources.netRate,
+  cpuWeight: resources.cpuWeight,
+  cpuset: resources.cpuset,
+  swap: resources.swapBytes,
 });
 
 /** Returns the limits with those replaced for which a flag was given. */
 export const changedLimits = (before: Resources | undefined, given: GivenFlags): Resources => {
-  const changes = Object.entries(fromFlags(LIMITS, given)).filter(([, limit]) => limit !== undefined);
-  return toResources({ ...toLimits(before ?? {}), ...Object.fromEntries(changes) });
+  const asked = fromFlags(LIMITS, given);
+  const changes = Object.entries(asked).filter(([, value]) => value !== undefined);
+  return {
+    ...toResources({ ...toLimits(before ?? {}), ...Object.fromEntries(changes) }),
+    diskEnforced: asked.disk === undefined ? before?.diskEnforced : asked.disk > 0 || undefined,
+  };
 };
 
 export const limits: Field<Resources | undefined> = {

@@ -6,7 +6,14 @@ import type { Column } from "../output.ts";
 import { formatAge, formatBytes, formatCpus, formatDuration } from "../quantity.ts";
 import { containerFields as writtenContainer } from "../settings/container.ts";
 import { sandboxFields } from "../settings/sandbox.ts";
-import { limitsDocument, memoryLimitCell, memoryLimitText, processLimitFields } from "./limits.ts";
+import {
+  diskAndRateFields,
+  furtherLimitsDocument,
+  limitsDocument,
+  memoryLimitCell,
+  memoryLimitText,
+  processLimitFields,
+} from "./limits.ts";
 import { constraintText, matchText, portText } from "./placement.ts";
 import {
   failoverWord,
@@ -49,6 +56,7 @@ export function containerRow(info: ContainerInfo): Record<string, unknown> {
     limits: limitsDocument(info),
     zone: info.zone ?? null,
     memoryKills: info.memoryKills ?? null,
+    diskUsedBytes: info.diskUsedBytes ?? null,
   };
 }
 
@@ -113,6 +121,7 @@ export function containerDetail(info: ContainerInfo): Record<string, unknown> {
               cpus: (spec.limits?.cpuMillis ?? 0) / 1000,
               pids: spec.limits?.pids ?? 0,
               diskBytes: spec.limits?.diskBytes ?? 0,
+              ...furtherLimitsDocument(spec.limits),
             },
             restart: restartWord(spec.restart),
             migration: policyWord(spec.migration),
@@ -197,7 +206,7 @@ export function containerFields(info: ContainerInfo, nowMs: number): (readonly [
     ["Memory", `${formatBytes(info.memoryBytes)}, limit ${memoryLimitText(info)}`],
     ["Cpus", limit(limits?.cpuMillis ?? 0, formatCpus(limits?.cpuMillis ?? 0))],
     ...processLimitFields(info),
-    ["Disk", limit(limits?.diskBytes ?? 0, formatBytes(limits?.diskBytes ?? 0))],
+    ...diskAndRateFields(info),
     ["Restart", spec === undefined ? "-" : restartWord(spec.restart)],
     [
       "Migration",

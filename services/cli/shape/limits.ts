@@ -6,8 +6,9 @@ import {
   type LimitInForce,
   type LimitsInForce,
 } from "../../../proto/contract/limits-in-force.ts";
+import { diskQuotaOf, RATES, ratesOf } from "../../../proto/contract/rates.ts";
 import type { ContainerInfo } from "../../../proto/gen/godwit/v1/api.ts";
-import type { DefaultLimits } from "../../../proto/gen/godwit/v1/spec.ts";
+import { type DefaultLimits, Resources } from "../../../proto/gen/godwit/v1/spec.ts";
 import { formatBytes } from "../quantity.ts";
 
 const ofContainer = ({ defaultLimits, spec }: ContainerInfo): LimitsInForce =>
@@ -61,6 +62,30 @@ export const processLimitFields = (info: ContainerInfo): (readonly [string, stri
     ["Open files", `${words(openFiles, String, "as many as its host allows")} per process`],
     ["Log", `the last ${words(logBytes, formatBytes)}`],
   ];
+};
+
+/** Returns the limits that most containers lack, without those that are not set. */
+export const furtherLimitsDocument = (limits = Resources.create()): Record<string, unknown> => {
+  const { cpuset, cpuWeight, diskEnforced, swapBytes } = limits;
+  return { diskEnforced, cpuWeight, cpuset, swapBytes, ...ratesOf(limits) };
+};
+
+export const diskAndRateFields = ({ diskUsedBytes, spec }: ContainerInfo): (readonly [string, string])[] => {
+  const limits = spec?.limits ?? Resources.create();
+  const { cpuset, cpuWeight, diskBytes, swapBytes } = limits;
+  const used = diskUsedBytes === undefined ? "" : `${formatBytes(diskUsedBytes)}, `;
+  const size = formatBytes(diskBytes);
+  const disk = diskQuotaOf(limits) > 0 ? `${used}limit ${size}` : `${size} reserved, not enforced`;
+  const rates = RATES.flatMap(({ isBytes, of, what }) =>
+    limits[of] ? `${what} ${isBytes ? `${formatBytes(limits[of])}/s` : limits[of]}` : [],
+  );
+  return Object.entries({
+    Disk: diskBytes === 0 ? "none" : disk,
+    Rates: rates.join(", "),
+    "CPU weight": String(cpuWeight ?? ""),
+    "CPU set": cpuset ?? "",
+    Swap: swapBytes === undefined ? "" : formatBytes(swapBytes),
+  }).filter(([, text]) => text !== "");
 };
 
 const NO_LIMITS: DefaultLimits = { memoryBytes: 0, memoryPercent: 0, pids: 0, openFiles: 0, logBytes: 0 };

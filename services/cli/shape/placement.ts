@@ -1,5 +1,6 @@
 /** Shows placement plans and projects as JSON and as tables. Pure. */
 
+import { RATES, ratesOf } from "../../../proto/contract/rates.ts";
 import type {
   PlacementReport,
   ProjectInfo,
@@ -59,7 +60,11 @@ const share = (
   { limits = NOTHING, used = NOTHING }: ProjectInfo,
   of: keyof ProjectShare,
   text: (value: number) => string,
-): string => limitText(used[of], limits[of], text);
+): string => limitText(used[of] ?? 0, limits[of] ?? 0, text);
+const ratesCell = (project: ProjectInfo): string =>
+  RATES.filter(({ of }) => project.limits?.[of])
+    .map(({ flag, isBytes, of }) => `${flag.slice(2)} ${share(project, of, isBytes ? formatBytes : String)}`)
+    .join(", ") || "no limit";
 
 export const PROJECT_COLUMNS: readonly Column<ProjectInfo>[] = [
   { title: "PROJECT", cell: ({ name }) => name },
@@ -67,6 +72,7 @@ export const PROJECT_COLUMNS: readonly Column<ProjectInfo>[] = [
   { title: "MEMORY", cell: (project) => share(project, "memoryBytes", formatBytes), right: true },
   { title: "CPUS", cell: (project) => share(project, "cpuMillis", formatCpus), right: true },
   { title: "DISK", cell: (project) => share(project, "diskBytes", formatBytes), right: true },
+  { title: "EACH SECOND", cell: ratesCell },
 ];
 
 const shareDocument = (share: ProjectShare = NOTHING, none: 0 | null): Record<string, unknown> => ({
@@ -74,6 +80,7 @@ const shareDocument = (share: ProjectShare = NOTHING, none: 0 | null): Record<st
   memoryBytes: share.memoryBytes || none,
   cpus: share.cpuMillis === 0 ? none : share.cpuMillis / 1000,
   diskBytes: share.diskBytes || none,
+  ...ratesOf(share),
 });
 /** Returns null for a limit that is not set. */
 export const projectRow = ({ limits, name, used }: ProjectInfo): Record<string, unknown> => ({

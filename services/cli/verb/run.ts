@@ -5,6 +5,7 @@ import type { ContainerSpec } from "../../../proto/gen/godwit/v1/spec.ts";
 import type { ApiClient } from "../api-client.ts";
 import { EXIT, ExitWith } from "../failure.ts";
 import { followStream } from "../follow.ts";
+import { remarkOnLimits } from "../limit-notices.ts";
 import { printJson, type OutputFormat } from "../output.ts";
 import { connectApi, waitInterruptibly } from "../session.ts";
 import { containerDetail } from "../shape/container.ts";
@@ -24,6 +25,7 @@ const ROOM_IS_MADE_MS = 120_000;
 export async function run(spec: ContainerSpec, options: RunOptions): Promise<void> {
   using api = await connectApi(options.api);
   const recorded = await api.call("run", { spec });
+  await remarkOnLimits(api, recorded.spec?.limits);
   const hint = (): string =>
     `${spec.name} starts in the background; check it with 'godwit ps' and 'godwit logs ${spec.name}'`;
   const info = options.detach

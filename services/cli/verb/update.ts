@@ -1,6 +1,7 @@
 /** `update` and `rename`. */
 
 import { ContainerSpec } from "../../../proto/gen/godwit/v1/spec.ts";
+import { remarkOnLimits } from "../limit-notices.ts";
 import { say } from "../say.ts";
 import { connectApi, waitInterruptibly } from "../session.ts";
 import { settled } from "./lifecycle.ts";
@@ -15,6 +16,7 @@ export async function update(
   const { id, spec: before = ContainerSpec.create() } = container;
   const after = change(before);
   const { desired } = await api.call("updateContainer", { nameOrId: id, before, after, restart });
+  await remarkOnLimits(api, after.limits);
   if (restart && desired === "running") {
     await waitInterruptibly(
       () => `${after.name} restarts in the background; check it with 'godwit ps'`,

@@ -77,6 +77,7 @@ export class ContainerRuntime {
   readonly cgroup: SimCgroup;
   readonly watchedPaths = {};
   readonly attachment = {};
+  readonly disk = { exists: false, usedBytes: (): undefined => undefined };
   readonly paths: Readonly<Record<string, string>>;
   readonly #machine: Machine;
 
@@ -90,6 +91,7 @@ export class ContainerRuntime {
   }
 
   applyLimits(): void {}
+  applyOwnLimits(): void {}
 
   async makeFolders(): Promise<void> {
     await Promise.resolve();

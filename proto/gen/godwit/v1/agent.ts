@@ -447,6 +447,7 @@ export interface Usage {
   pressure?: Pressure | undefined;
   healthOutput: string;
   memoryKills?: MemoryKills | undefined;
+  diskUsedBytes?: number | undefined;
 }
 
 export interface Load {
@@ -507,7 +508,11 @@ export interface ObservedAllocation {
     | undefined;
   /** Number that stands for this container in Report.usages for as long as the session lasts. 0: none. */
   slot: number;
-  memoryKills?: MemoryKills | undefined;
+  memoryKills?:
+    | MemoryKills
+    | undefined;
+  /** Absent: it has no disk quota. */
+  diskUsedBytes?: number | undefined;
 }
 
 export interface ReportReply {
@@ -1843,6 +1848,7 @@ function createBaseUsage(): Usage {
     pressure: undefined,
     healthOutput: "",
     memoryKills: undefined,
+    diskUsedBytes: undefined,
   };
 }
 
@@ -1880,6 +1886,9 @@ export const Usage: MessageFns<Usage> = {
     }
     if (message.memoryKills !== undefined) {
       MemoryKills.encode(message.memoryKills, writer.uint32(90).fork()).join();
+    }
+    if (message.diskUsedBytes !== undefined) {
+      writer.uint32(97).double(message.diskUsedBytes);
     }
     return writer;
   },
@@ -1985,6 +1994,14 @@ export const Usage: MessageFns<Usage> = {
             message.memoryKills = MemoryKills.decode(reader, reader.uint32());
             continue;
           }
+          case 12: {
+            if (tag !== 97) {
+              break;
+            }
+
+            message.diskUsedBytes = reader.double();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -2042,6 +2059,11 @@ export const Usage: MessageFns<Usage> = {
         : isSet(object.memory_kills)
         ? MemoryKills.fromJSON(object.memory_kills)
         : undefined,
+      diskUsedBytes: isSet(object.diskUsedBytes)
+        ? globalThis.Number(object.diskUsedBytes)
+        : isSet(object.disk_used_bytes)
+        ? globalThis.Number(object.disk_used_bytes)
+        : undefined,
     };
   },
 
@@ -2080,6 +2102,9 @@ export const Usage: MessageFns<Usage> = {
     if (message.memoryKills !== undefined) {
       obj.memoryKills = MemoryKills.toJSON(message.memoryKills);
     }
+    if (message.diskUsedBytes !== undefined) {
+      obj.diskUsedBytes = floatToJson(message.diskUsedBytes);
+    }
     return obj;
   },
 
@@ -2103,6 +2128,7 @@ export const Usage: MessageFns<Usage> = {
     message.memoryKills = (object.memoryKills !== undefined && object.memoryKills !== null)
       ? MemoryKills.fromPartial(object.memoryKills)
       : undefined;
+    message.diskUsedBytes = object.diskUsedBytes ?? undefined;
     return message;
   },
 };
@@ -2368,6 +2394,7 @@ function createBaseObservedAllocation(): ObservedAllocation {
     pressure: undefined,
     slot: 0,
     memoryKills: undefined,
+    diskUsedBytes: undefined,
   };
 }
 
@@ -2438,6 +2465,9 @@ export const ObservedAllocation: MessageFns<ObservedAllocation> = {
     }
     if (message.memoryKills !== undefined) {
       MemoryKills.encode(message.memoryKills, writer.uint32(2562).fork()).join();
+    }
+    if (message.diskUsedBytes !== undefined) {
+      writer.uint32(2720).uint64(message.diskUsedBytes);
     }
     return writer;
   },
@@ -2631,6 +2661,14 @@ export const ObservedAllocation: MessageFns<ObservedAllocation> = {
             message.memoryKills = MemoryKills.decode(reader, reader.uint32());
             continue;
           }
+          case 340: {
+            if (tag !== 2720) {
+              break;
+            }
+
+            message.diskUsedBytes = longToNumber(reader.uint64());
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -2719,6 +2757,11 @@ export const ObservedAllocation: MessageFns<ObservedAllocation> = {
         : isSet(object.memory_kills)
         ? MemoryKills.fromJSON(object.memory_kills)
         : undefined,
+      diskUsedBytes: isSet(object.diskUsedBytes)
+        ? globalThis.Number(object.diskUsedBytes)
+        : isSet(object.disk_used_bytes)
+        ? globalThis.Number(object.disk_used_bytes)
+        : undefined,
     };
   },
 
@@ -2790,6 +2833,9 @@ export const ObservedAllocation: MessageFns<ObservedAllocation> = {
     if (message.memoryKills !== undefined) {
       obj.memoryKills = MemoryKills.toJSON(message.memoryKills);
     }
+    if (message.diskUsedBytes !== undefined) {
+      obj.diskUsedBytes = Math.round(message.diskUsedBytes);
+    }
     return obj;
   },
 
@@ -2824,6 +2870,7 @@ export const ObservedAllocation: MessageFns<ObservedAllocation> = {
     message.memoryKills = (object.memoryKills !== undefined && object.memoryKills !== null)
       ? MemoryKills.fromPartial(object.memoryKills)
       : undefined;
+    message.diskUsedBytes = object.diskUsedBytes ?? undefined;
     return message;
   },
 };

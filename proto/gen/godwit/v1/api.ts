@@ -263,7 +263,11 @@ export interface ContainerInfo {
     | undefined;
   /** Trust zone that the container does not leave. Absent: none. */
   zone?: string | undefined;
-  memoryKills?: MemoryKills | undefined;
+  memoryKills?:
+    | MemoryKills
+    | undefined;
+  /** Absent: it has no disk quota. */
+  diskUsedBytes?: number | undefined;
 }
 
 export interface WhyReport {
@@ -507,6 +511,8 @@ export interface NodeSummary {
   runcVersion: string;
   /** of its agent */
   godwitVersion: string;
+  /** "v1", "hybrid" or "v2". */
+  cgroupMode?: string | undefined;
 }
 
 export interface NodeSummary_LabelsEntry {
@@ -867,7 +873,15 @@ export interface SetProjectRequest {
   memoryBytes?: number | undefined;
   cpuMillis?: number | undefined;
   containers?: number | undefined;
-  diskBytes?: number | undefined;
+  diskBytes?:
+    | number
+    | undefined;
+  /** Sums of the rates in Resources. */
+  ioReadRate?: number | undefined;
+  ioWriteRate?: number | undefined;
+  readIops?: number | undefined;
+  writeIops?: number | undefined;
+  netRate?: number | undefined;
 }
 
 export interface ProjectRef {
@@ -885,6 +899,12 @@ export interface ProjectShare {
   cpuMillis: number;
   containers: number;
   diskBytes: number;
+  /** Sums of the rates in Resources. */
+  ioReadRate?: number | undefined;
+  ioWriteRate?: number | undefined;
+  readIops?: number | undefined;
+  writeIops?: number | undefined;
+  netRate?: number | undefined;
 }
 
 export interface GetDefaultLimitsRequest {
@@ -2938,6 +2958,7 @@ function createBaseContainerInfo(): ContainerInfo {
     defaultLimits: undefined,
     zone: undefined,
     memoryKills: undefined,
+    diskUsedBytes: undefined,
   };
 }
 
@@ -3014,6 +3035,9 @@ export const ContainerInfo: MessageFns<ContainerInfo> = {
     }
     if (message.memoryKills !== undefined) {
       MemoryKills.encode(message.memoryKills, writer.uint32(2562).fork()).join();
+    }
+    if (message.diskUsedBytes !== undefined) {
+      writer.uint32(2720).uint64(message.diskUsedBytes);
     }
     return writer;
   },
@@ -3223,6 +3247,14 @@ export const ContainerInfo: MessageFns<ContainerInfo> = {
             message.memoryKills = MemoryKills.decode(reader, reader.uint32());
             continue;
           }
+          case 340: {
+            if (tag !== 2720) {
+              break;
+            }
+
+            message.diskUsedBytes = longToNumber(reader.uint64());
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -3307,6 +3339,11 @@ export const ContainerInfo: MessageFns<ContainerInfo> = {
         : isSet(object.memory_kills)
         ? MemoryKills.fromJSON(object.memory_kills)
         : undefined,
+      diskUsedBytes: isSet(object.diskUsedBytes)
+        ? globalThis.Number(object.diskUsedBytes)
+        : isSet(object.disk_used_bytes)
+        ? globalThis.Number(object.disk_used_bytes)
+        : undefined,
     };
   },
 
@@ -3384,6 +3421,9 @@ export const ContainerInfo: MessageFns<ContainerInfo> = {
     if (message.memoryKills !== undefined) {
       obj.memoryKills = MemoryKills.toJSON(message.memoryKills);
     }
+    if (message.diskUsedBytes !== undefined) {
+      obj.diskUsedBytes = Math.round(message.diskUsedBytes);
+    }
     return obj;
   },
 
@@ -3422,6 +3462,7 @@ export const ContainerInfo: MessageFns<ContainerInfo> = {
     message.memoryKills = (object.memoryKills !== undefined && object.memoryKills !== null)
       ? MemoryKills.fromPartial(object.memoryKills)
       : undefined;
+    message.diskUsedBytes = object.diskUsedBytes ?? undefined;
     return message;
   },
 };
@@ -6304,6 +6345,7 @@ function createBaseNodeSummary(): NodeSummary {
     ownLabels: {},
     runcVersion: "",
     godwitVersion: "",
+    cgroupMode: undefined,
   };
 }
 
@@ -6383,6 +6425,9 @@ export const NodeSummary: MessageFns<NodeSummary> = {
     }
     if (message.godwitVersion !== "") {
       writer.uint32(2426).string(message.godwitVersion);
+    }
+    if (message.cgroupMode !== undefined) {
+      writer.uint32(2722).string(message.cgroupMode);
     }
     return writer;
   },
@@ -6606,6 +6651,14 @@ export const NodeSummary: MessageFns<NodeSummary> = {
             message.godwitVersion = reader.string();
             continue;
           }
+          case 340: {
+            if (tag !== 2722) {
+              break;
+            }
+
+            message.cgroupMode = reader.string();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -6732,6 +6785,11 @@ export const NodeSummary: MessageFns<NodeSummary> = {
         : isSet(object.godwit_version)
         ? globalThis.String(object.godwit_version)
         : "",
+      cgroupMode: isSet(object.cgroupMode)
+        ? globalThis.String(object.cgroupMode)
+        : isSet(object.cgroup_mode)
+        ? globalThis.String(object.cgroup_mode)
+        : undefined,
     };
   },
 
@@ -6824,6 +6882,9 @@ export const NodeSummary: MessageFns<NodeSummary> = {
     if (message.godwitVersion !== "") {
       obj.godwitVersion = message.godwitVersion;
     }
+    if (message.cgroupMode !== undefined) {
+      obj.cgroupMode = message.cgroupMode;
+    }
     return obj;
   },
 
@@ -6875,6 +6936,7 @@ export const NodeSummary: MessageFns<NodeSummary> = {
     );
     message.runcVersion = object.runcVersion ?? "";
     message.godwitVersion = object.godwitVersion ?? "";
+    message.cgroupMode = object.cgroupMode ?? undefined;
     return message;
   },
 };
@@ -12017,7 +12079,18 @@ export const ListProjectsResponse: MessageFns<ListProjectsResponse> = {
 };
 
 function createBaseSetProjectRequest(): SetProjectRequest {
-  return { name: "", memoryBytes: undefined, cpuMillis: undefined, containers: undefined, diskBytes: undefined };
+  return {
+    name: "",
+    memoryBytes: undefined,
+    cpuMillis: undefined,
+    containers: undefined,
+    diskBytes: undefined,
+    ioReadRate: undefined,
+    ioWriteRate: undefined,
+    readIops: undefined,
+    writeIops: undefined,
+    netRate: undefined,
+  };
 }
 
 export const SetProjectRequest: MessageFns<SetProjectRequest> = {
@@ -12036,6 +12109,21 @@ export const SetProjectRequest: MessageFns<SetProjectRequest> = {
     }
     if (message.diskBytes !== undefined) {
       writer.uint32(40).uint64(message.diskBytes);
+    }
+    if (message.ioReadRate !== undefined) {
+      writer.uint32(2720).uint64(message.ioReadRate);
+    }
+    if (message.ioWriteRate !== undefined) {
+      writer.uint32(2728).uint64(message.ioWriteRate);
+    }
+    if (message.readIops !== undefined) {
+      writer.uint32(2736).uint64(message.readIops);
+    }
+    if (message.writeIops !== undefined) {
+      writer.uint32(2744).uint64(message.writeIops);
+    }
+    if (message.netRate !== undefined) {
+      writer.uint32(2752).uint64(message.netRate);
     }
     return writer;
   },
@@ -12093,6 +12181,46 @@ export const SetProjectRequest: MessageFns<SetProjectRequest> = {
             message.diskBytes = longToNumber(reader.uint64());
             continue;
           }
+          case 340: {
+            if (tag !== 2720) {
+              break;
+            }
+
+            message.ioReadRate = longToNumber(reader.uint64());
+            continue;
+          }
+          case 341: {
+            if (tag !== 2728) {
+              break;
+            }
+
+            message.ioWriteRate = longToNumber(reader.uint64());
+            continue;
+          }
+          case 342: {
+            if (tag !== 2736) {
+              break;
+            }
+
+            message.readIops = longToNumber(reader.uint64());
+            continue;
+          }
+          case 343: {
+            if (tag !== 2744) {
+              break;
+            }
+
+            message.writeIops = longToNumber(reader.uint64());
+            continue;
+          }
+          case 344: {
+            if (tag !== 2752) {
+              break;
+            }
+
+            message.netRate = longToNumber(reader.uint64());
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -12124,6 +12252,31 @@ export const SetProjectRequest: MessageFns<SetProjectRequest> = {
         : isSet(object.disk_bytes)
         ? globalThis.Number(object.disk_bytes)
         : undefined,
+      ioReadRate: isSet(object.ioReadRate)
+        ? globalThis.Number(object.ioReadRate)
+        : isSet(object.io_read_rate)
+        ? globalThis.Number(object.io_read_rate)
+        : undefined,
+      ioWriteRate: isSet(object.ioWriteRate)
+        ? globalThis.Number(object.ioWriteRate)
+        : isSet(object.io_write_rate)
+        ? globalThis.Number(object.io_write_rate)
+        : undefined,
+      readIops: isSet(object.readIops)
+        ? globalThis.Number(object.readIops)
+        : isSet(object.read_iops)
+        ? globalThis.Number(object.read_iops)
+        : undefined,
+      writeIops: isSet(object.writeIops)
+        ? globalThis.Number(object.writeIops)
+        : isSet(object.write_iops)
+        ? globalThis.Number(object.write_iops)
+        : undefined,
+      netRate: isSet(object.netRate)
+        ? globalThis.Number(object.netRate)
+        : isSet(object.net_rate)
+        ? globalThis.Number(object.net_rate)
+        : undefined,
     };
   },
 
@@ -12144,6 +12297,21 @@ export const SetProjectRequest: MessageFns<SetProjectRequest> = {
     if (message.diskBytes !== undefined) {
       obj.diskBytes = Math.round(message.diskBytes);
     }
+    if (message.ioReadRate !== undefined) {
+      obj.ioReadRate = Math.round(message.ioReadRate);
+    }
+    if (message.ioWriteRate !== undefined) {
+      obj.ioWriteRate = Math.round(message.ioWriteRate);
+    }
+    if (message.readIops !== undefined) {
+      obj.readIops = Math.round(message.readIops);
+    }
+    if (message.writeIops !== undefined) {
+      obj.writeIops = Math.round(message.writeIops);
+    }
+    if (message.netRate !== undefined) {
+      obj.netRate = Math.round(message.netRate);
+    }
     return obj;
   },
 
@@ -12157,6 +12325,11 @@ export const SetProjectRequest: MessageFns<SetProjectRequest> = {
     message.cpuMillis = object.cpuMillis ?? undefined;
     message.containers = object.containers ?? undefined;
     message.diskBytes = object.diskBytes ?? undefined;
+    message.ioReadRate = object.ioReadRate ?? undefined;
+    message.ioWriteRate = object.ioWriteRate ?? undefined;
+    message.readIops = object.readIops ?? undefined;
+    message.writeIops = object.writeIops ?? undefined;
+    message.netRate = object.netRate ?? undefined;
     return message;
   },
 };
@@ -12334,7 +12507,17 @@ export const ProjectInfo: MessageFns<ProjectInfo> = {
 };
 
 function createBaseProjectShare(): ProjectShare {
-  return { memoryBytes: 0, cpuMillis: 0, containers: 0, diskBytes: 0 };
+  return {
+    memoryBytes: 0,
+    cpuMillis: 0,
+    containers: 0,
+    diskBytes: 0,
+    ioReadRate: undefined,
+    ioWriteRate: undefined,
+    readIops: undefined,
+    writeIops: undefined,
+    netRate: undefined,
+  };
 }
 
 export const ProjectShare: MessageFns<ProjectShare> = {
@@ -12350,6 +12533,21 @@ export const ProjectShare: MessageFns<ProjectShare> = {
     }
     if (message.diskBytes !== 0) {
       writer.uint32(32).uint64(message.diskBytes);
+    }
+    if (message.ioReadRate !== undefined) {
+      writer.uint32(2720).uint64(message.ioReadRate);
+    }
+    if (message.ioWriteRate !== undefined) {
+      writer.uint32(2728).uint64(message.ioWriteRate);
+    }
+    if (message.readIops !== undefined) {
+      writer.uint32(2736).uint64(message.readIops);
+    }
+    if (message.writeIops !== undefined) {
+      writer.uint32(2744).uint64(message.writeIops);
+    }
+    if (message.netRate !== undefined) {
+      writer.uint32(2752).uint64(message.netRate);
     }
     return writer;
   },
@@ -12399,6 +12597,46 @@ export const ProjectShare: MessageFns<ProjectShare> = {
             message.diskBytes = longToNumber(reader.uint64());
             continue;
           }
+          case 340: {
+            if (tag !== 2720) {
+              break;
+            }
+
+            message.ioReadRate = longToNumber(reader.uint64());
+            continue;
+          }
+          case 341: {
+            if (tag !== 2728) {
+              break;
+            }
+
+            message.ioWriteRate = longToNumber(reader.uint64());
+            continue;
+          }
+          case 342: {
+            if (tag !== 2736) {
+              break;
+            }
+
+            message.readIops = longToNumber(reader.uint64());
+            continue;
+          }
+          case 343: {
+            if (tag !== 2744) {
+              break;
+            }
+
+            message.writeIops = longToNumber(reader.uint64());
+            continue;
+          }
+          case 344: {
+            if (tag !== 2752) {
+              break;
+            }
+
+            message.netRate = longToNumber(reader.uint64());
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -12429,6 +12667,31 @@ export const ProjectShare: MessageFns<ProjectShare> = {
         : isSet(object.disk_bytes)
         ? globalThis.Number(object.disk_bytes)
         : 0,
+      ioReadRate: isSet(object.ioReadRate)
+        ? globalThis.Number(object.ioReadRate)
+        : isSet(object.io_read_rate)
+        ? globalThis.Number(object.io_read_rate)
+        : undefined,
+      ioWriteRate: isSet(object.ioWriteRate)
+        ? globalThis.Number(object.ioWriteRate)
+        : isSet(object.io_write_rate)
+        ? globalThis.Number(object.io_write_rate)
+        : undefined,
+      readIops: isSet(object.readIops)
+        ? globalThis.Number(object.readIops)
+        : isSet(object.read_iops)
+        ? globalThis.Number(object.read_iops)
+        : undefined,
+      writeIops: isSet(object.writeIops)
+        ? globalThis.Number(object.writeIops)
+        : isSet(object.write_iops)
+        ? globalThis.Number(object.write_iops)
+        : undefined,
+      netRate: isSet(object.netRate)
+        ? globalThis.Number(object.netRate)
+        : isSet(object.net_rate)
+        ? globalThis.Number(object.net_rate)
+        : undefined,
     };
   },
 
@@ -12446,6 +12709,21 @@ export const ProjectShare: MessageFns<ProjectShare> = {
     if (message.diskBytes !== 0) {
       obj.diskBytes = Math.round(message.diskBytes);
     }
+    if (message.ioReadRate !== undefined) {
+      obj.ioReadRate = Math.round(message.ioReadRate);
+    }
+    if (message.ioWriteRate !== undefined) {
+      obj.ioWriteRate = Math.round(message.ioWriteRate);
+    }
+    if (message.readIops !== undefined) {
+      obj.readIops = Math.round(message.readIops);
+    }
+    if (message.writeIops !== undefined) {
+      obj.writeIops = Math.round(message.writeIops);
+    }
+    if (message.netRate !== undefined) {
+      obj.netRate = Math.round(message.netRate);
+    }
     return obj;
   },
 
@@ -12458,6 +12736,11 @@ export const ProjectShare: MessageFns<ProjectShare> = {
     message.cpuMillis = object.cpuMillis ?? 0;
     message.containers = object.containers ?? 0;
     message.diskBytes = object.diskBytes ?? 0;
+    message.ioReadRate = object.ioReadRate ?? undefined;
+    message.ioWriteRate = object.ioWriteRate ?? undefined;
+    message.readIops = object.readIops ?? undefined;
+    message.writeIops = object.writeIops ?? undefined;
+    message.netRate = object.netRate ?? undefined;
     return message;
   },
 };

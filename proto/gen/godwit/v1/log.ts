@@ -1153,6 +1153,12 @@ export interface Project {
   cpuMillis: number;
   containers: number;
   diskBytes: number;
+  /** Sums of the rates in Resources. */
+  ioReadRate?: number | undefined;
+  ioWriteRate?: number | undefined;
+  readIops?: number | undefined;
+  writeIops?: number | undefined;
+  netRate?: number | undefined;
 }
 
 export interface Node {
@@ -12199,7 +12205,18 @@ export const Balancing: MessageFns<Balancing> = {
 };
 
 function createBaseProject(): Project {
-  return { name: "", memoryBytes: 0, cpuMillis: 0, containers: 0, diskBytes: 0 };
+  return {
+    name: "",
+    memoryBytes: 0,
+    cpuMillis: 0,
+    containers: 0,
+    diskBytes: 0,
+    ioReadRate: undefined,
+    ioWriteRate: undefined,
+    readIops: undefined,
+    writeIops: undefined,
+    netRate: undefined,
+  };
 }
 
 export const Project: MessageFns<Project> = {
@@ -12218,6 +12235,21 @@ export const Project: MessageFns<Project> = {
     }
     if (message.diskBytes !== 0) {
       writer.uint32(40).uint64(message.diskBytes);
+    }
+    if (message.ioReadRate !== undefined) {
+      writer.uint32(2720).uint64(message.ioReadRate);
+    }
+    if (message.ioWriteRate !== undefined) {
+      writer.uint32(2728).uint64(message.ioWriteRate);
+    }
+    if (message.readIops !== undefined) {
+      writer.uint32(2736).uint64(message.readIops);
+    }
+    if (message.writeIops !== undefined) {
+      writer.uint32(2744).uint64(message.writeIops);
+    }
+    if (message.netRate !== undefined) {
+      writer.uint32(2752).uint64(message.netRate);
     }
     return writer;
   },
@@ -12275,6 +12307,46 @@ export const Project: MessageFns<Project> = {
             message.diskBytes = longToNumber(reader.uint64());
             continue;
           }
+          case 340: {
+            if (tag !== 2720) {
+              break;
+            }
+
+            message.ioReadRate = longToNumber(reader.uint64());
+            continue;
+          }
+          case 341: {
+            if (tag !== 2728) {
+              break;
+            }
+
+            message.ioWriteRate = longToNumber(reader.uint64());
+            continue;
+          }
+          case 342: {
+            if (tag !== 2736) {
+              break;
+            }
+
+            message.readIops = longToNumber(reader.uint64());
+            continue;
+          }
+          case 343: {
+            if (tag !== 2744) {
+              break;
+            }
+
+            message.writeIops = longToNumber(reader.uint64());
+            continue;
+          }
+          case 344: {
+            if (tag !== 2752) {
+              break;
+            }
+
+            message.netRate = longToNumber(reader.uint64());
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -12306,6 +12378,31 @@ export const Project: MessageFns<Project> = {
         : isSet(object.disk_bytes)
         ? globalThis.Number(object.disk_bytes)
         : 0,
+      ioReadRate: isSet(object.ioReadRate)
+        ? globalThis.Number(object.ioReadRate)
+        : isSet(object.io_read_rate)
+        ? globalThis.Number(object.io_read_rate)
+        : undefined,
+      ioWriteRate: isSet(object.ioWriteRate)
+        ? globalThis.Number(object.ioWriteRate)
+        : isSet(object.io_write_rate)
+        ? globalThis.Number(object.io_write_rate)
+        : undefined,
+      readIops: isSet(object.readIops)
+        ? globalThis.Number(object.readIops)
+        : isSet(object.read_iops)
+        ? globalThis.Number(object.read_iops)
+        : undefined,
+      writeIops: isSet(object.writeIops)
+        ? globalThis.Number(object.writeIops)
+        : isSet(object.write_iops)
+        ? globalThis.Number(object.write_iops)
+        : undefined,
+      netRate: isSet(object.netRate)
+        ? globalThis.Number(object.netRate)
+        : isSet(object.net_rate)
+        ? globalThis.Number(object.net_rate)
+        : undefined,
     };
   },
 
@@ -12326,6 +12423,21 @@ export const Project: MessageFns<Project> = {
     if (message.diskBytes !== 0) {
       obj.diskBytes = Math.round(message.diskBytes);
     }
+    if (message.ioReadRate !== undefined) {
+      obj.ioReadRate = Math.round(message.ioReadRate);
+    }
+    if (message.ioWriteRate !== undefined) {
+      obj.ioWriteRate = Math.round(message.ioWriteRate);
+    }
+    if (message.readIops !== undefined) {
+      obj.readIops = Math.round(message.readIops);
+    }
+    if (message.writeIops !== undefined) {
+      obj.writeIops = Math.round(message.writeIops);
+    }
+    if (message.netRate !== undefined) {
+      obj.netRate = Math.round(message.netRate);
+    }
     return obj;
   },
 
@@ -12339,6 +12451,11 @@ export const Project: MessageFns<Project> = {
     message.cpuMillis = object.cpuMillis ?? 0;
     message.containers = object.containers ?? 0;
     message.diskBytes = object.diskBytes ?? 0;
+    message.ioReadRate = object.ioReadRate ?? undefined;
+    message.ioWriteRate = object.ioWriteRate ?? undefined;
+    message.readIops = object.readIops ?? undefined;
+    message.writeIops = object.writeIops ?? undefined;
+    message.netRate = object.netRate ?? undefined;
     return message;
   },
 };

@@ -575,7 +575,31 @@ export interface Resources {
     | undefined;
   /** The limit was explicitly removed, so the cluster's default does not apply. */
   memoryUnlimited?: boolean | undefined;
-  pidsUnlimited?: boolean | undefined;
+  pidsUnlimited?:
+    | boolean
+    | undefined;
+  /** Bytes or operations a second. The network rate holds for each direction. */
+  ioReadRate?: number | undefined;
+  ioWriteRate?: number | undefined;
+  readIops?: number | undefined;
+  writeIops?: number | undefined;
+  netRate?:
+    | number
+    | undefined;
+  /** Share of busy CPUs, from 1 to 10,000. Absent: 100. */
+  cpuWeight?:
+    | number
+    | undefined;
+  /** The host's CPUs that it may run on, such as "0-3,8". Absent: all. */
+  cpuset?:
+    | string
+    | undefined;
+  /** Swap besides memory_bytes. 0: it is not swapped. Absent: no limit. */
+  swapBytes?:
+    | number
+    | undefined;
+  /** Without this, disk_bytes is only reserved. The scheduler sets it for new containers once all hosts can enforce it. */
+  diskEnforced?: boolean | undefined;
 }
 
 /** Limits of containers that set none of their own. No capacity is reserved for them on a node. 0: no limit. */
@@ -1016,6 +1040,15 @@ function createBaseResources(): Resources {
     logBytes: undefined,
     memoryUnlimited: undefined,
     pidsUnlimited: undefined,
+    ioReadRate: undefined,
+    ioWriteRate: undefined,
+    readIops: undefined,
+    writeIops: undefined,
+    netRate: undefined,
+    cpuWeight: undefined,
+    cpuset: undefined,
+    swapBytes: undefined,
+    diskEnforced: undefined,
   };
 }
 
@@ -1044,6 +1077,33 @@ export const Resources: MessageFns<Resources> = {
     }
     if (message.pidsUnlimited !== undefined) {
       writer.uint32(2264).bool(message.pidsUnlimited);
+    }
+    if (message.ioReadRate !== undefined) {
+      writer.uint32(2720).uint64(message.ioReadRate);
+    }
+    if (message.ioWriteRate !== undefined) {
+      writer.uint32(2728).uint64(message.ioWriteRate);
+    }
+    if (message.readIops !== undefined) {
+      writer.uint32(2736).uint64(message.readIops);
+    }
+    if (message.writeIops !== undefined) {
+      writer.uint32(2744).uint64(message.writeIops);
+    }
+    if (message.netRate !== undefined) {
+      writer.uint32(2752).uint64(message.netRate);
+    }
+    if (message.cpuWeight !== undefined) {
+      writer.uint32(2760).uint32(message.cpuWeight);
+    }
+    if (message.cpuset !== undefined) {
+      writer.uint32(2770).string(message.cpuset);
+    }
+    if (message.swapBytes !== undefined) {
+      writer.uint32(2776).uint64(message.swapBytes);
+    }
+    if (message.diskEnforced !== undefined) {
+      writer.uint32(2784).bool(message.diskEnforced);
     }
     return writer;
   },
@@ -1125,6 +1185,78 @@ export const Resources: MessageFns<Resources> = {
             message.pidsUnlimited = reader.bool();
             continue;
           }
+          case 340: {
+            if (tag !== 2720) {
+              break;
+            }
+
+            message.ioReadRate = longToNumber(reader.uint64());
+            continue;
+          }
+          case 341: {
+            if (tag !== 2728) {
+              break;
+            }
+
+            message.ioWriteRate = longToNumber(reader.uint64());
+            continue;
+          }
+          case 342: {
+            if (tag !== 2736) {
+              break;
+            }
+
+            message.readIops = longToNumber(reader.uint64());
+            continue;
+          }
+          case 343: {
+            if (tag !== 2744) {
+              break;
+            }
+
+            message.writeIops = longToNumber(reader.uint64());
+            continue;
+          }
+          case 344: {
+            if (tag !== 2752) {
+              break;
+            }
+
+            message.netRate = longToNumber(reader.uint64());
+            continue;
+          }
+          case 345: {
+            if (tag !== 2760) {
+              break;
+            }
+
+            message.cpuWeight = reader.uint32();
+            continue;
+          }
+          case 346: {
+            if (tag !== 2770) {
+              break;
+            }
+
+            message.cpuset = reader.string();
+            continue;
+          }
+          case 347: {
+            if (tag !== 2776) {
+              break;
+            }
+
+            message.swapBytes = longToNumber(reader.uint64());
+            continue;
+          }
+          case 348: {
+            if (tag !== 2784) {
+              break;
+            }
+
+            message.diskEnforced = reader.bool();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -1175,6 +1307,47 @@ export const Resources: MessageFns<Resources> = {
         : isSet(object.pids_unlimited)
         ? globalThis.Boolean(object.pids_unlimited)
         : undefined,
+      ioReadRate: isSet(object.ioReadRate)
+        ? globalThis.Number(object.ioReadRate)
+        : isSet(object.io_read_rate)
+        ? globalThis.Number(object.io_read_rate)
+        : undefined,
+      ioWriteRate: isSet(object.ioWriteRate)
+        ? globalThis.Number(object.ioWriteRate)
+        : isSet(object.io_write_rate)
+        ? globalThis.Number(object.io_write_rate)
+        : undefined,
+      readIops: isSet(object.readIops)
+        ? globalThis.Number(object.readIops)
+        : isSet(object.read_iops)
+        ? globalThis.Number(object.read_iops)
+        : undefined,
+      writeIops: isSet(object.writeIops)
+        ? globalThis.Number(object.writeIops)
+        : isSet(object.write_iops)
+        ? globalThis.Number(object.write_iops)
+        : undefined,
+      netRate: isSet(object.netRate)
+        ? globalThis.Number(object.netRate)
+        : isSet(object.net_rate)
+        ? globalThis.Number(object.net_rate)
+        : undefined,
+      cpuWeight: isSet(object.cpuWeight)
+        ? globalThis.Number(object.cpuWeight)
+        : isSet(object.cpu_weight)
+        ? globalThis.Number(object.cpu_weight)
+        : undefined,
+      cpuset: isSet(object.cpuset) ? globalThis.String(object.cpuset) : undefined,
+      swapBytes: isSet(object.swapBytes)
+        ? globalThis.Number(object.swapBytes)
+        : isSet(object.swap_bytes)
+        ? globalThis.Number(object.swap_bytes)
+        : undefined,
+      diskEnforced: isSet(object.diskEnforced)
+        ? globalThis.Boolean(object.diskEnforced)
+        : isSet(object.disk_enforced)
+        ? globalThis.Boolean(object.disk_enforced)
+        : undefined,
     };
   },
 
@@ -1204,6 +1377,33 @@ export const Resources: MessageFns<Resources> = {
     if (message.pidsUnlimited !== undefined) {
       obj.pidsUnlimited = message.pidsUnlimited;
     }
+    if (message.ioReadRate !== undefined) {
+      obj.ioReadRate = Math.round(message.ioReadRate);
+    }
+    if (message.ioWriteRate !== undefined) {
+      obj.ioWriteRate = Math.round(message.ioWriteRate);
+    }
+    if (message.readIops !== undefined) {
+      obj.readIops = Math.round(message.readIops);
+    }
+    if (message.writeIops !== undefined) {
+      obj.writeIops = Math.round(message.writeIops);
+    }
+    if (message.netRate !== undefined) {
+      obj.netRate = Math.round(message.netRate);
+    }
+    if (message.cpuWeight !== undefined) {
+      obj.cpuWeight = Math.round(message.cpuWeight);
+    }
+    if (message.cpuset !== undefined) {
+      obj.cpuset = message.cpuset;
+    }
+    if (message.swapBytes !== undefined) {
+      obj.swapBytes = Math.round(message.swapBytes);
+    }
+    if (message.diskEnforced !== undefined) {
+      obj.diskEnforced = message.diskEnforced;
+    }
     return obj;
   },
 
@@ -1220,6 +1420,15 @@ export const Resources: MessageFns<Resources> = {
     message.logBytes = object.logBytes ?? undefined;
     message.memoryUnlimited = object.memoryUnlimited ?? undefined;
     message.pidsUnlimited = object.pidsUnlimited ?? undefined;
+    message.ioReadRate = object.ioReadRate ?? undefined;
+    message.ioWriteRate = object.ioWriteRate ?? undefined;
+    message.readIops = object.readIops ?? undefined;
+    message.writeIops = object.writeIops ?? undefined;
+    message.netRate = object.netRate ?? undefined;
+    message.cpuWeight = object.cpuWeight ?? undefined;
+    message.cpuset = object.cpuset ?? undefined;
+    message.swapBytes = object.swapBytes ?? undefined;
+    message.diskEnforced = object.diskEnforced ?? undefined;
     return message;
   },
 };

@@ -1,0 +1,27 @@
+/** Finds out which limits this host can enforce. */
+
+import { existsSync } from "node:fs";
+
+import { Feature } from "../../../proto/contract/sandbox.ts";
+import { runCommand } from "../../native/command.ts";
+import type { CgroupTree } from "../container/cgroup.ts";
+import { diskOf } from "./data-disk.ts";
+
+export async function supportedLimits(
+  cgroups: CgroupTree,
+  dataDir: string,
+): Promise<Record<string, boolean>> {
+  const succeeds = async (script: string): Promise<boolean> =>
+    (await runCommand("sh", ["-c", script])).code === 0;
+  const hasBtrfs = "command -v mkfs.btrfs && { grep -qw btrfs /proc/filesystems || modprobe -n btrfs; }";
+  return {
+    [Feature.diskQuota]: existsSync("/dev/loop-control") && (await succeeds(hasBtrfs)),
+    [Feature.ioRates]:
+      cgroups.has("blkio", "blkio.throttle.read_bps_device", "io.max") &&
+      (await diskOf(dataDir)) !== undefined,
+    [Feature.netRate]: await succeeds("command -v tc"),
+    [Feature.cpuShares]:
+      cgroups.has("cpu", "cpu.shares", "cpu.weight") && cgroups.has("cpuset", "cpuset.cpus", "cpuset.cpus"),
+    [Feature.swap]: cgroups.has("memory", "memory.memsw.limit_in_bytes", "memory.swap.max"),
+  };
+}

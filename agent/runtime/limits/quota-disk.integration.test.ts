@@ -1,0 +1,55 @@
+import { mkdtempSync } from "node:fs";
+import { tmpdir } from "node:os";
+
+import { pino } from "pino";
+import { expect, onTestFinished, test } from "vitest";
+
+import { mustRun } from "../../native/command.ts";
+import { unmountAndRemove, unmountBelow } from "../../native/remove-tree.ts";
+import { QuotaDisk } from "./quota-disk.ts";
+
+const QUOTA = 100 * 2 ** 20;
+const { signal } = new AbortController();
+
+/** Makes a container's data folder, with one file, on a host's disk of 40 MiB. */
+async function smallHost(): Promise<{
+  data: string;
+  disk: QuotaDisk;
+  sh: (script: string) => Promise<string>;
+}> {
+  const data = mkdtempSync(`${tmpdir()}/godwit-quota-`);
+  onTestFinished(() => unmountAndRemove(data));
+  const sh = async (script: string): Promise<string> =>
+    (await mustRun("sh", ["-ec", `cd "$0"; ${script}`, data])).stdout;
+  await mustRun("mount", ["-t", "tmpfs", "-o", "size=40m", "host", data]);
+  await sh("mkdir upper; echo kept >upper/file");
+  return { data, disk: new QuotaDisk(data, pino({ enabled: false })), sh };
+}
+
+test("the files stay where they are if the host has no room for their copy", async () => {
+  const { disk, sh } = await smallHost();
+  await sh("head -c 25M /dev/urandom >upper/large");
+  await expect(disk.prepare(QUOTA, signal)).rejects.toThrow(/No space left|Input\/output|Read-only/);
+  expect(await sh("ls . upper")).toBe(".:\nupper\n\nupper:\nfile\nlarge\n");
+});
+
+test("the files are there after a crash in the first copy, and after a reboot", async () => {
+  const { data, disk, sh } = await smallHost();
+  await sh("mkdir disk.new; echo half >disk.new/image");
+  await disk.prepare(QUOTA, signal);
+  await unmountBelow(`${data}/disk`);
+  await disk.mount();
+  expect(await sh("ls; cat disk/mounted/upper/file")).toBe("disk\nkept\n");
+});
+
+test("after the host's disk was full, a restart makes the files writable again", async () => {
+  const { disk, sh } = await smallHost();
+  await disk.prepare(QUOTA, signal);
+  await sh("! cat /dev/zero >hog");
+  await expect(sh("head -c 9M /dev/urandom >disk/mounted/new; sync -f disk/mounted")).rejects.toThrow(
+    "exit 1",
+  );
+  await sh("rm hog");
+  await disk.prepare(QUOTA, signal);
+  expect(await sh("cd disk/mounted/upper; echo more >>file; sync file; cat file")).toBe("kept\nmore\n");
+});
