@@ -25,7 +25,8 @@ export function serveLayers(
     new LayerSessions(async function* ({ containerId, session }, signal) {
       await emptied;
       const container = find(containerId);
-      if (container === undefined) throw new GodwitError("not-found", `${config.node} does not have the container's files`);
+      if (container === undefined)
+        throw new GodwitError("not-found", `${config.node} does not have the container's files`);
       mkdirSync(folder, { recursive: true, mode: 0o700 });
       yield* committedLayer(container, `${folder}/${session}`, signal);
     }, warn),
