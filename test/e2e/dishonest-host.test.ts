@@ -66,6 +66,15 @@ describe("a host that changes the dumps of its containers", () => {
     expect(await cluster.container("cache")).toMatchObject({ node: "n2" });
   });
 
+  test("the source of a system container's own mount is not reached through a symbolic link", async () => {
+    await cluster.must(..."run --node n1 --system --cap-add SYS_ADMIN binds redis -- sleep 9999".split(" "));
+    // This link stays inside the container, so following it would do no harm.
+    await cluster.sh("binds", "ln -s var /link; mount --bind /var/lib /root");
+    edit({ file: "mountpoints-", message: 0, field: [6], value: "/link/lib" });
+    expect((await cluster.cli(["move", "binds", "n2"])).stderr).toContain("symbolic links");
+    expect(await cluster.container("binds")).toMatchObject({ state: "running", node: "n1", restarts: 0 });
+  });
+
   test("a container whose dump is unchanged can still move", async () => {
     const { node } = await cluster.container("cache");
     const to = node === "n1" ? "n2" : "n1";

@@ -40,10 +40,16 @@ async function eachProcess(
   }
 }
 
-/** Returns the paths of programs that use SQLite. Finding that out before the freeze keeps the blackout short. */
-export async function programsWithSqlite(pids: readonly number[]): Promise<Set<string>> {
+export interface SqliteUsers {
+  /** Paths of the programs. */
+  readonly programs: ReadonlySet<string>;
+  readonly isComplete: boolean;
+}
+
+/** Finding this out before the freeze keeps the blackout short. */
+export async function programsWithSqlite(pids: readonly number[]): Promise<SqliteUsers> {
   const [found, seen] = [new Set<string>(), new Set<string>()];
-  await eachProcess(pids, async (pid, program, step) => {
+  const isComplete = await eachProcess(pids, async (pid, program, step) => {
     if (!seen.has(program) && (await mappingsOf(pid, step)).some(isSqliteLibrary)) found.add(program);
     seen.add(program);
     for (const file of found.has(program) ? [] : await openFilesOf(pid, step)) {
@@ -51,18 +57,18 @@ export async function programsWithSqlite(pids: readonly number[]): Promise<Set<s
       if (isDatabase(file)) found.add(program);
     }
   });
-  return found;
+  return { programs: found, isComplete };
 }
 
 /** Searches frozen processes. */
 export async function findRememberedFiles(
   pids: readonly number[],
-  withSqlite: ReadonlySet<string>,
+  withSqlite: SqliteUsers,
 ): Promise<{ readonly files: RememberedFile[]; readonly isComplete: boolean }> {
   const files: RememberedFile[] = [];
   const isComplete = await eachProcess(pids, async (pid, program, step) => {
     const list = listerFor(program);
-    if (list === undefined && !withSqlite.has(program)) return;
+    if (list === undefined && !withSqlite.programs.has(program)) return;
     const held = await (list ?? openFilesOf)(pid, step);
     using memory = held.length === 0 ? undefined : ProcessMemory.open(pid);
     if (memory === undefined) return;
@@ -73,7 +79,7 @@ export async function findRememberedFiles(
       files.push({ pid: memory.innerPid, address, inodeFirst, holderPid, descriptor: file.descriptor });
     }
   });
-  return { files, isComplete };
+  return { files, isComplete: isComplete && withSqlite.isComplete };
 }
 
 /**

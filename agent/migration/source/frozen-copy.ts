@@ -34,7 +34,7 @@ import type { FilesCopy } from "../files/files-copy.ts";
 import { dumpOptionsOf, providedIn } from "./dump-options.ts";
 import { finishStream } from "./finish-stream.ts";
 import { listDumpFiles } from "../files/dump-folder.ts";
-import { findRememberedFiles, programsWithSqlite } from "../inodes/remembered-files.ts";
+import { findRememberedFiles, programsWithSqlite, type SqliteUsers } from "../inodes/remembered-files.ts";
 import type { LastRound } from "../pages/last-round.ts";
 import type { MemoryRounds } from "../pages/memory-rounds.ts";
 import { PostcopyRound } from "../pages/postcopy-round.ts";
@@ -113,7 +113,7 @@ export class FrozenCopy {
     return record.spec.noCures ? [] : runtime.cgroup.processes();
   }
 
-  async #findRemembered(withSqlite: ReadonlySet<string>): Promise<RememberedFile[]> {
+  async #findRemembered(withSqlite: SqliteUsers): Promise<RememberedFile[]> {
     const { host, order } = this.#options.inputs;
     const { files, isComplete } = await findRememberedFiles(this.#curable(), withSqlite);
     if (!isComplete)
@@ -158,7 +158,7 @@ export class FrozenCopy {
     this.#frozenAt = performance.now();
   }
 
-  async #dump(withSqlite: ReadonlySet<string>): Promise<void> {
+  async #dump(withSqlite: SqliteUsers): Promise<void> {
     const { inputs, link, job, memory, running, waitingDump } = this.#options;
     const { host, runtime } = inputs;
     const { signal } = job.pilot;

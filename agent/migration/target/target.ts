@@ -26,6 +26,7 @@ import type { AgentContext } from "../../agent-context.ts";
 import { learnArrival } from "../../model/move-costs.ts";
 import type { ContainerRecord, FollowingMemory, InitProcess, RecordStatus } from "../../model/record.ts";
 import { unmountAndRemove } from "../../native/remove-tree.ts";
+import { limitNetwork } from "../../runtime/limits/net-rate.ts";
 import { holdClosings, releaseClosings } from "../../runtime/network/closings.ts";
 import { resetCutOff } from "../../runtime/network/cut-off.ts";
 import type { PacketHold } from "../../runtime/network/packet-hold.ts";
@@ -256,8 +257,10 @@ export class RestorePlace implements AsyncDisposable {
     await holdClosings(runtime.attachment);
     // CRIU's own processes start in the container's cgroups, where its limits would slow them down.
     runtime.cgroup.liftLimits();
-    // Setting this later would reset the CPU affinity of the restored threads.
-    if (record.spec.limits?.cpuset) runtime.cgroup.pinTo(record.spec.limits.cpuset);
+    // If this host cannot set these, the move must fail before the switch.
+    const { cpuset, netRate } = record.spec.limits ?? {};
+    if (cpuset) runtime.cgroup.pinTo(cpuset);
+    if (netRate) await limitNetwork(runtime.attachment, netRate);
     using lent = new DisposableStack();
     const lend = (path: string): number => lent.adopt(openSync(path, "r"), closeSync);
     const inherit = [lend(runtime.attachment.namespacePath), pipes.writeStdout, pipes.writeStderr];
