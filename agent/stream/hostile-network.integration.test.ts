@@ -10,7 +10,7 @@ import type { StreamEnds } from "./handshake.ts";
 import { CompressingThreads } from "../native/zstd-threads.ts";
 import { generateIdentity } from "./identity.ts";
 import { openReceiver } from "./receiver.ts";
-import { SealedKind, Sealer } from "./sealing.ts";
+import { readSealed, SealedKind, Sealer } from "./sealing.ts";
 import { openSender } from "./sender.ts";
 import { pairOfEnds } from "./testing/ends.ts";
 import { startNatsServer, type TestNatsServer } from "./testing/nats-server.ts";
@@ -159,14 +159,16 @@ test("a sender that drains after each part does not flood a network that loses m
   expect(sent.target).toBeLessThan(14 * 24_000_000);
 });
 
-test("recorded traffic contains no plaintext, and no two messages are alike", async () => {
+test("recorded traffic contains no plaintext, and no two sealed messages are alike", async () => {
   const heard: Buffer[] = [];
   await cross((bytes) => (heard.push(Buffer.from(bytes)), [bytes]));
   const chunks = heard.filter(isChunk);
   expect(chunks.length).toBeGreaterThan(8);
   const traffic = Buffer.concat(heard);
   for (const word of [SECRET, "tiger-lily", "database"]) expect(traffic.includes(word)).toBe(false);
-  expect(new Set(heard.map(digestOf)).size).toBe(heard.length);
+  // A hello is repeated as it is when its answer is late.
+  const sealed = heard.filter((bytes) => readSealed(bytes) !== undefined);
+  expect(new Set(sealed.map(digestOf)).size).toBe(sealed.length);
 });
 
 test("a chunk that is sent again consists of the same bytes", async () => {
