@@ -22,7 +22,7 @@ const fail = (message: string): never => {
   process.exit(2);
 };
 const wrong = nodes.find((node) => !isName(node));
-if (wrong !== undefined) fail(`${JSON.stringify(wrong)} is no name of a node`);
+if (wrong !== undefined) fail(`${JSON.stringify(wrong)} is not a valid node name`);
 const passwords = new Map<string, string>(
   [SCHEDULER_USER, ...nodes.map(agentUser)].map((user) => [user, PASSWORD]),
 );
@@ -35,7 +35,8 @@ if (values.keep !== undefined) {
     }),
   ).filter(({ user }) => rightsOf(user) !== undefined);
   // If standard output is redirected to the same file, the shell has already emptied it.
-  if (kept.length === 0) fail(`${values.keep} has no users of Godwit's: write to another file than is read`);
+  if (kept.length === 0)
+    fail(`${values.keep} contains no Godwit users; do not redirect the output to that file`);
   for (const { password, user } of kept) passwords.set(user, password);
 }
 const users = Array.from(passwords, ([user, password]) => ({ user, password, permissions: rightsOf(user) }));
