@@ -20,7 +20,8 @@ import { type HostRules, hostRules, labelIn, type RuntimeConfig } from "./host-r
 import { isImageFile, readImage } from "./image.ts";
 import { checkDescription, checkSettings } from "./notes.ts";
 import type { FileFacts } from "./open-files.ts";
-import { belongsToImage } from "./sent-files.ts";
+import { refuse } from "./refusal.ts";
+import { belongsToImage, isTmpfsArchive } from "./sent-files.ts";
 
 export class Admission {
   readonly #paths: ContainerPaths;
@@ -99,6 +100,8 @@ export class Admission {
 
   #check(names: readonly string[], networkKey: string): void {
     const { images } = this.#paths;
+    const archive = names.find(isTmpfsArchive);
+    if (archive !== undefined && !this.#rules.mayMount) refuse(`unexpected file '${archive}'`);
     checkSettings(settingsIn(images));
     const image = readImage(
       names.filter(isImageFile),

@@ -1,13 +1,13 @@
 /** Checks which files the processes of a dump have open. */
 
-import { dirname, join } from "node:path";
+import { join } from "node:path";
 
 import { splitDeviceNumber } from "../../native/files.ts";
 import { SOCK_RAW } from "../../native/kernel-constants.ts";
 import type { KernelIds, MountEntry, OpenFile } from "./criu-messages.ts";
 import type { Image } from "./image.ts";
 import { providedAmong } from "./own-mounts.ts";
-import { isPlain, pathBelow } from "./paths.ts";
+import { foldersAbove, isPlain, pathBelow } from "./paths.ts";
 import { refuse } from "./refusal.ts";
 
 export interface FileFacts {
@@ -110,8 +110,8 @@ function checkDeleted(image: Image, places: ReadonlyMap<number | undefined, Plac
       refuse("a deleted file would be restored in an unknown way");
     for (const id of kind === Remade.asLink ? [file, source] : [file]) {
       const { name, origins } = places.get(id) ?? refuse("a deleted file is listed that is not open");
-      for (const path of kind === Remade.asProcess ? [] : origins())
-        for (let folder = dirname(path); folder !== "/"; folder = dirname(folder))
+      for (const path of kind === Remade.asProcess ? [name] : origins())
+        for (const folder of foldersAbove(path))
           if (lookAt(folder)?.isLink === true)
             refuse(`'${name}' is open and deleted, and '${folder}' is a symbolic link`);
     }

@@ -15,3 +15,8 @@ export function pathBelow(folder = "/", path = "/"): string | undefined {
   if (folder === "/") return path;
   return path.startsWith(`${folder}/`) ? path.slice(folder.length) : undefined;
 }
+
+/** Yields the folders on the way to a path from the top, so that a link is found before it is followed. */
+export function* foldersAbove(path: string): Generator<string> {
+  for (let end = path.indexOf("/", 1); end > 0; end = path.indexOf("/", end + 1)) yield path.slice(0, end);
+}

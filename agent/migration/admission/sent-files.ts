@@ -15,7 +15,7 @@ const NOTES = new Set(["godwit-settings.json", "godwit-sockets.img", "godwit-cut
  */
 const OF_NO_USE = new Set(["cgroup.img", "irmap-cache", "stats-dump"]);
 /** The content of a tmpfs that a system container has mounted. CRIU unpacks it as that container's root user. */
-const TMPFS = /^tmpfs-dev-\d+\.tar\.gz\.img$/;
+export const isTmpfsArchive = (name: string): boolean => /^tmpfs-dev-\d+\.tar\.gz\.img$/.test(name);
 
 /**
  * Returns whether a file that another host sends belongs to the dump. False means that it is not needed here.
@@ -24,5 +24,5 @@ const TMPFS = /^tmpfs-dev-\d+\.tar\.gz\.img$/;
  */
 export function belongsToImage(name: string): boolean {
   if (OF_NO_USE.has(name)) return false;
-  return isImageFile(name) || NOTES.has(name) || TMPFS.test(name) || refuse(`unexpected file '${name}'`);
+  return isImageFile(name) || NOTES.has(name) || isTmpfsArchive(name) || refuse(`unexpected file '${name}'`);
 }
