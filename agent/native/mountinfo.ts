@@ -1,6 +1,8 @@
 /** Reads /proc/PID/mountinfo, the kernel's list of the mounts that a process sees. */
 
+import { statSync } from "node:fs";
 import { readFile } from "node:fs/promises";
+import { dirname } from "node:path";
 
 export interface Mount {
   /** "major:minor", which all mounts of one file system share. */
@@ -37,4 +39,10 @@ export async function mountPointsBelow(folder: string): Promise<string[]> {
     .map(({ mountPoint }) => mountPoint)
     .filter((path) => path === folder || path.startsWith(`${folder}/`))
     .toReversed();
+}
+
+/** Returns whether another file system is mounted on a folder, which is cheaper than reading the list. */
+export function hasOwnFileSystem(folder: string): boolean {
+  const own = statSync(folder, { throwIfNoEntry: false });
+  return own !== undefined && own.dev !== statSync(dirname(folder)).dev;
 }

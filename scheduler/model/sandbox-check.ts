@@ -9,6 +9,7 @@ import {
   type Ulimit,
 } from "../../proto/gen/godwit/v1/spec.ts";
 import { invalid, quoted } from "./invalid.ts";
+import { isIpv4 } from "./network.ts";
 
 const MOST_ENTRIES = 64;
 /** Limits on priorities are left out: they would let a container take the CPU from its host. */
@@ -58,13 +59,12 @@ const checkDevices = ({ capAdd, devices, system }: Sandbox): void => {
     throw invalid("/dev/fuse is of use only to a container that may mount: add --system --cap-add SYS_ADMIN");
 };
 
-const IPV4 = /^((25[0-5]|(2[0-4]|1\d|[1-9]?)\d)(\.(?!$)|$)){4}$/;
 /** The C library ignores further ones. */
 const MOST_NAME_SERVERS = 3;
 
 const checkNameServers = ({ nameServers }: Sandbox): void => {
   if (nameServers.length > MOST_NAME_SERVERS) throw invalid(`use at most ${MOST_NAME_SERVERS} name servers`);
-  const wrong = nameServers.find((address) => !IPV4.test(address));
+  const wrong = nameServers.find((address) => !isIpv4(address));
   if (wrong !== undefined) throw invalid(`the name server ${quoted(wrong)} is not an IPv4 address`);
 };
 

@@ -7,7 +7,6 @@ import {
   mkdirSync,
   readdirSync,
   statfsSync,
-  statSync,
   symlinkSync,
 } from "node:fs";
 import { basename, dirname } from "node:path";
@@ -17,6 +16,7 @@ import type { ContainerSpec } from "../../../proto/gen/godwit/v1/spec.ts";
 import { findProgram } from "../../config.ts";
 import { isGuest, rootIdOf } from "../../model/guest.ts";
 import { makeNode } from "../../native/files.ts";
+import { hasOwnFileSystem } from "../../native/mountinfo.ts";
 import { mount, MountFlag } from "../../native/process.ts";
 import { unmountBelow } from "../../native/remove-tree.ts";
 import { statEntry } from "../layer/scan.ts";
@@ -168,10 +168,7 @@ export async function dropMemoryMounts({ dev, shm, tmpfs }: ContainerPaths): Pro
   for (const folder of [tmpfs, shm, dev]) await unmountBelow(folder);
 }
 
-function isMounted({ folder }: MemoryMount): boolean {
-  const own = statSync(folder, { throwIfNoEntry: false });
-  return own !== undefined && own.dev !== statSync(dirname(folder)).dev;
-}
+const isMounted = ({ folder }: MemoryMount): boolean => hasOwnFileSystem(folder);
 
 const resize = ({ folder, options }: MemoryMount, bytes: number): void =>
   mount("none", folder, null, MountFlag.remount + flagsOf(options), `size=${bytes}`);

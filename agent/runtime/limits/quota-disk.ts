@@ -12,6 +12,7 @@ import { access, constants, rename, rm, truncate, writeFile } from "node:fs/prom
 import type { Logger } from "pino";
 
 import { mustRun, runCommand } from "../../native/command.ts";
+import { hasOwnFileSystem } from "../../native/mountinfo.ts";
 import { unmountAndRemove, unmountBelow } from "../../native/remove-tree.ts";
 
 const MIB = 2 ** 20;
@@ -54,8 +55,7 @@ export class QuotaDisk {
   }
 
   get #isMounted(): boolean {
-    const mounted = statSync(this.#mounted, { throwIfNoEntry: false });
-    return mounted !== undefined && mounted.dev !== statSync(this.#data).dev;
+    return hasOwnFileSystem(this.#mounted);
   }
 
   /** Returns how much the container has stored; undefined if it has no quota. */
