@@ -32,9 +32,9 @@ test.each(["systemd", "sysvinit", "openrc", "runit"])("%s", async (init) => {
   const sh = await boot(init, init);
   await sh("redis-cli set word kept; su nobody -s /bin/sh -c 'ping -c 1 $(hostname)'");
   await sh("setsid -f top -b -d 1 </dev/null >/dev/null 2>&1");
-  const look = "free -m | awk '/Mem/ {print $2}'; pidof cron redis-server top runsv";
+  const look = "free -m | awk '/Mem/ {print $2}'; pidof cron redis-server top; echo $(pidof runsv)";
   const before = await sh(look);
-  expect(before).toMatch(/^256\n\d+ \d+( \d+)+\n$/);
+  expect(before).toMatch(/^256\n\d+ \d+ \d+\n[\d ]*\n$/);
   for (const to of ["n2", "n1"]) {
     await cluster.must("move", init, to);
     // runsvdir looks at its services every five seconds.

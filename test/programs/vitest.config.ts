@@ -6,8 +6,8 @@ export default defineConfig({
   test: {
     name: "programs",
     dir: "test/programs",
-    testTimeout: 900_000,
-    hookTimeout: 900_000,
+    testTimeout: 400_000,
+    hookTimeout: 240_000,
     fileParallelism: false,
     maxWorkers: 1,
   },
