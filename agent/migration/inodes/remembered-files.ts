@@ -15,7 +15,7 @@ import { listerFor, searchMemory } from "./small-programs.ts";
 import { isDatabase, isSqliteLibrary, mappingsOf, searchSqlite } from "./sqlite.ts";
 
 export const MOST_REMEMBERED_FILES = 4_096;
-/** Bounds each search. A step takes between 5 and 100 microseconds. */
+/** Bounds each search. A step is one process, one descriptor or one read of memory. */
 const MOST_STEPS = 100_000;
 
 class SearchTooLong extends Error {}

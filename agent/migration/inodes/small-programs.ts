@@ -34,7 +34,7 @@ export function listerFor(program: string): Lister | undefined {
   if (basename(program) === "runsvdir") return serviceFolders;
   // With -F, it would print the whole file again.
   if (basename(program) === "tail") return openFilesOf;
-  // They would take the index of an open mailbox for corrupt.
+  // They would fail a command in open sessions.
   if (/\/dovecot\/(imap|pop3|lmtp)$/.test(program)) return openFilesOf;
   return undefined;
 }
