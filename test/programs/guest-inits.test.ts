@@ -32,9 +32,12 @@ test.each(["systemd", "sysvinit", "openrc", "runit"])("%s", async (init) => {
   const sh = await boot(init, init);
   await sh("redis-cli set word kept; su nobody -s /bin/sh -c 'ping -c 1 $(hostname)'");
   await sh("setsid -f top -b -d 1 </dev/null >/dev/null 2>&1");
-  const look = "free -m | awk '/Mem/ {print $2}'; pidof cron redis-server top; echo $(pidof runsv)";
+  // Most of runit's other services are gettys, which remove themselves soon after the boot.
+  const supervisor = "pgrep -f '^runsv default-syslog'";
+  if (init === "runit") await until("runit's services", () => sh(supervisor));
+  const look = `free -m | awk '/Mem/ {print $2}'; pidof cron redis-server top; echo $(${supervisor})`;
   const before = await sh(look);
-  expect(before).toMatch(/^256\n\d+ \d+ \d+\n[\d ]*\n$/);
+  expect(before).toMatch(/^256\n\d+ \d+ \d+\n\d*\n$/);
   for (const to of ["n2", "n1"]) {
     await cluster.must("move", init, to);
     // runsvdir looks at its services every five seconds.
