@@ -6,6 +6,8 @@ import { CODE_CACHE } from "./services/dev/mod.ts";
 const SHARED = {
   expect: { poll: { timeout: 60_000 } },
   env: CODE_CACHE,
+  // Node runs the TypeScript itself, as in production. That is faster than what Vite makes of it.
+  experimental: { viteModuleRunner: false, nodeLoader: false },
   setupFiles: ["test/ci/equal-buffers.ts", "test/ci/property-seed.ts"],
 };
 /** Settings for tests of whole clusters on the real kernel. */

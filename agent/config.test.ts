@@ -7,7 +7,6 @@ let prefix: string;
 beforeEach(() => {
   prefix = realpathSync(mkdtempSync(join(tmpdir(), "godwit-prefix-")));
   vi.stubEnv("GODWIT_PREFIX", prefix);
-  vi.resetModules(); // config.ts reads GODWIT_PREFIX once, when it is loaded
 });
 afterEach(() => {
   vi.unstubAllEnvs();
@@ -25,7 +24,8 @@ test("findProgram returns a path with the version, so that an update does not af
   };
   put("runc-1");
   symlinkSync("../runc/runc", join(tools, "bin/runc"));
-  const { findProgram } = await import("./config.ts");
+  // config.ts reads GODWIT_PREFIX when it is loaded, so this needs a copy of its own.
+  const { findProgram } = (await import(`./config.ts?${prefix}`)) as typeof import("./config.ts");
   expect(findProgram("runc")).toBe(join(tools, "versions/runc-1/runc"));
   put("runc-2");
   expect(findProgram("runc")).toBe(join(tools, "versions/runc-2/runc"));
