@@ -19,6 +19,7 @@ import type { PublishedPorts } from "./runtime/network/published-ports.ts";
 import type { ShimClient } from "./shim/client.ts";
 import type { ConcurrencyLimit } from "./migration/concurrency-limit.ts";
 import type { StreamIdentity } from "./stream/identity.ts";
+import type { VolumeStore } from "./volumes/volume-store.ts";
 import type { WriteTracking } from "./memory/tracking/support.ts";
 
 /** Everything on this host that its containers use. */
@@ -47,6 +48,7 @@ export interface AgentContext {
   readonly pageCache: PageCache;
   /** Files of containers that were replaced by a copy on another host, kept for some days. */
   readonly kept: KeptStore;
+  readonly volumes: VolumeStore;
   /** Checkpoints of other nodes' containers. */
   readonly checkpoints: CheckpointStore;
   readonly shim: ShimClient;

@@ -5,7 +5,6 @@ import { flushCompileCache } from "node:module";
 import type { Logger } from "pino";
 
 import { GodwitError } from "../proto/contract/error.ts";
-import { stopGraceMs } from "../proto/contract/stop-grace.ts";
 import { criuVersion } from "./criu/criu.ts";
 import {
   type AgentConfig,
@@ -43,6 +42,9 @@ import { HostFirewalls } from "./runtime/network/host-firewalls.ts";
 import { PublishedPorts } from "./runtime/network/published-ports.ts";
 import { ShimClient } from "./shim/client.ts";
 import type { StreamIdentity } from "./stream/identity.ts";
+import { Replication } from "./volumes/replication.ts";
+import { serveVolumes } from "./volumes/volume-service.ts";
+import { VolumeStore } from "./volumes/volume-store.ts";
 import { detectWriteTracking } from "./memory/tracking/support.ts";
 
 /**
@@ -118,6 +120,7 @@ export async function runAgent({
     }),
     pageCache: stack.use(await PageCache.open({ folder: `${config.dataDir}/held-memory`, logger })),
     kept: stack.use(KeptStore.open(`${config.dataDir}/kept`, logger)),
+    volumes: stack.use(new VolumeStore(`${config.dataDir}/volumes`, logger)),
     checkpoints: stack.use(
       await CheckpointStore.open({
         folder: `${config.dataDir}/checkpoints`,
@@ -211,7 +214,7 @@ export async function runAgent({
           ? {
               initPid: status.init.pid,
               runtime: container.runtime,
-              graceMs: stopGraceMs(container.record.spec),
+              spec: container.record.spec,
               rehearse: (budgetMs) => container.rehearse(budgetMs),
             }
           : undefined;
@@ -219,6 +222,8 @@ export async function runAgent({
     }),
   );
   stack.use(serveKept({ connection, node: config.node, kept: host.kept, logger }));
+  stack.use(new Replication(host));
+  stack.use(serveVolumes(host));
   stack.use(
     serveLayers(host, (id) => {
       const container = node.container(id);

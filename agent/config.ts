@@ -33,6 +33,8 @@ export interface AgentConfig {
   readonly diskBytes?: number;
   /** Labels that `run --constraint` can ask for. Those set by `godwit node label` are added and take precedence. */
   readonly labels?: Readonly<Record<string, string>>;
+  /** Folders that containers may mount, by name. Hosts that use the same name must show the same files there. */
+  readonly storage?: Readonly<Record<string, string>>;
   /** Limits the stream of one move, unless the move sets its own limit. Default: no limit. */
   readonly moveBytesPerSecond?: number;
   /** Whether running containers are frozen for a moment to test whether CRIU can dump them. Default: true. */
@@ -103,6 +105,9 @@ export function readAgentConfig(path: string): AgentConfig {
       throw wrong(key, "an object whose values are texts");
     return Object.fromEntries(entries as [string, string][]);
   };
+  const storage = labels("storage");
+  if (Object.entries(storage ?? {}).some(([name, root]) => !isName(name) || !root.startsWith("/")))
+    throw wrong("storage", 'names with absolute paths, such as {"nas": "/mnt/nas"}');
   const node = text("node");
   if (!isName(node)) throw wrong("node", "a DNS label (a-z, 0-9 and -)");
   const underlayAddress = text("underlayAddress");
@@ -121,6 +126,7 @@ export function readAgentConfig(path: string): AgentConfig {
     ...defined("memoryBytes", optionalCount("memoryBytes")),
     ...defined("diskBytes", optionalCount("diskBytes")),
     ...defined("labels", labels("labels")),
+    ...defined("storage", storage),
     ...defined("moveBytesPerSecond", optionalCount("moveBytesPerSecond")),
     ...defined("rehearsals", optionalSwitch("rehearsals")),
     ...defined("criuPath", optionalText("criuPath")),

@@ -27,9 +27,13 @@ export async function* committedLayer(
   { record, run, upper }: Committable,
   folder: string,
   signal: AbortSignal,
+  whileFrozen = (): Promise<void> => Promise.resolve(),
 ): LayerPieces {
   try {
-    const blackoutMs = await run(snapshotErrand(upper, folder), signal);
+    const blackoutMs = await run(async (context) => {
+      await snapshotErrand(upper, folder)(context);
+      await whileFrozen();
+    }, signal);
     removeUnchangedEtc(folder, record);
     const tar = packLayer(folder, "all", { signal, tolerateVanished: false });
     const pieces = new Pieces();

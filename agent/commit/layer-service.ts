@@ -1,4 +1,4 @@
-/** Answers the API's questions for the files of containers that are committed. */
+/** Answers the API's questions for the files of containers that are committed, and of volumes that are exported. */
 
 import { mkdirSync } from "node:fs";
 
@@ -7,28 +7,42 @@ import type { Msg } from "@nats-io/transport-node";
 import { GodwitError } from "../../proto/contract/error.ts";
 import { layerSubject } from "../../proto/contract/subjects.ts";
 import { LayerAnswer, LayerQuestion } from "../../proto/gen/godwit/v1/commit.ts";
+import { VolumeRole } from "../../proto/gen/godwit/v1/volume.ts";
 import type { AgentContext } from "../agent-context.ts";
 import { unmountAndRemove } from "../native/remove-tree.ts";
+import { volumesOf } from "../volumes/moving-volumes.ts";
+import { checkNewSnapshot } from "../volumes/user-snapshots.ts";
+import { tarOfVolume } from "../volumes/volume-tar.ts";
 import { type Committable, committedLayer } from "./committed-layer.ts";
 import { LayerSessions } from "./layer-sessions.ts";
 
 export function serveLayers(
-  { config, connection, logger }: AgentContext,
+  host: AgentContext,
   find: (containerId: string) => Committable | undefined,
 ): AsyncDisposable {
+  const { config, connection, logger } = host;
   const folder = `${config.dataDir}/snapshots`;
   const warn = (error: unknown): void => logger.warn({ err: error }, "could not finish a commit");
   // An earlier agent may have died during a commit. This one's start does not wait for the removal.
   const emptied = unmountAndRemove(folder).catch(warn);
   const stack = new AsyncDisposableStack();
   const sessions = stack.use(
-    new LayerSessions(async function* ({ containerId, session }, signal) {
+    new LayerSessions(async function* ({ containerId, session, snapshot, volumeId }, signal) {
+      if (volumeId !== "")
+        return yield* tarOfVolume(host.volumes.find({ id: volumeId }, VolumeRole.HOME), snapshot, signal);
       await emptied;
       const container = find(containerId);
       if (container === undefined)
         throw new GodwitError("not-found", `${config.node} does not have the container's files`);
       mkdirSync(folder, { recursive: true, mode: 0o700 });
-      yield* committedLayer(container, `${folder}/${session}`, signal);
+      const volumes = snapshot === "" ? [] : volumesOf(host, container.record.spec, VolumeRole.HOME);
+      for (const volume of volumes) await volume.change(() => checkNewSnapshot(volume, snapshot));
+      const whileFrozen = async (): Promise<void> => {
+        for (const volume of volumes) await volume.takeSnapshot("user", snapshot);
+      };
+      // Writing out what is cached takes longer than the snapshot itself, and needs no freeze.
+      for (const { files } of volumes) await files.sync();
+      yield* committedLayer(container, `${folder}/${session}`, signal, whileFrozen);
     }, warn),
   );
   const serve = async (message: Msg): Promise<void> => {

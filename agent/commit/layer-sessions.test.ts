@@ -13,7 +13,14 @@ function sessionsOf(...pieces: (string | Error)[]) {
   }, vi.fn<() => void>());
   onTestFinished(() => sessions[Symbol.asyncDispose]());
   const ask = async (piece: number, session = "0".repeat(16)): Promise<string> => {
-    const { data, end } = await sessions.answer({ session, containerId: "", piece, close: false });
+    const { data, end } = await sessions.answer({
+      session,
+      containerId: "",
+      piece,
+      close: false,
+      volumeId: "",
+      snapshot: "",
+    });
     return end === true ? "end" : String(data);
   };
   return { ask, cleanedUp };

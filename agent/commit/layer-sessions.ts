@@ -60,7 +60,7 @@ export class LayerSessions implements AsyncDisposable {
     if (this.#sessions.size >= MOST_SESSIONS)
       throw new GodwitError(
         "exhausted",
-        `${MOST_SESSIONS} commits are in progress on its host; try again later`,
+        `${MOST_SESSIONS} commits and exports are in progress on its host; try again later`,
       );
     const stop = new AbortController();
     const pieces = this.#open(question, stop.signal);

@@ -18,10 +18,15 @@ const MOUNT_ATTR_RDONLY = 1n;
 const MOUNT_ATTR_IDMAP = 0x10_0000n;
 
 /**
- * Mounts a folder read-only at `target`, where a file of user N belongs to the namespace's user N.
+ * Mounts a folder at `target`, where a file of user N belongs to the namespace's user N.
  * @param userNamespace An open descriptor of the namespace.
  */
-export function mountIdmapped(source: string, target: string, userNamespace: number): void {
+export function mountIdmapped(
+  source: string,
+  target: string,
+  userNamespace: number,
+  isWritable = false,
+): void {
   const tree = Number(
     syscall(SYS_OPEN_TREE, "int", AT_FDCWD, "str", source, "uint", OPEN_TREE_CLONE | OPEN_TREE_CLOEXEC),
   );
@@ -29,7 +34,12 @@ export function mountIdmapped(source: string, target: string, userNamespace: num
   try {
     // This is a struct mount_attr: flags to set, flags to clear, propagation, user namespace.
     const how = Buffer.from(
-      BigUint64Array.of(MOUNT_ATTR_IDMAP | MOUNT_ATTR_RDONLY, 0n, 0n, BigInt(userNamespace)).buffer,
+      BigUint64Array.of(
+        MOUNT_ATTR_IDMAP | (isWritable ? 0n : MOUNT_ATTR_RDONLY),
+        0n,
+        0n,
+        BigInt(userNamespace),
+      ).buffer,
     );
     const itself = ["int", tree, "str", ""] as const;
     if (

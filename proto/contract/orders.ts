@@ -8,6 +8,7 @@ import type {
   ReportReply,
 } from "../gen/godwit/v1/agent.ts";
 import type { KeptCheckpoint } from "../gen/godwit/v1/checkpoint.ts";
+import type { VolumeOrders } from "../gen/godwit/v1/volume.ts";
 import { isId } from "./ids.ts";
 
 const MOST_PARTS = 4_096;
@@ -27,6 +28,8 @@ export class Orders {
   /** Keyed by node. */
   readonly #peers = new Map<string, Peer>();
   network: NetworkSettings | undefined;
+  /** Undefined means that the leader has said nothing about volumes. */
+  volumes: VolumeOrders | undefined;
   #leaderEpoch = 0;
   #revision = 0;
   /** Parts received so far of orders that come in several messages. */
@@ -100,6 +103,7 @@ export class Orders {
       removedCheckpoints: all.flatMap((one) => one.removedCheckpoints),
       peers: all.flatMap((one) => one.peers),
       network: all.find((one) => one.network !== undefined)?.network,
+      volumes: all.find((one) => one.volumes !== undefined)?.volumes,
     };
   }
 
@@ -110,6 +114,7 @@ export class Orders {
       if (peer.underlayAddress === "") this.#peers.delete(peer.node);
       else this.#peers.set(peer.node, peer);
     if (isFull || desired.network !== undefined) this.network = desired.network;
+    if (isFull || desired.volumes !== undefined) this.volumes = desired.volumes;
     if (isFull) this.keptCheckpoints.clear();
     for (const id of desired.removedCheckpoints) this.keptCheckpoints.delete(id);
     for (const one of desired.keptCheckpoints) if (isId(one.id)) this.keptCheckpoints.set(one.id, one);

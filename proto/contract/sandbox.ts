@@ -9,6 +9,7 @@ export const Feature = {
   system: "system-containers",
   lxcfs: "lxcfs",
   nameServers: "name-servers",
+  volumes: "volumes",
   /** Limits that the host can enforce; see rates.ts. */
   diskQuota: "disk-quota",
   ioRates: "io-rates",

@@ -35,6 +35,10 @@ export const forecastSubject = (node: string): string => `godwit.node.${node}.fo
 export const keptSubject = (node: string): string => `godwit.node.${node}.kept`;
 /** Takes requests for the files of containers that are committed; see LayerQuestion. */
 export const layerSubject = (node: string): string => `godwit.node.${node}.layer`;
+/** Takes the API's requests about the node's volumes; see VolumeQuestion. */
+export const volumeSubject = (node: string): string => `godwit.node.${node}.volume`;
+/** Takes other nodes' requests about the node's copies of volumes; see SnapshotQuestion. */
+export const snapshotsSubject = (node: string): string => `godwit.migration.volume.${node}`;
 /** Prefix of the subjects on which a node receives answers. No other node can read them. */
 export const nodeInbox = (node: string): string => `_INBOX.node.${node}`;
 /** The same prefix for schedulers and APIs. */

@@ -7,9 +7,11 @@ import { encoded, type EncodedPart } from "../../proto/contract/encoded.ts";
 import { desiredSubject } from "../../proto/contract/subjects.ts";
 import { Desired, DesiredAllocation, NetworkSettings } from "../../proto/gen/godwit/v1/agent.ts";
 import { KeptCheckpoint } from "../../proto/gen/godwit/v1/checkpoint.ts";
+import { VolumeOrders } from "../../proto/gen/godwit/v1/volume.ts";
 import type { Link } from "../log/link.ts";
 import { containersOf, desiredAllocation, keptCheckpoint, networkOf } from "../plan/desired.ts";
 import type { ObservedCluster } from "../plan/observed-cluster.ts";
+import { volumeOrdersOf } from "../plan/volume-orders.ts";
 import type { Cluster } from "../state/cluster.ts";
 import { NO_ORDERS, PeerBook } from "./peer-book.ts";
 
@@ -28,7 +30,7 @@ interface Orders {
   readonly books: {
     readonly allocations: ChangeBook;
     readonly checkpoints: ChangeBook;
-    /** Settings that do not change as long as the node keeps its index. */
+    /** The network settings and the list of volumes, each of which is sent whole. */
     readonly own: ChangeBook;
   };
 }
@@ -63,9 +65,11 @@ const TAG_BYTES = 8;
  */
 const SMALL_CLUSTER = 128;
 const NETWORK = "network";
+const VOLUMES = "volumes";
 /** Tags of Desired's fields: field number and wire type. */
 const ALLOCATION_TAG = (3 << 3) | 2;
 const NETWORK_TAG = (5 << 3) | 2;
+const VOLUMES_TAG = (360 << 3) | 2;
 const CHECKPOINT_TAG = (150 << 3) | 2;
 
 /** Makes a short fingerprint of 72 bits, because one is kept for each allocation of the cluster. */
@@ -169,6 +173,10 @@ export class DesiredSender {
       const bytes = one === undefined ? undefined : encoded(KeptCheckpoint, one);
       if (note(orders.books.checkpoints, id, bytes, at)) isChanged = true;
     }
+    const volumes =
+      before === undefined || touched?.volumes === true ? volumeOrdersOf(cluster, node) : undefined;
+    if (volumes !== undefined && note(orders.books.own, VOLUMES, encoded(VolumeOrders, volumes), at))
+      isChanged = true;
     if (orders.index !== member.index) {
       orders.index = member.index;
       note(orders.books.own, NETWORK, encoded(NetworkSettings, networkOf(member.index)), at);
@@ -246,7 +254,10 @@ export class DesiredSender {
       else pieces.push({ tag: CHECKPOINT_TAG, bytes: encoded(KeptCheckpoint, one) });
     }
     const network = networkOf(cluster.state.nodes[node]?.index ?? 0);
-    if (keys.own.length > 0) pieces.push({ tag: NETWORK_TAG, bytes: encoded(NetworkSettings, network) });
+    if (keys.own.includes(NETWORK))
+      pieces.push({ tag: NETWORK_TAG, bytes: encoded(NetworkSettings, network) });
+    const volumes = keys.own.includes(VOLUMES) ? volumeOrdersOf(cluster, node) : undefined;
+    if (volumes !== undefined) pieces.push({ tag: VOLUMES_TAG, bytes: encoded(VolumeOrders, volumes) });
     if (removed.removedAllocations.length + removed.removedCheckpoints.length > 0)
       pieces.push({ bytes: encoded(Desired, { ...NO_ORDERS, ...removed }) });
     return pieces;

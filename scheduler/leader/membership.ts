@@ -24,8 +24,9 @@ const SILENT_BEATS = 5;
  * 1: votersSet, previousVotersDropped, nodeStoodStill. 2: defaultLimitsSet. 3: hostBarred. 4: nodeZoneSet, and
  * constraints on what operators say. 5: host names of containers. 6: their sandboxes, containerUpdated, and the
  * volumes, ports and health checks of images. 7: name servers, disk quotas, rates, CPU weights and sets, and swap.
+ * 8: volumes.
  */
-export const LOG_VERSION = 7;
+export const LOG_VERSION = 8;
 
 export interface MembershipOptions {
   readonly id: string;

@@ -16,6 +16,7 @@ import { formatBytes, formatSeconds } from "../model/quantity.ts";
 import { command } from "../plan/command.ts";
 import { happeningsOf, type Happening } from "../plan/events.ts";
 import type { ObservedMoves } from "../plan/observed-cluster.ts";
+import { replicaWarnings } from "../plan/replicas.ts";
 import { strandedWarning, strandingOf, type Stranding } from "../plan/stranded.ts";
 import type { DrainOptions, DrainProgress, ReturnOptions } from "../maintenance.ts";
 import type {
@@ -51,6 +52,7 @@ import { Operations } from "./operations.ts";
 import { PlacementOperations } from "./placement-operations.ts";
 import { runtimeOf } from "./runtime.ts";
 import { ServiceOperations } from "./service-operations.ts";
+import { VolumeOperations } from "./volume-operations.ts";
 
 /** Schedulers announce the entries that they append. This interval finds entries whose announcement was lost. */
 const LOOK_AT_LOG_MS = 5_000;
@@ -84,6 +86,7 @@ export class RunningScheduler implements Scheduler {
   readonly balancing: BalanceOperations;
   readonly placement: PlacementOperations;
   readonly kept: KeptOperations;
+  readonly volumes: VolumeOperations;
   readonly limits: LimitsOperations;
   readonly #changes = new Changes();
   readonly #cleanup = new DisposableStack();
@@ -180,6 +183,13 @@ export class RunningScheduler implements Scheduler {
       logVersion,
     );
     this.kept = new KeptOperations(replica.cluster, (command) => this.#committer.propose(command), machine);
+    this.volumes = new VolumeOperations({
+      cluster: replica.cluster,
+      propose: (command) => this.#committer.propose(command),
+      seen: () => this.#seen,
+      logVersion,
+      machine,
+    });
     this.limits = new LimitsOperations(
       replica.cluster,
       (command) => this.#committer.propose(command),
@@ -330,6 +340,8 @@ export class RunningScheduler implements Scheduler {
     const stranded = strandedWarning(this.#cluster);
     if (stranded !== undefined) warnings.push(stranded);
     warnings.push(...nodeWarnings(this.#cluster, this.#leader));
+    if (this.#leader !== undefined)
+      warnings.push(...replicaWarnings(this.#cluster, this.#seen, this.#options.machine.nowMs()));
     warnings.push(...limitsWarning(this.#cluster, this.#membership.logVersion));
     return warnings;
   }

@@ -10,6 +10,8 @@ import { MAX_STOPPED, MAX_TEXT, standstillFault } from "./report-check.ts";
 
 const MAX_BLOCKERS = 32;
 const MAX_STANDSTILLS = 16;
+/** The last time that a Date can hold. */
+const LATEST_MS = 8.64e15;
 
 /**
  * Corrects the values of a report in place. Some of them come from inside containers, such as names of files,
@@ -32,6 +34,7 @@ export function boundReport(report: Report): void {
     .slice(0, MAX_STANDSTILLS)
     .map(boundStandstill)
     .filter((standstill) => standstillFault(standstill) === undefined);
+  report.replicas = report.replicas.filter(({ copiedAtMs }) => copiedAtMs > 0 && copiedAtMs <= LATEST_MS);
   if (report.load !== undefined) boundLoad(report.load);
 }
 

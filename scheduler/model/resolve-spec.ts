@@ -10,6 +10,7 @@ import {
   Sandbox,
 } from "../../proto/gen/godwit/v1/spec.ts";
 import { invalid, quoted } from "./invalid.ts";
+import { isWithin } from "./volume-check.ts";
 
 const INIT = "/sbin/init";
 const INITS = /^(\/usr)?(\/sbin\/(init|openrc-init|runit-init)|\/lib\/systemd\/systemd)$/;
@@ -49,11 +50,16 @@ const withImage = (given: ContainerSpec, { config = ImageConfig.create(), digest
 };
 
 /** Refuses a read-only root if the image says that it writes there, because its program would fail later. */
-const checkVolumes = ({ readOnly, tmpfs }: Sandbox, volumes: readonly string[]): void => {
-  const unwritable = volumes.find((volume) => !tmpfs.some(({ path }) => `${volume}/`.startsWith(`${path}/`)));
+const checkVolumes = (
+  { readOnly, tmpfs }: Sandbox,
+  spec: ContainerSpec,
+  volumes: readonly string[],
+): void => {
+  const mounts = [...tmpfs, ...spec.volumes];
+  const unwritable = volumes.find((volume) => !mounts.some(({ path }) => isWithin(volume, path)));
   if (readOnly && unwritable !== undefined)
     throw invalid(
-      `the image writes to its volume ${quoted(unwritable)}: leave out --read-only, or add a --tmpfs there if those files need not outlast a restart`,
+      `the image writes to its volume ${quoted(unwritable)}: leave out --read-only, add a --volume there, or a --tmpfs if those files need not outlast a restart`,
     );
 };
 
@@ -70,7 +76,7 @@ export const resolveSpec = (given: ContainerSpec, image: Image, hasSandboxes: bo
   if (given.sandbox === undefined && !hasSandboxes) return spec;
 
   const sandbox = given.sandbox ?? Sandbox.create();
-  checkVolumes(sandbox, volumes);
+  checkVolumes(sandbox, given, volumes);
   const runsInit = INITS.test(command[0] ?? entrypoint[0] ?? cmd[0] ?? "");
   const suitsSystem = !sandbox.init && !given.noCures && given.user === "";
   if (!sandbox.system && !(runsInit && suitsSystem)) return { ...spec, sandbox };

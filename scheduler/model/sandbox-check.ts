@@ -5,7 +5,6 @@ import {
   type ContainerSpec,
   MigrationPolicy,
   type Sandbox,
-  type Tmpfs,
   type Ulimit,
 } from "../../proto/gen/godwit/v1/spec.ts";
 import { invalid, quoted } from "./invalid.ts";
@@ -22,7 +21,7 @@ const OWN_SYSCTL =
 const MOUNT_POINT = /^(\/(?!\.\.?(\/|$))[\w.@+-]+)+$/;
 const LONGEST_TEXT = 255;
 
-const checkList = (names: readonly string[], what: string): void => {
+export const checkList = (names: readonly string[], what: string): void => {
   if (names.length > MOST_ENTRIES) throw invalid(`more than ${MOST_ENTRIES} ${what} are given`);
   const twice = names.find((name, at) => names.indexOf(name) !== at);
   if (twice !== undefined) throw invalid(`${quoted(twice)} is given twice among the ${what}`);
@@ -40,13 +39,15 @@ const checkUlimit = ({ hard = Infinity, name, soft = Infinity }: Ulimit): void =
   if (soft > hard) throw invalid(`the soft limit of ${name} is above its hard limit`);
 };
 
-const checkTmpfs = ({ path }: Tmpfs): void => {
-  if (path.length > LONGEST_TEXT || !MOUNT_POINT.test(path))
+export const isPlainPath = (path: string): boolean => path.length <= LONGEST_TEXT && MOUNT_POINT.test(path);
+
+export const checkMountPoint = (path: string, what: string, example: string): void => {
+  if (!isPlainPath(path))
     throw invalid(
-      `cannot mount a tmpfs at ${quoted(path)}: use an absolute path of letters, digits and . _ - + @, such as /tmp`,
+      `cannot mount ${what} at ${quoted(path)}: use an absolute path of letters, digits and . _ - + @, such as ${example}`,
     );
   if (/^\/(dev|proc|sys)(\/|$)/.test(path))
-    throw invalid(`cannot mount a tmpfs at ${path}: /dev, /proc and /sys are mounted already`);
+    throw invalid(`cannot mount ${what} at ${path}: /dev, /proc and /sys are mounted already`);
 };
 
 const checkDevices = ({ capAdd, devices, system }: Sandbox): void => {
@@ -88,7 +89,7 @@ export const checkSandbox = ({ migration, noCures, sandbox, user }: ContainerSpe
     "sysctls",
   );
   ulimits.forEach(checkUlimit);
-  tmpfs.forEach(checkTmpfs);
+  for (const { path } of tmpfs) checkMountPoint(path, "a tmpfs", "/tmp");
   for (const { name, value } of sysctls) {
     if (name.length > LONGEST_TEXT || !OWN_SYSCTL.test(name))
       throw invalid(

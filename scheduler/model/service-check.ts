@@ -1,5 +1,6 @@
 /** Checks the specification of a service. */
 
+import { isVolume } from "../../proto/contract/volumes.ts";
 import { OnFailure, ServiceSpec, UpdateOrder, type UpdatePolicy } from "../../proto/gen/godwit/v1/service.ts";
 import { ContainerSpec } from "../../proto/gen/godwit/v1/spec.ts";
 import { budgetOf } from "./service-policy.ts";
@@ -26,6 +27,17 @@ const checkUpdate = (update: UpdatePolicy): void => {
     throw invalid(`the update's batch of ${update.batch} is not between 1 and ${MAX_REPLICAS}`);
 };
 
+const checkVolumes = (name: string, { volumes }: ContainerSpec, update: UpdatePolicy | undefined): void => {
+  for (const mount of volumes) {
+    if (isVolume(mount) && mount.sizeBytes === 0)
+      throw invalid(
+        `each replica of ${name} gets a volume of its own, so ${mount.name} needs a size: add ":size=10g"`,
+      );
+    if (isVolume(mount) && update?.order === UpdateOrder.START_FIRST)
+      throw invalid(`a new replica of ${name} takes over the volume of an old one, so it cannot start first`);
+  }
+};
+
 /**
  * Checks everything that can be checked without the cluster's state.
  * @throws GodwitError `invalid` with what is wrong
@@ -46,6 +58,7 @@ export const checkServiceSpec = (spec: ServiceSpec): void => {
     throw invalid(`${name} has more than ${MAX_SPREAD_RULES} spread rules`);
   for (const { label } of spread) if (label !== "") checkLabelKey(label);
   if (update !== undefined) checkUpdate(update);
+  checkVolumes(name, template, update);
   const { limit } = disruption ?? {};
   if (limit?.$case === "maxUnavailablePercent" && limit.value > 100)
     throw invalid(`maxUnavailable of ${name} is ${limit.value} %: use at most 100 %`);

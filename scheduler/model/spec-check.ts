@@ -17,6 +17,7 @@ import { limitsFault } from "./limits-check.ts";
 import { checkPlacementRules } from "./placement-check.ts";
 import { formatBytes } from "./quantity.ts";
 import { checkSandbox } from "./sandbox-check.ts";
+import { checkVolumeMounts } from "./volume-check.ts";
 
 /** Largest encoded specification. It is part of a log entry, which must fit into a NATS message (1 MiB). */
 const MAX_SPEC_BYTES = 256 * 1024;
@@ -141,6 +142,7 @@ export const checkSpec = (spec: ContainerSpec): void => {
   if (limits !== undefined) throw invalid(limits);
   checkPlacementRules(spec);
   checkSandbox(spec);
+  checkVolumeMounts(spec);
   if (spec.hostname !== "" && (spec.hostname.length > MAX_HOST_NAME || !HOST_NAME.test(spec.hostname)))
     throw invalid(
       `${quoted(spec.hostname)} is not a valid host name: use 1 to ${MAX_HOST_NAME} letters, digits, dashes and dots, such as db.example.org`,

@@ -43,6 +43,7 @@ const CHANGES: Readonly<Record<keyof ContainerSpec | "openFiles" | "logBytes" | 
   publishExposed: "never",
   // Its place was chosen by these.
   node: "never",
+  volumes: "never",
   project: "never",
   constraints: "never",
   affinity: "never",

@@ -1,5 +1,6 @@
 /** Builds the orders (Desired) for one node from the state and the agents' reports. */
 
+import { isVolume, volumeNameOf } from "../../proto/contract/volumes.ts";
 import {
   Role,
   type DesiredAllocation,
@@ -7,7 +8,7 @@ import {
   type NetworkSettings,
   type Peer,
 } from "../../proto/gen/godwit/v1/agent.ts";
-import { HealthState, type ContainerSpec, type Image } from "../../proto/gen/godwit/v1/spec.ts";
+import { ContainerSpec, HealthState, type Image } from "../../proto/gen/godwit/v1/spec.ts";
 import {
   DesiredState,
   MigrationState,
@@ -33,7 +34,7 @@ import type { ObservedCluster } from "./observed-cluster.ts";
  * Key for streams to and from a node. Empty when the node has none or its host was put out; no stream is
  * opened with an empty key.
  */
-const keyOf = (state: Cluster["state"], node: string): Buffer =>
+export const keyOf = (state: Cluster["state"], node: string): Buffer =>
   (isPutOut(state, node) ? undefined : state.nodes[node]?.info?.streamKey) ?? Buffer.alloc(0);
 
 const orderOf = (
@@ -96,6 +97,16 @@ const orderedImage = (cluster: Cluster, spec: ContainerSpec): Image | undefined 
   return image === undefined ? undefined : { ...image, name: spec.image, importedAtMs: 0 };
 };
 
+/** An agent gets the names of the container's own volumes, and need not know how services name theirs. */
+const orderedSpec = (container: Container): ContainerSpec | undefined => {
+  const spec = specWithDefaults(container);
+  if (container.service === "" || spec?.volumes[0] === undefined) return spec;
+  const volumes = spec.volumes.map((mount) =>
+    isVolume(mount) ? { ...mount, name: volumeNameOf(container, mount) } : mount,
+  );
+  return { ...ContainerSpec.fromPartial(spec), volumes };
+};
+
 const allocationFor = (
   cluster: Cluster,
   container: Container,
@@ -104,7 +115,7 @@ const allocationFor = (
   migration?: MigrationOrder,
 ): DesiredAllocation => ({
   containerId: container.id,
-  spec: specWithDefaults(container),
+  spec: orderedSpec(container),
   epoch,
   role,
   // A container that was stopped to make room for another stays stopped, whatever its desired state is.

@@ -32,6 +32,7 @@ import { versionChanges } from "./node-changes.ts";
 import { heldBackReason } from "./held-back.ts";
 import { strandingOf } from "./stranded.ts";
 import { serviceHappenings } from "./service-events.ts";
+import { volumeHappenings } from "./volume-events.ts";
 
 export type { Happening } from "./happening.ts";
 
@@ -332,7 +333,11 @@ export const happeningsOf = (cluster: Cluster, { command }: Command): Happening[
     case "containerRemoved":
       return [happening("container.removed", containerName(command.value.id))];
     case "allocationPlaced": {
-      const { checkpointId = "", containerId, node } = command.value;
+      const { checkpointId = "", containerId, node, replicaAtMs } = command.value;
+      const volume =
+        replicaAtMs === undefined
+          ? ""
+          : `, with its volume as it was at ${new Date(replicaAtMs).toISOString()}`;
       const at = new Date(state.checkpoints[checkpointId]?.startedAtMs ?? 0).toISOString();
       const how =
         checkpointId === ""
@@ -340,8 +345,14 @@ export const happeningsOf = (cluster: Cluster, { command }: Command): Happening[
           : `restored from checkpoint ${checkpointId} of ${at}`;
       const before = state.containers[containerId]?.allocation?.node;
       return before === undefined
-        ? [happening("container.placed", containerName(containerId), `on ${node}`)]
-        : [happening("container.failed-over", containerName(containerId), `${before} → ${node}: ${how}`)];
+        ? [happening("container.placed", containerName(containerId), `on ${node}${volume}`)]
+        : [
+            happening(
+              "container.failed-over",
+              containerName(containerId),
+              `${before} → ${node}: ${how}${volume}`,
+            ),
+          ];
     }
     case "allocationObserved": {
       const { containerId, node, state: seen, exitCode, health, message } = command.value;
@@ -470,6 +481,6 @@ export const happeningsOf = (cluster: Cluster, { command }: Command): Happening[
     case "balanceAdvised":
       return [balanceAdvisedEvent(command.value)];
     default:
-      return serviceHappenings(cluster, command);
+      return [...serviceHappenings(cluster, command), ...volumeHappenings(command)];
   }
 };

@@ -11,6 +11,7 @@ import { demandOf } from "../state/fit/demand.ts";
 import { obstaclesOf, spotOf } from "../state/fit/fit.ts";
 import { leaveCheck, modeCheck, resolveMode, targetReasons } from "../state/move-check.ts";
 import { reject, type Outcome, type Rejection } from "../state/rejection.ts";
+import { volumesOf } from "../state/volumes.ts";
 import { ReasonTally, type ReasonCount } from "./placement/explain.ts";
 import { describeScore } from "./placement/score.ts";
 import { choosePlacement, placeOne, type Placement, type PlacementOptions } from "./placement.ts";
@@ -101,7 +102,27 @@ export const chooseTarget = (
   seen: ObservedMoves,
   container: Container,
   options: TargetOptions = {},
-): Placement => choosePlacement(cluster, container, targetOptions(seen, container, options));
+): Placement => {
+  const node = replicaTarget(cluster, seen, container, options);
+  return node === undefined
+    ? choosePlacement(cluster, container, targetOptions(seen, container, options))
+    : { node };
+};
+
+/** Returns the node with the replica of the container's volume, if it fits: it needs only the latest changes. */
+const replicaTarget = (
+  cluster: Cluster,
+  seen: ObservedMoves,
+  container: Container,
+  options: TargetOptions,
+): string | undefined => {
+  const only = volumesOf(cluster, container)[0]?.replicaNode;
+  if (!only) return undefined;
+  const usual = targetOptions(seen, container, options);
+  return usual.avoid?.has(only) === true || (usual.only ?? usual.among) !== undefined
+    ? undefined
+    : placeOne(cluster, container, { ...usual, only });
+};
 
 /** Like `chooseTarget`, but without a reason when there is no target. */
 export const findTarget = (
@@ -109,7 +130,9 @@ export const findTarget = (
   seen: ObservedMoves,
   container: Container,
   options: TargetOptions = {},
-): string | undefined => placeOne(cluster, container, targetOptions(seen, container, options));
+): string | undefined =>
+  replicaTarget(cluster, seen, container, options) ??
+  placeOne(cluster, container, targetOptions(seen, container, options));
 
 export interface WhyView {
   /** Sorted by time, oldest first. */

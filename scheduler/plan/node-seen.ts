@@ -12,6 +12,7 @@ export interface NodeSeen {
   > & {
     /** The host is up, but its agent has not reported for longer than a lease and follows no orders. */
     readonly isMuted?: true;
+    readonly replicas?: Report["replicas"];
   };
   readonly info: NodeInfo | undefined;
   /** Reported containers by id. */
@@ -112,6 +113,7 @@ export class NodePicture implements NodeSeen {
       networkFault,
       oldNatsRights,
       ...(fenceMs === undefined ? {} : { fenceMs }),
+      ...(report.replicas.length === 0 ? {} : { replicas: report.replicas }),
     };
     if (report.info !== undefined) this.info = report.info;
     const isFull = report.base === 0;

@@ -18,6 +18,7 @@ import { WaitingRoom } from "./placement/waiting-room.ts";
 import { planPreemptions } from "./preempt.ts";
 import { planPutOut } from "./put-out.ts";
 import { planRemovals } from "./removal.ts";
+import { planReplicas } from "./replicas.ts";
 import { planServices } from "./services.ts";
 import { planReturns } from "./return.ts";
 import type { VoterPlanner } from "./voters.ts";
@@ -87,6 +88,7 @@ export const reconcile = (
         ]),
     ...planObserved(cluster, observed),
     ...planCheckpoints(cluster, observed, options),
+    ...(isTick ? planReplicas(cluster, observed, nowMs) : []),
     ...planRemovals(cluster, observed),
     ...planServices(cluster, {
       planned: disruptions,

@@ -3,6 +3,7 @@
  * up. Pure functions. All their inputs are in the log, so that another leader can continue at any point.
  */
 
+import { isVolume } from "../../proto/contract/volumes.ts";
 import {
   AllocationState,
   DesiredState,
@@ -18,6 +19,7 @@ import { budgetOf, updateRules, type UpdateRules } from "../model/service-policy
 import { isAvailable } from "../state/availability.ts";
 import { creationCheck } from "../state/apply-container.ts";
 import { byName, nameOf, type Cluster } from "../state/cluster.ts";
+import { mountsCheck } from "../state/volumes.ts";
 import { command } from "./command.ts";
 import { disruptionCheck, needsStandIn, type PlannedDisruptions } from "./disruption.ts";
 import { membersOf, type Members } from "./service-members.ts";
@@ -103,8 +105,21 @@ const faultOf = ({ service }: Look, container: Container): string | undefined =>
 /** Why no container of the service can be created at all; undefined when one can. The reason may pass. */
 export const creationRefusal = (cluster: Cluster, service: Service): string | undefined => {
   const template = service.spec?.template;
-  return template === undefined ? undefined : creationCheck(cluster, template)?.message;
+  if (template === undefined) return undefined;
+  const [name = ""] = freeNames(cluster, service.spec?.name ?? "");
+  return (
+    creationCheck(cluster, template) ?? mountsCheck(cluster, { ...template, name }, service.spec?.name ?? "")
+  )?.message;
 };
+
+/** Yields the names for new containers, lowest number first. */
+function* freeNames({ index }: Cluster, service: string): Generator<string> {
+  for (let number = 1; ; number += 1)
+    if (!index.idByName.has(`${service}-${number}`)) yield `${service}-${number}`;
+}
+
+/** A volume goes with its container's name, so such a service must keep the names from 1 up. */
+const hasVolumes = ({ spec }: Service): boolean => spec?.template?.volumes.some(isVolume) === true;
 
 /** Like `creationRefusal`, but only once the reason has lasted too long. */
 const blockedFor = ({ cluster, members, options, rules, service, wanted }: Look): string | undefined => {
@@ -178,6 +193,12 @@ const shrink = (look: Look): Command[] => {
   const unproven = isSurge ? current.filter((container) => !isGood(look, container)).length : 0;
   const excess = active.length - wanted - unproven;
   if (excess <= 0) return [];
+  if (hasVolumes(look.service))
+    return retire(
+      look,
+      active.filter((one) => Number(nameOf(one).split("-").at(-1)) > wanted),
+      excess,
+    );
   const outdated = new Set(old);
   const rank = (container: Container): Rank => {
     const works = isAvailable(cluster, container) ? 1 : 0;
@@ -196,9 +217,8 @@ const create = (look: Look, count: number): Command[] => {
   const { cluster, name, options, service } = look;
   const commands: Command[] = [];
   if (count <= 0 || creationRefusal(cluster, service) !== undefined) return commands;
-  for (let number = 1; commands.length < Math.min(count, CREATED_A_ROUND); number += 1) {
-    const free = `${name}-${number}`;
-    if (cluster.index.idByName.has(free)) continue;
+  for (const free of freeNames(cluster, name)) {
+    if (commands.length === Math.min(count, CREATED_A_ROUND)) break;
     const { revision } = service;
     commands.push(
       command("serviceContainerCreated", { id: options.newId(), service: name, revision, name: free }),
@@ -213,7 +233,8 @@ const grow = (look: Look): Command[] => {
   const { active, leaving, retiring } = members;
   const held = rules.startFirst
     ? 0
-    : [...retiring, ...leaving].filter((container) => !isLost(look, container)).length;
+    : [...retiring, ...leaving].filter((container) => hasVolumes(look.service) || !isLost(look, container))
+        .length;
   return create(look, wanted - active.length - held);
 };
 
@@ -282,7 +303,8 @@ const planService = (look: Look): Command[] => {
  * its containers has to be stopped to leave a node that is being drained.
  */
 const standIns = (cluster: Cluster, service: Service, { active }: Members, nowMs: number): number => {
-  if (service.removing || service.spec === undefined || budgetOf(service.spec) > 0) return 0;
+  if (service.removing || service.spec === undefined || budgetOf(service.spec) > 0 || hasVolumes(service))
+    return 0;
   return active.some((container) => needsStandIn(cluster, container, nowMs)) ? 1 : 0;
 };
 

@@ -4,10 +4,13 @@
  */
 
 import { NodeState, type Container } from "../../proto/gen/godwit/v1/log.ts";
+import type { Volume } from "../../proto/gen/godwit/v1/volume.ts";
+import { takeOverCheck } from "../state/apply-volume.ts";
 import { isPutOut } from "../state/barred-hosts.ts";
 import { completeCheckpoints } from "../state/checkpoint-fit.ts";
 import { nameOf, type Cluster } from "../state/cluster.ts";
 import { needsItsFiles, whyItWaits } from "../state/failover.ts";
+import { volumesOf } from "../state/volumes.ts";
 import { heldBackReason } from "./held-back.ts";
 
 const MOST_NAMES = 5;
@@ -28,6 +31,18 @@ export interface Stranding {
   readonly reason: string;
 }
 
+const volumeReason = (
+  cluster: Cluster,
+  container: Container,
+  { name, node, replicaNode }: Volume,
+): string => {
+  const where = `its volume ${name} is on ${node}, which ${cluster.state.nodes[node] === undefined ? "was removed" : "is lost"}`;
+  if (replicaNode === "") return `${where}, and has no replica: it continues when ${node} is back`;
+  const obstacle = takeOverCheck(cluster, container, replicaNode)?.message;
+  if (obstacle !== undefined) return `${where}: it cannot continue with the replica yet, because ${obstacle}`;
+  return `${where}: it continues with the replica on ${replicaNode} if that is complete and recent; "godwit start --anew ${nameOf(container)}" accepts an older one`;
+};
+
 /** Returns undefined when the container does not wait for files that it would otherwise lose. */
 export const strandingOf = (cluster: Cluster, container: Container): Stranding | undefined => {
   const { allocation, migrationId } = container;
@@ -36,6 +51,9 @@ export const strandingOf = (cluster: Cluster, container: Container): Stranding |
   if (node?.state === NodeState.READY || whyItWaits(container) !== undefined) return undefined;
   const heldBack = heldBackReason(cluster, container);
   if (heldBack !== undefined) return { node: allocation.node, reason: heldBack };
+  const [volume] = volumesOf(cluster, container);
+  if (volume !== undefined)
+    return { node: allocation.node, reason: volumeReason(cluster, container, volume) };
   if (!keepsItsFiles(cluster, container)) return undefined;
   const name = nameOf(container);
   const [checkpoint] = completeCheckpoints(cluster, container.id);

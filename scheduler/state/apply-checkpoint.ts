@@ -12,6 +12,7 @@ import {
 } from "../../proto/gen/godwit/v1/checkpoint.ts";
 import { AllocationState, DesiredState, NodeState, type Container } from "../../proto/gen/godwit/v1/log.ts";
 import { HealthState, MigrationMode } from "../../proto/gen/godwit/v1/spec.ts";
+import { NO_CHECKPOINTS } from "../model/volume-check.ts";
 import { baseFault, isBuiltUpon } from "./checkpoint-chain.ts";
 import { unfitFor } from "./checkpoint-fit.ts";
 import {
@@ -93,6 +94,7 @@ export const checkpointStarted = (
   const name = nameOf(container);
   const { allocation } = container;
   if (container.removing) return reject("refused", `${name} is being removed`);
+  if (container.spec?.volumes[0] !== undefined) return reject("refused", NO_CHECKPOINTS);
   if (container.migrationId !== "")
     return reject("refused", `${name} is being moved: try again after the move`);
   if (allocation?.epoch !== epoch || allocation.state !== AllocationState.RUNNING)

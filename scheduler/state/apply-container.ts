@@ -20,6 +20,7 @@ import { checkSpec } from "../model/spec-check.ts";
 import { dropUnusedReplaced, imageOf } from "./apply-image.ts";
 import { abortMigrationOf, endMigration } from "./apply-migration.ts";
 import { forgetCheckpointsOf, restoreCheck } from "./apply-checkpoint.ts";
+import { takeOverCheck, takeOverReplica } from "./apply-volume.ts";
 import { isWell } from "./availability.ts";
 import { hasRun, isFenced, isHomeless, observeState } from "./failover.ts";
 import { CompactContainer } from "./compact-container.ts";
@@ -29,6 +30,7 @@ import { touchContainer } from "./touched.ts";
 import { targetCheck } from "./move-check.ts";
 import { quotaCheck } from "./quota.ts";
 import { outcomeOf, reject, type ApplyContext, type Outcome } from "./rejection.ts";
+import { carryVolumes, createVolumesOf, mountsCheck, noteVolumesMade } from "./volumes.ts";
 import { rememberZone } from "./zones.ts";
 
 const missing = (id: string): Outcome => reject("not-found", `there is no container ${id}`);
@@ -78,7 +80,7 @@ export const containerCreated = (
       "exists",
       `there is a container named ${spec.name} already: remove it or choose another name`,
     );
-  const refused = creationCheck(cluster, spec);
+  const refused = creationCheck(cluster, spec) ?? mountsCheck(cluster, spec, membership?.service ?? "");
   if (refused !== undefined) return refused;
   const host = takeHost(cluster) ?? FIRST_HOST;
   const container = new CompactContainer(
@@ -96,6 +98,7 @@ export const containerCreated = (
   );
   if (keptCopy !== undefined) container.keptOrigin = { copy: keptCopy, epoch: nextEpoch(container) };
   cluster.state.containers[id] = container;
+  createVolumesOf(cluster, container, atMs);
   enter(cluster, container);
   return undefined;
 };
@@ -210,7 +213,10 @@ export const allocationPlaced = (
   // Epochs only rise, even after a node was removed together with its copy.
   if (placed.epoch !== nextEpoch(container))
     return reject("refused", `epoch ${placed.epoch} is not the next one of ${nameOf(container)}`);
-  const refused = targetCheck(cluster, container, placed.node, MigrationMode.COLD);
+  const isTakenOver = placed.replicaAtMs !== undefined;
+  const refused = isTakenOver
+    ? takeOverCheck(cluster, container, placed.node)
+    : targetCheck(cluster, container, placed.node, MigrationMode.COLD);
   if (refused !== undefined) return refused;
   const { checkpointId = "" } = placed;
   const unfit =
@@ -233,6 +239,8 @@ export const allocationPlaced = (
     settleLimits(cluster, container);
     endWaiting(cluster, container, atMs);
   });
+  if (isTakenOver) takeOverReplica(cluster, container);
+  else carryVolumes(cluster, container);
   return undefined;
 };
 
@@ -270,6 +278,7 @@ export const allocationObserved = (
   const node = cluster.state.nodes[seen.node];
   if (node !== undefined && isFenced(node)) return reject("refused", `node ${seen.node} is lost`);
   observeState(allocation, seen);
+  if (hasRun(allocation)) noteVolumesMade(cluster, container);
   if (container.heldBack !== undefined && hasRun(allocation)) container.heldBack = undefined;
   // The container has started from the checkpoint or failed to; from now on it is started like any other.
   if (BEGUN.has(seen.state) && allocation.restoreFrom !== undefined) {

@@ -6,6 +6,7 @@ import { beginOn, replaceCheck } from "./apply-checkpoint.ts";
 import type { Cluster } from "./cluster.ts";
 import { targetCheck } from "./move-check.ts";
 import { reject, type ApplyContext, type Outcome } from "./rejection.ts";
+import { volumesOf } from "./volumes.ts";
 
 const DEFAULT_SECONDS = 7 * 86_400;
 const LONGEST_SECONDS = 3_650 * 86_400;
@@ -26,6 +27,12 @@ export const keptCopyRestored = (
 ): Outcome => {
   const container = cluster.state.containers[containerId];
   if (container === undefined) return reject("not-found", `there is no container ${containerId}`);
+  const elsewhere = volumesOf(cluster, container).find((volume) => volume.node !== node);
+  if (elsewhere !== undefined)
+    return reject(
+      "refused",
+      `these files are on ${node}, and the container's volume ${elsewhere.name} is not`,
+    );
   const isThere = container.allocation?.node === node;
   const refused =
     replaceCheck(cluster, container, epoch) ??

@@ -20,6 +20,7 @@ import { insertEnded, keptName, nameOf, reindex, type Cluster } from "./cluster.
 import { followOrigin } from "./evacuation.ts";
 import { leaveCheck, modeCheck, resolveMode, targetCheck } from "./move-check.ts";
 import { reject, type ApplyContext, type Outcome } from "./rejection.ts";
+import { carryVolumes } from "./volumes.ts";
 
 /** Number of ended migrations that are kept; the oldest ones beyond it are forgotten. */
 const ENDED_MIGRATIONS_KEPT = 500;
@@ -206,6 +207,7 @@ export const migrationSwitched = (
     migration.switchedAtMs = atMs;
   });
   followOrigin(cluster, container, migration);
+  carryVolumes(cluster, container);
   return undefined;
 };
 
@@ -264,6 +266,7 @@ export const returnToSource = (
     };
   });
   followOrigin(cluster, container, migration);
+  carryVolumes(cluster, container);
   endMigration(cluster, migration, MigrationState.ABORTED, reason, atMs);
   return undefined;
 };

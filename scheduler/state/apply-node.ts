@@ -66,7 +66,7 @@ export const nodeJoined = (cluster: Cluster, { info, incarnation }: NodeJoined):
     Object.assign(known, { info, incarnation });
     indexFeatures(cluster, info.name);
     if (moved) touchPeers(cluster, info.name);
-    touchNode(cluster, info.name);
+    touchNode(cluster, info.name, { volumes: true });
     cluster.news.freed.add(info.name);
     return undefined;
   }
@@ -172,6 +172,11 @@ export const nodeRemoved = (
       "refused",
       `node ${name} still has containers: drain it first, or stop its agent and wait until it is lost`,
     );
+  const volume = [...(index.volumes.onNode.get(name) ?? [])]
+    .toSorted()
+    .find((one) => state.volumes[one]?.node === name);
+  if (node.state !== NodeState.LOST && volume !== undefined)
+    return reject("refused", `node ${name} still has the volume ${volume}: remove it, or export it first`);
   endMovesOf(cluster, name, { reason: `node ${name} was removed`, atMs: context.atMs, isForGood: true });
   forgetEvacuees(cluster, name);
   if (node.zone !== undefined) state.formerZones[name] = node.zone;

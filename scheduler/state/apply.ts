@@ -24,6 +24,7 @@ import { dataGivenUp, failoverSet, nodeFenced, nodeFenceSet } from "./apply-fenc
 import { balanceAdvised, balanceMeasured, balancePaused, balanceSet } from "./apply-balance.ts";
 import { nodeStoodStill } from "./apply-standstill.ts";
 import { containerUpdated } from "./apply-update.ts";
+import { volumeChanged, volumeCreated, volumeRemoved, volumeReplicaSet } from "./apply-volume.ts";
 import { previousVotersDropped, votersSet } from "./apply-voters.ts";
 import { keepSet, keptCopyRestored } from "./apply-kept.ts";
 import { imageAdded, imageRemoved } from "./apply-image.ts";
@@ -237,6 +238,14 @@ const applyOne = (
       return containerResumed(cluster, command.value, context);
     case "allocationReleased":
       return allocationReleased(cluster, command.value);
+    case "volumeCreated":
+      return volumeCreated(cluster, command.value, context);
+    case "volumeChanged":
+      return volumeChanged(cluster, command.value);
+    case "volumeRemoved":
+      return volumeRemoved(cluster, command.value);
+    case "volumeReplicaSet":
+      return volumeReplicaSet(cluster, command.value);
     case "votersSet":
       return votersSet(cluster, command.value);
     case "previousVotersDropped":

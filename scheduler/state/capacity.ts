@@ -21,6 +21,10 @@ export interface Shortage {
 /** Returns the size of the node's disk in bytes; unlimited if the node does not report it. */
 export const diskOf = ({ info }: Pick<Node, "info">): number => info?.diskBytes || Infinity;
 
+/** Returns how much of the node's disk is promised to nobody; unlimited if there is no such node. */
+export const unpromisedDisk = (cluster: Cluster, name: string): number =>
+  diskOf(cluster.state.nodes[name] ?? { info: undefined }) - useOf(cluster, name).diskBytes;
+
 /** Whether the node has enough of every resource, given what it has already promised. */
 export const hasRoom = (node: Node, use: Readonly<NodeUse>, wanted: Resources): boolean =>
   (wanted.memoryBytes === 0 || wanted.memoryBytes <= (node.info?.memoryBytes ?? 0) - use.memoryBytes) &&

@@ -6,17 +6,27 @@
  */
 
 import { Feature } from "../../proto/contract/sandbox.ts";
+import { isVolume, volumeNameOf } from "../../proto/contract/volumes.ts";
 import { CheckpointState, type Checkpoint } from "../../proto/gen/godwit/v1/checkpoint.ts";
 import type { Container, Migration, Service, State } from "../../proto/gen/godwit/v1/log.ts";
 import { MigrationState, State as StateMessage } from "../../proto/gen/godwit/v1/log.ts";
 import type { ContainerSpec, Resources } from "../../proto/gen/godwit/v1/spec.ts";
+import type { Volume } from "../../proto/gen/godwit/v1/volume.ts";
 import { hostOf } from "../model/network.ts";
 import { CompactContainer } from "./compact-container.ts";
 import { Templates } from "./compact-spec.ts";
 import { isHomeless, isResting, needsItsFiles } from "./failover.ts";
-import { touchCheckpoint, touchMigration, touchNode, type Touched, type TouchedPeers } from "./touched.ts";
+import {
+  touchCheckpoint,
+  touchMigration,
+  touchNode,
+  touchVolume,
+  type Touched,
+  type TouchedPeers,
+} from "./touched.ts";
 import {
   countContainer,
+  countVolume,
   emptyPlacementIndex,
   settleOn,
   type PlacementIndex,
@@ -75,6 +85,18 @@ interface ClusterIndex {
   /** The ids in `state.recentRequests`. */
   readonly requests: Set<string>;
   readonly placement: PlacementIndex;
+  readonly volumes: VolumeIndex;
+}
+
+interface VolumeIndex {
+  /** Names of the volumes that each node has, or has the replica of. */
+  readonly onNode: Map<string, Set<string>>;
+  /** Id of the container that uses each volume, by the volume's name. */
+  readonly users: Map<string, string>;
+  /** Names of the volumes that are to have a replica. */
+  readonly replicated: Set<string>;
+  /** Ids of the containers that write to each storage of the hosts, by its name. */
+  readonly writers: Map<string, Set<string>>;
 }
 
 export interface Cluster {
@@ -132,6 +154,16 @@ const reserve = (
   if (!rests) settleOn(index.placement, news, node, container, sign);
   else if (sign === -1) news.freed.add(node);
   const limits = rests ? { ...NOTHING, diskBytes: limitsOf(container).diskBytes } : limitsOf(container);
+  promise(index, node, limits, sign, sign);
+};
+
+const promise = (
+  index: ClusterIndex,
+  node: string,
+  limits: Resources,
+  sign: 1 | -1,
+  containers = 0,
+): void => {
   let use = index.use.get(node);
   if (use === undefined)
     index.use.set(node, (use = { memoryBytes: 0, cpuMillis: 0, pids: 0, diskBytes: 0, containers: 0 }));
@@ -139,8 +171,42 @@ const reserve = (
   use.cpuMillis += sign * limits.cpuMillis;
   use.pids += sign * limits.pids;
   use.diskBytes += sign * limits.diskBytes;
-  use.containers += sign;
-  if (use.containers === 0) index.use.delete(node);
+  use.containers += containers;
+  if (use.containers === 0 && use.diskBytes === 0) index.use.delete(node);
+};
+
+/** Adds the volume to the indexes or removes it from them. Its whole size is promised on both of its nodes. */
+export const indexVolume = (cluster: Cluster, volume: Volume, sign: 1 | -1): void => {
+  const { index } = cluster;
+  const { copies, name, node, project, replicaNode, sizeBytes } = volume;
+  countVolume(index.placement, project, sign * sizeBytes);
+  if (sign === 1 && copies > 1) index.volumes.replicated.add(name);
+  else index.volumes.replicated.delete(name);
+  for (const one of [node, replicaNode].filter(Boolean)) {
+    (sign === 1 ? add : remove)(index.volumes.onNode, one, name);
+    promise(index, one, { ...NOTHING, diskBytes: sizeBytes }, sign);
+    cluster.altered.add(one);
+    if (sign === -1) cluster.news.freed.add(one);
+  }
+  touchVolume(cluster, volume);
+};
+
+/** Notes which volumes and storage the container uses. A move changes the orders for them on all nodes concerned. */
+const indexMounts = (cluster: Cluster, container: Container, sign: 1 | -1): void => {
+  const { index, state } = cluster;
+  for (const mount of container.spec?.volumes ?? []) {
+    if (!isVolume(mount)) {
+      if (!mount.readOnly) (sign === 1 ? add : remove)(index.volumes.writers, mount.name, container.id);
+      continue;
+    }
+    const name = volumeNameOf(container, mount);
+    if (sign === 1) index.volumes.users.set(name, container.id);
+    else index.volumes.users.delete(name);
+    const [volume, migration] = [state.volumes[name], state.migrations[container.migrationId]];
+    if (volume !== undefined) touchVolume(cluster, volume);
+    for (const node of migration === undefined ? [] : [migration.from, migration.to])
+      touchNode(cluster, node, { volumes: true });
+  }
 };
 
 /** Adds the container to all indexes or removes it from them, according to its present state. */
@@ -154,6 +220,7 @@ const indexContainer = (cluster: Cluster, container: Container, sign: 1 | -1): v
     else index.idByName.delete(spec.name);
     countUser(index.imageUsers, spec.imageDigest, sign);
     index.templates.count(spec, sign);
+    indexMounts(cluster, container, sign);
   }
   if (container.service !== "") {
     put(index.ofService, container.service, id);
@@ -335,6 +402,7 @@ export const clusterOf = (given: State, templates = new Templates()): Cluster =>
     projects: bare(given.projects),
     barredHosts: bare(given.barredHosts),
     formerZones: bare(given.formerZones),
+    volumes: bare(given.volumes),
   };
   const cluster: Cluster = {
     state,
@@ -361,6 +429,7 @@ export const clusterOf = (given: State, templates = new Templates()): Cluster =>
       periodic: new Set(),
       requests: new Set(given.recentRequests),
       placement: emptyPlacementIndex(),
+      volumes: { onNode: new Map(), users: new Map(), replicated: new Set(), writers: new Map() },
     },
     touched: new Map(),
     peers: { version: 0, changed: new Set() },
@@ -373,6 +442,7 @@ export const clusterOf = (given: State, templates = new Templates()): Cluster =>
     if (given !== undefined) enter(cluster, (state.containers[id] = compacted(state, templates, given)));
   }
   for (const checkpoint of Object.values(state.checkpoints)) indexCheckpoint(cluster, checkpoint, 1);
+  for (const volume of Object.values(state.volumes)) indexVolume(cluster, volume, 1);
   for (const name of Object.keys(state.services)) countTemplates(cluster, name, 1);
   const ended: Migration[] = [];
   for (const migration of Object.values(state.migrations)) {

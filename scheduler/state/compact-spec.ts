@@ -99,6 +99,9 @@ export class CompactSpec implements ContainerSpec {
   get keepEntrypoint(): ContainerSpec["keepEntrypoint"] {
     return this.#template.spec.keepEntrypoint;
   }
+  get volumes(): ContainerSpec["volumes"] {
+    return this.#template.spec.volumes;
+  }
   get constraints(): ContainerSpec["constraints"] {
     return this.#template.spec.constraints;
   }

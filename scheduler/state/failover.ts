@@ -24,7 +24,7 @@ const NOT_STARTED = 127;
  * Whether an operator has decided that the container may be restarted from its image, without what it has
  * written under its present epoch.
  */
-const isGivenUp = (container: {
+export const isGivenUp = (container: {
   readonly allocation?: Pick<Allocation, "epoch"> | undefined;
   readonly givenUpEpoch?: number;
 }): boolean => {

@@ -63,6 +63,7 @@ function* statePieces({ state }: Pick<Cluster, "state">, withContainers: boolean
     barredHosts: sorted(state.barredHosts),
     formerZones: sorted(state.formerZones),
     checkpoints: {},
+    volumes: {},
   }).finish();
   yield* pieces(state.nodes, (nodes) => ({ nodes }), withSortedLabels);
   yield* pieces(state.images, (images) => ({ images }));
@@ -70,6 +71,7 @@ function* statePieces({ state }: Pick<Cluster, "state">, withContainers: boolean
   yield* pieces(state.migrations, (migrations) => ({ migrations }));
   yield* pieces(state.services, (services) => ({ services }), sortedService);
   yield* pieces(state.checkpoints, (checkpoints) => ({ checkpoints }));
+  yield* pieces(state.volumes, (volumes) => ({ volumes }));
 }
 
 /** Numbers templates in the order of their first use. Templates with the same content get the same number. */

@@ -104,19 +104,26 @@ export const settleOn = (
   }
 };
 
+const countFor = ({ projects }: PlacementIndex, project: string, change: (use: ProjectUse) => void): void => {
+  const use = projects.get(project) ?? { memoryBytes: 0, cpuMillis: 0, diskBytes: 0, containers: 0 };
+  change(use);
+  if (use.containers === 0 && use.diskBytes === 0) projects.delete(project);
+  else projects.set(project, use);
+};
+
+export const countVolume = (index: PlacementIndex, project: string, moreBytes: number): void =>
+  countFor(index, project, (use) => void (use.diskBytes += moreBytes));
+
 /** Adds a container to the indexes that do not depend on its node, or removes it from them. */
 export const countContainer = (index: PlacementIndex, container: Container, sign: 1 | -1): void => {
-  const project = projectOf(container);
   const limits = container.spec?.limits;
-  let use = index.projects.get(project);
-  if (use === undefined)
-    index.projects.set(project, (use = { memoryBytes: 0, cpuMillis: 0, diskBytes: 0, containers: 0 }));
-  use.memoryBytes += sign * (limits?.memoryBytes ?? 0);
-  use.cpuMillis += sign * (limits?.cpuMillis ?? 0);
-  use.diskBytes += sign * (limits?.diskBytes ?? 0);
-  for (const { of } of RATES) if (limits?.[of]) use[of] = (use[of] ?? 0) + sign * limits[of] || undefined;
-  use.containers += sign;
-  if (use.containers === 0) index.projects.delete(project);
+  countFor(index, projectOf(container), (use) => {
+    use.memoryBytes += sign * (limits?.memoryBytes ?? 0);
+    use.cpuMillis += sign * (limits?.cpuMillis ?? 0);
+    use.diskBytes += sign * (limits?.diskBytes ?? 0);
+    for (const { of } of RATES) if (limits?.[of]) use[of] = (use[of] ?? 0) + sign * limits[of] || undefined;
+    use.containers += sign;
+  });
 
   const priority = priorityOf(container);
   const alike = (index.priorities.get(priority) ?? 0) + sign;

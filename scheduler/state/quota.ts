@@ -22,6 +22,20 @@ const MEASURES = [
   })),
 ] as const;
 
+/** Returns why the project's volumes cannot grow by this much; undefined means that they can. */
+export const volumeQuotaCheck = (cluster: Cluster, project: string, moreBytes: number): Outcome => {
+  const [used, most] = [
+    projectUse(cluster, project).diskBytes,
+    cluster.state.projects[project]?.diskBytes ?? 0,
+  ];
+  return most > 0 && moreBytes > 0 && used + moreBytes > most
+    ? reject(
+        "exhausted",
+        `project ${project} uses ${formatBytes(used)} of at most ${formatBytes(most)} of disk, so there is no room for ${formatBytes(moreBytes)} more: raise the limit with "godwit project set ${project}"`,
+      )
+    : undefined;
+};
+
 /**
  * Returns why the project cannot have one more container like this; undefined means that it can.
  * @param replaced the spec that the container has had so far, if it exists already

@@ -5,6 +5,7 @@
 
 import type { Checkpoint } from "../../proto/gen/godwit/v1/checkpoint.ts";
 import type { Container, Migration, State } from "../../proto/gen/godwit/v1/log.ts";
+import type { Volume } from "../../proto/gen/godwit/v1/volume.ts";
 
 export interface TouchedPeers {
   /** Increases with every change. */
@@ -18,26 +19,36 @@ export interface Touched {
   readonly containers: Set<string>;
   /** Checkpoints of other nodes' containers that the node keeps. */
   readonly checkpoints: Set<string>;
+  volumes?: true;
 }
 
 /** The parts of a cluster that this file uses. */
 interface Marked {
   readonly state: State;
-  readonly index: { readonly moving: ReadonlySet<string> };
+  readonly index: {
+    readonly moving: ReadonlySet<string>;
+    readonly volumes: { readonly onNode: ReadonlyMap<string, ReadonlySet<string>> };
+  };
   readonly touched: Map<string, Touched>;
   readonly peers: TouchedPeers;
 }
 
-/** Marks the orders of a node as changed: those for a container, those for a checkpoint, or else the node's own. */
+/** Marks the orders of a node as changed: those for a container, a checkpoint or its volumes, or else its own. */
 export const touchNode = (
   { touched }: Pick<Marked, "touched">,
   node: string,
-  what: { readonly container?: string; readonly checkpoint?: string } = {},
+  what: { readonly container?: string; readonly checkpoint?: string; readonly volumes?: true } = {},
 ): void => {
   let all = touched.get(node);
   if (all === undefined) touched.set(node, (all = { containers: new Set(), checkpoints: new Set() }));
   if (what.container !== undefined) all.containers.add(what.container);
   if (what.checkpoint !== undefined) all.checkpoints.add(what.checkpoint);
+  if (what.volumes === true) all.volumes = true;
+};
+
+/** Marks the orders of the volume's node and of its replica, which name each other. */
+export const touchVolume = (cluster: Pick<Marked, "touched">, { node, replicaNode }: Volume): void => {
+  for (const one of [node, replicaNode]) if (one !== "") touchNode(cluster, one, { volumes: true });
 };
 
 /** Marks the orders of both nodes of a migration. */
@@ -74,6 +85,10 @@ export const touchPeers = (cluster: Marked, name: string): void => {
   for (const id of index.moving) {
     const migration = state.migrations[id];
     if (migration?.from === name || migration?.to === name) touchMigration(cluster, migration);
+  }
+  for (const volumeName of index.volumes.onNode.get(name) ?? []) {
+    const volume = state.volumes[volumeName];
+    if (volume !== undefined) touchVolume(cluster, volume);
   }
   for (const id in state.checkpoints) {
     const checkpoint = state.checkpoints[id];

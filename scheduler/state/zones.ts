@@ -92,6 +92,13 @@ export const nodeZoneSet = (cluster: Cluster, { node: name, zone }: NodeZoneSet)
       "refused",
       `node ${name} has ${held} ${held === 1 ? "container" : "containers"} of ${zoneWords(before)}, which would leave that zone together with the node: drain the node first ("godwit node drain ${name}")`,
     );
+  const volumes = [...(index.volumes.onNode.get(name) ?? [])].toSorted();
+  const bound = volumes.find((one) => before !== "" || state.volumes[one]?.replicaNode !== "");
+  if (bound !== undefined && before !== zone)
+    return reject(
+      "refused",
+      `node ${name} has the volume ${bound} or its replica, which must stay in ${zoneWords(before)}`,
+    );
   state.zoned = true;
   if (zone === "") delete node.zone;
   else node.zone = zone;

@@ -33,6 +33,7 @@ import { MigrationService } from "./service/migrations.ts";
 import { NodeService } from "./service/nodes.ts";
 import { ServiceService } from "./service/services.ts";
 import { PlacementService } from "./service/placement.ts";
+import { VolumeService } from "./service/volumes.ts";
 import { runExec } from "./session/exec.ts";
 import { LogFeeds } from "./session/log-feed.ts";
 import { readLogs } from "./session/logs.ts";
@@ -88,11 +89,13 @@ export async function startApi(options: ApiOptions): Promise<Api> {
     ...(options.tls === undefined ? {} : { interceptors: [operatorsOnly(() => scheduler.state())] }),
   });
   const calls = new Calls(logger, stopping.signal, gate);
+  const volumes = new VolumeService(scheduler, connection);
   const implementation: Partial<GodwitServer> = {
     commitContainer: calls.leaderStream((request, signal) =>
       commitContainer({ connection, scheduler, settings }, request, signal),
     ),
     ...handlers(calls, scheduler, connection, images, nodes),
+    ...volumeHandlers(calls, volumes),
     ...balanceHandlers(calls, new BalanceService(scheduler, nowMs)),
   };
   server.addService(GodwitService, implementation as GodwitServer & UntypedServiceImplementation);
@@ -219,4 +222,17 @@ const balanceHandlers = (calls: Calls, balance: BalanceService): Partial<GodwitS
   planBalance: calls.unary(() => balance.plan()),
   runBalance: calls.unary(() => balance.run()),
   listStats: calls.unary((request) => balance.stats(request)),
+});
+
+const volumeHandlers = (calls: Calls, volumes: VolumeService): Partial<GodwitServer> => ({
+  createVolume: calls.change((request) => volumes.create(request)),
+  importVolume: calls.clientStream((requests, signal) => volumes.import(requests, signal)),
+  exportVolume: calls.bulkStream((request) => volumes.export(request)),
+  listVolumes: calls.unary(() => volumes.list()),
+  inspectVolume: calls.unary(({ name }) => volumes.inspect(name)),
+  updateVolume: calls.change((request) => volumes.update(request)),
+  removeVolume: calls.change(({ name }) => volumes.remove(name)),
+  createVolumeSnapshot: calls.change((request) => volumes.changeSnapshot("take", request)),
+  restoreVolumeSnapshot: calls.change((request) => volumes.changeSnapshot("restore", request)),
+  removeVolumeSnapshot: calls.change((request) => volumes.changeSnapshot("drop", request)),
 });

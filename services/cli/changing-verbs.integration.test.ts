@@ -22,7 +22,14 @@ import { makeProgram, runProgram } from "./program.ts";
  * Prefixes that each match exactly one thing. CHECKPOINT and MIGRATION are replaced by the first five letters
  * of an id.
  */
-const SLIP = { container: "web", node: "worker-1", image: "bas", service: "sho", project: "tea" };
+const SLIP = {
+  container: "web",
+  node: "worker-1",
+  image: "bas",
+  service: "sho",
+  project: "tea",
+  volume: "dat",
+};
 
 let cluster: ApiCluster;
 const ids = { CHECKPOINT: "", MIGRATION: "" };
@@ -52,6 +59,8 @@ beforeAll(async () => {
   ];
   await ask((done) => client.applyServices({ services, dryRun: false }, done));
   await ask((done) => client.setProject({ name: "team", containers: 5 }, done));
+  const volume = { name: "data", project: "", sizeBytes: 2 ** 30, copies: 1, node: "" };
+  await ask((done) => client.createVolume(volume, done));
   const checkpoint = await ask<{ id: string }>((done) =>
     client.createCheckpoint({ container: "web-db" }, done),
   );
@@ -77,11 +86,12 @@ afterAll(async () => {
  * meanwhile.
  */
 const decided = (): string => {
-  const { checkpoints, containers, images, nodes, projects, services } = cluster.scheduler.state();
+  const { checkpoints, containers, images, nodes, projects, services, volumes } = cluster.scheduler.state();
   return JSON.stringify({
     containers: Object.values(containers).map(({ desired, id, removing }) => ({ desired, id, removing })),
     nodes: Object.entries(nodes).map(([name, { labels, schedulable }]) => ({ name, labels, schedulable })),
     kept: [checkpoints, images, projects, services].map((all) => Object.keys(all)),
+    volumes,
     versions: Object.values(services).map(({ version }) => version),
   });
 };
@@ -89,7 +99,7 @@ const decided = (): string => {
 describe("commands that change something refuse an incomplete name", () => {
   const READS = "reads";
   const NAMES_NOTHING = "names nothing that is there already";
-  const { container, image, node, project, service } = SLIP;
+  const { container, image, node, project, service, volume } = SLIP;
   const NEEDS_TERMINAL = "needs a terminal, and is an exec otherwise";
   const VERBS: {
     readonly [verb: string]: typeof READS | typeof NAMES_NOTHING | typeof NEEDS_TERMINAL | readonly string[];
@@ -159,6 +169,17 @@ describe("commands that change something refuse an incomplete name", () => {
     "kept restore": NAMES_NOTHING,
     "kept rm": NAMES_NOTHING,
     "kept for": NAMES_NOTHING,
+    "volume create": ["new", "--size", "1g", "--node", node],
+    "volume ls": READS,
+    "volume inspect": READS,
+    "volume export": READS,
+    "volume resize": [volume, "2g"],
+    "volume copies": [volume, "2"],
+    "volume rm": ["data", volume],
+    "volume snapshot ls": READS,
+    "volume snapshot create": [volume],
+    "volume snapshot restore": [volume, "old"],
+    "volume snapshot rm": [volume, "old"],
     "checkpoint create": [container],
     "checkpoint ls": READS,
     "checkpoint restore": ["CHECKPOINT"],
@@ -197,7 +218,7 @@ describe("commands that change something refuse an incomplete name", () => {
 describe("API calls that change something refuse an incomplete name, as older commands rely on it", () => {
   const READS = "reads";
   const NAMES_NOTHING = "names nothing that is there already";
-  const { container, image, node, project, service } = SLIP;
+  const { container, image, node, project, service, volume } = SLIP;
   const move = {
     nameOrId: "web-db",
     node: "n2",
@@ -255,6 +276,16 @@ describe("API calls that change something refuse an incomplete name, as older co
     restoreKept: NAMES_NOTHING,
     removeKept: NAMES_NOTHING,
     setKeep: NAMES_NOTHING,
+    createVolume: [{ name: "new", project: "", sizeBytes: 2 ** 30, copies: 1, node }],
+    importVolume: NAMES_NOTHING,
+    exportVolume: READS,
+    listVolumes: READS,
+    inspectVolume: READS,
+    updateVolume: [{ name: volume, copies: 2 }],
+    removeVolume: [{ name: volume }],
+    createVolumeSnapshot: [{ name: volume, snapshot: "new" }],
+    restoreVolumeSnapshot: [{ name: volume, snapshot: "old" }],
+    removeVolumeSnapshot: [{ name: volume, snapshot: "old" }],
     createCheckpoint: [{ container }],
     listCheckpoints: READS,
     restoreCheckpoint: [{ id: "CHECKPOINT", node: "" }],

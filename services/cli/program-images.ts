@@ -101,8 +101,8 @@ export function addImageVerbs(program: Command): void {
     .argument("<path>", "a file, or - for standard output")
     .addOption(apiOption())
     .action(async (name: string, path: string, _: unknown, self: Command) => {
-      const { exportImage } = await import("./verb/image-export.ts");
-      await exportImage(name, path, self.optsWithGlobals());
+      const { download } = await import("./download.ts");
+      await download(name, path, self.optsWithGlobals(), (stub) => stub.exportImage({ name }));
     });
   image
     .command("prune")

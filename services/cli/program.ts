@@ -12,6 +12,7 @@ import { addKeptVerbs } from "./program-kept.ts";
 import { addLimitVerbs } from "./program-limits.ts";
 import { addServiceVerbs } from "./program-services.ts";
 import { addPlacementVerbs } from "./program-placement.ts";
+import { addVolumeVerbs } from "./program-volumes.ts";
 import { apiOption } from "./shared-flags.ts";
 
 /** Builds the program with all verbs and flags, without running anything. */
@@ -42,6 +43,7 @@ export function makeProgram(): Command {
   addLimitVerbs(program);
   addCheckpointVerbs(program);
   addKeptVerbs(program);
+  addVolumeVerbs(program);
   quieten(program);
   return program;
 }

@@ -1,6 +1,6 @@
 /** Configures and starts the processes of a cluster: nats-servers, APIs and the hosts' shims. */
 
-import { writeFileSync } from "node:fs";
+import { mkdirSync, writeFileSync } from "node:fs";
 import { availableParallelism, totalmem } from "node:os";
 import { join } from "node:path";
 
@@ -50,6 +50,8 @@ export function writeConfigs(plan: ClusterPlan, settings: StartSettings): void {
   // The memory that this process may use where a cgroup limits it; 0 where none does.
   const limitBytes = process.constrainedMemory() || totalmem();
   const shareBytes = Math.floor(Math.min(totalmem(), limitBytes) / plan.nodes.length);
+  const storage = { shared: join(plan.dataDir, "shared") };
+  mkdirSync(storage.shared, { recursive: true });
   for (const { name, underlayAddress, stateDir, dataDir, configPath } of plan.nodes) {
     writeJson(configPath, {
       node: name,
@@ -59,6 +61,7 @@ export function writeConfigs(plan: ClusterPlan, settings: StartSettings): void {
       natsUser: agentUser(name),
       natsPasswordFile: passwordFile(plan, agentUser(name)),
       underlayAddress,
+      storage,
       memoryBytes: settings.memoryBytes ?? shareBytes,
       cpuMillis: settings.cpuMillis ?? availableParallelism() * 1000,
       logLevel,

@@ -14,6 +14,10 @@ import type { OutgoingMove } from "../source/copy-job.ts";
 import { messageForPeer } from "../reason.ts";
 import { STREAM_IDLE_MS, streamEnds } from "../stream-ends.ts";
 import { TreeCopy } from "../files/tree-copy.ts";
+import { OutgoingVolumes } from "../../volumes/moving-volumes.ts";
+import { holdStorage } from "../../volumes/shared-storage.ts";
+
+const TELL_EVERY_MS = 1_000;
 
 /**
  * Runs a cold move up to the phase DUMPED: sends files while the container runs, stops it with its own stop
@@ -48,14 +52,19 @@ export async function copyStopped(inputs: Omit<OutgoingMove, "sampler">): Promis
   try {
     const writer = new RecordWriter(sender);
     const files = new TreeCopy({ name: "", folder: runtime.paths.upper, place: "" }, writer);
-    const tell = (filesystemBytes: number): void => {
-      progress.figures({ filesystemBytes, sentBytes: sender.sentBytes });
+    const volumes = undo.use(await OutgoingVolumes.open(inputs, sender, signal));
+    let layerBytes = 0;
+    const tell = (): void => {
+      progress.figures({ filesystemBytes: layerBytes + volumes.bytes, sentBytes: sender.sentBytes });
       progress.sent(sender.rawBytes);
     };
-    let filesystemBytes = await files.sendAll(() => runtime.cgroup.processes(), signal);
+    // The leader calls a move off that shows no progress, and a large volume takes long.
+    undo.use(setInterval(tell, TELL_EVERY_MS));
+    await volumes.converge();
+    layerBytes = await files.sendAll(() => runtime.cgroup.processes(), signal);
     const { endOffset: logSent } = await sendLog(writer, runtime.paths.log, 0);
     await sender.drain();
-    tell(filesystemBytes);
+    tell();
     undo.use(await endExecSessions(inputs));
     signal.throwIfAborted();
     if (!runtime.isRunning(init))
@@ -66,12 +75,16 @@ export async function copyStopped(inputs: Omit<OutgoingMove, "sampler">): Promis
     // move has ended the container.
     inputs.setStatus(halted("no"));
     progress.enter(MigrationPhase.FROZEN);
+    // The stop unmounts shared storage, and unmounting one of several mounts writes nothing out.
+    const flushStorage = undo.use(await holdStorage(record.spec, runtime.paths)).flush;
     await runtime.stop(record, init, signal);
+    await flushStorage();
     signal.throwIfAborted();
     const stoppedAt = performance.now();
     progress.figures({ freezeMs: stoppedAt - haltedAt });
     sender.hurry();
-    filesystemBytes += await files.sendChange([], signal);
+    await undo.use(await volumes.beginLast()).send();
+    layerBytes += await files.sendChange([], signal);
     const log = await sendLog(writer, runtime.paths.log, logSent);
     const description = CheckpointDescription.fromPartial({
       containerId: runtime.id,
@@ -84,7 +97,7 @@ export async function copyStopped(inputs: Omit<OutgoingMove, "sampler">): Promis
       signal,
       sent: (state) => inputs.setStatus(halted(state)),
     });
-    tell(filesystemBytes);
+    tell();
     const nowMs = performance.now();
     progress.figures({ transferMs: nowMs - stoppedAt, blackoutMs: nowMs - haltedAt });
   } catch (error) {

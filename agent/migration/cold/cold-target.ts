@@ -12,7 +12,9 @@ import { openReceiver } from "../../stream/receiver.ts";
 import { readRecords, type StreamRecord } from "../../stream/records.ts";
 import { tellOfImages } from "../target/preparation.ts";
 import { STREAM_IDLE_MS, streamEnds } from "../stream-ends.ts";
-import { collect, layerBytes } from "../target/receive-stream.ts";
+import { collect, joinedBodies } from "../files/record-bodies.ts";
+import { receiveVolumes } from "../../volumes/moving-volumes.ts";
+import type { VolumeReceiver } from "../../volumes/volume-receiver.ts";
 import type { TargetInputs } from "../target/target.ts";
 
 /**
@@ -29,6 +31,7 @@ export async function receiveStopped(inputs: TargetInputs, order: MigrationOrder
     using _telling = tellOfImages(progress, host.images);
     await host.images.ensure(record.image, signal);
   }
+  using volumes = await receiveVolumes(host, record.spec, signal);
   await using receiver = await openReceiver({
     connection: host.connection,
     ends: streamEnds(host, "target", order),
@@ -36,9 +39,11 @@ export async function receiveStopped(inputs: TargetInputs, order: MigrationOrder
     idleTimeoutMs: STREAM_IDLE_MS,
   });
   progress.enter(MigrationPhase.READY);
-  await takeInFiles(inputs, readRecords(receiver.chunks()), signal, () =>
+  await takeInFiles({ ...inputs, volumes }, readRecords(receiver.chunks()), signal, () =>
     progress.enter(MigrationPhase.RECEIVING),
   );
+  await volumes.complete();
+  volumes[Symbol.dispose]();
   const receivedAt = performance.now();
   inputs.setStatus({ kind: "restoring", migrationId, stage: "received" });
   const init = await runtime.create(record, signal);
@@ -55,7 +60,11 @@ export async function receiveStopped(inputs: TargetInputs, order: MigrationOrder
 
 /** Writes the received records to the writable layer and the log. */
 async function takeInFiles(
-  { record, runtime }: Pick<TargetInputs, "record" | "runtime">,
+  {
+    record,
+    runtime,
+    volumes,
+  }: Pick<TargetInputs, "record" | "runtime"> & { readonly volumes: VolumeReceiver },
   records: AsyncIterable<StreamRecord>,
   signal: AbortSignal,
   onFirst: () => void,
@@ -70,11 +79,15 @@ async function takeInFiles(
       if (next.done === true) break;
       if (first) onFirst();
       const { header, body } = next.value;
+      if (header.kind === RecordKind.VOLUME_SNAPSHOT || header.kind === RecordKind.VOLUME_ROUND) {
+        await volumes.take(next.value, iterator);
+        continue;
+      }
       if (header.kind !== RecordKind.LOG && header.name !== "")
         throw new GodwitError("corrupt", `unexpected file tree '${header.name}' in a cold move`);
       switch (header.kind) {
         case RecordKind.LAYER:
-          await applyLayer(runtime.paths.upper, layerBytes(body, header.length, iterator), {
+          await applyLayer(runtime.paths.upper, joinedBodies(next.value, iterator), {
             signal,
             unsynced,
           });

@@ -22,7 +22,7 @@ import { portrait, temporaryFolder } from "../../runtime/layer/testing/tree.ts";
 import { readRecords } from "../../stream/records.ts";
 import type { ImageSender } from "../../stream/sender.ts";
 import { RecordWriter } from "./record-writer.ts";
-import { collect, layerBytes } from "../target/receive-stream.ts";
+import { collect, joinedBodies } from "./record-bodies.ts";
 import { TreeCopy, type TreeState } from "./tree-copy.ts";
 
 const signal = new AbortController().signal;
@@ -62,7 +62,7 @@ async function apply({ pieces }: Copy, folder: string): Promise<void> {
     if (next.done === true) return;
     const { header, body } = next.value;
     if (header.kind === RecordKind.LAYER)
-      await applyLayer(folder, layerBytes(body, header.length, iterator), { signal });
+      await applyLayer(folder, joinedBodies({ body, header }, iterator), { signal });
     if (header.kind === RecordKind.LAYER_DELETIONS)
       await applyDeletions(folder, decodePaths(await collect(body)));
   }

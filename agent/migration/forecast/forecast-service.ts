@@ -8,7 +8,8 @@ import { GodwitError } from "../../../proto/contract/error.ts";
 import { isId, isName } from "../../../proto/contract/ids.ts";
 import { forecastSubject } from "../../../proto/contract/subjects.ts";
 import { ForecastReply, ForecastRequest } from "../../../proto/gen/godwit/v1/agent.ts";
-import { MigrationForecast, MigrationMode } from "../../../proto/gen/godwit/v1/spec.ts";
+import { type ContainerSpec, MigrationForecast, MigrationMode } from "../../../proto/gen/godwit/v1/spec.ts";
+import { stopGraceMs } from "../../../proto/contract/stop-grace.ts";
 import type { ContainerRuntime } from "../../runtime/container/runtime.ts";
 import type { AgentContext } from "../../agent-context.ts";
 import { walkLayer } from "../../runtime/layer/scan.ts";
@@ -27,7 +28,7 @@ const MOST_AT_A_TIME = 8;
 export interface RunningContainer {
   readonly initPid: number;
   readonly runtime: ContainerRuntime;
-  readonly graceMs: number;
+  readonly spec: ContainerSpec;
   /** Tries a dump of the container; see Allocation. */
   readonly rehearse: (budgetMs: number) => Promise<RehearsalOutcome>;
 }
@@ -98,15 +99,20 @@ async function forecast(
   const container = await running(request.containerId);
   if (container === undefined)
     throw new GodwitError("refused", `the container is not running on ${host.config.node} right now`);
-  const { graceMs, initPid, runtime } = container;
+  const { initPid, runtime, spec } = container;
   if (request.mode === MigrationMode.COLD)
-    return { forecast: await forecastCold(host, runtime, graceMs, request, signal) };
+    return { forecast: await forecastCold(host, container, request, signal) };
   const [obstacle] = (
-    await inspect({ initPid, pids: runtime.cgroup.processes(), watchedPaths: runtime.watchedPaths })
+    await inspect({
+      initPid,
+      pids: runtime.cgroup.processes(),
+      watchedPaths: runtime.watchedPaths,
+      volumes: spec.volumes,
+    })
   ).blockers;
   if (obstacle !== undefined) throw new GodwitError("refused", obstacle.reason);
   const rehearsal = request.rehearse ? toldOf(await container.rehearse(request.blackoutBudgetMs)) : undefined;
-  using sampler = new SubjectSampler(runtime, signal);
+  using sampler = new SubjectSampler(runtime, host.volumes.bytesToMove(spec, request.to), signal);
   await sampler.done;
   const subject = sampler.subject();
   if (subject === undefined || subject.processes === 0)
@@ -144,12 +150,11 @@ function toldOf(outcome: RehearsalOutcome): string {
  */
 async function forecastCold(
   host: AgentContext,
-  runtime: ContainerRuntime,
-  graceMs: number,
+  { runtime, spec }: RunningContainer,
   request: ForecastRequest,
   signal: AbortSignal,
 ): Promise<MigrationForecast> {
-  let filesystemBytes = 0;
+  let filesystemBytes = host.volumes.bytesToMove(spec, request.to);
   for await (const { heldBytes } of walkLayer(Buffer.from(runtime.paths.upper), signal))
     filesystemBytes += heldBytes;
   const cap = request.bandwidthBytesPerSecond || (host.config.moveBytesPerSecond ?? 0);
@@ -160,7 +165,7 @@ async function forecastCold(
   );
   return MigrationForecast.fromPartial({
     mode: MigrationMode.COLD,
-    totalMs: graceMs + overheadMs(host.costs.costs) + (filesystemBytes / rate) * 1000,
+    totalMs: stopGraceMs(spec) + overheadMs(host.costs.costs) + (filesystemBytes / rate) * 1000,
     sentBytes: filesystemBytes,
     filesystemBytes,
     copyBytesPerSecond: rate,

@@ -15,7 +15,7 @@ const LOOKS_MS = [100, 300, 900];
 export class SubjectSampler implements Disposable {
   readonly #abort = new AbortController();
   #sample: MemorySample | undefined;
-  #filesystemBytes = 0;
+  #filesystemBytes: number;
   #contents: Contents | undefined;
   /** Resolves after the first look, when there is enough to make a forecast from. */
   readonly first: Promise<void>;
@@ -25,7 +25,9 @@ export class SubjectSampler implements Disposable {
    */
   readonly done: Promise<void>;
 
-  constructor(runtime: ContainerRuntime, signal?: AbortSignal) {
+  /** @param volumeBytes what has to be sent of the container's volumes */
+  constructor(runtime: ContainerRuntime, volumeBytes: number, signal?: AbortSignal) {
+    this.#filesystemBytes = volumeBytes;
     const first = Promise.withResolvers<void>();
     this.first = first.promise;
     this.done = this.#run(

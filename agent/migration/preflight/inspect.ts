@@ -3,7 +3,7 @@
 import { statSync } from "node:fs";
 
 import { CAPABILITIES, Feature } from "../../../proto/contract/sandbox.ts";
-import type { Blocker } from "../../../proto/gen/godwit/v1/spec.ts";
+import type { Blocker, VolumeMount } from "../../../proto/gen/godwit/v1/spec.ts";
 import { MOST_MOUNTS } from "../../model/guest.ts";
 import { longTurns } from "../../native/fair-turns.ts";
 import { CGROUP_MOUNT, MASKED_PATHS, READONLY_PATHS } from "../../runtime/container/bundle.ts";
@@ -16,6 +16,7 @@ import { type Mount, parseMountinfo } from "../../native/mountinfo.ts";
 import { canScanPagemap } from "../../native/pagemap-scan.ts";
 import { processStat } from "../../native/process.ts";
 import { linesOf, namesIn, readLink, readText } from "../../native/proc.ts";
+import { lockOnStorage } from "../../volumes/shared-storage.ts";
 import { readSockets } from "./backlog.ts";
 import { parseWatches, type Watch, type WatchedPaths } from "../../criu/watches.ts";
 import {
@@ -35,6 +36,7 @@ export interface Subject {
   readonly initPid: number;
   readonly pids: readonly number[];
   readonly watchedPaths: WatchedPaths;
+  readonly volumes?: readonly VolumeMount[];
 }
 
 /** The result of one inspection. */
@@ -65,7 +67,7 @@ const MASKED = new Set([...MASKED_PATHS, ...READONLY_PATHS, ...LXCFS_FILES, CGRO
  * @param before result of the last inspection: some things prevent a move only if they last
  */
 export async function inspect(
-  { initPid, pids, watchedPaths }: Subject,
+  { initPid, pids, volumes = [], watchedPaths }: Subject,
   before?: Pick<Findings, "backlog">,
 ): Promise<Findings> {
   const turn = longTurns();
@@ -75,8 +77,10 @@ export async function inspect(
     if (look.isFull) break;
     for (const _ of look.process(pid)) await turn();
   }
-  look.mounts();
+  look.mounts(volumes.map(({ path }) => path));
   look.add(tlsBlocker(readText(`/proc/${initPid}/net/tls_stat`)));
+  const lock = await lockOnStorage(members, volumes);
+  if (lock !== undefined) look.add(blocker("storage-lock", lock, "only one host can have that lock"));
   if (look.watches.length > 0) {
     const { missing } = await watchedPaths.find(initPid, look.watches);
     if (missing.length > 0) look.add(unfound(missing.length));
@@ -158,11 +162,12 @@ class Look {
     if (one !== undefined && !this.found.some(({ kind }) => kind === one.kind)) this.found.push(one);
   }
 
-  mounts(): void {
+  /** @param provided paths of the container's volumes, which its next host mounts, too */
+  mounts(provided: readonly string[]): void {
     if (this.#mountNamespaces !== undefined)
-      return this.add(ownMountsBlocker([this.#initPid, ...this.#mountNamespaces.values()]));
+      return this.add(ownMountsBlocker([this.#initPid, ...this.#mountNamespaces.values()], provided));
     for (const mount of parseMountinfo(readText(`/proc/${this.#initPid}/mountinfo`))) {
-      this.add(mountBlocker(mount, MASKED));
+      if (!provided.includes(mount.mountPoint)) this.add(mountBlocker(mount, MASKED));
       // A system container sees the same kind of cgroups on every host.
       if (mount.mountPoint === CGROUP_MOUNT && !this.#isGuest)
         this.needs.add(mount.fileSystem === "cgroup2" ? Feature.cgroupV2 : Feature.cgroupV1);
@@ -284,7 +289,7 @@ function hasSysAdmin(pid: number): boolean {
 }
 
 /** @param pids a process of each mount namespace, the container's first one first */
-function ownMountsBlocker(pids: readonly number[]): Blocker | undefined {
+function ownMountsBlocker(pids: readonly number[], volumePaths: readonly string[]): Blocker | undefined {
   const mounts: Mount[] = [];
   const provided = new Map<string, Mount>();
   for (const pid of pids)
@@ -292,7 +297,10 @@ function ownMountsBlocker(pids: readonly number[]): Blocker | undefined {
       for (const mount of parseMountinfo(lines.join("\n"))) {
         if (mounts.push(mount) > MOST_MOUNTS)
           return blocker("mount", `the container has more than ${MOST_MOUNTS} mounts`, "unmount some");
-        if (pid === pids[0] && (mount.mountPoint === "/" || MASKED.has(mount.mountPoint)))
+        if (
+          pid === pids[0] &&
+          (["/", ...volumePaths].includes(mount.mountPoint) || MASKED.has(mount.mountPoint))
+        )
           provided.set(mount.device, mount);
       }
   return mounts.flatMap((mount) => ownMountBlocker(mount, provided) ?? [])[0];

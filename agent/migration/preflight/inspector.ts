@@ -7,6 +7,7 @@ import { setTimeout as delay } from "node:timers/promises";
 
 import type { Logger } from "pino";
 
+import type { VolumeMount } from "../../../proto/gen/godwit/v1/spec.ts";
 import { type Findings, inspect } from "./inspect.ts";
 import type { WatchedPaths } from "../../criu/watches.ts";
 
@@ -16,6 +17,7 @@ export interface Inspected {
   readonly initPid: number | undefined;
   readonly pids: () => readonly number[];
   readonly watchedPaths: WatchedPaths;
+  readonly volumes?: readonly VolumeMount[];
 }
 
 const NOTHING: Findings = { blockers: [], needs: [], backlog: new Set(), partial: true };
@@ -92,12 +94,12 @@ export class Inspector implements AsyncDisposable {
     }
     for (const id of this.#known.keys()) if (!present.has(id)) this.#known.delete(id);
     if (next === undefined) return false;
-    const { id, initPid, pids, watchedPaths } = next;
+    const { id, initPid, pids } = next;
     const known = this.#known.get(id);
     const before = known?.initPid === initPid ? known.findings : undefined;
     let findings = before ?? NOTHING;
     try {
-      findings = await inspect({ initPid, pids: pids(), watchedPaths }, before);
+      findings = await inspect({ ...next, pids: pids() }, before);
     } finally {
       // This is also done for a container that cannot be inspected. It would otherwise always be the next
       // one, and keep all others from their turn.

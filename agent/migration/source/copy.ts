@@ -12,6 +12,7 @@ import { FilesCopy } from "../files/files-copy.ts";
 import { MemoryRounds } from "../pages/memory-rounds.ts";
 import { takeOffer } from "../offer.ts";
 import { RecordWriter } from "../files/record-writer.ts";
+import { OutgoingVolumes } from "../../volumes/moving-volumes.ts";
 import { FrozenCopy } from "./frozen-copy.ts";
 import { PreparedDump } from "./prepared-dump.ts";
 
@@ -56,12 +57,14 @@ export async function copyThrough(
             pids: () => runtime.cgroup.processes(),
           }),
         );
+  const volumes = undo.use(await OutgoingVolumes.open(inputs, sender, signal));
+  await volumes.converge();
   const files = new FilesCopy(inputs, writer, chain?.base, chain !== undefined);
   await files.sendAll(signal);
   await sender.drain();
   const isOffered = sender.offersPages && order.mode !== MigrationMode.POSTCOPY;
   const offer = isOffered ? await takeOffer(host, order, signal) : undefined;
-  progress.figures({ filesystemBytes: files.bytes, sentBytes: sender.sentBytes });
+  progress.figures({ filesystemBytes: files.bytes + volumes.bytes, sentBytes: sender.sentBytes });
   const memory = new MemoryRounds({
     sender,
     tracker,
@@ -75,6 +78,10 @@ export async function copyThrough(
   });
   const rounds = new RunningRounds(memory, job, inputs, sentSoFar);
   await rounds.copy();
+  // The volumes catch up with what was written meanwhile, and the memory then does the same.
+  const memoryCopiedAt = performance.now();
+  await volumes.converge();
+  if (volumes.bytes > 0) await rounds.once(performance.now() - memoryCopiedAt);
   using turn = await host.limits.freezes.take(signal);
   if (turn.waitedMs > WORTH_A_ROUND_MS) await rounds.catchUp(turn.waitedMs);
   await recording?.close();
@@ -93,6 +100,7 @@ export async function copyThrough(
     waitingDump,
     link,
     files,
+    volumes,
     memory,
     sockets,
     sentSoFar,
@@ -105,12 +113,16 @@ export async function copyThrough(
  * Refuses the copy if the container has opened something that CRIU cannot dump, so that nothing is copied in
  * vain.
  */
-async function refuseObstacles(initPid: number, { runtime }: Pick<OutgoingMove, "runtime">): Promise<void> {
+async function refuseObstacles(
+  initPid: number,
+  { record, runtime }: Pick<OutgoingMove, "record" | "runtime">,
+): Promise<void> {
   const [obstacle] = (
     await inspect({
       initPid,
       pids: runtime.cgroup.processes(),
       watchedPaths: runtime.watchedPaths,
+      volumes: record.spec.volumes,
     })
   ).blockers;
   if (obstacle !== undefined) throw new GodwitError("refused", obstacle.reason);
@@ -153,6 +165,11 @@ class RunningRounds {
     if (this.#memory.rounds === 0) return;
     await this.#round();
     await this.copy();
+  }
+
+  /** Copies one more round if the last one is long enough ago. */
+  async once(sinceMs: number): Promise<void> {
+    if (this.#memory.rounds > 0 && sinceMs > WORTH_A_ROUND_MS) await this.#round();
   }
 
   async #round(): Promise<void> {

@@ -1,16 +1,16 @@
 /** Options for CRIU that depend only on the container, whatever it is dumped for. */
 
-import { statSync } from "node:fs";
+import { realpathSync, statSync } from "node:fs";
 
 import { GodwitError } from "../../../proto/contract/error.ts";
 import type { ContainerSpec } from "../../../proto/gen/godwit/v1/spec.ts";
 import type { DumpInputs } from "../../criu/criu.ts";
-import { splitDeviceNumber } from "../../native/files.ts";
 import { parseMountinfo } from "../../native/mountinfo.ts";
 import { readText } from "../../native/proc.ts";
 import { MASKED_PATHS } from "../../runtime/container/bundle.ts";
 import { mayMount } from "../../runtime/container/confinement.ts";
 import { memoryMountsOf } from "../../runtime/container/memory-mounts.ts";
+import { volumeFolder } from "../../runtime/container/paths.ts";
 import { providedMountsOf } from "../../runtime/container/provided-mounts.ts";
 import type { ContainerRuntime } from "../../runtime/container/runtime.ts";
 
@@ -32,7 +32,13 @@ export const dumpOptionsOf = (
 
 /** Lists the mounts that the target makes itself: its own folders, and covers for the masked files of this kernel. */
 export function providedIn(runtime: ContainerRuntime, spec: ContainerSpec, initPid: number): string[] {
-  if (mayMount(spec)) checkUnreplaced(memoryMountsOf(spec, runtime.paths), initPid);
+  if (mayMount(spec)) {
+    const volumes = spec.volumes.map(({ path }, index) => ({
+      destination: path,
+      folder: volumeFolder(runtime.paths, index),
+    }));
+    checkUnreplaced([...memoryMountsOf(spec, runtime.paths), ...volumes], initPid);
+  }
   const masked = MASKED_PATHS.filter(
     (path) => statSync(`/proc/${initPid}/root${path}`, { throwIfNoEntry: false }) !== undefined,
   );
@@ -45,10 +51,12 @@ function checkUnreplaced(
   initPid: number,
 ): void {
   const mounts = parseMountinfo(readText(`/proc/${initPid}/mountinfo`));
+  const own = parseMountinfo(readText("/proc/self/mountinfo"));
   for (const { destination, folder } of provided) {
-    const { major, minor } = splitDeviceNumber(statSync(folder, { bigint: true }).dev);
+    const place = realpathSync(folder);
+    const source = own.findLast(({ mountPoint }) => mountPoint === place);
     for (const { device, mountPoint, root } of mounts)
-      if (mountPoint === destination && (device !== `${major}:${minor}` || root !== "/"))
+      if (mountPoint === destination && (device !== source?.device || root !== source.root))
         throw new GodwitError(
           "refused",
           `the container has mounted something else at ${destination}; unmount it first`,

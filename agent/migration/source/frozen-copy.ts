@@ -3,6 +3,8 @@
  * processes, the changed files, and the records that complete the dump. Clients wait for every millisecond of it.
  */
 
+import { existsSync } from "node:fs";
+
 import { GodwitError } from "../../../proto/contract/error.ts";
 import { MigrationPhase } from "../../../proto/gen/godwit/v1/agent.ts";
 import { MigrationMode } from "../../../proto/gen/godwit/v1/spec.ts";
@@ -29,6 +31,8 @@ import type { Stragglers } from "../../runtime/network/stragglers.ts";
 import { keepSettings } from "../../criu/settings/read-settings.ts";
 import type { SocketSettings } from "../../criu/settings/socket-settings.ts";
 import { watchesOf } from "../../criu/watches.ts";
+import type { LastVolumeRound, OutgoingVolumes } from "../../volumes/moving-volumes.ts";
+import { holdStorage, lockOnStorage } from "../../volumes/shared-storage.ts";
 import type { CopyJob, RunningStatus, OutgoingMove } from "./copy-job.ts";
 import type { FilesCopy } from "../files/files-copy.ts";
 import { dumpOptionsOf, providedIn } from "./dump-options.ts";
@@ -53,6 +57,7 @@ export interface FrozenCopyOptions {
   readonly waitingDump: PreparedDump;
   readonly link: { readonly plug: NetworkPlug; readonly stragglers: Stragglers };
   readonly files: FilesCopy;
+  readonly volumes: OutgoingVolumes;
   readonly memory: MemoryRounds;
   readonly sockets: SocketSettings | undefined;
   readonly sentSoFar: () => { readonly sentBytes: number; readonly reusedBytes: number };
@@ -64,6 +69,7 @@ interface UnderWay {
   readonly output: Promise<{ readonly partial: { readonly o: string; readonly e: string } }>;
   readonly settings: Promise<void>;
   readonly remembered: Promise<RememberedFile[]>;
+  readonly volumes: Promise<LastVolumeRound>;
 }
 
 export class FrozenCopy {
@@ -193,6 +199,8 @@ export class FrozenCopy {
     settings.catch(() => undefined); // awaited there, too
     const remembered = this.#findRemembered(withSqlite);
     remembered.catch(() => undefined); // likewise
+    const volumes = this.#leaveVolumes();
+    volumes.catch(() => undefined); // likewise
     try {
       await dump({
         ...dumpOptionsOf(runtime, inputs.record.spec, init.pid),
@@ -210,7 +218,7 @@ export class FrozenCopy {
         onDumped: async () => {
           // CRIU has thawed the cgroup and stops the tasks by tracing them. If it died now, they would run.
           await runtime.cgroup.freeze(signal);
-          await this.#sendRest({ lastRound, output, remembered, settings });
+          await this.#sendRest({ lastRound, output, remembered, settings, volumes });
         },
       });
     } catch (error) {
@@ -221,11 +229,33 @@ export class FrozenCopy {
       begun.resolve();
       shutdownSocket(pageSocket);
       await lastRound.catch(() => undefined);
+      await (await volumes.catch(() => undefined))?.[Symbol.asyncDispose]();
     }
   }
 
+  /** Takes the last snapshots of the volumes, and leaves shared storage in a state that the target can use. */
+  async #leaveVolumes(): Promise<LastVolumeRound> {
+    const { record, runtime } = this.#options.inputs;
+    const lock = await lockOnStorage(runtime.cgroup.processes(), record.spec.volumes);
+    if (lock !== undefined) throw new GodwitError("refused", lock);
+    return await this.#options.volumes.beginLast();
+  }
+
+  async #sendVolumes(last: Promise<LastVolumeRound>): Promise<void> {
+    const { inputs, volumes } = this.#options;
+    const { record, runtime } = inputs;
+    await (await last).send();
+    // CRIU may have given an open file a new name since, and notes that in this file.
+    if (volumes.bytes > 0 && existsSync(`${runtime.paths.images}/remap-fpath.img`)) {
+      await using again = await volumes.beginLast();
+      await again.send();
+    }
+    await using storage = await holdStorage(record.spec, runtime.paths);
+    await storage.flush();
+  }
+
   /** Sends everything except the memory, which is already on its way. */
-  async #sendRest({ lastRound, output, remembered, settings }: UnderWay): Promise<void> {
+  async #sendRest({ lastRound, output, remembered, settings, volumes }: UnderWay): Promise<void> {
     const { files, inputs, link, job, memory, sentSoFar, writer } = this.#options;
     const { progress, runtime } = inputs;
     const { chain, pilot, sender } = job;
@@ -246,6 +276,7 @@ export class FrozenCopy {
       dumpMs: dumpedAt - this.#frozenAt,
     });
     const { partial } = await output;
+    await this.#sendVolumes(volumes);
     await files.sendChange(signal);
     const log = await files.sendLog();
     await settings;
@@ -271,7 +302,7 @@ export class FrozenCopy {
     const nowMs = performance.now();
     pilot.sent(round, nowMs - this.#freezeBeganAt);
     progress.figures({
-      filesystemBytes: files.bytes,
+      filesystemBytes: files.bytes + this.#options.volumes.bytes,
       transferMs: nowMs - dumpedAt,
       ...sentSoFar(),
       blackoutMs: nowMs - this.#freezeBeganAt,

@@ -18,6 +18,8 @@ import { LogImport } from "../../shim/log-store.ts";
 import type { StreamRecord } from "../../stream/records.ts";
 import { LAST_ROUND } from "../pages/page-run.ts";
 import { PageStore } from "./page-store.ts";
+import { collect, joinedBodies } from "../files/record-bodies.ts";
+import type { VolumeReceiver } from "../../volumes/volume-receiver.ts";
 import { treesOf } from "../files/trees.ts";
 
 interface ReceiveOptions {
@@ -26,6 +28,7 @@ interface ReceiveOptions {
   readonly lazyPages: LazyPages;
   readonly cached: CachedMemory | undefined;
   readonly isPostcopy: boolean;
+  readonly volumes?: VolumeReceiver;
 }
 
 export interface ReceiveEvents {
@@ -49,7 +52,7 @@ export interface Received {
 
 /** Writes the received records to the writable layer, the log and the dump folder. */
 export async function receiveStream(
-  { record, runtime, lazyPages, cached, isPostcopy }: ReceiveOptions,
+  { record, runtime, lazyPages, cached, isPostcopy, volumes }: ReceiveOptions,
   records: AsyncIterable<StreamRecord>,
   signal: AbortSignal,
   events: ReceiveEvents = {},
@@ -82,7 +85,7 @@ export async function receiveStream(
       const { header, body } = next.value;
       switch (header.kind) {
         case RecordKind.LAYER:
-          await applyLayer(folderOf(header.name), layerBytes(body, header.length, iterator), {
+          await applyLayer(folderOf(header.name), joinedBodies(next.value, iterator), {
             signal,
             unsynced: header.name === "" ? unsynced : undefined,
           });
@@ -93,6 +96,11 @@ export async function receiveStream(
           await applyDeletions(folderOf(header.name), decodePaths(await collect(body)));
           break;
         }
+        case RecordKind.VOLUME_SNAPSHOT:
+        case RecordKind.VOLUME_ROUND:
+          if (volumes === undefined) throw new GodwitError("corrupt", "unexpected record of a volume");
+          await volumes.take(next.value, iterator);
+          break;
         case RecordKind.LOG:
           log.append(Number(header.name), await collect(body));
           break;
@@ -169,28 +177,11 @@ export async function receiveStream(
   if (description === undefined) throw new GodwitError("corrupt", "the dump arrived without its description");
   if (description.containerId !== runtime.id)
     throw new GodwitError("corrupt", "the dump belongs to another container");
+  await volumes?.complete();
   // The last changes go to the disk while CRIU restores the container.
   const synced = unsynced.sync();
   synced.catch(() => undefined); // awaited by the restore, unless something else fails first
   return { description, lazy, processes, synced };
-}
-
-/** Joins consecutive LAYER records, up to the empty one, to one tar stream. */
-export async function* layerBytes(
-  body: AsyncIterable<Uint8Array>,
-  length: number,
-  iterator: AsyncIterator<StreamRecord>,
-): AsyncGenerator<Uint8Array, void, undefined> {
-  if (length === 0) return;
-  yield* body;
-  for (;;) {
-    const next = await iterator.next();
-    if (next.done === true || next.value.header.kind !== RecordKind.LAYER) {
-      throw new GodwitError("corrupt", "the stream ended in the middle of the container's files");
-    }
-    if (next.value.header.length === 0) return;
-    yield* next.value.body;
-  }
 }
 
 /**
@@ -202,17 +193,4 @@ const MAX_IMAGE_FILES = 100_000;
 
 function writeFully(descriptor: number, bytes: Uint8Array): void {
   for (let written = 0; written < bytes.byteLength;) written += writeSync(descriptor, bytes, written);
-}
-
-const MAX_COLLECTED_BYTES = 64 * 1024 * 1024;
-
-export async function collect(body: AsyncIterable<Uint8Array>): Promise<Buffer> {
-  const pieces: Uint8Array[] = [];
-  let bytes = 0;
-  for await (const piece of body) {
-    bytes += piece.byteLength;
-    if (bytes > MAX_COLLECTED_BYTES) throw new GodwitError("corrupt", "a record of the stream is too long");
-    pieces.push(piece);
-  }
-  return Buffer.concat(pieces);
 }

@@ -35,6 +35,7 @@ import { exitCodesOf, personalitiesOf } from "../../criu/settings/settings.ts";
 import { restoreSocketSettings } from "../../criu/settings/socket-settings.ts";
 import { openReceiver } from "../../stream/receiver.ts";
 import { readRecords } from "../../stream/records.ts";
+import { receiveVolumes } from "../../volumes/moving-volumes.ts";
 import { makeDumpFolder } from "../files/dump-folder.ts";
 import { correctRememberedFiles } from "../inodes/remembered-files.ts";
 import { tellOfImages } from "./preparation.ts";
@@ -90,6 +91,7 @@ export async function receiveFromSource(inputs: TargetInputs, order: MigrationOr
   await beginReceiving(inputs);
   await using place = await RestorePlace.prepare(host, runtime, record, signal);
   using hold = await (await runtime.plug(record)).openHold(record.address);
+  using volumes = await receiveVolumes(host, record.spec, signal);
   using lazyPages = new LazyPages(runtime.paths.images);
   if (inputs.following !== undefined) lazyPages.begin();
   await using loan = host.pageCache.lend(runtime.id);
@@ -107,7 +109,7 @@ export async function receiveFromSource(inputs: TargetInputs, order: MigrationOr
   progress.enter(MigrationPhase.READY);
 
   const taken = await receiveStream(
-    { record, runtime, lazyPages, cached: loan?.memory, isPostcopy },
+    { record, runtime, lazyPages, cached: loan?.memory, isPostcopy, volumes },
     readRecords(receiver.chunks()),
     signal,
     {
@@ -121,6 +123,7 @@ export async function receiveFromSource(inputs: TargetInputs, order: MigrationOr
     },
   );
   hold.begin();
+  volumes[Symbol.dispose]();
   offer?.[Symbol.dispose]();
   loan?.settle();
   return await restoreReceived(inputs, place, lazyPages, taken, {
@@ -291,6 +294,7 @@ export class RestorePlace implements AsyncDisposable {
   ): Promise<InitProcess> {
     const { host, runtime, record, migrationId, progress } = inputs;
     if (isMounted !== true) await runtime.mountRootfs(record, inputs.signal);
+    await runtime.mountVolumes(record);
     fitMemoryMounts(record.spec, runtime.paths);
     this.#admission.admit(description, EXTERNAL_NETNS);
     const enterCgroups = isGuest(record.spec)

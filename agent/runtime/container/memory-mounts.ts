@@ -115,14 +115,14 @@ export function memoryMountsOf(
  * @param rootfs the mounted root file system of a container that does not run yet
  */
 export function checkMountPoints(spec: ContainerSpec, rootfs: string): void {
-  for (const { path } of spec.sandbox?.tmpfs ?? []) {
+  for (const { path } of [...(spec.sandbox?.tmpfs ?? []), ...spec.volumes]) {
     let walked = "";
     for (const name of path.split("/").slice(1)) {
       walked += `/${name}`;
       if (statEntry(Buffer.from(`${rootfs}${walked}`))?.isSymbolicLink() === true)
         throw new GodwitError(
           "invalid",
-          `cannot mount a tmpfs at ${path}: ${walked} is a symbolic link; name its target instead`,
+          `cannot mount anything at ${path}: ${walked} is a symbolic link; name its target instead`,
         );
     }
   }

@@ -80,3 +80,6 @@ export function containerPaths(config: AgentConfig, containerId: string): Contai
     cgroup: `${CONTAINERS_CGROUP}/${containerId}`,
   };
 }
+
+/** Returns the host's folder that is bound into the container for this entry of its spec's `volumes`. */
+export const volumeFolder = ({ dir }: ContainerPaths, index: number): string => `${dir}/volume-${index}`;

@@ -14,7 +14,7 @@ import { CGROUP_MOUNT, type ProvidedMount } from "./bundle.ts";
 import type { ContainerCgroup } from "./cgroup.ts";
 import { LXCFS, LXCFS_FILES } from "./lxcfs.ts";
 import { memoryMountsOf } from "./memory-mounts.ts";
-import type { ContainerPaths } from "./paths.ts";
+import { type ContainerPaths, volumeFolder } from "./paths.ts";
 
 interface Place {
   readonly paths: ContainerPaths;
@@ -54,7 +54,12 @@ export function providedMountsOf(spec: ContainerSpec, place: Place): ProvidedMou
     source: LXCFS + destination,
     options: [],
   }));
-  return [...inMemory, ...ofLxcfs, ...cgroupMountsOf(spec, place)];
+  const volumes = spec.volumes.map(({ path, readOnly }, index) => ({
+    destination: path,
+    source: reachablePath(spec, place.paths, volumeFolder(place.paths, index)),
+    options: readOnly ? ["nodev", "ro"] : ["nodev"],
+  }));
+  return [...inMemory, ...volumes, ...ofLxcfs, ...cgroupMountsOf(spec, place)];
 }
 
 /** Makes the sources of the provided mounts. The container's mounts in memory must exist. */

@@ -25,6 +25,7 @@ import { reachablePath, stage, stagedPath } from "../guest/staging.ts";
 import { prepareSystemd } from "../guest/systemd.ts";
 import { enforceLimits } from "../limits/container-limits.ts";
 import { QuotaDisk } from "../limits/quota-disk.ts";
+import { mountVolumes, prepareVolumeFolders } from "../../volumes/container-mounts.ts";
 import { commandOf, ociConfig, ociJson, stopSignalOf } from "./bundle.ts";
 import { allowsSetuid, capabilitiesOf } from "./confinement.ts";
 import {
@@ -103,6 +104,7 @@ export class ContainerRuntime {
     await this.prepareNetwork(record);
     await this.mountRootfs(record, signal);
     checkMountPoints(spec, this.paths.rootfs);
+    await this.mountVolumes(record);
     fillEtc(this.paths.rootfs, record, this.paths.upper);
     const run = memoryMountsOf(spec, this.paths).find(({ destination }) => destination === "/run");
     if (isGuest(spec) && run !== undefined) prepareSystemd(this.paths.rootfs, run.folder);
@@ -137,6 +139,7 @@ export class ContainerRuntime {
   async createPlaceholder(record: ContainerRecord, pipes: OutputPipes, signal: AbortSignal): Promise<number> {
     await keepMemoryMounts(record.spec, this.paths);
     await prepareProvidedMounts(record.spec, this);
+    prepareVolumeFolders({ spec: record.spec, paths: this.paths });
     await this.prepareNetwork(record);
     const { placeholderRootfs: target, placeholderUpper: upper, placeholderWork: work } = this.paths;
     const mountIt = await this.#prepareOverlay(record, { upper, work, target }, signal);
@@ -199,6 +202,10 @@ export class ContainerRuntime {
       mountIt();
       stage(this.paths, folders.target);
     };
+  }
+
+  async mountVolumes({ spec }: ContainerRecord): Promise<void> {
+    await mountVolumes(this.#host, { spec, paths: this.paths });
   }
 
   /** Changes the limits of a container that may be running. */

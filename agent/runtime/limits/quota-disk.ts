@@ -41,9 +41,14 @@ export class QuotaDisk {
   readonly #folder: string;
   readonly #mounted: string;
   readonly #logger: Logger;
+  readonly #options: string;
 
-  /** @param data the container's data folder */
-  constructor(data: string, logger: Logger) {
+  /**
+   * @param data the data folder of the container or volume
+   * @param options further options of the mount
+   */
+  constructor(data: string, logger: Logger, options: readonly string[] = []) {
+    this.#options = [OPTIONS, ...options].join();
     this.#data = data;
     this.#folder = `${data}/${DISK_FOLDER}`;
     this.#mounted = `${this.#folder}/mounted`;
@@ -54,13 +59,17 @@ export class QuotaDisk {
     return existsSync(this.#folder);
   }
 
-  get #isMounted(): boolean {
+  get mountPoint(): string {
+    return this.#mounted;
+  }
+
+  get isMounted(): boolean {
     return hasOwnFileSystem(this.#mounted);
   }
 
   /** Returns how much the container has stored; undefined if it has no quota. */
   usedBytes(): number | undefined {
-    if (!this.#isMounted) return undefined;
+    if (!this.isMounted) return undefined;
     const { bfree, blocks, bsize } = statfsSync(this.#mounted);
     return Math.max(0, (blocks - bfree) * bsize - this.#ballastBytes);
   }
@@ -71,8 +80,8 @@ export class QuotaDisk {
 
   /** Mounts the file system if there is one. It stays mounted for as long as the container is on this host. */
   async mount(): Promise<void> {
-    if (!this.exists || this.#isMounted) return;
-    await mountIn(this.#folder);
+    if (!this.exists || this.isMounted) return;
+    await mountIn(this.#folder, this.#options);
     const { code, stderr } = await runCommand("losetup", ["--direct-io=on", await this.#device()]);
     if (code !== 0)
       this.#logger.warn({ stderr }, "no direct I/O for a disk quota; its files are cached twice");
@@ -89,12 +98,12 @@ export class QuotaDisk {
     await this.mount();
     for (const name of ["upper", "work"]) await unmountAndRemove(`${this.#data}/${name}`);
     await this.#resize(quotaBytes);
-    await this.#dropBallast();
+    await this.dropBallast();
   }
 
   /** Changes the quota, also while the container runs. With 0, it may fill the host's disk. */
   async change(quotaBytes: number): Promise<void> {
-    if (!this.#isMounted) return;
+    if (!this.isMounted) return;
     await this.#resize(quotaBytes);
     await this.#commit();
     await this.enforce(quotaBytes);
@@ -102,7 +111,7 @@ export class QuotaDisk {
   }
 
   async enforce(quotaBytes: number): Promise<void> {
-    if (!this.#isMounted || quotaBytes === 0) return;
+    if (!this.isMounted || quotaBytes === 0) return;
     const { bavail, blocks, bsize } = statfsSync(this.#mounted);
     const present = this.#ballastBytes;
     const wanted = blocks * bsize - OVERHEAD_BYTES - quotaBytes;
@@ -116,7 +125,8 @@ export class QuotaDisk {
       this.#logger.warn({ stderr }, "a nearly full container has some room beyond its disk quota");
   }
 
-  async #dropBallast(): Promise<void> {
+  /** Makes a little room in a full file system, until `enforce` is called. */
+  async dropBallast(): Promise<void> {
     if (this.#ballastBytes === 0) return;
     await rm(`${this.#mounted}/ballast`);
     await this.#commit();
@@ -145,7 +155,7 @@ export class QuotaDisk {
         options,
       );
       if (hasFiles) {
-        await mountIn(draft);
+        await mountIn(draft, this.#options);
         await mustRun("cp", ["-a", "--preserve=xattr", upper, `${draft}/mounted/`], options);
         await mustRun("sync", ["-f", `${draft}/mounted`], options);
         await unmountBelow(draft);
@@ -171,7 +181,7 @@ export class QuotaDisk {
       await mustRun("btrfs", resize, LONG);
       return;
     }
-    await this.#dropBallast();
+    await this.dropBallast();
     const { code, stderr } = await runCommand("btrfs", resize, LONG);
     if (code !== 0)
       this.#logger.warn({ stderr }, "could not shrink a file system; its ballast takes up the difference");
@@ -183,6 +193,6 @@ export class QuotaDisk {
 }
 
 /** mount(8) reuses a loop device that still has the file, and the kernel frees the device with its last mount. */
-async function mountIn(folder: string): Promise<void> {
-  await mustRun("mount", ["-t", "btrfs", "-o", OPTIONS, `${folder}/image`, `${folder}/mounted`], LONG);
+async function mountIn(folder: string, options: string): Promise<void> {
+  await mustRun("mount", ["-t", "btrfs", "-o", options, `${folder}/image`, `${folder}/mounted`], LONG);
 }

@@ -113,9 +113,14 @@ export class OutgoingMigration implements Disposable {
     if (order.mode === MigrationMode.COLD) return;
     this.#measured = {
       migrationId: order.id,
-      sampler: new SubjectSampler(this.#container.runtime),
+      sampler: this.#sample(order),
       orderedAtMs: performance.now(),
     };
+  }
+
+  #sample({ peerNode }: MigrationOrder): SubjectSampler {
+    const { host, record, runtime } = this.#container;
+    return new SubjectSampler(runtime, host.volumes.bytesToMove(record?.spec, peerNode));
   }
 
   /**
@@ -145,7 +150,7 @@ export class OutgoingMigration implements Disposable {
     const orderedAtMs = this.#measured?.orderedAtMs ?? performance.now();
     const copied = await copyToTarget({
       ...inputs,
-      sampler: this.#measured?.sampler ?? new SubjectSampler(runtime),
+      sampler: this.#measured?.sampler ?? this.#sample(order),
     });
     this.#copied = { ...copied, migrationId: order.id, orderedAtMs };
   }

@@ -6,6 +6,7 @@ import { arch, cpus, freemem, loadavg, release, totalmem } from "node:os";
 
 import { checkLabels } from "../../../proto/contract/node-labels.ts";
 import { Feature } from "../../../proto/contract/sandbox.ts";
+import { storageFeature } from "../../../proto/contract/volumes.ts";
 import type { Load } from "../../../proto/gen/godwit/v1/agent.ts";
 import { NodeInfo } from "../../../proto/gen/godwit/v1/log.ts";
 import type { Pressure } from "../../../proto/gen/godwit/v1/spec.ts";
@@ -46,6 +47,7 @@ export async function describeNode(host: AgentContext): Promise<NodeInfo> {
 
 /** Lists the features of this host that containers may rely on, and that other hosts may lack. */
 async function featuresOf({ cgroups, config, criuNamespaces }: AgentContext): Promise<string[]> {
+  const limits = await supportedLimits(cgroups, config.dataDir);
   const has = {
     ipv6: existsSync("/proc/net/if_inet6"),
     [Feature.sandbox]: criuNamespaces !== undefined,
@@ -55,7 +57,9 @@ async function featuresOf({ cgroups, config, criuNamespaces }: AgentContext): Pr
     [Feature.cgroupV1]: cgroups.mode !== "v2",
     [Feature.cgroupV2]: cgroups.mode === "v2",
     [Feature.nameServers]: true,
-    ...(await supportedLimits(cgroups, config.dataDir)),
+    ...limits,
+    [Feature.volumes]: limits[Feature.diskQuota] === true,
+    ...Object.fromEntries(Object.keys(config.storage ?? {}).map((name) => [storageFeature(name), true])),
   };
   return Object.entries(has).flatMap(([feature, isThere]) => (isThere ? feature : []));
 }

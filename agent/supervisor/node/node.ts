@@ -54,6 +54,7 @@ export class Node implements AsyncDisposable {
           initPid: allocation.livingInit,
           pids: () => allocation.runtime.cgroup.processes(),
           watchedPaths: allocation.runtime.watchedPaths,
+          volumes: allocation.record?.spec.volumes ?? [],
         })),
       changed,
       logger: host.logger,
@@ -181,6 +182,7 @@ export class Node implements AsyncDisposable {
       this.#changed();
     }
     if (taken.kind !== "taken") return;
+    this.#host.volumes.follow(orders.volumes);
     // Tell all containers their orders first, and wait only then: other orders may arrive in the meantime.
     const closing: Promise<void>[] = [];
     for (const [id, allocation] of this.#allocations) {

@@ -117,6 +117,7 @@ export class Reporter implements AsyncDisposable {
       lease: this.#host.fence.known,
       standstills: this.#host.fence.standstills,
       networkFault: [this.#host.firewalls.fault, ...this.#labelFaults].filter(Boolean).join("; "),
+      replicas: this.#host.volumes.replicas(),
       oldNatsRights: this.#rights.areOld(),
     });
     // The lease begins when the report is sent. If it began with the answer, it would end later than the
@@ -153,6 +154,7 @@ export class Reporter implements AsyncDisposable {
         Math.min(reply.reportEveryMs, reply.leaseMs / REPORTS_PER_LEASE),
       );
       this.#host.kept.follow(reply.keepSeconds);
+      this.#host.volumes.keepSeconds = reply.keepSeconds;
       await node.followAnswer(reply);
       // Only orders that are as new as the lease say what may still run here.
       if (this.#host.fence.isClosed && node.revision === reply.desiredRevision) await node.reopen();

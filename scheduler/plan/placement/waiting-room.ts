@@ -59,6 +59,8 @@ const keyOf = (cluster: Cluster, container: Container, withLabels: boolean): str
     spec?.imageDigest,
     spec?.priority,
     spec?.sandbox,
+    // No two containers have the same volumes.
+    spec?.volumes[0] === undefined ? undefined : container.id,
     ownZone(cluster, container),
     // The service may have rules about where its containers run.
     container.service,

@@ -5,6 +5,7 @@
 
 import { featuresFor } from "../../../proto/contract/rates.ts";
 import { featuresOfSandbox } from "../../../proto/contract/sandbox.ts";
+import { featuresOfMounts } from "../../../proto/contract/volumes.ts";
 import type { Container, Node, NodeInfo } from "../../../proto/gen/godwit/v1/log.ts";
 import {
   MigrationMode,
@@ -12,10 +13,12 @@ import {
   type PublishedPort,
   type Resources,
 } from "../../../proto/gen/godwit/v1/spec.ts";
+import type { Volume } from "../../../proto/gen/godwit/v1/volume.ts";
 import { labelText, matchText } from "../../model/labels.ts";
 import { imageOf } from "../apply-image.ts";
 import { limitsOf, type Cluster, type NodeUse } from "../cluster.ts";
 import type { LabelCounts } from "../placement-index.ts";
+import { volumesOf, volumesToCreate } from "../volumes.ts";
 import { ownZone } from "../zones.ts";
 import { spreadDemandsOf, type SpreadDemand } from "./spread-demand.ts";
 
@@ -52,6 +55,7 @@ export interface Demand {
   readonly needs: readonly string[];
   /** The trust zone that the container must stay in; undefined means any. */
   readonly zone: string | undefined;
+  readonly volumes: readonly Volume[];
 }
 
 /**
@@ -74,6 +78,7 @@ export interface DemandContext {
   readonly planned?: readonly Container[];
 }
 
+const NO_VOLUMES: readonly Volume[] = [];
 export const NO_CONTAINERS: readonly Container[] = [];
 
 export const hasLabel = ({ spec }: Container, label: string): boolean => {
@@ -145,7 +150,17 @@ export const demandOf = (cluster: Cluster, container: Container, context: Demand
       : cluster.state.nodes[container.allocation?.node ?? ""]?.info,
     isCold: mode === MigrationMode.COLD,
     spread: spreadDemandsOf(cluster, container),
-    needs: [...needs, ...featuresOfSandbox(spec?.sandbox), ...featuresFor(spec?.limits)],
+    needs: [
+      ...needs,
+      ...featuresOfSandbox(spec?.sandbox),
+      ...featuresFor(spec?.limits),
+      ...featuresOfMounts(spec?.volumes),
+    ],
+    // A container that is only planned has not created its volumes yet.
+    volumes:
+      spec?.volumes[0] === undefined
+        ? NO_VOLUMES
+        : [...volumesOf(cluster, container), ...volumesToCreate(cluster, container)],
     zone: ownZone(cluster, container),
   };
 };

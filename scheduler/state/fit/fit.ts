@@ -15,6 +15,7 @@ import { AFFINITY, ANTI_AFFINITY, PORTS } from "./neighbours.ts";
 import { NODE_STATE } from "./node-state.ts";
 import { ROOM } from "./room.ts";
 import { SPREAD } from "./spread.ts";
+import { VOLUMES } from "./volumes.ts";
 import { TRUST_ZONE } from "./zone.ts";
 
 /** The filters in the order in which they are applied and reasons are given. */
@@ -25,6 +26,7 @@ const FILTERS: readonly Filter[] = [
   ARCHITECTURE,
   HOST,
   CPUSET,
+  VOLUMES,
   PORTS,
   ANTI_AFFINITY,
   AFFINITY,
@@ -39,7 +41,7 @@ export const filtersFor = (demand: Demand): readonly Filter[] =>
   FILTERS.filter((filter) => filter.concerns(demand));
 
 /** The filters whose answer does not depend on which other containers are on the node. */
-const LASTING: readonly Filter[] = [NODE_STATE, TRUST_ZONE, CONSTRAINTS, ARCHITECTURE, HOST, CPUSET];
+const LASTING: readonly Filter[] = [NODE_STATE, TRUST_ZONE, CONSTRAINTS, ARCHITECTURE, HOST, CPUSET, VOLUMES];
 export const lastingFiltersFor = (demand: Demand): readonly Filter[] =>
   LASTING.filter((filter) => filter.concerns(demand));
 

@@ -36,7 +36,7 @@ export async function* commitContainer(
 
   const progress = CommitProgress.create();
   async function* layer(): AsyncGenerator<Buffer> {
-    for await (const { blackoutMs, data } of fetchLayer(connection, node, id)) {
+    for await (const { blackoutMs, data } of fetchLayer(connection, node, { containerId: id })) {
       progress.bytes += data.length;
       progress.blackoutMs = blackoutMs;
       yield data;

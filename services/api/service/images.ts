@@ -10,13 +10,13 @@ import type {
 } from "../../../proto/gen/godwit/v1/api.ts";
 import type { ExportImageRequest, ExportImageResponse } from "../../../proto/gen/godwit/v1/commit.ts";
 import type { Image } from "../../../proto/gen/godwit/v1/spec.ts";
-import { GodwitError } from "../../../proto/contract/error.ts";
 import type { Scheduler } from "../../../scheduler/mod.ts";
 import { findImage } from "../find.ts";
 import { exportImage } from "../image/export.ts";
 import type { PieceSource } from "../image/serve-pieces.ts";
 import { importImage, type ImportSettings } from "../image/import.ts";
 import { imageInfo, type ImageRecord, referencedLayers } from "../view/image.ts";
+import { splitUpload } from "../upload.ts";
 
 const hasHints = (config: ImageRecord["config"]): boolean =>
   config !== undefined &&
@@ -36,26 +36,12 @@ export class ImageService {
   }
 
   async import(requests: AsyncIterable<ImportImageRequest>, signal: AbortSignal): Promise<ImageInfo> {
-    const parts = requests[Symbol.asyncIterator]();
-    const first = await parts.next();
-    if (first.done === true || first.value.part?.$case !== "header") {
-      throw new GodwitError("invalid", "the first message of an import must be its header");
-    }
-    const header = first.value.part.value;
-    async function* data(): AsyncGenerator<Buffer> {
-      for (;;) {
-        const next = await parts.next();
-        if (next.done === true) return;
-        if (next.value.part?.$case !== "data")
-          throw new GodwitError("invalid", "after the header, an import may contain only data");
-        yield next.value.part.value;
-      }
-    }
+    const { data, header } = await splitUpload(requests);
     const before = this.#layersOf(header.name);
     const { image, notices } = await importImage(
       this.#settings,
       header,
-      data(),
+      data,
       (made) => this.#scheduler.addImage(made),
       signal,
     );

@@ -1,4 +1,4 @@
-/** Fetches what a container has written from its agent, as a layer for an image. */
+/** Fetches a tar from an agent: what a container has written, as a layer for an image, or the files of a volume. */
 
 import { randomBytes } from "node:crypto";
 import type { NatsConnection } from "@nats-io/transport-node";
@@ -13,11 +13,13 @@ const LONGEST_ERROR = 1_000;
 export async function* fetchLayer(
   connection: NatsConnection,
   node: string,
-  containerId: string,
+  subject: Partial<Pick<LayerQuestion, "containerId" | "snapshot" | "volumeId">>,
 ): AsyncGenerator<LayerAnswer, void, undefined> {
   const session = randomBytes(8).toString("hex");
   const ask = async (piece: number, close: boolean): Promise<LayerAnswer> => {
-    const question = LayerQuestion.encode({ session, containerId, piece, close }).finish();
+    const question = LayerQuestion.encode(
+      LayerQuestion.fromPartial({ ...subject, session, piece, close }),
+    ).finish();
     return LayerAnswer.decode(await askAgent(connection, layerSubject(node), node, question));
   };
   try {
@@ -27,7 +29,7 @@ export async function* fetchLayer(
       if (error !== "")
         throw new GodwitError(
           isErrorCode(errorCode) ? errorCode : "unavailable",
-          `cannot copy the container's files: ${error.slice(0, LONGEST_ERROR)}`,
+          `cannot copy the ${subject.volumeId === undefined ? "container" : "volume"}'s files: ${error.slice(0, LONGEST_ERROR)}`,
         );
       if (end) return;
       if (data.length > 0) piece += 1;

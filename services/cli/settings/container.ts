@@ -33,6 +33,7 @@ import { durationText, type Fields } from "./plain.ts";
 import { PLACEMENT } from "./placement.ts";
 import { restart, type Restart } from "./restart.ts";
 import { sandbox } from "./sandbox.ts";
+import { volumes } from "./volumes.ts";
 
 /** A container's spec as users see it: how it restarts is one setting. */
 interface Settings extends Omit<ContainerSpec, "restart" | "backoff"> {
@@ -112,6 +113,7 @@ export const CONTAINER: Table<Settings> = {
     absent: "",
   },
   sandbox,
+  volumes,
   limits,
   labels: {
     flag: flag("--label <name=value>", "add a label; can be repeated", (text, before = {}) =>

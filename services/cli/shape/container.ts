@@ -6,6 +6,7 @@ import type { Column } from "../output.ts";
 import { formatAge, formatBytes, formatCpus, formatDuration } from "../quantity.ts";
 import { containerFields as writtenContainer } from "../settings/container.ts";
 import { sandboxFields } from "../settings/sandbox.ts";
+import { volumeText } from "../settings/volumes.ts";
 import {
   diskAndRateFields,
   furtherLimitsDocument,
@@ -16,6 +17,7 @@ import {
 } from "./limits.ts";
 import { constraintText, matchText, portText } from "./placement.ts";
 import {
+  dash,
   failoverWord,
   policyWord,
   preemptionWord,
@@ -32,7 +34,6 @@ const labelText = (labels: { readonly [key: string]: string }): string =>
     .map(([key, value]) => `${key}=${value}`)
     .sort()
     .join(",");
-const dash = (text: string): string => (text === "" ? "-" : text);
 
 /** Returns the fields of `ps`. Scripts rely on the first nine. */
 export function containerRow(info: ContainerInfo): Record<string, unknown> {
@@ -135,6 +136,7 @@ export function containerDetail(info: ContainerInfo): Record<string, unknown> {
             stopSignal: textOrNull(spec.stopSignal),
             hostname: textOrNull(spec.hostname),
             sandbox: spec.sandbox === undefined ? null : (sandboxFields(spec.sandbox) ?? {}),
+            volumes: spec.volumes.map(volumeText),
             health: writtenContainer(spec)["health"] ?? null,
             backoff: spec.backoff ?? null,
             constraints: spec.constraints.map(constraintText),
@@ -233,6 +235,7 @@ export function containerFields(info: ContainerInfo, nowMs: number): (readonly [
     Array.isArray(value) ? `${name} ${value.join(", ")}` : name,
   );
   if (sandbox.length > 0) rows.push(["Sandbox", sandbox.join("; ")]);
+  if (spec?.volumes[0] !== undefined) rows.push(["Volumes", spec.volumes.map(volumeText).join(" ")]);
   const kills = memoryKillsText(info);
   if (kills !== undefined) rows.push(["Killed", kills]);
   if (info.restartInMs > 0) rows.push(["Restarting", `in ${Math.ceil(info.restartInMs / 1_000)} s`]);

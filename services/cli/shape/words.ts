@@ -75,3 +75,4 @@ export const preemptionWord = namer<PreemptionPolicy>(PREEMPTIONS, "move");
 /** Formats a time as RFC 3339; 0 means that the time has not come, and gives null. */
 export const timeOrNull = (ms: number): string | null => (ms === 0 ? null : new Date(ms).toISOString());
 export const textOrNull = (text: string): string | null => (text === "" ? null : text);
+export const dash = (text: string): string => (text === "" ? "-" : text);

@@ -37,6 +37,7 @@ import {
   migrationModeToNumber,
   Pressure,
 } from "./spec.ts";
+import { ReplicaReport, VolumeOrders } from "./volume.ts";
 
 export const protobufPackage = "godwit.v1";
 
@@ -368,6 +369,8 @@ export interface Report {
    * answers meant for other hosts.
    */
   oldNatsRights: boolean;
+  /** All complete replicas of volumes on this host, in every report. */
+  replicas: ReplicaReport[];
 }
 
 /**
@@ -584,6 +587,8 @@ export interface Desired {
    */
   parts: number;
   part: number;
+  /** Absent: they have not changed, or the leader or the node does not know volumes. */
+  volumes?: VolumeOrders | undefined;
 }
 
 /**
@@ -874,6 +879,7 @@ function createBaseReport(): Report {
     standstills: [],
     networkFault: undefined,
     oldNatsRights: false,
+    replicas: [],
   };
 }
 
@@ -954,6 +960,9 @@ export const Report: MessageFns<Report> = {
     }
     if (message.oldNatsRights !== false) {
       writer.uint32(2080).bool(message.oldNatsRights);
+    }
+    for (const v of message.replicas) {
+      ReplicaReport.encode(v!, writer.uint32(2882).fork()).join();
     }
     return writer;
   },
@@ -1173,6 +1182,14 @@ export const Report: MessageFns<Report> = {
             message.oldNatsRights = reader.bool();
             continue;
           }
+          case 360: {
+            if (tag !== 2882) {
+              break;
+            }
+
+            message.replicas.push(ReplicaReport.decode(reader, reader.uint32()));
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -1261,6 +1278,9 @@ export const Report: MessageFns<Report> = {
         : isSet(object.old_nats_rights)
         ? globalThis.Boolean(object.old_nats_rights)
         : false,
+      replicas: globalThis.Array.isArray(object?.replicas)
+        ? object.replicas.map((e: any) => ReplicaReport.fromJSON(e))
+        : [],
     };
   },
 
@@ -1338,6 +1358,9 @@ export const Report: MessageFns<Report> = {
     if (message.oldNatsRights !== false) {
       obj.oldNatsRights = message.oldNatsRights;
     }
+    if (message.replicas?.length) {
+      obj.replicas = message.replicas.map((e) => ReplicaReport.toJSON(e));
+    }
     return obj;
   },
 
@@ -1372,6 +1395,7 @@ export const Report: MessageFns<Report> = {
     message.standstills = object.standstills?.map((e) => Standstill.fromPartial(e)) || [];
     message.networkFault = object.networkFault ?? undefined;
     message.oldNatsRights = object.oldNatsRights ?? false;
+    message.replicas = object.replicas?.map((e) => ReplicaReport.fromPartial(e)) || [];
     return message;
   },
 };
@@ -3175,6 +3199,7 @@ function createBaseDesired(): Desired {
     allPeers: false,
     parts: 0,
     part: 0,
+    volumes: undefined,
   };
 }
 
@@ -3215,6 +3240,9 @@ export const Desired: MessageFns<Desired> = {
     }
     if (message.part !== 0) {
       writer.uint32(1480).uint32(message.part);
+    }
+    if (message.volumes !== undefined) {
+      VolumeOrders.encode(message.volumes, writer.uint32(2882).fork()).join();
     }
     return writer;
   },
@@ -3328,6 +3356,14 @@ export const Desired: MessageFns<Desired> = {
             message.part = reader.uint32();
             continue;
           }
+          case 360: {
+            if (tag !== 2882) {
+              break;
+            }
+
+            message.volumes = VolumeOrders.decode(reader, reader.uint32());
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -3376,6 +3412,7 @@ export const Desired: MessageFns<Desired> = {
         : false,
       parts: isSet(object.parts) ? globalThis.Number(object.parts) : 0,
       part: isSet(object.part) ? globalThis.Number(object.part) : 0,
+      volumes: isSet(object.volumes) ? VolumeOrders.fromJSON(object.volumes) : undefined,
     };
   },
 
@@ -3417,6 +3454,9 @@ export const Desired: MessageFns<Desired> = {
     if (message.part !== 0) {
       obj.part = Math.round(message.part);
     }
+    if (message.volumes !== undefined) {
+      obj.volumes = VolumeOrders.toJSON(message.volumes);
+    }
     return obj;
   },
 
@@ -3439,6 +3479,9 @@ export const Desired: MessageFns<Desired> = {
     message.allPeers = object.allPeers ?? false;
     message.parts = object.parts ?? 0;
     message.part = object.part ?? 0;
+    message.volumes = (object.volumes !== undefined && object.volumes !== null)
+      ? VolumeOrders.fromPartial(object.volumes)
+      : undefined;
     return message;
   },
 };

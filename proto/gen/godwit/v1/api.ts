@@ -69,6 +69,20 @@ import {
   placementStrategyToNumber,
   Pressure,
 } from "./spec.ts";
+import {
+  CreateVolumeRequest,
+  ExportVolumeRequest,
+  ExportVolumeResponse,
+  ImportVolumeRequest,
+  InspectVolumeRequest,
+  ListVolumesRequest,
+  ListVolumesResponse,
+  RemoveVolumeRequest,
+  RemoveVolumeResponse,
+  UpdateVolumeRequest,
+  VolumeInfo,
+  VolumeSnapshotRequest,
+} from "./volume.ts";
 
 export const protobufPackage = "godwit.v1";
 
@@ -13465,6 +13479,102 @@ export const GodwitService = {
     responseSerialize: (value: SetKeepResponse): Buffer => Buffer.from(SetKeepResponse.encode(value).finish()),
     responseDeserialize: (value: Buffer): SetKeepResponse => SetKeepResponse.decode(value),
   },
+  createVolume: {
+    path: "/godwit.v1.Godwit/CreateVolume" as const,
+    requestStream: false as const,
+    responseStream: false as const,
+    requestSerialize: (value: CreateVolumeRequest): Buffer => Buffer.from(CreateVolumeRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): CreateVolumeRequest => CreateVolumeRequest.decode(value),
+    responseSerialize: (value: VolumeInfo): Buffer => Buffer.from(VolumeInfo.encode(value).finish()),
+    responseDeserialize: (value: Buffer): VolumeInfo => VolumeInfo.decode(value),
+  },
+  importVolume: {
+    path: "/godwit.v1.Godwit/ImportVolume" as const,
+    requestStream: true as const,
+    responseStream: false as const,
+    requestSerialize: (value: ImportVolumeRequest): Buffer => Buffer.from(ImportVolumeRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): ImportVolumeRequest => ImportVolumeRequest.decode(value),
+    responseSerialize: (value: VolumeInfo): Buffer => Buffer.from(VolumeInfo.encode(value).finish()),
+    responseDeserialize: (value: Buffer): VolumeInfo => VolumeInfo.decode(value),
+  },
+  exportVolume: {
+    path: "/godwit.v1.Godwit/ExportVolume" as const,
+    requestStream: false as const,
+    responseStream: true as const,
+    requestSerialize: (value: ExportVolumeRequest): Buffer => Buffer.from(ExportVolumeRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): ExportVolumeRequest => ExportVolumeRequest.decode(value),
+    responseSerialize: (value: ExportVolumeResponse): Buffer =>
+      Buffer.from(ExportVolumeResponse.encode(value).finish()),
+    responseDeserialize: (value: Buffer): ExportVolumeResponse => ExportVolumeResponse.decode(value),
+  },
+  listVolumes: {
+    path: "/godwit.v1.Godwit/ListVolumes" as const,
+    requestStream: false as const,
+    responseStream: false as const,
+    requestSerialize: (value: ListVolumesRequest): Buffer => Buffer.from(ListVolumesRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): ListVolumesRequest => ListVolumesRequest.decode(value),
+    responseSerialize: (value: ListVolumesResponse): Buffer => Buffer.from(ListVolumesResponse.encode(value).finish()),
+    responseDeserialize: (value: Buffer): ListVolumesResponse => ListVolumesResponse.decode(value),
+  },
+  inspectVolume: {
+    path: "/godwit.v1.Godwit/InspectVolume" as const,
+    requestStream: false as const,
+    responseStream: false as const,
+    requestSerialize: (value: InspectVolumeRequest): Buffer => Buffer.from(InspectVolumeRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): InspectVolumeRequest => InspectVolumeRequest.decode(value),
+    responseSerialize: (value: VolumeInfo): Buffer => Buffer.from(VolumeInfo.encode(value).finish()),
+    responseDeserialize: (value: Buffer): VolumeInfo => VolumeInfo.decode(value),
+  },
+  updateVolume: {
+    path: "/godwit.v1.Godwit/UpdateVolume" as const,
+    requestStream: false as const,
+    responseStream: false as const,
+    requestSerialize: (value: UpdateVolumeRequest): Buffer => Buffer.from(UpdateVolumeRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): UpdateVolumeRequest => UpdateVolumeRequest.decode(value),
+    responseSerialize: (value: VolumeInfo): Buffer => Buffer.from(VolumeInfo.encode(value).finish()),
+    responseDeserialize: (value: Buffer): VolumeInfo => VolumeInfo.decode(value),
+  },
+  removeVolume: {
+    path: "/godwit.v1.Godwit/RemoveVolume" as const,
+    requestStream: false as const,
+    responseStream: false as const,
+    requestSerialize: (value: RemoveVolumeRequest): Buffer => Buffer.from(RemoveVolumeRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): RemoveVolumeRequest => RemoveVolumeRequest.decode(value),
+    responseSerialize: (value: RemoveVolumeResponse): Buffer =>
+      Buffer.from(RemoveVolumeResponse.encode(value).finish()),
+    responseDeserialize: (value: Buffer): RemoveVolumeResponse => RemoveVolumeResponse.decode(value),
+  },
+  createVolumeSnapshot: {
+    path: "/godwit.v1.Godwit/CreateVolumeSnapshot" as const,
+    requestStream: false as const,
+    responseStream: false as const,
+    requestSerialize: (value: VolumeSnapshotRequest): Buffer =>
+      Buffer.from(VolumeSnapshotRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): VolumeSnapshotRequest => VolumeSnapshotRequest.decode(value),
+    responseSerialize: (value: VolumeInfo): Buffer => Buffer.from(VolumeInfo.encode(value).finish()),
+    responseDeserialize: (value: Buffer): VolumeInfo => VolumeInfo.decode(value),
+  },
+  /** Replaces the files of a volume whose container is stopped. */
+  restoreVolumeSnapshot: {
+    path: "/godwit.v1.Godwit/RestoreVolumeSnapshot" as const,
+    requestStream: false as const,
+    responseStream: false as const,
+    requestSerialize: (value: VolumeSnapshotRequest): Buffer =>
+      Buffer.from(VolumeSnapshotRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): VolumeSnapshotRequest => VolumeSnapshotRequest.decode(value),
+    responseSerialize: (value: VolumeInfo): Buffer => Buffer.from(VolumeInfo.encode(value).finish()),
+    responseDeserialize: (value: Buffer): VolumeInfo => VolumeInfo.decode(value),
+  },
+  removeVolumeSnapshot: {
+    path: "/godwit.v1.Godwit/RemoveVolumeSnapshot" as const,
+    requestStream: false as const,
+    responseStream: false as const,
+    requestSerialize: (value: VolumeSnapshotRequest): Buffer =>
+      Buffer.from(VolumeSnapshotRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): VolumeSnapshotRequest => VolumeSnapshotRequest.decode(value),
+    responseSerialize: (value: VolumeInfo): Buffer => Buffer.from(VolumeInfo.encode(value).finish()),
+    responseDeserialize: (value: Buffer): VolumeInfo => VolumeInfo.decode(value),
+  },
   /** Records a checkpoint to take and returns. ListCheckpoints shows its state. */
   createCheckpoint: {
     path: "/godwit.v1.Godwit/CreateCheckpoint" as const,
@@ -13813,6 +13923,17 @@ export interface GodwitServer extends UntypedServiceImplementation {
   restoreKept: handleUnaryCall<RestoreKeptRequest, RestoreKeptResponse>;
   removeKept: handleUnaryCall<RemoveKeptRequest, RemoveKeptResponse>;
   setKeep: handleUnaryCall<SetKeepRequest, SetKeepResponse>;
+  createVolume: handleUnaryCall<CreateVolumeRequest, VolumeInfo>;
+  importVolume: handleClientStreamingCall<ImportVolumeRequest, VolumeInfo>;
+  exportVolume: handleServerStreamingCall<ExportVolumeRequest, ExportVolumeResponse>;
+  listVolumes: handleUnaryCall<ListVolumesRequest, ListVolumesResponse>;
+  inspectVolume: handleUnaryCall<InspectVolumeRequest, VolumeInfo>;
+  updateVolume: handleUnaryCall<UpdateVolumeRequest, VolumeInfo>;
+  removeVolume: handleUnaryCall<RemoveVolumeRequest, RemoveVolumeResponse>;
+  createVolumeSnapshot: handleUnaryCall<VolumeSnapshotRequest, VolumeInfo>;
+  /** Replaces the files of a volume whose container is stopped. */
+  restoreVolumeSnapshot: handleUnaryCall<VolumeSnapshotRequest, VolumeInfo>;
+  removeVolumeSnapshot: handleUnaryCall<VolumeSnapshotRequest, VolumeInfo>;
   /** Records a checkpoint to take and returns. ListCheckpoints shows its state. */
   createCheckpoint: handleUnaryCall<CreateCheckpointRequest, CheckpointInfo>;
   listCheckpoints: handleUnaryCall<ListCheckpointsRequest, ListCheckpointsResponse>;
@@ -14268,6 +14389,152 @@ export interface GodwitClient extends Client {
     metadata: Metadata,
     options: Partial<CallOptions>,
     callback: (error: ServiceError | null, response: SetKeepResponse) => void,
+  ): ClientUnaryCall;
+  createVolume(
+    request: CreateVolumeRequest,
+    callback: (error: ServiceError | null, response: VolumeInfo) => void,
+  ): ClientUnaryCall;
+  createVolume(
+    request: CreateVolumeRequest,
+    metadata: Metadata,
+    callback: (error: ServiceError | null, response: VolumeInfo) => void,
+  ): ClientUnaryCall;
+  createVolume(
+    request: CreateVolumeRequest,
+    metadata: Metadata,
+    options: Partial<CallOptions>,
+    callback: (error: ServiceError | null, response: VolumeInfo) => void,
+  ): ClientUnaryCall;
+  importVolume(
+    callback: (error: ServiceError | null, response: VolumeInfo) => void,
+  ): ClientWritableStream<ImportVolumeRequest>;
+  importVolume(
+    metadata: Metadata,
+    callback: (error: ServiceError | null, response: VolumeInfo) => void,
+  ): ClientWritableStream<ImportVolumeRequest>;
+  importVolume(
+    options: Partial<CallOptions>,
+    callback: (error: ServiceError | null, response: VolumeInfo) => void,
+  ): ClientWritableStream<ImportVolumeRequest>;
+  importVolume(
+    metadata: Metadata,
+    options: Partial<CallOptions>,
+    callback: (error: ServiceError | null, response: VolumeInfo) => void,
+  ): ClientWritableStream<ImportVolumeRequest>;
+  exportVolume(
+    request: ExportVolumeRequest,
+    options?: Partial<CallOptions>,
+  ): ClientReadableStream<ExportVolumeResponse>;
+  exportVolume(
+    request: ExportVolumeRequest,
+    metadata?: Metadata,
+    options?: Partial<CallOptions>,
+  ): ClientReadableStream<ExportVolumeResponse>;
+  listVolumes(
+    request: ListVolumesRequest,
+    callback: (error: ServiceError | null, response: ListVolumesResponse) => void,
+  ): ClientUnaryCall;
+  listVolumes(
+    request: ListVolumesRequest,
+    metadata: Metadata,
+    callback: (error: ServiceError | null, response: ListVolumesResponse) => void,
+  ): ClientUnaryCall;
+  listVolumes(
+    request: ListVolumesRequest,
+    metadata: Metadata,
+    options: Partial<CallOptions>,
+    callback: (error: ServiceError | null, response: ListVolumesResponse) => void,
+  ): ClientUnaryCall;
+  inspectVolume(
+    request: InspectVolumeRequest,
+    callback: (error: ServiceError | null, response: VolumeInfo) => void,
+  ): ClientUnaryCall;
+  inspectVolume(
+    request: InspectVolumeRequest,
+    metadata: Metadata,
+    callback: (error: ServiceError | null, response: VolumeInfo) => void,
+  ): ClientUnaryCall;
+  inspectVolume(
+    request: InspectVolumeRequest,
+    metadata: Metadata,
+    options: Partial<CallOptions>,
+    callback: (error: ServiceError | null, response: VolumeInfo) => void,
+  ): ClientUnaryCall;
+  updateVolume(
+    request: UpdateVolumeRequest,
+    callback: (error: ServiceError | null, response: VolumeInfo) => void,
+  ): ClientUnaryCall;
+  updateVolume(
+    request: UpdateVolumeRequest,
+    metadata: Metadata,
+    callback: (error: ServiceError | null, response: VolumeInfo) => void,
+  ): ClientUnaryCall;
+  updateVolume(
+    request: UpdateVolumeRequest,
+    metadata: Metadata,
+    options: Partial<CallOptions>,
+    callback: (error: ServiceError | null, response: VolumeInfo) => void,
+  ): ClientUnaryCall;
+  removeVolume(
+    request: RemoveVolumeRequest,
+    callback: (error: ServiceError | null, response: RemoveVolumeResponse) => void,
+  ): ClientUnaryCall;
+  removeVolume(
+    request: RemoveVolumeRequest,
+    metadata: Metadata,
+    callback: (error: ServiceError | null, response: RemoveVolumeResponse) => void,
+  ): ClientUnaryCall;
+  removeVolume(
+    request: RemoveVolumeRequest,
+    metadata: Metadata,
+    options: Partial<CallOptions>,
+    callback: (error: ServiceError | null, response: RemoveVolumeResponse) => void,
+  ): ClientUnaryCall;
+  createVolumeSnapshot(
+    request: VolumeSnapshotRequest,
+    callback: (error: ServiceError | null, response: VolumeInfo) => void,
+  ): ClientUnaryCall;
+  createVolumeSnapshot(
+    request: VolumeSnapshotRequest,
+    metadata: Metadata,
+    callback: (error: ServiceError | null, response: VolumeInfo) => void,
+  ): ClientUnaryCall;
+  createVolumeSnapshot(
+    request: VolumeSnapshotRequest,
+    metadata: Metadata,
+    options: Partial<CallOptions>,
+    callback: (error: ServiceError | null, response: VolumeInfo) => void,
+  ): ClientUnaryCall;
+  /** Replaces the files of a volume whose container is stopped. */
+  restoreVolumeSnapshot(
+    request: VolumeSnapshotRequest,
+    callback: (error: ServiceError | null, response: VolumeInfo) => void,
+  ): ClientUnaryCall;
+  restoreVolumeSnapshot(
+    request: VolumeSnapshotRequest,
+    metadata: Metadata,
+    callback: (error: ServiceError | null, response: VolumeInfo) => void,
+  ): ClientUnaryCall;
+  restoreVolumeSnapshot(
+    request: VolumeSnapshotRequest,
+    metadata: Metadata,
+    options: Partial<CallOptions>,
+    callback: (error: ServiceError | null, response: VolumeInfo) => void,
+  ): ClientUnaryCall;
+  removeVolumeSnapshot(
+    request: VolumeSnapshotRequest,
+    callback: (error: ServiceError | null, response: VolumeInfo) => void,
+  ): ClientUnaryCall;
+  removeVolumeSnapshot(
+    request: VolumeSnapshotRequest,
+    metadata: Metadata,
+    callback: (error: ServiceError | null, response: VolumeInfo) => void,
+  ): ClientUnaryCall;
+  removeVolumeSnapshot(
+    request: VolumeSnapshotRequest,
+    metadata: Metadata,
+    options: Partial<CallOptions>,
+    callback: (error: ServiceError | null, response: VolumeInfo) => void,
   ): ClientUnaryCall;
   /** Records a checkpoint to take and returns. ListCheckpoints shows its state. */
   createCheckpoint(

@@ -50,6 +50,10 @@ export interface LayerQuestion {
   /** counts from 0 */
   piece: number;
   close: boolean;
+  /** Asks for a tar of this volume instead, or of its snapshot. */
+  volumeId: string;
+  /** With a container: its volumes get a snapshot of this name, at the moment in which its files are copied. */
+  snapshot: string;
 }
 
 export interface LayerAnswer {
@@ -424,7 +428,7 @@ export const ExportImageResponse: MessageFns<ExportImageResponse> = {
 };
 
 function createBaseLayerQuestion(): LayerQuestion {
-  return { session: "", containerId: "", piece: 0, close: false };
+  return { session: "", containerId: "", piece: 0, close: false, volumeId: "", snapshot: "" };
 }
 
 export const LayerQuestion: MessageFns<LayerQuestion> = {
@@ -440,6 +444,12 @@ export const LayerQuestion: MessageFns<LayerQuestion> = {
     }
     if (message.close !== false) {
       writer.uint32(32).bool(message.close);
+    }
+    if (message.volumeId !== "") {
+      writer.uint32(42).string(message.volumeId);
+    }
+    if (message.snapshot !== "") {
+      writer.uint32(50).string(message.snapshot);
     }
     return writer;
   },
@@ -489,6 +499,22 @@ export const LayerQuestion: MessageFns<LayerQuestion> = {
             message.close = reader.bool();
             continue;
           }
+          case 5: {
+            if (tag !== 42) {
+              break;
+            }
+
+            message.volumeId = reader.string();
+            continue;
+          }
+          case 6: {
+            if (tag !== 50) {
+              break;
+            }
+
+            message.snapshot = reader.string();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -511,6 +537,12 @@ export const LayerQuestion: MessageFns<LayerQuestion> = {
         : "",
       piece: isSet(object.piece) ? globalThis.Number(object.piece) : 0,
       close: isSet(object.close) ? globalThis.Boolean(object.close) : false,
+      volumeId: isSet(object.volumeId)
+        ? globalThis.String(object.volumeId)
+        : isSet(object.volume_id)
+        ? globalThis.String(object.volume_id)
+        : "",
+      snapshot: isSet(object.snapshot) ? globalThis.String(object.snapshot) : "",
     };
   },
 
@@ -528,6 +560,12 @@ export const LayerQuestion: MessageFns<LayerQuestion> = {
     if (message.close !== false) {
       obj.close = message.close;
     }
+    if (message.volumeId !== "") {
+      obj.volumeId = message.volumeId;
+    }
+    if (message.snapshot !== "") {
+      obj.snapshot = message.snapshot;
+    }
     return obj;
   },
 
@@ -540,6 +578,8 @@ export const LayerQuestion: MessageFns<LayerQuestion> = {
     message.containerId = object.containerId ?? "";
     message.piece = object.piece ?? 0;
     message.close = object.close ?? false;
+    message.volumeId = object.volumeId ?? "";
+    message.snapshot = object.snapshot ?? "";
     return message;
   },
 };

@@ -38,6 +38,7 @@ import {
   placementStrategyToJSON,
   placementStrategyToNumber,
 } from "./spec.ts";
+import { Volume, VolumeChanged, VolumeCreated, VolumeRemoved, VolumeReplicaSet } from "./volume.ts";
 
 export const protobufPackage = "godwit.v1";
 
@@ -498,6 +499,10 @@ export interface Command {
     | { $case: "hostBarred"; value: HostBarred }
     | { $case: "nodeZoneSet"; value: NodeZoneSet }
     | { $case: "containerUpdated"; value: ContainerUpdated }
+    | { $case: "volumeCreated"; value: VolumeCreated }
+    | { $case: "volumeChanged"; value: VolumeChanged }
+    | { $case: "volumeRemoved"; value: VolumeRemoved }
+    | { $case: "volumeReplicaSet"; value: VolumeReplicaSet }
     | undefined;
   /**
    * Id of the client's request that this command belongs to. A second command with the same request changes
@@ -830,12 +835,16 @@ export interface ContainerResumed {
   epoch: number;
 }
 
-/** checkpoint_id: the checkpoint from which the container is resumed, instead of starting from its image. */
+/**
+ * checkpoint_id: the checkpoint from which the container is resumed, instead of starting from its image.
+ * replica_at_ms: the node's replica of the container's volume, which has the files of that time, becomes the volume.
+ */
 export interface AllocationPlaced {
   containerId: string;
   node: string;
   epoch: number;
   checkpointId?: string | undefined;
+  replicaAtMs?: number | undefined;
 }
 
 export interface AllocationObserved {
@@ -1044,6 +1053,8 @@ export interface State {
   zoned: boolean;
   /** Zones of removed hosts, by the name of their node. A host that returns is in its zone again. */
   formerZones: { [key: string]: string };
+  /** by name */
+  volumes: { [key: string]: Volume };
 }
 
 export interface State_NodesEntry {
@@ -1089,6 +1100,11 @@ export interface State_BarredHostsEntry {
 export interface State_FormerZonesEntry {
   key: string;
   value: string;
+}
+
+export interface State_VolumesEntry {
+  key: string;
+  value: Volume | undefined;
 }
 
 /** Which hosts that had a node's name are refused, and how. */
@@ -1777,6 +1793,18 @@ export const Command: MessageFns<Command> = {
       case "containerUpdated":
         ContainerUpdated.encode(message.command.value, writer.uint32(2482).fork()).join();
         break;
+      case "volumeCreated":
+        VolumeCreated.encode(message.command.value, writer.uint32(2882).fork()).join();
+        break;
+      case "volumeChanged":
+        VolumeChanged.encode(message.command.value, writer.uint32(2890).fork()).join();
+        break;
+      case "volumeRemoved":
+        VolumeRemoved.encode(message.command.value, writer.uint32(2898).fork()).join();
+        break;
+      case "volumeReplicaSet":
+        VolumeReplicaSet.encode(message.command.value, writer.uint32(2906).fork()).join();
+        break;
     }
     if (message.requestId !== undefined) {
       writer.uint32(802).string(message.requestId);
@@ -2359,6 +2387,38 @@ export const Command: MessageFns<Command> = {
             message.command = { $case: "containerUpdated", value: ContainerUpdated.decode(reader, reader.uint32()) };
             continue;
           }
+          case 360: {
+            if (tag !== 2882) {
+              break;
+            }
+
+            message.command = { $case: "volumeCreated", value: VolumeCreated.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 361: {
+            if (tag !== 2890) {
+              break;
+            }
+
+            message.command = { $case: "volumeChanged", value: VolumeChanged.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 362: {
+            if (tag !== 2898) {
+              break;
+            }
+
+            message.command = { $case: "volumeRemoved", value: VolumeRemoved.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 363: {
+            if (tag !== 2906) {
+              break;
+            }
+
+            message.command = { $case: "volumeReplicaSet", value: VolumeReplicaSet.decode(reader, reader.uint32()) };
+            continue;
+          }
           case 100: {
             if (tag !== 802) {
               break;
@@ -2662,6 +2722,22 @@ export const Command: MessageFns<Command> = {
         ? { $case: "containerUpdated", value: ContainerUpdated.fromJSON(object.containerUpdated) }
         : isSet(object.container_updated)
         ? { $case: "containerUpdated", value: ContainerUpdated.fromJSON(object.container_updated) }
+        : isSet(object.volumeCreated)
+        ? { $case: "volumeCreated", value: VolumeCreated.fromJSON(object.volumeCreated) }
+        : isSet(object.volume_created)
+        ? { $case: "volumeCreated", value: VolumeCreated.fromJSON(object.volume_created) }
+        : isSet(object.volumeChanged)
+        ? { $case: "volumeChanged", value: VolumeChanged.fromJSON(object.volumeChanged) }
+        : isSet(object.volume_changed)
+        ? { $case: "volumeChanged", value: VolumeChanged.fromJSON(object.volume_changed) }
+        : isSet(object.volumeRemoved)
+        ? { $case: "volumeRemoved", value: VolumeRemoved.fromJSON(object.volumeRemoved) }
+        : isSet(object.volume_removed)
+        ? { $case: "volumeRemoved", value: VolumeRemoved.fromJSON(object.volume_removed) }
+        : isSet(object.volumeReplicaSet)
+        ? { $case: "volumeReplicaSet", value: VolumeReplicaSet.fromJSON(object.volumeReplicaSet) }
+        : isSet(object.volume_replica_set)
+        ? { $case: "volumeReplicaSet", value: VolumeReplicaSet.fromJSON(object.volume_replica_set) }
         : undefined,
       requestId: isSet(object.requestId)
         ? globalThis.String(object.requestId)
@@ -2803,6 +2879,14 @@ export const Command: MessageFns<Command> = {
       obj.nodeZoneSet = NodeZoneSet.toJSON(message.command.value);
     } else if (message.command?.$case === "containerUpdated") {
       obj.containerUpdated = ContainerUpdated.toJSON(message.command.value);
+    } else if (message.command?.$case === "volumeCreated") {
+      obj.volumeCreated = VolumeCreated.toJSON(message.command.value);
+    } else if (message.command?.$case === "volumeChanged") {
+      obj.volumeChanged = VolumeChanged.toJSON(message.command.value);
+    } else if (message.command?.$case === "volumeRemoved") {
+      obj.volumeRemoved = VolumeRemoved.toJSON(message.command.value);
+    } else if (message.command?.$case === "volumeReplicaSet") {
+      obj.volumeReplicaSet = VolumeReplicaSet.toJSON(message.command.value);
     }
     if (message.requestId !== undefined) {
       obj.requestId = message.requestId;
@@ -3245,6 +3329,30 @@ export const Command: MessageFns<Command> = {
       case "containerUpdated": {
         if (object.command?.value !== undefined && object.command?.value !== null) {
           message.command = { $case: "containerUpdated", value: ContainerUpdated.fromPartial(object.command.value) };
+        }
+        break;
+      }
+      case "volumeCreated": {
+        if (object.command?.value !== undefined && object.command?.value !== null) {
+          message.command = { $case: "volumeCreated", value: VolumeCreated.fromPartial(object.command.value) };
+        }
+        break;
+      }
+      case "volumeChanged": {
+        if (object.command?.value !== undefined && object.command?.value !== null) {
+          message.command = { $case: "volumeChanged", value: VolumeChanged.fromPartial(object.command.value) };
+        }
+        break;
+      }
+      case "volumeRemoved": {
+        if (object.command?.value !== undefined && object.command?.value !== null) {
+          message.command = { $case: "volumeRemoved", value: VolumeRemoved.fromPartial(object.command.value) };
+        }
+        break;
+      }
+      case "volumeReplicaSet": {
+        if (object.command?.value !== undefined && object.command?.value !== null) {
+          message.command = { $case: "volumeReplicaSet", value: VolumeReplicaSet.fromPartial(object.command.value) };
         }
         break;
       }
@@ -7659,7 +7767,7 @@ export const ContainerResumed: MessageFns<ContainerResumed> = {
 };
 
 function createBaseAllocationPlaced(): AllocationPlaced {
-  return { containerId: "", node: "", epoch: 0, checkpointId: undefined };
+  return { containerId: "", node: "", epoch: 0, checkpointId: undefined, replicaAtMs: undefined };
 }
 
 export const AllocationPlaced: MessageFns<AllocationPlaced> = {
@@ -7675,6 +7783,9 @@ export const AllocationPlaced: MessageFns<AllocationPlaced> = {
     }
     if (message.checkpointId !== undefined) {
       writer.uint32(1202).string(message.checkpointId);
+    }
+    if (message.replicaAtMs !== undefined) {
+      writer.uint32(2880).int64(message.replicaAtMs);
     }
     return writer;
   },
@@ -7724,6 +7835,14 @@ export const AllocationPlaced: MessageFns<AllocationPlaced> = {
             message.checkpointId = reader.string();
             continue;
           }
+          case 360: {
+            if (tag !== 2880) {
+              break;
+            }
+
+            message.replicaAtMs = longToNumber(reader.int64());
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -7750,6 +7869,11 @@ export const AllocationPlaced: MessageFns<AllocationPlaced> = {
         : isSet(object.checkpoint_id)
         ? globalThis.String(object.checkpoint_id)
         : undefined,
+      replicaAtMs: isSet(object.replicaAtMs)
+        ? globalThis.Number(object.replicaAtMs)
+        : isSet(object.replica_at_ms)
+        ? globalThis.Number(object.replica_at_ms)
+        : undefined,
     };
   },
 
@@ -7767,6 +7891,9 @@ export const AllocationPlaced: MessageFns<AllocationPlaced> = {
     if (message.checkpointId !== undefined) {
       obj.checkpointId = message.checkpointId;
     }
+    if (message.replicaAtMs !== undefined) {
+      obj.replicaAtMs = Math.round(message.replicaAtMs);
+    }
     return obj;
   },
 
@@ -7779,6 +7906,7 @@ export const AllocationPlaced: MessageFns<AllocationPlaced> = {
     message.node = object.node ?? "";
     message.epoch = object.epoch ?? 0;
     message.checkpointId = object.checkpointId ?? undefined;
+    message.replicaAtMs = object.replicaAtMs ?? undefined;
     return message;
   },
 };
@@ -10026,6 +10154,7 @@ function createBaseState(): State {
     barredHosts: {},
     zoned: false,
     formerZones: {},
+    volumes: {},
   };
 }
 
@@ -10103,6 +10232,9 @@ export const State: MessageFns<State> = {
     }
     globalThis.Object.entries(message.formerZones).forEach(([key, value]: [string, string]) => {
       State_FormerZonesEntry.encode({ key: key as any, value }, writer.uint32(2410).fork()).join();
+    });
+    globalThis.Object.entries(message.volumes).forEach(([key, value]: [string, Volume]) => {
+      State_VolumesEntry.encode({ key: key as any, value }, writer.uint32(2882).fork()).join();
     });
     return writer;
   },
@@ -10341,6 +10473,17 @@ export const State: MessageFns<State> = {
             }
             continue;
           }
+          case 360: {
+            if (tag !== 2882) {
+              break;
+            }
+
+            const entry360 = State_VolumesEntry.decode(reader, reader.uint32());
+            if (entry360.value !== undefined) {
+              message.volumes[entry360.key] = entry360.value;
+            }
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -10561,6 +10704,20 @@ export const State: MessageFns<State> = {
           {},
         )
         : {},
+      volumes: isObject(object.volumes)
+        ? (globalThis.Object.entries(object.volumes) as [string, any][]).reduce(
+          (acc: { [key: string]: Volume }, [key, value]: [string, any]) => {
+            globalThis.Object.defineProperty(acc, key, {
+              value: Volume.fromJSON(value),
+              enumerable: true,
+              configurable: true,
+              writable: true,
+            });
+            return acc;
+          },
+          {},
+        )
+        : {},
     };
   },
 
@@ -10689,6 +10846,15 @@ export const State: MessageFns<State> = {
         });
       }
     }
+    if (message.volumes) {
+      const entries = globalThis.Object.entries(message.volumes) as [string, Volume][];
+      if (entries.length > 0) {
+        obj.volumes = {};
+        entries.forEach(([k, v]) => {
+          obj.volumes[k] = Volume.toJSON(v);
+        });
+      }
+    }
     return obj;
   },
 
@@ -10793,6 +10959,15 @@ export const State: MessageFns<State> = {
       (acc: { [key: string]: string }, [key, value]: [string, string]) => {
         if (value !== undefined) {
           acc[key] = globalThis.String(value);
+        }
+        return acc;
+      },
+      {},
+    );
+    message.volumes = (globalThis.Object.entries(object.volumes ?? {}) as [string, Volume][]).reduce(
+      (acc: { [key: string]: Volume }, [key, value]: [string, Volume]) => {
+        if (value !== undefined) {
+          acc[key] = Volume.fromPartial(value);
         }
         return acc;
       },
@@ -11575,6 +11750,93 @@ export const State_FormerZonesEntry: MessageFns<State_FormerZonesEntry> = {
     const message = createBaseState_FormerZonesEntry();
     message.key = object.key ?? "";
     message.value = object.value ?? "";
+    return message;
+  },
+};
+
+function createBaseState_VolumesEntry(): State_VolumesEntry {
+  return { key: "", value: undefined };
+}
+
+export const State_VolumesEntry: MessageFns<State_VolumesEntry> = {
+  encode(message: State_VolumesEntry, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.key !== "") {
+      writer.uint32(10).string(message.key);
+    }
+    if (message.value !== undefined) {
+      Volume.encode(message.value, writer.uint32(18).fork()).join();
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): State_VolumesEntry {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseState_VolumesEntry();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.key = reader.string();
+            continue;
+          }
+          case 2: {
+            if (tag !== 18) {
+              break;
+            }
+
+            message.value = Volume.decode(reader, reader.uint32());
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  fromJSON(object: any): State_VolumesEntry {
+    return {
+      key: isSet(object.key) ? globalThis.String(object.key) : "",
+      value: isSet(object.value) ? Volume.fromJSON(object.value) : undefined,
+    };
+  },
+
+  toJSON(message: State_VolumesEntry): unknown {
+    const obj: any = {};
+    if (message.key !== "") {
+      obj.key = message.key;
+    }
+    if (message.value !== undefined) {
+      obj.value = Volume.toJSON(message.value);
+    }
+    return obj;
+  },
+
+  create(base?: DeepPartial<State_VolumesEntry>): State_VolumesEntry {
+    return State_VolumesEntry.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<State_VolumesEntry>): State_VolumesEntry {
+    const message = createBaseState_VolumesEntry();
+    message.key = object.key ?? "";
+    message.value = (object.value !== undefined && object.value !== null)
+      ? Volume.fromPartial(object.value)
+      : undefined;
     return message;
   },
 };

@@ -658,6 +658,7 @@ export interface ContainerSpec {
   noHealthcheck: boolean;
   /** Publish each port that the image exposes under its own number, unless `ports` has it. */
   publishExposed: boolean;
+  volumes: VolumeMount[];
   /** All constraints must hold for the node on which the container runs. */
   constraints: Constraint[];
   /**
@@ -701,6 +702,19 @@ export interface ContainerSpec_EnvEntry {
 export interface ContainerSpec_LabelsEntry {
   key: string;
   value: string;
+}
+
+/** Mounts a volume, or a folder of storage that hosts provide. */
+export interface VolumeMount {
+  /** Name of the volume or the storage. Each replica of a service has a volume of its own, "<container>-<name>". */
+  name: string;
+  path: string;
+  readOnly: boolean;
+  /** If a size is given, a volume that does not exist yet is created with these. */
+  sizeBytes: number;
+  copies: number;
+  /** Absolute path of the folder within the storage. Empty: `name` is a volume. */
+  folder: string;
 }
 
 /** The privileges, mounts and kernel settings of a container. */
@@ -1605,6 +1619,7 @@ function createBaseContainerSpec(): ContainerSpec {
     keepEntrypoint: false,
     noHealthcheck: false,
     publishExposed: false,
+    volumes: [],
     constraints: [],
     affinity: [],
     antiAffinity: [],
@@ -1685,6 +1700,9 @@ export const ContainerSpec: MessageFns<ContainerSpec> = {
     }
     if (message.publishExposed !== false) {
       writer.uint32(168).bool(message.publishExposed);
+    }
+    for (const v of message.volumes) {
+      VolumeMount.encode(v!, writer.uint32(178).fork()).join();
     }
     for (const v of message.constraints) {
       Constraint.encode(v!, writer.uint32(882).fork()).join();
@@ -1915,6 +1933,14 @@ export const ContainerSpec: MessageFns<ContainerSpec> = {
             message.publishExposed = reader.bool();
             continue;
           }
+          case 22: {
+            if (tag !== 178) {
+              break;
+            }
+
+            message.volumes.push(VolumeMount.decode(reader, reader.uint32()));
+            continue;
+          }
           case 110: {
             if (tag !== 882) {
               break;
@@ -2116,6 +2142,9 @@ export const ContainerSpec: MessageFns<ContainerSpec> = {
         : isSet(object.publish_exposed)
         ? globalThis.Boolean(object.publish_exposed)
         : false,
+      volumes: globalThis.Array.isArray(object?.volumes)
+        ? object.volumes.map((e: any) => VolumeMount.fromJSON(e))
+        : [],
       constraints: globalThis.Array.isArray(object?.constraints)
         ? object.constraints.map((e: any) => Constraint.fromJSON(e))
         : [],
@@ -2227,6 +2256,9 @@ export const ContainerSpec: MessageFns<ContainerSpec> = {
     if (message.publishExposed !== false) {
       obj.publishExposed = message.publishExposed;
     }
+    if (message.volumes?.length) {
+      obj.volumes = message.volumes.map((e) => VolumeMount.toJSON(e));
+    }
     if (message.constraints?.length) {
       obj.constraints = message.constraints.map((e) => Constraint.toJSON(e));
     }
@@ -2315,6 +2347,7 @@ export const ContainerSpec: MessageFns<ContainerSpec> = {
     message.keepEntrypoint = object.keepEntrypoint ?? false;
     message.noHealthcheck = object.noHealthcheck ?? false;
     message.publishExposed = object.publishExposed ?? false;
+    message.volumes = object.volumes?.map((e) => VolumeMount.fromPartial(e)) || [];
     message.constraints = object.constraints?.map((e) => Constraint.fromPartial(e)) || [];
     message.affinity = object.affinity?.map((e) => LabelMatch.fromPartial(e)) || [];
     message.antiAffinity = object.antiAffinity?.map((e) => LabelMatch.fromPartial(e)) || [];
@@ -2502,6 +2535,163 @@ export const ContainerSpec_LabelsEntry: MessageFns<ContainerSpec_LabelsEntry> = 
     const message = createBaseContainerSpec_LabelsEntry();
     message.key = object.key ?? "";
     message.value = object.value ?? "";
+    return message;
+  },
+};
+
+function createBaseVolumeMount(): VolumeMount {
+  return { name: "", path: "", readOnly: false, sizeBytes: 0, copies: 0, folder: "" };
+}
+
+export const VolumeMount: MessageFns<VolumeMount> = {
+  encode(message: VolumeMount, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.name !== "") {
+      writer.uint32(10).string(message.name);
+    }
+    if (message.path !== "") {
+      writer.uint32(18).string(message.path);
+    }
+    if (message.readOnly !== false) {
+      writer.uint32(24).bool(message.readOnly);
+    }
+    if (message.sizeBytes !== 0) {
+      writer.uint32(32).uint64(message.sizeBytes);
+    }
+    if (message.copies !== 0) {
+      writer.uint32(40).uint32(message.copies);
+    }
+    if (message.folder !== "") {
+      writer.uint32(50).string(message.folder);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): VolumeMount {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseVolumeMount();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.name = reader.string();
+            continue;
+          }
+          case 2: {
+            if (tag !== 18) {
+              break;
+            }
+
+            message.path = reader.string();
+            continue;
+          }
+          case 3: {
+            if (tag !== 24) {
+              break;
+            }
+
+            message.readOnly = reader.bool();
+            continue;
+          }
+          case 4: {
+            if (tag !== 32) {
+              break;
+            }
+
+            message.sizeBytes = longToNumber(reader.uint64());
+            continue;
+          }
+          case 5: {
+            if (tag !== 40) {
+              break;
+            }
+
+            message.copies = reader.uint32();
+            continue;
+          }
+          case 6: {
+            if (tag !== 50) {
+              break;
+            }
+
+            message.folder = reader.string();
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  fromJSON(object: any): VolumeMount {
+    return {
+      name: isSet(object.name) ? globalThis.String(object.name) : "",
+      path: isSet(object.path) ? globalThis.String(object.path) : "",
+      readOnly: isSet(object.readOnly)
+        ? globalThis.Boolean(object.readOnly)
+        : isSet(object.read_only)
+        ? globalThis.Boolean(object.read_only)
+        : false,
+      sizeBytes: isSet(object.sizeBytes)
+        ? globalThis.Number(object.sizeBytes)
+        : isSet(object.size_bytes)
+        ? globalThis.Number(object.size_bytes)
+        : 0,
+      copies: isSet(object.copies) ? globalThis.Number(object.copies) : 0,
+      folder: isSet(object.folder) ? globalThis.String(object.folder) : "",
+    };
+  },
+
+  toJSON(message: VolumeMount): unknown {
+    const obj: any = {};
+    if (message.name !== "") {
+      obj.name = message.name;
+    }
+    if (message.path !== "") {
+      obj.path = message.path;
+    }
+    if (message.readOnly !== false) {
+      obj.readOnly = message.readOnly;
+    }
+    if (message.sizeBytes !== 0) {
+      obj.sizeBytes = Math.round(message.sizeBytes);
+    }
+    if (message.copies !== 0) {
+      obj.copies = Math.round(message.copies);
+    }
+    if (message.folder !== "") {
+      obj.folder = message.folder;
+    }
+    return obj;
+  },
+
+  create(base?: DeepPartial<VolumeMount>): VolumeMount {
+    return VolumeMount.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<VolumeMount>): VolumeMount {
+    const message = createBaseVolumeMount();
+    message.name = object.name ?? "";
+    message.path = object.path ?? "";
+    message.readOnly = object.readOnly ?? false;
+    message.sizeBytes = object.sizeBytes ?? 0;
+    message.copies = object.copies ?? 0;
+    message.folder = object.folder ?? "";
     return message;
   },
 };

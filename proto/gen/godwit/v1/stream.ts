@@ -115,6 +115,10 @@ export const RecordKind = {
   STANDSTILL: "RECORD_KIND_STANDSTILL",
   /** PACKET - A packet that reached the source after that: a struct virtio_net_hdr (10 bytes) and the Ethernet frame. */
   PACKET: "RECORD_KIND_PACKET",
+  /** VOLUME_SNAPSHOT - A part of what `btrfs send` makes of one snapshot; an empty one ends it. `name` is "<volume id>:<snapshot>". */
+  VOLUME_SNAPSHOT: "RECORD_KIND_VOLUME_SNAPSHOT",
+  /** VOLUME_ROUND - A VolumeRound, which follows the snapshots of one round. `name` is the volume's id. */
+  VOLUME_ROUND: "RECORD_KIND_VOLUME_ROUND",
 } as const;
 
 export type RecordKind = typeof RecordKind[keyof typeof RecordKind];
@@ -134,6 +138,8 @@ export namespace RecordKind {
   export type AWAITED_PAGES = typeof RecordKind.AWAITED_PAGES;
   export type STANDSTILL = typeof RecordKind.STANDSTILL;
   export type PACKET = typeof RecordKind.PACKET;
+  export type VOLUME_SNAPSHOT = typeof RecordKind.VOLUME_SNAPSHOT;
+  export type VOLUME_ROUND = typeof RecordKind.VOLUME_ROUND;
 }
 
 export function recordKindFromJSON(object: any): RecordKind {
@@ -180,6 +186,12 @@ export function recordKindFromJSON(object: any): RecordKind {
     case 163:
     case "RECORD_KIND_PACKET":
       return RecordKind.PACKET;
+    case 360:
+    case "RECORD_KIND_VOLUME_SNAPSHOT":
+      return RecordKind.VOLUME_SNAPSHOT;
+    case 361:
+    case "RECORD_KIND_VOLUME_ROUND":
+      return RecordKind.VOLUME_ROUND;
     default:
       throw new globalThis.Error("Unrecognized enum value " + object + " for enum RecordKind");
   }
@@ -215,6 +227,10 @@ export function recordKindToJSON(object: RecordKind): string {
       return "RECORD_KIND_STANDSTILL";
     case RecordKind.PACKET:
       return "RECORD_KIND_PACKET";
+    case RecordKind.VOLUME_SNAPSHOT:
+      return "RECORD_KIND_VOLUME_SNAPSHOT";
+    case RecordKind.VOLUME_ROUND:
+      return "RECORD_KIND_VOLUME_ROUND";
     default:
       throw new globalThis.Error("Unrecognized enum value " + object + " for enum RecordKind");
   }
@@ -250,6 +266,10 @@ export function recordKindToNumber(object: RecordKind): number {
       return 162;
     case RecordKind.PACKET:
       return 163;
+    case RecordKind.VOLUME_SNAPSHOT:
+      return 360;
+    case RecordKind.VOLUME_ROUND:
+      return 361;
     default:
       throw new globalThis.Error("Unrecognized enum value " + object + " for enum RecordKind");
   }

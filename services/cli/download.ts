@@ -1,20 +1,22 @@
-/** `image export`. */
+/** Writes an archive from the API to a file or to standard output. */
 
 import { createWriteStream, statSync } from "node:fs";
 import { rename, rm } from "node:fs/promises";
 import { pipeline } from "node:stream/promises";
 import { getSystemErrorMessage } from "node:util";
-import { GodwitError } from "../../../proto/contract/error.ts";
-import type { ExportImageResponse } from "../../../proto/gen/godwit/v1/commit.ts";
-import { startProgress } from "../progress.ts";
-import { formatBytes } from "../quantity.ts";
-import { say } from "../say.ts";
-import { connectApi, waitInterruptibly } from "../session.ts";
+import type { ClientReadableStream } from "@grpc/grpc-js";
+import { GodwitError } from "../../proto/contract/error.ts";
+import type { ApiClient } from "./api-client.ts";
+import { startProgress } from "./progress.ts";
+import { formatBytes } from "./quantity.ts";
+import { say } from "./say.ts";
+import { connectApi, waitInterruptibly } from "./session.ts";
 
-export async function exportImage(
+export async function download(
   name: string,
   path: string,
   options: { readonly api?: string },
+  begin: (stub: ApiClient["stub"]) => ClientReadableStream<{ data: Buffer }>,
 ): Promise<void> {
   if (path === "-" && process.stdout.isTTY)
     throw new GodwitError("invalid", "standard output is a terminal; redirect it, or name a file");
@@ -25,9 +27,9 @@ export async function exportImage(
   let bytes = 0;
   async function* archive(): AsyncGenerator<Buffer> {
     using progress = await startProgress();
-    const call = api.stub.exportImage({ name });
+    const call = begin(api.stub);
     try {
-      for await (const { data } of call as AsyncIterable<ExportImageResponse>) {
+      for await (const { data } of call as AsyncIterable<{ data: Buffer }>) {
         progress.update((bytes += data.length), 0, name);
         yield data;
       }

@@ -1,0 +1,96 @@
+/** Calls on subvolumes of btrfs (linux/btrfs.h). They are made directly, because a move waits for them. */
+
+import { closeSync, constants, openSync } from "node:fs";
+import { basename, dirname } from "node:path";
+
+import koffi from "koffi";
+
+import { GodwitError } from "../../proto/contract/error.ts";
+import { errorName, failed } from "./errno.ts";
+
+const ioctl = koffi
+  .load("libc.so.6")
+  .func("int ioctl(int descriptor, unsigned long request, _Inout_ void *data)");
+
+const SNAP_CREATE_V2 = 0x5000_9417;
+const SUBVOL_CREATE_V2 = 0x5000_9418;
+const SNAP_DESTROY_V2 = 0x5000_943f;
+const GET_SUBVOL_INFO = 0x81f8_943c;
+const GET_SUBVOL_ROOTREF = 0xd000_943d;
+const ARGUMENT_BYTES = 4096;
+/** Offsets in btrfs_ioctl_vol_args_v2, btrfs_ioctl_get_subvol_info_args and btrfs_ioctl_get_subvol_rootref_args. */
+const Args = { source: 0, flags: 16, name: 56 } as const;
+const Info = { id: 0, flags: 288, changedIn: 344 } as const;
+const CHILD_COUNT = 4088;
+const CREATE_READ_ONLY = 2n;
+const IS_READ_ONLY = 1n;
+
+const openFolder = (path: string): number =>
+  openSync(path, constants.O_RDONLY | constants.O_DIRECTORY | constants.O_NOFOLLOW);
+
+/** These calls may wait for the disk, so they run on a thread of libuv's pool. */
+async function change(request: number, path: string, source?: string, flags = 0n): Promise<void> {
+  using opened = new DisposableStack();
+  const open = (folder: string): number => opened.adopt(openFolder(folder), closeSync);
+  const args = Buffer.alloc(ARGUMENT_BYTES);
+  if (source !== undefined) args.writeBigInt64LE(BigInt(open(source)), Args.source);
+  args.writeBigUInt64LE(flags, Args.flags);
+  args.write(basename(path), Args.name);
+  const parent = open(dirname(path));
+  const errno = await new Promise<number>((resolve, reject) => {
+    ioctl.async(parent, request, args, (error: Error | null, result: number) =>
+      error === null ? resolve(result === 0 ? 0 : koffi.errno() || -1) : reject(error),
+    );
+  });
+  if (errno === 0) return;
+  const name = errorName(errno);
+  throw new GodwitError(name === "ENOSPC" ? "exhausted" : "internal", `btrfs subvolume ${path}: ${name}`);
+}
+
+export const createSubvolume = (path: string): Promise<void> => change(SUBVOL_CREATE_V2, path);
+
+/**
+ * Resolves when the snapshot is on the disk, with everything that was written before the call.
+ * @throws GodwitError `exhausted` if the file system is full
+ */
+export const createSnapshot = (
+  source: string,
+  path: string,
+  access: "read-only" | "writable",
+): Promise<void> => change(SNAP_CREATE_V2, path, source, access === "read-only" ? CREATE_READ_ONLY : 0n);
+
+/** The kernel frees its room in the background. */
+export const deleteSubvolume = (path: string): Promise<void> => change(SNAP_DESTROY_V2, path);
+
+function ask(request: number, path: string): Buffer {
+  const answer = Buffer.alloc(ARGUMENT_BYTES);
+  const folder = openFolder(path);
+  try {
+    // A full list of children ends with an error.
+    if (ioctl(folder, request, answer) !== 0 && answer[CHILD_COUNT] === 0)
+      throw failed(`btrfs subvolume ${path}`);
+    return answer;
+  } finally {
+    closeSync(folder);
+  }
+}
+
+export interface Subvolume {
+  readonly id: bigint;
+  readonly isReadOnly: boolean;
+  /** Number of the last committed transaction that changed its files. A snapshot begins with that of its source. */
+  readonly changedIn: bigint;
+}
+
+/** Describes the subvolume that a folder belongs to. */
+export function subvolumeAt(path: string): Subvolume {
+  const info = ask(GET_SUBVOL_INFO, path);
+  return {
+    id: info.readBigUInt64LE(Info.id),
+    isReadOnly: (info.readBigUInt64LE(Info.flags) & IS_READ_ONLY) !== 0n,
+    changedIn: info.readBigUInt64LE(Info.changedIn),
+  };
+}
+
+export const hasNestedSubvolumes = (path: string): boolean =>
+  ask(GET_SUBVOL_ROOTREF, path)[CHILD_COUNT] !== 0;

@@ -1,0 +1,24 @@
+/** Keeps large copies from filling the disk that a host's containers need. */
+
+import { statfsSync } from "node:fs";
+
+import { GodwitError } from "../../proto/contract/error.ts";
+
+const RESERVE_BYTES = 256 * 2 ** 20;
+
+export function roomIn(folder: string): { readonly freeBytes: number; readonly sizeBytes: number } {
+  const { bavail, blocks, bsize } = statfsSync(folder);
+  return { freeBytes: bavail * bsize, sizeBytes: blocks * bsize };
+}
+
+/** Passes the pieces on for as long as the folder's disk has its reserve, and then throws `refusal`. */
+export async function* whileRoom(
+  pieces: AsyncIterable<Uint8Array> | Iterable<Uint8Array>,
+  folder: string,
+  refusal: string,
+): AsyncGenerator<Uint8Array> {
+  for await (const piece of pieces) {
+    if (roomIn(folder).freeBytes < RESERVE_BYTES) throw new GodwitError("exhausted", refusal);
+    yield piece;
+  }
+}

@@ -1,0 +1,176 @@
+/**
+ * The subvolumes in one volume's btrfs. "live" has the files that its container sees, and "snapshots" their
+ * read-only snapshots. A copy that another host is filling has snapshots only.
+ */
+
+import { randomUUID } from "node:crypto";
+import {
+  chmodSync,
+  closeSync,
+  existsSync,
+  lstatSync,
+  mkdirSync,
+  openSync,
+  readdirSync,
+  renameSync,
+  rmSync,
+  writeFileSync,
+} from "node:fs";
+
+import { GodwitError } from "../../proto/contract/error.ts";
+import {
+  createSnapshot,
+  createSubvolume,
+  deleteSubvolume,
+  hasNestedSubvolumes,
+  subvolumeAt,
+} from "../native/btrfs.ts";
+import { mustRun } from "../native/command.ts";
+import { syncFileSystem } from "../native/files.ts";
+import { type Output, outputOf, runWithInput } from "../native/piped-command.ts";
+import { unmountAndRemove } from "../native/remove-tree.ts";
+import { isSnapshotName, nextName, type SnapshotKind } from "./snapshot-names.ts";
+
+/** The top folder of every subvolume has this inode number. */
+const SUBVOLUME_INODE = 256;
+/** A file with this prefix says that a received snapshot's data may not be on the disk. */
+const UNSYNCED = "unsynced.";
+const LENT = "lent.";
+
+/** Another host's stream may have put anything here, such as a symbolic link. */
+function isSubvolume(path: string): boolean {
+  const found = lstatSync(path, { throwIfNoEntry: false });
+  return found?.isDirectory() === true && found.ino === SUBVOLUME_INODE;
+}
+
+async function remove(path: string): Promise<void> {
+  // rm also deletes subvolumes that a container has made inside this one.
+  if (isSubvolume(path) && !hasNestedSubvolumes(path)) await deleteSubvolume(path);
+  else if (isSubvolume(path)) await mustRun("rm", ["-rf", "--", path], { timeoutMs: 3_600_000 });
+  else await unmountAndRemove(path);
+}
+
+export class VolumeFiles {
+  readonly live: string;
+  readonly #top: string;
+  readonly #snapshots: string;
+
+  constructor(top: string) {
+    this.#top = top;
+    this.live = `${top}/live`;
+    this.#snapshots = `${top}/snapshots`;
+  }
+
+  get hasLive(): boolean {
+    return existsSync(this.live);
+  }
+
+  pathOf(snapshot: string): string {
+    return `${this.#snapshots}/${snapshot}`;
+  }
+
+  /** Lists the complete snapshots, oldest first. */
+  snapshots(): string[] {
+    const unsynced = new Set(readdirSync(this.#top));
+    return readdirSync(this.#snapshots)
+      .filter((name) => isSnapshotName(name) && !unsynced.has(UNSYNCED + name))
+      .filter((name) => isSubvolume(this.pathOf(name)) && subvolumeAt(this.pathOf(name)).isReadOnly)
+      .sort();
+  }
+
+  /** Finishes or undoes what was interrupted. Nothing else may be using the file system. */
+  async recover(): Promise<void> {
+    mkdirSync(this.#snapshots, { recursive: true, mode: 0o700 });
+    if (!this.hasLive && existsSync(`${this.live}.old`)) renameSync(`${this.live}.old`, this.live);
+    for (const path of [`${this.live}.new`, `${this.live}.old`]) await remove(path);
+    await this.keepOnly(this.snapshots());
+    for (const name of readdirSync(this.#top))
+      if (name.startsWith(UNSYNCED) || name.startsWith(LENT)) await remove(`${this.#top}/${name}`);
+  }
+
+  async makeEmpty(): Promise<void> {
+    await createSubvolume(this.live);
+    chmodSync(this.live, 0o755);
+    await this.sync();
+  }
+
+  /** Replaces the live files by those of a snapshot. */
+  async revertTo(snapshot: string): Promise<void> {
+    if (!this.hasLive) return await createSnapshot(this.pathOf(snapshot), this.live, "writable");
+    await createSnapshot(this.pathOf(snapshot), `${this.live}.new`, "writable");
+    renameSync(this.live, `${this.live}.old`);
+    renameSync(`${this.live}.new`, this.live);
+    await remove(`${this.live}.old`);
+    await this.sync();
+  }
+
+  async dropLive(): Promise<void> {
+    await remove(this.live);
+  }
+
+  /** Returns the name of a new snapshot of the live files. */
+  async take(kind: SnapshotKind, label?: string): Promise<string> {
+    const name = nextName(this.snapshots().at(-1), Date.now(), kind, label);
+    await this.#copy(this.live, this.pathOf(name));
+    return name;
+  }
+
+  /** Makes a snapshot that is no part of the volume's history, and is deleted when it is disposed of. */
+  async lend(source: string): Promise<{ readonly path: string } & AsyncDisposable> {
+    const path = `${this.#top}/${LENT}${randomUUID()}`;
+    await this.#copy(source, path);
+    return { path, [Symbol.asyncDispose]: () => remove(path) };
+  }
+
+  async #copy(source: string, path: string): Promise<void> {
+    await createSnapshot(source, path, "read-only");
+    if (!hasNestedSubvolumes(source)) return;
+    await remove(path);
+    throw new GodwitError(
+      "refused",
+      "a program has made a btrfs subvolume inside the volume, and its files would be left out; replace it by a folder",
+    );
+  }
+
+  async drop(snapshot: string): Promise<void> {
+    await remove(this.pathOf(snapshot));
+  }
+
+  async keepOnly(snapshots: readonly string[]): Promise<void> {
+    for (const name of readdirSync(this.#snapshots)) if (!snapshots.includes(name)) await this.drop(name);
+  }
+
+  /** Changes when the live files are replaced by those of a snapshot. */
+  get liveId(): bigint {
+    return subvolumeAt(this.live).id;
+  }
+
+  /** Returns a number that rises with every change that is synced. A snapshot keeps that of its source. */
+  changedIn(path: string): bigint {
+    return subvolumeAt(path).changedIn;
+  }
+
+  send(snapshot: string, parent: string | undefined, signal: AbortSignal): Output {
+    const from = parent === undefined ? [] : ["-p", this.pathOf(parent)];
+    return outputOf("btrfs", ["-q", "send", ...from, this.pathOf(snapshot)], signal);
+  }
+
+  /** Resolves when the snapshot is on the disk. The stream can touch nothing outside this volume's snapshots. */
+  async receive(snapshot: string, stream: AsyncIterable<Uint8Array>, signal: AbortSignal): Promise<void> {
+    const note = `${this.#top}/${UNSYNCED}${snapshot}`;
+    await this.drop(snapshot);
+    writeFileSync(note, "");
+    await runWithInput("btrfs", ["-q", "receive", "--chroot", this.#snapshots], stream, signal);
+    await this.sync();
+    rmSync(note);
+  }
+
+  async sync(): Promise<void> {
+    const folder = openSync(this.#top, "r");
+    try {
+      await syncFileSystem(folder);
+    } finally {
+      closeSync(folder);
+    }
+  }
+}

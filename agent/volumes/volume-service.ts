@@ -1,0 +1,75 @@
+/** Answers the API's questions about this host's volumes. */
+
+import type { Msg } from "@nats-io/transport-node";
+
+import { GodwitError } from "../../proto/contract/error.ts";
+import { volumeSubject } from "../../proto/contract/subjects.ts";
+import { VolumeAnswer, VolumeQuestion, VolumeRole } from "../../proto/gen/godwit/v1/volume.ts";
+import type { AgentContext } from "../agent-context.ts";
+import { withDeadline } from "../native/deadline.ts";
+import type { LocalVolume } from "./local-volume.ts";
+import { dropSnapshot, listSnapshots, restoreSnapshot, takeSnapshot } from "./user-snapshots.ts";
+import { TarImport } from "./volume-tar.ts";
+
+/** After this time, a question is answered with "not yet", so that the API knows that the agent is there. */
+const ANSWER_MS = 2_000;
+/** An answer that nobody has fetched is kept this long. */
+const KEPT_MS = 60_000;
+
+export function serveVolumes({ config, connection, logger, volumes }: AgentContext): Disposable {
+  const stop = new AbortController();
+  const imports = new WeakMap<LocalVolume, TarImport>();
+  const answers = new Map<string, Promise<Partial<VolumeAnswer>>>();
+
+  async function act({ action, volumeId: id }: VolumeQuestion): Promise<Partial<VolumeAnswer>> {
+    if (action?.$case === "erase") return await volumes.erase(id).then(() => ({}));
+    const volume = volumes.find({ id }, VolumeRole.HOME);
+    switch (action?.$case) {
+      case "unpack": {
+        if (!volume.order.mayMake) throw new GodwitError("refused", "only a new volume can be imported");
+        const running = imports.get(volume) ?? new TarImport(volume);
+        imports.set(volume, running);
+        await running.take(action.value);
+        return {};
+      }
+      case "take":
+        await takeSnapshot(volume, action.value);
+        break;
+      case "restore":
+        await restoreSnapshot(volume, action.value, stop.signal);
+        break;
+      case "drop":
+        await dropSnapshot(volume, action.value, stop.signal);
+    }
+    return await volume.change(() => ({ usedBytes: volume.usedBytes(), snapshots: listSnapshots(volume) }));
+  }
+
+  function begin(question: VolumeQuestion): Promise<Partial<VolumeAnswer>> {
+    const answer = act(question).catch((error: unknown) => {
+      const { code, message } = GodwitError.from(error);
+      return { error: message, errorCode: code };
+    });
+    const { id } = question;
+    answers.set(id, answer);
+    void answer.then(() => setTimeout(() => answers.delete(id), KEPT_MS).unref());
+    return answer;
+  }
+
+  async function serve(message: Msg): Promise<void> {
+    const question = VolumeQuestion.decode(message.data);
+    const answer = await withDeadline(answers.get(question.id) ?? begin(question), ANSWER_MS);
+    message.respond(VolumeAnswer.encode(VolumeAnswer.fromPartial(answer ?? { pending: true })).finish());
+  }
+
+  const warn = (error: unknown): void =>
+    logger.warn({ err: error }, "could not answer a request about a volume");
+  const subscription = connection.subscribe(volumeSubject(config.node), {
+    callback: (error, message) => (error === null ? void serve(message).catch(warn) : warn(error)),
+  });
+  return {
+    [Symbol.dispose]: () => {
+      subscription.unsubscribe();
+      stop.abort(new GodwitError("cancelled", "the agent is stopping"));
+    },
+  };
+}

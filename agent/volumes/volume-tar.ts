@@ -1,0 +1,91 @@
+/** Unpacks a tar into a new volume, and makes one of a volume's files. GNU tar does both. */
+
+import { once } from "node:events";
+import { PassThrough } from "node:stream";
+
+import { GodwitError } from "../../proto/contract/error.ts";
+import type { TarPiece } from "../../proto/gen/godwit/v1/volume.ts";
+import type { LayerPieces } from "../commit/committed-layer.ts";
+import { whileRoom } from "../native/disk-room.ts";
+import { outputOf, runWithInput } from "../native/piped-command.ts";
+import { Pieces } from "../runtime/layer/pack.ts";
+import type { LocalVolume } from "./local-volume.ts";
+import { findSnapshot } from "./user-snapshots.ts";
+
+const KEEP_ALL = ["--numeric-owner", "--acls", "--xattrs", "--xattrs-include=*"];
+/** Without access and change times, the same files make the same bytes, which backups store only once. */
+const REPEATABLE = [
+  "--format=posix",
+  "--pax-option=exthdr.name=%d/PaxHeaders/%f,delete=atime,delete=ctime",
+  "--sort=name",
+];
+/** An import without a piece for this long has lost its API. */
+const ABANDONED_MS = 300_000;
+
+/** @param label names a snapshot; empty means the files as they are now */
+export async function* tarOfVolume(volume: LocalVolume, label: string, signal: AbortSignal): LayerPieces {
+  await using copy = await volume.lendCopy(() =>
+    label === "" ? volume.files.live : volume.files.pathOf(findSnapshot(volume, label)),
+  );
+  const args = [
+    "-c",
+    "--sparse",
+    "--warning=no-file-ignored",
+    ...KEEP_ALL,
+    ...REPEATABLE,
+    "-C",
+    copy.path,
+    ".",
+  ];
+  await using tar = outputOf("tar", args, signal);
+  const pieces = new Pieces();
+  for await (const bytes of tar)
+    for (const piece of pieces.add(bytes)) yield { blackoutMs: 0, data: Buffer.from(piece) };
+  for (const piece of pieces.end()) yield { blackoutMs: 0, data: Buffer.from(piece) };
+}
+
+/** Takes the pieces of one import in order. */
+export class TarImport {
+  readonly #input = new PassThrough();
+  readonly #done: Promise<void>;
+  readonly #abandoned: NodeJS.Timeout;
+  #next = 0;
+
+  constructor(volume: LocalVolume) {
+    const end = new AbortController();
+    this.#abandoned = setTimeout(
+      () => end.abort(new GodwitError("cancelled", "the import was abandoned")),
+      ABANDONED_MS,
+    ).unref();
+    this.#done = this.#unpack(volume, end.signal).finally(() => clearTimeout(this.#abandoned));
+    this.#input.on("error", () => undefined); // the next piece reports it
+    this.#done.catch((error: unknown) => this.#input.destroy(GodwitError.from(error)));
+  }
+
+  async #unpack(volume: LocalVolume, given: AbortSignal): Promise<void> {
+    using transfer = await volume.beginTransfer(given, { isGuarded: false });
+    await volume.change(() => volume.enforce());
+    const tar = whileRoom(this.#input, volume.folder, "the host's disk has no room for the volume");
+    // With --ignore-zeros, tar reads all of its input, so that nothing after an early end is overlooked.
+    await runWithInput(
+      "tar",
+      ["-xp", "--ignore-zeros", ...KEEP_ALL, "-C", volume.files.live],
+      tar,
+      transfer.signal,
+    );
+    await volume.files.sync();
+    volume.note({ isUnused: false });
+  }
+
+  /** Resolves when tar has room for the next piece. After the empty one, it resolves when all files are on the disk. */
+  async take({ data, number }: TarPiece): Promise<void> {
+    if (this.#input.errored !== null) throw this.#input.errored;
+    if (number !== this.#next++) throw new GodwitError("unavailable", "its agent has restarted; try again");
+    this.#abandoned.refresh();
+    if (data.length === 0) {
+      this.#input.end();
+      return await this.#done;
+    }
+    if (!this.#input.write(data)) await once(this.#input, "drain");
+  }
+}

@@ -1,0 +1,75 @@
+/** Carries out the API's calls that change volumes. */
+
+import { GodwitError } from "../../proto/contract/error.ts";
+import type { Command } from "../../proto/gen/godwit/v1/log.ts";
+import { type CreateVolumeRequest, Volume, type VolumeChanged } from "../../proto/gen/godwit/v1/volume.ts";
+import { idFrom, type Machine } from "../log/machine.ts";
+import { formatBytes } from "../model/quantity.ts";
+import { checkVolumeName } from "../model/volume-check.ts";
+import { command } from "../plan/command.ts";
+import type { ObservedNodes } from "../plan/observed-cluster.ts";
+import { copiedAtMs } from "../plan/replicas.ts";
+import type { Volumes } from "../public-volumes.ts";
+import { holderCheck } from "../state/apply-volume.ts";
+import { unpromisedDisk } from "../state/capacity.ts";
+import type { Cluster } from "../state/cluster.ts";
+import type { Outcome } from "../state/rejection.ts";
+import { allow } from "./allow.ts";
+import { checkUpgraded, SINCE } from "./log-version-check.ts";
+import { asRequested } from "./request.ts";
+
+interface VolumeOperationsOptions {
+  readonly cluster: Cluster;
+  readonly propose: (command: Command) => Promise<Outcome>;
+  readonly seen: () => ObservedNodes;
+  readonly logVersion: () => number;
+  readonly machine: Machine;
+}
+
+export class VolumeOperations implements Volumes {
+  readonly #options: VolumeOperationsOptions;
+
+  constructor(options: VolumeOperationsOptions) {
+    this.#options = options;
+  }
+
+  async #propose(proposed: Command): Promise<void> {
+    checkUpgraded(this.#options.logVersion(), SINCE.volumes);
+    allow(await this.#options.propose(asRequested(proposed)));
+  }
+
+  async create(request: CreateVolumeRequest, importing: boolean): Promise<void> {
+    checkVolumeName(request.name);
+    const node = request.node || (importing ? this.#roomiest(request.sizeBytes) : "");
+    const id = idFrom(this.#options.machine);
+    const volume = Volume.fromPartial({ ...request, copies: request.copies || 1, id, node, importing });
+    await this.#propose(command("volumeCreated", { volume }));
+  }
+
+  #roomiest(sizeBytes: number): string {
+    const { cluster } = this.#options;
+    const [node] = Object.keys(cluster.state.nodes)
+      .filter((name) => holderCheck(cluster, name, sizeBytes) === undefined)
+      .sort((a, b) => unpromisedDisk(cluster, b) - unpromisedDisk(cluster, a));
+    if (node === undefined)
+      throw new GodwitError("exhausted", `no node can take a volume of ${formatBytes(sizeBytes)}`);
+    return node;
+  }
+
+  async change(change: VolumeChanged): Promise<void> {
+    await this.#propose(command("volumeChanged", change));
+  }
+
+  async remove(name: string): Promise<void> {
+    await this.#propose(command("volumeRemoved", { name }));
+  }
+
+  userOf(name: string): string | undefined {
+    return this.#options.cluster.index.volumes.users.get(name);
+  }
+
+  copiedAtMs(name: string): number {
+    const volume = this.#options.cluster.state.volumes[name];
+    return volume === undefined ? 0 : copiedAtMs(this.#options.seen(), volume);
+  }
+}

@@ -1,0 +1,70 @@
+/** Checks the settings of volumes, and how a container mounts them. */
+
+import { isName } from "../../proto/contract/ids.ts";
+import { isVolume } from "../../proto/contract/volumes.ts";
+import type { ContainerSpec, VolumeMount } from "../../proto/gen/godwit/v1/spec.ts";
+import type { Volume } from "../../proto/gen/godwit/v1/volume.ts";
+import { invalid, quoted } from "./invalid.ts";
+import { formatBytes } from "./quantity.ts";
+import { checkList, checkMountPoint, isPlainPath } from "./sandbox-check.ts";
+
+/** Below this, a volume would have too little room for the snapshots with which it moves. */
+const SMALLEST_BYTES = 64 * 2 ** 20;
+const LARGEST_BYTES = 2 ** 50;
+const MOST_MOUNTS = 16;
+
+export const isWithin = (path: string, folder: string): boolean =>
+  folder === "/" || `${path}/`.startsWith(`${folder}/`);
+
+export const checkVolumeName = (name: string): void => {
+  if (!isName(name))
+    throw invalid(
+      `${quoted(name)} is not a valid volume name: use 1 to 63 lower-case letters, digits and dashes, no dash at either end`,
+    );
+};
+
+export const checkVolumeSettings = ({ copies, sizeBytes }: Pick<Volume, "copies" | "sizeBytes">): void => {
+  if (sizeBytes < SMALLEST_BYTES || sizeBytes > LARGEST_BYTES)
+    throw invalid(
+      `a volume needs a size from ${formatBytes(SMALLEST_BYTES)} to ${formatBytes(LARGEST_BYTES)}`,
+    );
+  if (copies !== 1 && copies !== 2) throw invalid(`a volume cannot have ${copies} copies: use 1 or 2`);
+};
+
+const checkMount = (mount: VolumeMount): void => {
+  const { copies, folder, name, path, sizeBytes } = mount;
+  checkVolumeName(name);
+  checkMountPoint(path, name, "/data");
+  if (sizeBytes === 0 && copies === 0 && (isVolume(mount) || folder === "/" || isPlainPath(folder))) return;
+  if (isVolume(mount)) return checkVolumeSettings({ sizeBytes, copies: copies || 1 });
+  throw invalid(
+    sizeBytes + copies > 0
+      ? `a folder of the storage ${name} has no size or copies of its own`
+      : `${quoted(folder)} is not a valid folder of ${name}: use an absolute path of letters, digits and . _ - + @`,
+  );
+};
+
+/** @throws GodwitError `invalid` with what is wrong */
+export const checkVolumeMounts = ({ checkpointEverySeconds, sandbox, volumes }: ContainerSpec): void => {
+  if (volumes.length === 0) return;
+  if (volumes.length > MOST_MOUNTS) throw invalid(`a container can have at most ${MOST_MOUNTS} volumes`);
+  volumes.forEach(checkMount);
+  checkList(
+    volumes.filter(isVolume).map(({ name }) => name),
+    "volumes",
+  );
+  const inMemory = [
+    ...(sandbox?.tmpfs ?? []).map(({ path }) => path),
+    ...(sandbox?.system === true ? ["/run", "/tmp"] : []),
+  ];
+  for (const [at, { name, path }] of volumes.entries()) {
+    const others = [...inMemory, ...volumes.slice(0, at).map((one) => one.path)];
+    const other = others.find((one) => isWithin(path, one) || isWithin(one, path));
+    if (other !== undefined)
+      throw invalid(`cannot mount ${name} at ${path}: it overlaps the mount at ${other}`);
+  }
+  if (checkpointEverySeconds > 0) throw invalid(NO_CHECKPOINTS);
+};
+
+export const NO_CHECKPOINTS =
+  "a container with volumes cannot have checkpoints, because its old memory would not fit their newer files: use snapshots, or a volume with --copies 2";

@@ -1,0 +1,29 @@
+/** Translates log commands about volumes into events for operators. */
+
+import type { Command } from "../../proto/gen/godwit/v1/log.ts";
+import { formatBytes } from "../model/quantity.ts";
+import { happening, type Happening } from "./happening.ts";
+
+export const volumeHappenings = (command: Command["command"]): Happening[] => {
+  switch (command?.$case) {
+    case "volumeCreated": {
+      const { name = "", sizeBytes = 0 } = command.value.volume ?? {};
+      return [happening("volume.created", name, formatBytes(sizeBytes))];
+    }
+    case "volumeChanged": {
+      const { copies, imported, name, sizeBytes } = command.value;
+      const changes = [
+        sizeBytes === undefined ? "" : `size ${formatBytes(sizeBytes)}`,
+        copies === undefined ? "" : `copies ${copies}`,
+        imported ? "imported" : "",
+      ];
+      return [happening("volume.changed", name, changes.filter(Boolean).join(", "))];
+    }
+    case "volumeRemoved":
+      return [happening("volume.removed", command.value.name)];
+    case "volumeReplicaSet":
+      return [happening("volume.replica", command.value.name, `on ${command.value.node}`)];
+    default:
+      return [];
+  }
+};

@@ -1,0 +1,52 @@
+/** Builds a node's orders about volumes. */
+
+import { Feature } from "../../proto/contract/sandbox.ts";
+import { MigrationState } from "../../proto/gen/godwit/v1/log.ts";
+import {
+  type Volume,
+  type VolumeOrder,
+  type VolumeOrders,
+  VolumeRole,
+} from "../../proto/gen/godwit/v1/volume.ts";
+import type { Cluster } from "../state/cluster.ts";
+import { userOf, volumesOf } from "../state/volumes.ts";
+import { keyOf } from "./desired.ts";
+
+const orderFor = (cluster: Cluster, volume: Volume, node: string): VolumeOrder => {
+  const { copies, generation, id, made, name, replicaNode, sizeBytes } = volume;
+  const migration = cluster.state.migrations[userOf(cluster, volume)?.migrationId ?? ""];
+  const isHome = volume.node === node;
+  let role: VolumeRole = isHome ? VolumeRole.HOME : VolumeRole.REPLICA;
+  if (migration?.state === MigrationState.RUNNING && migration.to === node) role = VolumeRole.ARRIVING;
+  if (migration?.state === MigrationState.SWITCHED && migration.from === node) role = VolumeRole.LEAVING;
+  // A move has the volume to itself.
+  const peerNode = migration !== undefined ? "" : isHome ? volume.replicaNode : volume.node;
+  const peerKey = keyOf(cluster.state, peerNode);
+  return {
+    id,
+    name,
+    replicaNode,
+    copies,
+    sizeBytes,
+    role,
+    generation,
+    mayMake: isHome && !made,
+    peerNode,
+    peerKey,
+  };
+};
+
+/** Returns undefined for a node that cannot have volumes. */
+export const volumeOrdersOf = (cluster: Cluster, node: string): VolumeOrders | undefined => {
+  const { index, state } = cluster;
+  if (state.nodes[node]?.info?.features.includes(Feature.volumes) !== true) return undefined;
+  const moving = [...(index.arriving.get(node) ?? []), ...(index.leaving.get(node) ?? [])];
+  const volumes = new Set([
+    ...[...(index.volumes.onNode.get(node) ?? [])].flatMap((name) => state.volumes[name] ?? []),
+    ...moving
+      .flatMap((id) => state.containers[id] ?? [])
+      .flatMap((container) => volumesOf(cluster, container)),
+  ]);
+  const sorted = [...volumes].toSorted((a, b) => (a.name < b.name ? -1 : 1));
+  return { list: sorted.map((volume) => orderFor(cluster, volume, node)) };
+};

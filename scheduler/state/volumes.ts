@@ -1,0 +1,140 @@
+/** Relates volumes to the containers that use them. A volume is always on the node that its container is on. */
+
+import { isVolume, volumeNameOf } from "../../proto/contract/volumes.ts";
+import type { Container } from "../../proto/gen/godwit/v1/log.ts";
+import type { ContainerSpec } from "../../proto/gen/godwit/v1/spec.ts";
+import { Volume } from "../../proto/gen/godwit/v1/volume.ts";
+import { isWithin } from "../model/volume-check.ts";
+import { type Cluster, indexVolume, nameOf } from "./cluster.ts";
+import { DEFAULT_PROJECT } from "./placement-index.ts";
+import { volumeQuotaCheck } from "./quota.ts";
+import { type Outcome, reject } from "./rejection.ts";
+
+const MOST_FORMER_NODES = 4;
+const NONE: readonly Volume[] = [];
+
+type User = Pick<Container, "service" | "spec">;
+
+export const volumesOf = ({ state }: Pick<Cluster, "state">, user: User): readonly Volume[] =>
+  user.spec?.volumes[0] === undefined
+    ? NONE
+    : user.spec.volumes.filter(isVolume).flatMap((mount) => state.volumes[volumeNameOf(user, mount)] ?? []);
+
+export const userOf = ({ index, state }: Cluster, { name }: Volume): Container | undefined =>
+  state.containers[index.volumes.users.get(name) ?? ""];
+
+/** Changes a volume, updates the indexes, and remembers the nodes that it leaves. */
+export const changeVolume = (cluster: Cluster, volume: Volume, fields: Partial<Volume>): void => {
+  const before = new Set([volume.node, volume.replicaNode, ...volume.formerNodes]);
+  indexVolume(cluster, volume, -1);
+  Object.assign(volume, fields);
+  for (const node of ["", volume.node, volume.replicaNode]) before.delete(node);
+  volume.formerNodes = [...before].slice(0, MOST_FORMER_NODES);
+  indexVolume(cluster, volume, 1);
+};
+
+/** Call this when a container has another node. If that had the replica, the two nodes change roles. */
+export const carryVolumes = (cluster: Cluster, container: Container): void => {
+  const node = container.allocation?.node ?? "";
+  for (const volume of volumesOf(cluster, container))
+    if (volume.node !== node)
+      changeVolume(cluster, volume, {
+        node,
+        ...(volume.replicaNode === node ? { replicaNode: volume.node } : {}),
+      });
+};
+
+/** Call this when a container has run, and may have written to its volumes. */
+export const noteVolumesMade = (cluster: Cluster, container: Container): void => {
+  for (const volume of volumesOf(cluster, container))
+    if (!volume.made) changeVolume(cluster, volume, { made: true });
+};
+
+/** Returns the volumes that a new container names with a size, and that do not exist yet. They have no id. */
+export const volumesToCreate = ({ state }: Cluster, user: User): Volume[] =>
+  (user.spec?.volumes ?? []).flatMap((mount) => {
+    const name = volumeNameOf(user, mount);
+    if (mount.sizeBytes === 0 || state.volumes[name] !== undefined) return [];
+    const project = user.spec?.project || DEFAULT_PROJECT;
+    return Volume.fromPartial({ name, project, sizeBytes: mount.sizeBytes, copies: mount.copies || 1 });
+  });
+
+/** The replicas of two volumes would be of different moments, and a program may depend on their order. */
+export const replicaCheck = (volumes: readonly Pick<Volume, "copies" | "name">[]): Outcome => {
+  const replicated = volumes.find(({ copies }) => copies > 1);
+  return replicated !== undefined && volumes.length > 1
+    ? reject("refused", `${replicated.name} can have a replica only if it is its container's only volume`)
+    : undefined;
+};
+
+const useCheck = (cluster: Cluster, volume: Volume, { project }: ContainerSpec): Outcome => {
+  const { name } = volume;
+  const user = userOf(cluster, volume);
+  if (user !== undefined)
+    return reject(
+      "refused",
+      `the volume ${name} is used by ${nameOf(user)}, and can have only one container`,
+    );
+  if (volume.importing) return reject("refused", `the import of the volume ${name} has not finished`);
+  if (volume.project !== (project || DEFAULT_PROJECT))
+    return reject("refused", `the volume ${name} belongs to the project ${volume.project}`);
+  return undefined;
+};
+
+/** Keeps two containers, and so two hosts, from writing to one folder of a storage. */
+const writerCheck = ({ index, state }: Cluster, { volumes }: ContainerSpec): Outcome => {
+  for (const { folder, name } of volumes.filter((mount) => !isVolume(mount) && !mount.readOnly))
+    for (const id of index.volumes.writers.get(name) ?? []) {
+      const other = state.containers[id];
+      const taken = other?.spec?.volumes.find(
+        (one) =>
+          one.name === name &&
+          !isVolume(one) &&
+          !one.readOnly &&
+          (isWithin(folder, one.folder) || isWithin(one.folder, folder)),
+      );
+      if (other !== undefined && taken !== undefined)
+        return reject(
+          "refused",
+          `${nameOf(other)} writes to ${name}:${taken.folder}: add ":ro", or use another folder`,
+        );
+    }
+  return undefined;
+};
+
+/** Returns why a new container cannot have its volumes; undefined means that it can. */
+export const mountsCheck = (cluster: Cluster, spec: ContainerSpec, service: string): Outcome => {
+  if (spec.volumes.length === 0) return undefined;
+  const user = { spec, service };
+  for (const mount of spec.volumes.filter(isVolume)) {
+    const volume = cluster.state.volumes[volumeNameOf(user, mount)];
+    if (volume === undefined && mount.sizeBytes === 0)
+      return reject(
+        "not-found",
+        `there is no volume ${mount.name}: create it with "godwit volume create", or add ":size=10g"`,
+      );
+    const refused = volume === undefined ? undefined : useCheck(cluster, volume, spec);
+    if (refused !== undefined) return refused;
+  }
+  const [existing, created] = [volumesOf(cluster, user), volumesToCreate(cluster, user)];
+  const placed = existing.filter(({ node }) => node !== "");
+  if (placed.some(({ node }) => node !== placed[0]?.node))
+    return reject(
+      "refused",
+      `its volumes are on different nodes: ${placed.map(({ name, node }) => `${name} on ${node}`).join(", ")}`,
+    );
+  const moreBytes = created.reduce((sum, { sizeBytes }) => sum + sizeBytes, spec.limits?.diskBytes ?? 0);
+  return (
+    replicaCheck([...existing, ...created]) ??
+    volumeQuotaCheck(cluster, spec.project || DEFAULT_PROJECT, moreBytes) ??
+    writerCheck(cluster, spec)
+  );
+};
+
+/** Creates the missing volumes of a new container. Their ids follow from the container's. */
+export const createVolumesOf = (cluster: Cluster, container: Container, createdAtMs: number): void => {
+  for (const [at, volume] of volumesToCreate(cluster, container).entries()) {
+    const id = container.id.slice(1) + at.toString(16);
+    indexVolume(cluster, (cluster.state.volumes[volume.name] = { ...volume, id, createdAtMs }), 1);
+  }
+};

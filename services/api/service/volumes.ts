@@ -1,0 +1,233 @@
+/** Handles the API's calls about volumes. The log says where a volume is; its node knows what is in it. */
+
+import type { NatsConnection } from "@nats-io/transport-node";
+import { GodwitError, messageOf } from "../../../proto/contract/error.ts";
+import { isName } from "../../../proto/contract/ids.ts";
+import { lookUp, type LookUpOptions } from "../../../proto/contract/lookup.ts";
+import { MOST_SNAPSHOTS } from "../../../proto/contract/volumes.ts";
+import { DesiredState, NodeState } from "../../../proto/gen/godwit/v1/log.ts";
+import {
+  type CreateVolumeRequest,
+  type ExportVolumeRequest,
+  type ImportVolumeRequest,
+  type ListVolumesResponse,
+  type RemoveVolumeResponse,
+  type UpdateVolumeRequest,
+  type Volume,
+  type VolumeAnswer,
+  VolumeInfo,
+  type VolumeQuestion,
+  type VolumeSnapshotRequest,
+} from "../../../proto/gen/godwit/v1/volume.ts";
+import type { Scheduler } from "../../../scheduler/mod.ts";
+import { findNode } from "../find.ts";
+import { decompress } from "../image/decompress.ts";
+import { fetchLayer } from "../session/layer.ts";
+import { askAboutVolume } from "../session/volume-question.ts";
+import { splitUpload } from "../upload.ts";
+
+/** A piece of a tar must fit into a NATS message. */
+const PIECE_BYTES = 512 * 1024;
+/** A list does not wait longer than this for a node that is busy. */
+const LOOK_MS = 3_000;
+const LOOKS_AT_A_TIME = 64;
+
+export class VolumeService {
+  readonly #scheduler: Scheduler;
+  readonly #connection: NatsConnection;
+
+  constructor(scheduler: Scheduler, connection: NatsConnection) {
+    this.#scheduler = scheduler;
+    this.#connection = connection;
+  }
+
+  find(name: string, options?: LookUpOptions): Volume {
+    const all = Object.values(this.#scheduler.state().volumes);
+    return structuredClone(lookUp(all, name, "volume", "'godwit volume ls' lists them", options)) as Volume;
+  }
+
+  #userOf({ name }: Volume) {
+    return this.#scheduler.state().containers[this.#scheduler.volumes.userOf(name) ?? ""];
+  }
+
+  async #ask(volume: Volume, action?: VolumeQuestion["action"], patienceMs?: number): Promise<VolumeAnswer> {
+    return await askAboutVolume(
+      this.#connection,
+      this.#nodeOf(volume),
+      { volumeId: volume.id, action },
+      patienceMs,
+    );
+  }
+
+  #nodeOf({ name, node }: Volume): string {
+    if (node === "")
+      throw new GodwitError("refused", `the volume ${name} has no files yet: no container has used it`);
+    const state = this.#scheduler.state().nodes[node]?.state;
+    if (state === NodeState.READY) return node;
+    throw new GodwitError(
+      "unavailable",
+      `the volume ${name} is on ${node}, which ${state === undefined ? "was removed" : "is lost"}`,
+    );
+  }
+
+  async #info(volume: Volume): Promise<VolumeInfo> {
+    const info = VolumeInfo.fromPartial({
+      volume,
+      container: this.#userOf(volume)?.spec?.name ?? "",
+      copiedAtMs: this.#scheduler.volumes.copiedAtMs(volume.name),
+    });
+    if (volume.node === "") return info;
+    try {
+      const { snapshots, usedBytes } = await this.#ask(volume, undefined, LOOK_MS);
+      const valid = snapshots.filter(
+        ({ name, takenAtMs }) => isName(name) && !Number.isNaN(new Date(takenAtMs).getTime()),
+      );
+      return { ...info, usedBytes, snapshots: valid.slice(0, 2 * MOST_SNAPSHOTS) };
+    } catch (error) {
+      return { ...info, fault: messageOf(error) };
+    }
+  }
+
+  async list(): Promise<ListVolumesResponse> {
+    const all = structuredClone(Object.values(this.#scheduler.state().volumes)) as Volume[];
+    const waiting = all.values();
+    const volumes: VolumeInfo[] = [];
+    const work = async (): Promise<void> => {
+      for (const volume of waiting) volumes.push(await this.#info(volume));
+    };
+    await Promise.all(Array.from({ length: LOOKS_AT_A_TIME }, work));
+    return { volumes: volumes.sort((a, b) => ((a.volume?.name ?? "") < (b.volume?.name ?? "") ? -1 : 1)) };
+  }
+
+  async inspect(name: string): Promise<VolumeInfo> {
+    return await this.#info(this.find(name, { byPrefix: true }));
+  }
+
+  async #create(request: CreateVolumeRequest, importing: boolean): Promise<Volume> {
+    const node = request.node === "" ? "" : findNode(this.#scheduler.state(), request.node).name;
+    await this.#scheduler.volumes.create({ ...request, node }, importing);
+    return this.find(request.name);
+  }
+
+  async create(request: CreateVolumeRequest): Promise<VolumeInfo> {
+    return await this.#info(await this.#create(request, false));
+  }
+
+  async import(requests: AsyncIterable<ImportVolumeRequest>, signal: AbortSignal): Promise<VolumeInfo> {
+    const { data, header } = await splitUpload<CreateVolumeRequest>(requests);
+    return await this.fill(header, decompress(data, "the archive"), signal);
+  }
+
+  /** Creates a volume with the files of a tar. If that fails, the volume is removed. */
+  async fill(
+    request: CreateVolumeRequest,
+    tar: AsyncIterable<Buffer>,
+    signal: AbortSignal,
+  ): Promise<VolumeInfo> {
+    const volume = await this.#create(request, true);
+    try {
+      let number = 0;
+      for await (const data of inPieces(tar))
+        await this.#ask(volume, { $case: "unpack", value: { number: number++, data } });
+      // The call of a client that has gone ends like a complete one.
+      signal.throwIfAborted();
+      await this.#ask(volume, { $case: "unpack", value: { number, data: Buffer.alloc(0) } });
+      await this.#scheduler.volumes.change({ name: volume.name, imported: true });
+    } catch (error) {
+      const { code, message } = GodwitError.from(error);
+      const left = await this.remove(volume.name).then(
+        () => "",
+        () => `; remove the incomplete volume ${volume.name}`,
+      );
+      throw new GodwitError(
+        code === "internal" ? "invalid" : code,
+        `cannot import the files: ${message}${left}`,
+        { cause: error },
+      );
+    }
+    return await this.#info(this.find(volume.name));
+  }
+
+  async *export({ name, snapshot }: ExportVolumeRequest): AsyncGenerator<{ data: Buffer }> {
+    const volume = this.#settled(name);
+    for await (const { data } of fetchLayer(this.#connection, this.#nodeOf(volume), {
+      volumeId: volume.id,
+      snapshot,
+    }))
+      if (data.length > 0) yield { data };
+  }
+
+  async update({ copies, name, sizeBytes }: UpdateVolumeRequest): Promise<VolumeInfo> {
+    const volume = this.find(name);
+    if (sizeBytes !== undefined && sizeBytes < volume.sizeBytes && volume.node !== "") {
+      const { usedBytes = 0 } = await this.#ask(volume);
+      if (usedBytes > sizeBytes)
+        throw new GodwitError(
+          "refused",
+          `${volume.name} holds ${Math.ceil(usedBytes / 2 ** 20)} MiB, which is more than that: delete files or snapshots first`,
+        );
+    }
+    await this.#scheduler.volumes.change({ name: volume.name, sizeBytes, copies, imported: false });
+    return await this.#info(this.find(volume.name));
+  }
+
+  async remove(name: string): Promise<RemoveVolumeResponse> {
+    const volume = this.find(name);
+    await this.#scheduler.volumes.remove(volume.name);
+    const { nodes } = this.#scheduler.state();
+    const holders = [volume.node, volume.replicaNode, ...volume.formerNodes].filter(
+      (node) => nodes[node] !== undefined,
+    );
+    const erase = { volumeId: volume.id, action: { $case: "erase", value: true } } as const;
+    const notices = await Promise.all(
+      holders.map((node) =>
+        askAboutVolume(this.#connection, node, erase).then(
+          () => [],
+          (error: unknown) => [`${node} deletes its copy later, because ${messageOf(error)}`],
+        ),
+      ),
+    );
+    return { notices: notices.flat() };
+  }
+
+  /** Finds a volume that has its files and is not moving. */
+  #settled(name: string): Volume {
+    const volume = this.find(name);
+    const user = this.#userOf(volume);
+    if (volume.importing)
+      throw new GodwitError("refused", `the import of the volume ${volume.name} has not finished`);
+    if (user !== undefined && user.migrationId !== "")
+      throw new GodwitError("refused", `${user.spec?.name} is being moved: try again after the move`);
+    return volume;
+  }
+
+  async changeSnapshot(
+    what: "take" | "restore" | "drop",
+    { name, snapshot }: VolumeSnapshotRequest,
+  ): Promise<VolumeInfo> {
+    const volume = this.#settled(name);
+    const user = this.#userOf(volume);
+    if (what === "restore" && user?.desired === DesiredState.RUNNING)
+      throw new GodwitError(
+        "refused",
+        `${user.spec?.name} is not stopped: run "godwit stop ${user.spec?.name}" first`,
+      );
+    await this.#ask(volume, { $case: what, value: snapshot });
+    return await this.#info(volume);
+  }
+}
+
+/** Cuts and joins a stream to pieces of one size, because each costs a round trip. */
+async function* inPieces(stream: AsyncIterable<Buffer>): AsyncGenerator<Buffer> {
+  let [piece, filled] = [Buffer.allocUnsafe(PIECE_BYTES), 0];
+  for await (const chunk of stream)
+    for (let from = 0; from < chunk.length;) {
+      const copied = chunk.copy(piece, filled, from);
+      from += copied;
+      filled += copied;
+      if (filled < PIECE_BYTES) continue;
+      yield piece;
+      [piece, filled] = [Buffer.allocUnsafe(PIECE_BYTES), 0];
+    }
+  if (filled > 0) yield piece.subarray(0, filled);
+}

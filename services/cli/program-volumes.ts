@@ -1,0 +1,112 @@
+/** Flags of the `volume` verbs. */
+
+import type { Command } from "commander";
+import type { OutputFormat } from "./output.ts";
+import { parseBytes, parseCount } from "./quantity.ts";
+import { apiOption, outputOption } from "./shared-flags.ts";
+import { defaultSnapshotName } from "./snapshot-name.ts";
+
+interface Common {
+  readonly api?: string;
+  readonly output: OutputFormat;
+}
+interface CreateFlags extends Common {
+  readonly size: number;
+  readonly copies: number;
+  readonly project: string;
+  readonly node: string;
+  readonly from?: string;
+}
+
+const parseCopies = (text: string): number => parseCount(text, "copies", 1);
+const verbs = () => import("./verb/volume.ts");
+const verb = (parent: Command, name: string, description: string): Command =>
+  parent.command(name).description(description).addOption(outputOption()).addOption(apiOption());
+
+export function addVolumeVerbs(program: Command): void {
+  const volume = program
+    .command("volume")
+    .description(
+      "manage files that outlive containers and move with them: create, ls, inspect, resize, copies, export, snapshot, rm",
+    );
+  verb(volume, "create", "create a volume")
+    .argument("<name>")
+    .requiredOption("--size <size>", "the most that it holds, such as 20g", parseBytes)
+    .option(
+      "--copies <count>",
+      "2 keeps a replica on another node, which is seconds old (default 1)",
+      parseCopies,
+      1,
+    )
+    .option("--project <name>", "the project whose containers may use it", "")
+    .option("--node <name>", "where to make it (default: where its first container runs)", "")
+    .option("--from <path>", "fill it from a folder, a tar (also compressed), or - for standard input")
+    .action(async (name: string, _: unknown, self: Command) => {
+      const flags = self.optsWithGlobals<CreateFlags>();
+      const { copies, node, project, size: sizeBytes } = flags;
+      await (await verbs()).createVolume({ name, project, sizeBytes, copies, node }, flags);
+    });
+  verb(volume, "ls", "list volumes").action(async (_: unknown, self: Command) => {
+    await (await verbs()).listVolumes(self.optsWithGlobals());
+  });
+  verb(volume, "inspect", "show a volume")
+    .argument("<name>")
+    .action(async (name: string, _: unknown, self: Command) => {
+      await (await verbs()).inspectVolume(name, self.optsWithGlobals());
+    });
+  verb(volume, "resize", "make a volume larger or smaller, also while it is used")
+    .argument("<name>")
+    .argument("<size>", "such as 50g", parseBytes)
+    .action(async (name: string, sizeBytes: number, _: unknown, self: Command) => {
+      await (await verbs()).updateVolume({ name, sizeBytes }, self.optsWithGlobals());
+    });
+  verb(volume, "copies", "give a volume a replica on another node (2), or take it away (1)")
+    .argument("<name>")
+    .argument("<count>", "1 or 2", parseCopies)
+    .action(async (name: string, copies: number, _: unknown, self: Command) => {
+      await (await verbs()).updateVolume({ name, copies }, self.optsWithGlobals());
+    });
+  volume
+    .command("export")
+    .description("write a volume's files of one moment to a tar")
+    .argument("<name>")
+    .argument("<file>", "or - for standard output")
+    .option("--snapshot <name>", "take the files of this snapshot", "")
+    .addOption(apiOption())
+    .action(async (name: string, path: string, _: unknown, self: Command) => {
+      const flags = self.optsWithGlobals<Common & { snapshot: string }>();
+      const { download } = await import("./download.ts");
+      await download(name, path, flags, (stub) => stub.exportVolume({ name, snapshot: flags.snapshot }));
+    });
+  volume
+    .command("rm")
+    .description("delete volumes for good, with their snapshots and replicas")
+    .argument("<names...>")
+    .addOption(apiOption())
+    .action(async (names: string[], _: unknown, self: Command) => {
+      await (await verbs()).removeVolumes(names, self.optsWithGlobals());
+    });
+  addSnapshotVerbs(
+    volume.command("snapshot").description("manage snapshots of one volume: create, ls, restore, rm"),
+  );
+}
+
+function addSnapshotVerbs(snapshot: Command): void {
+  verb(snapshot, "ls", "list a volume's snapshots")
+    .argument("<volume>")
+    .action(async (name: string, _: unknown, self: Command) => {
+      await (await verbs()).listVolumeSnapshots(name, self.optsWithGlobals());
+    });
+  for (const [word, description] of [
+    ["create", "take a snapshot, also while the volume is used (default name: the time)"],
+    ["restore", "give a volume whose container is stopped the files of a snapshot"],
+    ["rm", "delete a snapshot"],
+  ] as const)
+    verb(snapshot, word, description)
+      .argument("<volume>")
+      .argument(word === "create" ? "[snapshot]" : "<snapshot>")
+      .action(async (name: string, given: string | undefined, _: unknown, self: Command) => {
+        const request = { name, snapshot: given ?? defaultSnapshotName(Date.now()) };
+        await (await verbs()).changeVolumeSnapshot(word, request, self.optsWithGlobals());
+      });
+}

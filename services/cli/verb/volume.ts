@@ -1,0 +1,112 @@
+/** `volume`: creates, lists, changes and removes volumes and their snapshots. */
+
+import { GodwitError } from "../../../proto/contract/error.ts";
+import type {
+  CreateVolumeRequest,
+  UpdateVolumeRequest,
+  VolumeInfo,
+  VolumeSnapshotRequest,
+} from "../../../proto/gen/godwit/v1/volume.ts";
+import type { ApiClient } from "../api-client.ts";
+import { tarOf } from "../local-tar.ts";
+import { type OutputFormat, printFields, printJson, printList } from "../output.ts";
+import { formatBytes } from "../quantity.ts";
+import { remark, say } from "../say.ts";
+import { connectApi } from "../session.ts";
+import { lookUpAll } from "../several-names.ts";
+import { snapshotColumns, snapshotRow, volumeColumns, volumeFields, volumeRow } from "../shape/volume.ts";
+import { openFile, upload } from "../upload.ts";
+
+interface Options {
+  readonly api?: string;
+  readonly output: OutputFormat;
+}
+
+function tell(info: VolumeInfo, { output }: Options, text: string): void {
+  if (output === "json") printJson(volumeRow(info));
+  else say(text);
+}
+
+async function imported(api: ApiClient, request: CreateVolumeRequest, path: string): Promise<VolumeInfo> {
+  const flags = ["--one-file-system", "--sparse", "--acls", "--xattrs", "--xattrs-include=*"];
+  const source = (await openFile(path)) ?? { chunks: tarOf(path, ".", flags), totalBytes: 0 };
+  await api.findLeader();
+  return await upload<CreateVolumeRequest, VolumeInfo>(
+    (done) => api.stub.importVolume(done),
+    request,
+    source,
+  );
+}
+
+export async function createVolume(
+  request: CreateVolumeRequest,
+  options: Options & { readonly from?: string },
+): Promise<void> {
+  using api = await connectApi(options.api);
+  const info =
+    options.from === undefined
+      ? await api.call("createVolume", request)
+      : await imported(api, request, options.from);
+  const node = info.volume?.node ? ` on ${info.volume.node}` : "";
+  tell(info, options, `${request.name} created${node}: ${formatBytes(request.sizeBytes)}`);
+}
+
+export async function listVolumes(options: Options): Promise<void> {
+  using api = await connectApi(options.api);
+  const { volumes } = await api.call("listVolumes", {});
+  await printList(options.output, volumes, volumeColumns(Date.now()), volumeRow);
+  for (const fault of new Set(volumes.map((one) => one.fault))) if (fault !== "") remark(fault);
+}
+
+export async function inspectVolume(name: string, options: Options): Promise<void> {
+  using api = await connectApi(options.api);
+  const info = await api.call("inspectVolume", { name });
+  if (options.output === "json") return printJson(volumeRow(info));
+  await printFields(volumeFields(info, Date.now()));
+  if (info.fault !== "") remark(info.fault);
+}
+
+export async function updateVolume(request: UpdateVolumeRequest, options: Options): Promise<void> {
+  using api = await connectApi(options.api);
+  const info = await api.call("updateVolume", request);
+  const { copies = 1, name = "", sizeBytes = 0 } = info.volume ?? {};
+  tell(info, options, `${name} has ${formatBytes(sizeBytes)}${copies > 1 ? " and a replica" : ""}`);
+}
+
+export async function removeVolumes(names: readonly string[], options: Pick<Options, "api">): Promise<void> {
+  using api = await connectApi(options.api);
+  const found = await lookUpAll(names, {
+    kind: "volume",
+    hint: "'godwit volume ls' lists them",
+    list: async () => (await api.call("listVolumes", {})).volumes.flatMap(({ volume }) => volume ?? []),
+    label: ({ name }) => name,
+  });
+  for (const name of found) {
+    const { notices } = await api.call("removeVolume", { name });
+    for (const notice of notices) remark(`notice: ${notice}`);
+    say(`${name} removed`);
+  }
+}
+
+export async function listVolumeSnapshots(name: string, options: Options): Promise<void> {
+  using api = await connectApi(options.api);
+  const { fault, snapshots } = await api.call("inspectVolume", { name });
+  if (fault !== "") throw new GodwitError("unavailable", fault);
+  await printList(options.output, snapshots, snapshotColumns(Date.now()), snapshotRow);
+}
+
+const CHANGES = {
+  create: ["createVolumeSnapshot", "taken"],
+  restore: ["restoreVolumeSnapshot", "restored; the replaced files are in the snapshot before-restore"],
+  rm: ["removeVolumeSnapshot", "removed"],
+} as const;
+
+export async function changeVolumeSnapshot(
+  verb: keyof typeof CHANGES,
+  request: VolumeSnapshotRequest,
+  options: Options,
+): Promise<void> {
+  using api = await connectApi(options.api);
+  const [call, done] = CHANGES[verb];
+  tell(await api.call(call, request), options, `snapshot ${request.snapshot} of ${request.name} ${done}`);
+}

@@ -1,0 +1,238 @@
+/** Checks that volumes keep their files through everything that happens to their containers. */
+
+import { execFileSync } from "node:child_process";
+import { mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
+
+import { afterAll, afterEach, beforeAll, expect, test } from "vitest";
+
+import { CONTROL_ADDRESS } from "../../services/dev/plan.ts";
+import { cutOff } from "../faults/partition.ts";
+import { type MoveRow, TestCluster, until } from "./cluster.ts";
+import { PYTHON_IMAGE, workloadCommand } from "./workload-program.ts";
+
+interface VolumeRow {
+  readonly name: string;
+  readonly id: string;
+  readonly node: string | null;
+  readonly replica: { readonly node: string; readonly copiedAt: string | null } | null;
+  readonly snapshots: readonly { readonly name: string }[];
+}
+
+const MIB = 2 ** 20;
+let cluster: TestCluster;
+let scratch: string;
+beforeAll(async () => {
+  cluster = await TestCluster.start(3, { leaseMs: 5_000, rehearsals: false });
+  scratch = `${cluster.dev.dataDir}/shared`;
+});
+afterAll(async () => {
+  await cluster[Symbol.asyncDispose]();
+});
+afterEach(async () => {
+  for (const [list, remove] of [
+    ["service ls", "service rm"],
+    ["ps", "rm -f"],
+    ["volume ls", "volume rm"],
+  ] as const) {
+    const names = (await cluster.json<{ name: string }[]>(...list.split(" "))).map(({ name }) => name);
+    if (names.length > 0) await godwit(`${remove} ${names.join(" ")}`);
+  }
+});
+
+const godwit = (line: string): Promise<string> => cluster.must(...line.split(" "));
+const refusal = async (line: string): Promise<string> => (await cluster.cli(line.split(" "))).stderr;
+const run = (name: string, flags: string): Promise<string> =>
+  godwit(`run --stop-signal KILL ${flags} ${name} redis -- sleep 9999`);
+const volume = (name: string): Promise<VolumeRow> => cluster.json("volume", "inspect", name);
+const move = (line: string): Promise<MoveRow> => cluster.json("move", ...line.split(" "));
+const copiesOn = (node: string): string[] => readdirSync(`${cluster.dev.node(node).dataDir}/volumes`);
+
+test("a volume moves with its container, sends only differences on the way back, and outlives it", async () => {
+  await godwit("volume create data --size 200m");
+  await run("first", "--node n1 --volume data:/data");
+  await cluster.sh("first", "dd if=/dev/urandom of=/data/big bs=1M count=20; sync -f /data");
+  expect(await refusal("run --volume data:/data second redis -- true")).toContain("is used by first");
+  expect(await refusal("volume rm data")).toContain("is used by first");
+  expect(await refusal("checkpoint create first")).toContain("cannot have checkpoints");
+  const { predicted } = await cluster.json<{ predicted: MoveRow }>("move", "first", "n2", "--dry-run");
+  expect(predicted.filesystemBytes).toBeGreaterThan(20 * MIB);
+  expect((await move("first n2")).filesystemBytes).toBeGreaterThan(20 * MIB);
+
+  await cluster.sh("first", "dd if=/dev/urandom of=/data/big bs=1M count=2 seek=5 conv=notrunc");
+  const sum = await cluster.sh("first", "md5sum /data/big");
+  const { filesystemBytes } = await move("first n1");
+  expect(filesystemBytes / (2 * MIB)).toBeGreaterThan(1);
+  expect(filesystemBytes / (2 * MIB)).toBeLessThan(1.02);
+  await move("first n3 --mode cold");
+  expect(await cluster.sh("first", "md5sum /data/big")).toBe(sum);
+
+  await godwit("rm -f first");
+  await run("second", "--system --volume data:/data:ro");
+  expect(await cluster.container("second")).toMatchObject({ node: "n3" });
+  await move("second n1");
+  expect(await cluster.sh("second", "md5sum /data/big; stat -c %u /data/big")).toBe(`${sum}0\n`);
+  expect(await refusal("exec second -- touch /data/new")).toContain("Read-only");
+
+  const { id } = await volume("data");
+  await godwit("rm -f second");
+  await godwit("volume rm data");
+  expect(["n1", "n2", "n3"].flatMap(copiesOn)).toEqual([]);
+  await until("its loop devices to go", () => !execFileSync("losetup").toString().includes(id));
+});
+
+test("open, locked, mapped and watched files in a volume move", async () => {
+  await cluster.must("image", "import", "python", PYTHON_IMAGE);
+  for (const [flags, group, ...kinds] of [
+    ["--init", "files", "deleted_but_open", "open_name_removed", "replaced_while_open", "locks"],
+    ["--system", "channels", "inotify", "unix_stream_named", "fifo"],
+    ["--init", "memory", "mapped_file_shared", "mapped_in_passing"],
+  ] as const) {
+    const words = `run --node n1 ${flags} --stop-signal KILL --volume ${group}:/data:size=100m ${group} python --`;
+    await cluster.must(...words.split(" "), ...workloadCommand(group, kinds));
+    const read = (folder: string): Promise<string[]> =>
+      until(`its ${folder} files`, async () => [
+        await cluster.sh(group, `cd /${folder}; cat ${kinds.join(" ")}`),
+      ]);
+    await read("ready");
+    await move(`${group} n2`);
+    await cluster.sh(group, "touch /finish");
+    expect(await read("result")).toEqual(["ok".repeat(kinds.length)]);
+  }
+});
+
+test("a new volume gets the image's files, holds its size, moves when it is full, and grows while it is used", async () => {
+  await run("full", "--node n1 --system --volume full:/etc:size=100m");
+  expect(await cluster.sh("full", "stat -c %u /etc/passwd")).toBe("0\n");
+  const fill = async (): Promise<number> =>
+    Number(
+      await cluster.sh(
+        "full",
+        "dd if=/dev/zero bs=64k count=9999 2>/dev/null >>/etc/fill; stat -c %s /etc/fill",
+      ),
+    ) / MIB;
+  expect(await fill()).toBeCloseTo(100, -0.6);
+  await move("full n2");
+  expect(await refusal("volume resize full 80m")).toContain("delete files");
+  await godwit("volume resize full 300m");
+  await until(
+    "the volume to grow",
+    async () =>
+      Number(await cluster.sh("full", "df -m /etc | awk 'END {print $4}'")) < 204 && (await fill()) > 290,
+  );
+  expect(await fill()).toBeLessThan(306);
+});
+
+test("snapshots move with a volume, are restored and exported, and a tar or a folder is imported", async () => {
+  mkdirSync(`${scratch}/old/sub`, { recursive: true });
+  writeFileSync(`${scratch}/old/sub/file`, "one\n", { mode: 0o640 });
+  execFileSync("chown", ["33:44", `${scratch}/old/sub/file`]);
+  await godwit(`volume create data --size 100m --node n1 --from ${scratch}/old`);
+  await run("user", "--volume data:/data");
+  await godwit("volume snapshot create data one");
+  await cluster.sh("user", "echo two >/data/sub/file");
+  await move("user n2");
+  expect(await refusal("volume snapshot create data one")).toContain("already");
+  expect(await refusal("volume snapshot restore data one")).toContain("not stopped");
+  for (const [snapshot, content] of [
+    ["one", "one\n"],
+    ["before-restore", "two\n"],
+  ]) {
+    await godwit("stop user");
+    await godwit(`volume snapshot restore data ${snapshot}`);
+    await godwit("start user");
+    expect(await cluster.sh("user", "cat /data/sub/file")).toBe(content);
+  }
+
+  await godwit(`volume export data ${scratch}/one.tar --snapshot one`);
+  execFileSync("gzip", [`${scratch}/one.tar`]);
+  await godwit(`volume create twin --size 100m --from ${scratch}/one.tar.gz`);
+  await run("twin", "--volume twin:/data");
+  expect(await cluster.sh("twin", "cat /data/sub/file; stat -c '%u:%g %a' /data/sub/file")).toBe(
+    "one\n33:44 640\n",
+  );
+  await godwit("volume snapshot rm data one");
+  expect((await volume("data")).snapshots.map(({ name }) => name)).toEqual(["before-restore"]);
+
+  writeFileSync(`${scratch}/broken.tar`, "x".repeat(2048));
+  expect(await refusal(`volume create broken --size 100m --from ${scratch}/broken.tar`)).toContain(
+    "cannot import",
+  );
+  expect(await refusal("volume inspect broken")).toContain("no volume");
+});
+
+test("each replica of a service has a volume of its own, which its successor gets", async () => {
+  const apply = async (version: number): Promise<void> => {
+    const container = `image: redis, command: [sleep, "9999"], stopSignal: KILL, env: {V: "${version}"}, volumes: ["data:/data:size=64m"]`;
+    const text = `name: store\nreplicas: 2\ncontainer: {${container}}\n`;
+    writeFileSync(`${scratch}/store.yaml`, text);
+    await godwit(`apply ${scratch}/store.yaml`);
+  };
+  await apply(1);
+  for (const name of ["store-1", "store-2"]) await cluster.sh(name, `echo ${name} >/data/name`);
+  await apply(2);
+  for (const name of ["store-1", "store-2"])
+    expect(await cluster.sh(name, "echo $V $(cat /data/name)")).toBe(`2 ${name}\n`);
+});
+
+test("shared storage is not copied, has one writer, and a lock on it prevents a live move", async () => {
+  mkdirSync(`${scratch}/db`);
+  await run("writer", "--node n1 --volume shared:/db:/data");
+  expect(await refusal("run --volume shared:/:/data other redis -- true")).toContain(
+    "writer writes to shared:/db",
+  );
+  expect(await refusal("run --volume shared:/none:/data:ro typo redis -- true")).toContain(
+    "there is no folder /none",
+  );
+  await cluster.sh("writer", "dd if=/dev/urandom of=/data/big bs=1M count=2");
+  expect((await move("writer n2")).filesystemBytes).toBeLessThan(MIB);
+  await cluster.sh("writer", "echo moved >/data/file");
+  expect(readFileSync(`${scratch}/db/file`, "utf8")).toBe("moved\n");
+  await cluster.must("image", "import", "python", PYTHON_IMAGE);
+  await godwit("rm -f writer");
+  const program =
+    "import fcntl, time; f = open('/data/file'); fcntl.flock(f, fcntl.LOCK_EX); open('/locked', 'w'); time.sleep(9999)";
+  await cluster.must(
+    ..."run --node n1 --stop-signal KILL --volume shared:/db:/data locker python -- python3 -c".split(" "),
+    program,
+  );
+  await until("the lock", () => cluster.sh("locker", "ls /locked"));
+  expect(await refusal("move locker n2")).toContain("holds a lock on /data/file");
+  await move("locker n2 --mode cold");
+});
+
+test("a replica changes places with its volume in a move, and takes over when the host is lost", async () => {
+  await run("db", "--node n1 --volume db:/data:size=100m,copies=2");
+  const replicated = async (script: string): Promise<string> => {
+    await cluster.sh("db", script);
+    const writtenAtMs = Date.now();
+    return await until("the replica to catch up", async () => {
+      const { replica } = await volume("db");
+      return Date.parse(replica?.copiedAt ?? "") > writtenAtMs && replica?.node;
+    });
+  };
+  const second = await replicated("dd if=/dev/urandom of=/data/big bs=1M count=10");
+  const moved = await move("db");
+  expect(moved.to).toBe(second);
+  expect(moved.filesystemBytes).toBeLessThan(MIB);
+  expect(await replicated("md5sum /data/big >/data/sum")).toBe("n1");
+
+  const { id } = await volume("db");
+  {
+    const addresses = cluster.dev.nodes.map(({ underlayAddress }) => underlayAddress);
+    await using _ = await cutOff(cluster, second, [CONTROL_ADDRESS, ...addresses]);
+    await until("it to run on n1", async () => {
+      const { node, state } = await cluster.container("db");
+      return node === "n1" && state === "running";
+    });
+    expect(await cluster.sh("db", "md5sum -c /data/sum")).toContain("OK");
+    expect(await godwit("events")).toMatch(/container.failed-over.*with its volume as it was at/);
+    await replicated("touch /data/later");
+  }
+  await until("the host to be back", async () =>
+    (await cluster.nodes()).every(({ state }) => state === "ready"),
+  );
+  // The lost host's files may have writes that the replica lacks, so they must not be overwritten by a move there.
+  await until("a move back", () => move(`db ${second}`));
+  expect(await cluster.sh("db", "ls /data")).toBe("big\nlater\nsum\n");
+  expect(copiesOn(second).toSorted()).toEqual([id, expect.stringMatching(/\.replaced-/)]);
+});
