@@ -25,6 +25,7 @@ import type { WhyView } from "./plan/movable.ts";
 import type { CheckpointOperations } from "./public-checkpoints.ts";
 import type { FailoverOperations } from "./public-failover.ts";
 import type { KeptFiles } from "./public-kept.ts";
+import type { Backups } from "./public-backups.ts";
 import type { Volumes } from "./public-volumes.ts";
 import type { LimitSettings } from "./public-limits.ts";
 import type { Services } from "./public-services.ts";
@@ -219,6 +220,7 @@ export interface Scheduler extends AsyncDisposable, FailoverOperations, Checkpoi
   readonly placement: PlacementScheduling;
   readonly kept: KeptFiles;
   readonly volumes: Volumes;
+  readonly backups: Backups;
   readonly limits: LimitSettings;
   /**
    * Yields after changes of state or runtime since the call, several at once if need be, until the signal

@@ -27,7 +27,7 @@ import {
 } from "../native/btrfs.ts";
 import { mustRun } from "../native/command.ts";
 import { syncFileSystem } from "../native/files.ts";
-import { type Output, outputOf, runWithInput } from "../native/piped-command.ts";
+import { type Output, outputOf, runWithInput } from "../../proto/contract/piped-command.ts";
 import { unmountAndRemove } from "../native/remove-tree.ts";
 import { isSnapshotName, nextName, type SnapshotKind } from "./snapshot-names.ts";
 

@@ -10,7 +10,7 @@ import { probeAnswerSubject, snapshotsSubject } from "../../proto/contract/subje
 import { RecordKind } from "../../proto/gen/godwit/v1/stream.ts";
 import { SnapshotAnswer, SnapshotQuestion, VolumeRound } from "../../proto/gen/godwit/v1/volume.ts";
 import { RecordWriter } from "../migration/files/record-writer.ts";
-import type { Output } from "../native/piped-command.ts";
+import type { Output } from "../../proto/contract/piped-command.ts";
 import type { ImageSender } from "../stream/sender.ts";
 import type { LocalVolume } from "./local-volume.ts";
 import { describe, planRound, type RoundPlan } from "./snapshot-names.ts";

@@ -7,7 +7,7 @@ import { GodwitError } from "../../proto/contract/error.ts";
 import type { TarPiece } from "../../proto/gen/godwit/v1/volume.ts";
 import type { LayerPieces } from "../commit/committed-layer.ts";
 import { whileRoom } from "../native/disk-room.ts";
-import { outputOf, runWithInput } from "../native/piped-command.ts";
+import { outputOf, runWithInput } from "../../proto/contract/piped-command.ts";
 import { Pieces } from "../runtime/layer/pack.ts";
 import type { LocalVolume } from "./local-volume.ts";
 import { findSnapshot } from "./user-snapshots.ts";

@@ -22,6 +22,7 @@ export const SINCE = {
   nameServers: 7,
   rates: 7,
   volumes: 8,
+  backups: 8,
 } as const;
 
 const UPGRADE = 'upgrade it first ("godwit status" lists them)';
@@ -61,11 +62,12 @@ const NEWER_LIMITS = [
  * for a label of that name, which no node has.
  */
 export const checkKnownToAll = (
-  { constraints = [], hostname = "", limits, sandbox, volumes = [] }: Partial<ContainerSpec>,
+  { constraints = [], hostname = "", limits, sandbox, volumes = [], ...rest }: Partial<ContainerSpec>,
   logVersion: number,
 ): void => {
   if (hostname !== "") checkUpgraded(logVersion, SINCE.hostNames);
   if (volumes.length > 0) checkUpgraded(logVersion, SINCE.volumes);
+  if (rest.backupEverySeconds || rest.backupKeep) checkUpgraded(logVersion, SINCE.backups);
   if (sandbox !== undefined) checkUpgraded(logVersion, SINCE.sandboxes);
   if (sandbox?.nameServers[0] !== undefined) checkUpgraded(logVersion, SINCE.nameServers);
   if (NEWER_LIMITS.some((name) => limits?.[name] !== undefined)) checkUpgraded(logVersion, SINCE.rates);

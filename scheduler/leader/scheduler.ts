@@ -16,6 +16,7 @@ import { formatBytes, formatSeconds } from "../model/quantity.ts";
 import { command } from "../plan/command.ts";
 import { happeningsOf, type Happening } from "../plan/events.ts";
 import type { ObservedMoves } from "../plan/observed-cluster.ts";
+import { backupWarnings } from "../plan/backups.ts";
 import { replicaWarnings } from "../plan/replicas.ts";
 import { strandedWarning, strandingOf, type Stranding } from "../plan/stranded.ts";
 import type { DrainOptions, DrainProgress, ReturnOptions } from "../maintenance.ts";
@@ -52,6 +53,7 @@ import { Operations } from "./operations.ts";
 import { PlacementOperations } from "./placement-operations.ts";
 import { runtimeOf } from "./runtime.ts";
 import { ServiceOperations } from "./service-operations.ts";
+import { BackupOperations } from "./backup-operations.ts";
 import { VolumeOperations } from "./volume-operations.ts";
 
 /** Schedulers announce the entries that they append. This interval finds entries whose announcement was lost. */
@@ -87,6 +89,7 @@ export class RunningScheduler implements Scheduler {
   readonly placement: PlacementOperations;
   readonly kept: KeptOperations;
   readonly volumes: VolumeOperations;
+  readonly backups: BackupOperations;
   readonly limits: LimitsOperations;
   readonly #changes = new Changes();
   readonly #cleanup = new DisposableStack();
@@ -183,13 +186,14 @@ export class RunningScheduler implements Scheduler {
       logVersion,
     );
     this.kept = new KeptOperations(replica.cluster, (command) => this.#committer.propose(command), machine);
-    this.volumes = new VolumeOperations({
+    const shared = {
       cluster: replica.cluster,
-      propose: (command) => this.#committer.propose(command),
-      seen: () => this.#seen,
+      propose: this.#committer.propose.bind(this.#committer),
       logVersion,
       machine,
-    });
+    };
+    this.volumes = new VolumeOperations({ ...shared, seen: () => this.#seen });
+    this.backups = new BackupOperations(shared);
     this.limits = new LimitsOperations(
       replica.cluster,
       (command) => this.#committer.propose(command),
@@ -342,6 +346,7 @@ export class RunningScheduler implements Scheduler {
     warnings.push(...nodeWarnings(this.#cluster, this.#leader));
     if (this.#leader !== undefined)
       warnings.push(...replicaWarnings(this.#cluster, this.#seen, this.#options.machine.nowMs()));
+    warnings.push(...backupWarnings(this.#cluster));
     warnings.push(...limitsWarning(this.#cluster, this.#membership.logVersion));
     return warnings;
   }

@@ -1,5 +1,6 @@
 /** Checks the specifications of containers and images. */
 
+import { LEAST_BACKUP_SECONDS, parseKeep } from "../../proto/contract/backups.ts";
 import { encoded } from "../../proto/contract/encoded.ts";
 import { isImageName, isImageDigest } from "../../proto/contract/image-name.ts";
 import { LONGEST_LIST, MAX_PORT, MOST_ARGUMENT_BYTES } from "../../proto/contract/limits.ts";
@@ -155,6 +156,11 @@ export const checkSpec = (spec: ContainerSpec): void => {
     throw invalid(
       `checkpoints cannot be taken every ${every} s: use ${MIN_CHECKPOINT_SECONDS} s to a week, or 0 for none`,
     );
+  if (spec.backupEverySeconds !== 0 && spec.backupEverySeconds < LEAST_BACKUP_SECONDS)
+    throw invalid(
+      `backups cannot be taken every ${spec.backupEverySeconds} s: use at least ${LEAST_BACKUP_SECONDS} s, or 0 for none`,
+    );
+  if (spec.backupKeep !== "") parseKeep(spec.backupKeep);
   if (spec.stopGraceSeconds > MAX_STOP_GRACE_SECONDS)
     throw invalid(
       `a stop grace period of ${spec.stopGraceSeconds} s is too long: use at most ${MAX_STOP_GRACE_SECONDS} s`,

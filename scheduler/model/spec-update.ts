@@ -23,6 +23,8 @@ const CHANGES: Readonly<Record<keyof ContainerSpec | "openFiles" | "logBytes" | 
   failover: "live",
   failoverSaid: "live",
   checkpointEverySeconds: "live",
+  backupEverySeconds: "live",
+  backupKeep: "live",
   command: "restart",
   env: "restart",
   workingDir: "restart",

@@ -32,6 +32,7 @@ import { versionChanges } from "./node-changes.ts";
 import { heldBackReason } from "./held-back.ts";
 import { strandingOf } from "./stranded.ts";
 import { serviceHappenings } from "./service-events.ts";
+import { backupHappenings } from "./backups.ts";
 import { volumeHappenings } from "./volume-events.ts";
 
 export type { Happening } from "./happening.ts";
@@ -481,6 +482,10 @@ export const happeningsOf = (cluster: Cluster, { command }: Command): Happening[
     case "balanceAdvised":
       return [balanceAdvisedEvent(command.value)];
     default:
-      return [...serviceHappenings(cluster, command), ...volumeHappenings(command)];
+      return [
+        ...serviceHappenings(cluster, command),
+        ...volumeHappenings(command),
+        ...backupHappenings(cluster, command),
+      ];
   }
 };

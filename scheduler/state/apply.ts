@@ -27,6 +27,7 @@ import { containerUpdated } from "./apply-update.ts";
 import { volumeChanged, volumeCreated, volumeRemoved, volumeReplicaSet } from "./apply-volume.ts";
 import { previousVotersDropped, votersSet } from "./apply-voters.ts";
 import { keepSet, keptCopyRestored } from "./apply-kept.ts";
+import { backupEnded, containerReverted } from "./apply-backup.ts";
 import { imageAdded, imageRemoved } from "./apply-image.ts";
 import {
   migrationAborted,
@@ -238,6 +239,10 @@ const applyOne = (
       return containerResumed(cluster, command.value, context);
     case "allocationReleased":
       return allocationReleased(cluster, command.value);
+    case "containerReverted":
+      return containerReverted(cluster, command.value, context);
+    case "backupEnded":
+      return backupEnded(cluster, command.value, context);
     case "volumeCreated":
       return volumeCreated(cluster, command.value, context);
     case "volumeChanged":

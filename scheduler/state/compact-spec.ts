@@ -102,6 +102,12 @@ export class CompactSpec implements ContainerSpec {
   get volumes(): ContainerSpec["volumes"] {
     return this.#template.spec.volumes;
   }
+  get backupEverySeconds(): ContainerSpec["backupEverySeconds"] {
+    return this.#template.spec.backupEverySeconds;
+  }
+  get backupKeep(): ContainerSpec["backupKeep"] {
+    return this.#template.spec.backupKeep;
+  }
   get constraints(): ContainerSpec["constraints"] {
     return this.#template.spec.constraints;
   }

@@ -9,6 +9,11 @@ export interface TlsFiles {
   /** The authority that must have signed the other side's certificate. */
   readonly caFile: string;
 }
+export interface BackupConfig {
+  /** A repository as restic names it: a folder, "sftp:…", "s3:…" and others. */
+  readonly repository: string;
+  readonly passwordFile: string;
+}
 export type ListenAddress =
   | { readonly kind: "unix"; readonly path: string }
   | { readonly kind: "tcp"; readonly host: string; readonly port: number };
@@ -38,6 +43,7 @@ export interface ApiConfig {
   readonly snapshotEvery: number;
   /** Largest size of an image, uncompressed, and of an archive as it is sent. */
   readonly maxImageBytes: number;
+  readonly backup?: BackupConfig;
   readonly logLevel: LogLevel;
 }
 
@@ -56,6 +62,8 @@ const KNOWN = [
   "replicas",
   "snapshotEvery",
   "maxImageBytes",
+  "backupRepository",
+  "backupPasswordFile",
   "logLevel",
 ];
 /** sockaddr_un holds 108 bytes, including the NUL at the end (unix(7)). */
@@ -83,6 +91,7 @@ export function parseConfig(text: string): ApiConfig {
   const passwordFile = read.optionalText("natsPasswordFile");
   if ((natsUser === undefined) !== (passwordFile === undefined))
     throw wrong("set both natsUser and natsPasswordFile, or neither");
+  const backup = parseBackup(read);
   const natsTls = parseTls("natsTls", fields.get("natsTls"));
   const tls = parseTls("tls", fields.get("tls"));
   const replicas = read.integer("replicas", 1, 1, 5);
@@ -111,6 +120,7 @@ export function parseConfig(text: string): ApiConfig {
     replicas,
     snapshotEvery: read.integer("snapshotEvery", 1_000, 1, 1_000_000),
     maxImageBytes: read.integer("maxImageBytes", 32 * 2 ** 30, 2 ** 20, 2 ** 50),
+    ...(backup === undefined ? {} : { backup }),
     logLevel,
   };
 }
@@ -154,6 +164,17 @@ function checkUrl(text: string): string {
 function checkAbsolute(name: string, path: string): string {
   if (!path.startsWith("/")) throw wrong(`${name} must be an absolute path, not ${JSON.stringify(path)}`);
   return path;
+}
+
+function parseBackup(read: Fields): BackupConfig | undefined {
+  const [repository, passwordFile] = ["backupRepository", "backupPasswordFile"].map((name) =>
+    read.optionalText(name),
+  );
+  if (repository === undefined && passwordFile === undefined) return undefined;
+  if (repository === undefined || passwordFile === undefined)
+    throw wrong("set both backupRepository and backupPasswordFile, or neither");
+  if (!/^[a-z0-9]+:/.test(repository)) checkAbsolute("backupRepository", repository);
+  return { repository, passwordFile: checkAbsolute("backupPasswordFile", passwordFile) };
 }
 
 function parseTls(setting: string, value: unknown): TlsFiles | undefined {

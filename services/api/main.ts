@@ -40,6 +40,7 @@ async function run(config: ApiConfig, root: Logger, logger: Logger, stop: AbortS
       logger,
       listen: config.listen,
       ...(config.tls === undefined ? {} : { tls: config.tls }),
+      ...(config.backup === undefined ? {} : { backup: config.backup }),
       dataDir: config.dataDir,
       maxImageBytes: config.maxImageBytes,
       version: await version(),

@@ -11,8 +11,9 @@ import {
 } from "../../proto/gen/godwit/v1/api.ts";
 import { GodwitError } from "../../proto/contract/error.ts";
 import type { Scheduler } from "../../scheduler/mod.ts";
+import { Repository } from "./backup/repository.ts";
 import { Calls } from "./calls.ts";
-import type { ListenAddress, TlsFiles } from "./config.ts";
+import type { BackupConfig, ListenAddress, TlsFiles } from "./config.ts";
 import { LayerLedger, type LayerObjects } from "./image/layer-ledger.ts";
 import type { PieceSource } from "./image/serve-pieces.ts";
 import { SpoolFolder } from "./image/spool.ts";
@@ -20,6 +21,7 @@ import { LeaderGate } from "./leader-gate.ts";
 import { bind } from "./listen.ts";
 import { operatorsOnly } from "./operators.ts";
 import { addReflection } from "./reflection.ts";
+import { BackupService } from "./service/backups.ts";
 import { BalanceService } from "./service/balance.ts";
 import { ContainerService } from "./service/containers.ts";
 import { CheckpointService } from "./service/checkpoints.ts";
@@ -33,6 +35,7 @@ import { MigrationService } from "./service/migrations.ts";
 import { NodeService } from "./service/nodes.ts";
 import { ServiceService } from "./service/services.ts";
 import { PlacementService } from "./service/placement.ts";
+import { SnapshotService } from "./service/snapshots.ts";
 import { VolumeService } from "./service/volumes.ts";
 import { runExec } from "./session/exec.ts";
 import { LogFeeds } from "./session/log-feed.ts";
@@ -45,6 +48,7 @@ export interface ApiOptions {
   readonly logger: Logger;
   readonly listen: readonly ListenAddress[];
   readonly tls?: TlsFiles;
+  readonly backup?: BackupConfig;
   readonly dataDir: string;
   readonly maxImageBytes: number;
   readonly version: string;
@@ -90,10 +94,13 @@ export async function startApi(options: ApiOptions): Promise<Api> {
   });
   const calls = new Calls(logger, stopping.signal, gate);
   const volumes = new VolumeService(scheduler, connection);
+  const copying = { connection, scheduler, settings, volumes, layers: options.layers };
+  const repository = options.backup && new Repository(options.backup, `${options.dataDir}/backup-cache`);
+  const backups = new BackupService(copying, repository);
   const implementation: Partial<GodwitServer> = {
-    commitContainer: calls.leaderStream((request, signal) =>
-      commitContainer({ connection, scheduler, settings }, request, signal),
-    ),
+    commitContainer: calls.leaderStream((request, signal) => commitContainer(copying, request, signal)),
+    ...snapshotHandlers(calls, new SnapshotService(copying)),
+    ...backupHandlers(calls, backups),
     ...handlers(calls, scheduler, connection, images, nodes),
     ...volumeHandlers(calls, volumes),
     ...balanceHandlers(calls, new BalanceService(scheduler, nowMs)),
@@ -114,6 +121,7 @@ export async function startApi(options: ApiOptions): Promise<Api> {
   const collecting = images.collectUnused(stopping.signal).catch((error: unknown) => {
     logger.error({ err: error }, "unused layers are no longer deleted; the next start deletes them");
   });
+  const scheduling = backups.keepSchedule(() => gate.term, stopping.signal);
 
   const setServing = (serving: boolean): void => {
     for (const name of ["", SERVICE]) health.setStatus(name, serving ? "SERVING" : "NOT_SERVING");
@@ -133,7 +141,7 @@ export async function startApi(options: ApiOptions): Promise<Api> {
       await drained;
       clearTimeout(timer);
       server.forceShutdown();
-      await collecting;
+      await Promise.all([collecting, scheduling]);
       await gate.watching;
     },
   };
@@ -235,4 +243,27 @@ const volumeHandlers = (calls: Calls, volumes: VolumeService): Partial<GodwitSer
   createVolumeSnapshot: calls.change((request) => volumes.changeSnapshot("take", request)),
   restoreVolumeSnapshot: calls.change((request) => volumes.changeSnapshot("restore", request)),
   removeVolumeSnapshot: calls.change((request) => volumes.changeSnapshot("drop", request)),
+});
+
+const NOTHING = (): object => ({});
+
+const snapshotHandlers = (calls: Calls, snapshots: SnapshotService): Partial<GodwitServer> => ({
+  createSnapshot: calls.leaderStream((request, signal) => snapshots.create(request, signal)),
+  listSnapshots: calls.unary(async ({ container }) => ({ snapshots: snapshots.list(container) })),
+  restoreSnapshot: calls.change((request) => snapshots.restore(request).then(NOTHING)),
+  removeSnapshot: calls.change((request) => snapshots.remove(request).then(NOTHING)),
+  copySnapshot: calls.leaderStream(async function* (request, signal) {
+    yield await snapshots.copy(request, signal);
+  }),
+});
+
+const backupHandlers = (calls: Calls, backups: BackupService): Partial<GodwitServer> => ({
+  initBackups: calls.unary((_, signal) => backups.init(signal).then(NOTHING)),
+  createBackup: calls.leaderStream(({ container }, signal) => backups.create(container, signal)),
+  listBackups: calls.unary(async ({ container }, signal) => ({
+    backups: await backups.list(container, signal),
+  })),
+  restoreBackup: calls.leaderStream((request, signal) => backups.restore(request, signal)),
+  readBackup: calls.bulkStream((request, signal) => backups.read(request, signal)),
+  removeBackup: calls.unary(({ id }, signal) => backups.remove(id, signal).then(NOTHING)),
 });

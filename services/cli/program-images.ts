@@ -129,9 +129,10 @@ function addCommitVerbs(program: Command): void {
     });
   program
     .command("clone")
-    .description("start a new container with the files and settings of another")
+    .description("start a new container with the files, volumes and settings of another")
     .argument("<container>")
     .argument("<new-name>")
+    .option("--from <snapshot>", "take the files and volumes of this snapshot of it", "")
     .option("--node <name>", "start it on this node", "")
     .addOption(detachOption())
     .addOption(outputOption())

@@ -12,6 +12,7 @@ import { addKeptVerbs } from "./program-kept.ts";
 import { addLimitVerbs } from "./program-limits.ts";
 import { addServiceVerbs } from "./program-services.ts";
 import { addPlacementVerbs } from "./program-placement.ts";
+import { addBackupVerbs, addSnapshotVerbs } from "./program-backups.ts";
 import { addVolumeVerbs } from "./program-volumes.ts";
 import { apiOption } from "./shared-flags.ts";
 
@@ -44,6 +45,8 @@ export function makeProgram(): Command {
   addCheckpointVerbs(program);
   addKeptVerbs(program);
   addVolumeVerbs(program);
+  addSnapshotVerbs(program);
+  addBackupVerbs(program);
   quieten(program);
   return program;
 }

@@ -1,6 +1,7 @@
 /** Configures and starts the processes of a cluster: nats-servers, APIs and the hosts' shims. */
 
-import { mkdirSync, writeFileSync } from "node:fs";
+import { randomBytes } from "node:crypto";
+import { existsSync, mkdirSync, writeFileSync } from "node:fs";
 import { availableParallelism, totalmem } from "node:os";
 import { join } from "node:path";
 
@@ -34,6 +35,9 @@ const SHIM_FLAGS = ["--max-old-space-size=32", "--max-semi-space-size=1"];
 
 export function writeConfigs(plan: ClusterPlan, settings: StartSettings): void {
   const { leaseMs, snapshotEvery, logLevel = "info" } = settings;
+  const backupPasswordFile = join(plan.dataDir, "backup-password");
+  if (!existsSync(backupPasswordFile))
+    writeFileSync(backupPasswordFile, randomBytes(24).toString("base64url"), { mode: 0o600 });
   for (const { configPath, dataDir, id, socketPath } of plan.schedulers)
     writeJson(configPath, {
       schedulerId: id,
@@ -43,6 +47,8 @@ export function writeConfigs(plan: ClusterPlan, settings: StartSettings): void {
       listen: [`unix:${socketPath}`],
       dataDir,
       replicas: plan.servers.length,
+      backupRepository: join(plan.dataDir, "backups"),
+      backupPasswordFile,
       logLevel,
       ...(leaseMs === undefined ? {} : { leaseMs }),
       ...(snapshotEvery === undefined ? {} : { snapshotEvery }),

@@ -23,6 +23,7 @@ const hostThat = (answers: () => Promise<ReportReply>): AgentContext =>
     },
     images: { list: () => Promise.resolve([]) },
     kept: { load: {}, follow: () => undefined },
+    volumes: { replicas: () => [] },
     firewalls: { fault: "" },
     fence: {
       armedMs: undefined,

@@ -4,8 +4,9 @@ import type { NatsConnection } from "@nats-io/transport-node";
 import { GodwitError, messageOf } from "../../../proto/contract/error.ts";
 import { isName } from "../../../proto/contract/ids.ts";
 import { lookUp, type LookUpOptions } from "../../../proto/contract/lookup.ts";
-import { MOST_SNAPSHOTS } from "../../../proto/contract/volumes.ts";
+import { isVolume, MOST_SNAPSHOTS, volumeNameOf } from "../../../proto/contract/volumes.ts";
 import { DesiredState, NodeState } from "../../../proto/gen/godwit/v1/log.ts";
+import type { ContainerSpec, VolumeMount } from "../../../proto/gen/godwit/v1/spec.ts";
 import {
   type CreateVolumeRequest,
   type ExportVolumeRequest,
@@ -115,11 +116,11 @@ export class VolumeService {
 
   async import(requests: AsyncIterable<ImportVolumeRequest>, signal: AbortSignal): Promise<VolumeInfo> {
     const { data, header } = await splitUpload<CreateVolumeRequest>(requests);
-    return await this.fill(header, decompress(data, "the archive"), signal);
+    return await this.#fill(header, decompress(data, "the archive"), signal);
   }
 
   /** Creates a volume with the files of a tar. If that fails, the volume is removed. */
-  async fill(
+  async #fill(
     request: CreateVolumeRequest,
     tar: AsyncIterable<Buffer>,
     signal: AbortSignal,
@@ -146,6 +147,65 @@ export class VolumeService {
       );
     }
     return await this.#info(this.find(volume.name));
+  }
+
+  /**
+   * Creates the volumes of a container that is about to be created, on a node where it fits. If that or `finish`
+   * fails, they are removed.
+   * @param tarOf returns the files for the mount with this index
+   */
+  async fillFor(
+    spec: ContainerSpec,
+    tarOf: (at: number) => AsyncIterable<Buffer>,
+    signal: AbortSignal,
+    finish: () => Promise<void>,
+  ): Promise<void> {
+    const { node, why } = this.#scheduler.placement.planPlacement(spec);
+    const made: string[] = [];
+    try {
+      for (const [at, mount] of spec.volumes.entries()) {
+        if (!isVolume(mount)) continue;
+        if (node === undefined) throw new GodwitError("exhausted", `no node can take ${spec.name}: ${why}`);
+        const { copies, name, sizeBytes } = mount;
+        await this.#fill({ name, sizeBytes, copies, node, project: spec.project }, tarOf(at), signal);
+        made.push(name);
+      }
+      await finish();
+    } catch (error) {
+      for (const name of made) await this.remove(name).catch(() => undefined); // "volume ls" shows what stays
+      throw error;
+    }
+  }
+
+  /** Returns a container's mounts, with the real names and present settings of its volumes. */
+  mountsOf(containerId: string): VolumeMount[] {
+    const container = this.#scheduler.state().containers[containerId];
+    return (container?.spec?.volumes ?? []).map((mount) => {
+      if (container === undefined || !isVolume(mount)) return { ...mount };
+      const { copies, name, sizeBytes } = this.find(volumeNameOf(container, mount));
+      return { ...mount, name, sizeBytes, copies };
+    });
+  }
+
+  /** Throws unless all of the volumes have the snapshot, or none of them, as `wanted` says. */
+  async checkSnapshots(mounts: readonly VolumeMount[], snapshot: string, wanted: boolean): Promise<void> {
+    for (const { name } of mounts) {
+      const { snapshots } = await this.#ask(this.#settled(name));
+      if (snapshots.some((one) => one.name === snapshot) === wanted) continue;
+      throw wanted
+        ? new GodwitError("not-found", `the volume ${name} has no snapshot ${snapshot}`)
+        : new GodwitError("exists", `the volume ${name} has a snapshot ${snapshot} already`);
+    }
+  }
+
+  /** Deletes the snapshot from those of the volumes that have it. */
+  async dropSnapshots(mounts: readonly VolumeMount[], snapshot: string): Promise<void> {
+    for (const { name } of mounts) {
+      const volume = this.#settled(name);
+      const { snapshots } = await this.#ask(volume);
+      if (snapshots.some((one) => one.name === snapshot))
+        await this.#ask(volume, { $case: "drop", value: snapshot });
+    }
   }
 
   async *export({ name, snapshot }: ExportVolumeRequest): AsyncGenerator<{ data: Buffer }> {

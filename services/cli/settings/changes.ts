@@ -11,7 +11,7 @@ import { changedLimits } from "./limits.ts";
 /** A flag for one of these replaces the setting. */
 const REPLACED = [
   "workingDir", "user", "health", "migration", "blackoutBudgetMs", "stopGraceSeconds", "stopSignal", "priority",
-  "preemption", "failover", "checkpointEverySeconds",
+  "preemption", "failover", "checkpointEverySeconds", "backupEverySeconds", "backupKeep",
 ] as const; // prettier-ignore
 /** A flag for one of these changes or adds one entry. */
 const MERGED = ["limits", "env", "labels", "ports"] as const;

@@ -3,6 +3,7 @@
  * files of services their keys. To add one, copy an entry such as `stopSignal`.
  */
 
+import { DEFAULT_KEEP, parseKeep } from "../../../proto/contract/backups.ts";
 import {
   ContainerSpec,
   FailoverPolicy,
@@ -18,6 +19,7 @@ import {
   flag,
   fromFlags,
   fromKeys,
+  type Key,
   key,
   optionsOf,
   toggle,
@@ -42,6 +44,13 @@ interface Settings extends Omit<ContainerSpec, "restart" | "backoff"> {
 
 /** Parses a duration to whole seconds, rounded up. */
 const parseSeconds = (text: string): number => Math.ceil(parseDurationMs(text) / 1_000);
+
+const secondsKey = (keyName: string): Key<number> =>
+  key(
+    keyName,
+    (map, name) => Math.ceil((map.durationMs(name) ?? 0) / 1_000),
+    (seconds) => durationText(seconds * 1_000),
+  );
 
 /** A field that has neither a flag nor a key. */
 const setElsewhere = <V>(absent: V): Field<V> => ({ flag: undefined, key: undefined, absent });
@@ -166,11 +175,7 @@ export const CONTAINER: Table<Settings> = {
       "time between the stop signal and SIGKILL (default 10s)",
       parseSeconds,
     ),
-    key: key(
-      "stopGrace",
-      (map, name) => Math.ceil((map.durationMs(name) ?? 0) / 1_000),
-      (seconds) => durationText(seconds * 1_000),
-    ),
+    key: secondsKey("stopGrace"),
     absent: 0,
   },
   stopSignal: {
@@ -195,6 +200,19 @@ export const CONTAINER: Table<Settings> = {
     absent: FailoverPolicy.UNSPECIFIED,
   },
   health,
+  backupEverySeconds: {
+    flag: flag("--backup-every <duration>", "back it up this often, such as 6h; 0 for never", parseSeconds),
+    key: secondsKey("backupEvery"),
+    absent: 0,
+  },
+  backupKeep: {
+    flag: flag("--keep <counts>", `which of those backups to keep (default ${DEFAULT_KEEP})`, (text) => {
+      parseKeep(text);
+      return text;
+    }),
+    key: textKey("backupKeep", `counts such as ${DEFAULT_KEEP}`),
+    absent: "",
+  },
   // The following two are only for single containers. Those of services are placed by the scheduler, and have
   // no files to preserve.
   node: {

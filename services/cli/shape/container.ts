@@ -1,5 +1,6 @@
 /** Shows containers as JSON and as tables. Pure. */
 
+import { DEFAULT_KEEP } from "../../../proto/contract/backups.ts";
 import type { ContainerInfo } from "../../../proto/gen/godwit/v1/api.ts";
 import { MigrationPolicy, type ContainerSpec } from "../../../proto/gen/godwit/v1/spec.ts";
 import type { Column } from "../output.ts";
@@ -128,6 +129,8 @@ export function containerDetail(info: ContainerInfo): Record<string, unknown> {
             migration: policyWord(spec.migration),
             failover: failoverWord(spec.failover),
             checkpointEverySeconds: spec.checkpointEverySeconds,
+            backupEverySeconds: spec.backupEverySeconds,
+            backupKeep: spec.backupKeep || DEFAULT_KEEP,
             blackoutBudgetMs: spec.blackoutBudgetMs,
             labels: spec.labels,
             node: textOrNull(spec.node),
@@ -220,6 +223,12 @@ export function containerFields(info: ContainerInfo, nowMs: number): (readonly [
       (spec?.checkpointEverySeconds ?? 0) === 0
         ? "by hand only"
         : `every ${formatDuration((spec?.checkpointEverySeconds ?? 0) * 1_000)}`,
+    ],
+    [
+      "Backups",
+      spec === undefined || spec.backupEverySeconds === 0
+        ? "by hand only"
+        : `every ${formatDuration(spec.backupEverySeconds * 1_000)}, keeps ${spec.backupKeep || DEFAULT_KEEP}`,
     ],
     ["Labels", dash(labelText(spec?.labels ?? {}))],
     ["Project", spec?.project || "default"],

@@ -1,28 +1,23 @@
 /** `commit` and `clone`. */
 
-import { GodwitError } from "../../../proto/contract/error.ts";
+import { randomBytes } from "node:crypto";
+import { specOfCopy } from "../../../proto/contract/spec-copy.ts";
+import { isVolume } from "../../../proto/contract/volumes.ts";
+import type { CopySnapshotRequest, CopySnapshotResponse } from "../../../proto/gen/godwit/v1/backup.ts";
 import type { CommitProgress, CommitRequest } from "../../../proto/gen/godwit/v1/commit.ts";
-import { ContainerSpec, FailoverPolicy, type Image } from "../../../proto/gen/godwit/v1/spec.ts";
+import { ContainerSpec, type Image } from "../../../proto/gen/godwit/v1/spec.ts";
 import type { ApiClient } from "../api-client.ts";
 import { printJson, type OutputFormat } from "../output.ts";
-import { startProgress } from "../progress.ts";
+import { lastOf, required } from "../progress-stream.ts";
 import { formatBytes } from "../quantity.ts";
 import { remark, say } from "../say.ts";
 import { connectApi } from "../session.ts";
 import { run, type RunOptions } from "./run.ts";
 
 async function committed(api: ApiClient, request: CommitRequest): Promise<CommitProgress & { image: Image }> {
-  await api.findLeader();
-  let last: CommitProgress | undefined;
-  {
-    using progress = await startProgress();
-    for await (last of api.stub.commitContainer(request) as AsyncIterable<CommitProgress>)
-      progress.update(last.bytes, 0, request.image);
-  }
-  if (last?.image === undefined)
-    throw new GodwitError("unavailable", "the API ended the commit early; try again");
+  const last = await lastOf<CommitProgress>(api, request.image, (stub) => stub.commitContainer(request));
   for (const notice of last.notices) remark(`notice: ${notice}`);
-  return { ...last, image: last.image };
+  return { ...last, image: required(last.image) };
 }
 
 export async function commit(
@@ -37,32 +32,50 @@ export async function commit(
   else say(`${name} committed: ${digest.slice(0, 19)}, ${formatBytes(bytes)} in a new layer${frozen}`);
 }
 
+async function copied(api: ApiClient, request: CopySnapshotRequest): Promise<CopySnapshotResponse> {
+  await api.findLeader();
+  const [files] = await Array.fromAsync(
+    api.stub.copySnapshot(request) as AsyncIterable<CopySnapshotResponse>,
+  );
+  return required(files);
+}
+
+/** Copies the present files and volumes through a snapshot, so that they are of one moment. */
+async function copiedNow(
+  api: ApiClient,
+  request: Omit<CopySnapshotRequest, "name">,
+): Promise<CopySnapshotResponse> {
+  const snapshot = { container: request.container, name: `clone-${randomBytes(4).toString("hex")}` };
+  await lastOf<CommitProgress>(api, request.newContainer, (stub) => stub.createSnapshot(snapshot));
+  try {
+    return await copied(api, { ...request, ...snapshot });
+  } finally {
+    await api.call("removeSnapshot", snapshot);
+  }
+}
+
 export async function clone(
   nameOrId: string,
   name: string,
-  options: RunOptions & { readonly node: string },
+  options: RunOptions & { readonly node: string; readonly from: string },
 ): Promise<void> {
   using api = await connectApi(options.api);
   const { spec: original = ContainerSpec.create() } = await api.call("inspectContainer", { nameOrId });
-  const isImplied = original.failover === FailoverPolicy.AUTO && !original.failoverSaid;
-  const failover = isImplied ? FailoverPolicy.UNSPECIFIED : original.failover;
-  const noHealthcheck = original.health === undefined;
-  const spec = {
-    ...original,
-    name,
-    failover,
-    noHealthcheck,
-    node: options.node,
-    hostname: "",
-    ports: [],
-    imageDigest: "",
-  };
+  const spec = specOfCopy(original, name, options.node);
   // Refuse a name that is invalid or taken before any files are copied. The plan needs an image, but the
-  // original's may have lost its name since.
+  // original's may have lost its name since. With volumes, the API makes the plan.
   const { images } = await api.call("listImages", {});
-  if (images.some((image) => image.name === spec.image)) await api.call("planRun", { spec });
-  const { image } = await committed(api, { nameOrId, image: `clone/${name}`, config: undefined });
+  const hasVolumes = original.volumes.some(isVolume);
+  if (!hasVolumes && images.some((image) => image.name === spec.image)) await api.call("planRun", { spec });
+  const request = { container: nameOrId, newContainer: name, node: options.node };
+  let files: Pick<ContainerSpec, "image" | "volumes">;
+  if (options.from !== "") files = await copied(api, { ...request, name: options.from });
+  else if (hasVolumes) files = await copiedNow(api, request);
+  else {
+    const { image } = await committed(api, { nameOrId, image: `clone/${name}`, config: undefined });
+    files = { image: image.name, volumes: spec.volumes };
+  }
   if (original.ports.length > 0)
     remark(`notice: ${name} publishes no ports; 'godwit update ${name} --publish' adds them`);
-  await run({ ...spec, image: image.name }, options);
+  await run({ ...spec, ...files }, options);
 }

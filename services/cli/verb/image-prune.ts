@@ -1,6 +1,7 @@
 /** `image prune`. */
 
 import { GodwitError } from "../../../proto/contract/error.ts";
+import { snapshotOfImage } from "../../../proto/contract/snapshots.ts";
 import { formatBytes } from "../quantity.ts";
 import { remark, say } from "../say.ts";
 import { connectApi } from "../session.ts";
@@ -14,7 +15,8 @@ export async function pruneImages(options: { readonly api?: string; readonly yes
   const needed = new Set(copies.map(({ copy }) => copy?.spec?.imageDigest));
   const { images } = await api.call("listImages", {});
   const unused = images.filter(
-    ({ digest, usedBy, usedByServices }) => usedBy + usedByServices === 0 && !needed.has(digest),
+    ({ digest, name, usedBy, usedByServices }) =>
+      usedBy + usedByServices === 0 && !needed.has(digest) && snapshotOfImage(name) === undefined,
   );
   for (const { name, sizeBytes } of unused) {
     if (options.yes) await api.call("removeImage", { name });

@@ -26,14 +26,24 @@ export async function run(spec: ContainerSpec, options: RunOptions): Promise<voi
   using api = await connectApi(options.api);
   const recorded = await api.call("run", { spec });
   await remarkOnLimits(api, recorded.spec?.limits);
+  await reportStart(api, recorded, options);
+}
+
+/** Waits until a container that was just told to start runs, unless `detach` is set, and says where it is. */
+export async function reportStart(
+  api: ApiClient,
+  recorded: ContainerInfo,
+  options: RunOptions,
+): Promise<void> {
+  const name = recorded.spec?.name ?? recorded.id;
   const hint = (): string =>
-    `${spec.name} starts in the background; check it with 'godwit ps' and 'godwit logs ${spec.name}'`;
+    `${name} starts in the background; check it with 'godwit ps' and 'godwit logs ${name}'`;
   const info = options.detach
     ? recorded
     : await waitInterruptibly(hint, (signal) => untilStarted(api, recorded, signal));
   if (options.output === "json") printJson(containerDetail(info));
-  else if (options.detach) say(`${spec.name} created (${info.id})`);
-  else say(`${spec.name} ${info.state} on ${info.node} at ${info.address.split("/", 1)[0] ?? ""}`);
+  else if (options.detach) say(`${name} created (${info.id})`);
+  else say(`${name} ${info.state} on ${info.node} at ${info.address.split("/", 1)[0] ?? ""}`);
 }
 
 /**

@@ -25,6 +25,25 @@ import {
   type UntypedServiceImplementation,
 } from "@grpc/grpc-js";
 import {
+  BackupProgress,
+  CopySnapshotRequest,
+  CopySnapshotResponse,
+  CreateBackupRequest,
+  InitBackupsRequest,
+  InitBackupsResponse,
+  ListBackupsRequest,
+  ListBackupsResponse,
+  ListSnapshotsRequest,
+  ListSnapshotsResponse,
+  ReadBackupRequest,
+  ReadBackupResponse,
+  RemoveBackupRequest,
+  RemoveBackupResponse,
+  RestoreBackupRequest,
+  SnapshotRequest,
+  SnapshotResponse,
+} from "./backup.ts";
+import {
   CheckpointInfo,
   CreateCheckpointRequest,
   ListCheckpointsRequest,
@@ -13575,6 +13594,110 @@ export const GodwitService = {
     responseSerialize: (value: VolumeInfo): Buffer => Buffer.from(VolumeInfo.encode(value).finish()),
     responseDeserialize: (value: Buffer): VolumeInfo => VolumeInfo.decode(value),
   },
+  createSnapshot: {
+    path: "/godwit.v1.Godwit/CreateSnapshot" as const,
+    requestStream: false as const,
+    responseStream: true as const,
+    requestSerialize: (value: SnapshotRequest): Buffer => Buffer.from(SnapshotRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): SnapshotRequest => SnapshotRequest.decode(value),
+    responseSerialize: (value: CommitProgress): Buffer => Buffer.from(CommitProgress.encode(value).finish()),
+    responseDeserialize: (value: Buffer): CommitProgress => CommitProgress.decode(value),
+  },
+  listSnapshots: {
+    path: "/godwit.v1.Godwit/ListSnapshots" as const,
+    requestStream: false as const,
+    responseStream: false as const,
+    requestSerialize: (value: ListSnapshotsRequest): Buffer => Buffer.from(ListSnapshotsRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): ListSnapshotsRequest => ListSnapshotsRequest.decode(value),
+    responseSerialize: (value: ListSnapshotsResponse): Buffer =>
+      Buffer.from(ListSnapshotsResponse.encode(value).finish()),
+    responseDeserialize: (value: Buffer): ListSnapshotsResponse => ListSnapshotsResponse.decode(value),
+  },
+  /** Starts a stopped container with the files and volumes of its snapshot. */
+  restoreSnapshot: {
+    path: "/godwit.v1.Godwit/RestoreSnapshot" as const,
+    requestStream: false as const,
+    responseStream: false as const,
+    requestSerialize: (value: SnapshotRequest): Buffer => Buffer.from(SnapshotRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): SnapshotRequest => SnapshotRequest.decode(value),
+    responseSerialize: (value: SnapshotResponse): Buffer => Buffer.from(SnapshotResponse.encode(value).finish()),
+    responseDeserialize: (value: Buffer): SnapshotResponse => SnapshotResponse.decode(value),
+  },
+  removeSnapshot: {
+    path: "/godwit.v1.Godwit/RemoveSnapshot" as const,
+    requestStream: false as const,
+    responseStream: false as const,
+    requestSerialize: (value: SnapshotRequest): Buffer => Buffer.from(SnapshotRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): SnapshotRequest => SnapshotRequest.decode(value),
+    responseSerialize: (value: SnapshotResponse): Buffer => Buffer.from(SnapshotResponse.encode(value).finish()),
+    responseDeserialize: (value: Buffer): SnapshotResponse => SnapshotResponse.decode(value),
+  },
+  /** Answers once, when the files are copied. */
+  copySnapshot: {
+    path: "/godwit.v1.Godwit/CopySnapshot" as const,
+    requestStream: false as const,
+    responseStream: true as const,
+    requestSerialize: (value: CopySnapshotRequest): Buffer => Buffer.from(CopySnapshotRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): CopySnapshotRequest => CopySnapshotRequest.decode(value),
+    responseSerialize: (value: CopySnapshotResponse): Buffer =>
+      Buffer.from(CopySnapshotResponse.encode(value).finish()),
+    responseDeserialize: (value: Buffer): CopySnapshotResponse => CopySnapshotResponse.decode(value),
+  },
+  initBackups: {
+    path: "/godwit.v1.Godwit/InitBackups" as const,
+    requestStream: false as const,
+    responseStream: false as const,
+    requestSerialize: (value: InitBackupsRequest): Buffer => Buffer.from(InitBackupsRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): InitBackupsRequest => InitBackupsRequest.decode(value),
+    responseSerialize: (value: InitBackupsResponse): Buffer => Buffer.from(InitBackupsResponse.encode(value).finish()),
+    responseDeserialize: (value: Buffer): InitBackupsResponse => InitBackupsResponse.decode(value),
+  },
+  createBackup: {
+    path: "/godwit.v1.Godwit/CreateBackup" as const,
+    requestStream: false as const,
+    responseStream: true as const,
+    requestSerialize: (value: CreateBackupRequest): Buffer => Buffer.from(CreateBackupRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): CreateBackupRequest => CreateBackupRequest.decode(value),
+    responseSerialize: (value: BackupProgress): Buffer => Buffer.from(BackupProgress.encode(value).finish()),
+    responseDeserialize: (value: Buffer): BackupProgress => BackupProgress.decode(value),
+  },
+  listBackups: {
+    path: "/godwit.v1.Godwit/ListBackups" as const,
+    requestStream: false as const,
+    responseStream: false as const,
+    requestSerialize: (value: ListBackupsRequest): Buffer => Buffer.from(ListBackupsRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): ListBackupsRequest => ListBackupsRequest.decode(value),
+    responseSerialize: (value: ListBackupsResponse): Buffer => Buffer.from(ListBackupsResponse.encode(value).finish()),
+    responseDeserialize: (value: Buffer): ListBackupsResponse => ListBackupsResponse.decode(value),
+  },
+  restoreBackup: {
+    path: "/godwit.v1.Godwit/RestoreBackup" as const,
+    requestStream: false as const,
+    responseStream: true as const,
+    requestSerialize: (value: RestoreBackupRequest): Buffer => Buffer.from(RestoreBackupRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): RestoreBackupRequest => RestoreBackupRequest.decode(value),
+    responseSerialize: (value: BackupProgress): Buffer => Buffer.from(BackupProgress.encode(value).finish()),
+    responseDeserialize: (value: Buffer): BackupProgress => BackupProgress.decode(value),
+  },
+  readBackup: {
+    path: "/godwit.v1.Godwit/ReadBackup" as const,
+    requestStream: false as const,
+    responseStream: true as const,
+    requestSerialize: (value: ReadBackupRequest): Buffer => Buffer.from(ReadBackupRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): ReadBackupRequest => ReadBackupRequest.decode(value),
+    responseSerialize: (value: ReadBackupResponse): Buffer => Buffer.from(ReadBackupResponse.encode(value).finish()),
+    responseDeserialize: (value: Buffer): ReadBackupResponse => ReadBackupResponse.decode(value),
+  },
+  removeBackup: {
+    path: "/godwit.v1.Godwit/RemoveBackup" as const,
+    requestStream: false as const,
+    responseStream: false as const,
+    requestSerialize: (value: RemoveBackupRequest): Buffer => Buffer.from(RemoveBackupRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): RemoveBackupRequest => RemoveBackupRequest.decode(value),
+    responseSerialize: (value: RemoveBackupResponse): Buffer =>
+      Buffer.from(RemoveBackupResponse.encode(value).finish()),
+    responseDeserialize: (value: Buffer): RemoveBackupResponse => RemoveBackupResponse.decode(value),
+  },
   /** Records a checkpoint to take and returns. ListCheckpoints shows its state. */
   createCheckpoint: {
     path: "/godwit.v1.Godwit/CreateCheckpoint" as const,
@@ -13934,6 +14057,19 @@ export interface GodwitServer extends UntypedServiceImplementation {
   /** Replaces the files of a volume whose container is stopped. */
   restoreVolumeSnapshot: handleUnaryCall<VolumeSnapshotRequest, VolumeInfo>;
   removeVolumeSnapshot: handleUnaryCall<VolumeSnapshotRequest, VolumeInfo>;
+  createSnapshot: handleServerStreamingCall<SnapshotRequest, CommitProgress>;
+  listSnapshots: handleUnaryCall<ListSnapshotsRequest, ListSnapshotsResponse>;
+  /** Starts a stopped container with the files and volumes of its snapshot. */
+  restoreSnapshot: handleUnaryCall<SnapshotRequest, SnapshotResponse>;
+  removeSnapshot: handleUnaryCall<SnapshotRequest, SnapshotResponse>;
+  /** Answers once, when the files are copied. */
+  copySnapshot: handleServerStreamingCall<CopySnapshotRequest, CopySnapshotResponse>;
+  initBackups: handleUnaryCall<InitBackupsRequest, InitBackupsResponse>;
+  createBackup: handleServerStreamingCall<CreateBackupRequest, BackupProgress>;
+  listBackups: handleUnaryCall<ListBackupsRequest, ListBackupsResponse>;
+  restoreBackup: handleServerStreamingCall<RestoreBackupRequest, BackupProgress>;
+  readBackup: handleServerStreamingCall<ReadBackupRequest, ReadBackupResponse>;
+  removeBackup: handleUnaryCall<RemoveBackupRequest, RemoveBackupResponse>;
   /** Records a checkpoint to take and returns. ListCheckpoints shows its state. */
   createCheckpoint: handleUnaryCall<CreateCheckpointRequest, CheckpointInfo>;
   listCheckpoints: handleUnaryCall<ListCheckpointsRequest, ListCheckpointsResponse>;
@@ -14535,6 +14671,131 @@ export interface GodwitClient extends Client {
     metadata: Metadata,
     options: Partial<CallOptions>,
     callback: (error: ServiceError | null, response: VolumeInfo) => void,
+  ): ClientUnaryCall;
+  createSnapshot(request: SnapshotRequest, options?: Partial<CallOptions>): ClientReadableStream<CommitProgress>;
+  createSnapshot(
+    request: SnapshotRequest,
+    metadata?: Metadata,
+    options?: Partial<CallOptions>,
+  ): ClientReadableStream<CommitProgress>;
+  listSnapshots(
+    request: ListSnapshotsRequest,
+    callback: (error: ServiceError | null, response: ListSnapshotsResponse) => void,
+  ): ClientUnaryCall;
+  listSnapshots(
+    request: ListSnapshotsRequest,
+    metadata: Metadata,
+    callback: (error: ServiceError | null, response: ListSnapshotsResponse) => void,
+  ): ClientUnaryCall;
+  listSnapshots(
+    request: ListSnapshotsRequest,
+    metadata: Metadata,
+    options: Partial<CallOptions>,
+    callback: (error: ServiceError | null, response: ListSnapshotsResponse) => void,
+  ): ClientUnaryCall;
+  /** Starts a stopped container with the files and volumes of its snapshot. */
+  restoreSnapshot(
+    request: SnapshotRequest,
+    callback: (error: ServiceError | null, response: SnapshotResponse) => void,
+  ): ClientUnaryCall;
+  restoreSnapshot(
+    request: SnapshotRequest,
+    metadata: Metadata,
+    callback: (error: ServiceError | null, response: SnapshotResponse) => void,
+  ): ClientUnaryCall;
+  restoreSnapshot(
+    request: SnapshotRequest,
+    metadata: Metadata,
+    options: Partial<CallOptions>,
+    callback: (error: ServiceError | null, response: SnapshotResponse) => void,
+  ): ClientUnaryCall;
+  removeSnapshot(
+    request: SnapshotRequest,
+    callback: (error: ServiceError | null, response: SnapshotResponse) => void,
+  ): ClientUnaryCall;
+  removeSnapshot(
+    request: SnapshotRequest,
+    metadata: Metadata,
+    callback: (error: ServiceError | null, response: SnapshotResponse) => void,
+  ): ClientUnaryCall;
+  removeSnapshot(
+    request: SnapshotRequest,
+    metadata: Metadata,
+    options: Partial<CallOptions>,
+    callback: (error: ServiceError | null, response: SnapshotResponse) => void,
+  ): ClientUnaryCall;
+  /** Answers once, when the files are copied. */
+  copySnapshot(
+    request: CopySnapshotRequest,
+    options?: Partial<CallOptions>,
+  ): ClientReadableStream<CopySnapshotResponse>;
+  copySnapshot(
+    request: CopySnapshotRequest,
+    metadata?: Metadata,
+    options?: Partial<CallOptions>,
+  ): ClientReadableStream<CopySnapshotResponse>;
+  initBackups(
+    request: InitBackupsRequest,
+    callback: (error: ServiceError | null, response: InitBackupsResponse) => void,
+  ): ClientUnaryCall;
+  initBackups(
+    request: InitBackupsRequest,
+    metadata: Metadata,
+    callback: (error: ServiceError | null, response: InitBackupsResponse) => void,
+  ): ClientUnaryCall;
+  initBackups(
+    request: InitBackupsRequest,
+    metadata: Metadata,
+    options: Partial<CallOptions>,
+    callback: (error: ServiceError | null, response: InitBackupsResponse) => void,
+  ): ClientUnaryCall;
+  createBackup(request: CreateBackupRequest, options?: Partial<CallOptions>): ClientReadableStream<BackupProgress>;
+  createBackup(
+    request: CreateBackupRequest,
+    metadata?: Metadata,
+    options?: Partial<CallOptions>,
+  ): ClientReadableStream<BackupProgress>;
+  listBackups(
+    request: ListBackupsRequest,
+    callback: (error: ServiceError | null, response: ListBackupsResponse) => void,
+  ): ClientUnaryCall;
+  listBackups(
+    request: ListBackupsRequest,
+    metadata: Metadata,
+    callback: (error: ServiceError | null, response: ListBackupsResponse) => void,
+  ): ClientUnaryCall;
+  listBackups(
+    request: ListBackupsRequest,
+    metadata: Metadata,
+    options: Partial<CallOptions>,
+    callback: (error: ServiceError | null, response: ListBackupsResponse) => void,
+  ): ClientUnaryCall;
+  restoreBackup(request: RestoreBackupRequest, options?: Partial<CallOptions>): ClientReadableStream<BackupProgress>;
+  restoreBackup(
+    request: RestoreBackupRequest,
+    metadata?: Metadata,
+    options?: Partial<CallOptions>,
+  ): ClientReadableStream<BackupProgress>;
+  readBackup(request: ReadBackupRequest, options?: Partial<CallOptions>): ClientReadableStream<ReadBackupResponse>;
+  readBackup(
+    request: ReadBackupRequest,
+    metadata?: Metadata,
+    options?: Partial<CallOptions>,
+  ): ClientReadableStream<ReadBackupResponse>;
+  removeBackup(
+    request: RemoveBackupRequest,
+    callback: (error: ServiceError | null, response: RemoveBackupResponse) => void,
+  ): ClientUnaryCall;
+  removeBackup(
+    request: RemoveBackupRequest,
+    metadata: Metadata,
+    callback: (error: ServiceError | null, response: RemoveBackupResponse) => void,
+  ): ClientUnaryCall;
+  removeBackup(
+    request: RemoveBackupRequest,
+    metadata: Metadata,
+    options: Partial<CallOptions>,
+    callback: (error: ServiceError | null, response: RemoveBackupResponse) => void,
   ): ClientUnaryCall;
   /** Records a checkpoint to take and returns. ListCheckpoints shows its state. */
   createCheckpoint(

@@ -6,6 +6,7 @@
 
 /* eslint-disable */
 import { BinaryReader, BinaryWriter } from "@bufbuild/protobuf/wire";
+import { BackupEnded, ContainerReverted, LastBackup } from "./backup.ts";
 import {
   Checkpoint,
   CheckpointFailed,
@@ -503,6 +504,8 @@ export interface Command {
     | { $case: "volumeChanged"; value: VolumeChanged }
     | { $case: "volumeRemoved"; value: VolumeRemoved }
     | { $case: "volumeReplicaSet"; value: VolumeReplicaSet }
+    | { $case: "containerReverted"; value: ContainerReverted }
+    | { $case: "backupEnded"; value: BackupEnded }
     | undefined;
   /**
    * Id of the client's request that this command belongs to. A second command with the same request changes
@@ -1323,6 +1326,7 @@ export interface Container {
     | undefined;
   /** Trust zone in which the container stays while it has no allocation. Absent: it may start anywhere. */
   releasedZone?: string | undefined;
+  lastBackup?: LastBackup | undefined;
 }
 
 /** `epoch`: epoch of the allocation that begins with the files. */
@@ -1804,6 +1808,12 @@ export const Command: MessageFns<Command> = {
         break;
       case "volumeReplicaSet":
         VolumeReplicaSet.encode(message.command.value, writer.uint32(2906).fork()).join();
+        break;
+      case "containerReverted":
+        ContainerReverted.encode(message.command.value, writer.uint32(2914).fork()).join();
+        break;
+      case "backupEnded":
+        BackupEnded.encode(message.command.value, writer.uint32(2922).fork()).join();
         break;
     }
     if (message.requestId !== undefined) {
@@ -2419,6 +2429,22 @@ export const Command: MessageFns<Command> = {
             message.command = { $case: "volumeReplicaSet", value: VolumeReplicaSet.decode(reader, reader.uint32()) };
             continue;
           }
+          case 364: {
+            if (tag !== 2914) {
+              break;
+            }
+
+            message.command = { $case: "containerReverted", value: ContainerReverted.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 365: {
+            if (tag !== 2922) {
+              break;
+            }
+
+            message.command = { $case: "backupEnded", value: BackupEnded.decode(reader, reader.uint32()) };
+            continue;
+          }
           case 100: {
             if (tag !== 802) {
               break;
@@ -2738,6 +2764,14 @@ export const Command: MessageFns<Command> = {
         ? { $case: "volumeReplicaSet", value: VolumeReplicaSet.fromJSON(object.volumeReplicaSet) }
         : isSet(object.volume_replica_set)
         ? { $case: "volumeReplicaSet", value: VolumeReplicaSet.fromJSON(object.volume_replica_set) }
+        : isSet(object.containerReverted)
+        ? { $case: "containerReverted", value: ContainerReverted.fromJSON(object.containerReverted) }
+        : isSet(object.container_reverted)
+        ? { $case: "containerReverted", value: ContainerReverted.fromJSON(object.container_reverted) }
+        : isSet(object.backupEnded)
+        ? { $case: "backupEnded", value: BackupEnded.fromJSON(object.backupEnded) }
+        : isSet(object.backup_ended)
+        ? { $case: "backupEnded", value: BackupEnded.fromJSON(object.backup_ended) }
         : undefined,
       requestId: isSet(object.requestId)
         ? globalThis.String(object.requestId)
@@ -2887,6 +2921,10 @@ export const Command: MessageFns<Command> = {
       obj.volumeRemoved = VolumeRemoved.toJSON(message.command.value);
     } else if (message.command?.$case === "volumeReplicaSet") {
       obj.volumeReplicaSet = VolumeReplicaSet.toJSON(message.command.value);
+    } else if (message.command?.$case === "containerReverted") {
+      obj.containerReverted = ContainerReverted.toJSON(message.command.value);
+    } else if (message.command?.$case === "backupEnded") {
+      obj.backupEnded = BackupEnded.toJSON(message.command.value);
     }
     if (message.requestId !== undefined) {
       obj.requestId = message.requestId;
@@ -3353,6 +3391,18 @@ export const Command: MessageFns<Command> = {
       case "volumeReplicaSet": {
         if (object.command?.value !== undefined && object.command?.value !== null) {
           message.command = { $case: "volumeReplicaSet", value: VolumeReplicaSet.fromPartial(object.command.value) };
+        }
+        break;
+      }
+      case "containerReverted": {
+        if (object.command?.value !== undefined && object.command?.value !== null) {
+          message.command = { $case: "containerReverted", value: ContainerReverted.fromPartial(object.command.value) };
+        }
+        break;
+      }
+      case "backupEnded": {
+        if (object.command?.value !== undefined && object.command?.value !== null) {
+          message.command = { $case: "backupEnded", value: BackupEnded.fromPartial(object.command.value) };
         }
         break;
       }
@@ -14048,6 +14098,7 @@ function createBaseContainer(): Container {
     heldBack: undefined,
     defaultLimits: undefined,
     releasedZone: undefined,
+    lastBackup: undefined,
   };
 }
 
@@ -14124,6 +14175,9 @@ export const Container: MessageFns<Container> = {
     }
     if (message.releasedZone !== undefined) {
       writer.uint32(2402).string(message.releasedZone);
+    }
+    if (message.lastBackup !== undefined) {
+      LastBackup.encode(message.lastBackup, writer.uint32(2882).fork()).join();
     }
     return writer;
   },
@@ -14333,6 +14387,14 @@ export const Container: MessageFns<Container> = {
             message.releasedZone = reader.string();
             continue;
           }
+          case 360: {
+            if (tag !== 2882) {
+              break;
+            }
+
+            message.lastBackup = LastBackup.decode(reader, reader.uint32());
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -14423,6 +14485,11 @@ export const Container: MessageFns<Container> = {
         : isSet(object.released_zone)
         ? globalThis.String(object.released_zone)
         : undefined,
+      lastBackup: isSet(object.lastBackup)
+        ? LastBackup.fromJSON(object.lastBackup)
+        : isSet(object.last_backup)
+        ? LastBackup.fromJSON(object.last_backup)
+        : undefined,
     };
   },
 
@@ -14500,6 +14567,9 @@ export const Container: MessageFns<Container> = {
     if (message.releasedZone !== undefined) {
       obj.releasedZone = message.releasedZone;
     }
+    if (message.lastBackup !== undefined) {
+      obj.lastBackup = LastBackup.toJSON(message.lastBackup);
+    }
     return obj;
   },
 
@@ -14546,6 +14616,9 @@ export const Container: MessageFns<Container> = {
       ? DefaultLimits.fromPartial(object.defaultLimits)
       : undefined;
     message.releasedZone = object.releasedZone ?? undefined;
+    message.lastBackup = (object.lastBackup !== undefined && object.lastBackup !== null)
+      ? LastBackup.fromPartial(object.lastBackup)
+      : undefined;
     return message;
   },
 };

@@ -659,6 +659,10 @@ export interface ContainerSpec {
   /** Publish each port that the image exposes under its own number, unless `ports` has it. */
   publishExposed: boolean;
   volumes: VolumeMount[];
+  /** Interval between scheduled backups. 0: none are taken. */
+  backupEverySeconds: number;
+  /** Says which of them are kept, such as "7d,4w", which is also the default. */
+  backupKeep: string;
   /** All constraints must hold for the node on which the container runs. */
   constraints: Constraint[];
   /**
@@ -1620,6 +1624,8 @@ function createBaseContainerSpec(): ContainerSpec {
     noHealthcheck: false,
     publishExposed: false,
     volumes: [],
+    backupEverySeconds: 0,
+    backupKeep: "",
     constraints: [],
     affinity: [],
     antiAffinity: [],
@@ -1703,6 +1709,12 @@ export const ContainerSpec: MessageFns<ContainerSpec> = {
     }
     for (const v of message.volumes) {
       VolumeMount.encode(v!, writer.uint32(178).fork()).join();
+    }
+    if (message.backupEverySeconds !== 0) {
+      writer.uint32(184).uint32(message.backupEverySeconds);
+    }
+    if (message.backupKeep !== "") {
+      writer.uint32(194).string(message.backupKeep);
     }
     for (const v of message.constraints) {
       Constraint.encode(v!, writer.uint32(882).fork()).join();
@@ -1941,6 +1953,22 @@ export const ContainerSpec: MessageFns<ContainerSpec> = {
             message.volumes.push(VolumeMount.decode(reader, reader.uint32()));
             continue;
           }
+          case 23: {
+            if (tag !== 184) {
+              break;
+            }
+
+            message.backupEverySeconds = reader.uint32();
+            continue;
+          }
+          case 24: {
+            if (tag !== 194) {
+              break;
+            }
+
+            message.backupKeep = reader.string();
+            continue;
+          }
           case 110: {
             if (tag !== 882) {
               break;
@@ -2145,6 +2173,16 @@ export const ContainerSpec: MessageFns<ContainerSpec> = {
       volumes: globalThis.Array.isArray(object?.volumes)
         ? object.volumes.map((e: any) => VolumeMount.fromJSON(e))
         : [],
+      backupEverySeconds: isSet(object.backupEverySeconds)
+        ? globalThis.Number(object.backupEverySeconds)
+        : isSet(object.backup_every_seconds)
+        ? globalThis.Number(object.backup_every_seconds)
+        : 0,
+      backupKeep: isSet(object.backupKeep)
+        ? globalThis.String(object.backupKeep)
+        : isSet(object.backup_keep)
+        ? globalThis.String(object.backup_keep)
+        : "",
       constraints: globalThis.Array.isArray(object?.constraints)
         ? object.constraints.map((e: any) => Constraint.fromJSON(e))
         : [],
@@ -2259,6 +2297,12 @@ export const ContainerSpec: MessageFns<ContainerSpec> = {
     if (message.volumes?.length) {
       obj.volumes = message.volumes.map((e) => VolumeMount.toJSON(e));
     }
+    if (message.backupEverySeconds !== 0) {
+      obj.backupEverySeconds = Math.round(message.backupEverySeconds);
+    }
+    if (message.backupKeep !== "") {
+      obj.backupKeep = message.backupKeep;
+    }
     if (message.constraints?.length) {
       obj.constraints = message.constraints.map((e) => Constraint.toJSON(e));
     }
@@ -2348,6 +2392,8 @@ export const ContainerSpec: MessageFns<ContainerSpec> = {
     message.noHealthcheck = object.noHealthcheck ?? false;
     message.publishExposed = object.publishExposed ?? false;
     message.volumes = object.volumes?.map((e) => VolumeMount.fromPartial(e)) || [];
+    message.backupEverySeconds = object.backupEverySeconds ?? 0;
+    message.backupKeep = object.backupKeep ?? "";
     message.constraints = object.constraints?.map((e) => Constraint.fromPartial(e)) || [];
     message.affinity = object.affinity?.map((e) => LabelMatch.fromPartial(e)) || [];
     message.antiAffinity = object.antiAffinity?.map((e) => LabelMatch.fromPartial(e)) || [];

@@ -4,7 +4,7 @@ import { type ChildProcess, spawn } from "node:child_process";
 import { PassThrough, type Readable } from "node:stream";
 import { pipeline } from "node:stream/promises";
 
-import { GodwitError } from "../../proto/contract/error.ts";
+import { GodwitError } from "./error.ts";
 
 const KEPT_ERROR_CHARS = 2_000;
 /** A program may be this far ahead of its reader. */

@@ -1,0 +1,22 @@
+/** Derives the request for a new container from the specification of an existing one. Pure. */
+
+import { type ContainerSpec, FailoverPolicy, type VolumeMount } from "../gen/godwit/v1/spec.ts";
+import { isVolume } from "./volumes.ts";
+
+/** Under another name, the copy leaves the host name and the published ports to the original. */
+export function specOfCopy(original: ContainerSpec, name: string, node: string): ContainerSpec {
+  const isImplied = original.failover === FailoverPolicy.AUTO && !original.failoverSaid;
+  return {
+    ...original,
+    name,
+    node,
+    imageDigest: "",
+    failover: isImplied ? FailoverPolicy.UNSPECIFIED : original.failover,
+    noHealthcheck: original.health === undefined,
+    ...(name === original.name ? {} : { hostname: "", ports: [] }),
+  };
+}
+
+/** Gives a copy's volumes names of their own. Shared storage stays what it is. */
+export const mountsOfCopy = (mounts: readonly VolumeMount[], name: string): VolumeMount[] =>
+  mounts.map((mount) => (isVolume(mount) ? { ...mount, name: `${name}-${mount.name}` } : mount));

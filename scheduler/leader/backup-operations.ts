@@ -1,0 +1,57 @@
+/** Records what the API does with containers' snapshots and backups. */
+
+import { GodwitError } from "../../proto/contract/error.ts";
+import type { BackupEnded } from "../../proto/gen/godwit/v1/backup.ts";
+import type { Command, Container } from "../../proto/gen/godwit/v1/log.ts";
+import type { Machine } from "../log/machine.ts";
+import { nextBackup } from "../plan/backups.ts";
+import { command } from "../plan/command.ts";
+import type { Backups } from "../public-backups.ts";
+import { revertCheck } from "../state/apply-backup.ts";
+import type { Cluster } from "../state/cluster.ts";
+import { nextEpoch } from "../state/cluster.ts";
+import type { Outcome } from "../state/rejection.ts";
+import { allow } from "./allow.ts";
+import { checkUpgraded, SINCE } from "./log-version-check.ts";
+
+interface BackupOperationsOptions {
+  readonly cluster: Cluster;
+  readonly propose: (command: Command) => Promise<Outcome>;
+  readonly logVersion: () => number;
+  readonly machine: Machine;
+}
+
+export class BackupOperations implements Backups {
+  readonly #options: BackupOperationsOptions;
+
+  constructor(options: BackupOperationsOptions) {
+    this.#options = options;
+  }
+
+  #container(id: string): Container {
+    checkUpgraded(this.#options.logVersion(), SINCE.backups);
+    const container = this.#options.cluster.state.containers[id];
+    if (container === undefined)
+      throw new GodwitError("not-found", `container ${id} was removed in the meantime`);
+    return container;
+  }
+
+  checkRevert(containerId: string): void {
+    const container = this.#container(containerId);
+    allow(revertCheck(this.#options.cluster, container, nextEpoch(container)));
+  }
+
+  async revert(containerId: string, image: string): Promise<void> {
+    const epoch = nextEpoch(this.#container(containerId));
+    allow(await this.#options.propose(command("containerReverted", { containerId, image, epoch })));
+  }
+
+  next(): string | undefined {
+    return nextBackup(this.#options.cluster, this.#options.machine.nowMs());
+  }
+
+  async noteEnd(outcome: BackupEnded): Promise<void> {
+    this.#container(outcome.containerId);
+    allow(await this.#options.propose(command("backupEnded", outcome)));
+  }
+}

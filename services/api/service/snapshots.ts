@@ -1,0 +1,141 @@
+/** Handles the API's calls about snapshots of containers: an image of the files, and a snapshot of each volume. */
+
+import type { NatsConnection } from "@nats-io/transport-node";
+import { GodwitError } from "../../../proto/contract/error.ts";
+import { isName } from "../../../proto/contract/ids.ts";
+import { lookUp } from "../../../proto/contract/lookup.ts";
+import { snapshotImageName, snapshotOfImage } from "../../../proto/contract/snapshots.ts";
+import { mountsOfCopy, specOfCopy } from "../../../proto/contract/spec-copy.ts";
+import { isVolume } from "../../../proto/contract/volumes.ts";
+import type {
+  CopySnapshotRequest,
+  CopySnapshotResponse,
+  SnapshotInfo,
+  SnapshotRequest,
+} from "../../../proto/gen/godwit/v1/backup.ts";
+import type { CommitProgress } from "../../../proto/gen/godwit/v1/commit.ts";
+import { ContainerSpec, type Image } from "../../../proto/gen/godwit/v1/spec.ts";
+import type { Scheduler } from "../../../scheduler/mod.ts";
+import { findContainer, findNode } from "../find.ts";
+import type { ImportSettings } from "../image/import.ts";
+import type { PieceSource } from "../image/serve-pieces.ts";
+import { commitContainer } from "./commit.ts";
+import type { VolumeService } from "./volumes.ts";
+
+/** The parts of the API that copying a container's files needs. */
+export interface Copying {
+  readonly scheduler: Scheduler;
+  readonly connection: NatsConnection;
+  readonly settings: ImportSettings;
+  readonly layers: PieceSource;
+  readonly volumes: VolumeService;
+}
+
+/** Volumes get snapshots of these names without a user's asking. */
+const RESERVED = ["before-restore", "backup-in-progress"];
+
+export class SnapshotService {
+  readonly #copying: Copying;
+
+  constructor(copying: Copying) {
+    this.#copying = copying;
+  }
+
+  /** Snapshots outlive their container, so this takes a name that need not exist. */
+  list(container: string): SnapshotInfo[] {
+    return Object.values(this.#copying.scheduler.state().images)
+      .flatMap(({ importedAtMs, name }) => {
+        const snapshot = snapshotOfImage(name);
+        return snapshot === undefined ? [] : { ...snapshot, takenAtMs: importedAtMs };
+      })
+      .filter((snapshot) => container === "" || snapshot.container === container)
+      .sort((a, b) => a.takenAtMs - b.takenAtMs);
+  }
+
+  #container(nameOrId: string) {
+    const { id, spec } = findContainer(this.#copying.scheduler.state(), nameOrId);
+    const mounts = this.#copying.volumes.mountsOf(id);
+    return { id, container: spec?.name ?? "", spec, mounts, own: mounts.filter(isVolume) };
+  }
+
+  #imageOf(container: string, name: string): string {
+    const found = lookUp(
+      this.list(container),
+      name,
+      "snapshot",
+      `'godwit snapshot ls ${container}' lists them`,
+    );
+    return snapshotImageName(container, found.name);
+  }
+
+  async *create(request: SnapshotRequest, signal: AbortSignal): AsyncGenerator<CommitProgress> {
+    const { container, id, own } = this.#container(request.container);
+    const { name } = request;
+    const { scheduler, volumes } = this.#copying;
+    if (!isName(name) || RESERVED.includes(name))
+      throw new GodwitError(
+        "invalid",
+        `invalid name of a snapshot; use lower-case letters, digits and dashes, but not ${RESERVED.join(" or ")}`,
+      );
+    const image = snapshotImageName(container, name);
+    const exists = (): boolean => Object.hasOwn(scheduler.state().images, image);
+    if (exists()) throw new GodwitError("exists", `${container} has a snapshot ${name} already`);
+    await volumes.checkSnapshots(own, name, false);
+    let isTakenByOther = false;
+    try {
+      yield* commitContainer(this.#copying, { nameOrId: id, image, config: undefined }, signal, name);
+    } catch (error) {
+      isTakenByOther = GodwitError.from(error).code === "exists";
+      throw error;
+    } finally {
+      // If this fails too, "volume snapshot rm" removes them.
+      if (!exists() && !isTakenByOther) await volumes.dropSnapshots(own, name).catch(() => undefined);
+    }
+  }
+
+  async restore(request: SnapshotRequest): Promise<void> {
+    const { container, id, own } = this.#container(request.container);
+    const { scheduler, volumes } = this.#copying;
+    const image = this.#imageOf(container, request.name);
+    scheduler.backups.checkRevert(id);
+    await volumes.checkSnapshots(own, request.name, true);
+    for (const { name } of own) await volumes.changeSnapshot("restore", { name, snapshot: request.name });
+    await scheduler.backups.revert(id, image);
+  }
+
+  async remove(request: SnapshotRequest): Promise<void> {
+    const { scheduler, volumes } = this.#copying;
+    const isGone = Object.values(scheduler.state().containers).every(
+      ({ spec }) => spec?.name !== request.container,
+    );
+    const { container, own } =
+      isGone && request.container !== "" && this.list(request.container).length > 0
+        ? { container: request.container, own: [] }
+        : this.#container(request.container);
+    const image = this.#imageOf(container, request.name);
+    await volumes.dropSnapshots(own, request.name);
+    await scheduler.removeImage(image);
+  }
+
+  async copy(request: CopySnapshotRequest, signal: AbortSignal): Promise<CopySnapshotResponse> {
+    const { container, mounts, own, spec: original } = this.#container(request.container);
+    const { scheduler, volumes } = this.#copying;
+    const { name: snapshot, newContainer } = request;
+    const source = scheduler.state().images[this.#imageOf(container, snapshot)];
+    const node = request.node === "" ? "" : findNode(scheduler.state(), request.node).name;
+    await volumes.checkSnapshots(own, snapshot, true);
+    const spec = {
+      ...specOfCopy(ContainerSpec.fromPartial(original as ContainerSpec), newContainer, node),
+      image: source?.name ?? "",
+      volumes: mountsOfCopy(mounts, newContainer),
+    };
+    async function* tarOf(at: number): AsyncGenerator<Buffer> {
+      for await (const { data } of volumes.export({ name: mounts[at]?.name ?? "", snapshot })) yield data;
+    }
+    const image = `clone/${newContainer}`;
+    await volumes.fillFor(spec, tarOf, signal, () =>
+      scheduler.addImage({ ...(structuredClone(source) as Image), name: image }),
+    );
+    return { image, volumes: spec.volumes };
+  }
+}
