@@ -1,18 +1,21 @@
 import * as fc from "fast-check";
 import { expect, test } from "vitest";
+import { Feature } from "../../proto/contract/sandbox.ts";
 import { CheckpointState } from "../../proto/gen/godwit/v1/checkpoint.ts";
 import { MigrationState, type Command } from "../../proto/gen/godwit/v1/log.ts";
+import { VolumeMount } from "../../proto/gen/godwit/v1/spec.ts";
 import { stateHash } from "../log/replica.ts";
 import { command } from "../plan/command.ts";
 import { anyCommand, fitting } from "../testing/arbitrary-command.ts";
 import { Drive } from "../testing/drive.ts";
-import { memoryLimit, MIB, sampleImage } from "../testing/sample.ts";
+import { memoryLimit, MIB, sampleImage, sampleNode } from "../testing/sample.ts";
 import { apply } from "./apply.ts";
 import { chainOf, isBuiltUpon } from "./checkpoint-chain.ts";
 import { emptyCluster, type Cluster } from "./cluster.ts";
 import { decodeCluster, decodeFirstFormat } from "./decode.ts";
 import { canonicalPieces, firstFormatPieces } from "./hash.ts";
 import { portKey } from "./placement-index.ts";
+import { userOf } from "./volumes.ts";
 
 /** Returns everything in the index as text, in a fixed order. */
 const indexAsText = ({ index }: Cluster): string => {
@@ -49,6 +52,9 @@ const indexAsText = ({ index }: Cluster): string => {
     taking: [...index.taking].toSorted(),
     periodic: [...index.periodic].toSorted(),
     requests: [...index.requests],
+    volumesOnNode: sets(index.volumes.onNode),
+    volumeUsers: [...index.volumes.users].map((pair) => pair.join()).toSorted(),
+    replicated: [...index.volumes.replicated].toSorted(),
     labelled: counts(index.placement.labelled),
     repelling: counts(index.placement.repelling),
     ports: counts(index.placement.ports),
@@ -91,7 +97,7 @@ const faultsOf = (cluster: Cluster): string[] => {
     if (migrationId !== "" && now !== MigrationState.RUNNING && now !== MigrationState.SWITCHED)
       faults.push(`a container is in migration ${migrationId}, which is ${now ?? "unknown"}`);
   }
-  faults.push(...neighbourFaults(cluster), ...checkpointFaults(cluster));
+  faults.push(...neighbourFaults(cluster), ...checkpointFaults(cluster), ...volumeFaults(cluster));
   for (const [name, { memoryBytes }] of index.use)
     if (state.nodes[name] !== undefined && memoryBytes > 1024 * MIB)
       faults.push(`${name} has promised more than it has`);
@@ -126,6 +132,14 @@ const checkpointFaults = (cluster: Cluster): string[] => {
   return faults;
 };
 
+const volumeFaults = (cluster: Cluster): string[] =>
+  Object.values(cluster.state.volumes).flatMap((volume) => {
+    const { name, node, replicaNode } = volume;
+    if (replicaNode !== "" && replicaNode === node) return `${name} is on the same node as its replica`;
+    const userNode = userOf(cluster, volume)?.allocation?.node ?? node;
+    return userNode === node ? [] : `${name} is on ${node}, and its container on ${userNode}`;
+  });
+
 class Walk {
   readonly drive = new Drive("n1", "n2", "n3");
   readonly faults: string[] = [];
@@ -136,8 +150,12 @@ class Walk {
   readonly #epochs = new Map<string, number>();
 
   constructor() {
-    for (const [at, name] of ["a", "b", "c"].entries())
-      this.drive.run(at + 1, name, `n${at + 1}`, memoryLimit(300));
+    const volumes = [VolumeMount.fromPartial({ name: "v", path: "/data", sizeBytes: 64 * MIB, copies: 2 })];
+    for (const [at, name] of ["a", "b", "c"].entries()) {
+      const info = sampleNode(`n${at + 1}`, { features: [Feature.volumes] });
+      this.drive.must(command("nodeJoined", { info, incarnation: `i-${info.name}` }));
+      this.drive.run(at + 1, name, info.name, { ...memoryLimit(300), volumes: at === 0 ? volumes : [] });
+    }
   }
 
   snapshot(): void {

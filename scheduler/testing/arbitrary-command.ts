@@ -1,6 +1,7 @@
 /** Random commands for property tests. They use only a few names, so that they often concern the same things. */
 
 import * as fc from "fast-check";
+import { Feature } from "../../proto/contract/sandbox.ts";
 import {
   AllocationState,
   DesiredState,
@@ -14,6 +15,7 @@ import { balanceCommands } from "./arbitrary-balance.ts";
 import { command } from "../plan/command.ts";
 import { nextEpoch } from "../state/cluster.ts";
 import { anyRules, fitPlacement, placementCommands } from "./arbitrary-placement.ts";
+import { volumeCommands } from "./arbitrary-volumes.ts";
 import { idOf, type Drive } from "./drive.ts";
 import { digestOf, memoryLimit, sampleImage, sampleSpec, sampleVoter } from "./sample.ts";
 
@@ -77,7 +79,10 @@ const plainCommand = fc.oneof(
   {
     weight: 2,
     arbitrary: fc
-      .record({ info: node.map((name) => sampleVoter(name)), incarnation: fc.constantFrom("a", "b") })
+      .record({
+        info: node.map((name) => sampleVoter(name, { features: [Feature.volumes] })),
+        incarnation: fc.constantFrom("a", "b"),
+      })
       .map(make("nodeJoined")),
   },
   fc
@@ -247,6 +252,7 @@ const plainCommand = fc.oneof(
   ...balanceCommands(migration),
   ...serviceCommands,
   ...placementCommands,
+  ...volumeCommands,
 );
 
 /** Some of the commands belong to one of a few requests. */
@@ -292,7 +298,8 @@ const fit = (drive: Drive, { command: raw }: Command): Command => {
     const keepers = base?.keepers ?? raw.value.keepers;
     return command(raw.$case, { ...raw.value, epoch: now, keepers });
   }
-  if (raw.$case === "containerRestored") return command(raw.$case, { ...raw.value, epoch: now + 1 });
+  if (raw.$case === "containerRestored" || raw.$case === "containerReverted")
+    return command(raw.$case, { ...raw.value, epoch: now + 1 });
   const placement = fitPlacement(drive, { command: raw });
   if (placement !== undefined) return placement;
   if (raw.$case === "allocationPlaced") {

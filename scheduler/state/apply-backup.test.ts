@@ -1,0 +1,55 @@
+import { expect, test } from "vitest";
+import { AllocationState, DesiredState } from "../../proto/gen/godwit/v1/log.ts";
+import { backupWarnings, nextBackup } from "../plan/backups.ts";
+import { command } from "../plan/command.ts";
+import { Drive, idOf } from "../testing/drive.ts";
+import { digestOf, sampleImage } from "../testing/sample.ts";
+import { imageOf } from "./apply-image.ts";
+
+const HOUR_MS = 3_600_000;
+
+test("a container that went back to a snapshot keeps its image for as long as it exists, and no longer", () => {
+  const drive = new Drive("n1");
+  const id = idOf(1);
+  drive.run(1, "db", "n1");
+  const revert = (letter: string, epoch: number): string | undefined => {
+    const image = `snapshot/db:${letter}`;
+    drive.must(command("imageAdded", { image: sampleImage(image, letter) }));
+    const outcome = drive.try(command("containerReverted", { containerId: id, image, epoch }));
+    drive.must(command("imageRemoved", { name: image }));
+    return outcome?.message;
+  };
+  expect(revert("b", 2)).toContain("is not stopped");
+  for (const [at, letter] of ["b", "c"].entries()) {
+    drive.must(command("containerDesiredSet", { id, desired: DesiredState.STOPPED, restartGeneration: 0 }));
+    drive.observe(1, AllocationState.EXITED);
+    expect(revert(letter, at + 2)).toBeUndefined();
+    const { allocation, spec } = drive.container(1);
+    expect(allocation).toMatchObject({ node: "n1", epoch: at + 2, inheritsEpoch: 0 });
+    expect(spec && imageOf(drive.cluster, spec)?.digest).toBe(digestOf(letter));
+    expect(Object.keys(drive.cluster.state.images)).toEqual(["redis", digestOf(letter)]);
+  }
+  drive.must(command("containerRemoveRequested", { id, force: true }));
+  drive.must(command("containerRemoved", { id }));
+  expect(Object.keys(drive.cluster.state.images)).toEqual(["redis"]);
+});
+
+test("a backup is due after its interval, and sooner after a failure, which is a warning until then", () => {
+  const drive = new Drive("n1");
+  const containerId = idOf(2);
+  const dueAfter = (ms: number): string | undefined => nextBackup(drive.cluster, drive.atMs + ms);
+  drive.run(1, "web", "n1");
+  drive.create(2, "db", { backupEverySeconds: 6 * 3_600 });
+  drive.place(2, "n1");
+  expect(dueAfter(0)).toBeUndefined();
+  drive.observe(2, AllocationState.RUNNING);
+  expect(dueAfter(0)).toBe(containerId);
+
+  drive.must(command("backupEnded", { containerId, backupId: "", error: "the disk is full" }));
+  expect(backupWarnings(drive.cluster)).toEqual(["the last backup of db failed: the disk is full"]);
+  expect([dueAfter(60_000), dueAfter(HOUR_MS)]).toEqual([undefined, containerId]);
+
+  drive.must(command("backupEnded", { containerId, backupId: "b", error: "" }));
+  expect(backupWarnings(drive.cluster)).toEqual([]);
+  expect([dueAfter(5 * HOUR_MS), dueAfter(6 * HOUR_MS)]).toEqual([undefined, containerId]);
+});

@@ -1,0 +1,39 @@
+/** Random commands about volumes, snapshots and backups, for property tests. */
+
+import * as fc from "fast-check";
+import type { Command } from "../../proto/gen/godwit/v1/log.ts";
+import { VolumeMount } from "../../proto/gen/godwit/v1/spec.ts";
+import { Volume } from "../../proto/gen/godwit/v1/volume.ts";
+import { command } from "../plan/command.ts";
+import { idOf } from "./drive.ts";
+import { digestOf, MIB, sampleSpec } from "./sample.ts";
+
+const node = fc.constantFrom("n1", "n2", "n3");
+const name = fc.constantFrom("v", "w");
+const containerId = fc.integer({ min: 1, max: 7 }).map(idOf);
+const sizeBytes = fc.constantFrom(64 * MIB, 128 * MIB);
+const copies = fc.constantFrom(1, 2);
+
+export const volumeCommands: fc.Arbitrary<Command>[] = [
+  fc
+    .record({ id: fc.integer({ min: 301, max: 309 }).map(idOf), name, node, sizeBytes, copies })
+    .map((volume) => command("volumeCreated", { volume: Volume.fromPartial(volume) })),
+  fc
+    .record({ name, sizeBytes, copies, imported: fc.constant(false) })
+    .map((value) => command("volumeChanged", value)),
+  fc.record({ name }).map((value) => command("volumeRemoved", value)),
+  fc.record({ name, node }).map((value) => command("volumeReplicaSet", value)),
+  fc.tuple(containerId, fc.record({ name, sizeBytes, copies })).map(([id, mount]) => {
+    const volumes = [VolumeMount.fromPartial({ ...mount, path: "/data" })];
+    return command("containerCreated", {
+      id,
+      spec: sampleSpec(mount.name, { imageDigest: digestOf("a"), volumes }),
+    });
+  }),
+  fc
+    .record({ containerId, image: fc.constantFrom("redis", "web"), epoch: fc.integer({ min: 1, max: 4 }) })
+    .map((value) => command("containerReverted", value)),
+  fc
+    .record({ containerId, backupId: fc.constant("b"), error: fc.constantFrom("", "full") })
+    .map((value) => command("backupEnded", value)),
+];
