@@ -14,6 +14,6 @@ export interface KeptFiles {
    * its id.
    */
   createFrom(copy: string, node: string, spec: ContainerSpec): Promise<string>;
-  /** Restarts a stopped container with the kept files, on the node that has them. */
-  replaceBy(copy: string, node: string, containerId: string): Promise<void>;
+  /** Restarts a stopped container with the kept files and their image, on the node that has them. */
+  replaceBy(copy: string, node: string, containerId: string, imageDigest: string): Promise<void>;
 }

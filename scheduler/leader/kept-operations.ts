@@ -52,11 +52,12 @@ export class KeptOperations implements KeptFiles {
     return id;
   }
 
-  async replaceBy(copy: string, node: string, containerId: string): Promise<void> {
+  async replaceBy(copy: string, node: string, containerId: string, imageDigest: string): Promise<void> {
     const container = this.#cluster.state.containers[containerId];
     if (container === undefined) throw unknownContainer(containerId);
+    const image = ["", container.spec?.imageDigest].includes(imageDigest) ? {} : { imageDigest };
     await this.#propose(
-      command("keptCopyRestored", { containerId, copy, node, epoch: nextEpoch(container) }),
+      command("keptCopyRestored", { containerId, copy, node, epoch: nextEpoch(container), ...image }),
     );
   }
 }

@@ -8,7 +8,7 @@ import { imageOf } from "./apply-image.ts";
 
 const HOUR_MS = 3_600_000;
 
-test("a container that went back to a snapshot keeps its image for as long as it exists, and no longer", () => {
+test("a container that went back to a snapshot keeps that image, and kept files get theirs back", () => {
   const drive = new Drive("n1");
   const id = idOf(1);
   drive.run(1, "db", "n1");
@@ -19,16 +19,26 @@ test("a container that went back to a snapshot keeps its image for as long as it
     drive.must(command("imageRemoved", { name: image }));
     return outcome?.message;
   };
-  expect(revert("b", 2)).toContain("is not stopped");
-  for (const [at, letter] of ["b", "c"].entries()) {
+  const stop = (): void => {
     drive.must(command("containerDesiredSet", { id, desired: DesiredState.STOPPED, restartGeneration: 0 }));
     drive.observe(1, AllocationState.EXITED);
+  };
+  expect(revert("b", 2)).toContain("is not stopped");
+  for (const [at, letter] of ["b", "c"].entries()) {
+    stop();
     expect(revert(letter, at + 2)).toBeUndefined();
     const { allocation, spec } = drive.container(1);
     expect(allocation).toMatchObject({ node: "n1", epoch: at + 2, inheritsEpoch: 0 });
     expect(spec && imageOf(drive.cluster, spec)?.digest).toBe(digestOf(letter));
-    expect(Object.keys(drive.cluster.state.images)).toEqual(["redis", digestOf(letter)]);
   }
+  stop();
+  const restoreKept = (imageDigest: string): string | undefined =>
+    drive.try(command("keptCopyRestored", { containerId: id, node: "n1", epoch: 4, copy: "k", imageDigest }))
+      ?.message;
+  expect(restoreKept(digestOf("d"))).toContain("was removed");
+  expect(restoreKept(digestOf("b"))).toBeUndefined();
+  expect(drive.container(1).spec?.imageDigest).toBe(digestOf("b"));
+  drive.must(command("imageRemoved", { name: digestOf("c") }));
   drive.must(command("containerRemoveRequested", { id, force: true }));
   drive.must(command("containerRemoved", { id }));
   expect(Object.keys(drive.cluster.state.images)).toEqual(["redis"]);

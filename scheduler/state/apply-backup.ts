@@ -3,11 +3,31 @@
 import { LONGEST_WORDS, shorten } from "../../proto/contract/shorten.ts";
 import type { BackupEnded, ContainerReverted } from "../../proto/gen/godwit/v1/backup.ts";
 import { type Container, NodeState } from "../../proto/gen/godwit/v1/log.ts";
-import { ContainerSpec } from "../../proto/gen/godwit/v1/spec.ts";
+import { ContainerSpec, type Image } from "../../proto/gen/godwit/v1/spec.ts";
 import { beginOn, replaceCheck } from "./apply-checkpoint.ts";
-import { dropUnusedReplaced } from "./apply-image.ts";
+import { imageOf } from "./apply-image.ts";
 import { type Cluster, nameOf, reindex } from "./cluster.ts";
 import { type ApplyContext, type Outcome, reject } from "./rejection.ts";
+
+/** The files in a checkpoint are changes to the container's present image. */
+export const imageChangeCheck = ({ index }: Cluster, container: Container): Outcome =>
+  index.checkpointsOf.has(container.id)
+    ? reject(
+        "refused",
+        `${nameOf(container)} has checkpoints, which would not fit any more: remove them first`,
+      )
+    : undefined;
+
+/** The earlier image stays, because the container's kept files need it. "image prune" removes it after them. */
+export const changeImage = (cluster: Cluster, container: Container, image: Image): void => {
+  const spec = { ...ContainerSpec.fromPartial(container.spec ?? {}), imageDigest: image.digest };
+  // Under its digest, the image stays for as long as the container exists, also if its snapshot is removed.
+  if (imageOf(cluster, spec) === undefined)
+    cluster.state.images[image.digest] = { ...image, name: image.digest };
+  reindex(cluster, container, () => {
+    container.spec = cluster.index.templates.compact(spec);
+  });
+};
 
 /** Returns why the container cannot go back to a snapshot now; undefined means that it can. */
 export const revertCheck = (cluster: Cluster, container: Container, epoch: number): Outcome => {
@@ -16,10 +36,7 @@ export const revertCheck = (cluster: Cluster, container: Container, epoch: numbe
     return reject("refused", `${name} belongs to a service, which decides its image: restore its volumes`);
   if (cluster.state.nodes[container.allocation?.node ?? ""]?.state !== NodeState.READY)
     return reject("refused", `${name} is on no node that is ready`);
-  // The files in a checkpoint are changes to the present image.
-  if (cluster.index.checkpointsOf.has(container.id))
-    return reject("refused", `${name} has checkpoints, which would not fit any more: remove them first`);
-  return replaceCheck(cluster, container, epoch);
+  return imageChangeCheck(cluster, container) ?? replaceCheck(cluster, container, epoch);
 };
 
 export const containerReverted = (
@@ -29,20 +46,11 @@ export const containerReverted = (
 ): Outcome => {
   const { containers, images } = cluster.state;
   const [container, image] = [containers[containerId], images[imageName]];
-  if (container?.spec === undefined) return reject("not-found", `there is no container ${containerId}`);
+  if (container === undefined) return reject("not-found", `there is no container ${containerId}`);
   if (image === undefined) return reject("not-found", `there is no image ${imageName}`);
   const refused = revertCheck(cluster, container, epoch);
   if (refused !== undefined) return refused;
-  const { spec } = container;
-  // Under its digest, the image stays for as long as the container needs it, also if the snapshot is removed.
-  images[image.digest] = { ...image, name: image.digest };
-  reindex(cluster, container, () => {
-    container.spec = cluster.index.templates.compact({
-      ...ContainerSpec.fromPartial(spec),
-      imageDigest: image.digest,
-    });
-  });
-  dropUnusedReplaced(cluster, spec.imageDigest);
+  changeImage(cluster, container, image);
   beginOn(cluster, container, { node: container.allocation?.node ?? "", epoch, atMs });
   return undefined;
 };

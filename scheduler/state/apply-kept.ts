@@ -2,7 +2,9 @@
 
 import type { KeepSet, KeptCopyRestored } from "../../proto/gen/godwit/v1/log.ts";
 import { MigrationMode } from "../../proto/gen/godwit/v1/spec.ts";
+import { changeImage, imageChangeCheck } from "./apply-backup.ts";
 import { beginOn, replaceCheck } from "./apply-checkpoint.ts";
+import { imageOf } from "./apply-image.ts";
 import type { Cluster } from "./cluster.ts";
 import { targetCheck } from "./move-check.ts";
 import { reject, type ApplyContext, type Outcome } from "./rejection.ts";
@@ -22,7 +24,7 @@ export const keepSet = (cluster: Cluster, { seconds }: KeepSet): Outcome => {
 
 export const keptCopyRestored = (
   cluster: Cluster,
-  { containerId, copy, epoch, node }: KeptCopyRestored,
+  { containerId, copy, epoch, imageDigest, node }: KeptCopyRestored,
   { atMs }: ApplyContext,
 ): Outcome => {
   const container = cluster.state.containers[containerId];
@@ -33,11 +35,19 @@ export const keptCopyRestored = (
       "refused",
       `these files are on ${node}, and the container's volume ${elsewhere.name} is not`,
     );
+  const image =
+    imageDigest === undefined
+      ? undefined
+      : imageOf(cluster, { image: container.spec?.image ?? "", imageDigest });
+  if (imageDigest !== undefined && image === undefined)
+    return reject("not-found", `the image of these files, ${imageDigest}, was removed`);
   const isThere = container.allocation?.node === node;
   const refused =
     replaceCheck(cluster, container, epoch) ??
+    (image === undefined ? undefined : imageChangeCheck(cluster, container)) ??
     (isThere ? undefined : targetCheck(cluster, container, node, MigrationMode.COLD));
   if (refused !== undefined) return refused;
+  if (image !== undefined) changeImage(cluster, container, image);
   container.keptOrigin = { copy, epoch };
   beginOn(cluster, container, { node, epoch, atMs });
   return undefined;

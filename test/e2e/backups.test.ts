@@ -78,7 +78,12 @@ test("a snapshot has the files and volumes of one moment, for a clone and for go
     const copies = await cluster.json<{ id: string }[]>("kept", "ls");
     return copies.length > 0 && copies;
   });
-  expect(await refusal(`kept restore ${kept?.id}`)).toContain("has gone back to a snapshot");
+  await godwit("move db n2");
+  await godwit("stop db");
+  await godwit("snapshot create db stopped");
+  await godwit("volume snapshot restore data before-restore");
+  await godwit(`kept restore ${kept?.id}`);
+  expect(await until("it to run", () => cluster.sh("db", "ls /etc/later /data/count"))).toContain("later");
 });
 
 test("a backup outlives its cluster, and one that fails says so and leaves nothing", async () => {

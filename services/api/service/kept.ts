@@ -75,12 +75,7 @@ export class KeptService {
     const { copy, node } = await this.#find(id);
     const present = name === "" ? containers[copy.containerId] : undefined;
     if (present !== undefined) {
-      if (copy.spec !== undefined && copy.spec.imageDigest !== present.spec?.imageDigest)
-        throw new GodwitError(
-          "refused",
-          `${present.spec?.name} has gone back to a snapshot since, which these files do not fit; use --name`,
-        );
-      await this.#scheduler.kept.replaceBy(copy.id, node, present.id);
+      await this.#scheduler.kept.replaceBy(copy.id, node, present.id, copy.spec?.imageDigest ?? "");
       return { containerId: present.id, container: present.spec?.name ?? "", node };
     }
     if (copy.spec === undefined)

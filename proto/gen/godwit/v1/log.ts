@@ -760,6 +760,8 @@ export interface KeptCopyRestored {
   node: string;
   epoch: number;
   copy: string;
+  /** The image that the files are changes to, if the container has gone back to a snapshot since. */
+  imageDigest?: string | undefined;
 }
 
 /** kept_copy: kept files on spec.node with which the container begins. */
@@ -6674,7 +6676,7 @@ export const KeepSet: MessageFns<KeepSet> = {
 };
 
 function createBaseKeptCopyRestored(): KeptCopyRestored {
-  return { containerId: "", node: "", epoch: 0, copy: "" };
+  return { containerId: "", node: "", epoch: 0, copy: "", imageDigest: undefined };
 }
 
 export const KeptCopyRestored: MessageFns<KeptCopyRestored> = {
@@ -6690,6 +6692,9 @@ export const KeptCopyRestored: MessageFns<KeptCopyRestored> = {
     }
     if (message.copy !== "") {
       writer.uint32(34).string(message.copy);
+    }
+    if (message.imageDigest !== undefined) {
+      writer.uint32(2882).string(message.imageDigest);
     }
     return writer;
   },
@@ -6739,6 +6744,14 @@ export const KeptCopyRestored: MessageFns<KeptCopyRestored> = {
             message.copy = reader.string();
             continue;
           }
+          case 360: {
+            if (tag !== 2882) {
+              break;
+            }
+
+            message.imageDigest = reader.string();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -6761,6 +6774,11 @@ export const KeptCopyRestored: MessageFns<KeptCopyRestored> = {
       node: isSet(object.node) ? globalThis.String(object.node) : "",
       epoch: isSet(object.epoch) ? globalThis.Number(object.epoch) : 0,
       copy: isSet(object.copy) ? globalThis.String(object.copy) : "",
+      imageDigest: isSet(object.imageDigest)
+        ? globalThis.String(object.imageDigest)
+        : isSet(object.image_digest)
+        ? globalThis.String(object.image_digest)
+        : undefined,
     };
   },
 
@@ -6778,6 +6796,9 @@ export const KeptCopyRestored: MessageFns<KeptCopyRestored> = {
     if (message.copy !== "") {
       obj.copy = message.copy;
     }
+    if (message.imageDigest !== undefined) {
+      obj.imageDigest = message.imageDigest;
+    }
     return obj;
   },
 
@@ -6790,6 +6811,7 @@ export const KeptCopyRestored: MessageFns<KeptCopyRestored> = {
     message.node = object.node ?? "";
     message.epoch = object.epoch ?? 0;
     message.copy = object.copy ?? "";
+    message.imageDigest = object.imageDigest ?? undefined;
     return message;
   },
 };
