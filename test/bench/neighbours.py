@@ -8,21 +8,21 @@ import time
 
 
 def keep_trying(step):
-    """Says when the limit is reached for the first time."""
+    """Reports once, when the limit or a million is reached, and goes on."""
+    has_reported = False
     for count in itertools.count():
         try:
             step(count)
+            outcome = "still going" if count == 1_000_000 else None
         except OSError as error:
-            if not keep_trying.said:
-                print(f"stopped after {count}: {error.strerror}", flush=True)
-            keep_trying.said = True
-
-
-keep_trying.said = False
+            outcome = error.strerror
+        if outcome and not has_reported:
+            has_reported = True
+            print(f"[{count}: {outcome}]", flush=True)
 
 
 def idle():
-    print("stopped after 0: nothing to do", flush=True)
+    print("[none]", flush=True)
     time.sleep(9999)
 
 
@@ -37,7 +37,7 @@ def disk():
 
 def log():
     while True:
-        print("stopped after 0: the oldest lines are dropped", "x" * 50)
+        print("[the oldest lines are dropped]", "x" * 50)
 
 
 def inodes():

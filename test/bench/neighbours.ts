@@ -36,8 +36,8 @@ for (const [what, flags] of ROWS) {
   await godwit(`run --stop-signal KILL --memory 1g --cpus 1 ${flags} hog python --`, ...PROGRAM, what);
   const outcome = await until(
     `${what} to reach the limit`,
-    async () => /stopped after \d+: [A-Za-z ]+?(?= x|$)/m.exec(await godwit("logs --tail 9 hog"))?.[0],
-    600_000,
+    async () => /\[(.+?)\]/.exec(await godwit("logs --tail 9 hog"))?.[1],
+    180_000,
   );
   const times = await godwit("exec client --", ...PROGRAM, "client", address);
   table.push([what, flags, outcome, ...times.trim().split(" ")]);

@@ -6,8 +6,34 @@ import type { RestoreBackupRequest } from "../../../proto/gen/godwit/v1/backup.t
 import type { Image } from "../../../proto/gen/godwit/v1/spec.ts";
 import { importImage } from "../image/import.ts";
 import type { Copying } from "../service/snapshots.ts";
+import { referencedLayers } from "../view/image.ts";
 import { FILES, IMAGE, readSpec, volumePart } from "./parts.ts";
 import type { Repository } from "./repository.ts";
+
+/** Makes one image of the backup's image and the container's files. */
+async function importFiles(
+  { scheduler, settings }: Pick<Copying, "scheduler" | "settings">,
+  name: string,
+  read: (part: string) => AsyncIterable<Buffer>,
+  signal: AbortSignal,
+): Promise<void> {
+  const header = { name, config: undefined };
+  let stored: string[] = [];
+  const addFiles = async (base: Image): Promise<void> => {
+    stored = base.layers.map(({ object }) => object);
+    await importImage(settings, { ...header, format: "tar", base }, read(FILES), (image) => scheduler.addImage(image), signal);
+  };
+  try {
+    await importImage(settings, { ...header, format: "oci" }, read(IMAGE), addFiles, signal);
+  } catch (error) {
+    // Layers that stay now are deleted at the API's next start.
+    await scheduler
+      .confirm()
+      .then(() => settings.ledger.collect(stored, () => referencedLayers(scheduler.state())))
+      .catch(() => undefined);
+    throw error;
+  }
+}
 
 /** @param request names the backup by its id */
 export async function restoreBackup(
@@ -20,6 +46,7 @@ export async function restoreBackup(
   const saved = await readSpec(repository, request.backup, signal);
   const name = request.name || saved.name;
   const mounts = name === saved.name ? saved.volumes : mountsOfCopy(saved.volumes, name);
+  const image = `restored/${name}`;
   const state = scheduler.state();
   if (Object.values(state.containers).some(({ spec }) => spec?.name === name))
     throw new GodwitError("exists", `there is a container named ${name} already: remove it, or use --name`);
@@ -36,18 +63,9 @@ export async function restoreBackup(
     }
   }
 
-  const header = { name: `restored/${name}`, config: undefined };
-  const record = (image: Image): Promise<void> => scheduler.addImage(image);
-  const { image: base } = await importImage(
-    settings,
-    { ...header, format: "oci" },
-    read(IMAGE),
-    record,
-    signal,
-  );
+  await importFiles({ scheduler, settings }, image, read, signal);
   try {
-    await importImage(settings, { ...header, format: "tar", base }, read(FILES), record, signal);
-    const spec = { ...specOfCopy(saved, name, request.node), image: header.name, volumes: mounts };
+    const spec = { ...specOfCopy(saved, name, request.node), image, volumes: mounts };
     const parts = saved.volumes.map(volumePart);
     await volumes.fillFor(
       spec,
@@ -59,7 +77,7 @@ export async function restoreBackup(
     );
   } catch (error) {
     // If the container was created after all, the scheduler refuses this.
-    await scheduler.removeImage(header.name).catch(() => undefined);
+    await scheduler.removeImage(image).catch(() => undefined);
     throw error;
   }
 }
