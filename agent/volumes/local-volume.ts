@@ -8,7 +8,7 @@ import { GodwitError } from "../../proto/contract/error.ts";
 import { type VolumeOrder, VolumeRole } from "../../proto/gen/godwit/v1/volume.ts";
 import { ConcurrencyLimit } from "../migration/concurrency-limit.ts";
 import { roomIn } from "../native/disk-room.ts";
-import { unmountBelow } from "../native/remove-tree.ts";
+import { unmountAndRemove, unmountBelow } from "../native/remove-tree.ts";
 import { QuotaDisk } from "../runtime/limits/quota-disk.ts";
 import { describe, outdatedMarks, type SnapshotKind } from "./snapshot-names.ts";
 import { VolumeFiles } from "./volume-files.ts";
@@ -225,12 +225,14 @@ export class LocalVolume {
     this.#isEnforced = true;
   }
 
-  /** Unmounts the volume when nothing works on it any more. Its files stay. */
+  /** Unmounts the volume when nothing works on it any more. Its files stay, unless none have arrived. */
   async close(): Promise<void> {
     this.follow({ ...this.#order, role: VolumeRole.UNSPECIFIED });
     using _changes = await this.#changes.take(NEVER);
     using _transfers = await this.#transfers.take(NEVER);
-    await unmountBelow(this.folder);
+    const wasArriving = this.#readyFor.startsWith(`${VolumeRole.ARRIVING} `);
+    const isEmpty = wasArriving && !this.files.hasLive && this.files.snapshots().length === 0;
+    await (isEmpty ? unmountAndRemove(this.folder) : unmountBelow(this.folder));
   }
 }
 

@@ -65,7 +65,9 @@ export class TarImport {
   async #unpack(volume: LocalVolume, given: AbortSignal): Promise<void> {
     using transfer = await volume.beginTransfer(given, { isGuarded: false });
     await volume.change(() => volume.enforce());
-    const tar = whileRoom(this.#input, volume.folder, "the host's disk has no room for the volume");
+    // The input must end with the reason for a failure, which an iterator would replace with its own.
+    const input = this.#input.iterator({ destroyOnReturn: false });
+    const tar = whileRoom(input, volume.folder, "the host's disk has no room for the volume");
     // With --ignore-zeros, tar reads all of its input, so that nothing after an early end is overlooked.
     await runWithInput(
       "tar",
