@@ -8,6 +8,8 @@ import { LayerAnswer, LayerQuestion } from "../../../proto/gen/godwit/v1/commit.
 import { askAgent } from "./agent-request.ts";
 
 const LONGEST_ERROR = 1_000;
+/** An agent closes a session after a minute without a question, and the reader may stall for longer. */
+const REMIND_MS = 20_000;
 
 /** Yields the agent's answers. Those without data say that it is still taking the snapshot. */
 export async function* fetchLayer(
@@ -22,8 +24,11 @@ export async function* fetchLayer(
     ).finish();
     return LayerAnswer.decode(await askAgent(connection, layerSubject(node), node, question));
   };
+  let piece = 0;
+  // A late question for the first piece would begin another session.
+  const reminder = setInterval(() => piece > 0 && void ask(piece, false).catch(() => undefined), REMIND_MS);
   try {
-    for (let piece = 0; ;) {
+    for (;;) {
       const answer = await ask(piece, false);
       const { data, end, error, errorCode } = answer;
       if (error !== "")
@@ -36,6 +41,7 @@ export async function* fetchLayer(
       yield answer;
     }
   } finally {
+    clearInterval(reminder);
     // An agent that does not get this closes the session by itself.
     ask(0, true).catch(() => undefined);
   }
