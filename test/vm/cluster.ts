@@ -19,7 +19,7 @@ const CONTAINERS = "/sys/fs/cgroup/system.slice/godwit-containers.service/godwit
 const COMMAND_TIMEOUT_MS = 900_000;
 const READY_TIMEOUT_MS = 900_000;
 
-type Wanted = Pick<MachineOptions, "name" | "kernel" | "cpu" | "memoryMegabytes">;
+type Wanted = Pick<MachineOptions, "name" | "kernel" | "cpu">;
 
 export class VmCluster extends ClusterUser implements AsyncDisposable {
   readonly machines: readonly VirtualMachine[];
