@@ -27,6 +27,8 @@ import { checkpointStream } from "./store.ts";
 /** Rounds before the freeze: the first copies all memory, the second what was written meanwhile. */
 const ROUNDS = 2;
 const KEEPER_SILENT_MS = 60_000;
+const SESSION_ENDS_MS = 2_000;
+const LOOK_MS = 20;
 const SEND_TRIES = 3;
 const AGAIN_MS = 1_000;
 
@@ -76,6 +78,9 @@ export async function takeCheckpoint(
   inputs: TakeInputs,
 ): Promise<{ readonly figures: TakenCheckpoint; readonly remembered: RememberedCheckpoint | undefined }> {
   const { host, order, record, runtime, signal } = inputs;
+  // The user has a command's exit code a moment before its session is cleaned up.
+  for (let waitedMs = 0; waitedMs < SESSION_ENDS_MS && host.exec().isBusy(runtime.id); waitedMs += LOOK_MS)
+    await delay(LOOK_MS, undefined, { signal });
   const before = record();
   const running = before?.status;
   if (before === undefined || running?.kind !== "running")
