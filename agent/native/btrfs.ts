@@ -39,7 +39,7 @@ async function change(request: number, path: string, source?: string, flags = 0n
   const parent = open(dirname(path));
   const errno = await new Promise<number>((resolve, reject) => {
     ioctl.async(parent, request, args, (error: Error | null, result: number) =>
-      error === null ? resolve(result === 0 ? 0 : koffi.errno() || -1) : reject(error),
+      error === null ? resolve(result >= 0 ? 0 : koffi.errno() || -1) : reject(error),
     );
   });
   if (errno === 0) return;
@@ -66,8 +66,8 @@ function ask(request: number, path: string): Buffer {
   const answer = Buffer.alloc(ARGUMENT_BYTES);
   const folder = openFolder(path);
   try {
-    // A full list of children ends with an error.
-    if (ioctl(folder, request, answer) !== 0 && answer[CHILD_COUNT] === 0)
+    // Linux 6.1 returns 1 for a success, too. A full list of children ends with an error.
+    if (ioctl(folder, request, answer) < 0 && answer[CHILD_COUNT] === 0)
       throw failed(`btrfs subvolume ${path}`);
     return answer;
   } finally {
