@@ -112,6 +112,21 @@ describe("two machines with different kernels, cgroup v2 and systemd", () => {
     }
   });
 
+  test("a volume moves to another kernel and back, with its snapshot", async () => {
+    explain();
+    const godwit = (line: string): Promise<string> => cluster.must(...line.split(" "));
+    await godwit(
+      "run --node n1 --system --stop-signal KILL --volume data:/data:size=64m db redis -- sleep 99999",
+    );
+    await godwit("volume snapshot create data empty");
+    for (const node of ["n2", "n1"]) {
+      await cluster.sh("db", `echo ${node} >>/data/route`);
+      await godwit(`move db ${node}`);
+    }
+    expect(await cluster.sh("db", "cat /data/route; stat -c %u /data/route")).toBe("n2\nn1\n0\n");
+    expect(await godwit("volume snapshot ls data")).toContain("empty");
+  });
+
   test("a process tree keeps its pids, its output, its pipe and its file positions", async () => {
     explain();
     await cluster.must("run", "--node", "n1", "--memory", "64m", "tree", "redis", "--", "sh", "-c", TREE);
