@@ -21,7 +21,13 @@ async function importFiles(
   let stored: string[] = [];
   const addFiles = async (base: Image): Promise<void> => {
     stored = base.layers.map(({ object }) => object);
-    await importImage(settings, { ...header, format: "tar", base }, read(FILES), (image) => scheduler.addImage(image), signal);
+    await importImage(
+      settings,
+      { ...header, format: "tar", base },
+      read(FILES),
+      (image) => scheduler.addImage(image),
+      signal,
+    );
   };
   try {
     await importImage(settings, { ...header, format: "oci" }, read(IMAGE), addFiles, signal);
