@@ -24,6 +24,7 @@ type Exceptional = Required<
     | "keptOrigin"
     | "heldBack"
     | "releasedZone"
+    | "lastBackup"
   >
 >;
 
@@ -42,6 +43,7 @@ const ORDINARY: Readonly<Exceptional> = Object.freeze({
   keptOrigin: undefined,
   heldBack: undefined,
   releasedZone: undefined,
+  lastBackup: undefined,
 });
 const KEYS = Object.keys(ORDINARY) as (keyof Exceptional)[];
 
@@ -183,6 +185,12 @@ export class CompactContainer implements Container {
   }
   set releasedZone(value) {
     this.#set("releasedZone", value);
+  }
+  get lastBackup(): Exceptional["lastBackup"] {
+    return this.#exceptional.lastBackup;
+  }
+  set lastBackup(value) {
+    this.#set("lastBackup", value);
   }
 
   #set<K extends keyof Exceptional>(key: K, value: Exceptional[K]): void {
