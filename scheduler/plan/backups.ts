@@ -7,6 +7,9 @@ import { happening, type Happening } from "./happening.ts";
 
 const RETRY_MS = 600_000;
 
+const backedUp = ({ index, state }: Cluster): Container[] =>
+  [...index.backedUp].flatMap((id) => state.containers[id] ?? []);
+
 function isDue({ allocation, lastBackup, migrationId, removing, spec }: Container, nowMs: number): boolean {
   const everyMs = (spec?.backupEverySeconds ?? 0) * 1_000;
   if (everyMs === 0 || removing || migrationId !== "" || allocation === undefined) return false;
@@ -15,13 +18,13 @@ function isDue({ allocation, lastBackup, migrationId, removing, spec }: Containe
 }
 
 /** Returns the container that has waited longest for its scheduled backup. */
-export const nextBackup = ({ state }: Cluster, nowMs: number): string | undefined =>
-  Object.values(state.containers)
+export const nextBackup = (cluster: Cluster, nowMs: number): string | undefined =>
+  backedUp(cluster)
     .filter((container) => isDue(container, nowMs))
     .sort((a, b) => (a.lastBackup?.endedAtMs ?? 0) - (b.lastBackup?.endedAtMs ?? 0))[0]?.id;
 
-export function backupWarnings({ state }: Cluster): string[] {
-  const failed = Object.values(state.containers).filter(({ lastBackup }) => Boolean(lastBackup?.error));
+export function backupWarnings(cluster: Cluster): string[] {
+  const failed = backedUp(cluster).filter(({ lastBackup }) => Boolean(lastBackup?.error));
   if (failed.length === 0) return [];
   return [`the last backup of ${someOf(failed.map(nameOf).sort())} failed: ${failed[0]?.lastBackup?.error}`];
 }

@@ -63,5 +63,6 @@ export const backupEnded = (
   const container = cluster.state.containers[containerId];
   if (container === undefined) return reject("not-found", `there is no container ${containerId}`);
   container.lastBackup = { endedAtMs: atMs, error: shorten(error, LONGEST_WORDS) };
+  cluster.index.backedUp.add(containerId);
   return undefined;
 };

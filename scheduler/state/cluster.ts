@@ -80,6 +80,8 @@ interface ClusterIndex {
   readonly taking: Set<string>;
   /** Ids of containers of which checkpoints are taken periodically. */
   readonly periodic: Set<string>;
+  /** Containers that have a schedule of backups, or have had a backup. */
+  readonly backedUp: Set<string>;
   /** Ids of the containers of each service, including those that are being removed. */
   readonly ofService: Map<string, Set<string>>;
   /** The ids in `state.recentRequests`. */
@@ -228,6 +230,8 @@ const indexContainer = (cluster: Cluster, container: Container, sign: 1 | -1): v
   }
   if (sign === 1 && (spec?.checkpointEverySeconds ?? 0) > 0) index.periodic.add(id);
   else index.periodic.delete(id);
+  if (sign === 1 && (spec?.backupEverySeconds || container.lastBackup)) index.backedUp.add(id);
+  else index.backedUp.delete(id);
   if (sign === 1 && container.removing) index.removing.add(id);
   else index.removing.delete(id);
   if (allocation !== undefined) {
@@ -427,6 +431,7 @@ export const clusterOf = (given: State, templates = new Templates()): Cluster =>
       checkpointsOf: new Map(),
       taking: new Set(),
       periodic: new Set(),
+      backedUp: new Set(),
       requests: new Set(given.recentRequests),
       placement: emptyPlacementIndex(),
       volumes: { onNode: new Map(), users: new Map(), replicated: new Set(), writers: new Map() },

@@ -51,6 +51,7 @@ const indexAsText = ({ index }: Cluster): string => {
     checkpointsOf: sets(index.checkpointsOf),
     taking: [...index.taking].toSorted(),
     periodic: [...index.periodic].toSorted(),
+    backedUp: [...index.backedUp].toSorted(),
     requests: [...index.requests],
     volumesOnNode: sets(index.volumes.onNode),
     volumeUsers: [...index.volumes.users].map((pair) => pair.join()).toSorted(),
