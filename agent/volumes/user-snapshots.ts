@@ -2,14 +2,12 @@
 
 import { GodwitError } from "../../proto/contract/error.ts";
 import { isName } from "../../proto/contract/ids.ts";
+import { BEFORE_RESTORE } from "../../proto/contract/snapshots.ts";
 import { MOST_SNAPSHOTS } from "../../proto/contract/volumes.ts";
 import type { VolumeSnapshot } from "../../proto/gen/godwit/v1/volume.ts";
 import { isMountedElsewhere } from "./container-mounts.ts";
 import type { LocalVolume } from "./local-volume.ts";
 import { describe } from "./snapshot-names.ts";
-
-/** A restore keeps the files that it replaces under this name. */
-const BEFORE_RESTORE = "before-restore";
 
 const withLabel = ({ files }: LocalVolume, label: string): string[] =>
   files.snapshots().filter((name) => describe(name).label === label);

@@ -46,6 +46,7 @@ test("a snapshot has the files and volumes of one moment, for a clone and for go
   await cluster.sh("db", FILL);
   const sums = await cluster.sh("db", SUMS);
   await godwit("snapshot create db good");
+  expect(await refusal("volume snapshot create data backup-in-progress")).toContain("invalid name");
   expect(await refusal("snapshot create db good")).toContain("has a snapshot good already");
 
   await cluster.sh("db", "rm /data/big /own; touch /etc/later");

@@ -2,6 +2,7 @@
 
 import { GodwitError } from "../../../proto/contract/error.ts";
 import { mountsOfCopy, specOfCopy } from "../../../proto/contract/spec-copy.ts";
+import { isVolume } from "../../../proto/contract/volumes.ts";
 import type { RestoreBackupRequest } from "../../../proto/gen/godwit/v1/backup.ts";
 import type { Image } from "../../../proto/gen/godwit/v1/spec.ts";
 import { importImage } from "../image/import.ts";
@@ -56,7 +57,7 @@ export async function restoreBackup(
   const state = scheduler.state();
   if (Object.values(state.containers).some(({ spec }) => spec?.name === name))
     throw new GodwitError("exists", `there is a container named ${name} already: remove it, or use --name`);
-  const taken = mounts.find((mount) => mount.folder === "" && Object.hasOwn(state.volumes, mount.name));
+  const taken = mounts.find((mount) => isVolume(mount) && Object.hasOwn(state.volumes, mount.name));
   if (taken !== undefined)
     throw new GodwitError(
       "exists",

@@ -1,5 +1,6 @@
 /** Writes a container's image, files, volumes and settings to the backup repository. */
 
+import { DURING_BACKUP } from "../../../proto/contract/snapshots.ts";
 import { isVolume } from "../../../proto/contract/volumes.ts";
 import type { BackupInfo } from "../../../proto/gen/godwit/v1/backup.ts";
 import { exportImage } from "../image/export.ts";
@@ -8,9 +9,6 @@ import type { Copying } from "../service/snapshots.ts";
 import { fetchLayer } from "../session/layer.ts";
 import { FILES, IMAGE, manifestOf, volumePart } from "./parts.ts";
 import { MANIFEST, type Repository } from "./repository.ts";
-
-/** Volumes have a snapshot of this name during a backup. If the API dies, the next backup removes it. */
-const SNAPSHOT = "backup-in-progress";
 
 /** Adds what it has written to `backup.bytes` as it goes. */
 export async function takeBackup(
@@ -34,13 +32,13 @@ export async function takeBackup(
     repository.write(backup, part, counted(pieces), signal);
 
   await repository.unlock(signal);
-  await volumes.dropSnapshots(own, SNAPSHOT);
+  await volumes.dropSnapshots(own, DURING_BACKUP);
   try {
-    await write(FILES, fetchLayer(connection, node, { containerId, snapshot: SNAPSHOT }));
+    await write(FILES, fetchLayer(connection, node, { containerId, snapshot: DURING_BACKUP }));
     for (const mount of own)
-      await write(volumePart(mount), volumes.export({ name: mount.name, snapshot: SNAPSHOT }));
+      await write(volumePart(mount), volumes.export({ name: mount.name, snapshot: DURING_BACKUP }));
   } finally {
-    await volumes.dropSnapshots(own, SNAPSHOT).catch(() => undefined); // the next backup tries again
+    await volumes.dropSnapshots(own, DURING_BACKUP).catch(() => undefined); // the next backup tries again
   }
   await write(IMAGE, exportImage(base, layers, signal));
   await repository.write(backup, MANIFEST, manifestOf({ ...spec, volumes: mounts }), signal);

@@ -2,9 +2,8 @@
 
 import type { NatsConnection } from "@nats-io/transport-node";
 import { GodwitError } from "../../../proto/contract/error.ts";
-import { isName } from "../../../proto/contract/ids.ts";
 import { lookUp } from "../../../proto/contract/lookup.ts";
-import { snapshotImageName, snapshotOfImage } from "../../../proto/contract/snapshots.ts";
+import { checkSnapshotName, snapshotImageName, snapshotOfImage } from "../../../proto/contract/snapshots.ts";
 import { mountsOfCopy, specOfCopy } from "../../../proto/contract/spec-copy.ts";
 import { isVolume } from "../../../proto/contract/volumes.ts";
 import type {
@@ -30,9 +29,6 @@ export interface Copying {
   readonly layers: PieceSource;
   readonly volumes: VolumeService;
 }
-
-/** Volumes get snapshots of these names without a user's asking. */
-const RESERVED = ["before-restore", "backup-in-progress"];
 
 export class SnapshotService {
   readonly #copying: Copying;
@@ -72,11 +68,7 @@ export class SnapshotService {
     const { container, id, own } = this.#container(request.container);
     const { name } = request;
     const { scheduler, volumes } = this.#copying;
-    if (!isName(name) || RESERVED.includes(name))
-      throw new GodwitError(
-        "invalid",
-        `invalid name of a snapshot; use lower-case letters, digits and dashes, but not ${RESERVED.join(" or ")}`,
-      );
+    checkSnapshotName(name);
     const image = snapshotImageName(container, name);
     const exists = (): boolean => Object.hasOwn(scheduler.state().images, image);
     if (exists()) throw new GodwitError("exists", `${container} has a snapshot ${name} already`);

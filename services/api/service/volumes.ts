@@ -4,6 +4,7 @@ import type { NatsConnection } from "@nats-io/transport-node";
 import { GodwitError, messageOf } from "../../../proto/contract/error.ts";
 import { isName } from "../../../proto/contract/ids.ts";
 import { lookUp, type LookUpOptions } from "../../../proto/contract/lookup.ts";
+import { checkSnapshotName } from "../../../proto/contract/snapshots.ts";
 import { isVolume, MOST_SNAPSHOTS, volumeNameOf } from "../../../proto/contract/volumes.ts";
 import { DesiredState, NodeState } from "../../../proto/gen/godwit/v1/log.ts";
 import type { ContainerSpec, VolumeMount } from "../../../proto/gen/godwit/v1/spec.ts";
@@ -267,6 +268,7 @@ export class VolumeService {
   ): Promise<VolumeInfo> {
     const volume = this.#settled(name);
     const user = this.#userOf(volume);
+    if (what === "take") checkSnapshotName(snapshot);
     if (what === "restore" && user?.desired === DesiredState.RUNNING)
       throw new GodwitError(
         "refused",
