@@ -68,7 +68,7 @@ export class MigrationProgress {
   }
 
   estimate(bytesTotal: number): void {
-    this.#bytesTotal = bytesTotal;
+    this.#bytesTotal = Math.round(bytesTotal);
     this.#changed();
   }
 

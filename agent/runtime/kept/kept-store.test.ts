@@ -153,7 +153,8 @@ test("when the disk fills up, the oldest copies are removed first, and no more t
       await pass(0, () => Date.now() > (store.list().at(-1)?.keptAtMs ?? 0));
     }
     const { keptUntilFreeBytes } = store.load;
-    expect(keptUntilFreeBytes).toBeCloseTo(1.6 * MIB, -4);
+    // A report with a fraction of a byte could not be encoded.
+    expect(keptUntilFreeBytes).toBe(Math.floor(1.6 * MIB));
     writeFileSync(join(root, "neighbour"), "x".repeat(3 * MIB));
     await pass(10_000, () => store.list().length < 3);
     expect(store.list().map(({ epoch }) => epoch)).toEqual([4, 5]);

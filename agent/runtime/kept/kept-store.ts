@@ -307,7 +307,7 @@ export class KeptStore implements AsyncDisposable {
     const { bavail, blocks, bsize } = statfsSync(this.#folder);
     return {
       freeBytes: bavail * bsize,
-      reserveBytes: Math.min(MOST_FREE_BYTES, blocks * bsize * FREE_SHARE),
+      reserveBytes: Math.min(MOST_FREE_BYTES, Math.floor(blocks * bsize * FREE_SHARE)),
     };
   }
 }
