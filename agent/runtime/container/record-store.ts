@@ -1,6 +1,6 @@
 /** Saves the records of this host's containers and reads them again. */
 
-import { readFileSync, readdirSync, renameSync, writeFileSync } from "node:fs";
+import { readFileSync, readdirSync, renameSync, rmSync, writeFileSync } from "node:fs";
 
 import { isId } from "../../../proto/contract/ids.ts";
 import type { AgentConfig } from "../../config.ts";
@@ -17,7 +17,12 @@ const copies = new SyncedCopies();
 export function writeRecord(config: AgentConfig, record: ContainerRecord): void {
   const { record: path } = containerPaths(config, record.containerId);
   const text = encodeRecord(record);
-  writeFileSync(`${path}.new`, text, { mode: 0o600 });
+  try {
+    writeFileSync(`${path}.new`, text, { mode: 0o600 });
+  } catch (error) {
+    rmSync(`${path}.new`, { force: true });
+    throw error;
+  }
   renameSync(`${path}.new`, path);
   copies.keep(path, text);
 }

@@ -62,6 +62,8 @@ export class Runc {
   ): Promise<number> {
     const [program, ...leading] = [...launcher, this.path];
     const pidFile = `${bundle}/init.pid`;
+    // runc leaves its draft of that file behind on a full disk, and would then refuse every further start.
+    await rm(`${bundle}/.init.pid`, { force: true });
     // Standard input is a pipe without a writer, so reading it returns the end of file. The host's /dev/null would
     // do the same, but it is not among the container's mounts, and a checkpoint could not find it again.
     const [inputDescriptor, writeEnd] = openPipe();
