@@ -23,6 +23,7 @@ const liveLimits = ({ limits }: ContainerSpec) => ({
   cpuMillis: limits?.cpuMillis ?? 0,
   pids: limits?.pids ?? 0,
   cpuWeight: limits?.cpuWeight,
+  ioWeight: limits?.ioWeight,
   cpuset: limits?.cpuset,
   swapBytes: limits?.swapBytes,
   diskBytes: limits?.diskBytes ?? 0,

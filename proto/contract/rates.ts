@@ -28,6 +28,7 @@ export function featuresFor(limits: Resources | undefined): string[] {
   if (diskQuotaOf(limits) > 0) needs.push(Feature.diskQuota);
   if (limits.ioReadRate || limits.ioWriteRate || limits.readIops || limits.writeIops)
     needs.push(Feature.ioRates);
+  if (limits.ioWeight) needs.push(Feature.ioWeight);
   if (limits.netRate) needs.push(Feature.netRate);
   if (limits.cpuWeight || limits.cpuset) needs.push(Feature.cpuShares);
   if (limits.swapBytes !== undefined) needs.push(Feature.swap);

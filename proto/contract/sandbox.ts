@@ -13,6 +13,7 @@ export const Feature = {
   /** Limits that the host can enforce; see rates.ts. */
   diskQuota: "disk-quota",
   ioRates: "io-rates",
+  ioWeight: "io-weight",
   netRate: "net-rate",
   cpuShares: "cpu-shares",
   swap: "swap-limit",

@@ -23,6 +23,7 @@ export const SINCE = {
   rates: 7,
   volumes: 8,
   backups: 8,
+  ioWeight: 9,
 } as const;
 
 const UPGRADE = 'upgrade it first ("godwit status" lists them)';
@@ -71,6 +72,7 @@ export const checkKnownToAll = (
   if (sandbox !== undefined) checkUpgraded(logVersion, SINCE.sandboxes);
   if (sandbox?.nameServers[0] !== undefined) checkUpgraded(logVersion, SINCE.nameServers);
   if (NEWER_LIMITS.some((name) => limits?.[name] !== undefined)) checkUpgraded(logVersion, SINCE.rates);
+  if (limits?.ioWeight !== undefined) checkUpgraded(logVersion, SINCE.ioWeight);
   const unknown = logVersion < SINCE.zones ? constraints.find(needsOperatorLabel) : undefined;
   if (unknown !== undefined)
     throw new GodwitError(

@@ -26,7 +26,7 @@ const SILENT_BEATS = 5;
  * volumes, ports and health checks of images. 7: name servers, disk quotas, rates, CPU weights and sets, and swap.
  * 8: volumes.
  */
-export const LOG_VERSION = 8;
+export const LOG_VERSION = 9;
 
 export interface MembershipOptions {
   readonly id: string;

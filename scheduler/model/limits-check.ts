@@ -42,9 +42,10 @@ export const limitsFault = (limits: Resources): string | undefined => {
 /** Below these rates, a single large request would hold a process in the kernel for minutes. */
 const RATE_RANGE = { bytes: [16 * 1024, 2 ** 40], operations: [10, 1_000_000_000] } as const;
 const MAX_CPU_WEIGHT = 10_000;
+const MAX_IO_WEIGHT = 1_000;
 
 const sharesFault = (limits: Resources): string | undefined => {
-  const { cpuset, cpuWeight = 0, memoryBytes, swapBytes } = limits;
+  const { cpuset, cpuWeight = 0, ioWeight = 0, memoryBytes, swapBytes } = limits;
   for (const { flag, isBytes, of } of RATES) {
     const [least, most] = isBytes ? RATE_RANGE.bytes : RATE_RANGE.operations;
     const [rate, text] = [limits[of] ?? 0, isBytes ? formatBytes : String];
@@ -52,6 +53,7 @@ const sharesFault = (limits: Resources): string | undefined => {
       return `${flag} is out of range: use ${text(least)} to ${text(most)} a second`;
   }
   if (cpuWeight > MAX_CPU_WEIGHT) return `--cpu-weight is out of range: use 1 to ${MAX_CPU_WEIGHT}`;
+  if (ioWeight > MAX_IO_WEIGHT) return `--io-weight is out of range: use 1 to ${MAX_IO_WEIGHT}`;
   if (cpuset && cpuRanges(cpuset) === undefined) return "--cpuset is not a list of CPUs such as 0-3,8";
   if (swapBytes !== undefined && memoryBytes === 0)
     return "--swap is in addition to a memory limit: add --memory";

@@ -89,6 +89,10 @@ const LACKS: ReadonlyMap<string, string> = new Map([
   [Feature.volumes, `cannot have volumes, which need ${UPGRADED}, btrfs-progs and loop devices`],
   [Feature.diskQuota, `cannot enforce --disk, which needs ${UPGRADED}, btrfs-progs and loop devices`],
   [Feature.ioRates, `cannot limit I/O, which needs ${UPGRADED} and a data folder on a block device`],
+  [
+    Feature.ioWeight,
+    `cannot follow --io-weight, which needs ${UPGRADED} and BFQ or io.cost on its data disk`,
+  ],
   [Feature.netRate, `cannot enforce --net-rate, which needs ${UPGRADED} and tc`],
   [
     Feature.cpuShares,

@@ -91,7 +91,8 @@ describe("two machines with different kernels, cgroup v2 and systemd", () => {
 
   test("a system container keeps its disk quota, its rates and its mount namespaces", async () => {
     explain();
-    const limits = "--disk 20m --memory 64m --swap 0 --cpuset 0 --cpu-weight 50 --io-write 9m --net-rate 1m";
+    const limits =
+      "--disk 20m --memory 64m --swap 0 --cpuset 0 --cpu-weight 50 --io-weight 70 --io-write 9m --net-rate 1m";
     const flags = `--node n1 --system --cap-add SYS_ADMIN ${limits}`.split(" ");
     const script =
       "unshare -m sh -c 'mount -t tmpfs own /root; echo kept >/root/file; exec sleep 9999'; true";
@@ -101,10 +102,10 @@ describe("two machines with different kernels, cgroup v2 and systemd", () => {
     await until("its mount", unitsFile, PATIENCE_MS);
     for (const node of ["n2", "n1"]) {
       await cluster.must("move", "limited", node);
-      const files = ["io.max", "cpu.weight", "cpuset.cpus", "memory.swap.max"];
+      const files = ["io.max", "io.weight", "cpu.weight", "cpuset.cpus", "memory.swap.max"];
       expect(await Promise.all(files.map((file) => cluster.cgroupFile(node, id, file)))).toEqual([
         expect.stringContaining("wbps=9437184"),
-        ...["50", "0", "0"],
+        ...["default 70", "50", "0", "0"],
       ]);
       const fill = "dd if=/dev/zero bs=64k count=999 2>&1 >>/fill; du -m /fill; ip link show eth0";
       expect(await cluster.sh("limited", fill)).toMatch(/No space left.*\n(19|20|21)\t.*qdisc tbf/s);

@@ -7,7 +7,13 @@ import { GodwitError } from "../../../proto/contract/error.ts";
 import type { Rates } from "../../../proto/contract/rates.ts";
 import type { Resources } from "../../../proto/gen/godwit/v1/spec.ts";
 import { mustRun } from "../../native/command.ts";
-import { type CgroupSetting, ioSettings, weightSetting } from "../limits/cgroup-rates.ts";
+import {
+  type CgroupSetting,
+  type DiskSharing,
+  ioSettings,
+  ioWeightSetting,
+  weightSetting,
+} from "../limits/cgroup-rates.ts";
 import { parseCgroupMounts, type CgroupMode, v2ContainersParents } from "./cgroup-layout.ts";
 
 /** The usual mount point of the v2 hierarchy, where runc looks for it. */
@@ -430,6 +436,10 @@ export class ContainerCgroup {
   limitIo(rates: Rates, disk: string): void {
     this.#io = { rates, disk };
     for (const setting of ioSettings(rates, disk, this.#v2)) this.#set(setting);
+  }
+
+  weighIo(weight: number | undefined, sharing: DiskSharing): void {
+    this.#set(ioWeightSetting(weight, sharing, this.#v2));
   }
 
   weighCpu(weight: number | undefined): void {

@@ -1,4 +1,4 @@
-/** Translates a container's I/O rates and CPU weight into the files of either version of cgroups. Pure. */
+/** Translates a container's I/O rates and weights into the files of either version of cgroups. Pure. */
 
 import type { Rates } from "../../../proto/contract/rates.ts";
 
@@ -36,4 +36,16 @@ export function weightSetting(given: number | undefined, isV2: boolean): CgroupS
     file: isV2 ? "cpu.weight" : "cpu.shares",
     value: String(isV2 ? weight : shares),
   };
+}
+
+/** The kernel has two ways to share a disk by weight: the BFQ scheduler, and on cgroup v2 the io.cost controller. */
+export type DiskSharing = "bfq" | "io.cost";
+
+export function ioWeightSetting(
+  given: number | undefined,
+  sharing: DiskSharing,
+  isV2: boolean,
+): CgroupSetting {
+  const file = sharing === "io.cost" ? "io.weight" : `${isV2 ? "io" : "blkio"}.bfq.weight`;
+  return { controller: "blkio", file, value: String(given || USUAL_WEIGHT) };
 }

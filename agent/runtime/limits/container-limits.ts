@@ -6,7 +6,7 @@ import { Feature } from "../../../proto/contract/sandbox.ts";
 import { Resources } from "../../../proto/gen/godwit/v1/spec.ts";
 import type { ContainerCgroup } from "../container/cgroup.ts";
 import type { Attachment } from "../network/attachment.ts";
-import { diskOf } from "./data-disk.ts";
+import { diskOf, sharingOf } from "./data-disk.ts";
 import { limitNetwork } from "./net-rate.ts";
 import type { QuotaDisk } from "./quota-disk.ts";
 
@@ -37,11 +37,19 @@ export async function enforceLimits(
     cgroup.weighCpu(limits.cpuWeight);
     cgroup.pinTo(limits.cpuset);
   }
-  if (used.has(Feature.ioRates)) {
-    const device = await diskOf(paths.data);
-    if (device === undefined) throw new GodwitError("unavailable", `${paths.data} is not on a block device`);
-    cgroup.limitIo(limits, device);
+  if (used.has(Feature.ioRates)) cgroup.limitIo(limits, await deviceOf(paths.data));
+  if (used.has(Feature.ioWeight)) {
+    const sharing = sharingOf(await deviceOf(paths.data));
+    if (sharing !== undefined) cgroup.weighIo(limits.ioWeight, sharing);
+    else if (limits.ioWeight)
+      throw new GodwitError("unavailable", `--io-weight needs BFQ or io.cost on the disk of ${paths.data}`);
   }
   if (used.has(Feature.netRate)) await limitNetwork(attachment, limits.netRate ?? 0);
   if (used.has(Feature.diskQuota)) await disk.change(diskQuotaOf(limits));
+}
+
+async function deviceOf(folder: string): Promise<string> {
+  const device = await diskOf(folder);
+  if (device === undefined) throw new GodwitError("unavailable", `${folder} is not on a block device`);
+  return device;
 }

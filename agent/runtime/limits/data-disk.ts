@@ -5,6 +5,7 @@ import { existsSync, statSync } from "node:fs";
 import { runCommand } from "../../native/command.ts";
 import { splitDeviceNumber } from "../../native/files.ts";
 import { readText } from "../../native/proc.ts";
+import type { DiskSharing } from "./cgroup-rates.ts";
 
 /** Returns "major:minor" of the whole disk that holds a folder, or undefined if there is none, as with ZFS or NFS. */
 export async function diskOf(folder: string): Promise<string | undefined> {
@@ -18,4 +19,11 @@ export async function diskOf(folder: string): Promise<string | undefined> {
       return readText(existsSync(`${device}/partition`) ? `${device}/../dev` : `${device}/dev`).trim();
   }
   return undefined;
+}
+
+/** Returns how the disk "major:minor" is shared between cgroups. Undefined means that it ignores their weights. */
+export function sharingOf(disk: string): DiskSharing | undefined {
+  const costs = readText("/sys/fs/cgroup/io.cost.qos").split("\n");
+  if (costs.some((line) => line.startsWith(`${disk} enable=1`))) return "io.cost";
+  return readText(`/sys/dev/block/${disk}/queue/scheduler`).includes("[bfq]") ? "bfq" : undefined;
 }

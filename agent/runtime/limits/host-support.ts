@@ -5,7 +5,7 @@ import { existsSync } from "node:fs";
 import { Feature } from "../../../proto/contract/sandbox.ts";
 import { runCommand } from "../../native/command.ts";
 import type { CgroupTree } from "../container/cgroup.ts";
-import { diskOf } from "./data-disk.ts";
+import { diskOf, sharingOf } from "./data-disk.ts";
 
 export async function supportedLimits(
   cgroups: CgroupTree,
@@ -14,11 +14,12 @@ export async function supportedLimits(
   const succeeds = async (script: string): Promise<boolean> =>
     (await runCommand("sh", ["-c", script])).code === 0;
   const hasBtrfs = "command -v mkfs.btrfs && { grep -qw btrfs /proc/filesystems || modprobe -n btrfs; }";
+  const disk = await diskOf(dataDir);
+  const canLimitIo = disk !== undefined && cgroups.has("blkio", "blkio.throttle.read_bps_device", "io.max");
   return {
     [Feature.diskQuota]: existsSync("/dev/loop-control") && (await succeeds(hasBtrfs)),
-    [Feature.ioRates]:
-      cgroups.has("blkio", "blkio.throttle.read_bps_device", "io.max") &&
-      (await diskOf(dataDir)) !== undefined,
+    [Feature.ioRates]: canLimitIo,
+    [Feature.ioWeight]: canLimitIo && sharingOf(disk) !== undefined,
     [Feature.netRate]: await succeeds("command -v tc"),
     [Feature.cpuShares]:
       cgroups.has("cpu", "cpu.shares", "cpu.weight") && cgroups.has("cpuset", "cpuset.cpus", "cpuset.cpus"),

@@ -35,6 +35,7 @@ interface Limits extends AllOf<Rates> {
   readonly disk: number | undefined;
   readonly files: number | undefined;
   readonly logSize: number | undefined;
+  readonly ioWeight: number | undefined;
   readonly cpuWeight: number | undefined;
   readonly cpuset: string | undefined;
   /** Here 0 is a limit, and Infinity means none. */
@@ -146,6 +147,12 @@ export const LIMITS: Table<Limits> = {
     absent: undefined,
   },
   ...RATE_LIMITS,
+  ioWeight: limit(
+    "--io-weight <number>",
+    "share of a busy disk, from 1 to 1000, or none (the same as 100)",
+    (text) => (isNone(text) ? 0 : parseCount(text, "weight", 1)),
+    Number,
+  ),
   cpuWeight: limit(
     "--cpu-weight <number>",
     "share of busy CPUs, from 1 to 10000 (default 100)",
@@ -196,6 +203,7 @@ const toResources = ({
   readIops: rest.readIops || undefined,
   writeIops: rest.writeIops || undefined,
   netRate: rest.netRate || undefined,
+  ioWeight: rest.ioWeight || undefined,
   cpuWeight: rest.cpuWeight,
   cpuset: rest.cpuset || undefined,
   swapBytes: swap === Infinity ? undefined : swap,
@@ -214,6 +222,7 @@ const toLimits = (resources: Partial<Resources>): Limits => ({
   readIops: resources.readIops,
   writeIops: resources.writeIops,
   netRate: resources.netRate,
+  ioWeight: resources.ioWeight,
   cpuWeight: resources.cpuWeight,
   cpuset: resources.cpuset,
   swap: resources.swapBytes,

@@ -66,13 +66,13 @@ export const processLimitFields = (info: ContainerInfo): (readonly [string, stri
 
 /** Returns the limits that most containers lack, without those that are not set. */
 export const furtherLimitsDocument = (limits = Resources.create()): Record<string, unknown> => {
-  const { cpuset, cpuWeight, diskEnforced, swapBytes } = limits;
-  return { diskEnforced, cpuWeight, cpuset, swapBytes, ...ratesOf(limits) };
+  const { cpuset, cpuWeight, diskEnforced, ioWeight, swapBytes } = limits;
+  return { diskEnforced, ioWeight, cpuWeight, cpuset, swapBytes, ...ratesOf(limits) };
 };
 
 export const diskAndRateFields = ({ diskUsedBytes, spec }: ContainerInfo): (readonly [string, string])[] => {
   const limits = spec?.limits ?? Resources.create();
-  const { cpuset, cpuWeight, diskBytes, swapBytes } = limits;
+  const { cpuset, cpuWeight, diskBytes, ioWeight, swapBytes } = limits;
   const used = diskUsedBytes === undefined ? "" : `${formatBytes(diskUsedBytes)}, `;
   const size = formatBytes(diskBytes);
   const disk = diskQuotaOf(limits) > 0 ? `${used}limit ${size}` : `${size} reserved, not enforced`;
@@ -82,6 +82,7 @@ export const diskAndRateFields = ({ diskUsedBytes, spec }: ContainerInfo): (read
   return Object.entries({
     Disk: diskBytes === 0 ? "none" : disk,
     Rates: rates.join(", "),
+    "I/O weight": String(ioWeight ?? ""),
     "CPU weight": String(cpuWeight ?? ""),
     "CPU set": cpuset ?? "",
     Swap: swapBytes === undefined ? "" : formatBytes(swapBytes),

@@ -599,7 +599,11 @@ export interface Resources {
     | number
     | undefined;
   /** Without this, disk_bytes is only reserved. The scheduler sets it for new containers once all hosts can enforce it. */
-  diskEnforced?: boolean | undefined;
+  diskEnforced?:
+    | boolean
+    | undefined;
+  /** Share of a busy disk, from 1 to 1,000. Absent: 100. */
+  ioWeight?: number | undefined;
 }
 
 /** Limits of containers that set none of their own. No capacity is reserved for them on a node. 0: no limit. */
@@ -1067,6 +1071,7 @@ function createBaseResources(): Resources {
     cpuset: undefined,
     swapBytes: undefined,
     diskEnforced: undefined,
+    ioWeight: undefined,
   };
 }
 
@@ -1122,6 +1127,9 @@ export const Resources: MessageFns<Resources> = {
     }
     if (message.diskEnforced !== undefined) {
       writer.uint32(2784).bool(message.diskEnforced);
+    }
+    if (message.ioWeight !== undefined) {
+      writer.uint32(2792).uint32(message.ioWeight);
     }
     return writer;
   },
@@ -1275,6 +1283,14 @@ export const Resources: MessageFns<Resources> = {
             message.diskEnforced = reader.bool();
             continue;
           }
+          case 349: {
+            if (tag !== 2792) {
+              break;
+            }
+
+            message.ioWeight = reader.uint32();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -1366,6 +1382,11 @@ export const Resources: MessageFns<Resources> = {
         : isSet(object.disk_enforced)
         ? globalThis.Boolean(object.disk_enforced)
         : undefined,
+      ioWeight: isSet(object.ioWeight)
+        ? globalThis.Number(object.ioWeight)
+        : isSet(object.io_weight)
+        ? globalThis.Number(object.io_weight)
+        : undefined,
     };
   },
 
@@ -1422,6 +1443,9 @@ export const Resources: MessageFns<Resources> = {
     if (message.diskEnforced !== undefined) {
       obj.diskEnforced = message.diskEnforced;
     }
+    if (message.ioWeight !== undefined) {
+      obj.ioWeight = Math.round(message.ioWeight);
+    }
     return obj;
   },
 
@@ -1447,6 +1471,7 @@ export const Resources: MessageFns<Resources> = {
     message.cpuset = object.cpuset ?? undefined;
     message.swapBytes = object.swapBytes ?? undefined;
     message.diskEnforced = object.diskEnforced ?? undefined;
+    message.ioWeight = object.ioWeight ?? undefined;
     return message;
   },
 };
