@@ -5,11 +5,15 @@ import { statfsSync } from "node:fs";
 import { GodwitError } from "../../proto/contract/error.ts";
 
 const RESERVE_BYTES = 256 * 2 ** 20;
+const FULL_BYTES = 16 * 2 ** 20;
 
 export function roomIn(folder: string): { readonly freeBytes: number; readonly sizeBytes: number } {
   const { bavail, blocks, bsize } = statfsSync(folder);
   return { freeBytes: bavail * bsize, sizeBytes: blocks * bsize };
 }
+
+/** Whether the folder's disk is so full that even a small write may fail. */
+export const isFull = (folder: string): boolean => roomIn(folder).freeBytes < FULL_BYTES;
 
 /** Passes the pieces on for as long as the folder's disk has its reserve, and then throws `refusal`. */
 export async function* whileRoom(

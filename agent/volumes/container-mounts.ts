@@ -10,7 +10,6 @@ import type { AgentContext } from "../agent-context.ts";
 import { isGuest } from "../model/guest.ts";
 import { mustRun } from "../native/command.ts";
 import { mountIdmapped } from "../native/idmapped-mount.ts";
-import { hasOwnFileSystem } from "../native/mountinfo.ts";
 import { mount, MountFlag } from "../native/process.ts";
 import { folderInside } from "../native/read-inside.ts";
 import { unmountBelow } from "../native/remove-tree.ts";
@@ -47,7 +46,7 @@ export async function mountVolumes(host: AgentContext, container: Container): Pr
     }
     const volume = host.volumes.find(wanted, VolumeRole.HOME, VolumeRole.ARRIVING);
     await volume.change(async () => {
-      if (isMountedElsewhere(volume, target))
+      if (volume.isInUse(target))
         throw new GodwitError(
           "unavailable",
           `the volume ${wanted.name} is still mounted in a container that is being removed`,
@@ -58,11 +57,6 @@ export async function mountVolumes(host: AgentContext, container: Container): Pr
       if (volume.order.role === VolumeRole.HOME) await volume.enforce();
     });
   }
-}
-
-export function isMountedElsewhere(volume: LocalVolume, own = ""): boolean {
-  const { mountedAt = own } = volume.notes ?? {};
-  return mountedAt !== own && hasOwnFileSystem(mountedAt);
 }
 
 function storageFolder(

@@ -7,7 +7,8 @@ import type { Logger } from "pino";
 import { GodwitError } from "../../proto/contract/error.ts";
 import { type VolumeOrder, VolumeRole } from "../../proto/gen/godwit/v1/volume.ts";
 import { ConcurrencyLimit } from "../migration/concurrency-limit.ts";
-import { roomIn } from "../native/disk-room.ts";
+import { isFull, roomIn } from "../native/disk-room.ts";
+import { hasOwnFileSystem } from "../native/mountinfo.ts";
 import { unmountAndRemove, unmountBelow } from "../native/remove-tree.ts";
 import { QuotaDisk } from "../runtime/limits/quota-disk.ts";
 import { describe, outdatedMarks, type SnapshotKind } from "./snapshot-names.ts";
@@ -51,7 +52,7 @@ export class LocalVolume {
     this.#order = order;
     this.logger = logger.child({ volume: order.name });
     this.#disk = new QuotaDisk(folder, this.logger, MOUNT_OPTIONS);
-    this.files = new VolumeFiles(this.#disk.mountPoint);
+    this.files = new VolumeFiles(this.#disk.mountPoint, folder);
   }
 
   get order(): VolumeOrder {
@@ -66,6 +67,16 @@ export class LocalVolume {
 
   get isReady(): boolean {
     return this.#readyFor === stateOf(this.#order);
+  }
+
+  get isReadOnly(): boolean {
+    return this.#disk.isReadOnly;
+  }
+
+  /** Whether a container has the volume mounted, in another place than `own`. */
+  isInUse(own = ""): boolean {
+    const { mountedAt = own } = this.notes ?? {};
+    return mountedAt !== own && hasOwnFileSystem(mountedAt);
   }
 
   get notes(): VolumeNotes | undefined {
@@ -85,6 +96,10 @@ export class LocalVolume {
   async change<T>(work: () => Promise<T> | T): Promise<T> {
     using _ = await this.#changes.take(NEVER);
     await this.#earlier;
+    if (this.isReadOnly && !this.isInUse() && !isFull(this.folder)) {
+      this.endTransfers(`${this.#order.name} is mounted again after an I/O error`);
+      this.#readyFor = "";
+    }
     while (!this.isReady) await this.#makeReady(this.#order);
     return await work();
   }
@@ -147,6 +162,7 @@ export class LocalVolume {
   /** Takes a snapshot, also of a full volume. The container can use the room made for that until the next `tidy`. */
   async takeSnapshot(kind: SnapshotKind, label?: string): Promise<string> {
     return await this.change(async () => {
+      await this.files.prepareChange();
       try {
         return await this.files.take(kind, label);
       } catch (error) {
@@ -165,6 +181,7 @@ export class LocalVolume {
   }
 
   async makeRoom(): Promise<void> {
+    await this.files.prepareChange();
     this.#isEnforced = false;
     await this.#disk.dropBallast();
   }
@@ -204,6 +221,7 @@ export class LocalVolume {
   async tidy(): Promise<void> {
     await this.change(async () => {
       const { copies, name, role, sizeBytes } = this.#order;
+      await this.files.prepareChange();
       if (role !== VolumeRole.HOME) return;
       const { freeBytes } = roomIn(this.#disk.mountPoint);
       const isNearlyFull = freeBytes < NEARLY_FULL_SHARE * sizeBytes;

@@ -5,7 +5,6 @@ import { isName } from "../../proto/contract/ids.ts";
 import { BEFORE_RESTORE } from "../../proto/contract/snapshots.ts";
 import { MOST_SNAPSHOTS } from "../../proto/contract/volumes.ts";
 import type { VolumeSnapshot } from "../../proto/gen/godwit/v1/volume.ts";
-import { isMountedElsewhere } from "./container-mounts.ts";
 import type { LocalVolume } from "./local-volume.ts";
 import { describe } from "./snapshot-names.ts";
 
@@ -52,7 +51,7 @@ export async function restoreSnapshot(
   signal: AbortSignal,
 ): Promise<void> {
   const checkUnused = (): void => {
-    if (isMountedElsewhere(volume))
+    if (volume.isInUse())
       throw new GodwitError("refused", `the volume ${volume.order.name} is in use; stop its container first`);
   };
   using _ = await volume.beginTransfer(signal);

@@ -1,6 +1,9 @@
 /**
  * The subvolumes in one volume's btrfs. "live" has the files that its container sees, and "snapshots" their
  * read-only snapshots. A copy that another host is filling has snapshots only.
+ *
+ * If btrfs cannot write its own records to the host's disk, it turns read-only for the container, too. So while that
+ * disk is full, no snapshot is made, and deletions wait.
  */
 
 import { randomUUID } from "node:crypto";
@@ -26,6 +29,7 @@ import {
   subvolumeAt,
 } from "../native/btrfs.ts";
 import { mustRun } from "../native/command.ts";
+import { isFull } from "../native/disk-room.ts";
 import { syncFileSystem } from "../native/files.ts";
 import { type Output, outputOf, runWithInput } from "../../proto/contract/piped-command.ts";
 import { unmountAndRemove } from "../native/remove-tree.ts";
@@ -54,9 +58,14 @@ export class VolumeFiles {
   readonly live: string;
   readonly #top: string;
   readonly #snapshots: string;
+  readonly #onHost: string;
+  /** Paths of the snapshots that are deleted once the host has room. */
+  readonly #postponed = new Set<string>();
 
-  constructor(top: string) {
+  /** @param onHost a folder on the host's disk that holds the file system */
+  constructor(top: string, onHost: string) {
     this.#top = top;
+    this.#onHost = onHost;
     this.live = `${top}/live`;
     this.#snapshots = `${top}/snapshots`;
   }
@@ -74,8 +83,27 @@ export class VolumeFiles {
     const unsynced = new Set(readdirSync(this.#top));
     return readdirSync(this.#snapshots)
       .filter((name) => isSnapshotName(name) && !unsynced.has(UNSYNCED + name))
+      .filter((name) => !this.#postponed.has(this.pathOf(name)))
       .filter((name) => isSubvolume(this.pathOf(name)) && subvolumeAt(this.pathOf(name)).isReadOnly)
       .sort();
+  }
+
+  /** Call this before a change. Throws if the host's disk is full, and else catches up on deletions. */
+  async prepareChange(): Promise<void> {
+    this.#checkRoom();
+    for (const path of this.#postponed) {
+      await remove(path);
+      this.#postponed.delete(path);
+    }
+  }
+
+  #checkRoom(): void {
+    if (isFull(this.#onHost)) throw new GodwitError("exhausted", "the host's disk is full");
+  }
+
+  async #removeOrPostpone(path: string): Promise<void> {
+    if (isFull(this.#onHost)) this.#postponed.add(path);
+    else await remove(path);
   }
 
   /** Finishes or undoes what was interrupted. Nothing else may be using the file system. */
@@ -96,6 +124,7 @@ export class VolumeFiles {
 
   /** Replaces the live files by those of a snapshot. */
   async revertTo(snapshot: string): Promise<void> {
+    await this.prepareChange();
     if (!this.hasLive) return await createSnapshot(this.pathOf(snapshot), this.live, "writable");
     await createSnapshot(this.pathOf(snapshot), `${this.live}.new`, "writable");
     renameSync(this.live, `${this.live}.old`);
@@ -119,7 +148,7 @@ export class VolumeFiles {
   async lend(source: string): Promise<{ readonly path: string } & AsyncDisposable> {
     const path = `${this.#top}/${LENT}${randomUUID()}`;
     await this.#copy(source, path);
-    return { path, [Symbol.asyncDispose]: () => remove(path) };
+    return { path, [Symbol.asyncDispose]: () => this.#removeOrPostpone(path) };
   }
 
   async #copy(source: string, path: string): Promise<void> {
@@ -133,7 +162,7 @@ export class VolumeFiles {
   }
 
   async drop(snapshot: string): Promise<void> {
-    await remove(this.pathOf(snapshot));
+    await this.#removeOrPostpone(this.pathOf(snapshot));
   }
 
   async keepOnly(snapshots: readonly string[]): Promise<void> {
@@ -159,6 +188,7 @@ export class VolumeFiles {
   async receive(snapshot: string, stream: AsyncIterable<Uint8Array>, signal: AbortSignal): Promise<void> {
     const note = `${this.#top}/${UNSYNCED}${snapshot}`;
     await this.drop(snapshot);
+    await this.prepareChange();
     writeFileSync(note, "");
     await runWithInput("btrfs", ["-q", "receive", "--chroot", this.#snapshots], stream, signal);
     await this.sync();
@@ -166,9 +196,13 @@ export class VolumeFiles {
   }
 
   async sync(): Promise<void> {
+    this.#checkRoom();
     const folder = openSync(this.#top, "r");
     try {
       await syncFileSystem(folder);
+    } catch (error) {
+      this.#checkRoom();
+      throw error;
     } finally {
       closeSync(folder);
     }

@@ -94,6 +94,10 @@ export class VolumeStore implements Disposable {
     );
   }
 
+  readOnlyIds(): string[] {
+    return [...this.all].filter((volume) => volume.isReadOnly).map(({ order }) => order.id);
+  }
+
   /** Deletes everything that this host has of a volume that was removed. */
   async erase(id: string): Promise<void> {
     if (!isId(id) || this.#volumes.has(id))

@@ -18,6 +18,7 @@ import { happeningsOf, type Happening } from "../plan/events.ts";
 import type { ObservedMoves } from "../plan/observed-cluster.ts";
 import { backupWarnings } from "../plan/backups.ts";
 import { replicaWarnings } from "../plan/replicas.ts";
+import { readOnlyWarnings } from "../plan/volume-warnings.ts";
 import { strandedWarning, strandingOf, type Stranding } from "../plan/stranded.ts";
 import type { DrainOptions, DrainProgress, ReturnOptions } from "../maintenance.ts";
 import type {
@@ -346,6 +347,7 @@ export class RunningScheduler implements Scheduler {
     warnings.push(...nodeWarnings(this.#cluster, this.#leader));
     if (this.#leader !== undefined)
       warnings.push(...replicaWarnings(this.#cluster, this.#seen, this.#options.machine.nowMs()));
+    warnings.push(...readOnlyWarnings(this.#cluster, this.#seen));
     warnings.push(...backupWarnings(this.#cluster));
     warnings.push(...limitsWarning(this.#cluster, this.#membership.logVersion));
     return warnings;

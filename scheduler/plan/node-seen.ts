@@ -13,6 +13,7 @@ export interface NodeSeen {
     /** The host is up, but its agent has not reported for longer than a lease and follows no orders. */
     readonly isMuted?: true;
     readonly replicas?: Report["replicas"];
+    readonly readOnlyVolumes?: readonly string[];
   };
   readonly info: NodeInfo | undefined;
   /** Reported containers by id. */
@@ -114,6 +115,7 @@ export class NodePicture implements NodeSeen {
       oldNatsRights,
       ...(fenceMs === undefined ? {} : { fenceMs }),
       ...(report.replicas.length === 0 ? {} : { replicas: report.replicas }),
+      ...(report.readOnlyVolumes.length === 0 ? {} : { readOnlyVolumes: report.readOnlyVolumes }),
     };
     if (report.info !== undefined) this.info = report.info;
     const isFull = report.base === 0;

@@ -111,7 +111,7 @@ const hostOf = (
     },
     checkpoints: new SimCheckpoints(machine, changed),
     kept: { isOn: true, keep: done, follow: () => undefined, load: {} },
-    volumes: { follow: () => undefined, replicas: () => [], bytesToMove: () => 0 },
+    volumes: { follow: () => undefined, replicas: () => [], readOnlyIds: () => [], bytesToMove: () => 0 },
     pageCache: { forget: done, keep: () => undefined, drop: () => undefined },
     firewalls: { fault: "" },
     ports: { catchUp: done, publish: done },

@@ -6,8 +6,8 @@
  * both work with a full quota.
  */
 
-import { existsSync, mkdirSync, statfsSync, statSync } from "node:fs";
-import { access, constants, rename, rm, truncate, writeFile } from "node:fs/promises";
+import { accessSync, constants, existsSync, mkdirSync, statfsSync, statSync } from "node:fs";
+import { rename, rm, truncate, writeFile } from "node:fs/promises";
 
 import type { Logger } from "pino";
 
@@ -67,6 +67,16 @@ export class QuotaDisk {
     return hasOwnFileSystem(this.#mounted);
   }
 
+  /** After an I/O error, such as a full disk of the host, btrfs stays read-only until it is mounted again. */
+  get isReadOnly(): boolean {
+    try {
+      accessSync(this.#mounted, constants.W_OK);
+      return false;
+    } catch (error) {
+      return ["EROFS", "EIO"].includes((error as NodeJS.ErrnoException).code ?? "");
+    }
+  }
+
   /** Returns how much the container has stored; undefined if it has no quota. */
   usedBytes(): number | undefined {
     if (!this.isMounted) return undefined;
@@ -93,8 +103,7 @@ export class QuotaDisk {
       if (quotaBytes === 0) return;
       await this.#make(quotaBytes, signal);
     }
-    // After an I/O error, such as a full disk of the host, btrfs stays read-only until it is mounted again.
-    await access(this.#mounted, constants.W_OK).catch(() => unmountBelow(this.#folder));
+    if (this.isReadOnly) await unmountBelow(this.#folder);
     await this.mount();
     for (const name of ["upper", "work"]) await unmountAndRemove(`${this.#data}/${name}`);
     await this.#resize(quotaBytes);

@@ -118,6 +118,7 @@ export class Reporter implements AsyncDisposable {
       standstills: this.#host.fence.standstills,
       networkFault: [this.#host.firewalls.fault, ...this.#labelFaults].filter(Boolean).join("; "),
       replicas: this.#host.volumes.replicas(),
+      readOnlyVolumes: this.#host.volumes.readOnlyIds(),
       oldNatsRights: this.#rights.areOld(),
     });
     // The lease begins when the report is sent. If it began with the answer, it would end later than the

@@ -371,6 +371,8 @@ export interface Report {
   oldNatsRights: boolean;
   /** All complete replicas of volumes on this host, in every report. */
   replicas: ReplicaReport[];
+  /** Ids of the volumes that the kernel no longer writes to, after an I/O error. */
+  readOnlyVolumes: string[];
 }
 
 /**
@@ -880,6 +882,7 @@ function createBaseReport(): Report {
     networkFault: undefined,
     oldNatsRights: false,
     replicas: [],
+    readOnlyVolumes: [],
   };
 }
 
@@ -963,6 +966,9 @@ export const Report: MessageFns<Report> = {
     }
     for (const v of message.replicas) {
       ReplicaReport.encode(v!, writer.uint32(2882).fork()).join();
+    }
+    for (const v of message.readOnlyVolumes) {
+      writer.uint32(2890).string(v!);
     }
     return writer;
   },
@@ -1190,6 +1196,14 @@ export const Report: MessageFns<Report> = {
             message.replicas.push(ReplicaReport.decode(reader, reader.uint32()));
             continue;
           }
+          case 361: {
+            if (tag !== 2890) {
+              break;
+            }
+
+            message.readOnlyVolumes.push(reader.string());
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -1281,6 +1295,11 @@ export const Report: MessageFns<Report> = {
       replicas: globalThis.Array.isArray(object?.replicas)
         ? object.replicas.map((e: any) => ReplicaReport.fromJSON(e))
         : [],
+      readOnlyVolumes: globalThis.Array.isArray(object?.readOnlyVolumes)
+        ? object.readOnlyVolumes.map((e: any) => globalThis.String(e))
+        : globalThis.Array.isArray(object?.read_only_volumes)
+        ? object.read_only_volumes.map((e: any) => globalThis.String(e))
+        : [],
     };
   },
 
@@ -1361,6 +1380,9 @@ export const Report: MessageFns<Report> = {
     if (message.replicas?.length) {
       obj.replicas = message.replicas.map((e) => ReplicaReport.toJSON(e));
     }
+    if (message.readOnlyVolumes?.length) {
+      obj.readOnlyVolumes = message.readOnlyVolumes;
+    }
     return obj;
   },
 
@@ -1396,6 +1418,7 @@ export const Report: MessageFns<Report> = {
     message.networkFault = object.networkFault ?? undefined;
     message.oldNatsRights = object.oldNatsRights ?? false;
     message.replicas = object.replicas?.map((e) => ReplicaReport.fromPartial(e)) || [];
+    message.readOnlyVolumes = object.readOnlyVolumes?.map((e) => e) || [];
     return message;
   },
 };
