@@ -16,10 +16,11 @@ const here = fileURLToPath(new URL("./", import.meta.url));
 const APP = "/opt/godwit/app";
 /** Folder in which godwit-containers.service keeps the containers' cgroups on a host with cgroup v2. */
 const CONTAINERS = "/sys/fs/cgroup/system.slice/godwit-containers.service/godwit";
-const COMMAND_TIMEOUT_MS = 900_000;
+/** Unpacking the image of a whole server takes a quarter of an hour here. */
+const COMMAND_TIMEOUT_MS = 2_400_000;
 const READY_TIMEOUT_MS = 900_000;
 
-type Wanted = Pick<MachineOptions, "name" | "kernel" | "cpu">;
+type Wanted = Pick<MachineOptions, "name" | "kernel" | "cpu" | "memoryMegabytes">;
 
 export class VmCluster extends ClusterUser implements AsyncDisposable {
   readonly machines: readonly VirtualMachine[];
