@@ -7,6 +7,7 @@ import type { ContainerSpec } from "../../../proto/gen/godwit/v1/spec.ts";
 import { GodwitError } from "../../../proto/contract/error.ts";
 import type { ApiClient } from "../api-client.ts";
 import { EXIT, ExitWith, isCallFailure } from "../failure.ts";
+import { remarkOnLimits } from "../limit-notices.ts";
 import { changeDocument, changeLines } from "../manifest/compare.ts";
 import { MAX_MANIFEST_BYTES, readManifest, type Manifest } from "../manifest/service.ts";
 import { printJson, type OutputFormat } from "../output.ts";
@@ -48,6 +49,7 @@ export async function apply(file: string, options: ApplyOptions): Promise<void> 
   }));
   await api.call("applyServices", { services, dryRun: false });
   const changed = changes.filter(({ action }) => action !== "none");
+  await remarkOnLimits(api, ...changed.map(({ after }) => after?.template?.limits));
   if (options.detach) {
     if (options.output === "json") printJson(changes.map(changeDocument));
     return;
