@@ -16,6 +16,7 @@ const STATE_ENTRIES = new Set([
   "dev",
   "shm",
   "log",
+  "volume-0",
 ]);
 const DATA_ENTRIES = new Set(["upper", "work"]);
 /**
@@ -77,7 +78,10 @@ export function leftovers(
     .map((line) => line.split(" ")[4] ?? "")
     .filter((path) => path.includes(containerId));
   const kept = isHome
-    ? [...["root", "dev", "shm"].map((name) => `${state}/${name}`), `/run/netns/gwc-${containerId}`]
+    ? [
+        ...["root", "dev", "shm", "volume-0"].map((name) => `${state}/${name}`),
+        `/run/netns/gwc-${containerId}`,
+      ]
     : [];
   for (const path of mounts) if (!kept.includes(path)) found.push(`mount ${path}`);
   const doubled = mounts.filter((path, index) => mounts.indexOf(path) !== index);

@@ -20,7 +20,8 @@ export const LEASE_MS = 5_000;
 /** Name of the container. */
 export const CONTAINER = "cache";
 /** File to which redis appends while it moves. It contains every answered request. */
-const APPEND_FILE = "upper/var/lib/redis/appendonlydir/appendonly.aof.1.incr.aof";
+const APPEND_FILE = "appendonlydir/appendonly.aof.1.incr.aof";
+const FOLDER = "/var/lib/redis";
 const APPENDED_MB = 8;
 const KEYS_MB = 6;
 const CLIENT_PAUSE_MS = 10;
@@ -37,13 +38,17 @@ export class Laboratory implements AsyncDisposable {
   isSpent = false;
   #agentDeaths = new Map<string, number>();
 
-  private constructor(cluster: TestCluster) {
+  readonly #hasVolume: boolean;
+
+  private constructor(cluster: TestCluster, hasVolume: boolean) {
+    this.#hasVolume = hasVolume;
     this.cluster = cluster;
   }
 
-  static async open(): Promise<Laboratory> {
+  /** @param hasVolume redis keeps its file in a volume */
+  static async open(hasVolume = false): Promise<Laboratory> {
     const cluster = await TestCluster.start(3, { leaseMs: LEASE_MS, rehearsals: false, ...FIXTURES });
-    return new Laboratory(cluster);
+    return new Laboratory(cluster, hasVolume);
   }
 
   get containerId(): string {
@@ -76,12 +81,13 @@ export class Laboratory implements AsyncDisposable {
         "never",
         "--memory",
         "512m",
+        ...(this.#hasVolume ? ["--volume", `${CONTAINER}:${FOLDER}:size=500m`] : []),
         CONTAINER,
         "redis",
         "--",
         ...REDIS_COMMAND,
       ],
-      ...["--dir", "/var/lib/redis", "--appendonly", "yes"],
+      ...["--dir", FOLDER, "--appendonly", "yes"],
       ...["--auto-aof-rewrite-percentage", "0", "--appendfsync", "no"],
     );
     const { id, address } = await this.cluster.info(CONTAINER);
@@ -103,6 +109,7 @@ export class Laboratory implements AsyncDisposable {
     await this.#client?.[Symbol.asyncDispose]();
     this.#client = undefined;
     await this.cluster.cli(["rm", "-f", CONTAINER]);
+    if (this.#hasVolume) await this.cluster.cli(["volume", "rm", CONTAINER]);
   }
 
   /** Starts a move; resolves with its id. */
@@ -267,7 +274,11 @@ export class Laboratory implements AsyncDisposable {
   }
 
   #appendFile(node: string): string {
-    return `${this.cluster.dev.node(node).dataDir}/containers/${this.#id}/${APPEND_FILE}`;
+    const host = this.cluster.dev.node(node);
+    // A volume is mounted only in the host's own mount namespace.
+    return this.#hasVolume
+      ? `/proc/${host.shimPid()}/root${host.stateDir}/containers/${this.#id}/volume-0/${APPEND_FILE}`
+      : `${host.dataDir}/containers/${this.#id}/upper${FOLDER}/${APPEND_FILE}`;
   }
 
   async [Symbol.asyncDispose](): Promise<void> {

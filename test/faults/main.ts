@@ -1,10 +1,11 @@
 /**
- * npm run test:faults [-- --rows REGEXP] [--at-once N] [--times N] [--missing]
+ * npm run test:faults [-- --rows REGEXP] [--at-once N] [--times N] [--missing] [--volume]
  *
  * Runs the whole fault matrix, or the rows whose names match the expression, or those that have no right
  * result yet. Each row runs N times (1), and N clusters run at once (1), because most of a row is spent
  * waiting for pauses and leases. Writes the results into test/faults/results.json and the tables of
- * test/faults/README.md. Exits with 1 if anything was wrong.
+ * test/faults/README.md. Exits with 1 if anything was wrong. With --volume, the container has its file in a
+ * volume, and the results are only printed.
  */
 
 import { parseArgs } from "node:util";
@@ -21,6 +22,7 @@ const { values } = parseArgs({
     "at-once": { type: "string" },
     times: { type: "string" },
     missing: { type: "boolean" },
+    volume: { type: "boolean" },
   },
 });
 const wanted = new RegExp(values.rows ?? "");
@@ -38,13 +40,13 @@ const queue = rows.values();
 
 /** Runs rows from the queue until it is empty. */
 async function work(): Promise<void> {
-  let laboratory = await Laboratory.open();
+  let laboratory = await Laboratory.open(values.volume);
   try {
     for (const row of queue) {
       if (stopping) break;
       const result = await runRow(laboratory, row);
       results.push(result);
-      writeResults([result]);
+      if (values.volume !== true) writeResults([result]);
       say(
         `${results.length}/${rows.length} ${result.outcome} ${(result.tookMs / 1000).toFixed(1)} s · ${result.row}${result.words === "" ? "" : ` · ${result.words}`}`,
       );
@@ -52,7 +54,7 @@ async function work(): Promise<void> {
       if (result.outcome === "wrong" || laboratory.isSpent) {
         // Start a new cluster, so that the fault does not affect the following rows.
         await laboratory[Symbol.asyncDispose]();
-        laboratory = await Laboratory.open();
+        laboratory = await Laboratory.open(values.volume);
       }
     }
   } finally {
