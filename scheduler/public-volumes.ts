@@ -6,6 +6,9 @@ export interface Volumes {
   /** A volume that is to be imported gets a node at once, and cannot be used until a change says `imported`. */
   create(request: CreateVolumeRequest, importing: boolean): Promise<void>;
   change(change: VolumeChanged): Promise<void>;
+  /** Begins to move a volume that no container uses. */
+  move(name: string, node: string): Promise<void>;
+  cancelMove(name: string): Promise<void>;
   remove(name: string): Promise<void>;
   /** Returns the id of the container that uses the volume. */
   userOf(name: string): string | undefined;

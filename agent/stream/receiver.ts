@@ -37,6 +37,8 @@ export interface ImageReceiver extends AsyncDisposable {
   chunks(): AsyncIterable<Uint8Array>;
   /** Bytes received on the wire, including duplicates. */
   readonly receivedBytes: number;
+  /** Ends an incomplete stream, and tells the sender why. */
+  abort(reason: string): void;
 }
 
 /**
@@ -137,13 +139,13 @@ class NatsImageReceiver implements ImageReceiver {
     }
   }
 
+  abort(reason: string): void {
+    if (!this.#window.complete)
+      this.#giveUp(new GodwitError("cancelled", "the migration stream was closed"), reason);
+  }
+
   async [Symbol.asyncDispose](): Promise<void> {
-    if (!this.#window.complete) {
-      this.#giveUp(
-        new GodwitError("cancelled", "the migration stream was closed"),
-        "the target closed the stream",
-      );
-    }
+    this.abort("the target closed the stream");
   }
 
   #hearControl(content: Uint8Array): void {

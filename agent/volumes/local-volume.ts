@@ -5,7 +5,7 @@ import { mkdirSync, renameSync } from "node:fs";
 import type { Logger } from "pino";
 
 import { GodwitError } from "../../proto/contract/error.ts";
-import { type VolumeOrder, VolumeRole } from "../../proto/gen/godwit/v1/volume.ts";
+import { type VolumeMoveReport, type VolumeOrder, VolumeRole } from "../../proto/gen/godwit/v1/volume.ts";
 import { ConcurrencyLimit } from "../migration/concurrency-limit.ts";
 import { isFull, roomIn } from "../native/disk-room.ts";
 import { hasOwnFileSystem } from "../native/mountinfo.ts";
@@ -31,6 +31,8 @@ export class LocalVolume {
   readonly logger: Logger;
   /** For a replica: the time whose files it has; 0 means that it is not complete. */
   copiedAtMs = 0;
+  /** The outcome of the present move without a container; undefined until there is one. */
+  moveReport: VolumeMoveReport | undefined;
   #order: VolumeOrder;
   readonly #disk: QuotaDisk;
   readonly #changes = new ConcurrencyLimit(1);
@@ -62,6 +64,7 @@ export class LocalVolume {
   follow(order: VolumeOrder): void {
     if (order.role !== this.#order.role || order.generation !== this.#order.generation)
       this.endTransfers(`${order.name} has other orders on this host now`);
+    if (order.moveId !== this.#order.moveId) this.moveReport = undefined;
     this.#order = order;
   }
 
@@ -172,7 +175,7 @@ export class LocalVolume {
         "exhausted",
         `the volume ${this.#order.name} is full; resize it or delete files`,
       );
-      if (kind === "replica") throw full;
+      if (kind === "replica" && this.#order.moveId === "") throw full;
       await this.makeRoom();
       return await this.files.take(kind, label).catch((error: unknown) => {
         throw GodwitError.from(error).code === "exhausted" ? full : error;
@@ -220,7 +223,7 @@ export class LocalVolume {
   /** Enforces the volume's size, and keeps marks from taking the room that its container needs. Call it often. */
   async tidy(): Promise<void> {
     await this.change(async () => {
-      const { copies, name, role, sizeBytes } = this.#order;
+      const { copies, moveId, name, role, sizeBytes } = this.#order;
       await this.files.prepareChange();
       if (role !== VolumeRole.HOME) return;
       const { freeBytes } = roomIn(this.#disk.mountPoint);
@@ -232,7 +235,7 @@ export class LocalVolume {
           );
         return;
       }
-      const terms = { isNearlyFull, hasReplica: copies > 1, nowMs: Date.now() };
+      const terms = { isNearlyFull, hasReplica: copies > 1 || moveId !== "", nowMs: Date.now() };
       for (const mark of outdatedMarks(this.files.snapshots(), terms)) await this.files.drop(mark);
       await this.enforce();
     });
@@ -248,8 +251,10 @@ export class LocalVolume {
     this.follow({ ...this.#order, role: VolumeRole.UNSPECIFIED });
     using _changes = await this.#changes.take(NEVER);
     using _transfers = await this.#transfers.take(NEVER);
-    const wasArriving = this.#readyFor.startsWith(`${VolumeRole.ARRIVING} `);
-    const isEmpty = wasArriving && !this.files.hasLive && this.files.snapshots().length === 0;
+    const wasFilled = [VolumeRole.ARRIVING, VolumeRole.REPLICA].some((role) =>
+      this.#readyFor.startsWith(`${role} `),
+    );
+    const isEmpty = wasFilled && !this.files.hasLive && this.files.snapshots().length === 0;
     await (isEmpty ? unmountAndRemove(this.folder) : unmountBelow(this.folder));
   }
 }

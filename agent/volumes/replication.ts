@@ -26,6 +26,8 @@ import { askForSnapshots, VolumeSender } from "./volume-sender.ts";
 
 /** Pause between two rounds, and before another attempt. */
 const PAUSE_MS = 2_000;
+/** A move is given up after this many failures. The first may only mean that the target has no orders yet. */
+const MOVE_ATTEMPTS = 4;
 const IDLE_MS = 15_000;
 
 interface Session {
@@ -34,8 +36,8 @@ interface Session {
   readonly end: AbortController;
 }
 
-const keyOf = ({ generation, peerKey, peerNode, role }: VolumeOrder): string =>
-  peerNode === "" ? "" : `${role} ${generation} ${peerNode} ${peerKey.toString("hex")}`;
+const keyOf = ({ generation, moveId, peerKey, peerNode, role }: VolumeOrder): string =>
+  peerNode === "" ? "" : `${role} ${generation} ${moveId} ${peerNode} ${peerKey.toString("hex")}`;
 
 export class Replication implements Disposable {
   readonly #host: AgentContext;
@@ -80,11 +82,16 @@ export class Replication implements Disposable {
   }
 
   async #keepSending(volume: LocalVolume, signal: AbortSignal): Promise<void> {
-    for (let fault = ""; !signal.aborted; await delay(PAUSE_MS, undefined, { ref: false })) {
+    const { moveId } = volume.order;
+    for (let fault = "", failures = 0; !signal.aborted; await delay(PAUSE_MS, undefined, { ref: false })) {
       try {
         await this.#send(volume, signal, () => (fault = ""));
       } catch (error) {
-        if (signal.aborted || messageOf(error) === fault) continue;
+        if (signal.aborted) return;
+        failures += 1;
+        if (moveId !== "" && failures >= MOVE_ATTEMPTS)
+          volume.moveReport ??= { moveId, error: messageOf(error) };
+        if (messageOf(error) === fault) continue;
         fault = messageOf(error);
         volume.logger.warn({ err: error }, "the replica is not being updated; trying again");
       }
@@ -110,7 +117,10 @@ export class Replication implements Disposable {
       for (;;) {
         {
           using transfer = await volume.beginTransfer(signal);
+          // A container that is being removed may still write.
+          const moveId = volume.isInUse() ? "" : volume.order.moveId;
           await sender.round(transfer.signal);
+          if (moveId !== "" && !signal.aborted) volume.moveReport = { moveId, error: "" };
         }
         onRound();
         await delay(PAUSE_MS, undefined, { signal });
@@ -154,8 +164,13 @@ export class Replication implements Disposable {
     void (async () => {
       await using _ = opened;
       const records = readRecords(stream.chunks())[Symbol.asyncIterator]();
-      for (let next = await records.next(); next.done !== true; next = await records.next())
-        await receiver.take(next.value, records);
+      try {
+        for (let next = await records.next(); next.done !== true; next = await records.next())
+          await receiver.take(next.value, records);
+      } catch (error) {
+        stream.abort(messageForPeer(error));
+        throw error;
+      }
     })().catch((error: unknown) => {
       if (!receiver.signal.aborted) volume.logger.warn({ err: error }, "the stream of a replica has ended");
     });

@@ -24,6 +24,11 @@ export function serveVolumes({ config, connection, logger, volumes }: AgentConte
   async function act({ action, volumeId: id }: VolumeQuestion): Promise<Partial<VolumeAnswer>> {
     if (action?.$case === "erase") return await volumes.erase(id).then(() => ({}));
     const volume = volumes.find({ id }, VolumeRole.HOME);
+    if (action !== undefined && volume.order.moveId !== "")
+      throw new GodwitError(
+        "refused",
+        `the volume ${volume.order.name} is being moved: try again after the move`,
+      );
     switch (action?.$case) {
       case "unpack": {
         if (!volume.order.mayMake) throw new GodwitError("refused", "only a new volume can be imported");

@@ -8,7 +8,12 @@ import { GodwitError } from "../../proto/contract/error.ts";
 import { isId } from "../../proto/contract/ids.ts";
 import { isVolume } from "../../proto/contract/volumes.ts";
 import type { ContainerSpec } from "../../proto/gen/godwit/v1/spec.ts";
-import { type ReplicaReport, type VolumeOrders, VolumeRole } from "../../proto/gen/godwit/v1/volume.ts";
+import {
+  type ReplicaReport,
+  type VolumeMoveReport,
+  type VolumeOrders,
+  VolumeRole,
+} from "../../proto/gen/godwit/v1/volume.ts";
 import { roomIn } from "../native/disk-room.ts";
 import { unmountAndRemove, unmountBelow } from "../native/remove-tree.ts";
 import { LocalVolume } from "./local-volume.ts";
@@ -92,6 +97,10 @@ export class VolumeStore implements Disposable {
         ? { volumeId: id, generation, copiedAtMs }
         : [],
     );
+  }
+
+  moveReports(): VolumeMoveReport[] {
+    return [...this.all].flatMap(({ moveReport }) => moveReport ?? []);
   }
 
   readOnlyIds(): string[] {

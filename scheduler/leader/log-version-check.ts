@@ -24,6 +24,7 @@ export const SINCE = {
   volumes: 8,
   backups: 8,
   ioWeight: 9,
+  volumeMoves: 9,
 } as const;
 
 const UPGRADE = 'upgrade it first ("godwit status" lists them)';

@@ -33,8 +33,8 @@ export class VolumeOperations implements Volumes {
     this.#options = options;
   }
 
-  async #propose(proposed: Command): Promise<void> {
-    checkUpgraded(this.#options.logVersion(), SINCE.volumes);
+  async #propose(proposed: Command, since: number = SINCE.volumes): Promise<void> {
+    checkUpgraded(this.#options.logVersion(), since);
     allow(await this.#options.propose(asRequested(proposed)));
   }
 
@@ -58,6 +58,16 @@ export class VolumeOperations implements Volumes {
 
   async change(change: VolumeChanged): Promise<void> {
     await this.#propose(command("volumeChanged", change));
+  }
+
+  async move(name: string, node: string): Promise<void> {
+    const id = idFrom(this.#options.machine);
+    await this.#propose(command("volumeMoveBegun", { name, id, node }), SINCE.volumeMoves);
+  }
+
+  async cancelMove(name: string): Promise<void> {
+    const id = this.#options.cluster.state.volumes[name]?.move?.id ?? "";
+    await this.#propose(command("volumeMoveEnded", { name, id, error: "cancelled" }), SINCE.volumeMoves);
   }
 
   async remove(name: string): Promise<void> {

@@ -25,6 +25,7 @@ export function boundReport(report: Report): void {
   for (const observed of report.allocations) boundAllocation(observed);
   for (const used of report.usages) boundUsage(used);
   for (const migration of report.migrations) migration.error = shorten(migration.error, LONGEST_WORDS);
+  for (const move of report.volumeMoves) move.error = shorten(move.error, LONGEST_WORDS);
   for (const checkpoint of report.checkpoints) {
     checkpoint.error = shorten(checkpoint.error, LONGEST_WORDS);
     checkpoint.blackoutMs = amount(checkpoint.blackoutMs);

@@ -13,6 +13,7 @@ export interface NodeSeen {
     /** The host is up, but its agent has not reported for longer than a lease and follows no orders. */
     readonly isMuted?: true;
     readonly replicas?: Report["replicas"];
+    readonly volumeMoves?: Report["volumeMoves"];
     readonly readOnlyVolumes?: readonly string[];
   };
   readonly info: NodeInfo | undefined;
@@ -115,6 +116,7 @@ export class NodePicture implements NodeSeen {
       oldNatsRights,
       ...(fenceMs === undefined ? {} : { fenceMs }),
       ...(report.replicas.length === 0 ? {} : { replicas: report.replicas }),
+      ...(report.volumeMoves.length === 0 ? {} : { volumeMoves: report.volumeMoves }),
       ...(report.readOnlyVolumes.length === 0 ? {} : { readOnlyVolumes: report.readOnlyVolumes }),
     };
     if (report.info !== undefined) this.info = report.info;

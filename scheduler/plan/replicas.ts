@@ -1,4 +1,4 @@
-/** Chooses nodes for the replicas of volumes, and lets containers of lost nodes continue with them. Pure functions. */
+/** Chooses nodes for the replicas of volumes, and lets replicas take over after a loss or a move. Pure functions. */
 
 import { type Command, NodeState } from "../../proto/gen/godwit/v1/log.ts";
 import { MigrationMode } from "../../proto/gen/godwit/v1/spec.ts";
@@ -73,15 +73,30 @@ const planReplica = (
   return best === undefined ? undefined : command("volumeReplicaSet", { name: volume.name, node: best.node });
 };
 
+const planMoveEnd = ({ state }: Cluster, { nodes }: ObservedNodes, volume: Volume): Command | undefined => {
+  const { move, name, node, replicaNode } = volume;
+  if (move === undefined) return undefined;
+  const lost = [node, replicaNode].find((one) => state.nodes[one]?.state !== NodeState.READY);
+  const error =
+    lost === undefined
+      ? nodes.get(node)?.report.volumeMoves?.find(({ moveId }) => moveId === move.id)?.error
+      : `node ${lost} was lost`;
+  return error === undefined ? undefined : command("volumeMoveEnded", { name, id: move.id, error });
+};
+
 export const planReplicas = (cluster: Cluster, observed: ObservedCluster, nowMs: number): Command[] =>
   replicated(cluster).flatMap(
     (volume) =>
-      planTakeOver(cluster, observed, volume) ?? planReplica(cluster, observed, volume, nowMs) ?? [],
+      planMoveEnd(cluster, observed, volume) ??
+      planTakeOver(cluster, observed, volume) ??
+      planReplica(cluster, observed, volume, nowMs) ??
+      [],
   );
 
 /** Warns of volumes whose node could not fail now without a larger loss than was promised. */
 export const replicaWarnings = (cluster: Cluster, observed: ObservedNodes, nowMs: number): string[] =>
   replicated(cluster)
+    .filter(({ copies }) => copies > 1)
     .flatMap((volume) => {
       const { name, replicaNode } = volume;
       if (replicaNode === "") return `the volume ${name} has no replica: no other node can take it now`;

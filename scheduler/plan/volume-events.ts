@@ -23,6 +23,12 @@ export const volumeHappenings = (command: Command["command"]): Happening[] => {
       return [happening("volume.removed", command.value.name)];
     case "volumeReplicaSet":
       return [happening("volume.replica", command.value.name, `on ${command.value.node}`)];
+    case "volumeMoveBegun":
+      return [happening("volume.moving", command.value.name, `to ${command.value.node}`)];
+    case "volumeMoveEnded": {
+      const { error, name } = command.value;
+      return [error === "" ? happening("volume.moved", name) : happening("volume.stayed", name, error)];
+    }
     default:
       return [];
   }

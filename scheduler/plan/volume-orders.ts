@@ -33,6 +33,7 @@ const orderFor = (cluster: Cluster, volume: Volume, node: string): VolumeOrder =
     mayMake: isHome && !made,
     peerNode,
     peerKey,
+    moveId: isHome ? (volume.move?.id ?? "") : "",
   };
 };
 

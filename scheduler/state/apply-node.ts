@@ -176,7 +176,10 @@ export const nodeRemoved = (
     .toSorted()
     .find((one) => state.volumes[one]?.node === name);
   if (node.state !== NodeState.LOST && volume !== undefined)
-    return reject("refused", `node ${name} still has the volume ${volume}: remove it, or export it first`);
+    return reject(
+      "refused",
+      `node ${name} still has the volume ${volume}: remove it, or run "godwit volume move ${volume} NODE"`,
+    );
   endMovesOf(cluster, name, { reason: `node ${name} was removed`, atMs: context.atMs, isForGood: true });
   forgetEvacuees(cluster, name);
   if (node.zone !== undefined) state.formerZones[name] = node.zone;

@@ -21,10 +21,10 @@ import { missingFeatures } from "./host-match.ts";
 import { DEFAULT_PROJECT } from "./placement-index.ts";
 import { volumeQuotaCheck } from "./quota.ts";
 import { type ApplyContext, noSuchNode, type Outcome, outcomeOf, reject } from "./rejection.ts";
-import { changeVolume, replicaCheck, userOf, volumesOf } from "./volumes.ts";
+import { changeVolume, movingCheck, replicaCheck, userOf, volumesOf } from "./volumes.ts";
 import { zoneOf } from "./zones.ts";
 
-const missing = (name: string): Outcome => reject("not-found", `there is no volume ${name}`);
+export const noSuchVolume = (name: string): Outcome => reject("not-found", `there is no volume ${name}`);
 
 const roomCheck = (cluster: Cluster, node: string, moreBytes: number): Outcome => {
   const free = unpromisedDisk(cluster, node);
@@ -79,7 +79,7 @@ export const volumeCreated = (
 
 export const volumeChanged = (cluster: Cluster, change: VolumeChanged): Outcome => {
   const volume = cluster.state.volumes[change.name];
-  if (volume === undefined) return missing(change.name);
+  if (volume === undefined) return noSuchVolume(change.name);
   const { copies = volume.copies, imported, sizeBytes = volume.sizeBytes } = change;
   const user = userOf(cluster, volume);
   if (user !== undefined && user.migrationId !== "")
@@ -88,6 +88,7 @@ export const volumeChanged = (cluster: Cluster, change: VolumeChanged): Outcome 
   const replicaNode = copies > 1 ? volume.replicaNode : "";
   const others = user === undefined ? [] : volumesOf(cluster, user).filter((one) => one !== volume);
   const refused =
+    movingCheck(volume) ??
     outcomeOf(() => checkVolumeSettings({ copies, sizeBytes })) ??
     replicaCheck([{ ...volume, copies }, ...others]) ??
     volumeQuotaCheck(cluster, volume.project, moreBytes) ??
@@ -105,7 +106,7 @@ export const volumeChanged = (cluster: Cluster, change: VolumeChanged): Outcome 
 
 export const volumeRemoved = (cluster: Cluster, { name }: VolumeRemoved): Outcome => {
   const volume = cluster.state.volumes[name];
-  if (volume === undefined) return missing(name);
+  if (volume === undefined) return noSuchVolume(name);
   const user = userOf(cluster, volume);
   if (user !== undefined)
     return reject("refused", `${name} is used by ${nameOf(user)}: remove that container first`);
@@ -119,7 +120,11 @@ export const newReplicaCheck = (cluster: Cluster, volume: Volume, node: string):
   if (volume.copies < 2 || !volume.made || [volume.node, volume.replicaNode].includes(node))
     return reject("refused", `${volume.name} needs no replica on ${node}`);
   // While the volume's own node is away, the present replica may be all that is left of it.
-  if (cluster.state.nodes[volume.node]?.state !== NodeState.READY || userOf(cluster, volume)?.migrationId)
+  if (
+    cluster.state.nodes[volume.node]?.state !== NodeState.READY ||
+    userOf(cluster, volume)?.migrationId ||
+    volume.move
+  )
     return reject("refused", `${volume.name} cannot be copied now`);
   if (zoneOf(cluster, node) !== zoneOf(cluster, volume.node))
     return reject("refused", `node ${node} is in another zone than ${volume.name}`);
@@ -128,7 +133,7 @@ export const newReplicaCheck = (cluster: Cluster, volume: Volume, node: string):
 
 export const volumeReplicaSet = (cluster: Cluster, { name, node }: VolumeReplicaSet): Outcome => {
   const volume = cluster.state.volumes[name];
-  if (volume === undefined) return missing(name);
+  if (volume === undefined) return noSuchVolume(name);
   const refused = newReplicaCheck(cluster, volume, node);
   if (refused === undefined) changeVolume(cluster, volume, { replicaNode: node });
   return refused;

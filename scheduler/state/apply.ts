@@ -25,6 +25,7 @@ import { balanceAdvised, balanceMeasured, balancePaused, balanceSet } from "./ap
 import { nodeStoodStill } from "./apply-standstill.ts";
 import { containerUpdated } from "./apply-update.ts";
 import { volumeChanged, volumeCreated, volumeRemoved, volumeReplicaSet } from "./apply-volume.ts";
+import { volumeMoveBegun, volumeMoveEnded } from "./apply-volume-move.ts";
 import { previousVotersDropped, votersSet } from "./apply-voters.ts";
 import { keepSet, keptCopyRestored } from "./apply-kept.ts";
 import { backupEnded, containerReverted } from "./apply-backup.ts";
@@ -251,6 +252,10 @@ const applyOne = (
       return volumeRemoved(cluster, command.value);
     case "volumeReplicaSet":
       return volumeReplicaSet(cluster, command.value);
+    case "volumeMoveBegun":
+      return volumeMoveBegun(cluster, command.value);
+    case "volumeMoveEnded":
+      return volumeMoveEnded(cluster, command.value);
     case "votersSet":
       return votersSet(cluster, command.value);
     case "previousVotersDropped":

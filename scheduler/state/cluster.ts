@@ -182,7 +182,7 @@ export const indexVolume = (cluster: Cluster, volume: Volume, sign: 1 | -1): voi
   const { index } = cluster;
   const { copies, name, node, project, replicaNode, sizeBytes } = volume;
   countVolume(index.placement, project, sign * sizeBytes);
-  if (sign === 1 && copies > 1) index.volumes.replicated.add(name);
+  if (sign === 1 && (copies > 1 || volume.move !== undefined)) index.volumes.replicated.add(name);
   else index.volumes.replicated.delete(name);
   for (const one of [node, replicaNode].filter(Boolean)) {
     (sign === 1 ? add : remove)(index.volumes.onNode, one, name);

@@ -67,6 +67,11 @@ export const replicaCheck = (volumes: readonly Pick<Volume, "copies" | "name">[]
     : undefined;
 };
 
+export const movingCheck = ({ move, name }: Volume): Outcome =>
+  move === undefined
+    ? undefined
+    : reject("refused", `the volume ${name} is being moved: try again after the move`);
+
 const useCheck = (cluster: Cluster, volume: Volume, { project }: ContainerSpec): Outcome => {
   const { name } = volume;
   const user = userOf(cluster, volume);
@@ -78,7 +83,7 @@ const useCheck = (cluster: Cluster, volume: Volume, { project }: ContainerSpec):
   if (volume.importing) return reject("refused", `the import of the volume ${name} has not finished`);
   if (volume.project !== (project || DEFAULT_PROJECT))
     return reject("refused", `the volume ${name} belongs to the project ${volume.project}`);
-  return undefined;
+  return movingCheck(volume);
 };
 
 /** Keeps two containers, and so two hosts, from writing to one folder of a storage. */

@@ -11,6 +11,7 @@ import { digestOf, MIB, sampleSpec } from "./sample.ts";
 const node = fc.constantFrom("n1", "n2", "n3");
 const name = fc.constantFrom("v", "w");
 const containerId = fc.integer({ min: 1, max: 7 }).map(idOf);
+const moveId = fc.constantFrom(401, 402).map(idOf);
 const sizeBytes = fc.constantFrom(64 * MIB, 128 * MIB);
 const copies = fc.constantFrom(1, 2);
 
@@ -23,6 +24,10 @@ export const volumeCommands: fc.Arbitrary<Command>[] = [
     .map((value) => command("volumeChanged", value)),
   fc.record({ name }).map((value) => command("volumeRemoved", value)),
   fc.record({ name, node }).map((value) => command("volumeReplicaSet", value)),
+  fc.record({ name, node, id: moveId }).map((value) => command("volumeMoveBegun", value)),
+  fc
+    .record({ name, id: moveId, error: fc.constantFrom("", "full") })
+    .map((value) => command("volumeMoveEnded", value)),
   fc.tuple(containerId, fc.record({ name, sizeBytes, copies })).map(([id, mount]) => {
     const volumes = [VolumeMount.fromPartial({ ...mount, path: "/data" })];
     return command("containerCreated", {

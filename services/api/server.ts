@@ -238,6 +238,7 @@ const volumeHandlers = (calls: Calls, volumes: VolumeService): Partial<GodwitSer
   exportVolume: calls.bulkStream((request) => volumes.export(request)),
   listVolumes: calls.unary(() => volumes.list()),
   inspectVolume: calls.unary(({ name }) => volumes.inspect(name)),
+  moveVolume: calls.change((request) => volumes.move(request)),
   updateVolume: calls.change((request) => volumes.update(request)),
   removeVolume: calls.change(({ name }) => volumes.remove(name)),
   createVolumeSnapshot: calls.change((request) => volumes.changeSnapshot("take", request)),

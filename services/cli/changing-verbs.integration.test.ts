@@ -175,6 +175,7 @@ describe("commands that change something refuse an incomplete name", () => {
     "volume export": READS,
     "volume resize": [volume, "2g"],
     "volume copies": [volume, "2"],
+    "volume move": [volume, "n1"],
     "volume rm": ["data", volume],
     "volume snapshot ls": READS,
     "volume snapshot create": [volume],
@@ -291,6 +292,10 @@ describe("API calls that change something refuse an incomplete name, as older co
     exportVolume: READS,
     listVolumes: READS,
     inspectVolume: READS,
+    moveVolume: [
+      { name: volume, node: "n1" },
+      { name: "data", node },
+    ],
     updateVolume: [{ name: volume, copies: 2 }],
     removeVolume: [{ name: volume }],
     createVolumeSnapshot: [{ name: volume, snapshot: "new" }],

@@ -1,6 +1,7 @@
 /** Flags of the `volume` verbs. */
 
 import type { Command } from "commander";
+import { GodwitError } from "../../proto/contract/error.ts";
 import type { OutputFormat } from "./output.ts";
 import { parseBytes, parseCount } from "./quantity.ts";
 import { apiOption, outputOption } from "./shared-flags.ts";
@@ -27,7 +28,7 @@ export function addVolumeVerbs(program: Command): void {
   const volume = program
     .command("volume")
     .description(
-      "manage files that outlive containers and move with them: create, ls, inspect, resize, copies, export, snapshot, rm",
+      "manage files that outlive containers and move with them: create, ls, inspect, resize, copies, move, export, snapshot, rm",
     );
   verb(volume, "create", "create a volume")
     .argument("<name>")
@@ -65,6 +66,16 @@ export function addVolumeVerbs(program: Command): void {
     .argument("<count>", "1 or 2", parseCopies)
     .action(async (name: string, copies: number, _: unknown, self: Command) => {
       await (await verbs()).updateVolume({ name, copies }, self.optsWithGlobals());
+    });
+  verb(volume, "move", "move a volume that no container uses to another node")
+    .argument("<name>")
+    .argument("[node]")
+    .option("--cancel", "call off its move instead")
+    .action(async (name: string, node: string | undefined, _: unknown, self: Command) => {
+      const flags = self.optsWithGlobals<Common & { cancel?: true }>();
+      if (Boolean(node) === (flags.cancel === true))
+        throw new GodwitError("invalid", "give either a node or --cancel");
+      await (await verbs()).moveVolume({ name, node: node ?? "" }, flags);
     });
   volume
     .command("export")

@@ -80,6 +80,20 @@ test("a volume moves with its container, sends only differences on the way back,
   await until("its loop devices to go", () => !execFileSync("losetup").toString().includes(id));
 });
 
+test("a full volume without a container moves with its snapshots, and back", async () => {
+  await run("first", "--node n1 --volume data:/data:size=100m");
+  await cluster.sh("first", "echo old >/data/file");
+  await godwit("volume snapshot create data old");
+  expect(await refusal("volume move data n2")).toContain("moves with first");
+  await cluster.sh("first", "echo new >/data/file; dd if=/dev/zero of=/data/fill bs=64k count=9999; true");
+  await godwit("rm -f first");
+  for (const node of ["n2", "n1", "n3"])
+    expect(await godwit(`volume move data ${node}`)).toBe(`data moved to ${node}\n`);
+  expect(await volume("data")).toMatchObject({ node: "n3", replica: null, snapshots: [{ name: "old" }] });
+  await run("second", "--volume data:/data");
+  expect(await cluster.sh("second", "rm /data/fill; cat /data/file")).toBe("new\n");
+});
+
 test("open, locked, mapped and watched files in a volume move", async () => {
   await cluster.must("image", "import", "python", PYTHON_IMAGE);
   for (const [flags, group, ...kinds] of [
@@ -143,9 +157,13 @@ test("a host without room refuses a volume that is moved, imported or cloned to 
       expect(await refusal(line)).toContain("no room");
       await until(`n2 to be empty after ${line}`, async () => (await onHost("ls", folder)) === "", 30_000);
     }
+    await godwit("rm -f large");
+    expect(await refusal("volume move large n2")).toMatch(/large stays on n1: .*no room/);
+    await until("n2 to be empty", async () => (await onHost("ls", folder)) === "", 30_000);
   } finally {
     await onHost("umount", "--lazy", folder);
   }
+  await run("large", "--volume large:/data");
   expect(await cluster.json("volume", "ls")).toMatchObject([{ name: "large", node: "n1", snapshots: [] }]);
   expect(await cluster.sh("large", "md5sum /data/big")).toBe(sum);
 });

@@ -118,6 +118,7 @@ export class Reporter implements AsyncDisposable {
       standstills: this.#host.fence.standstills,
       networkFault: [this.#host.firewalls.fault, ...this.#labelFaults].filter(Boolean).join("; "),
       replicas: this.#host.volumes.replicas(),
+      volumeMoves: this.#host.volumes.moveReports(),
       readOnlyVolumes: this.#host.volumes.readOnlyIds(),
       oldNatsRights: this.#rights.areOld(),
     });

@@ -13,6 +13,7 @@ import {
   type ExportVolumeRequest,
   type ImportVolumeRequest,
   type ListVolumesResponse,
+  type MoveVolumeRequest,
   type RemoveVolumeResponse,
   type UpdateVolumeRequest,
   type Volume,
@@ -229,6 +230,14 @@ export class VolumeService {
         );
     }
     await this.#scheduler.volumes.change({ name: volume.name, sizeBytes, copies, imported: false });
+    return await this.#info(this.find(volume.name));
+  }
+
+  async move({ name, node }: MoveVolumeRequest): Promise<VolumeInfo> {
+    const { volumes } = this.#scheduler;
+    const volume = this.find(name);
+    if (node === "") await volumes.cancelMove(volume.name);
+    else await volumes.move(volume.name, findNode(this.#scheduler.state(), node).name);
     return await this.#info(this.find(volume.name));
   }
 

@@ -33,7 +33,11 @@ export const volumeRow = ({
   sizeBytes: volume.sizeBytes,
   usedBytes: usedBytes ?? null,
   copies: volume.copies,
-  replica: volume.replicaNode === "" ? null : { node: volume.replicaNode, copiedAt: timeOrNull(copiedAtMs) },
+  movingTo: volume.move === undefined ? null : volume.replicaNode,
+  replica:
+    volume.replicaNode === "" || volume.move !== undefined
+      ? null
+      : { node: volume.replicaNode, copiedAt: timeOrNull(copiedAtMs) },
   snapshots: snapshots.map(snapshotRow),
   importing: volume.importing,
   createdAt: timeOrNull(volume.createdAtMs),
@@ -41,6 +45,7 @@ export const volumeRow = ({
 });
 
 function replicaText({ copiedAtMs, volume = NONE }: VolumeInfo, nowMs: number): string {
+  if (volume.move !== undefined) return `moving to ${volume.replicaNode}`;
   if (volume.copies < 2) return "-";
   if (volume.replicaNode === "") return "none yet";
   return `${volume.replicaNode}, ${copiedAtMs === 0 ? "incomplete" : `${formatAge(Math.max(0, nowMs - copiedAtMs))} old`}`;

@@ -1,8 +1,11 @@
 /** `volume`: creates, lists, changes and removes volumes and their snapshots. */
 
+import { setTimeout as delay } from "node:timers/promises";
+
 import { GodwitError } from "../../../proto/contract/error.ts";
 import type {
   CreateVolumeRequest,
+  MoveVolumeRequest,
   UpdateVolumeRequest,
   VolumeInfo,
   VolumeSnapshotRequest,
@@ -12,10 +15,12 @@ import { tarOf } from "../local-tar.ts";
 import { type OutputFormat, printFields, printJson, printList } from "../output.ts";
 import { formatBytes } from "../quantity.ts";
 import { remark, say } from "../say.ts";
-import { connectApi } from "../session.ts";
+import { connectApi, waitInterruptibly } from "../session.ts";
 import { lookUpAll } from "../several-names.ts";
 import { snapshotColumns, snapshotRow, volumeColumns, volumeFields, volumeRow } from "../shape/volume.ts";
 import { openFile, upload } from "../upload.ts";
+
+const LOOK_EVERY_MS = 500;
 
 interface Options {
   readonly api?: string;
@@ -71,6 +76,23 @@ export async function updateVolume(request: UpdateVolumeRequest, options: Option
   const info = await api.call("updateVolume", request);
   const { copies = 1, name = "", sizeBytes = 0 } = info.volume ?? {};
   tell(info, options, `${name} has ${formatBytes(sizeBytes)}${copies > 1 ? " and a replica" : ""}`);
+}
+
+export async function moveVolume(request: MoveVolumeRequest, options: Options): Promise<void> {
+  using api = await connectApi(options.api);
+  let info = await api.call("moveVolume", request);
+  const name = info.volume?.name ?? "";
+  const hint = (): string => `the move continues; 'godwit volume move ${name} --cancel' calls it off`;
+  await waitInterruptibly(hint, async (signal) => {
+    while (info.volume?.move !== undefined) {
+      await delay(LOOK_EVERY_MS, undefined, { signal });
+      info = await api.call("inspectVolume", { name });
+    }
+  });
+  const { moveError = "", node = "" } = info.volume ?? {};
+  if (request.node === "") return tell(info, options, `${name} stays on ${node}`);
+  if (moveError !== "") throw new GodwitError("refused", `${name} stays on ${node}: ${moveError}`);
+  tell(info, options, `${name} moved to ${node}`);
 }
 
 export async function removeVolumes(names: readonly string[], options: Pick<Options, "api">): Promise<void> {

@@ -37,7 +37,7 @@ import {
   migrationModeToNumber,
   Pressure,
 } from "./spec.ts";
-import { ReplicaReport, VolumeOrders } from "./volume.ts";
+import { ReplicaReport, VolumeMoveReport, VolumeOrders } from "./volume.ts";
 
 export const protobufPackage = "godwit.v1";
 
@@ -373,6 +373,7 @@ export interface Report {
   replicas: ReplicaReport[];
   /** Ids of the volumes that the kernel no longer writes to, after an I/O error. */
   readOnlyVolumes: string[];
+  volumeMoves: VolumeMoveReport[];
 }
 
 /**
@@ -883,6 +884,7 @@ function createBaseReport(): Report {
     oldNatsRights: false,
     replicas: [],
     readOnlyVolumes: [],
+    volumeMoves: [],
   };
 }
 
@@ -969,6 +971,9 @@ export const Report: MessageFns<Report> = {
     }
     for (const v of message.readOnlyVolumes) {
       writer.uint32(2890).string(v!);
+    }
+    for (const v of message.volumeMoves) {
+      VolumeMoveReport.encode(v!, writer.uint32(2898).fork()).join();
     }
     return writer;
   },
@@ -1204,6 +1209,14 @@ export const Report: MessageFns<Report> = {
             message.readOnlyVolumes.push(reader.string());
             continue;
           }
+          case 362: {
+            if (tag !== 2898) {
+              break;
+            }
+
+            message.volumeMoves.push(VolumeMoveReport.decode(reader, reader.uint32()));
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -1300,6 +1313,11 @@ export const Report: MessageFns<Report> = {
         : globalThis.Array.isArray(object?.read_only_volumes)
         ? object.read_only_volumes.map((e: any) => globalThis.String(e))
         : [],
+      volumeMoves: globalThis.Array.isArray(object?.volumeMoves)
+        ? object.volumeMoves.map((e: any) => VolumeMoveReport.fromJSON(e))
+        : globalThis.Array.isArray(object?.volume_moves)
+        ? object.volume_moves.map((e: any) => VolumeMoveReport.fromJSON(e))
+        : [],
     };
   },
 
@@ -1383,6 +1401,9 @@ export const Report: MessageFns<Report> = {
     if (message.readOnlyVolumes?.length) {
       obj.readOnlyVolumes = message.readOnlyVolumes;
     }
+    if (message.volumeMoves?.length) {
+      obj.volumeMoves = message.volumeMoves.map((e) => VolumeMoveReport.toJSON(e));
+    }
     return obj;
   },
 
@@ -1419,6 +1440,7 @@ export const Report: MessageFns<Report> = {
     message.oldNatsRights = object.oldNatsRights ?? false;
     message.replicas = object.replicas?.map((e) => ReplicaReport.fromPartial(e)) || [];
     message.readOnlyVolumes = object.readOnlyVolumes?.map((e) => e) || [];
+    message.volumeMoves = object.volumeMoves?.map((e) => VolumeMoveReport.fromPartial(e)) || [];
     return message;
   },
 };

@@ -96,6 +96,7 @@ import {
   InspectVolumeRequest,
   ListVolumesRequest,
   ListVolumesResponse,
+  MoveVolumeRequest,
   RemoveVolumeRequest,
   RemoveVolumeResponse,
   UpdateVolumeRequest,
@@ -13544,6 +13545,15 @@ export const GodwitService = {
     responseSerialize: (value: VolumeInfo): Buffer => Buffer.from(VolumeInfo.encode(value).finish()),
     responseDeserialize: (value: Buffer): VolumeInfo => VolumeInfo.decode(value),
   },
+  moveVolume: {
+    path: "/godwit.v1.Godwit/MoveVolume" as const,
+    requestStream: false as const,
+    responseStream: false as const,
+    requestSerialize: (value: MoveVolumeRequest): Buffer => Buffer.from(MoveVolumeRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): MoveVolumeRequest => MoveVolumeRequest.decode(value),
+    responseSerialize: (value: VolumeInfo): Buffer => Buffer.from(VolumeInfo.encode(value).finish()),
+    responseDeserialize: (value: Buffer): VolumeInfo => VolumeInfo.decode(value),
+  },
   updateVolume: {
     path: "/godwit.v1.Godwit/UpdateVolume" as const,
     requestStream: false as const,
@@ -14051,6 +14061,7 @@ export interface GodwitServer extends UntypedServiceImplementation {
   exportVolume: handleServerStreamingCall<ExportVolumeRequest, ExportVolumeResponse>;
   listVolumes: handleUnaryCall<ListVolumesRequest, ListVolumesResponse>;
   inspectVolume: handleUnaryCall<InspectVolumeRequest, VolumeInfo>;
+  moveVolume: handleUnaryCall<MoveVolumeRequest, VolumeInfo>;
   updateVolume: handleUnaryCall<UpdateVolumeRequest, VolumeInfo>;
   removeVolume: handleUnaryCall<RemoveVolumeRequest, RemoveVolumeResponse>;
   createVolumeSnapshot: handleUnaryCall<VolumeSnapshotRequest, VolumeInfo>;
@@ -14592,6 +14603,21 @@ export interface GodwitClient extends Client {
   ): ClientUnaryCall;
   inspectVolume(
     request: InspectVolumeRequest,
+    metadata: Metadata,
+    options: Partial<CallOptions>,
+    callback: (error: ServiceError | null, response: VolumeInfo) => void,
+  ): ClientUnaryCall;
+  moveVolume(
+    request: MoveVolumeRequest,
+    callback: (error: ServiceError | null, response: VolumeInfo) => void,
+  ): ClientUnaryCall;
+  moveVolume(
+    request: MoveVolumeRequest,
+    metadata: Metadata,
+    callback: (error: ServiceError | null, response: VolumeInfo) => void,
+  ): ClientUnaryCall;
+  moveVolume(
+    request: MoveVolumeRequest,
     metadata: Metadata,
     options: Partial<CallOptions>,
     callback: (error: ServiceError | null, response: VolumeInfo) => void,

@@ -39,7 +39,15 @@ import {
   placementStrategyToJSON,
   placementStrategyToNumber,
 } from "./spec.ts";
-import { Volume, VolumeChanged, VolumeCreated, VolumeRemoved, VolumeReplicaSet } from "./volume.ts";
+import {
+  Volume,
+  VolumeChanged,
+  VolumeCreated,
+  VolumeMoveBegun,
+  VolumeMoveEnded,
+  VolumeRemoved,
+  VolumeReplicaSet,
+} from "./volume.ts";
 
 export const protobufPackage = "godwit.v1";
 
@@ -506,6 +514,8 @@ export interface Command {
     | { $case: "volumeReplicaSet"; value: VolumeReplicaSet }
     | { $case: "containerReverted"; value: ContainerReverted }
     | { $case: "backupEnded"; value: BackupEnded }
+    | { $case: "volumeMoveBegun"; value: VolumeMoveBegun }
+    | { $case: "volumeMoveEnded"; value: VolumeMoveEnded }
     | undefined;
   /**
    * Id of the client's request that this command belongs to. A second command with the same request changes
@@ -1817,6 +1827,12 @@ export const Command: MessageFns<Command> = {
       case "backupEnded":
         BackupEnded.encode(message.command.value, writer.uint32(2922).fork()).join();
         break;
+      case "volumeMoveBegun":
+        VolumeMoveBegun.encode(message.command.value, writer.uint32(2930).fork()).join();
+        break;
+      case "volumeMoveEnded":
+        VolumeMoveEnded.encode(message.command.value, writer.uint32(2938).fork()).join();
+        break;
     }
     if (message.requestId !== undefined) {
       writer.uint32(802).string(message.requestId);
@@ -2447,6 +2463,22 @@ export const Command: MessageFns<Command> = {
             message.command = { $case: "backupEnded", value: BackupEnded.decode(reader, reader.uint32()) };
             continue;
           }
+          case 366: {
+            if (tag !== 2930) {
+              break;
+            }
+
+            message.command = { $case: "volumeMoveBegun", value: VolumeMoveBegun.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 367: {
+            if (tag !== 2938) {
+              break;
+            }
+
+            message.command = { $case: "volumeMoveEnded", value: VolumeMoveEnded.decode(reader, reader.uint32()) };
+            continue;
+          }
           case 100: {
             if (tag !== 802) {
               break;
@@ -2774,6 +2806,14 @@ export const Command: MessageFns<Command> = {
         ? { $case: "backupEnded", value: BackupEnded.fromJSON(object.backupEnded) }
         : isSet(object.backup_ended)
         ? { $case: "backupEnded", value: BackupEnded.fromJSON(object.backup_ended) }
+        : isSet(object.volumeMoveBegun)
+        ? { $case: "volumeMoveBegun", value: VolumeMoveBegun.fromJSON(object.volumeMoveBegun) }
+        : isSet(object.volume_move_begun)
+        ? { $case: "volumeMoveBegun", value: VolumeMoveBegun.fromJSON(object.volume_move_begun) }
+        : isSet(object.volumeMoveEnded)
+        ? { $case: "volumeMoveEnded", value: VolumeMoveEnded.fromJSON(object.volumeMoveEnded) }
+        : isSet(object.volume_move_ended)
+        ? { $case: "volumeMoveEnded", value: VolumeMoveEnded.fromJSON(object.volume_move_ended) }
         : undefined,
       requestId: isSet(object.requestId)
         ? globalThis.String(object.requestId)
@@ -2927,6 +2967,10 @@ export const Command: MessageFns<Command> = {
       obj.containerReverted = ContainerReverted.toJSON(message.command.value);
     } else if (message.command?.$case === "backupEnded") {
       obj.backupEnded = BackupEnded.toJSON(message.command.value);
+    } else if (message.command?.$case === "volumeMoveBegun") {
+      obj.volumeMoveBegun = VolumeMoveBegun.toJSON(message.command.value);
+    } else if (message.command?.$case === "volumeMoveEnded") {
+      obj.volumeMoveEnded = VolumeMoveEnded.toJSON(message.command.value);
     }
     if (message.requestId !== undefined) {
       obj.requestId = message.requestId;
@@ -3405,6 +3449,18 @@ export const Command: MessageFns<Command> = {
       case "backupEnded": {
         if (object.command?.value !== undefined && object.command?.value !== null) {
           message.command = { $case: "backupEnded", value: BackupEnded.fromPartial(object.command.value) };
+        }
+        break;
+      }
+      case "volumeMoveBegun": {
+        if (object.command?.value !== undefined && object.command?.value !== null) {
+          message.command = { $case: "volumeMoveBegun", value: VolumeMoveBegun.fromPartial(object.command.value) };
+        }
+        break;
+      }
+      case "volumeMoveEnded": {
+        if (object.command?.value !== undefined && object.command?.value !== null) {
+          message.command = { $case: "volumeMoveEnded", value: VolumeMoveEnded.fromPartial(object.command.value) };
         }
         break;
       }

@@ -103,10 +103,22 @@ export interface Volume {
   /** An import has begun and not ended, so the volume cannot be used. */
   importing: boolean;
   replicaNode: string;
-  /** Rises when the replica takes the place of a lost node's files. Copies of an earlier generation are out of date. */
+  /** Rises when the replica takes the place of the node's files. Copies of an earlier generation are out of date. */
   generation: number;
   /** The last few nodes that had the volume or its replica, and may still have a copy. */
   formerNodes: string[];
+  /** Set while the volume moves without a container. Its target is replica_node, and nothing can use it. */
+  move:
+    | VolumeMove
+    | undefined;
+  /** Why the last such move was called off. Empty: it was not. */
+  moveError: string;
+}
+
+export interface VolumeMove {
+  id: string;
+  /** The node that gets the replica back if the move is called off. */
+  formerReplicaNode: string;
 }
 
 /**
@@ -134,6 +146,19 @@ export interface VolumeReplicaSet {
   node: string;
 }
 
+export interface VolumeMoveBegun {
+  name: string;
+  id: string;
+  node: string;
+}
+
+/** Without an error, the target has the volume from now on. */
+export interface VolumeMoveEnded {
+  name: string;
+  id: string;
+  error: string;
+}
+
 /**
  * ---- between the leader and the agents ----
  * All volumes that a node has anything to do with.
@@ -155,6 +180,14 @@ export interface VolumeOrder {
   peerKey: Buffer;
   copies: number;
   replicaNode: string;
+  /** For HOME: the volume is moving to the replica's node. Take no more changes, and report when that has everything. */
+  moveId: string;
+}
+
+/** Without an error, the target has all of the volume on its disk. */
+export interface VolumeMoveReport {
+  moveId: string;
+  error: string;
 }
 
 /** A node has a complete replica. */
@@ -285,6 +318,12 @@ export interface UpdateVolumeRequest {
   copies?: number | undefined;
 }
 
+/** Returns when the move has begun; Volume.move shows when it has ended. Without a node, it calls a move off. */
+export interface MoveVolumeRequest {
+  name: string;
+  node: string;
+}
+
 export interface RemoveVolumeRequest {
   name: string;
 }
@@ -313,6 +352,8 @@ function createBaseVolume(): Volume {
     replicaNode: "",
     generation: 0,
     formerNodes: [],
+    move: undefined,
+    moveError: "",
   };
 }
 
@@ -353,6 +394,12 @@ export const Volume: MessageFns<Volume> = {
     }
     for (const v of message.formerNodes) {
       writer.uint32(98).string(v!);
+    }
+    if (message.move !== undefined) {
+      VolumeMove.encode(message.move, writer.uint32(106).fork()).join();
+    }
+    if (message.moveError !== "") {
+      writer.uint32(114).string(message.moveError);
     }
     return writer;
   },
@@ -466,6 +513,22 @@ export const Volume: MessageFns<Volume> = {
             message.formerNodes.push(reader.string());
             continue;
           }
+          case 13: {
+            if (tag !== 106) {
+              break;
+            }
+
+            message.move = VolumeMove.decode(reader, reader.uint32());
+            continue;
+          }
+          case 14: {
+            if (tag !== 114) {
+              break;
+            }
+
+            message.moveError = reader.string();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -508,6 +571,12 @@ export const Volume: MessageFns<Volume> = {
         : globalThis.Array.isArray(object?.former_nodes)
         ? object.former_nodes.map((e: any) => globalThis.String(e))
         : [],
+      move: isSet(object.move) ? VolumeMove.fromJSON(object.move) : undefined,
+      moveError: isSet(object.moveError)
+        ? globalThis.String(object.moveError)
+        : isSet(object.move_error)
+        ? globalThis.String(object.move_error)
+        : "",
     };
   },
 
@@ -549,6 +618,12 @@ export const Volume: MessageFns<Volume> = {
     if (message.formerNodes?.length) {
       obj.formerNodes = message.formerNodes;
     }
+    if (message.move !== undefined) {
+      obj.move = VolumeMove.toJSON(message.move);
+    }
+    if (message.moveError !== "") {
+      obj.moveError = message.moveError;
+    }
     return obj;
   },
 
@@ -569,6 +644,99 @@ export const Volume: MessageFns<Volume> = {
     message.replicaNode = object.replicaNode ?? "";
     message.generation = object.generation ?? 0;
     message.formerNodes = object.formerNodes?.map((e) => e) || [];
+    message.move = (object.move !== undefined && object.move !== null)
+      ? VolumeMove.fromPartial(object.move)
+      : undefined;
+    message.moveError = object.moveError ?? "";
+    return message;
+  },
+};
+
+function createBaseVolumeMove(): VolumeMove {
+  return { id: "", formerReplicaNode: "" };
+}
+
+export const VolumeMove: MessageFns<VolumeMove> = {
+  encode(message: VolumeMove, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.id !== "") {
+      writer.uint32(10).string(message.id);
+    }
+    if (message.formerReplicaNode !== "") {
+      writer.uint32(18).string(message.formerReplicaNode);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): VolumeMove {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseVolumeMove();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.id = reader.string();
+            continue;
+          }
+          case 2: {
+            if (tag !== 18) {
+              break;
+            }
+
+            message.formerReplicaNode = reader.string();
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  fromJSON(object: any): VolumeMove {
+    return {
+      id: isSet(object.id) ? globalThis.String(object.id) : "",
+      formerReplicaNode: isSet(object.formerReplicaNode)
+        ? globalThis.String(object.formerReplicaNode)
+        : isSet(object.former_replica_node)
+        ? globalThis.String(object.former_replica_node)
+        : "",
+    };
+  },
+
+  toJSON(message: VolumeMove): unknown {
+    const obj: any = {};
+    if (message.id !== "") {
+      obj.id = message.id;
+    }
+    if (message.formerReplicaNode !== "") {
+      obj.formerReplicaNode = message.formerReplicaNode;
+    }
+    return obj;
+  },
+
+  create(base?: DeepPartial<VolumeMove>): VolumeMove {
+    return VolumeMove.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<VolumeMove>): VolumeMove {
+    const message = createBaseVolumeMove();
+    message.id = object.id ?? "";
+    message.formerReplicaNode = object.formerReplicaNode ?? "";
     return message;
   },
 };
@@ -915,6 +1083,208 @@ export const VolumeReplicaSet: MessageFns<VolumeReplicaSet> = {
   },
 };
 
+function createBaseVolumeMoveBegun(): VolumeMoveBegun {
+  return { name: "", id: "", node: "" };
+}
+
+export const VolumeMoveBegun: MessageFns<VolumeMoveBegun> = {
+  encode(message: VolumeMoveBegun, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.name !== "") {
+      writer.uint32(10).string(message.name);
+    }
+    if (message.id !== "") {
+      writer.uint32(18).string(message.id);
+    }
+    if (message.node !== "") {
+      writer.uint32(26).string(message.node);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): VolumeMoveBegun {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseVolumeMoveBegun();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.name = reader.string();
+            continue;
+          }
+          case 2: {
+            if (tag !== 18) {
+              break;
+            }
+
+            message.id = reader.string();
+            continue;
+          }
+          case 3: {
+            if (tag !== 26) {
+              break;
+            }
+
+            message.node = reader.string();
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  fromJSON(object: any): VolumeMoveBegun {
+    return {
+      name: isSet(object.name) ? globalThis.String(object.name) : "",
+      id: isSet(object.id) ? globalThis.String(object.id) : "",
+      node: isSet(object.node) ? globalThis.String(object.node) : "",
+    };
+  },
+
+  toJSON(message: VolumeMoveBegun): unknown {
+    const obj: any = {};
+    if (message.name !== "") {
+      obj.name = message.name;
+    }
+    if (message.id !== "") {
+      obj.id = message.id;
+    }
+    if (message.node !== "") {
+      obj.node = message.node;
+    }
+    return obj;
+  },
+
+  create(base?: DeepPartial<VolumeMoveBegun>): VolumeMoveBegun {
+    return VolumeMoveBegun.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<VolumeMoveBegun>): VolumeMoveBegun {
+    const message = createBaseVolumeMoveBegun();
+    message.name = object.name ?? "";
+    message.id = object.id ?? "";
+    message.node = object.node ?? "";
+    return message;
+  },
+};
+
+function createBaseVolumeMoveEnded(): VolumeMoveEnded {
+  return { name: "", id: "", error: "" };
+}
+
+export const VolumeMoveEnded: MessageFns<VolumeMoveEnded> = {
+  encode(message: VolumeMoveEnded, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.name !== "") {
+      writer.uint32(10).string(message.name);
+    }
+    if (message.id !== "") {
+      writer.uint32(18).string(message.id);
+    }
+    if (message.error !== "") {
+      writer.uint32(26).string(message.error);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): VolumeMoveEnded {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseVolumeMoveEnded();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.name = reader.string();
+            continue;
+          }
+          case 2: {
+            if (tag !== 18) {
+              break;
+            }
+
+            message.id = reader.string();
+            continue;
+          }
+          case 3: {
+            if (tag !== 26) {
+              break;
+            }
+
+            message.error = reader.string();
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  fromJSON(object: any): VolumeMoveEnded {
+    return {
+      name: isSet(object.name) ? globalThis.String(object.name) : "",
+      id: isSet(object.id) ? globalThis.String(object.id) : "",
+      error: isSet(object.error) ? globalThis.String(object.error) : "",
+    };
+  },
+
+  toJSON(message: VolumeMoveEnded): unknown {
+    const obj: any = {};
+    if (message.name !== "") {
+      obj.name = message.name;
+    }
+    if (message.id !== "") {
+      obj.id = message.id;
+    }
+    if (message.error !== "") {
+      obj.error = message.error;
+    }
+    return obj;
+  },
+
+  create(base?: DeepPartial<VolumeMoveEnded>): VolumeMoveEnded {
+    return VolumeMoveEnded.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<VolumeMoveEnded>): VolumeMoveEnded {
+    const message = createBaseVolumeMoveEnded();
+    message.name = object.name ?? "";
+    message.id = object.id ?? "";
+    message.error = object.error ?? "";
+    return message;
+  },
+};
+
 function createBaseVolumeOrders(): VolumeOrders {
   return { list: [] };
 }
@@ -994,6 +1364,7 @@ function createBaseVolumeOrder(): VolumeOrder {
     peerKey: Buffer.alloc(0),
     copies: 0,
     replicaNode: "",
+    moveId: "",
   };
 }
 
@@ -1028,6 +1399,9 @@ export const VolumeOrder: MessageFns<VolumeOrder> = {
     }
     if (message.replicaNode !== "") {
       writer.uint32(82).string(message.replicaNode);
+    }
+    if (message.moveId !== "") {
+      writer.uint32(90).string(message.moveId);
     }
     return writer;
   },
@@ -1125,6 +1499,14 @@ export const VolumeOrder: MessageFns<VolumeOrder> = {
             message.replicaNode = reader.string();
             continue;
           }
+          case 11: {
+            if (tag !== 90) {
+              break;
+            }
+
+            message.moveId = reader.string();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -1169,6 +1551,11 @@ export const VolumeOrder: MessageFns<VolumeOrder> = {
         : isSet(object.replica_node)
         ? globalThis.String(object.replica_node)
         : "",
+      moveId: isSet(object.moveId)
+        ? globalThis.String(object.moveId)
+        : isSet(object.move_id)
+        ? globalThis.String(object.move_id)
+        : "",
     };
   },
 
@@ -1204,6 +1591,9 @@ export const VolumeOrder: MessageFns<VolumeOrder> = {
     if (message.replicaNode !== "") {
       obj.replicaNode = message.replicaNode;
     }
+    if (message.moveId !== "") {
+      obj.moveId = message.moveId;
+    }
     return obj;
   },
 
@@ -1222,6 +1612,96 @@ export const VolumeOrder: MessageFns<VolumeOrder> = {
     message.peerKey = object.peerKey ?? Buffer.alloc(0);
     message.copies = object.copies ?? 0;
     message.replicaNode = object.replicaNode ?? "";
+    message.moveId = object.moveId ?? "";
+    return message;
+  },
+};
+
+function createBaseVolumeMoveReport(): VolumeMoveReport {
+  return { moveId: "", error: "" };
+}
+
+export const VolumeMoveReport: MessageFns<VolumeMoveReport> = {
+  encode(message: VolumeMoveReport, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.moveId !== "") {
+      writer.uint32(10).string(message.moveId);
+    }
+    if (message.error !== "") {
+      writer.uint32(18).string(message.error);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): VolumeMoveReport {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseVolumeMoveReport();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.moveId = reader.string();
+            continue;
+          }
+          case 2: {
+            if (tag !== 18) {
+              break;
+            }
+
+            message.error = reader.string();
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  fromJSON(object: any): VolumeMoveReport {
+    return {
+      moveId: isSet(object.moveId)
+        ? globalThis.String(object.moveId)
+        : isSet(object.move_id)
+        ? globalThis.String(object.move_id)
+        : "",
+      error: isSet(object.error) ? globalThis.String(object.error) : "",
+    };
+  },
+
+  toJSON(message: VolumeMoveReport): unknown {
+    const obj: any = {};
+    if (message.moveId !== "") {
+      obj.moveId = message.moveId;
+    }
+    if (message.error !== "") {
+      obj.error = message.error;
+    }
+    return obj;
+  },
+
+  create(base?: DeepPartial<VolumeMoveReport>): VolumeMoveReport {
+    return VolumeMoveReport.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<VolumeMoveReport>): VolumeMoveReport {
+    const message = createBaseVolumeMoveReport();
+    message.moveId = object.moveId ?? "";
+    message.error = object.error ?? "";
     return message;
   },
 };
@@ -2959,6 +3439,91 @@ export const UpdateVolumeRequest: MessageFns<UpdateVolumeRequest> = {
     message.name = object.name ?? "";
     message.sizeBytes = object.sizeBytes ?? undefined;
     message.copies = object.copies ?? undefined;
+    return message;
+  },
+};
+
+function createBaseMoveVolumeRequest(): MoveVolumeRequest {
+  return { name: "", node: "" };
+}
+
+export const MoveVolumeRequest: MessageFns<MoveVolumeRequest> = {
+  encode(message: MoveVolumeRequest, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.name !== "") {
+      writer.uint32(10).string(message.name);
+    }
+    if (message.node !== "") {
+      writer.uint32(18).string(message.node);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): MoveVolumeRequest {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseMoveVolumeRequest();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.name = reader.string();
+            continue;
+          }
+          case 2: {
+            if (tag !== 18) {
+              break;
+            }
+
+            message.node = reader.string();
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  fromJSON(object: any): MoveVolumeRequest {
+    return {
+      name: isSet(object.name) ? globalThis.String(object.name) : "",
+      node: isSet(object.node) ? globalThis.String(object.node) : "",
+    };
+  },
+
+  toJSON(message: MoveVolumeRequest): unknown {
+    const obj: any = {};
+    if (message.name !== "") {
+      obj.name = message.name;
+    }
+    if (message.node !== "") {
+      obj.node = message.node;
+    }
+    return obj;
+  },
+
+  create(base?: DeepPartial<MoveVolumeRequest>): MoveVolumeRequest {
+    return MoveVolumeRequest.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<MoveVolumeRequest>): MoveVolumeRequest {
+    const message = createBaseMoveVolumeRequest();
+    message.name = object.name ?? "";
+    message.node = object.node ?? "";
     return message;
   },
 };
