@@ -235,7 +235,9 @@ export class LocalVolume {
           );
         return;
       }
-      const terms = { isNearlyFull, hasReplica: copies > 1 || moveId !== "", nowMs: Date.now() };
+      // The target of a move would delete a mark that is gone here, although that is what it takes over.
+      if (moveId !== "") return;
+      const terms = { isNearlyFull, hasReplica: copies > 1, nowMs: Date.now() };
       for (const mark of outdatedMarks(this.files.snapshots(), terms)) await this.files.drop(mark);
       await this.enforce();
     });
