@@ -101,6 +101,16 @@ export class VolumeFiles {
     if (isFull(this.#onHost)) throw new GodwitError("exhausted", "the host's disk is full");
   }
 
+  /** btrfs reports a full disk of the host as an I/O error. */
+  async #namingFullDisk(work: Promise<unknown>): Promise<void> {
+    try {
+      await work;
+    } catch (error) {
+      this.#checkRoom();
+      throw error;
+    }
+  }
+
   async #removeOrPostpone(path: string): Promise<void> {
     if (isFull(this.#onHost)) this.#postponed.add(path);
     else await remove(path);
@@ -125,8 +135,10 @@ export class VolumeFiles {
   /** Replaces the live files by those of a snapshot. */
   async revertTo(snapshot: string): Promise<void> {
     await this.prepareChange();
-    if (!this.hasLive) return await createSnapshot(this.pathOf(snapshot), this.live, "writable");
-    await createSnapshot(this.pathOf(snapshot), `${this.live}.new`, "writable");
+    const copyTo = (path: string): Promise<void> =>
+      this.#namingFullDisk(createSnapshot(this.pathOf(snapshot), path, "writable"));
+    if (!this.hasLive) return await copyTo(this.live);
+    await copyTo(`${this.live}.new`);
     renameSync(this.live, `${this.live}.old`);
     renameSync(`${this.live}.new`, this.live);
     await remove(`${this.live}.old`);
@@ -152,7 +164,7 @@ export class VolumeFiles {
   }
 
   async #copy(source: string, path: string): Promise<void> {
-    await createSnapshot(source, path, "read-only");
+    await this.#namingFullDisk(createSnapshot(source, path, "read-only"));
     if (!hasNestedSubvolumes(source)) return;
     await remove(path);
     throw new GodwitError(
@@ -190,7 +202,9 @@ export class VolumeFiles {
     await this.drop(snapshot);
     await this.prepareChange();
     writeFileSync(note, "");
-    await runWithInput("btrfs", ["-q", "receive", "--chroot", this.#snapshots], stream, signal);
+    await this.#namingFullDisk(
+      runWithInput("btrfs", ["-q", "receive", "--chroot", this.#snapshots], stream, signal),
+    );
     await this.sync();
     rmSync(note);
   }
@@ -199,10 +213,7 @@ export class VolumeFiles {
     this.#checkRoom();
     const folder = openSync(this.#top, "r");
     try {
-      await syncFileSystem(folder);
-    } catch (error) {
-      this.#checkRoom();
-      throw error;
+      await this.#namingFullDisk(syncFileSystem(folder));
     } finally {
       closeSync(folder);
     }
