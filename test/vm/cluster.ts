@@ -16,7 +16,7 @@ const here = fileURLToPath(new URL("./", import.meta.url));
 const APP = "/opt/godwit/app";
 /** Folder in which godwit-containers.service keeps the containers' cgroups on a host with cgroup v2. */
 const CONTAINERS = "/sys/fs/cgroup/system.slice/godwit-containers.service/godwit";
-/** Unpacking the image of a whole server takes a quarter of an hour here. */
+/** Importing the image of a whole server takes twenty minutes here. */
 const COMMAND_TIMEOUT_MS = 2_400_000;
 const READY_TIMEOUT_MS = 900_000;
 

@@ -5,6 +5,7 @@ import { onTestFinished, test } from "vitest";
 import { expectServerMoves, MOVES } from "../programs/guest-server.ts";
 import { importImages } from "../programs/program.ts";
 import { VmCluster } from "./cluster.ts";
+import { unpackOn } from "./unpacked-image.ts";
 
 const PATIENCE_MS = 600_000;
 
@@ -15,6 +16,7 @@ test(`a Debian server moves ${MOVES} times between two kernels, and no client lo
   ]);
   onTestFinished(() => cluster[Symbol.asyncDispose]());
   await importImages(cluster, "guest");
+  await unpackOn(cluster.machines, "guest");
   await expectServerMoves(cluster, [], PATIENCE_MS).catch(async (cause: unknown) => {
     throw new Error(await cluster.journals(), { cause });
   });
