@@ -128,7 +128,7 @@ test("a volume that was written to on a full disk has a warning, and all synced 
       timeout: SETTLE_MS,
     });
   }
-  await expect(cluster.sh("db", WRITE)).rejects.toThrow();
+  await expect(cluster.sh("db", WRITE)).rejects.toThrow(/Read-only|Input\/output error|I\/O error/);
   await restartAsWarned("db");
   await expectWhole("db");
   expect(await godwit("status")).not.toContain("godwit restart");

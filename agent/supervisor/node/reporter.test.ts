@@ -23,7 +23,7 @@ const hostThat = (answers: () => Promise<ReportReply>): AgentContext =>
     },
     images: { list: () => Promise.resolve([]) },
     kept: { load: {}, follow: () => undefined },
-    volumes: { replicas: () => [] },
+    volumes: { replicas: () => [], readOnlyIds: () => [], moveReports: () => [] },
     firewalls: { fault: "" },
     fence: {
       armedMs: undefined,
