@@ -16,11 +16,10 @@ const here = fileURLToPath(new URL("./", import.meta.url));
 const APP = "/opt/godwit/app";
 /** Folder in which godwit-containers.service keeps the containers' cgroups on a host with cgroup v2. */
 const CONTAINERS = "/sys/fs/cgroup/system.slice/godwit-containers.service/godwit";
-/** Importing the image of a whole server takes twenty minutes here. */
-const COMMAND_TIMEOUT_MS = 2_400_000;
+const COMMAND_TIMEOUT_MS = 900_000;
 const READY_TIMEOUT_MS = 900_000;
 
-type Wanted = Pick<MachineOptions, "name" | "kernel" | "cpu" | "memoryMegabytes">;
+type Wanted = Pick<MachineOptions, "name" | "kernel" | "cpu">;
 
 export class VmCluster extends ClusterUser implements AsyncDisposable {
   readonly machines: readonly VirtualMachine[];

@@ -23,7 +23,6 @@ export interface MachineOptions {
    * than four.
    */
   readonly cpu?: string;
-  readonly memoryMegabytes?: number;
   /** Address on the link between the machines. */
   readonly address: string;
   /** Role on QEMU's link: one machine serves it, and the other connects. */
@@ -79,7 +78,7 @@ export class VirtualMachine implements AsyncDisposable {
         "-smp",
         "1",
         "-m",
-        String(options.memoryMegabytes ?? MEMORY_MEGABYTES),
+        String(MEMORY_MEGABYTES),
       ],
       ...["-nodefaults", "-no-user-config", "-display", "none", "-no-reboot"],
       ...["-kernel", `${kernel}/vmlinuz`, "-initrd", `${kernel}/initrd`],

@@ -137,7 +137,7 @@ make_root() {
 }
 make_disk() {
   local megabytes
-  megabytes=$(($(du -sm "$scratch/root" | cut -f1) + 6144))
+  megabytes=$(($(du -sm "$scratch/root" | cut -f1) + 2048))
   rm -f "$vm/root.img.new"
   mke2fs -q -t ext4 -O ^has_journal -m 0 -L godwit-root -d "$scratch/root" "$vm/root.img.new" "${megabytes}M" >"$scratch/mke2fs.log" 2>&1 ||
     die "mke2fs failed: $(tail -n 1 "$scratch/mke2fs.log")"
