@@ -37,19 +37,15 @@ export async function enforceLimits(
     cgroup.weighCpu(limits.cpuWeight);
     cgroup.pinTo(limits.cpuset);
   }
-  if (used.has(Feature.ioRates)) cgroup.limitIo(limits, await deviceOf(paths.data));
-  if (used.has(Feature.ioWeight)) {
-    const sharing = sharingOf(await deviceOf(paths.data));
+  if (used.has(Feature.ioRates) || used.has(Feature.ioWeight)) {
+    const device = await diskOf(paths.data);
+    if (device === undefined) throw new GodwitError("unavailable", `${paths.data} is not on a block device`);
+    if (used.has(Feature.ioRates)) cgroup.limitIo(limits, device);
+    const sharing = used.has(Feature.ioWeight) ? sharingOf(device) : undefined;
     if (sharing !== undefined) cgroup.weighIo(limits.ioWeight, sharing);
     else if (limits.ioWeight)
       throw new GodwitError("unavailable", `--io-weight needs BFQ or io.cost on the disk of ${paths.data}`);
   }
   if (used.has(Feature.netRate)) await limitNetwork(attachment, limits.netRate ?? 0);
   if (used.has(Feature.diskQuota)) await disk.change(diskQuotaOf(limits));
-}
-
-async function deviceOf(folder: string): Promise<string> {
-  const device = await diskOf(folder);
-  if (device === undefined) throw new GodwitError("unavailable", `${folder} is not on a block device`);
-  return device;
 }
