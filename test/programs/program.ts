@@ -9,13 +9,12 @@ import { expect } from "vitest";
 import { LoadClient } from "../demo/client-process.ts";
 import type { Window } from "../demo/redis-client.ts";
 import { type MoveRow, REDIS_IMAGE, type TestCluster, until } from "../e2e/cluster.ts";
-import type { ClusterUser } from "../e2e/cluster-user.ts";
 import type { CommandResult } from "../../services/cli/testing/run-command.ts";
 
 /** The hosts to which a container moves in turn. It starts on n1, and visits the other two twice. */
 const ROUTE = ["n2", "n3", "n1", "n2", "n3"];
 
-export async function importImages(cluster: ClusterUser, ...names: string[]): Promise<void> {
+export async function importImages(cluster: TestCluster, ...names: string[]): Promise<void> {
   for (const name of names)
     await cluster.must("image", "import", name, `${dirname(REDIS_IMAGE)}/${name}.tar`);
 }
