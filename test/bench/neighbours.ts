@@ -1,8 +1,11 @@
 /**
  * npm run bench:neighbours
  *
- * Times the answers of a redis while another container on its host is out of one thing. Asserts nothing.
+ * Times the answers of a redis while another container on its host is out of one thing. Asserts nothing about time,
+ * but fails if an answer is missing or a host is lost.
  */
+
+import assert from "node:assert/strict";
 
 import Table from "cli-table3";
 
@@ -14,4 +17,5 @@ for (const hog of HOGS) {
   table.push([hog.what, hog.flags, await startHog(cluster, hog), ...(await answerTimes(cluster))]);
   await cluster.must("rm", "-f", "hog");
 }
+assert.doesNotMatch(await cluster.must("events"), /node\.lost|node\.stood-still/);
 process.stdout.write(`${table.toString()}\n`);

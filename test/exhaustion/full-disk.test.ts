@@ -109,7 +109,7 @@ async function expectNothingLeft(): Promise<void> {
   const { id, node: home } = await cluster.container("db");
   expect(cluster.runningOn(id)).toEqual([home]);
   const left = async (): Promise<string[]> => [
-    ...NODES.flatMap((node) => leftovers(cluster, node, id, node === home)),
+    ...NODES.flatMap((node) => leftovers(cluster, node, id, node === home, true)),
     ...NODES.flatMap((node) => readdirSync(`${cluster.dev.node(node).dataDir}/volumes`).slice(1)),
     ...(await names("volume snapshot ls data")).filter((name) => name !== "before-restore"),
     ...(await names("volume ls")).filter((name) => name !== "data"),

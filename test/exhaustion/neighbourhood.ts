@@ -38,7 +38,7 @@ export async function startHog(
   return await until(
     `${what} to reach the limit`,
     async () => /\[(.+?)\]/.exec(await cluster.must("logs", "--tail", "9", "hog"))?.[1],
-    300_000,
+    180_000,
   );
 }
 

@@ -16,7 +16,6 @@ const STATE_ENTRIES = new Set([
   "dev",
   "shm",
   "log",
-  "volume-0",
 ]);
 const DATA_ENTRIES = new Set(["upper", "work"]);
 /**
@@ -58,14 +57,16 @@ export function leftovers(
   node: string,
   containerId: string,
   isHome: boolean,
+  hasVolume = false,
 ): string[] {
+  const volumes = hasVolume ? ["volume-0"] : [];
   const { stateDir, dataDir, cgroupDirs, shimPid } = cluster.dev.node(node);
   const found: string[] = [];
   const state = `${stateDir}/containers/${containerId}`;
   const data = `${dataDir}/containers/${containerId}`;
   if (isHome) {
     for (const [folder, expected] of [
-      [state, STATE_ENTRIES],
+      [state, new Set([...STATE_ENTRIES, ...volumes])],
       [data, DATA_ENTRIES],
     ] as const)
       for (const entry of list(folder)) if (!expected.has(entry)) found.push(`${folder}/${entry}`);
@@ -79,7 +80,7 @@ export function leftovers(
     .filter((path) => path.includes(containerId));
   const kept = isHome
     ? [
-        ...["root", "dev", "shm", "volume-0"].map((name) => `${state}/${name}`),
+        ...["root", "dev", "shm", ...volumes].map((name) => `${state}/${name}`),
         `/run/netns/gwc-${containerId}`,
       ]
     : [];

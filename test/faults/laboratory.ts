@@ -203,7 +203,7 @@ export class Laboratory implements AsyncDisposable {
       () => {
         const left = this.cluster.dev.nodes
           .filter(({ name }) => !gone.includes(name))
-          .flatMap(({ name }) => leftovers(this.cluster, name, this.#id, name === home));
+          .flatMap(({ name }) => leftovers(this.cluster, name, this.#id, name === home, this.#hasVolume));
         if (left.length > 0) throw new Error(left.join("; "));
         return true;
       },
