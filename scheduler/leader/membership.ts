@@ -25,6 +25,7 @@ const SILENT_BEATS = 5;
  * constraints on what operators say. 5: host names of containers. 6: their sandboxes, containerUpdated, and the
  * volumes, ports and health checks of images. 7: name servers, disk quotas, rates, CPU weights and sets, and swap.
  * 8: volumes.
+ * 9: I/O weights, and moves of volumes without a container.
  */
 export const LOG_VERSION = 9;
 
