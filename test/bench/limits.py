@@ -1,5 +1,5 @@
 """Measures one thing inside a container, and prints a number: limits.py WHAT [PEER]."""
-import mmap, os, socket, sys, time
+import mmap, os, socket, sys, threading, time
 
 MIB = 1 << 20
 SECONDS = 3
@@ -35,13 +35,60 @@ def fill(most):
 
 def throughput():
     began = time.monotonic()
-    return fill(500) / (time.monotonic() - began)
+    return fill(200) / (time.monotonic() - began)
 
 
 def commit():
     """Overwrites a block and syncs it, as a database does with its log."""
     file, block = os.open("/log", os.O_WRONLY | os.O_CREAT), os.urandom(8192)
     return 1000 / rate(lambda: os.pwrite(file, block, 0) and os.fdatasync(file) or 1)
+
+
+def cpu_time():
+    """Spins on the first CPU, and returns the seconds that it gets of it in a second."""
+    def step():
+        began = time.process_time()
+        sum(range(10_000))
+        return time.process_time() - began
+
+    cpus = os.sched_getaffinity(0)
+    os.sched_setaffinity(0, {0})
+    got = rate(step)
+    os.sched_setaffinity(0, cpus)
+    return got
+
+
+CONTESTS = {b"c": cpu_time, b"d": lambda: direct(os.preadv, 65536)}
+
+
+def share(order):
+    """Does the same work as the peer at the same time, and returns its own part in percent."""
+    link = peer(order)
+    own = CONTESTS[order]()
+    return 100 * own / (own + float(link.recv(99)))
+
+
+def tasks():
+    """Counts the container's tasks when no more threads can be started."""
+    try:
+        for _ in range(100):
+            threading.Thread(target=time.sleep, args=[999], daemon=True).start()
+    except RuntimeError:
+        pass
+    return sum(len(os.listdir(f"/proc/{pid}/task")) for pid in os.listdir("/proc") if pid.isdigit())
+
+
+def memory():
+    """Lets a child fill memory, and counts the MiB that it reports before it is killed."""
+    reader, writer = os.pipe()
+    if os.fork() == 0:
+        held = []
+        for _ in range(300):
+            held.append(b"x" * MIB)
+            os.write(writer, b".")
+        os._exit(0)
+    os.wait()
+    return len(os.read(reader, 999))
 
 
 def receive(link):
@@ -57,7 +104,7 @@ def send(link):
 
 
 def serve():
-    """Sends or receives as each client asks, and tells the next one the rate that it has received."""
+    """Sends, receives or competes as each client asks, and tells the next one the rate that it has received."""
     server, measured = socket.create_server(("", 7000)), 0
     while True:
         with server.accept()[0] as link:
@@ -66,6 +113,8 @@ def serve():
                 send(link)
             elif order == b"r":
                 measured = receive(link)
+            elif order in CONTESTS:
+                link.sendall(b"%f" % CONTESTS[order]())
             else:
                 link.sendall(b"%f" % measured)
 
@@ -78,7 +127,7 @@ def peer(order):
 
 print({
     "serve": serve,
-    "fill": lambda: fill(2000),
+    "fill": lambda: fill(500),
     "read": lambda: direct(os.preadv, 65536) / MIB,
     "write": lambda: direct(os.pwritev, 65536) / MIB,
     "reads": lambda: direct(os.preadv, 4096) / 4096,
@@ -87,4 +136,10 @@ print({
     "out": lambda: send(peer(b"r")) or float(peer(b"?").recv(99)),
     "throughput": throughput,
     "commit": commit,
+    "cpu_time": cpu_time,
+    "cpu_share": lambda: share(b"c"),
+    "disk_share": lambda: share(b"d"),
+    "cpus": lambda: len(os.sched_getaffinity(0)),
+    "tasks": tasks,
+    "memory": memory,
 }[sys.argv[1]]())

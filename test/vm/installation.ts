@@ -105,18 +105,18 @@ async function installAgent(
       underlayAddress: machine.address,
     }),
   );
-  await shareDiskByWeight(machine);
+  await setDiskSpeed(machine, FAST_DISK);
   await enable(machine, ["godwit-containers", "godwit-agent"]);
 }
 
 /** Bytes a second that no emulated disk reaches. */
-const FAST_DISK = 10e9;
+export const FAST_DISK = 10e9;
 
-/** Enables the kernel's io.cost controller, which --io-weight needs. */
-async function shareDiskByWeight(machine: VirtualMachine): Promise<void> {
+/** Lets the kernel's io.cost controller share this many bytes a second of reads between cgroups, by their weights. */
+export async function setDiskSpeed(machine: VirtualMachine, readRate: number): Promise<void> {
   const iops = ["rseq", "rrand", "wseq", "wrand"].map((kind) => `${kind}iops=1000000`).join(" ");
   await machine.sh(`set -e; disk=$(cat /sys/block/vda/dev); cd /sys/fs/cgroup
-    echo "$disk ctrl=user model=linear rbps=${FAST_DISK} wbps=${FAST_DISK} ${iops}" >io.cost.model
+    echo "$disk ctrl=user model=linear rbps=${readRate} wbps=${FAST_DISK} ${iops}" >io.cost.model
     echo "$disk enable=1 ctrl=user min=100 max=100" >io.cost.qos`);
 }
 
