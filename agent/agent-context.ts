@@ -13,9 +13,7 @@ import type { PageCache } from "./migration/page-cache/page-cache.ts";
 import type { KeptStore } from "./runtime/kept/kept-store.ts";
 import type { ImageStore } from "./runtime/image/mod.ts";
 import type { LeaseKeeper } from "./fence/keeper.ts";
-import type { OverlayNetwork } from "./runtime/network/overlay.ts";
-import type { HostFirewalls } from "./runtime/network/host-firewalls.ts";
-import type { PublishedPorts } from "./runtime/network/published-ports.ts";
+import type { HostNetwork } from "./runtime/network/host-network.ts";
 import type { ShimClient } from "./shim/client.ts";
 import type { ConcurrencyLimit } from "./migration/concurrency-limit.ts";
 import type { StreamIdentity } from "./stream/identity.ts";
@@ -54,9 +52,7 @@ export interface AgentContext {
   readonly shim: ShimClient;
   /** Key pair with which this node proves its identity to the others. */
   readonly identity: StreamIdentity;
-  readonly network: OverlayNetwork;
-  readonly ports: PublishedPorts;
-  readonly firewalls: Pick<HostFirewalls, "fault">;
+  readonly network: HostNetwork;
   readonly costs: CostBook;
   /** Limits concurrent copies and freezes on this host. */
   readonly limits: { readonly copies: ConcurrencyLimit; readonly freezes: ConcurrencyLimit };

@@ -37,9 +37,7 @@ import { connectToNats } from "./supervisor/node/nats-connection.ts";
 import { Node } from "./supervisor/node/node.ts";
 import { hostPressure } from "./supervisor/pressure.ts";
 import { Reporter } from "./supervisor/node/reporter.ts";
-import { OverlayNetwork } from "./runtime/network/overlay.ts";
-import { HostFirewalls } from "./runtime/network/host-firewalls.ts";
-import { PublishedPorts } from "./runtime/network/published-ports.ts";
+import { HostNetwork } from "./runtime/network/host-network.ts";
 import { ShimClient } from "./shim/client.ts";
 import type { StreamIdentity } from "./stream/identity.ts";
 import { Replication } from "./volumes/replication.ts";
@@ -96,7 +94,6 @@ export async function runAgent({
   const cgroups = CgroupTree.detect();
   reserveForHost(cgroups, logger);
   let wakeReporter = (): void => undefined;
-  const ports = new PublishedPorts();
   const host: AgentContext = {
     config,
     connection,
@@ -133,9 +130,9 @@ export async function runAgent({
     ),
     shim,
     identity,
-    network: new OverlayNetwork(config.underlayAddress),
-    ports,
-    firewalls: stack.use(new HostFirewalls(logger, () => ports.restore())),
+    network: stack.use(
+      new HostNetwork({ config, connection, fence, identity, logger, changed: () => wakeReporter() }),
+    ),
     costs: CostBook.open(`${config.dataDir}/move-costs.json`, logger),
     limits: {
       copies: new ConcurrencyLimit(COPIES_AT_A_TIME),

@@ -1,7 +1,7 @@
 /** The agent's configuration file, its secrets, and where setup.sh puts the programs that the agent runs. */
 
 import { readFileSync, realpathSync, statSync } from "node:fs";
-import { isIPv4 } from "node:net";
+import { isIP, isIPv4 } from "node:net";
 
 import { GodwitError } from "../proto/contract/error.ts";
 import { isName } from "../proto/contract/ids.ts";
@@ -35,6 +35,8 @@ export interface AgentConfig {
   readonly labels?: Readonly<Record<string, string>>;
   /** Folders that containers may mount, by name. Hosts that use the same name must show the same files there. */
   readonly storage?: Readonly<Record<string, string>>;
+  /** Addresses of the name servers that containers' questions about outside names go to. Default: /etc/resolv.conf. */
+  readonly nameServers?: readonly string[];
   /** Limits the stream of one move, unless the move sets its own limit. Default: no limit. */
   readonly moveBytesPerSecond?: number;
   /** Whether running containers are frozen for a moment to test whether CRIU can dump them. Default: true. */
@@ -108,6 +110,12 @@ export function readAgentConfig(path: string): AgentConfig {
   const storage = labels("storage");
   if (Object.entries(storage ?? {}).some(([name, root]) => !isName(name) || !root.startsWith("/")))
     throw wrong("storage", 'names with absolute paths, such as {"nas": "/mnt/nas"}');
+  const { nameServers } = parsed;
+  if (
+    nameServers !== undefined &&
+    !(Array.isArray(nameServers) && nameServers.every((one) => isIP(one) !== 0))
+  )
+    throw wrong("nameServers", "a list of IP addresses");
   const node = text("node");
   if (!isName(node)) throw wrong("node", "a DNS label (a-z, 0-9 and -)");
   const underlayAddress = text("underlayAddress");
@@ -127,6 +135,7 @@ export function readAgentConfig(path: string): AgentConfig {
     ...defined("diskBytes", optionalCount("diskBytes")),
     ...defined("labels", labels("labels")),
     ...defined("storage", storage),
+    ...defined("nameServers", nameServers as string[] | undefined),
     ...defined("moveBytesPerSecond", optionalCount("moveBytesPerSecond")),
     ...defined("rehearsals", optionalSwitch("rehearsals")),
     ...defined("criuPath", optionalText("criuPath")),

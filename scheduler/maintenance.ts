@@ -16,6 +16,8 @@ export interface DrainProgress {
   readonly error: string;
   /** In a plan: what will happen to each container, sorted by name, without forecasts. */
   readonly plan: readonly DrainPlanItem[];
+  /** What would be cut off if the node were switched off now. */
+  readonly notices?: readonly string[];
 }
 
 export interface DrainOptions {
@@ -33,6 +35,8 @@ export interface DrainOptions {
   readonly force: boolean;
   /** Makes the node remember what is moved off it, so that a return can bring it back. */
   readonly evacuate?: boolean;
+  /** Longest wait, after the last move, for connections that go through the node; absent means the default. */
+  readonly waitConnectionsMs?: number | undefined;
   /** Targets of the plan that was shown to the operator, used as long as they fit. */
   readonly plan?: readonly PlannedMove[];
 }

@@ -15,6 +15,7 @@ export interface ProjectView {
   readonly name: string;
   readonly limits: ProjectShare;
   readonly used: ProjectShare;
+  readonly noOutbound: boolean;
 }
 
 export interface PlacementScheduling {
@@ -28,7 +29,7 @@ export interface PlacementScheduling {
   /** Projects that have limits or containers, sorted by name. */
   projects(): ProjectView[];
   /** Sets the given limits; absent ones stay as they are. */
-  setProject(name: string, limits: Partial<ProjectShare>): Promise<ProjectView>;
+  setProject(name: string, limits: Partial<ProjectShare>, noOutbound?: boolean): Promise<ProjectView>;
   /** Removes the project's limits. */
   removeProject(name: string): Promise<void>;
   setPlacementDefault(strategy: PlacementStrategy): Promise<void>;

@@ -26,6 +26,7 @@ import type { CheckpointOperations } from "./public-checkpoints.ts";
 import type { FailoverOperations } from "./public-failover.ts";
 import type { KeptFiles } from "./public-kept.ts";
 import type { Backups } from "./public-backups.ts";
+import type { Networks } from "./public-networks.ts";
 import type { Volumes } from "./public-volumes.ts";
 import type { LimitSettings } from "./public-limits.ts";
 import type { Services } from "./public-services.ts";
@@ -220,6 +221,7 @@ export interface Scheduler extends AsyncDisposable, FailoverOperations, Checkpoi
   readonly placement: PlacementScheduling;
   readonly kept: KeptFiles;
   readonly volumes: Volumes;
+  readonly networks: Networks;
   readonly backups: Backups;
   readonly limits: LimitSettings;
   /**

@@ -35,6 +35,7 @@ export interface HostFenceOptions {
   readonly socketPath: string;
   /** Freezer of the cgroup above all containers. */
   readonly freezer: FreezerFiles;
+  /** Interfaces that are down while the fence is closed, separated by commas. */
   readonly link: string;
   readonly hasContainers: () => boolean;
   readonly logger: FenceLogger;

@@ -19,7 +19,7 @@ import { CONTAINERS_CGROUP } from "../runtime/container/paths.ts";
 import { HostFence } from "./host-fence.ts";
 import { NO_DEADLINE } from "./wire.ts";
 import { bootTimeNs } from "../native/boot-clock.ts";
-import { TUNNEL } from "../runtime/network/overlay.ts";
+import { BRIDGE, TUNNEL } from "../runtime/network/names.ts";
 import { connectToNats } from "../supervisor/node/nats-connection.ts";
 import { type Grant, Lease, type LeaseMemory } from "./lease.ts";
 import { LeaseFile, PeersFile } from "./lease-file.ts";
@@ -281,7 +281,7 @@ async function main(options: ThreadOptions): Promise<void> {
     program: options.fenceProgram,
     socketPath: `${options.stateDir}/fence.sock`,
     freezer: containers.freezer,
-    link: TUNNEL,
+    link: `${TUNNEL},${BRIDGE}`,
     hasContainers: () => containers.isPopulated,
     logger,
     changed: () => thread?.tell(),

@@ -1,5 +1,6 @@
 /** The agent's record of a container: what it must know after a restart. No I/O. */
 
+import type { Addresses } from "../../proto/gen/godwit/v1/network.ts";
 import { ContainerSpec, Image, type HealthState } from "../../proto/gen/godwit/v1/spec.ts";
 
 /**
@@ -14,6 +15,8 @@ export interface ContainerRecord {
   /** IPv4 address of the container, with prefix length. */
   readonly address: string;
   readonly mac: string;
+  /** Undefined means that it has no others. */
+  readonly addresses?: Addresses | undefined;
   readonly restartGeneration: number;
   readonly restarts: number;
   /**

@@ -21,8 +21,11 @@ export const BPF_INSTRUCTION_BYTES = 8;
 export const NLMSG_ERROR = 2;
 /** Size of struct nlmsghdr, with which every netlink message begins. */
 export const NLMSG_HEADER_BYTES = 16;
+export const NLMSG_DONE = 3;
+export const NETLINK_NETFILTER = 12;
 
 export const ETHERTYPE_IPV4 = 0x0800;
+export const ETHERTYPE_IPV6 = 0x86dd;
 export const IPPROTO_TCP = 6;
 export const IPPROTO_UDP = 17;
 /** Flag in a TCP header. */

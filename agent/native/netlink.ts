@@ -7,13 +7,11 @@ import { closeSync } from "node:fs";
 
 import { GodwitError } from "../../proto/contract/error.ts";
 import { macBytes } from "../model/addresses.ts";
-import { NLMSG_ERROR, NLMSG_HEADER_BYTES } from "./kernel-constants.ts";
-import { openNetlink, openNetlinkIn, receiveNetlink, sendNetlink } from "./netlink-socket.ts";
+import { acknowledgement, attribute, message, NLM_F_ACK } from "./netlink-message.ts";
+import { openNetlink, openNetlinkIn, sendNetlink } from "./netlink-socket.ts";
 
 const NETLINK_ROUTE = 0;
 const RTM_SETLINK = 19;
-const NLM_F_REQUEST = 1;
-const NLM_F_ACK = 4;
 const IFINFOMSG_BYTES = 16;
 const IFLA_ADDRESS = 1;
 const IFLA_MASTER = 10;
@@ -31,7 +29,6 @@ export interface LinkChange {
 /** An rtnetlink socket. It stays in the network namespace in which it was created. */
 export class RouteSocket implements Disposable {
   readonly #descriptor: number;
-  #sequence = 0;
 
   private constructor(descriptor: number) {
     this.#descriptor = descriptor;
@@ -59,39 +56,15 @@ export class RouteSocket implements Disposable {
     }
     const body = Buffer.concat([Buffer.alloc(IFINFOMSG_BYTES), ...attributes]);
     body.writeInt32LE(index, 4);
-    this.#ask(RTM_SETLINK, body);
-  }
-
-  #ask(type: number, body: Buffer): void {
-    this.#sequence += 1;
-    const header = Buffer.alloc(NLMSG_HEADER_BYTES);
-    header.writeUInt32LE(NLMSG_HEADER_BYTES + body.byteLength, 0);
-    header.writeUInt16LE(type, 4);
-    header.writeUInt16LE(NLM_F_REQUEST | NLM_F_ACK, 6);
-    header.writeUInt32LE(this.#sequence, 8);
-    const message = Buffer.concat([header, body]);
-    sendNetlink(this.#descriptor, message);
-    const answer = Buffer.alloc(4096);
-    const bytes = receiveNetlink(this.#descriptor, answer);
-    if (bytes < NLMSG_HEADER_BYTES + 4 || answer.readUInt16LE(4) !== NLMSG_ERROR) {
-      throw new GodwitError("internal", "unexpected answer from rtnetlink");
-    }
-    const error = answer.readInt32LE(NLMSG_HEADER_BYTES);
-    if (error !== 0)
-      throw new GodwitError("internal", `the kernel refused to change a network link: errno ${-error}`);
+    sendNetlink(this.#descriptor, message(RTM_SETLINK, NLM_F_ACK, body));
+    const errno = acknowledgement(this.#descriptor);
+    if (errno !== 0)
+      throw new GodwitError("internal", `the kernel refused to change a network link: errno ${errno}`);
   }
 
   [Symbol.dispose](): void {
     closeSync(this.#descriptor);
   }
-}
-
-function attribute(type: number, value: Buffer): Buffer {
-  const padded = Buffer.alloc(4 + Math.ceil(value.byteLength / 4) * 4);
-  padded.writeUInt16LE(4 + value.byteLength, 0);
-  padded.writeUInt16LE(type, 2);
-  value.copy(padded, 4);
-  return padded;
 }
 
 function numberAttribute(type: number, number: number): Buffer {

@@ -9,6 +9,7 @@ import { failed } from "./errno.ts";
 import {
   BPF_INSTRUCTION_BYTES,
   ETHERTYPE_IPV4,
+  ETHERTYPE_IPV6,
   IPPROTO_TCP,
   IPPROTO_UDP,
   MSG_DONTWAIT,
@@ -90,6 +91,9 @@ const ETHERTYPE_AT = 12;
 const PROTOCOL_AT = 23;
 /** Offset of the TCP flags behind an IPv4 header without options. */
 const TCP_FLAGS_AT = 47;
+/** The same two for IPv6 without extension headers. */
+const NEXT_HEADER_AT = 20;
+const TCP6_FLAGS_AT = 67;
 const TCP_SYN = 0x02;
 
 /** A condition for a field of the frame: it must have this value or, with `isNot`, must not have it. */
@@ -108,36 +112,49 @@ interface Condition {
  */
 export type Heard = "all" | "datagrams" | "connections" | "incoming";
 
-const CONDITIONS: Record<Heard, readonly Condition[]> = {
-  all: [],
+const IPV4: Condition = { load: LOAD_HALF, at: ETHERTYPE_AT, value: ETHERTYPE_IPV4 };
+const IPV6: Condition = { load: LOAD_HALF, at: ETHERTYPE_AT, value: ETHERTYPE_IPV6 };
+const byteIs = (at: number, value: number): Condition => ({ load: LOAD_BYTE, at, value });
+const isSyn = (at: number): Condition => ({ load: LOAD_BYTE, at, mask: TCP_SYN | TCP_ACK, value: TCP_SYN });
+
+/** A frame is captured if it meets all conditions of one list. */
+const ALTERNATIVES: Record<Heard, readonly (readonly Condition[])[]> = {
+  all: [[]],
   datagrams: [
-    { load: LOAD_HALF, at: ETHERTYPE_AT, value: ETHERTYPE_IPV4 },
-    { load: LOAD_BYTE, at: PROTOCOL_AT, value: IPPROTO_UDP },
+    [IPV4, byteIs(PROTOCOL_AT, IPPROTO_UDP)],
+    [IPV6, byteIs(NEXT_HEADER_AT, IPPROTO_UDP)],
   ],
   connections: [
-    { load: LOAD_HALF, at: ETHERTYPE_AT, value: ETHERTYPE_IPV4 },
-    { load: LOAD_BYTE, at: PROTOCOL_AT, value: IPPROTO_TCP },
-    { load: LOAD_BYTE, at: TCP_FLAGS_AT, mask: TCP_SYN | TCP_ACK, value: TCP_SYN },
+    [IPV4, byteIs(PROTOCOL_AT, IPPROTO_TCP), isSyn(TCP_FLAGS_AT)],
+    [IPV6, byteIs(NEXT_HEADER_AT, IPPROTO_TCP), isSyn(TCP6_FLAGS_AT)],
   ],
-  incoming: [{ load: LOAD_WORD, at: WAY, value: OUTGOING, isNot: true }],
+  incoming: [[{ load: LOAD_WORD, at: WAY, value: OUTGOING, isNot: true }]],
 };
 
-function programFor(conditions: readonly Condition[]): Instruction[] {
-  let program: Instruction[] = [
-    [RETURN, 0, 0, WHOLE],
-    [RETURN, 0, 0, 0],
-  ];
+/** Accepts a frame that meets all conditions. For any other, it goes on with the instruction after its last. */
+function acceptIf(conditions: readonly Condition[]): Instruction[] {
+  let program: Instruction[] = [[RETURN, 0, 0, WHOLE]];
   for (const { load, at, mask, value, isNot = false } of conditions.toReversed()) {
-    const toRefusal = program.length - 1;
+    const beyond = program.length;
     program = [
       [load, 0, 0, at],
       ...(mask === undefined ? [] : [[AND, 0, 0, mask] as const]),
-      isNot ? [JUMP_EQUAL, toRefusal, 0, value] : [JUMP_EQUAL, 0, toRefusal, value],
+      isNot ? [JUMP_EQUAL, beyond, 0, value] : [JUMP_EQUAL, 0, beyond, value],
       ...program,
     ];
   }
   return program;
 }
+
+/** A container's MAC addresses in all its networks begin with 02 or 06, and have the same last three bytes. */
+const FIRST_BYTE_MASK = 0xfb;
+const TAIL_MASK = 0xff_ffff;
+
+/** Whether an Ethernet frame is for the container with this MAC address, in any of its networks. */
+export const isFrameFor = (mac: Buffer, frame: Buffer): boolean =>
+  frame.byteLength >= MAC_BYTES &&
+  (frame.readUInt8(0) & FIRST_BYTE_MASK) === mac.readUInt8(0) &&
+  (frame.readUInt32BE(2) & TAIL_MASK) === (mac.readUInt32BE(2) & TAIL_MASK);
 
 /** Captures frames of one interface, from the first call of `hear` on, and keeps them until they are taken. */
 export class PacketSocket implements Disposable {
@@ -169,17 +186,15 @@ export class PacketSocket implements Disposable {
   }
 
   /**
-   * Captures frames to this hardware address.
+   * Captures frames for the container with this hardware address, in any of its networks.
    * @param mac The address, 6 bytes.
    */
   hear(mac: Buffer, what: Heard = "all"): void {
-    this.#filter(
-      programFor([
-        { load: LOAD_WORD, at: 0, value: mac.readUInt32BE(0) },
-        { load: LOAD_HALF, at: 4, value: mac.readUInt16BE(4) },
-        ...CONDITIONS[what],
-      ]),
-    );
+    const isOurs: Condition[] = [
+      { load: LOAD_WORD, at: 2, mask: TAIL_MASK, value: mac.readUInt32BE(2) & TAIL_MASK },
+      { load: LOAD_BYTE, at: 0, mask: FIRST_BYTE_MASK, value: mac.readUInt8(0) },
+    ];
+    this.#filter([...ALTERNATIVES[what].flatMap((one) => acceptIf([...isOurs, ...one])), [RETURN, 0, 0, 0]]);
   }
 
   /** Stops capturing. Frames captured before can still be taken. */

@@ -11,6 +11,7 @@ import {
   AF_UNIX,
   IPPROTO_TCP,
   IPPROTO_UDP,
+  NLMSG_DONE,
   NLMSG_ERROR,
   NLMSG_HEADER_BYTES,
 } from "./kernel-constants.ts";
@@ -20,7 +21,6 @@ const AF_INET6 = 10;
 const NETLINK_SOCK_DIAG = 4;
 const SOCK_DIAG_BY_FAMILY = 20;
 const NLM_F_REQUEST_DUMP = 0x301;
-const NLMSG_DONE = 3;
 const REQUEST_BYTES = 56;
 /** Offsets in inet_diag_msg, from its beginning. */
 const Inet = {

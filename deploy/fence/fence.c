@@ -2,11 +2,12 @@
  * The fence of a host: freezes its containers when the host's lease has ended, whatever has happened to the
  * agent.
  *
- *   godwit-fence SOCKET OPEN_FOR_MS CONTROL FROZEN THAWED CONFIRM CONFIRMED LINK
+ *   godwit-fence SOCKET OPEN_FOR_MS CONTROL FROZEN THAWED CONFIRM CONFIRMED LINKS
  *
  * CONTROL is the freezer file of the cgroup above all containers. FROZEN and THAWED are the values to write
- * to it. The file CONFIRM contains CONFIRMED once every task is frozen. LINK is the tunnel of the containers'
- * network. It is down while the fence is closed, so that the sockets of frozen containers answer nobody.
+ * to it. The file CONFIRM contains CONFIRMED once every task is frozen. LINKS are the tunnel and the bridge
+ * of the containers' network, separated by a comma. They are down while the fence is closed, so that the sockets
+ * of frozen containers answer nobody, and the host answers for none of their addresses on the LAN.
  *
  * The fence knows one deadline, in nanoseconds of CLOCK_BOOTTIME. This clock continues while a machine
  * sleeps, and ignores changes to the time of day. When the deadline has passed, the fence closes. Only an
@@ -49,7 +50,7 @@ enum { MOST_CLIENTS = 8, CLOSING_LOOK_MS = 5 };
 struct order { uint64_t what, until; };
 struct answer { uint64_t what, until, state, now; };
 
-static const char *control, *frozen, *thawed, *confirm, *confirmed, *link_name;
+static const char *control, *frozen, *thawed, *confirm, *confirmed, *link_names;
 static uint64_t deadline;
 static uint64_t state = OPEN;
 
@@ -84,13 +85,16 @@ static int is_frozen(void) {
   return strstr(text, confirmed) != NULL;
 }
 
-static void set_link(int up) {
-  struct ifreq request = {0};
+static void set_links(int up) {
   const int fd = socket(AF_INET, SOCK_DGRAM | SOCK_CLOEXEC, 0);
   if (fd < 0) return;
-  strncpy(request.ifr_name, link_name, IFNAMSIZ - 1);
-  /* The link does not exist before the first container. */
-  if (ioctl(fd, SIOCGIFFLAGS, &request) == 0) {
+  for (const char *name = link_names; *name != 0; name += *name == ',') {
+    struct ifreq request = {0};
+    const size_t length = strcspn(name, ",");
+    memcpy(request.ifr_name, name, length < IFNAMSIZ ? length : IFNAMSIZ - 1);
+    name += length;
+    /* The link does not exist before the first container. */
+    if (ioctl(fd, SIOCGIFFLAGS, &request) != 0) continue;
     request.ifr_flags = (short)(up ? request.ifr_flags | IFF_UP : request.ifr_flags & ~IFF_UP);
     ioctl(fd, SIOCSIFFLAGS, &request);
   }
@@ -99,7 +103,7 @@ static void set_link(int up) {
 
 static void shut(void) {
   if (write_file(control, frozen) != 0 && errno != ENOENT) say("cannot write to the freezer");
-  set_link(0);
+  set_links(0);
   if (state == OPEN) say("the lease has ended: freezing the containers of this host");
   state = is_frozen() ? CLOSED : CLOSING;
 }
@@ -110,7 +114,7 @@ static void lift(uint64_t until) {
     say("cannot write to the freezer");
     return;
   }
-  set_link(1);
+  set_links(1);
   if (state != OPEN) say("the lease is renewed: the containers of this host may run again");
   state = OPEN;
   /* If the deadline has passed meanwhile, the main loop closes the fence at once. */
@@ -164,13 +168,13 @@ static void come_first(void) {
 
 int main(int argc, char **argv) {
   if (argc != 9) {
-    say("usage: godwit-fence SOCKET OPEN_FOR_MS CONTROL FROZEN THAWED CONFIRM CONFIRMED LINK");
+    say("usage: godwit-fence SOCKET OPEN_FOR_MS CONTROL FROZEN THAWED CONFIRM CONFIRMED LINKS");
     return 2;
   }
   char lock_path[4096];
   snprintf(lock_path, sizeof lock_path, "%s.lock", argv[1]);
   control = argv[3], frozen = argv[4], thawed = argv[5];
-  confirm = argv[6], confirmed = argv[7], link_name = argv[8];
+  confirm = argv[6], confirmed = argv[7], link_names = argv[8];
   deadline = now_ns() + strtoull(argv[2], NULL, 10) * 1000000u;
   for (int number = 1; number <= SIGTERM; number += 1)
     if (number == SIGPIPE || number == SIGHUP || number == SIGINT) signal(number, SIG_IGN);

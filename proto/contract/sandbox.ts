@@ -10,6 +10,8 @@ export const Feature = {
   lxcfs: "lxcfs",
   nameServers: "name-servers",
   volumes: "volumes",
+  /** The agent follows ContainerSpec.networking, and can hold the entry address. */
+  networks: "networks",
   /** Limits that the host can enforce; see rates.ts. */
   diskQuota: "disk-quota",
   ioRates: "io-rates",

@@ -1,6 +1,11 @@
 /** Derives the request for a new container from the specification of an existing one. Pure. */
 
-import { type ContainerSpec, FailoverPolicy, type VolumeMount } from "../gen/godwit/v1/spec.ts";
+import {
+  type ContainerSpec,
+  FailoverPolicy,
+  type Networking,
+  type VolumeMount,
+} from "../gen/godwit/v1/spec.ts";
 import { isVolume } from "./volumes.ts";
 
 /** Under another name, the copy leaves the host name and the published ports to the original. */
@@ -13,9 +18,19 @@ export function specOfCopy(original: ContainerSpec, name: string, node: string):
     imageDigest: "",
     failover: isImplied ? FailoverPolicy.UNSPECIFIED : original.failover,
     noHealthcheck: original.health === undefined,
-    ...(name === original.name ? {} : { hostname: "", ports: [] }),
+    ...(name === original.name
+      ? {}
+      : { hostname: "", ports: [], networking: withOwnAddresses(original.networking) }),
   };
 }
+
+/** A copy is in the same private networks, with other addresses, and is not on the LAN. */
+const withOwnAddresses = (networking: Networking | undefined): Networking | undefined =>
+  networking && {
+    ...networking,
+    networks: networking.networks.map(({ network }) => ({ network, address: "" })),
+    lan: undefined,
+  };
 
 /** Gives a copy's volumes names of their own. Shared storage stays what it is. */
 export const mountsOfCopy = (mounts: readonly VolumeMount[], name: string): VolumeMount[] =>

@@ -18,6 +18,7 @@ export const reportSubject = (node: string): string => `godwit.report.${node}`;
 export const nodeOfReport = (subject: string): string => subject.slice(reportSubject("").length);
 export const ALL_REPORTS_SUBJECT = "godwit.report.*";
 export const desiredSubject = (node: string): string => `godwit.node.${node}.desired`;
+export const directorySubject = (node: string): string => `godwit.node.${node}.directory`;
 /** Returns the node to which a subject below "godwit.node." belongs. */
 export const nodeOf = (subject: string): string => subject.split(".")[2] ?? "";
 export const execSubject = (node: string): string => `godwit.node.${node}.exec`;

@@ -8,6 +8,7 @@ import { drainItem, hypotheticalDrain, viewDrain, type DrainView } from "../plan
 import type { Course } from "../plan/drain-course.ts";
 import type { ObservedMoves } from "../plan/observed-cluster.ts";
 import { viewReturn, type ReturnView } from "../plan/return.ts";
+import { trafficNotices } from "../plan/through-traffic.ts";
 import { nameOf, type Cluster } from "../state/cluster.ts";
 
 const FAILED = "failed: ";
@@ -84,6 +85,7 @@ export const plannedDrain = (
     moved: [],
     failed: view.failed,
     remaining: remainingOf(view),
+    notices: trafficNotices(cluster, seen, node),
     totalMs: 0,
     error: "",
     plan: [...view.courses.map(({ container, course }) => coursePlan(container, course)), ...moving].sort(
@@ -129,6 +131,7 @@ export const drainProgressOf = (
     moved: view.moved,
     failed: view.failed,
     remaining: remainingOf(view),
+    notices: trafficNotices(cluster, seen, node),
     ...ended(drain, "draining", nowMs),
   };
 };

@@ -17,6 +17,7 @@ import { VoterPlanner } from "../plan/voters.ts";
 import { isPutOut } from "../state/barred-hosts.ts";
 import type { Cluster } from "../state/cluster.ts";
 import { DesiredSender } from "./desired-sender.ts";
+import { DirectorySender } from "./directory-sender.ts";
 import { ReportService } from "./report-service.ts";
 import { Reports } from "./reports.ts";
 
@@ -42,6 +43,7 @@ export class Leader implements AsyncDisposable {
   readonly nowMs: () => number;
   readonly #options: LeaderOptions;
   readonly #sender: DesiredSender;
+  readonly #directory: DirectorySender;
   readonly #waiting = new WaitingRoom();
   readonly #voters = new VoterPlanner();
   readonly #service: ReportService;
@@ -74,6 +76,7 @@ export class Leader implements AsyncDisposable {
     // The previous leader may have renewed leases for this long after our election, before it heard of that.
     this.reports.grace(this.#lastTickMs + leaderLeaseMs);
     this.reports.withhold(this.#cluster, this.#lastTickMs);
+    this.#directory = new DirectorySender(link, this.epoch);
     this.#sender = new DesiredSender(link, this.epoch, (node, containers) => {
       this.reports.reopen(node, containers);
       this.#service.suspect(node, containers);
@@ -83,6 +86,7 @@ export class Leader implements AsyncDisposable {
       cluster: this.#cluster,
       reports: this.reports,
       sender: this.#sender,
+      directory: this.#directory,
       propose: (command) => committer.propose(command),
       leading: () => this.#acts,
       leaseMs,
@@ -213,6 +217,7 @@ export class Leader implements AsyncDisposable {
    */
   #sendDesired(): void {
     const cluster = this.#cluster;
+    this.#directory.publish(cluster);
     for (const node of new Set([...cluster.touched.keys(), ...this.#sender.hurried(cluster)])) {
       if (!this.reports.nodes.has(node) || isPutOut(cluster.state, node)) {
         cluster.touched.delete(node);

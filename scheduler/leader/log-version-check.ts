@@ -4,9 +4,10 @@
  */
 
 import { GodwitError } from "../../proto/contract/error.ts";
+import { isNewerPort } from "../../proto/contract/network.ts";
 import { RATES } from "../../proto/contract/rates.ts";
 import { Feature } from "../../proto/contract/sandbox.ts";
-import type { ContainerSpec, Image } from "../../proto/gen/godwit/v1/spec.ts";
+import { type ContainerSpec, type Image, Networking } from "../../proto/gen/godwit/v1/spec.ts";
 import { constraintText, needsOperatorLabel } from "../model/labels.ts";
 import type { Cluster } from "../state/cluster.ts";
 
@@ -25,6 +26,7 @@ export const SINCE = {
   backups: 8,
   ioWeight: 9,
   volumeMoves: 9,
+  networks: 10,
 } as const;
 
 const UPGRADE = 'upgrade it first ("godwit status" lists them)';
@@ -51,6 +53,12 @@ export const withDiskQuota = (spec: ContainerSpec, { state }: Cluster, logVersio
   return isEverywhere ? { ...spec, limits: { ...spec.limits, diskEnforced: true } } : spec;
 };
 
+/** Gives a new container a way out and a resolver, once every scheduler and every agent knows them. */
+export const withNetworking = (spec: ContainerSpec, { index }: Cluster, logVersion: number): ContainerSpec =>
+  spec.networking === undefined && logVersion >= SINCE.networks && index.nodesWithoutNetworks.size === 0
+    ? { ...spec, networking: Networking.create() }
+    : spec;
+
 const NEWER_LIMITS = [
   ...RATES.map(({ of }) => of),
   "cpuWeight",
@@ -69,6 +77,8 @@ export const checkKnownToAll = (
 ): void => {
   if (hostname !== "") checkUpgraded(logVersion, SINCE.hostNames);
   if (volumes.length > 0) checkUpgraded(logVersion, SINCE.volumes);
+  if (rest.networking !== undefined || rest.ports?.some(isNewerPort))
+    checkUpgraded(logVersion, SINCE.networks);
   if (rest.backupEverySeconds || rest.backupKeep) checkUpgraded(logVersion, SINCE.backups);
   if (sandbox !== undefined) checkUpgraded(logVersion, SINCE.sandboxes);
   if (sandbox?.nameServers[0] !== undefined) checkUpgraded(logVersion, SINCE.nameServers);

@@ -13,6 +13,7 @@ import type { ObservedMoves } from "../plan/observed-cluster.ts";
 import type { Cluster } from "../state/cluster.ts";
 import type { Outcome } from "../state/rejection.ts";
 import { allow } from "./allow.ts";
+import { checkUpgraded, SINCE } from "./log-version-check.ts";
 import { asRequested, isRequestDone } from "./request.ts";
 import { drainProgressOf, plannedDrain, plannedReturn, returnProgressOf } from "./drain-progress.ts";
 import { unknownNode } from "./unknown.ts";
@@ -29,6 +30,7 @@ export interface MaintenanceMeans {
   readonly propose: (command: Command) => Promise<Outcome>;
   readonly seen: () => ObservedMoves;
   readonly machine: Machine;
+  readonly logVersion: () => number;
 }
 
 export class MaintenanceOperations implements Maintenance {
@@ -46,11 +48,12 @@ export class MaintenanceOperations implements Maintenance {
   }
 
   async startDrain(options: DrainOptions): Promise<void> {
-    const { deadlineMs, evacuate, force, node, parallel, perLink = 0, plan } = options;
+    const { deadlineMs, evacuate, force, node, parallel, perLink = 0, plan, waitConnectionsMs } = options;
     if (isRequestDone(this.#means.cluster)) return;
     this.#checkReports(node, "nothing can be moved off it until it reports again");
     if (deadlineMs < 0 || !Number.isSafeInteger(deadlineMs))
       throw new GodwitError("invalid", `invalid deadline: ${deadlineMs} ms`);
+    if (waitConnectionsMs !== undefined) checkUpgraded(this.#means.logVersion(), SINCE.networks);
     await this.#propose(
       command("drainStarted", {
         node,
@@ -59,6 +62,7 @@ export class MaintenanceOperations implements Maintenance {
         drainId: idFrom(this.#means.machine),
         force,
         perLink: atATime(perLink, MOVES_PER_LINK),
+        ...(waitConnectionsMs === undefined ? {} : { waitConnectionsMs }),
         ...(evacuate === true ? { evacuate } : {}),
         ...(plan === undefined || plan.length === 0
           ? {}

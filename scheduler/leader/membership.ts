@@ -25,9 +25,9 @@ const SILENT_BEATS = 5;
  * constraints on what operators say. 5: host names of containers. 6: their sandboxes, containerUpdated, and the
  * volumes, ports and health checks of images. 7: name servers, disk quotas, rates, CPU weights and sets, and swap.
  * 8: volumes.
- * 9: I/O weights, and moves of volumes without a container.
+ * 9: I/O weights, and moves of volumes without a container. 10: networks, and ranges of published ports.
  */
-export const LOG_VERSION = 9;
+export const LOG_VERSION = 10;
 
 export interface MembershipOptions {
   readonly id: string;

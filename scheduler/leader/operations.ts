@@ -34,6 +34,7 @@ import {
   imageForAll,
   SINCE,
   withDiskQuota,
+  withNetworking,
 } from "./log-version-check.ts";
 import { takeRequestId } from "./request.ts";
 import { unknownContainer, unknownImage, unknownNode } from "./unknown.ts";
@@ -113,8 +114,9 @@ export class Operations {
       );
     this.#checkEverFits(given);
     const failoverSaid = given.failover === FailoverPolicy.AUTO;
+    const connected = withNetworking({ ...given, failoverSaid }, this.#cluster, this.#logVersion());
     const spec = resolveSpec(
-      withDiskQuota({ ...given, failoverSaid }, this.#cluster, this.#logVersion()),
+      withDiskQuota(connected, this.#cluster, this.#logVersion()),
       image,
       hasSandboxes(this.#cluster, this.#logVersion()),
     );

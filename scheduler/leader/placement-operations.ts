@@ -11,6 +11,7 @@ import { command } from "../plan/command.ts";
 import type { ObservedMoves } from "../plan/observed-cluster.ts";
 import { viewPlacement, type PlacementView } from "../plan/placement/view.ts";
 import type { PlacementScheduling, ProjectShare, ProjectView } from "../public-placement.ts";
+import { addressesCheck } from "../state/addresses.ts";
 import type { Cluster } from "../state/cluster.ts";
 import { projectUse, quotaCheck } from "../state/quota.ts";
 import type { Outcome } from "../state/rejection.ts";
@@ -54,7 +55,7 @@ export class PlacementOperations implements PlacementScheduling {
         "exists",
         `a container named ${given.name} already exists: remove it or choose another name`,
       );
-    allow(quotaCheck(this.#cluster, given));
+    allow(quotaCheck(this.#cluster, given) ?? addressesCheck(this.#cluster, given));
     const spec = resolveSpec(ContainerSpec.fromPartial(given), image, false);
     return viewPlacement(this.#cluster, this.#seen(), Container.fromPartial({ spec }));
   }
@@ -69,8 +70,8 @@ export class PlacementOperations implements PlacementScheduling {
   }
 
   #project(name: string): ProjectView {
-    const limits = { ...NO_LIMITS, ...this.#cluster.state.projects[name] };
-    return { name, limits, used: { ...projectUse(this.#cluster, name) } };
+    const { noOutbound = false, ...limits } = { ...NO_LIMITS, ...this.#cluster.state.projects[name] };
+    return { name, limits, noOutbound, used: { ...projectUse(this.#cluster, name) } };
   }
 
   projects(): ProjectView[] {
@@ -79,7 +80,11 @@ export class PlacementOperations implements PlacementScheduling {
     return [...names].sort().map((name) => this.#project(name));
   }
 
-  async setProject(name: string, limits: Partial<ProjectShare>): Promise<ProjectView> {
+  async setProject(
+    name: string,
+    limits: Partial<ProjectShare>,
+    noOutbound = this.#project(name).noOutbound,
+  ): Promise<ProjectView> {
     if (!isName(name))
       throw new GodwitError(
         "invalid",
@@ -91,8 +96,10 @@ export class PlacementOperations implements PlacementScheduling {
     };
     const rates = ratesOf(rest);
     if (Object.keys(rates).length > 0) checkUpgraded(this.#logVersion(), SINCE.rates);
+    if (noOutbound) checkUpgraded(this.#logVersion(), SINCE.networks);
+    const project = { name, containers, cpuMillis, diskBytes, memoryBytes, ...rates };
     await this.#propose(
-      command("projectSet", { project: { name, containers, cpuMillis, diskBytes, memoryBytes, ...rates } }),
+      command("projectSet", { project: noOutbound ? { ...project, noOutbound } : project }),
     );
     return this.#project(name);
   }

@@ -6,6 +6,7 @@ import type { Incoming } from "../log/link.ts";
 import { Drive } from "../testing/drive.ts";
 import { sampleNode, silent } from "../testing/sample.ts";
 import { DesiredSender } from "./desired-sender.ts";
+import { DirectorySender } from "./directory-sender.ts";
 import { ReportService } from "./report-service.ts";
 import { Reports } from "./reports.ts";
 
@@ -27,6 +28,7 @@ test("a leader that may have been replaced answers no reports, but records which
     cluster,
     reports,
     sender: new DesiredSender({ maxPayloadBytes: 1_048_576, publish: () => undefined }, 1, () => undefined),
+    directory: new DirectorySender({ publish: () => undefined }, 1),
     propose: () => Promise.reject(new Error("nothing is written to the log")),
     leading: () => false,
     leaseMs: LEASE_MS,

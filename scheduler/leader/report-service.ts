@@ -29,6 +29,7 @@ import { keepSeconds } from "../state/apply-kept.ts";
 import { keyCheck } from "../state/node-key.ts";
 import type { Outcome } from "../state/rejection.ts";
 import type { DesiredSender } from "./desired-sender.ts";
+import type { DirectorySender } from "./directory-sender.ts";
 import type { Reports } from "./reports.ts";
 import { SlicedWork } from "./sliced-work.ts";
 
@@ -37,6 +38,7 @@ export interface ReportServiceOptions {
   readonly cluster: Cluster;
   readonly reports: Reports;
   readonly sender: DesiredSender;
+  readonly directory: DirectorySender;
   readonly propose: (command: Command) => Promise<Outcome>;
   readonly leading: () => boolean;
   readonly leaseMs: number;
@@ -263,6 +265,7 @@ export class ReportService implements Disposable {
     const settled = !sender.isBehind(cluster, name) && sender.revisionOf(name) === report.desiredRevision;
     const isNews = reports.accept(cluster, name, report, settled, nowMs());
     this.#tellStrangers(name, report);
+    this.#options.directory.answer(cluster, name, report.directory);
     if (sender.isBehind(cluster, name) && sender.refresh(cluster, reports, name)) reports.outdate(name);
     const { desiredEpoch, desiredRevision, number } = report;
     const missing = sender.missing(cluster, reports, name, {
@@ -278,6 +281,7 @@ export class ReportService implements Disposable {
       acknowledged: number,
       reportEveryMs: reportIntervalMs(reports.nodes.size, leaseMs),
       keepSeconds: keepSeconds(cluster),
+      hasDirectory: true,
       ...this.#lease(name, report.lease, report),
     };
     if (missing.length === 1) this.#reply(message, reply, missing[0]);

@@ -35,6 +35,7 @@ import type {
 import type { Cluster } from "../state/cluster.ts";
 import { RECOMMENDED_LIMITS } from "../state/default-limits.ts";
 import { isRepeated } from "../state/requests.ts";
+import { entryWarnings } from "../plan/entry.ts";
 import { forgetTouched } from "../state/touched.ts";
 import { UNSEEN, whyOf, type WhyView } from "../plan/movable.ts";
 import { BalanceOperations } from "./balance-operations.ts";
@@ -55,6 +56,8 @@ import { PlacementOperations } from "./placement-operations.ts";
 import { runtimeOf } from "./runtime.ts";
 import { ServiceOperations } from "./service-operations.ts";
 import { BackupOperations } from "./backup-operations.ts";
+import { initialSettings } from "./initial-settings.ts";
+import { NetworkOperations } from "./network-operations.ts";
 import { VolumeOperations } from "./volume-operations.ts";
 
 /** Schedulers announce the entries that they append. This interval finds entries whose announcement was lost. */
@@ -90,6 +93,7 @@ export class RunningScheduler implements Scheduler {
   readonly placement: PlacementOperations;
   readonly kept: KeptOperations;
   readonly volumes: VolumeOperations;
+  readonly networks: NetworkOperations;
   readonly backups: BackupOperations;
   readonly limits: LimitsOperations;
   readonly #changes = new Changes();
@@ -128,10 +132,7 @@ export class RunningScheduler implements Scheduler {
       confirmBy,
       reload: opened.reload,
       together: (commands) => this.#leader?.placeAtOnce(commands) ?? [],
-      settings: () =>
-        this.#membership.logVersion < SINCE.defaultLimits
-          ? []
-          : [command("defaultLimitsSet", { limits: { ...RECOMMENDED_LIMITS } })],
+      settings: () => initialSettings(this.#membership.logVersion),
       onCommand: (command) =>
         this.#happenings.push(
           isRepeated(replica.cluster, command) ? [] : happeningsOf(replica.cluster, command),
@@ -179,6 +180,7 @@ export class RunningScheduler implements Scheduler {
       propose: (command) => this.#committer.propose(command),
       seen: () => this.#seen,
       machine,
+      logVersion,
     });
     this.placement = new PlacementOperations(
       replica.cluster,
@@ -194,6 +196,7 @@ export class RunningScheduler implements Scheduler {
       machine,
     };
     this.volumes = new VolumeOperations({ ...shared, seen: () => this.#seen });
+    this.networks = new NetworkOperations(shared);
     this.backups = new BackupOperations(shared);
     this.limits = new LimitsOperations(
       replica.cluster,
@@ -349,7 +352,10 @@ export class RunningScheduler implements Scheduler {
       warnings.push(...replicaWarnings(this.#cluster, this.#seen, this.#options.machine.nowMs()));
     warnings.push(...readOnlyWarnings(this.#cluster, this.#seen));
     warnings.push(...backupWarnings(this.#cluster));
-    warnings.push(...limitsWarning(this.#cluster, this.#membership.logVersion));
+    warnings.push(
+      ...limitsWarning(this.#cluster, this.#membership.logVersion),
+      ...entryWarnings(this.#cluster),
+    );
     return warnings;
   }
 

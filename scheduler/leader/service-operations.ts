@@ -6,7 +6,7 @@
 import { GodwitError } from "../../proto/contract/error.ts";
 import { RolloutState, type Command, type Service } from "../../proto/gen/godwit/v1/log.ts";
 import { ServiceSpec } from "../../proto/gen/godwit/v1/service.ts";
-import { ContainerSpec } from "../../proto/gen/godwit/v1/spec.ts";
+import { ContainerSpec, Networking } from "../../proto/gen/godwit/v1/spec.ts";
 import { resolveSpec } from "../model/resolve-spec.ts";
 import { checkServiceSpec } from "../model/service-check.ts";
 import { sameValue, templateChange } from "../model/service-policy.ts";
@@ -18,7 +18,7 @@ import { isAvailable } from "../state/availability.ts";
 import type { Cluster } from "../state/cluster.ts";
 import type { Outcome } from "../state/rejection.ts";
 import { allow } from "./allow.ts";
-import { checkKnownToAll, hasSandboxes, withDiskQuota } from "./log-version-check.ts";
+import { checkKnownToAll, hasSandboxes, withDiskQuota, withNetworking } from "./log-version-check.ts";
 import { asRequested, isRequestDone } from "./request.ts";
 
 const changeKinds = (service: Service, before: ServiceSpec, after: ServiceSpec): ServiceChangeKind[] => {
@@ -72,12 +72,17 @@ export class ServiceOperations implements Services {
     const before = this.#cluster.state.services[given.name]?.spec?.template;
     const asBefore = templateOf(before?.sandbox !== undefined);
     if (asBefore.limits !== undefined) asBefore.limits.diskEnforced ??= before?.limits?.diskEnforced;
+    if (before?.networking !== undefined) asBefore.networking ??= Networking.create();
     // Containers are never replaced only because the cluster was upgraded since the file was last applied.
     const isKept = before !== undefined && templateChange(before, asBefore) !== "rolling";
     const template = isKept
       ? asBefore
       : withDiskQuota(
-          templateOf(hasSandboxes(this.#cluster, this.#logVersion())),
+          withNetworking(
+            templateOf(hasSandboxes(this.#cluster, this.#logVersion())),
+            this.#cluster,
+            this.#logVersion(),
+          ),
           this.#cluster,
           this.#logVersion(),
         );

@@ -1,6 +1,7 @@
 /** The containers' network: its address range and who gets which address. */
 
-export const CONTAINER_CIDR = "10.80.0.0/12";
+import { macOfAddress } from "../../proto/contract/network.ts";
+
 export const PREFIX_LENGTH = 12;
 export const VXLAN_ID = 4788;
 /**
@@ -28,12 +29,7 @@ const octets = (host: number): readonly [number, number, number, number] => [
 
 export const addressOf = (host: number): string => octets(host).join(".");
 
-/**
- * Returns a locally administered MAC address. It is derived from the IPv4 address, so it moves with the
- * container too.
- */
-export const macOf = (host: number): string =>
-  [0x02, 0x57, ...octets(host)].map((byte) => byte.toString(16).padStart(2, "0")).join(":");
+export const macOf = (host: number): string => macOfAddress(addressOf(host));
 
 /** Inverse of `addressOf`. */
 export const hostOf = (address: string): number => {
@@ -53,12 +49,4 @@ export const usableHost = (host: number): number => {
   const low = host & 255;
   if (low === 255) return host + 2;
   return low === 0 ? host + 1 : host;
-};
-
-const IPV4 = /^(\d{1,3})\.(\d{1,3})\.(\d{1,3})\.(\d{1,3})$/;
-export const isIpv4 = (text: string): boolean => {
-  const match = IPV4.exec(text);
-  return (
-    match !== null && match.slice(1).every((part) => Number(part) <= 255 && String(Number(part)) === part)
-  );
 };

@@ -1,7 +1,9 @@
 /** Checks a container's placement rules, published ports, project and priority; part of spec-check.ts. */
 
 import { isName } from "../../proto/contract/ids.ts";
+import { isIpv4 } from "../../proto/contract/ipv4.ts";
 import { MAX_PORT } from "../../proto/contract/limits.ts";
+import { lastHostPortOf } from "../../proto/contract/network.ts";
 import { VXLAN_PORT } from "../../proto/contract/vxlan.ts";
 import type { Constraint, ContainerSpec, LabelMatch, PublishedPort } from "../../proto/gen/godwit/v1/spec.ts";
 import { invalid, quoted } from "./invalid.ts";
@@ -10,6 +12,7 @@ import { isConstraintKey, matchText } from "./labels.ts";
 
 const MAX_RULES = 32;
 const MAX_PORTS = 64;
+const MAX_PORTS_IN_RANGES = 16_384;
 const MAX_PRIORITY = 1_000_000;
 
 const CONSTRAINT = "a constraint";
@@ -29,24 +32,43 @@ const checkCount = (what: string, count: number, most: number): void => {
   if (count > most) throw invalid(`${count} ${what} are too many: use at most ${most}`);
 };
 
-export const portText = ({ hostPort, protocol }: PublishedPort): string =>
-  `${hostPort}/${protocol === "udp" ? "udp" : "tcp"}`;
+export const portText = ({ hostPort, lastHostPort, protocol }: PublishedPort): string =>
+  `${hostPort}${lastHostPort === undefined ? "" : `-${lastHostPort}`}/${protocol === "udp" ? "udp" : "tcp"}`;
+
+/** Whether two published ports have a host port in common, whatever their host addresses are. */
+export const portsOverlap = (a: PublishedPort, b: PublishedPort): boolean =>
+  (a.protocol === "udp") === (b.protocol === "udp") &&
+  a.hostPort <= lastHostPortOf(b) &&
+  b.hostPort <= lastHostPortOf(a);
+
+const TUNNEL: PublishedPort = { hostPort: VXLAN_PORT, containerPort: VXLAN_PORT, protocol: "udp" };
+
+const checkPort = (port: PublishedPort): void => {
+  const { containerPort, hostAddress, hostPort, protocol } = port;
+  const more = lastHostPortOf(port) - hostPort;
+  for (const number of [hostPort, containerPort, hostPort + more, containerPort + more])
+    if (!Number.isInteger(number) || number < 1 || number > MAX_PORT)
+      throw invalid(`${number} is not a port number: use 1 to ${MAX_PORT}`);
+  if (more < 0) throw invalid(`the range of ports ${portText(port)} ends before it begins`);
+  if (protocol !== "" && protocol !== "tcp" && protocol !== "udp")
+    throw invalid(`unknown protocol ${quoted(protocol)} for a published port: use tcp or udp`);
+  if (hostAddress !== undefined && (!isIpv4(hostAddress) || /^(0|127)\./.test(hostAddress)))
+    throw invalid(
+      `${quoted(hostAddress)} cannot lead to a container: use an IPv4 address that is not loopback`,
+    );
+  if (portsOverlap(port, TUNNEL))
+    throw invalid(`host port ${portText(TUNNEL)} is reserved for the container network: choose another one`);
+};
 
 const checkPorts = (ports: readonly PublishedPort[]): void => {
   checkCount("published ports", ports.length, MAX_PORTS);
-  const seen = new Set<string>();
-  for (const port of ports) {
-    for (const number of [port.hostPort, port.containerPort])
-      if (!Number.isInteger(number) || number < 1 || number > MAX_PORT)
-        throw invalid(`${number} is not a port number: use 1 to ${MAX_PORT}`);
-    if (port.protocol !== "" && port.protocol !== "tcp" && port.protocol !== "udp")
-      throw invalid(`unknown protocol ${quoted(port.protocol)} for a published port: use tcp or udp`);
-    const text = portText(port);
-    if (text === `${VXLAN_PORT}/udp`)
-      throw invalid(`host port ${text} is reserved for the container network: choose another one`);
-    if (seen.has(text)) throw invalid(`host port ${text} is published twice`);
-    seen.add(text);
+  for (const [at, port] of ports.entries()) {
+    checkPort(port);
+    if (ports.slice(0, at).some((other) => portsOverlap(port, other)))
+      throw invalid(`host port ${portText(port)} is published twice`);
   }
+  const count = ports.reduce((sum, port) => sum + lastHostPortOf(port) - port.hostPort + 1, 0);
+  checkCount("ports in ranges", count, MAX_PORTS_IN_RANGES);
 };
 
 export const checkPlacementRules = (spec: ContainerSpec): void => {

@@ -9,6 +9,7 @@ import { LONGEST_FENCE_MS } from "./lease.ts";
 import { MAX_STOPPED, MAX_TEXT, standstillFault } from "./report-check.ts";
 
 const MAX_BLOCKERS = 32;
+const MAX_EXAMPLES = 8;
 const MAX_STANDSTILLS = 16;
 /** The last time that a Date can hold. */
 const LATEST_MS = 8.64e15;
@@ -26,6 +27,10 @@ export function boundReport(report: Report): void {
   for (const used of report.usages) boundUsage(used);
   for (const migration of report.migrations) migration.error = shorten(migration.error, LONGEST_WORDS);
   for (const move of report.volumeMoves) move.error = shorten(move.error, LONGEST_WORDS);
+  if (report.translated !== undefined)
+    report.translated.examples = report.translated.examples
+      .slice(0, MAX_EXAMPLES)
+      .map((one) => shorten(one, MAX_TEXT));
   for (const checkpoint of report.checkpoints) {
     checkpoint.error = shorten(checkpoint.error, LONGEST_WORDS);
     checkpoint.blackoutMs = amount(checkpoint.blackoutMs);

@@ -1,5 +1,6 @@
 /** Checks what agents report about themselves, before it goes into the log. */
 
+import { isIpv4 } from "../../proto/contract/ipv4.ts";
 import { isId, isName } from "../../proto/contract/ids.ts";
 import { MAX_PORT } from "../../proto/contract/limits.ts";
 import { checkLabels } from "../../proto/contract/node-labels.ts";
@@ -7,7 +8,6 @@ import { STREAM_KEY_BYTES } from "../../proto/contract/stream-key.ts";
 import type { Report } from "../../proto/gen/godwit/v1/agent.ts";
 import type { NodeInfo, Standstill } from "../../proto/gen/godwit/v1/log.ts";
 import { quoted } from "./invalid.ts";
-import { isIpv4 } from "./network.ts";
 
 export const MAX_TEXT = 256;
 const MAX_CPU_MILLIS = 16_384_000;

@@ -1,5 +1,6 @@
 /** Checks a container's sandbox: its capabilities, mounts and kernel settings. */
 
+import { isIpv4 } from "../../proto/contract/ipv4.ts";
 import { ALL_CAPABILITIES, CAPABILITIES, OPTIONAL_DEVICES } from "../../proto/contract/sandbox.ts";
 import {
   type ContainerSpec,
@@ -8,7 +9,6 @@ import {
   type Ulimit,
 } from "../../proto/gen/godwit/v1/spec.ts";
 import { invalid, quoted } from "./invalid.ts";
-import { isIpv4 } from "./network.ts";
 
 const MOST_ENTRIES = 64;
 /** Limits on priorities are left out: they would let a container take the CPU from its host. */

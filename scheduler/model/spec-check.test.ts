@@ -3,7 +3,8 @@ import * as fc from "fast-check";
 import type { ContainerSpec } from "../../proto/gen/godwit/v1/spec.ts";
 import { GodwitError } from "../../proto/contract/error.ts";
 import { sampleImage, sampleSpec } from "../testing/sample.ts";
-import { addressOf, hostOf, isIpv4, LAST_HOST, macOf, usableHost } from "./network.ts";
+import { isIpv4 } from "../../proto/contract/ipv4.ts";
+import { addressOf, hostOf, LAST_HOST, macOf, usableHost } from "./network.ts";
 import { formatBytes, someOf } from "./quantity.ts";
 import { checkImage, checkSpec } from "./spec-check.ts";
 

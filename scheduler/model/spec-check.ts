@@ -15,6 +15,7 @@ import {
 import { invalid, quoted } from "./invalid.ts";
 import { isLabelKey } from "../../proto/contract/node-labels.ts";
 import { limitsFault } from "./limits-check.ts";
+import { checkNetworking } from "./network-check.ts";
 import { checkPlacementRules } from "./placement-check.ts";
 import { formatBytes } from "./quantity.ts";
 import { checkSandbox } from "./sandbox-check.ts";
@@ -144,6 +145,7 @@ export const checkSpec = (spec: ContainerSpec): void => {
   checkPlacementRules(spec);
   checkSandbox(spec);
   checkVolumeMounts(spec);
+  if (spec.networking !== undefined) checkNetworking(spec.networking);
   if (spec.hostname !== "" && (spec.hostname.length > MAX_HOST_NAME || !HOST_NAME.test(spec.hostname)))
     throw invalid(
       `${quoted(spec.hostname)} is not a valid host name: use 1 to ${MAX_HOST_NAME} letters, digits, dashes and dots, such as db.example.org`,

@@ -5,13 +5,16 @@ import { sameValue } from "./service-policy.ts";
 
 /** "live" settings take effect while the container runs, "restart" ones at its next start. */
 type Change = "live" | "restart" | "never";
+/** Parts of a setting that change in another way than the rest of it. */
+type Part = "openFiles" | "logBytes" | "diskEnforced" | "networks";
 
 /** The agent takes over the live ones that concern it: see agent/model/amendment.ts. */
-const CHANGES: Readonly<Record<keyof ContainerSpec | "openFiles" | "logBytes" | "diskEnforced", Change>> = {
+const CHANGES: Readonly<Record<keyof ContainerSpec | Part, Change>> = {
   name: "live",
   limits: "live",
   labels: "live",
   ports: "live",
+  networking: "live",
   restart: "live",
   backoff: "live",
   migration: "live",
@@ -30,6 +33,7 @@ const CHANGES: Readonly<Record<keyof ContainerSpec | "openFiles" | "logBytes" | 
   workingDir: "restart",
   user: "restart",
   health: "restart",
+  networks: "restart",
   openFiles: "restart",
   logBytes: "restart",
   // The files are copied into a file system of their own.
@@ -57,6 +61,7 @@ type Setting = keyof typeof CHANGES;
 const valueOf = (spec: ContainerSpec, setting: Setting): unknown => {
   if (setting === "openFiles" || setting === "logBytes" || setting === "diskEnforced")
     return spec.limits?.[setting];
+  if (setting === "networks") return spec.networking && [spec.networking.networks, spec.networking.lan];
   return setting === "hostname" ? spec.hostname || spec.name : spec[setting];
 };
 

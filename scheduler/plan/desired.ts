@@ -1,5 +1,6 @@
 /** Builds the orders (Desired) for one node from the state and the agents' reports. */
 
+import { CONTAINER_CIDR } from "../../proto/contract/network.ts";
 import { isVolume, volumeNameOf } from "../../proto/contract/volumes.ts";
 import {
   Role,
@@ -21,7 +22,8 @@ import {
   type CheckpointPeer,
   type KeptCheckpoint,
 } from "../../proto/gen/godwit/v1/checkpoint.ts";
-import { CONTAINER_CIDR, nodeAddress, OVERLAY_MTU, PREFIX_LENGTH, VXLAN_ID } from "../model/network.ts";
+import { nodeAddress, OVERLAY_MTU, PREFIX_LENGTH, VXLAN_ID } from "../model/network.ts";
+import { addressesOf } from "../state/addresses.ts";
 import { imageOf } from "../state/apply-image.ts";
 import { isPutOut } from "../state/barred-hosts.ts";
 import { chainOf } from "../state/checkpoint-chain.ts";
@@ -123,6 +125,7 @@ const allocationFor = (
   restartGeneration: container.restartGeneration,
   address: `${container.address}/${PREFIX_LENGTH}`,
   mac: container.mac,
+  addresses: addressesOf(cluster, container),
   image: container.spec === undefined ? undefined : orderedImage(cluster, container.spec),
   health: container.allocation?.health ?? HealthState.UNSPECIFIED,
   inheritsEpoch: role === Role.OWNER ? (container.allocation?.inheritsEpoch ?? 0) : 0,

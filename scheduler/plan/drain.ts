@@ -21,6 +21,7 @@ import { courseOf, type Course } from "./drain-course.ts";
 import type { MoveLimits } from "./move-limits.ts";
 import type { ObservedMoves } from "./observed-cluster.ts";
 import { PlannedUse } from "./placement.ts";
+import { waitsForTraffic } from "./through-traffic.ts";
 
 /**
  * Time after the deadline in which a drain still waits for obstacles that are worth it, such as a disruption
@@ -266,6 +267,20 @@ const ending = (view: DrainView, drain: Drain, nowMs: number): string | undefine
   return failure(`the deadline passed with ${left.length} still there: ${namesOf(left)}`);
 };
 
+/** Whether the drain of an empty node waits for traffic that still goes through it. */
+const lingers = (
+  cluster: Cluster,
+  seen: ObservedMoves,
+  node: string,
+  { moved }: DrainView,
+  drain: Drain,
+  nowMs: number,
+): boolean => {
+  if (drain.deadlineMs > 0 && nowMs >= drain.deadlineMs) return false;
+  const emptyAtMs = cluster.state.migrations[moved.at(-1)?.migrationId ?? ""]?.endedAtMs ?? drain.startedAtMs;
+  return waitsForTraffic(cluster, seen, node, drain, nowMs - emptyAtMs);
+};
+
 export interface DrainRound {
   readonly newId: () => string;
   readonly nowMs: number;
@@ -280,6 +295,7 @@ export const planDrains = (cluster: Cluster, seen: ObservedMoves, round: DrainRo
     if (drain === undefined) return [];
     const view = viewDrain(cluster, seen, node, { drain, ...round });
     const outcome = ending(view, drain, round.nowMs);
+    if (outcome === "drained" && lingers(cluster, seen, node, view, drain, round.nowMs)) return [];
     if (outcome !== undefined) return command("drainEnded", { node, drainId: drain.id, outcome });
     const commands = view.stops.map(({ id, restartGeneration }) =>
       command("containerDesiredSet", { id, desired: DesiredState.STOPPED, restartGeneration }),

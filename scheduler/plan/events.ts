@@ -33,6 +33,7 @@ import { heldBackReason } from "./held-back.ts";
 import { strandingOf } from "./stranded.ts";
 import { serviceHappenings } from "./service-events.ts";
 import { backupHappenings } from "./backups.ts";
+import { networkHappenings } from "./network-events.ts";
 import { volumeHappenings } from "./volume-events.ts";
 
 export type { Happening } from "./happening.ts";
@@ -485,6 +486,7 @@ export const happeningsOf = (cluster: Cluster, { command }: Command): Happening[
       return [
         ...serviceHappenings(cluster, command),
         ...volumeHappenings(command),
+        ...networkHappenings(cluster, command),
         ...backupHappenings(cluster, command),
       ];
   }

@@ -9,13 +9,14 @@ export interface NodeSeen {
   readonly report: Pick<
     Report,
     "fenceClosed" | "fenceFault" | "fenceMs" | "load" | "networkFault" | "oldNatsRights" | "standstills"
-  > & {
-    /** The host is up, but its agent has not reported for longer than a lease and follows no orders. */
-    readonly isMuted?: true;
-    readonly replicas?: Report["replicas"];
-    readonly volumeMoves?: Report["volumeMoves"];
-    readonly readOnlyVolumes?: readonly string[];
-  };
+  > &
+    Pick<Report, "entryId" | "translated"> & {
+      /** The host is up, but its agent has not reported for longer than a lease and follows no orders. */
+      readonly isMuted?: true;
+      readonly replicas?: Report["replicas"];
+      readonly volumeMoves?: Report["volumeMoves"];
+      readonly readOnlyVolumes?: readonly string[];
+    };
   readonly info: NodeInfo | undefined;
   /** Reported containers by id. */
   readonly allocations: ReadonlyMap<string, ObservedAllocation>;
@@ -115,6 +116,8 @@ export class NodePicture implements NodeSeen {
       networkFault,
       oldNatsRights,
       ...(fenceMs === undefined ? {} : { fenceMs }),
+      ...(report.entryId === undefined ? {} : { entryId: report.entryId }),
+      ...(report.translated === undefined ? {} : { translated: report.translated }),
       ...(report.replicas.length === 0 ? {} : { replicas: report.replicas }),
       ...(report.volumeMoves.length === 0 ? {} : { volumeMoves: report.volumeMoves }),
       ...(report.readOnlyVolumes.length === 0 ? {} : { readOnlyVolumes: report.readOnlyVolumes }),

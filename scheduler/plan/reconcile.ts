@@ -7,6 +7,7 @@ import type { Command } from "../../proto/gen/godwit/v1/log.ts";
 import type { Cluster } from "../state/cluster.ts";
 import { planDrains } from "./drain.ts";
 import { planCheckpoints } from "./checkpoints.ts";
+import { planEntry } from "./entry.ts";
 import { planFences, planStandstills } from "./failover.ts";
 import { MoveLimits } from "./move-limits.ts";
 import { planMigrations } from "./migrations.ts";
@@ -89,6 +90,7 @@ export const reconcile = (
     ...planObserved(cluster, observed),
     ...planCheckpoints(cluster, observed, options),
     ...(isTick ? planReplicas(cluster, observed, nowMs) : []),
+    ...planEntry(cluster, options.newId),
     ...planRemovals(cluster, observed),
     ...planServices(cluster, {
       planned: disruptions,

@@ -17,6 +17,7 @@ import {
 import { HealthState, MigrationMode, type ContainerSpec } from "../../proto/gen/godwit/v1/spec.ts";
 import { FIRST_HOST, hostOf, LAST_HOST, usableHost } from "../model/network.ts";
 import { checkSpec } from "../model/spec-check.ts";
+import { addressesCheck, takeAddresses } from "./addresses.ts";
 import { dropUnusedReplaced, imageOf } from "./apply-image.ts";
 import { abortMigrationOf, endMigration } from "./apply-migration.ts";
 import { forgetCheckpointsOf, restoreCheck } from "./apply-checkpoint.ts";
@@ -56,8 +57,8 @@ const hasHost = ({ state }: Cluster): boolean =>
 export const creationCheck = (cluster: Cluster, spec: ContainerSpec): Outcome => {
   if (imageOf(cluster, spec) === undefined)
     return reject("not-found", `there is no image ${spec.image}: "godwit image ls" lists them`);
-  const overQuota = quotaCheck(cluster, spec);
-  if (overQuota !== undefined) return overQuota;
+  const refused = quotaCheck(cluster, spec) ?? addressesCheck(cluster, spec);
+  if (refused !== undefined) return refused;
   return hasHost(cluster)
     ? undefined
     : reject("exhausted", "all addresses of the container network are in use: remove containers first");
@@ -97,6 +98,7 @@ export const containerCreated = (
     host,
   );
   if (keptCopy !== undefined) container.keptOrigin = { copy: keptCopy, epoch: nextEpoch(container) };
+  container.addresses = takeAddresses(cluster, spec, container.address);
   cluster.state.containers[id] = container;
   createVolumesOf(cluster, container, atMs);
   enter(cluster, container);
@@ -295,6 +297,8 @@ export const allocationObserved = (
     if (!isReady) allocation.readyAtMs = 0;
     else if (allocation.readyAtMs === 0) allocation.readyAtMs = atMs;
   }
-  if (container.service !== "") cluster.unsettled.add(container.service);
+  if (container.service === "") return undefined;
+  cluster.unsettled.add(container.service);
+  cluster.relisted.containers.add(container.id);
   return undefined;
 };

@@ -32,6 +32,7 @@ export const drainStarted = (cluster: Cluster, started: DrainStarted, { atMs }: 
     ...(started.plan === undefined ? {} : { plan: started.plan }),
     ...(started.perLink === undefined ? {} : { perLink: started.perLink }),
     ...(started.evacuate === undefined ? {} : { evacuate: started.evacuate }),
+    ...(started.waitConnectionsMs === undefined ? {} : { waitConnectionsMs: started.waitConnectionsMs }),
   };
   cluster.index.draining.add(started.node);
   // Some services need a replacement before their container may leave the node.

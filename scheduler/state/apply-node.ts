@@ -42,6 +42,7 @@ const becomeReady = (cluster: Cluster, name: string, node: Node): void => {
   if (isFenced(node)) reindexNode(cluster, name, set);
   else set();
   cluster.altered.add(name);
+  cluster.relisted.nodes.add(name);
 };
 
 export const nodeJoined = (cluster: Cluster, { info, incarnation }: NodeJoined): Outcome => {
@@ -130,6 +131,7 @@ export const nodeStateChanged = (cluster: Cluster, change: NodeStateChanged): Ou
   if (change.state === NodeState.READY) becomeReady(cluster, change.node, node);
   else {
     Object.assign(node, { state: change.state, stateReason: change.reason });
+    cluster.relisted.nodes.add(change.node);
     cluster.altered.add(change.node);
   }
   touchNode(cluster, change.node);

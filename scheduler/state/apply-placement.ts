@@ -39,11 +39,12 @@ export const nodeLabelsSet = (cluster: Cluster, { node: name, set, remove }: Nod
 export const projectSet = (cluster: Cluster, { project }: ProjectSet): Outcome => {
   if (project === undefined || !isName(project.name))
     return reject("invalid", `${quoted(project?.name ?? "")} is not a valid project name`);
-  const { name, ...limits } = project;
+  const { name, noOutbound: _, ...limits } = project;
   for (const [what, value = 0] of Object.entries(limits))
     if (!Number.isSafeInteger(value) || value < 0)
       return reject("invalid", `the limit ${what} of project ${name} is not a whole number: ${value}`);
   cluster.state.projects[name] = project;
+  cluster.relisted.projects.add(name);
   return undefined;
 };
 
@@ -54,6 +55,7 @@ export const projectRemoved = (cluster: Cluster, { name }: ProjectRemoved): Outc
       `project ${name} has no limits: "godwit project ls" lists the projects that have some`,
     );
   delete cluster.state.projects[name];
+  cluster.relisted.projects.add(name);
   return undefined;
 };
 

@@ -16,6 +16,7 @@ import type { ServiceSpec } from "../../proto/gen/godwit/v1/service.ts";
 import type { ContainerSpec } from "../../proto/gen/godwit/v1/spec.ts";
 import { checkServiceSpec } from "../model/service-check.ts";
 import { sameValue, templateChange, updateRules } from "../model/service-policy.ts";
+import { giveServiceAddress, networksCheck } from "./addresses.ts";
 import { dropUnusedReplaced, imageOf } from "./apply-image.ts";
 import { reindexService, type Cluster } from "./cluster.ts";
 import { outcomeOf, reject, type ApplyContext, type Outcome } from "./rejection.ts";
@@ -76,7 +77,7 @@ const applicationCheck = (cluster: Cluster, { spec, expectedVersion }: ServiceAp
     );
   if (template === undefined || imageOf(cluster, template) === undefined)
     return reject("not-found", `there is no image ${template?.image ?? ""}: "godwit image ls" lists them`);
-  return undefined;
+  return networksCheck(cluster, template);
 };
 
 /** Applies a specification to an existing service. */
@@ -140,6 +141,7 @@ export const servicesApplied = (
     const service = cluster.state.services[spec.name];
     if (service === undefined) create(cluster, spec, atMs);
     else update(cluster, service, spec, atMs);
+    giveServiceAddress(cluster, spec.name);
   }
   return undefined;
 };

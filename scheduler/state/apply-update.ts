@@ -1,11 +1,13 @@
 /** The command that changes the settings of an existing container. */
 
+import { featuresOfNetworking, interfaceFeature } from "../../proto/contract/network.ts";
 import { featuresFor } from "../../proto/contract/rates.ts";
 import { type Container, type ContainerUpdated, DesiredState } from "../../proto/gen/godwit/v1/log.ts";
 import type { ContainerSpec } from "../../proto/gen/godwit/v1/spec.ts";
 import { labelText } from "../model/labels.ts";
 import { checkSpec } from "../model/spec-check.ts";
 import { changedSettings } from "../model/spec-update.ts";
+import { addressesCheck, takeAddresses } from "./addresses.ts";
 import { containerDesiredSet } from "./apply-container.ts";
 import { limitsOf, nameOf, reindex, type Cluster } from "./cluster.ts";
 import { CPUSET } from "./fit/cpuset.ts";
@@ -14,7 +16,6 @@ import { spotOf } from "./fit/fit.ts";
 import { ANTI_AFFINITY, PORTS } from "./fit/neighbours.ts";
 import { ROOM } from "./fit/room.ts";
 import { missingFeatures } from "./host-match.ts";
-import { portKey } from "./placement-index.ts";
 import { quotaCheck } from "./quota.ts";
 import { outcomeOf, reject, type ApplyContext, type Outcome } from "./rejection.ts";
 
@@ -51,18 +52,29 @@ const nodeCheck = (cluster: Cluster, container: Container, after: ContainerSpec)
       "refused",
       `node ${name} runs an earlier version of Godwit, which cannot do this: upgrade it first`,
     );
-  const [missing] = node.info === undefined ? [] : missingFeatures(featuresFor(after.limits), node.info);
+  const external = cluster.state.networks[after.networking?.lan?.network ?? ""]?.external;
+  const needs = [
+    ...featuresFor(after.limits),
+    ...featuresOfNetworking(after),
+    ...(external ? [interfaceFeature(external)] : []),
+  ];
+  const [missing] = node.info === undefined ? [] : missingFeatures(needs, node.info);
   if (missing !== undefined) return reject("refused", missing);
   const limits = { ...limitsOf(container), cpuset: after.limits?.cpuset };
   for (const measure of ["memoryBytes", "cpuMillis", "pids", "diskBytes"] as const)
     limits[measure] = Math.max(0, (after.limits?.[measure] ?? 0) - limits[measure]);
-  const ownPorts = new Set(container.spec?.ports.map(portKey));
-  const ports = after.ports.filter((port) => !ownPorts.has(portKey(port)));
   const shunned = Object.entries(after.labels)
     .map(([key, value]) => labelText(key, value))
     .filter((label) => !hasLabel(container, label))
     .map((label) => ({ label, nodes: cluster.index.placement.repelling.get(label) }));
-  const demand = { ...demandOf(cluster, container), limits, ports, shunned, apart: [] };
+  const othersPorts = new Map(
+    cluster.index.placement.ports
+      .get(name)
+      ?.entries()
+      .filter(([, id]) => id !== container.id),
+  );
+  const ports = { ports: after.ports, portsOf: () => othersPorts };
+  const demand = { ...demandOf(cluster, container), limits, ...ports, shunned, apart: [] };
   const [obstacle] = [ROOM, CPUSET, PORTS, ANTI_AFFINITY].flatMap((filter) =>
     filter.obstacles(demand, spotOf(cluster, name, node)),
   );
@@ -70,6 +82,11 @@ const nodeCheck = (cluster: Cluster, container: Container, after: ContainerSpec)
     ? undefined
     : reject(obstacle.code, `${obstacle.message}: move ${nameOf(container)} first`);
 };
+
+const networksCheck = (cluster: Cluster, { id }: Container, after: ContainerSpec): Outcome =>
+  cluster.index.checkpointsOf.has(id)
+    ? reject("refused", `the checkpoints of ${after.name} depend on its networks: remove them first`)
+    : addressesCheck(cluster, after, id);
 
 export const containerUpdated = (
   cluster: Cluster,
@@ -81,21 +98,27 @@ export const containerUpdated = (
   if (before === undefined || after === undefined) return reject("invalid", "no specification given");
   if (changedSettings(container.spec, before).length > 0)
     return reject("refused", `${nameOf(container)} was changed by somebody else just now: try again`);
+  const atStart = changedSettings(before, after, "restart");
+  const hasOtherNetworks = atStart.includes("networks");
   const refused =
     stateCheck(container) ??
     specCheck(cluster, before, after) ??
     quotaCheck(cluster, after, before) ??
+    (hasOtherNetworks ? networksCheck(cluster, container, after) : undefined) ??
     nodeCheck(cluster, container, after);
   if (refused !== undefined) return refused;
   const { desired, restartGeneration } = container;
   const isWanted = desired === DesiredState.RUNNING;
-  const atStart = changedSettings(before, after, "restart");
   if (isWanted && !restart && atStart.length > 0)
     return reject(
       "refused",
       `a change of ${atStart.join(", ")} needs a restart: add --restart, which keeps the files of ${before.name}`,
     );
+  const addresses = hasOtherNetworks
+    ? takeAddresses(cluster, after, container.address, id)
+    : container.addresses;
   reindex(cluster, container, () => {
+    container.addresses = addresses;
     container.spec = cluster.index.templates.compact(after);
   });
   if (!isWanted || !restart) return undefined;

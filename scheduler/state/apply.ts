@@ -26,6 +26,7 @@ import { nodeStoodStill } from "./apply-standstill.ts";
 import { containerUpdated } from "./apply-update.ts";
 import { volumeChanged, volumeCreated, volumeRemoved, volumeReplicaSet } from "./apply-volume.ts";
 import { volumeMoveBegun, volumeMoveEnded } from "./apply-volume-move.ts";
+import { connectivitySet, entryMoved, networkCreated, networkRemoved } from "./apply-network.ts";
 import { previousVotersDropped, votersSet } from "./apply-voters.ts";
 import { keepSet, keptCopyRestored } from "./apply-kept.ts";
 import { backupEnded, containerReverted } from "./apply-backup.ts";
@@ -256,6 +257,14 @@ const applyOne = (
       return volumeMoveBegun(cluster, command.value);
     case "volumeMoveEnded":
       return volumeMoveEnded(cluster, command.value);
+    case "networkCreated":
+      return networkCreated(cluster, command.value, context);
+    case "networkRemoved":
+      return networkRemoved(cluster, command.value);
+    case "connectivitySet":
+      return connectivitySet(cluster, command.value);
+    case "entryMoved":
+      return entryMoved(cluster, command.value);
     case "votersSet":
       return votersSet(cluster, command.value);
     case "previousVotersDropped":

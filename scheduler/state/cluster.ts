@@ -13,10 +13,13 @@ import { MigrationState, State as StateMessage } from "../../proto/gen/godwit/v1
 import type { ContainerSpec, Resources } from "../../proto/gen/godwit/v1/spec.ts";
 import type { Volume } from "../../proto/gen/godwit/v1/volume.ts";
 import { hostOf } from "../model/network.ts";
+import { type AddressIndex, ENTRY_USER, indexAddresses } from "./address-index.ts";
 import { CompactContainer } from "./compact-container.ts";
 import { Templates } from "./compact-spec.ts";
 import { isHomeless, isResting, needsItsFiles } from "./failover.ts";
 import {
+  nothingRelisted,
+  type Relisted,
   touchCheckpoint,
   touchMigration,
   touchNode,
@@ -66,6 +69,8 @@ interface ClusterIndex {
   readonly ended: string[];
   /** Nodes whose agents are too old for ContainerSpec.sandbox. */
   readonly nodesWithoutSandboxes: Set<string>;
+  /** Nodes whose agents are too old for ContainerSpec.networking. */
+  readonly nodesWithoutNetworks: Set<string>;
   readonly draining: Set<string>;
   /** Nodes that are getting back what was evacuated from them. */
   readonly returning: Set<string>;
@@ -88,6 +93,7 @@ interface ClusterIndex {
   readonly requests: Set<string>;
   readonly placement: PlacementIndex;
   readonly volumes: VolumeIndex;
+  readonly addresses: AddressIndex;
 }
 
 interface VolumeIndex {
@@ -108,6 +114,7 @@ export interface Cluster {
   readonly touched: Map<string, Touched>;
   /** Changes to what nodes have to know of each other. */
   readonly peers: TouchedPeers;
+  readonly relisted: Relisted;
   /** Services in which something has changed. Their planner removes those that need nothing. */
   readonly unsettled: Set<string>;
   readonly news: PlacementNews;
@@ -224,6 +231,8 @@ const indexContainer = (cluster: Cluster, container: Container, sign: 1 | -1): v
     index.templates.count(spec, sign);
     indexMounts(cluster, container, sign);
   }
+  cluster.relisted.containers.add(id);
+  if (container.addresses !== undefined) indexAddresses(index.addresses, id, container.addresses, sign);
   if (container.service !== "") {
     put(index.ofService, container.service, id);
     cluster.unsettled.add(container.service);
@@ -300,15 +309,19 @@ export const reindexNode = (cluster: Cluster, name: string, change: () => void):
   for (const container of containers) leave(cluster, container);
   change();
   cluster.altered.add(name);
+  cluster.relisted.nodes.add(name);
   indexFeatures(cluster, name);
   for (const container of containers) enter(cluster, container);
 };
 
 /** Call this when a node has joined, has described itself anew, or was removed. */
 export const indexFeatures = ({ index, state }: Cluster, name: string): void => {
-  if (state.nodes[name]?.info?.features.includes(Feature.sandbox) === false)
-    index.nodesWithoutSandboxes.add(name);
-  else index.nodesWithoutSandboxes.delete(name);
+  for (const [feature, nodes] of [
+    [Feature.sandbox, index.nodesWithoutSandboxes],
+    [Feature.networks, index.nodesWithoutNetworks],
+  ] as const)
+    if (state.nodes[name]?.info?.features.includes(feature) === false) nodes.add(name);
+    else nodes.delete(name);
 };
 
 /**
@@ -325,6 +338,7 @@ const countTemplates = (cluster: Cluster, name: string, sign: 1 | -1): void => {
   for (const { imageDigest } of service === undefined ? [] : templatesOf(service))
     countUser(cluster.index.imageUsers, imageDigest, sign);
   cluster.unsettled.add(name);
+  cluster.relisted.services.add(name);
 };
 
 /** Runs a change of a service and updates the indexes. The change may also create or delete the service. */
@@ -407,6 +421,7 @@ export const clusterOf = (given: State, templates = new Templates()): Cluster =>
     barredHosts: bare(given.barredHosts),
     formerZones: bare(given.formerZones),
     volumes: bare(given.volumes),
+    networks: bare(given.networks),
   };
   const cluster: Cluster = {
     state,
@@ -422,6 +437,7 @@ export const clusterOf = (given: State, templates = new Templates()): Cluster =>
       moving: new Set(),
       ended: [],
       nodesWithoutSandboxes: new Set(),
+      nodesWithoutNetworks: new Set(),
       draining: new Set(),
       returning: new Set(),
       imageUsers: new Map(),
@@ -435,9 +451,11 @@ export const clusterOf = (given: State, templates = new Templates()): Cluster =>
       requests: new Set(given.recentRequests),
       placement: emptyPlacementIndex(),
       volumes: { onNode: new Map(), users: new Map(), replicated: new Set(), writers: new Map() },
+      addresses: new Map(),
     },
     touched: new Map(),
     peers: { version: 0, changed: new Set() },
+    relisted: nothingRelisted(),
     unsettled: new Set(),
     news: { freed: new Set(), gained: new Set(), seeking: new Set() },
     altered: new Set(),
@@ -449,6 +467,7 @@ export const clusterOf = (given: State, templates = new Templates()): Cluster =>
   for (const checkpoint of Object.values(state.checkpoints)) indexCheckpoint(cluster, checkpoint, 1);
   for (const volume of Object.values(state.volumes)) indexVolume(cluster, volume, 1);
   for (const name of Object.keys(state.services)) countTemplates(cluster, name, 1);
+  indexAddresses(cluster.index.addresses, ENTRY_USER, { lan: state.connectivity?.entry?.lan }, 1);
   const ended: Migration[] = [];
   for (const migration of Object.values(state.migrations)) {
     if (isActive(migration)) cluster.index.moving.add(migration.id);

@@ -25,6 +25,7 @@ type Exceptional = Required<
     | "heldBack"
     | "releasedZone"
     | "lastBackup"
+    | "addresses"
   >
 >;
 
@@ -44,6 +45,7 @@ const ORDINARY: Readonly<Exceptional> = Object.freeze({
   heldBack: undefined,
   releasedZone: undefined,
   lastBackup: undefined,
+  addresses: undefined,
 });
 const KEYS = Object.keys(ORDINARY) as (keyof Exceptional)[];
 
@@ -191,6 +193,12 @@ export class CompactContainer implements Container {
   }
   set lastBackup(value) {
     this.#set("lastBackup", value);
+  }
+  get addresses(): Exceptional["addresses"] {
+    return this.#exceptional.addresses;
+  }
+  set addresses(value) {
+    this.#set("addresses", value);
   }
 
   #set<K extends keyof Exceptional>(key: K, value: Exceptional[K]): void {

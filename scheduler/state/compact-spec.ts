@@ -102,6 +102,9 @@ export class CompactSpec implements ContainerSpec {
   get volumes(): ContainerSpec["volumes"] {
     return this.#template.spec.volumes;
   }
+  get networking(): ContainerSpec["networking"] {
+    return this.#template.spec.networking;
+  }
   get backupEverySeconds(): ContainerSpec["backupEverySeconds"] {
     return this.#template.spec.backupEverySeconds;
   }

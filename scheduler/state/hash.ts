@@ -62,6 +62,7 @@ function* statePieces({ state }: Pick<Cluster, "state">, withContainers: boolean
     projects: sorted(state.projects),
     barredHosts: sorted(state.barredHosts),
     formerZones: sorted(state.formerZones),
+    networks: sorted(state.networks),
     checkpoints: {},
     volumes: {},
   }).finish();

@@ -86,6 +86,7 @@ const OTHER_CGROUPS = "has another version of cgroups than the container sees: m
 const UPGRADED = "this version of Godwit";
 const LACKS: ReadonlyMap<string, string> = new Map([
   [Feature.nameServers, `cannot follow --dns, which needs ${UPGRADED}`],
+  [Feature.networks, `cannot follow the container's network settings, which need ${UPGRADED}`],
   [Feature.volumes, `cannot have volumes, which need ${UPGRADED}, btrfs-progs and loop devices`],
   [Feature.diskQuota, `cannot enforce --disk, which needs ${UPGRADED}, btrfs-progs and loop devices`],
   [Feature.ioRates, `cannot limit I/O, which needs ${UPGRADED} and a data folder on a block device`],

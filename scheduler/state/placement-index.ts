@@ -3,6 +3,7 @@
  * command.
  */
 
+import { lastHostPortOf } from "../../proto/contract/network.ts";
 import { RATES, type Rates } from "../../proto/contract/rates.ts";
 import type { Container } from "../../proto/gen/godwit/v1/log.ts";
 import type { PublishedPort } from "../../proto/gen/godwit/v1/spec.ts";
@@ -26,7 +27,7 @@ export interface PlacementIndex {
   readonly labelled: Map<string, Map<string, number>>;
   /** Number of containers whose anti-affinity names each label, by label and node. */
   readonly repelling: Map<string, Map<string, number>>;
-  /** The container that each published host port leads to, by node and `portKey`. */
+  /** The container that each published host port leads to, by node and `portKeys`. */
   readonly ports: Map<string, Map<number, string>>;
   readonly projects: Map<string, ProjectUse>;
   /** Number of containers with each priority. */
@@ -58,10 +59,14 @@ export interface PlacementNews {
 }
 
 export const DEFAULT_PROJECT = "default";
-const projectOf = (container: Container): string => container.spec?.project || DEFAULT_PROJECT;
+export const projectOf = (container: Container): string => container.spec?.project || DEFAULT_PROJECT;
 export const priorityOf = (container: Container): number => container.spec?.priority ?? 0;
-export const portKey = ({ hostPort, protocol }: PublishedPort): number =>
-  hostPort * 2 + (protocol === "udp" ? 1 : 0);
+/** Returns a number for each host port of a published port or range. */
+export const portKeys = (port: PublishedPort): number[] =>
+  Array.from(
+    { length: lastHostPortOf(port) - port.hostPort + 1 },
+    (_, at) => (port.hostPort + at) * 2 + (port.protocol === "udp" ? 1 : 0),
+  );
 
 const count = (map: Map<string, Map<string, number>>, label: string, node: string, sign: 1 | -1): void => {
   let nodes = map.get(label);
@@ -91,8 +96,7 @@ export const settleOn = (
   }
   if (sign === 1 && labelled) news.gained.add(node);
   for (const match of spec.antiAffinity) count(index.repelling, matchText(match), node, sign);
-  for (const port of spec.ports) {
-    const key = portKey(port);
+  for (const key of spec.ports.flatMap(portKeys)) {
     let taken = index.ports.get(node);
     if (sign === 1) {
       if (taken === undefined) index.ports.set(node, (taken = new Map<number, string>()));

@@ -14,7 +14,7 @@ import { chainOf, isBuiltUpon } from "./checkpoint-chain.ts";
 import { emptyCluster, type Cluster } from "./cluster.ts";
 import { decodeCluster, decodeFirstFormat } from "./decode.ts";
 import { canonicalPieces, firstFormatPieces } from "./hash.ts";
-import { portKey } from "./placement-index.ts";
+import { portKeys } from "./placement-index.ts";
 import { userOf } from "./volumes.ts";
 
 /** Returns everything in the index as text, in a fixed order. */
@@ -78,8 +78,8 @@ const neighbourFaults = ({ index, state }: Pick<Cluster, "index" | "state">): st
         if (one === other) continue;
         if (one.spec?.antiAffinity.some(({ key, value }) => other.spec?.labels[key] === value))
           faults.push(`${node} has containers that must not be together`);
-        const taken = new Set(other.spec?.ports.map(portKey));
-        if (one.spec?.ports.some((port) => taken.has(portKey(port))))
+        const taken = new Set(other.spec?.ports.flatMap(portKeys));
+        if (one.spec?.ports.flatMap(portKeys).some((key) => taken.has(key)))
           faults.push(`a port of ${node} leads to two containers`);
       }
   }

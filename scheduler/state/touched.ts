@@ -22,6 +22,29 @@ export interface Touched {
   volumes?: true;
 }
 
+/** Possible changes to the directory, by id or name. Whoever sends the directory clears this. */
+export interface Relisted {
+  readonly containers: Set<string>;
+  readonly services: Set<string>;
+  readonly projects: Set<string>;
+  readonly nodes: Set<string>;
+  connectivity: boolean;
+}
+
+export const nothingRelisted = (): Relisted => ({
+  containers: new Set(),
+  services: new Set(),
+  projects: new Set(),
+  nodes: new Set(),
+  connectivity: false,
+});
+
+export const forgetRelisted = (relisted: Relisted): void => {
+  for (const keys of [relisted.containers, relisted.services, relisted.projects, relisted.nodes])
+    keys.clear();
+  relisted.connectivity = false;
+};
+
 /** The parts of a cluster that this file uses. */
 interface Marked {
   readonly state: State;
@@ -31,6 +54,7 @@ interface Marked {
   };
   readonly touched: Map<string, Touched>;
   readonly peers: TouchedPeers;
+  readonly relisted: Relisted;
 }
 
 /** Marks the orders of a node as changed: those for a container, a checkpoint or its volumes, or else its own. */
@@ -97,7 +121,8 @@ export const touchPeers = (cluster: Marked, name: string): void => {
   }
 };
 
-export const forgetTouched = ({ peers, touched }: Marked): void => {
+export const forgetTouched = ({ peers, relisted, touched }: Marked): void => {
+  forgetRelisted(relisted);
   touched.clear();
   peers.changed.clear();
 };

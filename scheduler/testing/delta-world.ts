@@ -17,6 +17,7 @@ import {
 import { CheckpointPhase, CheckpointReport } from "../../proto/gen/godwit/v1/checkpoint.ts";
 import { AllocationState, type Command } from "../../proto/gen/godwit/v1/log.ts";
 import { DesiredSender } from "../leader/desired-sender.ts";
+import { DirectorySender } from "../leader/directory-sender.ts";
 import { ReportService } from "../leader/report-service.ts";
 import { Reports } from "../leader/reports.ts";
 import type { Incoming } from "../log/link.ts";
@@ -148,6 +149,7 @@ class Leader {
       cluster: world.drive.cluster,
       reports: this.reports,
       sender: this.sender,
+      directory: new DirectorySender({ publish: () => undefined }, 1),
       propose: (command) => Promise.resolve(world.drive.try(command)),
       leading: () => world.leader === this,
       leaseMs: LEASE_MS,

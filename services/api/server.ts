@@ -36,6 +36,7 @@ import { NodeService } from "./service/nodes.ts";
 import { ServiceService } from "./service/services.ts";
 import { PlacementService } from "./service/placement.ts";
 import { SnapshotService } from "./service/snapshots.ts";
+import { NetworkService } from "./service/networks.ts";
 import { VolumeService } from "./service/volumes.ts";
 import { runExec } from "./session/exec.ts";
 import { LogFeeds } from "./session/log-feed.ts";
@@ -103,6 +104,7 @@ export async function startApi(options: ApiOptions): Promise<Api> {
     ...backupHandlers(calls, backups),
     ...handlers(calls, scheduler, connection, images, nodes),
     ...volumeHandlers(calls, volumes),
+    ...networkHandlers(calls, new NetworkService(scheduler)),
     ...balanceHandlers(calls, new BalanceService(scheduler, nowMs)),
   };
   server.addService(GodwitService, implementation as GodwitServer & UntypedServiceImplementation);
@@ -244,6 +246,14 @@ const volumeHandlers = (calls: Calls, volumes: VolumeService): Partial<GodwitSer
   createVolumeSnapshot: calls.change((request) => volumes.changeSnapshot("take", request)),
   restoreVolumeSnapshot: calls.change((request) => volumes.changeSnapshot("restore", request)),
   removeVolumeSnapshot: calls.change((request) => volumes.changeSnapshot("drop", request)),
+});
+
+const networkHandlers = (calls: Calls, networks: NetworkService): Partial<GodwitServer> => ({
+  createNetwork: calls.change((request) => networks.create(request)),
+  listNetworks: calls.unary(async () => networks.list()),
+  inspectNetwork: calls.unary(async ({ name }) => networks.inspect(name, { byPrefix: true })),
+  removeNetwork: calls.change((request) => networks.remove(request)),
+  setConnectivity: calls.change((request) => networks.set(request)),
 });
 
 const NOTHING = (): object => ({});

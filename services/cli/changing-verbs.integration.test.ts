@@ -9,6 +9,7 @@ import { Client, credentials, Metadata, status } from "@grpc/grpc-js";
 import type { Command } from "commander";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { GodwitService } from "../../proto/gen/godwit/v1/api.ts";
+import { Network } from "../../proto/gen/godwit/v1/network.ts";
 import { ServiceSpec } from "../../proto/gen/godwit/v1/service.ts";
 import { ContainerSpec, MigrationMode, RestartPolicy } from "../../proto/gen/godwit/v1/spec.ts";
 import { NatsServer } from "../../scheduler/testing/nats-server.ts";
@@ -29,6 +30,7 @@ const SLIP = {
   service: "sho",
   project: "tea",
   volume: "dat",
+  network: "bac",
 };
 
 let cluster: ApiCluster;
@@ -61,6 +63,10 @@ beforeAll(async () => {
   await ask((done) => client.setProject({ name: "team", containers: 5 }, done));
   const volume = { name: "data", project: "", sizeBytes: 2 ** 30, copies: 1, node: "" };
   await ask((done) => client.createVolume(volume, done));
+  await ask((done) => client.createNetwork(Network.create({ name: "back" }), done));
+  await ask((done) =>
+    client.createNetwork(Network.create({ name: "backbone", routed: true, range: "192.0.2.0/28" }), done),
+  );
   const checkpoint = await ask<{ id: string }>((done) =>
     client.createCheckpoint({ container: "web-db" }, done),
   );
@@ -86,11 +92,13 @@ afterAll(async () => {
  * meanwhile.
  */
 const decided = (): string => {
-  const { checkpoints, containers, images, nodes, projects, services, volumes } = cluster.scheduler.state();
+  const { checkpoints, containers, connectivity, images, networks, nodes, projects, services, volumes } =
+    cluster.scheduler.state();
   return JSON.stringify({
     containers: Object.values(containers).map(({ desired, id, removing }) => ({ desired, id, removing })),
     nodes: Object.entries(nodes).map(([name, { labels, schedulable }]) => ({ name, labels, schedulable })),
-    kept: [checkpoints, images, projects, services].map((all) => Object.keys(all)),
+    kept: [checkpoints, images, networks, projects, services].map((all) => Object.keys(all)),
+    connectivity,
     volumes,
     versions: Object.values(services).map(({ version }) => version),
   });
@@ -99,7 +107,7 @@ const decided = (): string => {
 describe("commands that change something refuse an incomplete name", () => {
   const READS = "reads";
   const NAMES_NOTHING = "names nothing that is there already";
-  const { container, image, node, project, service, volume } = SLIP;
+  const { container, image, network, node, project, service, volume } = SLIP;
   const NEEDS_TERMINAL = "needs a terminal, and is an exec otherwise";
   const VERBS: {
     readonly [verb: string]: typeof READS | typeof NAMES_NOTHING | typeof NEEDS_TERMINAL | readonly string[];
@@ -181,6 +189,12 @@ describe("commands that change something refuse an incomplete name", () => {
     "volume snapshot create": [volume],
     "volume snapshot restore": [volume, "old"],
     "volume snapshot rm": [volume, "old"],
+    "network create": NAMES_NOTHING,
+    "network ls": READS,
+    "network inspect": READS,
+    "network show": READS,
+    "network set": ["--entry", network],
+    "network rm": ["back", network],
     "snapshot create": [container],
     "snapshot ls": READS,
     "snapshot restore": [container, "old"],
@@ -229,7 +243,7 @@ describe("commands that change something refuse an incomplete name", () => {
 describe("API calls that change something refuse an incomplete name, as older commands rely on it", () => {
   const READS = "reads";
   const NAMES_NOTHING = "names nothing that is there already";
-  const { container, image, node, project, service, volume } = SLIP;
+  const { container, image, network, node, project, service, volume } = SLIP;
   const move = {
     nameOrId: "web-db",
     node: "n2",
@@ -301,6 +315,11 @@ describe("API calls that change something refuse an incomplete name, as older co
     createVolumeSnapshot: [{ name: volume, snapshot: "new" }],
     restoreVolumeSnapshot: [{ name: volume, snapshot: "old" }],
     removeVolumeSnapshot: [{ name: volume, snapshot: "old" }],
+    createNetwork: NAMES_NOTHING,
+    listNetworks: READS,
+    inspectNetwork: READS,
+    removeNetwork: [{ name: network }],
+    setConnectivity: [{ entry: { network, address: "" } }],
     createSnapshot: [{ container, name: "new" }],
     listSnapshots: READS,
     restoreSnapshot: [{ container, name: "old" }],

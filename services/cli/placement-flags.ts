@@ -21,15 +21,28 @@ export function addMatch(text: string, before: readonly LabelMatch[]): LabelMatc
   return [...before, { key: text.slice(0, at), value: text.slice(at + 1) }];
 }
 
-/** Adds a published port such as "8080:80" or "5353:53/udp" to the earlier ones. */
+const PORT =
+  /^(?:(\d+\.\d+\.\d+\.\d+):)?(\d{1,5})(?:-(\d{1,5}))?(?::(\d{1,5})(?:-(\d{1,5}))?)?(?:\/(tcp|udp))?$/;
+
+/** Adds a published port such as "8080:80", "192.0.2.1:53:53/udp" or "10000-12000" to the earlier ones. */
 export function addPort(text: string, before: readonly PublishedPort[]): PublishedPort[] {
-  const [, host, container, protocol = "tcp"] = /^(\d{1,5}):(\d{1,5})(?:\/(tcp|udp))?$/.exec(text) ?? [];
-  if (host === undefined || container === undefined)
-    throw new GodwitError(
-      "invalid",
-      `invalid port ${JSON.stringify(text)}; use HOST:CONTAINER or HOST:CONTAINER/udp, such as 8080:80`,
-    );
-  return [...before, { hostPort: Number(host), containerPort: Number(container), protocol }];
+  const [, hostAddress, host, lastHost, container, lastContainer, protocol = "tcp"] = PORT.exec(text) ?? [];
+  const wrong = (why: string): GodwitError =>
+    new GodwitError("invalid", `invalid port ${JSON.stringify(text)}; ${why}`);
+  if (host === undefined || (container ?? lastHost) === undefined)
+    throw wrong("use HOST:CONTAINER or HOST:CONTAINER/udp, such as 8080:80");
+  const more = Number(lastHost ?? host) - Number(host);
+  if (container !== undefined && Number(lastContainer ?? container) - Number(container) !== more)
+    throw wrong("both sides must have the same number of ports");
+  const port = { hostPort: Number(host), containerPort: Number(container ?? host), protocol };
+  return [
+    ...before,
+    {
+      ...port,
+      ...(more === 0 ? {} : { lastHostPort: Number(lastHost) }),
+      ...(hostAddress === undefined || hostAddress === "0.0.0.0" ? {} : { hostAddress }),
+    },
+  ];
 }
 
 /** Parses changes of labels: "zone=a" sets one, "zone-" removes it. */

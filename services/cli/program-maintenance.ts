@@ -20,6 +20,7 @@ interface MoveManyFlags extends Common {
 }
 interface DrainFlags extends MoveManyFlags {
   readonly deadline: number;
+  readonly waitConnections?: number;
   readonly force: boolean;
 }
 
@@ -32,6 +33,11 @@ const perLinkOption = (): Option =>
   new Option("--per-link <number>", "of these, moves to or from any one other node (default 2)")
     .argParser(count)
     .default(0);
+const waitConnectionsOption = (): Option =>
+  new Option(
+    "--wait-connections <duration>",
+    "after the last move, wait this long at most for connections that go through the node (default 30s)",
+  ).argParser(parseDurationMs);
 const deadlineOption = (): Option =>
   new Option(
     "--deadline <duration>",
@@ -55,6 +61,7 @@ export function addMaintenanceVerbs(program: Command, node: Command): void {
       .description(text)
       .argument("<node>")
       .addOption(deadlineOption())
+      .addOption(waitConnectionsOption())
       .addOption(parallelOption())
       .addOption(perLinkOption())
       .option("--dry-run", "only show where each container would go, and the expected cost", false)
@@ -98,6 +105,7 @@ interface RunFlags extends Common {
   readonly command?: string;
   readonly shell: boolean;
   readonly deadline: number;
+  readonly waitConnections?: number;
   readonly parallel: number;
   readonly perLink: number;
   readonly force: boolean;
@@ -120,6 +128,7 @@ function addMaintenanceRun(maintenance: Command): void {
     )
     .option("--shell", "run --command with sh", false)
     .addOption(deadlineOption())
+    .addOption(waitConnectionsOption())
     .addOption(parallelOption())
     .addOption(perLinkOption())
     .addOption(forceOption())

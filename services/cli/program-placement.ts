@@ -18,6 +18,7 @@ interface ProjectFlags extends Common {
   readonly cpus?: number;
   readonly disk?: number;
   readonly containers?: number;
+  readonly outbound?: boolean;
 }
 
 export function addPlacementVerbs(program: Command): void {
@@ -59,7 +60,9 @@ function addProjectVerbs(project: Command): void {
     .option("--disk <size>", "total of their disk limits, such as 100g", parseBytes)
     .option("--containers <number>", "number of containers", (text: string) =>
       parseCount(text, "number of containers"),
-    );
+    )
+    .option("--outbound", "let its containers open connections to the outside (default)")
+    .option("--no-outbound", "let none of them do that");
   for (const option of optionsOf(RATE_LIMITS)) set.addOption(option);
   set
     .addOption(outputOption())
@@ -74,6 +77,7 @@ function addProjectVerbs(project: Command): void {
         ...(flags.cpus === undefined ? {} : { cpuMillis: flags.cpus }),
         ...(flags.disk === undefined ? {} : { diskBytes: flags.disk }),
         ...(flags.containers === undefined ? {} : { containers: flags.containers }),
+        ...(flags.outbound === undefined ? {} : { noOutbound: !flags.outbound }),
       };
       await setProject(request, flags);
     });

@@ -13,6 +13,7 @@ import { addLimitVerbs } from "./program-limits.ts";
 import { addServiceVerbs } from "./program-services.ts";
 import { addPlacementVerbs } from "./program-placement.ts";
 import { addBackupVerbs, addSnapshotVerbs } from "./program-backups.ts";
+import { addNetworkVerbs } from "./program-networks.ts";
 import { addVolumeVerbs } from "./program-volumes.ts";
 import { apiOption } from "./shared-flags.ts";
 
@@ -45,6 +46,7 @@ export function makeProgram(): Command {
   addCheckpointVerbs(program);
   addKeptVerbs(program);
   addVolumeVerbs(program);
+  addNetworkVerbs(program);
   addSnapshotVerbs(program);
   addBackupVerbs(program);
   quieten(program);

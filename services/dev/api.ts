@@ -3,10 +3,19 @@
 import { mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { dirname } from "node:path";
 
-import { credentials, Metadata } from "@grpc/grpc-js";
+import { type CallOptions, credentials, Metadata } from "@grpc/grpc-js";
 
 import { isListening } from "../../agent/native/socket-probe.ts";
-import { GodwitClient, type ClusterStatus, type NodeSummary } from "../../proto/gen/godwit/v1/api.ts";
+import {
+  GodwitClient,
+  type ClusterStatus,
+  type ContainerInfo,
+  type ListContainersResponse,
+  type ListNodesResponse,
+  type NodeSummary,
+} from "../../proto/gen/godwit/v1/api.ts";
+import { Network } from "../../proto/gen/godwit/v1/network.ts";
+import { ENTRY_ADDRESS, LAN_RANGE } from "./plan.ts";
 
 const CALL_TIMEOUT_MS = 5_000;
 
@@ -15,11 +24,10 @@ export const ADDRESS_FILE = "/run/godwit/api";
 
 /** Lists the nodes as the leader knows them; undefined while none of the schedulers at these addresses leads. */
 export async function listNodes(addresses: string): Promise<NodeSummary[] | undefined> {
-  for (const address of addresses.split(",")) {
-    const nodes = await listNodesAt(address);
-    if (nodes !== undefined) return nodes;
-  }
-  return undefined;
+  const answer = await askLeader<ListNodesResponse>(addresses, (client, options, done) =>
+    client.listNodes({}, new Metadata(), options, done),
+  ).catch(() => undefined);
+  return answer?.nodes;
 }
 
 /** Returns what the scheduler at this address knows, whoever leads; undefined when it does not answer. */
@@ -42,14 +50,70 @@ export const answers = async (address: string): Promise<boolean> =>
 export const logStuckMs = async (address: string): Promise<number> =>
   (await localStatus(address))?.logStuckMs ?? 0;
 
-function listNodesAt(address: string): Promise<NodeSummary[] | undefined> {
-  const client = new GodwitClient(address, credentials.createInsecure());
-  return new Promise((resolve) => {
-    client.listNodes({}, new Metadata(), { deadline: Date.now() + CALL_TIMEOUT_MS }, (error, answer) => {
+type Done<T> = (error: Error | null, answer: T) => void;
+
+/** Makes a call to each of the APIs at these addresses, until the one that leads answers. */
+async function askLeader<T>(
+  addresses: string,
+  call: (client: GodwitClient, options: CallOptions, done: Done<T>) => unknown,
+): Promise<T> {
+  let failure: unknown;
+  for (const address of addresses.split(",")) {
+    const client = new GodwitClient(address, credentials.createInsecure());
+    try {
+      return await new Promise<T>((resolve, reject) => {
+        call(client, { deadline: Date.now() + CALL_TIMEOUT_MS }, (error, answer) =>
+          error === null ? resolve(answer) : reject(error),
+        );
+      });
+    } catch (error) {
+      failure = error;
+    } finally {
       client.close();
-      resolve(error === null ? answer.nodes : undefined);
-    });
-  });
+    }
+  }
+  throw failure;
+}
+
+export async function listContainers(addresses: string): Promise<ContainerInfo[]> {
+  const answer = await askLeader<ListContainersResponse>(addresses, (client, options, done) =>
+    client.listContainers({ node: "" }, new Metadata(), options, done),
+  );
+  return answer.containers;
+}
+
+/** Makes the LAN "lan" of the hosts' own network, and gives the cluster an entry address in it. */
+export async function createEntry(addresses: string): Promise<void> {
+  const lan = Network.create({ name: "lan", external: "eth0", range: LAN_RANGE });
+  await askLeader(addresses, (client, options, done) =>
+    client.createNetwork(lan, new Metadata(), options, done),
+  );
+  const entry = { network: lan.name, address: ENTRY_ADDRESS };
+  await askLeader(addresses, (client, options, done) =>
+    client.setConnectivity({ entry }, new Metadata(), options, done),
+  );
+}
+
+/** Yields at once, and then after events of the cluster. It ends when none of the APIs sends any more. */
+export async function* changesOf(addresses: string): AsyncGenerator<void> {
+  for (const address of addresses.split(",")) {
+    const client = new GodwitClient(address, credentials.createInsecure());
+    const events = client.events({ follow: true, sinceMs: Date.now() });
+    let changed = Promise.withResolvers<boolean>();
+    let isOpen = true;
+    events.on("data", () => changed.resolve(true));
+    for (const end of ["error", "end"]) events.on(end, () => changed.resolve((isOpen = false)));
+    try {
+      // Events that come while the caller works count as one.
+      do {
+        changed = Promise.withResolvers();
+        yield;
+      } while (isOpen && (await changed.promise));
+    } finally {
+      events.cancel();
+      client.close();
+    }
+  }
 }
 
 export const hasLease = (node: NodeSummary): boolean => node.state === "ready" && node.leaseMs > 0;

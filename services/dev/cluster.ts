@@ -13,7 +13,7 @@ import { devDown } from "./down.ts";
 import { lastWords } from "./launch.ts";
 import { type ClusterPlan, planCluster } from "./plan.ts";
 import { recordedAgent } from "./namespaces.ts";
-import { launchApi, launchNats, relaunchShim } from "./processes.ts";
+import { launchApi, launchNats, relaunchShim, startUplink, UPLINK } from "./processes.ts";
 import { canonicalDataDir, clusterGroups, type DevRecord, processLives, readRecord } from "./record.ts";
 import { START_TIMEOUT_MS, waitFor } from "./wait.ts";
 
@@ -254,6 +254,7 @@ export class DevCluster implements AsyncDisposable {
     for (const name of this.servers) if (dead.includes(name)) await this.startNats(signal, name);
     for (const { name } of this.schedulers) if (dead.includes(name)) await this.startApi(signal, name);
     for (const { name } of this.nodes) if (dead.includes(name)) await this.startShim(name, signal);
+    if (dead.includes(UPLINK)) await startUplink(this.#plan, this.#record(), signal);
     return dead;
   }
 

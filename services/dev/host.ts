@@ -40,7 +40,7 @@ function become(order: LaunchOrder): never {
   }
   const { place } = order;
   if (place.kind === "inside") enterNamespacesOf(place.pid);
-  else {
+  else if (place.kind !== "machine") {
     const netns = openSync(place.netnsPath, "r");
     enterNamespace(netns, Namespace.network);
     closeSync(netns);

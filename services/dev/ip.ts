@@ -3,7 +3,14 @@
  * the namespace that it runs in.
  */
 
-import { type ClusterPlan, netnsPrefix, UNDERLAY_MTU, UNDERLAY_PREFIX_LENGTH } from "./plan.ts";
+import {
+  type ClusterPlan,
+  CONTROL_ADDRESS,
+  ENTRY_ADDRESS,
+  netnsPrefix,
+  UNDERLAY_MTU,
+  UNDERLAY_PREFIX_LENGTH,
+} from "./plan.ts";
 import { run } from "./run.ts";
 
 export async function listNetns(key: string, signal?: AbortSignal): Promise<string[]> {
@@ -44,10 +51,23 @@ export async function createNetwork(plan: ClusterPlan, signal: AbortSignal): Pro
         "link set lo up",
         `addr add ${underlayAddress}/${UNDERLAY_PREFIX_LENGTH} dev eth0`,
         "link set eth0 up",
+        `route add default via ${CONTROL_ADDRESS}`,
       ],
       signal,
     );
   }
+}
+
+/** Makes the control namespace the hosts' router to its interface tap0, and leads what comes from there to the entry address. */
+export async function routeOutwards({ controlNetns }: ClusterPlan): Promise<void> {
+  const rules = `table ip uplink
+    delete table ip uplink
+    table ip uplink {
+      chain arriving { type nat hook prerouting priority dstnat; iifname "tap0" dnat to ${ENTRY_ADDRESS}; }
+      chain leaving { type nat hook postrouting priority srcnat; oifname "tap0" masquerade; }
+    }\n`;
+  await run("ip", ["netns", "exec", controlNetns, "nft", "-f", "-"], undefined, rules);
+  await run("ip", ["netns", "exec", controlNetns, "sysctl", "-q", "-w", "net.ipv4.ip_forward=1"]);
 }
 
 export async function processesInNetns(name: string): Promise<number[]> {

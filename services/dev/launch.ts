@@ -20,6 +20,8 @@ export interface LaunchOrder {
 }
 /** Where a process of the cluster runs. */
 export type Place =
+  /** In the machine's own namespaces. */
+  | { readonly kind: "machine" }
   /** Outside the hosts, with only its own network namespace. */
   | { readonly kind: "control"; readonly netnsPath: string }
   /** As a new host, which gets mount, UTS and cgroup namespaces of its own. */

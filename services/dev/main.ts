@@ -25,6 +25,8 @@ const HELP = `Runs a whole cluster on this machine. Each host has its own networ
 
   godwit dev up [--nodes N] [--data DIR]       start hosts n1 to nN (default 3) and wait until they are ready
       --schedulers 1|3|5                       number of schedulers, each with its own nats-server (default 1)
+      --uplink, --no-uplink                    whether containers reach what this machine reaches, and published
+                                               ports answer on its localhost (default: unless --no-announce)
       --lease-ms N  --snapshot-every N  --log-level LEVEL  --no-announce
   godwit dev start [--data DIR]                restart parts that have died: nats-server, the API, a host's shim
   godwit dev down [--data DIR]                 stop the cluster and remove everything that belongs to it
@@ -74,6 +76,8 @@ async function up(args: string[]): Promise<void> {
     "lease-ms": { type: "string" },
     "snapshot-every": { type: "string" },
     "log-level": { type: "string" },
+    uplink: { type: "boolean", default: false },
+    "no-uplink": { type: "boolean", default: false },
     "no-announce": { type: "boolean", default: false },
   } as const;
   const { values } = parseArgs({ args, options });
@@ -90,6 +94,7 @@ async function up(args: string[]): Promise<void> {
   const cluster = await devUp({
     dataDir: values.data,
     announce: !values["no-announce"],
+    uplink: !values["no-uplink"] && (values.uplink || !values["no-announce"]),
     signal: stop.signal,
     onProgress: (step) => process.stderr.write(`godwit dev: ${step}\n`),
     ...(nodes === undefined ? {} : { nodes }),

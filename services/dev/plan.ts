@@ -21,6 +21,7 @@ export interface ClusterPlan {
   readonly logsDir: string;
   readonly secretsDir: string;
   readonly apiSocketDir: string;
+  readonly uplinkSocketPath: string;
   /** One server, or as many as there are schedulers. */
   readonly servers: readonly ServerPlan[];
   readonly schedulers: readonly SchedulerPlan[];
@@ -59,6 +60,14 @@ export interface NodePlan {
 export const CONTROL_ADDRESS = "10.77.0.1";
 export const UNDERLAY_PREFIX_LENGTH = 24;
 export const UNDERLAY_MTU = 9000;
+/** Addresses of the hosts' network that a cluster with an uplink gives to containers. The first is its entry address. */
+export const LAN_RANGE = "10.77.0.100-10.77.0.199";
+export const ENTRY_ADDRESS = "10.77.0.100";
+/** The network between the control namespace and the machine, and the name server in it. */
+export const UPLINK_CIDR = "10.76.0.0/24";
+export const UPLINK_NAME_SERVER = "10.76.0.3";
+/** The uplink writes this line when it works. */
+export const UPLINK_READY = "the uplink is ready";
 export const NATS_PORT = 4222;
 /** Port for connections between nats-servers. */
 export const ROUTE_PORT = 6222;
@@ -109,6 +118,7 @@ export function planCluster(dataDir: string, nodeCount: number, schedulerCount =
     logsDir: join(dataDir, "logs"),
     secretsDir: join(dataDir, "secrets"),
     apiSocketDir: join(dataDir, "run"),
+    uplinkSocketPath: join(dataDir, "run", "uplink.sock"),
     servers,
     schedulers,
     natsUrl: servers.map(({ address }) => `nats://${address}:${NATS_PORT}`).join(),

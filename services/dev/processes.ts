@@ -5,14 +5,24 @@ import { existsSync, mkdirSync, writeFileSync } from "node:fs";
 import { availableParallelism, totalmem } from "node:os";
 import { join } from "node:path";
 
-import { daemonEnvironment, launch, type Launched, type LaunchOrder } from "./launch.ts";
+import { daemonEnvironment, lastWords, launch, type Launched, type LaunchOrder } from "./launch.ts";
 import { SCHEDULER_USER } from "../../deploy/nats/rights.ts";
+import { GodwitError } from "../../proto/contract/error.ts";
 import { agentUser } from "../../proto/contract/subjects.ts";
 import { NATS_READY, passwordFile } from "./nats.ts";
-import type { ClusterPlan, NodePlan, SchedulerPlan, ServerPlan } from "./plan.ts";
+import {
+  type ClusterPlan,
+  CONTROL_ADDRESS,
+  type NodePlan,
+  type SchedulerPlan,
+  type ServerPlan,
+  UPLINK_NAME_SERVER,
+  UPLINK_READY,
+} from "./plan.ts";
 import { namespaceHolder, ownGroups } from "./namespaces.ts";
 import { findProgram } from "./programs.ts";
 import { clusterGroups, type DevRecord } from "./record.ts";
+import { START_TIMEOUT_MS, waitFor } from "./wait.ts";
 
 /** Settings with which the processes of a cluster are started. */
 export interface StartSettings {
@@ -25,11 +35,14 @@ export interface StartSettings {
   readonly memoryBytes?: number;
   /** Whether hosts rehearse dumps by themselves. Default: that of the agent. */
   readonly rehearsals?: boolean;
+  /** Connects the cluster to this machine's network and localhost. Default: only a cluster that is announced. */
+  readonly uplink?: boolean;
 }
 
 const repository = join(import.meta.dirname, "../..");
 /** Name of the cgroup of nats-servers and schedulers. */
 export const CONTROL_GROUP = "ctl";
+export const UPLINK = "uplink";
 /** A shim has to stay small, because each host always has one. */
 const SHIM_FLAGS = ["--max-old-space-size=32", "--max-semi-space-size=1"];
 
@@ -68,6 +81,8 @@ export function writeConfigs(plan: ClusterPlan, settings: StartSettings): void {
       natsPasswordFile: passwordFile(plan, agentUser(name)),
       underlayAddress,
       storage,
+      // The machine's own name servers may be on its loopback, which the hosts do not share.
+      nameServers: [settings.uplink === true ? UPLINK_NAME_SERVER : CONTROL_ADDRESS],
       memoryBytes: settings.memoryBytes ?? shareBytes,
       cpuMillis: settings.cpuMillis ?? availableParallelism() * 1000,
       logLevel,
@@ -97,6 +112,20 @@ export function launchApi(
   const [server] = plan.servers;
   const environment = { ...order.environment, GODWIT_NATS_STORE: server?.storeDir ?? "" };
   return launch(name, join(plan.logsDir, `${name}.log`), { ...order, environment, argv });
+}
+
+/** Resolves when it works. */
+export async function startUplink(plan: ClusterPlan, record: DevRecord, signal?: AbortSignal): Promise<void> {
+  const argv = [process.execPath, join(import.meta.dirname, "uplink.ts"), plan.dataDir];
+  const order = { ...control(plan, record), place: { kind: "machine" as const }, argv };
+  const uplink = launch(UPLINK, join(plan.logsDir, `${UPLINK}.log`), order);
+  const failure = (): string =>
+    `the uplink does not start, and --no-uplink does without it; ${lastWords(uplink.log())}`;
+  const isReady = (): true | undefined => {
+    if (!uplink.lives()) throw new GodwitError("unavailable", failure());
+    return uplink.log().includes(UPLINK_READY) || undefined;
+  };
+  await waitFor(isReady, START_TIMEOUT_MS, failure, signal);
 }
 
 /** Starts the shim of a new host, in namespaces that are made for it. */

@@ -7,7 +7,7 @@ import { join } from "node:path";
 import { readBootId } from "../../agent/native/proc.ts";
 import { processStat } from "../../agent/native/process.ts";
 import { GodwitError } from "../../proto/contract/error.ts";
-import { announce, answers, hasLease, listNodes } from "./api.ts";
+import { announce, answers, createEntry, hasLease, listNodes } from "./api.ts";
 import { clusterGroup, createGroup, isPureV2, readHierarchies } from "./cgroups.ts";
 import { DevCluster } from "./cluster.ts";
 import { devDown } from "./down.ts";
@@ -21,6 +21,7 @@ import {
   launchHost,
   launchNats,
   type StartSettings,
+  startUplink,
   writeConfigs,
 } from "./processes.ts";
 import {
@@ -90,7 +91,8 @@ export async function devUp(options: DevUpOptions = {}): Promise<DevCluster> {
   const undo = new AsyncDisposableStack();
   undo.defer(async () => void (await devDown(dataDir)));
   try {
-    await start(plan, options, signal, onProgress);
+    const uplink = options.uplink ?? options.announce !== false;
+    await start(plan, { ...options, uplink }, signal, onProgress);
     updateRecord(dataDir, (record) => ({ ...record, owner: null, state: "up" }));
     if (options.announce !== false) await announce(plan.api);
     return DevCluster.open(dataDir);
@@ -253,6 +255,9 @@ async function start(
     },
     signal,
   );
+  if (options.uplink !== true) return;
+  onProgress("connecting the cluster to this machine");
+  await Promise.all([createEntry(plan.api), startUplink(plan, record, signal)]);
 }
 
 function failIfDead(what: string, launched: Launched): undefined {

@@ -1,14 +1,21 @@
 /** Decides which files another host may send as a part of a dump. */
 
 import { CGROUPS_FILE } from "../../runtime/guest/cgroups.ts";
+import { FLOWS_FILE } from "../../runtime/network/moving-flows.ts";
 import { isImageFile } from "./image.ts";
 import { refuse } from "./refusal.ts";
 
 /**
  * Files written by the other host's agent: settings of processes and of sockets, connections that the move
- * has cut off, and the cgroups of a system container.
+ * has cut off, tracked connections, and the cgroups of a system container.
  */
-const NOTES = new Set(["godwit-settings.json", "godwit-sockets.img", "godwit-cut-off.json", CGROUPS_FILE]);
+const NOTES = new Set([
+  "godwit-settings.json",
+  "godwit-sockets.img",
+  "godwit-cut-off.json",
+  FLOWS_FILE,
+  CGROUPS_FILE,
+]);
 /**
  * Files that are not needed here: the cgroups of the other host, which CRIU is told to leave alone, and what
  * CRIU needs only for a dump.

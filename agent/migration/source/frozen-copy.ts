@@ -26,6 +26,7 @@ import { runFirst } from "../../native/scheduling.ts";
 import { shutdownSocket } from "../../native/sockets.ts";
 import { saveCgroups } from "../../runtime/guest/cgroups.ts";
 import { noteCutOff } from "../../runtime/network/cut-off.ts";
+import { saveFlows } from "../../runtime/network/moving-flows.ts";
 import type { NetworkPlug } from "../../runtime/network/plug.ts";
 import type { Stragglers } from "../../runtime/network/stragglers.ts";
 import { keepSettings } from "../../criu/settings/read-settings.ts";
@@ -280,6 +281,9 @@ export class FrozenCopy {
     await files.sendChange(signal);
     const log = await files.sendLog();
     await settings;
+    // The TCP connections of a checkpoint are closed when it is restored.
+    if (chain === undefined && inputs.record.spec.networking !== undefined)
+      saveFlows(runtime.paths.images, runtime.attachment.namespacePath);
     if (isGuest(inputs.record.spec)) saveCgroups(runtime.cgroup.v2Folder, runtime.paths.images);
     correctFiles(runtime.paths.images, { isGuest: isGuest(inputs.record.spec) });
     await writer.writeFiles(runtime.paths.images, await listDumpFiles(runtime.paths.images));

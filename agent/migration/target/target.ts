@@ -29,6 +29,7 @@ import { unmountAndRemove } from "../../native/remove-tree.ts";
 import { limitNetwork } from "../../runtime/limits/net-rate.ts";
 import { holdClosings, releaseClosings } from "../../runtime/network/closings.ts";
 import { resetCutOff } from "../../runtime/network/cut-off.ts";
+import { restoreFlows } from "../../runtime/network/moving-flows.ts";
 import type { PacketHold } from "../../runtime/network/packet-hold.ts";
 import { applySettings, settingsIn } from "../../criu/settings/apply-settings.ts";
 import { exitCodesOf, personalitiesOf } from "../../criu/settings/settings.ts";
@@ -301,6 +302,7 @@ export class RestorePlace implements AsyncDisposable {
       ? restoreCgroups(runtime.cgroup.v2Folder, runtime.paths.images)
       : undefined;
     const plug = await runtime.plug(record);
+    restoreFlows(runtime.paths.images, runtime.attachment.namespacePath);
     await filling;
     const settings = settingsIn(runtime.paths.images);
     if (host.criuCorrections !== undefined)

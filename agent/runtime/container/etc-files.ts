@@ -7,6 +7,7 @@
 import { createHash } from "node:crypto";
 import { lstatSync, readdirSync, rmdirSync, type Stats, unlinkSync } from "node:fs";
 
+import { RESOLVER_ADDRESS } from "../../../proto/contract/network.ts";
 import { rootIdOf } from "../../model/guest.ts";
 import type { ContainerRecord } from "../../model/record.ts";
 import { getAttribute } from "../../native/files.ts";
@@ -21,7 +22,9 @@ export function etcFiles({ address, containerId, spec }: Identity): ReadonlyMap<
   const [ip = ""] = address.split("/");
   const hostName = hostNameOf(spec);
   const names = hostName === spec.name ? hostName : `${hostName} ${spec.name}`;
-  const resolver = (spec.sandbox?.nameServers ?? []).map((server) => `nameserver ${server}\n`).join("");
+  const given = spec.sandbox?.nameServers ?? [];
+  const servers = given.length === 0 && spec.networking !== undefined ? [RESOLVER_ADDRESS] : given;
+  const resolver = servers.map((server) => `nameserver ${server}\n`).join("");
   return new Map([
     ...(resolver === "" ? [] : [["resolv.conf", resolver] as const]),
     ["hosts", `127.0.0.1\tlocalhost\n::1\tlocalhost ip6-localhost ip6-loopback\n${ip}\t${names}\n`],

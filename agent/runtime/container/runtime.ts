@@ -18,7 +18,7 @@ import { readLink } from "../../native/proc.ts";
 import { type ContainerSpec, ImageConfig } from "../../../proto/gen/godwit/v1/spec.ts";
 import type { AttachRequest } from "../../shim/protocol.ts";
 import { WatchedPaths } from "../../criu/watches.ts";
-import { type Attachment, attachmentOf, prepareAttachment, removeAttachment } from "../network/attachment.ts";
+import { type Attachment, attachmentOf } from "../network/attachment.ts";
 import { withMappedLayers } from "../guest/layers.ts";
 import { makeGuestNamespaces } from "../guest/namespaces.ts";
 import { reachablePath, stage, stagedPath } from "../guest/staging.ts";
@@ -220,21 +220,16 @@ export class ContainerRuntime {
   }
 
   async prepareNetwork(record: ContainerRecord): Promise<void> {
-    if (!this.#host.network.ready) {
-      throw new GodwitError("unavailable", "the container network of this host is not set up yet");
-    }
-    await this.#host.ports.check(record.spec.ports);
     this.#dropPlug();
-    await prepareAttachment(
-      this.attachment,
-      { address: record.address, mac: record.mac, mtu: this.#host.network.mtu },
+    await this.#host.network.attach(
+      record,
       isGuest(record.spec) ? (name) => makeGuestNamespaces(this.paths, name) : undefined,
     );
   }
 
   /** Returns the container's connection to the container network. Its network namespace must exist. */
   async plug(record: ContainerRecord): Promise<NetworkPlug> {
-    this.#plug ??= await NetworkPlug.open(this.attachment, record.mac);
+    this.#plug ??= await NetworkPlug.open(this.attachment, record);
     return this.#plug;
   }
 
@@ -367,7 +362,7 @@ export class ContainerRuntime {
     await this.#detachOutput();
     this.#dropSpareReaders();
     this.#dropPlug();
-    await removeAttachment(this.attachment);
+    await this.#host.network.detach(this.id);
     await unmountAndRemove(this.paths.staging);
     await unmountBelow(this.paths.dir);
     await this.removePlaceholder();

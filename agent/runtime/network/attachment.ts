@@ -1,7 +1,10 @@
 /** Makes and removes the network namespaces of containers. */
 
-import { stat } from "node:fs/promises";
+import { existsSync } from "node:fs";
 
+import { withoutPrefix } from "../../../proto/contract/ipv4.ts";
+import { macOfAddress, RESOLVER_ADDRESS, SERVICE_CIDR } from "../../../proto/contract/network.ts";
+import type { Addresses, PrivateLink } from "../../../proto/gen/godwit/v1/network.ts";
 import { mustRun, runCommand } from "../../native/command.ts";
 
 /** A container's network namespace. eth0 in it is one end of a veth pair, and the host has the other. */
@@ -16,6 +19,9 @@ export interface AttachmentAddress {
   readonly address: string;
   readonly mac: string;
   readonly mtu: number;
+  /** This node's address on the container network. Undefined means that there is no way to other networks. */
+  readonly gateway?: string | undefined;
+  readonly addresses?: Addresses | undefined;
 }
 
 export function attachmentOf(containerId: string): Attachment {
@@ -38,6 +44,50 @@ const SETTINGS = [
   "net.ipv4.ping_group_range=0 2147483647",
 ];
 
+const GATEWAY_SETTINGS = [
+  // A host passes some packets on to a neighbour of their sender, but that must not change the sender's routes.
+  "net.ipv4.conf.all.accept_redirects=0",
+  "net.ipv4.conf.eth0.accept_redirects=0",
+  // All interfaces hear the same broadcasts. Each speaks for its own address only.
+  "net.ipv4.conf.all.arp_ignore=1",
+  "net.ipv4.conf.all.arp_announce=2",
+  "net.ipv4.conf.default.arp_notify=1",
+  // Tracking meets connections in their middle after a move, and the sockets check the packets anyway.
+  "net.netfilter.nf_conntrack_tcp_be_liberal=1",
+  "net.netfilter.nf_conntrack_checksum=0",
+];
+
+function gatewayCommands({ address, addresses, gateway }: AttachmentAddress): string[] {
+  if (gateway === undefined) return [];
+  const way = `via ${gateway} dev eth0`;
+  // A restored socket may send before the link is plugged in. ARP would be tried again only a second later.
+  const neighbour = `neigh add ${gateway} lladdr ${macOfAddress(gateway)} dev eth0 nud permanent`;
+  const lan = addresses?.lan?.address;
+  if (lan === undefined) return [neighbour, `route add default ${way}`];
+  return [
+    neighbour,
+    `addr add ${lan}/32 dev eth0`,
+    `route add default ${way} src ${lan}`,
+    ...[RESOLVER_ADDRESS, SERVICE_CIDR].map((to) => `route add ${to} ${way} src ${withoutPrefix(address)}`),
+  ];
+}
+
+/** A private network's interface sits on eth0, so that a move has only one link to unplug and to plug in. */
+function linkCommands({ address, address6, mac }: PrivateLink, at: number): string[] {
+  const name = `eth${at + 1}`;
+  return [
+    `link add link eth0 name ${name} address ${mac} type macvlan mode private`,
+    `link set ${name} addrgenmode none`,
+    `addr add ${address} brd + dev ${name}`,
+    ...(address6 === ""
+      ? []
+      : [address6, linkLocalOf(address6)].map((one) => `addr add ${one} dev ${name} nodad`)),
+    `link set ${name} up`,
+  ];
+}
+
+export const linkLocalOf = (address6: string): string => address6.replace(/^.*::/, "fe80::");
+
 /**
  * Makes the namespace with its address, but without a link to the container network. Sockets can be restored in it
  * (they need a route) while no packet comes in or goes out. Idempotent: what an earlier attempt left is replaced.
@@ -49,6 +99,7 @@ export async function prepareAttachment(
   address: AttachmentAddress,
   makeNamespace = (name: string): Promise<unknown> => mustRun("ip", ["netns", "add", name]),
 ): Promise<void> {
+  const links = address.addresses?.links ?? [];
   await removeAttachment(attachment);
   await makeNamespace(attachment.namespace);
   await mustRun("ip", ["-batch", "-"], {
@@ -63,28 +114,25 @@ export async function prepareAttachment(
   });
   // `ip netns exec` would copy all mounts of the host, which takes longer with each container.
   const inside = `--net=${attachment.namespacePath}`;
-  await mustRun("nsenter", [inside, "sysctl", "-q", "-w", ...SETTINGS]);
+  const settings = address.gateway === undefined ? SETTINGS : [...SETTINGS, ...GATEWAY_SETTINGS];
+  await mustRun("nsenter", [inside, "sysctl", "-q", "-w", ...settings]);
   await mustRun("nsenter", [inside, "ip", "-batch", "-"], {
     input: [
       "link set lo up",
       `link set eth0 address ${address.mac} mtu ${address.mtu}`,
       `addr add ${address.address} dev eth0`,
       "link set eth0 up",
-      // Multicast goes to the container network, because there is no route to any other network.
-      "route add 224.0.0.0/4 dev eth0",
+      ...gatewayCommands(address),
+      ...links.flatMap(linkCommands),
+      `route add 224.0.0.0/4 dev ${links.length === 0 ? "eth0" : "eth1"}`,
     ].join("\n"),
   });
 }
 
-export async function removeAttachment(attachment: Attachment): Promise<void> {
-  if (await isThere(`/proc/sys/net/ipv4/conf/${attachment.hostInterface}`))
-    await runCommand("ip", ["link", "del", attachment.hostInterface]);
-  if (await isThere(attachment.namespacePath)) await mustRun("ip", ["netns", "del", attachment.namespace]);
-}
+export const hasHostInterface = ({ hostInterface }: Attachment): boolean =>
+  existsSync(`/proc/sys/net/ipv4/conf/${hostInterface}`);
 
-async function isThere(path: string): Promise<boolean> {
-  return stat(path).then(
-    () => true,
-    () => false,
-  );
+export async function removeAttachment(attachment: Attachment): Promise<void> {
+  if (hasHostInterface(attachment)) await runCommand("ip", ["link", "del", attachment.hostInterface]);
+  if (existsSync(attachment.namespacePath)) await mustRun("ip", ["netns", "del", attachment.namespace]);
 }

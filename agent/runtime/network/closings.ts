@@ -23,6 +23,7 @@ export async function holdClosings(attachment: Attachment): Promise<void> {
       `    meta mark ${CRIU_MARK} accept`,
       "    tcp flags & (fin | rst) != 0 drop",
       "    icmp type destination-unreachable drop",
+      "    icmpv6 type destination-unreachable drop",
       "  }",
       "}\n",
     ].join("\n"),

@@ -4,13 +4,14 @@
  * virtio_net_hdr and an Ethernet frame.
  */
 
-import { ETHERTYPE_IPV4, IPPROTO_UDP } from "../../native/kernel-constants.ts";
+import { ETHERTYPE_IPV4, ETHERTYPE_IPV6, IPPROTO_UDP } from "../../native/kernel-constants.ts";
 import { VNET_HEADER_BYTES } from "../../native/packet-socket.ts";
 
 const ETHERNET_BYTES = 14;
 const ETHERTYPE_AT = VNET_HEADER_BYTES + 12;
 const IP_AT = VNET_HEADER_BYTES + ETHERNET_BYTES;
 const LEAST_IP_BYTES = 20;
+const IPV6_BYTES = 40;
 const FRAGMENT_OFFSET = 0x1fff;
 const CHECKSUM_AT = 6;
 const CHECKSUM_BYTES = 2;
@@ -20,9 +21,20 @@ const CHECKSUM_BYTES = 2;
  * the checksum, which may be left to the hardware at one place and be there at another.
  */
 function fingerprintOf(packet: Buffer): string | undefined {
-  if (packet.byteLength < IP_AT + LEAST_IP_BYTES || packet.readUInt16BE(ETHERTYPE_AT) !== ETHERTYPE_IPV4)
-    return undefined;
-  const head = packet.subarray(IP_AT);
+  if (packet.byteLength < IP_AT + LEAST_IP_BYTES) return undefined;
+  const type = packet.readUInt16BE(ETHERTYPE_AT);
+  if (type === ETHERTYPE_IPV6) return ipv6FingerprintOf(packet.subarray(IP_AT));
+  return type === ETHERTYPE_IPV4 ? ipv4FingerprintOf(packet.subarray(IP_AT)) : undefined;
+}
+
+function ipv6FingerprintOf(head: Buffer): string | undefined {
+  if (head.readUInt8(6) !== IPPROTO_UDP) return undefined;
+  const datagram = Buffer.from(head.subarray(0, IPV6_BYTES + head.readUInt16BE(4)));
+  datagram.subarray(IPV6_BYTES + CHECKSUM_AT, IPV6_BYTES + CHECKSUM_AT + CHECKSUM_BYTES).fill(0);
+  return datagram.toString("latin1");
+}
+
+function ipv4FingerprintOf(head: Buffer): string | undefined {
   if (head.readUInt8(9) !== IPPROTO_UDP) return undefined;
   // Frames may be padded, so the length comes from the IP header.
   const datagram = Buffer.from(head.subarray(0, head.readUInt16BE(2)));

@@ -23,13 +23,15 @@ test("only other firewalls' chains that IPv4 packets pass are checked", () => {
       chain({ table: "godwit-publish", name: "through", policy: "accept" }),
       chain({ family: "ip6", policy: "drop" }),
       chain({ hook: "input", name: "INPUT", policy: "drop" }),
+      chain({ hook: "output", name: "OUTPUT", policy: "drop" }),
       chain({ hook: undefined, name: "DOCKER" }),
       chain({ table: "filter; flush ruleset", policy: "drop" }),
     ],
   });
   expect(forwardChains(json, "godwit-publish")).toEqual([
-    { family: "ip", table: "filter", name: "FORWARD", drops: true },
-    { family: "inet", table: "firewalld", name: "filter_FORWARD", drops: false },
+    { family: "ip", table: "filter", name: "FORWARD", hook: "forward", drops: true },
+    { family: "inet", table: "firewalld", name: "filter_FORWARD", hook: "forward", drops: false },
+    { family: "ip", table: "filter", name: "INPUT", hook: "input", drops: true },
   ]);
 });
 
@@ -44,7 +46,11 @@ describe("rules that let the bridge's packets through", () => {
       "}",
     ].join("\n");
   const of = (drops: boolean, ...rules: string[]): string[] =>
-    openingOf({ family: "ip", table: "filter", name: "FORWARD", drops }, listing(...rules), "br0");
+    openingOf(
+      { family: "ip", table: "filter", name: "FORWARD", hook: "forward", drops },
+      listing(...rules),
+      "br0",
+    );
   const jump = "counter packets 3 bytes 180 jump DOCKER-USER";
   const own = ["iifname", "oifname"].map((side) => `${side} "br0" counter packets 0 bytes 0 accept`);
 
@@ -59,6 +65,14 @@ describe("rules that let the bridge's packets through", () => {
     expect(of(false, jump, "reject with icmpx admin-prohibited")).toEqual([
       'insert rule ip filter FORWARD position 11 iifname "br0" counter accept',
       'insert rule ip filter FORWARD position 11 oifname "br0" counter accept',
+    ]);
+  });
+
+  test("open only the resolver's port of the host itself", () => {
+    const input = { family: "ip", table: "filter", name: "INPUT", hook: "input", drops: true } as const;
+    expect(openingOf(input, listing(), "br0")).toEqual([
+      'add rule ip filter INPUT iifname "br0" udp dport 4753 counter accept',
+      'add rule ip filter INPUT iifname "br0" tcp dport 4753 counter accept',
     ]);
   });
 

@@ -5,17 +5,20 @@
  * ends its chain with a reject. Pure.
  */
 
+import { RESOLVER_PORT } from "./names.ts";
+
 export interface Chain {
   readonly family: string;
   readonly table: string;
   readonly name: string;
+  readonly hook: "forward" | "input";
   readonly drops: boolean;
 }
 
 const NAME = /^[\w./-]+$/;
 
 /**
- * Returns all chains of the forward hook that IPv4 packets pass, without those of the table `own`. `json` is
+ * Returns all chains of the forward and input hooks that IPv4 packets pass, without those of the table `own`. `json` is
  * the output of `nft -j list chains`.
  */
 export function forwardChains(json: string, own: string): Chain[] {
@@ -23,12 +26,13 @@ export function forwardChains(json: string, own: string): Chain[] {
     readonly nftables?: readonly { readonly chain?: Record<string, unknown> }[];
   };
   return (parsed.nftables ?? []).flatMap(({ chain }) => {
-    if (chain?.["hook"] !== "forward" || chain["type"] !== "filter") return [];
+    const hook = chain?.["hook"];
+    if ((hook !== "forward" && hook !== "input") || chain?.["type"] !== "filter") return [];
     const [family, table, name] = ["family", "table", "name"].map((field) => String(chain[field]));
     if (family === undefined || table === undefined || name === undefined) return [];
     // The names become part of commands for nft, which parses its arguments as one text.
     if (!["ip", "inet"].includes(family) || table === own || !NAME.test(table) || !NAME.test(name)) return [];
-    return { family, table, name, drops: chain["policy"] === "drop" };
+    return { family, table, name, hook, drops: chain["policy"] === "drop" };
   });
 }
 
@@ -36,13 +40,17 @@ const FINAL = /^\s*(?:counter packets \d+ bytes \d+ )?(?:drop|reject(?: with .*)
 
 /**
  * Returns the nft commands that let the bridge's packets through this chain, or none when they pass already.
- * `listing` is the output of `nft -a list chain`.
+ * Of the host's own ports, only the resolver's is opened. `listing` is the output of `nft -a list chain`.
  *
  * The rules come last, so what the chain's owner forbids by a rule stays forbidden. Godwit's own table still
  * decides what may enter or leave the container network. The rules have the form that iptables gives them,
  * because iptables refuses to work with a table that contains others.
  */
-export function openingOf({ drops, family, name, table }: Chain, listing: string, bridge: string): string[] {
+export function openingOf(
+  { drops, family, hook, name, table }: Chain,
+  listing: string,
+  bridge: string,
+): string[] {
   const rules = listing
     .split("\n")
     .filter((line) => / # handle \d+$/.test(line) && !/\{ # handle \d+$/.test(line));
@@ -50,10 +58,11 @@ export function openingOf({ drops, family, name, table }: Chain, listing: string
   if (!drops && handle === undefined) return [];
   const verb = handle === undefined ? "add" : "insert";
   const place = handle === undefined ? "" : ` position ${handle}`;
-  return ["iifname", "oifname"]
-    .filter(
-      (side) =>
-        !rules.some((rule) => rule.includes(`${side} "${bridge}" counter`) && rule.includes("accept")),
-    )
-    .map((side) => `${verb} rule ${family} ${table} ${name}${place} ${side} "${bridge}" counter accept`);
+  const matches =
+    hook === "forward"
+      ? [`iifname "${bridge}"`, `oifname "${bridge}"`]
+      : ["udp", "tcp"].map((protocol) => `iifname "${bridge}" ${protocol} dport ${RESOLVER_PORT}`);
+  return matches
+    .filter((match) => !rules.some((rule) => rule.includes(`${match} counter`) && rule.includes("accept")))
+    .map((match) => `${verb} rule ${family} ${table} ${name}${place} ${match} counter accept`);
 }

@@ -7,10 +7,12 @@ import type { Logger } from "pino";
 
 import { GodwitError } from "../../../proto/contract/error.ts";
 import { mustRun, runCommand } from "../../native/command.ts";
+import { NETLINK_NETFILTER } from "../../native/kernel-constants.ts";
 import { joinNetlinkGroup, openNetlink, pollNetlink } from "../../native/netlink-socket.ts";
 import { forwardChains, openingOf } from "./forward-chains.ts";
-import { BRIDGE } from "./overlay.ts";
-import { PORT_TABLE } from "./port-rules.ts";
+import { BRIDGE, RESOLVER_PORT } from "./names.ts";
+import { HOST_TABLE } from "./rules/host-table.ts";
+import { LINK_TABLE } from "./rules/link-table.ts";
 
 /**
  * Interval between checks for changed rules. A connection that has just lost a packet sends it again after a
@@ -19,7 +21,6 @@ import { PORT_TABLE } from "./port-rules.ts";
 const LOOK_MS = 500;
 /** Interval between checks without a notification, since iptables-legacy sends none. */
 const LOOK_ANYWAY_MS = 30_000;
-const NETLINK_NETFILTER = 12;
 const NFNLGRP_NFTABLES = 7;
 const DATAGRAM_BYTES = 64 * 1024;
 const MOST_DATAGRAMS = 1_000;
@@ -85,8 +86,8 @@ export class HostFirewalls implements Disposable {
 
   async #openNftables(): Promise<void> {
     const { stdout } = await mustRun("nft", ["-j", "list", "chains"]);
-    if (!stdout.includes(`"${PORT_TABLE}"`)) this.#onOwnRulesLost();
-    for (const chain of forwardChains(stdout, PORT_TABLE)) {
+    if (![HOST_TABLE, LINK_TABLE].every((name) => stdout.includes(`"${name}"`))) this.#onOwnRulesLost();
+    for (const chain of forwardChains(stdout, HOST_TABLE)) {
       const { family, name, table } = chain;
       const listing = await mustRun("nft", ["-a", "list", "chain", family, table, name]);
       const commands = openingOf(chain, listing.stdout, BRIDGE);
@@ -94,7 +95,7 @@ export class HostFirewalls implements Disposable {
       await mustRun("nft", ["-f", "-"], { input: `${commands.join("\n")}\n` });
       this.#logger.info(
         { family, table, chain: name },
-        "the host's firewall drops forwarded packets; added rules that accept those of the container network",
+        "the host's firewall drops packets of the container network; added rules that accept them",
       );
     }
   }
@@ -104,10 +105,21 @@ export class HostFirewalls implements Disposable {
     const tables = await readFile("/proc/net/ip_tables_names", "utf8").catch(() => "");
     if (!tables.split("\n").includes("filter")) return;
     const iptables = (...args: string[]) => runCommand("iptables-legacy", ["-w", "5", ...args]);
-    const { stdout } = await iptables("-S", "FORWARD");
-    if (!stdout.startsWith("-P FORWARD DROP")) return;
-    for (const side of ["-i", "-o"]) {
-      const rule = ["FORWARD", side, BRIDGE, "-j", "ACCEPT"];
+    const { stdout } = await iptables("-S");
+    const rules = [
+      ...["-i", "-o"].map((side) => ["FORWARD", side, BRIDGE]),
+      ...["udp", "tcp"].map((protocol) => [
+        "INPUT",
+        "-i",
+        BRIDGE,
+        "-p",
+        protocol,
+        "--dport",
+        String(RESOLVER_PORT),
+      ]),
+    ];
+    for (const match of rules.filter(([chain]) => stdout.includes(`-P ${chain} DROP`))) {
+      const rule = [...match, "-j", "ACCEPT"];
       if ((await iptables("-C", ...rule)).code === 0) continue;
       await mustRun("iptables-legacy", ["-w", "5", "-A", ...rule]);
     }

@@ -4,14 +4,13 @@ import { readFile } from "node:fs/promises";
 import { networkInterfaces } from "node:os";
 
 import { GodwitError } from "../../../proto/contract/error.ts";
+import { macOfAddress } from "../../../proto/contract/network.ts";
 import { VXLAN_PORT } from "../../../proto/contract/vxlan.ts";
 import type { NetworkSettings, Peer } from "../../../proto/gen/godwit/v1/agent.ts";
 import { mustRun, runCommand } from "../../native/command.ts";
-import { addressBytes } from "../../model/addresses.ts";
+import { BRIDGE, TUNNEL } from "./names.ts";
 import { raiseNeighbourLimit } from "./neighbour-limit.ts";
 
-export const BRIDGE = "gwbr0";
-export const TUNNEL = "gwvx0";
 /** Size of the outer Ethernet, IPv4, UDP and VXLAN headers. */
 const VXLAN_OVERHEAD_BYTES = 50;
 const FLOOD = "00:00:00:00:00:00";
@@ -34,10 +33,6 @@ export class OverlayNetwork {
   /** Size of the largest packet that fits into the tunnel, in bytes. */
   get mtu(): number {
     return this.#mtu;
-  }
-
-  get ready(): boolean {
-    return this.#settings !== undefined;
   }
 
   /** Sets up the host's network as described and changes only what differs. */
@@ -75,7 +70,7 @@ export class OverlayNetwork {
       input: [
         // Without a fixed address, a bridge takes the lowest one among its ports. It would change with every
         // container that comes or goes, and neighbours would send to a container's port.
-        `link set ${BRIDGE} address ${macOf(settings.nodeAddress)} mtu ${this.#mtu} addrgenmode none up`,
+        `link set ${BRIDGE} address ${macOfAddress(settings.nodeAddress)} mtu ${this.#mtu} addrgenmode none up`,
         `link set ${TUNNEL} mtu ${this.#mtu} addrgenmode none master ${BRIDGE} up`,
         `addr replace ${settings.nodeAddress} dev ${BRIDGE}`,
       ].join("\n"),
@@ -92,18 +87,6 @@ export class OverlayNetwork {
       `no interface of this host has the underlay address ${this.#underlayAddress}; correct underlayAddress in the agent's configuration`,
     );
   }
-
-  /** Removes the bridge and the tunnel. */
-  async remove(): Promise<void> {
-    await runCommand("ip", ["link", "del", TUNNEL]);
-    await runCommand("ip", ["link", "del", BRIDGE]);
-  }
-}
-
-/** Returns the node's own MAC address on the container network, made from its IPv4 address there. */
-function macOf(addressWithPrefix: string): string {
-  const bytes = [0x02, 0x57, ...addressBytes(addressWithPrefix)];
-  return bytes.map((byte) => byte.toString(16).padStart(2, "0")).join(":");
 }
 
 async function existingPeers(): Promise<Set<string>> {

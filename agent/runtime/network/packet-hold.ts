@@ -1,10 +1,11 @@
 /** Holds packets for a container at the target host until the container runs there. */
 
 import { GodwitError } from "../../../proto/contract/error.ts";
-import { addressBytes, macBytes } from "../../model/addresses.ts";
+import { announcementOf, macBytes } from "../../model/addresses.ts";
 import {
   FRAME_BYTES,
   HOLD_BYTES,
+  isFrameFor,
   LONGEST_HOLD_MS,
   PacketSocket,
   VNET_HEADER_BYTES,
@@ -13,10 +14,6 @@ import { withoutCopies } from "./datagram-copies.ts";
 
 /** Limit of the packets accepted from the source, which is more than its sockets can have kept. */
 const MOST_FIRST_BYTES = 4 * HOLD_BYTES;
-const BROADCAST = Buffer.alloc(6, 0xff);
-const ETHERTYPE_ARP = Buffer.from([0x08, 0x06]);
-/** Start of an ARP message: Ethernet, IPv4, the lengths of their addresses, and the code of a request. */
-const ARP_REQUEST = Buffer.from([0, 1, 0x08, 0, 6, 4, 0, 1]);
 
 export interface HeldAddress {
   /** Interface number of the tunnel to the other hosts. */
@@ -24,6 +21,8 @@ export interface HeldAddress {
   /** IPv4 address, with or without prefix length. */
   readonly address: string;
   readonly mac: string;
+  /** The same for each of the container's private networks. */
+  readonly links?: readonly { readonly address: string; readonly mac: string }[];
 }
 
 /**
@@ -40,24 +39,23 @@ export interface HeldAddress {
 export class PacketHold implements Disposable {
   readonly #socket: PacketSocket;
   readonly #mac: Buffer;
-  readonly #announcement: Buffer;
+  readonly #announcements: readonly Buffer[];
   /** Packets that reached the source before any arrived here. */
   readonly #first: Buffer[] = [];
   #firstBytes = 0;
   #sinceMs: number | undefined;
 
-  private constructor(socket: PacketSocket, mac: Buffer, address: Buffer) {
+  private constructor(socket: PacketSocket, held: HeldAddress) {
     this.#socket = socket;
-    this.#mac = mac;
-    this.#announcement = Buffer.concat([
-      ...[BROADCAST, mac, ETHERTYPE_ARP, ARP_REQUEST],
-      ...[mac, address, BROADCAST, address],
-    ]);
+    this.#mac = macBytes(held.mac);
+    this.#announcements = [held, ...(held.links ?? [])].map(({ address, mac }) =>
+      announcementOf(address, mac),
+    );
   }
 
   /** Opens the socket in the current network namespace. It holds nothing yet. */
-  static open({ tunnelIndex, address, mac }: HeldAddress): PacketHold {
-    return new PacketHold(PacketSocket.open(tunnelIndex, HOLD_BYTES), macBytes(mac), addressBytes(address));
+  static open(held: HeldAddress): PacketHold {
+    return new PacketHold(PacketSocket.open(held.tunnelIndex, HOLD_BYTES), held);
   }
 
   /**
@@ -71,7 +69,7 @@ export class PacketHold implements Disposable {
     this.#socket.hear(this.#mac);
     // On a host whose lease has ended, the tunnel is down and nobody can be told. The hosts then learn the
     // new place when the container runs.
-    this.#socket.send(this.#announcement);
+    for (const announcement of this.#announcements) this.#socket.send(announcement);
   }
 
   /**
@@ -79,9 +77,7 @@ export class PacketHold implements Disposable {
    * @throws GodwitError `corrupt` when the packet is not for the container, or there are too many
    */
   take(packet: Buffer): void {
-    const isOurs = packet
-      .subarray(VNET_HEADER_BYTES, VNET_HEADER_BYTES + this.#mac.byteLength)
-      .equals(this.#mac);
+    const isOurs = isFrameFor(this.#mac, packet.subarray(VNET_HEADER_BYTES));
     this.#firstBytes += packet.byteLength;
     if (!isOurs || packet.byteLength > FRAME_BYTES || this.#firstBytes > MOST_FIRST_BYTES)
       throw new GodwitError("corrupt", "the stream contains packets that are not for the container");

@@ -1,13 +1,26 @@
 /** Connects a container to the container network and disconnects it. */
 
+import type { Addresses } from "../../../proto/gen/godwit/v1/network.ts";
 import { mustRun } from "../../native/command.ts";
 import { RouteSocket } from "../../native/netlink.ts";
 import { type ConnectionEnds, SocketQueues } from "../../native/socket-queues.ts";
 import type { Attachment } from "./attachment.ts";
 import { NEWCOMERS_WAIT, prepareNewcomersRule } from "./newcomers.ts";
-import { BRIDGE, TUNNEL } from "./overlay.ts";
+import { BRIDGE, TUNNEL } from "./names.ts";
 import { PacketHold } from "./packet-hold.ts";
 import { Stragglers } from "./stragglers.ts";
+
+/** One of the container's interfaces. */
+interface Link {
+  readonly index: number;
+  readonly mac: string;
+}
+
+/** A container's MAC address on the container network, and its private networks. */
+interface Plugged {
+  readonly mac: string;
+  readonly addresses?: Addresses | undefined;
+}
 
 /**
  * One container's connection to the container network. Everything that takes time is done when the plug is
@@ -18,28 +31,33 @@ export class NetworkPlug implements Disposable {
   readonly #inside: RouteSocket;
   readonly #queues: SocketQueues;
   readonly #hostIndex: number;
-  readonly #insideIndex: number;
+  readonly #links: readonly Link[];
   readonly #bridgeIndex: number;
   readonly #attachment: Attachment;
-  readonly #mac: string;
+  readonly #plugged: Plugged;
   #stragglers: Stragglers | undefined;
 
   private constructor(
     sockets: readonly [host: RouteSocket, inside: RouteSocket, queues: SocketQueues],
-    indexes: readonly [host: number, inside: number, bridge: number],
+    indexes: readonly [host: number, inside: readonly Link[], bridge: number],
     attachment: Attachment,
-    mac: string,
+    plugged: Plugged,
   ) {
     this.#attachment = attachment;
     [this.#host, this.#inside, this.#queues] = sockets;
-    [this.#hostIndex, this.#insideIndex, this.#bridgeIndex] = indexes;
-    this.#mac = mac;
+    [this.#hostIndex, this.#links, this.#bridgeIndex] = indexes;
+    this.#plugged = plugged;
   }
 
-  static async open(attachment: Attachment, mac: string): Promise<NetworkPlug> {
+  static async open(attachment: Attachment, plugged: Plugged): Promise<NetworkPlug> {
+    const macs = [plugged, ...(plugged.addresses?.links ?? [])].map(({ mac }) => mac);
+    const linkOf = async (mac: string, at: number): Promise<Link> => ({
+      index: await indexOf(["-n", attachment.namespace], `eth${at}`),
+      mac,
+    });
     const indexes = await Promise.all([
       indexOf([], attachment.hostInterface),
-      indexOf(["-n", attachment.namespace], "eth0"),
+      Promise.all(macs.map(linkOf)),
       indexOf([], BRIDGE),
     ]);
     using opened = new DisposableStack();
@@ -47,7 +65,7 @@ export class NetworkPlug implements Disposable {
     const inside = opened.use(RouteSocket.openIn(attachment.namespacePath));
     const queues = opened.use(SocketQueues.openIn(attachment.namespacePath));
     opened.move();
-    return new NetworkPlug([host, inside, queues], indexes, attachment, mac);
+    return new NetworkPlug([host, inside, queues], indexes, attachment, plugged);
   }
 
   /**
@@ -57,7 +75,7 @@ export class NetworkPlug implements Disposable {
   plugIn(hold?: PacketHold): number {
     // Connect the link before delivering packets. Otherwise the container's answers would be lost.
     this.#host.setLink(this.#hostIndex, { master: this.#bridgeIndex });
-    this.#inside.setLink(this.#insideIndex, { group: 0 });
+    for (const { index } of this.#links) this.#inside.setLink(index, { group: 0 });
     // This host's own bridge must learn the address too before anything arrives through it.
     this.announce();
     // End the hold only now. A packet that arrives at this moment may be delivered twice, but a lost one
@@ -72,12 +90,18 @@ export class NetworkPlug implements Disposable {
   /** Tells all hosts that the container's address is here. */
   announce(): void {
     // When the address is set again to the same value, the kernel sends a gratuitous ARP (arp_notify).
-    this.#inside.setLink(this.#insideIndex, { address: this.#mac });
+    for (const { index, mac } of this.#links) this.#inside.setLink(index, { address: mac });
   }
 
   /** Opens a hold for packets to a container that is on its way to this host. */
   async openHold(address: string): Promise<PacketHold> {
-    return PacketHold.open({ tunnelIndex: await indexOf([], TUNNEL), address, mac: this.#mac });
+    const { addresses, mac } = this.#plugged;
+    return PacketHold.open({
+      tunnelIndex: await indexOf([], TUNNEL),
+      address,
+      mac,
+      links: addresses?.links ?? [],
+    });
   }
 
   /**
@@ -94,7 +118,7 @@ export class NetworkPlug implements Disposable {
     this.#stragglers = Stragglers.open({
       containerIndex: this.#hostIndex,
       tunnelIndex,
-      mac: this.#mac,
+      mac: this.#plugged.mac,
       resumesHere,
     });
     return this.#stragglers;
@@ -113,7 +137,7 @@ export class NetworkPlug implements Disposable {
   /** Keeps new connections from reaching the container until `plugIn` delivers their first packets. */
   holdConnections(): void {
     this.#stragglers?.keepNewConnections();
-    this.#inside.setLink(this.#insideIndex, { group: NEWCOMERS_WAIT });
+    for (const { index } of this.#links) this.#inside.setLink(index, { group: NEWCOMERS_WAIT });
   }
 
   /** Returns the number of complete TCP connections to the container that it has not accepted yet. */

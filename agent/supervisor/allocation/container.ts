@@ -60,6 +60,7 @@ export class RecordedContainer {
       image: desired.image ?? Image.fromPartial({}),
       address: desired.address,
       mac: desired.mac,
+      addresses: desired.addresses,
       restartGeneration: desired.restartGeneration,
       ...past,
       status: { kind: "starting" },

@@ -2,8 +2,9 @@
 
 import { X509Certificate } from "node:crypto";
 import { existsSync, readFileSync, statfsSync } from "node:fs";
-import { arch, cpus, freemem, loadavg, release, totalmem } from "node:os";
+import { arch, cpus, freemem, loadavg, networkInterfaces, release, totalmem } from "node:os";
 
+import { interfaceFeature } from "../../../proto/contract/network.ts";
 import { checkLabels } from "../../../proto/contract/node-labels.ts";
 import { Feature } from "../../../proto/contract/sandbox.ts";
 import { storageFeature } from "../../../proto/contract/volumes.ts";
@@ -14,7 +15,10 @@ import { checkpointFault } from "../../criu/criu.ts";
 import type { AgentContext } from "../../agent-context.ts";
 import { hasLxcfs } from "../../runtime/container/lxcfs.ts";
 import { supportedLimits } from "../../runtime/limits/host-support.ts";
+import { BRIDGE } from "../../runtime/network/names.ts";
 import { VERSION } from "../../version.ts";
+
+const MOST_INTERFACES = 64;
 
 /** Describes what this node is and can do. */
 export async function describeNode(host: AgentContext): Promise<NodeInfo> {
@@ -57,11 +61,25 @@ async function featuresOf({ cgroups, config, criuNamespaces }: AgentContext): Pr
     [Feature.cgroupV1]: cgroups.mode !== "v2",
     [Feature.cgroupV2]: cgroups.mode === "v2",
     [Feature.nameServers]: true,
+    [Feature.networks]: true,
+    ...Object.fromEntries(lanInterfaces().map((name) => [interfaceFeature(name), true])),
     ...limits,
     [Feature.volumes]: limits[Feature.diskQuota] === true,
     ...Object.fromEntries(Object.keys(config.storage ?? {}).map((name) => [storageFeature(name), true])),
   };
   return Object.entries(has).flatMap(([feature, isThere]) => (isThere ? feature : []));
+}
+
+/** Lists the interfaces on which this host could answer for addresses of a LAN. */
+function lanInterfaces(): string[] {
+  return Object.entries(networkInterfaces())
+    .filter(
+      ([name, all = []]) =>
+        name !== BRIDGE && all.some(({ family, internal }) => family === "IPv4" && !internal),
+    )
+    .map(([name]) => name)
+    .sort()
+    .slice(0, MOST_INTERFACES);
 }
 
 /** Flags of the first CPU; a restored program may have chosen its code by them. */

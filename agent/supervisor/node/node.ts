@@ -1,8 +1,7 @@
-/** Follows the leader's orders for this host: its containers, network, published ports and kept checkpoints. */
+/** Follows the leader's orders for this host: its containers, network and kept checkpoints. */
 
 import type { Logger } from "pino";
 
-import { GodwitError } from "../../../proto/contract/error.ts";
 import { CONTAINER_GONE_SUBJECT, desiredSubject } from "../../../proto/contract/subjects.ts";
 import { Orders } from "../../../proto/contract/orders.ts";
 import type { Sight } from "../../../proto/contract/report-book.ts";
@@ -28,16 +27,11 @@ export class Node implements AsyncDisposable {
   /** Called before a container leaves this host with everything that it has here. */
   onLeave: (containerId: string, reason: "moved" | "removed") => Promise<void> = () => Promise.resolve();
   readonly #orders = new Orders();
-  /** Whether the network still has to be configured. */
-  #isNetworkBehind = false;
-  #networking: Promise<void> = Promise.resolve();
   /**
    * Whether a leader has answered this agent. Until then, orders that arrive without a request may be
    * outdated.
    */
   #isIntroduced = false;
-  #networkFailure = "";
-  #portFailure = "";
   readonly #abort = new AbortController();
   readonly #tasks: Promise<void>[] = [];
   readonly #inspector: Inspector;
@@ -118,8 +112,6 @@ export class Node implements AsyncDisposable {
     if (this.#host.config.rehearsals !== false) this.#rehearser.start();
     const timer = setInterval(() => {
       for (const allocation of this.#allocations.values()) allocation.check();
-      void this.#configureNetwork();
-      void this.#publishPorts(() => this.#host.ports.catchUp());
     }, CHECK_MS);
     this.#abort.signal.addEventListener("abort", () => clearInterval(timer), { once: true });
   }
@@ -204,33 +196,8 @@ export class Node implements AsyncDisposable {
     await Promise.all(closing);
     const arePeersTold = base === 0 || desired.peers.length > 0 || desired.allPeers;
     if (arePeersTold) this.#host.fence.meet(orders.peers);
-    if (arePeersTold || desired.network !== undefined) this.#isNetworkBehind = true;
-    await this.#configureNetwork();
-    await this.#publishPorts(() =>
-      this.#host.ports.publish([...orders.allocations.values()].filter(({ discard }) => !discard)),
-    );
+    await this.#host.network.follow(orders, arePeersTold || desired.network !== undefined);
     this.#changed();
-  }
-
-  /** Configures the network by the latest orders. One configuration runs at a time. */
-  async #configureNetwork(): Promise<void> {
-    this.#networking = this.#networking.then(async () => {
-      const { network, peers } = this.#orders;
-      if (!this.#isNetworkBehind || network === undefined) return;
-      this.#isNetworkBehind = false;
-      try {
-        await this.#host.network.configure(network, peers);
-        this.#networkFailure = "";
-      } catch (error) {
-        this.#isNetworkBehind = true;
-        // This is tried again each second, but the same failure is logged only once.
-        const { message } = GodwitError.from(error);
-        if (message !== this.#networkFailure)
-          this.#logger.error({ err: error }, "could not set up the container network");
-        this.#networkFailure = message;
-      }
-    });
-    await this.#networking;
   }
 
   /**
@@ -249,19 +216,7 @@ export class Node implements AsyncDisposable {
       resumed.map(({ id }) => id),
     );
     this.#logger.info("the lease is renewed: this host's containers run again");
-  }
-
-  async #publishPorts(publish: () => Promise<void>): Promise<void> {
-    try {
-      await publish();
-      this.#portFailure = "";
-    } catch (error) {
-      // This is tried again each second, but the same failure is logged only once.
-      const { message } = GodwitError.from(error);
-      if (message !== this.#portFailure)
-        this.#logger.error({ err: error }, "could not connect published ports to their containers");
-      this.#portFailure = message;
-    }
+    await this.#host.network.reopen();
   }
 
   container(id: string): Allocation | undefined {

@@ -24,7 +24,7 @@ const hostThat = (answers: () => Promise<ReportReply>): AgentContext =>
     images: { list: () => Promise.resolve([]) },
     kept: { load: {}, follow: () => undefined },
     volumes: { replicas: () => [], readOnlyIds: () => [], moveReports: () => [] },
-    firewalls: { fault: "" },
+    network: { fault: "", report: () => ({}), expectDirectory: () => undefined },
     fence: {
       armedMs: undefined,
       fault: "",

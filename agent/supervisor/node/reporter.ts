@@ -116,7 +116,8 @@ export class Reporter implements AsyncDisposable {
       fenceClosed: this.#host.fence.isClosed,
       lease: this.#host.fence.known,
       standstills: this.#host.fence.standstills,
-      networkFault: [this.#host.firewalls.fault, ...this.#labelFaults].filter(Boolean).join("; "),
+      networkFault: [this.#host.network.fault, ...this.#labelFaults].filter(Boolean).join("; "),
+      ...this.#host.network.report(),
       replicas: this.#host.volumes.replicas(),
       volumeMoves: this.#host.volumes.moveReports(),
       readOnlyVolumes: this.#host.volumes.readOnlyIds(),
@@ -157,6 +158,7 @@ export class Reporter implements AsyncDisposable {
       );
       this.#host.kept.follow(reply.keepSeconds);
       this.#host.volumes.keepSeconds = reply.keepSeconds;
+      this.#host.network.expectDirectory(reply.hasDirectory);
       await node.followAnswer(reply);
       // Only orders that are as new as the lease say what may still run here.
       if (this.#host.fence.isClosed && node.revision === reply.desiredRevision) await node.reopen();

@@ -6,12 +6,13 @@
 import { MigrationState, type Container, type Node } from "../../../proto/gen/godwit/v1/log.ts";
 import { MigrationMode, PreemptionPolicy } from "../../../proto/gen/godwit/v1/spec.ts";
 import { labelText } from "../../model/labels.ts";
+import { portsOverlap } from "../../model/placement-check.ts";
 import { hasRoom } from "../../state/capacity.ts";
 import { limitsOf, type Cluster, type NodeUse } from "../../state/cluster.ts";
 import { isResting, needsItsFiles } from "../../state/failover.ts";
 import { demandOf, hasLabel, NO_CONTAINERS, repels, type Demand } from "../../state/fit/demand.ts";
 import { filtersFor, firstBlocking, lastingFiltersFor, spotOf } from "../../state/fit/fit.ts";
-import { portKey, priorityOf } from "../../state/placement-index.ts";
+import { priorityOf } from "../../state/placement-index.ts";
 import { disruptionCheck, PlannedDisruptions } from "../disruption.ts";
 import { findTarget, stayCheck, usualMode } from "../movable.ts";
 import type { ObservedMoves } from "../observed-cluster.ts";
@@ -54,7 +55,7 @@ const yields = (cluster: Cluster, victim: Container, priority: number): boolean 
 
 /** Whether the two containers cannot be on the same node, however much room there is. */
 const conflict = (one: Container, other: Container): boolean => {
-  if (one.spec?.ports.some((port) => other.spec?.ports.some((taken) => portKey(taken) === portKey(port))))
+  if (one.spec?.ports.some((port) => other.spec?.ports.some((taken) => portsOverlap(taken, port))))
     return true;
   const repelled = (a: Container, b: Container): boolean =>
     (a.spec?.antiAffinity.length ?? 0) > 0 &&

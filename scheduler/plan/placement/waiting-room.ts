@@ -59,6 +59,9 @@ const keyOf = (cluster: Cluster, container: Container, withLabels: boolean): str
     spec?.imageDigest,
     spec?.priority,
     spec?.sandbox,
+    spec?.networking === undefined,
+    container.addresses?.lan?.external,
+    container.addresses?.links.some(({ address6 }) => address6 !== ""),
     // No two containers have the same volumes.
     spec?.volumes[0] === undefined ? undefined : container.id,
     ownZone(cluster, container),

@@ -3,6 +3,7 @@
  * functions.
  */
 
+import { featuresOfAddresses, featuresOfNetworking } from "../../../proto/contract/network.ts";
 import { featuresFor } from "../../../proto/contract/rates.ts";
 import { featuresOfSandbox } from "../../../proto/contract/sandbox.ts";
 import { featuresOfMounts } from "../../../proto/contract/volumes.ts";
@@ -155,6 +156,8 @@ export const demandOf = (cluster: Cluster, container: Container, context: Demand
       ...featuresOfSandbox(spec?.sandbox),
       ...featuresFor(spec?.limits),
       ...featuresOfMounts(spec?.volumes),
+      ...featuresOfNetworking(spec),
+      ...featuresOfAddresses(container.addresses),
     ],
     // A container that is only planned has not created its volumes yet.
     volumes:

@@ -1,35 +1,32 @@
 /** Placement filters for the other containers on a node: published ports, affinity and anti-affinity. */
 
 import type { Container } from "../../../proto/gen/godwit/v1/log.ts";
-import { portText } from "../../model/placement-check.ts";
-import { portKey } from "../placement-index.ts";
+import type { PublishedPort } from "../../../proto/gen/godwit/v1/spec.ts";
+import { portsOverlap, portText } from "../../model/placement-check.ts";
+import { portKeys } from "../placement-index.ts";
 import { hasLabel, repels, type Demand, type LabelRule, type Spot } from "./demand.ts";
 import type { Filter, Obstacle } from "./filter.ts";
 
-const publishes = ({ planned }: Spot, key: number): boolean =>
-  planned.some(({ spec }) => spec?.ports.some((port) => portKey(port) === key));
+const isTaken = ({ portsOf }: Demand, { name, planned }: Spot, port: PublishedPort): boolean => {
+  if (planned.some(({ spec }) => spec?.ports.some((other) => portsOverlap(port, other)))) return true;
+  const taken = portsOf(name);
+  return taken !== undefined && portKeys(port).some((key) => taken.has(key));
+};
 
 /** Excludes nodes on which a needed port is taken: a host port leads to one container only. */
 export const PORTS: Filter = {
   kind: "port",
   concerns: ({ ports }) => ports.length > 0,
-  blocks: ({ ports, portsOf }, spot) => {
-    const taken = portsOf(spot.name);
-    for (const port of ports)
-      if (taken?.has(portKey(port)) === true || publishes(spot, portKey(port))) return true;
-    return false;
-  },
-  obstacles: ({ ports, portsOf }, spot) => {
-    const taken = portsOf(spot.name);
-    return ports
-      .filter((port) => taken?.has(portKey(port)) === true || publishes(spot, portKey(port)))
+  blocks: (demand, spot) => demand.ports.some((port) => isTaken(demand, spot, port)),
+  obstacles: (demand, spot) =>
+    demand.ports
+      .filter((port) => isTaken(demand, spot, port))
       .map((port) => ({
         code: "refused",
         message: `port ${portText(port)} of node ${spot.name} is already published by another container`,
         one: `has its port ${portText(port)} taken`,
         many: `have their port ${portText(port)} taken`,
-      }));
-  },
+      })),
 };
 
 const isApart = ({ apart, shunned }: Demand, { name, planned }: Spot): boolean => {

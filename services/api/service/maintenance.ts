@@ -47,6 +47,7 @@ export class MaintenanceService {
       signal.throwIfAborted();
       await this.#scheduler.startDrain({
         ...{ node: name, deadlineMs, parallel, perLink, force, evacuate },
+        waitConnectionsMs: request.waitConnectionsMs,
         plan: plan.plan.filter(({ to }) => to !== "").map(({ containerId, to }) => ({ containerId, to })),
       });
     }
@@ -149,4 +150,5 @@ const statusOf = (progress: DrainProgress): DrainStatus => ({
   failed: progress.failed.map((item) => ({ ...item })),
   remaining: progress.remaining.map((item) => ({ ...item })),
   plan: progress.plan.map((item) => ({ ...item })),
+  notices: [...(progress.notices ?? [])],
 });

@@ -55,8 +55,8 @@ export class PlacementService {
     return { projects: this.#scheduler.placement.projects().map(projectInfo) };
   }
 
-  async setProject({ name, ...limits }: SetProjectRequest): Promise<ProjectInfo> {
-    return projectInfo(await this.#scheduler.placement.setProject(name, definedOf(limits)));
+  async setProject({ name, noOutbound, ...limits }: SetProjectRequest): Promise<ProjectInfo> {
+    return projectInfo(await this.#scheduler.placement.setProject(name, definedOf(limits), noOutbound));
   }
 
   async removeProject({ name }: ProjectRef): Promise<ProjectInfo> {
@@ -87,8 +87,9 @@ type Defined<T> = { [K in keyof T]?: Exclude<T[K], undefined> };
 const definedOf = <T extends object>(given: T): Defined<T> =>
   Object.fromEntries(Object.entries(given).filter(([, value]) => value !== undefined)) as Defined<T>;
 
-const projectInfo = ({ limits, name, used }: ProjectView): ProjectInfo => ({
+const projectInfo = ({ limits, name, noOutbound, used }: ProjectView): ProjectInfo => ({
   name,
+  ...(noOutbound ? { noOutbound } : {}),
   limits: { ...limits },
   used: { ...used },
 });

@@ -7,6 +7,7 @@ import {
   NodeState,
   type Container,
 } from "../../../proto/gen/godwit/v1/log.ts";
+import { Addresses } from "../../../proto/gen/godwit/v1/network.ts";
 import { ContainerSpec, FailoverPolicy, HealthState } from "../../../proto/gen/godwit/v1/spec.ts";
 import {
   beginsAnew,
@@ -129,6 +130,9 @@ export function containerInfo(
     node: allocation?.node ?? "",
     epoch: allocation?.epoch ?? 0,
     address: container.address,
+    ...(container.addresses === undefined
+      ? {}
+      : { addresses: Addresses.fromPartial(container.addresses as Addresses) }),
     restarts: allocation?.restarts ?? 0,
     exitCode: allocation?.exitCode ?? 0,
     message: nodeLost && message === "" ? lostMessage(state, container, allocation?.node ?? "") : message,

@@ -58,6 +58,7 @@ export function serviceInfo(
     name: service.spec?.name ?? "",
     // The state is changed in place, so the answer must be a copy.
     spec: structuredClone(service.spec) as ServiceSpec | undefined,
+    ...(service.address === undefined ? {} : { address: service.address }),
     version: service.version,
     revision: service.revision,
     stableRevision: service.stableRevision,

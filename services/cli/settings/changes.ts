@@ -3,10 +3,12 @@
 import type { Option } from "commander";
 import { GodwitError } from "../../../proto/contract/error.ts";
 import type { ContainerSpec, PublishedPort } from "../../../proto/gen/godwit/v1/spec.ts";
+import { rangeText } from "../shape/placement.ts";
 import { parseRestart } from "../shape/words.ts";
 import { CONTAINER } from "./container.ts";
 import { flag, type Flag, type GivenFlags } from "./field.ts";
 import { changedLimits } from "./limits.ts";
+import { changedNetworking, networkingChanges } from "./networking.ts";
 
 /** A flag for one of these replaces the setting. */
 const REPLACED = [
@@ -14,20 +16,20 @@ const REPLACED = [
   "preemption", "failover", "checkpointEverySeconds", "backupEverySeconds", "backupKeep",
 ] as const; // prettier-ignore
 /** A flag for one of these changes or adds one entry. */
-const MERGED = ["limits", "env", "labels", "ports"] as const;
+const MERGED = ["limits", "env", "labels", "ports", "networking"] as const;
 
 const names = (flags: string, help: string): Flag<string[]> =>
   flag<string[]>(flags, `${help}; can be repeated`, (text, before = []) => [...before, text]);
 const OWN = {
   unsetEnv: names("--unset-env <name>", "remove an environment variable"),
   unsetLabel: names("--unset-label <name>", "remove a label"),
-  unpublish: names("--unpublish <port>", "stop forwarding this port of its node, such as 8080 or 5353/udp"),
+  unpublish: names("--unpublish <port>", "stop forwarding this port, such as 8080, 5353/udp or 10000-12000"),
   policy: flag("--restart-policy <policy>", "when to restart it: always, on-failure or never", parseRestart),
 };
 
 export const changeOptions: readonly Option[] = [
   ...[...MERGED, ...REPLACED].flatMap((name) => CONTAINER[name].flag?.options ?? []),
-  ...Object.values(OWN).flatMap(({ options }) => options),
+  ...[...Object.values(OWN), ...networkingChanges].flatMap(({ options }) => options),
 ];
 
 function merged<T>(
@@ -45,7 +47,9 @@ function merged<T>(
 }
 
 const byHostPort = (ports: readonly PublishedPort[] = []): Record<string, PublishedPort> =>
-  Object.fromEntries(ports.map((port) => [`${port.hostPort}/${port.protocol || "tcp"}`, port]));
+  Object.fromEntries(
+    ports.map((port) => [`${rangeText(port.hostPort, port)}/${port.protocol || "tcp"}`, port]),
+  );
 
 /** Returns the spec with the changes that the flags ask for. Everything else stays as it is. */
 export function changedSpec(before: ContainerSpec, given: GivenFlags): ContainerSpec {
@@ -58,6 +62,7 @@ export function changedSpec(before: ContainerSpec, given: GivenFlags): Container
     ...Object.fromEntries(REPLACED.map((name) => [name, CONTAINER[name].flag?.value(given) ?? before[name]])),
     restart: OWN.policy.value(given) ?? before.restart,
     limits: changedLimits(before.limits, given),
+    networking: changedNetworking(before.networking, given),
     env: merged("variable", before.env, env.flag?.value(given), OWN.unsetEnv.value(given)),
     labels: merged("label", before.labels, labels.flag?.value(given), OWN.unsetLabel.value(given)),
     ports: Object.values(

@@ -31,6 +31,7 @@ import {
 import { health } from "./health.ts";
 import { assignmentsKey, durationKey, textKey } from "./keys.ts";
 import { limits } from "./limits.ts";
+import { networking } from "./networking.ts";
 import { durationText, type Fields } from "./plain.ts";
 import { PLACEMENT } from "./placement.ts";
 import { restart, type Restart } from "./restart.ts";
@@ -123,6 +124,7 @@ export const CONTAINER: Table<Settings> = {
   },
   sandbox,
   volumes,
+  networking,
   limits,
   labels: {
     flag: flag("--label <name=value>", "add a label; can be repeated", (text, before = {}) =>

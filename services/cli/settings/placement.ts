@@ -50,7 +50,7 @@ export const PLACEMENT: Table<Placement> = {
   ports: {
     flag: flag(
       "--publish <host:container>",
-      "forward a port of its node to a port of the container, such as 8080:80 or 5353:53/udp; can be repeated",
+      "forward a port of every node to the container, such as 8080:80, 192.0.2.1:53:53/udp or 10000-12000; can be repeated",
       (text, before = []) => addPort(text, before),
     ),
     key: listKey("publish", 'a list of HOST:CONTAINER such as "8080:80"', addPort, portText),

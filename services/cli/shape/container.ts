@@ -6,6 +6,7 @@ import { MigrationPolicy, type ContainerSpec } from "../../../proto/gen/godwit/v
 import type { Column } from "../output.ts";
 import { formatAge, formatBytes, formatCpus, formatDuration } from "../quantity.ts";
 import { containerFields as writtenContainer } from "../settings/container.ts";
+import { allowanceText, networkingFields } from "../settings/networking.ts";
 import { sandboxFields } from "../settings/sandbox.ts";
 import { volumeText } from "../settings/volumes.ts";
 import {
@@ -102,6 +103,12 @@ export function containerDetail(info: ContainerInfo): Record<string, unknown> {
   return {
     ...containerRow(info),
     desired: info.desired,
+    lanAddress: info.addresses?.lan?.address ?? null,
+    networks: (info.addresses?.links ?? []).map(({ address, address6, network }) => ({
+      name: network,
+      address: plainAddress(address),
+      address6: textOrNull(plainAddress(address6)),
+    })),
     healthOutput: textOrNull(info.healthOutput),
     exitCode:
       info.state === "exited" || info.state === "failed" || info.state === "stopped" ? info.exitCode : null,
@@ -139,6 +146,7 @@ export function containerDetail(info: ContainerInfo): Record<string, unknown> {
             stopSignal: textOrNull(spec.stopSignal),
             hostname: textOrNull(spec.hostname),
             sandbox: spec.sandbox === undefined ? null : (sandboxFields(spec.sandbox) ?? {}),
+            networking: spec.networking === undefined ? null : (networkingFields(spec.networking) ?? {}),
             volumes: spec.volumes.map(volumeText),
             health: writtenContainer(spec)["health"] ?? null,
             backoff: spec.backoff ?? null,
@@ -185,10 +193,24 @@ const ruleFields = (spec: ContainerSpec): (readonly [string, string])[] =>
       ["Affinity", spec.affinity.map(matchText)],
       ["Anti-affinity", spec.antiAffinity.map(matchText)],
       ["Published", spec.ports.map(portText)],
+      ["Allowed", [(spec.networking?.allow ?? []).map(allowanceText).join("; ")].filter(Boolean)],
+      ["Outbound", spec.networking?.noOutbound === true ? ["no"] : []],
     ] as const
   )
     .filter(([, texts]) => texts.length > 0)
     .map(([name, texts]) => [name, texts.join(", ")] as const);
+
+function addressFields({ addresses }: ContainerInfo): (readonly [string, string])[] {
+  const { lan, links = [] } = addresses ?? {};
+  const inNetworks = links.map(
+    ({ address, address6, network }) =>
+      `${network} (${[address, address6].filter(Boolean).map(plainAddress).join(", ")})`,
+  );
+  return [
+    ...(lan === undefined ? [] : [["LAN address", `${lan.address} (${lan.network})`] as const]),
+    ...(links.length === 0 ? [] : [["Networks", inNetworks.join(", ")] as const]),
+  ];
+}
 
 export function containerFields(info: ContainerInfo, nowMs: number): (readonly [string, string])[] {
   const { spec } = info;
@@ -205,6 +227,7 @@ export function containerFields(info: ContainerInfo, nowMs: number): (readonly [
     ["Node", dash(info.node)],
     ["Epoch", String(info.epoch)],
     ["Address", dash(plainAddress(info.address))],
+    ...addressFields(info),
     ["Image", `${spec?.image ?? ""} (${spec?.imageDigest ?? ""})`],
     ["Command", spec === undefined || spec.command.length === 0 ? "the image's own" : spec.command.join(" ")],
     ["Restarts", String(info.restarts)],

@@ -51,6 +51,7 @@ export function drainDocument(
     state: status.state,
     error: textOrNull(status.error),
     plan: plan.map(planItem),
+    notices: status.notices,
   };
 }
 

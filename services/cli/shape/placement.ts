@@ -16,8 +16,14 @@ import { oneLine } from "../say.ts";
 export const constraintText = ({ key, unequal, value }: Constraint): string =>
   `${key}${unequal ? "!=" : "="}${value}`;
 export const matchText = ({ key, value }: LabelMatch): string => `${key}=${value}`;
-export const portText = ({ containerPort, hostPort, protocol }: PublishedPort): string =>
-  `${hostPort}:${containerPort}${protocol === "udp" ? "/udp" : ""}`;
+/** Writes the port or the range of ports that begins with `first`, on either side of a published port. */
+export const rangeText = (first: number, { hostPort, lastHostPort }: PublishedPort): string =>
+  lastHostPort === undefined ? String(first) : `${first}-${first + lastHostPort - hostPort}`;
+export const portText = (port: PublishedPort): string => {
+  const { containerPort, hostAddress, hostPort, protocol } = port;
+  const sides = [hostAddress, rangeText(hostPort, port), rangeText(containerPort, port)];
+  return `${sides.filter(Boolean).join(":")}${protocol === "udp" ? "/udp" : ""}`;
+};
 
 export function placementDocument(report: PlacementReport): Record<string, unknown> {
   return {
@@ -73,6 +79,7 @@ export const PROJECT_COLUMNS: readonly Column<ProjectInfo>[] = [
   { title: "CPUS", cell: (project) => share(project, "cpuMillis", formatCpus), right: true },
   { title: "DISK", cell: (project) => share(project, "diskBytes", formatBytes), right: true },
   { title: "EACH SECOND", cell: ratesCell },
+  { title: "OUTBOUND", cell: ({ noOutbound }) => (noOutbound === true ? "no" : "yes") },
 ];
 
 const shareDocument = (share: ProjectShare = NOTHING, none: 0 | null): Record<string, unknown> => ({
@@ -83,8 +90,9 @@ const shareDocument = (share: ProjectShare = NOTHING, none: 0 | null): Record<st
   ...ratesOf(share),
 });
 /** Returns null for a limit that is not set. */
-export const projectRow = ({ limits, name, used }: ProjectInfo): Record<string, unknown> => ({
+export const projectRow = ({ limits, name, noOutbound, used }: ProjectInfo): Record<string, unknown> => ({
   name,
+  outbound: noOutbound !== true,
   used: shareDocument(used, 0),
   limits: shareDocument(limits, null),
 });

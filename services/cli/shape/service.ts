@@ -10,6 +10,7 @@ import { textOrNull, timeOrNull } from "./words.ts";
 export const serviceRow = (info: ServiceInfo): Record<string, unknown> => ({
   name: info.name,
   state: info.state,
+  address: info.address ?? null,
   image: info.spec?.template?.image ?? "",
   replicas: info.spec?.replicas ?? 0,
   available: info.available,
@@ -44,6 +45,7 @@ export const serviceColumns = (nowMs: number): Column<ServiceInfo>[] => [
   { title: "REVISION", cell: (info) => String(info.revision), right: true },
   { title: "IMAGE", cell: (info) => info.spec?.template?.image ?? "" },
   { title: "AGE", cell: (info) => formatAge(nowMs - info.createdAtMs), right: true },
+  { title: "ADDRESS", cell: (info) => info.address ?? "-", wide: true },
   { title: "CAN STOP", cell: (info) => String(info.disruptionsAllowed), right: true, wide: true },
   { title: "MESSAGE", cell: (info) => info.message },
 ];
@@ -55,6 +57,7 @@ export const serviceSummary = (info: ServiceInfo, nowMs: number): (readonly [str
     "Available",
     `${info.available} of ${info.spec?.replicas ?? 0}; ${info.disruptionsAllowed} can be stopped now`,
   ],
+  ["Address", info.address ?? "-"],
   ["Revision", `${info.revision}${info.stableRevision === 0 ? "" : `, last stable: ${info.stableRevision}`}`],
   ["Updated", `${info.updated} at this revision`],
   ["Version", String(info.version)],

@@ -26,6 +26,8 @@ export interface MoveManyOptions extends Common {
 export interface DrainOptions extends MoveManyOptions {
   readonly deadlineMs: number;
   readonly force: boolean;
+  /** In milliseconds. */
+  readonly waitConnections?: number | undefined;
 }
 
 /**
@@ -45,12 +47,12 @@ export interface MovingMany {
 export const drainOf = (
   node: string,
   verb: "drain" | "evacuate",
-  options: Pick<DrainOptions, "parallel" | "perLink" | "dryRun" | "deadlineMs" | "force">,
+  options: Pick<DrainOptions, "parallel" | "perLink" | "dryRun" | "deadlineMs" | "force" | "waitConnections">,
 ): MovingMany => {
-  const { deadlineMs, dryRun, force, parallel, perLink } = options;
+  const { deadlineMs, dryRun, force, parallel, perLink, waitConnections: waitConnectionsMs } = options;
   const deadlineSeconds = Math.ceil(deadlineMs / 1000);
   const evacuate = verb === "evacuate";
-  const request = { node, deadlineSeconds, parallel, perLink, dryRun, force, evacuate };
+  const request = { node, deadlineSeconds, parallel, perLink, dryRun, force, evacuate, waitConnectionsMs };
   return { verb, open: (api, follow, metadata) => api.stub.drain({ ...request, follow }, metadata) };
 };
 
@@ -66,6 +68,10 @@ export interface Followed {
   readonly plan: readonly DrainPlanItem[];
   /** The last status received; for a dry run and with --detach, the first. */
   readonly status: DrainStatus;
+}
+
+function tell({ notices }: DrainStatus): void {
+  for (const notice of notices) remark(`notice: ${notice}`);
 }
 
 /** Shows the plan, reports each container that has moved, and resolves when the operation is over. */
@@ -90,6 +96,7 @@ export async function followMoves(
     if (status.state === "planned") {
       ({ plan } = status);
       await showPlan?.(plan);
+      tell(status);
       continue;
     }
     isBegun = true;
@@ -101,6 +108,7 @@ export async function followMoves(
   }
   if (last === undefined)
     throw new ExitWith(EXIT.failed, "the API sent no status; check the node with 'godwit node ls'");
+  if (last.state === "drained") tell(last);
   return { plan, status: last };
 }
 

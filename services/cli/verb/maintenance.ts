@@ -26,6 +26,7 @@ export interface MaintenanceOptions {
   readonly nodes: string;
   readonly argv: readonly string[];
   readonly deadlineMs: number;
+  readonly waitConnections?: number;
   readonly parallel: number;
   readonly perLink: number;
   readonly force: boolean;
@@ -103,13 +104,20 @@ async function maintain(
   options: MaintenanceOptions,
   signal: AbortSignal,
 ): Promise<void> {
-  const { argv, deadlineMs, dryRun, force, output, parallel, perLink } = options;
+  const { argv, deadlineMs, dryRun, force, output, parallel, perLink, waitConnections } = options;
   const { node } = report;
   const tell = (text: string): void => {
     if (output !== "json") say(`${node}: ${text}`);
   };
   report.stage = "evacuating";
-  const evacuation = drainOf(node, "evacuate", { deadlineMs, dryRun, force, parallel, perLink });
+  const evacuation = drainOf(node, "evacuate", {
+    deadlineMs,
+    dryRun,
+    force,
+    parallel,
+    perLink,
+    waitConnections,
+  });
   const evacuated = await moves(api, evacuation, output, signal);
   report.evacuated = drainDocument(evacuated.status, evacuated.plan);
   if (dryRun) {

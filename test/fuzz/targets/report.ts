@@ -13,6 +13,7 @@ import {
 import { AllocationState, Command } from "../../../proto/gen/godwit/v1/log.ts";
 import { HealthState } from "../../../proto/gen/godwit/v1/spec.ts";
 import { DesiredSender } from "../../../scheduler/leader/desired-sender.ts";
+import { DirectorySender } from "../../../scheduler/leader/directory-sender.ts";
 import { ReportService } from "../../../scheduler/leader/report-service.ts";
 import { Reports } from "../../../scheduler/leader/reports.ts";
 import type { Incoming } from "../../../scheduler/log/link.ts";
@@ -55,6 +56,7 @@ class World {
       cluster: this.drive.cluster,
       reports: this.reports,
       sender,
+      directory: new DirectorySender({ publish: () => undefined }, 1),
       propose: (one) => Promise.resolve(this.drive.try(one)),
       leading: () => true,
       leaseMs: LEASE_MS,

@@ -19,6 +19,7 @@ import {
   NodeInfo,
   Standstill,
 } from "./log.ts";
+import { Addresses, DirectoryPosition, TranslatedConnections } from "./network.ts";
 import {
   Blocker,
   ContainerSpec,
@@ -374,6 +375,16 @@ export interface Report {
   /** Ids of the volumes that the kernel no longer writes to, after an I/O error. */
   readOnlyVolumes: string[];
   volumeMoves: VolumeMoveReport[];
+  /** How much of the directory the node has. Absent: it wants none. */
+  directory?:
+    | DirectoryPosition
+    | undefined;
+  /** Entry.id, while the node answers at the entry address. */
+  entryId?:
+    | string
+    | undefined;
+  /** Absent: none. */
+  translated?: TranslatedConnections | undefined;
 }
 
 /**
@@ -553,7 +564,11 @@ export interface ReportReply {
    */
   keepSeconds: number;
   /** Present in answers that accept the report. Absent: this leader does not know voters. */
-  lease: LeaseTerms | undefined;
+  lease:
+    | LeaseTerms
+    | undefined;
+  /** The leader sends the directory. Earlier ones do not. */
+  hasDirectory: boolean;
 }
 
 /**
@@ -652,6 +667,7 @@ export interface DesiredAllocation {
   discard: boolean;
   /** For OWNER: id of the kept files on this node with which the container begins. Empty: none. */
   keptCopy: string;
+  addresses?: Addresses | undefined;
 }
 
 export interface MigrationOrder {
@@ -885,6 +901,9 @@ function createBaseReport(): Report {
     replicas: [],
     readOnlyVolumes: [],
     volumeMoves: [],
+    directory: undefined,
+    entryId: undefined,
+    translated: undefined,
   };
 }
 
@@ -974,6 +993,15 @@ export const Report: MessageFns<Report> = {
     }
     for (const v of message.volumeMoves) {
       VolumeMoveReport.encode(v!, writer.uint32(2898).fork()).join();
+    }
+    if (message.directory !== undefined) {
+      DirectoryPosition.encode(message.directory, writer.uint32(3202).fork()).join();
+    }
+    if (message.entryId !== undefined) {
+      writer.uint32(3210).string(message.entryId);
+    }
+    if (message.translated !== undefined) {
+      TranslatedConnections.encode(message.translated, writer.uint32(3218).fork()).join();
     }
     return writer;
   },
@@ -1217,6 +1245,30 @@ export const Report: MessageFns<Report> = {
             message.volumeMoves.push(VolumeMoveReport.decode(reader, reader.uint32()));
             continue;
           }
+          case 400: {
+            if (tag !== 3202) {
+              break;
+            }
+
+            message.directory = DirectoryPosition.decode(reader, reader.uint32());
+            continue;
+          }
+          case 401: {
+            if (tag !== 3210) {
+              break;
+            }
+
+            message.entryId = reader.string();
+            continue;
+          }
+          case 402: {
+            if (tag !== 3218) {
+              break;
+            }
+
+            message.translated = TranslatedConnections.decode(reader, reader.uint32());
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -1318,6 +1370,13 @@ export const Report: MessageFns<Report> = {
         : globalThis.Array.isArray(object?.volume_moves)
         ? object.volume_moves.map((e: any) => VolumeMoveReport.fromJSON(e))
         : [],
+      directory: isSet(object.directory) ? DirectoryPosition.fromJSON(object.directory) : undefined,
+      entryId: isSet(object.entryId)
+        ? globalThis.String(object.entryId)
+        : isSet(object.entry_id)
+        ? globalThis.String(object.entry_id)
+        : undefined,
+      translated: isSet(object.translated) ? TranslatedConnections.fromJSON(object.translated) : undefined,
     };
   },
 
@@ -1404,6 +1463,15 @@ export const Report: MessageFns<Report> = {
     if (message.volumeMoves?.length) {
       obj.volumeMoves = message.volumeMoves.map((e) => VolumeMoveReport.toJSON(e));
     }
+    if (message.directory !== undefined) {
+      obj.directory = DirectoryPosition.toJSON(message.directory);
+    }
+    if (message.entryId !== undefined) {
+      obj.entryId = message.entryId;
+    }
+    if (message.translated !== undefined) {
+      obj.translated = TranslatedConnections.toJSON(message.translated);
+    }
     return obj;
   },
 
@@ -1441,6 +1509,13 @@ export const Report: MessageFns<Report> = {
     message.replicas = object.replicas?.map((e) => ReplicaReport.fromPartial(e)) || [];
     message.readOnlyVolumes = object.readOnlyVolumes?.map((e) => e) || [];
     message.volumeMoves = object.volumeMoves?.map((e) => VolumeMoveReport.fromPartial(e)) || [];
+    message.directory = (object.directory !== undefined && object.directory !== null)
+      ? DirectoryPosition.fromPartial(object.directory)
+      : undefined;
+    message.entryId = object.entryId ?? undefined;
+    message.translated = (object.translated !== undefined && object.translated !== null)
+      ? TranslatedConnections.fromPartial(object.translated)
+      : undefined;
     return message;
   },
 };
@@ -2958,6 +3033,7 @@ function createBaseReportReply(): ReportReply {
     reportEveryMs: 0,
     keepSeconds: 0,
     lease: undefined,
+    hasDirectory: false,
   };
 }
 
@@ -2998,6 +3074,9 @@ export const ReportReply: MessageFns<ReportReply> = {
     }
     if (message.lease !== undefined) {
       LeaseTerms.encode(message.lease, writer.uint32(1602).fork()).join();
+    }
+    if (message.hasDirectory !== false) {
+      writer.uint32(3200).bool(message.hasDirectory);
     }
     return writer;
   },
@@ -3111,6 +3190,14 @@ export const ReportReply: MessageFns<ReportReply> = {
             message.lease = LeaseTerms.decode(reader, reader.uint32());
             continue;
           }
+          case 400: {
+            if (tag !== 3200) {
+              break;
+            }
+
+            message.hasDirectory = reader.bool();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -3161,6 +3248,11 @@ export const ReportReply: MessageFns<ReportReply> = {
         ? globalThis.Number(object.keep_seconds)
         : 0,
       lease: isSet(object.lease) ? LeaseTerms.fromJSON(object.lease) : undefined,
+      hasDirectory: isSet(object.hasDirectory)
+        ? globalThis.Boolean(object.hasDirectory)
+        : isSet(object.has_directory)
+        ? globalThis.Boolean(object.has_directory)
+        : false,
     };
   },
 
@@ -3202,6 +3294,9 @@ export const ReportReply: MessageFns<ReportReply> = {
     if (message.lease !== undefined) {
       obj.lease = LeaseTerms.toJSON(message.lease);
     }
+    if (message.hasDirectory !== false) {
+      obj.hasDirectory = message.hasDirectory;
+    }
     return obj;
   },
 
@@ -3226,6 +3321,7 @@ export const ReportReply: MessageFns<ReportReply> = {
     message.lease = (object.lease !== undefined && object.lease !== null)
       ? LeaseTerms.fromPartial(object.lease)
       : undefined;
+    message.hasDirectory = object.hasDirectory ?? false;
     return message;
   },
 };
@@ -3799,6 +3895,7 @@ function createBaseDesiredAllocation(): DesiredAllocation {
     restore: undefined,
     discard: false,
     keptCopy: "",
+    addresses: undefined,
   };
 }
 
@@ -3851,6 +3948,9 @@ export const DesiredAllocation: MessageFns<DesiredAllocation> = {
     }
     if (message.keptCopy !== "") {
       writer.uint32(1850).string(message.keptCopy);
+    }
+    if (message.addresses !== undefined) {
+      Addresses.encode(message.addresses, writer.uint32(3202).fork()).join();
     }
     return writer;
   },
@@ -3996,6 +4096,14 @@ export const DesiredAllocation: MessageFns<DesiredAllocation> = {
             message.keptCopy = reader.string();
             continue;
           }
+          case 400: {
+            if (tag !== 3202) {
+              break;
+            }
+
+            message.addresses = Addresses.decode(reader, reader.uint32());
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -4042,6 +4150,7 @@ export const DesiredAllocation: MessageFns<DesiredAllocation> = {
         : isSet(object.kept_copy)
         ? globalThis.String(object.kept_copy)
         : "",
+      addresses: isSet(object.addresses) ? Addresses.fromJSON(object.addresses) : undefined,
     };
   },
 
@@ -4095,6 +4204,9 @@ export const DesiredAllocation: MessageFns<DesiredAllocation> = {
     if (message.keptCopy !== "") {
       obj.keptCopy = message.keptCopy;
     }
+    if (message.addresses !== undefined) {
+      obj.addresses = Addresses.toJSON(message.addresses);
+    }
     return obj;
   },
 
@@ -4127,6 +4239,9 @@ export const DesiredAllocation: MessageFns<DesiredAllocation> = {
       : undefined;
     message.discard = object.discard ?? false;
     message.keptCopy = object.keptCopy ?? "";
+    message.addresses = (object.addresses !== undefined && object.addresses !== null)
+      ? Addresses.fromPartial(object.addresses)
+      : undefined;
     return message;
   },
 };

@@ -64,6 +64,16 @@ import {
   SetKeepRequest,
   SetKeepResponse,
 } from "./kept.ts";
+import {
+  Addresses,
+  Connectivity,
+  ConnectivitySet,
+  ListNetworksRequest,
+  ListNetworksResponse,
+  Network,
+  NetworkInfo,
+  NetworkRef,
+} from "./network.ts";
 import { ServiceSpec } from "./service.ts";
 import {
   BalanceAdvice,
@@ -302,6 +312,7 @@ export interface ContainerInfo {
     | undefined;
   /** Absent: it has no disk quota. */
   diskUsedBytes?: number | undefined;
+  addresses?: Addresses | undefined;
 }
 
 export interface WhyReport {
@@ -638,7 +649,11 @@ export interface DrainRequest {
     | boolean
     | undefined;
   /** starts nothing: follows the running drain, or says how the last one ended */
-  follow?: boolean | undefined;
+  follow?:
+    | boolean
+    | undefined;
+  /** Longest wait, after the last move, for connections that go through the node. Absent: the default. */
+  waitConnectionsMs?: number | undefined;
 }
 
 export interface ReturnRequest {
@@ -660,6 +675,8 @@ export interface DrainStatus {
   error: string;
   /** Sent with the first status, before anything is done. */
   plan: DrainPlanItem[];
+  /** What still goes through the node, and would be cut off if it were switched off now. */
+  notices: string[];
 }
 
 export interface DrainPlanItem {
@@ -778,6 +795,7 @@ export interface ServiceInfo {
   /** how many more containers may be unavailable now */
   disruptionsAllowed: number;
   createdAtMs: number;
+  address?: string | undefined;
 }
 
 export interface ServiceRevisionInfo {
@@ -916,6 +934,7 @@ export interface SetProjectRequest {
   readIops?: number | undefined;
   writeIops?: number | undefined;
   netRate?: number | undefined;
+  noOutbound?: boolean | undefined;
 }
 
 export interface ProjectRef {
@@ -926,6 +945,7 @@ export interface ProjectInfo {
   name: string;
   limits: ProjectShare | undefined;
   used: ProjectShare | undefined;
+  noOutbound?: boolean | undefined;
 }
 
 export interface ProjectShare {
@@ -2993,6 +3013,7 @@ function createBaseContainerInfo(): ContainerInfo {
     zone: undefined,
     memoryKills: undefined,
     diskUsedBytes: undefined,
+    addresses: undefined,
   };
 }
 
@@ -3072,6 +3093,9 @@ export const ContainerInfo: MessageFns<ContainerInfo> = {
     }
     if (message.diskUsedBytes !== undefined) {
       writer.uint32(2720).uint64(message.diskUsedBytes);
+    }
+    if (message.addresses !== undefined) {
+      Addresses.encode(message.addresses, writer.uint32(3202).fork()).join();
     }
     return writer;
   },
@@ -3289,6 +3313,14 @@ export const ContainerInfo: MessageFns<ContainerInfo> = {
             message.diskUsedBytes = longToNumber(reader.uint64());
             continue;
           }
+          case 400: {
+            if (tag !== 3202) {
+              break;
+            }
+
+            message.addresses = Addresses.decode(reader, reader.uint32());
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -3378,6 +3410,7 @@ export const ContainerInfo: MessageFns<ContainerInfo> = {
         : isSet(object.disk_used_bytes)
         ? globalThis.Number(object.disk_used_bytes)
         : undefined,
+      addresses: isSet(object.addresses) ? Addresses.fromJSON(object.addresses) : undefined,
     };
   },
 
@@ -3458,6 +3491,9 @@ export const ContainerInfo: MessageFns<ContainerInfo> = {
     if (message.diskUsedBytes !== undefined) {
       obj.diskUsedBytes = Math.round(message.diskUsedBytes);
     }
+    if (message.addresses !== undefined) {
+      obj.addresses = Addresses.toJSON(message.addresses);
+    }
     return obj;
   },
 
@@ -3497,6 +3533,9 @@ export const ContainerInfo: MessageFns<ContainerInfo> = {
       ? MemoryKills.fromPartial(object.memoryKills)
       : undefined;
     message.diskUsedBytes = object.diskUsedBytes ?? undefined;
+    message.addresses = (object.addresses !== undefined && object.addresses !== null)
+      ? Addresses.fromPartial(object.addresses)
+      : undefined;
     return message;
   },
 };
@@ -8060,6 +8099,7 @@ function createBaseDrainRequest(): DrainRequest {
     perLink: undefined,
     evacuate: undefined,
     follow: undefined,
+    waitConnectionsMs: undefined,
   };
 }
 
@@ -8088,6 +8128,9 @@ export const DrainRequest: MessageFns<DrainRequest> = {
     }
     if (message.follow !== undefined) {
       writer.uint32(1056).bool(message.follow);
+    }
+    if (message.waitConnectionsMs !== undefined) {
+      writer.uint32(3200).uint32(message.waitConnectionsMs);
     }
     return writer;
   },
@@ -8169,6 +8212,14 @@ export const DrainRequest: MessageFns<DrainRequest> = {
             message.follow = reader.bool();
             continue;
           }
+          case 400: {
+            if (tag !== 3200) {
+              break;
+            }
+
+            message.waitConnectionsMs = reader.uint32();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -8203,6 +8254,11 @@ export const DrainRequest: MessageFns<DrainRequest> = {
         : undefined,
       evacuate: isSet(object.evacuate) ? globalThis.Boolean(object.evacuate) : undefined,
       follow: isSet(object.follow) ? globalThis.Boolean(object.follow) : undefined,
+      waitConnectionsMs: isSet(object.waitConnectionsMs)
+        ? globalThis.Number(object.waitConnectionsMs)
+        : isSet(object.wait_connections_ms)
+        ? globalThis.Number(object.wait_connections_ms)
+        : undefined,
     };
   },
 
@@ -8232,6 +8288,9 @@ export const DrainRequest: MessageFns<DrainRequest> = {
     if (message.follow !== undefined) {
       obj.follow = message.follow;
     }
+    if (message.waitConnectionsMs !== undefined) {
+      obj.waitConnectionsMs = Math.round(message.waitConnectionsMs);
+    }
     return obj;
   },
 
@@ -8248,6 +8307,7 @@ export const DrainRequest: MessageFns<DrainRequest> = {
     message.perLink = object.perLink ?? undefined;
     message.evacuate = object.evacuate ?? undefined;
     message.follow = object.follow ?? undefined;
+    message.waitConnectionsMs = object.waitConnectionsMs ?? undefined;
     return message;
   },
 };
@@ -8394,7 +8454,7 @@ export const ReturnRequest: MessageFns<ReturnRequest> = {
 };
 
 function createBaseDrainStatus(): DrainStatus {
-  return { node: "", state: "", moved: [], failed: [], remaining: [], totalMs: 0, error: "", plan: [] };
+  return { node: "", state: "", moved: [], failed: [], remaining: [], totalMs: 0, error: "", plan: [], notices: [] };
 }
 
 export const DrainStatus: MessageFns<DrainStatus> = {
@@ -8422,6 +8482,9 @@ export const DrainStatus: MessageFns<DrainStatus> = {
     }
     for (const v of message.plan) {
       DrainPlanItem.encode(v!, writer.uint32(1042).fork()).join();
+    }
+    for (const v of message.notices) {
+      writer.uint32(3202).string(v!);
     }
     return writer;
   },
@@ -8503,6 +8566,14 @@ export const DrainStatus: MessageFns<DrainStatus> = {
             message.plan.push(DrainPlanItem.decode(reader, reader.uint32()));
             continue;
           }
+          case 400: {
+            if (tag !== 3202) {
+              break;
+            }
+
+            message.notices.push(reader.string());
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -8531,6 +8602,7 @@ export const DrainStatus: MessageFns<DrainStatus> = {
         : 0,
       error: isSet(object.error) ? globalThis.String(object.error) : "",
       plan: globalThis.Array.isArray(object?.plan) ? object.plan.map((e: any) => DrainPlanItem.fromJSON(e)) : [],
+      notices: globalThis.Array.isArray(object?.notices) ? object.notices.map((e: any) => globalThis.String(e)) : [],
     };
   },
 
@@ -8560,6 +8632,9 @@ export const DrainStatus: MessageFns<DrainStatus> = {
     if (message.plan?.length) {
       obj.plan = message.plan.map((e) => DrainPlanItem.toJSON(e));
     }
+    if (message.notices?.length) {
+      obj.notices = message.notices;
+    }
     return obj;
   },
 
@@ -8576,6 +8651,7 @@ export const DrainStatus: MessageFns<DrainStatus> = {
     message.totalMs = object.totalMs ?? 0;
     message.error = object.error ?? "";
     message.plan = object.plan?.map((e) => DrainPlanItem.fromPartial(e)) || [];
+    message.notices = object.notices?.map((e) => e) || [];
     return message;
   },
 };
@@ -9944,6 +10020,7 @@ function createBaseServiceInfo(): ServiceInfo {
     revisions: [],
     disruptionsAllowed: 0,
     createdAtMs: 0,
+    address: undefined,
   };
 }
 
@@ -9987,6 +10064,9 @@ export const ServiceInfo: MessageFns<ServiceInfo> = {
     }
     if (message.createdAtMs !== 0) {
       writer.uint32(104).int64(message.createdAtMs);
+    }
+    if (message.address !== undefined) {
+      writer.uint32(3202).string(message.address);
     }
     return writer;
   },
@@ -10108,6 +10188,14 @@ export const ServiceInfo: MessageFns<ServiceInfo> = {
             message.createdAtMs = longToNumber(reader.int64());
             continue;
           }
+          case 400: {
+            if (tag !== 3202) {
+              break;
+            }
+
+            message.address = reader.string();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -10151,6 +10239,7 @@ export const ServiceInfo: MessageFns<ServiceInfo> = {
         : isSet(object.created_at_ms)
         ? globalThis.Number(object.created_at_ms)
         : 0,
+      address: isSet(object.address) ? globalThis.String(object.address) : undefined,
     };
   },
 
@@ -10195,6 +10284,9 @@ export const ServiceInfo: MessageFns<ServiceInfo> = {
     if (message.createdAtMs !== 0) {
       obj.createdAtMs = Math.round(message.createdAtMs);
     }
+    if (message.address !== undefined) {
+      obj.address = message.address;
+    }
     return obj;
   },
 
@@ -10218,6 +10310,7 @@ export const ServiceInfo: MessageFns<ServiceInfo> = {
     message.revisions = object.revisions?.map((e) => ServiceRevisionInfo.fromPartial(e)) || [];
     message.disruptionsAllowed = object.disruptionsAllowed ?? 0;
     message.createdAtMs = object.createdAtMs ?? 0;
+    message.address = object.address ?? undefined;
     return message;
   },
 };
@@ -12124,6 +12217,7 @@ function createBaseSetProjectRequest(): SetProjectRequest {
     readIops: undefined,
     writeIops: undefined,
     netRate: undefined,
+    noOutbound: undefined,
   };
 }
 
@@ -12158,6 +12252,9 @@ export const SetProjectRequest: MessageFns<SetProjectRequest> = {
     }
     if (message.netRate !== undefined) {
       writer.uint32(2752).uint64(message.netRate);
+    }
+    if (message.noOutbound !== undefined) {
+      writer.uint32(3200).bool(message.noOutbound);
     }
     return writer;
   },
@@ -12255,6 +12352,14 @@ export const SetProjectRequest: MessageFns<SetProjectRequest> = {
             message.netRate = longToNumber(reader.uint64());
             continue;
           }
+          case 400: {
+            if (tag !== 3200) {
+              break;
+            }
+
+            message.noOutbound = reader.bool();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -12311,6 +12416,11 @@ export const SetProjectRequest: MessageFns<SetProjectRequest> = {
         : isSet(object.net_rate)
         ? globalThis.Number(object.net_rate)
         : undefined,
+      noOutbound: isSet(object.noOutbound)
+        ? globalThis.Boolean(object.noOutbound)
+        : isSet(object.no_outbound)
+        ? globalThis.Boolean(object.no_outbound)
+        : undefined,
     };
   },
 
@@ -12346,6 +12456,9 @@ export const SetProjectRequest: MessageFns<SetProjectRequest> = {
     if (message.netRate !== undefined) {
       obj.netRate = Math.round(message.netRate);
     }
+    if (message.noOutbound !== undefined) {
+      obj.noOutbound = message.noOutbound;
+    }
     return obj;
   },
 
@@ -12364,6 +12477,7 @@ export const SetProjectRequest: MessageFns<SetProjectRequest> = {
     message.readIops = object.readIops ?? undefined;
     message.writeIops = object.writeIops ?? undefined;
     message.netRate = object.netRate ?? undefined;
+    message.noOutbound = object.noOutbound ?? undefined;
     return message;
   },
 };
@@ -12436,7 +12550,7 @@ export const ProjectRef: MessageFns<ProjectRef> = {
 };
 
 function createBaseProjectInfo(): ProjectInfo {
-  return { name: "", limits: undefined, used: undefined };
+  return { name: "", limits: undefined, used: undefined, noOutbound: undefined };
 }
 
 export const ProjectInfo: MessageFns<ProjectInfo> = {
@@ -12449,6 +12563,9 @@ export const ProjectInfo: MessageFns<ProjectInfo> = {
     }
     if (message.used !== undefined) {
       ProjectShare.encode(message.used, writer.uint32(26).fork()).join();
+    }
+    if (message.noOutbound !== undefined) {
+      writer.uint32(3200).bool(message.noOutbound);
     }
     return writer;
   },
@@ -12490,6 +12607,14 @@ export const ProjectInfo: MessageFns<ProjectInfo> = {
             message.used = ProjectShare.decode(reader, reader.uint32());
             continue;
           }
+          case 400: {
+            if (tag !== 3200) {
+              break;
+            }
+
+            message.noOutbound = reader.bool();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -12507,6 +12632,11 @@ export const ProjectInfo: MessageFns<ProjectInfo> = {
       name: isSet(object.name) ? globalThis.String(object.name) : "",
       limits: isSet(object.limits) ? ProjectShare.fromJSON(object.limits) : undefined,
       used: isSet(object.used) ? ProjectShare.fromJSON(object.used) : undefined,
+      noOutbound: isSet(object.noOutbound)
+        ? globalThis.Boolean(object.noOutbound)
+        : isSet(object.no_outbound)
+        ? globalThis.Boolean(object.no_outbound)
+        : undefined,
     };
   },
 
@@ -12520,6 +12650,9 @@ export const ProjectInfo: MessageFns<ProjectInfo> = {
     }
     if (message.used !== undefined) {
       obj.used = ProjectShare.toJSON(message.used);
+    }
+    if (message.noOutbound !== undefined) {
+      obj.noOutbound = message.noOutbound;
     }
     return obj;
   },
@@ -12536,6 +12669,7 @@ export const ProjectInfo: MessageFns<ProjectInfo> = {
     message.used = (object.used !== undefined && object.used !== null)
       ? ProjectShare.fromPartial(object.used)
       : undefined;
+    message.noOutbound = object.noOutbound ?? undefined;
     return message;
   },
 };
@@ -13499,6 +13633,52 @@ export const GodwitService = {
     responseSerialize: (value: SetKeepResponse): Buffer => Buffer.from(SetKeepResponse.encode(value).finish()),
     responseDeserialize: (value: Buffer): SetKeepResponse => SetKeepResponse.decode(value),
   },
+  createNetwork: {
+    path: "/godwit.v1.Godwit/CreateNetwork" as const,
+    requestStream: false as const,
+    responseStream: false as const,
+    requestSerialize: (value: Network): Buffer => Buffer.from(Network.encode(value).finish()),
+    requestDeserialize: (value: Buffer): Network => Network.decode(value),
+    responseSerialize: (value: NetworkInfo): Buffer => Buffer.from(NetworkInfo.encode(value).finish()),
+    responseDeserialize: (value: Buffer): NetworkInfo => NetworkInfo.decode(value),
+  },
+  listNetworks: {
+    path: "/godwit.v1.Godwit/ListNetworks" as const,
+    requestStream: false as const,
+    responseStream: false as const,
+    requestSerialize: (value: ListNetworksRequest): Buffer => Buffer.from(ListNetworksRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): ListNetworksRequest => ListNetworksRequest.decode(value),
+    responseSerialize: (value: ListNetworksResponse): Buffer =>
+      Buffer.from(ListNetworksResponse.encode(value).finish()),
+    responseDeserialize: (value: Buffer): ListNetworksResponse => ListNetworksResponse.decode(value),
+  },
+  inspectNetwork: {
+    path: "/godwit.v1.Godwit/InspectNetwork" as const,
+    requestStream: false as const,
+    responseStream: false as const,
+    requestSerialize: (value: NetworkRef): Buffer => Buffer.from(NetworkRef.encode(value).finish()),
+    requestDeserialize: (value: Buffer): NetworkRef => NetworkRef.decode(value),
+    responseSerialize: (value: NetworkInfo): Buffer => Buffer.from(NetworkInfo.encode(value).finish()),
+    responseDeserialize: (value: Buffer): NetworkInfo => NetworkInfo.decode(value),
+  },
+  removeNetwork: {
+    path: "/godwit.v1.Godwit/RemoveNetwork" as const,
+    requestStream: false as const,
+    responseStream: false as const,
+    requestSerialize: (value: NetworkRef): Buffer => Buffer.from(NetworkRef.encode(value).finish()),
+    requestDeserialize: (value: Buffer): NetworkRef => NetworkRef.decode(value),
+    responseSerialize: (value: NetworkRef): Buffer => Buffer.from(NetworkRef.encode(value).finish()),
+    responseDeserialize: (value: Buffer): NetworkRef => NetworkRef.decode(value),
+  },
+  setConnectivity: {
+    path: "/godwit.v1.Godwit/SetConnectivity" as const,
+    requestStream: false as const,
+    responseStream: false as const,
+    requestSerialize: (value: ConnectivitySet): Buffer => Buffer.from(ConnectivitySet.encode(value).finish()),
+    requestDeserialize: (value: Buffer): ConnectivitySet => ConnectivitySet.decode(value),
+    responseSerialize: (value: Connectivity): Buffer => Buffer.from(Connectivity.encode(value).finish()),
+    responseDeserialize: (value: Buffer): Connectivity => Connectivity.decode(value),
+  },
   createVolume: {
     path: "/godwit.v1.Godwit/CreateVolume" as const,
     requestStream: false as const,
@@ -14056,6 +14236,11 @@ export interface GodwitServer extends UntypedServiceImplementation {
   restoreKept: handleUnaryCall<RestoreKeptRequest, RestoreKeptResponse>;
   removeKept: handleUnaryCall<RemoveKeptRequest, RemoveKeptResponse>;
   setKeep: handleUnaryCall<SetKeepRequest, SetKeepResponse>;
+  createNetwork: handleUnaryCall<Network, NetworkInfo>;
+  listNetworks: handleUnaryCall<ListNetworksRequest, ListNetworksResponse>;
+  inspectNetwork: handleUnaryCall<NetworkRef, NetworkInfo>;
+  removeNetwork: handleUnaryCall<NetworkRef, NetworkRef>;
+  setConnectivity: handleUnaryCall<ConnectivitySet, Connectivity>;
   createVolume: handleUnaryCall<CreateVolumeRequest, VolumeInfo>;
   importVolume: handleClientStreamingCall<ImportVolumeRequest, VolumeInfo>;
   exportVolume: handleServerStreamingCall<ExportVolumeRequest, ExportVolumeResponse>;
@@ -14536,6 +14721,81 @@ export interface GodwitClient extends Client {
     metadata: Metadata,
     options: Partial<CallOptions>,
     callback: (error: ServiceError | null, response: SetKeepResponse) => void,
+  ): ClientUnaryCall;
+  createNetwork(
+    request: Network,
+    callback: (error: ServiceError | null, response: NetworkInfo) => void,
+  ): ClientUnaryCall;
+  createNetwork(
+    request: Network,
+    metadata: Metadata,
+    callback: (error: ServiceError | null, response: NetworkInfo) => void,
+  ): ClientUnaryCall;
+  createNetwork(
+    request: Network,
+    metadata: Metadata,
+    options: Partial<CallOptions>,
+    callback: (error: ServiceError | null, response: NetworkInfo) => void,
+  ): ClientUnaryCall;
+  listNetworks(
+    request: ListNetworksRequest,
+    callback: (error: ServiceError | null, response: ListNetworksResponse) => void,
+  ): ClientUnaryCall;
+  listNetworks(
+    request: ListNetworksRequest,
+    metadata: Metadata,
+    callback: (error: ServiceError | null, response: ListNetworksResponse) => void,
+  ): ClientUnaryCall;
+  listNetworks(
+    request: ListNetworksRequest,
+    metadata: Metadata,
+    options: Partial<CallOptions>,
+    callback: (error: ServiceError | null, response: ListNetworksResponse) => void,
+  ): ClientUnaryCall;
+  inspectNetwork(
+    request: NetworkRef,
+    callback: (error: ServiceError | null, response: NetworkInfo) => void,
+  ): ClientUnaryCall;
+  inspectNetwork(
+    request: NetworkRef,
+    metadata: Metadata,
+    callback: (error: ServiceError | null, response: NetworkInfo) => void,
+  ): ClientUnaryCall;
+  inspectNetwork(
+    request: NetworkRef,
+    metadata: Metadata,
+    options: Partial<CallOptions>,
+    callback: (error: ServiceError | null, response: NetworkInfo) => void,
+  ): ClientUnaryCall;
+  removeNetwork(
+    request: NetworkRef,
+    callback: (error: ServiceError | null, response: NetworkRef) => void,
+  ): ClientUnaryCall;
+  removeNetwork(
+    request: NetworkRef,
+    metadata: Metadata,
+    callback: (error: ServiceError | null, response: NetworkRef) => void,
+  ): ClientUnaryCall;
+  removeNetwork(
+    request: NetworkRef,
+    metadata: Metadata,
+    options: Partial<CallOptions>,
+    callback: (error: ServiceError | null, response: NetworkRef) => void,
+  ): ClientUnaryCall;
+  setConnectivity(
+    request: ConnectivitySet,
+    callback: (error: ServiceError | null, response: Connectivity) => void,
+  ): ClientUnaryCall;
+  setConnectivity(
+    request: ConnectivitySet,
+    metadata: Metadata,
+    callback: (error: ServiceError | null, response: Connectivity) => void,
+  ): ClientUnaryCall;
+  setConnectivity(
+    request: ConnectivitySet,
+    metadata: Metadata,
+    options: Partial<CallOptions>,
+    callback: (error: ServiceError | null, response: Connectivity) => void,
   ): ClientUnaryCall;
   createVolume(
     request: CreateVolumeRequest,

@@ -15,6 +15,15 @@ import {
   CheckpointStored,
   ContainerRestored,
 } from "./checkpoint.ts";
+import {
+  Addresses,
+  Connectivity,
+  ConnectivitySet,
+  EntryMoved,
+  Network,
+  NetworkCreated,
+  NetworkRemoved,
+} from "./network.ts";
 import { ServiceSpec } from "./service.ts";
 import {
   BalanceAdvice,
@@ -516,6 +525,10 @@ export interface Command {
     | { $case: "backupEnded"; value: BackupEnded }
     | { $case: "volumeMoveBegun"; value: VolumeMoveBegun }
     | { $case: "volumeMoveEnded"; value: VolumeMoveEnded }
+    | { $case: "networkCreated"; value: NetworkCreated }
+    | { $case: "networkRemoved"; value: NetworkRemoved }
+    | { $case: "connectivitySet"; value: ConnectivitySet }
+    | { $case: "entryMoved"; value: EntryMoved }
     | undefined;
   /**
    * Id of the client's request that this command belongs to. A second command with the same request changes
@@ -719,7 +732,11 @@ export interface DrainStarted {
     | number
     | undefined;
   /** The node's evacuated containers are remembered, so that a return can bring them back. */
-  evacuate?: boolean | undefined;
+  evacuate?:
+    | boolean
+    | undefined;
+  /** Longest wait, after the last move, for connections that go through the node. Absent: the default. */
+  waitConnectionsMs?: number | undefined;
 }
 
 export interface DrainPlan {
@@ -1070,6 +1087,14 @@ export interface State {
   formerZones: { [key: string]: string };
   /** by name */
   volumes: { [key: string]: Volume };
+  /** by name */
+  networks: { [key: string]: Network };
+  /** Absent: never set, as in clusters that were made by an earlier version. */
+  connectivity?:
+    | Connectivity
+    | undefined;
+  /** Number of the service address that was given out last. */
+  lastServiceAddress: number;
 }
 
 export interface State_NodesEntry {
@@ -1120,6 +1145,11 @@ export interface State_FormerZonesEntry {
 export interface State_VolumesEntry {
   key: string;
   value: Volume | undefined;
+}
+
+export interface State_NetworksEntry {
+  key: string;
+  value: Network | undefined;
 }
 
 /** Which hosts that had a node's name are refused, and how. */
@@ -1190,6 +1220,7 @@ export interface Project {
   readIops?: number | undefined;
   writeIops?: number | undefined;
   netRate?: number | undefined;
+  noOutbound?: boolean | undefined;
 }
 
 export interface Node {
@@ -1246,6 +1277,7 @@ export interface Drain {
   plan?: DrainPlan | undefined;
   perLink?: number | undefined;
   evacuate?: boolean | undefined;
+  waitConnectionsMs?: number | undefined;
 }
 
 /** Nodes from which the container was evacuated and to which it has not returned, the first one first. */
@@ -1339,6 +1371,7 @@ export interface Container {
   /** Trust zone in which the container stays while it has no allocation. Absent: it may start anywhere. */
   releasedZone?: string | undefined;
   lastBackup?: LastBackup | undefined;
+  addresses?: Addresses | undefined;
 }
 
 /** `epoch`: epoch of the allocation that begins with the files. */
@@ -1413,7 +1446,11 @@ export interface Service {
    * Trust zone of the service's last removed container. New ones stay there if the service has no other
    * containers.
    */
-  releasedZone?: string | undefined;
+  releasedZone?:
+    | string
+    | undefined;
+  /** Absent: it has never had a template with `networking`. */
+  address?: string | undefined;
 }
 
 export interface ServiceRevision {
@@ -1832,6 +1869,18 @@ export const Command: MessageFns<Command> = {
         break;
       case "volumeMoveEnded":
         VolumeMoveEnded.encode(message.command.value, writer.uint32(2938).fork()).join();
+        break;
+      case "networkCreated":
+        NetworkCreated.encode(message.command.value, writer.uint32(3202).fork()).join();
+        break;
+      case "networkRemoved":
+        NetworkRemoved.encode(message.command.value, writer.uint32(3210).fork()).join();
+        break;
+      case "connectivitySet":
+        ConnectivitySet.encode(message.command.value, writer.uint32(3218).fork()).join();
+        break;
+      case "entryMoved":
+        EntryMoved.encode(message.command.value, writer.uint32(3226).fork()).join();
         break;
     }
     if (message.requestId !== undefined) {
@@ -2479,6 +2528,38 @@ export const Command: MessageFns<Command> = {
             message.command = { $case: "volumeMoveEnded", value: VolumeMoveEnded.decode(reader, reader.uint32()) };
             continue;
           }
+          case 400: {
+            if (tag !== 3202) {
+              break;
+            }
+
+            message.command = { $case: "networkCreated", value: NetworkCreated.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 401: {
+            if (tag !== 3210) {
+              break;
+            }
+
+            message.command = { $case: "networkRemoved", value: NetworkRemoved.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 402: {
+            if (tag !== 3218) {
+              break;
+            }
+
+            message.command = { $case: "connectivitySet", value: ConnectivitySet.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 403: {
+            if (tag !== 3226) {
+              break;
+            }
+
+            message.command = { $case: "entryMoved", value: EntryMoved.decode(reader, reader.uint32()) };
+            continue;
+          }
           case 100: {
             if (tag !== 802) {
               break;
@@ -2814,6 +2895,22 @@ export const Command: MessageFns<Command> = {
         ? { $case: "volumeMoveEnded", value: VolumeMoveEnded.fromJSON(object.volumeMoveEnded) }
         : isSet(object.volume_move_ended)
         ? { $case: "volumeMoveEnded", value: VolumeMoveEnded.fromJSON(object.volume_move_ended) }
+        : isSet(object.networkCreated)
+        ? { $case: "networkCreated", value: NetworkCreated.fromJSON(object.networkCreated) }
+        : isSet(object.network_created)
+        ? { $case: "networkCreated", value: NetworkCreated.fromJSON(object.network_created) }
+        : isSet(object.networkRemoved)
+        ? { $case: "networkRemoved", value: NetworkRemoved.fromJSON(object.networkRemoved) }
+        : isSet(object.network_removed)
+        ? { $case: "networkRemoved", value: NetworkRemoved.fromJSON(object.network_removed) }
+        : isSet(object.connectivitySet)
+        ? { $case: "connectivitySet", value: ConnectivitySet.fromJSON(object.connectivitySet) }
+        : isSet(object.connectivity_set)
+        ? { $case: "connectivitySet", value: ConnectivitySet.fromJSON(object.connectivity_set) }
+        : isSet(object.entryMoved)
+        ? { $case: "entryMoved", value: EntryMoved.fromJSON(object.entryMoved) }
+        : isSet(object.entry_moved)
+        ? { $case: "entryMoved", value: EntryMoved.fromJSON(object.entry_moved) }
         : undefined,
       requestId: isSet(object.requestId)
         ? globalThis.String(object.requestId)
@@ -2971,6 +3068,14 @@ export const Command: MessageFns<Command> = {
       obj.volumeMoveBegun = VolumeMoveBegun.toJSON(message.command.value);
     } else if (message.command?.$case === "volumeMoveEnded") {
       obj.volumeMoveEnded = VolumeMoveEnded.toJSON(message.command.value);
+    } else if (message.command?.$case === "networkCreated") {
+      obj.networkCreated = NetworkCreated.toJSON(message.command.value);
+    } else if (message.command?.$case === "networkRemoved") {
+      obj.networkRemoved = NetworkRemoved.toJSON(message.command.value);
+    } else if (message.command?.$case === "connectivitySet") {
+      obj.connectivitySet = ConnectivitySet.toJSON(message.command.value);
+    } else if (message.command?.$case === "entryMoved") {
+      obj.entryMoved = EntryMoved.toJSON(message.command.value);
     }
     if (message.requestId !== undefined) {
       obj.requestId = message.requestId;
@@ -3461,6 +3566,30 @@ export const Command: MessageFns<Command> = {
       case "volumeMoveEnded": {
         if (object.command?.value !== undefined && object.command?.value !== null) {
           message.command = { $case: "volumeMoveEnded", value: VolumeMoveEnded.fromPartial(object.command.value) };
+        }
+        break;
+      }
+      case "networkCreated": {
+        if (object.command?.value !== undefined && object.command?.value !== null) {
+          message.command = { $case: "networkCreated", value: NetworkCreated.fromPartial(object.command.value) };
+        }
+        break;
+      }
+      case "networkRemoved": {
+        if (object.command?.value !== undefined && object.command?.value !== null) {
+          message.command = { $case: "networkRemoved", value: NetworkRemoved.fromPartial(object.command.value) };
+        }
+        break;
+      }
+      case "connectivitySet": {
+        if (object.command?.value !== undefined && object.command?.value !== null) {
+          message.command = { $case: "connectivitySet", value: ConnectivitySet.fromPartial(object.command.value) };
+        }
+        break;
+      }
+      case "entryMoved": {
+        if (object.command?.value !== undefined && object.command?.value !== null) {
+          message.command = { $case: "entryMoved", value: EntryMoved.fromPartial(object.command.value) };
         }
         break;
       }
@@ -5845,6 +5974,7 @@ function createBaseDrainStarted(): DrainStarted {
     plan: undefined,
     perLink: undefined,
     evacuate: undefined,
+    waitConnectionsMs: undefined,
   };
 }
 
@@ -5873,6 +6003,9 @@ export const DrainStarted: MessageFns<DrainStarted> = {
     }
     if (message.evacuate !== undefined) {
       writer.uint32(1056).bool(message.evacuate);
+    }
+    if (message.waitConnectionsMs !== undefined) {
+      writer.uint32(3200).uint32(message.waitConnectionsMs);
     }
     return writer;
   },
@@ -5954,6 +6087,14 @@ export const DrainStarted: MessageFns<DrainStarted> = {
             message.evacuate = reader.bool();
             continue;
           }
+          case 400: {
+            if (tag !== 3200) {
+              break;
+            }
+
+            message.waitConnectionsMs = reader.uint32();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -5988,6 +6129,11 @@ export const DrainStarted: MessageFns<DrainStarted> = {
         ? globalThis.Number(object.per_link)
         : undefined,
       evacuate: isSet(object.evacuate) ? globalThis.Boolean(object.evacuate) : undefined,
+      waitConnectionsMs: isSet(object.waitConnectionsMs)
+        ? globalThis.Number(object.waitConnectionsMs)
+        : isSet(object.wait_connections_ms)
+        ? globalThis.Number(object.wait_connections_ms)
+        : undefined,
     };
   },
 
@@ -6017,6 +6163,9 @@ export const DrainStarted: MessageFns<DrainStarted> = {
     if (message.evacuate !== undefined) {
       obj.evacuate = message.evacuate;
     }
+    if (message.waitConnectionsMs !== undefined) {
+      obj.waitConnectionsMs = Math.round(message.waitConnectionsMs);
+    }
     return obj;
   },
 
@@ -6033,6 +6182,7 @@ export const DrainStarted: MessageFns<DrainStarted> = {
     message.plan = (object.plan !== undefined && object.plan !== null) ? DrainPlan.fromPartial(object.plan) : undefined;
     message.perLink = object.perLink ?? undefined;
     message.evacuate = object.evacuate ?? undefined;
+    message.waitConnectionsMs = object.waitConnectionsMs ?? undefined;
     return message;
   },
 };
@@ -10283,6 +10433,9 @@ function createBaseState(): State {
     zoned: false,
     formerZones: {},
     volumes: {},
+    networks: {},
+    connectivity: undefined,
+    lastServiceAddress: 0,
   };
 }
 
@@ -10364,6 +10517,15 @@ export const State: MessageFns<State> = {
     globalThis.Object.entries(message.volumes).forEach(([key, value]: [string, Volume]) => {
       State_VolumesEntry.encode({ key: key as any, value }, writer.uint32(2882).fork()).join();
     });
+    globalThis.Object.entries(message.networks).forEach(([key, value]: [string, Network]) => {
+      State_NetworksEntry.encode({ key: key as any, value }, writer.uint32(3202).fork()).join();
+    });
+    if (message.connectivity !== undefined) {
+      Connectivity.encode(message.connectivity, writer.uint32(3210).fork()).join();
+    }
+    if (message.lastServiceAddress !== 0) {
+      writer.uint32(3216).uint32(message.lastServiceAddress);
+    }
     return writer;
   },
 
@@ -10612,6 +10774,33 @@ export const State: MessageFns<State> = {
             }
             continue;
           }
+          case 400: {
+            if (tag !== 3202) {
+              break;
+            }
+
+            const entry400 = State_NetworksEntry.decode(reader, reader.uint32());
+            if (entry400.value !== undefined) {
+              message.networks[entry400.key] = entry400.value;
+            }
+            continue;
+          }
+          case 401: {
+            if (tag !== 3210) {
+              break;
+            }
+
+            message.connectivity = Connectivity.decode(reader, reader.uint32());
+            continue;
+          }
+          case 402: {
+            if (tag !== 3216) {
+              break;
+            }
+
+            message.lastServiceAddress = reader.uint32();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -10846,6 +11035,26 @@ export const State: MessageFns<State> = {
           {},
         )
         : {},
+      networks: isObject(object.networks)
+        ? (globalThis.Object.entries(object.networks) as [string, any][]).reduce(
+          (acc: { [key: string]: Network }, [key, value]: [string, any]) => {
+            globalThis.Object.defineProperty(acc, key, {
+              value: Network.fromJSON(value),
+              enumerable: true,
+              configurable: true,
+              writable: true,
+            });
+            return acc;
+          },
+          {},
+        )
+        : {},
+      connectivity: isSet(object.connectivity) ? Connectivity.fromJSON(object.connectivity) : undefined,
+      lastServiceAddress: isSet(object.lastServiceAddress)
+        ? globalThis.Number(object.lastServiceAddress)
+        : isSet(object.last_service_address)
+        ? globalThis.Number(object.last_service_address)
+        : 0,
     };
   },
 
@@ -10983,6 +11192,21 @@ export const State: MessageFns<State> = {
         });
       }
     }
+    if (message.networks) {
+      const entries = globalThis.Object.entries(message.networks) as [string, Network][];
+      if (entries.length > 0) {
+        obj.networks = {};
+        entries.forEach(([k, v]) => {
+          obj.networks[k] = Network.toJSON(v);
+        });
+      }
+    }
+    if (message.connectivity !== undefined) {
+      obj.connectivity = Connectivity.toJSON(message.connectivity);
+    }
+    if (message.lastServiceAddress !== 0) {
+      obj.lastServiceAddress = Math.round(message.lastServiceAddress);
+    }
     return obj;
   },
 
@@ -11101,6 +11325,19 @@ export const State: MessageFns<State> = {
       },
       {},
     );
+    message.networks = (globalThis.Object.entries(object.networks ?? {}) as [string, Network][]).reduce(
+      (acc: { [key: string]: Network }, [key, value]: [string, Network]) => {
+        if (value !== undefined) {
+          acc[key] = Network.fromPartial(value);
+        }
+        return acc;
+      },
+      {},
+    );
+    message.connectivity = (object.connectivity !== undefined && object.connectivity !== null)
+      ? Connectivity.fromPartial(object.connectivity)
+      : undefined;
+    message.lastServiceAddress = object.lastServiceAddress ?? 0;
     return message;
   },
 };
@@ -11969,6 +12206,93 @@ export const State_VolumesEntry: MessageFns<State_VolumesEntry> = {
   },
 };
 
+function createBaseState_NetworksEntry(): State_NetworksEntry {
+  return { key: "", value: undefined };
+}
+
+export const State_NetworksEntry: MessageFns<State_NetworksEntry> = {
+  encode(message: State_NetworksEntry, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.key !== "") {
+      writer.uint32(10).string(message.key);
+    }
+    if (message.value !== undefined) {
+      Network.encode(message.value, writer.uint32(18).fork()).join();
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): State_NetworksEntry {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseState_NetworksEntry();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.key = reader.string();
+            continue;
+          }
+          case 2: {
+            if (tag !== 18) {
+              break;
+            }
+
+            message.value = Network.decode(reader, reader.uint32());
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  fromJSON(object: any): State_NetworksEntry {
+    return {
+      key: isSet(object.key) ? globalThis.String(object.key) : "",
+      value: isSet(object.value) ? Network.fromJSON(object.value) : undefined,
+    };
+  },
+
+  toJSON(message: State_NetworksEntry): unknown {
+    const obj: any = {};
+    if (message.key !== "") {
+      obj.key = message.key;
+    }
+    if (message.value !== undefined) {
+      obj.value = Network.toJSON(message.value);
+    }
+    return obj;
+  },
+
+  create(base?: DeepPartial<State_NetworksEntry>): State_NetworksEntry {
+    return State_NetworksEntry.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<State_NetworksEntry>): State_NetworksEntry {
+    const message = createBaseState_NetworksEntry();
+    message.key = object.key ?? "";
+    message.value = (object.value !== undefined && object.value !== null)
+      ? Network.fromPartial(object.value)
+      : undefined;
+    return message;
+  },
+};
+
 function createBaseBarredHost(): BarredHost {
   return { certificateFingerprints: [], putOut: false, streamKeys: [], admittedKey: Buffer.alloc(0) };
 }
@@ -12606,6 +12930,7 @@ function createBaseProject(): Project {
     readIops: undefined,
     writeIops: undefined,
     netRate: undefined,
+    noOutbound: undefined,
   };
 }
 
@@ -12640,6 +12965,9 @@ export const Project: MessageFns<Project> = {
     }
     if (message.netRate !== undefined) {
       writer.uint32(2752).uint64(message.netRate);
+    }
+    if (message.noOutbound !== undefined) {
+      writer.uint32(3200).bool(message.noOutbound);
     }
     return writer;
   },
@@ -12737,6 +13065,14 @@ export const Project: MessageFns<Project> = {
             message.netRate = longToNumber(reader.uint64());
             continue;
           }
+          case 400: {
+            if (tag !== 3200) {
+              break;
+            }
+
+            message.noOutbound = reader.bool();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -12793,6 +13129,11 @@ export const Project: MessageFns<Project> = {
         : isSet(object.net_rate)
         ? globalThis.Number(object.net_rate)
         : undefined,
+      noOutbound: isSet(object.noOutbound)
+        ? globalThis.Boolean(object.noOutbound)
+        : isSet(object.no_outbound)
+        ? globalThis.Boolean(object.no_outbound)
+        : undefined,
     };
   },
 
@@ -12828,6 +13169,9 @@ export const Project: MessageFns<Project> = {
     if (message.netRate !== undefined) {
       obj.netRate = Math.round(message.netRate);
     }
+    if (message.noOutbound !== undefined) {
+      obj.noOutbound = message.noOutbound;
+    }
     return obj;
   },
 
@@ -12846,6 +13190,7 @@ export const Project: MessageFns<Project> = {
     message.readIops = object.readIops ?? undefined;
     message.writeIops = object.writeIops ?? undefined;
     message.netRate = object.netRate ?? undefined;
+    message.noOutbound = object.noOutbound ?? undefined;
     return message;
   },
 };
@@ -13409,6 +13754,7 @@ function createBaseDrain(): Drain {
     plan: undefined,
     perLink: undefined,
     evacuate: undefined,
+    waitConnectionsMs: undefined,
   };
 }
 
@@ -13443,6 +13789,9 @@ export const Drain: MessageFns<Drain> = {
     }
     if (message.evacuate !== undefined) {
       writer.uint32(1056).bool(message.evacuate);
+    }
+    if (message.waitConnectionsMs !== undefined) {
+      writer.uint32(3200).uint32(message.waitConnectionsMs);
     }
     return writer;
   },
@@ -13540,6 +13889,14 @@ export const Drain: MessageFns<Drain> = {
             message.evacuate = reader.bool();
             continue;
           }
+          case 400: {
+            if (tag !== 3200) {
+              break;
+            }
+
+            message.waitConnectionsMs = reader.uint32();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -13580,6 +13937,11 @@ export const Drain: MessageFns<Drain> = {
         ? globalThis.Number(object.per_link)
         : undefined,
       evacuate: isSet(object.evacuate) ? globalThis.Boolean(object.evacuate) : undefined,
+      waitConnectionsMs: isSet(object.waitConnectionsMs)
+        ? globalThis.Number(object.waitConnectionsMs)
+        : isSet(object.wait_connections_ms)
+        ? globalThis.Number(object.wait_connections_ms)
+        : undefined,
     };
   },
 
@@ -13615,6 +13977,9 @@ export const Drain: MessageFns<Drain> = {
     if (message.evacuate !== undefined) {
       obj.evacuate = message.evacuate;
     }
+    if (message.waitConnectionsMs !== undefined) {
+      obj.waitConnectionsMs = Math.round(message.waitConnectionsMs);
+    }
     return obj;
   },
 
@@ -13633,6 +13998,7 @@ export const Drain: MessageFns<Drain> = {
     message.plan = (object.plan !== undefined && object.plan !== null) ? DrainPlan.fromPartial(object.plan) : undefined;
     message.perLink = object.perLink ?? undefined;
     message.evacuate = object.evacuate ?? undefined;
+    message.waitConnectionsMs = object.waitConnectionsMs ?? undefined;
     return message;
   },
 };
@@ -14177,6 +14543,7 @@ function createBaseContainer(): Container {
     defaultLimits: undefined,
     releasedZone: undefined,
     lastBackup: undefined,
+    addresses: undefined,
   };
 }
 
@@ -14256,6 +14623,9 @@ export const Container: MessageFns<Container> = {
     }
     if (message.lastBackup !== undefined) {
       LastBackup.encode(message.lastBackup, writer.uint32(2882).fork()).join();
+    }
+    if (message.addresses !== undefined) {
+      Addresses.encode(message.addresses, writer.uint32(3202).fork()).join();
     }
     return writer;
   },
@@ -14473,6 +14843,14 @@ export const Container: MessageFns<Container> = {
             message.lastBackup = LastBackup.decode(reader, reader.uint32());
             continue;
           }
+          case 400: {
+            if (tag !== 3202) {
+              break;
+            }
+
+            message.addresses = Addresses.decode(reader, reader.uint32());
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -14568,6 +14946,7 @@ export const Container: MessageFns<Container> = {
         : isSet(object.last_backup)
         ? LastBackup.fromJSON(object.last_backup)
         : undefined,
+      addresses: isSet(object.addresses) ? Addresses.fromJSON(object.addresses) : undefined,
     };
   },
 
@@ -14648,6 +15027,9 @@ export const Container: MessageFns<Container> = {
     if (message.lastBackup !== undefined) {
       obj.lastBackup = LastBackup.toJSON(message.lastBackup);
     }
+    if (message.addresses !== undefined) {
+      obj.addresses = Addresses.toJSON(message.addresses);
+    }
     return obj;
   },
 
@@ -14696,6 +15078,9 @@ export const Container: MessageFns<Container> = {
     message.releasedZone = object.releasedZone ?? undefined;
     message.lastBackup = (object.lastBackup !== undefined && object.lastBackup !== null)
       ? LastBackup.fromPartial(object.lastBackup)
+      : undefined;
+    message.addresses = (object.addresses !== undefined && object.addresses !== null)
+      ? Addresses.fromPartial(object.addresses)
       : undefined;
     return message;
   },
@@ -15399,6 +15784,7 @@ function createBaseService(): Service {
     removing: false,
     createdAtMs: 0,
     releasedZone: undefined,
+    address: undefined,
   };
 }
 
@@ -15433,6 +15819,9 @@ export const Service: MessageFns<Service> = {
     }
     if (message.releasedZone !== undefined) {
       writer.uint32(2402).string(message.releasedZone);
+    }
+    if (message.address !== undefined) {
+      writer.uint32(3202).string(message.address);
     }
     return writer;
   },
@@ -15530,6 +15919,14 @@ export const Service: MessageFns<Service> = {
             message.releasedZone = reader.string();
             continue;
           }
+          case 400: {
+            if (tag !== 3202) {
+              break;
+            }
+
+            message.address = reader.string();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -15572,6 +15969,7 @@ export const Service: MessageFns<Service> = {
         : isSet(object.released_zone)
         ? globalThis.String(object.released_zone)
         : undefined,
+      address: isSet(object.address) ? globalThis.String(object.address) : undefined,
     };
   },
 
@@ -15607,6 +16005,9 @@ export const Service: MessageFns<Service> = {
     if (message.releasedZone !== undefined) {
       obj.releasedZone = message.releasedZone;
     }
+    if (message.address !== undefined) {
+      obj.address = message.address;
+    }
     return obj;
   },
 
@@ -15629,6 +16030,7 @@ export const Service: MessageFns<Service> = {
     message.removing = object.removing ?? false;
     message.createdAtMs = object.createdAtMs ?? 0;
     message.releasedZone = object.releasedZone ?? undefined;
+    message.address = object.address ?? undefined;
     return message;
   },
 };

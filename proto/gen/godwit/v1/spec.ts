@@ -667,6 +667,13 @@ export interface ContainerSpec {
   backupEverySeconds: number;
   /** Says which of them are kept, such as "7d,4w", which is also the default. */
   backupKeep: string;
+  /**
+   * The scheduler sets it for every new container once all parts of the cluster know it. Without it, a
+   * container has no way out, no resolver and no rules.
+   */
+  networking:
+    | Networking
+    | undefined;
   /** All constraints must hold for the node on which the container runs. */
   constraints: Constraint[];
   /**
@@ -712,6 +719,35 @@ export interface ContainerSpec_LabelsEntry {
   value: string;
 }
 
+/** The networks of a container, and whom it may speak to. */
+export interface Networking {
+  /** Private networks, and "default" to stay reachable for the rest of its project. Empty: only "default". */
+  networks: Membership[];
+  /** An address of the hosts' own LAN. Absent: none. */
+  lan: Membership | undefined;
+  noOutbound: boolean;
+  allow: Allowance[];
+}
+
+export interface Membership {
+  network: string;
+  /** IPv4; empty: any free one */
+  address: string;
+}
+
+/** Lets others connect to the container, or lets the container connect to programs of the hosts. */
+export interface Allowance {
+  /** "any", "project:NAME", "service:NAME" or "container:NAME". Empty: to_hosts is set. */
+  from: string;
+  toHosts: boolean;
+  /** 0: all */
+  port: number;
+  /** 0: only `port` */
+  lastPort: number;
+  /** tcp | udp; empty means tcp */
+  protocol: string;
+}
+
 /** Mounts a volume, or a folder of storage that hosts provide. */
 export interface VolumeMount {
   /** Name of the volume or the storage. Each replica of a service has a volume of its own, "<container>-<name>". */
@@ -747,7 +783,7 @@ export interface Sandbox {
   devices: string[];
   /** /proc shows the container's own memory and CPUs. It then runs only on hosts with lxcfs. */
   lxcfs: boolean;
-  /** IPv4 addresses for /etc/resolv.conf. Empty: the image's file stays. */
+  /** IPv4 addresses for /etc/resolv.conf. Empty: Godwit's resolver, or without `networking` the image's file. */
   nameServers: string[];
 }
 
@@ -832,12 +868,18 @@ export interface LabelMatch {
   value: string;
 }
 
-/** Forwards a port of the node that owns the container to a port of the container. */
+/** Forwards a port of the nodes to a port of the container. */
 export interface PublishedPort {
   hostPort: number;
   containerPort: number;
   /** tcp | udp; empty means tcp */
   protocol: string;
+  /** Makes it a range of host ports, which lead to as many ports from container_port on. Absent: one port. */
+  lastHostPort?:
+    | number
+    | undefined;
+  /** Only this IPv4 address of a node, or the entry address, leads to the container. Absent: all do. */
+  hostAddress?: string | undefined;
 }
 
 /**
@@ -1651,6 +1693,7 @@ function createBaseContainerSpec(): ContainerSpec {
     volumes: [],
     backupEverySeconds: 0,
     backupKeep: "",
+    networking: undefined,
     constraints: [],
     affinity: [],
     antiAffinity: [],
@@ -1740,6 +1783,9 @@ export const ContainerSpec: MessageFns<ContainerSpec> = {
     }
     if (message.backupKeep !== "") {
       writer.uint32(194).string(message.backupKeep);
+    }
+    if (message.networking !== undefined) {
+      Networking.encode(message.networking, writer.uint32(202).fork()).join();
     }
     for (const v of message.constraints) {
       Constraint.encode(v!, writer.uint32(882).fork()).join();
@@ -1994,6 +2040,14 @@ export const ContainerSpec: MessageFns<ContainerSpec> = {
             message.backupKeep = reader.string();
             continue;
           }
+          case 25: {
+            if (tag !== 202) {
+              break;
+            }
+
+            message.networking = Networking.decode(reader, reader.uint32());
+            continue;
+          }
           case 110: {
             if (tag !== 882) {
               break;
@@ -2208,6 +2262,7 @@ export const ContainerSpec: MessageFns<ContainerSpec> = {
         : isSet(object.backup_keep)
         ? globalThis.String(object.backup_keep)
         : "",
+      networking: isSet(object.networking) ? Networking.fromJSON(object.networking) : undefined,
       constraints: globalThis.Array.isArray(object?.constraints)
         ? object.constraints.map((e: any) => Constraint.fromJSON(e))
         : [],
@@ -2328,6 +2383,9 @@ export const ContainerSpec: MessageFns<ContainerSpec> = {
     if (message.backupKeep !== "") {
       obj.backupKeep = message.backupKeep;
     }
+    if (message.networking !== undefined) {
+      obj.networking = Networking.toJSON(message.networking);
+    }
     if (message.constraints?.length) {
       obj.constraints = message.constraints.map((e) => Constraint.toJSON(e));
     }
@@ -2419,6 +2477,9 @@ export const ContainerSpec: MessageFns<ContainerSpec> = {
     message.volumes = object.volumes?.map((e) => VolumeMount.fromPartial(e)) || [];
     message.backupEverySeconds = object.backupEverySeconds ?? 0;
     message.backupKeep = object.backupKeep ?? "";
+    message.networking = (object.networking !== undefined && object.networking !== null)
+      ? Networking.fromPartial(object.networking)
+      : undefined;
     message.constraints = object.constraints?.map((e) => Constraint.fromPartial(e)) || [];
     message.affinity = object.affinity?.map((e) => LabelMatch.fromPartial(e)) || [];
     message.antiAffinity = object.antiAffinity?.map((e) => LabelMatch.fromPartial(e)) || [];
@@ -2606,6 +2667,355 @@ export const ContainerSpec_LabelsEntry: MessageFns<ContainerSpec_LabelsEntry> = 
     const message = createBaseContainerSpec_LabelsEntry();
     message.key = object.key ?? "";
     message.value = object.value ?? "";
+    return message;
+  },
+};
+
+function createBaseNetworking(): Networking {
+  return { networks: [], lan: undefined, noOutbound: false, allow: [] };
+}
+
+export const Networking: MessageFns<Networking> = {
+  encode(message: Networking, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    for (const v of message.networks) {
+      Membership.encode(v!, writer.uint32(10).fork()).join();
+    }
+    if (message.lan !== undefined) {
+      Membership.encode(message.lan, writer.uint32(18).fork()).join();
+    }
+    if (message.noOutbound !== false) {
+      writer.uint32(24).bool(message.noOutbound);
+    }
+    for (const v of message.allow) {
+      Allowance.encode(v!, writer.uint32(34).fork()).join();
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): Networking {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseNetworking();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.networks.push(Membership.decode(reader, reader.uint32()));
+            continue;
+          }
+          case 2: {
+            if (tag !== 18) {
+              break;
+            }
+
+            message.lan = Membership.decode(reader, reader.uint32());
+            continue;
+          }
+          case 3: {
+            if (tag !== 24) {
+              break;
+            }
+
+            message.noOutbound = reader.bool();
+            continue;
+          }
+          case 4: {
+            if (tag !== 34) {
+              break;
+            }
+
+            message.allow.push(Allowance.decode(reader, reader.uint32()));
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  fromJSON(object: any): Networking {
+    return {
+      networks: globalThis.Array.isArray(object?.networks)
+        ? object.networks.map((e: any) => Membership.fromJSON(e))
+        : [],
+      lan: isSet(object.lan) ? Membership.fromJSON(object.lan) : undefined,
+      noOutbound: isSet(object.noOutbound)
+        ? globalThis.Boolean(object.noOutbound)
+        : isSet(object.no_outbound)
+        ? globalThis.Boolean(object.no_outbound)
+        : false,
+      allow: globalThis.Array.isArray(object?.allow) ? object.allow.map((e: any) => Allowance.fromJSON(e)) : [],
+    };
+  },
+
+  toJSON(message: Networking): unknown {
+    const obj: any = {};
+    if (message.networks?.length) {
+      obj.networks = message.networks.map((e) => Membership.toJSON(e));
+    }
+    if (message.lan !== undefined) {
+      obj.lan = Membership.toJSON(message.lan);
+    }
+    if (message.noOutbound !== false) {
+      obj.noOutbound = message.noOutbound;
+    }
+    if (message.allow?.length) {
+      obj.allow = message.allow.map((e) => Allowance.toJSON(e));
+    }
+    return obj;
+  },
+
+  create(base?: DeepPartial<Networking>): Networking {
+    return Networking.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<Networking>): Networking {
+    const message = createBaseNetworking();
+    message.networks = object.networks?.map((e) => Membership.fromPartial(e)) || [];
+    message.lan = (object.lan !== undefined && object.lan !== null) ? Membership.fromPartial(object.lan) : undefined;
+    message.noOutbound = object.noOutbound ?? false;
+    message.allow = object.allow?.map((e) => Allowance.fromPartial(e)) || [];
+    return message;
+  },
+};
+
+function createBaseMembership(): Membership {
+  return { network: "", address: "" };
+}
+
+export const Membership: MessageFns<Membership> = {
+  encode(message: Membership, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.network !== "") {
+      writer.uint32(10).string(message.network);
+    }
+    if (message.address !== "") {
+      writer.uint32(18).string(message.address);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): Membership {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseMembership();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.network = reader.string();
+            continue;
+          }
+          case 2: {
+            if (tag !== 18) {
+              break;
+            }
+
+            message.address = reader.string();
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  fromJSON(object: any): Membership {
+    return {
+      network: isSet(object.network) ? globalThis.String(object.network) : "",
+      address: isSet(object.address) ? globalThis.String(object.address) : "",
+    };
+  },
+
+  toJSON(message: Membership): unknown {
+    const obj: any = {};
+    if (message.network !== "") {
+      obj.network = message.network;
+    }
+    if (message.address !== "") {
+      obj.address = message.address;
+    }
+    return obj;
+  },
+
+  create(base?: DeepPartial<Membership>): Membership {
+    return Membership.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<Membership>): Membership {
+    const message = createBaseMembership();
+    message.network = object.network ?? "";
+    message.address = object.address ?? "";
+    return message;
+  },
+};
+
+function createBaseAllowance(): Allowance {
+  return { from: "", toHosts: false, port: 0, lastPort: 0, protocol: "" };
+}
+
+export const Allowance: MessageFns<Allowance> = {
+  encode(message: Allowance, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.from !== "") {
+      writer.uint32(10).string(message.from);
+    }
+    if (message.toHosts !== false) {
+      writer.uint32(16).bool(message.toHosts);
+    }
+    if (message.port !== 0) {
+      writer.uint32(24).uint32(message.port);
+    }
+    if (message.lastPort !== 0) {
+      writer.uint32(32).uint32(message.lastPort);
+    }
+    if (message.protocol !== "") {
+      writer.uint32(42).string(message.protocol);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): Allowance {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseAllowance();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.from = reader.string();
+            continue;
+          }
+          case 2: {
+            if (tag !== 16) {
+              break;
+            }
+
+            message.toHosts = reader.bool();
+            continue;
+          }
+          case 3: {
+            if (tag !== 24) {
+              break;
+            }
+
+            message.port = reader.uint32();
+            continue;
+          }
+          case 4: {
+            if (tag !== 32) {
+              break;
+            }
+
+            message.lastPort = reader.uint32();
+            continue;
+          }
+          case 5: {
+            if (tag !== 42) {
+              break;
+            }
+
+            message.protocol = reader.string();
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  fromJSON(object: any): Allowance {
+    return {
+      from: isSet(object.from) ? globalThis.String(object.from) : "",
+      toHosts: isSet(object.toHosts)
+        ? globalThis.Boolean(object.toHosts)
+        : isSet(object.to_hosts)
+        ? globalThis.Boolean(object.to_hosts)
+        : false,
+      port: isSet(object.port) ? globalThis.Number(object.port) : 0,
+      lastPort: isSet(object.lastPort)
+        ? globalThis.Number(object.lastPort)
+        : isSet(object.last_port)
+        ? globalThis.Number(object.last_port)
+        : 0,
+      protocol: isSet(object.protocol) ? globalThis.String(object.protocol) : "",
+    };
+  },
+
+  toJSON(message: Allowance): unknown {
+    const obj: any = {};
+    if (message.from !== "") {
+      obj.from = message.from;
+    }
+    if (message.toHosts !== false) {
+      obj.toHosts = message.toHosts;
+    }
+    if (message.port !== 0) {
+      obj.port = Math.round(message.port);
+    }
+    if (message.lastPort !== 0) {
+      obj.lastPort = Math.round(message.lastPort);
+    }
+    if (message.protocol !== "") {
+      obj.protocol = message.protocol;
+    }
+    return obj;
+  },
+
+  create(base?: DeepPartial<Allowance>): Allowance {
+    return Allowance.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<Allowance>): Allowance {
+    const message = createBaseAllowance();
+    message.from = object.from ?? "";
+    message.toHosts = object.toHosts ?? false;
+    message.port = object.port ?? 0;
+    message.lastPort = object.lastPort ?? 0;
+    message.protocol = object.protocol ?? "";
     return message;
   },
 };
@@ -3980,7 +4390,7 @@ export const LabelMatch: MessageFns<LabelMatch> = {
 };
 
 function createBasePublishedPort(): PublishedPort {
-  return { hostPort: 0, containerPort: 0, protocol: "" };
+  return { hostPort: 0, containerPort: 0, protocol: "", lastHostPort: undefined, hostAddress: undefined };
 }
 
 export const PublishedPort: MessageFns<PublishedPort> = {
@@ -3993,6 +4403,12 @@ export const PublishedPort: MessageFns<PublishedPort> = {
     }
     if (message.protocol !== "") {
       writer.uint32(26).string(message.protocol);
+    }
+    if (message.lastHostPort !== undefined) {
+      writer.uint32(32).uint32(message.lastHostPort);
+    }
+    if (message.hostAddress !== undefined) {
+      writer.uint32(42).string(message.hostAddress);
     }
     return writer;
   },
@@ -4034,6 +4450,22 @@ export const PublishedPort: MessageFns<PublishedPort> = {
             message.protocol = reader.string();
             continue;
           }
+          case 4: {
+            if (tag !== 32) {
+              break;
+            }
+
+            message.lastHostPort = reader.uint32();
+            continue;
+          }
+          case 5: {
+            if (tag !== 42) {
+              break;
+            }
+
+            message.hostAddress = reader.string();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -4059,6 +4491,16 @@ export const PublishedPort: MessageFns<PublishedPort> = {
         ? globalThis.Number(object.container_port)
         : 0,
       protocol: isSet(object.protocol) ? globalThis.String(object.protocol) : "",
+      lastHostPort: isSet(object.lastHostPort)
+        ? globalThis.Number(object.lastHostPort)
+        : isSet(object.last_host_port)
+        ? globalThis.Number(object.last_host_port)
+        : undefined,
+      hostAddress: isSet(object.hostAddress)
+        ? globalThis.String(object.hostAddress)
+        : isSet(object.host_address)
+        ? globalThis.String(object.host_address)
+        : undefined,
     };
   },
 
@@ -4073,6 +4515,12 @@ export const PublishedPort: MessageFns<PublishedPort> = {
     if (message.protocol !== "") {
       obj.protocol = message.protocol;
     }
+    if (message.lastHostPort !== undefined) {
+      obj.lastHostPort = Math.round(message.lastHostPort);
+    }
+    if (message.hostAddress !== undefined) {
+      obj.hostAddress = message.hostAddress;
+    }
     return obj;
   },
 
@@ -4084,6 +4532,8 @@ export const PublishedPort: MessageFns<PublishedPort> = {
     message.hostPort = object.hostPort ?? 0;
     message.containerPort = object.containerPort ?? 0;
     message.protocol = object.protocol ?? "";
+    message.lastHostPort = object.lastHostPort ?? undefined;
+    message.hostAddress = object.hostAddress ?? undefined;
     return message;
   },
 };

@@ -1,0 +1,54 @@
+/** Keeps the directory on disk, so that an agent that starts while no leader answers still knows all names. */
+
+import { readFileSync } from "node:fs";
+import { rename, writeFile } from "node:fs/promises";
+
+import type { Logger } from "pino";
+
+import { DirectoryPage } from "../../../proto/gen/godwit/v1/network.ts";
+import { Directory } from "./directory.ts";
+
+/** Changes are collected for this long, because the file is always written whole. */
+const COLLECT_MS = 2_000;
+
+export class DirectoryFile implements Disposable {
+  readonly #path: string;
+  readonly #logger: Logger;
+  #timer: NodeJS.Timeout | undefined;
+  #latest = new Directory();
+  #writing = Promise.resolve();
+
+  constructor(stateDir: string, logger: Logger) {
+    this.#path = `${stateDir}/directory`;
+    this.#logger = logger;
+  }
+
+  /** Returns undefined if there is no readable file. */
+  read(): Directory | undefined {
+    try {
+      return new Directory().take(DirectoryPage.decode(readFileSync(this.#path)).listings);
+    } catch {
+      return undefined;
+    }
+  }
+
+  writeSoon(directory: Directory): void {
+    this.#latest = directory;
+    this.#timer ??= setTimeout(() => {
+      this.#timer = undefined;
+      this.#writing = this.#writing
+        .then(() => this.#write())
+        .catch((error: unknown) => this.#logger.warn({ err: error }, "could not store the directory"));
+    }, COLLECT_MS);
+  }
+
+  async #write(): Promise<void> {
+    const page = { position: undefined, base: 0, last: true, listings: [...this.#latest.listings.values()] };
+    await writeFile(`${this.#path}.new`, DirectoryPage.encode(page).finish(), { mode: 0o600 });
+    await rename(`${this.#path}.new`, this.#path);
+  }
+
+  [Symbol.dispose](): void {
+    clearTimeout(this.#timer);
+  }
+}

@@ -1,0 +1,144 @@
+/** This host's copy of the directory: all containers and services of the cluster. No I/O. */
+
+import { withoutPrefix } from "../../../proto/contract/ipv4.ts";
+import { isInDefaultNetwork } from "../../../proto/contract/network.ts";
+import {
+  Connectivity,
+  type DirectoryPage,
+  DirectoryPosition,
+  type ListedContainer,
+  type ListedService,
+  type Listing,
+} from "../../../proto/gen/godwit/v1/network.ts";
+
+/** A private address is unique only together with its network. */
+export const privateKey = (network: string, address: string): string =>
+  `${network}/${withoutPrefix(address)}`;
+
+const addressKeysOf = ({ address, addresses }: ListedContainer): string[] => [
+  address,
+  ...(addresses?.links ?? []).flatMap((link) =>
+    [link.address, link.address6].filter(Boolean).map((one) => privateKey(link.network, one)),
+  ),
+];
+
+/** Returns the groups whose members accept all connections from each other. */
+export const groupsOf = ({ addresses, networking, project }: ListedContainer): string[] => [
+  ...(isInDefaultNetwork(networking) ? [`project_${project}`] : []),
+  ...(addresses?.links ?? []).map(({ network }) => `network_${network}`),
+];
+
+/** Whether a container is meant by the `from` of a rule. */
+export const isMeantBy = (from: string, { name, project, service }: ListedContainer): boolean =>
+  from === "any" ||
+  from === `project:${project}` ||
+  from === `container:${name}` ||
+  from === `service:${service}`;
+
+/** Sets a key or removes it. A key is removed only by its owner, because a name may have gone to another already. */
+const file = <T>(map: Map<string, T>, key: string, value: T, isThere: boolean): void => {
+  if (isThere) map.set(key, value);
+  else if (map.get(key) === value) map.delete(key);
+};
+
+export class Directory {
+  readonly listings = new Map<string, Listing>();
+  /** By id. */
+  readonly containers = new Map<string, ListedContainer>();
+  readonly byName = new Map<string, ListedContainer>();
+  /** By their addresses on the container network, and by `privateKey`. */
+  readonly byAddress = new Map<string, ListedContainer>();
+  readonly services = new Map<string, ListedService>();
+  readonly servicesByAddress = new Map<string, ListedService>();
+  /** The containers of each service. */
+  readonly replicas = new Map<string, Set<ListedContainer>>();
+  /** Projects without a way out. */
+  readonly closedProjects = new Set<string>();
+  /** Addresses of lost nodes on the container network. */
+  readonly lostNodes = new Set<string>();
+  connectivity = Connectivity.create();
+
+  take(listings: Iterable<Listing>): this {
+    for (const listing of listings) {
+      this.#file(this.listings.get(listing.key)?.item, false);
+      this.#file(listing.item, true);
+      if (listing.item === undefined) this.listings.delete(listing.key);
+      else this.listings.set(listing.key, listing);
+    }
+    return this;
+  }
+
+  #file(item: Listing["item"], isThere: boolean): void {
+    switch (item?.$case) {
+      case "container":
+        return this.#fileContainer(item.value, isThere);
+      case "service":
+        file(this.services, item.value.name, item.value, isThere);
+        return file(this.servicesByAddress, item.value.address, item.value, isThere);
+      case "closedProject":
+        return void this.closedProjects[isThere ? "add" : "delete"](item.value);
+      case "lostNode":
+        return void this.lostNodes[isThere ? "add" : "delete"](item.value);
+      case "connectivity":
+        this.connectivity = isThere ? item.value : Connectivity.create();
+    }
+  }
+
+  #fileContainer(container: ListedContainer, isThere: boolean): void {
+    file(this.containers, container.id, container, isThere);
+    file(this.byName, container.name, container, isThere);
+    for (const key of addressKeysOf(container)) file(this.byAddress, key, container, isThere);
+    if (container.service === "") return;
+    const replicas = this.replicas.get(container.service) ?? new Set();
+    replicas[isThere ? "add" : "delete"](container);
+    file(this.replicas, container.service, replicas, replicas.size > 0);
+  }
+
+  hasWayOut({ networking, project }: ListedContainer): boolean {
+    return networking !== undefined && !networking.noOutbound && !this.closedProjects.has(project);
+  }
+
+  /** Whether a container accepts every connection on the container network. */
+  isOpen({ networking }: ListedContainer): boolean {
+    if (networking === undefined || (!this.connectivity.isolation && isInDefaultNetwork(networking)))
+      return true;
+    return networking.allow.some(({ from, port }) => from === "any" && port === 0);
+  }
+
+  /** Whether `client` may connect to at least one port of `server`. */
+  mayReach(client: ListedContainer, server: ListedContainer): boolean {
+    if (this.isOpen(server) || server.networking?.allow.some(({ from }) => isMeantBy(from, client)))
+      return true;
+    const groups = groupsOf(client);
+    return groupsOf(server).some((group) => groups.includes(group));
+  }
+}
+
+/** Puts the directory together from the leader's pages. The last edition stays in use until the next is complete. */
+export class DirectoryReader {
+  directory: Directory;
+  position = DirectoryPosition.create();
+  /** Whether `directory` has come from a leader, and not from the disk. */
+  isFresh = false;
+  #next: Directory | undefined;
+
+  constructor(stored = new Directory()) {
+    this.directory = stored;
+  }
+
+  /** "more" means that the node has to report, so that the leader sends what is missing. */
+  take({ base, last, listings, position = this.position }: DirectoryPage): "older" | "more" | "complete" {
+    const known = this.position;
+    const newer = position.leaderEpoch - known.leaderEpoch || position.edition - known.edition;
+    if (newer < 0 || (newer === 0 && position.revision <= known.revision)) return "older";
+    if (base > (newer === 0 ? known.revision : 0)) return "more";
+    if (newer > 0) this.#next = new Directory();
+    (this.#next ?? this.directory).take(listings);
+    this.position = position;
+    if (!last) return "more";
+    this.directory = this.#next ?? this.directory;
+    this.#next = undefined;
+    this.isFresh = true;
+    return "complete";
+  }
+}

@@ -1,0 +1,333 @@
+/** Keeps this host's network as its orders and the directory want it, and connects containers to it. */
+
+import { lookup } from "node:dns/promises";
+import { writeFile } from "node:fs/promises";
+import { networkInterfaces } from "node:os";
+import { setTimeout as delay } from "node:timers/promises";
+
+import type { NatsConnection } from "@nats-io/transport-node";
+import type { Logger } from "pino";
+
+import { GodwitError } from "../../../proto/contract/error.ts";
+import { withoutPrefix } from "../../../proto/contract/ipv4.ts";
+import { ENTRY_GATEWAY } from "../../../proto/contract/network.ts";
+import type { Orders } from "../../../proto/contract/orders.ts";
+import { directorySubject } from "../../../proto/contract/subjects.ts";
+import { type DesiredAllocation, type Report, Role } from "../../../proto/gen/godwit/v1/agent.ts";
+import { DesiredState } from "../../../proto/gen/godwit/v1/log.ts";
+import { DirectoryPage } from "../../../proto/gen/godwit/v1/network.ts";
+import type { AgentConfig } from "../../config.ts";
+import type { StreamIdentity } from "../../stream/identity.ts";
+import type { ContainerRecord } from "../../model/record.ts";
+import { capabilitiesOf } from "../container/confinement.ts";
+import { listContainers } from "../container/record-store.ts";
+import { attachmentOf, hasHostInterface, prepareAttachment, removeAttachment } from "./attachment.ts";
+import { DirectoryFile } from "./directory-file.ts";
+import { DirectoryReader } from "./directory.ts";
+import { EntryGateway } from "./entry-gateway.ts";
+import { trackGateways } from "./gateways.ts";
+import { HostFirewalls } from "./host-firewalls.ts";
+import { checkHostPorts, listeners } from "./host-ports.ts";
+import { type LanRoute, LanRoutes } from "./lan-routes.ts";
+import { BRIDGE } from "./names.ts";
+import { OverlayNetwork } from "./overlay.ts";
+import { PacketFilter } from "./packet-filter.ts";
+import { Resolver } from "./resolver/resolver.ts";
+import { Upstream } from "./resolver/upstream.ts";
+import { hostTable } from "./rules/host-table.ts";
+import { linkTable } from "./rules/link-table.ts";
+import { clusterForwards, ownForwards } from "./rules/ports.ts";
+import { TranslationCounter } from "./translated.ts";
+import { Upkeep } from "./upkeep.ts";
+
+const TICK_MS = 1_000;
+/** The host's own listeners and the addresses of nats-servers are looked up again after this many ticks. */
+const TICKS_PER_LOOK = 10;
+/** A container that is to start waits this long for the host's network and for its own listing. */
+const READY_WITHIN_MS = 15_000;
+
+interface Means {
+  readonly config: AgentConfig;
+  readonly connection: NatsConnection;
+  readonly fence: { readonly isClosed: boolean };
+  readonly identity: StreamIdentity;
+  readonly logger: Logger;
+  /** Called when there is something to report. */
+  readonly changed: () => void;
+}
+
+/** Whether the LAN is to send a container's packets to this host. */
+const isOwned = ({ desired, migration, role }: DesiredAllocation): boolean =>
+  desired === DesiredState.RUNNING &&
+  (role === Role.OWNER || (role === Role.SOURCE && migration?.switched !== true));
+
+const addressesOn = (name?: string): string[] =>
+  Object.entries(networkInterfaces())
+    .flatMap(([one, entries = []]) => ((name ?? one) === one ? entries : []))
+    .flatMap(({ address, family }) => (family === "IPv4" ? address : []));
+
+export class HostNetwork implements Disposable {
+  readonly #means: Means;
+  readonly #owned = new DisposableStack();
+  readonly #overlay: OverlayNetwork;
+  readonly #reader: DirectoryReader;
+  readonly #file: DirectoryFile;
+  readonly #filter = new PacketFilter();
+  readonly #routes = new LanRoutes();
+  readonly #entry: EntryGateway;
+  readonly #resolver: Resolver;
+  readonly #firewalls: HostFirewalls;
+  readonly #translations = new TranslationCounter();
+  readonly #upkeep: Readonly<Record<"overlay" | "resolver" | "rules" | "routes" | "entry", Upkeep>>;
+  /** The host's end of each container's link, by the container's id. */
+  readonly #links = new Map<string, string>();
+  #orders: Orders | undefined;
+  /** This node's address on the container network. Undefined until the bridge has it. */
+  #nodeAddress: string | undefined;
+  /** False while the leader is one that sends no directory. */
+  #expectsDirectory = true;
+  #listening: string[] = [];
+  #natsAddresses: string[] = [];
+  #ticks = 0;
+  #wasFenced = false;
+
+  constructor(means: Means) {
+    const { changed, config, connection, identity, logger } = (this.#means = means);
+    this.#overlay = new OverlayNetwork(config.underlayAddress);
+    this.#file = this.#owned.use(new DirectoryFile(config.stateDir, logger));
+    this.#reader = new DirectoryReader(this.#file.read());
+    const upstream = new Upstream(config.nameServers);
+    this.#resolver = this.#owned.use(new Resolver(() => this.#reader.directory, upstream, logger));
+    const onEntry = (): void => void this.#upkeep.routes.run().then(changed);
+    this.#entry = this.#owned.use(
+      new EntryGateway({ node: config.node, identity, connection, logger, changed: onEntry }),
+    );
+    this.#firewalls = this.#owned.use(new HostFirewalls(logger, () => this.#restoreRules()));
+    this.#upkeep = {
+      overlay: new Upkeep("set up the container network", logger, () => this.#configureOverlay()),
+      resolver: new Upkeep("start the resolver", logger, () => this.#startResolver()),
+      rules: new Upkeep("set the rules of the container network", logger, () => this.#setRules()),
+      routes: new Upkeep("route the addresses of the LAN", logger, () => this.#setRoutes()),
+      entry: new Upkeep("hold the entry address", logger, () => this.#followEntry()),
+    };
+    for (const id of listContainers(config))
+      if (hasHostInterface(attachmentOf(id))) this.#links.set(id, attachmentOf(id).hostInterface);
+    const subscription = connection.subscribe(directorySubject(config.node), {
+      callback: (error, message) => (error === null ? this.#takePage(message.data) : undefined),
+    });
+    this.#owned.defer(() => subscription.unsubscribe());
+    this.#owned.adopt(
+      setInterval(() => this.#tick(), TICK_MS),
+      clearInterval,
+    );
+    void this.#upkeep.resolver.run();
+    void this.#lookAround();
+  }
+
+  /** Resolves when the bridge and the published ports are as the orders say, or could not be made so. */
+  async follow(orders: Orders, hasOverlayChanged: boolean): Promise<void> {
+    this.#orders = orders;
+    if (hasOverlayChanged) await this.#upkeep.overlay.run();
+    await this.#update();
+  }
+
+  /** Takes in whether the leader that has just answered sends the directory. */
+  expectDirectory(isSent: boolean): void {
+    if (isSent === this.#expectsDirectory) return;
+    this.#expectsDirectory = isSent;
+    void this.#update();
+  }
+
+  /** Call this when the fence was lifted. */
+  async reopen(): Promise<void> {
+    this.#routes.forget();
+    await this.#update();
+  }
+
+  get fault(): string {
+    const faults = [this.#firewalls, ...Object.values(this.#upkeep)].map(({ fault }) => fault);
+    return faults.filter(Boolean).join("; ");
+  }
+
+  report(): Pick<Report, "directory" | "entryId" | "translated"> {
+    const { directory, position } = this.#reader;
+    const translated = this.#isInformed ? this.#translations.count(directory) : undefined;
+    return { directory: position, entryId: this.#entry.heldId, translated };
+  }
+
+  /**
+   * Makes a container's network namespace and the rules at its link. It is not plugged in yet.
+   * @param makeNamespace see prepareAttachment
+   */
+  async attach(record: ContainerRecord, makeNamespace?: (name: string) => Promise<unknown>): Promise<void> {
+    const { address, addresses, containerId, mac, spec } = record;
+    const attachment = attachmentOf(containerId);
+    const nodeAddress = await this.#whenReadyFor(containerId);
+    await checkHostPorts(spec.ports);
+    await this.detach(containerId);
+    const gateway = spec.networking === undefined ? undefined : nodeAddress;
+    await prepareAttachment(
+      attachment,
+      { address, mac, mtu: this.#overlay.mtu, gateway, addresses },
+      makeNamespace,
+    );
+    this.#links.set(containerId, attachment.hostInterface);
+    const managesNetwork = capabilitiesOf(spec).includes("CAP_NET_ADMIN");
+    const { rules } = this.#upkeep;
+    await Promise.all([
+      rules.run(),
+      gateway && trackGateways(attachment, { address, addresses, managesNetwork }),
+    ]);
+    if (rules.fault !== "") throw new GodwitError("internal", rules.fault);
+  }
+
+  /**
+   * Call this when no process of the container runs. Idempotent. The rules go first, because kernels differ in what
+   * becomes of a chain whose interface is gone.
+   */
+  async detach(containerId: string): Promise<void> {
+    if (this.#links.delete(containerId)) await this.#upkeep.rules.run();
+    await removeAttachment(attachmentOf(containerId));
+  }
+
+  /** Whether the rules can be set. Those of the last agent stay in force until then. */
+  get #isInformed(): boolean {
+    return this.#nodeAddress !== undefined && (this.#reader.isFresh || !this.#expectsDirectory);
+  }
+
+  async #whenReadyFor(id: string): Promise<string> {
+    for (const untilMs = performance.now() + READY_WITHIN_MS; performance.now() < untilMs; await delay(10)) {
+      const isListed = !this.#expectsDirectory || this.#reader.directory.containers.has(id);
+      if (!this.#isInformed || !isListed || this.#nodeAddress === undefined) continue;
+      // The first rules load the kernel's connection tracking, whose settings the namespace needs.
+      if (this.#links.size === 0) await this.#upkeep.rules.run();
+      return this.#nodeAddress;
+    }
+    throw new GodwitError(
+      "unavailable",
+      this.fault || "the container network of this host is not set up yet",
+    );
+  }
+
+  #takePage(bytes: Uint8Array): void {
+    try {
+      const taken = this.#reader.take(DirectoryPage.decode(bytes));
+      if (taken === "more") this.#means.changed();
+      if (taken !== "complete") return;
+      this.#file.writeSoon(this.#reader.directory);
+      void this.#update();
+    } catch (error) {
+      this.#means.logger.error({ err: error }, "could not read a page of the directory");
+    }
+  }
+
+  async #update(): Promise<void> {
+    // The entry address may wait for another host, and nothing else waits for it.
+    void this.#upkeep.entry.run();
+    await Promise.all([this.#upkeep.rules.run(), this.#upkeep.routes.run()]);
+  }
+
+  #tick(): void {
+    const { overlay, ...others } = this.#upkeep;
+    if (overlay.fault !== "") void overlay.run().then(() => this.#update());
+    for (const upkeep of Object.values(others)) upkeep.retry();
+    const isFenced = this.#means.fence.isClosed;
+    if (isFenced !== this.#wasFenced || this.#routes.isDue) void this.#upkeep.routes.run();
+    this.#wasFenced = isFenced;
+    this.#ticks += 1;
+    if (this.#ticks % TICKS_PER_LOOK === 0) void this.#lookAround();
+  }
+
+  async #lookAround(): Promise<void> {
+    const hosts = this.#means.config.natsUrl
+      .split(",")
+      .map((url) => /([^/@:]+)(:\d+)?\/?$/.exec(url.trim())?.[1] ?? "");
+    const found = await Promise.all(
+      hosts.map((host) => lookup(host, { all: true, family: 4 }).catch(() => [])),
+    );
+    const before = JSON.stringify([this.#listening, this.#natsAddresses]);
+    this.#natsAddresses = [
+      ...new Set([...this.#natsAddresses, ...found.flat().map(({ address }) => address)]),
+    ];
+    const all = await listeners().catch(() => undefined);
+    if (all !== undefined) this.#listening = all.map(({ port, protocol }) => `${protocol} . ${port}`).sort();
+    if (JSON.stringify([this.#listening, this.#natsAddresses]) !== before) await this.#upkeep.rules.run();
+  }
+
+  async #configureOverlay(): Promise<void> {
+    const { network, peers = [] } = this.#orders ?? {};
+    if (network === undefined) return;
+    await this.#overlay.configure(network, peers);
+    this.#nodeAddress = withoutPrefix(network.nodeAddress);
+    void this.#upkeep.resolver.run();
+  }
+
+  /** An agent that starts while no leader answers finds the node's address on the bridge. */
+  async #startResolver(): Promise<void> {
+    const address = this.#nodeAddress ?? addressesOn(BRIDGE)[0];
+    if (address !== undefined) await this.#resolver.listen(address);
+  }
+
+  #restoreRules(): void {
+    this.#filter.forget();
+    void this.#upkeep.rules.run();
+  }
+
+  get #allocations(): DesiredAllocation[] {
+    return [...(this.#orders?.allocations.values() ?? [])].filter(({ discard }) => !discard);
+  }
+
+  async #setRules(): Promise<void> {
+    const nodeAddress = this.#nodeAddress;
+    if (nodeAddress === undefined || !this.#isInformed) return;
+    const { directory } = this.#reader;
+    const allocations = this.#allocations;
+    const hosts = [
+      ...(this.#orders?.peers ?? []).map((peer) => peer.underlayAddress),
+      ...this.#natsAddresses,
+    ];
+    const links = new Map(this.#links.entries().filter(([id]) => hasHostInterface(attachmentOf(id))));
+    const view = { nodeAddress, directory, allocations, links, hosts, listening: this.#listening };
+    const [own, all] = [ownForwards(allocations, directory), clusterForwards(directory)];
+    await this.#filter.apply([hostTable(view, own, all), linkTable(view)]);
+    this.#filter.redirectDatagrams([...own, ...all], addressesOn());
+    const forwards =
+      own.length > 0 ||
+      directory.connectivity.entry ||
+      directory.containers.values().some(({ networking }) => networking);
+    if (forwards) await writeFile("/proc/sys/net/ipv4/ip_forward", "1");
+  }
+
+  async #setRoutes(): Promise<void> {
+    // The fence has taken the bridge down, and other hosts may have the addresses by now.
+    if (this.#means.fence.isClosed) return await this.#routes.apply([], false);
+    if (!this.#isInformed) return;
+    const { connectivity, containers, services } = this.#reader.directory;
+    const owned = new Set(this.#allocations.filter(isOwned).map(({ containerId }) => containerId));
+    const routes: LanRoute[] = [];
+    for (const { address, addresses, id } of containers.values())
+      if (addresses?.lan !== undefined)
+        routes.push({ lan: addresses.lan, via: address, isOwned: owned.has(id) });
+    const { entry } = connectivity;
+    if (entry?.lan !== undefined)
+      routes.push({ lan: entry.lan, via: ENTRY_GATEWAY, isOwned: this.#entry.answersFor(entry) });
+    await this.#routes.apply(routes, services.size > 0);
+  }
+
+  async #followEntry(): Promise<void> {
+    if (this.#nodeAddress === undefined || !this.#reader.isFresh) return;
+    const { directory } = this.#reader;
+    const { entry } = directory.connectivity;
+    await this.#entry.follow({
+      entry,
+      forwards: entry?.node === this.#means.config.node ? clusterForwards(directory) : [],
+      peers: this.#orders?.peers ?? [],
+      gateway: this.#nodeAddress,
+      mtu: this.#overlay.mtu,
+    });
+  }
+
+  [Symbol.dispose](): void {
+    this.#owned.dispose();
+  }
+}

@@ -1,0 +1,90 @@
+/** Takes what connection tracking knows in one network namespace to its successor on another host. */
+
+import { readFileSync, statSync, writeFileSync } from "node:fs";
+
+import { GodwitError } from "../../../proto/contract/error.ts";
+import {
+  addFlows,
+  type Flow,
+  flowsOf,
+  hasOtherDestination,
+  hasOtherSource,
+  type Tuple,
+} from "../../native/conntrack.ts";
+import { IPPROTO_TCP, IPPROTO_UDP } from "../../native/kernel-constants.ts";
+import { withinNetwork } from "../../native/network-namespace.ts";
+
+/** File with a container's flows in the folder of its dump. */
+export const FLOWS_FILE = "godwit-flows.img";
+/** A flow is stored as 13 numbers of four bytes each. */
+const FLOW_BYTES = 52;
+/** This is the kernel's own limit on hosts with over 4 GB, unless an operator has raised it. */
+const MOST_FLOWS = 262_144;
+export const MOST_FLOW_BYTES = MOST_FLOWS * FLOW_BYTES;
+const TCP_TIME_WAIT = 7;
+const TCP_CLOSE = 8;
+
+/** Any other flow is picked up again by its next packet. */
+const isWorthMoving = (flow: Flow): boolean =>
+  (flow.mark !== 0 || hasOtherSource(flow) || hasOtherDestination(flow)) &&
+  flow.tcpState !== TCP_TIME_WAIT &&
+  flow.tcpState !== TCP_CLOSE;
+
+const numbersOf = ({ from, fromPort, to, toPort }: Tuple): number[] => [from, fromPort, to, toPort];
+
+/** @throws GodwitError `refused` when there are too many */
+export function exportFlows(namespacePath: string): Buffer {
+  // Listing takes some milliseconds even if there is nothing, because the kernel has one table for all namespaces.
+  const count = withinNetwork(namespacePath, () =>
+    readFileSync("/proc/sys/net/netfilter/nf_conntrack_count", "utf8"),
+  );
+  const flows =
+    Number(count) === 0
+      ? []
+      : [
+          ...flowsOf(namespacePath)
+            .filter(isWorthMoving)
+            .take(MOST_FLOWS + 1),
+        ];
+  if (flows.length > MOST_FLOWS)
+    throw new GodwitError("refused", `there are more than ${MOST_FLOWS} connections to other networks`);
+  const numbers = flows.flatMap(({ mark, original, protocol, reply, status, tcpState, timeoutSeconds }) => [
+    ...[protocol, mark, timeoutSeconds, status, tcpState],
+    ...numbersOf(original),
+    ...numbersOf(reply),
+  ]);
+  return Buffer.from(Uint32Array.from(numbers).buffer);
+}
+
+/** @throws GodwitError `corrupt` when the bytes, which come from another host, are not those of `exportFlows` */
+export function importFlows(namespacePath: string, bytes: Buffer): void {
+  const corrupt = new GodwitError("corrupt", "the list of tracked connections is damaged");
+  if (bytes.byteLength % FLOW_BYTES !== 0) throw corrupt;
+  let at = -4;
+  const next = (most = Infinity): number => {
+    const number = bytes.readUInt32LE((at += 4));
+    if (number > most) throw corrupt;
+    return number;
+  };
+  const tuple = (): Tuple => ({ from: next(), fromPort: next(0xffff), to: next(), toPort: next(0xffff) });
+  const flows = Array.from({ length: bytes.byteLength / FLOW_BYTES }, (): Flow => ({
+    ...{ protocol: next(), mark: next(), timeoutSeconds: next(), status: next(), tcpState: next(0xff) },
+    ...{ original: tuple(), reply: tuple() },
+  }));
+  if (flows.some(({ protocol }) => protocol !== IPPROTO_TCP && protocol !== IPPROTO_UDP)) throw corrupt;
+  addFlows(namespacePath, flows);
+}
+
+/** Saves a container's flows in the folder of its dump. Call this when no packet reaches it any more. */
+export function saveFlows(imagesDir: string, namespacePath: string): void {
+  const bytes = exportFlows(namespacePath);
+  if (bytes.byteLength > 0) writeFileSync(`${imagesDir}/${FLOWS_FILE}`, bytes, { mode: 0o600 });
+}
+
+/** Call this before the container's sockets exist, because a packet of theirs would begin a flow without a mark. */
+export function restoreFlows(imagesDir: string, namespacePath: string): void {
+  const path = `${imagesDir}/${FLOWS_FILE}`;
+  const size = statSync(path, { throwIfNoEntry: false })?.size ?? 0;
+  if (size > MOST_FLOW_BYTES) throw new GodwitError("corrupt", "the list of tracked connections is too long");
+  if (size > 0) importFlows(namespacePath, readFileSync(path));
+}

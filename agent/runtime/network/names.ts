@@ -1,0 +1,6 @@
+/** Names and ports of a host's part of the container network. */
+
+export const BRIDGE = "gwbr0";
+export const TUNNEL = "gwvx0";
+/** The resolver listens here, on the node's address, so that port 53 stays free for the host's own programs. */
+export const RESOLVER_PORT = 4753;

@@ -1,0 +1,72 @@
+/** Keeps the tables of nftables in a network namespace as they should be, and changes only what differs. */
+
+import { contains, numberOf } from "../../../proto/contract/ipv4.ts";
+import { lastHostPortOf } from "../../../proto/contract/network.ts";
+import { mustRun } from "../../native/command.ts";
+import { type Flow, flowsOf, removeFlows } from "../../native/conntrack.ts";
+import { IPPROTO_UDP } from "../../native/kernel-constants.ts";
+import { type Forward, protocolOf } from "./rules/ports.ts";
+import { changesOf, replacementOf, type Table } from "./rules/table.ts";
+
+export class PacketFilter {
+  readonly #namespacePath: string | undefined;
+  /** The tables in force. Undefined when they are not known, because somebody else has set or removed them. */
+  #applied: readonly Table[] | undefined;
+  #udpForwards: string | undefined;
+
+  /** @param namespacePath undefined stands for the host's own */
+  constructor(namespacePath?: string) {
+    this.#namespacePath = namespacePath;
+  }
+
+  forget(): void {
+    this.#applied = undefined;
+  }
+
+  /** One call at a time, always with the same tables in the same order. */
+  async apply(tables: readonly Table[]): Promise<void> {
+    const before = this.#applied;
+    this.#applied = tables;
+    try {
+      const changes = tables.map((table, at) =>
+        before?.[at] ? changesOf(before[at], table) : replacementOf(table),
+      );
+      await this.#run(changes.join(""));
+    } catch (error) {
+      this.#applied = undefined;
+      if (before === undefined) throw error;
+      // Somebody may have changed the tables, or the kernel has removed a chain together with its interface.
+      await this.apply(tables);
+    }
+  }
+
+  async #run(input: string): Promise<void> {
+    if (input === "") return;
+    if (this.#namespacePath === undefined) await mustRun("nft", ["-f", "-"], { input });
+    else await mustRun("nsenter", [`--net=${this.#namespacePath}`, "nft", "-f", "-"], { input });
+  }
+
+  /**
+   * Makes connection tracking forget UDP flows to published ports that lead elsewhere now. They have no end that it
+   * could see, so a client that keeps sending from the same port would go to the old place for ever.
+   *
+   * @param addresses those at which the ports answer
+   */
+  redirectDatagrams(forwards: readonly Forward[], addresses: readonly string[]): void {
+    const udp = forwards.filter(({ port }) => protocolOf(port) === "udp");
+    const text = JSON.stringify(udp);
+    if (text === this.#udpForwards) return;
+    const own = new Set(addresses.map(numberOf));
+    const isStale = ({ original, protocol, reply }: Flow): boolean => {
+      if (protocol !== IPPROTO_UDP || !own.has(original.to)) return false;
+      const now = udp.filter(({ port }) =>
+        contains({ first: port.hostPort, last: lastHostPortOf(port) }, original.toPort),
+      );
+      const leadsThere = ({ targets }: Forward): boolean =>
+        targets.some(({ address }) => numberOf(address) === reply.from);
+      return now.length > 0 && !now.some(leadsThere);
+    };
+    if (udp.length > 0) removeFlows(this.#namespacePath, [...flowsOf(this.#namespacePath).filter(isStale)]);
+    this.#udpForwards = text;
+  }
+}

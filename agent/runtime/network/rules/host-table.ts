@@ -1,0 +1,177 @@
+/** The rules for what a host routes and translates, and for what containers may ask of it. Pure. */
+
+import { withoutPrefix } from "../../../../proto/contract/ipv4.ts";
+import {
+  CONTAINER_CIDR,
+  ENTRY_GATEWAY,
+  macOfAddress,
+  NODE_CIDR,
+  RESOLVER_ADDRESS,
+  SERVICE_CIDR,
+} from "../../../../proto/contract/network.ts";
+import { VXLAN_PORT } from "../../../../proto/contract/vxlan.ts";
+import { BRIDGE, RESOLVER_PORT } from "../names.ts";
+import { QUESTIONS_PER_SECOND } from "../resolver/rations.ts";
+import { type Forward, forwardRules, portsOf, servingOf } from "./ports.ts";
+import { type Chain, oneOf, setOf, spread, type Table } from "./table.ts";
+import type { HostView } from "./view.ts";
+
+export const HOST_TABLE = "godwit-publish";
+
+const FROM = `iifname "${BRIDGE}"`;
+const TO = `oifname "${BRIDGE}"`;
+const LOCAL = "fib daddr type local";
+const TCP_OR_UDP = "meta l4proto { tcp, udp }";
+const HAS_LISTENER = "socket wildcard <= 1";
+/** The usual ports of sshd and of Godwit's own parts. They lead to no other node's container, even while those are down. */
+const HOSTS_OWN = `tcp . 22, tcp . 4222, tcp . 6222, tcp . 7443, udp . 4223, tcp . ${RESOLVER_PORT}, udp . ${RESOLVER_PORT}`;
+const FIRST_EPHEMERAL_PORT = 32_768;
+
+const early = ({ nodeAddress }: HostView): string[] => [
+  // With br_netfilter, which Docker loads, these hooks also see what the bridge only passes on.
+  `${FROM} ether daddr != ${macOfAddress(nodeAddress)} notrack accept`,
+  // A packet that the host routed from one container to another would look like the host's own there.
+  `${FROM} ip daddr ${CONTAINER_CIDR} fib daddr type != local drop`,
+  // The two directions of a LAN address's traffic may pass different hosts, and nothing of it is translated.
+  "ip daddr @lan notrack accept",
+  `ip saddr @lan ip daddr != ${RESOLVER_ADDRESS} fib daddr type != local notrack`,
+];
+
+const arriving = ({ nodeAddress }: HostView): string[] => [
+  `${FROM} ip daddr ${RESOLVER_ADDRESS} ${TCP_OR_UDP} th dport 53 dnat to ${nodeAddress}:${RESOLVER_PORT}`,
+  `${LOCAL} jump own_ports`,
+  `${LOCAL} ${TCP_OR_UDP} ${HAS_LISTENER} accept`,
+  `${LOCAL} meta l4proto . th dport != { ${HOSTS_OWN} } jump all_ports`,
+];
+
+const LOCALLY_SENT = [
+  "ip daddr vmap @services",
+  // The kernel does not route connections to the loopback address to other interfaces.
+  `ip daddr != 127.0.0.0/8 ${LOCAL} jump own_ports`,
+  "meta l4proto . th dport @listening accept",
+  `ip daddr != 127.0.0.0/8 ${LOCAL} meta l4proto . th dport != { ${HOSTS_OWN} } jump all_ports`,
+];
+
+const LEAVING = [
+  `${FROM} oifname != "${BRIDGE}" masquerade`,
+  // A container would answer its neighbour directly, past the translation.
+  `${FROM} ${TO} ct status dnat masquerade`,
+  `${TO} ct status dnat ip daddr @without_gateway masquerade`,
+];
+
+const THROUGH = [
+  "ct state established,related accept",
+  `${FROM} ${TO} ct state untracked accept`,
+  `iifname != "${BRIDGE}" ${TO} ip saddr ${oneOf([CONTAINER_CIDR, SERVICE_CIDR])} drop`,
+  `${TO} ct status dnat accept`,
+  `${TO} ip daddr @lan accept`,
+  `${FROM} oifname != "${BRIDGE}" goto outwards`,
+  `${FROM} reject`,
+  `${TO} drop`,
+];
+
+const OUTWARDS = [
+  // The tunnel between hosts accepts packets from any sender, and what is in them may claim any address.
+  `udp dport ${VXLAN_PORT} drop`,
+  // This is where clouds hand out the host's credentials.
+  "ip daddr 169.254.0.0/16 reject",
+  "ct state invalid drop",
+  // Another program of the host, such as Docker, forwards a port of the host.
+  "ct status dnat goto to_hosts",
+  `ip daddr @hosts udp dport < ${FIRST_EPHEMERAL_PORT} goto to_hosts`,
+  // Without tracking, only the first packet of a TCP connection is known not to be an answer.
+  "ct state untracked meta l4proto != tcp accept",
+  "ct state untracked tcp flags & (syn | ack) != syn accept",
+  "ip saddr != @outbound reject",
+  "ip daddr @hosts goto to_hosts",
+];
+
+const ENTERING = [
+  `iifname != "${BRIDGE}" accept`,
+  `udp dport ${VXLAN_PORT} drop`,
+  `udp dport ${RESOLVER_PORT} update @askers { ip saddr limit rate over ${QUESTIONS_PER_SECOND}/second burst 200 packets } drop`,
+  `${TCP_OR_UDP} th dport ${RESOLVER_PORT} ${HAS_LISTENER} accept`,
+  // While the agent restarts, a question is to be repeated. A refusal would make the lookup fail at once.
+  `${TCP_OR_UDP} th dport ${RESOLVER_PORT} drop`,
+  "ct state established,related accept",
+  "goto to_hosts",
+];
+
+function toHosts({ directory }: HostView): string[] {
+  if (!directory.connectivity.isolation) return [];
+  const allowed = directory.containers
+    .values()
+    .flatMap(({ address, addresses, networking }) =>
+      (networking?.allow ?? [])
+        .filter((rule) => rule.toHosts)
+        .map(
+          (rule) =>
+            `ip saddr ${oneOf([address, addresses?.lan?.address ?? []].flat())}${portsOf(rule)} accept`,
+        ),
+    );
+  return [
+    `ip saddr ${oneOf([NODE_CIDR, ENTRY_GATEWAY])} accept`,
+    "ip saddr @without_gateway accept",
+    "icmp type echo-request accept",
+    ...[...allowed].sort(),
+    "reject",
+  ];
+}
+
+/** The host's own connections to a service are translated, because it has no namespace that would steer them. */
+function serviceChains({ directory }: HostView): (readonly [name: string, Chain, address: string])[] {
+  return [...directory.services.values().filter(({ address }) => address !== "")].map(({ address, name }) => {
+    const actions = servingOf(directory.replicas.get(name) ?? []).map((one) => `dnat to ${one.address}`);
+    return [`service_${name}`, { rules: spread(TCP_OR_UDP, "ip saddr . th sport", actions) }, address];
+  });
+}
+
+function addressSets({ allocations, directory, hosts, links }: HostView) {
+  const all = [...directory.containers.values()];
+  const lan = [...all.map(({ addresses }) => addresses?.lan), directory.connectivity.entry?.lan];
+  const here = [...links.keys()].flatMap((id) => directory.containers.get(id) ?? []);
+  const outbound = here.filter((one) => directory.hasWayOut(one));
+  // Earlier leaders send no directory, so the orders count too.
+  const withoutGateway = [
+    ...all.filter(({ networking }) => networking === undefined),
+    ...allocations.filter(({ spec }) => spec?.networking === undefined),
+  ];
+  return {
+    hosts,
+    lan: lan.flatMap((one) => one?.address ?? []),
+    outbound: outbound.flatMap(({ address, addresses }) => [address, addresses?.lan?.address ?? []].flat()),
+    without_gateway: withoutGateway.map(({ address }) => withoutPrefix(address)),
+  };
+}
+
+export function hostTable(view: HostView, own: readonly Forward[], all: readonly Forward[]): Table {
+  const services = serviceChains(view);
+  return {
+    name: `ip ${HOST_TABLE}`,
+    sets: new Map([
+      ...Object.entries(addressSets(view)).map(([name, one]) => [name, setOf("ipv4_addr", one)] as const),
+      ["askers", setOf("ipv4_addr; flags dynamic, timeout; timeout 10s; size 8192", [])],
+      ["listening", setOf("inet_proto . inet_service", view.listening)],
+      [
+        "services",
+        setOf(
+          "ipv4_addr : verdict",
+          services.map(([name, , address]) => `${address} : goto ${name}`),
+        ),
+      ],
+    ]),
+    chains: new Map<string, Chain>([
+      ["early", { hook: "filter hook prerouting priority raw", rules: early(view) }],
+      ["arriving", { hook: "nat hook prerouting priority dstnat", rules: arriving(view) }],
+      ["local", { hook: "nat hook output priority -100", rules: LOCALLY_SENT }],
+      ["leaving", { hook: "nat hook postrouting priority srcnat", rules: LEAVING }],
+      ["through", { hook: "filter hook forward priority filter", rules: THROUGH }],
+      ["entering", { hook: "filter hook input priority filter", rules: ENTERING }],
+      ["outwards", { rules: OUTWARDS }],
+      ["to_hosts", { rules: toHosts(view) }],
+      ["own_ports", { rules: forwardRules(own) }],
+      ["all_ports", { rules: forwardRules(all) }],
+      ...services.map(([name, chain]) => [name, chain] as const),
+    ]),
+  };
+}

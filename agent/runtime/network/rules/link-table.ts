@@ -1,0 +1,223 @@
+/**
+ * The rules at the host's end of each container's link: what the container may send, and who may reach it. They
+ * hold for neighbours on the same host, and for packets that were held during a move. Pure.
+ *
+ * No container can send with another's MAC address, so senders are recognised by that.
+ */
+
+import { withoutPrefix } from "../../../../proto/contract/ipv4.ts";
+import {
+  CONTAINER_CIDR,
+  ENTRY_GATEWAY,
+  macOfAddress,
+  NODE_CIDR,
+  SERVICE_CIDR,
+} from "../../../../proto/contract/network.ts";
+import type { ListedContainer, PrivateLink } from "../../../../proto/gen/godwit/v1/network.ts";
+import type { Allowance } from "../../../../proto/gen/godwit/v1/spec.ts";
+import { linkLocalOf } from "../attachment.ts";
+import { type Directory, groupsOf } from "../directory.ts";
+import { BRIDGE } from "../names.ts";
+import {
+  isPrivateReceiver,
+  isPrivateSender,
+  isUnicast,
+  prefixOf,
+  RECEIVER_PREFIX,
+  SENDER_PREFIX,
+} from "./frames.ts";
+import { portsOf, servingOf } from "./ports.ts";
+import { type Chain, type NamedSet, oneOf, setOf, spread, type Table } from "./table.ts";
+import type { HostView } from "./view.ts";
+
+export const LINK_TABLE = "godwit-links";
+
+const IS_FROM_NODE = `ether saddr & ff:ff:ff:ff:e0:00 == ${macOfAddress(NODE_CIDR)}`;
+/**
+ * UDP has no first packet to tell a question from an answer, so the questions of a container to other projects are
+ * remembered. Beyond this number, only its own answers are lost.
+ */
+const QUESTIONS: NamedSet = {
+  declaration: "type ipv4_addr . inet_service . inet_service; flags dynamic, timeout; timeout 2m; size 4096",
+  elements: new Set(),
+};
+
+/** Writes an address of a private network as one number, for a field that nft has no name for. */
+function hexOf(address6: string): string {
+  const [head = "", tail = ""] = withoutPrefix(address6).split("::");
+  const groups = head.split(":").map((group) => group.padStart(4, "0"));
+  return `0x${groups.join("").padEnd(28, "0")}${tail.padStart(4, "0")}`;
+}
+
+function privateSending({ address, address6, mac }: PrivateLink): string[] {
+  const own = `ether saddr ${mac}`;
+  const ip = withoutPrefix(address);
+  const rules = [
+    `${own} ${RECEIVER_PREFIX} != ${prefixOf(mac)} ${isUnicast} drop`,
+    `${own} ip saddr ${ip} accept`,
+    `${own} arp saddr ether ${mac} arp saddr ip ${ip} accept`,
+  ];
+  if (address6 === "") return rules;
+  const both = [address6, linkLocalOf(address6)];
+  return [
+    ...rules,
+    `${own} icmpv6 type { nd-router-advert, nd-redirect } drop`,
+    `${own} icmpv6 type nd-neighbor-advert ${both.map((one) => `@th,64,128 != ${hexOf(one)}`).join(" ")} drop`,
+    `${own} ip6 saddr ${oneOf(both.map(withoutPrefix))} accept`,
+  ];
+}
+
+function sending(container: ListedContainer, isOpen: boolean): string[] {
+  const { address, addresses, id } = container;
+  const mac = macOfAddress(address);
+  const sources = oneOf([address, addresses?.lan?.address, addresses?.service].flatMap((one) => one || []));
+  const question = `update @questions_${id} { ip daddr . udp dport . udp sport }`;
+  return [
+    `ether saddr ${mac} ip saddr ${address} ip daddr ${CONTAINER_CIDR} meta l4proto tcp accept`,
+    ...(addresses?.links ?? []).flatMap(privateSending),
+    `ether saddr != ${mac} drop`,
+    `arp saddr ether ${mac} arp saddr ip ${address} accept`,
+    "meta protocol != ip drop",
+    `ip saddr != ${sources} drop`,
+    ...(isOpen
+      ? []
+      : [
+          ...groupsOf(container).map((group) => `ether daddr @${group} accept`),
+          `ip daddr ${oneOf([CONTAINER_CIDR, SERVICE_CIDR])} ${question}`,
+          `ip daddr @lan ${question}`,
+        ]),
+    "goto outwards",
+  ];
+}
+
+const projectOf = ({ from }: Allowance): string | undefined => /^project:(.*)$/.exec(from)?.[1];
+
+function allowing({ byName, replicas }: Directory, rule: Allowance): string[] {
+  const [kind, name = ""] = rule.from.split(":");
+  if (kind === "any") return [`meta protocol ip${portsOf(rule)} accept`];
+  if (kind === "project") return [`ether saddr @all_of_${name}${portsOf(rule)} accept`];
+  const meant = kind === "service" ? [...(replicas.get(name) ?? [])] : [byName.get(name) ?? []].flat();
+  const macs = meant.map(({ address }) => macOfAddress(address)).sort();
+  return macs.length === 0 ? [] : [`ether saddr ${oneOf(macs)}${portsOf(rule)} accept`];
+}
+
+function receiving(directory: Directory, container: ListedContainer): string[] {
+  const networks = [
+    ...(container.addresses?.links ?? []).map(({ mac }) => `${SENDER_PREFIX} == ${prefixOf(mac)} accept`),
+    `${isPrivateSender} drop`,
+    `${isPrivateReceiver} drop`,
+  ];
+  if (directory.isOpen(container)) return networks;
+  return [
+    ...networks,
+    // Without its first packet there is no connection, so the others need no look.
+    "tcp flags & (syn | ack) != syn accept",
+    ...groupsOf(container).map((group) => `ether saddr @${group} accept`),
+    `${IS_FROM_NODE} accept`,
+    `ether saddr ${macOfAddress(ENTRY_GATEWAY)} accept`,
+    "meta protocol arp accept",
+    // A fragment has no ports, and is of no use without the first one.
+    "ip frag-off & 0x1fff != 0 accept",
+    ...(container.networking?.allow ?? [])
+      .filter(({ toHosts }) => !toHosts)
+      .flatMap((rule) => allowing(directory, rule)),
+    `ip saddr . udp sport . udp dport @questions_${container.id} accept`,
+    "icmp type { echo-reply, destination-unreachable, time-exceeded } accept",
+    "drop",
+  ];
+}
+
+/** Only the first packet of a connection needs a replica chosen. The container sends the others there by itself. */
+function serviceChain(replicas: readonly ListedContainer[]): Chain {
+  const macs = replicas.filter(({ networking }) => networking).map(({ address }) => macOfAddress(address));
+  const actions = servingOf(replicas).map(({ address }) => `ether daddr set ${macOfAddress(address)} accept`);
+  return {
+    rules: [
+      ...(macs.length === 0 ? [] : [`ether daddr ${oneOf(macs.sort())} accept`]),
+      ...spread("meta l4proto tcp", "ip saddr . tcp sport", actions),
+      // All fragments of a datagram must reach the same replica, and only the first has ports.
+      ...spread("meta protocol ip", "ip saddr", actions),
+    ],
+  };
+}
+
+/** Returns the members of those groups that the rules for these containers name. */
+function groupSets({ containers }: Directory, closed: readonly ListedContainer[]): [string, NamedSet][] {
+  const members = new Map<string, Set<string>>();
+  for (const container of closed) {
+    const projects = (container.networking?.allow ?? []).flatMap((rule) => projectOf(rule) ?? []);
+    for (const name of [...groupsOf(container), ...projects.map((one) => `all_of_${one}`)])
+      members.set(name, new Set());
+  }
+  if (members.size > 0)
+    for (const container of containers.values())
+      for (const name of [...groupsOf(container), `all_of_${container.project}`])
+        members.get(name)?.add(macOfAddress(container.address));
+  return Array.from(members, ([name, macs]) => [name, setOf("ether_addr", macs)]);
+}
+
+const hookOf = (side: string, device: string): string =>
+  `filter hook ${side} device "${device}" priority filter`;
+
+function linkChains({ directory, links }: HostView, hasPrivateNetworks: boolean): [string, Chain][] {
+  return [...links].flatMap(([id, device]): [string, Chain][] => {
+    const container = directory.containers.get(id);
+    const both = (sent: string[], received: string[]): [string, Chain][] => [
+      [`from_${id}`, { hook: hookOf("ingress", device), rules: sent }],
+      [`to_${id}`, { hook: hookOf("egress", device), rules: received }],
+    ];
+    if (container?.networking !== undefined)
+      return both(sending(container, directory.isOpen(container)), receiving(directory, container));
+    // The container was removed while this host was away.
+    if (container === undefined && directory.listings.size > 0) return both(["drop"], ["drop"]);
+    // A container of an earlier version is only kept out of private networks.
+    const apart = [`${isPrivateSender} drop`, `${isPrivateReceiver} drop`];
+    return hasPrivateNetworks ? both(apart, apart) : [];
+  });
+}
+
+export function linkTable(view: HostView): Table {
+  const { directory, links, nodeAddress } = view;
+  const all = [...directory.containers.values()];
+  const hasPrivateNetworks = all.some(({ addresses }) => addresses?.links.length);
+  const closed = [...links.keys()]
+    .flatMap((id) => directory.containers.get(id) ?? [])
+    .filter((one) => !directory.isOpen(one));
+  const services = [...directory.services.values().filter(({ address }) => address !== "")];
+  const outwards = [
+    "ip daddr vmap @services",
+    // A UDP flow never learns that its gateway is gone, and would send there for ever.
+    `meta l4proto != tcp ether daddr @lost ether daddr set ${macOfAddress(nodeAddress)}`,
+  ];
+  return {
+    name: `netdev ${LINK_TABLE}`,
+    sets: new Map([
+      ...groupSets(directory, closed),
+      ...closed.map(({ id }) => [`questions_${id}`, QUESTIONS] as const),
+      [
+        "lan",
+        setOf(
+          "ipv4_addr",
+          all.flatMap(({ addresses }) => addresses?.lan?.address ?? []),
+        ),
+      ],
+      ["lost", setOf("ether_addr", directory.lostNodes.values().map(macOfAddress))],
+      [
+        "services",
+        setOf(
+          "ipv4_addr : verdict",
+          services.map(({ address, name }) => `${address} : goto service_${name}`),
+        ),
+      ],
+    ]),
+    chains: new Map<string, Chain>([
+      ["outwards", { rules: outwards }],
+      // The host is in no private network, but its bridge hears their broadcasts.
+      ["to_host", { hook: hookOf("ingress", BRIDGE), rules: [`${isPrivateSender} drop`] }],
+      ...services.map(
+        ({ name }) => [`service_${name}`, serviceChain([...(directory.replicas.get(name) ?? [])])] as const,
+      ),
+      ...linkChains(view, hasPrivateNetworks),
+    ]),
+  };
+}

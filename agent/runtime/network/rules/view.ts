@@ -1,0 +1,17 @@
+/** Everything from which a host's rules follow. */
+
+import type { DesiredAllocation } from "../../../../proto/gen/godwit/v1/agent.ts";
+import type { Directory } from "../directory.ts";
+
+export interface HostView {
+  /** This node's address on the container network, without prefix length. */
+  readonly nodeAddress: string;
+  readonly directory: Directory;
+  readonly allocations: readonly DesiredAllocation[];
+  /** The host's end of each container's link, by the container's id. */
+  readonly links: ReadonlyMap<string, string>;
+  /** Addresses of all nodes and nats-servers on the hosts' own network. */
+  readonly hosts: readonly string[];
+  /** Ports on which programs of this host listen, such as "tcp . 22". */
+  readonly listening: readonly string[];
+}

@@ -1,0 +1,51 @@
+/** Counts the TCP connections that this host translates for containers. They end when it is switched off. */
+
+import { dotted } from "../../../proto/contract/ipv4.ts";
+import type { TranslatedConnections } from "../../../proto/gen/godwit/v1/network.ts";
+import {
+  type Flow,
+  flowsOf,
+  hasOtherDestination,
+  hasOtherSource,
+  TCP_ESTABLISHED,
+} from "../../native/conntrack.ts";
+import type { Directory } from "./directory.ts";
+
+const EXAMPLES = 3;
+/** Containers decide how many flows there are, so only this many are looked at. */
+const MOST_FLOWS = 20_000;
+const LOOK_EVERY_MS = 2_000;
+/** After a look that took long, the next waits this many times as long. */
+const PAUSE_FACTOR = 100;
+
+/** Describes a connection of a container that this host translates; undefined for any other flow. */
+function describe(flow: Flow, { byAddress }: Directory): string | undefined {
+  if (flow.tcpState !== TCP_ESTABLISHED) return undefined;
+  const { original, reply } = flow;
+  const [client, server] = [original.from, reply.from].map((address) => byAddress.get(dotted(address))?.name);
+  if (hasOtherDestination(flow))
+    return server && `${client ?? dotted(original.from)} to port ${original.toPort} (${server})`;
+  return hasOtherSource(flow)
+    ? client && `${client} to ${dotted(original.to)}:${original.toPort}`
+    : undefined;
+}
+
+export class TranslationCounter {
+  #last: TranslatedConnections | undefined;
+  #nextAtMs = 0;
+
+  /** Returns undefined when there are none. */
+  count(directory: Directory): TranslatedConnections | undefined {
+    if (directory.containers.size === 0) return undefined;
+    const beganMs = performance.now();
+    if (beganMs < this.#nextAtMs) return this.#last;
+    const all = [...flowsOf().take(MOST_FLOWS)].flatMap((flow) => describe(flow, directory) ?? []);
+    this.#last =
+      all.length === 0
+        ? undefined
+        : { count: all.length, examples: [...new Set(all)].sort().slice(0, EXAMPLES) };
+    this.#nextAtMs =
+      beganMs + Math.max(LOOK_EVERY_MS, PAUSE_FACTOR * Math.min(100, performance.now() - beganMs));
+    return this.#last;
+  }
+}

@@ -1,0 +1,13 @@
+/** The settings of a new cluster. Clusters of earlier versions keep their behaviour until an operator sets these. */
+
+import type { Command } from "../../proto/gen/godwit/v1/log.ts";
+import { command } from "../plan/command.ts";
+import { RECOMMENDED_LIMITS } from "../state/default-limits.ts";
+import { SINCE } from "./log-version-check.ts";
+
+export const initialSettings = (logVersion: number): Command[] => [
+  ...(logVersion < SINCE.defaultLimits
+    ? []
+    : [command("defaultLimitsSet", { limits: { ...RECOMMENDED_LIMITS } })]),
+  ...(logVersion < SINCE.networks ? [] : [command("connectivitySet", { isolation: true, entry: undefined })]),
+];

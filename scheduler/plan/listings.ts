@@ -1,0 +1,63 @@
+/** Describes containers, services, projects and nodes as every host must know them. Pure functions. */
+
+import { withoutPrefix } from "../../proto/contract/ipv4.ts";
+import { DesiredState, NodeState } from "../../proto/gen/godwit/v1/log.ts";
+import type { Listing } from "../../proto/gen/godwit/v1/network.ts";
+import { nodeAddress } from "../model/network.ts";
+import { addressesOf } from "../state/addresses.ts";
+import { isAvailable } from "../state/availability.ts";
+import { nameOf, type Cluster } from "../state/cluster.ts";
+import { DEFAULT_PROJECT, projectOf } from "../state/placement-index.ts";
+import type { Relisted } from "../state/touched.ts";
+
+const containerItem = (cluster: Cluster, id: string): Listing["item"] => {
+  const container = cluster.state.containers[id];
+  if (container?.spec === undefined) return undefined;
+  const { address, createdAtMs, desired, removing, service, spec } = container;
+  const value = {
+    ...{ id, name: nameOf(container), project: projectOf(container), service, address, createdAtMs },
+    networking: spec.networking,
+    addresses: addressesOf(cluster, container),
+    ports: desired === DesiredState.RUNNING && !removing ? spec.ports : [],
+    serves: service !== "" && isAvailable(cluster, container),
+  };
+  return { $case: "container", value };
+};
+
+const serviceItem = ({ state }: Cluster, name: string): Listing["item"] => {
+  const service = state.services[name];
+  const project = service?.spec?.template?.project || DEFAULT_PROJECT;
+  return service && { $case: "service", value: { name, project, address: service.address ?? "" } };
+};
+
+const projectItem = ({ state }: Cluster, name: string): Listing["item"] =>
+  state.projects[name]?.noOutbound === true ? { $case: "closedProject", value: name } : undefined;
+
+const nodeItem = ({ state }: Cluster, name: string): Listing["item"] => {
+  const node = state.nodes[name];
+  if (node?.state !== NodeState.LOST) return undefined;
+  return { $case: "lostNode", value: withoutPrefix(nodeAddress(node.index)) };
+};
+
+/** Yields the present listings for these marks. One without an item does not exist, or no longer. */
+export function* listingsOf(cluster: Cluster, marks: Relisted): Generator<Listing> {
+  for (const id of marks.containers) yield { key: `container/${id}`, item: containerItem(cluster, id) };
+  for (const name of marks.services) yield { key: `service/${name}`, item: serviceItem(cluster, name) };
+  for (const name of marks.projects) yield { key: `project/${name}`, item: projectItem(cluster, name) };
+  for (const name of marks.nodes) {
+    yield { key: `node/${name}`, item: nodeItem(cluster, name) };
+    // Replicas on a lost node do not serve.
+    for (const id of cluster.index.onNode.get(name) ?? [])
+      yield { key: `container/${id}`, item: containerItem(cluster, id) };
+  }
+  const value = cluster.state.connectivity;
+  if (marks.connectivity) yield { key: "connectivity", item: value && { $case: "connectivity", value } };
+}
+
+export const everything = ({ state }: Cluster): Relisted => ({
+  containers: new Set(Object.keys(state.containers)),
+  services: new Set(Object.keys(state.services)),
+  projects: new Set(Object.keys(state.projects)),
+  nodes: new Set(Object.keys(state.nodes)),
+  connectivity: true,
+});

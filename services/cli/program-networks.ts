@@ -1,0 +1,99 @@
+/** Flags of the `network` verbs. */
+
+import { type Command, Option } from "commander";
+import { GodwitError } from "../../proto/contract/error.ts";
+import type { Membership } from "../../proto/gen/godwit/v1/spec.ts";
+import type { OutputFormat } from "./output.ts";
+import { parseMembership } from "./settings/networking.ts";
+import { apiOption, outputOption } from "./shared-flags.ts";
+
+interface Common {
+  readonly api?: string;
+  readonly output: OutputFormat;
+}
+interface CreateFlags extends Common {
+  readonly range?: string;
+  readonly range6?: string;
+  readonly external?: string;
+  readonly routed?: true;
+  readonly project?: string;
+}
+interface SetFlags extends Common {
+  readonly isolation?: "on" | "off";
+  /** False stands for --no-entry. */
+  readonly entry?: Membership | false;
+}
+
+const verbs = () => import("./verb/network.ts");
+const verb = (parent: Command, name: string, description: string): Command =>
+  parent.command(name).description(description).addOption(outputOption()).addOption(apiOption());
+
+export function addNetworkVerbs(program: Command): void {
+  const network = program
+    .command("network")
+    .description("manage private networks and addresses of the LAN: create, ls, inspect, rm, show, set");
+  verb(network, "create", "create a private network, or with --external or --routed a range of LAN addresses")
+    .argument("<name>")
+    .option(
+      "--range <addresses>",
+      "such as 10.1.0.0/24 (default: a free /24), or for a LAN 192.0.2.50-192.0.2.99",
+    )
+    .option("--range6 <prefix>", "give a private network IPv6 addresses too, such as fd00:1::/64")
+    .option(
+      "--external <interface>",
+      "the hosts' interface on the LAN, where they answer ARP for the addresses",
+    )
+    .option("--routed", "the hosts' routing daemons announce the addresses instead")
+    .option("--project <name>", 'the project whose containers may use it (default "default"; for a LAN, all)')
+    .action(async (name: string, _: unknown, self: Command) => {
+      const flags = self.optsWithGlobals<CreateFlags>();
+      const { external = "", project = "", range = "", range6 = "", routed = false } = flags;
+      const given = { name, project, range, range6, external, routed, number: 0, next: 0, createdAtMs: 0 };
+      await (await verbs()).createNetwork(given, flags);
+    });
+  verb(network, "ls", "list networks").action(async (_: unknown, self: Command) => {
+    await (await verbs()).listNetworks(self.optsWithGlobals());
+  });
+  verb(network, "inspect", "show a network and its containers")
+    .argument("<name>")
+    .action(async (name: string, _: unknown, self: Command) => {
+      await (await verbs()).inspectNetwork(name, self.optsWithGlobals());
+    });
+  network
+    .command("rm")
+    .description("remove networks that nothing uses")
+    .argument("<names...>")
+    .addOption(apiOption())
+    .action(async (names: string[], _: unknown, self: Command) => {
+      await (await verbs()).removeNetworks(names, self.optsWithGlobals());
+    });
+  verb(network, "show", "show the cluster's entry address, and whether projects are isolated").action(
+    async (_: unknown, self: Command) => {
+      await (await verbs()).connectivity(undefined, self.optsWithGlobals());
+    },
+  );
+  verb(network, "set", "change the cluster's entry address, or the isolation of projects")
+    .option(
+      "--entry <lan[:address]>",
+      "let all published ports answer at an address that outlives any node",
+      parseMembership,
+    )
+    .option("--no-entry", "remove the entry address")
+    .addOption(
+      new Option(
+        "--isolation <state>",
+        "keep containers away from other projects and from programs of the hosts",
+      ).choices(["on", "off"]),
+    )
+    .action(async (_: unknown, self: Command) => {
+      const flags = self.optsWithGlobals<SetFlags>();
+      const { entry, isolation } = flags;
+      if (entry === undefined && isolation === undefined)
+        throw new GodwitError("invalid", "no change given; see 'godwit network set --help'");
+      const change = {
+        isolation: isolation && isolation === "on",
+        entry: entry === false ? { network: "", address: "" } : entry,
+      };
+      await (await verbs()).connectivity(change, flags);
+    });
+}
