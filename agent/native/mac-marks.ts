@@ -1,13 +1,13 @@
 /**
- * Appends the two nftables rules that copy the last four bytes of a MAC address to a mark and back. They are given
- * to the kernel as its own instructions (linux/netfilter/nf_tables.h): nft 1.0.6 cannot express the second, and
- * versions of nft disagree about the byte order of the first.
+ * Appends two rules of nftables that note a sender's MAC address in a flow's mark, and pass the mark on to the host.
+ * They are given to the kernel as its own instructions (linux/netfilter/nf_tables.h), because nft cannot express the
+ * second, and its versions disagree about the byte order of the first.
  */
 
 import { close } from "node:fs";
 
 import { GodwitError } from "../../proto/contract/error.ts";
-import { NETLINK_NETFILTER } from "./kernel-constants.ts";
+import { AF_INET, NETLINK_NETFILTER } from "./kernel-constants.ts";
 import {
   acknowledgement,
   attribute,
@@ -19,7 +19,6 @@ import {
 } from "./netlink-message.ts";
 import { openNetlinkIn, sendNetlink } from "./netlink-socket.ts";
 
-const Family = { ip: 2, netdev: 5 } as const;
 const BATCH_BEGIN = 0x10;
 const BATCH_END = 0x11;
 const NFTABLES = 10;
@@ -27,11 +26,11 @@ const NEW_RULE = (NFTABLES << 8) | 6;
 const NLM_F_APPEND = 0x800;
 const REGISTER = 1;
 const LINK_HEADER = 0;
-const META_MARK = 3;
+const META_SECMARK = 14;
 const CT_MARK = 3;
-const [NTOH, HTON] = [0, 1];
-/** Offsets of the last four bytes of the two addresses in an Ethernet header. */
-const [DESTINATION_TAIL, SOURCE_TAIL] = [2, 8];
+const NTOH = 0;
+/** Offset of the last four bytes of the sender's address in an Ethernet header. */
+const SOURCE_TAIL = 8;
 
 const text = (type: number, value: string): Buffer => attribute(type, Buffer.from(`${value}\0`));
 
@@ -43,40 +42,37 @@ const instruction = (name: string, values: Readonly<Record<number, number>>): Bu
     nested(2, ...Object.entries(values).map(([type, value]) => bigEndian(Number(type), value))),
   );
 
-const byteOrder = (direction: number): Buffer =>
-  instruction("byteorder", { 1: REGISTER, 2: REGISTER, 3: direction, 4: 4, 5: 4 });
-
-const SOURCE_TO_CT_MARK = [
+const SOURCE_TO_MARK = [
   instruction("payload", { 1: REGISTER, 2: LINK_HEADER, 3: SOURCE_TAIL, 4: 4 }),
-  byteOrder(NTOH),
+  instruction("byteorder", { 1: REGISTER, 2: REGISTER, 3: NTOH, 4: 4, 5: 4 }),
   instruction("ct", { 2: CT_MARK, 4: REGISTER }),
 ];
-const META_MARK_TO_DESTINATION = [
-  instruction("meta", { 1: REGISTER, 2: META_MARK }),
-  byteOrder(HTON),
-  instruction("payload", { 2: LINK_HEADER, 3: DESTINATION_TAIL, 4: 4, 5: REGISTER }),
+/**
+ * The secmark is the only number that a packet keeps on its way into another network namespace. The rule cannot change
+ * the frame itself, because kernels forbid that in the namespace of a system container.
+ */
+const MARK_TO_SECMARK = [
+  instruction("ct", { 1: REGISTER, 2: CT_MARK }),
+  instruction("meta", { 2: META_SECMARK, 3: REGISTER }),
 ];
 
 /**
- * @param table name of a table in the family ip, and of one in the family netdev
- * @param chains `remember`, of the first, gets the rule that sets a flow's mark from the sender's MAC address.
- * `steer`, of the second, gets the rule that sets the receiver's MAC address from a packet's mark.
+ * @param table name of a table in the family ip
+ * @param chains `remember` gets the rule that sets a flow's mark to the last four bytes of the sender's MAC address.
+ * `recall` gets the rule that sets a packet's secmark to its flow's mark.
  */
 export function appendMacRules(
   namespacePath: string,
   table: string,
-  chains: { readonly remember: string; readonly steer: string },
+  chains: { readonly remember: string; readonly recall: string },
 ): void {
-  const rule = (family: number, chain: string, instructions: readonly Buffer[]): Buffer =>
+  const rule = (chain: string, instructions: readonly Buffer[]): Buffer =>
     message(
       NEW_RULE,
       NLM_F_ACK | NLM_F_CREATE | NLM_F_APPEND,
-      ...[Buffer.from([family, 0, 0, 0]), text(1, table), text(2, chain), nested(4, ...instructions)],
+      ...[Buffer.from([AF_INET, 0, 0, 0]), text(1, table), text(2, chain), nested(4, ...instructions)],
     );
-  const rules = [
-    rule(Family.ip, chains.remember, SOURCE_TO_CT_MARK),
-    rule(Family.netdev, chains.steer, META_MARK_TO_DESTINATION),
-  ];
+  const rules = [rule(chains.remember, SOURCE_TO_MARK), rule(chains.recall, MARK_TO_SECMARK)];
   const batch = Buffer.from([0, 0, 0, NFTABLES]);
   const descriptor = openNetlinkIn(namespacePath, NETLINK_NETFILTER);
   try {

@@ -5,6 +5,7 @@ import { type MoveRow, REDIS_COMMAND, until } from "../e2e/cluster.ts";
 import { expectSandboxMoves, expectSystemContainerMoves } from "../e2e/sandbox-moves.ts";
 import { TREE } from "../e2e/workload/tree.ts";
 import { VmCluster } from "./cluster.ts";
+import { expectNetworks } from "./networks.ts";
 
 /** A step that takes a second on real hosts takes half a minute here. */
 const PATIENCE_MS = 900_000;
@@ -62,6 +63,16 @@ describe("two machines with different kernels, cgroup v2 and systemd", () => {
       // Debian's kernels support soft-dirty tracking, which not every development machine has.
       expect(said).toContain('"writeTracking":{"kind":"soft-dirty"}');
     }
+  });
+
+  test("connections to and from other networks, a service and a private network outlast moves", async () => {
+    explain();
+    try {
+      await expectNetworks(cluster);
+    } finally {
+      await cluster.cli(["service", "rm", "echo"]);
+    }
+    expect(await cluster.must("status")).not.toMatch(/could not/);
   });
 
   test("redis moves there and back under load: one TCP connection, no wrong, repeated or lost answer", async () => {

@@ -2,12 +2,14 @@
  * Keeps each connection of a container with the gateway through which it came.
  *
  * Only one host can translate a connection: the one whose address the other end knows. So the container's own
- * namespace notes in the connection's mark who sent its last packet, and sends its packets there, wherever the
- * container is by then. New connections have no mark, and leave by the present host. A service's address works
- * the same way: the host picks a replica for the first packet, and from its answer on both speak directly.
+ * namespace notes in the connection's mark who sent its last packet, and the host at the other end of its link sends
+ * the connection's packets there (rules/link-table.ts), wherever the container is by then.
+ *
+ * New connections have no mark, and leave by the present host. A service's address works the same way: the host
+ * picks a replica for the first packet, and from its answer on both speak directly.
  */
 
-import { rangeOf, withoutPrefix } from "../../../proto/contract/ipv4.ts";
+import { withoutPrefix } from "../../../proto/contract/ipv4.ts";
 import { CONTAINER_CIDR, RESOLVER_ADDRESS } from "../../../proto/contract/network.ts";
 import type { Addresses } from "../../../proto/gen/godwit/v1/network.ts";
 import { mustRun } from "../../native/command.ts";
@@ -17,7 +19,7 @@ import { isPrivateSender, prefixOf, SENDER_PREFIX } from "./rules/frames.ts";
 import { creationOf, type Table } from "./rules/table.ts";
 
 const TABLE = "godwit-gateways";
-const CHAINS = { remember: "remember", steer: "steer" } as const;
+const CHAINS = { remember: "remember", recall: "recall" } as const;
 
 interface Tracked {
   readonly address: string;
@@ -54,10 +56,8 @@ function trackingTable(tracked: Tracked): Table {
       ["early_in", { hook: "filter hook prerouting priority raw", rules: untracked(tracked, "in") }],
       ["early_out", { hook: "filter hook output priority raw", rules: untracked(tracked, "out") }],
       ["incoming", { hook: "filter hook prerouting priority mangle", rules: [remembered.join(" ")] }],
-      [
-        "outgoing",
-        { hook: "filter hook postrouting priority mangle", rules: ["ct mark != 0 meta mark set ct mark"] },
-      ],
+      // This comes after SELinux, which would take the secmark for one of its labels.
+      [CHAINS.recall, { hook: "filter hook postrouting priority 250", rules: [] }],
       [CHAINS.remember, { rules: [] }],
       ...(service === ""
         ? []
@@ -69,22 +69,6 @@ function trackingTable(tracked: Tracked): Table {
     ]),
   };
 }
-
-const { first, last } = rangeOf(CONTAINER_CIDR);
-const STEERING: Table = {
-  name: `netdev ${TABLE}`,
-  sets: new Map(),
-  chains: new Map([
-    [
-      "leaving",
-      {
-        hook: 'filter hook egress device "eth0" priority filter',
-        rules: [`meta mark & ${~(last - first) >>> 0} == ${first} jump ${CHAINS.steer}`],
-      },
-    ],
-    [CHAINS.steer, { rules: [] }],
-  ]),
-};
 
 /** All interfaces of a container get each broadcast that reaches one. This keeps only the right copy. */
 function linksTable({ links }: Addresses): Table {
@@ -102,11 +86,7 @@ function linksTable({ links }: Addresses): Table {
 /** Call this once for a new namespace. */
 export async function trackGateways({ namespacePath }: Attachment, tracked: Tracked): Promise<void> {
   const { addresses } = tracked;
-  const tables = [
-    trackingTable(tracked),
-    STEERING,
-    ...(addresses?.links.length ? [linksTable(addresses)] : []),
-  ];
+  const tables = [trackingTable(tracked), ...(addresses?.links.length ? [linksTable(addresses)] : [])];
   await mustRun("nsenter", [`--net=${namespacePath}`, "nft", "-f", "-"], {
     input: tables.map(creationOf).join(""),
   });

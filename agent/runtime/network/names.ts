@@ -2,5 +2,8 @@
 
 export const BRIDGE = "gwbr0";
 export const TUNNEL = "gwvx0";
+/** The two ends of the link by which the host sends one container's packets to another; see overlay.ts. */
+export const HAIRPIN_OUT = "gwhp0";
+export const HAIRPIN_IN = "gwhp1";
 /** The resolver listens here, on the node's address, so that port 53 stays free for the host's own programs. */
 export const RESOLVER_PORT = 4753;

@@ -1,6 +1,6 @@
 /** Sets up this host's part of the container network. */
 
-import { readFile } from "node:fs/promises";
+import { readFile, writeFile } from "node:fs/promises";
 import { networkInterfaces } from "node:os";
 
 import { GodwitError } from "../../../proto/contract/error.ts";
@@ -8,11 +8,13 @@ import { macOfAddress } from "../../../proto/contract/network.ts";
 import { VXLAN_PORT } from "../../../proto/contract/vxlan.ts";
 import type { NetworkSettings, Peer } from "../../../proto/gen/godwit/v1/agent.ts";
 import { mustRun, runCommand } from "../../native/command.ts";
-import { BRIDGE, TUNNEL } from "./names.ts";
+import { BRIDGE, HAIRPIN_IN, HAIRPIN_OUT, TUNNEL } from "./names.ts";
 import { raiseNeighbourLimit } from "./neighbour-limit.ts";
 
 /** Size of the outer Ethernet, IPv4, UDP and VXLAN headers. */
 const VXLAN_OVERHEAD_BYTES = 50;
+/** Number of a routing table, and the priority of its rule. */
+const HAIRPIN_TABLE = 4788;
 const FLOOD = "00:00:00:00:00:00";
 
 /**
@@ -75,6 +77,39 @@ export class OverlayNetwork {
         `addr replace ${settings.nodeAddress} dev ${BRIDGE}`,
       ].join("\n"),
     });
+    await this.#buildHairpin(settings);
+  }
+
+  /**
+   * A container that connects to a published port of its host is translated and sent back to the bridge. With
+   * br_netfilter, which Docker loads, the kernel would pass such a packet on as it came: with its sender's MAC address,
+   * and never out of the port through which it came in. It routes properly if the way leads through another
+   * interface, so these packets take a link whose far end puts them on the bridge (rules/link-table.ts).
+   */
+  async #buildHairpin({ cidr, nodeAddress }: NetworkSettings): Promise<void> {
+    // These two fail when they exist already.
+    await runCommand("ip", ["-force", "-batch", "-"], {
+      input: [
+        `link add ${HAIRPIN_OUT} type veth peer name ${HAIRPIN_IN}`,
+        `rule add priority ${HAIRPIN_TABLE} iif ${BRIDGE} to ${cidr} table ${HAIRPIN_TABLE}`,
+      ].join("\n"),
+    });
+    await mustRun("ip", ["-batch", "-"], {
+      input: [
+        ...[HAIRPIN_OUT, HAIRPIN_IN].map(
+          (end) =>
+            `link set ${end} address ${macOfAddress(nodeAddress)} mtu ${this.#mtu} addrgenmode none arp off up`,
+        ),
+        `route replace ${cidr} dev ${HAIRPIN_OUT} table ${HAIRPIN_TABLE}`,
+      ].join("\n"),
+    });
+    // Because of that route, a strict check of the way back would fail, and a host that answers ARP for others would
+    // answer for all containers.
+    for (const [name, value] of [
+      ["rp_filter", "2"],
+      ["medium_id", "-1"],
+    ] as const)
+      await writeFile(`/proc/sys/net/ipv4/conf/${BRIDGE}/${name}`, value);
   }
 
   async #underlayMtu(): Promise<number> {

@@ -45,11 +45,13 @@ export class NetworkService {
   }
 
   async remove({ name }: NetworkRef): Promise<NetworkRef> {
+    this.inspect(name);
     await this.#scheduler.networks.remove(name);
     return { name };
   }
 
   async set(change: ConnectivitySet): Promise<Connectivity> {
+    if (change.entry?.network) this.inspect(change.entry.network);
     await this.#scheduler.networks.set(change);
     return this.#connectivity();
   }

@@ -10,7 +10,7 @@ import {
   SERVICE_CIDR,
 } from "../../../../proto/contract/network.ts";
 import { VXLAN_PORT } from "../../../../proto/contract/vxlan.ts";
-import { BRIDGE, RESOLVER_PORT } from "../names.ts";
+import { BRIDGE, HAIRPIN_OUT, RESOLVER_PORT } from "../names.ts";
 import { QUESTIONS_PER_SECOND } from "../resolver/rations.ts";
 import { type Forward, forwardRules, portsOf, servingOf } from "./ports.ts";
 import { type Chain, oneOf, setOf, spread, type Table } from "./table.ts";
@@ -52,10 +52,11 @@ const LOCALLY_SENT = [
   `ip daddr != 127.0.0.0/8 ${LOCAL} meta l4proto . th dport != { ${HOSTS_OWN} } jump all_ports`,
 ];
 
-const LEAVING = [
-  `${FROM} oifname != "${BRIDGE}" masquerade`,
+const leaving = ({ nodeAddress }: HostView): string[] => [
   // A container would answer its neighbour directly, past the translation.
-  `${FROM} ${TO} ct status dnat masquerade`,
+  `oifname "${HAIRPIN_OUT}" snat to ${nodeAddress}`,
+  `${FROM} oifname != "${BRIDGE}" masquerade`,
+  `${TO} ct status dnat ip saddr ${CONTAINER_CIDR} masquerade`,
   `${TO} ct status dnat ip daddr @without_gateway masquerade`,
 ];
 
@@ -63,7 +64,7 @@ const THROUGH = [
   "ct state established,related accept",
   `${FROM} ${TO} ct state untracked accept`,
   `iifname != "${BRIDGE}" ${TO} ip saddr ${oneOf([CONTAINER_CIDR, SERVICE_CIDR])} drop`,
-  `${TO} ct status dnat accept`,
+  `oifname { "${BRIDGE}", "${HAIRPIN_OUT}" } ct status dnat accept`,
   `${TO} ip daddr @lan accept`,
   `${FROM} oifname != "${BRIDGE}" goto outwards`,
   `${FROM} reject`,
@@ -164,7 +165,7 @@ export function hostTable(view: HostView, own: readonly Forward[], all: readonly
       ["early", { hook: "filter hook prerouting priority raw", rules: early(view) }],
       ["arriving", { hook: "nat hook prerouting priority dstnat", rules: arriving(view) }],
       ["local", { hook: "nat hook output priority -100", rules: LOCALLY_SENT }],
-      ["leaving", { hook: "nat hook postrouting priority srcnat", rules: LEAVING }],
+      ["leaving", { hook: "nat hook postrouting priority srcnat", rules: leaving(view) }],
       ["through", { hook: "filter hook forward priority filter", rules: THROUGH }],
       ["entering", { hook: "filter hook input priority filter", rules: ENTERING }],
       ["outwards", { rules: OUTWARDS }],

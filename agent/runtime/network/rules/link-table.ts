@@ -5,7 +5,7 @@
  * No container can send with another's MAC address, so senders are recognised by that.
  */
 
-import { withoutPrefix } from "../../../../proto/contract/ipv4.ts";
+import { rangeOf, withoutPrefix } from "../../../../proto/contract/ipv4.ts";
 import {
   CONTAINER_CIDR,
   ENTRY_GATEWAY,
@@ -17,7 +17,7 @@ import type { ListedContainer, PrivateLink } from "../../../../proto/gen/godwit/
 import type { Allowance } from "../../../../proto/gen/godwit/v1/spec.ts";
 import { linkLocalOf } from "../attachment.ts";
 import { type Directory, groupsOf } from "../directory.ts";
-import { BRIDGE } from "../names.ts";
+import { BRIDGE, HAIRPIN_IN } from "../names.ts";
 import {
   isPrivateReceiver,
   isPrivateSender,
@@ -33,6 +33,9 @@ import type { HostView } from "./view.ts";
 export const LINK_TABLE = "godwit-links";
 
 const IS_FROM_NODE = `ether saddr & ff:ff:ff:ff:e0:00 == ${macOfAddress(NODE_CIDR)}`;
+const { first, last } = rangeOf(CONTAINER_CIDR);
+/** The container's namespace names a connection's gateway in the secmark of its packets: see ../gateways.ts. */
+const TO_OWN_GATEWAY = `meta secmark & ${~(last - first) >>> 0} == ${first} @ll,16,32 set meta secmark`;
 /**
  * UDP has no first packet to tell a question from an answer, so the questions of a container to other projects are
  * remembered. Beyond this number, only its own answers are lost.
@@ -127,7 +130,7 @@ function receiving(directory: Directory, container: ListedContainer): string[] {
   ];
 }
 
-/** Only the first packet of a connection needs a replica chosen. The container sends the others there by itself. */
+/** Only the first packet of a connection needs a replica chosen. The others name it themselves. */
 function serviceChain(replicas: readonly ListedContainer[]): Chain {
   const macs = replicas.filter(({ networking }) => networking).map(({ address }) => macOfAddress(address));
   const actions = servingOf(replicas).map(({ address }) => `ether daddr set ${macOfAddress(address)} accept`);
@@ -185,6 +188,7 @@ export function linkTable(view: HostView): Table {
     .filter((one) => !directory.isOpen(one));
   const services = [...directory.services.values().filter(({ address }) => address !== "")];
   const outwards = [
+    TO_OWN_GATEWAY,
     "ip daddr vmap @services",
     // A UDP flow never learns that its gateway is gone, and would send there for ever.
     `meta l4proto != tcp ether daddr @lost ether daddr set ${macOfAddress(nodeAddress)}`,
@@ -214,6 +218,14 @@ export function linkTable(view: HostView): Table {
       ["outwards", { rules: outwards }],
       // The host is in no private network, but its bridge hears their broadcasts.
       ["to_host", { hook: hookOf("ingress", BRIDGE), rules: [`${isPrivateSender} drop`] }],
+      // The receiver's MAC address ends with its IPv4 address.
+      [
+        "hairpin",
+        {
+          hook: hookOf("ingress", HAIRPIN_IN),
+          rules: [`meta protocol ip @ll,16,32 set @nh,128,32 fwd to "${BRIDGE}"`],
+        },
+      ],
       ...services.map(
         ({ name }) => [`service_${name}`, serviceChain([...(directory.replicas.get(name) ?? [])])] as const,
       ),

@@ -1,0 +1,149 @@
+/** Clients outside the cluster keep their connections when the host that they came through is switched off. */
+
+import { readFileSync } from "node:fs";
+
+import { afterEach, beforeEach, expect, test } from "vitest";
+
+import { RedisClient } from "../demo/client-process.ts";
+import { REDIS_COMMAND, TestCluster, until } from "./cluster.ts";
+import { Outside, PEER, peerIn, runPeer } from "./peers.ts";
+import { PYTHON_IMAGE } from "./workload-program.ts";
+
+const ENTRY = "10.77.0.100";
+const REDIS_CLIENT = `${import.meta.dirname}/../demo/redis-client.ts`;
+
+let cluster: TestCluster;
+let outside: Outside;
+
+beforeEach(async () => {
+  cluster = await TestCluster.start(3, { leaseMs: 12_000 });
+  await cluster.must("image", "import", "python", PYTHON_IMAGE);
+  await cluster.must("network", "create", "lan", "--external", "eth0", "--range", "10.77.0.100-10.77.0.199");
+  outside = await Outside.start(cluster);
+});
+afterEach(async () => {
+  await cluster[Symbol.asyncDispose]();
+});
+
+/** Kills the shim first, which would start another agent. */
+async function killAgent(name: string): Promise<void> {
+  const agent = await cluster.dev.node(name).agentPid();
+  await cluster.dev.killShim(name);
+  process.kill(agent, "SIGKILL");
+}
+
+async function switchOff(name: string): Promise<void> {
+  await cluster.dev.run(name, ["ip", "link", "set", "eth0", "down"]);
+  await killAgent(name);
+}
+
+async function loadOn(address: string): Promise<RedisClient> {
+  const client = new RedisClient([
+    "ip",
+    "netns",
+    "exec",
+    outside.namespace,
+    process.execPath,
+    REDIS_CLIENT,
+    address,
+    "1",
+  ]);
+  await client.fill(5);
+  return client;
+}
+
+async function expectUnbroken(client: RedisClient): Promise<void> {
+  const { counter, ...window } = await client.mark();
+  expect(window).toMatchObject({ connections: 1, wrong: 0, lost: 0, error: "" });
+  await until("further answers", async () => (await client.mark()).counter > counter + 50);
+}
+
+const holder = async (): Promise<string | null> =>
+  (await cluster.json<{ entry: { node: string | null } }>("network", "show")).entry.node;
+
+/** Gives n1 the entry address, and puts load on a redis behind it. */
+async function startEntry(): Promise<RedisClient> {
+  await cluster.must("network", "set", "--entry", "lan");
+  expect(await until("a node to hold it", async () => (await holder()) ?? undefined)).toBe("n1");
+  await cluster.must(
+    "run",
+    "--node",
+    "n3",
+    "--publish",
+    "6379:6379",
+    "cache",
+    "redis",
+    "--",
+    ...REDIS_COMMAND,
+  );
+  return await loadOn(ENTRY);
+}
+
+test("an address of the LAN moves with its container, and needs its former host no more", async () => {
+  await cluster.must(
+    "run",
+    "--node",
+    "n1",
+    "--address",
+    "lan:10.77.0.160",
+    "cache",
+    "redis",
+    "--",
+    ...REDIS_COMMAND,
+  );
+  const app = await runPeer(cluster, "app", "n1", "--address", "lan");
+  const friend = await runPeer(cluster, "friend", "n1", "--project", "other");
+  await using client = await loadOn("10.77.0.160");
+  expect(await app.open("out", Outside.ADDRESS)).toBe("outside 10.77.0.100");
+  expect(await outside.open("in", "10.77.0.100")).toBe(`app ${Outside.ADDRESS}`);
+  expect(await friend.open("app", "10.77.0.100")).toMatch(/^app 10\.80\./);
+  expect(await friend.open("datagrams", Outside.ADDRESS, 7000, "udp")).toBe("outside 10.77.0.11");
+
+  expect(await cluster.json<object>("node", "drain", "n1")).toMatchObject({ state: "drained", notices: [] });
+  await switchOff("n1");
+  await expectUnbroken(client);
+  expect(await app.again("out")).toBe("outside 10.77.0.100");
+  await app.ask("push");
+  expect([await outside.ask("read in"), await friend.ask("read app")]).toEqual(["pushed", "pushed"]);
+  // A UDP flow cannot notice that its host is gone, so it is led out by the present one.
+  await until("n1 to be lost", async () => (await cluster.nodes()).some(({ state }) => state === "lost"));
+  await expect
+    .poll(() => friend.again("datagrams"), { timeout: 60_000 })
+    .toMatch(/^outside 10\.77\.0\.1[23]$/);
+});
+
+test("the entry address leaves a drained host with its connections", async () => {
+  await using client = await startEntry();
+  const apply = async (replicas: number): Promise<void> => {
+    const container = { image: "python", init: true, command: PEER, publish: ["8000:7000"] };
+    expect(
+      await cluster.cli(["apply", "-"], JSON.stringify({ name: "api", replicas, container })),
+    ).toMatchObject({ code: 0 });
+  };
+  await apply(1);
+  const { containers } = await cluster.json<{ containers: { name: string }[] }>("service", "inspect", "api");
+  const first = await peerIn(cluster, containers[0]?.name ?? "");
+  const keys = ["a", "b", "c", "d", "e", "f"];
+  const answer = `${containers[0]?.name} ${Outside.ADDRESS}`;
+  for (const key of keys) expect(await outside.open(key, ENTRY, 8000)).toBe(answer);
+  // With a second replica, a holder that knows nothing of these connections would send half of them there.
+  await apply(2);
+
+  expect(await cluster.json<object>("node", "drain", "n1")).toMatchObject({ state: "drained", notices: [] });
+  await switchOff("n1");
+  expect(await holder()).toBe("n2");
+  await expectUnbroken(client);
+  await first.ask("push");
+  for (const key of keys)
+    expect([await outside.ask(`read ${key}`), await outside.again(key)]).toEqual(["pushed", answer]);
+  expect(readFileSync(cluster.dev.node("n2").logPath, "utf8")).not.toContain("without the list");
+});
+
+test("the entry address leaves a host that is lost, and that host falls silent", async () => {
+  await using client = await startEntry();
+  // The host stays on the LAN, so only its fence keeps it from answering for the address.
+  await killAgent("n1");
+  await until("n2 to hold it", async () => (await holder()) === "n2");
+  expect((await cluster.dev.run("n1", ["ip", "route", "show", ENTRY])).stdout).toBe("");
+  await expectUnbroken(client);
+});

@@ -1,0 +1,132 @@
+"""Answers on port 7000 over TCP and UDP, and speaks to others when it is told to: peer.py [NAME].
+
+Each line that it gets is a command, and is answered with one line.
+"""
+import socket, struct, sys, threading
+
+NAME = sys.argv[1] if len(sys.argv) > 1 else socket.gethostname()
+GROUP = "239.1.2.3"
+KINDS = {"tcp": socket.SOCK_STREAM, "udp": socket.SOCK_DGRAM}
+kept, clients, heard = {}, set(), set()
+
+
+def plain(address):
+    return address[0].removeprefix("::ffff:")
+
+
+def dial(kind, host, port, seconds, source=None):
+    family, _, _, _, address = socket.getaddrinfo(host, port, type=KINDS[kind])[0]
+    link = socket.socket(family, KINDS[kind])
+    link.settimeout(float(seconds))
+    if source:
+        link.bind((source, 0))
+    link.connect(address)
+    return link
+
+
+def who(link):
+    link.send(b"who\n")
+    return link.recv(999).decode().strip() or "closed"
+
+
+def once(*words):
+    with dial(*words) as link:
+        return who(link)
+
+
+def keep(key, *words):
+    """Asks over a connection that stays open, which only the first call makes."""
+    if words:
+        kept[key] = dial(*words)
+    return who(kept[key])
+
+
+def push():
+    """Speaks first on all connections that have asked who this is."""
+    for client in list(clients):
+        client.send(b"pushed\n")
+    return "done"
+
+
+def shout():
+    with socket.socket(socket.AF_INET, socket.SOCK_DGRAM) as link:
+        link.settimeout(1.5)
+        link.sendto(b"who\n", (GROUP, 7000))
+        names = []
+        try:
+            while True:
+                names.append(link.recv(999).split()[0].decode())
+        except TimeoutError:
+            return " ".join(sorted(names))
+
+
+def name_server():
+    """Answers each question on port 53 with 203.0.113.7."""
+    def answer(query):
+        record = b"\xc0\x0c" + struct.pack(">HHIH", 1, 1, 60, 4) + socket.inet_aton("203.0.113.7")
+        end = query.index(0, 12) + 5
+        records = [record] if query[end - 3] == 1 else []
+        return query[:2] + struct.pack(">5H", 0x8180, 1, len(records), 0, 0) + query[12:end] + b"".join(records)
+
+    def serve(link):
+        while True:
+            query, sender = link.recvfrom(999)
+            link.sendto(answer(query), sender)
+
+    link = socket.socket(socket.AF_INET, socket.SOCK_DGRAM)
+    link.bind(("", 53))
+    threading.Thread(target=serve, args=[link], daemon=True).start()
+    return "done"
+
+
+COMMANDS = {
+    "once": once,
+    "keep": keep,
+    "read": lambda key: kept[key].recv(999).decode().strip(),
+    "close": lambda key: kept.pop(key).close() or "done",
+    "push": push,
+    "shout": shout,
+    "heard": lambda: " ".join(sorted(heard)),
+    "resolve": lambda name: " ".join(sorted({one[4][0] for one in socket.getaddrinfo(name, 0)})),
+    "reverse": lambda address: socket.gethostbyaddr(address)[0],
+    "name-server": name_server,
+}
+
+
+def talk(link, address):
+    with link, link.makefile() as lines:
+        try:
+            for line in lines:
+                verb, *words = line.split()
+                if verb == "who":
+                    clients.add(link)
+                    link.sendall(f"{NAME} {plain(address)}\n".encode())
+                    continue
+                try:
+                    answer = COMMANDS[verb](*words)
+                except OSError:
+                    answer = "no"
+                return link.sendall(f"{answer}\n".encode())
+        except OSError:
+            pass
+        finally:
+            clients.discard(link)
+
+
+def answer_datagrams(link):
+    while True:
+        _, sender = link.recvfrom(999)
+        heard.add(plain(sender))
+        link.sendto(f"{NAME} {plain(sender)}\n".encode(), sender)
+
+
+datagrams = socket.socket(socket.AF_INET, socket.SOCK_DGRAM)
+datagrams.bind(("", 7000))
+try:
+    datagrams.setsockopt(socket.IPPROTO_IP, socket.IP_ADD_MEMBERSHIP, socket.inet_aton(GROUP) + bytes(4))
+except OSError:
+    pass  # the world outside has no route for it
+threading.Thread(target=answer_datagrams, args=[datagrams], daemon=True).start()
+server = socket.create_server(("", 7000), family=socket.AF_INET6, dualstack_ipv6=True)
+while True:
+    threading.Thread(target=talk, args=server.accept(), daemon=True).start()

@@ -1,0 +1,75 @@
+/** Tries the networks on the kernels of Debian, with busybox alone: Python takes a minute to start here. */
+
+import { expect } from "vitest";
+
+import type { VmCluster } from "./cluster.ts";
+import type { VirtualMachine } from "./machine.ts";
+
+const PATIENCE_MS = 150_000;
+const OUTSIDE = "10.9.0.250";
+const ENTRY = "10.9.0.100";
+const ECHO = "nc -ll -p 7000 -e cat";
+/** Sends a line each second over one connection, and keeps the answers in a file. It never connects again. */
+const talk = (to: string, file: string): string =>
+  `(while echo x; do sleep 1; done | busybox nc ${to} >${file}) >/dev/null 2>&1 &`;
+
+/** Puts a machine on the link between the hosts. It sits on n2's interface, so it reaches only n1. */
+async function startOutside(n2: VirtualMachine): Promise<void> {
+  await n2.sh(`set -e; ip netns add outside; link=$(ip -o -4 address show to ${n2.address} | cut -d' ' -f2)
+    ip link add link $link name far netns outside type macvlan mode bridge
+    ip -n outside address add ${OUTSIDE}/24 dev far; ip -n outside link set far up
+    systemd-run --quiet --unit outside ip netns exec outside busybox ${ECHO}`);
+}
+
+export async function expectNetworks(cluster: VmCluster): Promise<void> {
+  const [n1, n2] = [cluster.machine("n1"), cluster.machine("n2")];
+  await startOutside(n2);
+  const external = (await n1.sh(`ip -o -4 address show to ${n1.address} | cut -d' ' -f2`)).trim();
+  await cluster.must("network", "create", "lan", "--external", external, "--range", "10.9.0.100-10.9.0.199");
+  await cluster.must("network", "create", "back", "--range", "10.1.0.0/24", "--range6", "fd00:1::/64");
+  await cluster.must("network", "set", "--entry", `lan:${ENTRY}`);
+  const template = { image: "redis", init: true, command: ["busybox", ...ECHO.split(" ")] };
+  const service = JSON.stringify({ name: "echo", replicas: 1, container: template });
+  expect(await cluster.cli(["apply", "-"], service)).toMatchObject({ code: 0 });
+  const run = (name: string, script: string, ...flags: string[]): Promise<string> =>
+    cluster.must("run", "--node", "n1", "--init", ...flags, name, "redis", "--", "sh", "-c", script);
+  await run("server", `exec busybox ${ECHO}`, "--network", "back:10.1.0.5", "--address", "lan:10.9.0.160");
+  const { address } = await cluster.json<{ address: string }>("service", "inspect", "echo");
+  const ways = { out: OUTSIDE, service: address, ipv4: "10.1.0.5", ipv6: "fd00:1::5" };
+  const talks = Object.entries(ways).map(([name, to]) => talk(`${to} 7000`, `/${name}`));
+  await run(
+    "app",
+    `${talks.join(" ")} exec busybox ${ECHO}`,
+    "--network",
+    "back",
+    "--network",
+    "default",
+    "--publish",
+    "8000:7000",
+  );
+  const inwards = { port: `${n1.address} 8000`, entry: `${ENTRY} 8000`, lan: "10.9.0.160 7000" };
+  for (const [name, to] of Object.entries(inwards))
+    await n2.sh(`ip netns exec outside sh -c '${talk(to, `/tmp/${name}`)}' </dev/null >/dev/null 2>&1`);
+
+  const files = (names: object, folder: string): string =>
+    Object.keys(names)
+      .map((name) => `${folder}/${name}`)
+      .join(" ");
+  const counts = async (): Promise<string[]> =>
+    `${await cluster.sh("app", `grep -c x ${files(ways, "")}; true`)}${await n2.sh(`grep -c x ${files(inwards, "/tmp")}; true`)}`
+      .trim()
+      .split("\n");
+  async function expectAllToGoOn(): Promise<void> {
+    const before = await counts();
+    expect(before).toHaveLength(7);
+    const stuck = async (): Promise<string[]> => (await counts()).filter((line) => before.includes(line));
+    await expect.poll(stuck, { timeout: PATIENCE_MS, interval: 3_000 }).toEqual([]);
+  }
+  await expectAllToGoOn();
+  expect(await cluster.sh("app", "busybox nslookup server")).toContain("fd00:1::5");
+  expect(await cluster.sh("app", `busybox nc -w 5 ${n1.address} 22 </dev/null; true`)).not.toContain("SSH");
+  for (const node of ["n2", "n1"]) {
+    await cluster.must("move", "app", node);
+    await expectAllToGoOn();
+  }
+}
