@@ -13,7 +13,6 @@ import type { Applied } from "../log/replica.ts";
 import { takeSnapshot } from "../log/snapshots.ts";
 import { Snapshotter } from "../log/snapshotter.ts";
 import { formatBytes, formatSeconds } from "../model/quantity.ts";
-import { command } from "../plan/command.ts";
 import { happeningsOf, type Happening } from "../plan/events.ts";
 import type { ObservedMoves } from "../plan/observed-cluster.ts";
 import { backupWarnings } from "../plan/backups.ts";
@@ -33,7 +32,6 @@ import type {
   SchedulerStatus,
 } from "../public.ts";
 import type { Cluster } from "../state/cluster.ts";
-import { RECOMMENDED_LIMITS } from "../state/default-limits.ts";
 import { isRepeated } from "../state/requests.ts";
 import { entryWarnings } from "../plan/entry.ts";
 import { forgetTouched } from "../state/touched.ts";
@@ -43,7 +41,6 @@ import { Changes } from "./changes.ts";
 import { Checkpoints } from "./checkpoint-operations.ts";
 import { giveUpFiles, setFailover } from "./failover-operations.ts";
 import { KeptOperations } from "./kept-operations.ts";
-import { SINCE } from "./log-version-check.ts";
 import { LimitsOperations, limitsWarning } from "./limits-operations.ts";
 import { machineWarnings, stuckWarnings } from "./machine-warnings.ts";
 import { Leader } from "./leader.ts";

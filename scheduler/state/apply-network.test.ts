@@ -7,7 +7,7 @@ import { ContainerSpec, Networking } from "../../proto/gen/godwit/v1/spec.ts";
 import { command } from "../plan/command.ts";
 import { nextEntryNode } from "../plan/entry.ts";
 import { Drive } from "../testing/drive.ts";
-import { sampleNode, sampleSpec } from "../testing/sample.ts";
+import { digestOf, sampleNode, sampleSpec } from "../testing/sample.ts";
 import { decodeCluster } from "./decode.ts";
 import { canonicalPieces } from "./hash.ts";
 
@@ -37,7 +37,10 @@ const joining = (given: Parameters<typeof Networking.create>[0]) => ({
 });
 const IN_BACK = joining({ networks: [{ network: "back" }] });
 const creation = (spec: Partial<ContainerSpec>) =>
-  command("containerCreated", { id: "f".repeat(16), spec: sampleSpec("new", spec) });
+  command("containerCreated", {
+    id: "f".repeat(16),
+    spec: sampleSpec("new", { imageDigest: digestOf("a"), ...spec }),
+  });
 
 describe("a network is refused", () => {
   test.each<[string, Partial<Network>, string]>([

@@ -78,11 +78,10 @@ describe("placement", () => {
     );
     await cluster.must("move", "w1", third);
     await until("the port to have followed it", async () => /\+PONG/.test(await ping(third, 8080)));
-    await until("it to be gone from where it was", async () =>
-      /refused/.test(await ping(first?.node ?? "", 8080)),
-    );
+    expect(await ping(first?.node ?? "", 8080)).toContain("+PONG");
     expect((await cluster.cli(["move", "w2", third])).code).toBe(3);
     await remove("w1", "w2");
+    await until("it to be gone with its containers", async () => /refused/.test(await ping(third, 8080)));
   });
 
   test("respects node labels, affinity and the limits of projects", async () => {

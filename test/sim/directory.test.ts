@@ -11,7 +11,13 @@ import { DirectoryBook } from "../../scheduler/leader/directory-book.ts";
 const FILLER = "x".repeat(90_000);
 
 const step = fc.oneof(
-  { weight: 4, arbitrary: fc.record({ key: fc.constantFrom(..."abcdefg"), value: fc.option(fc.nat(2)) }) },
+  {
+    weight: 4,
+    arbitrary: fc.record({
+      key: fc.constantFrom("a", "b", "c", "d", "e", "f", "g"),
+      value: fc.option(fc.nat(2)),
+    }),
+  },
   { weight: 3, arbitrary: fc.constant("send" as const) },
   { weight: 4, arbitrary: fc.record({ deliver: fc.nat() }) },
   fc.constantFrom("new leader" as const, "new edition" as const),

@@ -14,7 +14,7 @@ const chain = (rest: object) => ({
   },
 });
 
-test("only other firewalls' chains that IPv4 packets pass are checked", () => {
+test("only other firewalls' chains that containers' packets pass are checked", () => {
   const json = JSON.stringify({
     nftables: [
       { metainfo: { version: "1.0.6" } },
@@ -22,6 +22,7 @@ test("only other firewalls' chains that IPv4 packets pass are checked", () => {
       chain({ family: "inet", table: "firewalld", name: "filter_FORWARD", policy: "accept" }),
       chain({ table: "godwit-publish", name: "through", policy: "accept" }),
       chain({ family: "ip6", policy: "drop" }),
+      chain({ family: "ip6", hook: "input", name: "INPUT", policy: "drop" }),
       chain({ hook: "input", name: "INPUT", policy: "drop" }),
       chain({ hook: "output", name: "OUTPUT", policy: "drop" }),
       chain({ hook: undefined, name: "DOCKER" }),
@@ -31,6 +32,7 @@ test("only other firewalls' chains that IPv4 packets pass are checked", () => {
   expect(forwardChains(json, "godwit-publish")).toEqual([
     { family: "ip", table: "filter", name: "FORWARD", hook: "forward", drops: true },
     { family: "inet", table: "firewalld", name: "filter_FORWARD", hook: "forward", drops: false },
+    { family: "ip6", table: "filter", name: "FORWARD", hook: "forward", drops: true },
     { family: "ip", table: "filter", name: "INPUT", hook: "input", drops: true },
   ]);
 });

@@ -15,10 +15,12 @@ export interface Chain {
   readonly drops: boolean;
 }
 
+/** With br_netfilter, the IPv6 packets of private networks pass the forward hook too. */
+const FAMILIES = { forward: ["ip", "ip6", "inet"], input: ["ip", "inet"] };
 const NAME = /^[\w./-]+$/;
 
 /**
- * Returns all chains of the forward and input hooks that IPv4 packets pass, without those of the table `own`. `json` is
+ * Returns all chains of the forward and input hooks that containers' packets pass, without those of the table `own`. `json` is
  * the output of `nft -j list chains`.
  */
 export function forwardChains(json: string, own: string): Chain[] {
@@ -31,7 +33,7 @@ export function forwardChains(json: string, own: string): Chain[] {
     const [family, table, name] = ["family", "table", "name"].map((field) => String(chain[field]));
     if (family === undefined || table === undefined || name === undefined) return [];
     // The names become part of commands for nft, which parses its arguments as one text.
-    if (!["ip", "inet"].includes(family) || table === own || !NAME.test(table) || !NAME.test(name)) return [];
+    if (!FAMILIES[hook].includes(family) || table === own || !NAME.test(table) || !NAME.test(name)) return [];
     return { family, table, name, hook, drops: chain["policy"] === "drop" };
   });
 }

@@ -70,7 +70,7 @@ export class HostNetwork implements Disposable {
   readonly #means: Means;
   readonly #owned = new DisposableStack();
   readonly #overlay: OverlayNetwork;
-  readonly #reader: DirectoryReader;
+  #reader: DirectoryReader;
   readonly #file: DirectoryFile;
   readonly #filter = new PacketFilter();
   readonly #routes = new LanRoutes();
@@ -135,6 +135,8 @@ export class HostNetwork implements Disposable {
   expectDirectory(isSent: boolean): void {
     if (isSent === this.#expectsDirectory) return;
     this.#expectsDirectory = isSent;
+    // Such a leader makes containers that a directory of an earlier leader would lack.
+    if (!isSent) this.#reader = new DirectoryReader();
     void this.#update();
   }
 
@@ -145,7 +147,9 @@ export class HostNetwork implements Disposable {
   }
 
   get fault(): string {
-    const faults = [this.#firewalls, ...Object.values(this.#upkeep)].map(({ fault }) => fault);
+    const faults = [this.#firewalls, this.#translations, ...Object.values(this.#upkeep)].map(
+      ({ fault }) => fault,
+    );
     return faults.filter(Boolean).join("; ");
   }
 

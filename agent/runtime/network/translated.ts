@@ -1,5 +1,6 @@
 /** Counts the TCP connections that this host translates for containers. They end when it is switched off. */
 
+import { messageOf } from "../../../proto/contract/error.ts";
 import { dotted } from "../../../proto/contract/ipv4.ts";
 import type { TranslatedConnections } from "../../../proto/gen/godwit/v1/network.ts";
 import {
@@ -31,6 +32,8 @@ function describe(flow: Flow, { byAddress }: Directory): string | undefined {
 }
 
 export class TranslationCounter {
+  /** Why the last count has failed. Empty when it has not. */
+  fault = "";
   #last: TranslatedConnections | undefined;
   #nextAtMs = 0;
 
@@ -39,11 +42,15 @@ export class TranslationCounter {
     if (directory.containers.size === 0) return undefined;
     const beganMs = performance.now();
     if (beganMs < this.#nextAtMs) return this.#last;
-    const all = [...flowsOf().take(MOST_FLOWS)].flatMap((flow) => describe(flow, directory) ?? []);
-    this.#last =
-      all.length === 0
-        ? undefined
-        : { count: all.length, examples: [...new Set(all)].sort().slice(0, EXAMPLES) };
+    try {
+      const all = [...flowsOf().take(MOST_FLOWS)].flatMap((flow) => describe(flow, directory) ?? []);
+      const examples = [...new Set(all)].sort().slice(0, EXAMPLES);
+      this.#last = all.length === 0 ? undefined : { count: all.length, examples };
+      this.fault = "";
+    } catch (error) {
+      // The rest of the report must go out all the same.
+      this.fault = `a drain cannot see the connections that go through it: ${messageOf(error)}`;
+    }
     this.#nextAtMs =
       beganMs + Math.max(LOOK_EVERY_MS, PAUSE_FACTOR * Math.min(100, performance.now() - beganMs));
     return this.#last;

@@ -2,7 +2,7 @@
 
 Each line that it gets is a command, and is answered with one line.
 """
-import socket, struct, sys, threading
+import contextlib, socket, struct, sys, threading, time
 
 NAME = sys.argv[1] if len(sys.argv) > 1 else socket.gethostname()
 GROUP = "239.1.2.3"
@@ -34,10 +34,20 @@ def once(*words):
         return who(link)
 
 
+def keep_alive(link):
+    """The kernel forgets a UDP flow after 30 s of silence."""
+    while True:
+        time.sleep(1)
+        with contextlib.suppress(OSError):
+            link.send(b"")
+
+
 def keep(key, *words):
     """Asks over a connection that stays open, which only the first call makes."""
     if words:
         kept[key] = dial(*words)
+        if words[0] == "udp":
+            threading.Thread(target=keep_alive, args=[kept[key]], daemon=True).start()
     return who(kept[key])
 
 
@@ -115,7 +125,9 @@ def talk(link, address):
 
 def answer_datagrams(link):
     while True:
-        _, sender = link.recvfrom(999)
+        datagram, sender = link.recvfrom(999)
+        if not datagram:
+            continue
         heard.add(plain(sender))
         link.sendto(f"{NAME} {plain(sender)}\n".encode(), sender)
 
