@@ -58,11 +58,11 @@ test("a volume moves with its container, sends only differences on the way back,
   expect(predicted.filesystemBytes).toBeGreaterThan(20 * MIB);
   expect((await move("first n2")).filesystemBytes).toBeGreaterThan(20 * MIB);
 
-  await cluster.sh("first", "dd if=/dev/urandom of=/data/big bs=1M count=2 seek=5 conv=notrunc");
+  await cluster.sh("first", "dd if=/dev/urandom of=/data/big bs=1M count=4 seek=5 conv=notrunc");
   const sum = await cluster.sh("first", "md5sum /data/big");
   const { filesystemBytes } = await move("first n1");
-  expect(filesystemBytes / (2 * MIB)).toBeGreaterThan(1);
-  expect(filesystemBytes / (2 * MIB)).toBeLessThan(1.02);
+  expect(filesystemBytes / (4 * MIB)).toBeGreaterThan(1);
+  expect(filesystemBytes / (4 * MIB)).toBeLessThan(1.02);
   await move("first n3 --mode cold");
   expect(await cluster.sh("first", "md5sum /data/big")).toBe(sum);
 

@@ -1,7 +1,7 @@
 /** This host's copy of the directory: all containers and services of the cluster. No I/O. */
 
 import { withoutPrefix } from "../../../proto/contract/ipv4.ts";
-import { isInDefaultNetwork } from "../../../proto/contract/network.ts";
+import { isInDefaultNetwork, macOfAddress } from "../../../proto/contract/network.ts";
 import {
   Connectivity,
   type DirectoryPage,
@@ -28,6 +28,9 @@ export const groupsOf = ({ addresses, networking, project }: ListedContainer): s
   ...(addresses?.links ?? []).map(({ network }) => `network_${network}`),
 ];
 
+/** Returns the group of all containers of a project, including those that are only in private networks. */
+export const wholeProject = (project: string): string => `all_of_${project}`;
+
 /** Whether a container is meant by the `from` of a rule. */
 export const isMeantBy = (from: string, { name, project, service }: ListedContainer): boolean =>
   from === "any" ||
@@ -41,6 +44,18 @@ const file = <T>(map: Map<string, T>, key: string, value: T, isThere: boolean): 
   else if (map.get(key) === value) map.delete(key);
 };
 
+const join = <T>(sets: Map<string, Set<T>>, key: string, member: T, isThere: boolean): void => {
+  const members = sets.get(key) ?? new Set();
+  members[isThere ? "add" : "delete"](member);
+  file(sets, key, members, members.size > 0);
+};
+
+const isNotable = ({ addresses, networking, ports }: ListedContainer): boolean =>
+  networking === undefined ||
+  networking.allow.some(({ toHosts }) => toHosts) ||
+  addresses?.lan !== undefined ||
+  ports.length > 0;
+
 export class Directory {
   readonly listings = new Map<string, Listing>();
   /** By id. */
@@ -52,6 +67,13 @@ export class Directory {
   readonly servicesByAddress = new Map<string, ListedService>();
   /** The containers of each service. */
   readonly replicas = new Map<string, Set<ListedContainer>>();
+  /** The MAC addresses of the members of each group, by `groupsOf` and `wholeProject`. */
+  readonly groups = new Map<string, Set<string>>();
+  /**
+   * The containers that appear in the rules or routes of every host, by id: those with published ports, an address of
+   * the LAN or access to the hosts, and those of earlier versions. A change need not look at all the others.
+   */
+  readonly notable = new Map<string, ListedContainer>();
   /** Projects without a way out. */
   readonly closedProjects = new Set<string>();
   /** Addresses of lost nodes on the container network. */
@@ -88,10 +110,14 @@ export class Directory {
     file(this.containers, container.id, container, isThere);
     file(this.byName, container.name, container, isThere);
     for (const key of addressKeysOf(container)) file(this.byAddress, key, container, isThere);
-    if (container.service === "") return;
-    const replicas = this.replicas.get(container.service) ?? new Set();
-    replicas[isThere ? "add" : "delete"](container);
-    file(this.replicas, container.service, replicas, replicas.size > 0);
+    file(this.notable, container.id, container, isThere && isNotable(container));
+    if (container.service !== "") join(this.replicas, container.service, container, isThere);
+    for (const group of [...groupsOf(container), wholeProject(container.project)])
+      join(this.groups, group, macOfAddress(container.address), isThere);
+  }
+
+  get hasPrivateNetworks(): boolean {
+    return this.groups.keys().some((group) => group.startsWith("network_"));
   }
 
   hasWayOut({ networking, project }: ListedContainer): boolean {

@@ -129,7 +129,7 @@ export class EntryGateway implements Disposable {
       await mustRun("nsenter", [`--net=${ATTACHMENT.namespacePath}`, "sysctl", "-q", "-w", ...settings]);
     }
     await this.#filter.apply([tableOf(address, forwards)]);
-    this.#filter.redirectDatagrams(forwards, [address]);
+    this.#filter.redirectDatagrams(forwards, () => [address]);
     if (this.#held?.id === entry.id) return;
 
     using plug = await NetworkPlug.open(ATTACHMENT, { mac: MAC });

@@ -78,7 +78,9 @@ export class HostNetwork implements Disposable {
   readonly #resolver: Resolver;
   readonly #firewalls: HostFirewalls;
   readonly #translations = new TranslationCounter();
-  readonly #upkeep: Readonly<Record<"overlay" | "resolver" | "rules" | "routes" | "entry", Upkeep>>;
+  readonly #upkeep: Readonly<
+    Record<"overlay" | "lookAround" | "resolver" | "rules" | "routes" | "entry", Upkeep>
+  >;
   /** The host's end of each container's link, by the container's id. */
   readonly #links = new Map<string, string>();
   #orders: Orders | undefined;
@@ -105,6 +107,7 @@ export class HostNetwork implements Disposable {
     this.#firewalls = this.#owned.use(new HostFirewalls(logger, () => this.#restoreRules()));
     this.#upkeep = {
       overlay: new Upkeep("set up the container network", logger, () => this.#configureOverlay()),
+      lookAround: new Upkeep("list the host's own ports", logger, () => this.#lookAround()),
       resolver: new Upkeep("start the resolver", logger, () => this.#startResolver()),
       rules: new Upkeep("set the rules of the container network", logger, () => this.#setRules()),
       routes: new Upkeep("route the addresses of the LAN", logger, () => this.#setRoutes()),
@@ -121,14 +124,14 @@ export class HostNetwork implements Disposable {
       clearInterval,
     );
     void this.#upkeep.resolver.run();
-    void this.#lookAround();
+    void this.#upkeep.lookAround.run();
   }
 
-  /** Resolves when the bridge and the published ports are as the orders say, or could not be made so. */
+  /** Does not wait for rules and routes, because the next orders may be the switch of a move. */
   async follow(orders: Orders, hasOverlayChanged: boolean): Promise<void> {
     this.#orders = orders;
     if (hasOverlayChanged) await this.#upkeep.overlay.run();
-    await this.#update();
+    void this.#update();
   }
 
   /** Takes in whether the leader that has just answered sends the directory. */
@@ -239,7 +242,7 @@ export class HostNetwork implements Disposable {
     if (isFenced !== this.#wasFenced || this.#routes.isDue) void this.#upkeep.routes.run();
     this.#wasFenced = isFenced;
     this.#ticks += 1;
-    if (this.#ticks % TICKS_PER_LOOK === 0) void this.#lookAround();
+    if (this.#ticks % TICKS_PER_LOOK === 0) void this.#upkeep.lookAround.run();
   }
 
   async #lookAround(): Promise<void> {
@@ -253,8 +256,7 @@ export class HostNetwork implements Disposable {
     this.#natsAddresses = [
       ...new Set([...this.#natsAddresses, ...found.flat().map(({ address }) => address)]),
     ];
-    const all = await listeners().catch(() => undefined);
-    if (all !== undefined) this.#listening = all.map(({ port, protocol }) => `${protocol} . ${port}`).sort();
+    this.#listening = (await listeners()).map(({ port, protocol }) => `${protocol} . ${port}`).sort();
     if (JSON.stringify([this.#listening, this.#natsAddresses]) !== before) await this.#upkeep.rules.run();
   }
 
@@ -294,7 +296,7 @@ export class HostNetwork implements Disposable {
     const view = { nodeAddress, directory, allocations, links, hosts, listening: this.#listening };
     const [own, all] = [ownForwards(allocations, directory), clusterForwards(directory)];
     await this.#filter.apply([hostTable(view, own, all), linkTable(view)]);
-    this.#filter.redirectDatagrams([...own, ...all], addressesOn());
+    this.#filter.redirectDatagrams([...own, ...all], addressesOn);
     const forwards =
       own.length > 0 ||
       directory.connectivity.entry ||
@@ -306,10 +308,10 @@ export class HostNetwork implements Disposable {
     // The fence has taken the bridge down, and other hosts may have the addresses by now.
     if (this.#means.fence.isClosed) return await this.#routes.apply([], false);
     if (!this.#isInformed) return;
-    const { connectivity, containers, services } = this.#reader.directory;
+    const { connectivity, notable, services } = this.#reader.directory;
     const owned = new Set(this.#allocations.filter(isOwned).map(({ containerId }) => containerId));
     const routes: LanRoute[] = [];
-    for (const { address, addresses, id } of containers.values())
+    for (const { address, addresses, id } of notable.values())
       if (addresses?.lan !== undefined)
         routes.push({ lan: addresses.lan, via: address, isOwned: owned.has(id) });
     const { entry } = connectivity;

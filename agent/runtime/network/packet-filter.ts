@@ -50,13 +50,13 @@ export class PacketFilter {
    * Makes connection tracking forget UDP flows to published ports that lead elsewhere now. They have no end that it
    * could see, so a client that keeps sending from the same port would go to the old place for ever.
    *
-   * @param addresses those at which the ports answer
+   * @param addresses returns those at which the ports answer
    */
-  redirectDatagrams(forwards: readonly Forward[], addresses: readonly string[]): void {
+  redirectDatagrams(forwards: readonly Forward[], addresses: () => readonly string[]): void {
     const udp = forwards.filter(({ port }) => protocolOf(port) === "udp");
     const text = JSON.stringify(udp);
     if (text === this.#udpForwards) return;
-    const own = new Set(addresses.map(numberOf));
+    const own = new Set(addresses().map(numberOf));
     const isStale = ({ original, protocol, reply }: Flow): boolean => {
       if (protocol !== IPPROTO_UDP || !own.has(original.to)) return false;
       const now = udp.filter(({ port }) =>

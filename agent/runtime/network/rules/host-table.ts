@@ -100,7 +100,7 @@ const ENTERING = [
 
 function toHosts({ directory }: HostView): string[] {
   if (!directory.connectivity.isolation) return [];
-  const allowed = directory.containers
+  const allowed = directory.notable
     .values()
     .flatMap(({ address, addresses, networking }) =>
       (networking?.allow ?? [])
@@ -128,7 +128,7 @@ function serviceChains({ directory }: HostView): (readonly [name: string, Chain,
 }
 
 function addressSets({ allocations, directory, hosts, links }: HostView) {
-  const all = [...directory.containers.values()];
+  const all = [...directory.notable.values()];
   const lan = [...all.map(({ addresses }) => addresses?.lan), directory.connectivity.entry?.lan];
   const here = [...links.keys()].flatMap((id) => directory.containers.get(id) ?? []);
   const outbound = here.filter((one) => directory.hasWayOut(one));

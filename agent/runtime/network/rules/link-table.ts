@@ -16,7 +16,7 @@ import {
 import type { ListedContainer, PrivateLink } from "../../../../proto/gen/godwit/v1/network.ts";
 import type { Allowance } from "../../../../proto/gen/godwit/v1/spec.ts";
 import { linkLocalOf } from "../attachment.ts";
-import { type Directory, groupsOf } from "../directory.ts";
+import { type Directory, groupsOf, wholeProject } from "../directory.ts";
 import { BRIDGE, HAIRPIN_IN } from "../names.ts";
 import {
   isPrivateReceiver,
@@ -86,8 +86,7 @@ function sending(container: ListedContainer, isOpen: boolean): string[] {
       ? []
       : [
           ...groupsOf(container).map((group) => `ether daddr @${group} accept`),
-          `ip daddr ${oneOf([CONTAINER_CIDR, SERVICE_CIDR])} ${question}`,
-          `ip daddr @lan ${question}`,
+          ...[CONTAINER_CIDR, SERVICE_CIDR, "@lan"].map((to) => `ip daddr ${to} ${question}`),
         ]),
     "goto outwards",
   ];
@@ -98,7 +97,7 @@ const projectOf = ({ from }: Allowance): string | undefined => /^project:(.*)$/.
 function allowing({ byName, replicas }: Directory, rule: Allowance): string[] {
   const [kind, name = ""] = rule.from.split(":");
   if (kind === "any") return [`meta protocol ip${portsOf(rule)} accept`];
-  if (kind === "project") return [`ether saddr @all_of_${name}${portsOf(rule)} accept`];
+  if (kind === "project") return [`ether saddr @${wholeProject(name)}${portsOf(rule)} accept`];
   const meant = kind === "service" ? [...(replicas.get(name) ?? [])] : [byName.get(name) ?? []].flat();
   const macs = meant.map(({ address }) => macOfAddress(address)).sort();
   return macs.length === 0 ? [] : [`ether saddr ${oneOf(macs)}${portsOf(rule)} accept`];
@@ -125,8 +124,7 @@ function receiving(directory: Directory, container: ListedContainer): string[] {
       .filter(({ toHosts }) => !toHosts)
       .flatMap((rule) => allowing(directory, rule)),
     `ip saddr . udp sport . udp dport @questions_${container.id} accept`,
-    "icmp type { echo-reply, destination-unreachable, time-exceeded } accept",
-    "drop",
+    "goto from_stranger",
   ];
 }
 
@@ -145,24 +143,19 @@ function serviceChain(replicas: readonly ListedContainer[]): Chain {
 }
 
 /** Returns the members of those groups that the rules for these containers name. */
-function groupSets({ containers }: Directory, closed: readonly ListedContainer[]): [string, NamedSet][] {
-  const members = new Map<string, Set<string>>();
-  for (const container of closed) {
-    const projects = (container.networking?.allow ?? []).flatMap((rule) => projectOf(rule) ?? []);
-    for (const name of [...groupsOf(container), ...projects.map((one) => `all_of_${one}`)])
-      members.set(name, new Set());
-  }
-  if (members.size > 0)
-    for (const container of containers.values())
-      for (const name of [...groupsOf(container), `all_of_${container.project}`])
-        members.get(name)?.add(macOfAddress(container.address));
-  return Array.from(members, ([name, macs]) => [name, setOf("ether_addr", macs)]);
+function groupSets({ groups }: Directory, closed: readonly ListedContainer[]): [string, NamedSet][] {
+  const named = closed.flatMap((container) => [
+    ...groupsOf(container),
+    ...(container.networking?.allow ?? []).flatMap((rule) => projectOf(rule) ?? []).map(wholeProject),
+  ]);
+  return Array.from(new Set(named), (name) => [name, setOf("ether_addr", groups.get(name) ?? [])]);
 }
 
 const hookOf = (side: string, device: string): string =>
   `filter hook ${side} device "${device}" priority filter`;
 
-function linkChains({ directory, links }: HostView, hasPrivateNetworks: boolean): [string, Chain][] {
+function linkChains({ directory, links }: HostView): [string, Chain][] {
+  const { hasPrivateNetworks } = directory;
   return [...links].flatMap(([id, device]): [string, Chain][] => {
     const container = directory.containers.get(id);
     const both = (sent: string[], received: string[]): [string, Chain][] => [
@@ -181,8 +174,7 @@ function linkChains({ directory, links }: HostView, hasPrivateNetworks: boolean)
 
 export function linkTable(view: HostView): Table {
   const { directory, links, nodeAddress } = view;
-  const all = [...directory.containers.values()];
-  const hasPrivateNetworks = all.some(({ addresses }) => addresses?.links.length);
+  const all = [...directory.notable.values()];
   const closed = [...links.keys()]
     .flatMap((id) => directory.containers.get(id) ?? [])
     .filter((one) => !directory.isOpen(one));
@@ -216,6 +208,11 @@ export function linkTable(view: HostView): Table {
     ]),
     chains: new Map<string, Chain>([
       ["outwards", { rules: outwards }],
+      // Each list in braces is a set of its own in the kernel, and nft reads all sets at every start. So this one is shared.
+      [
+        "from_stranger",
+        { rules: ["icmp type { echo-reply, destination-unreachable, time-exceeded } accept", "drop"] },
+      ],
       // The host is in no private network, but its bridge hears their broadcasts.
       ["to_host", { hook: hookOf("ingress", BRIDGE), rules: [`${isPrivateSender} drop`] }],
       // The receiver's MAC address ends with its IPv4 address.
@@ -229,7 +226,7 @@ export function linkTable(view: HostView): Table {
       ...services.map(
         ({ name }) => [`service_${name}`, serviceChain([...(directory.replicas.get(name) ?? [])])] as const,
       ),
-      ...linkChains(view, hasPrivateNetworks),
+      ...linkChains(view),
     ]),
   };
 }

@@ -70,10 +70,10 @@ const keyOf = (port: PublishedPort): string =>
   `${port.hostAddress} ${port.hostPort} ${lastHostPortOf(port)} ${protocolOf(port)}`;
 
 /** Returns the ports of all containers. Where several have the same, the oldest gets it, with its service. */
-export function clusterForwards({ containers }: Directory): Forward[] {
+export function clusterForwards({ notable }: Directory): Forward[] {
   const publishers = new Map<string, { port: PublishedPort; all: ListedContainer[] }>();
   const oldestFirst = [
-    ...containers.values().filter(({ networking, ports }) => networking && ports.length > 0),
+    ...notable.values().filter(({ networking, ports }) => networking && ports.length > 0),
   ].sort((a, b) => a.createdAtMs - b.createdAtMs || byAddress(a, b));
   for (const container of oldestFirst)
     for (const port of container.ports) {
