@@ -40,6 +40,7 @@ const indexAsText = ({ index }: Cluster): string => {
     imageUsers: [...index.imageUsers].map((pair) => pair.join()).toSorted(),
     templates: [...new Set([...index.templates.specs()].map((spec) => JSON.stringify(spec)))].toSorted(),
     ofService: sets(index.ofService),
+    addresses: counts(index.addresses),
     use,
     unplaced: [...index.unplaced].toSorted(),
     removing: [...index.removing].toSorted(),

@@ -14,6 +14,7 @@ import { ServiceSpec } from "../../proto/gen/godwit/v1/service.ts";
 import { balanceCommands } from "./arbitrary-balance.ts";
 import { command } from "../plan/command.ts";
 import { nextEpoch } from "../state/cluster.ts";
+import { networkCommands } from "./arbitrary-networks.ts";
 import { anyRules, fitPlacement, placementCommands } from "./arbitrary-placement.ts";
 import { volumeCommands } from "./arbitrary-volumes.ts";
 import { idOf, type Drive } from "./drive.ts";
@@ -76,6 +77,7 @@ const serviceCommands = [
 ];
 
 const plainCommand = fc.oneof(
+  { weight: 3, arbitrary: networkCommands },
   {
     weight: 2,
     arbitrary: fc

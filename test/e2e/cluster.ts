@@ -37,6 +37,7 @@ export class TestCluster extends ClusterUser implements AsyncDisposable {
       | "memoryBytes"
       | "rehearsals"
       | "schedulers"
+      | "uplink"
     > = {},
   ): Promise<TestCluster> {
     const dataDir = `/var/lib/godwit-test-${process.pid}-${Math.random().toString(36).slice(2, 8)}`;
