@@ -21,6 +21,8 @@ const NOTES = new Set([
  * CRIU needs only for a dump.
  */
 const OF_NO_USE = new Set(["cgroup.img", "irmap-cache", "stats-dump"]);
+/** CRIU's own lists of tracked connections, which it cannot restore with their translations. FLOWS_FILE has those. */
+const CRIU_FLOWS = /^netns-(ct|exp)-\d+\.img$/;
 /** The content of a tmpfs that a system container has mounted. CRIU unpacks it as that container's root user. */
 export const isTmpfsArchive = (name: string): boolean => /^tmpfs-dev-\d+\.tar\.gz\.img$/.test(name);
 
@@ -30,6 +32,6 @@ export const isTmpfsArchive = (name: string): boolean => /^tmpfs-dev-\d+\.tar\.g
  * @throws GodwitError `refused` when no container's dump has such a file. This host itself writes others next to it.
  */
 export function belongsToImage(name: string): boolean {
-  if (OF_NO_USE.has(name)) return false;
+  if (OF_NO_USE.has(name) || CRIU_FLOWS.test(name)) return false;
   return isImageFile(name) || NOTES.has(name) || isTmpfsArchive(name) || refuse(`unexpected file '${name}'`);
 }
