@@ -102,7 +102,11 @@ describe("what a container may hold while it moves", () => {
           () => {
             const now = counts(cluster, home);
             const failed = writtenBy(cluster, home, "result");
-            return kinds.every((kind) => kind in failed || (now[kind] ?? 0) > (before[kind] ?? 0));
+            const stuck = kinds.filter(
+              (kind) => !(kind in failed) && (now[kind] ?? 0) <= (before[kind] ?? 0),
+            );
+            if (stuck.length > 0) throw new Error(`stuck: ${stuck.join(", ")}`);
+            return true;
           },
           60_000,
         );
