@@ -16,7 +16,7 @@ export interface DrainProgress {
   readonly error: string;
   /** In a plan: what will happen to each container, sorted by name, without forecasts. */
   readonly plan: readonly DrainPlanItem[];
-  /** What would be cut off if the node were switched off now. */
+  /** Each notice names traffic that would be cut off if the node were switched off now. */
   readonly notices?: readonly string[];
 }
 

@@ -21,7 +21,7 @@ const SMALL_CLUSTER = 128;
 export class DirectorySender {
   readonly #link: Pick<Link, "publish">;
   readonly #book: DirectoryBook;
-  /** What each node that wants the directory has, unless a page was lost. */
+  /** Each node that wants the directory has reached this position, unless a page was lost. */
   readonly #sent = new Map<string, DirectoryPosition>();
   #index: Cluster["index"] | undefined;
 

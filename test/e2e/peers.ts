@@ -8,7 +8,7 @@ import type { ClusterUser } from "./cluster-user.ts";
 import { type TestCluster, until } from "./cluster.ts";
 
 export const PEER = ["python3", "-S", "-c", readFileSync(`${import.meta.dirname}/workload/peer.py`, "utf8")];
-/** What is to work gets much time. What is to be dropped is given up soon, so that tests stay short. */
+/** A call that should work gets much time. One that should be dropped is given up soon, so that tests stay short. */
 const [PATIENT_SECONDS, HASTY_SECONDS] = [20, 0.7];
 
 export class Peer {

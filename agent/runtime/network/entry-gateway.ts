@@ -78,7 +78,7 @@ export class EntryGateway implements Disposable {
   readonly #means: EntryMeans;
   readonly #filter = new PacketFilter(ATTACHMENT.namespacePath);
   readonly #end = new AbortController();
-  /** What the namespace was plugged in for. It is kept in the alias of its link, where the next agent finds it. */
+  /** The namespace is plugged in for this entry. The alias of its link keeps these two for the next agent. */
   #held: { readonly id: string; readonly address: string } | undefined;
 
   constructor(means: EntryMeans) {

@@ -42,7 +42,7 @@ const FINAL = /^\s*(?:counter packets \d+ bytes \d+ )?(?:drop|reject(?: with .*)
 
 /**
  * Returns the nft commands that let the bridge's packets through this chain, or none when they pass already.
- * Of the host's own ports, only the resolver's is opened. `listing` is the output of `nft -a list chain`.
+ * An input chain is opened only for the resolver's port. `listing` is the output of `nft -a list chain`.
  *
  * The rules come last, so what the chain's owner forbids by a rule stays forbidden. Godwit's own table still
  * decides what may enter or leave the container network. The rules have the form that iptables gives them,

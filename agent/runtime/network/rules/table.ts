@@ -8,7 +8,7 @@ export interface NamedSet {
 }
 
 export interface Chain {
-  /** What follows the word "type" in a base chain's declaration. A chain keeps it for life. */
+  /** This text follows the word "type" in a base chain's declaration. A chain keeps it for life. */
   readonly hook?: string;
   readonly rules: readonly string[];
 }

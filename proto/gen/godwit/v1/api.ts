@@ -675,7 +675,7 @@ export interface DrainStatus {
   error: string;
   /** Sent with the first status, before anything is done. */
   plan: DrainPlanItem[];
-  /** What still goes through the node, and would be cut off if it were switched off now. */
+  /** Each notice names traffic that would be cut off if the node were switched off now. */
   notices: string[];
 }
 
