@@ -24,7 +24,7 @@ export const ADDRESS_FILE = "/run/godwit/api";
 
 /** Lists the nodes as the leader knows them; undefined while none of the schedulers at these addresses leads. */
 export async function listNodes(addresses: string): Promise<NodeSummary[] | undefined> {
-  const answer = await askLeader<ListNodesResponse>(addresses, (client, options, done) =>
+  const answer = await askInTurn<ListNodesResponse>(addresses, (client, options, done) =>
     client.listNodes({}, new Metadata(), options, done),
   ).catch(() => undefined);
   return answer?.nodes;
@@ -32,14 +32,9 @@ export async function listNodes(addresses: string): Promise<NodeSummary[] | unde
 
 /** Returns what the scheduler at this address knows, whoever leads; undefined when it does not answer. */
 function localStatus(address: string): Promise<ClusterStatus | undefined> {
-  const client = new GodwitClient(address, credentials.createInsecure());
-  const options = { deadline: Date.now() + CALL_TIMEOUT_MS };
-  return new Promise((resolve) => {
-    client.status({ local: true }, new Metadata(), options, (error, status) => {
-      client.close();
-      resolve(error === null ? status : undefined);
-    });
-  });
+  return askInTurn<ClusterStatus>(address, (client, options, done) =>
+    client.status({ local: true }, new Metadata(), options, done),
+  ).catch(() => undefined);
 }
 
 /** Returns true when the API at this address answers, whoever leads. */
@@ -52,8 +47,8 @@ export const logStuckMs = async (address: string): Promise<number> =>
 
 type Done<T> = (error: Error | null, answer: T) => void;
 
-/** Makes a call to each of the APIs at these addresses, until the one that leads answers. */
-async function askLeader<T>(
+/** Makes a call to each of the APIs at these addresses, until one answers. Most calls are answered only by the leader. */
+async function askInTurn<T>(
   addresses: string,
   call: (client: GodwitClient, options: CallOptions, done: Done<T>) => unknown,
 ): Promise<T> {
@@ -76,7 +71,7 @@ async function askLeader<T>(
 }
 
 export async function listContainers(addresses: string): Promise<ContainerInfo[]> {
-  const answer = await askLeader<ListContainersResponse>(addresses, (client, options, done) =>
+  const answer = await askInTurn<ListContainersResponse>(addresses, (client, options, done) =>
     client.listContainers({ node: "" }, new Metadata(), options, done),
   );
   return answer.containers;
@@ -85,11 +80,11 @@ export async function listContainers(addresses: string): Promise<ContainerInfo[]
 /** Makes the LAN "lan" of the hosts' own network, and gives the cluster an entry address in it. */
 export async function createEntry(addresses: string): Promise<void> {
   const lan = Network.create({ name: "lan", external: "eth0", range: LAN_RANGE });
-  await askLeader(addresses, (client, options, done) =>
+  await askInTurn(addresses, (client, options, done) =>
     client.createNetwork(lan, new Metadata(), options, done),
   );
   const entry = { network: lan.name, address: ENTRY_ADDRESS };
-  await askLeader(addresses, (client, options, done) =>
+  await askInTurn(addresses, (client, options, done) =>
     client.setConnectivity({ entry }, new Metadata(), options, done),
   );
 }

@@ -94,7 +94,7 @@ async function up(args: string[]): Promise<void> {
   const cluster = await devUp({
     dataDir: values.data,
     announce: !values["no-announce"],
-    uplink: !values["no-uplink"] && (values.uplink || !values["no-announce"]),
+    ...(values.uplink || values["no-uplink"] ? { uplink: !values["no-uplink"] } : {}),
     signal: stop.signal,
     onProgress: (step) => process.stderr.write(`godwit dev: ${step}\n`),
     ...(nodes === undefined ? {} : { nodes }),
