@@ -92,6 +92,11 @@ need ip iproute2 "network namespaces, veth, bridges and VXLAN"
 need bridge iproute2 "the overlay's table of hosts"
 need nft nftables "filters and translates the packets of containers"
 need ss iproute2 "finds the ports that programs of the host use"
+need ping iputils-ping "finds the MTU of the paths between hosts"
+need wg wireguard-tools "encrypts the containers' network, where the operator asks for that"
+if [ ! -d /sys/module/wireguard ] && ! modprobe --dry-run wireguard 2>/dev/null; then
+  need wireguard-go wireguard-go "this kernel has no WireGuard"
+fi
 need slirp4netns slirp4netns "connects the cluster of 'godwit dev up' to this machine's network and localhost"
 need runc runc "creates the containers"
 need mount mount "overlayfs for containers, bind mounts for hosts on one machine"

@@ -1,6 +1,6 @@
 /** Addresses and names that schedulers and agents share for networks. Pure. */
 
-import type { Addresses } from "../gen/godwit/v1/network.ts";
+import type { Addresses, Connectivity } from "../gen/godwit/v1/network.ts";
 import type { ContainerSpec, Networking, PublishedPort } from "../gen/godwit/v1/spec.ts";
 import { numberOf } from "./ipv4.ts";
 import { Feature } from "./sandbox.ts";
@@ -49,8 +49,12 @@ export const interfaceFeature = (name: string): string => `interface:${name}`;
 
 export const featuresOfAddresses = (addresses: Partial<Addresses> | undefined): string[] => [
   ...(addresses?.lan?.external ? [interfaceFeature(addresses.lan.external)] : []),
+  ...(addresses?.lan?.address6 === undefined ? [] : [Feature.lan6]),
   ...(addresses?.links?.some(({ address6 }) => address6 !== "") === true ? ["ipv6"] : []),
 ];
+
+export const featuresOfConnectivity = (connectivity: Connectivity | undefined): string[] =>
+  connectivity?.encryption === true ? [Feature.encryption] : [];
 
 export const lastHostPortOf = ({ hostPort, lastHostPort }: PublishedPort): number => lastHostPort ?? hostPort;
 

@@ -12,6 +12,10 @@ export const Feature = {
   volumes: "volumes",
   /** The agent follows ContainerSpec.networking, and can hold the entry address. */
   networks: "networks",
+  /** The host has WireGuard, and the agent follows Connectivity.encryption. */
+  encryption: "encryption",
+  /** The host has IPv6, and the agent follows LanAddress.address6. */
+  lan6: "lan-ipv6",
   /** Limits that the host can enforce; see rates.ts. */
   diskQuota: "disk-quota",
   ioRates: "io-rates",

@@ -27,6 +27,8 @@ export const SINCE = {
   ioWeight: 9,
   volumeMoves: 9,
   networks: 10,
+  encryption: 11,
+  lan6: 11,
 } as const;
 
 const UPGRADE = 'upgrade it first ("godwit status" lists them)';

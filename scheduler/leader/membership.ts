@@ -26,8 +26,9 @@ const SILENT_BEATS = 5;
  * volumes, ports and health checks of images. 7: name servers, disk quotas, rates, CPU weights and sets, and swap.
  * 8: volumes.
  * 9: I/O weights, and moves of volumes without a container. 10: networks, and ranges of published ports.
+ * 11: encryption between hosts, and IPv6 addresses of a LAN.
  */
-export const LOG_VERSION = 10;
+export const LOG_VERSION = 11;
 
 export interface MembershipOptions {
   readonly id: string;

@@ -40,6 +40,7 @@ export class NetworkOperations implements Networks {
       ? given
       : { ...given, project: given.project || DEFAULT_PROJECT, range: given.range || this.#freeRange() };
     checkNetwork(network);
+    if (isLan(network) && network.range6 !== "") checkUpgraded(this.#options.logVersion(), SINCE.lan6);
     await this.#propose(command("networkCreated", { network }));
   }
 
@@ -56,6 +57,7 @@ export class NetworkOperations implements Networks {
 
   async set(change: ConnectivitySet): Promise<void> {
     if (change.entry?.network) checkMembership(change.entry);
+    if (change.encryption !== undefined) checkUpgraded(this.#options.logVersion(), SINCE.encryption);
     await this.#propose(command("connectivitySet", change));
   }
 
@@ -66,7 +68,8 @@ export class NetworkOperations implements Networks {
       .flatMap(([number, id]) => {
         const container = state.containers[id];
         if (container === undefined) return [];
-        const address6 = container.addresses?.links.find(({ network }) => network === name)?.address6 ?? "";
+        const { lan, links = [] } = container.addresses ?? {};
+        const address6 = [lan, ...links].find((one) => one?.network === name)?.address6 ?? "";
         return { container: nameOf(container), address: dotted(number), address6: withoutPrefix(address6) };
       });
   }

@@ -50,7 +50,6 @@ export const checkNetwork = (network: Network): void => {
   if (external !== "" && !/^\w[\w.-]{0,14}$/.test(external))
     throw invalid(`${quoted(external)} is not the name of an interface`);
   checkRange(network);
-  if (range6 !== "" && isLan(network)) throw invalid("only private networks can have IPv6 addresses");
   if (range6 !== "" && !PREFIX6.test(range6))
     throw invalid(
       `${quoted(range6)} is not an IPv6 prefix: use a /64 in its shortest form, such as fd00:1::/64`,

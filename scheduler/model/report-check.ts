@@ -55,6 +55,8 @@ export const nodeInfoFault = (info: NodeInfo): string | undefined => {
   if (info.features.length > MAX_FEATURES) return `the node reports more than ${MAX_FEATURES} features`;
   if (info.streamKey.length !== 0 && info.streamKey.length !== STREAM_KEY_BYTES)
     return `a stream key has ${STREAM_KEY_BYTES} bytes, not ${info.streamKey.length}`;
+  if (info.tunnelKey !== undefined && info.tunnelKey.length !== STREAM_KEY_BYTES)
+    return `a tunnel key has ${STREAM_KEY_BYTES} bytes, not ${info.tunnelKey.length}`;
   if (info.leasePort > MAX_PORT) return `the lease port ${info.leasePort} is not a port number`;
   for (const text of [...info.cpuFlags, ...info.features])
     if (text.length > MAX_TEXT) return `a cpu flag or feature is longer than ${MAX_TEXT} characters`;

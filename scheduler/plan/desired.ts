@@ -181,8 +181,8 @@ const NOBODY = NodeInfo.fromPartial({});
 /** Describes a node to the other nodes. A peer without an address is no longer a member of the cluster. */
 export const knownPeer = ({ state }: Cluster, node: string): Peer => {
   const info = isPutOut(state, node) ? undefined : state.nodes[node]?.info;
-  const { leasePort, streamKey, underlayAddress } = info ?? NOBODY;
-  return { node, underlayAddress, streamKey, leasePort };
+  const { leasePort, streamKey, tunnelKey, underlayAddress } = info ?? NOBODY;
+  return { node, underlayAddress, streamKey, leasePort, ...(tunnelKey && { tunnelKey }) };
 };
 
 /** All nodes, the same list for each agent: an agent knows which entry is its own. */

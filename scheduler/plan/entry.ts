@@ -1,15 +1,18 @@
 /** Keeps the entry address on a node that is up and is not being drained. Pure functions. */
 
-import { featuresOfAddresses } from "../../proto/contract/network.ts";
+import { featuresOfAddresses, featuresOfConnectivity } from "../../proto/contract/network.ts";
 import { Feature } from "../../proto/contract/sandbox.ts";
 import { NodeState, type Command, type Node } from "../../proto/gen/godwit/v1/log.ts";
-import type { Entry } from "../../proto/gen/godwit/v1/network.ts";
 import type { Cluster } from "../state/cluster.ts";
 import { command } from "./command.ts";
 
-const canHold = (node: Node | undefined, { lan }: Entry): boolean =>
+const canHold = (node: Node | undefined, { connectivity }: Cluster["state"]): boolean =>
   node?.state === NodeState.READY &&
-  [Feature.networks, ...featuresOfAddresses({ lan })].every((need) => node.info?.features.includes(need));
+  [
+    Feature.networks,
+    ...featuresOfAddresses({ lan: connectivity?.entry?.lan }),
+    ...featuresOfConnectivity(connectivity),
+  ].every((need) => node.info?.features.includes(need));
 
 /** A lost node answers at the address until its fence closes. Without a fence there is nothing to wait for. */
 const mayStillAnswer = (node: Node | undefined): boolean =>
@@ -20,10 +23,10 @@ export const nextEntryNode = ({ index, state }: Cluster): string | undefined => 
   const entry = state.connectivity?.entry;
   if (entry === undefined) return undefined;
   const holder = state.nodes[entry.node];
-  const works = canHold(holder, entry);
+  const works = canHold(holder, state);
   if ((works && !index.draining.has(entry.node)) || mayStillAnswer(holder)) return undefined;
   const able = Object.keys(state.nodes)
-    .filter((name) => canHold(state.nodes[name], entry))
+    .filter((name) => canHold(state.nodes[name], state))
     .sort();
   // A cordoned node is better than none.
   return able.find((name) => state.nodes[name]?.schedulable) ?? (works ? undefined : able[0]);
@@ -36,7 +39,7 @@ export const planEntry = (cluster: Cluster, newId: () => string): Command[] => {
 
 export const entryWarnings = ({ state }: Cluster): string[] => {
   const entry = state.connectivity?.entry;
-  if (entry === undefined || Object.values(state.nodes).some((node) => canHold(node, entry))) return [];
+  if (entry === undefined || Object.values(state.nodes).some((node) => canHold(node, state))) return [];
   const { address = "", external = "" } = entry.lan ?? {};
   const why = external === "" ? "none is ready" : `none that is ready has the interface ${external}`;
   return [`no node answers at the entry address ${address}: ${why}`];

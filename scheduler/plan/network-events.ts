@@ -13,11 +13,12 @@ export const networkHappenings = ({ state }: Cluster, command: Command["command"
     case "networkRemoved":
       return [happening("network.removed", command.value.name)];
     case "connectivitySet": {
-      const { entry, isolation } = command.value;
+      const { encryption, entry, isolation } = command.value;
       // The first entry of a new cluster sets its defaults, which nobody has changed.
       if (state.lastSequence === 0) return [];
       const changes = [
         isolation === undefined ? "" : `isolation ${isolation ? "on" : "off"}`,
+        encryption === undefined ? "" : `encryption ${encryption ? "on" : "off"}`,
         entry === undefined
           ? ""
           : `entry address ${entry.address || (entry.network ? `from ${entry.network}` : "none")}`,

@@ -119,6 +119,15 @@ export const takeLanAddress = (
   external: network.external,
 });
 
+/** The IPv6 address ends with the IPv4 address, which no other machine on the LAN has. */
+const withAddress6 = (lan: LanAddress, { range6 }: Network): LanAddress => {
+  if (range6 === "") return lan;
+  const number = numberOf(lan.address);
+  const end = [number >>> 16, number & 0xffff].map((group) => group.toString(16)).join(":");
+  // Only the first of the longest runs of zeros may be left out, and tools print addresses that way.
+  return { ...lan, address6: new URL(`http://[${range6.replace("/64", end)}]`).hostname.slice(1, -1) };
+};
+
 /** Chooses the addresses that a spec asks for. Call this after `addressesCheck` has found nothing. */
 export const takeAddresses = (
   cluster: Cluster,
@@ -141,7 +150,7 @@ export const takeAddresses = (
   });
   const wish = spec.networking?.lan;
   const network = networks[wish?.network ?? ""];
-  const lan = wish && network && takeLanAddress(cluster, network, wish, user);
+  const lan = wish && network && withAddress6(takeLanAddress(cluster, network, wish, user), network);
   return links.length === 0 && lan === undefined ? undefined : { links, lan, service: "" };
 };
 

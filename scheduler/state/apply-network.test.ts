@@ -10,6 +10,7 @@ import { Drive } from "../testing/drive.ts";
 import { digestOf, sampleNode, sampleSpec } from "../testing/sample.ts";
 import { decodeCluster } from "./decode.ts";
 import { canonicalPieces } from "./hash.ts";
+import { demandOf } from "./fit/demand.ts";
 
 const create = (network: Partial<Network>) =>
   command("networkCreated", { network: Network.create({ project: "default", ...network }) });
@@ -140,4 +141,26 @@ test("the entry address leaves a lost node only when its fence has closed, and n
   expect(nextEntryNode(drive.cluster)).toBe("n3");
   drive.must(command("entryMoved", { node: "n3", id: "2" }));
   expect(drive.cluster.state.connectivity?.entry).toMatchObject({ node: "n3", previousNode: "" });
+});
+
+test("encryption needs every node, and then keeps containers off one that joins without it", () => {
+  const drive = new Drive();
+  const join = (name: string, ...more: string[]): void =>
+    drive.must(
+      command("nodeJoined", {
+        info: sampleNode(name, { features: [Feature.networks, ...more] }),
+        incarnation: "a",
+      }),
+    );
+  const on = command("connectivitySet", { encryption: true, entry: undefined });
+  join("n1", Feature.encryption);
+  join("n2");
+  expect(drive.try(on)?.message).toMatch(/^n2 cannot encrypt/);
+  join("n2", Feature.encryption);
+  drive.must(on);
+  drive.must(command("connectivitySet", { isolation: true, entry: undefined }));
+  expect(drive.cluster.state.connectivity).toMatchObject({ encryption: true, isolation: true });
+  drive.must(creation({}));
+  const container = drive.cluster.state.containers["f".repeat(16)];
+  expect(container && demandOf(drive.cluster, container).needs).toContain(Feature.encryption);
 });

@@ -1,6 +1,7 @@
 /** Commands of networks and of the entry address. */
 
 import { overlap, rangeOf } from "../../proto/contract/ipv4.ts";
+import { Feature } from "../../proto/contract/sandbox.ts";
 import { NodeState } from "../../proto/gen/godwit/v1/log.ts";
 import type {
   ConnectivitySet,
@@ -82,11 +83,30 @@ const changedEntry = (cluster: Cluster, wish: Membership): Entry | undefined => 
   return lan && { lan, node: "", previousNode: "", id: "" };
 };
 
-export const connectivitySet = (cluster: Cluster, { entry, isolation }: ConnectivitySet): Outcome => {
-  const refused = entry?.network ? entryCheck(cluster, entry) : undefined;
-  if (refused !== undefined) return refused;
+/** A node that cannot encrypt would be cut off from the others. */
+const encryptionCheck = ({ state }: Cluster): Outcome => {
+  const unable = Object.keys(state.nodes)
+    .filter((name) => state.nodes[name]?.info?.features.includes(Feature.encryption) !== true)
+    .sort();
+  if (unable.length === 0) return undefined;
+  return reject(
+    "refused",
+    `${someOf(unable)} cannot encrypt: each node needs this version of Godwit, wireguard-tools and a kernel with WireGuard`,
+  );
+};
+
+export const connectivitySet = (cluster: Cluster, change: ConnectivitySet): Outcome => {
   const before = cluster.state.connectivity;
+  const { encryption = before?.encryption, entry, isolation } = change;
+  const refused =
+    (entry?.network ? entryCheck(cluster, entry) : undefined) ??
+    (change.encryption === true ? encryptionCheck(cluster) : undefined);
+  if (refused !== undefined) return refused;
+  // Containers may have waited for a node that can encrypt.
+  if (change.encryption === false)
+    for (const name of Object.keys(cluster.state.nodes)) cluster.news.freed.add(name);
   cluster.state.connectivity = {
+    ...(encryption === true && { encryption }),
     isolation: isolation ?? before?.isolation ?? false,
     entry: entry === undefined ? before?.entry : changedEntry(cluster, entry),
   };

@@ -22,6 +22,8 @@ import { forgetEvacuees } from "./evacuation.ts";
 import { isFenced } from "./failover.ts";
 import { noSuchNode, reject, type ApplyContext, type Outcome } from "./rejection.ts";
 
+const NO_KEY = new Uint8Array();
+
 const freeIndex = (cluster: Cluster): number | undefined => {
   const { state } = cluster;
   if (state.nextNodeIndex < MAX_NODES) return state.nextNodeIndex;
@@ -59,6 +61,7 @@ export const nodeJoined = (cluster: Cluster, { info, incarnation }: NodeJoined):
     const moved =
       known.info?.underlayAddress !== info.underlayAddress ||
       known.info.leasePort !== info.leasePort ||
+      !sameKey(known.info.tunnelKey ?? NO_KEY, info.tunnelKey ?? NO_KEY) ||
       // The orders of moves that are under way carry this key.
       !sameKey(known.info.streamKey, info.streamKey);
     becomeReady(cluster, info.name, known);

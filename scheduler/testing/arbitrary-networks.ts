@@ -23,6 +23,7 @@ export const networkCommands = fc.oneof(
   fc
     .oneof(onLan, fc.constant({ network: "", address: "" }))
     .map((entry) => command("connectivitySet", { entry })),
+  fc.boolean().map((encryption) => command("connectivitySet", { encryption, entry: undefined })),
   fc.constantFrom("n1", "n2").map((node) => command("entryMoved", { node, id: node })),
   {
     weight: 3,

@@ -20,6 +20,7 @@ interface CreateFlags extends Common {
 }
 interface SetFlags extends Common {
   readonly isolation?: "on" | "off";
+  readonly encryption?: "on" | "off";
   /** False stands for --no-entry. */
   readonly entry?: Membership | false;
 }
@@ -38,10 +39,10 @@ export function addNetworkVerbs(program: Command): void {
       "--range <addresses>",
       "such as 10.1.0.0/24 (default: a free /24), or for a LAN 192.0.2.50-192.0.2.99",
     )
-    .option("--range6 <prefix>", "give a private network IPv6 addresses too, such as fd00:1::/64")
+    .option("--range6 <prefix>", "give its containers IPv6 addresses too, such as fd00:1::/64")
     .option(
       "--external <interface>",
-      "the hosts' interface on the LAN, where they answer ARP for the addresses",
+      "the hosts' interface on the LAN, where they answer ARP and NDP for the addresses",
     )
     .option("--routed", "the hosts' routing daemons announce the addresses instead")
     .option("--project <name>", 'the project whose containers may use it (default "default"; for a LAN, all)')
@@ -67,12 +68,12 @@ export function addNetworkVerbs(program: Command): void {
     .action(async (names: string[], _: unknown, self: Command) => {
       await (await verbs()).removeNetworks(names, self.optsWithGlobals());
     });
-  verb(network, "show", "show the cluster's entry address, and whether projects are isolated").action(
+  verb(network, "show", "show the cluster's entry address, isolation and encryption").action(
     async (_: unknown, self: Command) => {
       await (await verbs()).connectivity(undefined, self.optsWithGlobals());
     },
   );
-  verb(network, "set", "change the cluster's entry address, or the isolation of projects")
+  verb(network, "set", "change the cluster's entry address, isolation or encryption")
     .option(
       "--entry <lan[:address]>",
       "let all published ports answer at an address that outlives any node",
@@ -85,13 +86,17 @@ export function addNetworkVerbs(program: Command): void {
         "keep containers away from other projects and from programs of the hosts",
       ).choices(["on", "off"]),
     )
+    .addOption(
+      new Option("--encryption <state>", "encrypt what containers send between hosts").choices(["on", "off"]),
+    )
     .action(async (_: unknown, self: Command) => {
       const flags = self.optsWithGlobals<SetFlags>();
-      const { entry, isolation } = flags;
-      if (entry === undefined && isolation === undefined)
+      const { encryption, entry, isolation } = flags;
+      if ((entry ?? isolation ?? encryption) === undefined)
         throw new GodwitError("invalid", "no change given; see 'godwit network set --help'");
       const change = {
         isolation: isolation && isolation === "on",
+        encryption: encryption && encryption === "on",
         entry: entry === false ? { network: "", address: "" } : entry,
       };
       await (await verbs()).connectivity(change, flags);

@@ -95,6 +95,7 @@ for (let number = 1; number <= CONTAINERS; number += 1) {
     links,
     hosts: [],
     listening: [],
+    vni: 1,
   };
   beganMs = performance.now();
   await filter.apply([hostTable(view, [], clusterForwards(view.directory)), linkTable(view)]);

@@ -36,6 +36,16 @@ export class Peer {
   again(key: string): Promise<string> {
     return this.ask(`keep ${key}`);
   }
+
+  /** Fetches some megabytes from another peer, and resolves when all have come unchanged. */
+  async download(host: string, megabytes: number): Promise<void> {
+    await this.ask(`download ${host} ${megabytes}`);
+    await this.downloaded(megabytes);
+  }
+
+  async downloaded(megabytes: number): Promise<void> {
+    await until(`${megabytes} MB to arrive`, async () => Number(await this.ask("downloaded")) >= megabytes);
+  }
 }
 
 /** Resolves when the peer in this container listens. */

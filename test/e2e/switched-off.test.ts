@@ -4,6 +4,8 @@ import { readFileSync } from "node:fs";
 
 import { afterEach, beforeEach, expect, test } from "vitest";
 
+import { mustRun } from "../../agent/native/command.ts";
+import { attachmentOf } from "../../agent/runtime/network/attachment.ts";
 import { RedisClient } from "../demo/client-process.ts";
 import { REDIS_COMMAND, TestCluster, until } from "./cluster.ts";
 import { Outside, PEER, peerIn, runPeer } from "./peers.ts";
@@ -31,6 +33,11 @@ async function killAgent(name: string): Promise<void> {
   await cluster.dev.killShim(name);
   process.kill(agent, "SIGKILL");
 }
+
+const ipIn = async (namespace: string, line: string): Promise<string> =>
+  (await mustRun("ip", ["-n", namespace, ...line.split(" ")])).stdout;
+/** This also works on a host whose shim was killed, which `dev.run` cannot enter. */
+const ipOn = (node: string, line: string): Promise<string> => ipIn(cluster.dev.node(node).netns, line);
 
 async function switchOff(name: string): Promise<void> {
   await cluster.dev.run(name, ["ip", "link", "set", "eth0", "down"]);
@@ -144,6 +151,55 @@ test("the entry address leaves a host that is lost, and that host falls silent",
   // The host stays on the LAN, so only its fence keeps it from answering for the address.
   await killAgent("n1");
   await until("n2 to hold it", async () => (await holder()) === "n2");
-  expect((await cluster.dev.run("n1", ["ip", "route", "show", ENTRY])).stdout).toBe("");
+  expect(await ipOn("n1", `route show ${ENTRY}`)).toBe("");
   await expectUnbroken(client);
+});
+
+test("an IPv6 address of the LAN moves too, and a lost host no longer answers for it", async () => {
+  const [address, far, host] = ["fd77::a4d:c8", "fd77::250", "fd77::12"];
+  const inOutside = (line: string): Promise<string> => ipIn(outside.namespace, line);
+  await inOutside(`addr add ${far}/64 dev eth0 nodad`);
+  for (const at of [1, 2, 3]) {
+    await cluster.dev.run(`n${at}`, ["sysctl", "-w", "net.ipv6.conf.eth0.disable_ipv6=0"]);
+    await cluster.dev.run(`n${at}`, ["ip", "addr", "add", `fd77::1${at}/64`, "dev", "eth0", "nodad"]);
+  }
+  const ranges = ["--range", "10.77.0.200-10.77.0.209", "--range6", "fd77::/64"];
+  await cluster.must("network", "create", "both", "--external", "eth0", ...ranges);
+  const app = await runPeer(cluster, "app", "n1", "--address", "both");
+  expect(await cluster.json("inspect", "app")).toMatchObject({ lanAddress6: address });
+  expect(await outside.open("in", address)).toBe(`app ${far}`);
+  expect(await app.open("out", far)).toBe(`outside ${address}`);
+  await app.download(far, 2);
+
+  await Outside.in(cluster.dev.node("n2").netns);
+  expect([await outside.call(host), await app.knock(host)]).toEqual([`outside ${far}`, "no"]);
+  const { namespace } = attachmentOf((await cluster.container("app")).id);
+  await cluster.dev.run("n1", ["ip", "-n", namespace, "addr", "add", "fd77::99/128", "dev", "eth0", "nodad"]);
+  expect(await cluster.sh("app", "ip addr")).toContain("fd77::99");
+  await app.knock(far, 7000, "tcp", "fd77::99");
+  // If the packet had come through, its receiver would have looked for the sender.
+  expect(await inOutside("neigh show to fd77::99")).toBe("");
+
+  await cluster.must("move", "app", "n3");
+  const mac = (await cluster.dev.run("n3", ["cat", "/sys/class/net/eth0/address"])).stdout.trim();
+  await expect.poll(() => inOutside(`neigh show to ${address}`), { timeout: 20_000 }).toContain(mac);
+  await switchOff("n1");
+  expect([await outside.again("in"), await app.again("out")]).toEqual([`app ${far}`, `outside ${address}`]);
+
+  await killAgent("n3");
+  await until("n3 to be fenced", async () => !(await ipOn("n3", "link show gwbr0 up")).trim());
+  await inOutside(`neigh flush to ${address}`);
+  await outside.knock(address);
+  expect(await inOutside(`neigh show to ${address}`)).not.toContain(mac);
+});
+
+test("a download from outside goes on through two moves", async () => {
+  const app = await runPeer(cluster, "app", "n1");
+  await app.ask(`download ${Outside.ADDRESS} 1000000 0.02`);
+  for (const node of ["n2", "n3", undefined]) {
+    // This is more than the sockets' buffers hold.
+    await app.downloaded(Number(await app.ask("downloaded")) + 50);
+    if (node !== undefined) await cluster.must("move", "app", node);
+  }
+  expect(await cluster.container("app")).toMatchObject({ node: "n3", restarts: 0 });
 });

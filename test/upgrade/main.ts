@@ -6,7 +6,7 @@
  *   node test/upgrade/main.ts [NUMBER of schedulers and nats-servers: 1, 3 or 5; 3]
  */
 
-import { deepStrictEqual, strictEqual } from "node:assert/strict";
+import { deepStrictEqual, match, strictEqual } from "node:assert/strict";
 import { execFile } from "node:child_process";
 import { mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
@@ -70,7 +70,19 @@ const user = new ClusterUser(api);
 const parts = new Parts(dev);
 
 await released("image", "import", "redis", REDIS_IMAGE);
-await released("run", "--node", "n1", "--memory", "256m", "cache", "redis", "--", ...REDIS_COMMAND);
+await released(
+  "run",
+  "--node",
+  "n1",
+  "--memory",
+  "256m",
+  "--publish",
+  "6380:6379",
+  "cache",
+  "redis",
+  "--",
+  ...REDIS_COMMAND,
+);
 await released(
   "run",
   "--node",
@@ -114,6 +126,16 @@ const client = cleanUp.use(
 await client.fill(MEGABYTES);
 await until("the client to get answers", async () => (await client.mark()).requests > 0, PATIENCE_MS);
 
+/** Asks the published port on the container's present node, from another host. */
+async function checkPort(): Promise<void> {
+  const { node } = await rowOf("cache");
+  const ask = `exec 3<>/dev/tcp/${dev.node(node).underlayAddress}/6380 && echo PING >&3 && head -n 1 <&3`;
+  const argv = ["timeout", "5", "bash", "-c", ask];
+  const answers = async (): Promise<boolean> =>
+    (await dev.run(node === "n3" ? "n1" : "n3", argv)).stdout.includes("PONG");
+  await until("the published port to answer", answers, PATIENCE_MS);
+}
+
 /** Checks what must be true after each step. */
 async function check(): Promise<void> {
   // The previous check may have been only a moment ago, so wait until the client has new answers.
@@ -132,9 +154,10 @@ async function check(): Promise<void> {
   const longestMs = Math.max(...windows.map((window) => window.longestMs));
   const now = await rows();
   deepStrictEqual(
-    now.map(({ id, name, restarts, state }) => ({ id, name, restarts, state })),
-    before.map(({ id, name }) => ({ id, name, restarts: 0, state: "running" })),
+    now.map(({ address: own, id, name, restarts, state }) => ({ own, id, name, restarts, state })),
+    before.map(({ address: own, id, name }) => ({ own, id, name, restarts: 0, state: "running" })),
   );
+  await checkPort();
   say(`  all runs on; the client's longest wait was ${Math.round(longestMs)} ms`);
 }
 
@@ -228,10 +251,20 @@ await move("cache", "n3");
 await move("cache", "n2");
 await check();
 
+const tooEarly = await user.cli(["network", "set", "--encryption", "on"]);
+match(tooEarly.stderr, /n3 cannot encrypt/);
+
 say("host n3 becomes today's");
 await parts.restartHost("n3", REPOSITORY);
 await allReady();
 await check();
+
+for (const state of ["on", "off"]) {
+  say(`encryption is turned ${state}`);
+  await user.must("network", "set", "--encryption", state);
+  await move("cache", state === "on" ? "n1" : "n2");
+  await check();
+}
 
 say("host n1 is of the old version again");
 await parts.restartHost("n1", old.folder);

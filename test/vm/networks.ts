@@ -5,7 +5,7 @@ import { expect } from "vitest";
 import type { VmCluster } from "./cluster.ts";
 import type { VirtualMachine } from "./machine.ts";
 
-const PATIENCE_MS = 150_000;
+const POLLING = { timeout: 150_000, interval: 3_000 };
 const OUTSIDE = "10.9.0.250";
 const ENTRY = "10.9.0.100";
 const ECHO = "nc -ll -p 7000 -e cat";
@@ -17,7 +17,8 @@ const talk = (to: string, file: string): string =>
 async function startOutside(n2: VirtualMachine): Promise<void> {
   await n2.sh(`set -e; ip netns add outside; link=$(ip -o -4 address show to ${n2.address} | cut -d' ' -f2)
     ip link add link $link name far netns outside type macvlan mode bridge
-    ip -n outside address add ${OUTSIDE}/24 dev far; ip -n outside link set far up
+    ip -n outside address add ${OUTSIDE}/24 dev far; ip -n outside address add fd09::250/64 dev far nodad
+    ip -n outside link set far up
     systemd-run --quiet --unit outside ip netns exec outside busybox ${ECHO}`);
 }
 
@@ -25,7 +26,18 @@ export async function expectNetworks(cluster: VmCluster): Promise<void> {
   const [n1, n2] = [cluster.machine("n1"), cluster.machine("n2")];
   await startOutside(n2);
   const external = (await n1.sh(`ip -o -4 address show to ${n1.address} | cut -d' ' -f2`)).trim();
-  await cluster.must("network", "create", "lan", "--external", external, "--range", "10.9.0.100-10.9.0.199");
+  await cluster.must(
+    "network",
+    "create",
+    "lan",
+    "--external",
+    external,
+    "--range",
+    "10.9.0.100-10.9.0.199",
+    "--range6",
+    "fd09::/64",
+  );
+  await n1.sh(`ip address add fd09::1/64 dev ${external} nodad`);
   await cluster.must("network", "create", "back", "--range", "10.1.0.0/24", "--range6", "fd00:1::/64");
   await cluster.must("network", "set", "--entry", `lan:${ENTRY}`);
   const template = { image: "redis", init: true, command: ["busybox", ...ECHO.split(" ")] };
@@ -47,7 +59,12 @@ export async function expectNetworks(cluster: VmCluster): Promise<void> {
     "--publish",
     "8000:7000",
   );
-  const inwards = { port: `${n1.address} 8000`, entry: `${ENTRY} 8000`, lan: "10.9.0.160 7000" };
+  const inwards = {
+    port: `${n1.address} 8000`,
+    entry: `${ENTRY} 8000`,
+    lan: "10.9.0.160 7000",
+    lan6: "fd09::a09:a0 7000",
+  };
   for (const [name, to] of Object.entries(inwards))
     await n2.sh(`ip netns exec outside sh -c '${talk(to, `/tmp/${name}`)}' </dev/null >/dev/null 2>&1`);
 
@@ -61,15 +78,27 @@ export async function expectNetworks(cluster: VmCluster): Promise<void> {
       .split("\n");
   async function expectAllToGoOn(): Promise<void> {
     const before = await counts();
-    expect(before).toHaveLength(7);
+    expect(before).toHaveLength(8);
     const stuck = async (): Promise<string[]> => (await counts()).filter((line) => before.includes(line));
-    await expect.poll(stuck, { timeout: PATIENCE_MS, interval: 3_000 }).toEqual([]);
+    await expect.poll(stuck, POLLING).toEqual([]);
   }
   await expectAllToGoOn();
   expect(await cluster.sh("app", "busybox nslookup server")).toContain("fd00:1::5");
   expect(await cluster.sh("app", `busybox nc -w 5 ${n1.address} 22 </dev/null; true`)).not.toContain("SSH");
-  for (const node of ["n2", "n1"]) {
-    await cluster.must("move", "app", node);
-    await expectAllToGoOn();
-  }
+  await cluster.must("move", "app", "n2");
+  await expectAllToGoOn();
+
+  await cluster.must("network", "set", "--encryption", "on");
+  const handshake = (): Promise<string> => n2.sh("wg show gwwg0 latest-handshakes 2>&1; true");
+  await expect.poll(handshake, POLLING).toMatch(/\t[1-9]/);
+  expect(await n2.sh("ip -details link show gwwg0")).toContain("wireguard");
+  await expectAllToGoOn();
+  // Packets of full size no longer fit between these hosts, and the kernel has to tell the containers so.
+  const bulk = "head -c 200000 /dev/zero | busybox nc -w 60 $to 7000 | head -c 100000 | wc -c";
+  expect(await cluster.sh("app", `for to in 10.1.0.5 fd00:1::5 ${OUTSIDE}; do ${bulk}; done`)).toBe(
+    "100000\n".repeat(3),
+  );
+  await cluster.must("move", "app", "n1");
+  await expectAllToGoOn();
+  await cluster.must("network", "set", "--encryption", "off");
 }

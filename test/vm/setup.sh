@@ -71,7 +71,7 @@ fetch_kernel() { # SUITE: unpacked below $scratch/SUITE
 # Kernel modules that the hosts of a cluster and their containers use, and those that are needed to find the
 # disks.
 modules=(kernel/{arch,crypto,lib,net} kernel/fs/{overlayfs,ext4,jbd2,fuse,btrfs} kernel/fs/{mbcache,fscrypto}.ko
-  kernel/drivers/{virtio,net/virtio_net.ko,net/net_failover.ko,net/veth.ko,net/macvlan.ko,net/vxlan,net/tun.ko,block/virtio_blk.ko,block/loop.ko})
+  kernel/drivers/{virtio,net/virtio_net.ko,net/net_failover.ko,net/veth.ko,net/macvlan.ko,net/vxlan,net/tun.ko,net/wireguard,block/virtio_blk.ko,block/loop.ko})
 take_modules() { # SUITE: into $scratch/modules
   local suite=$1 release from to path found
   from=$(find "$scratch/$suite" -mindepth 3 -maxdepth 4 -type d -path '*/lib/modules/*' | head -n 1)
@@ -113,7 +113,7 @@ make_initrd() { # SUITE
 make_root() {
   say "making a root file system of $root_suite"
   mmdebstrap --mode=root --variant=apt --architectures=amd64 --skip=check/empty \
-    --include=systemd-sysv,openssh-server,iproute2,nftables,runc,kmod,mount,procps,busybox-static,libatomic1,tini,lxcfs,btrfs-progs \
+    --include=systemd-sysv,openssh-server,iproute2,nftables,runc,kmod,mount,procps,busybox-static,libatomic1,tini,lxcfs,btrfs-progs,iputils-ping,wireguard-tools \
     --aptopt='APT::Install-Recommends "false"' --dpkgopt='path-exclude=/usr/share/doc/*' --dpkgopt='path-exclude=/usr/share/man/*' \
     --dpkgopt='path-exclude=/usr/share/locale/*' \
     "$root_suite" "$scratch/root" "deb [signed-by=$key] $uri $root_suite main" >"$scratch/mmdebstrap.log" 2>&1 ||

@@ -6,6 +6,7 @@ import { withoutPrefix } from "../../../proto/contract/ipv4.ts";
 import { macOfAddress, RESOLVER_ADDRESS, SERVICE_CIDR } from "../../../proto/contract/network.ts";
 import type { Addresses, PrivateLink } from "../../../proto/gen/godwit/v1/network.ts";
 import { mustRun, runCommand } from "../../native/command.ts";
+import { HAS_IPV6, NO_LINK_LOCAL, routerOf } from "./ipv6.ts";
 
 /** A container's network namespace. eth0 in it is one end of a veth pair, and the host has the other. */
 export interface Attachment {
@@ -37,7 +38,7 @@ export function attachmentOf(containerId: string): Attachment {
 const SETTINGS = [
   // The kernel itself announces the address when the link is plugged in (plug.ts).
   "net.ipv4.conf.eth0.arp_notify=1",
-  "net.ipv6.conf.eth0.disable_ipv6=1",
+  ...(HAS_IPV6 ? ["net.ipv6.conf.eth0.disable_ipv6=1"] : []),
   // As in other container engines, all users may listen on every port, and ping without a raw socket. All
   // ports of the namespace belong to the one container.
   "net.ipv4.ip_unprivileged_port_start=0",
@@ -57,18 +58,29 @@ const GATEWAY_SETTINGS = [
   "net.netfilter.nf_conntrack_checksum=0",
 ];
 
+const LAN6_SETTINGS = ["addr_gen_mode=1", "accept_ra=0", "accept_redirects=0", "disable_ipv6=0"].map(
+  (setting) => `net.ipv6.conf.eth0.${setting}`,
+);
+
 function gatewayCommands({ address, addresses, gateway }: AttachmentAddress): string[] {
   if (gateway === undefined) return [];
   const way = `via ${gateway} dev eth0`;
   // A restored socket may send before the link is plugged in. ARP would be tried again only a second later.
   const neighbour = `neigh add ${gateway} lladdr ${macOfAddress(gateway)} dev eth0 nud permanent`;
-  const lan = addresses?.lan?.address;
+  const { address: lan, address6 } = addresses?.lan ?? {};
   if (lan === undefined) return [neighbour, `route add default ${way}`];
   return [
     neighbour,
     `addr add ${lan}/32 dev eth0`,
     `route add default ${way} src ${lan}`,
     ...[RESOLVER_ADDRESS, SERVICE_CIDR].map((to) => `route add ${to} ${way} src ${withoutPrefix(address)}`),
+    ...(address6 === undefined
+      ? []
+      : [
+          `addr add ${address6}/128 dev eth0 nodad`,
+          `neigh replace ${routerOf(gateway)} lladdr ${macOfAddress(gateway)} dev eth0 nud permanent`,
+          `route add default via ${routerOf(gateway)} dev eth0`,
+        ]),
   ];
 }
 
@@ -77,7 +89,7 @@ function linkCommands({ address, address6, mac }: PrivateLink, at: number): stri
   const name = `eth${at + 1}`;
   return [
     `link add link eth0 name ${name} address ${mac} type macvlan mode private`,
-    `link set ${name} addrgenmode none`,
+    `link set ${name} ${NO_LINK_LOCAL} down`,
     `addr add ${address} brd + dev ${name}`,
     ...(address6 === ""
       ? []
@@ -108,13 +120,17 @@ export async function prepareAttachment(
       // The host itself must not answer on this link. When it is unplugged from the bridge, what the
       // container sends (a reset by a copy that is being removed, for example) must end here and not in the
       // host's own sockets.
-      `link set ${attachment.hostInterface} addrgenmode none arp off`,
+      `link set ${attachment.hostInterface} ${NO_LINK_LOCAL} arp off`,
       `link set ${attachment.hostInterface} up`,
     ].join("\n"),
   });
   // `ip netns exec` would copy all mounts of the host, which takes longer with each container.
   const inside = `--net=${attachment.namespacePath}`;
-  const settings = address.gateway === undefined ? SETTINGS : [...SETTINGS, ...GATEWAY_SETTINGS];
+  const settings = [
+    ...SETTINGS,
+    ...(address.gateway === undefined ? [] : GATEWAY_SETTINGS),
+    ...(address.addresses?.lan?.address6 === undefined ? [] : LAN6_SETTINGS),
+  ];
   await mustRun("nsenter", [inside, "sysctl", "-q", "-w", ...settings]);
   await mustRun("nsenter", [inside, "ip", "-batch", "-"], {
     input: [

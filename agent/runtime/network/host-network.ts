@@ -35,10 +35,14 @@ import { PacketFilter } from "./packet-filter.ts";
 import { Resolver } from "./resolver/resolver.ts";
 import { Upstream } from "./resolver/upstream.ts";
 import { hostTable } from "./rules/host-table.ts";
+import { lan6Table } from "./rules/lan6-table.ts";
 import { linkTable } from "./rules/link-table.ts";
 import { clusterForwards, ownForwards } from "./rules/ports.ts";
 import { TranslationCounter } from "./translated.ts";
+import { base64Of } from "./tunnel-keys.ts";
+import { type Paths, TunnelPaths } from "./tunnel-paths.ts";
 import { Upkeep } from "./upkeep.ts";
+import { WireGuard } from "./wireguard.ts";
 
 const TICK_MS = 1_000;
 /** The host's own listeners and the addresses of nats-servers are looked up again after this many ticks. */
@@ -74,12 +78,14 @@ export class HostNetwork implements Disposable {
   readonly #file: DirectoryFile;
   readonly #filter = new PacketFilter();
   readonly #routes = new LanRoutes();
+  readonly #wireGuard: WireGuard;
+  readonly #paths: TunnelPaths;
   readonly #entry: EntryGateway;
   readonly #resolver: Resolver;
   readonly #firewalls: HostFirewalls;
   readonly #translations = new TranslationCounter();
   readonly #upkeep: Readonly<
-    Record<"overlay" | "lookAround" | "resolver" | "rules" | "routes" | "entry", Upkeep>
+    Record<"overlay" | "paths" | "probe" | "lookAround" | "resolver" | "rules" | "routes" | "entry", Upkeep>
   >;
   /** The host's end of each container's link, by the container's id. */
   readonly #links = new Map<string, string>();
@@ -96,6 +102,8 @@ export class HostNetwork implements Disposable {
   constructor(means: Means) {
     const { changed, config, connection, identity, logger } = (this.#means = means);
     this.#overlay = new OverlayNetwork(config.underlayAddress);
+    this.#wireGuard = new WireGuard({ node: config.node, stateDir: config.stateDir, identity, logger });
+    this.#paths = new TunnelPaths(config.underlayAddress, logger);
     this.#file = this.#owned.use(new DirectoryFile(config.stateDir, logger));
     this.#reader = new DirectoryReader(this.#file.read());
     const upstream = new Upstream(config.nameServers);
@@ -107,6 +115,8 @@ export class HostNetwork implements Disposable {
     this.#firewalls = this.#owned.use(new HostFirewalls(logger, () => this.#restoreRules()));
     this.#upkeep = {
       overlay: new Upkeep("set up the container network", logger, () => this.#configureOverlay()),
+      paths: new Upkeep("route or encrypt the tunnel", logger, () => this.#setPaths()),
+      probe: new Upkeep("probe the paths to other hosts", logger, () => this.#probePath()),
       lookAround: new Upkeep("list the host's own ports", logger, () => this.#lookAround()),
       resolver: new Upkeep("start the resolver", logger, () => this.#startResolver()),
       rules: new Upkeep("set the rules of the container network", logger, () => this.#setRules()),
@@ -154,6 +164,10 @@ export class HostNetwork implements Disposable {
       ({ fault }) => fault,
     );
     return faults.filter(Boolean).join("; ");
+  }
+
+  get tunnelKey(): Buffer | undefined {
+    return this.#wireGuard.offeredKey;
   }
 
   report(): Pick<Report, "directory" | "entryId" | "translated"> {
@@ -231,7 +245,8 @@ export class HostNetwork implements Disposable {
   async #update(): Promise<void> {
     // The entry address may wait for another host, and nothing else waits for it.
     void this.#upkeep.entry.run();
-    await Promise.all([this.#upkeep.rules.run(), this.#upkeep.routes.run()]);
+    const { paths, routes, rules } = this.#upkeep;
+    await Promise.all([rules.run(), routes.run(), paths.run()]);
   }
 
   #tick(): void {
@@ -241,6 +256,8 @@ export class HostNetwork implements Disposable {
     const isFenced = this.#means.fence.isClosed;
     if (isFenced !== this.#wasFenced || this.#routes.isDue) void this.#upkeep.routes.run();
     this.#wasFenced = isFenced;
+    if (this.#wireGuard.isDue) void this.#upkeep.paths.run();
+    void this.#upkeep.probe.run();
     this.#ticks += 1;
     if (this.#ticks % TICKS_PER_LOOK === 0) void this.#upkeep.lookAround.run();
   }
@@ -268,6 +285,27 @@ export class HostNetwork implements Disposable {
     void this.#upkeep.resolver.run();
   }
 
+  get #wantedPaths(): Paths {
+    const hosts = new Set((this.#orders?.peers ?? []).map((peer) => peer.underlayAddress));
+    hosts.delete(this.#means.config.underlayAddress);
+    const isEncrypted = this.#reader.directory.connectivity.encryption === true;
+    return { hosts: [...hosts], isEncrypted, underlayMtu: this.#overlay.underlayMtu };
+  }
+
+  async #setPaths(): Promise<void> {
+    if (!this.#isInformed) return;
+    const paths = this.#wantedPaths;
+    const key = base64Of(this.tunnelKey);
+    if (!paths.isEncrypted) await this.#wireGuard.remove();
+    else if (await this.#wireGuard.apply(this.#orders?.peers ?? [], paths.underlayMtu)) this.#paths.forget();
+    await this.#paths.apply(paths);
+    if (base64Of(this.tunnelKey) !== key) this.#means.changed();
+  }
+
+  async #probePath(): Promise<void> {
+    if (await this.#paths.probe(this.#wantedPaths)) await this.#upkeep.paths.run();
+  }
+
   /** An agent that starts while no leader answers finds the node's address on the bridge. */
   async #startResolver(): Promise<void> {
     const address = this.#nodeAddress ?? addressesOn(BRIDGE)[0];
@@ -293,9 +331,17 @@ export class HostNetwork implements Disposable {
       ...this.#natsAddresses,
     ];
     const links = new Map(this.#links.entries().filter(([id]) => hasHostInterface(attachmentOf(id))));
-    const view = { nodeAddress, directory, allocations, links, hosts, listening: this.#listening };
+    const view = {
+      nodeAddress,
+      directory,
+      allocations,
+      links,
+      hosts,
+      listening: this.#listening,
+      vni: this.#orders?.network?.vni ?? 0,
+    };
     const [own, all] = [ownForwards(allocations, directory), clusterForwards(directory)];
-    await this.#filter.apply([hostTable(view, own, all), linkTable(view)]);
+    await this.#filter.apply([hostTable(view, own, all), linkTable(view), lan6Table(view)]);
     this.#filter.redirectDatagrams([...own, ...all], addressesOn);
     const forwards =
       own.length > 0 ||
@@ -317,7 +363,7 @@ export class HostNetwork implements Disposable {
     const { entry } = connectivity;
     if (entry?.lan !== undefined)
       routes.push({ lan: entry.lan, via: ENTRY_GATEWAY, isOwned: this.#entry.answersFor(entry) });
-    await this.#routes.apply(routes, services.size > 0);
+    await this.#routes.apply(routes, services.size > 0, this.#nodeAddress);
   }
 
   async #followEntry(): Promise<void> {

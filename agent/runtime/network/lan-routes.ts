@@ -1,17 +1,20 @@
 /**
- * Routes the addresses that containers have on the LAN, and answers ARP for those whose containers are here.
+ * Routes the addresses that containers have on the LAN, and answers ARP and NDP for those whose containers are here.
  *
  * Every host can deliver to every such address over the container network. So a packet that still comes to the
  * former host after a move is not lost, and the announcement need not be made within the blackout.
  */
 
 import { readFileSync, writeFileSync } from "node:fs";
+import { isIP } from "node:net";
+import { networkInterfaces } from "node:os";
 
-import { SERVICE_CIDR } from "../../../proto/contract/network.ts";
+import { macOfAddress, SERVICE_CIDR } from "../../../proto/contract/network.ts";
 import type { LanAddress } from "../../../proto/gen/godwit/v1/network.ts";
-import { announcementOf } from "../../model/addresses.ts";
+import { announcementOf, announcementOf6 } from "../../model/addresses.ts";
 import { mustRun } from "../../native/command.ts";
 import { PacketSocket } from "../../native/packet-socket.ts";
+import { HAS_IPV6, routerOf } from "./ipv6.ts";
 import { BRIDGE } from "./names.ts";
 
 /** Protocol number of the routes to addresses that this host owns. A routing daemon picks them by it. */
@@ -31,8 +34,24 @@ export interface LanRoute {
 }
 
 async function listed(...words: string[]): Promise<Record<string, string>[]> {
-  const { stdout } = await mustRun("ip", ["-4", "-json", "-Numeric", ...words]);
+  const { stdout } = await mustRun("ip", ["-json", "-Numeric", ...words]);
   return JSON.parse(stdout || "[]") as Record<string, string>[];
+}
+
+const SETTINGS6 = "/proc/sys/net/ipv6";
+
+function forwardIpv6(): void {
+  const read = (path: string): string => readFileSync(`${SETTINGS6}/conf/${path}`, "utf8").trim();
+  const write = (path: string, value: number): void => writeFileSync(`${SETTINGS6}/conf/${path}`, `${value}`);
+  write(`${BRIDGE}/disable_ipv6`, 0);
+  write("all/proxy_ndp", 1);
+  if (read("all/forwarding") === "1") return;
+  // A host that forwards ignores routers and forgets its own default route, unless accept_ra is 2.
+  for (const [name, addresses = []] of Object.entries(networkInterfaces()))
+    if (name !== BRIDGE && addresses.some(({ family }) => family === "IPv6"))
+      if (read(`${name}/accept_ra`) === "1" && read(`${name}/forwarding`) === "0")
+        write(`${name}/accept_ra`, 2);
+  write("all/forwarding", 1);
 }
 
 export class LanRoutes {
@@ -47,26 +66,35 @@ export class LanRoutes {
   }
 
   /** One call at a time. */
-  async apply(routes: readonly LanRoute[], hasServices: boolean): Promise<void> {
-    const wanted = new Map(
-      routes.map(({ isOwned, lan, via }) => [
-        lan.address,
-        `via ${via} dev ${BRIDGE} proto ${isOwned ? OWNED : PASSED_ON}`,
-      ]),
-    );
+  async apply(routes: readonly LanRoute[], hasServices: boolean, nodeAddress = ""): Promise<void> {
+    const wanted = new Map<string, string>();
+    // An IPv6 route cannot lead to an IPv4 address, so the container's MAC address is given with it.
+    const neighbours = new Map<string, string>();
+    const answered: { address: string; external: string }[] = [];
+    for (const { isOwned, lan, via } of routes) {
+      const way = `dev ${BRIDGE} proto ${isOwned ? OWNED : PASSED_ON}`;
+      const addresses6 = HAS_IPV6 && lan.address6 !== undefined ? [lan.address6] : [];
+      wanted.set(lan.address, `via ${via} ${way}`);
+      for (const address of addresses6) {
+        wanted.set(address, way);
+        neighbours.set(address, macOfAddress(via));
+      }
+      if (isOwned && lan.external !== "")
+        for (const address of [lan.address, ...addresses6])
+          answered.push({ address, external: lan.external });
+    }
     if (hasServices) wanted.set(SERVICE_CIDR, `dev ${BRIDGE} proto ${PASSED_ON}`);
-    const answered = routes
-      .filter(({ isOwned, lan }) => isOwned && lan.external !== "")
-      .map(({ lan }) => lan);
-    const text = JSON.stringify([[...wanted], answered]);
+    const text = JSON.stringify([[...wanted], [...neighbours], answered]);
     if (text === this.#applied) return this.#announce();
     this.#applied = undefined;
     const proxies = new Set(answered.map(({ address, external }) => `proxy ${address} dev ${external}`));
     // By default, the kernel waits up to 0.8 s before it answers for somebody else.
-    for (const { external } of answered)
-      writeFileSync(`/proc/sys/net/ipv4/neigh/${external}/proxy_delay`, "0");
+    for (const { address, external } of answered)
+      writeFileSync(`/proc/sys/net/ipv${isIP(address)}/neigh/${external}/proxy_delay`, "0");
+    if (neighbours.size > 0) forwardIpv6();
     const [oldRoutes, oldProxies] = await Promise.all([
-      listed("route", "show", "dev", BRIDGE),
+      // With all tables, ip lists both IPv4 and IPv6.
+      listed("route", "show", "table", "all", "dev", BRIDGE),
       listed("neigh", "show", "proxy"),
     ]);
     const commands = [
@@ -78,7 +106,15 @@ export class LanRoutes {
         .filter(
           ({ dst = "", protocol }) => (protocol === OWNED || protocol === PASSED_ON) && !wanted.has(dst),
         )
-        .map(({ dst }) => `route del ${dst} dev ${BRIDGE}`),
+        .flatMap(({ dst = "" }) => [
+          `route del ${dst} dev ${BRIDGE}`,
+          ...(isIP(dst) === 6 ? [`neigh flush to ${dst} dev ${BRIDGE} nud permanent`] : []),
+        ]),
+      ...Array.from(
+        neighbours,
+        ([to, mac]) => `neigh replace ${to} lladdr ${mac} dev ${BRIDGE} nud permanent`,
+      ),
+      ...(neighbours.size === 0 ? [] : [`addr replace ${routerOf(nodeAddress)}/64 dev ${BRIDGE} nodad`]),
       ...Array.from(wanted, ([to, way]) => `route replace ${to} ${way}`),
       ...Array.from(proxies, (proxy) => `neigh replace ${proxy} protocol ${OWNED}`),
     ];
@@ -114,7 +150,7 @@ export class LanRoutes {
       const mac = read("address");
       using socket = PacketSocket.open(Number(read("ifindex")), 0);
       for (const [address, one] of all) {
-        socket.send(announcementOf(address, mac));
+        socket.send((isIP(address) === 6 ? announcementOf6 : announcementOf)(address, mac));
         one.saidAtMs = nowMs;
       }
     }

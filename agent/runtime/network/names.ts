@@ -2,6 +2,8 @@
 
 export const BRIDGE = "gwbr0";
 export const TUNNEL = "gwvx0";
+export const WIREGUARD = "gwwg0";
+export const WIREGUARD_PORT = 4224;
 /** The two ends of the link by which the host sends one container's packets to another; see overlay.ts. */
 export const HAIRPIN_OUT = "gwhp0";
 export const HAIRPIN_IN = "gwhp1";

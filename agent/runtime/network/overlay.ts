@@ -8,6 +8,7 @@ import { macOfAddress } from "../../../proto/contract/network.ts";
 import { VXLAN_PORT } from "../../../proto/contract/vxlan.ts";
 import type { NetworkSettings, Peer } from "../../../proto/gen/godwit/v1/agent.ts";
 import { mustRun, runCommand } from "../../native/command.ts";
+import { NO_LINK_LOCAL } from "./ipv6.ts";
 import { BRIDGE, HAIRPIN_IN, HAIRPIN_OUT, TUNNEL } from "./names.ts";
 import { raiseNeighbourLimit } from "./neighbour-limit.ts";
 
@@ -27,6 +28,7 @@ export class OverlayNetwork {
   #peers = new Set<string>();
   #settings: string | undefined;
   #mtu = 1450;
+  #underlayMtu = 1500;
 
   constructor(underlayAddress: string) {
     this.#underlayAddress = underlayAddress;
@@ -37,11 +39,17 @@ export class OverlayNetwork {
     return this.#mtu;
   }
 
+  /** MTU of the host's interface through which the tunnel runs. */
+  get underlayMtu(): number {
+    return this.#underlayMtu;
+  }
+
   /** Sets up the host's network as described and changes only what differs. */
   async configure(settings: NetworkSettings, peers: readonly Peer[]): Promise<void> {
     const key = JSON.stringify(settings);
     if (this.#settings !== key) {
-      this.#mtu = settings.mtu > 0 ? settings.mtu : (await this.#underlayMtu()) - VXLAN_OVERHEAD_BYTES;
+      this.#underlayMtu = await this.#readUnderlayMtu();
+      this.#mtu = settings.mtu > 0 ? settings.mtu : this.#underlayMtu - VXLAN_OVERHEAD_BYTES;
       await this.#build(settings);
       this.#peers = await existingPeers();
       this.#settings = key;
@@ -72,8 +80,8 @@ export class OverlayNetwork {
       input: [
         // Without a fixed address, a bridge takes the lowest one among its ports. It would change with every
         // container that comes or goes, and neighbours would send to a container's port.
-        `link set ${BRIDGE} address ${macOfAddress(settings.nodeAddress)} mtu ${this.#mtu} addrgenmode none up`,
-        `link set ${TUNNEL} mtu ${this.#mtu} addrgenmode none master ${BRIDGE} up`,
+        `link set ${BRIDGE} address ${macOfAddress(settings.nodeAddress)} mtu ${this.#mtu} ${NO_LINK_LOCAL} up`,
+        `link set ${TUNNEL} mtu ${this.#mtu} ${NO_LINK_LOCAL} master ${BRIDGE} up`,
         `addr replace ${settings.nodeAddress} dev ${BRIDGE}`,
       ].join("\n"),
     });
@@ -98,7 +106,7 @@ export class OverlayNetwork {
       input: [
         ...[HAIRPIN_OUT, HAIRPIN_IN].map(
           (end) =>
-            `link set ${end} address ${macOfAddress(nodeAddress)} mtu ${this.#mtu} addrgenmode none arp off up`,
+            `link set ${end} address ${macOfAddress(nodeAddress)} mtu ${this.#mtu} ${NO_LINK_LOCAL} arp off up`,
         ),
         `route replace ${cidr} dev ${HAIRPIN_OUT} table ${HAIRPIN_TABLE}`,
       ].join("\n"),
@@ -112,7 +120,7 @@ export class OverlayNetwork {
       await writeFile(`/proc/sys/net/ipv4/conf/${BRIDGE}/${name}`, value);
   }
 
-  async #underlayMtu(): Promise<number> {
+  async #readUnderlayMtu(): Promise<number> {
     for (const [name, addresses] of Object.entries(networkInterfaces())) {
       if (addresses?.some((entry) => entry.address === this.#underlayAddress) !== true) continue;
       return Number(await readFile(`/sys/class/net/${name}/mtu`, "utf8"));

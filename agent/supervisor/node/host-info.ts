@@ -15,7 +15,9 @@ import { checkpointFault } from "../../criu/criu.ts";
 import type { AgentContext } from "../../agent-context.ts";
 import { hasLxcfs } from "../../runtime/container/lxcfs.ts";
 import { supportedLimits } from "../../runtime/limits/host-support.ts";
-import { BRIDGE } from "../../runtime/network/names.ts";
+import { HAS_IPV6 } from "../../runtime/network/ipv6.ts";
+import { BRIDGE, WIREGUARD } from "../../runtime/network/names.ts";
+import { hasWireGuard } from "../../runtime/network/wireguard.ts";
 import { VERSION } from "../../version.ts";
 
 const MOST_INTERFACES = 64;
@@ -53,7 +55,8 @@ export async function describeNode(host: AgentContext): Promise<NodeInfo> {
 async function featuresOf({ cgroups, config, criuNamespaces }: AgentContext): Promise<string[]> {
   const limits = await supportedLimits(cgroups, config.dataDir);
   const has = {
-    ipv6: existsSync("/proc/net/if_inet6"),
+    ipv6: HAS_IPV6,
+    [Feature.lan6]: HAS_IPV6,
     [Feature.sandbox]: criuNamespaces !== undefined,
     // Kernels with that device can also put idmapped mounts below an overlay.
     [Feature.system]: cgroups.mode !== "v1" && ["/dev/userfaultfd", "/proc/self/ns/user"].every(existsSync),
@@ -62,6 +65,7 @@ async function featuresOf({ cgroups, config, criuNamespaces }: AgentContext): Pr
     [Feature.cgroupV2]: cgroups.mode === "v2",
     [Feature.nameServers]: true,
     [Feature.networks]: true,
+    [Feature.encryption]: await hasWireGuard(),
     ...Object.fromEntries(lanInterfaces().map((name) => [interfaceFeature(name), true])),
     ...limits,
     [Feature.volumes]: limits[Feature.diskQuota] === true,
@@ -75,7 +79,8 @@ function lanInterfaces(): string[] {
   return Object.entries(networkInterfaces())
     .filter(
       ([name, all = []]) =>
-        name !== BRIDGE && all.some(({ family, internal }) => family === "IPv4" && !internal),
+        ![BRIDGE, WIREGUARD].includes(name) &&
+        all.some(({ family, internal }) => family === "IPv4" && !internal),
     )
     .map(([name]) => name)
     .sort()

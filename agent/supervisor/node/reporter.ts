@@ -100,7 +100,7 @@ export class Reporter implements AsyncDisposable {
     const fenceMs = this.#host.fence.armedMs;
     const report = Report.fromPartial({
       ...this.#book.next({
-        info: { ...this.#info, leasePort: this.#host.fence.port },
+        info: { ...this.#info, leasePort: this.#host.fence.port, tunnelKey: this.#host.network.tunnelKey },
         images: this.#images,
         sights: node.sights(),
         checkpoints: node.checkpointReports(),

@@ -3,7 +3,11 @@
  * functions.
  */
 
-import { featuresOfAddresses, featuresOfNetworking } from "../../../proto/contract/network.ts";
+import {
+  featuresOfAddresses,
+  featuresOfConnectivity,
+  featuresOfNetworking,
+} from "../../../proto/contract/network.ts";
 import { featuresFor } from "../../../proto/contract/rates.ts";
 import { featuresOfSandbox } from "../../../proto/contract/sandbox.ts";
 import { featuresOfMounts } from "../../../proto/contract/volumes.ts";
@@ -158,6 +162,7 @@ export const demandOf = (cluster: Cluster, container: Container, context: Demand
       ...featuresOfMounts(spec?.volumes),
       ...featuresOfNetworking(spec),
       ...featuresOfAddresses(container.addresses),
+      ...featuresOfConnectivity(cluster.state.connectivity),
     ],
     // A container that is only planned has not created its volumes yet.
     volumes:

@@ -104,6 +104,7 @@ export function containerDetail(info: ContainerInfo): Record<string, unknown> {
     ...containerRow(info),
     desired: info.desired,
     lanAddress: info.addresses?.lan?.address ?? null,
+    lanAddress6: info.addresses?.lan?.address6 ?? null,
     networks: (info.addresses?.links ?? []).map(({ address, address6, network }) => ({
       name: network,
       address: plainAddress(address),
@@ -207,7 +208,14 @@ function addressFields({ addresses }: ContainerInfo): (readonly [string, string]
       `${network} (${[address, address6].filter(Boolean).map(plainAddress).join(", ")})`,
   );
   return [
-    ...(lan === undefined ? [] : [["LAN address", `${lan.address} (${lan.network})`] as const]),
+    ...(lan === undefined
+      ? []
+      : [
+          [
+            "LAN address",
+            `${[lan.address, lan.address6].filter(Boolean).join(", ")} (${lan.network})`,
+          ] as const,
+        ]),
     ...(links.length === 0 ? [] : [["Networks", inNetworks.join(", ")] as const]),
   ];
 }

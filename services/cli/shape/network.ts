@@ -55,16 +55,26 @@ export const MEMBER_COLUMNS: readonly Column<NetworkMember>[] = [
   { title: "ADDRESS", cell: ({ address, address6 }) => [address, address6].filter(Boolean).join(", ") },
 ];
 
-export const connectivityDocument = ({ entry, isolation }: Connectivity): Record<string, unknown> => ({
+export const connectivityDocument = ({
+  encryption = false,
+  entry,
   isolation,
+}: Connectivity): Record<string, unknown> => ({
+  isolation,
+  encryption,
   entry:
     entry === undefined
       ? null
       : { network: entry.lan?.network, address: entry.lan?.address, node: textOrNull(entry.node) },
 });
 
-export const connectivityFields = ({ entry, isolation }: Connectivity): (readonly [string, string])[] => [
+export const connectivityFields = ({
+  encryption,
+  entry,
+  isolation,
+}: Connectivity): (readonly [string, string])[] => [
   ["Isolation", isolation ? "on" : "off"],
+  ["Encryption", encryption ? "on" : "off"],
   [
     "Entry address",
     entry?.lan === undefined

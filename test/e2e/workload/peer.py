@@ -7,7 +7,8 @@ import contextlib, socket, struct, sys, threading, time
 NAME = sys.argv[1] if len(sys.argv) > 1 else socket.gethostname()
 GROUP = "239.1.2.3"
 KINDS = {"tcp": socket.SOCK_STREAM, "udp": socket.SOCK_DGRAM}
-kept, clients, heard = {}, set(), set()
+SECRET = b"for my eyes only"
+kept, clients, heard, progress = {}, set(), set(), []
 
 
 def plain(address):
@@ -89,7 +90,29 @@ def name_server():
     return "done"
 
 
+def download(host, megabytes, pause="0"):
+    """Fetches that much in the background, with a pause after each megabyte; "downloaded" tells how far it is."""
+    def fetch(link):
+        with link, link.makefile("rb") as stream:
+            link.send(f"upload {megabytes}\n".encode())
+            for number in range(int(megabytes)):
+                if stream.read(2**20) != megabyte(number):
+                    return progress.append("wrong")
+                progress.append(str(number + 1))
+                time.sleep(float(pause))
+
+    progress[:] = ["0"]
+    threading.Thread(target=fetch, args=[dial("tcp", host, 7000, 300)], daemon=True).start()
+    return "begun"
+
+
+def megabyte(number):
+    return (b"%15d " % number + SECRET) * 2**15
+
+
 COMMANDS = {
+    "download": download,
+    "downloaded": lambda: progress[-1],
     "once": once,
     "keep": keep,
     "read": lambda key: kept[key].recv(999).decode().strip(),
@@ -112,6 +135,10 @@ def talk(link, address):
                     clients.add(link)
                     link.sendall(f"{NAME} {plain(address)}\n".encode())
                     continue
+                if verb == "upload":
+                    for number in range(int(words[0])):
+                        link.sendall(megabyte(number))
+                    return
                 try:
                     answer = COMMANDS[verb](*words)
                 except OSError:

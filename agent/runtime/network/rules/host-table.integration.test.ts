@@ -22,6 +22,7 @@ test("a container's packets do not reach the tunnel port of its host", async () 
     links: new Map(),
     hosts: [],
     listening: [],
+    vni: 1,
   };
   const input = creationOf(hostTable(view, [], []))
     .replaceAll(BRIDGE, "br0")

@@ -10,7 +10,7 @@ import {
   SERVICE_CIDR,
 } from "../../../../proto/contract/network.ts";
 import { VXLAN_PORT } from "../../../../proto/contract/vxlan.ts";
-import { BRIDGE, HAIRPIN_OUT, RESOLVER_PORT } from "../names.ts";
+import { BRIDGE, HAIRPIN_OUT, RESOLVER_PORT, WIREGUARD, WIREGUARD_PORT } from "../names.ts";
 import { QUESTIONS_PER_SECOND } from "../resolver/rations.ts";
 import { type Forward, forwardRules, portsOf, servingOf } from "./ports.ts";
 import { type Chain, oneOf, setOf, spread, type Table } from "./table.ts";
@@ -27,6 +27,10 @@ const HAS_LISTENER = "socket wildcard <= 1";
 const HOSTS_OWN = `tcp . 22, tcp . 4222, tcp . 6222, tcp . 7443, udp . 4223, tcp . ${RESOLVER_PORT}, udp . ${RESOLVER_PORT}`;
 const FIRST_EPHEMERAL_PORT = 32_768;
 
+const isTunnel = (vni: number): string => `udp dport ${VXLAN_PORT} @th,96,24 ${vni}`;
+/** The tunnel chooses another source port for each connection in it, so tracking would count them all twice. */
+const untrackedTunnel = ({ vni }: HostView): string => `${isTunnel(vni)} notrack accept`;
+
 const early = ({ nodeAddress }: HostView): string[] => [
   // With br_netfilter, which Docker loads, these hooks also see what the bridge only passes on.
   `${FROM} ether daddr != ${macOfAddress(nodeAddress)} notrack accept`,
@@ -37,7 +41,12 @@ const early = ({ nodeAddress }: HostView): string[] => [
   `ip saddr @lan ip daddr != ${RESOLVER_ADDRESS} fib daddr type != local notrack`,
 ];
 
-const arriving = ({ nodeAddress }: HostView): string[] => [
+/** These rules hold even when WireGuard does not work, so that a fault never lets a packet out in the clear. */
+const unencrypted = ({ directory, vni }: HostView, side: "iifname" | "oifname"): string[] =>
+  directory.connectivity.encryption ? [`${isTunnel(vni)} ${side} != "${WIREGUARD}" drop`] : [];
+
+const arriving = ({ directory, nodeAddress }: HostView): string[] => [
+  ...(directory.connectivity.encryption ? [`udp dport ${WIREGUARD_PORT} accept`] : []),
   `${FROM} ip daddr ${RESOLVER_ADDRESS} ${TCP_OR_UDP} th dport 53 dnat to ${nodeAddress}:${RESOLVER_PORT}`,
   `${LOCAL} jump own_ports`,
   `${LOCAL} ${TCP_OR_UDP} ${HAS_LISTENER} accept`,
@@ -162,12 +171,20 @@ export function hostTable(view: HostView, own: readonly Forward[], all: readonly
       ],
     ]),
     chains: new Map<string, Chain>([
-      ["early", { hook: "filter hook prerouting priority raw", rules: early(view) }],
+      [
+        "early",
+        { hook: "filter hook prerouting priority raw", rules: [...early(view), untrackedTunnel(view)] },
+      ],
+      ["early_out", { hook: "filter hook output priority raw", rules: [untrackedTunnel(view)] }],
       ["arriving", { hook: "nat hook prerouting priority dstnat", rules: arriving(view) }],
       ["local", { hook: "nat hook output priority -100", rules: LOCALLY_SENT }],
       ["leaving", { hook: "nat hook postrouting priority srcnat", rules: leaving(view) }],
       ["through", { hook: "filter hook forward priority filter", rules: THROUGH }],
-      ["entering", { hook: "filter hook input priority filter", rules: ENTERING }],
+      [
+        "entering",
+        { hook: "filter hook input priority filter", rules: [...unencrypted(view, "iifname"), ...ENTERING] },
+      ],
+      ["sending", { hook: "filter hook output priority filter", rules: unencrypted(view, "oifname") }],
       ["outwards", { rules: OUTWARDS }],
       ["to_hosts", { rules: toHosts(view) }],
       ["own_ports", { rules: forwardRules(own) }],

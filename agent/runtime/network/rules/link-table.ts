@@ -15,6 +15,7 @@ import {
 } from "../../../../proto/contract/network.ts";
 import type { ListedContainer, PrivateLink } from "../../../../proto/gen/godwit/v1/network.ts";
 import type { Allowance } from "../../../../proto/gen/godwit/v1/spec.ts";
+import { hexOf6 } from "../../../model/addresses.ts";
 import { linkLocalOf } from "../attachment.ts";
 import { type Directory, groupsOf, wholeProject } from "../directory.ts";
 import { BRIDGE, HAIRPIN_IN } from "../names.ts";
@@ -32,7 +33,7 @@ import type { HostView } from "./view.ts";
 
 export const LINK_TABLE = "godwit-links";
 
-const IS_FROM_NODE = `ether saddr & ff:ff:ff:ff:e0:00 == ${macOfAddress(NODE_CIDR)}`;
+const IS_NODE = `& ff:ff:ff:ff:e0:00 == ${macOfAddress(NODE_CIDR)}`;
 const { first, last } = rangeOf(CONTAINER_CIDR);
 /** The container's namespace names a connection's gateway in the secmark of its packets: see ../gateways.ts. */
 const TO_OWN_GATEWAY = `meta secmark & ${~(last - first) >>> 0} == ${first} @ll,16,32 set meta secmark`;
@@ -44,13 +45,6 @@ const QUESTIONS: NamedSet = {
   declaration: "type ipv4_addr . inet_service . inet_service; flags dynamic, timeout; timeout 2m; size 4096",
   elements: new Set(),
 };
-
-/** Writes an address of a private network as one number, for a field that nft has no name for. */
-function hexOf(address6: string): string {
-  const [head = "", tail = ""] = withoutPrefix(address6).split("::");
-  const groups = head.split(":").map((group) => group.padStart(4, "0"));
-  return `0x${groups.join("").padEnd(28, "0")}${tail.padStart(4, "0")}`;
-}
 
 function privateSending({ address, address6, mac }: PrivateLink): string[] {
   const own = `ether saddr ${mac}`;
@@ -65,7 +59,7 @@ function privateSending({ address, address6, mac }: PrivateLink): string[] {
   return [
     ...rules,
     `${own} icmpv6 type { nd-router-advert, nd-redirect } drop`,
-    `${own} icmpv6 type nd-neighbor-advert ${both.map((one) => `@th,64,128 != ${hexOf(one)}`).join(" ")} drop`,
+    `${own} icmpv6 type nd-neighbor-advert ${both.map((one) => `@th,64,128 != ${hexOf6(one)}`).join(" ")} drop`,
     `${own} ip6 saddr ${oneOf(both.map(withoutPrefix))} accept`,
   ];
 }
@@ -73,6 +67,7 @@ function privateSending({ address, address6, mac }: PrivateLink): string[] {
 function sending(container: ListedContainer, isOpen: boolean): string[] {
   const { address, addresses, id } = container;
   const mac = macOfAddress(address);
+  const address6 = addresses?.lan?.address6;
   const sources = oneOf([address, addresses?.lan?.address, addresses?.service].flatMap((one) => one || []));
   const question = `update @questions_${id} { ip daddr . udp dport . udp sport }`;
   return [
@@ -80,6 +75,11 @@ function sending(container: ListedContainer, isOpen: boolean): string[] {
     ...(addresses?.links ?? []).flatMap(privateSending),
     `ether saddr != ${mac} drop`,
     `arp saddr ether ${mac} arp saddr ip ${address} accept`,
+    ...(address6 === undefined
+      ? []
+      : [`ether daddr ${IS_NODE}`, "icmpv6 type nd-neighbor-solicit"].map(
+          (to) => `ip6 saddr ${address6} ${to} accept`,
+        )),
     "meta protocol != ip drop",
     `ip saddr != ${sources} drop`,
     ...(isOpen
@@ -115,7 +115,7 @@ function receiving(directory: Directory, container: ListedContainer): string[] {
     // Without its first packet there is no connection, so the others need no look.
     "tcp flags & (syn | ack) != syn accept",
     ...groupsOf(container).map((group) => `ether saddr @${group} accept`),
-    `${IS_FROM_NODE} accept`,
+    `ether saddr ${IS_NODE} accept`,
     `ether saddr ${macOfAddress(ENTRY_GATEWAY)} accept`,
     "meta protocol arp accept",
     // A fragment has no ports, and is of no use without the first one.

@@ -14,4 +14,6 @@ export interface HostView {
   readonly hosts: readonly string[];
   /** Ports on which programs of this host listen, such as "tcp . 22". */
   readonly listening: readonly string[];
+  /** The tunnel's number, which tells its packets from those of other VXLANs. */
+  readonly vni: number;
 }

@@ -619,6 +619,7 @@ export interface Peer {
   /** See the fields of the same names in NodeInfo. */
   streamKey: Buffer;
   leasePort: number;
+  tunnelKey?: Buffer | undefined;
 }
 
 export interface NetworkSettings {
@@ -3628,7 +3629,7 @@ export const Desired: MessageFns<Desired> = {
 };
 
 function createBasePeer(): Peer {
-  return { node: "", underlayAddress: "", streamKey: Buffer.alloc(0), leasePort: 0 };
+  return { node: "", underlayAddress: "", streamKey: Buffer.alloc(0), leasePort: 0, tunnelKey: undefined };
 }
 
 export const Peer: MessageFns<Peer> = {
@@ -3644,6 +3645,9 @@ export const Peer: MessageFns<Peer> = {
     }
     if (message.leasePort !== 0) {
       writer.uint32(1608).uint32(message.leasePort);
+    }
+    if (message.tunnelKey !== undefined) {
+      writer.uint32(1618).bytes(message.tunnelKey);
     }
     return writer;
   },
@@ -3693,6 +3697,14 @@ export const Peer: MessageFns<Peer> = {
             message.leasePort = reader.uint32();
             continue;
           }
+          case 202: {
+            if (tag !== 1618) {
+              break;
+            }
+
+            message.tunnelKey = Buffer.from(reader.bytes());
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -3723,6 +3735,11 @@ export const Peer: MessageFns<Peer> = {
         : isSet(object.lease_port)
         ? globalThis.Number(object.lease_port)
         : 0,
+      tunnelKey: isSet(object.tunnelKey)
+        ? Buffer.from(bytesFromBase64(object.tunnelKey))
+        : isSet(object.tunnel_key)
+        ? Buffer.from(bytesFromBase64(object.tunnel_key))
+        : undefined,
     };
   },
 
@@ -3740,6 +3757,9 @@ export const Peer: MessageFns<Peer> = {
     if (message.leasePort !== 0) {
       obj.leasePort = Math.round(message.leasePort);
     }
+    if (message.tunnelKey !== undefined) {
+      obj.tunnelKey = base64FromBytes(message.tunnelKey);
+    }
     return obj;
   },
 
@@ -3752,6 +3772,7 @@ export const Peer: MessageFns<Peer> = {
     message.underlayAddress = object.underlayAddress ?? "";
     message.streamKey = object.streamKey ?? Buffer.alloc(0);
     message.leasePort = object.leasePort ?? 0;
+    message.tunnelKey = object.tunnelKey ?? undefined;
     return message;
   },
 };

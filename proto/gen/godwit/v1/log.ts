@@ -584,7 +584,11 @@ export interface NodeInfo {
    * SHA-256 of the certificate that the host shows to NATS, as "AB:CD:…". The API refuses clients with this
    * certificate.
    */
-  certificateFingerprint?: string | undefined;
+  certificateFingerprint?:
+    | string
+    | undefined;
+  /** WireGuard's public key (32 bytes). A node has one while encryption is on, and replaces it from time to time. */
+  tunnelKey?: Buffer | undefined;
 }
 
 export interface NodeInfo_LabelsEntry {
@@ -3709,6 +3713,7 @@ function createBaseNodeInfo(): NodeInfo {
     keepsCopies: false,
     leasePort: 0,
     certificateFingerprint: undefined,
+    tunnelKey: undefined,
   };
 }
 
@@ -3770,6 +3775,9 @@ export const NodeInfo: MessageFns<NodeInfo> = {
     }
     if (message.certificateFingerprint !== undefined) {
       writer.uint32(1922).string(message.certificateFingerprint);
+    }
+    if (message.tunnelKey !== undefined) {
+      writer.uint32(1930).bytes(message.tunnelKey);
     }
     return writer;
   },
@@ -3942,6 +3950,14 @@ export const NodeInfo: MessageFns<NodeInfo> = {
             message.certificateFingerprint = reader.string();
             continue;
           }
+          case 241: {
+            if (tag !== 1930) {
+              break;
+            }
+
+            message.tunnelKey = Buffer.from(reader.bytes());
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -4046,6 +4062,11 @@ export const NodeInfo: MessageFns<NodeInfo> = {
         : isSet(object.certificate_fingerprint)
         ? globalThis.String(object.certificate_fingerprint)
         : undefined,
+      tunnelKey: isSet(object.tunnelKey)
+        ? Buffer.from(bytesFromBase64(object.tunnelKey))
+        : isSet(object.tunnel_key)
+        ? Buffer.from(bytesFromBase64(object.tunnel_key))
+        : undefined,
     };
   },
 
@@ -4114,6 +4135,9 @@ export const NodeInfo: MessageFns<NodeInfo> = {
     if (message.certificateFingerprint !== undefined) {
       obj.certificateFingerprint = message.certificateFingerprint;
     }
+    if (message.tunnelKey !== undefined) {
+      obj.tunnelKey = base64FromBytes(message.tunnelKey);
+    }
     return obj;
   },
 
@@ -4149,6 +4173,7 @@ export const NodeInfo: MessageFns<NodeInfo> = {
     message.keepsCopies = object.keepsCopies ?? false;
     message.leasePort = object.leasePort ?? 0;
     message.certificateFingerprint = object.certificateFingerprint ?? undefined;
+    message.tunnelKey = object.tunnelKey ?? undefined;
     return message;
   },
 };

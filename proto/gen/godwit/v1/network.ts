@@ -19,7 +19,7 @@ export interface Network {
   project: string;
   /** "10.1.0.0/24", or for a LAN also "192.0.2.50-192.0.2.99". Empty in a request: a free /24. */
   range: string;
-  /** A private network's IPv6 prefix, such as "fd00:1::/64". Empty: it has none. */
+  /** Its IPv6 prefix, such as "fd00:1::/64". Empty: it has none. */
   range6: string;
   /** Interface on which hosts answer ARP for the addresses of a LAN. */
   external: string;
@@ -48,6 +48,8 @@ export interface LanAddress {
   address: string;
   /** see Network; empty: it is routed */
   external: string;
+  /** without prefix length */
+  address6?: string | undefined;
 }
 
 /** A container's addresses besides that on the container network. */
@@ -77,7 +79,11 @@ export interface Connectivity {
   /** Containers accept connections only from their own project, and reach no programs of the hosts. */
   isolation: boolean;
   /** absent: there is none */
-  entry: Entry | undefined;
+  entry:
+    | Entry
+    | undefined;
+  /** The tunnel between hosts runs through WireGuard, and hosts neither send nor accept it in the clear. */
+  encryption?: boolean | undefined;
 }
 
 /** ---- commands of the log ---- */
@@ -93,6 +99,7 @@ export interface NetworkRemoved {
 export interface ConnectivitySet {
   isolation?: boolean | undefined;
   entry: Membership | undefined;
+  encryption?: boolean | undefined;
 }
 
 export interface EntryMoved {
@@ -522,7 +529,7 @@ export const PrivateLink: MessageFns<PrivateLink> = {
 };
 
 function createBaseLanAddress(): LanAddress {
-  return { network: "", address: "", external: "" };
+  return { network: "", address: "", external: "", address6: undefined };
 }
 
 export const LanAddress: MessageFns<LanAddress> = {
@@ -535,6 +542,9 @@ export const LanAddress: MessageFns<LanAddress> = {
     }
     if (message.external !== "") {
       writer.uint32(26).string(message.external);
+    }
+    if (message.address6 !== undefined) {
+      writer.uint32(34).string(message.address6);
     }
     return writer;
   },
@@ -576,6 +586,14 @@ export const LanAddress: MessageFns<LanAddress> = {
             message.external = reader.string();
             continue;
           }
+          case 4: {
+            if (tag !== 34) {
+              break;
+            }
+
+            message.address6 = reader.string();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -593,6 +611,7 @@ export const LanAddress: MessageFns<LanAddress> = {
       network: isSet(object.network) ? globalThis.String(object.network) : "",
       address: isSet(object.address) ? globalThis.String(object.address) : "",
       external: isSet(object.external) ? globalThis.String(object.external) : "",
+      address6: isSet(object.address6) ? globalThis.String(object.address6) : undefined,
     };
   },
 
@@ -607,6 +626,9 @@ export const LanAddress: MessageFns<LanAddress> = {
     if (message.external !== "") {
       obj.external = message.external;
     }
+    if (message.address6 !== undefined) {
+      obj.address6 = message.address6;
+    }
     return obj;
   },
 
@@ -618,6 +640,7 @@ export const LanAddress: MessageFns<LanAddress> = {
     message.network = object.network ?? "";
     message.address = object.address ?? "";
     message.external = object.external ?? "";
+    message.address6 = object.address6 ?? undefined;
     return message;
   },
 };
@@ -845,7 +868,7 @@ export const Entry: MessageFns<Entry> = {
 };
 
 function createBaseConnectivity(): Connectivity {
-  return { isolation: false, entry: undefined };
+  return { isolation: false, entry: undefined, encryption: undefined };
 }
 
 export const Connectivity: MessageFns<Connectivity> = {
@@ -855,6 +878,9 @@ export const Connectivity: MessageFns<Connectivity> = {
     }
     if (message.entry !== undefined) {
       Entry.encode(message.entry, writer.uint32(18).fork()).join();
+    }
+    if (message.encryption !== undefined) {
+      writer.uint32(24).bool(message.encryption);
     }
     return writer;
   },
@@ -888,6 +914,14 @@ export const Connectivity: MessageFns<Connectivity> = {
             message.entry = Entry.decode(reader, reader.uint32());
             continue;
           }
+          case 3: {
+            if (tag !== 24) {
+              break;
+            }
+
+            message.encryption = reader.bool();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -904,6 +938,7 @@ export const Connectivity: MessageFns<Connectivity> = {
     return {
       isolation: isSet(object.isolation) ? globalThis.Boolean(object.isolation) : false,
       entry: isSet(object.entry) ? Entry.fromJSON(object.entry) : undefined,
+      encryption: isSet(object.encryption) ? globalThis.Boolean(object.encryption) : undefined,
     };
   },
 
@@ -915,6 +950,9 @@ export const Connectivity: MessageFns<Connectivity> = {
     if (message.entry !== undefined) {
       obj.entry = Entry.toJSON(message.entry);
     }
+    if (message.encryption !== undefined) {
+      obj.encryption = message.encryption;
+    }
     return obj;
   },
 
@@ -925,6 +963,7 @@ export const Connectivity: MessageFns<Connectivity> = {
     const message = createBaseConnectivity();
     message.isolation = object.isolation ?? false;
     message.entry = (object.entry !== undefined && object.entry !== null) ? Entry.fromPartial(object.entry) : undefined;
+    message.encryption = object.encryption ?? undefined;
     return message;
   },
 };
@@ -1066,7 +1105,7 @@ export const NetworkRemoved: MessageFns<NetworkRemoved> = {
 };
 
 function createBaseConnectivitySet(): ConnectivitySet {
-  return { isolation: undefined, entry: undefined };
+  return { isolation: undefined, entry: undefined, encryption: undefined };
 }
 
 export const ConnectivitySet: MessageFns<ConnectivitySet> = {
@@ -1076,6 +1115,9 @@ export const ConnectivitySet: MessageFns<ConnectivitySet> = {
     }
     if (message.entry !== undefined) {
       Membership.encode(message.entry, writer.uint32(18).fork()).join();
+    }
+    if (message.encryption !== undefined) {
+      writer.uint32(24).bool(message.encryption);
     }
     return writer;
   },
@@ -1109,6 +1151,14 @@ export const ConnectivitySet: MessageFns<ConnectivitySet> = {
             message.entry = Membership.decode(reader, reader.uint32());
             continue;
           }
+          case 3: {
+            if (tag !== 24) {
+              break;
+            }
+
+            message.encryption = reader.bool();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -1125,6 +1175,7 @@ export const ConnectivitySet: MessageFns<ConnectivitySet> = {
     return {
       isolation: isSet(object.isolation) ? globalThis.Boolean(object.isolation) : undefined,
       entry: isSet(object.entry) ? Membership.fromJSON(object.entry) : undefined,
+      encryption: isSet(object.encryption) ? globalThis.Boolean(object.encryption) : undefined,
     };
   },
 
@@ -1135,6 +1186,9 @@ export const ConnectivitySet: MessageFns<ConnectivitySet> = {
     }
     if (message.entry !== undefined) {
       obj.entry = Membership.toJSON(message.entry);
+    }
+    if (message.encryption !== undefined) {
+      obj.encryption = message.encryption;
     }
     return obj;
   },
@@ -1148,6 +1202,7 @@ export const ConnectivitySet: MessageFns<ConnectivitySet> = {
     message.entry = (object.entry !== undefined && object.entry !== null)
       ? Membership.fromPartial(object.entry)
       : undefined;
+    message.encryption = object.encryption ?? undefined;
     return message;
   },
 };

@@ -1,0 +1,121 @@
+/**
+ * Decides how the tunnel's packets travel to each host: through WireGuard if encryption is on, and no larger than the
+ * path allows. Both are routes in a table that only those packets use.
+ *
+ * When a route is too small for a container's packet, the kernel answers with "fragmentation needed" from the tunnel,
+ * as a router would. So containers keep their MTU wherever they move.
+ */
+
+import type { Logger } from "pino";
+
+import { VXLAN_PORT } from "../../../proto/contract/vxlan.ts";
+import { mustRun, runCommand } from "../../native/command.ts";
+import { WIREGUARD } from "./names.ts";
+import { findPathMtu, pinging } from "./path-mtu.ts";
+import { WIREGUARD_OVERHEAD_BYTES } from "./wireguard.ts";
+
+/** Number of the routing table, and the priority of its rule. */
+const TABLE = String(VXLAN_PORT);
+const PROBE_EVERY_MS = 60_000;
+/** WireGuard pads packets to a multiple of this. */
+const PADDING_BYTES = 16;
+
+export interface Paths {
+  /** Addresses of the other hosts. */
+  readonly hosts: readonly string[];
+  readonly isEncrypted: boolean;
+  readonly underlayMtu: number;
+}
+
+interface Route {
+  readonly dst: string;
+  readonly dev: string;
+  readonly gateway?: string;
+  readonly metrics?: readonly { readonly mtu?: number }[];
+}
+
+async function routes(...words: string[]): Promise<Route[]> {
+  // This fails for a table that never had a route, and for a host that there is no route to.
+  const { code, stdout } = await runCommand("ip", ["-4", "-json", "route", ...words]);
+  return code === 0 ? (JSON.parse(stdout || "[]") as Route[]) : [];
+}
+
+export class TunnelPaths {
+  readonly #address: string;
+  readonly #logger: Logger;
+  /** MTU of each path that is smaller than this host's interface. Undefined until the last agent's are read. */
+  #limits: Map<string, number> | undefined;
+  /** By performance.now(). */
+  readonly #probedAtMs = new Map<string, number>();
+  #lastFound = 1_500;
+  #applied: string | undefined;
+
+  /** @param address this host's end of the tunnel */
+  constructor(address: string, logger: Logger) {
+    this.#address = address;
+    this.#logger = logger;
+  }
+
+  /** Makes the next `apply` set all routes again. */
+  forget(): void {
+    this.#applied = undefined;
+  }
+
+  /** One call at a time. */
+  async apply(paths: Paths): Promise<void> {
+    const stateOf = (): string => JSON.stringify([paths, [...(this.#limits ?? [])]]);
+    if (stateOf() === this.#applied) return;
+    const old = await routes("show", "table", TABLE);
+    const limits = (this.#limits ??= new Map(
+      old.flatMap(({ dev, dst, metrics: [{ mtu } = {}] = [] }) =>
+        mtu === undefined ? [] : [[dst, mtu + (dev === WIREGUARD ? WIREGUARD_OVERHEAD_BYTES : 0)]],
+      ),
+    ));
+    const hosts = new Set(paths.hosts);
+    for (const known of [limits, this.#probedAtMs])
+      for (const host of known.keys()) if (!hosts.has(host)) known.delete(host);
+    const state = stateOf();
+    const wanted = new Map<string, string>();
+    for (const host of hosts) {
+      const way = await this.#wayTo(host, paths.isEncrypted, limits.get(host));
+      if (way !== undefined) wanted.set(host, way);
+    }
+    const commands = [
+      ...Array.from(wanted, ([host, way]) => `route replace ${host} ${way} table ${TABLE}`),
+      ...old.flatMap(({ dst }) => (wanted.has(dst) ? [] : `route del ${dst} table ${TABLE}`)),
+    ];
+    if (commands.length > 0) await mustRun("ip", ["-batch", "-"], { input: commands.join("\n") });
+    const rule = `priority ${TABLE} from ${this.#address} ipproto 17 dport ${VXLAN_PORT} table ${TABLE}`;
+    // Adding fails if the rule is there, and deleting if it is not.
+    await runCommand("ip", ["rule", wanted.size > 0 ? "add" : "del", ...rule.split(" ")]);
+    this.#applied = state;
+  }
+
+  async #wayTo(host: string, isEncrypted: boolean, limit: number | undefined): Promise<string | undefined> {
+    if (limit === undefined) return isEncrypted ? `dev ${WIREGUARD}` : undefined;
+    const inside = limit - WIREGUARD_OVERHEAD_BYTES;
+    if (isEncrypted) return `dev ${WIREGUARD} mtu ${inside - (inside % PADDING_BYTES)}`;
+    const [usual] = await routes("get", host, "from", this.#address);
+    const via = usual?.gateway === undefined ? "" : `via ${usual.gateway} onlink `;
+    return usual && `${via}dev ${usual.dev} mtu ${limit}`;
+  }
+
+  /** Probes the path that has waited longest, if one is due. Returns true if `apply` should follow. */
+  async probe({ hosts, underlayMtu }: Paths): Promise<boolean> {
+    const limits = this.#limits;
+    const atMs = (one: string): number => this.#probedAtMs.get(one) ?? -Infinity;
+    const host = hosts.reduce((best, one) => (atMs(one) < atMs(best) ? one : best), hosts[0] ?? "");
+    if (limits === undefined || host === "" || performance.now() - atMs(host) < PROBE_EVERY_MS) return false;
+    this.#probedAtMs.set(host, performance.now());
+    const before = limits.get(host);
+    const mtu = await findPathMtu(pinging(this.#address, host), underlayMtu, before ?? this.#lastFound);
+    if (mtu === undefined || (mtu === underlayMtu && before === undefined)) return false;
+    if (mtu !== before)
+      this.#logger.warn({ host, mtu, underlayMtu }, "the MTU of the path to a host has changed");
+    if (mtu === underlayMtu) limits.delete(host);
+    else limits.set(host, (this.#lastFound = mtu));
+    // The route is a copy of the host's own, which may have changed.
+    this.forget();
+    return true;
+  }
+}

@@ -1,0 +1,117 @@
+/** What travels between hosts: encrypted on request, and no larger than the path allows. */
+
+import { spawn } from "node:child_process";
+import { once } from "node:events";
+import { readFileSync, writeFileSync } from "node:fs";
+import { createInterface } from "node:readline";
+
+import { afterEach, beforeEach, expect, test } from "vitest";
+
+import { mustRun } from "../../agent/native/command.ts";
+import { KEY_LIFE_MS, type TunnelKey } from "../../agent/runtime/network/tunnel-keys.ts";
+import { TestCluster, until } from "./cluster.ts";
+import { type Peer, runPeer } from "./peers.ts";
+import { PYTHON_IMAGE } from "./workload-program.ts";
+
+let cluster: TestCluster;
+let client: Peer;
+let server: Peer;
+
+beforeEach(async () => {
+  cluster = await TestCluster.start(3);
+  await cluster.must("image", "import", "python", PYTHON_IMAGE);
+  [client, server] = await Promise.all([runPeer(cluster, "client", "n1"), runPeer(cluster, "server", "n2")]);
+});
+afterEach(async () => {
+  await cluster[Symbol.asyncDispose]();
+});
+
+const on = async (node: string, ...words: string[]): Promise<string> =>
+  (await cluster.dev.run(node, words)).stdout.trim();
+
+async function restartAgent(node: string): Promise<void> {
+  const pid = await cluster.dev.node(node).agentPid();
+  process.kill(pid, "SIGKILL");
+  await until("another agent", async () => (await cluster.dev.node(node).agentPid()) !== pid);
+}
+
+/** Whether somebody who listens on n1's cable can read a download of the client. */
+async function isReadable(): Promise<boolean> {
+  const words = [`${import.meta.dirname}/workload/listen-in.py`, "eth0", "for my eyes only"];
+  const listener = spawn("ip", ["netns", "exec", cluster.dev.node("n1").netns, "python3", "-S", ...words]);
+  const lines = createInterface(listener.stdout);
+  try {
+    await once(lines, "line");
+    await client.download("server", 2);
+  } finally {
+    listener.stdin.end();
+  }
+  return Number(await once(lines, "line")) > 0;
+}
+
+async function encrypt(): Promise<void> {
+  expect(await cluster.json("network", "set", "--encryption", "on")).toMatchObject({ encryption: true });
+  for (const node of ["n1", "n2", "n3"])
+    await until(`${node} to know both peers`, async () =>
+      (await on(node, "wg", "show", "gwwg0", "peers")).includes("\n"),
+    );
+}
+
+test("encryption is turned on and off, and a key replaced, under a connection that moves", async () => {
+  const answer = await client.open("kept", "server");
+  expect(await isReadable()).toBe(true);
+  await encrypt();
+  expect(await isReadable()).toBe(false);
+  await cluster.must("move", "server", "n3");
+  expect(await client.again("kept")).toBe(answer);
+
+  const keyOf = (): Promise<string> => on("n3", "wg", "show", "gwwg0", "public-key");
+  const first = await keyOf();
+  const file = `${cluster.dev.node("n3").stateDir}/tunnel-keys.json`;
+  const stored = (): TunnelKey[] => JSON.parse(readFileSync(file, "utf8")) as TunnelKey[];
+  writeFileSync(
+    file,
+    JSON.stringify(stored().map((key) => ({ ...key, madeAtMs: key.madeAtMs - KEY_LIFE_MS }))),
+  );
+  await restartAgent("n3");
+  await until("another key", async () => ![first, "", "(none)"].includes(await keyOf()));
+  expect(await client.again("kept")).toBe(answer);
+  expect(await isReadable()).toBe(false);
+  expect(stored().map(({ publicKey }) => publicKey)).toEqual([await keyOf()]);
+
+  // Without its route through WireGuard, a host must send nothing at all.
+  await on("n1", "ip", "rule", "del", "priority", "4789");
+  expect(await client.knock("server", 7000, "udp")).toBe("no");
+  expect(await server.ask("heard")).toBe("");
+
+  await cluster.must("network", "set", "--encryption", "off");
+  await expect.poll(isReadable, { timeout: 60_000 }).toBe(true);
+  expect(await client.again("kept")).toBe(answer);
+  for (const node of ["n1", "n2", "n3"])
+    await until(`${node} to end WireGuard`, async () => !(await on(node, "ip", "link")).includes("gwwg0"));
+});
+
+test("a path that swallows large packets is found, and kept to with and without encryption", async () => {
+  // The hosts' switch drops what is too large for n2's port, and tells nobody.
+  const control = cluster.dev.node("n1").netns.replace(/n1$/, "ctl");
+  const dropLarge = `table netdev narrow { chain from_n2 {
+    type filter hook ingress device "to-n2" priority 0; ip protocol != tcp ip length > 1400 drop; }; chain to_n2 {
+    type filter hook egress device "to-n2" priority 0; ip protocol != tcp ip length > 1400 drop; }; }`;
+  await mustRun("ip", ["netns", "exec", control, "nft", "-f", "-"], { input: dropLarge });
+  // A veth would carry many segments as one packet, which a cable does not.
+  for (const node of ["n1", "n2", "n3"]) await on(node, "ip", "link", "set", "gwvx0", "gso_max_segs", "1");
+  await client.ask("download server 2");
+  expect(await client.ask("downloaded")).toBe("0");
+
+  // A new agent probes at once, and the others within a minute.
+  await Promise.all(["n1", "n2"].map(restartAgent));
+  const routesOf = (node: string): Promise<string> => on(node, "ip", "route", "show", "table", "4789");
+  await expect
+    .poll(() => routesOf("n1"), { timeout: 150_000 })
+    .toMatch(/^10\.77\.0\.12 dev eth0 .*mtu 1400$/);
+  await client.downloaded(2);
+  await server.download("client", 2);
+  await encrypt();
+  await client.download("server", 2);
+  await server.download("client", 2);
+});
