@@ -366,6 +366,8 @@ pid_t setsid(void)
 	return session;
 }
 
+extern int has_terminals; /* see terminal-queues.c */
+
 int openat64(int folder, const char *path, int flags, ...)
 {
 	static int (*next)(int, const char *, int, ...);
@@ -379,6 +381,8 @@ int openat64(int folder, const char *path, int flags, ...)
 	if (sscanf(path, "task/%*d/cgroup%n", &matched) == 0 && matched > 0 && path[matched] == '\0' &&
 	    getenv("GODWIT_ROOT") != NULL)
 		path = "/dev/null";
+	if (strstr(path, "ptmx") != NULL)
+		has_terminals = 1;
 	const char *number = strstr(path, "ptmx:");
 	if (number == NULL || plan == NULL)
 		return next(folder, path, flags, mode);

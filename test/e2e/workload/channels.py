@@ -332,6 +332,44 @@ def terminal():
 
 
 @kind
+def unread_in_terminals():
+    """What waits in both directions of a terminal is the same as in a twin that is made after the moves."""
+    import pty, termios, tty
+
+    def filled():
+        for mode in ("lines", "raw", "packets", "opened twice", "long"):
+            master, slave = pty.openpty()
+            if mode == "raw":
+                tty.setraw(slave)
+            if mode == "packets":
+                fcntl.ioctl(master, termios.TIOCPKT, struct.pack("i", 1))
+            if mode == "opened twice":
+                os.open(os.ttyname(slave), os.O_RDWR | os.O_NOCTTY)
+            for _ in range(1_500 if mode == "long" else 1):
+                os.write(slave, b"out\nput\t")
+            os.write(master, b"line\r\x16\x03quoted\n\x04early\x04" + b"more\n" * (500 if mode == "raw" else 1) + b"unfini")
+            yield mode, master, slave
+
+    def unread(descriptor):
+        pieces = []
+        while select.select([descriptor], [], [], 0.1)[0]:
+            pieces.append(os.read(descriptor, 65536))
+        return pieces
+
+    def contents(mode, master, slave):
+        output = b"".join(piece[mode == "packets" :] for piece in unread(master))
+        os.write(master, b"shed\n")
+        return mode, output, unread(slave), termios.tcgetattr(slave)
+
+    moved = list(filled())
+    while (yield):
+        pass
+    for one, twin in zip(moved, filled()):
+        found, wanted = contents(*one), contents(*twin)
+        assert found == wanted, (found, wanted)
+
+
+@kind
 def inotify():
     """Watches keep their numbers and still fire: on a folder, a file of the image, a renamed file and a tmpfs."""
     os.makedirs("/data/watched/deep"), os.makedirs("/dev/shm/watched")
