@@ -55,6 +55,11 @@ export function readAgentConfig(path: string): AgentConfig {
   } catch (cause) {
     throw new GodwitError("invalid", `the configuration ${path} cannot be read as JSON`, { cause });
   }
+  return parseAgentConfig(parsed, path);
+}
+
+/** @param path names the source in errors */
+export function parseAgentConfig(parsed: Readonly<Record<string, unknown>>, path: string): AgentConfig {
   const wrong = (key: string, wanted: string): GodwitError =>
     new GodwitError("invalid", `${path}: '${key}' must be ${wanted}`);
   const text = (key: string): string => {

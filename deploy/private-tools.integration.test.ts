@@ -178,3 +178,18 @@ test("a folder that an earlier setup made becomes a link, and programs that run 
   expect(versions()).toEqual(["tool-2.0-1", "tool-before"]);
   expect(await present()).toBe("2.0-1");
 });
+
+test("the archive is found behind a list of mirrors, as Debian's cloud images have it", async () => {
+  mkdirSync(join(folder, "sources.list.d"));
+  for (const name of ["debian-security", "debian"]) {
+    writeFileSync(join(folder, name), `# mirrors\nhttps://mirror.example/${name}\tpriority:1\n`);
+    writeFileSync(
+      join(folder, `sources.list.d/${name}.sources`),
+      `Types: deb\nURIs: mirror+file://${folder}/${name}\n`,
+    );
+  }
+  const script = `. ${import.meta.dirname}/private-tools.sh; archive_uri debian ${folder}; archive_uri debian-security ${folder}`;
+  expect((await run("bash", ["-euo", "pipefail", "-c", script])).stdout).toBe(
+    "https://mirror.example/debian\nhttps://mirror.example/debian-security\n",
+  );
+});

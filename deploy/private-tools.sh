@@ -18,9 +18,14 @@
 
 # Prints the address of the archive in this machine's apt sources whose address ends in the given name, if
 # there is one.
-archive_uri() { # debian|debian-security
-  { sed -n 's/^URIs: *\([^ ]*\).*/\1/p' /etc/apt/sources.list.d/*.sources 2>/dev/null
-    sed -n 's/^deb \(\[[^]]*\] \)\?\([^ ]*\) .*/\2/p' /etc/apt/sources.list /etc/apt/sources.list.d/*.list 2>/dev/null; } | grep -m1 "/$1/*\$" || true
+archive_uri() { # debian|debian-security [APT'S FOLDER]
+  local apt=${2:-/etc/apt} uri
+  { sed -n 's/^URIs: *\([^ ]*\).*/\1/p' "$apt"/sources.list.d/*.sources 2>/dev/null
+    sed -n 's/^deb \(\[[^]]*\] \)\?\([^ ]*\) .*/\2/p' "$apt/sources.list" "$apt"/sources.list.d/*.list 2>/dev/null; } |
+    while read -r uri; do
+      # Debian's cloud images name a file with a list of mirrors.
+      if [[ $uri == mirror+file:* ]]; then awk '!/^#/ {print $1}' "${uri#mirror+file:}"; else echo "$uri"; fi
+    done | grep -m1 "/$1/*\$" || true
 }
 
 # Prints a suite as lines for apt, from $GODWIT_ARCHIVE or else from the archives that this machine uses.

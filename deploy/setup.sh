@@ -54,6 +54,8 @@ need() {
     die "apt-get could not install $2 ($(tail -n 1 "$scratch/apt.log"))"
 }
 
+"$repo/deploy/version.sh" >"$scratch/VERSION" && mv "$scratch/VERSION" "$repo/VERSION"
+
 # --- Node packages -------------------------------------------------------------------------------
 lock=$(cd "$repo" && sha256sum package.json package-lock.json | sha256sum | cut -d' ' -f1)
 stamp=$repo/node_modules/.godwit-setup
@@ -92,6 +94,7 @@ need ip iproute2 "network namespaces, veth, bridges and VXLAN"
 need bridge iproute2 "the overlay's table of hosts"
 need nft nftables "filters and translates the packets of containers"
 need ss iproute2 "finds the ports that programs of the host use"
+need openssl openssl "makes the certificates of 'godwit init' and 'godwit join'"
 need ping iputils-ping "finds the MTU of the paths between hosts"
 need wg wireguard-tools "encrypts the containers' network, where the operator asks for that"
 if [ ! -d /sys/module/wireguard ] && ! modprobe --dry-run wireguard 2>/dev/null; then

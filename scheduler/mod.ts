@@ -1,6 +1,9 @@
 /** The scheduler's public interface. Code outside this folder imports nothing else from it. */
 
 export { connectionOptions } from "./log/connection.ts";
+export { keepReplicas } from "./log/replicas.ts";
+export { someOf } from "./model/quantity.ts";
+export { openHoles } from "./model/runc-holes.ts";
 export { requestId, withRequest } from "./leader/request.ts";
 export { imageOf } from "./state/apply-image.ts";
 export { isPutOut } from "./state/barred-hosts.ts";

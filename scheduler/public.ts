@@ -25,6 +25,7 @@ import type { WhyView } from "./plan/movable.ts";
 import type { CheckpointOperations } from "./public-checkpoints.ts";
 import type { FailoverOperations } from "./public-failover.ts";
 import type { KeptFiles } from "./public-kept.ts";
+import type { Admissions } from "./public-admissions.ts";
 import type { Backups } from "./public-backups.ts";
 import type { Networks } from "./public-networks.ts";
 import type { Volumes } from "./public-volumes.ts";
@@ -222,6 +223,7 @@ export interface Scheduler extends AsyncDisposable, FailoverOperations, Checkpoi
   readonly kept: KeptFiles;
   readonly volumes: Volumes;
   readonly networks: Networks;
+  readonly admissions: Admissions;
   readonly backups: Backups;
   readonly limits: LimitSettings;
   /**

@@ -71,13 +71,15 @@ const changed = files.filter((path) => {
   if (content !== undefined) replace(path, content);
   return content !== undefined;
 });
-if (changed.length === 0)
+// A server that "godwit init" has set up has no list of hosts. It asks the API about all of them again at a reload.
+const asksApi = files.some((path) => readFileSync(path, "utf8").includes("auth_callout"));
+if (changed.length === 0 && !asksApi)
   fail(
     `${files.join(" and ") || FILES.join(" and ")} ${files.length === 0 ? "do not exist" : `has no user ${user}`}`,
   );
 const { error, status, stderr } = spawnSync("systemctl", ["reload", "nats-server"], { encoding: "utf8" });
 if (status !== 0)
   fail(
-    `${user} is locked in ${changed.join(" and ")}, but nats-server did not reload its configuration (${(error?.message ?? stderr).trim()}): run "systemctl reload nats-server"`,
+    `${user} is locked in ${changed.join(" and ") || "the API"}, but nats-server did not reload its configuration (${(error?.message ?? stderr).trim()}): run "systemctl reload nats-server"`,
   );
 process.stdout.write(`${user} can no longer connect to this machine's nats-server\n`);

@@ -20,6 +20,8 @@ export interface Rights {
 
 /** User of the schedulers and the API. */
 export const SCHEDULER_USER = "scheduler";
+/** On this subject, a nats-server that has no list of hosts asks the API about each that connects. */
+export const AUTH_SUBJECT = "$SYS.REQ.USER.AUTH";
 const AGENT = agentUser("");
 
 /** Returns undefined for a user that does not belong to Godwit. */

@@ -29,6 +29,7 @@ export const SINCE = {
   networks: 10,
   encryption: 11,
   lan6: 11,
+  invitations: 11,
 } as const;
 
 const UPGRADE = 'upgrade it first ("godwit status" lists them)';

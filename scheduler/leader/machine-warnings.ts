@@ -83,7 +83,7 @@ export const machineWarnings = (
   }
   if (withOldRights.length > 0)
     warnings.push(
-      `the NATS users of ${someOf(withOldRights.toSorted())} have more rights than they need and could read messages to other hosts: renew them as described in docs/install.md under "Upgrades"`,
+      `the NATS users of ${someOf(withOldRights.toSorted())} have more rights than they need and could read messages to other hosts: renew them as described in docs/install-by-hand.md under "Upgrades"`,
     );
   for (const [id, stores] of disks)
     for (const { bytes, freeBytes, path } of stores) {

@@ -26,7 +26,7 @@ const SILENT_BEATS = 5;
  * volumes, ports and health checks of images. 7: name servers, disk quotas, rates, CPU weights and sets, and swap.
  * 8: volumes.
  * 9: I/O weights, and moves of volumes without a container. 10: networks, and ranges of published ports.
- * 11: encryption between hosts, and IPv6 addresses of a LAN.
+ * 11: encryption between hosts, IPv6 addresses of a LAN, and invitations.
  */
 export const LOG_VERSION = 11;
 

@@ -52,6 +52,8 @@ import { Operations } from "./operations.ts";
 import { PlacementOperations } from "./placement-operations.ts";
 import { runtimeOf } from "./runtime.ts";
 import { ServiceOperations } from "./service-operations.ts";
+import type { Admissions } from "../public-admissions.ts";
+import { admissionOperations } from "./admission-operations.ts";
 import { BackupOperations } from "./backup-operations.ts";
 import { initialSettings } from "./initial-settings.ts";
 import { NetworkOperations } from "./network-operations.ts";
@@ -91,6 +93,7 @@ export class RunningScheduler implements Scheduler {
   readonly kept: KeptOperations;
   readonly volumes: VolumeOperations;
   readonly networks: NetworkOperations;
+  readonly admissions: Admissions;
   readonly backups: BackupOperations;
   readonly limits: LimitsOperations;
   readonly #changes = new Changes();
@@ -194,6 +197,7 @@ export class RunningScheduler implements Scheduler {
     };
     this.volumes = new VolumeOperations({ ...shared, seen: () => this.#seen });
     this.networks = new NetworkOperations(shared);
+    this.admissions = admissionOperations({ ...shared, nowMs: () => machine.nowMs() });
     this.backups = new BackupOperations(shared);
     this.limits = new LimitsOperations(
       replica.cluster,

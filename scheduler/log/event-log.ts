@@ -19,6 +19,7 @@ import { GodwitError } from "../../proto/contract/error.ts";
 import { EVENT_STREAM, EVENT_SUBJECT } from "../../proto/contract/subjects.ts";
 import { Event } from "../../proto/gen/godwit/v1/api.ts";
 import { pauseOn, thisMachine } from "./machine.ts";
+import { keepReplicas } from "./replicas.ts";
 
 const machine = thisMachine();
 
@@ -119,6 +120,7 @@ export class EventLog implements EventStore {
         duplicate_window: nanos(REPEAT_WINDOW_MS),
       });
     }
+    await keepReplicas(connection, EVENT_STREAM, replicas);
     const newest = await newestPlace(manager);
     return new EventLog(jetstream(connection, { timeout: ATTEMPT_MS }), manager, newest, logger);
   }

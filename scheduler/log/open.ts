@@ -4,10 +4,12 @@ import { setTimeout as delay } from "node:timers/promises";
 import type { NatsConnection, NodeConnectionOptions } from "@nats-io/transport-node";
 import type { Logger } from "pino";
 import { GodwitError, messageOf } from "../../proto/contract/error.ts";
+import { SNAPSHOT_STORE } from "../../proto/contract/subjects.ts";
 import { EventLog, type EventStore } from "./event-log.ts";
 import { JetStreamLog } from "./jetstream-log.ts";
 import type { LogStore } from "./log-store.ts";
 import type { Replica, ReplicaStart } from "./replica.ts";
+import { keepReplicas } from "./replicas.ts";
 import { newestStart, restoreReplica } from "./restore.ts";
 import type { MakeSnapshot } from "./snapshot-making.ts";
 import { snapshotThread } from "./snapshot-thread.ts";
@@ -64,6 +66,7 @@ export const openLog = async (
   return whenReady(async () => {
     const log = await JetStreamLog.open(connection, { replicas, writer });
     const snapshots = await SnapshotStore.open(connection, replicas, logger);
+    await keepReplicas(connection, `OBJ_${SNAPSHOT_STORE}`, replicas);
     const reload = (): Promise<ReplicaStart | undefined> => newestStart(log, snapshots);
     const replica = await restoreReplica(log, snapshots);
     const events = await EventLog.open(connection, replicas, logger);

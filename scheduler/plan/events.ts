@@ -160,6 +160,10 @@ export const happeningsOf = (cluster: Cluster, { command }: Command): Happening[
       const { node, zone } = command.value;
       return [happening("node.zone", node, zone || "none")];
     }
+    case "hostInvited":
+      return [happening("node.invited", "cluster", `valid for ${command.value.validSeconds} s`)];
+    case "hostAdmitted":
+      return [happening("node.admitted", command.value.node, "it has used an invitation")];
     case "hostBarred": {
       const { node, putOut } = command.value;
       return putOut ? [happening("node.put-out", node, "the cluster accepts nothing from it any more")] : [];

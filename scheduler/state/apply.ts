@@ -26,6 +26,7 @@ import { nodeStoodStill } from "./apply-standstill.ts";
 import { containerUpdated } from "./apply-update.ts";
 import { volumeChanged, volumeCreated, volumeRemoved, volumeReplicaSet } from "./apply-volume.ts";
 import { volumeMoveBegun, volumeMoveEnded } from "./apply-volume-move.ts";
+import { hostAdmitted, hostInvited } from "./apply-admission.ts";
 import { connectivitySet, entryMoved, networkCreated, networkRemoved } from "./apply-network.ts";
 import { previousVotersDropped, votersSet } from "./apply-voters.ts";
 import { keepSet, keptCopyRestored } from "./apply-kept.ts";
@@ -263,6 +264,10 @@ const applyOne = (
       return networkRemoved(cluster, command.value);
     case "connectivitySet":
       return connectivitySet(cluster, command.value);
+    case "hostInvited":
+      return hostInvited(cluster, command.value, context);
+    case "hostAdmitted":
+      return hostAdmitted(cluster, command.value, context);
     case "entryMoved":
       return entryMoved(cluster, command.value);
     case "votersSet":

@@ -47,6 +47,7 @@ export const hostBarred = (cluster: Cluster, { node: name, putOut }: HostBarred)
     streamKeys: keys.filter((key, at) => keys.findIndex((other) => sameKey(other, key)) === at),
     admittedKey: putOut ? Buffer.alloc(0) : admittedKey,
   };
+  delete cluster.state.hostKeys[name];
   if (!putOut || node === undefined) return undefined;
   Object.assign(node, { state: NodeState.LOST, stateReason: "it was put out as lost or stolen" });
   cluster.altered.add(name);

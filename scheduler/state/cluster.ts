@@ -422,6 +422,8 @@ export const clusterOf = (given: State, templates = new Templates()): Cluster =>
     formerZones: bare(given.formerZones),
     volumes: bare(given.volumes),
     networks: bare(given.networks),
+    invitations: bare(given.invitations),
+    hostKeys: bare(given.hostKeys),
   };
   const cluster: Cluster = {
     state,

@@ -20,6 +20,7 @@ import { volumeCommands } from "./arbitrary-volumes.ts";
 import { idOf, type Drive } from "./drive.ts";
 import { digestOf, memoryLimit, sampleImage, sampleSpec, sampleVoter } from "./sample.ts";
 
+const hash = fc.constantFrom("a".repeat(64), "b".repeat(64));
 const node = fc.constantFrom("n1", "n2", "n3");
 const id = fc.integer({ min: 1, max: 7 }).map(idOf);
 const migration = fc.integer({ min: 101, max: 106 }).map(idOf);
@@ -78,6 +79,10 @@ const serviceCommands = [
 
 const plainCommand = fc.oneof(
   { weight: 3, arbitrary: networkCommands },
+  hash.map((secretHash) => command("hostInvited", { secretHash, validSeconds: 60 })),
+  fc
+    .record({ secretHash: hash, keyHash: hash, node: fc.constantFrom("n1", "n9") })
+    .map((admitted) => command("hostAdmitted", admitted)),
   {
     weight: 2,
     arbitrary: fc

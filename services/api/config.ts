@@ -1,6 +1,7 @@
 /** Parses the API's configuration file. Pure: turns text into settings, or throws an error that names the field. */
 
 import { GodwitError, messageOf } from "../../proto/contract/error.ts";
+import { isIpv4 } from "../../proto/contract/ipv4.ts";
 import { MAX_PORT } from "../../proto/contract/limits.ts";
 
 export interface TlsFiles {
@@ -13,6 +14,16 @@ export interface BackupConfig {
   /** A repository as restic names it: a folder, "sftp:…", "s3:…" and others. */
   readonly repository: string;
   readonly passwordFile: string;
+}
+/** What an API needs to let hosts join. */
+export interface JoinConfig {
+  readonly host: string;
+  readonly port: number;
+  readonly authority: { readonly certFile: string; readonly keyFile: string };
+  /** The key with which the API signs its answers to nats-server. */
+  readonly issuerSeedFile: string;
+  /** Hosts get the API's own. */
+  readonly natsUrl: string;
 }
 export type ListenAddress =
   | { readonly kind: "unix"; readonly path: string }
@@ -44,6 +55,7 @@ export interface ApiConfig {
   /** Largest size of an image, uncompressed, and of an archive as it is sent. */
   readonly maxImageBytes: number;
   readonly backup?: BackupConfig;
+  readonly join?: JoinConfig;
   readonly logLevel: LogLevel;
 }
 
@@ -64,6 +76,9 @@ const KNOWN = [
   "maxImageBytes",
   "backupRepository",
   "backupPasswordFile",
+  "joinListen",
+  "authorityKeyFile",
+  "natsIssuerSeedFile",
   "logLevel",
 ];
 /** sockaddr_un holds 108 bytes, including the NUL at the end (unix(7)). */
@@ -94,6 +109,7 @@ export function parseConfig(text: string): ApiConfig {
   const backup = parseBackup(read);
   const natsTls = parseTls("natsTls", fields.get("natsTls"));
   const tls = parseTls("tls", fields.get("tls"));
+  const join = parseJoin(read, tls);
   const replicas = read.integer("replicas", 1, 1, 5);
   if (replicas % 2 === 0) throw wrong(`replicas must be 1, 3 or 5, not ${replicas}`);
   const level = read.optionalText("logLevel") ?? "info";
@@ -121,6 +137,7 @@ export function parseConfig(text: string): ApiConfig {
     snapshotEvery: read.integer("snapshotEvery", 1_000, 1, 1_000_000),
     maxImageBytes: read.integer("maxImageBytes", 32 * 2 ** 30, 2 ** 20, 2 ** 50),
     ...(backup === undefined ? {} : { backup }),
+    ...(join === undefined ? {} : { join }),
     logLevel,
   };
 }
@@ -175,6 +192,23 @@ function parseBackup(read: Fields): BackupConfig | undefined {
     throw wrong("set both backupRepository and backupPasswordFile, or neither");
   if (!/^[a-z0-9]+:/.test(repository)) checkAbsolute("backupRepository", repository);
   return { repository, passwordFile: checkAbsolute("backupPasswordFile", passwordFile) };
+}
+
+function parseJoin(read: Fields, tls: TlsFiles | undefined): JoinConfig | undefined {
+  const text = read.optionalText("joinListen");
+  if (text === undefined) return undefined;
+  const [, host = "", port] = /^(.*):(\d{1,5})$/.exec(text) ?? [];
+  if (!isIpv4(host) || host === "0.0.0.0" || Number(port) > MAX_PORT)
+    throw wrong("joinListen must be the IPv4 address at which hosts reach this machine, and a port");
+  if (tls === undefined) throw wrong("joinListen needs tls");
+  const path = (name: string): string => checkAbsolute(name, read.text(name));
+  return {
+    host,
+    port: Number(port),
+    authority: { certFile: tls.caFile, keyFile: path("authorityKeyFile") },
+    issuerSeedFile: path("natsIssuerSeedFile"),
+    natsUrl: read.text("natsUrl"),
+  };
 }
 
 function parseTls(setting: string, value: unknown): TlsFiles | undefined {

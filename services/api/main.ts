@@ -5,6 +5,7 @@ import { flushCompileCache } from "node:module";
 import { parseArgs } from "node:util";
 import { pino, type Logger } from "pino";
 import type { NatsConnection } from "@nats-io/transport-node";
+import { VERSION } from "../../proto/contract/version.ts";
 import { GodwitError } from "../../proto/contract/error.ts";
 import { logDestination } from "../../proto/contract/log-destination.ts";
 import { isPutOut, startScheduler, type Scheduler } from "../../scheduler/mod.ts";
@@ -12,6 +13,9 @@ import { parseConfig, type ApiConfig } from "./config.ts";
 import { LayerStore } from "./image/layer-store.ts";
 import { servePieces } from "./image/serve-pieces.ts";
 import { disksOf } from "./disks.ts";
+import { HostService } from "./membership/host-service.ts";
+import { serveJoins } from "./membership/join-server.ts";
+import { serveNatsGate } from "./membership/nats-gate.ts";
 import { connectNats, natsSettings, pause, watchNats } from "./nats.ts";
 import { startApi } from "./server.ts";
 import { oneLine } from "./status.ts";
@@ -33,7 +37,15 @@ async function run(config: ApiConfig, root: Logger, logger: Logger, stop: AbortS
       LayerStore.open(connection, config.replicas),
     );
     using _ = servePieces(connection, layers, logger, (node) => isPutOut(scheduler.state(), node));
+    using joining = new DisposableStack();
+    const hosts = config.join && new HostService(scheduler, config.join);
+    if (hosts !== undefined && config.join !== undefined && config.tls !== undefined) {
+      const seed = (await readFile(config.join.issuerSeedFile, "utf8")).trim();
+      joining.use(serveNatsGate(connection, seed, () => scheduler.state(), logger));
+      joining.use(await serveJoins(hosts, config.join, config.tls, logger));
+    }
     await using api = await startApi({
+      hosts,
       scheduler,
       connection,
       layers,
@@ -43,7 +55,7 @@ async function run(config: ApiConfig, root: Logger, logger: Logger, stop: AbortS
       ...(config.backup === undefined ? {} : { backup: config.backup }),
       dataDir: config.dataDir,
       maxImageBytes: config.maxImageBytes,
-      version: await version(),
+      version: VERSION,
     });
     flushCompileCache();
     const watching = watchNats(connection, logger, (connected) => api.setServing(connected));
@@ -95,12 +107,6 @@ async function untilAvailable<T>(
     }
     await pause(RETRY_MS, stop);
   }
-}
-
-async function version(): Promise<string> {
-  const text = await readFile(new URL("../../package.json", import.meta.url), "utf8");
-  const json = JSON.parse(text) as { version: string };
-  return json.version;
 }
 
 async function readConfig(argv: string[]): Promise<ApiConfig> {

@@ -10,9 +10,8 @@
 import type { PeerCertificate } from "node:tls";
 import { Metadata, ServerInterceptingCall, status, type ServerInterceptor } from "@grpc/grpc-js";
 import type { DeepReadonlyState } from "../../scheduler/mod.ts";
+import { ROLES } from "./membership/authority.ts";
 
-/** Roles as deploy/certificates.sh writes them into the subject's organisational unit. */
-const ROLES = { operator: "Godwit operator", host: "Godwit host" } as const;
 const NATS_NAME = /^nats(-[a-z0-9-]+|[0-9]+)?$/;
 
 type Identity = Pick<PeerCertificate, "fingerprint256" | "subject"> & { readonly subjectaltname?: string };

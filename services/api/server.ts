@@ -19,6 +19,7 @@ import type { PieceSource } from "./image/serve-pieces.ts";
 import { SpoolFolder } from "./image/spool.ts";
 import { LeaderGate } from "./leader-gate.ts";
 import { bind } from "./listen.ts";
+import type { HostService } from "./membership/host-service.ts";
 import { operatorsOnly } from "./operators.ts";
 import { addReflection } from "./reflection.ts";
 import { BackupService } from "./service/backups.ts";
@@ -50,6 +51,8 @@ export interface ApiOptions {
   readonly listen: readonly ListenAddress[];
   readonly tls?: TlsFiles;
   readonly backup?: BackupConfig;
+  /** Undefined means that hosts are set up by hand. */
+  readonly hosts?: HostService | undefined;
   readonly dataDir: string;
   readonly maxImageBytes: number;
   readonly version: string;
@@ -100,6 +103,13 @@ export async function startApi(options: ApiOptions): Promise<Api> {
   const backups = new BackupService(copying, repository);
   const implementation: Partial<GodwitServer> = {
     commitContainer: calls.leaderStream((request, signal) => commitContainer(copying, request, signal)),
+    invite: calls.unary(async (request) => {
+      if (options.hosts !== undefined) return await options.hosts.invite(request);
+      throw new GodwitError(
+        "refused",
+        "this cluster was not made by 'godwit init', so its hosts are set up by hand",
+      );
+    }),
     ...snapshotHandlers(calls, new SnapshotService(copying)),
     ...backupHandlers(calls, backups),
     ...handlers(calls, scheduler, connection, images, nodes),

@@ -1,15 +1,18 @@
 /**
  * Finds the API's address: --api, else $GODWIT_API, else the cluster in the folder $GODWIT_DEV_DATA, else the
- * cluster that `godwit dev up` wrote down. If the named API is not up, that is an error: the command never
+ * cluster that `godwit dev up` wrote down, else the API on this control machine. If the named API is not up, that is an error: the command never
  * falls back to another cluster.
  */
 
-import { readdirSync, readFileSync } from "node:fs";
-import { join, resolve } from "node:path";
+import { existsSync, readdirSync, readFileSync } from "node:fs";
+import { dirname, join, resolve } from "node:path";
 import { GodwitError } from "../../proto/contract/error.ts";
 
 /** Written by `godwit dev up`, removed by `godwit dev down`. */
 const ADDRESS_FILE = "/run/godwit/api";
+
+/** Socket of the API on a control machine. */
+export const API_SOCKET = "/run/godwit-api/api.sock";
 
 interface TlsFiles {
   readonly ca: string;
@@ -40,7 +43,7 @@ export function apiAddresses(
     nonEmpty(env["GODWIT_API"]) ??
     fromFolder(nonEmpty(env["GODWIT_DEV_DATA"])) ??
     fromFile(file) ??
-    noAddress(file);
+    (existsSync(dirname(API_SOCKET)) ? `unix:${API_SOCKET}` : noAddress(file));
   const [first = "", ...rest] = text.split(",").map((one) => one.trim());
   return [apiAddress(first, env), ...rest.map((one) => apiAddress(one, env))];
 }

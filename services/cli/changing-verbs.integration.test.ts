@@ -113,6 +113,13 @@ describe("commands that change something refuse an incomplete name", () => {
     readonly [verb: string]: typeof READS | typeof NAMES_NOTHING | typeof NEEDS_TERMINAL | readonly string[];
   } = {
     dev: NAMES_NOTHING,
+    init: NAMES_NOTHING,
+    join: NAMES_NOTHING,
+    leave: NAMES_NOTHING,
+    doctor: READS,
+    "certificate create": NAMES_NOTHING,
+    "certificate renew": NAMES_NOTHING,
+    "node invite": NAMES_NOTHING,
     run: NAMES_NOTHING,
     ps: READS,
     inspect: READS,
@@ -315,6 +322,7 @@ describe("API calls that change something refuse an incomplete name, as older co
     createVolumeSnapshot: [{ name: volume, snapshot: "new" }],
     restoreVolumeSnapshot: [{ name: volume, snapshot: "old" }],
     removeVolumeSnapshot: [{ name: volume, snapshot: "old" }],
+    invite: NAMES_NOTHING,
     createNetwork: NAMES_NOTHING,
     listNetworks: READS,
     inspectNetwork: READS,

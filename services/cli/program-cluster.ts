@@ -6,7 +6,7 @@ import type { OutputFormat } from "./output.ts";
 import { addImageVerbs } from "./program-images.ts";
 import { addMaintenanceVerbs } from "./program-maintenance.ts";
 import { apiOption, outputOption } from "./shared-flags.ts";
-import { parseCount, parseKey, parseSinceMs } from "./quantity.ts";
+import { parseCount, parseDurationMs, parseKey, parseSinceMs } from "./quantity.ts";
 
 interface Common {
   readonly api?: string;
@@ -51,7 +51,9 @@ export function addClusterVerbs(program: Command): void {
     });
   const node = program
     .command("node")
-    .description("manage nodes: ls, label, zone, cordon, uncordon, drain, evacuate, return, trust, rm");
+    .description(
+      "manage nodes: ls, invite, label, zone, cordon, uncordon, drain, evacuate, return, trust, rm",
+    );
   addNodeVerbs(node);
   addMaintenanceVerbs(program, node);
   program
@@ -77,7 +79,7 @@ export function addClusterVerbs(program: Command): void {
     .addOption(outputOption())
     .action(async (_: unknown, self: Command) => {
       const { version } = await import("./verb/version.ts");
-      await version(self.optsWithGlobals<Common>().output);
+      version(self.optsWithGlobals<Common>().output);
     });
 }
 
@@ -90,6 +92,16 @@ function addNodeVerbs(node: Command): void {
     .action(async (_: unknown, self: Command) => {
       const { nodes } = await import("./verb/inspect.ts");
       await nodes(self.optsWithGlobals<Common>());
+    });
+  node
+    .command("invite")
+    .description("print the line with which one more host joins")
+    .option("--valid <duration>", "how long the line works, at most 24h (default 1h)", parseDurationMs)
+    .addOption(outputOption())
+    .addOption(apiOption())
+    .action(async (_: unknown, self: Command) => {
+      const { invite } = await import("./verb/node.ts");
+      await invite(self.optsWithGlobals());
     });
   for (const [verb, text] of [
     ["cordon", "stop placing containers on nodes"],

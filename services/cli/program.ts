@@ -10,6 +10,7 @@ import { addFailoverVerbs } from "./program-failover.ts";
 import { addClusterVerbs } from "./program-cluster.ts";
 import { addKeptVerbs } from "./program-kept.ts";
 import { addLimitVerbs } from "./program-limits.ts";
+import { addMachineVerbs } from "./program-machine.ts";
 import { addServiceVerbs } from "./program-services.ts";
 import { addPlacementVerbs } from "./program-placement.ts";
 import { addBackupVerbs, addSnapshotVerbs } from "./program-backups.ts";
@@ -35,6 +36,7 @@ export function makeProgram(): Command {
     .description("run a whole cluster on this machine: dev up | start | down | exec NODE -- CMD…")
     .allowUnknownOption()
     .argument("[args...]");
+  addMachineVerbs(program);
   addContainerVerbs(program);
   addChangeVerbs(program);
   addServiceVerbs(program);

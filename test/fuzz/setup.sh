@@ -14,8 +14,7 @@ there() { loads "$fuzz/lib/ld-linux-x86-64.so.2" --library-path "$fuzz/lib" "$no
 
 if loads "$node" || there; then exit 0; fi
 [ -d "$repo/node_modules/@jazzer.js/core" ] || die "jazzer.js is missing: run 'npm install'"
-uri=$({ sed -n 's/^URIs: *\([^ ]*\).*/\1/p' /etc/apt/sources.list.d/*.sources 2>/dev/null
-  sed -n 's/^deb \(\[[^]]*\] \)\?\([^ ]*\) .*/\2/p' /etc/apt/sources.list /etc/apt/sources.list.d/*.list 2>/dev/null; } | grep -m1 '/debian/*$' || true)
+uri=$(. "$repo/deploy/private-tools.sh" && archive_uri debian)
 [ -n "$uri" ] || die "jazzer.js needs a newer C library, and this machine's apt sources have no Debian archive to take it from"
 mkdir -p "$fuzz"
 scratch=$(mktemp -d "$fuzz/.setup.XXXXXX")

@@ -40,8 +40,7 @@ need ssh openssh-client "gives the machines their commands"
 need patchelf patchelf "binds tools to their own libraries, or lets them go"
 need openssl openssl "makes the certificates of the machines"
 
-uri=$({ sed -n 's/^URIs: *\([^ ]*\).*/\1/p' /etc/apt/sources.list.d/*.sources 2>/dev/null
-  sed -n 's/^deb \(\[[^]]*\] \)\?\([^ ]*\) .*/\2/p' /etc/apt/sources.list /etc/apt/sources.list.d/*.list 2>/dev/null; } | grep -m1 '/debian/*$' || true)
+uri=$(. "$here/../../deploy/private-tools.sh" && archive_uri debian)
 [ -n "$uri" ] || die "this machine's apt sources name no Debian archive"
 key=/usr/share/keyrings/debian-archive-keyring.gpg
 

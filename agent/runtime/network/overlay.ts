@@ -15,7 +15,7 @@ import { raiseNeighbourLimit } from "./neighbour-limit.ts";
 /** Size of the outer Ethernet, IPv4, UDP and VXLAN headers. */
 const VXLAN_OVERHEAD_BYTES = 50;
 /** Number of a routing table, and the priority of its rule. */
-const HAIRPIN_TABLE = 4788;
+export const HAIRPIN_TABLE = 4788;
 const FLOOD = "00:00:00:00:00:00";
 
 /**

@@ -7,6 +7,7 @@ import { arch, cpus, freemem, loadavg, networkInterfaces, release, totalmem } fr
 import { interfaceFeature } from "../../../proto/contract/network.ts";
 import { checkLabels } from "../../../proto/contract/node-labels.ts";
 import { Feature } from "../../../proto/contract/sandbox.ts";
+import { VERSION } from "../../../proto/contract/version.ts";
 import { storageFeature } from "../../../proto/contract/volumes.ts";
 import type { Load } from "../../../proto/gen/godwit/v1/agent.ts";
 import { NodeInfo } from "../../../proto/gen/godwit/v1/log.ts";
@@ -18,7 +19,6 @@ import { supportedLimits } from "../../runtime/limits/host-support.ts";
 import { HAS_IPV6 } from "../../runtime/network/ipv6.ts";
 import { BRIDGE, WIREGUARD } from "../../runtime/network/names.ts";
 import { hasWireGuard } from "../../runtime/network/wireguard.ts";
-import { VERSION } from "../../version.ts";
 
 const MOST_INTERFACES = 64;
 

@@ -9,6 +9,7 @@ import type { NatsConnection } from "@nats-io/transport-node";
 import { IMAGE_STREAM, nextPiece, piecesSubject, type Piece } from "../../../proto/contract/image-pieces.ts";
 import { IMAGE_STORE } from "../../../proto/contract/subjects.ts";
 import { GodwitError, messageOf } from "../../../proto/contract/error.ts";
+import { keepReplicas } from "../../../scheduler/mod.ts";
 import type { LayerObjects, StoredLayer } from "./layer-ledger.ts";
 import type { ObjectPieces, PieceSource } from "./serve-pieces.ts";
 
@@ -30,10 +31,9 @@ export class LayerStore implements LayerObjects, PieceSource {
   static async open(connection: NatsConnection, replicas: number): Promise<LayerStore> {
     try {
       const options = { storage: StorageType.File, replicas, description: "layers of Godwit's images" };
-      return new LayerStore(
-        await new Objm(connection).create(IMAGE_STORE, options),
-        await jetstreamManager(connection),
-      );
+      const objects = await new Objm(connection).create(IMAGE_STORE, options);
+      await keepReplicas(connection, IMAGE_STREAM, replicas);
+      return new LayerStore(objects, await jetstreamManager(connection));
     } catch (error) {
       throw new GodwitError("unavailable", `cannot open the image store: ${messageOf(error)}`, {
         cause: error,

@@ -18,6 +18,7 @@ import { GodwitError } from "../../../proto/contract/error.ts";
 import { agentUser } from "../../../proto/contract/subjects.ts";
 import type { LogServer, Scheduler } from "../../../scheduler/mod.ts";
 import { findNode } from "../find.ts";
+import { someOf } from "../../../scheduler/mod.ts";
 import type { LeaderGate } from "../leader-gate.ts";
 import { containerState } from "../view/container.ts";
 import { migrationEnded } from "../view/migration.ts";
@@ -70,6 +71,14 @@ export class NodeService {
     });
     const warnings = [...doubts, ...status.warnings];
     if (nodes.length === 0) warnings.push("no node has joined yet");
+    const versions = Map.groupBy(nodes, ([, node]) => node.info?.godwitVersion ?? "");
+    if (versions.size > 1) {
+      const each = Array.from(
+        versions,
+        ([version, some]) => `${version} on ${someOf(some.map(([name]) => name).sort())}`,
+      );
+      warnings.push(`the nodes run different versions of Godwit: ${each.sort().join("; ")}`);
+    }
     for (const container of containers) {
       if (container.placementFailure === "" || container.allocation !== undefined) continue;
       warnings.push(

@@ -1,9 +1,32 @@
-/** `node cordon`, `node uncordon`, `node zone`, `node trust` and `node rm`. */
+/** `node invite`, `node cordon`, `node uncordon`, `node zone`, `node trust` and `node rm`. */
 
 import { GodwitError } from "../../../proto/contract/error.ts";
+import type { Invitation } from "../../../proto/gen/godwit/v1/membership.ts";
+import { type OutputFormat, printJson } from "../output.ts";
+import { formatAge } from "../quantity.ts";
 import { connectApi } from "../session.ts";
 import { lookUpAll } from "../several-names.ts";
 import { say } from "../say.ts";
+
+export function sayInvitation({ token, validSeconds }: Invitation): void {
+  say(
+    `Run this on the next host. It works once, within ${formatAge(validSeconds * 1_000)}; 'godwit node invite' prints another.`,
+  );
+  say(`  godwit join ${token}`);
+}
+
+export async function invite(options: {
+  readonly api?: string;
+  readonly output: OutputFormat;
+  readonly valid?: number;
+}): Promise<void> {
+  if (options.valid === 0) throw new GodwitError("invalid", "--valid must be at least 1s");
+  using api = await connectApi(options.api);
+  const validSeconds = Math.min(Math.ceil((options.valid ?? 0) / 1_000), 2 ** 31);
+  const invitation = await api.call("invite", { validSeconds });
+  if (options.output === "json") printJson(invitation);
+  else sayInvitation(invitation);
+}
 
 export async function setSchedulable(
   names: readonly string[],

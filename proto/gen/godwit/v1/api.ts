@@ -64,6 +64,7 @@ import {
   SetKeepRequest,
   SetKeepResponse,
 } from "./kept.ts";
+import { Invitation, InviteRequest } from "./membership.ts";
 import {
   Addresses,
   Connectivity,
@@ -13633,6 +13634,16 @@ export const GodwitService = {
     responseSerialize: (value: SetKeepResponse): Buffer => Buffer.from(SetKeepResponse.encode(value).finish()),
     responseDeserialize: (value: Buffer): SetKeepResponse => SetKeepResponse.decode(value),
   },
+  /** Lets one more host join a cluster that "godwit init" has made. */
+  invite: {
+    path: "/godwit.v1.Godwit/Invite" as const,
+    requestStream: false as const,
+    responseStream: false as const,
+    requestSerialize: (value: InviteRequest): Buffer => Buffer.from(InviteRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): InviteRequest => InviteRequest.decode(value),
+    responseSerialize: (value: Invitation): Buffer => Buffer.from(Invitation.encode(value).finish()),
+    responseDeserialize: (value: Buffer): Invitation => Invitation.decode(value),
+  },
   createNetwork: {
     path: "/godwit.v1.Godwit/CreateNetwork" as const,
     requestStream: false as const,
@@ -14236,6 +14247,8 @@ export interface GodwitServer extends UntypedServiceImplementation {
   restoreKept: handleUnaryCall<RestoreKeptRequest, RestoreKeptResponse>;
   removeKept: handleUnaryCall<RemoveKeptRequest, RemoveKeptResponse>;
   setKeep: handleUnaryCall<SetKeepRequest, SetKeepResponse>;
+  /** Lets one more host join a cluster that "godwit init" has made. */
+  invite: handleUnaryCall<InviteRequest, Invitation>;
   createNetwork: handleUnaryCall<Network, NetworkInfo>;
   listNetworks: handleUnaryCall<ListNetworksRequest, ListNetworksResponse>;
   inspectNetwork: handleUnaryCall<NetworkRef, NetworkInfo>;
@@ -14721,6 +14734,19 @@ export interface GodwitClient extends Client {
     metadata: Metadata,
     options: Partial<CallOptions>,
     callback: (error: ServiceError | null, response: SetKeepResponse) => void,
+  ): ClientUnaryCall;
+  /** Lets one more host join a cluster that "godwit init" has made. */
+  invite(request: InviteRequest, callback: (error: ServiceError | null, response: Invitation) => void): ClientUnaryCall;
+  invite(
+    request: InviteRequest,
+    metadata: Metadata,
+    callback: (error: ServiceError | null, response: Invitation) => void,
+  ): ClientUnaryCall;
+  invite(
+    request: InviteRequest,
+    metadata: Metadata,
+    options: Partial<CallOptions>,
+    callback: (error: ServiceError | null, response: Invitation) => void,
   ): ClientUnaryCall;
   createNetwork(
     request: Network,

@@ -15,6 +15,7 @@ import {
   CheckpointStored,
   ContainerRestored,
 } from "./checkpoint.ts";
+import { HostAdmitted, HostInvited } from "./membership.ts";
 import {
   Addresses,
   Connectivity,
@@ -529,6 +530,8 @@ export interface Command {
     | { $case: "networkRemoved"; value: NetworkRemoved }
     | { $case: "connectivitySet"; value: ConnectivitySet }
     | { $case: "entryMoved"; value: EntryMoved }
+    | { $case: "hostInvited"; value: HostInvited }
+    | { $case: "hostAdmitted"; value: HostAdmitted }
     | undefined;
   /**
    * Id of the client's request that this command belongs to. A second command with the same request changes
@@ -1099,6 +1102,10 @@ export interface State {
     | undefined;
   /** Number of the service address that was given out last. */
   lastServiceAddress: number;
+  /** Time at which each unused invitation ends, by the hash of its secret. */
+  invitations: { [key: string]: number };
+  /** See HostAdmitted.key_hash; by the name of the node. */
+  hostKeys: { [key: string]: string };
 }
 
 export interface State_NodesEntry {
@@ -1154,6 +1161,16 @@ export interface State_VolumesEntry {
 export interface State_NetworksEntry {
   key: string;
   value: Network | undefined;
+}
+
+export interface State_InvitationsEntry {
+  key: string;
+  value: number;
+}
+
+export interface State_HostKeysEntry {
+  key: string;
+  value: string;
 }
 
 /** Which hosts that had a node's name are refused, and how. */
@@ -1886,6 +1903,12 @@ export const Command: MessageFns<Command> = {
       case "entryMoved":
         EntryMoved.encode(message.command.value, writer.uint32(3226).fork()).join();
         break;
+      case "hostInvited":
+        HostInvited.encode(message.command.value, writer.uint32(3362).fork()).join();
+        break;
+      case "hostAdmitted":
+        HostAdmitted.encode(message.command.value, writer.uint32(3370).fork()).join();
+        break;
     }
     if (message.requestId !== undefined) {
       writer.uint32(802).string(message.requestId);
@@ -2564,6 +2587,22 @@ export const Command: MessageFns<Command> = {
             message.command = { $case: "entryMoved", value: EntryMoved.decode(reader, reader.uint32()) };
             continue;
           }
+          case 420: {
+            if (tag !== 3362) {
+              break;
+            }
+
+            message.command = { $case: "hostInvited", value: HostInvited.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 421: {
+            if (tag !== 3370) {
+              break;
+            }
+
+            message.command = { $case: "hostAdmitted", value: HostAdmitted.decode(reader, reader.uint32()) };
+            continue;
+          }
           case 100: {
             if (tag !== 802) {
               break;
@@ -2915,6 +2954,14 @@ export const Command: MessageFns<Command> = {
         ? { $case: "entryMoved", value: EntryMoved.fromJSON(object.entryMoved) }
         : isSet(object.entry_moved)
         ? { $case: "entryMoved", value: EntryMoved.fromJSON(object.entry_moved) }
+        : isSet(object.hostInvited)
+        ? { $case: "hostInvited", value: HostInvited.fromJSON(object.hostInvited) }
+        : isSet(object.host_invited)
+        ? { $case: "hostInvited", value: HostInvited.fromJSON(object.host_invited) }
+        : isSet(object.hostAdmitted)
+        ? { $case: "hostAdmitted", value: HostAdmitted.fromJSON(object.hostAdmitted) }
+        : isSet(object.host_admitted)
+        ? { $case: "hostAdmitted", value: HostAdmitted.fromJSON(object.host_admitted) }
         : undefined,
       requestId: isSet(object.requestId)
         ? globalThis.String(object.requestId)
@@ -3080,6 +3127,10 @@ export const Command: MessageFns<Command> = {
       obj.connectivitySet = ConnectivitySet.toJSON(message.command.value);
     } else if (message.command?.$case === "entryMoved") {
       obj.entryMoved = EntryMoved.toJSON(message.command.value);
+    } else if (message.command?.$case === "hostInvited") {
+      obj.hostInvited = HostInvited.toJSON(message.command.value);
+    } else if (message.command?.$case === "hostAdmitted") {
+      obj.hostAdmitted = HostAdmitted.toJSON(message.command.value);
     }
     if (message.requestId !== undefined) {
       obj.requestId = message.requestId;
@@ -3594,6 +3645,18 @@ export const Command: MessageFns<Command> = {
       case "entryMoved": {
         if (object.command?.value !== undefined && object.command?.value !== null) {
           message.command = { $case: "entryMoved", value: EntryMoved.fromPartial(object.command.value) };
+        }
+        break;
+      }
+      case "hostInvited": {
+        if (object.command?.value !== undefined && object.command?.value !== null) {
+          message.command = { $case: "hostInvited", value: HostInvited.fromPartial(object.command.value) };
+        }
+        break;
+      }
+      case "hostAdmitted": {
+        if (object.command?.value !== undefined && object.command?.value !== null) {
+          message.command = { $case: "hostAdmitted", value: HostAdmitted.fromPartial(object.command.value) };
         }
         break;
       }
@@ -10461,6 +10524,8 @@ function createBaseState(): State {
     networks: {},
     connectivity: undefined,
     lastServiceAddress: 0,
+    invitations: {},
+    hostKeys: {},
   };
 }
 
@@ -10551,6 +10616,12 @@ export const State: MessageFns<State> = {
     if (message.lastServiceAddress !== 0) {
       writer.uint32(3216).uint32(message.lastServiceAddress);
     }
+    globalThis.Object.entries(message.invitations).forEach(([key, value]: [string, number]) => {
+      State_InvitationsEntry.encode({ key: key as any, value }, writer.uint32(3362).fork()).join();
+    });
+    globalThis.Object.entries(message.hostKeys).forEach(([key, value]: [string, string]) => {
+      State_HostKeysEntry.encode({ key: key as any, value }, writer.uint32(3370).fork()).join();
+    });
     return writer;
   },
 
@@ -10826,6 +10897,28 @@ export const State: MessageFns<State> = {
             message.lastServiceAddress = reader.uint32();
             continue;
           }
+          case 420: {
+            if (tag !== 3362) {
+              break;
+            }
+
+            const entry420 = State_InvitationsEntry.decode(reader, reader.uint32());
+            if (entry420.value !== undefined) {
+              message.invitations[entry420.key] = entry420.value;
+            }
+            continue;
+          }
+          case 421: {
+            if (tag !== 3370) {
+              break;
+            }
+
+            const entry421 = State_HostKeysEntry.decode(reader, reader.uint32());
+            if (entry421.value !== undefined) {
+              message.hostKeys[entry421.key] = entry421.value;
+            }
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -11080,6 +11173,47 @@ export const State: MessageFns<State> = {
         : isSet(object.last_service_address)
         ? globalThis.Number(object.last_service_address)
         : 0,
+      invitations: isObject(object.invitations)
+        ? (globalThis.Object.entries(object.invitations) as [string, any][]).reduce(
+          (acc: { [key: string]: number }, [key, value]: [string, any]) => {
+            globalThis.Object.defineProperty(acc, key, {
+              value: globalThis.Number(value),
+              enumerable: true,
+              configurable: true,
+              writable: true,
+            });
+            return acc;
+          },
+          {},
+        )
+        : {},
+      hostKeys: isObject(object.hostKeys)
+        ? (globalThis.Object.entries(object.hostKeys) as [string, any][]).reduce(
+          (acc: { [key: string]: string }, [key, value]: [string, any]) => {
+            globalThis.Object.defineProperty(acc, key, {
+              value: globalThis.String(value),
+              enumerable: true,
+              configurable: true,
+              writable: true,
+            });
+            return acc;
+          },
+          {},
+        )
+        : isObject(object.host_keys)
+        ? (globalThis.Object.entries(object.host_keys) as [string, any][]).reduce(
+          (acc: { [key: string]: string }, [key, value]: [string, any]) => {
+            globalThis.Object.defineProperty(acc, key, {
+              value: globalThis.String(value),
+              enumerable: true,
+              configurable: true,
+              writable: true,
+            });
+            return acc;
+          },
+          {},
+        )
+        : {},
     };
   },
 
@@ -11232,6 +11366,24 @@ export const State: MessageFns<State> = {
     if (message.lastServiceAddress !== 0) {
       obj.lastServiceAddress = Math.round(message.lastServiceAddress);
     }
+    if (message.invitations) {
+      const entries = globalThis.Object.entries(message.invitations) as [string, number][];
+      if (entries.length > 0) {
+        obj.invitations = {};
+        entries.forEach(([k, v]) => {
+          obj.invitations[k] = Math.round(v);
+        });
+      }
+    }
+    if (message.hostKeys) {
+      const entries = globalThis.Object.entries(message.hostKeys) as [string, string][];
+      if (entries.length > 0) {
+        obj.hostKeys = {};
+        entries.forEach(([k, v]) => {
+          obj.hostKeys[k] = v;
+        });
+      }
+    }
     return obj;
   },
 
@@ -11363,6 +11515,24 @@ export const State: MessageFns<State> = {
       ? Connectivity.fromPartial(object.connectivity)
       : undefined;
     message.lastServiceAddress = object.lastServiceAddress ?? 0;
+    message.invitations = (globalThis.Object.entries(object.invitations ?? {}) as [string, number][]).reduce(
+      (acc: { [key: string]: number }, [key, value]: [string, number]) => {
+        if (value !== undefined) {
+          acc[key] = globalThis.Number(value);
+        }
+        return acc;
+      },
+      {},
+    );
+    message.hostKeys = (globalThis.Object.entries(object.hostKeys ?? {}) as [string, string][]).reduce(
+      (acc: { [key: string]: string }, [key, value]: [string, string]) => {
+        if (value !== undefined) {
+          acc[key] = globalThis.String(value);
+        }
+        return acc;
+      },
+      {},
+    );
     return message;
   },
 };
@@ -12314,6 +12484,176 @@ export const State_NetworksEntry: MessageFns<State_NetworksEntry> = {
     message.value = (object.value !== undefined && object.value !== null)
       ? Network.fromPartial(object.value)
       : undefined;
+    return message;
+  },
+};
+
+function createBaseState_InvitationsEntry(): State_InvitationsEntry {
+  return { key: "", value: 0 };
+}
+
+export const State_InvitationsEntry: MessageFns<State_InvitationsEntry> = {
+  encode(message: State_InvitationsEntry, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.key !== "") {
+      writer.uint32(10).string(message.key);
+    }
+    if (message.value !== 0) {
+      writer.uint32(16).int64(message.value);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): State_InvitationsEntry {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseState_InvitationsEntry();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.key = reader.string();
+            continue;
+          }
+          case 2: {
+            if (tag !== 16) {
+              break;
+            }
+
+            message.value = longToNumber(reader.int64());
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  fromJSON(object: any): State_InvitationsEntry {
+    return {
+      key: isSet(object.key) ? globalThis.String(object.key) : "",
+      value: isSet(object.value) ? globalThis.Number(object.value) : 0,
+    };
+  },
+
+  toJSON(message: State_InvitationsEntry): unknown {
+    const obj: any = {};
+    if (message.key !== "") {
+      obj.key = message.key;
+    }
+    if (message.value !== 0) {
+      obj.value = Math.round(message.value);
+    }
+    return obj;
+  },
+
+  create(base?: DeepPartial<State_InvitationsEntry>): State_InvitationsEntry {
+    return State_InvitationsEntry.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<State_InvitationsEntry>): State_InvitationsEntry {
+    const message = createBaseState_InvitationsEntry();
+    message.key = object.key ?? "";
+    message.value = object.value ?? 0;
+    return message;
+  },
+};
+
+function createBaseState_HostKeysEntry(): State_HostKeysEntry {
+  return { key: "", value: "" };
+}
+
+export const State_HostKeysEntry: MessageFns<State_HostKeysEntry> = {
+  encode(message: State_HostKeysEntry, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.key !== "") {
+      writer.uint32(10).string(message.key);
+    }
+    if (message.value !== "") {
+      writer.uint32(18).string(message.value);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): State_HostKeysEntry {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseState_HostKeysEntry();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.key = reader.string();
+            continue;
+          }
+          case 2: {
+            if (tag !== 18) {
+              break;
+            }
+
+            message.value = reader.string();
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  fromJSON(object: any): State_HostKeysEntry {
+    return {
+      key: isSet(object.key) ? globalThis.String(object.key) : "",
+      value: isSet(object.value) ? globalThis.String(object.value) : "",
+    };
+  },
+
+  toJSON(message: State_HostKeysEntry): unknown {
+    const obj: any = {};
+    if (message.key !== "") {
+      obj.key = message.key;
+    }
+    if (message.value !== "") {
+      obj.value = message.value;
+    }
+    return obj;
+  },
+
+  create(base?: DeepPartial<State_HostKeysEntry>): State_HostKeysEntry {
+    return State_HostKeysEntry.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<State_HostKeysEntry>): State_HostKeysEntry {
+    const message = createBaseState_HostKeysEntry();
+    message.key = object.key ?? "";
+    message.value = object.value ?? "";
     return message;
   },
 };

@@ -1,0 +1,23 @@
+/** Removes the container network from a host that has left its cluster. */
+
+import { VXLAN_PORT } from "../../../proto/contract/vxlan.ts";
+import { runCommand } from "../../native/command.ts";
+import { BRIDGE, HAIRPIN_OUT, TUNNEL, WIREGUARD } from "./names.ts";
+import { HAIRPIN_TABLE } from "./overlay.ts";
+import { HOST_TABLE } from "./rules/host-table.ts";
+import { LINK_TABLE } from "./rules/link-table.ts";
+
+/** Each command fails if its object is not there, which is just as good. */
+export async function removeNetwork(): Promise<void> {
+  for (const table of [`netdev ${LINK_TABLE}`, `ip ${HOST_TABLE}`, `ip6 ${HOST_TABLE}`])
+    await runCommand("nft", [`delete table ${table}`]);
+  await runCommand("ip", ["-force", "-batch", "-"], {
+    input: [
+      ...[HAIRPIN_TABLE, VXLAN_PORT].flatMap((table) => [
+        `rule del priority ${table} table ${table}`,
+        `route flush table ${table}`,
+      ]),
+      ...[TUNNEL, WIREGUARD, HAIRPIN_OUT, BRIDGE].map((link) => `link del ${link}`),
+    ].join("\n"),
+  });
+}

@@ -1,0 +1,18 @@
+/** `npm run package [-- FOLDER]`: builds the Debian package, its bill of materials and their checksums, in dist/. */
+
+import { execFileSync } from "node:child_process";
+import { mkdirSync, mkdtempDisposableSync, writeFileSync } from "node:fs";
+import { join, resolve } from "node:path";
+
+import { VERSION } from "../../proto/contract/version.ts";
+import { billOfMaterials, REPOSITORY } from "./contents.ts";
+import { buildDeb } from "./deb.ts";
+
+const folder = resolve(process.argv[2] ?? join(REPOSITORY, "dist"));
+const [deb, bill] = [`godwit_${VERSION}_amd64.deb`, `godwit_${VERSION}.cdx.json`];
+mkdirSync(folder, { recursive: true });
+using work = mkdtempDisposableSync(`${folder}/.work-`);
+const included = buildDeb(work.path, VERSION, join(folder, deb));
+writeFileSync(join(folder, bill), `${JSON.stringify(billOfMaterials(VERSION, included), undefined, 2)}\n`);
+writeFileSync(join(folder, "SHA256SUMS"), execFileSync("sha256sum", [deb, bill], { cwd: folder }));
+process.stdout.write(`${join(folder, deb)}\n`);

@@ -1,0 +1,51 @@
+/** The token of `godwit join`, and what a host and the API say to each other when it is used. Pure. */
+
+import { createHash, type X509Certificate } from "node:crypto";
+
+import { GodwitError } from "./error.ts";
+import { isIpv4 } from "./ipv4.ts";
+
+export const JOIN_PORT = 7444;
+
+export interface JoinToken {
+  /** IPv4 address of the control machine. */
+  readonly host: string;
+  readonly port: number;
+  /** See `keyHashOf`. With it, a host knows the cluster before it gives the secret away. */
+  readonly authority: string;
+  readonly secret: string;
+}
+
+export const sha256 = (data: string | Uint8Array): string => createHash("sha256").update(data).digest("hex");
+
+/** Identifies a certificate by its key, so that it stays the same when the certificate is renewed. */
+export const keyHashOf = ({ publicKey }: X509Certificate): string =>
+  sha256(publicKey.export({ type: "spki", format: "der" }));
+
+export const tokenText = ({ authority, host, port, secret }: JoinToken): string =>
+  `${host}:${port}/${authority}/${secret}`;
+
+export function parseToken(text: string): JoinToken {
+  const [, host = "", port, authority = "", secret = ""] =
+    /^([\d.]+):(\d{1,5})\/([0-9a-f]{64})\/([0-9a-f]{32})$/.exec(text.trim()) ?? [];
+  if (!isIpv4(host))
+    throw new GodwitError(
+      "invalid",
+      "this is not a whole token; 'godwit node invite' on the control machine prints one",
+    );
+  return { host, port: Number(port), authority, secret };
+}
+
+/** A host posts this as JSON to /VERB, and shows a certificate with its key. Only "join" needs the secret. */
+export interface HostRequest {
+  readonly node: string;
+  readonly secret?: string;
+}
+
+export interface HostAnswers {
+  readonly join: { readonly certificate: string; readonly natsUrl: string };
+  readonly renew: { readonly certificate: string };
+  readonly status: { readonly isReady: boolean; readonly nowMs: number };
+  /** False means that the node is cordoned and empty, and will be removed once its agent is silent. */
+  readonly leave: { readonly hasLeft: boolean };
+}

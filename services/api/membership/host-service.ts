@@ -1,0 +1,100 @@
+/** Invites hosts, and handles what they ask about their own membership. */
+
+import { randomBytes, X509Certificate } from "node:crypto";
+import { readFile } from "node:fs/promises";
+
+import { GodwitError } from "../../../proto/contract/error.ts";
+import {
+  type HostAnswers,
+  type HostRequest,
+  keyHashOf,
+  sha256,
+  tokenText,
+} from "../../../proto/contract/join-token.ts";
+import { NodeState } from "../../../proto/gen/godwit/v1/log.ts";
+import type { Invitation, InviteRequest } from "../../../proto/gen/godwit/v1/membership.ts";
+import type { Scheduler } from "../../../scheduler/mod.ts";
+import type { JoinConfig } from "../config.ts";
+import { sign } from "./authority.ts";
+
+const USUAL_SECONDS = 3_600;
+
+/** The certificate need not be valid. Its host has proved that it has the key, and that is what counts. */
+export type Caller = HostRequest & { readonly certificate: X509Certificate };
+
+export class HostService {
+  readonly #scheduler: Scheduler;
+  readonly #config: JoinConfig;
+
+  constructor(scheduler: Scheduler, config: JoinConfig) {
+    this.#scheduler = scheduler;
+    this.#config = config;
+  }
+
+  async invite(request: InviteRequest): Promise<Invitation> {
+    const { authority, host, port } = this.#config;
+    const validSeconds = request.validSeconds || USUAL_SECONDS;
+    const secret = randomBytes(16).toString("hex");
+    const own = new X509Certificate(await readFile(authority.certFile));
+    await this.#scheduler.admissions.invite({ secretHash: sha256(secret), validSeconds });
+    return { token: tokenText({ host, port, authority: keyHashOf(own), secret }), validSeconds };
+  }
+
+  #isAdmitted({ certificate, node }: Caller): boolean {
+    return this.#scheduler.state().hostKeys[node] === keyHashOf(certificate);
+  }
+
+  #check(caller: Caller): void {
+    if (!this.#isAdmitted(caller))
+      throw new GodwitError(
+        "not-found",
+        `this host is not the node ${caller.node} of that cluster, or was removed`,
+      );
+  }
+
+  /** A host whose answer was lost can ask again, although its invitation is used up. */
+  async join(caller: Caller): Promise<HostAnswers["join"]> {
+    const { certificate, node, secret = "" } = caller;
+    if (!this.#isAdmitted(caller))
+      await this.#scheduler.admissions.admit({
+        node,
+        keyHash: keyHashOf(certificate),
+        secretHash: sha256(secret),
+      });
+    return { ...(await this.renew(caller)), natsUrl: this.#config.natsUrl };
+  }
+
+  async renew(caller: Caller): Promise<HostAnswers["renew"]> {
+    this.#check(caller);
+    const subject = { role: "host", name: caller.node } as const;
+    return { certificate: await sign(this.#config.authority, caller.certificate.publicKey, subject) };
+  }
+
+  status(caller: Caller): HostAnswers["status"] {
+    this.#check(caller);
+    return {
+      isReady: this.#scheduler.state().nodes[caller.node]?.state === NodeState.READY,
+      nowMs: Date.now(),
+    };
+  }
+
+  async leave(caller: Caller): Promise<HostAnswers["leave"]> {
+    this.#check(caller);
+    const { node: name } = caller;
+    const { containers, nodes, volumes } = this.#scheduler.state();
+    const node = nodes[name];
+    if (node === undefined) return { hasLeft: true };
+    const isUsed =
+      Object.values(containers).some(({ allocation }) => allocation?.node === name) ||
+      Object.values(volumes).some((volume) => volume.node === name);
+    if (isUsed)
+      throw new GodwitError(
+        "refused",
+        `${name} still has containers or volumes: run 'godwit node drain ${name}' on the control machine first`,
+      );
+    if (node.schedulable) await this.#scheduler.setSchedulable(name, false);
+    if (node.state !== NodeState.LOST) return { hasLeft: false };
+    await this.#scheduler.removeNode(name, false);
+    return { hasLeft: true };
+  }
+}

@@ -1,0 +1,68 @@
+/** Renews this machine's certificates, and makes those of operators. */
+
+import { createPublicKey, X509Certificate } from "node:crypto";
+import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
+
+import { GodwitError } from "../../proto/contract/error.ts";
+import { isName } from "../../proto/contract/ids.ts";
+import { CERTIFICATE_DAYS, newKey, sign } from "../api/membership/authority.ts";
+import { ask, patiently } from "./control-client.ts";
+import { signServer } from "./control.ts";
+import { isControlMachine, pairOf, readMembership, store } from "./files.ts";
+import { lineOf } from "./host.ts";
+import { systemctl } from "./units.ts";
+
+const DAY_MS = 24 * 3_600_000;
+const API_BACK_WITHIN_MS = 120_000;
+
+const certificateIn = (file: string): X509Certificate => new X509Certificate(readFileSync(file));
+export const daysLeft = (file: string): number =>
+  Math.floor((certificateIn(file).validToDate.getTime() - Date.now()) / DAY_MS);
+
+/** Returns the files that were renewed. The keys stay, because the cluster knows a host by its key. */
+export async function renew(isForced: boolean): Promise<string[]> {
+  const membership = readMembership();
+  if (membership === undefined)
+    throw new GodwitError(
+      "refused",
+      "only machines that 'godwit init' or 'godwit join' has set up can renew their certificates",
+    );
+  const isDue = (file: string): boolean => isForced || daysLeft(file) < CERTIFICATE_DAYS / 2;
+  const renewed: string[] = [];
+  for (const name of isControlMachine() ? (["nats", "api"] as const) : []) {
+    const { certFile } = pairOf(name);
+    if (!isDue(certFile)) continue;
+    const serves = (certificateIn(certFile).subjectAltName ?? "")
+      .split(", ")
+      .map((one) => one.slice(one.indexOf(":") + 1));
+    store(certFile, await signServer(name, serves));
+    await (name === "nats"
+      ? systemctl("try-reload-or-restart", "nats-server")
+      : systemctl("try-restart", "godwit-api"));
+    renewed.push(certFile);
+  }
+  const { certFile } = pairOf("host");
+  if (!isDue(certFile)) return renewed;
+  const { certificate } = await patiently("this host's certificate was not renewed", API_BACK_WITHIN_MS, () =>
+    ask(lineOf(membership), "renew", { node: membership.node }),
+  );
+  // The agent reads the file whenever it connects.
+  store(certFile, certificate);
+  return [...renewed, certFile];
+}
+
+/** Writes ca.crt, NAME.crt and NAME.key into the folder. */
+export async function createOperator(name: string, folder: string): Promise<void> {
+  if (!isName(name) || name === "ca")
+    throw new GodwitError("invalid", "use a name of lower-case letters, digits and dashes");
+  if (!isControlMachine())
+    throw new GodwitError("refused", "run this on the control machine, which has the authority's key");
+  if (existsSync(`${folder}/${name}.key`))
+    throw new GodwitError("exists", `${folder}/${name}.key exists already`);
+  const key = newKey();
+  const certificate = await sign(pairOf("ca"), createPublicKey(key), { role: "operator", name });
+  mkdirSync(folder, { recursive: true });
+  writeFileSync(`${folder}/${name}.key`, key, { mode: 0o600, flag: "wx" });
+  writeFileSync(`${folder}/${name}.crt`, certificate);
+  writeFileSync(`${folder}/ca.crt`, readFileSync(pairOf("ca").certFile));
+}

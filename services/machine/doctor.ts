@@ -1,0 +1,240 @@
+/** Checks whether this machine can be a host, and says what helps where it cannot. It changes nothing. */
+
+import {
+  closeSync,
+  existsSync,
+  fdatasyncSync,
+  globSync,
+  mkdtempDisposableSync,
+  openSync,
+  readFileSync,
+  statfsSync,
+  writeSync,
+} from "node:fs";
+import { networkInterfaces, release } from "node:os";
+import { basename, dirname } from "node:path";
+
+import { findProgram } from "../../agent/config.ts";
+import { checkpointFault, criuVersion } from "../../agent/criu/criu.ts";
+import { mustRun, runCommand } from "../../agent/native/command.ts";
+import { parseCgroupMounts } from "../../agent/runtime/container/cgroup-layout.ts";
+import { Runc } from "../../agent/runtime/container/runc.ts";
+import { forwardChains } from "../../agent/runtime/network/forward-chains.ts";
+import { findPathMtu, pinging } from "../../agent/runtime/network/path-mtu.ts";
+import { HOST_TABLE } from "../../agent/runtime/network/rules/host-table.ts";
+import { messageOf } from "../../proto/contract/error.ts";
+import { openHoles } from "../../scheduler/mod.ts";
+import { formatBytes } from "../cli/quantity.ts";
+import { daysLeft } from "./certificates.ts";
+import { DATA_DIR, pairOf } from "./files.ts";
+
+export interface Finding {
+  readonly check: string;
+  /** With "failed", Godwit does not work here. */
+  readonly result: "ok" | "warning" | "failed";
+  readonly found: string;
+  /** Empty if nothing needs to be done. */
+  readonly cure: string;
+}
+type Verdict = Omit<Finding, "check">;
+
+/** Where this machine stands in its cluster, as far as that is known. */
+export interface Surroundings {
+  readonly address?: string | undefined;
+  readonly controlAddress?: string | undefined;
+  /** Returns the time on the control machine. */
+  readonly controlTimeMs?: (() => Promise<number>) | undefined;
+}
+
+const ok = (found: string): Verdict => ({ result: "ok", found, cure: "" });
+const warning = (found: string, cure: string): Verdict => ({ result: "warning", found, cure });
+const failed = (found: string, cure: string): Verdict => ({ result: "failed", found, cure });
+
+const SLOW_SYNC_MS = 50;
+const LITTLE_BYTES = 5 * 2 ** 30;
+const SKEW_MS = 2_000;
+const FEW_DAYS = 30;
+
+/** Tries the parts in a network namespace of its own, which is gone afterwards. */
+async function kernel(): Promise<Verdict> {
+  const [major = 0, minor = 0] = release().split(".").map(Number);
+  if (major * 100 + minor < 516) return failed(`Linux ${release()}`, "install Linux 5.16 or later");
+  const parts = {
+    veth: "ip link add type veth",
+    bridge: "ip link add type bridge",
+    vxlan: "ip link add type vxlan id 1 dstport 1",
+    macvlan: "ip link add name base type veth && ip link add link base type macvlan",
+    nftables:
+      "nft 'add table ip t; add chain ip t c { type nat hook postrouting priority 0; }; add rule ip t c masquerade'",
+    overlay: "grep -qw overlay /proc/filesystems || modprobe overlay",
+  };
+  const missing: string[] = [];
+  for (const [name, script] of Object.entries(parts))
+    if ((await runCommand("unshare", ["--net", "sh", "-c", script])).code !== 0) missing.push(name);
+  return missing.length === 0
+    ? ok(`Linux ${release()}`)
+    : failed(
+        `Linux ${release()} lacks ${missing.join(", ")}`,
+        "boot Debian's own kernel (linux-image-amd64)",
+      );
+}
+
+function cgroups(): Verdict {
+  const { mode } = parseCgroupMounts(
+    readFileSync("/proc/self/mountinfo", "utf8"),
+    readFileSync("/proc/self/cgroup", "utf8"),
+  );
+  const controllers =
+    mode === "v2" ? readFileSync("/sys/fs/cgroup/cgroup.controllers", "utf8").split(/\s/) : [];
+  const missing = ["cpu", "memory", "pids"].filter(
+    (name) => !controllers.includes(name) && !existsSync(`/sys/fs/cgroup/${name}`),
+  );
+  return missing.length === 0
+    ? ok(mode)
+    : failed(
+        `${mode}, without ${missing.join(", ")}`,
+        "take cgroup_disable off the kernel's command line, and reboot",
+      );
+}
+
+async function criu(): Promise<Verdict> {
+  const path = findProgram("criu");
+  const fault = await checkpointFault(path);
+  return fault === ""
+    ? ok(await criuVersion(path))
+    : failed(fault, "boot Debian's own kernel, or upgrade Godwit, which brings CRIU");
+}
+
+async function runc(): Promise<Verdict> {
+  const version = await new Runc(findProgram("runc"), "/nonexistent").version();
+  const holes = openHoles(version);
+  return holes.length === 0
+    ? ok(version)
+    : warning(`${version} is vulnerable to ${holes.join(", ")}`, "upgrade Godwit or runc");
+}
+
+async function membership({ controlAddress, controlTimeMs }: Surroundings): Promise<Verdict | undefined> {
+  return await controlTimeMs?.().then(
+    () => ok(`${controlAddress} knows this host`),
+    (error: unknown) =>
+      failed(
+        messageOf(error),
+        "see 'godwit status' on the control machine; a host that was removed has to join again",
+      ),
+  );
+}
+
+async function clock({ controlTimeMs }: Surroundings): Promise<Verdict> {
+  const cure =
+    "install systemd-timesyncd or chrony: certificates and the times of events depend on the clock";
+  const beforeMs = Date.now();
+  const otherMs = await controlTimeMs?.().catch(() => undefined);
+  const skewMs = otherMs === undefined ? 0 : Math.max(beforeMs - otherMs, otherMs - Date.now());
+  if (skewMs > SKEW_MS)
+    return warning(`${Math.round(skewMs / 1_000)} s away from the control machine's`, cure);
+  const said = await runCommand("timedatectl", ["show", "--value", "--property", "NTPSynchronized"]).catch(
+    () => undefined,
+  );
+  return said?.stdout.trim() === "yes" ? ok("synchronized") : warning("not known to be synchronized", cure);
+}
+
+async function mtu({ address, controlAddress }: Surroundings): Promise<Verdict | undefined> {
+  if (address === undefined) return undefined;
+  const name = Object.entries(networkInterfaces()).find(([, all]) =>
+    all?.some((one) => one.address === address),
+  )?.[0];
+  if (name === undefined)
+    return failed(`no interface has the address ${address}`, "give one of this machine's with --address");
+  const own = Number(readFileSync(`/sys/class/net/${name}/mtu`, "utf8"));
+  if (controlAddress === undefined || controlAddress === address) return ok(`${own} on ${name}`);
+  const path = await findPathMtu(pinging(address, controlAddress), own, 1_500);
+  if (path === undefined)
+    return warning(
+      `${controlAddress} answers no ping`,
+      "let pings pass between hosts, so that a smaller MTU is found",
+    );
+  return path === own
+    ? ok(`${own} on ${name} and to ${controlAddress}`)
+    : warning(
+        `${own} on ${name}, but ${path} to ${controlAddress}`,
+        `moves may stall: set the MTU of ${name} to ${path}, or mend the path`,
+      );
+}
+
+async function firewall(): Promise<Verdict> {
+  const { stdout } = await mustRun("nft", ["-j", "list", "chains"]);
+  const closed = forwardChains(stdout, HOST_TABLE).filter(({ drops, hook }) => drops && hook === "input");
+  if (closed.length === 0) return ok("no chain drops incoming packets by default");
+  return warning(
+    `${closed.map(({ name, table }) => `${table} ${name}`).join(", ")} drops what no rule accepts`,
+    "accept UDP 4223, 4224 and 4789 from the other hosts, and on the control machine TCP 4222, 7443 and 7444",
+  );
+}
+
+function dataFolder(): string {
+  let folder = DATA_DIR;
+  while (!existsSync(folder)) folder = dirname(folder);
+  return folder;
+}
+
+function syncTime(): Verdict {
+  using folder = mkdtempDisposableSync(`${dataFolder()}/.godwit-doctor-`);
+  const file = openSync(`${folder.path}/probe`, "w");
+  const times = Array.from({ length: 9 }, () => {
+    const beganMs = performance.now();
+    writeSync(file, Buffer.alloc(4_096, 1));
+    fdatasyncSync(file);
+    return performance.now() - beganMs;
+  });
+  closeSync(file);
+  const ms = times.sort((a, b) => a - b)[4] ?? 0;
+  const found = `${ms.toFixed(1)} ms`;
+  return ms < SLOW_SYNC_MS
+    ? ok(found)
+    : warning(found, "put /var/lib on a faster disk: each blackout waits for one such write");
+}
+
+function freeSpace(): Verdict {
+  const folder = dataFolder();
+  const { bavail, bsize } = statfsSync(folder);
+  const found = `${formatBytes(bavail * bsize)} in ${folder}`;
+  return bavail * bsize > LITTLE_BYTES
+    ? ok(found)
+    : warning(found, "make room for images and the files of containers");
+}
+
+function certificates(): Verdict | undefined {
+  const all = globSync(`${dirname(pairOf("ca").certFile)}/*.crt`).map((file) => ({
+    file,
+    days: daysLeft(file),
+  }));
+  const [first] = all.sort((a, b) => a.days - b.days);
+  if (first === undefined) return undefined;
+  const cure = "run 'godwit certificate renew', and see why godwit-renew.timer has not";
+  if (first.days < 0) return failed(`${basename(first.file)} has expired`, cure);
+  const found = `${basename(first.file)} ends first, in ${first.days} days`;
+  return first.days < FEW_DAYS ? warning(found, cure) : ok(found);
+}
+
+const CHECKS: Record<string, (around: Surroundings) => Promise<Verdict | undefined> | Verdict | undefined> = {
+  kernel,
+  cgroups,
+  CRIU: criu,
+  runc,
+  cluster: membership,
+  clock,
+  MTU: mtu,
+  firewall,
+  "disk sync": syncTime,
+  "free space": freeSpace,
+  certificates,
+};
+
+export async function examine(around: Surroundings): Promise<Finding[]> {
+  const findings: Finding[] = [];
+  for (const [check, run] of Object.entries(CHECKS)) {
+    const verdict = await Promise.try(run, around).catch((error: unknown) => failed(messageOf(error), ""));
+    if (verdict !== undefined) findings.push({ check, ...verdict });
+  }
+  return findings;
+}

@@ -1,0 +1,128 @@
+/** Makes this machine a host of a cluster, and takes it out again. */
+
+import { X509Certificate } from "node:crypto";
+import { existsSync, readFileSync, rmSync } from "node:fs";
+
+import { readAgentConfig } from "../../agent/config.ts";
+import { listContainers } from "../../agent/runtime/container/record-store.ts";
+import { runCommand } from "../../agent/native/command.ts";
+import { removeNetwork } from "../../agent/runtime/network/removal.ts";
+import { GodwitError } from "../../proto/contract/error.ts";
+import { type JoinToken, keyHashOf } from "../../proto/contract/join-token.ts";
+import { newKey, selfSigned } from "../api/membership/authority.ts";
+import { ask, type Line, patiently } from "./control-client.ts";
+import {
+  DATA_DIR,
+  FILES,
+  isControlMachine,
+  type Membership,
+  pairOf,
+  readMembership,
+  STATE_DIR,
+  store,
+  storeOnce,
+} from "./files.ts";
+import { HOST_UNITS, startUnits, systemctl } from "./units.ts";
+
+/** An agent needs a second or two to start, and a minute on an emulated processor. */
+const READY_WITHIN_MS = 300_000;
+const [AUTHORITY, OWN] = [pairOf("ca"), pairOf("host")];
+const read = (path: string): string => readFileSync(path, "utf8");
+
+export interface HostSettings {
+  readonly name: string;
+  readonly address: string;
+  /** Further settings for agent.json. */
+  readonly agent: object;
+}
+
+export const lineOf = ({ host, port }: Membership): Line => ({
+  host,
+  port,
+  ca: read(AUTHORITY.certFile),
+  cert: read(OWN.certFile),
+  key: read(OWN.keyFile),
+});
+
+/** Refuses a machine that is in another cluster, or that was set up by hand. */
+export function checkJoinable(token: JoinToken): void {
+  const isMember = existsSync(FILES.membership);
+  if (!isMember && existsSync(FILES.agent))
+    throw new GodwitError("refused", `this machine was set up by hand: ${FILES.agent} exists`);
+  if (
+    (isMember || isControlMachine()) &&
+    keyHashOf(new X509Certificate(read(AUTHORITY.certFile))) !== token.authority
+  )
+    throw new GodwitError("refused", "this machine belongs to another cluster; 'godwit leave' takes it out");
+}
+
+/** Resolves with the node's name when it is ready. It can be repeated after an interruption at any point. */
+export async function join(
+  token: JoinToken,
+  authority: X509Certificate,
+  settings: HostSettings,
+): Promise<string> {
+  const { host, port, secret } = token;
+  const membership = { host, port, node: readMembership()?.node ?? settings.name };
+  const { node } = membership;
+  await storeOnce(OWN.keyFile, newKey);
+  const ca = authority.toString();
+  const line = { host, port, ca, key: read(OWN.keyFile), cert: await selfSigned(OWN.keyFile, node) };
+  const { certificate, natsUrl } = await ask(line, "join", { node, secret });
+  store(AUTHORITY.certFile, ca);
+  store(OWN.certFile, certificate);
+  store(FILES.membership, membership);
+  await storeOnce(FILES.agent, () => ({
+    node,
+    stateDir: STATE_DIR,
+    dataDir: DATA_DIR,
+    natsUrl,
+    natsTls: { ...OWN, caFile: AUTHORITY.certFile },
+    underlayAddress: settings.address,
+    ...settings.agent,
+  }));
+  await startUnits(HOST_UNITS);
+  const failure = `${node} has joined, but its agent does not report: see 'journalctl -u godwit-agent'`;
+  return await patiently(failure, READY_WITHIN_MS, async () =>
+    (await ask(line, "status", { node })).isReady ? node : undefined,
+  );
+}
+
+/**
+ * Returns the name that the node had, and how many containers are still here. Images and kept files stay too.
+ * @param isAlone the cluster is not asked, because it is gone
+ */
+export async function leave(isAlone: boolean): Promise<{ node: string; containers: number }> {
+  const membership = readMembership();
+  if (membership === undefined) throw new GodwitError("refused", "this machine has joined no cluster");
+  if (isControlMachine())
+    throw new GodwitError("refused", "this is the control machine, and the cluster would be gone with it");
+  const { node } = membership;
+  const hasLeft = (): Promise<boolean> =>
+    ask(lineOf(membership), "leave", { node }).then(
+      (answer) => answer.hasLeft,
+      (error: unknown) => {
+        if (error instanceof GodwitError && error.code === "not-found") return true;
+        throw error;
+      },
+    );
+  if (!isAlone) await hasLeft();
+  await systemctl("disable", "--now", "godwit-agent", "godwit-renew.timer");
+  if (!isAlone)
+    await patiently(
+      `the cluster still has ${node}`,
+      READY_WITHIN_MS,
+      async () => (await hasLeft()) || undefined,
+    );
+  await systemctl("disable", "godwit-containers");
+  const containers = existsSync(FILES.agent) ? listContainers(readAgentConfig(FILES.agent)).length : 0;
+  // Containers that are left may run elsewhere too, so the fence has to stay and keep them frozen.
+  if (containers === 0) {
+    await systemctl("stop", "godwit-containers");
+    await runCommand("systemctl", ["kill", "--signal=KILL", "godwit-agent"]);
+    await removeNetwork();
+  }
+  for (const path of [FILES.agent, FILES.membership, OWN.keyFile, OWN.certFile, AUTHORITY.certFile])
+    rmSync(path, { force: true });
+  return { node, containers };
+}

@@ -1,0 +1,66 @@
+/** Starts and stops Godwit's units. */
+
+import { copyFileSync, existsSync, readdirSync, realpathSync } from "node:fs";
+import { join } from "node:path";
+
+import { mustRun, runCommand } from "../../agent/native/command.ts";
+import { GodwitError } from "../../proto/contract/error.ts";
+
+/** The units start the programs in this folder. */
+const APP = "/opt/godwit/app";
+const MOST_RESTARTS = 3;
+const PATIENCE = { timeoutMs: 300_000 };
+
+export const CONTROL_UNITS = ["nats-server", "godwit-api"];
+export const HOST_UNITS = ["godwit-containers", "godwit-agent", "godwit-renew.timer"];
+
+export async function systemctl(...words: string[]): Promise<void> {
+  await mustRun("systemctl", ["--quiet", ...words], PATIENCE);
+}
+
+export function checkRoot(): void {
+  if (process.getuid?.() !== 0) throw new GodwitError("refused", "this needs root");
+}
+
+export function checkInstalled(): void {
+  checkRoot();
+  if (!existsSync("/run/systemd/system"))
+    throw new GodwitError("refused", "this machine does not run systemd; 'godwit dev up' needs none");
+  if (!existsSync(APP) || realpathSync(APP) !== realpathSync(join(import.meta.dirname, "../..")))
+    throw new GodwitError(
+      "refused",
+      `Godwit's units expect it in ${APP}: install the package, or put the checkout there`,
+    );
+}
+
+/** The package brings the units. For a checkout, they are copied. */
+export async function startUnits(units: readonly string[]): Promise<void> {
+  if ((await runCommand("systemctl", ["cat", "godwit-renew.timer"])).code !== 0) {
+    for (const name of readdirSync(`${APP}/deploy/systemd`))
+      copyFileSync(`${APP}/deploy/systemd/${name}`, `/etc/systemd/system/${name}`);
+    await systemctl("daemon-reload");
+  }
+  await systemctl("enable", "--now", ...units);
+}
+
+/** Throws with the unit's last words if it keeps ending, because waiting for it is then in vain. */
+export async function checkRunning(units: readonly string[]): Promise<void> {
+  for (const unit of units) {
+    const { stdout } = await mustRun("systemctl", [
+      "show",
+      "--value",
+      "--property",
+      "NRestarts,SubState",
+      unit,
+    ]);
+    if (!(parseInt(stdout) >= MOST_RESTARTS && stdout.includes("auto-restart"))) continue;
+    const last = await runCommand("journalctl", [
+      "--lines",
+      "1",
+      "--output",
+      "cat",
+      `_SYSTEMD_UNIT=${unit}.service`,
+    ]);
+    throw new GodwitError("internal", `${unit} does not start: ${last.stdout.trim()}`);
+  }
+}

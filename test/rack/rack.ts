@@ -1,0 +1,112 @@
+/**
+ * Boots plain Debian machines with systemd. They share this kernel, which makes them fast, and nothing else: each has
+ * its own files, processes, cgroups and network.
+ */
+
+import { spawn } from "node:child_process";
+import { randomBytes } from "node:crypto";
+import { mkdirSync, readFileSync, rmSync } from "node:fs";
+
+import { type CommandResult, mustRun, runCommand } from "../../agent/native/command.ts";
+import {
+  clusterGroup,
+  createGroup,
+  isPureV2,
+  killGroups,
+  readHierarchies,
+  removeGroups,
+} from "../../services/dev/cgroups.ts";
+import { until } from "../e2e/cluster.ts";
+
+const ROOT_TAR = `/opt/godwit/rack/${process.env["GODWIT_RACK_SUITE"] ?? "bookworm"}.tar`;
+const SLOW = { timeoutMs: 240_000 };
+const PATH = "PATH=/usr/sbin:/usr/bin:/sbin:/bin";
+
+export class Machine {
+  readonly name: string;
+  readonly address: string;
+  /** Its file system, as this machine sees it. */
+  readonly root: string;
+  readonly #pid: string;
+
+  constructor(name: string, address: string, root: string, pid: string) {
+    [this.name, this.address, this.root, this.#pid] = [name, address, root, pid];
+  }
+
+  try(script: string): Promise<CommandResult> {
+    return runCommand(
+      "nsenter",
+      ["--all", "--target", this.#pid, "env", "-i", PATH, "HOME=/root", "bash", "-ec", script],
+      SLOW,
+    );
+  }
+
+  async sh(script: string): Promise<string> {
+    const { code, stderr, stdout } = await this.try(script);
+    if (code !== 0) throw new Error(`${this.name}: ${script}: exit ${code}: ${stdout}${stderr}`);
+    return stdout;
+  }
+}
+
+export class Rack implements AsyncDisposable {
+  readonly #key = `gwr${randomBytes(3).toString("hex")}`;
+  readonly #folder = `/var/lib/godwit-rack-${this.#key}`;
+  readonly #hierarchies = readHierarchies();
+  readonly #namespaces: string[] = [];
+  #switch: Promise<string> | undefined;
+
+  async #namespace(name: string, ...commands: string[]): Promise<string> {
+    const namespace = `${this.#key}-${name}`;
+    this.#namespaces.push(namespace);
+    await mustRun("ip", ["netns", "add", namespace]);
+    await mustRun("ip", ["-n", namespace, "-batch", "-"], { input: commands.join("\n") });
+    return namespace;
+  }
+
+  /** Boots the machine "mNUMBER". Its default route leads nowhere. */
+  async boot(number: number): Promise<Machine> {
+    const [name, address] = [`m${number}`, `10.0.0.${number}`];
+    const between = await (this.#switch ??= this.#namespace("switch", "link add rack up type bridge"));
+    const namespace = await this.#namespace(
+      name,
+      `link add eth0 up type veth peer name ${name} netns ${between}`,
+      `addr add ${address}/24 dev eth0`,
+      "route add default via 10.0.0.254",
+    );
+    await mustRun("ip", ["-n", between, "link", "set", name, "master", "rack", "up"]);
+    const root = `${this.#folder}/${name}`;
+    mkdirSync(root, { recursive: true });
+    await mustRun("tar", ["-xf", ROOT_TAR, "-C", root], SLOW);
+    const groups = this.#hierarchies.map((hierarchy) => {
+      const group = `${clusterGroup(hierarchy, this.#key)}/${name}`;
+      createGroup(hierarchy, group, isPureV2(this.#hierarchies));
+      return group;
+    });
+    const script = `for group in ${groups.join(" ")}; do echo 0 >$group/cgroup.procs; done
+      exec nsenter --net=/run/netns/${namespace} unshare --mount --uts --ipc --cgroup --pid --kill-child "$@"`;
+    const { pid } = spawn(
+      "setpriv",
+      ["--pdeathsig", "KILL", "sh", "-ec", script, "-", `${import.meta.dirname}/boot.sh`, root, name],
+      {
+        stdio: ["ignore", "ignore", "inherit"],
+      },
+    );
+    return await until(`${name} to boot`, async () => {
+      const first = readFileSync(`/proc/${pid}/task/${pid}/children`, "utf8").trim();
+      // Until then, its commands would see this machine's files.
+      if (readFileSync(`/proc/${first}/comm`, "utf8") !== "systemd\n") return undefined;
+      const machine = new Machine(name, address, root, first);
+      return /running|degraded/.test((await machine.try("systemctl is-system-running")).stdout) && machine;
+    });
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    const groups = this.#hierarchies.map((hierarchy) => clusterGroup(hierarchy, this.#key));
+    await killGroups(groups);
+    await removeGroups(groups);
+    for (const namespace of this.#namespaces) await runCommand("ip", ["netns", "del", namespace]);
+    if (readFileSync("/proc/self/mountinfo", "utf8").includes(this.#folder))
+      throw new Error(`something is mounted in ${this.#folder}`);
+    rmSync(this.#folder, { recursive: true, force: true });
+  }
+}
