@@ -1,18 +1,25 @@
 /**
  * npm run bench:networks
  *
- * Measures TCP throughput and round trips of containers, beside plain links without any rules. The same programs run
- * in each pair of network namespaces, and the pairs take turns. Asserts nothing.
+ * Measures TCP throughput and round trips of containers, beside plain links without any rules and beside podman. The
+ * same programs run in each pair of network namespaces, and the pairs take turns. Then it measures the blackout of a
+ * move for clients that come in by different ways. Asserts nothing.
  */
 
 import { spawn } from "node:child_process";
+import { mkdirSync, mkdtempDisposableSync } from "node:fs";
 import { setTimeout as delay } from "node:timers/promises";
 
 import Table from "cli-table3";
 
 import { mustRun } from "../../agent/native/command.ts";
-import { TestCluster } from "../e2e/cluster.ts";
+import { RedisClient } from "../demo/client-process.ts";
+import { REDIS_COMMAND, REDIS_IMAGE, TestCluster } from "../e2e/cluster.ts";
 import { Outside } from "../e2e/peers.ts";
+import { BenchAddress } from "./bench-address.ts";
+import { BenchHost } from "./bench-host.ts";
+import { IMAGE, PodmanBaseline } from "./podman-baseline.ts";
+import { median } from "./statistics.ts";
 
 const ROUNDS = 5;
 const PING_PONG = `import socket, sys, time
@@ -25,7 +32,7 @@ for _ in range(10_000):
     began = time.perf_counter(); link.send(b"x"); link.recv(1); times.append(time.perf_counter() - began)
 print(sorted(times)[5_000] * 1e6)`;
 
-await using cluster = await TestCluster.start(2, { rehearsals: false });
+await using cluster = await TestCluster.start(4, { rehearsals: false });
 const outside = await Outside.start(cluster);
 const prefix = outside.namespace.replace(/out$/, "");
 const ip = (namespace: string, ...lines: string[]) =>
@@ -71,6 +78,46 @@ async function buildPlain(): Promise<void> {
   await mustRun("ip", ["netns", "exec", `${prefix}h1`, "sh", "-c", nat]);
 }
 
+type Way = readonly [name: string, from: string, to: string, address: string];
+
+/** Starts two containers on podman's default network, on a host that Godwit has left. */
+async function podmanWays(stack: AsyncDisposableStack): Promise<Way[]> {
+  const node = cluster.dev.node("n4");
+  const agent = await node.agentPid();
+  await cluster.dev.killShim(node.name);
+  process.kill(agent, "SIGKILL");
+  await cluster.dev.run(node.name, ["nft", "flush", "ruleset"]);
+  // podman keeps its state here. The host's runner covers these folders with memory, but cannot make them.
+  for (const folder of ["/var/lib/cni", "/var/lib/containers"]) mkdirSync(folder, { recursive: true });
+  const sharedDir = stack.use(mkdtempDisposableSync("/dev/shm/godwit-bench-")).path;
+  const toolsDir = `${process.env["GODWIT_PREFIX"] ?? "/opt/godwit"}/tools/bin`;
+  const { name, underlayAddress } = node;
+  const host = stack.use(new BenchHost({ name, underlayAddress, dataDir: cluster.dev.dataDir, toolsDir }));
+  const podman = new PodmanBaseline({
+    sharedDir,
+    imageTar: REDIS_IMAGE,
+    command: [],
+    address: new BenchAddress(host),
+  });
+  const missing = await podman.missing(host);
+  if (missing !== undefined) {
+    process.stderr.write(`no baseline: ${missing}\n`);
+    return [];
+  }
+  await podman.prepare([host]);
+  stack.defer(async () => void (await podman.must(host, "rm", "--all", "--force", "--time", "0")));
+  const start = async (one: string): Promise<string[]> => {
+    await podman.must(host, "run", "--detach", "--ulimit", "host", "--name", one, IMAGE, "sleep", "9999");
+    const format = "/proc/{{.State.Pid}}/ns/net {{.NetworkSettings.IPAddress}}";
+    return (await podman.must(host, "inspect", "--format", format, one)).stdout.trim().split(" ");
+  };
+  const [[from = ""], [to = "", address = ""]] = [await start("a"), await start("b")];
+  return [
+    ["one host: podman", from, to, address],
+    ["out: podman", from, pathOf("out"), Outside.ADDRESS],
+  ];
+}
+
 await cluster.must("network", "create", "lan", "--external", "eth0", "--range", "10.77.0.100-10.77.0.199");
 const [a, near, far, onLan] = [
   await container("a", "n1"),
@@ -79,7 +126,8 @@ const [a, near, far, onLan] = [
   await container("on-lan", "n1", "--address", "lan"),
 ];
 await buildPlain();
-const WAYS = [
+await using stack = new AsyncDisposableStack();
+const WAYS: Way[] = [
   ["plain veth", pathOf("v1"), pathOf("v2"), "10.1.0.2"],
   ["one host: plain bridge", pathOf("c1"), pathOf("c3"), "10.1.0.3"],
   ["one host: Godwit", a.path, near.path, near.address],
@@ -88,7 +136,8 @@ const WAYS = [
   ["out: plain bridge with NAT", pathOf("c1"), pathOf("out"), Outside.ADDRESS],
   ["out: Godwit", a.path, pathOf("out"), Outside.ADDRESS],
   ["out: Godwit, LAN address", onLan.path, pathOf("out"), Outside.ADDRESS],
-] as const;
+  ...(await podmanWays(stack)),
+];
 
 using servers = new DisposableStack();
 for (const path of new Set(WAYS.map(([, , to]) => to)))
@@ -114,9 +163,32 @@ for (let round = 0; round < ROUNDS; round += 1)
     figures[at]?.gigabits.push(end.sum_received.bits_per_second / 1e9);
     figures[at]?.microseconds.push(Number(await run("python3", "-c", PING_PONG, address)));
   }
-const median = (all: number[] = []): string =>
-  (all.toSorted((x, y) => x - y)[Math.floor(ROUNDS / 2)] ?? 0).toFixed(1);
+const middle = (all: number[] = []): string => median(all).toFixed(1);
 const table = new Table({ head: ["way", "Gbit/s", "round trip, µs"] });
 for (const [at, [name]] of WAYS.entries())
-  table.push([name, median(figures[at]?.gigabits), median(figures[at]?.microseconds)]);
+  table.push([name, middle(figures[at]?.gigabits), middle(figures[at]?.microseconds)]);
 process.stdout.write(`${table.toString()}\n`);
+
+await cluster.must("network", "set", "--entry", "lan:10.77.0.150");
+const flags = ["--address", "lan:10.77.0.160", "--publish", "6379:6379"];
+await cluster.must("run", "--node", "n2", ...flags, "cache", "redis", "--", ...REDIS_COMMAND);
+const blackouts = new Table({ head: ["client of a redis that moves", "longest wait, ms"] });
+let moves = 0;
+for (const [name, from, address] of [
+  ["a container", a.path, (await cluster.container("cache")).address],
+  ["outside, to its LAN address", pathOf("out"), "10.77.0.160"],
+  ["outside, to the entry address", pathOf("out"), "10.77.0.150"],
+] as const) {
+  const program = `${import.meta.dirname}/../demo/redis-client.ts`;
+  await using client = new RedisClient(["nsenter", `--net=${from}`, process.execPath, program, address, "1"]);
+  await client.fill(5);
+  const waits: number[] = [];
+  while (waits.length < 2 * ROUNDS - 1) {
+    await client.mark();
+    await cluster.must("move", "cache", moves++ % 2 === 0 ? "n3" : "n2");
+    await delay(1_000);
+    waits.push((await client.mark()).longestMs);
+  }
+  blackouts.push([name, middle(waits)]);
+}
+process.stdout.write(`${blackouts.toString()}\n`);

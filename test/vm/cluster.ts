@@ -7,7 +7,7 @@ import { tmpdir } from "node:os";
 import { fileURLToPath } from "node:url";
 import { promisify } from "node:util";
 
-import { until } from "../e2e/cluster.ts";
+import { REDIS_IMAGE, until } from "../e2e/cluster.ts";
 import { ClusterUser } from "../e2e/cluster-user.ts";
 import { API_SOCKET, install } from "./installation.ts";
 import { type MachineOptions, VirtualMachine } from "./machine.ts";
@@ -44,12 +44,8 @@ export class VmCluster extends ClusterUser implements AsyncDisposable {
     try {
       await cluster.machine(wanted[0]?.name ?? "").forward(socket, API_SOCKET);
       await until("all nodes to be ready", () => cluster.#allReady(), READY_TIMEOUT_MS);
-      await cluster.must(
-        "image",
-        "import",
-        "redis",
-        `${process.env["GODWIT_PREFIX"] ?? "/opt/godwit"}/images/redis.tar`,
-      );
+      // While its agent starts, an emulated machine may miss the command's keepalives.
+      await until("the image", () => cluster.must("image", "import", "redis", REDIS_IMAGE), READY_TIMEOUT_MS);
       // Start a container on each machine beforehand, because the first one has to unpack the image. That
       // takes longer than a move waits for its target.
       for (const { name } of wanted) {

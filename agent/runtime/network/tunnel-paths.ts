@@ -86,8 +86,9 @@ export class TunnelPaths {
     ];
     if (commands.length > 0) await mustRun("ip", ["-batch", "-"], { input: commands.join("\n") });
     const rule = `priority ${TABLE} from ${this.#address} ipproto 17 dport ${VXLAN_PORT} table ${TABLE}`;
-    // Adding fails if the rule is there, and deleting if it is not.
-    await runCommand("ip", ["rule", wanted.size > 0 ? "add" : "del", ...rule.split(" ")]);
+    const { stdout: present } = await mustRun("ip", ["rule", "show", "table", TABLE]);
+    if (present === "" ? wanted.size > 0 : wanted.size === 0)
+      await mustRun("ip", ["rule", present === "" ? "add" : "del", ...rule.split(" ")]);
     this.#applied = state;
   }
 

@@ -59,7 +59,7 @@ export class WireGuard {
     return this.#applied !== undefined && (this.#keys.isDue(Date.now()) || !existsSync(SETTINGS));
   }
 
-  /** Returns true if the interface is new, and so has no routes. */
+  /** Returns true if it has changed something. A new interface has no routes yet. */
   async apply(all: readonly Peer[], underlayMtu: number): Promise<boolean> {
     const { identity, node, stateDir } = this.#options;
     const isNew = !existsSync(SETTINGS);
@@ -74,6 +74,7 @@ export class WireGuard {
       .toArray();
     const now = { publicKey, peers: JSON.stringify(peers) };
     if (before?.publicKey === publicKey && before.peers === now.peers) return false;
+    this.#applied = undefined;
     if (isNew) await this.#create();
     const mtu = underlayMtu - WIREGUARD_OVERHEAD_BYTES;
     // Only the tunnel's packets are routed through it, so a strict check of the way back would fail. Even the loose
@@ -106,7 +107,7 @@ export class WireGuard {
     const verb = present.trim() === publicKey ? "syncconf" : "setconf";
     await mustRun("wg", [verb, WIREGUARD, file]).finally(() => rmSync(file));
     this.#applied = now;
-    return isNew;
+    return true;
   }
 
   async #create(): Promise<void> {
