@@ -83,10 +83,6 @@ type Way = readonly [name: string, from: string, to: string, address: string];
 /** Starts two containers on podman's default network, on a host that Godwit has left. */
 async function podmanWays(stack: AsyncDisposableStack): Promise<Way[]> {
   const node = cluster.dev.node("n4");
-  const agent = await node.agentPid();
-  await cluster.dev.killShim(node.name);
-  process.kill(agent, "SIGKILL");
-  await cluster.dev.run(node.name, ["nft", "flush", "ruleset"]);
   // podman keeps its state here. The host's runner covers these folders with memory, but cannot make them.
   for (const folder of ["/var/lib/cni", "/var/lib/containers"]) mkdirSync(folder, { recursive: true });
   const sharedDir = stack.use(mkdtempDisposableSync("/dev/shm/godwit-bench-")).path;
@@ -104,6 +100,10 @@ async function podmanWays(stack: AsyncDisposableStack): Promise<Way[]> {
     process.stderr.write(`no baseline: ${missing}\n`);
     return [];
   }
+  const agent = await node.agentPid();
+  await cluster.dev.killShim(node.name);
+  process.kill(agent, "SIGKILL");
+  await host.must(["nft", "flush", "ruleset"]);
   await podman.prepare([host]);
   stack.defer(async () => void (await podman.must(host, "rm", "--all", "--force", "--time", "0")));
   const start = async (one: string): Promise<string[]> => {
