@@ -1,4 +1,4 @@
-/** The token of `godwit join`, and what a host and the API say to each other when it is used. Pure. */
+/** Defines the token of `godwit join`, and what a host and the API say to each other when it is used. Pure. */
 
 import { createHash, type X509Certificate } from "node:crypto";
 

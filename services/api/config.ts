@@ -15,7 +15,7 @@ export interface BackupConfig {
   readonly repository: string;
   readonly passwordFile: string;
 }
-/** What an API needs to let hosts join. */
+/** With these settings, an API lets hosts join. */
 export interface JoinConfig {
   readonly host: string;
   readonly port: number;

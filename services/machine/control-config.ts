@@ -1,4 +1,4 @@
-/** The configuration of nats-server and of the API on a control machine. Pure. */
+/** Makes the configuration of nats-server and of the API on a control machine. Pure. */
 
 import { AUTH_SUBJECT, rightsOf, SCHEDULER_USER } from "../../deploy/nats/rights.ts";
 import { JOIN_PORT } from "../../proto/contract/join-token.ts";

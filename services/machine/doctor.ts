@@ -38,7 +38,7 @@ export interface Finding {
 }
 type Verdict = Omit<Finding, "check">;
 
-/** Where this machine stands in its cluster, as far as that is known. */
+/** Describes this machine's place in its cluster, as far as that is known. */
 export interface Surroundings {
   readonly address?: string | undefined;
   readonly controlAddress?: string | undefined;

@@ -1,4 +1,4 @@
-/** Where `godwit init` and `godwit join` keep a machine's configuration and keys. */
+/** Names and writes the files in which `godwit init` and `godwit join` keep configuration and keys. */
 
 import {
   chownSync,

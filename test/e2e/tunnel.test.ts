@@ -1,4 +1,4 @@
-/** What travels between hosts: encrypted on request, and no larger than the path allows. */
+/** Checks that the tunnel is encrypted on request, and that its packets fit their path. */
 
 import { spawn } from "node:child_process";
 import { once } from "node:events";

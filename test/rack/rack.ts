@@ -18,7 +18,7 @@ import {
 } from "../../services/dev/cgroups.ts";
 import { until } from "../e2e/cluster.ts";
 
-const ROOT_TAR = `/opt/godwit/rack/${process.env["GODWIT_RACK_SUITE"] ?? "bookworm"}.tar`;
+const ROOT_TAR = "/opt/godwit/rack/bookworm.tar";
 const SLOW = { timeoutMs: 240_000 };
 const PATH = "PATH=/usr/sbin:/usr/bin:/sbin:/bin";
 

@@ -1,4 +1,4 @@
-/** What differs on a host whose kernel was started with ipv6.disable=1. */
+/** Helps with IPv6 on a host, whose kernel may have been started with ipv6.disable=1. */
 
 import { existsSync } from "node:fs";
 
