@@ -2,6 +2,7 @@
 
 import { expect } from "vitest";
 
+import { until } from "../e2e/cluster.ts";
 import type { VmCluster } from "./cluster.ts";
 import type { VirtualMachine } from "./machine.ts";
 
@@ -72,8 +73,13 @@ export async function expectNetworks(cluster: VmCluster): Promise<void> {
     Object.keys(names)
       .map((name) => `${folder}/${name}`)
       .join(" ");
+  // An emulated machine is often too busy to answer within the time that exec waits.
+  const inApp = (script: string): Promise<string> =>
+    until("a command in app", async () => ({ said: await cluster.sh("app", script) }), 600_000).then(
+      ({ said }) => said,
+    );
   const counts = async (): Promise<string[]> =>
-    `${await cluster.sh("app", `grep -c x ${files(ways, "")}; true`)}${await n2.sh(`grep -c x ${files(inwards, "/tmp")}; true`)}`
+    `${await inApp(`grep -c x ${files(ways, "")}; true`)}${await n2.sh(`grep -c x ${files(inwards, "/tmp")}; true`)}`
       .trim()
       .split("\n");
   async function expectAllToGoOn(): Promise<void> {
@@ -83,8 +89,8 @@ export async function expectNetworks(cluster: VmCluster): Promise<void> {
     await expect.poll(stuck, POLLING).toEqual([]);
   }
   await expectAllToGoOn();
-  expect(await cluster.sh("app", "busybox nslookup server")).toContain("fd00:1::5");
-  expect(await cluster.sh("app", `busybox nc -w 5 ${n1.address} 22 </dev/null; true`)).not.toContain("SSH");
+  expect(await inApp("busybox nslookup server")).toContain("fd00:1::5");
+  expect(await inApp(`busybox nc -w 5 ${n1.address} 22 </dev/null; true`)).not.toContain("SSH");
   await cluster.must("move", "app", "n2");
   await expectAllToGoOn();
 
@@ -95,9 +101,7 @@ export async function expectNetworks(cluster: VmCluster): Promise<void> {
   await expectAllToGoOn();
   // Packets of full size no longer fit between these hosts, and the kernel has to tell the containers so.
   const bulk = "head -c 200000 /dev/zero | busybox nc -w 60 $to 7000 | head -c 100000 | wc -c";
-  expect(await cluster.sh("app", `for to in 10.1.0.5 fd00:1::5 ${OUTSIDE}; do ${bulk}; done`)).toBe(
-    "100000\n".repeat(3),
-  );
+  expect(await inApp(`for to in 10.1.0.5 fd00:1::5 ${OUTSIDE}; do ${bulk}; done`)).toBe("100000\n".repeat(3));
   await cluster.must("move", "app", "n1");
   await expectAllToGoOn();
   await cluster.must("network", "set", "--encryption", "off");
