@@ -7,9 +7,10 @@ import { tmpdir } from "node:os";
 import { fileURLToPath } from "node:url";
 import { promisify } from "node:util";
 
+import { API_SOCKET } from "../../services/cli/address.ts";
 import { REDIS_IMAGE, until } from "../e2e/cluster.ts";
 import { ClusterUser } from "../e2e/cluster-user.ts";
-import { API_SOCKET, install } from "./installation.ts";
+import { install } from "./installation.ts";
 import { type MachineOptions, VirtualMachine } from "./machine.ts";
 
 const here = fileURLToPath(new URL("./", import.meta.url));

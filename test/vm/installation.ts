@@ -1,4 +1,4 @@
-/** Installs Godwit on virtual machines from the files in deploy/, as README.md tells operators to do it. */
+/** Installs Godwit on virtual machines from the files in deploy/, as docs/install-by-hand.md tells operators to do it. */
 
 import { execFile, execFileSync } from "node:child_process";
 import { randomBytes } from "node:crypto";
@@ -6,13 +6,11 @@ import { readFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 import { promisify } from "node:util";
 
+import { API_SOCKET } from "../../services/cli/address.ts";
+import { API_PORT, NATS_PORT } from "../../services/machine/control-config.ts";
 import type { VirtualMachine } from "./machine.ts";
 
 const repo = fileURLToPath(new URL("../..", import.meta.url));
-const NATS_PORT = 4222;
-const API_PORT = 7443;
-/** Socket of the API on its host. */
-export const API_SOCKET = "/run/godwit-api/api.sock";
 
 /**
  * Installs NATS, the scheduler and the API on the first machine, and an agent on each machine, whose node has
