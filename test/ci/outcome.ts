@@ -86,13 +86,14 @@ const notes: string[] = [];
 for (const file of failedFiles) {
   const name = relative(repo, file.name);
   const again = failedFiles.length > MOST_REPEATED ? undefined : repeat(file);
+  const which = file.assertionResults.filter(({ status }) => status === "failed");
+  const names = which.map(({ fullName }) => fullName).join("; ") || "the file itself";
   if (again?.status === "passed") {
-    passed += count([file], "failed");
-    const which = file.assertionResults.filter(({ status }) => status === "failed");
-    notes.push(`FLAKY ${name}: ${which.map(({ fullName }) => fullName).join("; ") || "the file itself"}`);
+    passed += which.length;
+    notes.push(`FLAKY ${name}: ${names}`);
   } else {
     failed += failuresIn(file);
-    notes.push(`FAILED ${name}`);
+    notes.push(`FAILED ${name}: ${names}`);
   }
   notes.push(firstFailure(again?.status === "failed" ? again : file));
 }

@@ -134,7 +134,7 @@ describe("what a container may hold while it moves", () => {
     });
 
     test.each(kinds)("%s", (kind) => {
-      expect(results[kind]?.trim()).toBe("ok");
+      expect(results[kind]?.trim(), results[kind]?.slice(0, 400)).toBe("ok");
     });
 
     test.runIf(kinds.includes("tcp_outside"))("connections from another host", () => {

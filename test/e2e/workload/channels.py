@@ -359,7 +359,9 @@ def unread_in_terminals():
     def contents(mode, master, slave):
         output = b"".join(piece[mode == "packets" :] for piece in unread(master))
         os.write(master, b"shed\n")
-        return mode, output, unread(slave), termios.tcgetattr(slave)
+        typed = unread(slave)
+        # Only the line editor keeps the boundaries of reads. Without it, they depend on how far the kernel has come.
+        return mode, output, b"".join(typed) if mode == "raw" else typed, termios.tcgetattr(slave)
 
     moved = list(filled())
     while (yield):
