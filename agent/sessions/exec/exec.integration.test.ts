@@ -311,6 +311,14 @@ test("new sessions wait until a container whose move was cancelled is thawed", a
   expect(await client.exit).toEqual({ code: 0, error: "" });
 });
 
+test("a command that was admitted just before a freeze starts when the container is thawed", async () => {
+  await container.runc("pause");
+  const coming = service.command(container.id, ["echo", "here"], AbortSignal.timeout(60_000));
+  await delay(1_000);
+  await container.runc("resume");
+  expect(await coming).toEqual({ code: 0, error: "", output: "here\n" });
+});
+
 test("a container with an open session cannot be paused", async () => {
   using client = await open(["sleep", "1000"]);
   expect(service.pause(container.id)).toBeUndefined();

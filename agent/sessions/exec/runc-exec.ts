@@ -240,6 +240,8 @@ function spawnRunc(command: ExecCommand, runc: RuncInvocation, pair: TerminalPai
       "--log-format",
       "json",
       "exec",
+      // A snapshot may freeze the container after the session was admitted. The command then starts when it is thawed.
+      "--ignore-paused",
       "--process",
       join(folder, PROCESS_FILE),
       "--pid-file",
