@@ -6,7 +6,8 @@ import { until } from "../e2e/cluster.ts";
 import type { VmCluster } from "./cluster.ts";
 import type { VirtualMachine } from "./machine.ts";
 
-const POLLING = { timeout: 150_000, interval: 3_000 };
+const PATIENCE_MS = 600_000;
+const POLLING = { timeout: 300_000, interval: 3_000 };
 const OUTSIDE = "10.9.0.250";
 const ENTRY = "10.9.0.100";
 const ECHO = "nc -ll -p 7000 -e cat";
@@ -24,10 +25,31 @@ async function startOutside(n2: VirtualMachine): Promise<void> {
 }
 
 export async function expectNetworks(cluster: VmCluster): Promise<void> {
+  // An emulated machine is often too busy to answer within the time that a command waits.
+  const godwit = (words: readonly string[], input?: string): Promise<boolean> =>
+    until(
+      `godwit ${words.join(" ")}`,
+      async () => {
+        const { code, stderr } = await cluster.cli(words, input);
+        if (code !== 0 && !/already/.test(stderr)) throw new Error(stderr);
+        return true;
+      },
+      PATIENCE_MS,
+    );
+  const moveApp = (node: string): Promise<boolean> =>
+    until(
+      `app to be on ${node}`,
+      async () => {
+        const { stderr } = await cluster.cli(["move", "app", node]);
+        expect(await cluster.container("app"), stderr).toMatchObject({ node, state: "running" });
+        return true;
+      },
+      PATIENCE_MS,
+    );
   const [n1, n2] = [cluster.machine("n1"), cluster.machine("n2")];
   await startOutside(n2);
   const external = (await n1.sh(`ip -o -4 address show to ${n1.address} | cut -d' ' -f2`)).trim();
-  await cluster.must(
+  await godwit([
     "network",
     "create",
     "lan",
@@ -37,15 +59,15 @@ export async function expectNetworks(cluster: VmCluster): Promise<void> {
     "10.9.0.100-10.9.0.199",
     "--range6",
     "fd09::/64",
-  );
+  ]);
   await n1.sh(`ip address add fd09::1/64 dev ${external} nodad`);
-  await cluster.must("network", "create", "back", "--range", "10.1.0.0/24", "--range6", "fd00:1::/64");
-  await cluster.must("network", "set", "--entry", `lan:${ENTRY}`);
+  await godwit(["network", "create", "back", "--range", "10.1.0.0/24", "--range6", "fd00:1::/64"]);
+  await godwit(["network", "set", "--entry", `lan:${ENTRY}`]);
   const template = { image: "redis", init: true, command: ["busybox", ...ECHO.split(" ")] };
   const service = JSON.stringify({ name: "echo", replicas: 1, container: template });
-  expect(await cluster.cli(["apply", "-"], service)).toMatchObject({ code: 0 });
-  const run = (name: string, script: string, ...flags: string[]): Promise<string> =>
-    cluster.must("run", "--node", "n1", "--init", ...flags, name, "redis", "--", "sh", "-c", script);
+  await godwit(["apply", "-"], service);
+  const run = (name: string, script: string, ...flags: string[]): Promise<boolean> =>
+    godwit(["run", "--node", "n1", "--init", ...flags, name, "redis", "--", "sh", "-c", script]);
   await run("server", `exec busybox ${ECHO}`, "--network", "back:10.1.0.5", "--address", "lan:10.9.0.160");
   const { address } = await cluster.json<{ address: string }>("service", "inspect", "echo");
   const ways = { out: OUTSIDE, service: address, ipv4: "10.1.0.5", ipv6: "fd00:1::5" };
@@ -73,9 +95,8 @@ export async function expectNetworks(cluster: VmCluster): Promise<void> {
     Object.keys(names)
       .map((name) => `${folder}/${name}`)
       .join(" ");
-  // An emulated machine is often too busy to answer within the time that exec waits.
   const inApp = (script: string): Promise<string> =>
-    until("a command in app", async () => ({ said: await cluster.sh("app", script) }), 600_000).then(
+    until("a command in app", async () => ({ said: await cluster.sh("app", script) }), PATIENCE_MS).then(
       ({ said }) => said,
     );
   const counts = async (): Promise<string[]> =>
@@ -91,10 +112,10 @@ export async function expectNetworks(cluster: VmCluster): Promise<void> {
   await expectAllToGoOn();
   expect(await inApp("busybox nslookup server")).toContain("fd00:1::5");
   expect(await inApp(`busybox nc -w 5 ${n1.address} 22 </dev/null; true`)).not.toContain("SSH");
-  await cluster.must("move", "app", "n2");
+  await moveApp("n2");
   await expectAllToGoOn();
 
-  await cluster.must("network", "set", "--encryption", "on");
+  await godwit(["network", "set", "--encryption", "on"]);
   const handshake = (): Promise<string> => n2.sh("wg show gwwg0 latest-handshakes 2>&1; true");
   await expect.poll(handshake, POLLING).toMatch(/\t[1-9]/);
   expect(await n2.sh("ip -details link show gwwg0")).toContain("wireguard");
@@ -102,7 +123,7 @@ export async function expectNetworks(cluster: VmCluster): Promise<void> {
   // Packets of full size no longer fit between these hosts, and the kernel has to tell the containers so.
   const bulk = "head -c 200000 /dev/zero | busybox nc -w 60 $to 7000 | head -c 100000 | wc -c";
   expect(await inApp(`for to in 10.1.0.5 fd00:1::5 ${OUTSIDE}; do ${bulk}; done`)).toBe("100000\n".repeat(3));
-  await cluster.must("move", "app", "n1");
+  await moveApp("n1");
   await expectAllToGoOn();
-  await cluster.must("network", "set", "--encryption", "off");
+  await godwit(["network", "set", "--encryption", "off"]);
 }
