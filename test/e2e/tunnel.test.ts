@@ -10,7 +10,7 @@ import { afterEach, beforeEach, expect, test } from "vitest";
 import { mustRun } from "../../agent/native/command.ts";
 import { KEY_LIFE_MS, type TunnelKey } from "../../agent/runtime/network/tunnel-keys.ts";
 import { TestCluster, until } from "./cluster.ts";
-import { type Peer, runPeer } from "./peers.ts";
+import { Outside, type Peer, runPeer } from "./peers.ts";
 import { PYTHON_IMAGE } from "./workload-program.ts";
 
 let cluster: TestCluster;
@@ -89,6 +89,17 @@ test("encryption is turned on and off, and a key replaced, under a connection th
   expect(await client.again("kept")).toBe(answer);
   for (const node of ["n1", "n2", "n3"])
     await until(`${node} to end WireGuard`, async () => !(await on(node, "ip", "link")).includes("gwwg0"));
+});
+
+test("a download from outside goes on when its container moves behind the encrypted tunnel", async () => {
+  await Outside.start(cluster);
+  await encrypt();
+  await client.ask(`download ${Outside.ADDRESS} 1000000 0.02`);
+  await client.downloaded(1);
+  await cluster.must("move", "client", "n3");
+  // This is more than the sockets' buffers hold, and n1 has to tell the server that its packets are too large now.
+  await client.downloaded(Number(await client.ask("downloaded")) + 50);
+  expect(await client.ask("downloaded")).not.toBe("wrong");
 });
 
 test("a path that swallows large packets is found, and kept to with and without encryption", async () => {

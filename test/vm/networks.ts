@@ -120,9 +120,13 @@ export async function expectNetworks(cluster: VmCluster): Promise<void> {
   await expect.poll(handshake, POLLING).toMatch(/\t[1-9]/);
   expect(await n2.sh("ip -details link show gwwg0")).toContain("wireguard");
   await expectAllToGoOn();
-  // Packets of full size no longer fit between these hosts, and the kernel has to tell the containers so.
-  const bulk = "head -c 200000 /dev/zero | busybox nc -w 60 $to 7000 | head -c 100000 | wc -c";
-  expect(await inApp(`for to in 10.1.0.5 fd00:1::5 ${OUTSIDE}; do ${bulk}; done`)).toBe("100000\n".repeat(3));
+  // Packets of full size no longer fit between these hosts, and the kernel has to tell containers and clients so.
+  const bulk = "head -c 200000 /dev/zero | busybox nc -w 60 $to | head -c 100000 | wc -c";
+  expect(await inApp(`for to in "10.1.0.5 7000" "fd00:1::5 7000"; do ${bulk}; done`)).toBe(
+    "100000\n".repeat(2),
+  );
+  for (const to of [inwards.port, inwards.entry, inwards.lan, inwards.lan6])
+    expect(await n2.sh(`to="${to}" ip netns exec outside timeout 120 sh -c '${bulk}'`), to).toBe("100000\n");
   await moveApp("n1");
   await expectAllToGoOn();
   await godwit(["network", "set", "--encryption", "off"]);

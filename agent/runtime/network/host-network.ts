@@ -299,6 +299,7 @@ export class HostNetwork implements Disposable {
     if (!paths.isEncrypted) await this.#wireGuard.remove();
     else if (await this.#wireGuard.apply(this.#orders?.peers ?? [], paths.underlayMtu)) this.#paths.forget();
     await this.#paths.apply(paths);
+    await this.#overlay.fitInto(this.#paths.smallestMtu(paths));
     if (base64Of(this.tunnelKey) !== key) this.#means.changed();
   }
 

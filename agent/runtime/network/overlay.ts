@@ -16,6 +16,8 @@ import { raiseNeighbourLimit } from "./neighbour-limit.ts";
 const VXLAN_OVERHEAD_BYTES = 50;
 /** Number of a routing table, and the priority of its rule. */
 export const HAIRPIN_TABLE = 4788;
+/** The kernel turns IPv6 off on an interface with less. */
+const LEAST_IPV6_MTU = 1_280;
 const FLOOD = "00:00:00:00:00:00";
 
 /**
@@ -29,6 +31,7 @@ export class OverlayNetwork {
   #settings: string | undefined;
   #mtu = 1450;
   #underlayMtu = 1500;
+  #forwardedMtu = Infinity;
 
   constructor(underlayAddress: string) {
     this.#underlayAddress = underlayAddress;
@@ -68,6 +71,21 @@ export class OverlayNetwork {
     this.#peers = wanted;
   }
 
+  /**
+   * Makes the host itself answer packets that it forwards and that would not fit into the tunnel. The tunnel's own
+   * answer keeps the tracked connection of the packet that it is made from, so for a translated connection it is
+   * translated the wrong way and never reaches the sender. Frames between containers do not go by the bridge's MTU.
+   */
+  async fitInto(tunnelMtu: number): Promise<void> {
+    const mtu = Math.min(this.#mtu, Math.max(tunnelMtu - VXLAN_OVERHEAD_BYTES, LEAST_IPV6_MTU));
+    this.#forwardedMtu = mtu;
+    if (
+      this.#settings !== undefined &&
+      Number(await readFile(`/sys/class/net/${BRIDGE}/mtu`, "utf8")) !== mtu
+    )
+      await mustRun("ip", ["link", "set", BRIDGE, "mtu", String(mtu)]);
+  }
+
   async #build(settings: NetworkSettings): Promise<void> {
     raiseNeighbourLimit();
     // Both may exist already: when an agent restarts, its containers are still plugged in.
@@ -80,7 +98,7 @@ export class OverlayNetwork {
       input: [
         // Without a fixed address, a bridge takes the lowest one among its ports. It would change with every
         // container that comes or goes, and neighbours would send to a container's port.
-        `link set ${BRIDGE} address ${macOfAddress(settings.nodeAddress)} mtu ${this.#mtu} ${NO_LINK_LOCAL} up`,
+        `link set ${BRIDGE} address ${macOfAddress(settings.nodeAddress)} mtu ${Math.min(this.#mtu, this.#forwardedMtu)} ${NO_LINK_LOCAL} up`,
         `link set ${TUNNEL} mtu ${this.#mtu} ${NO_LINK_LOCAL} master ${BRIDGE} up`,
         `addr replace ${settings.nodeAddress} dev ${BRIDGE}`,
       ].join("\n"),

@@ -40,6 +40,9 @@ async function routes(...words: string[]): Promise<Route[]> {
   return code === 0 ? (JSON.parse(stdout || "[]") as Route[]) : [];
 }
 
+const insideWireGuard = (mtu: number): number =>
+  Math.floor((mtu - WIREGUARD_OVERHEAD_BYTES) / PADDING_BYTES) * PADDING_BYTES;
+
 export class TunnelPaths {
   readonly #address: string;
   readonly #logger: Logger;
@@ -94,11 +97,18 @@ export class TunnelPaths {
 
   async #wayTo(host: string, isEncrypted: boolean, limit: number | undefined): Promise<string | undefined> {
     if (limit === undefined) return isEncrypted ? `dev ${WIREGUARD}` : undefined;
-    const inside = limit - WIREGUARD_OVERHEAD_BYTES;
-    if (isEncrypted) return `dev ${WIREGUARD} mtu ${inside - (inside % PADDING_BYTES)}`;
+    if (isEncrypted) return `dev ${WIREGUARD} mtu ${insideWireGuard(limit)}`;
     const [usual] = await routes("get", host, "from", this.#address);
     const via = usual?.gateway === undefined ? "" : `via ${usual.gateway} onlink `;
     return usual && `${via}dev ${usual.dev} mtu ${limit}`;
+  }
+
+  /** Returns the size of the largest packet of the tunnel that reaches every host. Call `apply` first. */
+  smallestMtu({ isEncrypted, underlayMtu }: Paths): number {
+    const limits = [...(this.#limits?.values() ?? [])];
+    return isEncrypted
+      ? Math.min(underlayMtu - WIREGUARD_OVERHEAD_BYTES, ...limits.map(insideWireGuard))
+      : Math.min(underlayMtu, ...limits);
   }
 
   /** Probes the path that has waited longest, if one is due. Returns true if `apply` should follow. */
