@@ -98,6 +98,8 @@ export interface SchedulerMember {
   readonly server: string;
   /** Time since it was last heard from. */
   readonly silentMs: number;
+  /** Undefined means that it is too old to say. */
+  readonly version?: string | undefined;
 }
 
 /** A nats-server that keeps a copy of the log. */

@@ -44,6 +44,7 @@ export class LocalVolume {
   /** Role, generation and size for which the file system was last made ready. */
   #readyFor = "";
   #isEnforced = false;
+  #notedSettings = "";
 
   readonly #earlier: Promise<void> | undefined;
 
@@ -225,6 +226,10 @@ export class LocalVolume {
     await this.change(async () => {
       const { copies, moveId, name, role, sizeBytes } = this.#order;
       await this.files.prepareChange();
+      if (this.#notedSettings !== `${sizeBytes} ${copies}` && !isFull(this.folder)) {
+        this.note({ sizeBytes, copies });
+        this.#notedSettings = `${sizeBytes} ${copies}`;
+      }
       if (role !== VolumeRole.HOME) return;
       const { freeBytes } = roomIn(this.#disk.mountPoint);
       const isNearlyFull = freeBytes < NEARLY_FULL_SHARE * sizeBytes;

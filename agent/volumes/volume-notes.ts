@@ -6,6 +6,9 @@ export interface VolumeNotes {
   /** For people who look for files that were set aside. */
   readonly name: string;
   readonly generation: number;
+  /** A restored control plane learns these two from here. Earlier versions have not written them. */
+  readonly sizeBytes?: number;
+  readonly copies?: number;
   /** Another host had the valid files when this one last heard of the volume. */
   readonly isCopy: boolean;
   /** No container has used the volume, so it still gets the files that the image has at its mount point. */

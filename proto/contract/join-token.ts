@@ -8,7 +8,7 @@ import { isIpv4 } from "./ipv4.ts";
 export const JOIN_PORT = 7444;
 
 export interface JoinToken {
-  /** IPv4 address of the control machine. */
+  /** IPv4 address of a control machine. */
   readonly host: string;
   readonly port: number;
   /** See `keyHashOf`. With it, a host knows the cluster before it gives the secret away. */
@@ -19,7 +19,7 @@ export interface JoinToken {
 export const sha256 = (data: string | Uint8Array): string => createHash("sha256").update(data).digest("hex");
 
 /** Identifies a certificate by its key, so that it stays the same when the certificate is renewed. */
-export const keyHashOf = ({ publicKey }: X509Certificate): string =>
+export const keyHashOf = ({ publicKey }: Pick<X509Certificate, "publicKey">): string =>
   sha256(publicKey.export({ type: "spki", format: "der" }));
 
 export const tokenText = ({ authority, host, port, secret }: JoinToken): string =>
@@ -42,10 +42,11 @@ export interface HostRequest {
   readonly secret?: string;
 }
 
+/** `hosts` has the addresses of all control machines. A refusal has them too, since only the leader can write. */
 export interface HostAnswers {
-  readonly join: { readonly certificate: string; readonly natsUrl: string };
+  readonly join: { readonly certificate: string; readonly hosts: readonly string[] };
   readonly renew: { readonly certificate: string };
-  readonly status: { readonly isReady: boolean; readonly nowMs: number };
+  readonly status: { readonly isReady: boolean; readonly nowMs: number; readonly hosts: readonly string[] };
   /** False means that the node is cordoned and empty, and will be removed once its agent is silent. */
   readonly leave: { readonly hasLeft: boolean };
 }

@@ -4,6 +4,7 @@
  */
 
 import type { Logger } from "pino";
+import { VERSION } from "../../proto/contract/version.ts";
 import type { Disk, SchedulerBeat } from "../../proto/gen/godwit/v1/scheduler.ts";
 import type { Committer } from "../log/committer.ts";
 import type { Link } from "../log/link.ts";
@@ -158,6 +159,7 @@ export class Membership implements AsyncDisposable {
       server: link.serverName,
       logVersion: LOG_VERSION,
       disks: [...disks()],
+      version: VERSION,
     };
   }
 
@@ -171,6 +173,7 @@ export class Membership implements AsyncDisposable {
       addresses: beat.addresses,
       server: beat.server,
       silentMs,
+      version: beat.version,
     };
   }
 }

@@ -22,8 +22,8 @@ export interface JoinConfig {
   readonly authority: { readonly certFile: string; readonly keyFile: string };
   /** The key with which the API signs its answers to nats-server. */
   readonly issuerSeedFile: string;
-  /** Hosts get the API's own. */
-  readonly natsUrl: string;
+  /** Addresses of all control machines, which are those of the nats-servers. */
+  readonly hosts: readonly string[];
 }
 export type ListenAddress =
   | { readonly kind: "unix"; readonly path: string }
@@ -207,7 +207,10 @@ function parseJoin(read: Fields, tls: TlsFiles | undefined): JoinConfig | undefi
     port: Number(port),
     authority: { certFile: tls.caFile, keyFile: path("authorityKeyFile") },
     issuerSeedFile: path("natsIssuerSeedFile"),
-    natsUrl: read.text("natsUrl"),
+    hosts: read
+      .text("natsUrl")
+      .split(",")
+      .map((url) => url.replace(/^\w+:\/\/|:\d+$/g, "")),
   };
 }
 

@@ -23,7 +23,7 @@ function refusalOf(
 ): string | undefined {
   const { CN, OU } = certificate.subject;
   const unit = [OU ?? ""].flat();
-  if (unit.includes(ROLES.operator)) return undefined;
+  if (unit.includes(ROLES.operator) || unit.includes(ROLES.control)) return undefined;
   const names = [
     CN ?? "",
     ...(certificate.subjectaltname ?? "").split(", ").map((one) => one.replace(/^DNS:/, "")),

@@ -13,6 +13,14 @@ const ADDRESS_FILE = "/run/godwit/api";
 
 /** Socket of the API on a control machine. */
 export const API_SOCKET = "/run/godwit-api/api.sock";
+/** On a control machine, root finds the APIs of all control machines here, and has these files to use them. */
+export const CONTROL_ADDRESSES_FILE = "/etc/godwit/api-addresses";
+const CONTROL_TLS = {
+  ca: "/etc/godwit/tls/ca.crt",
+  cert: "/etc/godwit/tls/control.crt",
+  key: "/etc/godwit/tls/control.key",
+};
+const isControlRoot = (): boolean => process.getuid?.() === 0 && existsSync(CONTROL_ADDRESSES_FILE);
 
 interface TlsFiles {
   readonly ca: string;
@@ -43,6 +51,7 @@ export function apiAddresses(
     nonEmpty(env["GODWIT_API"]) ??
     fromFolder(nonEmpty(env["GODWIT_DEV_DATA"])) ??
     fromFile(file) ??
+    (isControlRoot() ? fromFile(CONTROL_ADDRESSES_FILE) : undefined) ??
     (existsSync(dirname(API_SOCKET)) ? `unix:${API_SOCKET}` : noAddress(file));
   const [first = "", ...rest] = text.split(",").map((one) => one.trim());
   return [apiAddress(first, env), ...rest.map((one) => apiAddress(one, env))];
@@ -57,6 +66,7 @@ export function apiAddress(text: string, env: Environment): ApiAddress {
   if (ca !== undefined && cert !== undefined && key !== undefined)
     return target.startsWith("unix:") ? { target } : { target, tls: { ca, cert, key } };
   if (target.startsWith("unix:") || isLoopback(target)) return { target };
+  if (isControlRoot()) return { target, tls: CONTROL_TLS };
   throw new GodwitError(
     "invalid",
     `${target} is on another host and needs TLS; set GODWIT_TLS_CA, GODWIT_TLS_CERT and GODWIT_TLS_KEY to the files of your certificate`,

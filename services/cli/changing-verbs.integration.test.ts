@@ -109,8 +109,10 @@ describe("commands that change something refuse an incomplete name", () => {
   const NAMES_NOTHING = "names nothing that is there already";
   const { container, image, network, node, project, service, volume } = SLIP;
   const NEEDS_TERMINAL = "needs a terminal, and is an exec otherwise";
+  const NEEDS_MACHINE = "needs a control machine, and compares whole names itself";
   const VERBS: {
-    readonly [verb: string]: typeof READS | typeof NAMES_NOTHING | typeof NEEDS_TERMINAL | readonly string[];
+    readonly [verb: string]:
+      typeof READS | typeof NAMES_NOTHING | typeof NEEDS_TERMINAL | typeof NEEDS_MACHINE | readonly string[];
   } = {
     dev: NAMES_NOTHING,
     init: NAMES_NOTHING,
@@ -119,6 +121,14 @@ describe("commands that change something refuse an incomplete name", () => {
     doctor: READS,
     "certificate create": NAMES_NOTHING,
     "certificate renew": NAMES_NOTHING,
+    "certificate replace-authority": NAMES_NOTHING,
+    "control-plane add": NEEDS_MACHINE,
+    "control-plane remove": NEEDS_MACHINE,
+    "control-plane replace": NEEDS_MACHINE,
+    "control-plane finish": NAMES_NOTHING,
+    "cluster backup": READS,
+    "cluster restore": NEEDS_MACHINE,
+    upgrade: NAMES_NOTHING,
     "node invite": NAMES_NOTHING,
     run: NAMES_NOTHING,
     ps: READS,

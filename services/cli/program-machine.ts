@@ -1,10 +1,13 @@
-/** Flags of the verbs that set up this machine itself. */
+/** Flags of the verbs that work on machines, and not through the API alone. */
 
-import type { Command } from "commander";
+import { type Command, Option } from "commander";
 import type { OutputFormat } from "./output.ts";
+import { parseDurationMs } from "./quantity.ts";
 import { outputOption } from "./shared-flags.ts";
 
 const verbs = () => import("../machine/verbs.ts");
+const clusterVerbs = () => import("../machine/cluster-verbs.ts");
+const collect = (text: string, before: readonly string[] | undefined): string[] => [...(before ?? []), text];
 
 const settingUp = (command: Command): Command =>
   command
@@ -16,13 +19,73 @@ const settingUp = (command: Command): Command =>
     .option("--config <file>", "YAML or JSON with further settings under the keys 'agent' and 'api'")
     .option("--no-checks", "go on even if 'godwit doctor' finds that this machine cannot be a host");
 
+function addControlVerbs(program: Command): void {
+  const plane = program
+    .command("control-plane")
+    .description("change the control machines: add, remove, replace, finish");
+  const change = async (add: string[], remove: string[]) =>
+    await (await clusterVerbs()).changeControl({ add, remove });
+  plane
+    .command("add")
+    .description("make two or four more hosts control machines")
+    .argument("<nodes...>")
+    .action((nodes: string[]) => change(nodes, []));
+  plane
+    .command("remove")
+    .description("make two or four control machines ordinary hosts")
+    .argument("<nodes...>")
+    .action((nodes: string[]) => change([], nodes));
+  plane
+    .command("replace")
+    .description("give the part of a control machine to another host; the former one may be gone")
+    .argument("<former>")
+    .argument("<node>")
+    .action((former: string, node: string) => change([node], [former]));
+  plane
+    .command("finish")
+    .description("end a change that was interrupted; a unit does this by itself")
+    .option("--take-over", "the machine that began the change is gone for good", false)
+    .action(async (_: unknown, self: Command) => await (await clusterVerbs()).finishControl(self.opts()));
+  program
+    .command("upgrade")
+    .description("install another version on all machines, one after the other; containers keep running")
+    .option("--to <file>", "a Debian package of Godwit (default: the newest in this machine's apt sources)")
+    .option("--evacuate", "move the containers away from each host first, and back afterwards", false)
+    .addOption(
+      new Option("--timeout <duration>", "how long a machine may take to be back")
+        .argParser(parseDurationMs)
+        .default(300_000, "5m"),
+    )
+    .action(async (_: unknown, self: Command) => await (await clusterVerbs()).upgradeAll(self.opts()));
+  const cluster = program.command("cluster").description("keep the control plane safe: backup, restore");
+  cluster
+    .command("backup")
+    .description("write the control state, keys and images to an encrypted file, on a control machine")
+    .argument("<file>")
+    .requiredOption("--key <file>", "the key that opens it; it is made if there is none")
+    .action(
+      async (file: string, _: unknown, self: Command) =>
+        await (await clusterVerbs()).backUp(file, self.opts()),
+    );
+  settingUp(cluster.command("restore"))
+    .description(
+      "make this machine the control machine of a cluster that has lost its own, and adopt what runs",
+    )
+    .argument("<file>")
+    .requiredOption("--key <file>", "the key of the backup")
+    .option("--gone <node>", "a node that is off for good; can be repeated", collect)
+    .action(
+      async (file: string, _: unknown, self: Command) => await (await verbs()).restore(file, self.opts()),
+    );
+}
+
 export function addMachineVerbs(program: Command): void {
   settingUp(program.command("init"))
     .description("make a new cluster, with this machine as its control machine and first host")
     .option(
       "--api-name <name>",
       "a further name or address at which operators reach the API; can be repeated",
-      (text: string, before: readonly string[] | undefined) => [...(before ?? []), text],
+      collect,
     )
     .action(async (_: unknown, self: Command) => await (await verbs()).init(self.opts()));
   settingUp(program.command("join"))
@@ -38,16 +101,19 @@ export function addMachineVerbs(program: Command): void {
     .action(async (_: unknown, self: Command) => await (await verbs()).leave(self.opts()));
   program
     .command("doctor")
-    .description("check whether this machine can be a host, and say what helps")
+    .description("check whether a machine can be a host, and say what helps")
+    .argument("[node]", "another host, from a control machine (default: this machine)")
     .addOption(outputOption())
     .action(
-      async (_: unknown, self: Command) =>
-        await (await verbs()).doctor(self.opts<{ output: OutputFormat }>().output),
+      async (node: string | undefined, _: unknown, self: Command) =>
+        await (await verbs()).doctor(node, self.opts<{ output: OutputFormat }>().output),
     );
-  const certificate = program.command("certificate").description("manage certificates: create, renew");
+  const certificate = program
+    .command("certificate")
+    .description("manage certificates: create, renew, replace-authority");
   certificate
     .command("create")
-    .description("make an operator's certificate, on the control machine")
+    .description("make an operator's certificate, on a control machine")
     .argument("<name>")
     .option("--out <folder>", "where the files go (default: the current folder)", ".")
     .action(
@@ -61,4 +127,9 @@ export function addMachineVerbs(program: Command): void {
     )
     .option("--force", "renew all of them", false)
     .action(async (_: unknown, self: Command) => await (await verbs()).renewCertificates(self.opts()));
+  certificate
+    .command("replace-authority")
+    .description("give all machines a new authority, after the key of the old one was stolen")
+    .action(async () => await (await clusterVerbs()).newAuthority());
+  addControlVerbs(program);
 }

@@ -7,13 +7,13 @@ import { GodwitError } from "../../proto/contract/error.ts";
 import { isName } from "../../proto/contract/ids.ts";
 import { CERTIFICATE_DAYS, newKey, sign } from "../api/membership/authority.ts";
 import { ask, patiently } from "./control-client.ts";
-import { signServer } from "./control.ts";
+import { CONTROL_PAIRS, readRole, signOwn } from "./control/role.ts";
 import { isControlMachine, pairOf, readMembership, store } from "./files.ts";
 import { lineOf } from "./host.ts";
 import { systemctl } from "./units.ts";
 
 const DAY_MS = 24 * 3_600_000;
-const API_BACK_WITHIN_MS = 120_000;
+export const API_BACK_WITHIN_MS = 120_000;
 
 const certificateIn = (file: string): X509Certificate => new X509Certificate(readFileSync(file));
 export const daysLeft = (file: string): number =>
@@ -29,16 +29,13 @@ export async function renew(isForced: boolean): Promise<string[]> {
     );
   const isDue = (file: string): boolean => isForced || daysLeft(file) < CERTIFICATE_DAYS / 2;
   const renewed: string[] = [];
-  for (const name of isControlMachine() ? (["nats", "api"] as const) : []) {
+  const role = readRole();
+  for (const name of CONTROL_PAIRS) {
     const { certFile } = pairOf(name);
-    if (!isDue(certFile)) continue;
-    const serves = (certificateIn(certFile).subjectAltName ?? "")
-      .split(", ")
-      .map((one) => one.slice(one.indexOf(":") + 1));
-    store(certFile, await signServer(name, serves));
-    await (name === "nats"
-      ? systemctl("try-reload-or-restart", "nats-server")
-      : systemctl("try-restart", "godwit-api"));
+    if (role === undefined || !isDue(certFile)) continue;
+    store(certFile, await signOwn(name, role));
+    if (name === "nats") await systemctl("try-reload-or-restart", "nats-server");
+    if (name === "api") await systemctl("try-restart", "godwit-api");
     renewed.push(certFile);
   }
   const { certFile } = pairOf("host");
@@ -56,7 +53,7 @@ export async function createOperator(name: string, folder: string): Promise<void
   if (!isName(name) || name === "ca")
     throw new GodwitError("invalid", "use a name of lower-case letters, digits and dashes");
   if (!isControlMachine())
-    throw new GodwitError("refused", "run this on the control machine, which has the authority's key");
+    throw new GodwitError("refused", "run this on a control machine, which has the authority's key");
   if (existsSync(`${folder}/${name}.key`))
     throw new GodwitError("exists", `${folder}/${name}.key exists already`);
   const key = newKey();

@@ -1,4 +1,4 @@
-/** Asks the control machine about this host's membership. */
+/** Asks the control machines about this host's membership. */
 
 import type { X509Certificate } from "node:crypto";
 import { once } from "node:events";
@@ -12,6 +12,7 @@ import { GodwitError, messageOf } from "../../proto/contract/error.ts";
 import {
   type HostAnswers,
   type HostRequest,
+  JOIN_PORT,
   type JoinToken,
   keyHashOf,
 } from "../../proto/contract/join-token.ts";
@@ -20,14 +21,15 @@ const PATIENCE_MS = 60_000;
 
 /** The certificates and the key are PEM. */
 export interface Line {
-  readonly host: string;
+  /** Addresses of the control machines. */
+  readonly hosts: readonly string[];
   readonly port: number;
   readonly ca: string;
   readonly cert: string;
   readonly key: string;
 }
 
-const unreachable = ({ host, port }: Pick<Line, "host" | "port">, cause: unknown): GodwitError =>
+const unreachable = ({ host, port }: Pick<JoinToken, "host" | "port">, cause: unknown): GodwitError =>
   new GodwitError("unavailable", `cannot reach the control machine at ${host}:${port}: ${messageOf(cause)}`, {
     cause,
   });
@@ -57,29 +59,54 @@ export async function meet(token: JoinToken): Promise<{ authority: X509Certifica
   }
 }
 
-export async function ask<Verb extends keyof HostAnswers>(
-  line: Line,
-  verb: Verb,
+type Refusal = Pick<GodwitError, "code" | "message"> & Partial<Pick<Line, "hosts">>;
+
+async function post(
+  host: string,
+  line: Omit<Line, "hosts">,
+  verb: string,
   body: HostRequest,
-): Promise<HostAnswers[Verb]> {
-  let response: IncomingMessage;
-  let answer: unknown;
+): Promise<{ answer?: unknown; refusal?: Refusal }> {
   try {
     const call = request({
       ...line,
+      host,
       method: "POST",
       path: `/${verb}`,
       agent: false,
       signal: AbortSignal.timeout(PATIENCE_MS),
     });
-    [response] = (await once(call.end(JSON.stringify(body)), "response")) as [IncomingMessage];
-    answer = JSON.parse(await text(response));
+    const [response] = (await once(call.end(JSON.stringify(body)), "response")) as [IncomingMessage];
+    const said: unknown = JSON.parse(await text(response));
+    return response.statusCode === 200 ? { answer: said } : { refusal: said as Refusal };
   } catch (cause) {
-    throw unreachable(line, cause);
+    return { refusal: unreachable({ host, port: line.port }, cause) };
   }
-  if (response.statusCode === 200) return answer as HostAnswers[Verb];
-  const { code, message } = answer as Pick<GodwitError, "code" | "message">;
-  throw new GodwitError(code, message);
+}
+
+/** Tries one control machine after the other, until it finds the one that leads. */
+export async function ask<Verb extends keyof HostAnswers>(
+  line: Line,
+  verb: Verb,
+  body: HostRequest,
+): Promise<HostAnswers[Verb]> {
+  const hosts = new Set(line.hosts);
+  let last: Refusal = { code: "unavailable", message: "no control machine is known" };
+  for (const host of hosts) {
+    const { answer, refusal } = await post(host, line, verb, body);
+    if (refusal === undefined) return answer as HostAnswers[Verb];
+    last = refusal;
+    if (refusal.code !== "unavailable") break;
+    for (const other of refusal.hosts ?? []) hosts.add(other);
+  }
+  throw new GodwitError(last.code, last.message);
+}
+
+/** Returns whether a scheduler of this authority's cluster leads at the address. */
+export async function leadsAt(host: string, stranger: Pick<Line, "ca" | "cert" | "key">): Promise<boolean> {
+  // Only a leader says that it does not know a host.
+  const { refusal } = await post(host, { ...stranger, port: JOIN_PORT }, "status", { node: "nobody" });
+  return refusal?.code === "not-found";
 }
 
 /** Repeats `attempt` until it returns something. Only failures that may pass are put up with. */

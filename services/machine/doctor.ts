@@ -14,7 +14,7 @@ import {
 import { networkInterfaces, release } from "node:os";
 import { basename, dirname } from "node:path";
 
-import { findProgram } from "../../agent/config.ts";
+import { findProgram, readAgentConfig } from "../../agent/config.ts";
 import { checkpointFault, criuVersion } from "../../agent/criu/criu.ts";
 import { mustRun, runCommand } from "../../agent/native/command.ts";
 import { parseCgroupMounts } from "../../agent/runtime/container/cgroup-layout.ts";
@@ -26,7 +26,9 @@ import { messageOf } from "../../proto/contract/error.ts";
 import { openHoles } from "../../scheduler/mod.ts";
 import { formatBytes } from "../cli/quantity.ts";
 import { daysLeft } from "./certificates.ts";
-import { DATA_DIR, pairOf } from "./files.ts";
+import { ask } from "./control-client.ts";
+import { DATA_DIR, FILES, pairOf, readMembership } from "./files.ts";
+import { lineOf } from "./host.ts";
 
 export interface Finding {
   readonly check: string;
@@ -113,13 +115,13 @@ async function runc(): Promise<Verdict> {
     : warning(`${version} is vulnerable to ${holes.join(", ")}`, "upgrade Godwit or runc");
 }
 
-async function membership({ controlAddress, controlTimeMs }: Surroundings): Promise<Verdict | undefined> {
+async function membership({ controlTimeMs }: Surroundings): Promise<Verdict | undefined> {
   return await controlTimeMs?.().then(
-    () => ok(`${controlAddress} knows this host`),
+    () => ok("it knows this host"),
     (error: unknown) =>
       failed(
         messageOf(error),
-        "see 'godwit status' on the control machine; a host that was removed has to join again",
+        "see 'godwit status' on a control machine; a host that was removed has to join again",
       ),
   );
 }
@@ -167,7 +169,7 @@ async function firewall(): Promise<Verdict> {
   if (closed.length === 0) return ok("no chain drops incoming packets by default");
   return warning(
     `${closed.map(({ name, table }) => `${table} ${name}`).join(", ")} drops what no rule accepts`,
-    "accept UDP 4223, 4224 and 4789 from the other hosts, and on the control machine TCP 4222, 7443 and 7444",
+    "accept UDP 4223, 4224 and 4789 and TCP 7445 from the other hosts, and on control machines TCP 4222, 6222, 7443 and 7444",
   );
 }
 
@@ -229,6 +231,17 @@ const CHECKS: Record<string, (around: Surroundings) => Promise<Verdict | undefin
   "free space": freeSpace,
   certificates,
 };
+
+/** Examines this machine as the member of a cluster that it is, if it is one. */
+export function examineHost(): Promise<Finding[]> {
+  const own = readMembership();
+  const address = existsSync(FILES.agent) ? readAgentConfig(FILES.agent).underlayAddress : undefined;
+  return examine({
+    address,
+    controlAddress: own?.hosts.find((one) => one !== address) ?? own?.hosts[0],
+    controlTimeMs: own && (async () => (await ask(lineOf(own), "status", { node: own.node })).nowMs),
+  });
+}
 
 export async function examine(around: Surroundings): Promise<Finding[]> {
   const findings: Finding[] = [];

@@ -14,6 +14,8 @@ import {
 } from "node:fs";
 import { dirname } from "node:path";
 
+import { CONTROL_ADDRESSES_FILE } from "../cli/address.ts";
+
 const ETC = "/etc/godwit";
 const TLS = `${ETC}/tls`;
 
@@ -25,29 +27,43 @@ export const FILES = {
   apiPassword: `${ETC}/api-nats-password`,
   nats: `${ETC}/nats.conf`,
   issuerSeed: `${ETC}/issuer.seed`,
+  apiAddresses: CONTROL_ADDRESSES_FILE,
+  control: `${ETC}/control.json`,
+  lock: `${ETC}/lock`,
+  // Each of these three exists only while such work is under way, so that it can go on after a crash.
+  change: `${ETC}/control-change.json`,
+  restore: `${ETC}/restore.json`,
+  newAuthority: `${ETC}/new-authority.json`,
 } as const;
 
-export const pairOf = (name: "ca" | "host" | "api" | "nats") => ({
+export const pairOf = (name: "ca" | "host" | "api" | "nats" | "control") => ({
   certFile: `${TLS}/${name}.crt`,
   keyFile: `${TLS}/${name}.key`,
 });
 
 export const STATE_DIR = "/var/lib/godwit/state";
 export const DATA_DIR = "/var/lib/godwit/data";
+export const NATS_DIR = "/var/lib/godwit-nats";
+/** Holds copies of the control state while they are needed, and the packages of upgrades. */
+export const WORK_DIR = "/var/lib/godwit-machine";
+
+export const readText = (path: string): string => readFileSync(path, "utf8");
+/** Returns undefined if there is no such file. */
+export const readJson = (path: string): unknown =>
+  existsSync(path) ? JSON.parse(readText(path)) : undefined;
 
 /** Says which node this machine is, and where it asks for certificates. */
 export interface Membership {
   readonly node: string;
-  readonly host: string;
+  /** Addresses of the control machines. */
+  readonly hosts: readonly string[];
   readonly port: number;
 }
 
 export const readMembership = (): Membership | undefined =>
-  existsSync(FILES.membership)
-    ? (JSON.parse(readFileSync(FILES.membership, "utf8")) as Membership)
-    : undefined;
+  readJson(FILES.membership) as Membership | undefined;
 
-export const isControlMachine = (): boolean => existsSync(pairOf("ca").keyFile);
+export const isControlMachine = (): boolean => existsSync(FILES.control);
 
 /** Replaces a file in one step, and waits for the disk. Only its owner can read it, unless it is a certificate. */
 export function store(path: string, content: string | object, owner = 0): void {

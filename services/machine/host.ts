@@ -1,7 +1,7 @@
 /** Makes this machine a host of a cluster, and takes it out again. */
 
-import { X509Certificate } from "node:crypto";
-import { existsSync, readFileSync, rmSync } from "node:fs";
+import { createPublicKey, X509Certificate } from "node:crypto";
+import { existsSync, rmSync } from "node:fs";
 
 import { readAgentConfig } from "../../agent/config.ts";
 import { listContainers } from "../../agent/runtime/container/record-store.ts";
@@ -10,6 +10,7 @@ import { removeNetwork } from "../../agent/runtime/network/removal.ts";
 import { GodwitError } from "../../proto/contract/error.ts";
 import { type JoinToken, keyHashOf } from "../../proto/contract/join-token.ts";
 import { newKey, selfSigned } from "../api/membership/authority.ts";
+import { natsUrlOf } from "./control/config.ts";
 import { ask, type Line, patiently } from "./control-client.ts";
 import {
   DATA_DIR,
@@ -17,7 +18,9 @@ import {
   isControlMachine,
   type Membership,
   pairOf,
+  readJson,
   readMembership,
+  readText,
   STATE_DIR,
   store,
   storeOnce,
@@ -27,7 +30,6 @@ import { HOST_UNITS, startUnits, systemctl } from "./units.ts";
 /** An agent needs a second or two to start, and a minute on an emulated processor. */
 const READY_WITHIN_MS = 300_000;
 const [AUTHORITY, OWN] = [pairOf("ca"), pairOf("host")];
-const read = (path: string): string => readFileSync(path, "utf8");
 
 export interface HostSettings {
   readonly name: string;
@@ -36,12 +38,14 @@ export interface HostSettings {
   readonly agent: object;
 }
 
-export const lineOf = ({ host, port }: Membership): Line => ({
-  host,
+export const ownKeyHash = (): string => keyHashOf({ publicKey: createPublicKey(readText(OWN.keyFile)) });
+
+export const lineOf = ({ hosts, port }: Membership): Line => ({
+  hosts,
   port,
-  ca: read(AUTHORITY.certFile),
-  cert: read(OWN.certFile),
-  key: read(OWN.keyFile),
+  ca: readText(AUTHORITY.certFile),
+  cert: readText(OWN.certFile),
+  key: readText(OWN.keyFile),
 });
 
 /** Refuses a machine that is in another cluster, or that was set up by hand. */
@@ -51,7 +55,7 @@ export function checkJoinable(token: JoinToken): void {
     throw new GodwitError("refused", `this machine was set up by hand: ${FILES.agent} exists`);
   if (
     (isMember || isControlMachine()) &&
-    keyHashOf(new X509Certificate(read(AUTHORITY.certFile))) !== token.authority
+    keyHashOf(new X509Certificate(readText(AUTHORITY.certFile))) !== token.authority
   )
     throw new GodwitError("refused", "this machine belongs to another cluster; 'godwit leave' takes it out");
 }
@@ -63,29 +67,46 @@ export async function join(
   settings: HostSettings,
 ): Promise<string> {
   const { host, port, secret } = token;
-  const membership = { host, port, node: readMembership()?.node ?? settings.name };
-  const { node } = membership;
+  const node = readMembership()?.node ?? settings.name;
   await storeOnce(OWN.keyFile, newKey);
   const ca = authority.toString();
-  const line = { host, port, ca, key: read(OWN.keyFile), cert: await selfSigned(OWN.keyFile, node) };
-  const { certificate, natsUrl } = await ask(line, "join", { node, secret });
+  const line = {
+    hosts: [host],
+    port,
+    ca,
+    key: readText(OWN.keyFile),
+    cert: await selfSigned(OWN.keyFile, node),
+  };
+  const { certificate, hosts } = await ask(line, "join", { node, secret });
   store(AUTHORITY.certFile, ca);
   store(OWN.certFile, certificate);
-  store(FILES.membership, membership);
+  store(FILES.membership, { node, hosts, port });
   await storeOnce(FILES.agent, () => ({
     node,
     stateDir: STATE_DIR,
     dataDir: DATA_DIR,
-    natsUrl,
+    natsUrl: natsUrlOf(hosts),
     natsTls: { ...OWN, caFile: AUTHORITY.certFile },
     underlayAddress: settings.address,
     ...settings.agent,
   }));
+  await follow(hosts);
   await startUnits(HOST_UNITS);
   const failure = `${node} has joined, but its agent does not report: see 'journalctl -u godwit-agent'`;
   return await patiently(failure, READY_WITHIN_MS, async () =>
     (await ask(line, "status", { node })).isReady ? node : undefined,
   );
+}
+
+/** Makes this host use the control machines at these addresses. Its containers do not notice. */
+export async function follow(hosts: readonly string[]): Promise<void> {
+  const [membership, agent] = [readMembership(), readJson(FILES.agent) as { natsUrl: string } | undefined];
+  if (membership === undefined || agent === undefined) return;
+  const natsUrl = natsUrlOf(hosts);
+  if (agent.natsUrl === natsUrl && membership.hosts.join() === hosts.join()) return;
+  store(FILES.agent, { ...agent, natsUrl });
+  await systemctl("try-restart", "godwit-agent");
+  store(FILES.membership, { ...membership, hosts });
 }
 
 /**
@@ -96,7 +117,10 @@ export async function leave(isAlone: boolean): Promise<{ node: string; container
   const membership = readMembership();
   if (membership === undefined) throw new GodwitError("refused", "this machine has joined no cluster");
   if (isControlMachine())
-    throw new GodwitError("refused", "this is the control machine, and the cluster would be gone with it");
+    throw new GodwitError(
+      "refused",
+      "this is a control machine: use 'godwit control-plane' to give its part to another first",
+    );
   const { node } = membership;
   const hasLeft = (): Promise<boolean> =>
     ask(lineOf(membership), "leave", { node }).then(
@@ -107,7 +131,8 @@ export async function leave(isAlone: boolean): Promise<{ node: string; container
       },
     );
   if (!isAlone) await hasLeft();
-  await systemctl("disable", "--now", "godwit-agent", "godwit-renew.timer");
+  await systemctl("disable", "--now", "godwit-agent", "godwit-renew.timer", "godwit-machine.socket");
+  await systemctl("stop", "godwit-machine");
   if (!isAlone)
     await patiently(
       `the cluster still has ${node}`,
@@ -122,7 +147,14 @@ export async function leave(isAlone: boolean): Promise<{ node: string; container
     await runCommand("systemctl", ["kill", "--signal=KILL", "godwit-agent"]);
     await removeNetwork();
   }
-  for (const path of [FILES.agent, FILES.membership, OWN.keyFile, OWN.certFile, AUTHORITY.certFile])
+  for (const path of [
+    FILES.agent,
+    FILES.membership,
+    OWN.keyFile,
+    OWN.certFile,
+    AUTHORITY.certFile,
+    FILES.lock,
+  ])
     rmSync(path, { force: true });
   return { node, containers };
 }

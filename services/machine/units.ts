@@ -12,7 +12,12 @@ const MOST_RESTARTS = 3;
 const PATIENCE = { timeoutMs: 300_000 };
 
 export const CONTROL_UNITS = ["nats-server", "godwit-api"];
-export const HOST_UNITS = ["godwit-containers", "godwit-agent", "godwit-renew.timer"];
+export const HOST_UNITS = [
+  "godwit-containers",
+  "godwit-agent",
+  "godwit-renew.timer",
+  "godwit-machine.socket",
+];
 
 export async function systemctl(...words: string[]): Promise<void> {
   await mustRun("systemctl", ["--quiet", ...words], PATIENCE);
@@ -34,13 +39,23 @@ export function checkInstalled(): void {
 }
 
 /** The package brings the units. For a checkout, they are copied. */
+async function installUnits(): Promise<void> {
+  if ((await runCommand("systemctl", ["cat", "godwit-machine.socket"])).code === 0) return;
+  for (const name of readdirSync(`${APP}/deploy/systemd`))
+    copyFileSync(`${APP}/deploy/systemd/${name}`, `/etc/systemd/system/${name}`);
+  await systemctl("daemon-reload");
+}
+
 export async function startUnits(units: readonly string[]): Promise<void> {
-  if ((await runCommand("systemctl", ["cat", "godwit-renew.timer"])).code !== 0) {
-    for (const name of readdirSync(`${APP}/deploy/systemd`))
-      copyFileSync(`${APP}/deploy/systemd/${name}`, `/etc/systemd/system/${name}`);
-    await systemctl("daemon-reload");
-  }
+  await installUnits();
   await systemctl("enable", "--now", ...units);
+}
+
+/** The usual stop hands the clients to other servers one by one, which takes long and is in vain here. */
+export async function stopNats(): Promise<void> {
+  await installUnits();
+  await runCommand("systemctl", ["kill", "--signal=INT", "nats-server"]);
+  await systemctl("disable", "--now", "nats-server");
 }
 
 /** Throws with the unit's last words if it keeps ending, because waiting for it is then in vain. */

@@ -1,4 +1,4 @@
-/** The verbs that set up this machine itself: `init`, `join`, `leave`, `doctor` and `certificate`. */
+/** The verbs that set up this machine itself: `init`, `join`, `leave`, `doctor`, `certificate` and `cluster restore`. */
 
 import { existsSync, readFileSync } from "node:fs";
 import { hostname } from "node:os";
@@ -11,22 +11,26 @@ import { runCommand } from "../../agent/native/command.ts";
 import { GodwitError, messageOf } from "../../proto/contract/error.ts";
 import { isName } from "../../proto/contract/ids.ts";
 import { parseToken } from "../../proto/contract/join-token.ts";
-import { createOperator, renew } from "./certificates.ts";
-import { ask, meet, patiently } from "./control-client.ts";
-import { API_PORT } from "./control-config.ts";
-import { checkUnused, startControl } from "./control.ts";
-import { examine, type Finding, type Surroundings } from "./doctor.ts";
-import { DATA_DIR, FILES, readMembership } from "./files.ts";
-import * as host from "./host.ts";
-import { checkInstalled, checkRoot, checkRunning, CONTROL_UNITS } from "./units.ts";
-import { API_SOCKET } from "../cli/address.ts";
-import { EXIT, ExitWith, isUnreachable } from "../cli/failure.ts";
+import { parseConfig } from "../api/config.ts";
+import { newKey, selfSigned } from "../api/membership/authority.ts";
+import { EXIT, ExitWith } from "../cli/failure.ts";
 import { type OutputFormat, printJson } from "../cli/output.ts";
 import { remark, say } from "../cli/say.ts";
-import { connectApi } from "../cli/session.ts";
 import { sayInvitation } from "../cli/verb/node.ts";
-
-const API_UP_WITHIN_MS = 600_000;
+import { API_BACK_WITHIN_MS, createOperator, renew } from "./certificates.ts";
+import { askApi, awaitControlPlane, listMembers } from "./cluster.ts";
+import { ask, meet, patiently } from "./control-client.ts";
+import { catchUp } from "./control/change.ts";
+import { API_PORT, apiConfig, OWN_API_KEYS } from "./control/config.ts";
+import type { Member } from "./control/plane.ts";
+import { newPlane, readRole, startApi, takeRole } from "./control/role.ts";
+import { examine, examineHost, type Finding, type Surroundings } from "./doctor.ts";
+import { DATA_DIR, FILES, isControlMachine, pairOf, readMembership, storeOnce } from "./files.ts";
+import * as host from "./host.ts";
+import { restoreCluster } from "./recovery/restore.ts";
+import { order } from "./remote/client.ts";
+import { checkInstalled, checkRoot } from "./units.ts";
+import { takeLock } from "./work.ts";
 
 export interface SetUpFlags {
   readonly name?: string;
@@ -46,6 +50,8 @@ function furtherSettings(path: string | undefined): { agent: object; api: object
     } = (path === undefined ? {} : parse(readFileSync(path, "utf8"))) as Record<string, object>;
     const [unknown] = Object.keys(rest);
     if (unknown !== undefined) throw new Error(`unknown key '${unknown}'; use 'agent' and 'api'`);
+    const own = Object.keys(api).find((key) => OWN_API_KEYS.includes(key));
+    if (own !== undefined) throw new Error(`api.${own} follows from the control machines, and cannot be set`);
     return { agent, api };
   } catch (cause) {
     throw new GodwitError("invalid", `${path}: ${messageOf(cause)}`, { cause });
@@ -70,6 +76,9 @@ function settingsOf(flags: SetUpFlags, usualAddress: string) {
   const further = furtherSettings(flags.config);
   const needed = { node: name, underlayAddress: address, stateDir: "/a", dataDir: "/b", natsUrl: "c" };
   parseAgentConfig({ ...needed, ...further.agent }, flags.config ?? "--address");
+  parseConfig(
+    JSON.stringify({ ...further.api, ...apiConfig({ name, address }, { machines: [{ name, address }] }) }),
+  );
   return { name, address, apiNames, ...further };
 }
 
@@ -92,32 +101,66 @@ async function addressToOutside(): Promise<string> {
   return / src (\S+)/.exec(stdout)?.[1] ?? "";
 }
 
+/** Returns the settings of a machine that may have been set up before, in full or in part. */
+async function ownSettings(flags: SetUpFlags) {
+  const { address, name } = readRole()?.own ?? {};
+  const agent = existsSync(FILES.agent) ? readAgentConfig(FILES.agent) : undefined;
+  const settings = settingsOf(flags, agent?.underlayAddress ?? address ?? (await addressToOutside()));
+  return { ...settings, name: agent?.node ?? flags.name ?? name ?? settings.name };
+}
+
+async function asMember({ address, name }: host.HostSettings): Promise<Member> {
+  await storeOnce(pairOf("host").keyFile, newKey);
+  return { name, address, keyHash: host.ownKeyHash() };
+}
+
+const invite = () => askApi((api) => api.call("invite", { validSeconds: 0 }));
+
+/** Makes this control machine a host of its own cluster. */
+async function joinOwn(settings: host.HostSettings): Promise<void> {
+  const token = parseToken((await invite()).token);
+  await host.join(token, (await meet(token)).authority, settings);
+}
+
 export async function init(flags: SetUpFlags): Promise<void> {
   checkInstalled();
-  checkUnused();
-  const settings = settingsOf(flags, readMembership()?.host ?? (await addressToOutside()));
+  const unfinished = [FILES.change, FILES.restore].find(existsSync);
+  const found =
+    unfinished ?? (isControlMachine() ? undefined : [FILES.agent, FILES.api, FILES.nats].find(existsSync));
+  if (found !== undefined)
+    throw new GodwitError("refused", `this machine is part of a cluster already: ${found} exists`);
+  const settings = await ownSettings(flags);
   await checkFirst(flags, settings);
-  await startControl(settings);
-  const invite = () =>
-    patiently(
-      "the API does not answer: see 'journalctl -u godwit-api -u nats-server'",
-      API_UP_WITHIN_MS,
-      async () => {
-        await checkRunning(CONTROL_UNITS);
-        if (!existsSync(API_SOCKET)) return undefined;
-        using api = await connectApi(`unix:${API_SOCKET}`);
-        return await api.call("invite", { validSeconds: 0 }).catch((error: unknown) => {
-          if (!isUnreachable(error)) throw error;
-          return undefined;
-        });
-      },
-    );
-  const own = await invite();
-  const token = parseToken(own.token);
-  const wasMember = readMembership() !== undefined;
-  const node = await host.join(token, (await meet(token)).authority, settings);
-  say(`${node} is ready at ${token.host}, and controls the cluster`);
-  sayInvitation(wasMember ? own : await invite());
+  using _ = await takeLock();
+  const authority = pairOf("ca");
+  await storeOnce(authority.keyFile, newKey);
+  await storeOnce(authority.certFile, () => selfSigned(authority.keyFile, "Godwit authority"));
+  const first = await asMember(settings);
+  const { own, plane } = readRole() ?? { own: first, plane: newPlane([first], settings) };
+  await takeRole(own, plane);
+  await startApi();
+  await awaitControlPlane();
+  await joinOwn({ ...settings, ...own });
+  say(`${own.name} is ready at ${own.address}, and controls the cluster`);
+  sayInvitation(await invite());
+}
+
+export async function restore(
+  file: string,
+  flags: SetUpFlags & { readonly key: string; readonly gone?: readonly string[] },
+): Promise<void> {
+  checkInstalled();
+  const settings = await ownSettings(flags);
+  if (readMembership() === undefined) await checkFirst(flags, settings);
+  using _ = await takeLock();
+  const wish = {
+    file: resolve(file),
+    keyFile: resolve(flags.key),
+    gone: flags.gone ?? [],
+    own: await asMember(settings),
+  };
+  await restoreCluster(wish, () => joinOwn(settings));
+  say(`${settings.name} controls the cluster, alone until you run 'godwit control-plane add'`);
 }
 
 export async function join(text: string, flags: SetUpFlags): Promise<void> {
@@ -143,16 +186,19 @@ export async function leave({ force }: { readonly force: boolean }): Promise<voi
   if (force) say(`If the cluster still exists, run 'godwit node rm ${node}' there.`);
 }
 
-export async function doctor(output: OutputFormat): Promise<void> {
+async function examineOther(name: string): Promise<Finding[]> {
+  if (!isControlMachine())
+    throw new GodwitError("refused", "only a control machine can examine another host");
+  const member = (await listMembers()).find((one) => one.name === name);
+  if (member === undefined)
+    throw new GodwitError("not-found", `no node ${name} has joined with 'godwit join'`);
+  return await order(member, "examine", {});
+}
+
+export async function doctor(name: string | undefined, output: OutputFormat): Promise<void> {
   checkRoot();
-  const membership = readMembership();
-  const findings = await examine({
-    address: existsSync(FILES.agent) ? readAgentConfig(FILES.agent).underlayAddress : undefined,
-    controlAddress: membership?.host,
-    controlTimeMs:
-      membership &&
-      (async () => (await ask(host.lineOf(membership), "status", { node: membership.node })).nowMs),
-  });
+  const findings =
+    name === undefined || name === readMembership()?.node ? await examineHost() : await examineOther(name);
   if (output === "json") printJson(findings);
   else for (const finding of findings) say(lineOf(finding));
   if (findings.some(({ result }) => result === "failed")) throw new ExitWith(EXIT.failed);
@@ -160,14 +206,23 @@ export async function doctor(output: OutputFormat): Promise<void> {
 
 export async function renewCertificates({ force }: { readonly force: boolean }): Promise<void> {
   checkInstalled();
+  using _ = await takeLock({ waits: true });
   const renewed = await renew(force);
   say(renewed.length === 0 ? "no certificate is due" : `renewed ${renewed.join(", ")}`);
+  // The control machines may have changed while this machine was off.
+  await catchUp();
+  const own = readMembership();
+  if (own !== undefined) {
+    const status = () => ask(host.lineOf(own), "status", { node: own.node });
+    await host.follow((await patiently("no control machine answers", API_BACK_WITHIN_MS, status)).hosts);
+  }
 }
 
 export async function createCertificate(name: string, { out }: { readonly out: string }): Promise<void> {
   checkRoot();
   const folder = resolve(out);
   await createOperator(name, folder);
-  say(`export GODWIT_API=${readMembership()?.host}:${API_PORT} GODWIT_TLS_CA=${folder}/ca.crt`);
+  const apis = readMembership()?.hosts.map((address) => `${address}:${API_PORT}`) ?? [];
+  say(`export GODWIT_API=${apis.join()} GODWIT_TLS_CA=${folder}/ca.crt`);
   say(`export GODWIT_TLS_CERT=${folder}/${name}.crt GODWIT_TLS_KEY=${folder}/${name}.key`);
 }

@@ -15,7 +15,9 @@ grep ' /sys/fs/cgroup[^ ]* cgroup' /proc/self/mounts | while read -r _ path type
   mount -t "$type" -o "$options" "$type" "$root$path"
 done
 mount -t tmpfs -o mode=755 tmpfs "$root/dev"
-for device in null zero full random urandom tty fuse userfaultfd; do [ ! -e "/dev/$device" ] || cp -a "/dev/$device" "$root/dev/"; done
+for device in null zero full random urandom tty fuse userfaultfd loop-control btrfs-control; do [ ! -e "/dev/$device" ] || cp -a "/dev/$device" "$root/dev/"; done
+# Volumes are mounted through loop devices, and no udev makes their nodes here.
+for number in $(seq 0 63); do mknod "$root/dev/loop$number" b 7 "$number"; done
 cp -a /dev/null "$root/dev/console"
 mkdir "$root/dev/pts"
 mount -t devpts -o newinstance,ptmxmode=666 devpts "$root/dev/pts"

@@ -19,7 +19,7 @@ import {
 import { until } from "../e2e/cluster.ts";
 
 const ROOT_TAR = "/opt/godwit/rack/bookworm.tar";
-const SLOW = { timeoutMs: 240_000 };
+const SLOW = { timeoutMs: 900_000 };
 const PATH = "PATH=/usr/sbin:/usr/bin:/sbin:/bin";
 
 export class Machine {
@@ -52,18 +52,19 @@ export class Rack implements AsyncDisposable {
   readonly #key = `gwr${randomBytes(3).toString("hex")}`;
   readonly #folder = `/var/lib/godwit-rack-${this.#key}`;
   readonly #hierarchies = readHierarchies();
-  readonly #namespaces: string[] = [];
+  readonly #namespaces = new Set<string>();
+  readonly #running = new Map<number, Machine>();
   #switch: Promise<string> | undefined;
 
   async #namespace(name: string, ...commands: string[]): Promise<string> {
     const namespace = `${this.#key}-${name}`;
-    this.#namespaces.push(namespace);
+    this.#namespaces.add(namespace);
     await mustRun("ip", ["netns", "add", namespace]);
     await mustRun("ip", ["-n", namespace, "-batch", "-"], { input: commands.join("\n") });
     return namespace;
   }
 
-  /** Boots the machine "mNUMBER". Its default route leads nowhere. */
+  /** Boots the machine "mNUMBER". Its default route leads nowhere. It has its files if it has run before. */
   async boot(number: number): Promise<Machine> {
     const [name, address] = [`m${number}`, `10.0.0.${number}`];
     const between = await (this.#switch ??= this.#namespace("switch", "link add rack up type bridge"));
@@ -75,8 +76,8 @@ export class Rack implements AsyncDisposable {
     );
     await mustRun("ip", ["-n", between, "link", "set", name, "master", "rack", "up"]);
     const root = `${this.#folder}/${name}`;
-    mkdirSync(root, { recursive: true });
-    await mustRun("tar", ["-xf", ROOT_TAR, "-C", root], SLOW);
+    if (mkdirSync(root, { recursive: true }) !== undefined)
+      await mustRun("tar", ["-xf", ROOT_TAR, "-C", root], SLOW);
     const groups = this.#hierarchies.map((hierarchy) => {
       const group = `${clusterGroup(hierarchy, this.#key)}/${name}`;
       createGroup(hierarchy, group, isPureV2(this.#hierarchies));
@@ -96,8 +97,36 @@ export class Rack implements AsyncDisposable {
       // Until then, its commands would see this machine's files.
       if (readFileSync(`/proc/${first}/comm`, "utf8") !== "systemd\n") return undefined;
       const machine = new Machine(name, address, root, first);
+      this.#running.set(number, machine);
       return /running|degraded/.test((await machine.try("systemctl is-system-running")).stdout) && machine;
     });
+  }
+
+  /** Cuts the machine's power: nothing is shut down, and nobody is told. */
+  async switchOff(number: number, { losesDisk = false } = {}): Promise<void> {
+    const name = `m${number}`;
+    await mustRun("ip", ["-n", `${this.#key}-switch`, "link", "del", name]);
+    this.#running.delete(number);
+    const groups = this.#hierarchies.map((hierarchy) => `${clusterGroup(hierarchy, this.#key)}/${name}`);
+    await killGroups(groups);
+    await removeGroups(groups);
+    await mustRun("ip", ["netns", "del", `${this.#key}-${name}`]);
+    if (losesDisk) this.#remove(`${this.#folder}/${name}`);
+  }
+
+  /** Returns the last log lines of Godwit's units on each machine that is on. */
+  async journals(): Promise<string> {
+    const script = "journalctl -n 25 -o cat -u 'godwit*' -u nats-server";
+    const said = this.#running
+      .values()
+      .map(async (one) => `--- ${one.name}\n${(await one.try(script)).stdout}`);
+    return (await Promise.all(said)).join("");
+  }
+
+  #remove(folder: string): void {
+    if (readFileSync("/proc/self/mountinfo", "utf8").includes(folder))
+      throw new Error(`something is mounted in ${folder}`);
+    rmSync(folder, { recursive: true, force: true });
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
@@ -105,8 +134,6 @@ export class Rack implements AsyncDisposable {
     await killGroups(groups);
     await removeGroups(groups);
     for (const namespace of this.#namespaces) await runCommand("ip", ["netns", "del", namespace]);
-    if (readFileSync("/proc/self/mountinfo", "utf8").includes(this.#folder))
-      throw new Error(`something is mounted in ${this.#folder}`);
-    rmSync(this.#folder, { recursive: true, force: true });
+    this.#remove(this.#folder);
   }
 }

@@ -7,7 +7,7 @@ import { fileURLToPath } from "node:url";
 import { promisify } from "node:util";
 
 import { API_SOCKET } from "../../services/cli/address.ts";
-import { API_PORT, NATS_PORT } from "../../services/machine/control-config.ts";
+import { API_PORT, NATS_PORT } from "../../services/machine/control/config.ts";
 import type { VirtualMachine } from "./machine.ts";
 
 const repo = fileURLToPath(new URL("../..", import.meta.url));

@@ -11,6 +11,8 @@ import { Directory } from "./directory.ts";
 /** Changes are collected for this long, because the file is always written whole. */
 const COLLECT_MS = 2_000;
 
+export const directoryPath = (stateDir: string): string => `${stateDir}/directory`;
+
 export class DirectoryFile implements Disposable {
   readonly #path: string;
   readonly #logger: Logger;
@@ -19,7 +21,7 @@ export class DirectoryFile implements Disposable {
   #writing = Promise.resolve();
 
   constructor(stateDir: string, logger: Logger) {
-    this.#path = `${stateDir}/directory`;
+    this.#path = directoryPath(stateDir);
     this.#logger = logger;
   }
 

@@ -8,7 +8,7 @@ import { tmpdir } from "node:os";
 import { promisify } from "node:util";
 
 /** Roles as they stand in the subject's organisational unit. */
-export const ROLES = { operator: "Godwit operator", host: "Godwit host" } as const;
+export const ROLES = { operator: "Godwit operator", host: "Godwit host", control: "Godwit control" } as const;
 export const CERTIFICATE_DAYS = 365;
 const AUTHORITY_DAYS = 20 * 365;
 

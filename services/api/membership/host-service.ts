@@ -45,6 +45,7 @@ export class HostService {
   }
 
   #check(caller: Caller): void {
+    if (!this.#scheduler.leads) throw new GodwitError("unavailable", "this control machine does not lead");
     if (!this.#isAdmitted(caller))
       throw new GodwitError(
         "not-found",
@@ -55,13 +56,13 @@ export class HostService {
   /** A host whose answer was lost can ask again, although its invitation is used up. */
   async join(caller: Caller): Promise<HostAnswers["join"]> {
     const { certificate, node, secret = "" } = caller;
-    if (!this.#isAdmitted(caller))
+    if (this.#scheduler.leads && !this.#isAdmitted(caller))
       await this.#scheduler.admissions.admit({
         node,
         keyHash: keyHashOf(certificate),
         secretHash: sha256(secret),
       });
-    return { ...(await this.renew(caller)), natsUrl: this.#config.natsUrl };
+    return { ...(await this.renew(caller)), hosts: this.#config.hosts };
   }
 
   async renew(caller: Caller): Promise<HostAnswers["renew"]> {
@@ -75,6 +76,7 @@ export class HostService {
     return {
       isReady: this.#scheduler.state().nodes[caller.node]?.state === NodeState.READY,
       nowMs: Date.now(),
+      hosts: this.#config.hosts,
     };
   }
 
@@ -90,7 +92,7 @@ export class HostService {
     if (isUsed)
       throw new GodwitError(
         "refused",
-        `${name} still has containers or volumes: run 'godwit node drain ${name}' on the control machine first`,
+        `${name} still has containers or volumes: run 'godwit node drain ${name}' on a control machine first`,
       );
     if (node.schedulable) await this.#scheduler.setSchedulable(name, false);
     if (node.state !== NodeState.LOST) return { hasLeft: false };

@@ -38,7 +38,7 @@ async function callerOf(request: IncomingMessage): Promise<Caller> {
 
 export async function serveJoins(
   hosts: HostService,
-  { host, port }: JoinConfig,
+  { host, hosts: addresses, port }: JoinConfig,
   tls: TlsFiles,
   logger: Logger,
 ): Promise<Disposable> {
@@ -76,7 +76,7 @@ export async function serveJoins(
         (error: unknown) => {
           const { code, message } = GodwitError.from(error);
           if (code === "internal") logger.error({ err: error }, "could not answer a host");
-          send(code === "internal" ? 500 : 400, { code, message });
+          send(code === "internal" ? 500 : 400, { code, message, hosts: addresses });
         },
       );
     },

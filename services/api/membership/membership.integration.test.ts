@@ -3,7 +3,6 @@
 import { createPublicKey, X509Certificate } from "node:crypto";
 import { readFileSync, writeFileSync } from "node:fs";
 
-import { createAccount } from "@nats-io/jwt";
 import { connect } from "@nats-io/transport-node";
 import { pino } from "pino";
 import { afterAll, beforeAll, expect, test } from "vitest";
@@ -13,7 +12,8 @@ import { freePort } from "../../../scheduler/testing/free-port.ts";
 import { NatsServer } from "../../../scheduler/testing/nats-server.ts";
 import { SimulatedAgent } from "../../../scheduler/testing/simulated-agent.ts";
 import { ask, type Line, meet } from "../../machine/control-client.ts";
-import { natsConfig } from "../../machine/control-config.ts";
+import { natsConfig } from "../../machine/control/config.ts";
+import { newSecrets } from "../../machine/control/role.ts";
 import { ApiCluster } from "../testing/api-cluster.ts";
 import { newKey, selfSigned, sign } from "./authority.ts";
 import { HostService } from "./host-service.ts";
@@ -56,16 +56,16 @@ beforeAll(async () => {
     host: "127.0.0.1",
     port: await freePort(),
     issuerSeedFile: "",
-    natsUrl: "tls://here",
+    hosts: ["127.0.0.1"],
   };
   hosts = new HostService(cluster.scheduler, join);
   cluster.stack.use(await serveJoins(hosts, join, tls, logger));
 
-  const issuer = createAccount();
-  const written = natsConfig({ name: "n1", address: "127.0.0.1" }, "secret", issuer.getPublicKey()) as Record<
-    string,
-    unknown
-  >;
+  const secrets = { ...newSecrets(), password: "secret" };
+  const written = natsConfig(
+    { name: "n1", address: "127.0.0.1" },
+    { generation: "first", machines: [], secrets },
+  ) as Record<string, unknown>;
   const extra = ["tls", "authorization"]
     .map((part) => `${part}: ${JSON.stringify(written[part], undefined, 1)}`)
     .join("\n");
@@ -79,7 +79,7 @@ beforeAll(async () => {
     tls: { ...tls, handshakeFirst: true },
   });
   cluster.stack.defer(() => own.close());
-  serveNatsGate(own, Buffer.from(issuer.getSeed()).toString(), () => cluster.scheduler.state(), logger);
+  serveNatsGate(own, secrets.issuerSeed, () => cluster.scheduler.state(), logger);
   await own.flush();
 });
 afterAll(() => cluster[Symbol.asyncDispose]());
@@ -90,7 +90,7 @@ const invitation = async (): Promise<JoinToken> =>
 async function stranger(token: JoinToken): Promise<Line> {
   const key = newKey();
   const cert = await selfSigned(fileWith("host.key", key), "host");
-  return { host: token.host, port: token.port, ca: (await meet(token)).authority.toString(), key, cert };
+  return { hosts: [token.host], port: token.port, ca: (await meet(token)).authority.toString(), key, cert };
 }
 
 async function joined(node: string): Promise<Line> {

@@ -102,8 +102,9 @@ export class NodeService {
       warnings: [...new Set(warnings)],
       schedulers: this.#scheduler
         .schedulers()
-        .map(({ id, role, logSequence, addresses, server, silentMs }) => ({
+        .map(({ id, role, logSequence, addresses, server, silentMs, version }) => ({
           id,
+          version,
           role,
           logSequence,
           addresses: [...addresses],

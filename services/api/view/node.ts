@@ -60,6 +60,7 @@ export function nodeSummary(
     ...(pressure === undefined ? {} : { pressure }),
     diskBytes: node.info?.diskBytes ?? 0,
     cgroupMode: node.info?.cgroupMode,
+    hostKey: state.hostKeys[name],
     diskReservedBytes,
     standstills: node.standstills?.count ?? 0,
     stoodStillMs: node.standstills?.totalMs ?? 0,

@@ -13,13 +13,14 @@ export function statusDocument(status: ClusterStatus): Record<string, unknown> {
     nodes: { ready: status.nodesReady, total: status.nodesTotal },
     containers: { running: status.containersRunning, total: status.containersTotal },
     migrationsRunning: status.migrationsRunning,
-    schedulers: status.schedulers.map(({ id, role, logSequence, addresses, server, silentMs }) => ({
+    schedulers: status.schedulers.map(({ id, role, logSequence, addresses, server, silentMs, version }) => ({
       id,
       role,
       logSequence,
       addresses,
       server,
       silentMs,
+      version: version ?? "",
     })),
     servers: status.servers.map(({ name, leads, current, lag }) => ({ name, leads, current, lag })),
     answeredBy: status.answeredBy ?? "",
@@ -50,8 +51,8 @@ export function statusFields(status: ClusterStatus): (readonly [string, string])
 const schedulerFields = ({ schedulers }: ClusterStatus): (readonly [string, string])[] =>
   schedulers.length < 2
     ? []
-    : schedulers.map(({ id, role, logSequence, server, silentMs }) => {
-        const at = `at ${logSequence}${server === "" ? "" : `, via ${server}`}`;
+    : schedulers.map(({ id, role, logSequence, server, silentMs, version }) => {
+        const at = `at ${logSequence}${server === "" ? "" : `, via ${server}`}, godwit ${version ?? "of an earlier release"}`;
         return [
           "Scheduler",
           role === "silent" ? `${id} silent for ${Math.round(silentMs / 1000)} s` : `${id} ${role}, ${at}`,

@@ -167,6 +167,8 @@ export interface SchedulerInfo {
   server: string;
   /** time since it was last heard */
   silentMs: number;
+  /** of Godwit; absent: it is too old to say */
+  version?: string | undefined;
 }
 
 /** A nats-server that stores the log. */
@@ -558,7 +560,11 @@ export interface NodeSummary {
   /** of its agent */
   godwitVersion: string;
   /** "v1", "hybrid" or "v2". */
-  cgroupMode?: string | undefined;
+  cgroupMode?:
+    | string
+    | undefined;
+  /** See HostAdmitted.key_hash. Absent: the host did not use "godwit join", or was put out. */
+  hostKey?: string | undefined;
 }
 
 export interface NodeSummary_LabelsEntry {
@@ -1590,7 +1596,7 @@ export const LeaderInfo: MessageFns<LeaderInfo> = {
 };
 
 function createBaseSchedulerInfo(): SchedulerInfo {
-  return { id: "", role: "", logSequence: 0, addresses: [], server: "", silentMs: 0 };
+  return { id: "", role: "", logSequence: 0, addresses: [], server: "", silentMs: 0, version: undefined };
 }
 
 export const SchedulerInfo: MessageFns<SchedulerInfo> = {
@@ -1612,6 +1618,9 @@ export const SchedulerInfo: MessageFns<SchedulerInfo> = {
     }
     if (message.silentMs !== 0) {
       writer.uint32(48).uint32(message.silentMs);
+    }
+    if (message.version !== undefined) {
+      writer.uint32(3362).string(message.version);
     }
     return writer;
   },
@@ -1677,6 +1686,14 @@ export const SchedulerInfo: MessageFns<SchedulerInfo> = {
             message.silentMs = reader.uint32();
             continue;
           }
+          case 420: {
+            if (tag !== 3362) {
+              break;
+            }
+
+            message.version = reader.string();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -1707,6 +1724,7 @@ export const SchedulerInfo: MessageFns<SchedulerInfo> = {
         : isSet(object.silent_ms)
         ? globalThis.Number(object.silent_ms)
         : 0,
+      version: isSet(object.version) ? globalThis.String(object.version) : undefined,
     };
   },
 
@@ -1730,6 +1748,9 @@ export const SchedulerInfo: MessageFns<SchedulerInfo> = {
     if (message.silentMs !== 0) {
       obj.silentMs = Math.round(message.silentMs);
     }
+    if (message.version !== undefined) {
+      obj.version = message.version;
+    }
     return obj;
   },
 
@@ -1744,6 +1765,7 @@ export const SchedulerInfo: MessageFns<SchedulerInfo> = {
     message.addresses = object.addresses?.map((e) => e) || [];
     message.server = object.server ?? "";
     message.silentMs = object.silentMs ?? 0;
+    message.version = object.version ?? undefined;
     return message;
   },
 };
@@ -6420,6 +6442,7 @@ function createBaseNodeSummary(): NodeSummary {
     runcVersion: "",
     godwitVersion: "",
     cgroupMode: undefined,
+    hostKey: undefined,
   };
 }
 
@@ -6502,6 +6525,9 @@ export const NodeSummary: MessageFns<NodeSummary> = {
     }
     if (message.cgroupMode !== undefined) {
       writer.uint32(2722).string(message.cgroupMode);
+    }
+    if (message.hostKey !== undefined) {
+      writer.uint32(3362).string(message.hostKey);
     }
     return writer;
   },
@@ -6733,6 +6759,14 @@ export const NodeSummary: MessageFns<NodeSummary> = {
             message.cgroupMode = reader.string();
             continue;
           }
+          case 420: {
+            if (tag !== 3362) {
+              break;
+            }
+
+            message.hostKey = reader.string();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -6864,6 +6898,11 @@ export const NodeSummary: MessageFns<NodeSummary> = {
         : isSet(object.cgroup_mode)
         ? globalThis.String(object.cgroup_mode)
         : undefined,
+      hostKey: isSet(object.hostKey)
+        ? globalThis.String(object.hostKey)
+        : isSet(object.host_key)
+        ? globalThis.String(object.host_key)
+        : undefined,
     };
   },
 
@@ -6959,6 +6998,9 @@ export const NodeSummary: MessageFns<NodeSummary> = {
     if (message.cgroupMode !== undefined) {
       obj.cgroupMode = message.cgroupMode;
     }
+    if (message.hostKey !== undefined) {
+      obj.hostKey = message.hostKey;
+    }
     return obj;
   },
 
@@ -7011,6 +7053,7 @@ export const NodeSummary: MessageFns<NodeSummary> = {
     message.runcVersion = object.runcVersion ?? "";
     message.godwitVersion = object.godwitVersion ?? "";
     message.cgroupMode = object.cgroupMode ?? undefined;
+    message.hostKey = object.hostKey ?? undefined;
     return message;
   },
 };

@@ -33,6 +33,8 @@ export interface SchedulerBeat {
   logVersion: number;
   /** Disks of the scheduler's machine: those with its own files and with the files of a nats-server beside it. */
   disks: Disk[];
+  /** of Godwit */
+  version?: string | undefined;
 }
 
 export interface Disk {
@@ -53,6 +55,7 @@ function createBaseSchedulerBeat(): SchedulerBeat {
     server: "",
     logVersion: 0,
     disks: [],
+    version: undefined,
   };
 }
 
@@ -87,6 +90,9 @@ export const SchedulerBeat: MessageFns<SchedulerBeat> = {
     }
     for (const v of message.disks) {
       Disk.encode(v!, writer.uint32(1922).fork()).join();
+    }
+    if (message.version !== undefined) {
+      writer.uint32(3362).string(message.version);
     }
     return writer;
   },
@@ -184,6 +190,14 @@ export const SchedulerBeat: MessageFns<SchedulerBeat> = {
             message.disks.push(Disk.decode(reader, reader.uint32()));
             continue;
           }
+          case 420: {
+            if (tag !== 3362) {
+              break;
+            }
+
+            message.version = reader.string();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -220,6 +234,7 @@ export const SchedulerBeat: MessageFns<SchedulerBeat> = {
       disks: globalThis.Array.isArray(object?.disks)
         ? object.disks.map((e: any) => Disk.fromJSON(e))
         : [],
+      version: isSet(object.version) ? globalThis.String(object.version) : undefined,
     };
   },
 
@@ -255,6 +270,9 @@ export const SchedulerBeat: MessageFns<SchedulerBeat> = {
     if (message.disks?.length) {
       obj.disks = message.disks.map((e) => Disk.toJSON(e));
     }
+    if (message.version !== undefined) {
+      obj.version = message.version;
+    }
     return obj;
   },
 
@@ -273,6 +291,7 @@ export const SchedulerBeat: MessageFns<SchedulerBeat> = {
     message.server = object.server ?? "";
     message.logVersion = object.logVersion ?? 0;
     message.disks = object.disks?.map((e) => Disk.fromPartial(e)) || [];
+    message.version = object.version ?? undefined;
     return message;
   },
 };

@@ -1,0 +1,46 @@
+/** Asks the API about the cluster, from a control machine. */
+
+import { GodwitError, messageOf } from "../../proto/contract/error.ts";
+import type { ClusterStatus, NodeSummary } from "../../proto/gen/godwit/v1/api.ts";
+import type { ApiClient } from "../cli/api-client.ts";
+import { isUnreachable } from "../cli/failure.ts";
+import { connectApi } from "../cli/session.ts";
+import { patiently } from "./control-client.ts";
+import type { Member } from "./control/plane.ts";
+import { FILES, readText } from "./files.ts";
+import { checkRunning, CONTROL_UNITS } from "./units.ts";
+
+const API_UP_WITHIN_MS = 600_000;
+
+/** It never goes by $GODWIT_API, which may name another cluster than this machine's. */
+export async function askApi<T>(question: (api: ApiClient) => Promise<T>): Promise<T> {
+  using api = await connectApi(readText(FILES.apiAddresses));
+  return await question(api).catch((cause: unknown) => {
+    throw isUnreachable(cause)
+      ? new GodwitError("unavailable", `no scheduler answers: ${messageOf(cause)}`, { cause })
+      : cause;
+  });
+}
+
+export const readStatus = (): Promise<ClusterStatus> => askApi((api) => api.call("status", {}));
+
+export const listNodes = async (): Promise<NodeSummary[]> =>
+  (await askApi((api) => api.call("listNodes", {}))).nodes;
+
+/** Leaves out hosts that were set up by hand, or put out. */
+export const listMembers = async (): Promise<Member[]> =>
+  (await listNodes()).flatMap(({ address, hostKey, name }) =>
+    hostKey ? { name, address, keyHash: hostKey } : [],
+  );
+
+/** Resolves when a scheduler leads. */
+export async function awaitControlPlane(): Promise<void> {
+  await patiently(
+    "the API does not answer: see 'journalctl -u godwit-api -u nats-server'",
+    API_UP_WITHIN_MS,
+    async () => {
+      await checkRunning(CONTROL_UNITS);
+      return await listNodes();
+    },
+  );
+}

@@ -1,0 +1,170 @@
+/**
+ * Copies the cluster's streams to files and back, with JetStream's own snapshots. They keep every sequence number, and
+ * can be restored with another number of replicas.
+ */
+
+import { createReadStream } from "node:fs";
+import { open, writeFile } from "node:fs/promises";
+
+import { jetstreamManager, type StreamInfo } from "@nats-io/jetstream";
+import { connect, createInbox, type NatsConnection } from "@nats-io/transport-node";
+
+import { SCHEDULER_USER } from "../../../deploy/nats/rights.ts";
+import { GodwitError, messageOf } from "../../../proto/contract/error.ts";
+import { IMAGE_STREAM } from "../../../proto/contract/image-pieces.ts";
+import {
+  EVENT_STREAM,
+  LOG_STREAM,
+  SCHEDULER_INBOX,
+  SNAPSHOT_STORE,
+} from "../../../proto/contract/subjects.ts";
+import { patiently } from "../control-client.ts";
+import { pairOf, readJson } from "../files.ts";
+import { addressesOf, natsUrlOf } from "./config.ts";
+import type { ControlPlane } from "./plane.ts";
+
+const SNAPSHOT_STREAM = `OBJ_${SNAPSHOT_STORE}`;
+/** While the cluster goes on, the log must be copied after what is made from it, and before the images that it names. */
+const STREAMS = [EVENT_STREAM, SNAPSHOT_STREAM, LOG_STREAM, IMAGE_STREAM];
+const CHUNK_BYTES = 512 * 1024;
+/** An election takes seconds, and much longer on an emulated processor. */
+const PATIENCE_MS = 120_000;
+/** A server is given up if it stores less than this in a millisecond. */
+const SLOWEST_BYTES = 2_000;
+
+type Described = Pick<StreamInfo, "config" | "state">;
+
+/** Turns a failure into one that `patiently` puts up with. */
+const passing = (cause: unknown): never => {
+  throw new GodwitError("unavailable", messageOf(cause), { cause });
+};
+
+/** Resolves when the plane's JetStream answers. */
+export function connectToPlane(plane: ControlPlane): Promise<NatsConnection> {
+  return patiently("nats-server does not answer: see 'journalctl -u nats-server'", PATIENCE_MS, async () => {
+    const connection = await connect({
+      servers: natsUrlOf(addressesOf(plane)).split(","),
+      user: SCHEDULER_USER,
+      pass: plane.secrets.password,
+      inboxPrefix: SCHEDULER_INBOX,
+      tls: { ...pairOf("control"), caFile: pairOf("ca").certFile, handshakeFirst: true },
+      // A copy that lost its server would have a gap.
+      reconnect: false,
+      timeout: 5_000,
+      pingInterval: 5_000,
+    }).catch(passing);
+    try {
+      // Only a server that has been elected answers this.
+      await ask(connection, "$JS.API.STREAM.NAMES", "", 3_000);
+      return connection;
+    } catch (error) {
+      await connection.close();
+      return passing(error);
+    }
+  });
+}
+
+async function ask<T>(
+  connection: NatsConnection,
+  subject: string,
+  body: string | Buffer,
+  timeout = PATIENCE_MS,
+): Promise<T> {
+  const answer = await connection.request(subject, body, { timeout });
+  const { error, ...rest } =
+    answer.data.length === 0 ? {} : answer.json<{ error?: { description: string } }>();
+  if (error !== undefined) throw new GodwitError("internal", `nats-server says: ${error.description}`);
+  return rest as T;
+}
+
+/** Resolves when the stream has a leader, and is as `isGood` wants it. */
+function infoOf(
+  connection: NatsConnection,
+  name: string,
+  isGood = (_: StreamInfo) => true,
+  withinMs = PATIENCE_MS,
+): Promise<StreamInfo> {
+  return patiently(`the stream ${name} is not complete on its servers`, withinMs, async () => {
+    if (connection.isClosed()) throw new GodwitError("internal", "the connection to nats-server was lost");
+    const { streams } = await jetstreamManager(connection, { checkAPI: false, timeout: 3_000 });
+    const info = await streams.info(name).catch(passing);
+    return (info.config.num_replicas === 1 || info.cluster?.leader) && isGood(info) ? info : undefined;
+  });
+}
+
+async function save(connection: NatsConnection, name: string, folder: string): Promise<Described> {
+  await infoOf(connection, name);
+  const inbox = createInbox(SCHEDULER_INBOX);
+  const chunks = connection.subscribe(inbox);
+  const silence = setTimeout(() => chunks.unsubscribe(), PATIENCE_MS);
+  try {
+    const request = JSON.stringify({ deliver_subject: inbox, no_consumers: true, chunk_size: CHUNK_BYTES });
+    const { config, state } = await ask<Described>(connection, `$JS.API.STREAM.SNAPSHOT.${name}`, request);
+    await using file = await open(`${folder}/${name}.data`, "w", 0o600);
+    for await (const chunk of chunks) {
+      silence.refresh();
+      if (chunk.data.length > 0) {
+        await file.appendFile(chunk.data);
+        chunk.respond();
+        continue;
+      }
+      const { code = 0, description = "" } = chunk.headers ?? {};
+      if (code >= 300)
+        throw new GodwitError("internal", `nats-server could not read ${name}: ${description}`);
+      await writeFile(`${folder}/${name}.json`, JSON.stringify({ config, state }), { mode: 0o600 });
+      return { config, state };
+    }
+    throw new GodwitError("internal", `nats-server stopped sending the stream ${name}`);
+  } finally {
+    clearTimeout(silence);
+    chunks.unsubscribe();
+  }
+}
+
+/** Writes two files for each stream. They fit together even if the cluster goes on meanwhile. */
+export async function saveStreams(connection: NatsConnection, folder: string): Promise<void> {
+  await patiently("the cluster takes snapshots faster than its log is copied", PATIENCE_MS, async () => {
+    await save(connection, EVENT_STREAM, folder);
+    const { state } = await save(connection, SNAPSHOT_STREAM, folder);
+    await save(connection, LOG_STREAM, folder);
+    // The log is trimmed behind a new snapshot.
+    return (await infoOf(connection, SNAPSHOT_STREAM)).state.last_seq === state.last_seq || undefined;
+  });
+  await save(connection, IMAGE_STREAM, folder);
+}
+
+async function load(
+  connection: NatsConnection,
+  name: string,
+  folder: string,
+  replicas: number,
+): Promise<void> {
+  const { config, state } = readJson(`${folder}/${name}.json`) as Described;
+  const withinMs = PATIENCE_MS + Math.ceil(state.bytes / SLOWEST_BYTES);
+  const request = JSON.stringify({ config: { ...config, num_replicas: replicas }, state });
+  // The servers may not all have met yet.
+  const { deliver_subject: subject } = await patiently(`the stream ${name} cannot be made`, PATIENCE_MS, () =>
+    ask<{ deliver_subject: string }>(connection, `$JS.API.STREAM.RESTORE.${name}`, request).catch(
+      (error: unknown) =>
+        /peer|unavailable|insufficient/.test(messageOf(error)) ? passing(error) : Promise.reject(error),
+    ),
+  );
+  for await (const chunk of createReadStream(`${folder}/${name}.data`, { highWaterMark: CHUNK_BYTES }))
+    await ask(connection, subject, chunk as Buffer);
+  await ask(connection, subject, "", withinMs);
+  const isComplete = (info: StreamInfo): boolean =>
+    info.state.last_seq >= state.last_seq &&
+    (info.cluster?.replicas ?? []).filter(({ current, lag, offline }) => current && !lag && !offline)
+      .length ===
+      replicas - 1;
+  await infoOf(connection, name, isComplete, withinMs);
+}
+
+/** Makes the streams on servers that have none. Resolves when each server has all of them. */
+export async function loadStreams(
+  connection: NatsConnection,
+  folder: string,
+  replicas: number,
+): Promise<void> {
+  for (const name of STREAMS) await load(connection, name, folder, replicas);
+}

@@ -1,0 +1,110 @@
+/** Carries out what a control machine orders of this one. Each order can be repeated. */
+
+import { existsSync, rmSync } from "node:fs";
+
+import { GodwitError } from "../../../proto/contract/error.ts";
+import { VERSION } from "../../../proto/contract/version.ts";
+import type { Change, ControlPlane } from "../control/plane.ts";
+import {
+  giveUpRole,
+  readChange,
+  readRole,
+  removeStoresExcept,
+  startApi,
+  stopApi,
+  takeRole,
+} from "../control/role.ts";
+import { examineHost } from "../doctor.ts";
+import { FILES, pairOf, store } from "../files.ts";
+import { follow, ownKeyHash } from "../host.ts";
+import { installPackage } from "../package.ts";
+import { takeInventory } from "../recovery/inventory.ts";
+
+export const MACHINE_PORT = 7445;
+
+const ownIn = ({ machines }: ControlPlane) => machines.find(({ keyHash }) => keyHash === ownKeyHash());
+
+interface Settlement {
+  readonly plane: ControlPlane;
+  /** The generation that the change which ends here has wanted. */
+  readonly change?: string;
+  /** The stores of other generations may have something that the plane lacks. */
+  readonly keepsStores: boolean;
+}
+
+/** Gives this machine its part in a control plane that has all the data. */
+export async function settle({ change, keepsStores, plane }: Settlement): Promise<void> {
+  const present = readRole()?.plane;
+  const isOvertaken =
+    change !== undefined &&
+    readChange()?.wanted.generation !== change &&
+    present !== undefined &&
+    present.serial >= plane.serial &&
+    present.generation !== plane.generation;
+  if (isOvertaken) throw new GodwitError("refused", "this change has ended in another way");
+  const own = ownIn(plane);
+  if (own === undefined) await giveUpRole();
+  else {
+    await takeRole(own, plane);
+    await startApi();
+  }
+  if (!keepsStores) await removeStoresExcept(own === undefined ? "" : plane.generation);
+  rmSync(FILES.change, { force: true });
+}
+
+/** Stops this machine's scheduler, and starts its nats-server as a part of the plane. */
+async function prepare({
+  authorityKey,
+  change,
+  plane,
+}: {
+  change: Change;
+  plane: ControlPlane;
+  authorityKey: string;
+}): Promise<void> {
+  const [own, other] = [ownIn(plane), readChange()];
+  if (own === undefined) throw new GodwitError("invalid", "this machine is not a part of that control plane");
+  if (other !== undefined && other.wanted.generation !== change.wanted.generation)
+    throw new GodwitError("refused", `${other.driver} is changing the control machines already`);
+  store(FILES.change, change);
+  if (existsSync(FILES.api)) await stopApi();
+  store(pairOf("ca").keyFile, authorityKey);
+  await takeRole(own, plane);
+}
+
+interface Trust {
+  readonly authority: string;
+  readonly certificate: string;
+  /** Only control machines get this. */
+  readonly control?: { readonly authorityKey: string; readonly plane: ControlPlane } | undefined;
+}
+
+async function trust({ authority, certificate, control }: Trust): Promise<void> {
+  store(pairOf("host").certFile, certificate);
+  store(pairOf("ca").certFile, authority);
+  if (control === undefined) return;
+  store(pairOf("ca").keyFile, control.authorityKey);
+  await settle({ plane: control.plane, keepsStores: true });
+}
+
+export const ORDERS = {
+  describe: (_: object) => ({
+    version: VERSION,
+    plane: readRole()?.plane,
+    isChanging: existsSync(FILES.change),
+  }),
+  examine: (_: object) => examineHost(),
+  inventory: (_: object) => takeInventory(),
+  follow: ({ hosts }: { hosts: readonly string[] }) => follow(hosts),
+  install: installPackage,
+  prepare,
+  settle,
+  trust,
+};
+
+export type Verb = keyof typeof ORDERS;
+export type Body<V extends Verb> = Parameters<(typeof ORDERS)[V]>[0];
+export type Answer<V extends Verb> = Awaited<ReturnType<(typeof ORDERS)[V]>>;
+
+/** Each request has its body as JSON in this header, because `install` sends a file besides. */
+export const BODY_HEADER = "godwit-order";

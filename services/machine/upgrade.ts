@@ -1,0 +1,124 @@
+/** Takes the cluster to another version, one machine after the other. */
+
+import { spawn } from "node:child_process";
+import { once } from "node:events";
+import { globSync } from "node:fs";
+
+import { mustRun, runCommand } from "../../agent/native/command.ts";
+import { GodwitError, messageOf } from "../../proto/contract/error.ts";
+import { remark, say } from "../cli/say.ts";
+import { listMembers, listNodes, readStatus } from "./cluster.ts";
+import { patiently } from "./control-client.ts";
+import { has, type Member, namesOf } from "./control/plane.ts";
+import { needRole } from "./control/role.ts";
+import { checksumOf, versionIn } from "./package.ts";
+import { order, orderEach } from "./remote/client.ts";
+import { workFolder } from "./work.ts";
+
+export interface UpgradeFlags {
+  readonly to?: string;
+  readonly evacuate: boolean;
+  /** How long a machine may take to be back, in milliseconds. */
+  readonly timeout: number;
+}
+
+async function download(folder: string): Promise<string> {
+  const slow = { timeoutMs: 1_800_000 };
+  await runCommand("apt-get", ["update"], slow);
+  await mustRun("env", ["--chdir", folder, "apt-get", "download", "godwit"], slow).catch((cause: unknown) => {
+    throw new GodwitError(
+      "not-found",
+      "this machine's apt sources have no package of Godwit: give one with --to",
+      { cause },
+    );
+  });
+  return globSync(`${folder}/*.deb`)[0] ?? "";
+}
+
+/** Runs another verb, whose progress the operator then sees as usual. */
+async function godwit(...words: string[]): Promise<void> {
+  const environment = { ...process.env, GODWIT_API: "", GODWIT_DEV_DATA: "" };
+  const child = spawn(process.execPath, [...process.execArgv, process.argv[1] ?? "", ...words], {
+    stdio: "inherit",
+    env: environment,
+  });
+  const [code] = (await once(child, "exit")) as [number | null];
+  if (code !== 0) throw new GodwitError("refused", `'godwit ${words.join(" ")}' failed`);
+}
+
+/** Says what keeps the control plane from doing without one of its machines; undefined means nothing. */
+async function controlFault(control: readonly Member[]): Promise<string | undefined> {
+  const { schedulers, servers } = await readStatus();
+  const away = control.filter(
+    ({ name }) =>
+      !schedulers.some(({ id, role }) => id === name && role !== "silent") ||
+      !servers.some((one) => one.name === name && one.current),
+  );
+  return away.length === 0
+    ? undefined
+    : `the scheduler or the nats-server of ${namesOf(away)} is not up to date`;
+}
+
+/** Says what on the machine does not run as this version yet; undefined means nothing. */
+async function versionFault(name: string, version: string, isControl: boolean): Promise<string | undefined> {
+  const node = (await listNodes()).find((one) => one.name === name);
+  if (node?.godwitVersion !== version || node.state === "lost")
+    return "its agent does not report as that version";
+  const scheduler = isControl ? (await readStatus()).schedulers.find(({ id }) => id === name) : { version };
+  return scheduler?.version === version ? undefined : "its scheduler does not run as that version";
+}
+
+/** Returns the machines to upgrade. Schedulers must understand their agents, so they come first, and the leader last of them. */
+async function machinesFor(version: string, control: readonly Member[]): Promise<Member[]> {
+  const [members, { leader }] = [await listMembers(), await readStatus()];
+  const rank = ({ name }: Member): number => (name === leader ? 1 : has(control, name) ? 0 : 2);
+  const { answers, failures } = await orderEach(members, "describe", {});
+  const fault = failures[0]?.error.message ?? (await controlFault(control));
+  if (fault !== undefined) throw new GodwitError("refused", `nothing was changed: ${fault}`);
+  const behind: Member[] = [];
+  for (const { answer, machine } of answers)
+    if (answer.version !== version || (await versionFault(machine.name, version, has(control, machine.name))))
+      behind.push(machine);
+  return behind.sort((a, b) => rank(a) - rank(b) || (a.name < b.name ? -1 : 1));
+}
+
+/** The caller must hold the machine's lock. It can be repeated, and then goes on where it has stopped. */
+export async function upgrade({ evacuate, timeout, to }: UpgradeFlags): Promise<void> {
+  const control = needRole().plane.machines;
+  using folder = workFolder("upgrade");
+  const file = to ?? (await download(folder.path));
+  const [version, checksum] = [await versionIn(file), await checksumOf(file)];
+  const machines = await machinesFor(version, control);
+  for (const [at, machine] of machines.entries()) {
+    const { name } = machine;
+    const { version: before } = await order(machine, "describe", {});
+    remark(`${name}: from ${before} to ${version}`);
+    try {
+      if (evacuate) await godwit("node", "evacuate", name);
+      await order(machine, "install", { checksum }, { file });
+      await patiently("it is not back", timeout, async () => {
+        const fault =
+          (await versionFault(name, version, has(control, name))) ?? (await controlFault(control));
+        if (fault !== undefined) throw new GodwitError("unavailable", fault);
+        return true;
+      });
+      if (evacuate) await godwit("node", "return", name);
+    } catch (cause) {
+      remark(
+        `Upgraded: ${namesOf(machines.slice(0, at)) || "none"}. Not touched: ${namesOf(machines.slice(at + 1)) || "none"}.`,
+      );
+      remark(`To go on, mend ${name} (see 'journalctl -u "godwit-*"' there) and repeat this command.`);
+      remark(
+        `To go back, run 'apt install --allow-downgrades ./godwit_${before}_amd64.deb' on ${name}, and then 'godwit upgrade --to' with that file here.`,
+      );
+      if (evacuate) remark(`Either way, 'godwit node return ${name}' brings its containers back.`);
+      throw new GodwitError("internal", `the upgrade has stopped at ${name}: ${messageOf(cause)}`, { cause });
+    }
+  }
+  const byHand = (await listNodes()).filter(({ godwitVersion }) => godwitVersion !== version);
+  say(
+    byHand.length === 0
+      ? `all machines run ${version}`
+      : `all machines but ${namesOf(byHand)} run ${version}; those did not use 'godwit join'`,
+  );
+}

@@ -1,0 +1,41 @@
+/** Gives work on the whole cluster a lock and a folder on this machine. */
+
+import { spawn } from "node:child_process";
+import { once } from "node:events";
+import { mkdirSync, readFileSync, rmSync } from "node:fs";
+
+import { GodwitError } from "../../proto/contract/error.ts";
+import { FILES, storeOnce, WORK_DIR } from "./files.ts";
+
+/** The kernel releases the lock when this process ends, however it ends. */
+export async function takeLock({ waits = false } = {}): Promise<Disposable> {
+  await storeOnce(FILES.lock, () => "");
+  const holder = spawn(
+    "flock",
+    [...(waits ? [] : ["--wait", "10"]), FILES.lock, "sh", "-c", "echo; exec cat"],
+    {
+      stdio: ["pipe", "pipe", "inherit"],
+      detached: true,
+    },
+  );
+  const isTaken = await Promise.race([
+    once(holder.stdout, "data").then(() => true),
+    once(holder, "exit").then(() => false),
+  ]);
+  if (!isTaken)
+    throw new GodwitError("refused", "another command is working on the cluster from this machine");
+  return { [Symbol.dispose]: () => void holder.stdin.end() };
+}
+
+/** Returns an empty folder, and so removes what a crash has left there. The caller must hold the lock. */
+export function workFolder(name: string): { readonly path: string } & Disposable {
+  const path = `${WORK_DIR}/${name}`;
+  const remove = (): void => {
+    if (readFileSync("/proc/self/mountinfo", "utf8").includes(path))
+      throw new GodwitError("refused", `something is mounted in ${path}`);
+    rmSync(path, { recursive: true, force: true });
+  };
+  remove();
+  mkdirSync(path, { recursive: true, mode: 0o700 });
+  return { path, [Symbol.dispose]: remove };
+}
