@@ -9,6 +9,8 @@ export const REPOSITORY = join(import.meta.dirname, "../..");
 export const git = (...words: string[]): string =>
   execFileSync("git", words, { cwd: REPOSITORY, encoding: "utf8" }).trim();
 
+export const isForTests = (path: string): boolean => /\.test\.ts$|(^|\/)(test|testing|fixture)\//.test(path);
+
 /** Returns the product's files, relative to the repository. */
 export const productFiles = (): string[] =>
   git(
@@ -27,10 +29,7 @@ export const productFiles = (): string[] =>
     "package.json",
   )
     .split("\n")
-    .filter(
-      (path) =>
-        !/\.test\.ts$|(^|\/)(test|testing|fixture)\//.test(path) && existsSync(join(REPOSITORY, path)),
-    );
+    .filter((path) => !isForTests(path) && existsSync(join(REPOSITORY, path)));
 
 export interface NpmPackage {
   /** Such as "node_modules/pino". */

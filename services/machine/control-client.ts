@@ -18,6 +18,8 @@ import {
 } from "../../proto/contract/join-token.ts";
 
 const PATIENCE_MS = 60_000;
+/** The kernel of a machine that is on accepts a connection at once, however busy the machine is. */
+const CONNECT_MS = 5_000;
 
 /** The certificates and the key are PEM. */
 export interface Line {
@@ -76,6 +78,9 @@ async function post(
       agent: false,
       signal: AbortSignal.timeout(PATIENCE_MS),
     });
+    call.once("socket", (socket) =>
+      setTimeout(() => socket.connecting && call.destroy(new Error("no answer")), CONNECT_MS).unref(),
+    );
     const [response] = (await once(call.end(JSON.stringify(body)), "response")) as [IncomingMessage];
     const said: unknown = JSON.parse(await text(response));
     return response.statusCode === 200 ? { answer: said } : { refusal: said as Refusal };

@@ -43,7 +43,7 @@ interface Row {
 const hasAuthority = ({ root }: Machine): boolean => existsSync(`${root}/etc/godwit/tls/ca.key`);
 const isChanging = ({ root }: Machine): boolean => existsSync(`${root}/etc/godwit/control-change.json`);
 const containers = async (control: Machine): Promise<Row[]> =>
-  (await json<Row[]>(control, "ps -a")).map(({ address, id, name, node, restarts, state }) => ({
+  (await json<Row[]>(control, "ps")).map(({ address, id, name, node, restarts, state }) => ({
     address,
     id,
     name,
@@ -131,10 +131,10 @@ async function replaceAuthority(control: Machine, host: Machine): Promise<void> 
   const useApi = `${await control.sh("godwit certificate create thief --out /root/stolen")}godwit ps`;
   await control.sh(useApi);
   await control.sh(disasters.line("godwit certificate replace-authority"));
+  await control.sh(`${await control.sh(disasters.line("godwit certificate create anna"))}godwit ps`);
   expect((await control.try(useApi.replace("/root/stolen/ca.crt", "/etc/godwit/tls/ca.crt"))).code).not.toBe(
     0,
   );
-  await control.sh(`${await control.sh(disasters.line("godwit certificate create anna"))}godwit ps`);
   expect(readFileSync(`${host.root}/etc/godwit/tls/ca.crt`)).toEqual(
     readFileSync(`${control.root}/root/ca.crt`),
   );

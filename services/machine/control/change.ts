@@ -6,6 +6,7 @@
  * back to the old stores, which nothing has changed. Containers run on meanwhile, because the hosts vouch for each other.
  */
 
+import { existsSync } from "node:fs";
 import { setTimeout as delay } from "node:timers/promises";
 
 import { GodwitError, messageOf } from "../../../proto/contract/error.ts";
@@ -84,7 +85,10 @@ async function conclude(change: Change, plane: ControlPlane): Promise<void> {
   for (const { error, machine } of failures)
     if (includes(plane.machines, machine))
       remark(`${machine.name} will follow when it is back: ${error.message}`);
-    else remark(`${machine.name} could not be told, and still has the authority's key: ${error.message}`);
+    else
+      remark(
+        `the former ${machine.name} was not told, so its disk still has the authority's key: ${error.message}`,
+      );
   await settle(settlement);
   await awaitControlPlane();
   const { failures: absent } = await orderEach(await listMembers(), "follow", { hosts: addressesOf(plane) });
@@ -140,7 +144,7 @@ export async function changeControlPlane(wish: Wish): Promise<ControlPlane> {
 /** Takes over the outcome of a change that this control machine has missed. Returns false if there is none. */
 export async function catchUp(): Promise<boolean> {
   const [role, change] = [readRole(), readChange()];
-  if (role === undefined) return false;
+  if (role === undefined || existsSync(FILES.restore)) return false;
   const known = change === undefined ? role.plane.machines : machinesOf(change);
   const { answers } = await orderEach(
     known.filter(({ name }) => name !== role.own.name),

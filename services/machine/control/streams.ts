@@ -12,6 +12,7 @@ import { connect, createInbox, type NatsConnection } from "@nats-io/transport-no
 import { SCHEDULER_USER } from "../../../deploy/nats/rights.ts";
 import { GodwitError, messageOf } from "../../../proto/contract/error.ts";
 import { IMAGE_STREAM } from "../../../proto/contract/image-pieces.ts";
+import { isNobody } from "../../../proto/contract/nats-errors.ts";
 import {
   EVENT_STREAM,
   LOG_STREAM,
@@ -149,8 +150,15 @@ async function load(
         /peer|unavailable|insufficient/.test(messageOf(error)) ? passing(error) : Promise.reject(error),
     ),
   );
+  // This server may not have heard of the receiving one's subject yet. A chunk that nobody took can be sent again.
+  const send = (chunk: Buffer): Promise<object> =>
+    patiently(`nobody takes the stream ${name}`, PATIENCE_MS, () =>
+      ask<object>(connection, subject, chunk).catch((error: unknown) =>
+        isNobody(error) ? passing(error) : Promise.reject(error),
+      ),
+    );
   for await (const chunk of createReadStream(`${folder}/${name}.data`, { highWaterMark: CHUNK_BYTES }))
-    await ask(connection, subject, chunk as Buffer);
+    await send(chunk as Buffer);
   await ask(connection, subject, "", withinMs);
   const isComplete = (info: StreamInfo): boolean =>
     info.state.last_seq >= state.last_seq &&

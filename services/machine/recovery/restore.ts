@@ -71,7 +71,7 @@ async function visitAll(state: State, gone: readonly string[], manifest: Manifes
   if (silent.length > 0)
     throw new GodwitError(
       "refused",
-      `no answer from ${namesOf(silent)}, and no host was changed: start them, or name those that are off for good with --gone`,
+      `no answer from ${namesOf(silent)}, and no other host was changed: start them, or name those that are off for good with --gone`,
     );
   return hosts;
 }

@@ -91,7 +91,7 @@ export const ORDERS = {
   describe: (_: object) => ({
     version: VERSION,
     plane: readRole()?.plane,
-    isChanging: existsSync(FILES.change),
+    isChanging: [FILES.change, FILES.restore].some(existsSync),
   }),
   examine: (_: object) => examineHost(),
   inventory: (_: object) => takeInventory(),

@@ -1,0 +1,31 @@
+/** Builds the npm package. */
+
+import { execFileSync } from "node:child_process";
+import { cpSync, readFileSync, renameSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+
+import { compile } from "./compile.ts";
+import { REPOSITORY } from "./contents.ts";
+
+type Json = Record<string, unknown>;
+const read = (name: string): Json => JSON.parse(readFileSync(join(REPOSITORY, name), "utf8")) as Json;
+
+/** @param root an empty folder to work in */
+export function buildTgz(root: string, version: string, file: string): void {
+  const write = (name: string, value: Json): void =>
+    writeFileSync(join(root, name), `${JSON.stringify(value, undefined, 2)}\n`);
+  compile(join(root, "lib"), version);
+  for (const name of ["README.md", "LICENSE", "docs"])
+    cpSync(join(REPOSITORY, name), join(root, name), { recursive: true });
+  const { devDependencies: _, scripts: __, ...manifest } = read("package.json");
+  write("package.json", { ...manifest, version });
+  // With this file, npm installs the versions that were tested and that the bill of materials lists.
+  const lock = read("package-lock.json");
+  const packages = Object.entries(lock["packages"] as Record<string, Json>)
+    .filter(([, one]) => one["dev"] !== true)
+    .map(([path, one]) => [path, path === "" ? { ...one, version, devDependencies: undefined } : one]);
+  write("npm-shrinkwrap.json", { ...lock, version, packages: Object.fromEntries(packages) });
+  execFileSync("chmod", ["-R", "u=rwX,go=rX", root]);
+  const made = execFileSync("npm", ["pack", "--silent", "--ignore-scripts"], { cwd: root, encoding: "utf8" });
+  renameSync(join(root, made.trim()), file);
+}
