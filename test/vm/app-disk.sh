@@ -1,9 +1,10 @@
 #!/usr/bin/env bash
-# app-disk.sh DISK PUBLIC_KEY: makes the second disk of the virtual machines of one run, which becomes their
+# app-disk.sh DISK PUBLIC_KEY [FILE...]: makes the second disk of the virtual machines of one run, which becomes their
 # /opt/godwit. It contains what deploy/setup.sh leaves on a host (the checkout with its packages, and the
-# tools), without what only development needs.
+# tools), without what only development needs. If files are given, it has those instead.
 set -euo pipefail
 disk=$1 public_key=$2
+shift 2
 repo=$(cd "$(dirname "${BASH_SOURCE[0]}")/../.." && pwd)
 prefix=${GODWIT_PREFIX:-/opt/godwit}
 export LC_ALL=C PATH="$PATH:/usr/sbin:/sbin"
@@ -15,7 +16,14 @@ done
 work=$(mktemp -d "$disk.XXXXXX")
 trap 'rm -rf --one-file-system "$work"' EXIT
 top=$work/top
-mkdir -p "$top/app"
+mkdir "$top"
+make_disk() {
+  cp "$public_key" "$top/authorized_keys"
+  chown 0:0 "$top" "$top/authorized_keys"; chmod 755 "$top"; chmod 644 "$top/authorized_keys"
+  mke2fs -q -t ext4 -O ^has_journal -m 0 -L godwit-app -d "$top" "$disk" "$(($(du -sm "$top" | cut -f1) * 11 / 10 + 64))M"
+}
+if [ $# -gt 0 ]; then cp "$@" "$top/"; make_disk; exit; fi
+mkdir "$top/app"
 (cd "$repo" && git ls-files -z --cached --others --exclude-standard | grep -zv '^node_modules/' |
   while IFS= read -r -d '' file; do [ ! -e "$file" ] || printf '%s\0' "$file"; done | tar --null -T - -cf -) | tar -xf - -C "$top/app"
 # npm reports complaints about the lock file with its exit code. Only an empty list is an error here.
@@ -31,6 +39,4 @@ if patchelf --print-needed "$top/tools/criu/criu" | grep -qx libgodwit-limits.so
 fi
 mkdir "$top/images"
 cp "$prefix/images/redis.tar"* "$top/images/"
-cp "$public_key" "$top/authorized_keys"
-chown 0:0 "$top" "$top/authorized_keys"; chmod 755 "$top"; chmod 644 "$top/authorized_keys"
-mke2fs -q -t ext4 -O ^has_journal -m 0 -L godwit-app -d "$top" "$disk" "$(($(du -sm "$top" | cut -f1) * 11 / 10 + 64))M"
+make_disk

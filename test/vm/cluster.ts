@@ -20,7 +20,7 @@ const CONTAINERS = "/sys/fs/cgroup/system.slice/godwit-containers.service/godwit
 const COMMAND_TIMEOUT_MS = 900_000;
 const READY_TIMEOUT_MS = 900_000;
 
-type Wanted = Pick<MachineOptions, "name" | "kernel" | "cpu">;
+type Wanted = Pick<MachineOptions, "name" | "kernel" | "cpu" | "system" | "bootWords">;
 
 export class VmCluster extends ClusterUser implements AsyncDisposable {
   readonly machines: readonly VirtualMachine[];
@@ -126,21 +126,28 @@ export class VmCluster extends ClusterUser implements AsyncDisposable {
   }
 }
 
-/** Boots machines that are linked to each other. Disposing of the stack removes them and all their files. */
+/**
+ * Boots machines that are linked to each other. Disposing of the stack removes them and all their files.
+ * @param files are put on their second disk instead of this checkout
+ */
 export async function bootMachines(
   wanted: readonly Wanted[],
   stack: AsyncDisposableStack,
+  files: readonly string[] = [],
 ): Promise<{ machines: VirtualMachine[]; runDir: string }> {
   const runDir = await mkdtemp(`${tmpdir()}/godwit-vm-`);
   stack.defer(() => rm(runDir, { recursive: true, force: true }));
   const execute = promisify(execFile);
   await execute("ssh-keygen", ["-q", "-t", "ed25519", "-N", "", "-f", `${runDir}/key`]);
-  await execute(`${here}app-disk.sh`, [`${runDir}/app.img`, `${runDir}/key.pub`], { timeout: 300_000 });
+  await execute(`${here}app-disk.sh`, [`${runDir}/app.img`, `${runDir}/key.pub`, ...files], {
+    timeout: 300_000,
+  });
   const booting: Promise<VirtualMachine>[] = [];
+  const cables = wanted.slice(1).map(({ name }) => `${runDir}/${name}.link`);
   for (const [index, machine] of wanted.entries()) {
-    const link = index === 0 ? "serve" : "connect";
-    if (index > 0) await until("the link between the machines", () => existsSync(`${runDir}/link`));
-    booting.push(VirtualMachine.boot({ ...machine, address: `10.9.0.${index + 1}`, link, runDir }));
+    const links = { serves: index === 0, paths: index === 0 ? cables : cables.slice(index - 1, index) };
+    if (index > 0) await until("the link between the machines", () => cables.every(existsSync));
+    booting.push(VirtualMachine.boot({ ...machine, address: `10.9.0.${index + 1}`, links, runDir }));
   }
   const settled = await Promise.allSettled(booting);
   const machines = settled.flatMap((one) => (one.status === "fulfilled" ? [one.value] : []));

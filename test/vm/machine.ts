@@ -12,12 +12,16 @@ const MEMORY_MEGABYTES = 1536;
  * An emulated machine boots in about 25 s when it has a core to itself, and in many minutes on a busy host.
  */
 const BOOT_TIMEOUT_MS = 1_200_000;
-const COMMAND_TIMEOUT_MS = 600_000;
+const COMMAND_TIMEOUT_MS = 1_800_000;
 
 export interface MachineOptions {
   readonly name: string;
   /** The Debian suite whose kernel is booted. */
   readonly kernel: "bookworm" | "trixie";
+  /** The Debian suite of everything else; bookworm by default. */
+  readonly system?: "bookworm" | "trixie";
+  /** Further words for the kernel's command line. */
+  readonly bootWords?: string;
   /**
    * Name of QEMU's CPU model. "max" is everything that it can emulate; five levels of page tables are slower
    * than four.
@@ -25,8 +29,8 @@ export interface MachineOptions {
   readonly cpu?: string;
   /** Address on the link between the machines. */
   readonly address: string;
-  /** Role on QEMU's link: one machine serves it, and the other connects. */
-  readonly link: "serve" | "connect";
+  /** The first machine has a hub with a socket for each other machine, which connects to its own. */
+  readonly links: { readonly serves: boolean; readonly paths: readonly string[] };
   /** Folder of the run, which contains app.img and the key. */
   readonly runDir: string;
 }
@@ -67,7 +71,11 @@ export class VirtualMachine implements AsyncDisposable {
   static async boot(options: MachineOptions): Promise<VirtualMachine> {
     const port = await freePort();
     const kernel = `${IMAGES}/${options.kernel}`;
-    const link = `stream,id=link,addr.type=unix,addr.path=${options.runDir}/link,server=${options.link === "serve" ? "on" : "off"}`;
+    const { paths, serves } = options.links;
+    const hub = paths.flatMap((path, at) => [
+      ...["-netdev", `stream,id=cable${at},addr.type=unix,addr.path=${path},server=${serves ? "on" : "off"}`],
+      ...["-netdev", `hubport,id=port${at},hubid=0,netdev=cable${at}`],
+    ]);
     const mac = `52:54:00:00:00:${Number(options.address.split(".").at(-1)).toString(16).padStart(2, "0")}`;
     const args = [
       ...[
@@ -85,13 +93,17 @@ export class VirtualMachine implements AsyncDisposable {
       "-append",
       // On a busy host, emulated clocks fail the kernel's checks. Mitigations for weaknesses of real
       // processors only cost time here. A kernel panic ends the machine.
-      `console=ttyS0 quiet no_timer_check tsc=reliable mitigations=off panic=-1 net.ifnames=0 systemd.hostname=${options.name} godwit.address=${options.address}/24`,
+      `console=ttyS0 quiet no_timer_check tsc=reliable mitigations=off panic=-1 net.ifnames=0 systemd.hostname=${options.name} godwit.address=${options.address}/24 ${options.bootWords ?? ""}`,
       ...["-serial", `file:${consoleOf(options)}`],
-      ...["-drive", `file=${IMAGES}/root.img,format=raw,if=virtio,snapshot=on`],
+      ...[
+        "-drive",
+        `file=${IMAGES}/${options.system ?? "bookworm"}/root.img,format=raw,if=virtio,snapshot=on`,
+      ],
       ...["-drive", `file=${options.runDir}/app.img,format=raw,if=virtio,readonly=on`],
       ...["-netdev", `user,id=command,restrict=on,hostfwd=tcp:127.0.0.1:${port}-:22`],
       ...["-device", "virtio-net-pci,netdev=command"],
-      ...["-netdev", link, "-device", `virtio-net-pci,netdev=link,mac=${mac}`],
+      ...hub,
+      ...["-netdev", "hubport,id=link,hubid=0", "-device", `virtio-net-pci,netdev=link,mac=${mac}`],
     ];
     // The machine ends with this process, however that ends. Its low priority leaves other work on this host
     // undisturbed.

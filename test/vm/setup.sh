@@ -1,16 +1,17 @@
 #!/usr/bin/env bash
 # Makes the files from which the virtual machines of test/vm start, only from Debian's packages. It can be repeated.
 #
-#   $GODWIT_PREFIX/vm/root.img        Debian 12 with systemd, sshd and runc, shared by all machines (never written to)
+#   $GODWIT_PREFIX/vm/SUITE/root.img  that suite with systemd, sshd and what the package depends on (never written to)
 #   $GODWIT_PREFIX/vm/SUITE/vmlinuz   that suite's kernel
 #   $GODWIT_PREFIX/vm/SUITE/initrd    the modules that it needs to find its disks, and guest/init
 #
-# The machines share the root file system and differ in their kernels.
+# Each root file system has the modules of both kernels.
 set -euo pipefail
 here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
 prefix=${GODWIT_PREFIX:-/opt/godwit}
 vm=$prefix/vm
-root_suite=bookworm kernel_suites="bookworm trixie"
+suites="bookworm trixie"
+depends=$(sed -n 's/^Depends: //p' "$here/../../deploy/package/debian/control" | sed 's/ ([^)]*)//g; s/ //g')
 export DEBIAN_FRONTEND=noninteractive LC_ALL=C PATH="$PATH:/usr/sbin:/sbin"
 
 say() { printf 'godwit vm setup: %s\n' "$*"; }
@@ -44,7 +45,7 @@ uri=$(. "$here/../../deploy/private-tools.sh" && archive_uri debian)
 [ -n "$uri" ] || die "this machine's apt sources name no Debian archive"
 key=/usr/share/keyrings/debian-archive-keyring.gpg
 
-recipe_of() { cat "$here/setup.sh" "$here"/guest/* | sha256sum | cut -d' ' -f1; }
+recipe_of() { cat "$here/setup.sh" "$here"/guest/* - <<<"$depends" | sha256sum | cut -d' ' -f1; }
 recipe=$(recipe_of)
 if [ "$(cat "$vm/recipe" 2>/dev/null)" = "$recipe" ]; then say "ready"; exit 0; fi
 
@@ -93,7 +94,7 @@ make_initrd() { # SUITE
   local suite=$1 release out=$vm/$1 initrd=$scratch/initrd-$1 module
   release=$(cat "$scratch/$suite.release")
   mkdir -p "$initrd"/{bin,proc,sys,dev,root,modules} "$out"
-  cp "$scratch/root/bin/busybox" "$initrd/bin/busybox"
+  cp "$scratch/root/usr/bin/busybox" "$initrd/bin/busybox"
   cp "$here/guest/init" "$initrd/init"; chmod 755 "$initrd/init"
   modprobe -d "$scratch/modules" -S "$release" --show-depends -a virtio_pci virtio_blk virtio_net ext4 crc32c_generic >"$scratch/depends" 2>"$scratch/modprobe.log" ||
     die "the kernel of $suite lacks a module: $(tail -n 1 "$scratch/modprobe.log")"
@@ -109,10 +110,12 @@ make_initrd() { # SUITE
 }
 
 # --- the root file system ----------------------------------------------------------------------------
-make_root() {
+make_root() { # SUITE
+  local root_suite=$1
+  rm -rf --one-file-system "$scratch/root"
   say "making a root file system of $root_suite"
   mmdebstrap --mode=root --variant=apt --architectures=amd64 --skip=check/empty \
-    --include=systemd-sysv,openssh-server,iproute2,nftables,runc,kmod,mount,procps,busybox-static,libatomic1,tini,lxcfs,btrfs-progs,iputils-ping,wireguard-tools \
+    --include="systemd-sysv,openssh-server,busybox-static,lxcfs,wireguard-tools,$depends" \
     --aptopt='APT::Install-Recommends "false"' --dpkgopt='path-exclude=/usr/share/doc/*' --dpkgopt='path-exclude=/usr/share/man/*' \
     --dpkgopt='path-exclude=/usr/share/locale/*' \
     "$root_suite" "$scratch/root" "deb [signed-by=$key] $uri $root_suite main" >"$scratch/mmdebstrap.log" 2>&1 ||
@@ -134,20 +137,22 @@ make_root() {
   ln -s /lib/systemd/system/multi-user.target "$root/etc/systemd/system/default.target"
   mkdir -p "$root/opt/godwit"
 }
-make_disk() {
+make_disk() { # SUITE
   local megabytes
   megabytes=$(($(du -sm "$scratch/root" | cut -f1) + 2048))
   rm -f "$vm/root.img.new"
   mke2fs -q -t ext4 -O ^has_journal -m 0 -L godwit-root -d "$scratch/root" "$vm/root.img.new" "${megabytes}M" >"$scratch/mke2fs.log" 2>&1 ||
     die "mke2fs failed: $(tail -n 1 "$scratch/mke2fs.log")"
-  mv "$vm/root.img.new" "$vm/root.img"
+  mv "$vm/root.img.new" "$vm/$1/root.img"
 }
 
 rm -f "$vm/recipe"
-for suite in $kernel_suites; do fetch_kernel "$suite"; take_modules "$suite"; done
-make_root
-cp -r "$scratch/modules/lib/modules" "$scratch/root/usr/lib/"
-for suite in $kernel_suites; do make_initrd "$suite"; done
-make_disk
+for suite in $suites; do fetch_kernel "$suite"; take_modules "$suite"; done
+for suite in $suites; do
+  make_root "$suite"
+  cp -r "$scratch/modules/lib/modules" "$scratch/root/usr/lib/"
+  make_initrd "$suite"
+  make_disk "$suite"
+done
 echo "$recipe" >"$vm/recipe"
 say "ready"
