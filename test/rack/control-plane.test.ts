@@ -198,7 +198,14 @@ test("a control plane grows, is upgraded, is damaged, burns down and is restored
     await m3.sh(disasters.line(line));
   await expectControl(m1, m2, m3);
 
+  // The first machine is lost for good, in the middle of a change that it has begun.
+  const changing = m1.try("godwit control-plane replace m3 m4");
+  await until("m4 to be told", () => isChanging(m4));
   await rack.switchOff(1, { losesDisk: true });
+  await changing;
+  expect((await m2.try("godwit control-plane finish")).stderr).toContain("m1 has not ended its change");
+  await m2.sh("godwit control-plane finish --take-over");
+  expect([hasAuthority(m4), [m2, m3, m4].some(isChanging)]).toEqual([false, false]);
   await until("m1 to be lost", () => m2.sh(disasters.line("godwit node rm --is-off m1")), SLOW_MS);
   m1 = await install(rack, 1);
   await m1.sh(

@@ -38,6 +38,12 @@ async function expectAccess(control: Machine, host: Machine): Promise<void> {
   expect(await host.sh(`${settings}\ngodwit ps`)).toContain("cache");
   const asHost = "GODWIT_TLS_CERT=/etc/godwit/tls/host.crt GODWIT_TLS_KEY=/etc/godwit/tls/host.key godwit ps";
   expect((await host.try(`${settings}\n${asHost}`)).stderr).toContain("not of an operator");
+  // Neither of the two may give orders to a machine.
+  for (const pair of ["/etc/godwit/tls/host", "/root/anna"]) {
+    const request = "printf 'POST /describe HTTP/1.0\\r\\ngodwit-order: e30=\\r\\n\\r\\n'";
+    const client = `openssl s_client -quiet -connect ${control.address}:7445 -cert ${pair}.crt -key ${pair}.key`;
+    expect((await host.try(`${request} | ${client}`)).stdout).toContain("only control machines give orders");
+  }
 }
 
 test("a rack becomes a cluster, is upgraded and is taken apart again", async () => {

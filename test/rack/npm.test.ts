@@ -21,7 +21,7 @@ const PATH = (process.env["PATH"] ?? "")
 
 test.each([
   ["its file", `${REPOSITORY}/dist/godwit-${VERSION}.tgz`],
-  ["git", `git+file://${REPOSITORY}`],
+  ["git", `--install-links git+file://${REPOSITORY}`],
 ])("from %s, a redis moves and keeps its client, and the manual's program runs", async (_, source) => {
   const folder = mkdtempSync(`${tmpdir()}/godwit-npm-`);
   const environment = {
@@ -39,7 +39,7 @@ test.each([
     await sh("godwit dev down || true");
     rmSync(folder, { recursive: true });
   });
-  await sh(`npm install --global --prefix ${folder} '${source}'`);
+  await sh(`npm install --global --prefix ${folder} ${source}`);
   expect(await sh("godwit version")).toContain(`godwit ${VERSION} `);
   await sh(`godwit dev up --nodes 3 --no-announce; godwit image import redis ${REDIS_IMAGE}
     godwit run --node n1 cache redis -- ${REDIS_COMMAND.map((word) => `'${word}'`).join(" ")}

@@ -26,7 +26,7 @@ export class Page {
 
   /** Returns a line of the page as a script. */
   line(line: string): string {
-    expect(this.#lines).toContain(line);
+    if (!this.#lines.has(line)) throw new Error(`the manual has no line '${line}'`);
     this.#tried.add(line);
     return `cd; ${line}`;
   }

@@ -90,6 +90,7 @@ async function conclude(change: Change, plane: ControlPlane): Promise<void> {
         `the former ${machine.name} was not told, so its disk still has the authority's key: ${error.message}`,
       );
   await settle(settlement);
+  if (!includes(plane.machines, own)) return;
   await awaitControlPlane();
   const { failures: absent } = await orderEach(await listMembers(), "follow", { hosts: addressesOf(plane) });
   if (absent.length > 0)
@@ -141,10 +142,10 @@ export async function changeControlPlane(wish: Wish): Promise<ControlPlane> {
   return wanted;
 }
 
-/** Takes over the outcome of a change that this control machine has missed. Returns false if there is none. */
-export async function catchUp(): Promise<boolean> {
+/** Asks the other control machines for the outcome of a change that this one has missed. */
+async function newerPlane(): Promise<ControlPlane | undefined> {
   const [role, change] = [readRole(), readChange()];
-  if (role === undefined || existsSync(FILES.restore)) return false;
+  if (role === undefined || existsSync(FILES.restore)) return undefined;
   const known = change === undefined ? role.plane.machines : machinesOf(change);
   const { answers } = await orderEach(
     known.filter(({ name }) => name !== role.own.name),
@@ -158,8 +159,12 @@ export async function catchUp(): Promise<boolean> {
       isChanging || plane === undefined || plane.serial < least ? [] : plane,
     )
     .sort((a, b) => b.serial - a.serial);
-  if (newest !== undefined) await settle({ plane: newest, keepsStores: false });
-  return newest !== undefined;
+  return newest;
+}
+
+export async function catchUp(): Promise<void> {
+  const plane = await newerPlane();
+  if (plane !== undefined) await settle({ plane, keepsStores: false });
 }
 
 /**
@@ -171,11 +176,15 @@ export async function finishChange(takesOver: boolean): Promise<void> {
   if (change === undefined) return;
   const role = readRole();
   if (role === undefined) return await settle({ plane: change.held, keepsStores: false });
-  if (await catchUp()) return;
-  if (change.driver !== role.own.name && !(takesOver && has(change.held.machines, role.own.name)))
+  const newer = await newerPlane();
+  const drives = change.driver === role.own.name || (takesOver && has(change.held.machines, role.own.name));
+  // Some machines may have the outcome already, and the others still wait for it.
+  if (drives && (newer === undefined || newer.serial === change.wanted.serial))
+    return await conclude(change, newer ?? (change.isCopied ? change.wanted : change.held));
+  if (newer === undefined)
     throw new GodwitError(
       "unavailable",
       `${change.driver} has not ended its change yet; if that machine is gone for good, run this with --take-over on another former control machine`,
     );
-  await conclude(change, change.isCopied ? change.wanted : change.held);
+  await settle({ plane: newer, keepsStores: false });
 }

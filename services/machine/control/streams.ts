@@ -82,7 +82,7 @@ async function ask<T>(
 function infoOf(
   connection: NatsConnection,
   name: string,
-  isGood = (_: StreamInfo) => true,
+  isGood: (info: StreamInfo) => boolean = () => true,
   withinMs = PATIENCE_MS,
 ): Promise<StreamInfo> {
   return patiently(`the stream ${name} is not complete on its servers`, withinMs, async () => {

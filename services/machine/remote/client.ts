@@ -70,7 +70,7 @@ export async function certificateOf(
 async function exchange(
   socket: TLSSocket,
   verb: Verb,
-  body: object,
+  body: unknown,
   file?: string,
 ): Promise<{ isDone: boolean; said: unknown }> {
   const call = request({

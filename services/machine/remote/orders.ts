@@ -34,14 +34,11 @@ interface Settlement {
 
 /** Gives this machine its part in a control plane that has all the data. */
 export async function settle({ change, keepsStores, plane }: Settlement): Promise<void> {
-  const present = readRole()?.plane;
-  const isOvertaken =
-    change !== undefined &&
-    readChange()?.wanted.generation !== change &&
-    present !== undefined &&
-    present.serial >= plane.serial &&
-    present.generation !== plane.generation;
-  if (isOvertaken) throw new GodwitError("refused", "this change has ended in another way");
+  const [present, pending] = [readRole()?.plane, readChange()?.wanted.generation];
+  const hasOther =
+    present !== undefined && present.serial >= plane.serial && present.generation !== plane.generation;
+  if (change !== undefined && change !== pending && (pending !== undefined || hasOther))
+    throw new GodwitError("refused", "this change has ended in another way");
   const own = ownIn(plane);
   if (own === undefined) await giveUpRole();
   else {
@@ -88,13 +85,13 @@ async function trust({ authority, certificate, control }: Trust): Promise<void> 
 }
 
 export const ORDERS = {
-  describe: (_: object) => ({
+  describe: () => ({
     version: VERSION,
     plane: readRole()?.plane,
     isChanging: [FILES.change, FILES.restore].some(existsSync),
   }),
-  examine: (_: object) => examineHost(),
-  inventory: (_: object) => takeInventory(),
+  examine: examineHost,
+  inventory: takeInventory,
   follow: ({ hosts }: { hosts: readonly string[] }) => follow(hosts),
   install: installPackage,
   prepare,
@@ -103,7 +100,8 @@ export const ORDERS = {
 };
 
 export type Verb = keyof typeof ORDERS;
-export type Body<V extends Verb> = Parameters<(typeof ORDERS)[V]>[0];
+export type Body<V extends Verb> =
+  Parameters<(typeof ORDERS)[V]> extends [infer First, ...unknown[]] ? First : object;
 export type Answer<V extends Verb> = Awaited<ReturnType<(typeof ORDERS)[V]>>;
 
 /** Each request has its body as JSON in this header, because `install` sends a file besides. */
