@@ -66,6 +66,8 @@ export interface SchedulerOptions {
   readonly addresses?: readonly string[];
   /** Disks of this machine that hold the cluster's own state. */
   readonly disks?: () => readonly Disk[];
+  /** The version of Godwit that this scheduler tells the others. */
+  readonly version?: string;
   /** Log entries between two snapshots. Default 1,000. */
   readonly snapshotEvery?: number;
   readonly nowMs?: () => number;

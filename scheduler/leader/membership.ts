@@ -4,7 +4,6 @@
  */
 
 import type { Logger } from "pino";
-import { VERSION } from "../../proto/contract/version.ts";
 import type { Disk, SchedulerBeat } from "../../proto/gen/godwit/v1/scheduler.ts";
 import type { Committer } from "../log/committer.ts";
 import type { Link } from "../log/link.ts";
@@ -35,6 +34,7 @@ export interface MembershipOptions {
   readonly id: string;
   readonly addresses: readonly string[];
   readonly disks: () => readonly Disk[];
+  readonly version?: string | undefined;
   readonly leaderLeaseMs: number;
   readonly committer: Committer;
   readonly link: Link;
@@ -159,7 +159,7 @@ export class Membership implements AsyncDisposable {
       server: link.serverName,
       logVersion: LOG_VERSION,
       disks: [...disks()],
-      version: VERSION,
+      version: this.#options.version,
     };
   }
 

@@ -71,6 +71,7 @@ export interface RunningSchedulerOptions {
   readonly leaderLeaseMs: number;
   readonly addresses: readonly string[];
   readonly disks: () => readonly Disk[];
+  readonly version?: string | undefined;
   /** How a leader makes sure that it leads; see Committer. */
   readonly confirmBy: "read" | "append";
   readonly snapshotEvery: number;

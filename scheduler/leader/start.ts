@@ -52,6 +52,7 @@ export const startScheduler = async (options: SchedulerOptions): Promise<Schedul
     leaderLeaseMs,
     addresses,
     disks,
+    version: options.version,
     confirmBy: replicas === 1 ? "read" : "append",
     snapshotEvery,
     opened,

@@ -85,6 +85,7 @@ async function startingScheduler(
     leaseMs,
     ...(leaderLeaseMs === undefined ? {} : { leaderLeaseMs }),
     addresses: advertise,
+    version: VERSION,
     disks: () => disksOf([config.dataDir, process.env["GODWIT_NATS_STORE"] ?? NATS_STORE]),
     snapshotEvery,
   });
