@@ -125,6 +125,21 @@ async function upgrade(control: Machine): Promise<void> {
     NEWER,
     NEWER,
   ]);
+
+  await control.sh(": >/etc/apt/sources.list");
+  expect((await control.try("godwit upgrade")).stderr).toContain("give one with --to");
+  const index =
+    "dpkg-deb -f new.deb; echo Filename: ./new.deb; echo Size: $(stat -c %s new.deb); echo SHA256: $(sha256sum <new.deb | cut -c-64)";
+  await control.sh(`mkdir /repo; cd /repo; cp /root/new.deb .; (${index}) >Packages
+    echo 'deb [trusted=yes] file:/repo ./' >/etc/apt/sources.list`);
+  expect(await control.sh("godwit upgrade")).toBe(`all machines run ${NEWER}\n`);
+
+  const before = await containers(control);
+  expect(await control.sh(`godwit upgrade --evacuate --to /root/${basename(PACKAGE)}`)).toContain(
+    `all machines run ${VERSION}\n`,
+  );
+  expect(await containers(control)).toEqual(before);
+  expect(await json<object[]>(control, "migrations")).toHaveLength(2 * before.length);
 }
 
 async function replaceAuthority(control: Machine, host: Machine): Promise<void> {

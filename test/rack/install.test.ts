@@ -120,6 +120,7 @@ test("a rack becomes a cluster, is upgraded and is taken apart again", async () 
   );
   expect((await m2.try("godwit certificate renew --force")).stderr).toContain("was removed");
 
+  expect(await m2.sh("godwit leave --force")).toContain("m2 has left");
   await m2.sh(manual("apt remove -y godwit"));
   await m2.sh(manual("apt purge -y godwit"));
   expect(

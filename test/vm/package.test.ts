@@ -1,4 +1,7 @@
-/** Takes the package through a cluster's life on virtual machines with Debian 12 and 13. Each step builds on the last. */
+/**
+ * Takes the package through a cluster's life on virtual machines with Debian 12 and 13, one beside Docker and one without IPv6.
+ * Each step builds on the last.
+ */
 
 import { mkdtempDisposableSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -68,6 +71,10 @@ test("three machines become a cluster, get three control machines, are upgraded,
   const [n1, n2, n3] = machines as [VirtualMachine, VirtualMachine, VirtualMachine];
   await Promise.all(
     machines.map((one) => one.sh("umount /opt/godwit && rmdir /opt/godwit && mount -o ro /dev/vdb /mnt")),
+  );
+
+  await n1.sh(
+    "modprobe br_netfilter; systemctl start docker; iptables -S FORWARD | grep -e '-P FORWARD DROP'",
   );
 
   await timed("install, init and two joins", async () => {

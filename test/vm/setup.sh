@@ -111,11 +111,13 @@ make_initrd() { # SUITE
 
 # --- the root file system ----------------------------------------------------------------------------
 make_root() { # SUITE
-  local root_suite=$1
+  local root_suite=$1 more=
+  # A test starts Docker beside Godwit there.
+  [ "$root_suite" != trixie ] || more=,docker.io
   rm -rf --one-file-system "$scratch/root"
   say "making a root file system of $root_suite"
   mmdebstrap --mode=root --variant=apt --architectures=amd64 --skip=check/empty \
-    --include="systemd-sysv,openssh-server,busybox-static,lxcfs,wireguard-tools,$depends" \
+    --include="systemd-sysv,openssh-server,busybox-static,lxcfs,wireguard-tools,$depends$more" \
     --aptopt='APT::Install-Recommends "false"' --dpkgopt='path-exclude=/usr/share/doc/*' --dpkgopt='path-exclude=/usr/share/man/*' \
     --dpkgopt='path-exclude=/usr/share/locale/*' \
     "$root_suite" "$scratch/root" "deb [signed-by=$key] $uri $root_suite main" >"$scratch/mmdebstrap.log" 2>&1 ||
@@ -133,7 +135,7 @@ make_root() { # SUITE
     systemd-update-utmp.service systemd-pstore.service systemd-hwdb-update.service systemd-logind.service; do
     ln -sf /dev/null "$root/etc/systemd/system/$unit"
   done
-  rm -f "$root/etc/systemd/system/default.target"
+  rm -f "$root"/etc/systemd/system/{default.target,*.wants/{docker,containerd}.*}
   ln -s /lib/systemd/system/multi-user.target "$root/etc/systemd/system/default.target"
   mkdir -p "$root/opt/godwit"
 }

@@ -66,7 +66,7 @@ export function adoptServices(
     service.version += 1;
     service.address = listed?.address || service.address;
     notes.push(
-      `service ${name} was made to fit its ${replicas} containers; apply its file again for its other rules`,
+      `service ${name} now wants the containers that it has; apply its file again for its other rules`,
     );
   }
 }

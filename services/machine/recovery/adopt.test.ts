@@ -200,3 +200,13 @@ test.each([
   expect(planServices(cluster, options)).toEqual([]);
   expect(cluster.state.services["web"]?.spec).toMatchObject({ replicas: 5, template: { env: { V: "b" } } });
 });
+
+test("a host whose records make no sense stops the restore", () => {
+  const drive = new Drive("n1");
+  drive.run(1, "db", "n1");
+  const hosts = hostsOf(drive.cluster).map((host) => ({
+    ...host,
+    records: host.records.map((text) => text.replace(idOf(1), "__proto__")),
+  }));
+  expect(() => restored(backUp(drive.cluster), hosts)).toThrow("n1 has a damaged record");
+});

@@ -2,6 +2,10 @@
 
 import { type ContainerRecord, decodeRecord } from "../../../agent/model/record.ts";
 import { Directory } from "../../../agent/runtime/network/directory.ts";
+import { GodwitError } from "../../../proto/contract/error.ts";
+import { isId, isName } from "../../../proto/contract/ids.ts";
+import { contains, numberOf, rangeOf } from "../../../proto/contract/ipv4.ts";
+import { CONTAINER_CIDR } from "../../../proto/contract/network.ts";
 import { DirectoryPage } from "../../../proto/gen/godwit/v1/network.ts";
 import type { Member } from "../control/plane.ts";
 import type { Inventory } from "./inventory.ts";
@@ -37,6 +41,15 @@ export function findingsOf(hosts: readonly Host[], gone: readonly string[], nowM
   const copies = new Map<string, Copy>();
   for (const { name, records } of hosts)
     for (const record of records.map(decodeRecord)) {
+      if (
+        !isId(record.containerId) ||
+        !isName(record.spec.name) ||
+        !contains(rangeOf(CONTAINER_CIDR), numberOf(record.address))
+      )
+        throw new GodwitError(
+          "corrupt",
+          `${name} has a damaged record of a container: mend it, or name the node with --gone`,
+        );
       const other = copies.get(record.containerId)?.record;
       if (rankOf(record) > (other === undefined ? -1 : rankOf(other)))
         copies.set(record.containerId, { node: name, record });
