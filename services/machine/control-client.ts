@@ -121,8 +121,14 @@ export async function patiently<T>(
   attempt: () => Promise<T | undefined>,
 ): Promise<T> {
   const untilMs = performance.now() + withinMs;
-  for (let why = ""; ; await delay(250)) {
-    if (performance.now() > untilMs) throw new GodwitError("deadline", `${what}${why}`);
+  // On a slow machine, the attempts must leave the processor to what they are waiting for.
+  for (
+    let why = "", beganMs = 0;
+    ;
+    await delay(Math.min(5_000, Math.max(250, performance.now() - beganMs)))
+  ) {
+    beganMs = performance.now();
+    if (beganMs > untilMs) throw new GodwitError("deadline", `${what}${why}`);
     try {
       const result = await attempt();
       if (result !== undefined) return result;

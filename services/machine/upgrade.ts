@@ -93,8 +93,10 @@ export async function upgrade({ evacuate, timeout, to }: UpgradeFlags): Promise<
     const { name } = machine;
     const { version: before } = await order(machine, "describe", {});
     remark(`${name}: from ${before} to ${version}`);
+    const node = (await listNodes()).find((one) => one.name === name);
+    const moves = evacuate && node !== undefined && node.containers > 0;
     try {
-      if (evacuate) await godwit("node", "evacuate", name);
+      if (moves) await godwit("node", "evacuate", name);
       await order(machine, "install", { checksum }, { file });
       await patiently("it is not back", timeout, async () => {
         const fault =
@@ -102,7 +104,8 @@ export async function upgrade({ evacuate, timeout, to }: UpgradeFlags): Promise<
         if (fault !== undefined) throw new GodwitError("unavailable", fault);
         return true;
       });
-      if (evacuate) await godwit("node", "return", name);
+      if (moves) await godwit("node", "return", name);
+      if (moves && !node.schedulable) await godwit("node", "cordon", name);
     } catch (cause) {
       remark(
         `Upgraded: ${namesOf(machines.slice(0, at)) || "none"}. Not touched: ${namesOf(machines.slice(at + 1)) || "none"}.`,
@@ -111,7 +114,7 @@ export async function upgrade({ evacuate, timeout, to }: UpgradeFlags): Promise<
       remark(
         `To go back, run 'apt install --allow-downgrades ./godwit_${before}_amd64.deb' on ${name}, and then 'godwit upgrade --to' with that file here.`,
       );
-      if (evacuate) remark(`Either way, 'godwit node return ${name}' brings its containers back.`);
+      if (moves) remark(`Either way, 'godwit node return ${name}' brings its containers back.`);
       throw new GodwitError("internal", `the upgrade has stopped at ${name}: ${messageOf(cause)}`, { cause });
     }
   }

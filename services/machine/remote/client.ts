@@ -46,8 +46,11 @@ async function reach({ address }: Pick<Member, "address">, { identity }: OrderOp
   }
 }
 
+const whyOf = (cause: unknown): string =>
+  GodwitError.from(cause).code === "cancelled" ? "no answer" : messageOf(cause);
+
 const unreachable = ({ address, name }: Omit<Member, "keyHash">, cause: unknown): GodwitError =>
-  new GodwitError("unavailable", `cannot reach ${name} at ${address}:${MACHINE_PORT}: ${messageOf(cause)}`, {
+  new GodwitError("unavailable", `cannot reach ${name} at ${address}:${MACHINE_PORT}: ${whyOf(cause)}`, {
     cause,
   });
 
