@@ -3,9 +3,9 @@
  * a host is who its certificate says, as long as the log has that certificate's key under that name.
  */
 
-import { X509Certificate } from "node:crypto";
+import { createPrivateKey, sign, X509Certificate } from "node:crypto";
 
-import { decode, encodeAuthorizationResponse, encodeUser, fromSeed } from "@nats-io/jwt";
+import { encodeAuthorizationResponse, encodeUser, fromSeed, type KeyPair } from "@nats-io/jwt";
 import type { Msg, NatsConnection } from "@nats-io/transport-node";
 import type { Logger } from "pino";
 
@@ -31,6 +31,32 @@ function admittedNode({ client_tls: tls }: Question, { hostKeys }: DeepReadonlyS
   return hostKeys[node] === keyHashOf(certificate) ? node : undefined;
 }
 
+/** DER puts this before the 32 bytes of an Ed25519 key (RFC 8410). */
+const KEY_PREFIX = Buffer.from("302e020100300506032b657004220420", "hex");
+
+/**
+ * The library computes in JavaScript, and derives its keys anew for each use. When many hosts connect at once, that
+ * would block the scheduler for so long that every answer came too late.
+ */
+function nativeSigner(seed: string): KeyPair {
+  const pair = fromSeed(Buffer.from(seed)) as KeyPair & { getRawSeed(): Uint8Array };
+  const [publicKey, privateKey] = [pair.getPublicKey(), pair.getPrivateKey()];
+  const key = createPrivateKey({
+    key: Buffer.concat([KEY_PREFIX, pair.getRawSeed()]),
+    format: "der",
+    type: "pkcs8",
+  });
+  return Object.assign(pair, {
+    getPublicKey: () => publicKey,
+    getPrivateKey: () => privateKey,
+    sign: (data: Uint8Array) => sign(undefined, data, key),
+  });
+}
+
+/** Only nats-server can send on this subject. Its signature is not checked, since the key for that is in the same message. */
+const questionIn = (jwt: string): Question =>
+  (JSON.parse(Buffer.from(jwt.split(".")[1] ?? "", "base64url").toString()) as { nats: Question }).nats;
+
 /** @param seed of the key that nats-server knows as `issuer` */
 export function serveNatsGate(
   connection: NatsConnection,
@@ -38,9 +64,9 @@ export function serveNatsGate(
   state: () => DeepReadonlyState,
   logger: Logger,
 ): Disposable {
-  const issuer = fromSeed(Buffer.from(seed));
+  const issuer = nativeSigner(seed);
   async function answer(message: Msg): Promise<void> {
-    const question = decode(message.string()).nats as Question;
+    const question = questionIn(message.string());
     const { server_id: server, user_nkey: user } = question;
     const node = admittedNode(question, state());
     const rights = node === undefined ? undefined : rightsOf(agentUser(node));
