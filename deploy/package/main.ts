@@ -1,4 +1,7 @@
-/** `npm run package [-- FOLDER]`: builds the Debian package, the npm package, their bill of materials and their checksums, in dist/. */
+/**
+ * `npm run package [-- FOLDER]`: builds the Debian package, the npm package, their bill of materials and their
+ * checksums, in dist/.
+ */
 
 import { execFileSync } from "node:child_process";
 import { mkdirSync, mkdtempDisposableSync, writeFileSync } from "node:fs";

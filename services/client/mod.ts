@@ -1,4 +1,7 @@
-/** The library for programs: `import { connect } from "godwit"`. It finds the cluster and its leader as the command does. */
+/**
+ * The library for programs: `import { connect } from "godwit"`. It finds the cluster and its leader as the command
+ * does.
+ */
 
 import type { ClientReadableStream, Metadata } from "@grpc/grpc-js";
 

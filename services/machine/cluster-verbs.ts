@@ -1,4 +1,7 @@
-/** The verbs with which a control machine works on all machines: `control-plane`, `upgrade`, `cluster backup` and more. */
+/**
+ * The verbs with which a control machine works on all machines: `control-plane`, `upgrade`, `cluster backup` and
+ * more.
+ */
 
 import { resolve } from "node:path";
 

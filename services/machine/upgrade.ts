@@ -68,7 +68,10 @@ async function versionFault(name: string, version: string, isControl: boolean): 
   return scheduler?.version === version ? undefined : "its scheduler does not run as that version";
 }
 
-/** Returns the machines to upgrade. Schedulers must understand their agents, so they come first, and the leader last of them. */
+/**
+ * Returns the machines to upgrade. Schedulers must understand their agents, so they come first, and the leader
+ * last of them.
+ */
 async function machinesFor(version: string, control: readonly Member[]): Promise<Member[]> {
   const [members, { leader }] = [await listMembers(), await readStatus()];
   const rank = ({ name }: Member): number => (name === leader ? 1 : has(control, name) ? 0 : 2);

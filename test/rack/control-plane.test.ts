@@ -1,4 +1,7 @@
-/** Follows docs/control-plane.md and docs/disasters.md on one rack, while a client keeps its connection. Each step builds on the last. */
+/**
+ * Follows docs/control-plane.md and docs/disasters.md on one rack, while a client keeps its connection. Each step
+ * builds on the last.
+ */
 
 import { execFileSync } from "node:child_process";
 import {

@@ -1,6 +1,6 @@
 /**
- * Takes the package through a cluster's life on virtual machines with Debian 12 and 13, one beside Docker and one without IPv6.
- * Each step builds on the last.
+ * Takes the package through a cluster's life on virtual machines with Debian 12 and 13, one beside Docker and one without
+ * IPv6. Each step builds on the last.
  */
 
 import { mkdtempDisposableSync } from "node:fs";

@@ -53,7 +53,10 @@ function nativeSigner(seed: string): KeyPair {
   });
 }
 
-/** Only nats-server can send on this subject. Its signature is not checked, since the key for that is in the same message. */
+/**
+ * Only nats-server can send on this subject. Its signature is not checked, since the key for that is in the same
+ * message.
+ */
 const questionIn = (jwt: string): Question =>
   (JSON.parse(Buffer.from(jwt.split(".")[1] ?? "", "base64url").toString()) as { nats: Question }).nats;
 

@@ -49,7 +49,8 @@ export function takeInventory(): Inventory {
       const notes = readNotes(`${volumes}/${id}`);
       return notes === undefined || notes.unlistedAtMs !== undefined ? [] : { ...notes, id };
     }),
-    directory: existsSync(directory)
+    // A power cut can leave this file empty, which must not be taken for an empty cluster.
+    directory: statSync(directory, { throwIfNoEntry: false })?.size
       ? { page: readFileSync(directory, "base64"), atMs: statSync(directory).mtimeMs }
       : undefined,
   };
