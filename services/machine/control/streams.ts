@@ -28,6 +28,8 @@ const SNAPSHOT_STREAM = `OBJ_${SNAPSHOT_STORE}`;
 /** While the cluster goes on, the log must be copied after what is made from it, and before the images that it names. */
 const STREAMS = [EVENT_STREAM, SNAPSHOT_STREAM, LOG_STREAM, IMAGE_STREAM];
 const CHUNK_BYTES = 512 * 1024;
+/** nats-server drops a client that takes over ten seconds to read what was sent ahead, which is 8 MB by default. */
+const WINDOW_BYTES = 2 ** 20;
 /** An election takes seconds, and much longer on an emulated processor. */
 const PATIENCE_MS = 120_000;
 /** A server is given up if it stores less than this in a millisecond. */
@@ -99,7 +101,12 @@ async function save(connection: NatsConnection, name: string, folder: string): P
   const chunks = connection.subscribe(inbox);
   const silence = setTimeout(() => chunks.unsubscribe(), PATIENCE_MS);
   try {
-    const request = JSON.stringify({ deliver_subject: inbox, no_consumers: true, chunk_size: CHUNK_BYTES });
+    const request = JSON.stringify({
+      deliver_subject: inbox,
+      no_consumers: true,
+      chunk_size: CHUNK_BYTES / 4,
+      window_size: WINDOW_BYTES,
+    });
     const { config, state } = await ask<Described>(connection, `$JS.API.STREAM.SNAPSHOT.${name}`, request);
     await using file = await open(`${folder}/${name}.data`, "w", 0o600);
     for await (const chunk of chunks) {
@@ -115,7 +122,10 @@ async function save(connection: NatsConnection, name: string, folder: string): P
       await writeFile(`${folder}/${name}.json`, JSON.stringify({ config, state }), { mode: 0o600 });
       return { config, state };
     }
-    throw new GodwitError("internal", `nats-server stopped sending the stream ${name}`);
+    const why = connection.isClosed()
+      ? messageOf((await connection.closed()) ?? "the connection was closed")
+      : "it was silent";
+    throw new GodwitError("internal", `nats-server stopped sending the stream ${name}: ${why}`);
   } finally {
     clearTimeout(silence);
     chunks.unsubscribe();
