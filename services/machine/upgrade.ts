@@ -28,7 +28,7 @@ async function download(folder: string): Promise<string> {
   await mustRun("env", ["--chdir", folder, "apt-get", "download", "godwit"], slow).catch((cause: unknown) => {
     throw new GodwitError(
       "not-found",
-      "this machine's apt sources have no package of Godwit: give one with --to",
+      `apt cannot fetch a package of Godwit (${messageOf(cause)}): give one with --to`,
       { cause },
     );
   });
