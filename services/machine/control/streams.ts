@@ -31,7 +31,7 @@ const CHUNK_BYTES = 512 * 1024;
 /** nats-server drops a client that takes over ten seconds to read what was sent ahead, which is 8 MB by default. */
 const WINDOW_BYTES = 2 ** 20;
 /** An election takes seconds, and much longer on an emulated processor. */
-const PATIENCE_MS = 120_000;
+const PATIENCE_MS = 300_000;
 /** A server is given up if it stores less than this in a millisecond. */
 const SLOWEST_BYTES = 2_000;
 
@@ -53,8 +53,8 @@ export function connectToPlane(plane: ControlPlane): Promise<NatsConnection> {
       tls: { ...pairOf("control"), caFile: pairOf("ca").certFile, handshakeFirst: true },
       // A copy that lost its server would have a gap.
       reconnect: false,
-      timeout: 5_000,
-      pingInterval: 5_000,
+      timeout: 10_000,
+      pingInterval: 15_000,
     }).catch(passing);
     try {
       // Only a server that has been elected answers this.
