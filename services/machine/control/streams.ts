@@ -3,7 +3,7 @@
  * can be restored with another number of replicas.
  */
 
-import { createReadStream } from "node:fs";
+import { createReadStream, writeFileSync } from "node:fs";
 import { open, writeFile } from "node:fs/promises";
 
 import { jetstreamManager, type StreamInfo } from "@nats-io/jetstream";
@@ -28,8 +28,9 @@ const SNAPSHOT_STREAM = `OBJ_${SNAPSHOT_STORE}`;
 /** While the cluster goes on, the log must be copied after what is made from it, and before the images that it names. */
 const STREAMS = [EVENT_STREAM, SNAPSHOT_STREAM, LOG_STREAM, IMAGE_STREAM];
 const CHUNK_BYTES = 512 * 1024;
-/** nats-server drops a client that takes over ten seconds to read what was sent ahead, which is 8 MB by default. */
-const WINDOW_BYTES = 2 ** 20;
+/** nats-server gives up if it gets no answer for a few seconds, which a slow machine needs for its default of 8 MB. */
+const WINDOW_BYTES = 256 * 1024;
+const NO_FLOW_RESPONSE = 408;
 /** An election takes seconds, and much longer on an emulated processor. */
 const PATIENCE_MS = 300_000;
 /** A server is given up if it stores less than this in a millisecond. */
@@ -104,7 +105,7 @@ async function save(connection: NatsConnection, name: string, folder: string): P
     const request = JSON.stringify({
       deliver_subject: inbox,
       no_consumers: true,
-      chunk_size: CHUNK_BYTES / 4,
+      chunk_size: WINDOW_BYTES / 4,
       window_size: WINDOW_BYTES,
     });
     const { config, state } = await ask<Described>(connection, `$JS.API.STREAM.SNAPSHOT.${name}`, request);
@@ -112,13 +113,17 @@ async function save(connection: NatsConnection, name: string, folder: string): P
     for await (const chunk of chunks) {
       silence.refresh();
       if (chunk.data.length > 0) {
-        await file.appendFile(chunk.data);
+        // The answer must not wait for a turn of the event loop, in which more chunks would be read first.
+        writeFileSync(file.fd, chunk.data);
         chunk.respond();
         continue;
       }
       const { code = 0, description = "" } = chunk.headers ?? {};
       if (code >= 300)
-        throw new GodwitError("internal", `nats-server could not read ${name}: ${description}`);
+        throw new GodwitError(
+          code === NO_FLOW_RESPONSE ? "unavailable" : "internal",
+          `nats-server could not read ${name}: ${description}`,
+        );
       await writeFile(`${folder}/${name}.json`, JSON.stringify({ config, state }), { mode: 0o600 });
       return { config, state };
     }
@@ -141,7 +146,9 @@ export async function saveStreams(connection: NatsConnection, folder: string): P
     // The log is trimmed behind a new snapshot.
     return (await infoOf(connection, SNAPSHOT_STREAM)).state.last_seq === state.last_seq || undefined;
   });
-  await save(connection, IMAGE_STREAM, folder);
+  await patiently("this machine is too busy to copy the images", PATIENCE_MS, () =>
+    save(connection, IMAGE_STREAM, folder),
+  );
 }
 
 async function load(
