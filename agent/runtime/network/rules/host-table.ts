@@ -24,7 +24,7 @@ const LOCAL = "fib daddr type local";
 const TCP_OR_UDP = "meta l4proto { tcp, udp }";
 const HAS_LISTENER = "socket wildcard <= 1";
 /** The usual ports of sshd and of Godwit's own parts. They lead to no other node's container, even while those are down. */
-const HOSTS_OWN = `tcp . 22, tcp . 4222, tcp . 6222, tcp . 7443, tcp . 7444, udp . 4223, tcp . ${RESOLVER_PORT}, udp . ${RESOLVER_PORT}`;
+const HOSTS_OWN = `tcp . 22, tcp . 4222, tcp . 6222, tcp . 7443, tcp . 7444, tcp . 7445, tcp . 7446, udp . 4223, tcp . ${RESOLVER_PORT}, udp . ${RESOLVER_PORT}`;
 const FIRST_EPHEMERAL_PORT = 32_768;
 
 const isTunnel = (vni: number): string => `udp dport ${VXLAN_PORT} @th,96,24 ${vni}`;
