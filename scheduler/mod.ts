@@ -8,7 +8,7 @@ export { templateChange } from "./model/service-policy.ts";
 export { specWithDefaults } from "./state/default-limits.ts";
 export { someOf } from "./model/quantity.ts";
 export { openHoles } from "./model/runc-holes.ts";
-export { requestId, withRequest } from "./leader/request.ts";
+export { requestId, withAuthor, withRequest } from "./leader/request.ts";
 export { imageOf } from "./state/apply-image.ts";
 export { isPutOut } from "./state/barred-hosts.ts";
 export { beginsAnew, isResting, whyItWaits } from "./state/failover.ts";

@@ -25,6 +25,7 @@ import type { WhyView } from "./plan/movable.ts";
 import type { CheckpointOperations } from "./public-checkpoints.ts";
 import type { FailoverOperations } from "./public-failover.ts";
 import type { KeptFiles } from "./public-kept.ts";
+import type { Access } from "./public-access.ts";
 import type { Admissions } from "./public-admissions.ts";
 import type { Backups } from "./public-backups.ts";
 import type { Networks } from "./public-networks.ts";
@@ -34,11 +35,13 @@ import type { Services } from "./public-services.ts";
 import type { Balancing } from "./public-balance.ts";
 import type { PlacementScheduling } from "./public-placement.ts";
 
-type DeepReadonly<T> = T extends (infer U)[]
-  ? readonly DeepReadonly<U>[]
-  : T extends object
-    ? { readonly [K in keyof T]: DeepReadonly<T[K]> }
-    : T;
+type DeepReadonly<T> = T extends Uint8Array
+  ? T
+  : T extends (infer U)[]
+    ? readonly DeepReadonly<U>[]
+    : T extends object
+      ? { readonly [K in keyof T]: DeepReadonly<T[K]> }
+      : T;
 
 /**
  * The replicated state. This is the replica's own object, not a copy, and every log entry changes it in
@@ -71,6 +74,8 @@ export interface SchedulerOptions {
   /** Log entries between two snapshots. Default 1,000. */
   readonly snapshotEvery?: number;
   readonly nowMs?: () => number;
+  /** Called with the time that it took to store an entry of the log. */
+  readonly onAppended?: (ms: number) => void;
 }
 
 export interface SchedulerStatus {
@@ -228,6 +233,7 @@ export interface Scheduler extends AsyncDisposable, FailoverOperations, Checkpoi
   readonly volumes: Volumes;
   readonly networks: Networks;
   readonly admissions: Admissions;
+  readonly access: Access;
   readonly backups: Backups;
   readonly limits: LimitSettings;
   /**

@@ -11,6 +11,7 @@ import {
   nodeInbox,
   reportSubject,
   SCHEDULER_INBOX,
+  secretSubject,
 } from "../../proto/contract/subjects.ts";
 
 export interface Rights {
@@ -38,6 +39,7 @@ export const rightsOf = (user: string): Rights | undefined => {
     publish: [
       reportSubject(node),
       imageSubject(node),
+      secretSubject(node),
       answerSubject(node, ">"),
       "godwit.migration.>",
       "godwit.session.>",

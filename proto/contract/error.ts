@@ -7,6 +7,8 @@ export const ERROR_CODES = [
   "not-found",
   "exists",
   "refused", // a safety rule, a budget or a precondition forbids it
+  "unauthenticated", // the API does not know who is calling
+  "denied", // the caller lacks a right
   "exhausted", // there is no capacity left
   "unavailable", // a component cannot be reached right now
   "deadline",

@@ -10,6 +10,7 @@ export const Feature = {
   lxcfs: "lxcfs",
   nameServers: "name-servers",
   volumes: "volumes",
+  secrets: "secrets",
   /** The agent follows ContainerSpec.networking, and can hold the entry address. */
   networks: "networks",
   /** The host has WireGuard, and the agent follows Connectivity.encryption. */

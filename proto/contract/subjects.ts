@@ -57,6 +57,8 @@ export const answerSubject = (node: string, id: string): string => `godwit.answe
 /** Takes a node's requests for pieces of images; see ImageQuestion. */
 export const imageSubject = (node: string): string => `godwit.image.${node}`;
 export const ALL_IMAGE_QUESTIONS_SUBJECT = "godwit.image.*";
+/** Takes a node's requests for the secrets of its containers; see SecretQuestion. */
+export const secretSubject = (node: string): string => `godwit.secret.${node}`;
 /**
  * Takes requests that measure the link to the node. It is below "godwit.migration." because agents may send
  * messages to each other there.

@@ -30,6 +30,8 @@ export const SINCE = {
   encryption: 11,
   lan6: 11,
   invitations: 11,
+  access: 12,
+  secrets: 12,
 } as const;
 
 const UPGRADE = 'upgrade it first ("godwit status" lists them)';
@@ -82,6 +84,7 @@ export const checkKnownToAll = (
   if (volumes.length > 0) checkUpgraded(logVersion, SINCE.volumes);
   if (rest.networking !== undefined || rest.ports?.some(isNewerPort))
     checkUpgraded(logVersion, SINCE.networks);
+  if (rest.secrets?.[0] !== undefined) checkUpgraded(logVersion, SINCE.secrets);
   if (rest.backupEverySeconds || rest.backupKeep) checkUpgraded(logVersion, SINCE.backups);
   if (sandbox !== undefined) checkUpgraded(logVersion, SINCE.sandboxes);
   if (sandbox?.nameServers[0] !== undefined) checkUpgraded(logVersion, SINCE.nameServers);
@@ -95,8 +98,10 @@ export const checkKnownToAll = (
     );
 };
 
-/** Leaves out the volumes, ports and health check of an image while there are schedulers that would drop them. */
-export const imageForAll = (image: Image, logVersion: number): Image =>
-  image.config === undefined || logVersion >= SINCE.imageHints
+/** Leaves out those parts of an image that some scheduler would drop. Nobody is limited to a project yet then. */
+export const imageForAll = (given: Image, logVersion: number): Image => {
+  const image = logVersion >= SINCE.access ? given : { ...given, project: undefined };
+  return image.config === undefined || logVersion >= SINCE.imageHints
     ? image
     : { ...image, config: { ...image.config, volumes: [], exposedPorts: [], health: undefined } };
+};

@@ -28,7 +28,7 @@ const SILENT_BEATS = 5;
  * 9: I/O weights, and moves of volumes without a container. 10: networks, and ranges of published ports.
  * 11: encryption between hosts, IPv6 addresses of a LAN, and invitations.
  */
-export const LOG_VERSION = 11;
+export const LOG_VERSION = 12;
 
 export interface MembershipOptions {
   readonly id: string;

@@ -1,5 +1,6 @@
 /** Carries out the API's calls about networks; `apply` makes the final decision. */
 
+import { DEFAULT_PROJECT } from "../../proto/contract/rights.ts";
 import { GodwitError } from "../../proto/contract/error.ts";
 import { dotted, overlap, rangeOf, withoutPrefix } from "../../proto/contract/ipv4.ts";
 import type { Command } from "../../proto/gen/godwit/v1/log.ts";
@@ -8,7 +9,6 @@ import { checkMembership, checkNetwork, isLan } from "../model/network-check.ts"
 import { command } from "../plan/command.ts";
 import type { Networks } from "../public-networks.ts";
 import { nameOf, type Cluster } from "../state/cluster.ts";
-import { DEFAULT_PROJECT } from "../state/placement-index.ts";
 import type { Outcome } from "../state/rejection.ts";
 import { allow } from "./allow.ts";
 import { checkUpgraded, SINCE } from "./log-version-check.ts";

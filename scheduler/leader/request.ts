@@ -52,3 +52,13 @@ export const idWithin = (request: string, number: number): string =>
   BigInt.asUintN(64, BigInt(`0x${request}`) + BigInt(number))
     .toString(16)
     .padStart(16, "0");
+
+const author = new AsyncLocalStorage<string>();
+
+/** Runs `work` for somebody, whom the events of its changes then name. */
+export const withAuthor = <T>(name: string, work: () => T): T => author.run(name, work);
+
+export const withItsAuthor = (command: Command): Command => {
+  const by = author.getStore();
+  return by === undefined ? command : { ...command, by };
+};

@@ -2,7 +2,7 @@
 
 import type { Logger } from "pino";
 import type { Event } from "../../proto/gen/godwit/v1/api.ts";
-import type { Container, ContainerUpdated, Migration } from "../../proto/gen/godwit/v1/log.ts";
+import type { Command, Container, ContainerUpdated, Migration } from "../../proto/gen/godwit/v1/log.ts";
 import type { Disk } from "../../proto/gen/godwit/v1/scheduler.ts";
 import type { ContainerSpec, Image } from "../../proto/gen/godwit/v1/spec.ts";
 import { Committer } from "../log/committer.ts";
@@ -53,6 +53,11 @@ import { PlacementOperations } from "./placement-operations.ts";
 import { runtimeOf } from "./runtime.ts";
 import { ServiceOperations } from "./service-operations.ts";
 import type { Admissions } from "../public-admissions.ts";
+import { projectOfHappening } from "../plan/access-events.ts";
+import type { Access } from "../public-access.ts";
+import type { Outcome } from "../state/rejection.ts";
+import { accessOperations, isBookkeeping } from "./access-operations.ts";
+import { withItsAuthor } from "./request.ts";
 import { admissionOperations } from "./admission-operations.ts";
 import { BackupOperations } from "./backup-operations.ts";
 import { initialSettings } from "./initial-settings.ts";
@@ -72,6 +77,7 @@ export interface RunningSchedulerOptions {
   readonly addresses: readonly string[];
   readonly disks: () => readonly Disk[];
   readonly version?: string | undefined;
+  readonly onAppended?: ((ms: number) => void) | undefined;
   /** How a leader makes sure that it leads; see Committer. */
   readonly confirmBy: "read" | "append";
   readonly snapshotEvery: number;
@@ -95,8 +101,10 @@ export class RunningScheduler implements Scheduler {
   readonly volumes: VolumeOperations;
   readonly networks: NetworkOperations;
   readonly admissions: Admissions;
+  readonly access: Access;
   readonly backups: BackupOperations;
   readonly limits: LimitsOperations;
+  readonly #propose = (command: Command): Promise<Outcome> => this.#committer.propose(withItsAuthor(command));
   readonly #changes = new Changes();
   readonly #cleanup = new DisposableStack();
   /** Events of the entry that is being applied, one list for each command. */
@@ -131,12 +139,17 @@ export class RunningScheduler implements Scheduler {
       machine,
       logger,
       confirmBy,
+      onAppended: options.onAppended,
       reload: opened.reload,
       together: (commands) => this.#leader?.placeAtOnce(commands) ?? [],
       settings: () => initialSettings(this.#membership.logVersion),
       onCommand: (command) =>
         this.#happenings.push(
-          isRepeated(replica.cluster, command) ? [] : happeningsOf(replica.cluster, command),
+          isRepeated(replica.cluster, command)
+            ? []
+            : happeningsOf(replica.cluster, command).map((one) =>
+                this.#withProject({ ...one, by: command.by }),
+              ),
         ),
       onApplied: (applied) => this.#onApplied(applied),
     });
@@ -146,65 +159,38 @@ export class RunningScheduler implements Scheduler {
       onElected: () => this.#beginToLead(),
     });
     const logVersion = (): number => this.#membership.logVersion;
-    this.services = new ServiceOperations(
-      replica.cluster,
-      (command) => this.#committer.propose(command),
-      logVersion,
-    );
-    this.#operations = new Operations(
-      replica.cluster,
-      (command) => this.#committer.propose(command),
-      machine,
-      () => this.#seen,
-      logVersion,
-    );
-    this.#nodes = new NodeOperations(
-      replica.cluster,
-      (command) => this.#committer.propose(command),
-      logVersion,
-    );
-    this.#checkpoints = new Checkpoints(
-      replica.cluster,
-      (command) => this.#committer.propose(command),
-      machine,
-      () => this.#seen,
-    );
+    this.services = new ServiceOperations(replica.cluster, this.#propose, logVersion);
+    this.#operations = new Operations(replica.cluster, this.#propose, machine, () => this.#seen, logVersion);
+    this.#nodes = new NodeOperations(replica.cluster, this.#propose, logVersion);
+    this.#checkpoints = new Checkpoints(replica.cluster, this.#propose, machine, () => this.#seen);
     this.balancing = new BalanceOperations({
       cluster: replica.cluster,
-      propose: (command) => this.#committer.propose(command),
+      propose: this.#propose,
       nowMs: () => machine.nowMs(),
       newId: () => idFrom(machine),
       reports: () => this.#leader?.reports,
     });
     this.#maintenance = new MaintenanceOperations({
       cluster: replica.cluster,
-      propose: (command) => this.#committer.propose(command),
+      propose: this.#propose,
       seen: () => this.#seen,
       machine,
       logVersion,
     });
-    this.placement = new PlacementOperations(
-      replica.cluster,
-      (command) => this.#committer.propose(command),
-      () => this.#seen,
-      logVersion,
-    );
-    this.kept = new KeptOperations(replica.cluster, (command) => this.#committer.propose(command), machine);
+    this.placement = new PlacementOperations(replica.cluster, this.#propose, () => this.#seen, logVersion);
+    this.kept = new KeptOperations(replica.cluster, this.#propose, machine);
     const shared = {
       cluster: replica.cluster,
-      propose: this.#committer.propose.bind(this.#committer),
+      propose: this.#propose,
       logVersion,
       machine,
     };
     this.volumes = new VolumeOperations({ ...shared, seen: () => this.#seen });
     this.networks = new NetworkOperations(shared);
     this.admissions = admissionOperations({ ...shared, nowMs: () => machine.nowMs() });
+    this.access = accessOperations(shared);
     this.backups = new BackupOperations(shared);
-    this.limits = new LimitsOperations(
-      replica.cluster,
-      (command) => this.#committer.propose(command),
-      logVersion,
-    );
+    this.limits = new LimitsOperations(replica.cluster, this.#propose, logVersion);
     this.#cleanup.use(log.onForeignAppend(() => this.#committer.catchUp()));
     this.#cleanup.use(machine.every(LOOK_AT_LOG_MS, () => this.#committer.catchUp()));
     this.#cleanup.use(link.onReconnect(() => this.#committer.catchUp()));
@@ -262,15 +248,22 @@ export class RunningScheduler implements Scheduler {
     if (this.#leader === undefined) forgetTouched(this.#cluster);
     const happened = this.#happenings.filter((_, position) => outcomes[position] === undefined).flat();
     this.#happenings = [];
-    this.#options.opened.events.add(happened.map((one) => ({ atMs: entry.atMs, sequence, ...one })));
+    this.#options.opened.events.add(
+      happened.map((one) => ({ atMs: entry.atMs, sequence, ...this.#withProject(one) })),
+    );
     this.#stepDownIfOvertaken();
     if (this.#committer.leading) this.#snapshotter.consider(bytes);
     else if (this.#hasReplayed) this.#membership.signOfLife();
     // A leader appends entries that change nothing to make sure that it leads. Planning after
     // each of them would never end.
     if (outcomes.every((outcome) => outcome !== undefined)) return;
-    this.#leader?.wake();
+    if (!entry.commands.every(isBookkeeping)) this.#leader?.wake();
     this.#changes.notify();
+  }
+
+  /** This is tried before and after a command, which may remove or create the event's subject. */
+  #withProject(happening: Happening): Happening {
+    return { ...happening, project: happening.project ?? projectOfHappening(this.#cluster, happening) };
   }
 
   #stepDownIfOvertaken(): void {
@@ -453,10 +446,10 @@ export class RunningScheduler implements Scheduler {
     return container === undefined ? undefined : strandingOf(this.#cluster, container);
   }
   giveUpFiles(containerId: string): Promise<void> {
-    return giveUpFiles(this.#cluster, (command) => this.#committer.propose(command), containerId);
+    return giveUpFiles(this.#cluster, this.#propose, containerId);
   }
   setFailover(enabled: boolean): Promise<void> {
-    return setFailover((command) => this.#committer.propose(command), enabled);
+    return setFailover(this.#propose, enabled);
   }
   drainProgress(node: string): DrainProgress | undefined {
     return this.#maintenance.drainProgress(node);

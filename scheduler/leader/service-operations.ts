@@ -17,6 +17,7 @@ import { creationRefusal } from "../plan/services.ts";
 import { isAvailable } from "../state/availability.ts";
 import type { Cluster } from "../state/cluster.ts";
 import type { Outcome } from "../state/rejection.ts";
+import { secretsCheck } from "../state/apply-secret.ts";
 import { allow } from "./allow.ts";
 import { checkKnownToAll, hasSandboxes, withDiskQuota, withNetworking } from "./log-version-check.ts";
 import { asRequested, isRequestDone } from "./request.ts";
@@ -61,6 +62,7 @@ export class ServiceOperations implements Services {
   #resolved(given: ServiceSpec): ServiceSpec {
     checkServiceSpec(given);
     checkKnownToAll(given.template ?? {}, this.#logVersion());
+    allow(secretsCheck(this.#cluster, given.template));
     const image = this.#cluster.state.images[given.template?.image ?? ""];
     if (image === undefined)
       throw new GodwitError(

@@ -53,6 +53,7 @@ export const startScheduler = async (options: SchedulerOptions): Promise<Schedul
     addresses,
     disks,
     version: options.version,
+    onAppended: options.onAppended,
     confirmBy: replicas === 1 ? "read" : "append",
     snapshotEvery,
     opened,

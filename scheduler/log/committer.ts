@@ -57,6 +57,8 @@ export interface CommitterOptions {
   /** Called with each command before it is applied. */
   readonly onCommand?: (command: Command) => void;
   readonly onApplied?: (applied: Applied) => void;
+  /** Called with the time that it took to store an entry. */
+  readonly onAppended?: ((ms: number) => void) | undefined;
 }
 
 const NOT_KNOWN = new GodwitError(
@@ -405,6 +407,7 @@ export class Committer implements AsyncDisposable {
       this.#behind = true;
       return;
     }
+    this.#options.onAppended?.(this.#confirmation.moment().monotonicMs - moment.monotonicMs);
     const epochBefore = this.#epoch;
     if (elected !== undefined) this.#epoch = elected;
     const { outcomes } = this.#apply(sequence, bytes);

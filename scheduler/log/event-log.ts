@@ -198,6 +198,17 @@ export class EventLog implements EventStore {
     }
   }
 
+  /** Skips older events by bisection, because the times of events never go back. */
+  async #firstSince(sinceMs: number, first: number, last: number): Promise<number> {
+    let [low, high] = [Math.max(first, 1), last + 1];
+    while (high - low > READ_AHEAD / 8) {
+      const middle = Math.floor((low + high) / 2);
+      if (((await this.#read(middle))?.atMs ?? sinceMs) < sinceMs) low = middle + 1;
+      else high = middle;
+    }
+    return low;
+  }
+
   /**
    * Yields all events not older than `sinceMs`, oldest first, and with `follow` also new ones as they come.
    * Ends when the signal aborts.
@@ -213,7 +224,8 @@ export class EventLog implements EventStore {
       let ended: boolean;
       try {
         const { first_seq: first, last_seq: last } = (await this.#manager.streams.info(EVENT_STREAM)).state;
-        next = Math.max(next, first);
+        next =
+          next === 1 && sinceMs > 0 ? await this.#firstSince(sinceMs, first, last) : Math.max(next, first);
         const count = Math.min(READ_AHEAD, last - next + 1);
         batch = await Promise.all(
           Array.from({ length: Math.max(0, count) }, (_, offset) => this.#read(next + offset)),

@@ -19,6 +19,7 @@ import { checkNetworking } from "./network-check.ts";
 import { checkPlacementRules } from "./placement-check.ts";
 import { formatBytes } from "./quantity.ts";
 import { checkSandbox } from "./sandbox-check.ts";
+import { checkSecretMounts } from "./secret-check.ts";
 import { checkVolumeMounts } from "./volume-check.ts";
 
 /** Largest encoded specification. It is part of a log entry, which must fit into a NATS message (1 MiB). */
@@ -145,6 +146,7 @@ export const checkSpec = (spec: ContainerSpec): void => {
   checkPlacementRules(spec);
   checkSandbox(spec);
   checkVolumeMounts(spec);
+  checkSecretMounts(spec);
   if (spec.networking !== undefined) checkNetworking(spec.networking);
   if (spec.hostname !== "" && (spec.hostname.length > MAX_HOST_NAME || !HOST_NAME.test(spec.hostname)))
     throw invalid(

@@ -50,6 +50,7 @@ const CHANGES: Readonly<Record<keyof ContainerSpec | Part, Change>> = {
   // Its place was chosen by these.
   node: "never",
   volumes: "never",
+  secrets: "never",
   project: "never",
   constraints: "never",
   affinity: "never",

@@ -32,6 +32,7 @@ import { versionChanges } from "./node-changes.ts";
 import { heldBackReason } from "./held-back.ts";
 import { strandingOf } from "./stranded.ts";
 import { serviceHappenings } from "./service-events.ts";
+import { accessHappenings } from "./access-events.ts";
 import { backupHappenings } from "./backups.ts";
 import { networkHappenings } from "./network-events.ts";
 import { volumeHappenings } from "./volume-events.ts";
@@ -492,6 +493,7 @@ export const happeningsOf = (cluster: Cluster, { command }: Command): Happening[
         ...volumeHappenings(command),
         ...networkHappenings(cluster, command),
         ...backupHappenings(cluster, command),
+        ...accessHappenings(command),
       ];
   }
 };

@@ -2,7 +2,7 @@
 
 import type { Event } from "../../proto/gen/godwit/v1/api.ts";
 
-export type Happening = Pick<Event, "kind" | "subject" | "message">;
+export type Happening = Pick<Event, "kind" | "subject" | "message" | "project" | "by">;
 
 export const happening = (kind: string, subject: string, message = ""): Happening => ({
   kind,

@@ -1,5 +1,6 @@
 /** Describes containers, services, projects and nodes as every host must know them. Pure functions. */
 
+import { DEFAULT_PROJECT } from "../../proto/contract/rights.ts";
 import { withoutPrefix } from "../../proto/contract/ipv4.ts";
 import { DesiredState, NodeState } from "../../proto/gen/godwit/v1/log.ts";
 import type { Listing } from "../../proto/gen/godwit/v1/network.ts";
@@ -7,7 +8,7 @@ import { nodeAddress } from "../model/network.ts";
 import { addressesOf } from "../state/addresses.ts";
 import { isAvailable } from "../state/availability.ts";
 import { nameOf, type Cluster } from "../state/cluster.ts";
-import { DEFAULT_PROJECT, projectOf } from "../state/placement-index.ts";
+import { projectOf } from "../state/placement-index.ts";
 import type { Relisted } from "../state/touched.ts";
 
 const containerItem = (cluster: Cluster, id: string): Listing["item"] => {

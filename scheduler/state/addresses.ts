@@ -1,5 +1,6 @@
 /** Gives containers their addresses in networks, and services theirs. */
 
+import { DEFAULT_PROJECT } from "../../proto/contract/rights.ts";
 import { contains, dotted, numberOf, overlap, rangeOf, type Range } from "../../proto/contract/ipv4.ts";
 import { DEFAULT_NETWORK, privateMacOf, SERVICE_CIDR } from "../../proto/contract/network.ts";
 import type { Container } from "../../proto/gen/godwit/v1/log.ts";
@@ -7,7 +8,6 @@ import type { Addresses, LanAddress, Network } from "../../proto/gen/godwit/v1/n
 import type { ContainerSpec, Membership } from "../../proto/gen/godwit/v1/spec.ts";
 import { isLan } from "../model/network-check.ts";
 import type { Cluster } from "./cluster.ts";
-import { DEFAULT_PROJECT } from "./placement-index.ts";
 import { reject, type Outcome } from "./rejection.ts";
 
 export const noSuchNetwork = (name: string): Outcome =>

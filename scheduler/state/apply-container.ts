@@ -21,6 +21,7 @@ import { addressesCheck, takeAddresses } from "./addresses.ts";
 import { dropUnusedReplaced, imageOf } from "./apply-image.ts";
 import { abortMigrationOf, endMigration } from "./apply-migration.ts";
 import { forgetCheckpointsOf, restoreCheck } from "./apply-checkpoint.ts";
+import { secretsCheck } from "./apply-secret.ts";
 import { takeOverCheck, takeOverReplica } from "./apply-volume.ts";
 import { isWell } from "./availability.ts";
 import { hasRun, isFenced, isHomeless, observeState } from "./failover.ts";
@@ -57,7 +58,7 @@ const hasHost = ({ state }: Cluster): boolean =>
 export const creationCheck = (cluster: Cluster, spec: ContainerSpec): Outcome => {
   if (imageOf(cluster, spec) === undefined)
     return reject("not-found", `there is no image ${spec.image}: "godwit image ls" lists them`);
-  const refused = quotaCheck(cluster, spec) ?? addressesCheck(cluster, spec);
+  const refused = quotaCheck(cluster, spec) ?? addressesCheck(cluster, spec) ?? secretsCheck(cluster, spec);
   if (refused !== undefined) return refused;
   return hasHost(cluster)
     ? undefined

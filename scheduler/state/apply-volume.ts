@@ -1,5 +1,6 @@
 /** Commands of volumes. */
 
+import { DEFAULT_PROJECT } from "../../proto/contract/rights.ts";
 import { isId, isName } from "../../proto/contract/ids.ts";
 import { Feature } from "../../proto/contract/sandbox.ts";
 import { type Container, NodeState } from "../../proto/gen/godwit/v1/log.ts";
@@ -18,7 +19,6 @@ import { type Cluster, indexVolume, nameOf } from "./cluster.ts";
 import { demandOf } from "./fit/demand.ts";
 import { obstaclesOf, spotOf } from "./fit/fit.ts";
 import { missingFeatures } from "./host-match.ts";
-import { DEFAULT_PROJECT } from "./placement-index.ts";
 import { volumeQuotaCheck } from "./quota.ts";
 import { type ApplyContext, noSuchNode, type Outcome, outcomeOf, reject } from "./rejection.ts";
 import { changeVolume, movingCheck, replicaCheck, userOf, volumesOf } from "./volumes.ts";

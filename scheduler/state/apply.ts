@@ -26,6 +26,9 @@ import { nodeStoodStill } from "./apply-standstill.ts";
 import { containerUpdated } from "./apply-update.ts";
 import { volumeChanged, volumeCreated, volumeRemoved, volumeReplicaSet } from "./apply-volume.ts";
 import { volumeMoveBegun, volumeMoveEnded } from "./apply-volume-move.ts";
+import { bindingRemoved, bindingSet, hookAdvanced } from "./apply-access.ts";
+import { callBegun, callEnded, closeOpenCalls } from "./apply-audit.ts";
+import { secretRemoved, secretSet } from "./apply-secret.ts";
 import { hostAdmitted, hostInvited } from "./apply-admission.ts";
 import { connectivitySet, entryMoved, networkCreated, networkRemoved } from "./apply-network.ts";
 import { previousVotersDropped, votersSet } from "./apply-voters.ts";
@@ -79,14 +82,16 @@ import { nodeZoneSet } from "./zones.ts";
 import { reject, type ApplyContext, type Outcome } from "./rejection.ts";
 
 const leaderElected = (
-  { state }: Cluster,
+  cluster: Cluster,
   { schedulerId, epoch }: LeaderElected,
   context: ApplyContext,
 ): Outcome => {
+  const { state } = cluster;
   if (epoch !== context.epoch || epoch <= state.epoch)
     return reject("refused", `epoch ${epoch} is over: ${state.leaderId} leads with epoch ${state.epoch}`);
   state.epoch = epoch;
   state.leaderId = schedulerId;
+  closeOpenCalls(cluster, context.atMs);
   return undefined;
 };
 
@@ -268,6 +273,20 @@ const applyOne = (
       return hostInvited(cluster, command.value, context);
     case "hostAdmitted":
       return hostAdmitted(cluster, command.value, context);
+    case "bindingSet":
+      return bindingSet(cluster, command.value, context);
+    case "bindingRemoved":
+      return bindingRemoved(cluster, command.value);
+    case "callBegun":
+      return callBegun(cluster, command.value, context);
+    case "callEnded":
+      return callEnded(cluster, command.value, context);
+    case "hookAdvanced":
+      return hookAdvanced(cluster, command.value);
+    case "secretSet":
+      return secretSet(cluster, command.value, context);
+    case "secretRemoved":
+      return secretRemoved(cluster, command.value);
     case "entryMoved":
       return entryMoved(cluster, command.value);
     case "votersSet":

@@ -424,6 +424,9 @@ export const clusterOf = (given: State, templates = new Templates()): Cluster =>
     networks: bare(given.networks),
     invitations: bare(given.invitations),
     hostKeys: bare(given.hostKeys),
+    bindings: bare(given.bindings),
+    hooks: bare(given.hooks),
+    secrets: bare(given.secrets),
   };
   const cluster: Cluster = {
     state,

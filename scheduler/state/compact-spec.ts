@@ -102,6 +102,9 @@ export class CompactSpec implements ContainerSpec {
   get volumes(): ContainerSpec["volumes"] {
     return this.#template.spec.volumes;
   }
+  get secrets(): ContainerSpec["secrets"] {
+    return this.#template.spec.secrets;
+  }
   get networking(): ContainerSpec["networking"] {
     return this.#template.spec.networking;
   }

@@ -63,6 +63,11 @@ function* statePieces({ state }: Pick<Cluster, "state">, withContainers: boolean
     barredHosts: sorted(state.barredHosts),
     formerZones: sorted(state.formerZones),
     networks: sorted(state.networks),
+    invitations: sorted(state.invitations),
+    hostKeys: sorted(state.hostKeys),
+    bindings: sorted(state.bindings),
+    hooks: sorted(state.hooks),
+    secrets: sorted(state.secrets),
     checkpoints: {},
     volumes: {},
   }).finish();

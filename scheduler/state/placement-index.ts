@@ -3,6 +3,7 @@
  * command.
  */
 
+import { DEFAULT_PROJECT } from "../../proto/contract/rights.ts";
 import { lastHostPortOf } from "../../proto/contract/network.ts";
 import { RATES, type Rates } from "../../proto/contract/rates.ts";
 import type { Container } from "../../proto/gen/godwit/v1/log.ts";
@@ -58,7 +59,6 @@ export interface PlacementNews {
   readonly seeking: Set<string>;
 }
 
-export const DEFAULT_PROJECT = "default";
 export const projectOf = (container: Container): string => container.spec?.project || DEFAULT_PROJECT;
 export const priorityOf = (container: Container): number => container.spec?.priority ?? 0;
 /** Returns a number for each host port of a published port or range. */

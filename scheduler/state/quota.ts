@@ -1,11 +1,12 @@
 /** Limits on what all containers of a project may use together. Pure functions. */
 
+import { DEFAULT_PROJECT } from "../../proto/contract/rights.ts";
 import { RATES } from "../../proto/contract/rates.ts";
 import type { Project } from "../../proto/gen/godwit/v1/log.ts";
 import type { ContainerSpec } from "../../proto/gen/godwit/v1/spec.ts";
 import { formatBytes, formatCpus } from "../model/quantity.ts";
 import type { Cluster } from "./cluster.ts";
-import { DEFAULT_PROJECT, type ProjectUse } from "./placement-index.ts";
+import { type ProjectUse } from "./placement-index.ts";
 import { reject, type Outcome } from "./rejection.ts";
 
 const NO_USE: Readonly<ProjectUse> = { memoryBytes: 0, cpuMillis: 0, diskBytes: 0, containers: 0 };

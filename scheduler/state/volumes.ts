@@ -1,12 +1,12 @@
 /** Relates volumes to the containers that use them. A volume is always on the node that its container is on. */
 
+import { DEFAULT_PROJECT } from "../../proto/contract/rights.ts";
 import { isVolume, volumeNameOf } from "../../proto/contract/volumes.ts";
 import type { Container } from "../../proto/gen/godwit/v1/log.ts";
 import type { ContainerSpec } from "../../proto/gen/godwit/v1/spec.ts";
 import { Volume } from "../../proto/gen/godwit/v1/volume.ts";
 import { isWithin } from "../model/volume-check.ts";
 import { type Cluster, indexVolume, nameOf } from "./cluster.ts";
-import { DEFAULT_PROJECT } from "./placement-index.ts";
 import { volumeQuotaCheck } from "./quota.ts";
 import { type Outcome, reject } from "./rejection.ts";
 

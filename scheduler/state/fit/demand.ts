@@ -9,7 +9,7 @@ import {
   featuresOfNetworking,
 } from "../../../proto/contract/network.ts";
 import { featuresFor } from "../../../proto/contract/rates.ts";
-import { featuresOfSandbox } from "../../../proto/contract/sandbox.ts";
+import { Feature, featuresOfSandbox } from "../../../proto/contract/sandbox.ts";
 import { featuresOfMounts } from "../../../proto/contract/volumes.ts";
 import type { Container, Node, NodeInfo } from "../../../proto/gen/godwit/v1/log.ts";
 import {
@@ -160,6 +160,7 @@ export const demandOf = (cluster: Cluster, container: Container, context: Demand
       ...featuresOfSandbox(spec?.sandbox),
       ...featuresFor(spec?.limits),
       ...featuresOfMounts(spec?.volumes),
+      ...(spec?.secrets[0] === undefined ? [] : [Feature.secrets]),
       ...featuresOfNetworking(spec),
       ...featuresOfAddresses(container.addresses),
       ...featuresOfConnectivity(cluster.state.connectivity),

@@ -25,6 +25,19 @@ import {
   type UntypedServiceImplementation,
 } from "@grpc/grpc-js";
 import {
+  AccessRef,
+  AuditRecord,
+  AuditRequest,
+  Binding,
+  CreatedToken,
+  CreateTokenRequest,
+  Identity,
+  ListAccessRequest,
+  ListAccessResponse,
+  SetAccessRequest,
+  WhoAmIRequest,
+} from "./access.ts";
+import {
   BackupProgress,
   CopySnapshotRequest,
   CopySnapshotResponse,
@@ -75,6 +88,14 @@ import {
   NetworkInfo,
   NetworkRef,
 } from "./network.ts";
+import {
+  ConfigContent,
+  ListSecretsRequest,
+  ListSecretsResponse,
+  SecretInfo,
+  SecretRef,
+  SetSecretRequest,
+} from "./secret.ts";
 import { ServiceSpec } from "./service.ts";
 import {
   BalanceAdvice,
@@ -194,7 +215,11 @@ export interface ImportImageHeader {
    */
   format: string;
   /** replaces parts of the image's own configuration */
-  config: ImageConfig | undefined;
+  config:
+    | ImageConfig
+    | undefined;
+  /** See Image.project. Absent: the image is shared if the caller may do that, or else of the caller's only project. */
+  project?: string | undefined;
 }
 
 export interface ImageInfo {
@@ -208,6 +233,8 @@ export interface ImageInfo {
   usedByServices: number;
   /** Only in the answer to ImportImage: what was left out or changed, in sentences for the user. */
   notices: string[];
+  /** absent: shared */
+  project?: string | undefined;
 }
 
 export interface ListImagesRequest {
@@ -726,6 +753,12 @@ export interface Event {
   /** container, node or image name */
   subject: string;
   message: string;
+  /** absent: it concerns the cluster */
+  project?:
+    | string
+    | undefined;
+  /** absent: the cluster did it by itself */
+  by?: string | undefined;
 }
 
 export interface ApplyServicesRequest {
@@ -993,6 +1026,57 @@ export interface PlacementDefaultRequest {
 
 export interface PlacementDefault {
   strategy: PlacementStrategy;
+}
+
+export interface OverviewRequest {
+  /** Only hosts whose name or rack contains this, and hosts with containers whose name or project does. */
+  search: string;
+  /** hosts */
+  skip: number;
+  /** Shows only this host, with more of its containers. */
+  node: string;
+}
+
+export interface OverviewPage {
+  hosts: HostOverview[];
+  hostsMatching: number;
+  hostsPerPage: number;
+  hostsReady: number;
+  hostsTotal: number;
+  containersRunning: number;
+  containersTotal: number;
+  /** Containers without a host. */
+  waiting: ContainerTile[];
+  waitingTotal: number;
+  /** Running ones first, then the newest. */
+  migrations: MigrationInfo[];
+}
+
+export interface HostOverview {
+  stats: NodeStats | undefined;
+  schedulable: boolean;
+  /** its label "rack" */
+  rack: string;
+  /** those that are not simply running come first */
+  containers: ContainerTile[];
+  containersMatching: number;
+}
+
+export interface ContainerTile {
+  id: string;
+  name: string;
+  project: string;
+  state: string;
+}
+
+export interface HistoryRequest {
+}
+
+/** The lists are equally long, oldest sample first. Shares are parts of all ready hosts, from 0 to 1. */
+export interface UsageHistory {
+  atMs: number[];
+  cpuShare: number[];
+  memoryShare: number[];
 }
 
 function createBaseStatusRequest(): StatusRequest {
@@ -1989,7 +2073,7 @@ export const ImportImageRequest: MessageFns<ImportImageRequest> = {
 };
 
 function createBaseImportImageHeader(): ImportImageHeader {
-  return { name: "", format: "", config: undefined };
+  return { name: "", format: "", config: undefined, project: undefined };
 }
 
 export const ImportImageHeader: MessageFns<ImportImageHeader> = {
@@ -2002,6 +2086,9 @@ export const ImportImageHeader: MessageFns<ImportImageHeader> = {
     }
     if (message.config !== undefined) {
       ImageConfig.encode(message.config, writer.uint32(26).fork()).join();
+    }
+    if (message.project !== undefined) {
+      writer.uint32(3522).string(message.project);
     }
     return writer;
   },
@@ -2043,6 +2130,14 @@ export const ImportImageHeader: MessageFns<ImportImageHeader> = {
             message.config = ImageConfig.decode(reader, reader.uint32());
             continue;
           }
+          case 440: {
+            if (tag !== 3522) {
+              break;
+            }
+
+            message.project = reader.string();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -2060,6 +2155,7 @@ export const ImportImageHeader: MessageFns<ImportImageHeader> = {
       name: isSet(object.name) ? globalThis.String(object.name) : "",
       format: isSet(object.format) ? globalThis.String(object.format) : "",
       config: isSet(object.config) ? ImageConfig.fromJSON(object.config) : undefined,
+      project: isSet(object.project) ? globalThis.String(object.project) : undefined,
     };
   },
 
@@ -2074,6 +2170,9 @@ export const ImportImageHeader: MessageFns<ImportImageHeader> = {
     if (message.config !== undefined) {
       obj.config = ImageConfig.toJSON(message.config);
     }
+    if (message.project !== undefined) {
+      obj.project = message.project;
+    }
     return obj;
   },
 
@@ -2087,12 +2186,23 @@ export const ImportImageHeader: MessageFns<ImportImageHeader> = {
     message.config = (object.config !== undefined && object.config !== null)
       ? ImageConfig.fromPartial(object.config)
       : undefined;
+    message.project = object.project ?? undefined;
     return message;
   },
 };
 
 function createBaseImageInfo(): ImageInfo {
-  return { name: "", digest: "", sizeBytes: 0, layers: 0, importedAtMs: 0, usedBy: 0, usedByServices: 0, notices: [] };
+  return {
+    name: "",
+    digest: "",
+    sizeBytes: 0,
+    layers: 0,
+    importedAtMs: 0,
+    usedBy: 0,
+    usedByServices: 0,
+    notices: [],
+    project: undefined,
+  };
 }
 
 export const ImageInfo: MessageFns<ImageInfo> = {
@@ -2120,6 +2230,9 @@ export const ImageInfo: MessageFns<ImageInfo> = {
     }
     for (const v of message.notices) {
       writer.uint32(1922).string(v!);
+    }
+    if (message.project !== undefined) {
+      writer.uint32(3522).string(message.project);
     }
     return writer;
   },
@@ -2201,6 +2314,14 @@ export const ImageInfo: MessageFns<ImageInfo> = {
             message.notices.push(reader.string());
             continue;
           }
+          case 440: {
+            if (tag !== 3522) {
+              break;
+            }
+
+            message.project = reader.string();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -2241,6 +2362,7 @@ export const ImageInfo: MessageFns<ImageInfo> = {
       notices: globalThis.Array.isArray(object?.notices)
         ? object.notices.map((e: any) => globalThis.String(e))
         : [],
+      project: isSet(object.project) ? globalThis.String(object.project) : undefined,
     };
   },
 
@@ -2270,6 +2392,9 @@ export const ImageInfo: MessageFns<ImageInfo> = {
     if (message.notices?.length) {
       obj.notices = message.notices;
     }
+    if (message.project !== undefined) {
+      obj.project = message.project;
+    }
     return obj;
   },
 
@@ -2286,6 +2411,7 @@ export const ImageInfo: MessageFns<ImageInfo> = {
     message.usedBy = object.usedBy ?? 0;
     message.usedByServices = object.usedByServices ?? 0;
     message.notices = object.notices?.map((e) => e) || [];
+    message.project = object.project ?? undefined;
     return message;
   },
 };
@@ -9147,7 +9273,7 @@ export const EventsRequest: MessageFns<EventsRequest> = {
 };
 
 function createBaseEvent(): Event {
-  return { atMs: 0, sequence: 0, kind: "", subject: "", message: "" };
+  return { atMs: 0, sequence: 0, kind: "", subject: "", message: "", project: undefined, by: undefined };
 }
 
 export const Event: MessageFns<Event> = {
@@ -9166,6 +9292,12 @@ export const Event: MessageFns<Event> = {
     }
     if (message.message !== "") {
       writer.uint32(42).string(message.message);
+    }
+    if (message.project !== undefined) {
+      writer.uint32(3522).string(message.project);
+    }
+    if (message.by !== undefined) {
+      writer.uint32(3530).string(message.by);
     }
     return writer;
   },
@@ -9223,6 +9355,22 @@ export const Event: MessageFns<Event> = {
             message.message = reader.string();
             continue;
           }
+          case 440: {
+            if (tag !== 3522) {
+              break;
+            }
+
+            message.project = reader.string();
+            continue;
+          }
+          case 441: {
+            if (tag !== 3530) {
+              break;
+            }
+
+            message.by = reader.string();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -9246,6 +9394,8 @@ export const Event: MessageFns<Event> = {
       kind: isSet(object.kind) ? globalThis.String(object.kind) : "",
       subject: isSet(object.subject) ? globalThis.String(object.subject) : "",
       message: isSet(object.message) ? globalThis.String(object.message) : "",
+      project: isSet(object.project) ? globalThis.String(object.project) : undefined,
+      by: isSet(object.by) ? globalThis.String(object.by) : undefined,
     };
   },
 
@@ -9266,6 +9416,12 @@ export const Event: MessageFns<Event> = {
     if (message.message !== "") {
       obj.message = message.message;
     }
+    if (message.project !== undefined) {
+      obj.project = message.project;
+    }
+    if (message.by !== undefined) {
+      obj.by = message.by;
+    }
     return obj;
   },
 
@@ -9279,6 +9435,8 @@ export const Event: MessageFns<Event> = {
     message.kind = object.kind ?? "";
     message.subject = object.subject ?? "";
     message.message = object.message ?? "";
+    message.project = object.project ?? undefined;
+    message.by = object.by ?? undefined;
     return message;
   },
 };
@@ -13371,11 +13529,834 @@ export const PlacementDefault: MessageFns<PlacementDefault> = {
   },
 };
 
+function createBaseOverviewRequest(): OverviewRequest {
+  return { search: "", skip: 0, node: "" };
+}
+
+export const OverviewRequest: MessageFns<OverviewRequest> = {
+  encode(message: OverviewRequest, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.search !== "") {
+      writer.uint32(10).string(message.search);
+    }
+    if (message.skip !== 0) {
+      writer.uint32(16).uint32(message.skip);
+    }
+    if (message.node !== "") {
+      writer.uint32(26).string(message.node);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): OverviewRequest {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseOverviewRequest();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.search = reader.string();
+            continue;
+          }
+          case 2: {
+            if (tag !== 16) {
+              break;
+            }
+
+            message.skip = reader.uint32();
+            continue;
+          }
+          case 3: {
+            if (tag !== 26) {
+              break;
+            }
+
+            message.node = reader.string();
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  fromJSON(object: any): OverviewRequest {
+    return {
+      search: isSet(object.search) ? globalThis.String(object.search) : "",
+      skip: isSet(object.skip) ? globalThis.Number(object.skip) : 0,
+      node: isSet(object.node) ? globalThis.String(object.node) : "",
+    };
+  },
+
+  toJSON(message: OverviewRequest): unknown {
+    const obj: any = {};
+    if (message.search !== "") {
+      obj.search = message.search;
+    }
+    if (message.skip !== 0) {
+      obj.skip = Math.round(message.skip);
+    }
+    if (message.node !== "") {
+      obj.node = message.node;
+    }
+    return obj;
+  },
+
+  create(base?: DeepPartial<OverviewRequest>): OverviewRequest {
+    return OverviewRequest.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<OverviewRequest>): OverviewRequest {
+    const message = createBaseOverviewRequest();
+    message.search = object.search ?? "";
+    message.skip = object.skip ?? 0;
+    message.node = object.node ?? "";
+    return message;
+  },
+};
+
+function createBaseOverviewPage(): OverviewPage {
+  return {
+    hosts: [],
+    hostsMatching: 0,
+    hostsPerPage: 0,
+    hostsReady: 0,
+    hostsTotal: 0,
+    containersRunning: 0,
+    containersTotal: 0,
+    waiting: [],
+    waitingTotal: 0,
+    migrations: [],
+  };
+}
+
+export const OverviewPage: MessageFns<OverviewPage> = {
+  encode(message: OverviewPage, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    for (const v of message.hosts) {
+      HostOverview.encode(v!, writer.uint32(10).fork()).join();
+    }
+    if (message.hostsMatching !== 0) {
+      writer.uint32(16).uint32(message.hostsMatching);
+    }
+    if (message.hostsPerPage !== 0) {
+      writer.uint32(24).uint32(message.hostsPerPage);
+    }
+    if (message.hostsReady !== 0) {
+      writer.uint32(32).uint32(message.hostsReady);
+    }
+    if (message.hostsTotal !== 0) {
+      writer.uint32(40).uint32(message.hostsTotal);
+    }
+    if (message.containersRunning !== 0) {
+      writer.uint32(48).uint32(message.containersRunning);
+    }
+    if (message.containersTotal !== 0) {
+      writer.uint32(56).uint32(message.containersTotal);
+    }
+    for (const v of message.waiting) {
+      ContainerTile.encode(v!, writer.uint32(66).fork()).join();
+    }
+    if (message.waitingTotal !== 0) {
+      writer.uint32(72).uint32(message.waitingTotal);
+    }
+    for (const v of message.migrations) {
+      MigrationInfo.encode(v!, writer.uint32(82).fork()).join();
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): OverviewPage {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseOverviewPage();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.hosts.push(HostOverview.decode(reader, reader.uint32()));
+            continue;
+          }
+          case 2: {
+            if (tag !== 16) {
+              break;
+            }
+
+            message.hostsMatching = reader.uint32();
+            continue;
+          }
+          case 3: {
+            if (tag !== 24) {
+              break;
+            }
+
+            message.hostsPerPage = reader.uint32();
+            continue;
+          }
+          case 4: {
+            if (tag !== 32) {
+              break;
+            }
+
+            message.hostsReady = reader.uint32();
+            continue;
+          }
+          case 5: {
+            if (tag !== 40) {
+              break;
+            }
+
+            message.hostsTotal = reader.uint32();
+            continue;
+          }
+          case 6: {
+            if (tag !== 48) {
+              break;
+            }
+
+            message.containersRunning = reader.uint32();
+            continue;
+          }
+          case 7: {
+            if (tag !== 56) {
+              break;
+            }
+
+            message.containersTotal = reader.uint32();
+            continue;
+          }
+          case 8: {
+            if (tag !== 66) {
+              break;
+            }
+
+            message.waiting.push(ContainerTile.decode(reader, reader.uint32()));
+            continue;
+          }
+          case 9: {
+            if (tag !== 72) {
+              break;
+            }
+
+            message.waitingTotal = reader.uint32();
+            continue;
+          }
+          case 10: {
+            if (tag !== 82) {
+              break;
+            }
+
+            message.migrations.push(MigrationInfo.decode(reader, reader.uint32()));
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  fromJSON(object: any): OverviewPage {
+    return {
+      hosts: globalThis.Array.isArray(object?.hosts) ? object.hosts.map((e: any) => HostOverview.fromJSON(e)) : [],
+      hostsMatching: isSet(object.hostsMatching)
+        ? globalThis.Number(object.hostsMatching)
+        : isSet(object.hosts_matching)
+        ? globalThis.Number(object.hosts_matching)
+        : 0,
+      hostsPerPage: isSet(object.hostsPerPage)
+        ? globalThis.Number(object.hostsPerPage)
+        : isSet(object.hosts_per_page)
+        ? globalThis.Number(object.hosts_per_page)
+        : 0,
+      hostsReady: isSet(object.hostsReady)
+        ? globalThis.Number(object.hostsReady)
+        : isSet(object.hosts_ready)
+        ? globalThis.Number(object.hosts_ready)
+        : 0,
+      hostsTotal: isSet(object.hostsTotal)
+        ? globalThis.Number(object.hostsTotal)
+        : isSet(object.hosts_total)
+        ? globalThis.Number(object.hosts_total)
+        : 0,
+      containersRunning: isSet(object.containersRunning)
+        ? globalThis.Number(object.containersRunning)
+        : isSet(object.containers_running)
+        ? globalThis.Number(object.containers_running)
+        : 0,
+      containersTotal: isSet(object.containersTotal)
+        ? globalThis.Number(object.containersTotal)
+        : isSet(object.containers_total)
+        ? globalThis.Number(object.containers_total)
+        : 0,
+      waiting: globalThis.Array.isArray(object?.waiting)
+        ? object.waiting.map((e: any) => ContainerTile.fromJSON(e))
+        : [],
+      waitingTotal: isSet(object.waitingTotal)
+        ? globalThis.Number(object.waitingTotal)
+        : isSet(object.waiting_total)
+        ? globalThis.Number(object.waiting_total)
+        : 0,
+      migrations: globalThis.Array.isArray(object?.migrations)
+        ? object.migrations.map((e: any) => MigrationInfo.fromJSON(e))
+        : [],
+    };
+  },
+
+  toJSON(message: OverviewPage): unknown {
+    const obj: any = {};
+    if (message.hosts?.length) {
+      obj.hosts = message.hosts.map((e) => HostOverview.toJSON(e));
+    }
+    if (message.hostsMatching !== 0) {
+      obj.hostsMatching = Math.round(message.hostsMatching);
+    }
+    if (message.hostsPerPage !== 0) {
+      obj.hostsPerPage = Math.round(message.hostsPerPage);
+    }
+    if (message.hostsReady !== 0) {
+      obj.hostsReady = Math.round(message.hostsReady);
+    }
+    if (message.hostsTotal !== 0) {
+      obj.hostsTotal = Math.round(message.hostsTotal);
+    }
+    if (message.containersRunning !== 0) {
+      obj.containersRunning = Math.round(message.containersRunning);
+    }
+    if (message.containersTotal !== 0) {
+      obj.containersTotal = Math.round(message.containersTotal);
+    }
+    if (message.waiting?.length) {
+      obj.waiting = message.waiting.map((e) => ContainerTile.toJSON(e));
+    }
+    if (message.waitingTotal !== 0) {
+      obj.waitingTotal = Math.round(message.waitingTotal);
+    }
+    if (message.migrations?.length) {
+      obj.migrations = message.migrations.map((e) => MigrationInfo.toJSON(e));
+    }
+    return obj;
+  },
+
+  create(base?: DeepPartial<OverviewPage>): OverviewPage {
+    return OverviewPage.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<OverviewPage>): OverviewPage {
+    const message = createBaseOverviewPage();
+    message.hosts = object.hosts?.map((e) => HostOverview.fromPartial(e)) || [];
+    message.hostsMatching = object.hostsMatching ?? 0;
+    message.hostsPerPage = object.hostsPerPage ?? 0;
+    message.hostsReady = object.hostsReady ?? 0;
+    message.hostsTotal = object.hostsTotal ?? 0;
+    message.containersRunning = object.containersRunning ?? 0;
+    message.containersTotal = object.containersTotal ?? 0;
+    message.waiting = object.waiting?.map((e) => ContainerTile.fromPartial(e)) || [];
+    message.waitingTotal = object.waitingTotal ?? 0;
+    message.migrations = object.migrations?.map((e) => MigrationInfo.fromPartial(e)) || [];
+    return message;
+  },
+};
+
+function createBaseHostOverview(): HostOverview {
+  return { stats: undefined, schedulable: false, rack: "", containers: [], containersMatching: 0 };
+}
+
+export const HostOverview: MessageFns<HostOverview> = {
+  encode(message: HostOverview, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.stats !== undefined) {
+      NodeStats.encode(message.stats, writer.uint32(10).fork()).join();
+    }
+    if (message.schedulable !== false) {
+      writer.uint32(16).bool(message.schedulable);
+    }
+    if (message.rack !== "") {
+      writer.uint32(26).string(message.rack);
+    }
+    for (const v of message.containers) {
+      ContainerTile.encode(v!, writer.uint32(34).fork()).join();
+    }
+    if (message.containersMatching !== 0) {
+      writer.uint32(40).uint32(message.containersMatching);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): HostOverview {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseHostOverview();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.stats = NodeStats.decode(reader, reader.uint32());
+            continue;
+          }
+          case 2: {
+            if (tag !== 16) {
+              break;
+            }
+
+            message.schedulable = reader.bool();
+            continue;
+          }
+          case 3: {
+            if (tag !== 26) {
+              break;
+            }
+
+            message.rack = reader.string();
+            continue;
+          }
+          case 4: {
+            if (tag !== 34) {
+              break;
+            }
+
+            message.containers.push(ContainerTile.decode(reader, reader.uint32()));
+            continue;
+          }
+          case 5: {
+            if (tag !== 40) {
+              break;
+            }
+
+            message.containersMatching = reader.uint32();
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  fromJSON(object: any): HostOverview {
+    return {
+      stats: isSet(object.stats) ? NodeStats.fromJSON(object.stats) : undefined,
+      schedulable: isSet(object.schedulable) ? globalThis.Boolean(object.schedulable) : false,
+      rack: isSet(object.rack) ? globalThis.String(object.rack) : "",
+      containers: globalThis.Array.isArray(object?.containers)
+        ? object.containers.map((e: any) => ContainerTile.fromJSON(e))
+        : [],
+      containersMatching: isSet(object.containersMatching)
+        ? globalThis.Number(object.containersMatching)
+        : isSet(object.containers_matching)
+        ? globalThis.Number(object.containers_matching)
+        : 0,
+    };
+  },
+
+  toJSON(message: HostOverview): unknown {
+    const obj: any = {};
+    if (message.stats !== undefined) {
+      obj.stats = NodeStats.toJSON(message.stats);
+    }
+    if (message.schedulable !== false) {
+      obj.schedulable = message.schedulable;
+    }
+    if (message.rack !== "") {
+      obj.rack = message.rack;
+    }
+    if (message.containers?.length) {
+      obj.containers = message.containers.map((e) => ContainerTile.toJSON(e));
+    }
+    if (message.containersMatching !== 0) {
+      obj.containersMatching = Math.round(message.containersMatching);
+    }
+    return obj;
+  },
+
+  create(base?: DeepPartial<HostOverview>): HostOverview {
+    return HostOverview.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<HostOverview>): HostOverview {
+    const message = createBaseHostOverview();
+    message.stats = (object.stats !== undefined && object.stats !== null)
+      ? NodeStats.fromPartial(object.stats)
+      : undefined;
+    message.schedulable = object.schedulable ?? false;
+    message.rack = object.rack ?? "";
+    message.containers = object.containers?.map((e) => ContainerTile.fromPartial(e)) || [];
+    message.containersMatching = object.containersMatching ?? 0;
+    return message;
+  },
+};
+
+function createBaseContainerTile(): ContainerTile {
+  return { id: "", name: "", project: "", state: "" };
+}
+
+export const ContainerTile: MessageFns<ContainerTile> = {
+  encode(message: ContainerTile, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.id !== "") {
+      writer.uint32(10).string(message.id);
+    }
+    if (message.name !== "") {
+      writer.uint32(18).string(message.name);
+    }
+    if (message.project !== "") {
+      writer.uint32(26).string(message.project);
+    }
+    if (message.state !== "") {
+      writer.uint32(34).string(message.state);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): ContainerTile {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseContainerTile();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.id = reader.string();
+            continue;
+          }
+          case 2: {
+            if (tag !== 18) {
+              break;
+            }
+
+            message.name = reader.string();
+            continue;
+          }
+          case 3: {
+            if (tag !== 26) {
+              break;
+            }
+
+            message.project = reader.string();
+            continue;
+          }
+          case 4: {
+            if (tag !== 34) {
+              break;
+            }
+
+            message.state = reader.string();
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  fromJSON(object: any): ContainerTile {
+    return {
+      id: isSet(object.id) ? globalThis.String(object.id) : "",
+      name: isSet(object.name) ? globalThis.String(object.name) : "",
+      project: isSet(object.project) ? globalThis.String(object.project) : "",
+      state: isSet(object.state) ? globalThis.String(object.state) : "",
+    };
+  },
+
+  toJSON(message: ContainerTile): unknown {
+    const obj: any = {};
+    if (message.id !== "") {
+      obj.id = message.id;
+    }
+    if (message.name !== "") {
+      obj.name = message.name;
+    }
+    if (message.project !== "") {
+      obj.project = message.project;
+    }
+    if (message.state !== "") {
+      obj.state = message.state;
+    }
+    return obj;
+  },
+
+  create(base?: DeepPartial<ContainerTile>): ContainerTile {
+    return ContainerTile.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<ContainerTile>): ContainerTile {
+    const message = createBaseContainerTile();
+    message.id = object.id ?? "";
+    message.name = object.name ?? "";
+    message.project = object.project ?? "";
+    message.state = object.state ?? "";
+    return message;
+  },
+};
+
+function createBaseHistoryRequest(): HistoryRequest {
+  return {};
+}
+
+export const HistoryRequest: MessageFns<HistoryRequest> = {
+  encode(_: HistoryRequest, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): HistoryRequest {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseHistoryRequest();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  fromJSON(_: any): HistoryRequest {
+    return {};
+  },
+
+  toJSON(_: HistoryRequest): unknown {
+    const obj: any = {};
+    return obj;
+  },
+
+  create(base?: DeepPartial<HistoryRequest>): HistoryRequest {
+    return HistoryRequest.fromPartial(base ?? {});
+  },
+  fromPartial(_: DeepPartial<HistoryRequest>): HistoryRequest {
+    const message = createBaseHistoryRequest();
+    return message;
+  },
+};
+
+function createBaseUsageHistory(): UsageHistory {
+  return { atMs: [], cpuShare: [], memoryShare: [] };
+}
+
+export const UsageHistory: MessageFns<UsageHistory> = {
+  encode(message: UsageHistory, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.atMs.length !== 0) {
+      writer.uint32(10).fork();
+      for (const v of message.atMs) {
+        writer.int64(v);
+      }
+      writer.join();
+    }
+    if (message.cpuShare.length !== 0) {
+      writer.uint32(18).fork();
+      for (const v of message.cpuShare) {
+        writer.double(v);
+      }
+      writer.join();
+    }
+    if (message.memoryShare.length !== 0) {
+      writer.uint32(26).fork();
+      for (const v of message.memoryShare) {
+        writer.double(v);
+      }
+      writer.join();
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): UsageHistory {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseUsageHistory();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag === 8) {
+              message.atMs.push(longToNumber(reader.int64()));
+
+              continue;
+            }
+
+            if (tag === 10) {
+              const end2 = reader.uint32() + reader.pos;
+              while (reader.pos < end2) {
+                message.atMs.push(longToNumber(reader.int64()));
+              }
+
+              continue;
+            }
+
+            break;
+          }
+          case 2: {
+            if (tag === 17) {
+              message.cpuShare.push(reader.double());
+
+              continue;
+            }
+
+            if (tag === 18) {
+              const end2 = reader.uint32() + reader.pos;
+              while (reader.pos < end2) {
+                message.cpuShare.push(reader.double());
+              }
+
+              continue;
+            }
+
+            break;
+          }
+          case 3: {
+            if (tag === 25) {
+              message.memoryShare.push(reader.double());
+
+              continue;
+            }
+
+            if (tag === 26) {
+              const end2 = reader.uint32() + reader.pos;
+              while (reader.pos < end2) {
+                message.memoryShare.push(reader.double());
+              }
+
+              continue;
+            }
+
+            break;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  fromJSON(object: any): UsageHistory {
+    return {
+      atMs: globalThis.Array.isArray(object?.atMs)
+        ? object.atMs.map((e: any) => globalThis.Number(e))
+        : globalThis.Array.isArray(object?.at_ms)
+        ? object.at_ms.map((e: any) => globalThis.Number(e))
+        : [],
+      cpuShare: globalThis.Array.isArray(object?.cpuShare)
+        ? object.cpuShare.map((e: any) => globalThis.Number(e))
+        : globalThis.Array.isArray(object?.cpu_share)
+        ? object.cpu_share.map((e: any) => globalThis.Number(e))
+        : [],
+      memoryShare: globalThis.Array.isArray(object?.memoryShare)
+        ? object.memoryShare.map((e: any) => globalThis.Number(e))
+        : globalThis.Array.isArray(object?.memory_share)
+        ? object.memory_share.map((e: any) => globalThis.Number(e))
+        : [],
+    };
+  },
+
+  toJSON(message: UsageHistory): unknown {
+    const obj: any = {};
+    if (message.atMs?.length) {
+      obj.atMs = message.atMs.map((e) => Math.round(e));
+    }
+    if (message.cpuShare?.length) {
+      obj.cpuShare = message.cpuShare.map((e) => floatToJson(e));
+    }
+    if (message.memoryShare?.length) {
+      obj.memoryShare = message.memoryShare.map((e) => floatToJson(e));
+    }
+    return obj;
+  },
+
+  create(base?: DeepPartial<UsageHistory>): UsageHistory {
+    return UsageHistory.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<UsageHistory>): UsageHistory {
+    const message = createBaseUsageHistory();
+    message.atMs = object.atMs?.map((e) => e) || [];
+    message.cpuShare = object.cpuShare?.map((e) => e) || [];
+    message.memoryShare = object.memoryShare?.map((e) => e) || [];
+    return message;
+  },
+};
+
 /**
  * All calls but a Status with `local` are answered by the scheduler that leads. A standby ends a call at once as
  * UNAVAILABLE, with "godwit-standby" in the trailer, and in "godwit-leader" the addresses of the leader's API, if it
  * knows them. A client may send its own id for a request (16 hexadecimal digits) as "godwit-request", and may then
- * repeat the request: it is carried out once, if the call is marked IDEMPOTENT here.
+ * repeat the request: it is carried out once, if the call is marked IDEMPOTENT here. A token is sent as
+ * "authorization: Bearer TOKEN". A call without the necessary right ends as PERMISSION_DENIED.
  */
 export type GodwitService = typeof GodwitService;
 export const GodwitService = {
@@ -14245,6 +15226,119 @@ export const GodwitService = {
     responseSerialize: (value: DefaultLimitsInfo): Buffer => Buffer.from(DefaultLimitsInfo.encode(value).finish()),
     responseDeserialize: (value: Buffer): DefaultLimitsInfo => DefaultLimitsInfo.decode(value),
   },
+  whoAmI: {
+    path: "/godwit.v1.Godwit/WhoAmI" as const,
+    requestStream: false as const,
+    responseStream: false as const,
+    requestSerialize: (value: WhoAmIRequest): Buffer => Buffer.from(WhoAmIRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): WhoAmIRequest => WhoAmIRequest.decode(value),
+    responseSerialize: (value: Identity): Buffer => Buffer.from(Identity.encode(value).finish()),
+    responseDeserialize: (value: Buffer): Identity => Identity.decode(value),
+  },
+  /** The answer is the only place where the token ever appears. */
+  createToken: {
+    path: "/godwit.v1.Godwit/CreateToken" as const,
+    requestStream: false as const,
+    responseStream: false as const,
+    requestSerialize: (value: CreateTokenRequest): Buffer => Buffer.from(CreateTokenRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): CreateTokenRequest => CreateTokenRequest.decode(value),
+    responseSerialize: (value: CreatedToken): Buffer => Buffer.from(CreatedToken.encode(value).finish()),
+    responseDeserialize: (value: Buffer): CreatedToken => CreatedToken.decode(value),
+  },
+  /** Replaces the grants of a name. Calls of that name that are under way end. */
+  setAccess: {
+    path: "/godwit.v1.Godwit/SetAccess" as const,
+    requestStream: false as const,
+    responseStream: false as const,
+    requestSerialize: (value: SetAccessRequest): Buffer => Buffer.from(SetAccessRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): SetAccessRequest => SetAccessRequest.decode(value),
+    responseSerialize: (value: Binding): Buffer => Buffer.from(Binding.encode(value).finish()),
+    responseDeserialize: (value: Buffer): Binding => Binding.decode(value),
+  },
+  removeAccess: {
+    path: "/godwit.v1.Godwit/RemoveAccess" as const,
+    requestStream: false as const,
+    responseStream: false as const,
+    requestSerialize: (value: AccessRef): Buffer => Buffer.from(AccessRef.encode(value).finish()),
+    requestDeserialize: (value: Buffer): AccessRef => AccessRef.decode(value),
+    responseSerialize: (value: AccessRef): Buffer => Buffer.from(AccessRef.encode(value).finish()),
+    responseDeserialize: (value: Buffer): AccessRef => AccessRef.decode(value),
+  },
+  listAccess: {
+    path: "/godwit.v1.Godwit/ListAccess" as const,
+    requestStream: false as const,
+    responseStream: false as const,
+    requestSerialize: (value: ListAccessRequest): Buffer => Buffer.from(ListAccessRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): ListAccessRequest => ListAccessRequest.decode(value),
+    responseSerialize: (value: ListAccessResponse): Buffer => Buffer.from(ListAccessResponse.encode(value).finish()),
+    responseDeserialize: (value: Buffer): ListAccessResponse => ListAccessResponse.decode(value),
+  },
+  audit: {
+    path: "/godwit.v1.Godwit/Audit" as const,
+    requestStream: false as const,
+    responseStream: true as const,
+    requestSerialize: (value: AuditRequest): Buffer => Buffer.from(AuditRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): AuditRequest => AuditRequest.decode(value),
+    responseSerialize: (value: AuditRecord): Buffer => Buffer.from(AuditRecord.encode(value).finish()),
+    responseDeserialize: (value: Buffer): AuditRecord => AuditRecord.decode(value),
+  },
+  /** Containers get the new value at their next start. */
+  setSecret: {
+    path: "/godwit.v1.Godwit/SetSecret" as const,
+    requestStream: false as const,
+    responseStream: false as const,
+    requestSerialize: (value: SetSecretRequest): Buffer => Buffer.from(SetSecretRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): SetSecretRequest => SetSecretRequest.decode(value),
+    responseSerialize: (value: SecretInfo): Buffer => Buffer.from(SecretInfo.encode(value).finish()),
+    responseDeserialize: (value: Buffer): SecretInfo => SecretInfo.decode(value),
+  },
+  listSecrets: {
+    path: "/godwit.v1.Godwit/ListSecrets" as const,
+    requestStream: false as const,
+    responseStream: false as const,
+    requestSerialize: (value: ListSecretsRequest): Buffer => Buffer.from(ListSecretsRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): ListSecretsRequest => ListSecretsRequest.decode(value),
+    responseSerialize: (value: ListSecretsResponse): Buffer => Buffer.from(ListSecretsResponse.encode(value).finish()),
+    responseDeserialize: (value: Buffer): ListSecretsResponse => ListSecretsResponse.decode(value),
+  },
+  readConfig: {
+    path: "/godwit.v1.Godwit/ReadConfig" as const,
+    requestStream: false as const,
+    responseStream: false as const,
+    requestSerialize: (value: SecretRef): Buffer => Buffer.from(SecretRef.encode(value).finish()),
+    requestDeserialize: (value: Buffer): SecretRef => SecretRef.decode(value),
+    responseSerialize: (value: ConfigContent): Buffer => Buffer.from(ConfigContent.encode(value).finish()),
+    responseDeserialize: (value: Buffer): ConfigContent => ConfigContent.decode(value),
+  },
+  removeSecret: {
+    path: "/godwit.v1.Godwit/RemoveSecret" as const,
+    requestStream: false as const,
+    responseStream: false as const,
+    requestSerialize: (value: SecretRef): Buffer => Buffer.from(SecretRef.encode(value).finish()),
+    requestDeserialize: (value: Buffer): SecretRef => SecretRef.decode(value),
+    responseSerialize: (value: SecretRef): Buffer => Buffer.from(SecretRef.encode(value).finish()),
+    responseDeserialize: (value: Buffer): SecretRef => SecretRef.decode(value),
+  },
+  /** Describes some hosts and their containers. The size of the answer does not depend on that of the cluster. */
+  overview: {
+    path: "/godwit.v1.Godwit/Overview" as const,
+    requestStream: false as const,
+    responseStream: false as const,
+    requestSerialize: (value: OverviewRequest): Buffer => Buffer.from(OverviewRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): OverviewRequest => OverviewRequest.decode(value),
+    responseSerialize: (value: OverviewPage): Buffer => Buffer.from(OverviewPage.encode(value).finish()),
+    responseDeserialize: (value: Buffer): OverviewPage => OverviewPage.decode(value),
+  },
+  /** The leader keeps a day of samples in memory, from the time at which it began to lead. */
+  history: {
+    path: "/godwit.v1.Godwit/History" as const,
+    requestStream: false as const,
+    responseStream: false as const,
+    requestSerialize: (value: HistoryRequest): Buffer => Buffer.from(HistoryRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): HistoryRequest => HistoryRequest.decode(value),
+    responseSerialize: (value: UsageHistory): Buffer => Buffer.from(UsageHistory.encode(value).finish()),
+    responseDeserialize: (value: Buffer): UsageHistory => UsageHistory.decode(value),
+  },
 } as const;
 
 export interface GodwitServer extends UntypedServiceImplementation {
@@ -14371,6 +15465,23 @@ export interface GodwitServer extends UntypedServiceImplementation {
    */
   getDefaultLimits: handleUnaryCall<GetDefaultLimitsRequest, DefaultLimitsInfo>;
   setDefaultLimits: handleUnaryCall<SetDefaultLimitsRequest, DefaultLimitsInfo>;
+  whoAmI: handleUnaryCall<WhoAmIRequest, Identity>;
+  /** The answer is the only place where the token ever appears. */
+  createToken: handleUnaryCall<CreateTokenRequest, CreatedToken>;
+  /** Replaces the grants of a name. Calls of that name that are under way end. */
+  setAccess: handleUnaryCall<SetAccessRequest, Binding>;
+  removeAccess: handleUnaryCall<AccessRef, AccessRef>;
+  listAccess: handleUnaryCall<ListAccessRequest, ListAccessResponse>;
+  audit: handleServerStreamingCall<AuditRequest, AuditRecord>;
+  /** Containers get the new value at their next start. */
+  setSecret: handleUnaryCall<SetSecretRequest, SecretInfo>;
+  listSecrets: handleUnaryCall<ListSecretsRequest, ListSecretsResponse>;
+  readConfig: handleUnaryCall<SecretRef, ConfigContent>;
+  removeSecret: handleUnaryCall<SecretRef, SecretRef>;
+  /** Describes some hosts and their containers. The size of the answer does not depend on that of the cluster. */
+  overview: handleUnaryCall<OverviewRequest, OverviewPage>;
+  /** The leader keeps a day of samples in memory, from the time at which it began to lead. */
+  history: handleUnaryCall<HistoryRequest, UsageHistory>;
 }
 
 export interface GodwitClient extends Client {
@@ -15573,6 +16684,175 @@ export interface GodwitClient extends Client {
     metadata: Metadata,
     options: Partial<CallOptions>,
     callback: (error: ServiceError | null, response: DefaultLimitsInfo) => void,
+  ): ClientUnaryCall;
+  whoAmI(request: WhoAmIRequest, callback: (error: ServiceError | null, response: Identity) => void): ClientUnaryCall;
+  whoAmI(
+    request: WhoAmIRequest,
+    metadata: Metadata,
+    callback: (error: ServiceError | null, response: Identity) => void,
+  ): ClientUnaryCall;
+  whoAmI(
+    request: WhoAmIRequest,
+    metadata: Metadata,
+    options: Partial<CallOptions>,
+    callback: (error: ServiceError | null, response: Identity) => void,
+  ): ClientUnaryCall;
+  /** The answer is the only place where the token ever appears. */
+  createToken(
+    request: CreateTokenRequest,
+    callback: (error: ServiceError | null, response: CreatedToken) => void,
+  ): ClientUnaryCall;
+  createToken(
+    request: CreateTokenRequest,
+    metadata: Metadata,
+    callback: (error: ServiceError | null, response: CreatedToken) => void,
+  ): ClientUnaryCall;
+  createToken(
+    request: CreateTokenRequest,
+    metadata: Metadata,
+    options: Partial<CallOptions>,
+    callback: (error: ServiceError | null, response: CreatedToken) => void,
+  ): ClientUnaryCall;
+  /** Replaces the grants of a name. Calls of that name that are under way end. */
+  setAccess(
+    request: SetAccessRequest,
+    callback: (error: ServiceError | null, response: Binding) => void,
+  ): ClientUnaryCall;
+  setAccess(
+    request: SetAccessRequest,
+    metadata: Metadata,
+    callback: (error: ServiceError | null, response: Binding) => void,
+  ): ClientUnaryCall;
+  setAccess(
+    request: SetAccessRequest,
+    metadata: Metadata,
+    options: Partial<CallOptions>,
+    callback: (error: ServiceError | null, response: Binding) => void,
+  ): ClientUnaryCall;
+  removeAccess(
+    request: AccessRef,
+    callback: (error: ServiceError | null, response: AccessRef) => void,
+  ): ClientUnaryCall;
+  removeAccess(
+    request: AccessRef,
+    metadata: Metadata,
+    callback: (error: ServiceError | null, response: AccessRef) => void,
+  ): ClientUnaryCall;
+  removeAccess(
+    request: AccessRef,
+    metadata: Metadata,
+    options: Partial<CallOptions>,
+    callback: (error: ServiceError | null, response: AccessRef) => void,
+  ): ClientUnaryCall;
+  listAccess(
+    request: ListAccessRequest,
+    callback: (error: ServiceError | null, response: ListAccessResponse) => void,
+  ): ClientUnaryCall;
+  listAccess(
+    request: ListAccessRequest,
+    metadata: Metadata,
+    callback: (error: ServiceError | null, response: ListAccessResponse) => void,
+  ): ClientUnaryCall;
+  listAccess(
+    request: ListAccessRequest,
+    metadata: Metadata,
+    options: Partial<CallOptions>,
+    callback: (error: ServiceError | null, response: ListAccessResponse) => void,
+  ): ClientUnaryCall;
+  audit(request: AuditRequest, options?: Partial<CallOptions>): ClientReadableStream<AuditRecord>;
+  audit(request: AuditRequest, metadata?: Metadata, options?: Partial<CallOptions>): ClientReadableStream<AuditRecord>;
+  /** Containers get the new value at their next start. */
+  setSecret(
+    request: SetSecretRequest,
+    callback: (error: ServiceError | null, response: SecretInfo) => void,
+  ): ClientUnaryCall;
+  setSecret(
+    request: SetSecretRequest,
+    metadata: Metadata,
+    callback: (error: ServiceError | null, response: SecretInfo) => void,
+  ): ClientUnaryCall;
+  setSecret(
+    request: SetSecretRequest,
+    metadata: Metadata,
+    options: Partial<CallOptions>,
+    callback: (error: ServiceError | null, response: SecretInfo) => void,
+  ): ClientUnaryCall;
+  listSecrets(
+    request: ListSecretsRequest,
+    callback: (error: ServiceError | null, response: ListSecretsResponse) => void,
+  ): ClientUnaryCall;
+  listSecrets(
+    request: ListSecretsRequest,
+    metadata: Metadata,
+    callback: (error: ServiceError | null, response: ListSecretsResponse) => void,
+  ): ClientUnaryCall;
+  listSecrets(
+    request: ListSecretsRequest,
+    metadata: Metadata,
+    options: Partial<CallOptions>,
+    callback: (error: ServiceError | null, response: ListSecretsResponse) => void,
+  ): ClientUnaryCall;
+  readConfig(
+    request: SecretRef,
+    callback: (error: ServiceError | null, response: ConfigContent) => void,
+  ): ClientUnaryCall;
+  readConfig(
+    request: SecretRef,
+    metadata: Metadata,
+    callback: (error: ServiceError | null, response: ConfigContent) => void,
+  ): ClientUnaryCall;
+  readConfig(
+    request: SecretRef,
+    metadata: Metadata,
+    options: Partial<CallOptions>,
+    callback: (error: ServiceError | null, response: ConfigContent) => void,
+  ): ClientUnaryCall;
+  removeSecret(
+    request: SecretRef,
+    callback: (error: ServiceError | null, response: SecretRef) => void,
+  ): ClientUnaryCall;
+  removeSecret(
+    request: SecretRef,
+    metadata: Metadata,
+    callback: (error: ServiceError | null, response: SecretRef) => void,
+  ): ClientUnaryCall;
+  removeSecret(
+    request: SecretRef,
+    metadata: Metadata,
+    options: Partial<CallOptions>,
+    callback: (error: ServiceError | null, response: SecretRef) => void,
+  ): ClientUnaryCall;
+  /** Describes some hosts and their containers. The size of the answer does not depend on that of the cluster. */
+  overview(
+    request: OverviewRequest,
+    callback: (error: ServiceError | null, response: OverviewPage) => void,
+  ): ClientUnaryCall;
+  overview(
+    request: OverviewRequest,
+    metadata: Metadata,
+    callback: (error: ServiceError | null, response: OverviewPage) => void,
+  ): ClientUnaryCall;
+  overview(
+    request: OverviewRequest,
+    metadata: Metadata,
+    options: Partial<CallOptions>,
+    callback: (error: ServiceError | null, response: OverviewPage) => void,
+  ): ClientUnaryCall;
+  /** The leader keeps a day of samples in memory, from the time at which it began to lead. */
+  history(
+    request: HistoryRequest,
+    callback: (error: ServiceError | null, response: UsageHistory) => void,
+  ): ClientUnaryCall;
+  history(
+    request: HistoryRequest,
+    metadata: Metadata,
+    callback: (error: ServiceError | null, response: UsageHistory) => void,
+  ): ClientUnaryCall;
+  history(
+    request: HistoryRequest,
+    metadata: Metadata,
+    options: Partial<CallOptions>,
+    callback: (error: ServiceError | null, response: UsageHistory) => void,
   ): ClientUnaryCall;
 }
 

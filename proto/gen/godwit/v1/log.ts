@@ -6,6 +6,16 @@
 
 /* eslint-disable */
 import { BinaryReader, BinaryWriter } from "@bufbuild/protobuf/wire";
+import {
+  AuditTrail,
+  Binding,
+  BindingRemoved,
+  BindingSet,
+  CallBegun,
+  CallEnded,
+  HookAdvanced,
+  HookPosition,
+} from "./access.ts";
 import { BackupEnded, ContainerReverted, LastBackup } from "./backup.ts";
 import {
   Checkpoint,
@@ -25,6 +35,7 @@ import {
   NetworkCreated,
   NetworkRemoved,
 } from "./network.ts";
+import { Secret, SecretRemoved, SecretSet } from "./secret.ts";
 import { ServiceSpec } from "./service.ts";
 import {
   BalanceAdvice,
@@ -532,12 +543,23 @@ export interface Command {
     | { $case: "entryMoved"; value: EntryMoved }
     | { $case: "hostInvited"; value: HostInvited }
     | { $case: "hostAdmitted"; value: HostAdmitted }
+    | { $case: "bindingSet"; value: BindingSet }
+    | { $case: "bindingRemoved"; value: BindingRemoved }
+    | { $case: "callBegun"; value: CallBegun }
+    | { $case: "callEnded"; value: CallEnded }
+    | { $case: "hookAdvanced"; value: HookAdvanced }
+    | { $case: "secretSet"; value: SecretSet }
+    | { $case: "secretRemoved"; value: SecretRemoved }
     | undefined;
   /**
    * Id of the client's request that this command belongs to. A second command with the same request changes
    * nothing. Absent: there is none.
    */
-  requestId?: string | undefined;
+  requestId?:
+    | string
+    | undefined;
+  /** Who asked for it. Absent: the scheduler itself. Only events show it; the state does not depend on it. */
+  by?: string | undefined;
 }
 
 export interface LeaderElected {
@@ -1106,6 +1128,15 @@ export interface State {
   invitations: { [key: string]: number };
   /** See HostAdmitted.key_hash; by the name of the node. */
   hostKeys: { [key: string]: string };
+  /** by subject */
+  bindings: { [key: string]: Binding };
+  audit?:
+    | AuditTrail
+    | undefined;
+  /** by name */
+  hooks: { [key: string]: HookPosition };
+  /** see secretKey in proto/contract/secrets.ts */
+  secrets: { [key: string]: Secret };
 }
 
 export interface State_NodesEntry {
@@ -1171,6 +1202,21 @@ export interface State_InvitationsEntry {
 export interface State_HostKeysEntry {
   key: string;
   value: string;
+}
+
+export interface State_BindingsEntry {
+  key: string;
+  value: Binding | undefined;
+}
+
+export interface State_HooksEntry {
+  key: string;
+  value: HookPosition | undefined;
+}
+
+export interface State_SecretsEntry {
+  key: string;
+  value: Secret | undefined;
 }
 
 /** Which hosts that had a node's name are refused, and how. */
@@ -1666,7 +1712,7 @@ export const LogEntry: MessageFns<LogEntry> = {
 };
 
 function createBaseCommand(): Command {
-  return { command: undefined, requestId: undefined };
+  return { command: undefined, requestId: undefined, by: undefined };
 }
 
 export const Command: MessageFns<Command> = {
@@ -1909,9 +1955,33 @@ export const Command: MessageFns<Command> = {
       case "hostAdmitted":
         HostAdmitted.encode(message.command.value, writer.uint32(3370).fork()).join();
         break;
+      case "bindingSet":
+        BindingSet.encode(message.command.value, writer.uint32(3522).fork()).join();
+        break;
+      case "bindingRemoved":
+        BindingRemoved.encode(message.command.value, writer.uint32(3530).fork()).join();
+        break;
+      case "callBegun":
+        CallBegun.encode(message.command.value, writer.uint32(3538).fork()).join();
+        break;
+      case "callEnded":
+        CallEnded.encode(message.command.value, writer.uint32(3546).fork()).join();
+        break;
+      case "hookAdvanced":
+        HookAdvanced.encode(message.command.value, writer.uint32(3554).fork()).join();
+        break;
+      case "secretSet":
+        SecretSet.encode(message.command.value, writer.uint32(3562).fork()).join();
+        break;
+      case "secretRemoved":
+        SecretRemoved.encode(message.command.value, writer.uint32(3570).fork()).join();
+        break;
     }
     if (message.requestId !== undefined) {
       writer.uint32(802).string(message.requestId);
+    }
+    if (message.by !== undefined) {
+      writer.uint32(810).string(message.by);
     }
     return writer;
   },
@@ -2603,12 +2673,76 @@ export const Command: MessageFns<Command> = {
             message.command = { $case: "hostAdmitted", value: HostAdmitted.decode(reader, reader.uint32()) };
             continue;
           }
+          case 440: {
+            if (tag !== 3522) {
+              break;
+            }
+
+            message.command = { $case: "bindingSet", value: BindingSet.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 441: {
+            if (tag !== 3530) {
+              break;
+            }
+
+            message.command = { $case: "bindingRemoved", value: BindingRemoved.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 442: {
+            if (tag !== 3538) {
+              break;
+            }
+
+            message.command = { $case: "callBegun", value: CallBegun.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 443: {
+            if (tag !== 3546) {
+              break;
+            }
+
+            message.command = { $case: "callEnded", value: CallEnded.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 444: {
+            if (tag !== 3554) {
+              break;
+            }
+
+            message.command = { $case: "hookAdvanced", value: HookAdvanced.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 445: {
+            if (tag !== 3562) {
+              break;
+            }
+
+            message.command = { $case: "secretSet", value: SecretSet.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 446: {
+            if (tag !== 3570) {
+              break;
+            }
+
+            message.command = { $case: "secretRemoved", value: SecretRemoved.decode(reader, reader.uint32()) };
+            continue;
+          }
           case 100: {
             if (tag !== 802) {
               break;
             }
 
             message.requestId = reader.string();
+            continue;
+          }
+          case 101: {
+            if (tag !== 810) {
+              break;
+            }
+
+            message.by = reader.string();
             continue;
           }
         }
@@ -2962,12 +3096,41 @@ export const Command: MessageFns<Command> = {
         ? { $case: "hostAdmitted", value: HostAdmitted.fromJSON(object.hostAdmitted) }
         : isSet(object.host_admitted)
         ? { $case: "hostAdmitted", value: HostAdmitted.fromJSON(object.host_admitted) }
+        : isSet(object.bindingSet)
+        ? { $case: "bindingSet", value: BindingSet.fromJSON(object.bindingSet) }
+        : isSet(object.binding_set)
+        ? { $case: "bindingSet", value: BindingSet.fromJSON(object.binding_set) }
+        : isSet(object.bindingRemoved)
+        ? { $case: "bindingRemoved", value: BindingRemoved.fromJSON(object.bindingRemoved) }
+        : isSet(object.binding_removed)
+        ? { $case: "bindingRemoved", value: BindingRemoved.fromJSON(object.binding_removed) }
+        : isSet(object.callBegun)
+        ? { $case: "callBegun", value: CallBegun.fromJSON(object.callBegun) }
+        : isSet(object.call_begun)
+        ? { $case: "callBegun", value: CallBegun.fromJSON(object.call_begun) }
+        : isSet(object.callEnded)
+        ? { $case: "callEnded", value: CallEnded.fromJSON(object.callEnded) }
+        : isSet(object.call_ended)
+        ? { $case: "callEnded", value: CallEnded.fromJSON(object.call_ended) }
+        : isSet(object.hookAdvanced)
+        ? { $case: "hookAdvanced", value: HookAdvanced.fromJSON(object.hookAdvanced) }
+        : isSet(object.hook_advanced)
+        ? { $case: "hookAdvanced", value: HookAdvanced.fromJSON(object.hook_advanced) }
+        : isSet(object.secretSet)
+        ? { $case: "secretSet", value: SecretSet.fromJSON(object.secretSet) }
+        : isSet(object.secret_set)
+        ? { $case: "secretSet", value: SecretSet.fromJSON(object.secret_set) }
+        : isSet(object.secretRemoved)
+        ? { $case: "secretRemoved", value: SecretRemoved.fromJSON(object.secretRemoved) }
+        : isSet(object.secret_removed)
+        ? { $case: "secretRemoved", value: SecretRemoved.fromJSON(object.secret_removed) }
         : undefined,
       requestId: isSet(object.requestId)
         ? globalThis.String(object.requestId)
         : isSet(object.request_id)
         ? globalThis.String(object.request_id)
         : undefined,
+      by: isSet(object.by) ? globalThis.String(object.by) : undefined,
     };
   },
 
@@ -3131,9 +3294,26 @@ export const Command: MessageFns<Command> = {
       obj.hostInvited = HostInvited.toJSON(message.command.value);
     } else if (message.command?.$case === "hostAdmitted") {
       obj.hostAdmitted = HostAdmitted.toJSON(message.command.value);
+    } else if (message.command?.$case === "bindingSet") {
+      obj.bindingSet = BindingSet.toJSON(message.command.value);
+    } else if (message.command?.$case === "bindingRemoved") {
+      obj.bindingRemoved = BindingRemoved.toJSON(message.command.value);
+    } else if (message.command?.$case === "callBegun") {
+      obj.callBegun = CallBegun.toJSON(message.command.value);
+    } else if (message.command?.$case === "callEnded") {
+      obj.callEnded = CallEnded.toJSON(message.command.value);
+    } else if (message.command?.$case === "hookAdvanced") {
+      obj.hookAdvanced = HookAdvanced.toJSON(message.command.value);
+    } else if (message.command?.$case === "secretSet") {
+      obj.secretSet = SecretSet.toJSON(message.command.value);
+    } else if (message.command?.$case === "secretRemoved") {
+      obj.secretRemoved = SecretRemoved.toJSON(message.command.value);
     }
     if (message.requestId !== undefined) {
       obj.requestId = message.requestId;
+    }
+    if (message.by !== undefined) {
+      obj.by = message.by;
     }
     return obj;
   },
@@ -3660,8 +3840,51 @@ export const Command: MessageFns<Command> = {
         }
         break;
       }
+      case "bindingSet": {
+        if (object.command?.value !== undefined && object.command?.value !== null) {
+          message.command = { $case: "bindingSet", value: BindingSet.fromPartial(object.command.value) };
+        }
+        break;
+      }
+      case "bindingRemoved": {
+        if (object.command?.value !== undefined && object.command?.value !== null) {
+          message.command = { $case: "bindingRemoved", value: BindingRemoved.fromPartial(object.command.value) };
+        }
+        break;
+      }
+      case "callBegun": {
+        if (object.command?.value !== undefined && object.command?.value !== null) {
+          message.command = { $case: "callBegun", value: CallBegun.fromPartial(object.command.value) };
+        }
+        break;
+      }
+      case "callEnded": {
+        if (object.command?.value !== undefined && object.command?.value !== null) {
+          message.command = { $case: "callEnded", value: CallEnded.fromPartial(object.command.value) };
+        }
+        break;
+      }
+      case "hookAdvanced": {
+        if (object.command?.value !== undefined && object.command?.value !== null) {
+          message.command = { $case: "hookAdvanced", value: HookAdvanced.fromPartial(object.command.value) };
+        }
+        break;
+      }
+      case "secretSet": {
+        if (object.command?.value !== undefined && object.command?.value !== null) {
+          message.command = { $case: "secretSet", value: SecretSet.fromPartial(object.command.value) };
+        }
+        break;
+      }
+      case "secretRemoved": {
+        if (object.command?.value !== undefined && object.command?.value !== null) {
+          message.command = { $case: "secretRemoved", value: SecretRemoved.fromPartial(object.command.value) };
+        }
+        break;
+      }
     }
     message.requestId = object.requestId ?? undefined;
+    message.by = object.by ?? undefined;
     return message;
   },
 };
@@ -10526,6 +10749,10 @@ function createBaseState(): State {
     lastServiceAddress: 0,
     invitations: {},
     hostKeys: {},
+    bindings: {},
+    audit: undefined,
+    hooks: {},
+    secrets: {},
   };
 }
 
@@ -10621,6 +10848,18 @@ export const State: MessageFns<State> = {
     });
     globalThis.Object.entries(message.hostKeys).forEach(([key, value]: [string, string]) => {
       State_HostKeysEntry.encode({ key: key as any, value }, writer.uint32(3370).fork()).join();
+    });
+    globalThis.Object.entries(message.bindings).forEach(([key, value]: [string, Binding]) => {
+      State_BindingsEntry.encode({ key: key as any, value }, writer.uint32(3522).fork()).join();
+    });
+    if (message.audit !== undefined) {
+      AuditTrail.encode(message.audit, writer.uint32(3530).fork()).join();
+    }
+    globalThis.Object.entries(message.hooks).forEach(([key, value]: [string, HookPosition]) => {
+      State_HooksEntry.encode({ key: key as any, value }, writer.uint32(3538).fork()).join();
+    });
+    globalThis.Object.entries(message.secrets).forEach(([key, value]: [string, Secret]) => {
+      State_SecretsEntry.encode({ key: key as any, value }, writer.uint32(3546).fork()).join();
     });
     return writer;
   },
@@ -10919,6 +11158,47 @@ export const State: MessageFns<State> = {
             }
             continue;
           }
+          case 440: {
+            if (tag !== 3522) {
+              break;
+            }
+
+            const entry440 = State_BindingsEntry.decode(reader, reader.uint32());
+            if (entry440.value !== undefined) {
+              message.bindings[entry440.key] = entry440.value;
+            }
+            continue;
+          }
+          case 441: {
+            if (tag !== 3530) {
+              break;
+            }
+
+            message.audit = AuditTrail.decode(reader, reader.uint32());
+            continue;
+          }
+          case 442: {
+            if (tag !== 3538) {
+              break;
+            }
+
+            const entry442 = State_HooksEntry.decode(reader, reader.uint32());
+            if (entry442.value !== undefined) {
+              message.hooks[entry442.key] = entry442.value;
+            }
+            continue;
+          }
+          case 443: {
+            if (tag !== 3546) {
+              break;
+            }
+
+            const entry443 = State_SecretsEntry.decode(reader, reader.uint32());
+            if (entry443.value !== undefined) {
+              message.secrets[entry443.key] = entry443.value;
+            }
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -11214,6 +11494,49 @@ export const State: MessageFns<State> = {
           {},
         )
         : {},
+      bindings: isObject(object.bindings)
+        ? (globalThis.Object.entries(object.bindings) as [string, any][]).reduce(
+          (acc: { [key: string]: Binding }, [key, value]: [string, any]) => {
+            globalThis.Object.defineProperty(acc, key, {
+              value: Binding.fromJSON(value),
+              enumerable: true,
+              configurable: true,
+              writable: true,
+            });
+            return acc;
+          },
+          {},
+        )
+        : {},
+      audit: isSet(object.audit) ? AuditTrail.fromJSON(object.audit) : undefined,
+      hooks: isObject(object.hooks)
+        ? (globalThis.Object.entries(object.hooks) as [string, any][]).reduce(
+          (acc: { [key: string]: HookPosition }, [key, value]: [string, any]) => {
+            globalThis.Object.defineProperty(acc, key, {
+              value: HookPosition.fromJSON(value),
+              enumerable: true,
+              configurable: true,
+              writable: true,
+            });
+            return acc;
+          },
+          {},
+        )
+        : {},
+      secrets: isObject(object.secrets)
+        ? (globalThis.Object.entries(object.secrets) as [string, any][]).reduce(
+          (acc: { [key: string]: Secret }, [key, value]: [string, any]) => {
+            globalThis.Object.defineProperty(acc, key, {
+              value: Secret.fromJSON(value),
+              enumerable: true,
+              configurable: true,
+              writable: true,
+            });
+            return acc;
+          },
+          {},
+        )
+        : {},
     };
   },
 
@@ -11384,6 +11707,36 @@ export const State: MessageFns<State> = {
         });
       }
     }
+    if (message.bindings) {
+      const entries = globalThis.Object.entries(message.bindings) as [string, Binding][];
+      if (entries.length > 0) {
+        obj.bindings = {};
+        entries.forEach(([k, v]) => {
+          obj.bindings[k] = Binding.toJSON(v);
+        });
+      }
+    }
+    if (message.audit !== undefined) {
+      obj.audit = AuditTrail.toJSON(message.audit);
+    }
+    if (message.hooks) {
+      const entries = globalThis.Object.entries(message.hooks) as [string, HookPosition][];
+      if (entries.length > 0) {
+        obj.hooks = {};
+        entries.forEach(([k, v]) => {
+          obj.hooks[k] = HookPosition.toJSON(v);
+        });
+      }
+    }
+    if (message.secrets) {
+      const entries = globalThis.Object.entries(message.secrets) as [string, Secret][];
+      if (entries.length > 0) {
+        obj.secrets = {};
+        entries.forEach(([k, v]) => {
+          obj.secrets[k] = Secret.toJSON(v);
+        });
+      }
+    }
     return obj;
   },
 
@@ -11528,6 +11881,36 @@ export const State: MessageFns<State> = {
       (acc: { [key: string]: string }, [key, value]: [string, string]) => {
         if (value !== undefined) {
           acc[key] = globalThis.String(value);
+        }
+        return acc;
+      },
+      {},
+    );
+    message.bindings = (globalThis.Object.entries(object.bindings ?? {}) as [string, Binding][]).reduce(
+      (acc: { [key: string]: Binding }, [key, value]: [string, Binding]) => {
+        if (value !== undefined) {
+          acc[key] = Binding.fromPartial(value);
+        }
+        return acc;
+      },
+      {},
+    );
+    message.audit = (object.audit !== undefined && object.audit !== null)
+      ? AuditTrail.fromPartial(object.audit)
+      : undefined;
+    message.hooks = (globalThis.Object.entries(object.hooks ?? {}) as [string, HookPosition][]).reduce(
+      (acc: { [key: string]: HookPosition }, [key, value]: [string, HookPosition]) => {
+        if (value !== undefined) {
+          acc[key] = HookPosition.fromPartial(value);
+        }
+        return acc;
+      },
+      {},
+    );
+    message.secrets = (globalThis.Object.entries(object.secrets ?? {}) as [string, Secret][]).reduce(
+      (acc: { [key: string]: Secret }, [key, value]: [string, Secret]) => {
+        if (value !== undefined) {
+          acc[key] = Secret.fromPartial(value);
         }
         return acc;
       },
@@ -12654,6 +13037,267 @@ export const State_HostKeysEntry: MessageFns<State_HostKeysEntry> = {
     const message = createBaseState_HostKeysEntry();
     message.key = object.key ?? "";
     message.value = object.value ?? "";
+    return message;
+  },
+};
+
+function createBaseState_BindingsEntry(): State_BindingsEntry {
+  return { key: "", value: undefined };
+}
+
+export const State_BindingsEntry: MessageFns<State_BindingsEntry> = {
+  encode(message: State_BindingsEntry, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.key !== "") {
+      writer.uint32(10).string(message.key);
+    }
+    if (message.value !== undefined) {
+      Binding.encode(message.value, writer.uint32(18).fork()).join();
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): State_BindingsEntry {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseState_BindingsEntry();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.key = reader.string();
+            continue;
+          }
+          case 2: {
+            if (tag !== 18) {
+              break;
+            }
+
+            message.value = Binding.decode(reader, reader.uint32());
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  fromJSON(object: any): State_BindingsEntry {
+    return {
+      key: isSet(object.key) ? globalThis.String(object.key) : "",
+      value: isSet(object.value) ? Binding.fromJSON(object.value) : undefined,
+    };
+  },
+
+  toJSON(message: State_BindingsEntry): unknown {
+    const obj: any = {};
+    if (message.key !== "") {
+      obj.key = message.key;
+    }
+    if (message.value !== undefined) {
+      obj.value = Binding.toJSON(message.value);
+    }
+    return obj;
+  },
+
+  create(base?: DeepPartial<State_BindingsEntry>): State_BindingsEntry {
+    return State_BindingsEntry.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<State_BindingsEntry>): State_BindingsEntry {
+    const message = createBaseState_BindingsEntry();
+    message.key = object.key ?? "";
+    message.value = (object.value !== undefined && object.value !== null)
+      ? Binding.fromPartial(object.value)
+      : undefined;
+    return message;
+  },
+};
+
+function createBaseState_HooksEntry(): State_HooksEntry {
+  return { key: "", value: undefined };
+}
+
+export const State_HooksEntry: MessageFns<State_HooksEntry> = {
+  encode(message: State_HooksEntry, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.key !== "") {
+      writer.uint32(10).string(message.key);
+    }
+    if (message.value !== undefined) {
+      HookPosition.encode(message.value, writer.uint32(18).fork()).join();
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): State_HooksEntry {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseState_HooksEntry();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.key = reader.string();
+            continue;
+          }
+          case 2: {
+            if (tag !== 18) {
+              break;
+            }
+
+            message.value = HookPosition.decode(reader, reader.uint32());
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  fromJSON(object: any): State_HooksEntry {
+    return {
+      key: isSet(object.key) ? globalThis.String(object.key) : "",
+      value: isSet(object.value) ? HookPosition.fromJSON(object.value) : undefined,
+    };
+  },
+
+  toJSON(message: State_HooksEntry): unknown {
+    const obj: any = {};
+    if (message.key !== "") {
+      obj.key = message.key;
+    }
+    if (message.value !== undefined) {
+      obj.value = HookPosition.toJSON(message.value);
+    }
+    return obj;
+  },
+
+  create(base?: DeepPartial<State_HooksEntry>): State_HooksEntry {
+    return State_HooksEntry.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<State_HooksEntry>): State_HooksEntry {
+    const message = createBaseState_HooksEntry();
+    message.key = object.key ?? "";
+    message.value = (object.value !== undefined && object.value !== null)
+      ? HookPosition.fromPartial(object.value)
+      : undefined;
+    return message;
+  },
+};
+
+function createBaseState_SecretsEntry(): State_SecretsEntry {
+  return { key: "", value: undefined };
+}
+
+export const State_SecretsEntry: MessageFns<State_SecretsEntry> = {
+  encode(message: State_SecretsEntry, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.key !== "") {
+      writer.uint32(10).string(message.key);
+    }
+    if (message.value !== undefined) {
+      Secret.encode(message.value, writer.uint32(18).fork()).join();
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): State_SecretsEntry {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseState_SecretsEntry();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.key = reader.string();
+            continue;
+          }
+          case 2: {
+            if (tag !== 18) {
+              break;
+            }
+
+            message.value = Secret.decode(reader, reader.uint32());
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  fromJSON(object: any): State_SecretsEntry {
+    return {
+      key: isSet(object.key) ? globalThis.String(object.key) : "",
+      value: isSet(object.value) ? Secret.fromJSON(object.value) : undefined,
+    };
+  },
+
+  toJSON(message: State_SecretsEntry): unknown {
+    const obj: any = {};
+    if (message.key !== "") {
+      obj.key = message.key;
+    }
+    if (message.value !== undefined) {
+      obj.value = Secret.toJSON(message.value);
+    }
+    return obj;
+  },
+
+  create(base?: DeepPartial<State_SecretsEntry>): State_SecretsEntry {
+    return State_SecretsEntry.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<State_SecretsEntry>): State_SecretsEntry {
+    const message = createBaseState_SecretsEntry();
+    message.key = object.key ?? "";
+    message.value = (object.value !== undefined && object.value !== null)
+      ? Secret.fromPartial(object.value)
+      : undefined;
     return message;
   },
 };

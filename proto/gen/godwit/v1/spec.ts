@@ -671,9 +671,8 @@ export interface ContainerSpec {
    * The scheduler sets it for every new container once all parts of the cluster know it. Without it, a
    * container has no way out, no resolver and no rules.
    */
-  networking:
-    | Networking
-    | undefined;
+  networking: Networking | undefined;
+  secrets: SecretMount[];
   /** All constraints must hold for the node on which the container runs. */
   constraints: Constraint[];
   /**
@@ -759,6 +758,14 @@ export interface VolumeMount {
   copies: number;
   /** Absolute path of the folder within the storage. Empty: `name` is a volume. */
   folder: string;
+}
+
+/** Gives the container a secret of its project as /run/secrets/NAME, or a configuration file as /run/configs/NAME. */
+export interface SecretMount {
+  name: string;
+  config: boolean;
+  /** A symbolic link to the file is made here. Empty: none. */
+  path: string;
 }
 
 /** The privileges, mounts and kernel settings of a container. */
@@ -947,6 +954,8 @@ export interface Image {
   importedAtMs: number;
   /** Architecture as OCI names it, such as amd64. Empty: the archive does not say. */
   arch: string;
+  /** Only those who may see this project can see and run the image. Absent: all share it. */
+  project?: string | undefined;
 }
 
 /** Figures of one migration, each measured by the agent named. 0 while unknown. */
@@ -1694,6 +1703,7 @@ function createBaseContainerSpec(): ContainerSpec {
     backupEverySeconds: 0,
     backupKeep: "",
     networking: undefined,
+    secrets: [],
     constraints: [],
     affinity: [],
     antiAffinity: [],
@@ -1786,6 +1796,9 @@ export const ContainerSpec: MessageFns<ContainerSpec> = {
     }
     if (message.networking !== undefined) {
       Networking.encode(message.networking, writer.uint32(202).fork()).join();
+    }
+    for (const v of message.secrets) {
+      SecretMount.encode(v!, writer.uint32(210).fork()).join();
     }
     for (const v of message.constraints) {
       Constraint.encode(v!, writer.uint32(882).fork()).join();
@@ -2048,6 +2061,14 @@ export const ContainerSpec: MessageFns<ContainerSpec> = {
             message.networking = Networking.decode(reader, reader.uint32());
             continue;
           }
+          case 26: {
+            if (tag !== 210) {
+              break;
+            }
+
+            message.secrets.push(SecretMount.decode(reader, reader.uint32()));
+            continue;
+          }
           case 110: {
             if (tag !== 882) {
               break;
@@ -2263,6 +2284,9 @@ export const ContainerSpec: MessageFns<ContainerSpec> = {
         ? globalThis.String(object.backup_keep)
         : "",
       networking: isSet(object.networking) ? Networking.fromJSON(object.networking) : undefined,
+      secrets: globalThis.Array.isArray(object?.secrets)
+        ? object.secrets.map((e: any) => SecretMount.fromJSON(e))
+        : [],
       constraints: globalThis.Array.isArray(object?.constraints)
         ? object.constraints.map((e: any) => Constraint.fromJSON(e))
         : [],
@@ -2386,6 +2410,9 @@ export const ContainerSpec: MessageFns<ContainerSpec> = {
     if (message.networking !== undefined) {
       obj.networking = Networking.toJSON(message.networking);
     }
+    if (message.secrets?.length) {
+      obj.secrets = message.secrets.map((e) => SecretMount.toJSON(e));
+    }
     if (message.constraints?.length) {
       obj.constraints = message.constraints.map((e) => Constraint.toJSON(e));
     }
@@ -2480,6 +2507,7 @@ export const ContainerSpec: MessageFns<ContainerSpec> = {
     message.networking = (object.networking !== undefined && object.networking !== null)
       ? Networking.fromPartial(object.networking)
       : undefined;
+    message.secrets = object.secrets?.map((e) => SecretMount.fromPartial(e)) || [];
     message.constraints = object.constraints?.map((e) => Constraint.fromPartial(e)) || [];
     message.affinity = object.affinity?.map((e) => LabelMatch.fromPartial(e)) || [];
     message.antiAffinity = object.antiAffinity?.map((e) => LabelMatch.fromPartial(e)) || [];
@@ -3173,6 +3201,107 @@ export const VolumeMount: MessageFns<VolumeMount> = {
     message.sizeBytes = object.sizeBytes ?? 0;
     message.copies = object.copies ?? 0;
     message.folder = object.folder ?? "";
+    return message;
+  },
+};
+
+function createBaseSecretMount(): SecretMount {
+  return { name: "", config: false, path: "" };
+}
+
+export const SecretMount: MessageFns<SecretMount> = {
+  encode(message: SecretMount, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.name !== "") {
+      writer.uint32(10).string(message.name);
+    }
+    if (message.config !== false) {
+      writer.uint32(16).bool(message.config);
+    }
+    if (message.path !== "") {
+      writer.uint32(26).string(message.path);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): SecretMount {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseSecretMount();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.name = reader.string();
+            continue;
+          }
+          case 2: {
+            if (tag !== 16) {
+              break;
+            }
+
+            message.config = reader.bool();
+            continue;
+          }
+          case 3: {
+            if (tag !== 26) {
+              break;
+            }
+
+            message.path = reader.string();
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  fromJSON(object: any): SecretMount {
+    return {
+      name: isSet(object.name) ? globalThis.String(object.name) : "",
+      config: isSet(object.config) ? globalThis.Boolean(object.config) : false,
+      path: isSet(object.path) ? globalThis.String(object.path) : "",
+    };
+  },
+
+  toJSON(message: SecretMount): unknown {
+    const obj: any = {};
+    if (message.name !== "") {
+      obj.name = message.name;
+    }
+    if (message.config !== false) {
+      obj.config = message.config;
+    }
+    if (message.path !== "") {
+      obj.path = message.path;
+    }
+    return obj;
+  },
+
+  create(base?: DeepPartial<SecretMount>): SecretMount {
+    return SecretMount.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<SecretMount>): SecretMount {
+    const message = createBaseSecretMount();
+    message.name = object.name ?? "";
+    message.config = object.config ?? false;
+    message.path = object.path ?? "";
     return message;
   },
 };
@@ -5238,7 +5367,16 @@ export const ImageLayer: MessageFns<ImageLayer> = {
 };
 
 function createBaseImage(): Image {
-  return { name: "", digest: "", config: undefined, layers: [], sizeBytes: 0, importedAtMs: 0, arch: "" };
+  return {
+    name: "",
+    digest: "",
+    config: undefined,
+    layers: [],
+    sizeBytes: 0,
+    importedAtMs: 0,
+    arch: "",
+    project: undefined,
+  };
 }
 
 export const Image: MessageFns<Image> = {
@@ -5263,6 +5401,9 @@ export const Image: MessageFns<Image> = {
     }
     if (message.arch !== "") {
       writer.uint32(882).string(message.arch);
+    }
+    if (message.project !== undefined) {
+      writer.uint32(3522).string(message.project);
     }
     return writer;
   },
@@ -5336,6 +5477,14 @@ export const Image: MessageFns<Image> = {
             message.arch = reader.string();
             continue;
           }
+          case 440: {
+            if (tag !== 3522) {
+              break;
+            }
+
+            message.project = reader.string();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -5365,6 +5514,7 @@ export const Image: MessageFns<Image> = {
         ? globalThis.Number(object.imported_at_ms)
         : 0,
       arch: isSet(object.arch) ? globalThis.String(object.arch) : "",
+      project: isSet(object.project) ? globalThis.String(object.project) : undefined,
     };
   },
 
@@ -5391,6 +5541,9 @@ export const Image: MessageFns<Image> = {
     if (message.arch !== "") {
       obj.arch = message.arch;
     }
+    if (message.project !== undefined) {
+      obj.project = message.project;
+    }
     return obj;
   },
 
@@ -5408,6 +5561,7 @@ export const Image: MessageFns<Image> = {
     message.sizeBytes = object.sizeBytes ?? 0;
     message.importedAtMs = object.importedAtMs ?? 0;
     message.arch = object.arch ?? "";
+    message.project = object.project ?? undefined;
     return message;
   },
 };

@@ -1,0 +1,82 @@
+/** Roles, the rights that they consist of, and who has which. Pure. */
+
+import type { Grant } from "../gen/godwit/v1/access.ts";
+import { GodwitError } from "./error.ts";
+import { isName } from "./ids.ts";
+
+export const DEFAULT_PROJECT = "default";
+
+/** The last two exist only for the whole cluster. docs/access.md says what each allows. */
+const RIGHTS = [
+  "view",
+  "run",
+  "move",
+  "logs",
+  "exec",
+  "files",
+  "checkpoint",
+  "secrets",
+  "hosts",
+  "admin",
+] as const;
+export type Right = (typeof RIGHTS)[number];
+
+/** Each right is also a role of its own, which includes "view". */
+const ROLES = new Map<string, readonly Right[]>([
+  ...RIGHTS.map((right) => [right, ["view", right]] as const),
+  ["viewer", ["view"]],
+  ["operator", RIGHTS.filter((right) => right !== "admin")],
+  ["admin", RIGHTS],
+]);
+const isOfCluster = (role: string): boolean => role === "hosts" || role === "admin";
+
+export const EVERYTHING: readonly Grant[] = [{ role: "admin", project: "" }];
+
+const gives = ({ project, role }: Grant, right: Right): boolean =>
+  ROLES.get(role)?.includes(right) === true && (project === "" || !isOfCluster(right));
+
+/** @param project undefined asks for the right in the whole cluster */
+export const hasRight = (grants: readonly Grant[], right: Right, project?: string): boolean =>
+  grants.some((grant) => (grant.project === "" || grant.project === project) && gives(grant, right));
+
+/** Lists the projects in which the grants give the right. The empty name stands for the whole cluster. */
+export const projectsWith = (grants: readonly Grant[], right: Right): string[] => [
+  ...new Set(grants.filter((grant) => gives(grant, right)).map(({ project }) => project)),
+];
+
+export const grantText = ({ project, role }: Grant): string => (project === "" ? role : `${role}:${project}`);
+export const grantsText = (grants: readonly Grant[]): string => grants.map(grantText).join(", ") || "none";
+
+export function checkGrant({ project, role }: Grant): void {
+  const wrong = (why: string): GodwitError => new GodwitError("invalid", why);
+  if (!ROLES.has(role))
+    throw wrong(
+      `there is no role ${JSON.stringify(role.slice(0, 63))}; use admin, operator, viewer, or one of the rights ${RIGHTS.slice(1, -1).join(", ")}`,
+    );
+  if (project !== "" && !isName(project))
+    throw wrong("a project's name has lower-case letters, digits and dashes");
+  if (project !== "" && isOfCluster(role))
+    throw wrong(`${role} cannot be limited to a project; use operator:${project}`);
+}
+
+/** Parses "operator" or "operator:shop". */
+export function parseGrant(text: string): Grant {
+  const [role = "", ...rest] = text.trim().toLowerCase().split(":");
+  // A script with an unset variable must not get the whole cluster.
+  if (rest.join("") === "" && rest.length > 0)
+    throw new GodwitError("invalid", `the project is missing after "${role}:"`);
+  const grant = { role, project: rest.join(":") };
+  checkGrant(grant);
+  return grant;
+}
+
+/** The binding of all certificates that have none of their own. */
+export const ANY_CERTIFICATE = "cert:*";
+
+export function checkSubject(subject: string): void {
+  const [, kind, name = ""] = /^(token|cert|user|group):([^\p{C}]{1,200})$/u.exec(subject) ?? [];
+  if (kind === undefined)
+    throw new GodwitError("invalid", "a subject is token:NAME, cert:NAME, user:NAME or group:NAME");
+  if (kind === "token" && !isName(name))
+    throw new GodwitError("invalid", "a token's name has 1 to 63 lower-case letters, digits and dashes");
+}

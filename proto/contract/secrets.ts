@@ -1,0 +1,25 @@
+/** Rules for secrets and configuration files that all parts share. Pure. */
+
+import type { SecretRef } from "../gen/godwit/v1/secret.ts";
+import type { SecretMount } from "../gen/godwit/v1/spec.ts";
+import { GodwitError } from "./error.ts";
+
+/** A value is part of one entry of the log, and of one message to a host. */
+export const MAX_SECRET_BYTES = 256 * 1024;
+export const MOST_SECRET_MOUNTS = 32;
+
+type Kind = Pick<SecretMount, "config">;
+
+export const kindOf = ({ config }: Kind): string => (config ? "config" : "secret");
+export const secretFolder = ({ config }: Kind): string => (config ? "/run/configs" : "/run/secrets");
+export const secretFolders = (mounts: readonly Kind[]): string[] => [...new Set(mounts.map(secretFolder))];
+export const secretKey = (ref: SecretRef): string => `${ref.project}/${kindOf(ref)}/${ref.name}`;
+
+/** The name is also that of the file. */
+export function checkSecretName(secret: Pick<SecretRef, "config" | "name">): void {
+  if (!/^[A-Za-z0-9][\w.-]{0,126}$/.test(secret.name))
+    throw new GodwitError(
+      "invalid",
+      `the name of a ${kindOf(secret)} has letters, digits and . _ -, and begins with a letter or a digit`,
+    );
+}
