@@ -241,6 +241,8 @@ export async function runAgent({
   );
   reporter.start(node);
   stack.use(reporter);
+  if (config.metricsListen !== undefined)
+    stack.use((await import("./supervisor/metrics.ts")).serveMetrics(host, node, config.metricsListen));
   logger.info(
     {
       nats: config.natsUrl,

@@ -41,6 +41,8 @@ export interface AgentConfig {
   readonly moveBytesPerSecond?: number;
   /** Whether running containers are frozen for a moment to test whether CRIU can dump them. Default: true. */
   readonly rehearsals?: boolean;
+  /** The IPv4 address and port at which Prometheus finds this host's metrics. Default: nowhere. */
+  readonly metricsListen?: string;
   readonly criuPath?: string;
   /** Path of the library that setup.sh built from deploy/criu/tracking.c. */
   readonly criuTrackingLibrary?: string;
@@ -121,6 +123,10 @@ export function parseAgentConfig(parsed: Readonly<Record<string, unknown>>, path
     !(Array.isArray(nameServers) && nameServers.every((one) => isIP(one) !== 0))
   )
     throw wrong("nameServers", "a list of IP addresses");
+  const metricsListen = optionalText("metricsListen");
+  const [, metricsHost = "", metricsPort] = /^(.*):(\d+)$/.exec(metricsListen ?? "") ?? [];
+  if (metricsListen !== undefined && (!isIPv4(metricsHost) || Number(metricsPort) > MAX_PORT))
+    throw wrong("metricsListen", "an IPv4 address and a port, such as 0.0.0.0:7448");
   const node = text("node");
   if (!isName(node)) throw wrong("node", "a DNS label (a-z, 0-9 and -)");
   const underlayAddress = text("underlayAddress");
@@ -143,6 +149,7 @@ export function parseAgentConfig(parsed: Readonly<Record<string, unknown>>, path
     ...defined("nameServers", nameServers as string[] | undefined),
     ...defined("moveBytesPerSecond", optionalCount("moveBytesPerSecond")),
     ...defined("rehearsals", optionalSwitch("rehearsals")),
+    ...defined("metricsListen", metricsListen),
     ...defined("criuPath", optionalText("criuPath")),
     ...defined("criuTrackingLibrary", optionalText("criuTrackingLibrary")),
     ...defined("runcPath", optionalText("runcPath")),

@@ -33,6 +33,8 @@ export class TestCluster extends ClusterUser implements AsyncDisposable {
       | "lxcfs"
       | "agentMain"
       | "apiMain"
+      | "apiSettings"
+      | "agentSettings"
       | "cpuMillis"
       | "memoryBytes"
       | "rehearsals"

@@ -12,6 +12,7 @@ import {
 import { basename, dirname } from "node:path";
 
 import { GodwitError } from "../../../proto/contract/error.ts";
+import { MAX_SECRET_BYTES, MOST_SECRET_MOUNTS, secretFolders } from "../../../proto/contract/secrets.ts";
 import type { ContainerSpec } from "../../../proto/gen/godwit/v1/spec.ts";
 import { findProgram } from "../../config.ts";
 import { isGuest, rootIdOf } from "../../model/guest.ts";
@@ -88,6 +89,7 @@ export function memoryMountsOf(
   const sizes = new Map([
     ...(isGuest(spec) ? GUEST_MOUNTS : []).map((path) => [path, 0] as const),
     ...(spec.sandbox?.tmpfs ?? []).map(({ path, sizeBytes }) => [path, sizeBytes] as const),
+    ...secretFolders(spec.secrets).map((path) => [path, MOST_SECRET_MOUNTS * MAX_SECRET_BYTES] as const),
   ]);
   return [
     { name: "dev", destination: "/dev", folder: paths.dev, sizeBytes: DEV_BYTES, options: ["nosuid"] },
@@ -115,7 +117,8 @@ export function memoryMountsOf(
  * @param rootfs the mounted root file system of a container that does not run yet
  */
 export function checkMountPoints(spec: ContainerSpec, rootfs: string): void {
-  for (const { path } of [...(spec.sandbox?.tmpfs ?? []), ...spec.volumes]) {
+  const given = [...(spec.sandbox?.tmpfs ?? []), ...spec.volumes].map(({ path }) => path);
+  for (const path of [...given, ...secretFolders(spec.secrets)]) {
     let walked = "";
     for (const name of path.split("/").slice(1)) {
       walked += `/${name}`;
@@ -134,7 +137,8 @@ export async function makeMemoryMounts(spec: ContainerSpec, paths: ContainerPath
   const root = rootIdOf(spec);
   for (const { destination, folder, name, options, sizeBytes } of memoryMountsOf(spec, paths)) {
     const isGuestsRun = isGuest(spec) && destination === "/run";
-    const mode = isGuestsRun || destination === "/dev" ? "755" : "1777";
+    const mode =
+      isGuestsRun || ["/dev", ...secretFolders(spec.secrets)].includes(destination) ? "755" : "1777";
     const flags = flagsOf(options);
     mkdirSync(folder, { recursive: true, mode: 0o700 });
     mount(`godwit-${name}`, folder, "tmpfs", flags, `mode=${mode},size=${sizeBytes},uid=${root},gid=${root}`);

@@ -43,6 +43,7 @@ import { OutputPipes } from "./output-pipes.ts";
 import { type ContainerPaths, containerPaths } from "./paths.ts";
 import { dropPingCapability } from "./ping.ts";
 import { prepareProvidedMounts, providedMountsOf } from "./provided-mounts.ts";
+import { provideSecrets } from "./secret-files.ts";
 import { forgetRecord } from "./record-store.ts";
 import { type OverlayMount, prepareOverlay, resolveUser } from "./rootfs.ts";
 
@@ -106,6 +107,7 @@ export class ContainerRuntime {
     checkMountPoints(spec, this.paths.rootfs);
     await this.mountVolumes(record);
     fillEtc(this.paths.rootfs, record, this.paths.upper);
+    await provideSecrets(this.#host, record, this.paths, signal);
     const run = memoryMountsOf(spec, this.paths).find(({ destination }) => destination === "/run");
     if (isGuest(spec) && run !== undefined) prepareSystemd(this.paths.rootfs, run.folder);
     if (allowsSetuid(spec) && !capabilitiesOf(spec).includes("CAP_NET_RAW"))

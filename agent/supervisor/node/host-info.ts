@@ -65,6 +65,7 @@ async function featuresOf({ cgroups, config, criuNamespaces }: AgentContext): Pr
     [Feature.cgroupV2]: cgroups.mode === "v2",
     [Feature.nameServers]: true,
     [Feature.networks]: true,
+    [Feature.secrets]: true,
     [Feature.encryption]: await hasWireGuard(),
     ...Object.fromEntries(lanInterfaces().map((name) => [interfaceFeature(name), true])),
     ...limits,

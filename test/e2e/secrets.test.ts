@@ -1,0 +1,93 @@
+/** Gives containers secrets and configuration files on the real kernel, and moves them. */
+
+import { spawnSync } from "node:child_process";
+
+import { afterAll, beforeAll, expect, test } from "vitest";
+
+import { TestCluster, until } from "./cluster.ts";
+
+let cluster: TestCluster;
+beforeAll(async () => {
+  cluster = await TestCluster.start(2);
+});
+afterAll(() => cluster[Symbol.asyncDispose]());
+
+const set = async (kind: string, name: string, value: string): Promise<void> =>
+  expect(await cluster.cli([kind, "set", name], value)).toMatchObject({ code: 0 });
+
+test("they are in memory, travel with a move, and are replaced at the next start", async () => {
+  await set("secret", "password", "first-s3cr3t");
+  await set("config", "app.conf", "port 80\n");
+  const flags = [
+    "--node",
+    "n1",
+    "--stop-grace",
+    "1s",
+    "--read-only",
+    "--secret",
+    "password",
+    "--config",
+    "app.conf:/etc/app.conf",
+  ];
+  // The program keeps the file open, as many do.
+  await cluster.must(
+    "run",
+    ...flags,
+    "app",
+    "redis",
+    "--",
+    "sh",
+    "-c",
+    "exec 3</run/secrets/password; exec sleep 9999",
+  );
+  const read = () => cluster.sh("app", "cat /etc/app.conf /run/secrets/password");
+  expect(await read()).toBe("port 80\nfirst-s3cr3t");
+  expect(await cluster.sh("app", "grep ' /run/secrets ' /proc/mounts")).toContain(" tmpfs ");
+
+  await set("secret", "password", "second-s3cr3t");
+  await cluster.must("move", "app", "n2");
+  expect(await read()).toBe("port 80\nfirst-s3cr3t");
+  await cluster.must("move", "app", "n1", "--mode", "cold");
+  expect(await read()).toBe("port 80\nsecond-s3cr3t");
+
+  // This machine does not see the hosts' mounts, so it finds only what is on their disks.
+  const found = spawnSync("grep", ["-rlF", "-D", "skip", "s3cr3t", cluster.dev.dataDir], {
+    encoding: "utf8",
+    timeout: 120_000,
+  });
+  expect(found.stdout).toBe("");
+  expect(await cluster.must("inspect", "app")).toMatch(
+    /Secrets +password\nConfigs +app.conf:\/etc\/app.conf\n/,
+  );
+});
+
+test("a path that cannot be made says why", async () => {
+  await set("config", "lost", "x");
+  const { stderr } = await cluster.cli([
+    "run",
+    "--restart",
+    "never",
+    "--config",
+    "lost:/no/folder/x",
+    "wrong",
+    "redis",
+    "--",
+    "true",
+  ]);
+  expect(stderr).toContain("cannot put lost at /no/folder/x: the container has no folder /no/folder");
+});
+
+test("a restart without a scheduler waits for it", async () => {
+  await set("secret", "key", "k");
+  await cluster.must("run", "--secret", "key", "waiter", "redis", "--", "sh", "-c", "sleep 9999; true");
+  const { id, node } = await cluster.container("waiter");
+  await cluster.dev.killApi();
+  for (const pid of cluster.processesOn(node, id)) process.kill(pid, "SIGKILL");
+  await until(
+    "the agent to wait",
+    () =>
+      spawnSync("grep", ["-rq", "the start waits for a leader", `${cluster.dev.dataDir}/logs`]).status === 0,
+  );
+  await cluster.dev.startApi();
+  expect(await until("the restart", () => cluster.sh("waiter", "cat /run/secrets/key"))).toBe("k");
+});
