@@ -1,6 +1,6 @@
 /**
  * Connects grpc-js's callbacks to async functions. Handlers take requests and an AbortSignal, which aborts when
- * the client went away, its deadline passed or the server stops, and return or yield responses. Errors become
+ * the client went away or lost its rights, its deadline passed or the server stops, and return or yield responses. Errors become
  * gRPC statuses in status.ts and nowhere else.
  */
 
@@ -9,7 +9,6 @@ import type {
   handleClientStreamingCall,
   handleServerStreamingCall,
   handleUnaryCall,
-  Metadata,
   ServerDuplexStream,
   ServerReadableStream,
   ServerWritableStream,
@@ -17,6 +16,7 @@ import type {
 import type { Logger } from "pino";
 import { GodwitError } from "../../proto/contract/error.ts";
 import { withRequest } from "../../scheduler/mod.ts";
+import type { Guard, GuardedCall } from "./access/guard.ts";
 import type { LeaderGate } from "./leader-gate.ts";
 import { statusOf } from "./status.ts";
 
@@ -29,11 +29,13 @@ export class Calls {
   readonly #logger: Logger;
   readonly #stopping: AbortSignal;
   readonly #gate: LeaderGate;
+  readonly #guard: Guard;
   #open = 0;
   #idle: PromiseWithResolvers<void> | undefined;
 
   /** @param stopping ends every call that is still open */
-  constructor(logger: Logger, stopping: AbortSignal, gate: LeaderGate) {
+  constructor(logger: Logger, stopping: AbortSignal, gate: LeaderGate, guard: Guard) {
+    this.#guard = guard;
     this.#gate = gate;
     this.#logger = logger;
     this.#stopping = stopping;
@@ -64,11 +66,19 @@ export class Calls {
     });
   }
 
+  /** Handles a call that reads and is repeated so often that a moment's delay does not matter. */
+  glance<Q, R>(handler: Unary<Q, R>): handleUnaryCall<Q, R> {
+    return this.anywhere(async (request, signal) => {
+      this.#gate.look();
+      return await handler(request, signal);
+    });
+  }
+
   /** Handles a call that every scheduler answers. */
   anywhere<Q, R>(handler: Unary<Q, R>): handleUnaryCall<Q, R> {
     return (call, callback) => {
       const signal = this.#signalOf(call);
-      this.#work(call, () => handler(call.request, signal)).then(
+      this.#work(call, call.request, () => handler(call.request, signal)).then(
         (response) => callback(null, response),
         (error: unknown) => callback(statusOf(this.#seen(error, call.getPath()))),
       );
@@ -79,10 +89,13 @@ export class Calls {
     return (call, callback) => {
       const signal = this.#signalOf(call);
       const work = async (): Promise<R> => {
-        await this.#gate.enter(signal);
-        return handler(requestsOf<Q>(call, signal), signal);
+        const { all, first } = await this.#peek<Q>(call, signal);
+        return await this.#work(call, first, async () => {
+          await this.#gate.enter(signal);
+          return await handler(all, signal);
+        });
       };
-      this.#work(call, work).then(
+      work().then(
         (response) => callback(null, response),
         (error: unknown) => callback(statusOf(this.#seen(error, call.getPath()))),
       );
@@ -123,34 +136,61 @@ export class Calls {
   duplex<Q, R>(handler: Duplex<Q, R>): handleBidiStreamingCall<Q, R> {
     return (call) => {
       const signal = this.#signalOf(call);
-      void this.#send(call, () => handler(requestsOf<Q>(call, signal), signal), signal);
+      this.#peek<Q>(call, signal).then(
+        ({ all, first }) => this.#send(call, () => handler(all, signal), signal, { first }),
+        (error: unknown) => this.#fail(call, error),
+      );
     };
+  }
+
+  /** Waits for the first request of a stream, which says what the call is about. */
+  async #peek<Q>(
+    call: Parameters<typeof requestsOf<Q>>[0],
+    signal: AbortSignal,
+  ): Promise<{ first: Q | undefined; all: AsyncIterable<Q> }> {
+    this.#gate.look();
+    const rest = requestsOf<Q>(call, signal);
+    const head = await rest.next();
+    async function* all(): AsyncGenerator<Q> {
+      if (head.done === true) return;
+      yield head.value;
+      yield* rest;
+    }
+    return { first: head.done === true ? undefined : head.value, all: all() };
   }
 
   async #send<Q, R>(
     call: ServerWritableStream<Q, R> | ServerDuplexStream<Q, R>,
     responses: () => AsyncIterable<R>,
     signal: AbortSignal,
-    { oneByOne = false, term }: { readonly oneByOne?: boolean; readonly term?: AbortSignal } = {},
+    {
+      first,
+      oneByOne = false,
+      term,
+    }: { readonly first?: unknown; readonly oneByOne?: boolean; readonly term?: AbortSignal } = {},
   ): Promise<void> {
     try {
-      await this.#work(call, async () => {
+      await this.#work(call, "request" in call ? call.request : first, async () => {
         await this.#gate.enter(signal);
         for await (const response of responses()) {
           if (signal.aborted) break;
           if (oneByOne) await written(call, response, signal);
           else if (!call.write(response)) await drained(call, signal);
         }
+        this.#guard.revoked(call).throwIfAborted();
       });
       if (this.#stopping.aborted) throw stopped();
       term?.throwIfAborted();
       call.end();
     } catch (error) {
-      const failure = statusOf(this.#seen(term?.aborted === true ? term.reason : error, call.getPath()));
-      if (call.cancelled) return;
-      // grpc-js sends the status of a failed streaming call when it gets an "error" event.
-      call.emit("error", failure);
+      this.#fail(call, term?.aborted === true ? term.reason : error);
     }
+  }
+
+  #fail<Q, R>(call: ServerWritableStream<Q, R> | ServerDuplexStream<Q, R>, error: unknown): void {
+    const failure = statusOf(this.#seen(error, call.getPath()));
+    // grpc-js sends the status of a failed streaming call when it gets an "error" event.
+    if (!call.cancelled) call.emit("error", failure);
   }
 
   /** Resolves when no call is open. */
@@ -161,25 +201,31 @@ export class Calls {
   }
 
   /** Does the work of a call, under the id that the client has given its request, if any. */
-  async #work<T>(call: { readonly metadata: Metadata }, work: () => Promise<T>): Promise<T> {
+  async #work<T>(call: GuardedCall, request: unknown, work: () => Promise<T>): Promise<T> {
     const [id] = call.metadata.get("godwit-request");
     this.#open += 1;
     try {
-      return id === undefined ? await work() : await withRequest(String(id), work);
+      return await this.#guard.run(
+        call,
+        request,
+        id === undefined ? work : () => withRequest(String(id), work),
+      );
     } finally {
       this.#open -= 1;
       if (this.#open === 0) this.#idle?.resolve();
     }
   }
 
-  #signalOf(call: {
-    on(event: "cancelled", listener: () => void): unknown;
-    cancelled: boolean;
-  }): AbortSignal {
+  #signalOf(
+    call: GuardedCall & {
+      on(event: "cancelled", listener: () => void): unknown;
+      cancelled: boolean;
+    },
+  ): AbortSignal {
     const controller = new AbortController();
     call.on("cancelled", () => controller.abort(new GodwitError("cancelled", "the client went away")));
     if (call.cancelled) controller.abort(new GodwitError("cancelled", "the client went away"));
-    return AbortSignal.any([controller.signal, this.#stopping]);
+    return AbortSignal.any([controller.signal, this.#stopping, this.#guard.revoked(call)]);
   }
 
   #seen(value: unknown, path: string): GodwitError {

@@ -1,8 +1,13 @@
 /** Parses the API's configuration file. Pure: turns text into settings, or throws an error that names the field. */
 
-import { GodwitError, messageOf } from "../../proto/contract/error.ts";
+import { messageOf } from "../../proto/contract/error.ts";
 import { isIpv4 } from "../../proto/contract/ipv4.ts";
 import { MAX_PORT } from "../../proto/contract/limits.ts";
+import type { OidcConfig } from "../web/oidc.ts";
+import { checkAbsolute, Fields, type ListenAddress, parseAddress, wrong } from "./config-fields.ts";
+import { type HookConfig, parseHooks, parseOidc, parseUrl } from "./config-outside.ts";
+
+export type { ListenAddress } from "./config-fields.ts";
 
 export interface TlsFiles {
   readonly certFile: string;
@@ -25,9 +30,6 @@ export interface JoinConfig {
   /** Addresses of all control machines, which are those of the nats-servers. */
   readonly hosts: readonly string[];
 }
-export type ListenAddress =
-  | { readonly kind: "unix"; readonly path: string }
-  | { readonly kind: "tcp"; readonly host: string; readonly port: number };
 
 const LOG_LEVELS = ["trace", "debug", "info", "warn", "error", "fatal", "silent"] as const;
 type LogLevel = (typeof LOG_LEVELS)[number];
@@ -56,6 +58,17 @@ export interface ApiConfig {
   readonly maxImageBytes: number;
   readonly backup?: BackupConfig;
   readonly join?: JoinConfig;
+  /** The address of the page. */
+  readonly webListen?: ListenAddress;
+  /** A certificate that browsers trust. Without it, the page has that of `tls`. */
+  readonly webTls?: Omit<TlsFiles, "caFile">;
+  readonly metricsListen?: ListenAddress;
+  /** The key with which secrets are encrypted for the log, in hexadecimal. All APIs must have the same. */
+  readonly sealKey?: string;
+  readonly oidc?: OidcConfig;
+  readonly hooks?: readonly HookConfig[];
+  /** The URL at which an OpenTelemetry collector takes traces over HTTP. */
+  readonly tracesUrl?: string;
   readonly logLevel: LogLevel;
 }
 
@@ -79,12 +92,16 @@ const KNOWN = [
   "joinListen",
   "authorityKeyFile",
   "natsIssuerSeedFile",
+  "webListen",
+  "webCertFile",
+  "webKeyFile",
+  "metricsListen",
+  "sealKey",
+  "oidc",
+  "hooks",
+  "tracesUrl",
   "logLevel",
 ];
-/** sockaddr_un holds 108 bytes, including the NUL at the end (unix(7)). */
-const MAX_SOCKET_PATH_BYTES = 107;
-
-const wrong = (message: string): GodwitError => new GodwitError("invalid", message);
 
 /** @throws GodwitError `invalid`, naming the first field that is wrong */
 export function parseConfig(text: string): ApiConfig {
@@ -110,6 +127,9 @@ export function parseConfig(text: string): ApiConfig {
   const natsTls = parseTls("natsTls", fields.get("natsTls"));
   const tls = parseTls("tls", fields.get("tls"));
   const join = parseJoin(read, tls);
+  const webFile = (name: string): string => checkAbsolute(name, read.text(name));
+  const hasWebTls = fields.has("webCertFile") || fields.has("webKeyFile");
+  const webTls = hasWebTls ? { certFile: webFile("webCertFile"), keyFile: webFile("webKeyFile") } : undefined;
   const replicas = read.integer("replicas", 1, 1, 5);
   if (replicas % 2 === 0) throw wrong(`replicas must be 1, 3 or 5, not ${replicas}`);
   const level = read.optionalText("logLevel") ?? "info";
@@ -138,33 +158,16 @@ export function parseConfig(text: string): ApiConfig {
     maxImageBytes: read.integer("maxImageBytes", 32 * 2 ** 30, 2 ** 20, 2 ** 50),
     ...(backup === undefined ? {} : { backup }),
     ...(join === undefined ? {} : { join }),
+    ...(webTls === undefined ? {} : { webTls }),
+    ...read.parsed("webListen", (one) => parseAddress("webListen", one, (webTls ?? tls) !== undefined)),
+    // Prometheus is customarily scraped without TLS, and the figures give no power over the cluster.
+    ...read.parsed("metricsListen", (one) => parseAddress("metricsListen", one, true)),
+    ...read.parsed("sealKey", parseSealKey),
+    ...read.parsed("tracesUrl", (one) => parseUrl("tracesUrl", one)),
+    ...(fields.has("oidc") ? { oidc: parseOidc(fields.get("oidc")) } : {}),
+    ...(fields.has("hooks") ? { hooks: parseHooks(fields.get("hooks")) } : {}),
     logLevel,
   };
-}
-
-class Fields {
-  readonly #fields: ReadonlyMap<string, unknown>;
-  constructor(fields: ReadonlyMap<string, unknown>) {
-    this.#fields = fields;
-  }
-  optionalText(name: string): string | undefined {
-    const value = this.#fields.get(name);
-    if (value === undefined) return undefined;
-    if (typeof value !== "string" || value === "") throw wrong(`${name} must be a non-empty string`);
-    return value;
-  }
-  text(name: string): string {
-    const value = this.optionalText(name);
-    if (value === undefined) throw wrong(`${name} is missing`);
-    return value;
-  }
-  integer(name: string, byDefault: number, least: number, most: number): number {
-    const value = this.#fields.get(name) ?? byDefault;
-    if (typeof value !== "number" || !Number.isSafeInteger(value) || value < least || value > most) {
-      throw wrong(`${name} must be a whole number from ${least} to ${most}, not ${JSON.stringify(value)}`);
-    }
-    return value;
-  }
 }
 
 function checkUrl(text: string): string {
@@ -176,11 +179,6 @@ function checkUrl(text: string): string {
     }
   }
   return text;
-}
-
-function checkAbsolute(name: string, path: string): string {
-  if (!path.startsWith("/")) throw wrong(`${name} must be an absolute path, not ${JSON.stringify(path)}`);
-  return path;
 }
 
 function parseBackup(read: Fields): BackupConfig | undefined {
@@ -260,27 +258,11 @@ function parseListen(value: unknown, tls: boolean): ListenAddress[] {
     throw wrong('listen must be a list of addresses such as ["unix:/run/godwit/api.sock"]');
   return value.map((entry: unknown) => {
     if (typeof entry !== "string") throw wrong("listen must be a list of strings");
-    if (entry.startsWith("unix:")) {
-      const path = checkAbsolute("listen", entry.slice("unix:".length));
-      if (Buffer.byteLength(path) > MAX_SOCKET_PATH_BYTES)
-        throw wrong(
-          `listen: the path ${path} is too long; a socket's path may have at most ${MAX_SOCKET_PATH_BYTES} bytes`,
-        );
-      return { kind: "unix", path };
-    }
-    const match = /^(\[([0-9a-fA-F:.]+)\]|([^:]+)):([0-9]{1,5})$/.exec(entry);
-    const host = match?.[2] ?? match?.[3];
-    const port = Number(match?.[4]);
-    if (host === undefined || port > MAX_PORT)
-      throw wrong(`listen: ${JSON.stringify(entry)} is neither unix:/PATH nor HOST:PORT`);
-    if (!tls && !isLoopback(host)) {
-      throw wrong(
-        `listen: ${entry} would be open to the network without encryption; set tls, or listen on 127.0.0.1 or a unix socket`,
-      );
-    }
-    return { kind: "tcp", host, port };
+    return parseAddress("listen", entry, tls);
   });
 }
 
-const isLoopback = (host: string): boolean =>
-  host === "localhost" || host === "::1" || /^127(\.[0-9]{1,3}){3}$/.test(host);
+function parseSealKey(text: string): string {
+  if (/^[0-9a-f]{64}$/i.test(text)) return text;
+  throw wrong("sealKey must be 64 hexadecimal digits, as from 'openssl rand -hex 32'");
+}

@@ -1,11 +1,13 @@
 /**
  * Finds containers, migrations, nodes and images by the names that people give. Calls that change what they
  * find must not pass any options. Only calls that read may pass `byPrefix`; services/cli/changing-verbs.test.ts
- * tests every call of the API for that.
+ * tests every call of the API for that. Things that the caller may not see are not found.
  */
 
 import type { DeepReadonlyState } from "../../scheduler/mod.ts";
 import { lookUp, type LookUpOptions } from "../../proto/contract/lookup.ts";
+import { isShared, seesImage } from "./access/images.ts";
+import { demand, lookUpOwn, projectOfSpec } from "./access/scope.ts";
 import type { StateContainer } from "./view/container.ts";
 import type { ImageRecord } from "./view/image.ts";
 import type { MigrationRecord } from "./view/migration.ts";
@@ -19,10 +21,15 @@ export function findContainer(
   const named = Object.values(state.containers).map((record) => ({
     id: record.id,
     name: record.spec?.name ?? record.id,
+    project: projectOfSpec(record.spec),
     record,
   }));
-  return lookUp(named, wanted, "container", "'godwit ps' lists them", options).record;
+  return lookUpOwn(named, wanted, "container", "'godwit ps' lists them", options).record;
 }
+
+/** Returns undefined for a container that was removed. Its history then concerns only the cluster. */
+export const projectOfContainer = (state: DeepReadonlyState, id: string): string | undefined =>
+  projectOfSpec(state.containers[id]?.spec);
 
 /** Finds a migration by its id only, because a container has many migrations. */
 export function findMigration(
@@ -30,8 +37,12 @@ export function findMigration(
   wanted: string,
   options?: LookUpOptions,
 ): MigrationRecord {
-  const named = Object.values(state.migrations).map((record) => ({ id: record.id, record }));
-  return lookUp(named, wanted, "migration", "'godwit migrations' lists them", options).record;
+  const named = Object.values(state.migrations).map((record) => ({
+    id: record.id,
+    project: projectOfContainer(state, record.containerId),
+    record,
+  }));
+  return lookUpOwn(named, wanted, "migration", "'godwit migrations' lists them", options).record;
 }
 
 export function findNode(
@@ -49,11 +60,15 @@ export function findNode(
  */
 export function findImage(state: DeepReadonlyState, wanted: string): ImageRecord {
   const isDigest = /^sha256:[0-9a-f]{6,}$/.test(wanted);
-  const named = Object.values(state.images).map((record) => ({
-    name: record.name,
-    ...(isDigest ? { id: record.digest } : {}),
-    record,
-  }));
+  const named = Object.values(state.images)
+    .filter(seesImage)
+    .map((record) => ({
+      name: record.name,
+      ...(isDigest ? { id: record.digest } : {}),
+      record,
+    }));
   const hint = "'godwit image ls' lists them, 'godwit image import NAME PATH' adds one";
-  return lookUp(named, wanted, "image", hint).record;
+  const { record } = lookUp(named, wanted, "image", hint);
+  if (!isShared(record)) demand(record.project);
+  return record;
 }

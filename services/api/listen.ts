@@ -1,11 +1,13 @@
 /**
  * Opens the sockets that the API listens on: unix sockets that only their owner may open, and
- * TCP with mutual TLS.
+ * TCP with TLS.
  */
 
 import { lstatSync } from "node:fs";
 import { chmod, lstat, mkdir, readFile, rm } from "node:fs/promises";
-import { connect } from "node:net";
+import { once } from "node:events";
+import { type AddressInfo, connect, type Server as NetServer, type Socket } from "node:net";
+import { createServer } from "node:tls";
 import { dirname } from "node:path";
 import { ServerCredentials, type Server } from "@grpc/grpc-js";
 import { GodwitError, messageOf } from "../../proto/contract/error.ts";
@@ -16,6 +18,7 @@ export async function bind(
   server: Server,
   address: ListenAddress,
   tls: TlsFiles | undefined,
+  stack: DisposableStack,
 ): Promise<string> {
   if (address.kind === "unix") {
     await makeRoom(address.path);
@@ -24,10 +27,11 @@ export async function bind(
     await chmod(address.path, 0o600);
     return target;
   }
-  const credentials = tls === undefined ? ServerCredentials.createInsecure() : await tlsCredentials(tls);
-  const host = address.host.includes(":") ? `[${address.host}]` : address.host;
-  const port = await bindTarget(server, `${host}:${address.port}`, credentials);
-  return `${host}:${port}`;
+  if (tls !== undefined) return await listenOn(await tlsServer(server, tls), address, stack);
+  return targetOf({
+    ...address,
+    port: await bindTarget(server, targetOf(address), ServerCredentials.createInsecure()),
+  });
 }
 
 function bindTarget(server: Server, target: string, credentials: ServerCredentials): Promise<number> {
@@ -39,20 +43,64 @@ function bindTarget(server: Server, target: string, credentials: ServerCredentia
   return promise;
 }
 
-/** Makes credentials that require clients to show a certificate of the authority in caFile. */
-async function tlsCredentials(tls: TlsFiles): Promise<ServerCredentials> {
-  const read = async (path: string): Promise<Buffer> => {
-    try {
-      return await readFile(path);
-    } catch (error) {
-      throw new GodwitError("invalid", `tls: ${messageOf(error)}`, {
-        cause: error,
-      });
-    }
-  };
-  const [ca, key, cert] = await Promise.all([read(tls.caFile), read(tls.keyFile), read(tls.certFile)]);
-  return ServerCredentials.createSsl(ca, [{ private_key: key, cert_chain: cert }], true);
+export async function readTls(tls: TlsFiles): Promise<{ ca: Buffer; key: Buffer; cert: Buffer }> {
+  try {
+    const [ca, key, cert] = await Promise.all([
+      readFile(tls.caFile),
+      readFile(tls.keyFile),
+      readFile(tls.certFile),
+    ]);
+    return { ca, key, cert };
+  } catch (error) {
+    throw new GodwitError("invalid", `tls: ${messageOf(error)}`, { cause: error });
+  }
 }
+
+/**
+ * A client with a token has no certificate, but one that shows a certificate must have it from the authority. grpc-js
+ * cannot tell these cases apart, so it gets the connections after the handshake.
+ */
+async function tlsServer(server: Server, tls: TlsFiles): Promise<NetServer> {
+  const injector = server.createConnectionInjector(ServerCredentials.createInsecure());
+  const options = {
+    ...(await readTls(tls)),
+    requestCert: true,
+    rejectUnauthorized: false,
+    ALPNProtocols: ["h2"],
+  };
+  return createServer({ ...options, noDelay: true }, (socket) => {
+    if (socket.authorized || socket.getPeerX509Certificate() === undefined) injector.injectConnection(socket);
+    else socket.destroy();
+  });
+}
+
+/** Makes a server listen until the stack is disposed of. Returns the address as `bind` does. */
+export async function listenOn(
+  server: NetServer,
+  address: ListenAddress,
+  stack: { defer(end: () => void): void },
+): Promise<string> {
+  if (address.kind === "unix") await makeRoom(address.path);
+  try {
+    await once(server.listen(address), "listening");
+  } catch (cause) {
+    throw new GodwitError("invalid", `cannot listen on ${targetOf(address)}: ${messageOf(cause)}`, { cause });
+  }
+  const sockets = new Set<Socket>();
+  server.on("connection", (socket) => sockets.add(socket.once("close", () => sockets.delete(socket))));
+  stack.defer(() => {
+    server.close();
+    for (const socket of sockets) socket.destroy();
+  });
+  return targetOf(
+    address.kind === "unix" ? address : { ...address, port: (server.address() as AddressInfo).port },
+  );
+}
+
+const targetOf = (address: ListenAddress): string =>
+  address.kind === "unix"
+    ? `unix:${address.path}`
+    : `${address.host.includes(":") ? `[${address.host}]` : address.host}:${address.port}`;
 
 /** Makes a private folder for the socket, and removes the socket of a process that has ended. */
 async function makeRoom(path: string): Promise<void> {

@@ -10,6 +10,7 @@ import { GodwitError } from "../../proto/contract/error.ts";
 import { logDestination } from "../../proto/contract/log-destination.ts";
 import { isPutOut, startScheduler, type Scheduler } from "../../scheduler/mod.ts";
 import { parseConfig, type ApiConfig } from "./config.ts";
+import type { Counted } from "./monitoring/counted.ts";
 import { LayerStore } from "./image/layer-store.ts";
 import { servePieces } from "./image/serve-pieces.ts";
 import { disksOf } from "./disks.ts";
@@ -28,10 +29,16 @@ const NATS_STORE = "/var/lib/godwit-nats";
 
 async function run(config: ApiConfig, root: Logger, logger: Logger, stop: AbortSignal): Promise<void> {
   await mkdir(config.dataDir, { recursive: true, mode: 0o700 });
+  // These parts are loaded only if they are configured, because their libraries delay every start.
+  const isMonitored = (config.metricsListen ?? config.hooks ?? config.tracesUrl) !== undefined;
+  const monitoring = isMonitored
+    ? new (await import("./monitoring/monitoring.ts")).Monitoring(config)
+    : undefined;
+  const provider = config.oidc && new (await import("./access/provider.ts")).Provider(config.oidc);
   const connection = await connectNats(config, logger, stop);
   try {
     await using scheduler = await untilAvailable("the scheduler", logger, stop, () =>
-      startingScheduler(config, connection, root.child({ part: "scheduler" })),
+      startingScheduler(config, connection, root.child({ part: "scheduler" }), monitoring?.counted),
     );
     const layers = await untilAvailable("the image store", logger, stop, () =>
       LayerStore.open(connection, config.replicas),
@@ -56,9 +63,17 @@ async function run(config: ApiConfig, root: Logger, logger: Logger, stop: AbortS
       dataDir: config.dataDir,
       maxImageBytes: config.maxImageBytes,
       version: VERSION,
+      provider,
+      sealKey: config.sealKey,
+      onCall: monitoring?.counted.onCall,
     });
+    let isConnected = true;
+    const sources = { scheduler, isConnected: () => isConnected, disks: () => ownDisks(config) };
+    await using _monitored = await monitoring?.start(sources, logger);
+    using _page =
+      config.webListen && (await (await import("./page.ts")).startPage(config, api.addresses, logger));
     flushCompileCache();
-    const watching = watchNats(connection, logger, (connected) => api.setServing(connected));
+    const watching = watchNats(connection, logger, (connected) => api.setServing((isConnected = connected)));
     const { promise: stopped, resolve } = Promise.withResolvers<void>();
     if (stop.aborted) resolve();
     stop.addEventListener("abort", () => resolve(), { once: true });
@@ -70,10 +85,14 @@ async function run(config: ApiConfig, root: Logger, logger: Logger, stop: AbortS
   }
 }
 
+const ownDisks = ({ dataDir }: ApiConfig) =>
+  disksOf([dataDir, process.env["GODWIT_NATS_STORE"] ?? NATS_STORE]);
+
 async function startingScheduler(
   config: ApiConfig,
   connection: NatsConnection,
   logger: Logger,
+  counted: Counted | undefined,
 ): Promise<Scheduler> {
   const { advertise, leaderLeaseMs, schedulerId: id, replicas, leaseMs, snapshotEvery } = config;
   return startScheduler({
@@ -86,7 +105,8 @@ async function startingScheduler(
     ...(leaderLeaseMs === undefined ? {} : { leaderLeaseMs }),
     addresses: advertise,
     version: VERSION,
-    disks: () => disksOf([config.dataDir, process.env["GODWIT_NATS_STORE"] ?? NATS_STORE]),
+    disks: () => ownDisks(config),
+    ...(counted === undefined ? {} : { onAppended: counted.onAppended }),
     snapshotEvery,
   });
 }

@@ -20,7 +20,15 @@ import { SpoolFolder } from "./image/spool.ts";
 import { LeaderGate } from "./leader-gate.ts";
 import { bind } from "./listen.ts";
 import type { HostService } from "./membership/host-service.ts";
-import { operatorsOnly } from "./operators.ts";
+import { AuditWriter } from "./access/audit-writer.ts";
+import { Callers, type Door } from "./access/callers.ts";
+import { Guard } from "./access/guard.ts";
+import type { Provider } from "./access/provider.ts";
+import { UsageSamples } from "./monitoring/usage-samples.ts";
+import { serveSecrets } from "./secrets/serve-secrets.ts";
+import { AccessService } from "./service/access.ts";
+import { OverviewService } from "./service/overview.ts";
+import { SecretService } from "./service/secrets.ts";
 import { addReflection } from "./reflection.ts";
 import { BackupService } from "./service/backups.ts";
 import { BalanceService } from "./service/balance.ts";
@@ -57,6 +65,10 @@ export interface ApiOptions {
   readonly maxImageBytes: number;
   readonly version: string;
   readonly nowMs?: () => number;
+  readonly provider?: Provider | undefined;
+  readonly sealKey?: string | undefined;
+  /** Called after each call, and for each stranger that is refused, whose call is "unknown". */
+  readonly onCall?: ((call: string, result: string, ms: number) => void) | undefined;
 }
 
 export interface Api extends AsyncDisposable {
@@ -72,7 +84,17 @@ const MAX_REQUEST_BYTES = 4 * 2 ** 20;
 const DRAIN_MS = 2_000;
 /** How long a stop waits for the last answer to go out, in milliseconds. */
 const LAST_ANSWER_MS = 100;
+/** How often open calls are checked for tokens that have expired, or that another scheduler has revoked. */
+const REVIEW_MS = 1_000;
 const SERVICE = "godwit.v1.Godwit";
+const SERVER_OPTIONS = {
+  "grpc.max_receive_message_length": MAX_REQUEST_BYTES,
+  // Answers come from this process and need no limit. A list of very many containers may be large.
+  "grpc.max_send_message_length": -1,
+  // This detects clients whose host vanished, so that what runs for them is ended.
+  "grpc.keepalive_time_ms": 30_000,
+  "grpc.keepalive_timeout_ms": 10_000,
+};
 
 export async function startApi(options: ApiOptions): Promise<Api> {
   const { scheduler, connection, logger } = options;
@@ -87,16 +109,26 @@ export async function startApi(options: ApiOptions): Promise<Api> {
     godwit: options.version,
     nats: () => connection.info?.version ?? "",
   });
-  const server = new Server({
-    "grpc.max_receive_message_length": MAX_REQUEST_BYTES,
-    // Answers come from this process and need no limit. A list of very many containers may be large.
-    "grpc.max_send_message_length": -1,
-    // This detects clients whose host vanished, so that what runs for them is ended.
-    "grpc.keepalive_time_ms": 30_000,
-    "grpc.keepalive_timeout_ms": 10_000,
-    ...(options.tls === undefined ? {} : { interceptors: [operatorsOnly(() => scheduler.state())] }),
+  const { onCall = () => undefined, provider, sealKey } = options;
+  const callers = new Callers({
+    ...{ scheduler, gate, provider, nowMs },
+    onRefused: (from, { code, message }) => {
+      logger.warn({ from, reason: message }, "a caller was refused");
+      onCall("unknown", code, 0);
+    },
   });
-  const calls = new Calls(logger, stopping.signal, gate);
+  const audit = new AuditWriter(scheduler, logger);
+  const calls = new Calls(
+    logger,
+    stopping.signal,
+    gate,
+    new Guard({ callers, audit, gate, onEnded: onCall }),
+  );
+  using stack = new DisposableStack();
+  const samples = stack.use(new UsageSamples(scheduler, nowMs));
+  const overview = new OverviewService(scheduler);
+  stack.use(setInterval(() => callers.review(), REVIEW_MS));
+  stack.use(serveSecrets(connection, scheduler, sealKey, logger));
   const volumes = new VolumeService(scheduler, connection);
   const copying = { connection, scheduler, settings, volumes, layers: options.layers };
   const repository = options.backup && new Repository(options.backup, `${options.dataDir}/backup-cache`);
@@ -110,6 +142,10 @@ export async function startApi(options: ApiOptions): Promise<Api> {
         "this cluster was not made by 'godwit init', so its hosts are set up by hand",
       );
     }),
+    overview: calls.glance((request) => overview.overview(request)),
+    history: calls.glance(async () => samples.history()),
+    ...accessHandlers(calls, new AccessService({ scheduler, callers, audit, nowMs })),
+    ...secretHandlers(calls, new SecretService(scheduler, sealKey)),
     ...snapshotHandlers(calls, new SnapshotService(copying)),
     ...backupHandlers(calls, backups),
     ...handlers(calls, scheduler, connection, images, nodes),
@@ -117,17 +153,22 @@ export async function startApi(options: ApiOptions): Promise<Api> {
     ...networkHandlers(calls, new NetworkService(scheduler)),
     ...balanceHandlers(calls, new BalanceService(scheduler, nowMs)),
   };
-  server.addService(GodwitService, implementation as GodwitServer & UntypedServiceImplementation);
   const health = new HealthImplementation({ "": "SERVING", [SERVICE]: "SERVING" });
-  health.addToServer(server);
-  addReflection(server);
+  const servers = new Map<Door, Server>();
+  const serverFor = (door: Door): Server => {
+    const server = new Server({ ...SERVER_OPTIONS, interceptors: [callers.interceptor(door)] });
+    server.addService(GodwitService, implementation as GodwitServer & UntypedServiceImplementation);
+    health.addToServer(server);
+    addReflection(server);
+    stack.defer(() => server.forceShutdown());
+    servers.set(door, server);
+    return server;
+  };
 
   const addresses: string[] = [];
-  try {
-    for (const address of options.listen) addresses.push(await bind(server, address, options.tls));
-  } catch (error) {
-    server.forceShutdown();
-    throw error;
+  for (const address of options.listen) {
+    const door = address.kind === "tcp" && options.tls !== undefined ? "tls" : "local";
+    addresses.push(await bind(servers.get(door) ?? serverFor(door), address, options.tls, stack));
   }
   logger.info({ addresses }, "the API listens");
   const collecting = images.collectUnused(stopping.signal).catch((error: unknown) => {
@@ -135,6 +176,7 @@ export async function startApi(options: ApiOptions): Promise<Api> {
   });
   const scheduling = backups.keepSchedule(() => gate.term, stopping.signal);
 
+  const owned = stack.move();
   const setServing = (serving: boolean): void => {
     for (const name of ["", SERVICE]) health.setStatus(name, serving ? "SERVING" : "NOT_SERVING");
   };
@@ -144,7 +186,11 @@ export async function startApi(options: ApiOptions): Promise<Api> {
     async [Symbol.asyncDispose]() {
       setServing(false);
       const { promise: drained, resolve } = Promise.withResolvers<void>();
-      server.tryShutdown(() => resolve());
+      const closing = Array.from(
+        servers.values(),
+        (server) => new Promise((done) => server.tryShutdown(done)),
+      );
+      void Promise.all(closing).then(() => resolve());
       stopping.abort(new GodwitError("unavailable", "the API is stopping"));
       const timer = setTimeout(resolve, DRAIN_MS);
       // Clients keep idle connections open, so the stop does not wait for these, but only for the last answer
@@ -152,7 +198,7 @@ export async function startApi(options: ApiOptions): Promise<Api> {
       void calls.idle().then(() => setTimeout(resolve, LAST_ANSWER_MS));
       await drained;
       clearTimeout(timer);
-      server.forceShutdown();
+      owned.dispose();
       await Promise.all([collecting, scheduling]);
       await gate.watching;
     },
@@ -264,6 +310,22 @@ const networkHandlers = (calls: Calls, networks: NetworkService): Partial<Godwit
   inspectNetwork: calls.unary(async ({ name }) => networks.inspect(name, { byPrefix: true })),
   removeNetwork: calls.change((request) => networks.remove(request)),
   setConnectivity: calls.change((request) => networks.set(request)),
+});
+
+const accessHandlers = (calls: Calls, access: AccessService): Partial<GodwitServer> => ({
+  whoAmI: calls.glance(() => access.whoAmI()),
+  createToken: calls.change((request) => access.createToken(request)),
+  setAccess: calls.change((request) => access.set(request)),
+  removeAccess: calls.change((request) => access.remove(request)),
+  listAccess: calls.unary(() => access.list()),
+  audit: calls.serverStream((request, signal) => access.audit(request, signal)),
+});
+
+const secretHandlers = (calls: Calls, secrets: SecretService): Partial<GodwitServer> => ({
+  setSecret: calls.change((request) => secrets.set(request)),
+  listSecrets: calls.unary((request) => secrets.list(request)),
+  readConfig: calls.unary((request) => secrets.readConfig(request)),
+  removeSecret: calls.change((request) => secrets.remove(request)),
 });
 
 const NOTHING = (): object => ({});

@@ -8,6 +8,8 @@ const STATUS_OF: { readonly [C in ErrorCode]: status } = {
   "not-found": status.NOT_FOUND,
   exists: status.ALREADY_EXISTS,
   refused: status.FAILED_PRECONDITION,
+  unauthenticated: status.UNAUTHENTICATED,
+  denied: status.PERMISSION_DENIED,
   exhausted: status.RESOURCE_EXHAUSTED,
   unavailable: status.UNAVAILABLE,
   deadline: status.DEADLINE_EXCEEDED,

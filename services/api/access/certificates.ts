@@ -8,16 +8,15 @@
  */
 
 import type { PeerCertificate } from "node:tls";
-import { Metadata, ServerInterceptingCall, status, type ServerInterceptor } from "@grpc/grpc-js";
-import type { DeepReadonlyState } from "../../scheduler/mod.ts";
-import { ROLES } from "./membership/authority.ts";
+import type { DeepReadonlyState } from "../../../scheduler/mod.ts";
+import { ROLES } from "../membership/authority.ts";
 
 const NATS_NAME = /^nats(-[a-z0-9-]+|[0-9]+)?$/;
 
 type Identity = Pick<PeerCertificate, "fingerprint256" | "subject"> & { readonly subjectaltname?: string };
 
 /** Says why this certificate is not an operator's; undefined when it is. */
-function refusalOf(
+export function refusalOf(
   certificate: Identity,
   { barredHosts, nodes }: Pick<DeepReadonlyState, "barredHosts" | "nodes">,
 ): string | undefined {
@@ -45,30 +44,4 @@ function refusalOf(
   return owner === undefined
     ? undefined
     : `this is the certificate of ${owner}, not of an operator; create one with 'deploy/certificates.sh --operator FOLDER NAME', or use the API's unix socket on its own host`;
-}
-
-/** Refuses calls over TLS with a certificate that is not an operator's. */
-export function operatorsOnly(state: () => DeepReadonlyState): ServerInterceptor {
-  return (_, call) => {
-    // A unix socket has no address, and only its owner can open it.
-    const { remoteAddress } = call.getConnectionInfo();
-    const { sslPeerCertificate } = call.getAuthContext();
-    if (remoteAddress === undefined) return new ServerInterceptingCall(call);
-    const refusal =
-      sslPeerCertificate === undefined
-        ? "the client's certificate cannot be read"
-        : refusalOf(sslPeerCertificate, state());
-    if (refusal === undefined) return new ServerInterceptingCall(call);
-    return new ServerInterceptingCall(call, {
-      start: (next) => {
-        next({
-          onReceiveMetadata: () => {
-            const metadata = new Metadata();
-            metadata.set("godwit-code", "refused");
-            call.sendStatus({ code: status.PERMISSION_DENIED, details: refusal, metadata });
-          },
-        });
-      },
-    });
-  };
 }

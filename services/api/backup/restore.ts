@@ -5,6 +5,8 @@ import { mountsOfCopy, specOfCopy } from "../../../proto/contract/spec-copy.ts";
 import { isVolume } from "../../../proto/contract/volumes.ts";
 import type { RestoreBackupRequest } from "../../../proto/gen/godwit/v1/backup.ts";
 import type { Image } from "../../../proto/gen/godwit/v1/spec.ts";
+import { addImageTo } from "../access/images.ts";
+import { demand, projectOfSpec } from "../access/scope.ts";
 import { importImage } from "../image/import.ts";
 import type { Copying } from "../service/snapshots.ts";
 import { referencedLayers } from "../view/image.ts";
@@ -14,7 +16,7 @@ import type { Repository } from "./repository.ts";
 /** Makes one image of the backup's image and the container's files. */
 async function importFiles(
   { scheduler, settings }: Pick<Copying, "scheduler" | "settings">,
-  name: string,
+  { name, project }: { name: string; project: string | undefined },
   read: (part: string) => AsyncIterable<Buffer>,
   signal: AbortSignal,
 ): Promise<void> {
@@ -26,7 +28,7 @@ async function importFiles(
       settings,
       { ...header, format: "tar", base },
       read(FILES),
-      (image) => scheduler.addImage(image),
+      (image) => addImageTo(scheduler, project, image),
       signal,
     );
   };
@@ -51,6 +53,7 @@ export async function restoreBackup(
   signal: AbortSignal,
 ): Promise<void> {
   const saved = await readSpec(repository, request.backup, signal);
+  demand(projectOfSpec(saved), "run");
   const name = request.name || saved.name;
   const mounts = name === saved.name ? saved.volumes : mountsOfCopy(saved.volumes, name);
   const image = `restored/${name}`;
@@ -70,7 +73,7 @@ export async function restoreBackup(
     }
   }
 
-  await importFiles({ scheduler, settings }, image, read, signal);
+  await importFiles({ scheduler, settings }, { name: image, project: projectOfSpec(saved) }, read, signal);
   try {
     const spec = { ...specOfCopy(saved, name, request.node), image, volumes: mounts };
     const parts = saved.volumes.map(volumePart);

@@ -10,6 +10,7 @@ import type {
 } from "../../../proto/gen/godwit/v1/api.ts";
 import { GodwitError } from "../../../proto/contract/error.ts";
 import type { Scheduler } from "../../../scheduler/mod.ts";
+import { projectOfSpec, sight } from "../access/scope.ts";
 import { findContainer } from "../find.ts";
 import { migrationInfo } from "../view/migration.ts";
 import { containerStats, nodeStats } from "../view/stats.ts";
@@ -62,9 +63,11 @@ export class BalanceService {
     const counts = new Map<string, number>();
     for (const { allocation } of only === undefined ? containers : Object.values(state.containers))
       if (allocation !== undefined) counts.set(allocation.node, (counts.get(allocation.node) ?? 0) + 1);
+    const sees = sight();
     return {
       atMs: this.#nowMs(),
       containers: containers
+        .filter(({ spec }) => sees(projectOfSpec(spec)))
         .map((container) => containerStats(state, container, balancing.usageOf(container.id)))
         .sort((a, b) => (b.cpuMillis ?? -1) - (a.cpuMillis ?? -1) || (a.name < b.name ? -1 : 1)),
       nodes: Object.entries(state.nodes)

@@ -13,8 +13,8 @@ import {
 } from "../../../proto/gen/godwit/v1/checkpoint.ts";
 import { GodwitError } from "../../../proto/contract/error.ts";
 import type { DeepReadonlyState, Scheduler } from "../../../scheduler/mod.ts";
-import { findContainer, findNode } from "../find.ts";
-import { lookUp } from "../../../proto/contract/lookup.ts";
+import { lookUpOwn, sight } from "../access/scope.ts";
+import { findContainer, findNode, projectOfContainer } from "../find.ts";
 
 type CheckpointRecord = DeepReadonlyState["checkpoints"][string];
 
@@ -77,7 +77,9 @@ export class CheckpointService {
   list({ container }: ListCheckpointsRequest): Promise<ListCheckpointsResponse> {
     const state = this.#scheduler.state();
     const id = container === "" ? undefined : findContainer(state, container, { byPrefix: true }).id;
+    const sees = sight();
     const checkpoints = Object.values(state.checkpoints)
+      .filter(({ containerId }) => sees(projectOfContainer(state, containerId)))
       .filter(({ containerId, superseded }) => !superseded && (id === undefined || containerId === id))
       .toSorted((a, b) => a.startedAtMs - b.startedAtMs || (a.id < b.id ? -1 : 1))
       .map((one) => infoOf(state.checkpoints, one));
@@ -99,8 +101,13 @@ export class CheckpointService {
   }
 
   #find(wanted: string): CheckpointRecord {
-    const all = Object.values(this.#scheduler.state().checkpoints).filter(({ superseded }) => !superseded);
-    const named = all.map((record) => ({ id: record.id, record }));
-    return lookUp(named, wanted, "checkpoint", "'godwit checkpoint ls' lists them").record;
+    const state = this.#scheduler.state();
+    const all = Object.values(state.checkpoints).filter(({ superseded }) => !superseded);
+    const named = all.map((record) => ({
+      id: record.id,
+      project: projectOfContainer(state, record.containerId),
+      record,
+    }));
+    return lookUpOwn(named, wanted, "checkpoint", "'godwit checkpoint ls' lists them").record;
   }
 }

@@ -6,6 +6,8 @@ import { Feature } from "../../../proto/contract/sandbox.ts";
 import { CommitProgress, type CommitRequest } from "../../../proto/gen/godwit/v1/commit.ts";
 import { ContainerSpec, type Image } from "../../../proto/gen/godwit/v1/spec.ts";
 import { imageOf, type Scheduler } from "../../../scheduler/mod.ts";
+import { addImageTo, checkImageName } from "../access/images.ts";
+import { projectOfSpec } from "../access/scope.ts";
 import { findContainer } from "../find.ts";
 import { importImage, type ImportSettings } from "../image/import.ts";
 import { fetchLayer } from "../session/layer.ts";
@@ -46,7 +48,8 @@ export async function* commitContainer(
   signal: AbortSignal,
   snapshot = "",
 ): AsyncGenerator<CommitProgress> {
-  const { base, id, node } = findCommittable(scheduler, request.nameOrId);
+  const { base, id, node, spec } = findCommittable(scheduler, request.nameOrId);
+  checkImageName(scheduler, request.image);
   const progress = CommitProgress.create();
   async function* layer(): AsyncGenerator<Buffer> {
     for await (const { blackoutMs, data } of fetchLayer(connection, node, { containerId: id, snapshot })) {
@@ -57,7 +60,13 @@ export async function* commitContainer(
   }
   // A host is trusted no more than a user's archive, so its layer goes through the same checks.
   const header = { name: request.image, format: "tar", config: request.config, base };
-  const importing = importImage(settings, header, layer(), (image) => scheduler.addImage(image), signal);
+  const importing = importImage(
+    settings,
+    header,
+    layer(),
+    (image) => addImageTo(scheduler, projectOfSpec(spec), image),
+    signal,
+  );
   for await (const _ of ticksUntil(importing)) yield { ...progress };
   yield { ...progress, ...(await importing) };
 }

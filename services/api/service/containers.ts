@@ -15,6 +15,8 @@ import type {
 } from "../../../proto/gen/godwit/v1/api.ts";
 import { GodwitError } from "../../../proto/contract/error.ts";
 import type { Scheduler } from "../../../scheduler/mod.ts";
+import { demand, projectOfSpec, sight } from "../access/scope.ts";
+import { admitSpec, checkPrivileges } from "../access/specs.ts";
 import { findContainer, findNode } from "../find.ts";
 import { follow } from "../follow.ts";
 import { containerInfo } from "../view/container.ts";
@@ -29,14 +31,19 @@ export class ContainerService {
 
   async run(request: RunRequest): Promise<ContainerInfo> {
     if (request.spec === undefined) throw new GodwitError("invalid", "the request has no spec");
-    const container = await this.#scheduler.createContainer(request.spec);
-    return this.#info(container.id);
+    const container = await this.#scheduler.createContainer(admitSpec(this.#scheduler.state(), request.spec));
+    // The client chooses its request's id, and may have named the request that made another project's container.
+    const info = this.#info(container.id);
+    demand(projectOfSpec(info.spec));
+    return info;
   }
 
   async list(request: ListContainersRequest): Promise<ListContainersResponse> {
     const state = this.#scheduler.state();
     const node = request.node === "" ? undefined : findNode(state, request.node, { byPrefix: true }).name;
+    const sees = sight();
     const containers = Object.values(state.containers)
+      .filter(({ spec }) => sees(projectOfSpec(spec)))
       .filter((container) => node === undefined || container.allocation?.node === node)
       .map((container) => this.#view(container.id))
       .filter((info) => info !== undefined)
@@ -99,6 +106,7 @@ export class ContainerService {
   async update({ nameOrId, ...change }: UpdateContainerRequest): Promise<ContainerInfo> {
     const { id } = findContainer(this.#scheduler.state(), nameOrId);
     const { diskUsedBytes = 0, memoryBytes: usedBytes, spec, state } = this.#info(id);
+    checkPrivileges(change.after, spec);
     const quotaBytes = change.after?.limits?.diskBytes || Infinity;
     if (quotaBytes < diskUsedBytes && quotaBytes < (spec?.limits?.diskBytes || Infinity))
       throw new GodwitError(

@@ -10,7 +10,12 @@ import type {
 } from "../../../proto/gen/godwit/v1/api.ts";
 import type { ExportImageRequest, ExportImageResponse } from "../../../proto/gen/godwit/v1/commit.ts";
 import type { Image } from "../../../proto/gen/godwit/v1/spec.ts";
+import { GodwitError } from "../../../proto/contract/error.ts";
+import { isName } from "../../../proto/contract/ids.ts";
+import { DEFAULT_PROJECT } from "../../../proto/contract/rights.ts";
 import type { Scheduler } from "../../../scheduler/mod.ts";
+import { addImageTo, checkImageName, seesImage } from "../access/images.ts";
+import { demand, may, projectFor } from "../access/scope.ts";
 import { findImage } from "../find.ts";
 import { exportImage } from "../image/export.ts";
 import type { PieceSource } from "../image/serve-pieces.ts";
@@ -37,12 +42,16 @@ export class ImageService {
 
   async import(requests: AsyncIterable<ImportImageRequest>, signal: AbortSignal): Promise<ImageInfo> {
     const { data, header } = await splitUpload(requests);
+    const project =
+      !header.project && may("run") ? undefined : projectFor(header.project ?? "") || DEFAULT_PROJECT;
+    if (project !== undefined && !isName(project)) throw new GodwitError("invalid", "invalid project name");
+    checkImageName(this.#scheduler, header.name);
     const before = this.#layersOf(header.name);
     const { image, notices } = await importImage(
       this.#settings,
       header,
       data,
-      (made) => this.#scheduler.addImage(made),
+      (made) => addImageTo(this.#scheduler, project, made),
       signal,
     );
     // If the name stood for another image before, that image's layers may be unused now.
@@ -61,12 +70,15 @@ export class ImageService {
 
   async list(): Promise<ListImagesResponse> {
     const state = this.#scheduler.state();
-    const images = Object.values(state.images).map((image) => imageInfo(state, image));
+    const images = Object.values(state.images)
+      .filter(seesImage)
+      .map((image) => imageInfo(state, image));
     return { images: images.sort((a, b) => (a.name < b.name ? -1 : 1)) };
   }
 
   async remove(request: RemoveImageRequest): Promise<RemoveImageResponse> {
-    const { name } = findImage(this.#scheduler.state(), request.name);
+    const { name, project } = findImage(this.#scheduler.state(), request.name);
+    demand(project);
     const layers = this.#layersOf(name);
     await this.#scheduler.removeImage(name);
     await this.#collect(layers);

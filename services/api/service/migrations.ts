@@ -13,9 +13,10 @@ import { GodwitError } from "../../../proto/contract/error.ts";
 import type { NatsConnection } from "@nats-io/transport-node";
 import { requestId, type Scheduler } from "../../../scheduler/mod.ts";
 import { askForecast, NO_FORECAST } from "../session/forecast.ts";
-import { findContainer, findMigration, findNode } from "../find.ts";
+import { may, sight } from "../access/scope.ts";
+import { findContainer, findMigration, findNode, projectOfContainer } from "../find.ts";
 import { follow, waitFor } from "../follow.ts";
-import { migrationEnded, migrationInfo } from "../view/migration.ts";
+import { migrationInfo, runningThenNewest } from "../view/migration.ts";
 
 const DEFAULT_LIMIT = 100;
 /** A source that takes longer to resume its container is in trouble, and the abort is told without it. */
@@ -33,7 +34,8 @@ export class MigrationService {
   async move(request: MoveRequest): Promise<MigrationInfo> {
     const state = this.#scheduler.state();
     const known = this.#view(requestId() ?? "");
-    if (known !== undefined) return known; // the answer to this request was lost
+    // The answer to this request was lost.
+    if (known !== undefined && may("move", projectOfContainer(state, known.containerId))) return known;
     const container = findContainer(state, request.nameOrId);
     const name = container.spec?.name ?? container.id;
     const containerId = container.id;
@@ -138,16 +140,13 @@ export class MigrationService {
     // A container that was removed still has a history under its name.
     const wanted =
       request.container === "" ? undefined : (idOf(state, request.container) ?? request.container);
+    const sees = sight();
     const records = Object.values(state.migrations)
       .filter(
         (record) => wanted === undefined || record.containerId === wanted || record.containerName === wanted,
       )
-      .sort(
-        (a, b) =>
-          Number(migrationEnded(a)) - Number(migrationEnded(b)) ||
-          b.startedAtMs - a.startedAtMs ||
-          (a.id < b.id ? -1 : 1),
-      );
+      .filter(({ containerId }) => sees(projectOfContainer(state, containerId)))
+      .sort(runningThenNewest);
     const migrations = records
       .slice(0, request.limit === 0 ? DEFAULT_LIMIT : request.limit)
       .map((record) => this.#view(record.id));

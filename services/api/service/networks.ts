@@ -10,6 +10,9 @@ import {
   type NetworkRef,
 } from "../../../proto/gen/godwit/v1/network.ts";
 import type { Scheduler } from "../../../scheduler/mod.ts";
+import { demand, may, projectFor, projectOfSpec, sight } from "../access/scope.ts";
+
+const isLan = ({ external, routed }: Network): boolean => routed || external !== "";
 
 export class NetworkService {
   readonly #scheduler: Scheduler;
@@ -19,11 +22,21 @@ export class NetworkService {
   }
 
   #all(): Network[] {
-    return Object.values(this.#scheduler.state().networks);
+    // A LAN without a project is for all of them.
+    return Object.values(this.#scheduler.state().networks).filter(
+      ({ project }) => !project || may("view", project),
+    );
   }
 
   #info(network: Network): NetworkInfo {
-    return { network: { ...network }, members: this.#scheduler.networks.membersOf(network.name) };
+    const members = this.#scheduler.networks.membersOf(network.name);
+    if (may("view", network.project || undefined)) return { network: { ...network }, members };
+    const sees = sight();
+    const own = Object.values(this.#scheduler.state().containers).filter(({ spec }) =>
+      sees(projectOfSpec(spec)),
+    );
+    const names = new Set(own.map(({ spec }) => spec?.name));
+    return { network: { ...network }, members: members.filter(({ container }) => names.has(container)) };
   }
 
   #connectivity(): Connectivity {
@@ -40,12 +53,16 @@ export class NetworkService {
   }
 
   async create(network: Network): Promise<NetworkInfo> {
-    await this.#scheduler.networks.create(network);
+    if (isLan(network)) demand(undefined, "hosts", "a range of the LAN");
+    const project = isLan(network) ? network.project : projectFor(network.project);
+    await this.#scheduler.networks.create({ ...network, project });
     return this.inspect(network.name);
   }
 
   async remove({ name }: NetworkRef): Promise<NetworkRef> {
-    this.inspect(name);
+    const { network } = this.inspect(name);
+    if (network === undefined || isLan(network)) demand(undefined, "hosts", "a range of the LAN");
+    else demand(network.project);
     await this.#scheduler.networks.remove(name);
     return { name };
   }

@@ -17,10 +17,11 @@ import { NodeState } from "../../../proto/gen/godwit/v1/log.ts";
 import { GodwitError } from "../../../proto/contract/error.ts";
 import { agentUser } from "../../../proto/contract/subjects.ts";
 import type { LogServer, Scheduler } from "../../../scheduler/mod.ts";
-import { findNode } from "../find.ts";
+import { may, projectOfSpec, sight } from "../access/scope.ts";
+import { findNode, projectOfContainer } from "../find.ts";
 import { someOf } from "../../../scheduler/mod.ts";
 import type { LeaderGate } from "../leader-gate.ts";
-import { containerState } from "../view/container.ts";
+import { containerState, type StateContainer } from "../view/container.ts";
 import { migrationEnded } from "../view/migration.ts";
 import { nodeSummary } from "../view/node.ts";
 
@@ -64,12 +65,14 @@ export class NodeService {
     const state = this.#scheduler.state();
     const nodes = Object.entries(state.nodes);
     const lost = nodes.filter(([, node]) => node.state === NodeState.LOST).map(([name]) => name);
-    const containers = Object.values(state.containers);
+    const sees = sight();
+    const containers = Object.values(state.containers).filter(({ spec }) => sees(projectOfSpec(spec)));
     const running = containers.filter((container) => {
       const name = containerState(container, lost.includes(container.allocation?.node ?? ""));
       return name === "running" || name === "migrating";
     });
-    const warnings = [...doubts, ...status.warnings];
+    // The scheduler's warnings name containers of all projects.
+    const warnings = [...doubts, ...(may("view") ? status.warnings : [])];
     if (nodes.length === 0) warnings.push("no node has joined yet");
     const versions = Map.groupBy(nodes, ([, node]) => node.info?.godwitVersion ?? "");
     if (versions.size > 1) {
@@ -97,8 +100,9 @@ export class NodeService {
       nodesTotal: nodes.length,
       containersRunning: running.length,
       containersTotal: containers.length,
-      migrationsRunning: Object.values(state.migrations).filter((migration) => !migrationEnded(migration))
-        .length,
+      migrationsRunning: Object.values(state.migrations).filter(
+        (one) => !migrationEnded(one) && sees(projectOfContainer(state, one.containerId)),
+      ).length,
       warnings: [...new Set(warnings)],
       schedulers: this.#scheduler
         .schedulers()
@@ -138,7 +142,11 @@ export class NodeService {
     const names = Object.keys(this.#scheduler.state().nodes).sort((a, b) =>
       a.localeCompare(b, "en", { numeric: true }),
     );
-    return { nodes: names.map((name) => this.#summary(name)) };
+    const onNode = Map.groupBy(
+      Object.values(this.#scheduler.state().containers),
+      (one) => one.allocation?.node,
+    );
+    return { nodes: names.map((name) => this.#summary(name, onNode.get(name) ?? [])) };
   }
 
   async setSchedulable(request: SetSchedulableRequest): Promise<NodeSummary> {
@@ -185,14 +193,16 @@ export class NodeService {
     return Object.hasOwn(state.barredHosts, wanted) ? wanted : findNode(state, wanted).name;
   }
 
-  events(request: EventsRequest, signal: AbortSignal): AsyncIterable<Event> {
-    return this.#scheduler.events({ sinceMs: request.sinceMs, follow: request.follow, signal });
+  async *events({ follow, sinceMs }: EventsRequest, signal: AbortSignal): AsyncGenerator<Event> {
+    const sees = sight();
+    for await (const event of this.#scheduler.events({ sinceMs, follow, signal }))
+      if (sees(event.project)) yield event;
   }
 
-  #summary(name: string): NodeSummary {
+  #summary(name: string, containers?: readonly StateContainer[]): NodeSummary {
     const state = this.#scheduler.state();
     const node = Object.hasOwn(state.nodes, name) ? state.nodes[name] : undefined;
     if (node === undefined) throw new GodwitError("not-found", `node ${name} was removed in the meantime`);
-    return nodeSummary(state, name, node, this.#scheduler.runtime().node(name));
+    return nodeSummary(state, name, node, this.#scheduler.runtime().node(name), containers);
   }
 }

@@ -14,6 +14,8 @@ import type {
 import { PlacementStrategy } from "../../../proto/gen/godwit/v1/spec.ts";
 import { GodwitError } from "../../../proto/contract/error.ts";
 import type { ProjectView, Scheduler } from "../../../scheduler/mod.ts";
+import { may } from "../access/scope.ts";
+import { admitSpec } from "../access/specs.ts";
 import { findNode } from "../find.ts";
 import { lookUp } from "../../../proto/contract/lookup.ts";
 import { nodeSummary } from "../view/node.ts";
@@ -27,7 +29,7 @@ export class PlacementService {
 
   async planRun(request: RunRequest): Promise<PlacementReport> {
     if (request.spec === undefined) throw new GodwitError("invalid", "the request has no spec");
-    const view = this.#scheduler.placement.planPlacement(request.spec);
+    const view = this.#scheduler.placement.planPlacement(admitSpec(this.#scheduler.state(), request.spec));
     return {
       node: view.node ?? "",
       why: view.why,
@@ -52,7 +54,12 @@ export class PlacementService {
   }
 
   async listProjects(): Promise<ListProjectsResponse> {
-    return { projects: this.#scheduler.placement.projects().map(projectInfo) };
+    return {
+      projects: this.#scheduler.placement
+        .projects()
+        .filter(({ name }) => may("view", name))
+        .map(projectInfo),
+    };
   }
 
   async setProject({ name, noOutbound, ...limits }: SetProjectRequest): Promise<ProjectInfo> {

@@ -9,11 +9,14 @@ import type {
   ServiceInfo,
   ServiceRef,
 } from "../../../proto/gen/godwit/v1/api.ts";
+import type { ServiceSpec } from "../../../proto/gen/godwit/v1/service.ts";
 import { GodwitError } from "../../../proto/contract/error.ts";
 import { MOST_SERVICES_APPLIED } from "../../../proto/contract/limits.ts";
 import type { Scheduler } from "../../../scheduler/mod.ts";
 import { follow } from "../follow.ts";
-import { lookUp, type LookUpOptions } from "../../../proto/contract/lookup.ts";
+import { demand, lookUpOwn, may, projectOfSpec } from "../access/scope.ts";
+import { admitSpec } from "../access/specs.ts";
+import type { LookUpOptions } from "../../../proto/contract/lookup.ts";
 import { containerInfo } from "../view/container.ts";
 import { serviceChange, serviceInfo } from "../view/service.ts";
 
@@ -33,7 +36,7 @@ export class ServiceService {
       );
     const applications = services.map(({ expectedVersion, spec }) => {
       if (spec === undefined) throw new GodwitError("invalid", "the request has a service without a spec");
-      return { spec, ...(expectedVersion === undefined ? {} : { expectedVersion }) };
+      return { spec: this.#admit(spec), ...(expectedVersion === undefined ? {} : { expectedVersion }) };
     });
     const plans = dryRun
       ? this.#scheduler.services.plan(applications)
@@ -41,8 +44,25 @@ export class ServiceService {
     return { services: plans.map(serviceChange) };
   }
 
+  #projectOf(name: string): string | undefined {
+    return projectOfSpec(this.#scheduler.state().services[name]?.spec?.template);
+  }
+
+  #admit(spec: ServiceSpec): ServiceSpec {
+    const state = this.#scheduler.state();
+    const before = state.services[spec.name]?.spec?.template;
+    if (before !== undefined) {
+      if (!may("view", projectOfSpec(before)))
+        throw new GodwitError("exists", `the name ${spec.name} is taken: choose another`);
+      demand(projectOfSpec(before));
+    }
+    return { ...spec, template: spec.template && admitSpec(state, spec.template, before) };
+  }
+
   async list(): Promise<ListServicesResponse> {
-    const names = Object.keys(this.#scheduler.state().services).sort();
+    const names = Object.keys(this.#scheduler.state().services)
+      .filter((name) => may("view", this.#projectOf(name)))
+      .sort();
     return { services: names.map((name) => this.#view(name)).filter((info) => info !== undefined) };
   }
 
@@ -71,6 +91,9 @@ export class ServiceService {
 
   async rollBack({ name, revision }: RollBackServiceRequest): Promise<ServiceInfo> {
     const found = this.#find(name);
+    // An earlier revision may have been in another project.
+    for (const { template } of this.#scheduler.state().services[found]?.history ?? [])
+      demand(projectOfSpec(template));
     await this.#scheduler.services.rollBack(found, revision);
     return this.#info(found);
   }
@@ -83,8 +106,11 @@ export class ServiceService {
   }
 
   #find(wanted: string, options?: LookUpOptions): string {
-    const named = Object.keys(this.#scheduler.state().services).map((name) => ({ name }));
-    return lookUp(named, wanted, "service", "'godwit service ls' lists them", options).name;
+    const named = Object.keys(this.#scheduler.state().services).map((name) => ({
+      name,
+      project: this.#projectOf(name),
+    }));
+    return lookUpOwn(named, wanted, "service", "'godwit service ls' lists them", options).name;
   }
 
   #view(name: string): ServiceInfo | undefined {
@@ -95,7 +121,7 @@ export class ServiceService {
     const runtime = this.#scheduler.runtime();
     const members = services.containersOf(name).flatMap((id) => {
       const container = state.containers[id];
-      if (container === undefined) return [];
+      if (container === undefined || !may("view", projectOfSpec(container.spec))) return [];
       const info = containerInfo(state, container, runtime.container(id));
       return [
         { info, isAvailable: services.isAvailable(id), isLeaving: container.retiring || container.removing },

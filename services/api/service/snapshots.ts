@@ -15,6 +15,8 @@ import type {
 import type { CommitProgress } from "../../../proto/gen/godwit/v1/commit.ts";
 import { ContainerSpec, type Image } from "../../../proto/gen/godwit/v1/spec.ts";
 import type { Scheduler } from "../../../scheduler/mod.ts";
+import { addImageTo, seesImage } from "../access/images.ts";
+import { demand, projectOfSpec } from "../access/scope.ts";
 import { findContainer, findNode } from "../find.ts";
 import type { ImportSettings } from "../image/import.ts";
 import type { PieceSource } from "../image/serve-pieces.ts";
@@ -40,6 +42,7 @@ export class SnapshotService {
   /** Snapshots outlive their container, so this takes a name that need not exist. */
   list(container: string): SnapshotInfo[] {
     return Object.values(this.#copying.scheduler.state().images)
+      .filter(seesImage)
       .flatMap(({ importedAtMs, name }) => {
         const snapshot = snapshotOfImage(name);
         return snapshot === undefined ? [] : { ...snapshot, takenAtMs: importedAtMs };
@@ -61,7 +64,10 @@ export class SnapshotService {
       "snapshot",
       `'godwit snapshot ls ${container}' lists them`,
     );
-    return snapshotImageName(container, found.name);
+    const image = snapshotImageName(container, found.name);
+    // It may be left from another project's container of the same name.
+    demand(this.#copying.scheduler.state().images[image]?.project);
+    return image;
   }
 
   async *create(request: SnapshotRequest, signal: AbortSignal): AsyncGenerator<CommitProgress> {
@@ -126,7 +132,7 @@ export class SnapshotService {
     }
     const image = `clone/${newContainer}`;
     await volumes.fillFor(spec, tarOf, signal, () =>
-      scheduler.addImage({ ...(structuredClone(source) as Image), name: image }),
+      addImageTo(scheduler, projectOfSpec(spec), { ...(structuredClone(source) as Image), name: image }),
     );
     return { image, volumes: spec.volumes };
   }

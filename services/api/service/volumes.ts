@@ -3,7 +3,7 @@
 import type { NatsConnection } from "@nats-io/transport-node";
 import { GodwitError, messageOf } from "../../../proto/contract/error.ts";
 import { isName } from "../../../proto/contract/ids.ts";
-import { lookUp, type LookUpOptions } from "../../../proto/contract/lookup.ts";
+import type { LookUpOptions } from "../../../proto/contract/lookup.ts";
 import { checkSnapshotName } from "../../../proto/contract/snapshots.ts";
 import { isVolume, MOST_SNAPSHOTS, volumeNameOf } from "../../../proto/contract/volumes.ts";
 import { DesiredState, NodeState } from "../../../proto/gen/godwit/v1/log.ts";
@@ -23,6 +23,7 @@ import {
   type VolumeSnapshotRequest,
 } from "../../../proto/gen/godwit/v1/volume.ts";
 import type { Scheduler } from "../../../scheduler/mod.ts";
+import { lookUpOwn, projectFor, sight } from "../access/scope.ts";
 import { findNode } from "../find.ts";
 import { decompress } from "../image/decompress.ts";
 import { fetchLayer } from "../session/layer.ts";
@@ -46,7 +47,9 @@ export class VolumeService {
 
   find(name: string, options?: LookUpOptions): Volume {
     const all = Object.values(this.#scheduler.state().volumes);
-    return structuredClone(lookUp(all, name, "volume", "'godwit volume ls' lists them", options)) as Volume;
+    return structuredClone(
+      lookUpOwn(all, name, "volume", "'godwit volume ls' lists them", options),
+    ) as Volume;
   }
 
   #userOf({ name }: Volume) {
@@ -92,7 +95,9 @@ export class VolumeService {
   }
 
   async list(): Promise<ListVolumesResponse> {
-    const all = structuredClone(Object.values(this.#scheduler.state().volumes)) as Volume[];
+    const sees = sight();
+    const own = Object.values(this.#scheduler.state().volumes).filter(({ project }) => sees(project));
+    const all = structuredClone(own) as Volume[];
     const waiting = all.values();
     const volumes: VolumeInfo[] = [];
     const work = async (): Promise<void> => {
@@ -108,7 +113,10 @@ export class VolumeService {
 
   async #create(request: CreateVolumeRequest, importing: boolean): Promise<Volume> {
     const node = request.node === "" ? "" : findNode(this.#scheduler.state(), request.node).name;
-    await this.#scheduler.volumes.create({ ...request, node }, importing);
+    await this.#scheduler.volumes.create(
+      { ...request, node, project: projectFor(request.project, "run") },
+      importing,
+    );
     return this.find(request.name);
   }
 

@@ -19,6 +19,7 @@ export function imageInfo(state: DeepReadonlyState, image: ImageRecord): ImageIn
       history.some(({ template }) => template?.imageDigest === image.digest),
     ).length,
     notices: [],
+    project: image.project,
   };
 }
 

@@ -91,3 +91,8 @@ function mergedFigures(all: readonly (Readonly<MigrationFigures> | undefined)[])
   }
   return merged;
 }
+
+export const runningThenNewest = (a: MigrationRecord, b: MigrationRecord): number =>
+  Number(migrationEnded(a)) - Number(migrationEnded(b)) ||
+  b.startedAtMs - a.startedAtMs ||
+  (a.id < b.id ? -1 : 1);

@@ -21,18 +21,20 @@ function fenceWord(node: NodeRecord, failoverOff: boolean, isClosed: boolean): s
   return node.fenceMs > 0 ? "armed" : node.fenceFault || "not armed yet";
 }
 
+/** @param candidates the node's containers, if the caller has sorted them by node already */
 export function nodeSummary(
   state: DeepReadonlyState,
   name: string,
   node: NodeRecord,
   runtime: NodeRuntime | undefined,
+  candidates: readonly DeepReadonlyState["containers"][string][] = Object.values(state.containers),
 ): NodeSummary {
   let containers = 0;
   let memoryReservedBytes = 0;
   let cpuReservedMillis = 0;
   let diskReservedBytes = 0;
   const pressure = runtime?.load.pressure;
-  for (const container of Object.values(state.containers)) {
+  for (const container of candidates) {
     if (container.allocation?.node !== name) continue;
     containers += 1;
     memoryReservedBytes += container.spec?.limits?.memoryBytes ?? 0;

@@ -1,0 +1,168 @@
+/** Finds out who is calling, and ends the calls of those whose rights change. */
+
+import { isIP } from "node:net";
+
+import {
+  type Metadata,
+  ServerInterceptingCall,
+  type ServerInterceptingCallInterface,
+  type ServerInterceptor,
+} from "@grpc/grpc-js";
+
+import { GodwitError } from "../../../proto/contract/error.ts";
+import { grantsText } from "../../../proto/contract/rights.ts";
+import type { Scheduler } from "../../../scheduler/mod.ts";
+import type { LeaderGate } from "../leader-gate.ts";
+import { ROLES } from "../membership/authority.ts";
+import { statusOf } from "../status.ts";
+import { refusalOf } from "./certificates.ts";
+import { type Credential, credentialOfToken, type Standing, standingOf, subjectOf } from "./credential.ts";
+import type { Provider } from "./provider.ts";
+
+/** The one who has made one call. */
+export interface Caller extends Standing {
+  readonly name: string;
+  readonly from: string;
+  readonly credential: Credential;
+  /** Aborts when the grants no longer hold. */
+  readonly revoked: AbortController;
+}
+
+/**
+ * "local" stands for sockets that only their owner can open, and for loopback without TLS. The listener decides this,
+ * because a connection cannot: one that was reset has no address, and one without a certificate no sign of TLS.
+ */
+export type Door = "local" | "tls";
+
+interface Options {
+  readonly scheduler: Pick<Scheduler, "state">;
+  readonly gate: Pick<LeaderGate, "look">;
+  readonly provider: Pick<Provider, "verify"> | undefined;
+  readonly nowMs: () => number;
+  readonly onRefused: (from: string, error: GodwitError) => void;
+}
+
+const textOf = (metadata: Metadata, key: string): string | undefined => metadata.get(key)[0]?.toString();
+
+export class Callers {
+  readonly #options: Options;
+  readonly #known = new WeakMap<Metadata, Caller>();
+  readonly #open = new Set<Caller>();
+
+  constructor(options: Options) {
+    this.#options = options;
+  }
+
+  /** Refuses strangers, for health checks and reflection too. */
+  readonly interceptor =
+    (door: Door): ServerInterceptor =>
+    (_, call) =>
+      new ServerInterceptingCall(call, {
+        start: (start) =>
+          start({
+            onReceiveMetadata: (metadata, next) => {
+              const from = originOf(call, metadata);
+              this.#credentialOf(door, call, metadata)
+                .then((credential) => this.#callerOf(credential, from))
+                .then(
+                  (caller) => {
+                    this.#known.set(metadata, caller);
+                    next(metadata);
+                  },
+                  (thrown: unknown) => {
+                    const error = GodwitError.from(thrown);
+                    if (error.code !== "unavailable") this.#options.onRefused(from, error);
+                    call.sendStatus(statusOf(error));
+                  },
+                );
+            },
+          }),
+      });
+
+  of(metadata: Metadata): Caller {
+    const caller = this.#known.get(metadata);
+    if (caller === undefined)
+      throw new GodwitError("internal", "a call has bypassed the check of its caller");
+    return caller;
+  }
+
+  /** Lets `review` end the call, until the result is disposed of. */
+  watch(caller: Caller): Disposable {
+    // A client could open a call while it has a right, and send the request after it has lost it.
+    this.#review(caller);
+    caller.revoked.signal.throwIfAborted();
+    if (caller.credential.kind !== "root") this.#open.add(caller);
+    return { [Symbol.dispose]: () => this.#open.delete(caller) };
+  }
+
+  /** Call this when bindings have changed, and as time passes. */
+  review(): void {
+    for (const caller of this.#open) this.#review(caller);
+  }
+
+  #review({ credential, grants, name, revoked }: Caller): void {
+    const { nowMs, scheduler } = this.#options;
+    try {
+      if (grantsText(standingOf(scheduler.state(), credential, nowMs()).grants) !== grantsText(grants))
+        throw new GodwitError("denied", `the roles of ${name} have changed; try again`);
+    } catch (error) {
+      revoked.abort(error);
+    }
+  }
+
+  #callerOf(credential: Credential, from: string): Caller {
+    const { gate, nowMs, scheduler } = this.#options;
+    try {
+      const { expiresAtMs, grants } = standingOf(scheduler.state(), credential, nowMs());
+      return {
+        name: subjectOf(credential),
+        from,
+        credential,
+        grants,
+        expiresAtMs,
+        revoked: new AbortController(),
+      };
+    } catch (error) {
+      // A standby may not have heard of a new token yet.
+      gate.look();
+      throw error;
+    }
+  }
+
+  /** A token always counts, whatever else the connection would allow. The page relies on that. */
+  async #credentialOf(
+    door: Door,
+    call: ServerInterceptingCallInterface,
+    metadata: Metadata,
+  ): Promise<Credential> {
+    const { provider, scheduler } = this.#options;
+    const header = textOf(metadata, "authorization");
+    if (header !== undefined) {
+      const token = /^Bearer (\S+)$/i.exec(header)?.[1] ?? "";
+      const credential = credentialOfToken(token) ?? (await provider?.verify(token));
+      if (credential !== undefined) return credential;
+      throw new GodwitError("unauthenticated", "that is not a token; 'godwit token create' makes one");
+    }
+    const { sslPeerCertificate: certificate } = call.getAuthContext();
+    if (door === "local")
+      return {
+        kind: "root",
+        name: call.getConnectionInfo().remoteAddress === undefined ? "root" : "loopback",
+      };
+    if (certificate === undefined)
+      throw new GodwitError("unauthenticated", "the API needs a token (GODWIT_TOKEN) or a certificate");
+    const refusal = refusalOf(certificate, scheduler.state());
+    if (refusal !== undefined) throw new GodwitError("denied", refusal);
+    const name = [certificate.subject.CN ?? ""].flat().join();
+    return [certificate.subject.OU].flat().includes(ROLES.control)
+      ? { kind: "root", name: `control:${name}` }
+      : { kind: "cert", name };
+  }
+}
+
+/** The page's server names the browser's address. Any client could claim one, so the real peer is kept too. */
+function originOf(call: ServerInterceptingCallInterface, metadata: Metadata): string {
+  const peer = call.getConnectionInfo().remoteAddress ?? "socket";
+  const claimed = textOf(metadata, "godwit-for") ?? "";
+  return isIP(claimed) === 0 ? peer : `${claimed.slice(0, 64)} via ${peer}`;
+}

@@ -1,0 +1,107 @@
+/** The one place that every call of the API passes: it checks the caller's right, and records the call. */
+
+import type { Metadata } from "@grpc/grpc-js";
+
+import { GodwitError } from "../../../proto/contract/error.ts";
+import { hasRight, projectsWith } from "../../../proto/contract/rights.ts";
+import { GodwitService } from "../../../proto/gen/godwit/v1/api.ts";
+import { REPEATABLE_CALLS } from "../../../proto/gen/godwit/v1/idempotency.ts";
+import { withAuthor } from "../../../scheduler/mod.ts";
+import type { LeaderGate } from "../leader-gate.ts";
+import { aboutOf } from "./about.ts";
+import type { AuditWriter } from "./audit-writer.ts";
+import type { Caller, Callers } from "./callers.ts";
+import { type CallName, isAudited, type Need, needOf } from "./policy.ts";
+import { lacking, withScope } from "./scope.ts";
+
+const NAMES = new Map<string, CallName>(
+  Object.entries(GodwitService).map(([name, { path }]) => [path, name as CallName]),
+);
+
+/**
+ * These calls have no effect before their own entry is in the log. The record is queued ahead of that entry, so they
+ * need not wait for it.
+ */
+const ONLY_THROUGH_LOG: ReadonlySet<string> = new Set(
+  REPEATABLE_CALLS.filter((name) => name !== "removeKept"),
+);
+
+export interface GuardedCall {
+  readonly metadata: Metadata;
+  getPath(): string;
+}
+
+interface Options {
+  readonly callers: Callers;
+  readonly audit: AuditWriter;
+  readonly gate: Pick<LeaderGate, "look">;
+  readonly onEnded: (call: CallName, result: string, ms: number) => void;
+}
+
+function denialOf(caller: Caller, { perProject, right }: Need): GodwitError | undefined {
+  if (right === undefined) return undefined;
+  if (perProject)
+    return projectsWith(caller.grants, right).length > 0 ? undefined : lacking(caller, right, "");
+  return hasRight(caller.grants, right) ? undefined : lacking(caller, right, " for the whole cluster");
+}
+
+export class Guard {
+  readonly #options: Options;
+
+  constructor(options: Options) {
+    this.#options = options;
+  }
+
+  /** Aborts when the caller loses its grants. */
+  revoked({ metadata }: GuardedCall): AbortSignal {
+    return this.#options.callers.of(metadata).revoked.signal;
+  }
+
+  /** @param request for a stream of requests, the first one */
+  async run<T>(call: GuardedCall, request: unknown, work: () => Promise<T>): Promise<T> {
+    const { callers, onEnded } = this.#options;
+    const name = NAMES.get(call.getPath());
+    if (name === undefined) throw new GodwitError("internal", `${call.getPath()} has no policy`);
+    const caller = callers.of(call.metadata);
+    const beganMs = performance.now();
+    let result = "ok";
+    using _ = callers.watch(caller);
+    try {
+      return await this.#checked(name, caller, request, work);
+    } catch (error) {
+      result = GodwitError.from(error).code;
+      throw error;
+    } finally {
+      onEnded(name, result, performance.now() - beganMs);
+    }
+  }
+
+  async #checked<T>(name: CallName, caller: Caller, request: unknown, work: () => Promise<T>): Promise<T> {
+    const { audit, gate } = this.#options;
+    const need = needOf(name, request);
+    const denial = denialOf(caller, need);
+    const scoped = (): Promise<T> =>
+      withScope({ ...caller, right: need.right ?? "view" }, () => withAuthor(caller.name, work));
+    if (!isAudited(name, request)) {
+      if (denial !== undefined) throw denial;
+      return await scoped();
+    }
+    gate.look();
+    const call = { who: caller.name, from: caller.from, call: name, about: aboutOf(request) };
+    if (denial !== undefined) {
+      audit.denied(call, denial);
+      throw denial;
+    }
+    const open = audit.begin(call);
+    try {
+      // Root does not wait, so that it can still look into containers while the log's disk is full.
+      if (!ONLY_THROUGH_LOG.has(name) && caller.credential.kind !== "root") await open.stored;
+      const answer = await scoped();
+      open.end();
+      return answer;
+    } catch (error) {
+      open.end(GodwitError.from(error));
+      throw error;
+    }
+  }
+}

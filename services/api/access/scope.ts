@@ -1,0 +1,75 @@
+/**
+ * Limits a handler to the projects of its caller. The caller is carried beside the calls, so that the checks happen
+ * where things are looked up, in the same moment. The API's own background work has no caller and no limits.
+ *
+ * An undefined project stands for the whole cluster.
+ */
+
+import { AsyncLocalStorage } from "node:async_hooks";
+
+import { GodwitError } from "../../../proto/contract/error.ts";
+import { lookUp, type LookUpOptions, type Named } from "../../../proto/contract/lookup.ts";
+import {
+  DEFAULT_PROJECT,
+  EVERYTHING,
+  grantsText,
+  hasRight,
+  projectsWith,
+  type Right,
+} from "../../../proto/contract/rights.ts";
+import type { Caller } from "./callers.ts";
+
+export interface Scope extends Pick<Caller, "expiresAtMs" | "grants" | "name"> {
+  /** The right that the call needs. */
+  readonly right: Right;
+}
+
+const UNLIMITED: Scope = { name: "root", grants: EVERYTHING, expiresAtMs: 0, right: "view" };
+const present = new AsyncLocalStorage<Scope>();
+
+export const withScope = <T>(scope: Scope, work: () => T): T => present.run(scope, work);
+export const presentScope = (): Scope => present.getStore() ?? UNLIMITED;
+
+export const may = (right: Right, project?: string): boolean =>
+  hasRight(presentScope().grants, right, project);
+
+/** Returns a test that says whether the caller may see a project. Use it for long lists. */
+export function sight(): (project: string | undefined) => boolean {
+  const projects = new Set(projectsWith(presentScope().grants, "view"));
+  return projects.has("") ? () => true : (project) => project !== undefined && projects.has(project);
+}
+
+export const lacking = ({ grants, name }: Omit<Scope, "right">, right: Right, where: string): GodwitError =>
+  new GodwitError("denied", `${name} lacks the right "${right}"${where}; its roles: ${grantsText(grants)}`);
+
+/** Throws unless the caller has the right, by default the one that the call needs. */
+export function demand(project: string | undefined, right = presentScope().right, purpose = ""): void {
+  if (may(right, project)) return;
+  const where = project === undefined ? "for the whole cluster" : `in the project ${project.slice(0, 63)}`;
+  throw lacking(presentScope(), right, ` ${where}${purpose && `, which ${purpose} needs`}`);
+}
+
+/** Returns the project in which something is to be made. A caller who has only one need not name it. */
+export function projectFor(given: string, right = presentScope().right): string {
+  const own = projectsWith(presentScope().grants, right);
+  const project = given || (own.length === 1 ? (own[0] ?? "") : "");
+  demand(project || DEFAULT_PROJECT, right);
+  return project;
+}
+
+export const projectOfSpec = (spec: { readonly project: string } | undefined): string | undefined =>
+  spec && (spec.project || DEFAULT_PROJECT);
+
+/** Like `lookUp`, but things of other projects do not exist, and the caller needs the call's right to the one found. */
+export function lookUpOwn<T extends Named & { readonly project: string | undefined }>(
+  items: readonly T[],
+  ...query: [wanted: string, kind: string, hint: string, options?: LookUpOptions | undefined]
+): T {
+  const sees = sight();
+  const found = lookUp(
+    items.filter(({ project }) => sees(project)),
+    ...query,
+  );
+  demand(found.project);
+  return found;
+}

@@ -1,0 +1,61 @@
+/** Checks that a caller may run what a specification describes. */
+
+import { GodwitError } from "../../../proto/contract/error.ts";
+import { DEFAULT_PROJECT } from "../../../proto/contract/rights.ts";
+import { isVolume } from "../../../proto/contract/volumes.ts";
+import type { ContainerSpec } from "../../../proto/gen/godwit/v1/spec.ts";
+import type { DeepReadonlyState } from "../../../scheduler/mod.ts";
+import type { StateContainer } from "../view/container.ts";
+import { isShared, seesImage } from "./images.ts";
+import { demand, may, projectFor } from "./scope.ts";
+
+const FIRST_FREE_PORT = 1024;
+
+type Spec = StateContainer["spec"];
+
+/** Lists the settings that reach beyond the container's project. */
+const privilegesOf = (spec: Spec): string[] => {
+  if (spec === undefined) return [];
+  const { networking, ports, priority, publishExposed, sandbox, volumes } = spec;
+  return [
+    ...(sandbox?.capAdd ?? []).map((name) => `the capability ${name}`),
+    ...volumes
+      .filter((one) => !isVolume(one))
+      .map((one) => `${one.name}:${one.folder}${one.readOnly ? ":ro" : ""}`),
+    ...ports
+      .filter(({ hostPort }) => hostPort < FIRST_FREE_PORT)
+      .map(
+        ({ hostPort, lastHostPort }) =>
+          `publishing port ${hostPort}${lastHostPort ? `-${lastHostPort}` : ""}`,
+      ),
+    ...(publishExposed ? ["publishing all ports of the image"] : []),
+    ...(priority > 0 ? [`the priority ${priority}`] : []),
+    ...(networking?.allow ?? [])
+      .filter(({ toHosts }) => toHosts)
+      .map(
+        ({ lastPort, port, protocol }) =>
+          `access to the hosts (${port}-${lastPort || port}/${protocol || "tcp"})`,
+      ),
+  ];
+};
+
+/** A team may keep what an operator of the cluster has given to its container. */
+export function checkPrivileges(spec: Spec, before: Spec): void {
+  const had = privilegesOf(before);
+  const added = privilegesOf(spec).find((one) => !had.includes(one));
+  if (added !== undefined) demand(undefined, "hosts", added.slice(0, 200));
+}
+
+/** Returns the specification with the caller's project, if it names none. */
+export function admitSpec(state: DeepReadonlyState, given: ContainerSpec, before?: Spec): ContainerSpec {
+  const spec = { ...given, project: projectFor(given.project, "run") };
+  checkPrivileges(spec, before);
+  const image = state.images[spec.image];
+  if (image === undefined || isShared(image) || image.project === (spec.project || DEFAULT_PROJECT))
+    return spec;
+  if (!seesImage(image))
+    throw new GodwitError("not-found", `there is no image ${spec.image}: "godwit image ls" lists them`);
+  // Whoever runs an image can read its files.
+  if (!may("run", image.project)) demand(image.project, "files", `the image ${image.name}`);
+  return spec;
+}

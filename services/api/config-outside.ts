@@ -1,0 +1,83 @@
+/** Parses the settings for services outside the cluster: the provider of logins, and hooks. Pure. */
+
+import { isName } from "../../proto/contract/ids.ts";
+import { isLoopback } from "../../proto/contract/loopback.ts";
+import type { OidcConfig } from "../web/oidc.ts";
+import { checkAbsolute, Fields, wrong } from "./config-fields.ts";
+
+export interface HookConfig {
+  readonly name: string;
+  /** Kinds such as "node.lost" or "migration.*". None means all. */
+  readonly events: readonly string[];
+  readonly target: { readonly url: string; readonly key: Buffer } | { readonly command: readonly string[] };
+}
+
+const LEAST_KEY_BYTES = 16;
+
+function section(setting: string, value: unknown, known: readonly string[]): Fields {
+  if (typeof value !== "object" || value === null || Array.isArray(value))
+    throw wrong(`${setting} must be an object with ${known.join(", ")}`);
+  const unknown = Object.keys(value).find((name) => !known.includes(name));
+  if (unknown !== undefined)
+    throw wrong(
+      `${setting}: unknown setting ${JSON.stringify(unknown)}; valid settings are ${known.join(", ")}`,
+    );
+  return new Fields(new Map(Object.entries(value)), `${setting}.`);
+}
+
+export function parseUrl(setting: string, text: string): string {
+  const url = URL.parse(text);
+  if (url === null || !["http:", "https:"].includes(url.protocol) || url.username !== "")
+    throw wrong(`${setting} must be a URL with http:// or https://, and without a user`);
+  return text;
+}
+
+export function parseOidc(value: unknown): OidcConfig {
+  const read = section("oidc", value, [
+    "issuer",
+    "clientId",
+    "clientSecret",
+    "scope",
+    "nameClaim",
+    "groupsClaim",
+  ]);
+  const issuer = parseUrl("oidc.issuer", read.text("issuer"));
+  if (!issuer.startsWith("https:") && !isLoopback(new URL(issuer).hostname))
+    throw wrong("oidc.issuer must begin with https://");
+  return {
+    issuer,
+    clientId: read.text("clientId"),
+    clientSecret: read.optionalText("clientSecret"),
+    scope: read.optionalText("scope") ?? "openid email",
+    nameClaim: read.optionalText("nameClaim") ?? "email",
+    groupsClaim: read.optionalText("groupsClaim") ?? "groups",
+  };
+}
+
+function parseHook(value: unknown): HookConfig {
+  const read = section("hooks", value, ["name", "events", "url", "secret", "command"]);
+  const [name, events, url, command] = [
+    read.text("name"),
+    read.texts("events"),
+    read.optionalText("url"),
+    read.texts("command"),
+  ];
+  if (!isName(name)) throw wrong("hooks.name must have only lower-case letters, digits and dashes");
+  if ((url === undefined) === (command[0] === undefined))
+    throw wrong(`the hook ${name} needs either url or command`);
+  if (url === undefined) {
+    checkAbsolute("hooks.command", command[0] ?? "");
+    return { name, events, target: { command } };
+  }
+  const key = Buffer.from(read.text("secret").replace(/^whsec_/, ""), "base64");
+  if (key.length < LEAST_KEY_BYTES)
+    throw wrong(`the secret of the hook ${name} is too short: use 'openssl rand -base64 32'`);
+  return { name, events, target: { url: parseUrl("hooks.url", url), key } };
+}
+
+export function parseHooks(value: unknown): HookConfig[] {
+  if (!Array.isArray(value)) throw wrong("hooks must be a list");
+  const hooks = value.map(parseHook);
+  if (new Set(hooks.map(({ name }) => name)).size < hooks.length) throw wrong("two hooks have the same name");
+  return hooks;
+}

@@ -1,0 +1,64 @@
+/** The metrics of the scheduler and the nodes, which are read at each scrape. */
+
+import type { Registry } from "prom-client";
+
+import { gauge } from "../../../proto/contract/gauges.ts";
+import type { Disk } from "../../../proto/gen/godwit/v1/scheduler.ts";
+import type { Scheduler } from "../../../scheduler/mod.ts";
+import { nodeState } from "../view/node.ts";
+
+const SERVERS_MS = 1_000;
+
+export interface Sources {
+  readonly scheduler: Scheduler;
+  readonly isConnected: () => boolean;
+  readonly disks: () => readonly Disk[];
+}
+
+/** Returns the function that sets them. Only the leader has those of the cluster, so that sums count them once. */
+export function measured(
+  registry: Registry,
+  { disks, isConnected, scheduler }: Sources,
+): () => Promise<void> {
+  const make = gauge.bind(undefined, registry);
+  const leader = make("leader", "1 if this scheduler leads.");
+  const sequence = make("log_sequence", "The last entry of the log that this scheduler has applied.");
+  const stuck = make(
+    "log_stuck_seconds",
+    "Time for which nats-server has answered without storing anything.",
+  );
+  const connected = make("nats_connected", "1 if this process is connected to a nats-server.");
+  const current = make("nats_server_current", "1 if the nats-server has the whole log.", "server");
+  const diskBytes = make("disk_bytes", "Size of a file system with Godwit's data.", "path");
+  const freeBytes = make("disk_free_bytes", "Free space of a file system with Godwit's data.", "path");
+  const warnings = make("warnings", "Number of the scheduler's warnings in 'godwit status'.");
+  const nodes = make("nodes", "Nodes in each state.", "state");
+  const lease = make("node_lease_seconds", "Time left of a node's lease; negative after its end.", "node");
+  const cpu = make("node_cpu_ratio", "Share of a node's CPU that its containers use.", "node");
+  const memory = make("node_memory_ratio", "Share of a node's memory that its containers use.", "node");
+  return async () => {
+    const late = new Promise<[]>((resolve) => setTimeout(resolve, SERVERS_MS, []).unref());
+    const servers = scheduler.leads ? await Promise.race([scheduler.servers().catch(() => []), late]) : [];
+    for (const server of servers) current.set({ server: server.name }, Number(server.current));
+    const status = scheduler.status();
+    leader.set(Number(scheduler.leads));
+    sequence.set(status.logSequence);
+    stuck.set(status.logStuckMs / 1_000);
+    connected.set(Number(isConnected()));
+    for (const disk of disks()) {
+      diskBytes.set({ path: disk.path }, disk.bytes);
+      freeBytes.set({ path: disk.path }, disk.freeBytes);
+    }
+    if (!scheduler.leads) return;
+    warnings.set(status.warnings.length);
+    for (const state of ["ready", "lost", "draining", "drained"]) nodes.set({ state }, 0);
+    const runtime = scheduler.runtime();
+    for (const [node, record] of Object.entries(scheduler.state().nodes)) {
+      nodes.inc({ state: nodeState(record) });
+      lease.set({ node }, (runtime.node(node)?.leaseMs ?? 0) / 1_000);
+      const usage = scheduler.balancing.nodeUsage(node);
+      cpu.set({ node }, (usage?.recentCpuMillis ?? 0) / (record.info?.cpuMillis || 1));
+      memory.set({ node }, (usage?.memoryBytes ?? 0) / (record.info?.memoryBytes || 1));
+    }
+  };
+}

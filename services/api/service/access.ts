@@ -1,0 +1,92 @@
+/** Handles the API's calls about tokens, roles and the audit trail. */
+
+import { GodwitError } from "../../../proto/contract/error.ts";
+import {
+  type AccessRef,
+  type AuditRecord,
+  type AuditRequest,
+  Binding,
+  type CreatedToken,
+  type CreateTokenRequest,
+  type Identity,
+  type ListAccessResponse,
+  type SetAccessRequest,
+} from "../../../proto/gen/godwit/v1/access.ts";
+import type { Scheduler } from "../../../scheduler/mod.ts";
+import type { AuditWriter } from "../access/audit-writer.ts";
+import type { Callers } from "../access/callers.ts";
+import { newToken } from "../access/credential.ts";
+import { presentScope } from "../access/scope.ts";
+import { follow } from "../follow.ts";
+
+interface Parts {
+  readonly scheduler: Scheduler;
+  readonly callers: Pick<Callers, "review">;
+  readonly audit: Pick<AuditWriter, "flushed">;
+  readonly nowMs: () => number;
+}
+
+export class AccessService {
+  readonly #parts: Parts;
+
+  constructor(parts: Parts) {
+    this.#parts = parts;
+  }
+
+  async whoAmI(): Promise<Identity> {
+    const { expiresAtMs, grants, name } = presentScope();
+    return { name, expiresAtMs, grants: [...grants] };
+  }
+
+  #shown(subject: string): Binding {
+    const known = this.#parts.scheduler.state().bindings[subject];
+    if (known === undefined) throw new GodwitError("not-found", `${subject} was removed in the meantime`);
+    return { ...known, grants: [...known.grants], secretHash: "" };
+  }
+
+  async list(): Promise<ListAccessResponse> {
+    const subjects = Object.keys(this.#parts.scheduler.state().bindings).sort();
+    return { bindings: subjects.map((subject) => this.#shown(subject)) };
+  }
+
+  async createToken({ grants, name, validSeconds }: CreateTokenRequest): Promise<CreatedToken> {
+    const { nowMs, scheduler } = this.#parts;
+    const { secretHash, token } = newToken(name);
+    const subject = `token:${name}`;
+    const expiresAtMs = validSeconds === 0 ? 0 : nowMs() + validSeconds * 1_000;
+    await scheduler.access.set(Binding.create({ subject, grants, secretHash, expiresAtMs }));
+    if (scheduler.state().bindings[subject]?.secretHash !== secretHash)
+      throw new GodwitError(
+        "exists",
+        `this request has made ${subject} before: revoke it, and create another`,
+      );
+    return { token, binding: this.#shown(subject) };
+  }
+
+  async set({ grants, subject }: SetAccessRequest): Promise<Binding> {
+    await this.#parts.scheduler.access.set(Binding.create({ subject, grants }));
+    this.#parts.callers.review();
+    return this.#shown(subject);
+  }
+
+  async remove({ subject }: AccessRef): Promise<AccessRef> {
+    await this.#parts.scheduler.access.remove(subject);
+    this.#parts.callers.review();
+    return { subject };
+  }
+
+  async *audit(request: AuditRequest, signal: AbortSignal): AsyncGenerator<AuditRecord> {
+    const { audit, scheduler } = this.#parts;
+    await audit.flushed();
+    let after = request.afterNumber;
+    const isRecent = ({ atMs, endedAtMs }: AuditRecord): boolean =>
+      Math.max(atMs, endedAtMs) >= request.sinceMs;
+    const newest = (): number => scheduler.state().audit?.ended.at(-1)?.number ?? 0;
+    for await (const _ of follow(scheduler, signal, newest, { key: String, last: () => !request.follow })) {
+      const { ended = [], open = [] } = scheduler.state().audit ?? {};
+      const fresh = ended.slice(Math.max(0, after + 1 - (ended[0]?.number ?? 0)));
+      after = fresh.at(-1)?.number ?? after;
+      yield* [...fresh.filter(isRecent), ...(request.follow ? [] : open)];
+    }
+  }
+}

@@ -1,0 +1,147 @@
+/** Handles the call that feeds the page. Many browsers ask every second, so they share one pass over the containers. */
+
+import { projectsWith } from "../../../proto/contract/rights.ts";
+import type {
+  ContainerTile,
+  MigrationInfo,
+  OverviewPage,
+  OverviewRequest,
+} from "../../../proto/gen/godwit/v1/api.ts";
+import { NodeState } from "../../../proto/gen/godwit/v1/log.ts";
+import type { DeepReadonlyState, Scheduler } from "../../../scheduler/mod.ts";
+import { presentScope, projectOfSpec, sight } from "../access/scope.ts";
+import { projectOfContainer } from "../find.ts";
+import { containerState } from "../view/container.ts";
+import { migrationInfo, runningThenNewest } from "../view/migration.ts";
+import { nodeStats } from "../view/stats.ts";
+
+const HOSTS_PER_PAGE = 24;
+const TILES_PER_HOST = 24;
+const TILES_OF_ONE_HOST = 1_000;
+const MOST_MOVES = 12;
+const MOST_KEPT_PAGES = 256;
+const FRESH_MS = 500;
+/** A pass is kept for this many times as long as it took, so that a large cluster's leader has time for its work. */
+const PASS_FACTOR = 50;
+
+type Page = Omit<OverviewPage, "migrations">;
+
+interface Pass {
+  readonly untilMs: number;
+  readonly nodes: readonly string[];
+  /** Containers without a host are under the empty name. */
+  readonly tiles: ReadonlyMap<string, readonly ContainerTile[]>;
+  readonly pages: Map<string, Page>;
+}
+
+const byNumbers = new Intl.Collator("en", { numeric: true }).compare;
+const rackOf = (node: DeepReadonlyState["nodes"][string] | undefined): string =>
+  node?.labels["rack"] ?? node?.info?.labels["rack"] ?? "";
+const isUp = ({ state }: ContainerTile): boolean => state === "running" || state === "migrating";
+const first = (tiles: readonly ContainerTile[], count: number): ContainerTile[] =>
+  tiles
+    .toSorted(
+      (a, b) => Number(a.state === "running") - Number(b.state === "running") || (a.name < b.name ? -1 : 1),
+    )
+    .slice(0, count);
+
+function passOver(state: DeepReadonlyState): Pass {
+  const beganMs = performance.now();
+  const tiles = new Map<string, ContainerTile[]>();
+  for (const container of Object.values(state.containers)) {
+    const { allocation, id, spec } = container;
+    const node = state.nodes[allocation?.node ?? ""];
+    const key = node?.info?.name ?? "";
+    const name = containerState(container, node?.state === NodeState.LOST);
+    const list = tiles.get(key) ?? [];
+    if (list.length === 0) tiles.set(key, list);
+    list.push({ id, name: spec?.name ?? id, project: projectOfSpec(spec) ?? "", state: name });
+  }
+  const nodes = Object.keys(state.nodes).sort(
+    (a, b) => byNumbers(rackOf(state.nodes[a]), rackOf(state.nodes[b])) || byNumbers(a, b),
+  );
+  const endedMs = performance.now();
+  return {
+    untilMs: endedMs + Math.max(FRESH_MS, (endedMs - beganMs) * PASS_FACTOR),
+    nodes,
+    tiles,
+    pages: new Map(),
+  };
+}
+
+export class OverviewService {
+  readonly #scheduler: Pick<Scheduler, "balancing" | "runtime" | "state">;
+  #pass: Pass | undefined;
+
+  constructor(scheduler: Pick<Scheduler, "balancing" | "runtime" | "state">) {
+    this.#scheduler = scheduler;
+  }
+
+  async overview(request: OverviewRequest): Promise<OverviewPage> {
+    if (this.#pass === undefined || this.#pass.untilMs < performance.now())
+      this.#pass = passOver(this.#scheduler.state());
+    const { pages } = this.#pass;
+    const wanted = {
+      ...request,
+      search: request.search.trim().toLowerCase().slice(0, 64),
+      node: request.node.slice(0, 64),
+    };
+    const key = JSON.stringify([wanted, projectsWith(presentScope().grants, "view")]);
+    const page = pages.get(key) ?? this.#page(this.#pass, wanted);
+    if (pages.size < MOST_KEPT_PAGES) pages.set(key, page);
+    return { ...page, migrations: this.#moves() };
+  }
+
+  #page({ nodes, tiles }: Pass, { node: only, search, skip }: OverviewRequest): Page {
+    const [state, runtime, sees] = [this.#scheduler.state(), this.#scheduler.runtime(), sight()];
+    const counts = { containersRunning: 0, containersTotal: 0 };
+    const [waiting, ...hosts] = ["", ...nodes].map((name) => {
+      const own = (tiles.get(name) ?? []).filter(({ project }) => sees(project));
+      counts.containersTotal += own.length;
+      counts.containersRunning += own.filter(isUp).length;
+      const node = state.nodes[name];
+      const isNamed = name.includes(search) || rackOf(node).toLowerCase().includes(search);
+      const found = isNamed
+        ? own
+        : own.filter((one) => one.name.includes(search) || one.project.includes(search));
+      const matches = only === "" ? isNamed || found.length > 0 : name === only;
+      return { name, node, count: own.length, found, matches };
+    });
+    const matching = hosts.filter(({ matches }) => matches);
+    return {
+      ...counts,
+      hosts: matching.slice(skip, skip + HOSTS_PER_PAGE).flatMap(({ count, found, name, node }) =>
+        node === undefined
+          ? []
+          : {
+              stats: nodeStats(
+                name,
+                node,
+                count,
+                runtime.node(name)?.load,
+                this.#scheduler.balancing.nodeUsage(name),
+              ),
+              schedulable: node.schedulable,
+              rack: rackOf(node),
+              containers: first(found, only === "" ? TILES_PER_HOST : TILES_OF_ONE_HOST),
+              containersMatching: found.length,
+            },
+      ),
+      hostsMatching: matching.length,
+      hostsPerPage: HOSTS_PER_PAGE,
+      hostsReady: hosts.filter(({ node }) => node?.state === NodeState.READY).length,
+      hostsTotal: hosts.length,
+      waiting: first(waiting?.found.slice(0, TILES_OF_ONE_HOST) ?? [], TILES_PER_HOST),
+      waitingTotal: waiting?.found.length ?? 0,
+    };
+  }
+
+  #moves(): MigrationInfo[] {
+    const [state, runtime, sees] = [this.#scheduler.state(), this.#scheduler.runtime(), sight()];
+    return Object.values(state.migrations)
+      .filter(({ containerId }) => sees(projectOfContainer(state, containerId)))
+      .sort(runningThenNewest)
+      .slice(0, MOST_MOVES)
+      .map((record) => migrationInfo(record, runtime.migration(record.id)));
+  }
+}

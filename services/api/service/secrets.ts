@@ -1,0 +1,73 @@
+/** Handles the API's calls about secrets and configuration files. No call returns the value of a secret. */
+
+import { GodwitError } from "../../../proto/contract/error.ts";
+import { DEFAULT_PROJECT } from "../../../proto/contract/rights.ts";
+import { kindOf, MAX_SECRET_BYTES, secretKey } from "../../../proto/contract/secrets.ts";
+import {
+  type ConfigContent,
+  type ListSecretsRequest,
+  type ListSecretsResponse,
+  Secret,
+  type SecretInfo,
+  SecretRef,
+  type SetSecretRequest,
+} from "../../../proto/gen/godwit/v1/secret.ts";
+import type { DeepReadonlyState, Scheduler } from "../../../scheduler/mod.ts";
+import { projectFor, sight } from "../access/scope.ts";
+import { seal, unseal } from "../secrets/seal.ts";
+
+type Stored = DeepReadonlyState["secrets"][string];
+
+const infoOf = ({ config, name, project, setAtMs, sizeBytes, version }: Stored): SecretInfo => ({
+  secret: { project, name, config },
+  ...{ sizeBytes, version, setAtMs },
+});
+
+const own = (ref: SecretRef): SecretRef => ({ ...ref, project: projectFor(ref.project) || DEFAULT_PROJECT });
+
+export class SecretService {
+  readonly #scheduler: Scheduler;
+  readonly #sealKey: string | undefined;
+
+  constructor(scheduler: Scheduler, sealKey: string | undefined) {
+    this.#scheduler = scheduler;
+    this.#sealKey = sealKey;
+  }
+
+  #find(ref: SecretRef): Stored {
+    const found = this.#scheduler.state().secrets[secretKey(ref)];
+    if (found !== undefined) return found;
+    throw new GodwitError(
+      "not-found",
+      `the project ${ref.project} has no ${kindOf(ref)} ${ref.name.slice(0, 127)}`,
+    );
+  }
+
+  async set({ secret = SecretRef.create(), value }: SetSecretRequest): Promise<SecretInfo> {
+    const ref = own(secret);
+    if (value.length > MAX_SECRET_BYTES)
+      throw new GodwitError("invalid", `a ${kindOf(ref)} can have at most ${MAX_SECRET_BYTES / 1024} KiB`);
+    const sealed = seal(this.#sealKey, ref, value);
+    await this.#scheduler.access.setSecret(Secret.create({ ...ref, sealed, sizeBytes: value.length }));
+    return infoOf(this.#find(ref));
+  }
+
+  async list({ config }: ListSecretsRequest): Promise<ListSecretsResponse> {
+    const sees = sight();
+    const secrets = Object.values(this.#scheduler.state().secrets)
+      .filter((one) => one.config === config && sees(one.project))
+      .sort((a, b) => (secretKey(a) < secretKey(b) ? -1 : 1));
+    return { secrets: secrets.map(infoOf) };
+  }
+
+  async readConfig(given: SecretRef): Promise<ConfigContent> {
+    const ref = own({ ...given, config: true });
+    return { value: unseal(this.#sealKey, ref, this.#find(ref).sealed) };
+  }
+
+  async remove(given: SecretRef): Promise<SecretRef> {
+    const ref = own(given);
+    await this.#scheduler.access.removeSecret(ref);
+    return ref;
+  }
+}
