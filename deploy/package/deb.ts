@@ -16,7 +16,8 @@ import { gzipSync } from "node:zlib";
 
 import { makeProgram } from "../../services/cli/program.ts";
 import { git, npmPackages, productFiles, REPOSITORY } from "./contents.ts";
-import { bashCompletion, manPages } from "./manual.ts";
+import { COMPLETION_SCRIPTS } from "../../services/cli/completion/scripts.ts";
+import { manPages } from "./manual.ts";
 
 /** The private tools know their libraries by this path, so the package has them in the same place. */
 const TOOLS = "/opt/godwit/tools";
@@ -85,7 +86,9 @@ export function buildDeb(root: string, version: string, file: string): string[] 
   const program = makeProgram();
   for (const [name, text] of manPages(program, version))
     write(`usr/share/man/man1/${name}.gz`, gzipSync(text));
-  write("usr/share/bash-completion/completions/godwit", bashCompletion(program));
+  write("usr/share/bash-completion/completions/godwit", COMPLETION_SCRIPTS.bash);
+  write("usr/share/zsh/vendor-completions/_godwit", COMPLETION_SCRIPTS.zsh);
+  write("usr/share/fish/vendor_completions.d/godwit.fish", COMPLETION_SCRIPTS.fish);
 
   const values: Record<string, string | undefined> = {
     VERSION: version,

@@ -1,4 +1,4 @@
-/** Writes man pages and the completion for bash from the definition of the `godwit` command. Pure. */
+/** Writes man pages from the definition of the `godwit` command. Pure. */
 
 import type { Command } from "commander";
 
@@ -51,25 +51,3 @@ export const manPages = (program: Command, version: string): Map<string, string>
   new Map(
     withAllVerbs(program).map((command) => [`${pathOf(command).join("-")}.1`, manPage(command, version)]),
   );
-
-export function bashCompletion(program: Command): string {
-  const entries = withAllVerbs(program).map((command) => {
-    const words = [
-      ...verbsOf(command).map((verb) => verb.name()),
-      ...flagsOf(command).flatMap(({ long }) => long ?? []),
-    ];
-    return `    ["${pathOf(command).join(" ")}"]="${words.join(" ")} --help"`;
-  });
-  return `_godwit() {
-  local -A words=(
-${entries.join("\n")}
-  )
-  local verb=godwit word
-  for word in "\${COMP_WORDS[@]:1:COMP_CWORD-1}"; do
-    [ -z "\${words["$verb $word"]:-}" ] || verb="$verb $word"
-  done
-  mapfile -t COMPREPLY < <(compgen -W "\${words[$verb]}" -- "\${COMP_WORDS[COMP_CWORD]}")
-}
-complete -o default -F _godwit godwit
-`;
-}

@@ -7,6 +7,7 @@
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
 import { GodwitError } from "../../proto/contract/error.ts";
+import { isLoopback } from "../../proto/contract/loopback.ts";
 
 /** Written by `godwit dev up`, removed by `godwit dev down`. */
 const ADDRESS_FILE = "/run/godwit/api";
@@ -24,15 +25,17 @@ const isControlRoot = (): boolean => process.getuid?.() === 0 && existsSync(CONT
 
 interface TlsFiles {
   readonly ca: string;
-  readonly cert: string;
-  readonly key: string;
+  /** A client with a token needs no certificate. */
+  readonly cert?: string;
+  readonly key?: string;
 }
 export interface ApiAddress {
   readonly target: string;
   readonly tls?: TlsFiles;
+  readonly token?: string;
 }
 
-interface Environment {
+export interface Environment {
   readonly [name: string]: string | undefined;
 }
 
@@ -63,18 +66,33 @@ export function apiAddress(text: string, env: Environment): ApiAddress {
   const [ca, cert, key] = ["GODWIT_TLS_CA", "GODWIT_TLS_CERT", "GODWIT_TLS_KEY"].map((name) =>
     nonEmpty(env[name]),
   );
+  // An empty token is an error, and no way to the rights of the socket or of a certificate.
+  const token = env["GODWIT_TOKEN"]?.trim();
+  if (token !== undefined)
+    return withToken(target, token, ca ?? (isControlRoot() && !isOwn(target) ? CONTROL_TLS.ca : undefined));
   if (ca !== undefined && cert !== undefined && key !== undefined)
     return target.startsWith("unix:") ? { target } : { target, tls: { ca, cert, key } };
-  if (target.startsWith("unix:") || isLoopback(target)) return { target };
+  if (isOwn(target)) return { target };
   if (isControlRoot()) return { target, tls: CONTROL_TLS };
   throw new GodwitError(
     "invalid",
-    `${target} is on another host and needs TLS; set GODWIT_TLS_CA, GODWIT_TLS_CERT and GODWIT_TLS_KEY to the files of your certificate`,
+    `${target} is on another host and needs TLS; set GODWIT_TLS_CA, GODWIT_TLS_CERT and GODWIT_TLS_KEY to the files of your certificate, or GODWIT_TLS_CA and GODWIT_TOKEN`,
+  );
+}
+
+function withToken(target: string, token: string, ca: string | undefined): ApiAddress {
+  if (!/^[!-~]+$/.test(token)) throw new GodwitError("invalid", "GODWIT_TOKEN is set, but not to a token");
+  if (ca !== undefined && !target.startsWith("unix:")) return { target, token, tls: { ca } };
+  if (isOwn(target)) return { target, token };
+  throw new GodwitError(
+    "invalid",
+    `${target} is on another host and needs TLS; set GODWIT_TLS_CA to the cluster's ca.crt`,
   );
 }
 
 const nonEmpty = (text: string | undefined): string | undefined => (text === "" ? undefined : text);
-const isLoopback = (target: string): boolean => /^(localhost|127(\.[0-9]{1,3}){3}|\[::1\]):/.test(target);
+const isOwn = (target: string): boolean =>
+  target.startsWith("unix:") || isLoopback(target.replace(/:\d+$/, ""));
 
 /** Lists the API sockets of a `godwit dev` cluster's schedulers, which lie below its data folder. */
 function fromFolder(folder: string | undefined): string | undefined {
@@ -86,7 +104,7 @@ function fromFolder(folder: string | undefined): string | undefined {
   } catch {
     names = []; // there is no such cluster, or it belongs to another user
   }
-  const found = names.filter((name) => name.endsWith(".sock")).sort();
+  const found = names.filter((name) => /^api.*\.sock$/.test(name)).sort();
   if (found.length > 0) return found.map((name) => `unix:${join(sockets, name)}`).join();
   throw new GodwitError(
     "unavailable",

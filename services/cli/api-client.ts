@@ -19,7 +19,7 @@ import {
 import { GodwitClient, GodwitService } from "../../proto/gen/godwit/v1/api.ts";
 import { READING_CALLS, REPEATABLE_CALLS } from "../../proto/gen/godwit/v1/idempotency.ts";
 import { GodwitError } from "../../proto/contract/error.ts";
-import { apiAddress, type ApiAddress } from "./address.ts";
+import { apiAddress, type ApiAddress, type Environment } from "./address.ts";
 import { fromApi, GRPC, isCallFailure, isUnreachable, leaderElsewhere } from "./failure.ts";
 
 /**
@@ -81,9 +81,17 @@ export function requestMetadata(): Metadata {
 
 export class ApiClient implements Disposable {
   readonly #endpoints: Endpoint[];
+  readonly #env: Environment;
+  readonly #forAddress: string | undefined;
   #at = 0;
 
-  constructor(addresses: readonly ApiAddress[]) {
+  /**
+   * @param env has the certificate or the token for further addresses that a scheduler names
+   * @param forAddress is the address of the browser for which the calls are made
+   */
+  constructor(addresses: readonly ApiAddress[], env: Environment = process.env, forAddress?: string) {
+    this.#env = env;
+    this.#forAddress = forAddress;
     this.#endpoints = addresses.map((address) => this.#endpoint(address));
   }
 
@@ -156,7 +164,7 @@ export class ApiClient implements Disposable {
   async callEach<M extends UnaryName>(method: M, request: RequestOf<M>): Promise<ResponseOf<M>[]> {
     const answers: ResponseOf<M>[] = [];
     for (const { target } of [...this.#endpoints]) {
-      using one = new ApiClient([apiAddress(target, process.env)]);
+      using one = new ApiClient([apiAddress(target, this.#env)], this.#env);
       try {
         answers.push(await one.call(method, request));
       } catch (error) {
@@ -232,10 +240,12 @@ export class ApiClient implements Disposable {
   }
 
   #endpoint(address: ApiAddress): Endpoint {
-    const { target } = address;
+    const { target, token } = address;
     const observer: Interceptor = (options, next) =>
       new InterceptingCall(next(options), {
         start: (metadata, _, begin) => {
+          if (token !== undefined) metadata.set("authorization", `Bearer ${token}`);
+          if (this.#forAddress !== undefined) metadata.set("godwit-for", this.#forAddress);
           begin(metadata, {
             onReceiveStatus: (status, pass) => {
               if (status.code === GRPC.unavailable) this.#leave(target, status.metadata);
@@ -263,10 +273,10 @@ export class ApiClient implements Disposable {
     const [named] = metadata.get("godwit-leader");
     const elsewhere = (typeof named === "string" ? named.split(",") : []).filter((one) => one !== target);
     const known = this.#endpoints.findIndex((endpoint) => elsewhere.includes(endpoint.target));
-    const reachable = elsewhere.find((one) => canReach(one, target));
+    const reachable = elsewhere.find((one) => canReach(one, target, this.#env));
     if (known >= 0) this.#at = known;
     else if (reachable !== undefined)
-      this.#at = this.#endpoints.push(this.#endpoint(apiAddress(reachable, process.env))) - 1;
+      this.#at = this.#endpoints.push(this.#endpoint(apiAddress(reachable, this.#env))) - 1;
     else this.#at = (this.#at + 1) % this.#endpoints.length;
   }
 }
@@ -307,11 +317,11 @@ const definitionOf = <M extends UnaryName>(method: M): MethodDefinition<RequestO
  * Tells whether an address that a scheduler named can be used from here. The path of a socket is valid on
  * this machine only if the scheduler that named it runs here too.
  */
-function canReach(elsewhere: string, from: string): boolean {
+function canReach(elsewhere: string, from: string, env: Environment): boolean {
   if (elsewhere.startsWith("unix:"))
     return from.startsWith("unix:") && existsSync(elsewhere.slice("unix:".length));
   try {
-    apiAddress(elsewhere, process.env);
+    apiAddress(elsewhere, env);
     return true;
   } catch {
     return false; // it is on another host, and no certificates are configured
@@ -353,7 +363,10 @@ function channelCredentials(address: ApiAddress): ChannelCredentials {
       ? {}
       : { checkServerIdentity: (_: string, seen: PeerCertificate) => checkServerIdentity(ip, seen) };
   try {
-    return credentials.createSsl(readFileSync(tls.ca), readFileSync(tls.key), readFileSync(tls.cert), verify);
+    const [ca, key, cert] = [tls.ca, tls.key, tls.cert].map((path) =>
+      path === undefined ? null : readFileSync(path),
+    );
+    return credentials.createSsl(ca, key, cert, verify);
   } catch (error) {
     throw new GodwitError(
       "invalid",

@@ -33,6 +33,8 @@ const SLIP = {
   network: "bac",
 };
 
+const BY_KEY = "uses the whole name as a key, and searches for nothing";
+
 let cluster: ApiCluster;
 const ids = { CHECKPOINT: "", MIGRATION: "" };
 
@@ -112,7 +114,12 @@ describe("commands that change something refuse an incomplete name", () => {
   const NEEDS_MACHINE = "needs a control machine, and compares whole names itself";
   const VERBS: {
     readonly [verb: string]:
-      typeof READS | typeof NAMES_NOTHING | typeof NEEDS_TERMINAL | typeof NEEDS_MACHINE | readonly string[];
+      | typeof BY_KEY
+      | typeof READS
+      | typeof NAMES_NOTHING
+      | typeof NEEDS_TERMINAL
+      | typeof NEEDS_MACHINE
+      | readonly string[];
   } = {
     dev: NAMES_NOTHING,
     init: NAMES_NOTHING,
@@ -222,6 +229,26 @@ describe("commands that change something refuse an incomplete name", () => {
     "backup restore": NAMES_NOTHING,
     "backup get": READS,
     "backup rm": NAMES_NOTHING,
+    whoami: READS,
+    login: READS,
+    "token ls": READS,
+    "access ls": READS,
+    audit: READS,
+    "secret ls": READS,
+    "config ls": READS,
+    "config cat": READS,
+    convert: READS,
+    completion: READS,
+    complete: READS,
+    "token create": NAMES_NOTHING,
+    "secret set": NAMES_NOTHING,
+    "config set": NAMES_NOTHING,
+    "token revoke": BY_KEY,
+    "access set": BY_KEY,
+    "access revoke": BY_KEY,
+    "access rm": BY_KEY,
+    "secret rm": BY_KEY,
+    "config rm": BY_KEY,
     "checkpoint create": [container],
     "checkpoint ls": READS,
     "checkpoint restore": ["CHECKPOINT"],
@@ -270,7 +297,8 @@ describe("API calls that change something refuse an incomplete name, as older co
     bandwidthBytesPerSecond: 0,
   };
   const CALLS: {
-    readonly [call in keyof typeof GodwitService]: typeof READS | typeof NAMES_NOTHING | readonly object[];
+    readonly [call in keyof typeof GodwitService]:
+      typeof BY_KEY | typeof READS | typeof NAMES_NOTHING | readonly object[];
   } = {
     status: READS,
     leader: READS,
@@ -379,6 +407,18 @@ describe("API calls that change something refuse an incomplete name, as older co
     setPlacementDefault: NAMES_NOTHING,
     getDefaultLimits: READS,
     setDefaultLimits: NAMES_NOTHING,
+    whoAmI: READS,
+    listAccess: READS,
+    audit: READS,
+    listSecrets: READS,
+    readConfig: READS,
+    overview: READS,
+    history: READS,
+    createToken: NAMES_NOTHING,
+    setSecret: NAMES_NOTHING,
+    setAccess: BY_KEY,
+    removeAccess: BY_KEY,
+    removeSecret: BY_KEY,
   };
 
   const requests = Object.entries(CALLS).flatMap(([call, given]) =>

@@ -2,7 +2,15 @@
 
 import { GodwitError } from "../../proto/contract/error.ts";
 
-export const EXIT = { done: 0, failed: 1, usage: 2, refused: 3, changes: 4, interrupted: 130 } as const;
+export const EXIT = {
+  done: 0,
+  failed: 1,
+  usage: 2,
+  refused: 3,
+  changes: 4,
+  unwell: 5,
+  interrupted: 130,
+} as const;
 
 /** Ends the command with `exitCode`. An empty message means that everything was printed already. */
 export class ExitWith extends Error {

@@ -26,7 +26,8 @@ const PORT =
 
 /** Adds a published port such as "8080:80", "192.0.2.1:53:53/udp" or "10000-12000" to the earlier ones. */
 export function addPort(text: string, before: readonly PublishedPort[]): PublishedPort[] {
-  const [, hostAddress, host, lastHost, container, lastContainer, protocol = "tcp"] = PORT.exec(text) ?? [];
+  const [, hostAddress, host, lastHost, container, lastContainer, protocol = "tcp"] =
+    PORT.exec(text.trim().toLowerCase()) ?? [];
   const wrong = (why: string): GodwitError =>
     new GodwitError("invalid", `invalid port ${JSON.stringify(text)}; ${why}`);
   if (host === undefined || (container ?? lastHost) === undefined)

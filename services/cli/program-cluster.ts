@@ -17,11 +17,12 @@ export function addClusterVerbs(program: Command): void {
   program
     .command("status")
     .description("show the leader, log position, versions and warnings")
+    .option("--check", "exit with 5 if there is a warning, a lost node or a silent scheduler", false)
     .addOption(outputOption())
     .addOption(apiOption())
     .action(async (_: unknown, self: Command) => {
       const { status } = await import("./verb/inspect.ts");
-      await status(self.optsWithGlobals<Common>());
+      await status(self.optsWithGlobals<Common & { check: boolean }>());
     });
   addImageVerbs(program);
   program

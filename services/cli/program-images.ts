@@ -57,6 +57,7 @@ export function addImageVerbs(program: Command): void {
     .argument("<name>")
     .argument("<path>", "a file (also .gz, .zst, .xz or .bz2), a folder, or - for standard input")
     .option("--format <format>", "auto, tar, docker-archive, oci or incus (default auto)", "auto")
+    .option("--project <name>", "only this project may use it (default: all, or your only one)")
     .addOption(outputOption())
     .addOption(apiOption())
     .action(async (name: string, path: string, _: unknown, self: Command) => {
@@ -70,6 +71,7 @@ export function addImageVerbs(program: Command): void {
     .argument("<reference>", "such as redis:7 or registry.example.org/team/app:1.2")
     .option("--name <name>", "its name in the cluster (default: the reference)")
     .option("--insecure", "accept a registry without TLS or with an unknown certificate", false)
+    .option("--project <name>", "only this project may use it (default: all, or your only one)")
     .addOption(outputOption())
     .addOption(apiOption())
     .action(async (reference: string, _: unknown, self: Command) => {

@@ -2,6 +2,10 @@
 
 import { Command, CommanderError } from "commander";
 import { EXIT, ExitWith } from "./failure.ts";
+import { VERSION } from "../../proto/contract/version.ts";
+import { addAccessVerbs } from "./program-access.ts";
+import { addSecretVerbs } from "./program-secrets.ts";
+import { addShellVerbs } from "./program-shell.ts";
 import { addBalanceVerbs } from "./program-balance.ts";
 import { addContainerVerbs } from "./program-containers.ts";
 import { addChangeVerbs } from "./program-changes.ts";
@@ -23,13 +27,14 @@ export function makeProgram(): Command {
   const program = new Command("godwit");
   program
     .description("Runs containers on a cluster of hosts and moves them between hosts while they run.")
+    .version(`godwit ${VERSION}`, "-V, --version", "show the version of this command")
     .addOption(apiOption())
     .enablePositionalOptions()
     .showSuggestionAfterError(true)
     .helpCommand(true)
     .addHelpText(
       "after",
-      "\nExit codes: 0 done, 1 failed, 2 wrong usage, 3 refused by a safety rule or a budget, 4 'diff' found changes.",
+      "\nExit codes: 0 done, 1 failed, 2 wrong usage, 3 refused by a safety rule or a budget, 4 'diff' found changes,\n5 'status --check' found warnings.",
     );
   program
     .command("dev")
@@ -51,6 +56,9 @@ export function makeProgram(): Command {
   addNetworkVerbs(program);
   addSnapshotVerbs(program);
   addBackupVerbs(program);
+  addAccessVerbs(program);
+  addSecretVerbs(program);
+  addShellVerbs(program);
   quieten(program);
   return program;
 }

@@ -23,7 +23,7 @@ const wrong = (what: string, text: string, wanted: string): GodwitError =>
 
 /** Parses "256m", "1.5g", "4096" or "512KiB" to bytes. Units are binary: 1k is 1,024 bytes. */
 export function parseBytes(text: string): number {
-  const match = /^([0-9]+(?:\.[0-9]+)?)\s*([bkmgt]?)(?:i?b)?$/.exec(text.trim().toLowerCase());
+  const match = /^([0-9]+(?:\.[0-9]*)?|\.[0-9]+)\s*([bkmgt]?)(?:i?b)?$/.exec(text.trim().toLowerCase());
   const factor = SIZE_UNITS[match?.[2] ?? ""];
   const bytes = Math.round(Number(match?.[1]) * (factor ?? Number.NaN));
   if (match === null || !Number.isSafeInteger(bytes))
@@ -31,16 +31,17 @@ export function parseBytes(text: string): number {
   return bytes;
 }
 
-/** Parses "300ms", "2m", "1h30m" or "45s" to milliseconds. */
+/** Parses "300ms", "2m", "1h30m", "5 s", "2 days" or "0" to milliseconds. */
 export function parseDurationMs(text: string): number {
   const wanted = "a value such as 300ms, 45s, 2m or 1h30m";
-  const parts = [
-    ...text
-      .trim()
-      .toLowerCase()
-      .matchAll(/([0-9]+(?:\.[0-9]+)?)(ms|s|m|h|d)/g),
-  ];
-  if (parts.length === 0 || parts.map((part) => part[0]).join("") !== text.trim().toLowerCase())
+  const plain = text
+    .trim()
+    .toLowerCase()
+    .replace(/(?<![a-z])(?:(s)ec(?:ond)?|(m)in(?:ute)?|(h)(?:ou)?r|(d)ay)s?(?![a-z])/g, "$1$2$3$4");
+  // Zero is the only number that needs no unit.
+  if (/^0+$/.test(plain)) return 0;
+  const parts = [...plain.matchAll(/([0-9]+(?:\.[0-9]*)?|\.[0-9]+)\s*(ms|s|m|h|d)\s*/gy)];
+  if (parts.length === 0 || parts.map((part) => part[0]).join("") !== plain)
     throw wrong("duration", text, wanted);
   const ms = Math.round(
     parts.reduce((sum, part) => sum + Number(part[1]) * (DURATION_UNITS[part[2] ?? ""] ?? Number.NaN), 0),
@@ -58,7 +59,7 @@ export function parseRate(text: string): number {
     .trim()
     .toLowerCase()
     .replace(/(\/s|ps)$/, "");
-  const bits = /^([0-9]+(?:\.[0-9]+)?)\s*([kmgt]?)bit$/.exec(plain);
+  const bits = /^([0-9]+(?:\.[0-9]*)?|\.[0-9]+)\s*([kmgt]?)bit$/.exec(plain);
   const rate =
     bits === null
       ? parseBytesOr(plain, () => wrong("rate", text, RATE_FORM))
@@ -87,7 +88,7 @@ export function parseKey(text: string): Buffer {
 
 /** Parses "0.5", "2" or "250m" to thousandths of a core. */
 export function parseCpuMillis(text: string): number {
-  const match = /^([0-9]+(?:\.[0-9]+)?)(m?)$/.exec(text.trim());
+  const match = /^([0-9]+(?:\.[0-9]*)?|\.[0-9]+)\s*(m?)$/.exec(text.trim());
   const millis = Math.round(Number(match?.[1]) * (match?.[2] === "m" ? 1 : 1_000));
   if (match === null || millis >= 2 ** 32 || (millis === 0 && Number(match[1]) !== 0)) {
     throw wrong("number of cpus", text, "a value such as 0.5 or 2, at least 0.001");
@@ -112,7 +113,7 @@ export function parseSinceMs(text: string, nowMs: number): number {
   if (/^[0-9]{4}-[0-9]{2}-[0-9]{2}/.test(text)) {
     const ms = Date.parse(text);
     if (!Number.isNaN(ms)) return ms;
-  } else if (/^[0-9.]+(ms|s|m|h|d)/i.test(text.trim())) {
+  } else if (/^[0-9.]+\s*[smhd]/i.test(text.trim())) {
     return nowMs - parseDurationMs(text);
   }
   throw wrong("time", text, "2026-01-31T12:00:00Z, or a duration such as 10m for how long ago");

@@ -1,18 +1,9 @@
 /** Reads a YAML mapping key by key, and reports each wrong value at its position in the file. */
 
-import {
-  isAlias,
-  isMap,
-  isPair,
-  isScalar,
-  isSeq,
-  type Document,
-  type Node,
-  type Pair,
-  type YAMLMap,
-} from "yaml";
+import { isAlias, isMap, isScalar, isSeq, type Document, type Node, type YAMLMap } from "yaml";
 import { GodwitError } from "../../../proto/contract/error.ts";
 import { parseBytes, parseCpuMillis, parseDurationMs } from "../quantity.ts";
+import { entriesOf } from "./merge-keys.ts";
 import { unknownKey, type Source } from "./source.ts";
 import { formatList } from "../../../proto/contract/suggest.ts";
 import { listOf } from "../shape/words.ts";
@@ -77,8 +68,7 @@ export class MapReader {
     this.#source = source;
     this.#document = document;
     this.offset = offsetOf(map, 0);
-    for (const pair of map.items as Pair<Node, Node | null>[]) {
-      if (!isPair(pair)) continue;
+    for (const pair of entriesOf(source, document, map)) {
       if (!isScalar(pair.key)) {
         source.report(offsetOf(pair.key, this.offset), "a key must be a word");
         continue;
@@ -210,7 +200,7 @@ export class MapReader {
     return this.value(key, "a mapping of names to texts", (node) => {
       if (!isMap(node)) throw new Mismatch(`found ${shown(node)}`, node);
       const found = new Map<string, string>();
-      for (const { key: name, value } of node.items as Pair<Node, Node | null>[]) {
+      for (const { key: name, value } of entriesOf(this.#source, this.#document, node)) {
         const resolved = this.#resolve(value);
         if (!isScalar(name)) throw new Mismatch("found a name that is not a word", name);
         const text = textOf(name);
@@ -260,9 +250,9 @@ export class MapReader {
   }
 
   /** Reports every key that was never asked for. */
-  finish(): void {
+  finish(isIgnored = (_key: string): boolean => false): void {
     for (const [key, { key: node }] of this.#pairs)
-      if (!this.#known.includes(key))
+      if (!this.#known.includes(key) && !isIgnored(key))
         this.#source.report(offsetOf(node, this.offset), unknownKey(key, this.#known));
   }
 

@@ -11,6 +11,7 @@ import {
   type UpdatePolicy,
 } from "../../../proto/gen/godwit/v1/service.ts";
 import { specFromFile } from "../settings/container.ts";
+import { blameOddCharacters, foreignKind } from "./likely-cause.ts";
 import { MapReader } from "./reader.ts";
 import { shapeFault } from "./shape-limits.ts";
 import { Source } from "./source.ts";
@@ -25,6 +26,7 @@ export interface ManifestService {
   readonly spec: ServiceSpec;
   /** Line on which its document begins. */
   readonly line: number;
+  readonly imageLine: number;
 }
 
 export interface Manifest {
@@ -104,7 +106,7 @@ const template = (map: MapReader): Pick<ServiceSpec, "template"> | object => {
 };
 
 /** Yields the documents one by one, and stops with a report at the first that is too deep or too wide. */
-function* documentsOf(source: Source): Generator<Document.Parsed> {
+export function* documentsOf(source: Source, { merge = false } = {}): Generator<Document.Parsed> {
   function* bounded(tokens: Iterable<CST.Token>): Generator<CST.Token> {
     for (const token of tokens) {
       const fault = token.type === "document" ? shapeFault(token) : undefined;
@@ -113,7 +115,7 @@ function* documentsOf(source: Source): Generator<Document.Parsed> {
     }
   }
   // The composer's own search for duplicate keys takes quadratic time; MapReader reports them instead.
-  const composer = new Composer({ prettyErrors: false, uniqueKeys: false });
+  const composer = new Composer({ prettyErrors: false, uniqueKeys: false, merge });
   yield* composer.compose(bounded(new Parser(source.counter.addNewLine).parse(source.text)));
 }
 
@@ -144,16 +146,24 @@ export function readManifest(name: string, text: string): Manifest {
       source.report(offset, "expected a service: a mapping with name, replicas and container");
       continue;
     }
+    const foreign = foreignKind(contents, name);
+    if (foreign !== undefined) {
+      source.report(offset, foreign);
+      break;
+    }
     const map = new MapReader(source, document, contents);
     const spec = serviceOf(map);
-    map.finish();
+    // As in docker-compose, these keys hold what anchors name.
+    map.finish((key) => key.startsWith("x-"));
     const line = source.lineOf(offset);
     const before = lines.get(spec.name);
     if (before !== undefined && spec.name !== "")
       map.report("name", `service ${spec.name} is already defined in line ${before}`);
     lines.set(spec.name, line);
-    services.push({ spec, line });
+    const image = contents.getIn(["container", "image"], true);
+    services.push({ spec, line, imageLine: source.lineOf((isScalar(image) && image.range?.[0]) || offset) });
   }
+  if (source.problems.length > 0) blameOddCharacters(source);
   if (services.length === 0 && source.problems.length === 0) source.report(0, "the file contains no service");
   return { services, source };
 }

@@ -56,7 +56,9 @@ export function changedSpec(before: ContainerSpec, given: GivenFlags): Container
   if (changeOptions.every((option) => given[option.attributeName()] === undefined))
     throw new GodwitError("invalid", "no change given; see 'godwit update --help'");
   const { env, labels, ports } = CONTAINER;
-  const unpublished = OWN.unpublish.value(given)?.map((port) => (port.includes("/") ? port : `${port}/tcp`));
+  const unpublished = OWN.unpublish
+    .value(given)
+    ?.map((port) => (port.includes("/") ? port.toLowerCase() : `${port}/tcp`));
   return {
     ...before,
     ...Object.fromEntries(REPLACED.map((name) => [name, CONTAINER[name].flag?.value(given) ?? before[name]])),

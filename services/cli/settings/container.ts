@@ -36,6 +36,7 @@ import { durationText, type Fields } from "./plain.ts";
 import { PLACEMENT } from "./placement.ts";
 import { restart, type Restart } from "./restart.ts";
 import { sandbox } from "./sandbox.ts";
+import { secrets } from "./secrets.ts";
 import { volumes } from "./volumes.ts";
 
 /** A container's spec as users see it: how it restarts is one setting. */
@@ -124,6 +125,7 @@ export const CONTAINER: Table<Settings> = {
   },
   sandbox,
   volumes,
+  secrets,
   networking,
   limits,
   labels: {

@@ -28,7 +28,7 @@ const membershipText = ({ address, network }: Membership): string =>
   address === "" ? network : `${network}:${address}`;
 
 const RULE =
-  /^(?:from=(any|(?:project|service|container):[^,]+)|(to=hosts))(?:,port=([1-9]\d{0,4})(?:-([1-9]\d{0,4}))?(?:\/(tcp|udp))?)?$/;
+  /^(?:from=(any|(?:project|service|container):[^,]+)|(to=hosts))(?:,port=([1-9]\d{0,4})(?:-([1-9]\d{0,4}))?(?:\/(tcp|udp|TCP|UDP))?)?$/;
 
 const parseAllowance = (text: string): Allowance => {
   const match = RULE.exec(text);
@@ -43,7 +43,7 @@ const parseAllowance = (text: string): Allowance => {
     toHosts: hosts !== undefined,
     port: Number(port),
     lastPort: Number(lastPort),
-    protocol: protocol === "udp" ? protocol : "",
+    protocol: protocol.toLowerCase() === "udp" ? "udp" : "",
   };
 };
 export const allowanceText = ({ from, lastPort, port, protocol, toHosts }: Allowance): string => {

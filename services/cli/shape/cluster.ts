@@ -29,6 +29,9 @@ export function statusDocument(status: ClusterStatus): Record<string, unknown> {
   };
 }
 
+export const isWell = ({ nodesReady, nodesTotal, schedulers, warnings }: ClusterStatus): boolean =>
+  warnings.length === 0 && nodesReady === nodesTotal && schedulers.every(({ role }) => role !== "silent");
+
 export function statusFields(status: ClusterStatus): (readonly [string, string])[] {
   return [
     ["Leader", `${status.leader} (epoch ${status.epoch})`],
@@ -77,8 +80,10 @@ export const eventRow = (event: Event): Record<string, unknown> => ({
   kind: event.kind,
   subject: event.subject,
   message: event.message,
+  project: event.project ?? null,
+  by: event.by ?? null,
 });
 
 /** Formats an event in columns of fixed width, so that events printed one by one line up. */
 export const eventLine = (event: Event): string =>
-  `${new Date(event.atMs).toISOString()}  ${event.kind.padEnd(22)}  ${event.subject.padEnd(16)}  ${event.message}`.trimEnd();
+  `${new Date(event.atMs).toISOString()}  ${event.kind.padEnd(22)}  ${event.subject.padEnd(16)}  ${[event.message, event.by && `(by ${event.by})`].filter(Boolean).join(" ")}`.trimEnd();

@@ -8,6 +8,7 @@ import { formatAge, formatBytes, formatCpus, formatDuration } from "../quantity.
 import { containerFields as writtenContainer } from "../settings/container.ts";
 import { allowanceText, networkingFields } from "../settings/networking.ts";
 import { sandboxFields } from "../settings/sandbox.ts";
+import { byKind, secretText } from "../settings/secrets.ts";
 import { volumeText } from "../settings/volumes.ts";
 import {
   diskAndRateFields,
@@ -149,6 +150,8 @@ export function containerDetail(info: ContainerInfo): Record<string, unknown> {
             sandbox: spec.sandbox === undefined ? null : (sandboxFields(spec.sandbox) ?? {}),
             networking: spec.networking === undefined ? null : (networkingFields(spec.networking) ?? {}),
             volumes: spec.volumes.map(volumeText),
+            secrets: byKind(spec.secrets).secrets.map(secretText),
+            configs: byKind(spec.secrets).configs.map(secretText),
             health: writtenContainer(spec)["health"] ?? null,
             backoff: spec.backoff ?? null,
             constraints: spec.constraints.map(constraintText),
@@ -276,6 +279,9 @@ export function containerFields(info: ContainerInfo, nowMs: number): (readonly [
   );
   if (sandbox.length > 0) rows.push(["Sandbox", sandbox.join("; ")]);
   if (spec?.volumes[0] !== undefined) rows.push(["Volumes", spec.volumes.map(volumeText).join(" ")]);
+  const { configs, secrets } = byKind(spec?.secrets ?? []);
+  if (secrets.length > 0) rows.push(["Secrets", secrets.map(secretText).join(" ")]);
+  if (configs.length > 0) rows.push(["Configs", configs.map(secretText).join(" ")]);
   const kills = memoryKillsText(info);
   if (kills !== undefined) rows.push(["Killed", kills]);
   if (info.restartInMs > 0) rows.push(["Restarting", `in ${Math.ceil(info.restartInMs / 1_000)} s`]);

@@ -13,6 +13,7 @@ export function imageRow(image: ImageInfo): Record<string, unknown> {
     layers: image.layers,
     usedBy: image.usedBy,
     importedAt: timeOrNull(image.importedAtMs),
+    project: image.project ?? null,
   };
 }
 
@@ -27,5 +28,6 @@ export function imageColumns(nowMs: number): Column<ImageInfo>[] {
     { title: "LAYERS", cell: (image) => String(image.layers), right: true },
     { title: "USED BY", cell: (image) => String(image.usedBy), right: true },
     { title: "AGE", cell: (image) => formatAge(nowMs - image.importedAtMs), right: true },
+    { title: "PROJECT", cell: (image) => image.project ?? "<shared>", wide: true },
   ];
 }

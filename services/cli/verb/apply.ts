@@ -1,16 +1,14 @@
 /** `apply` and `diff`: bring services to what a file describes, or show the differences. */
 
-import { readFile, stat } from "node:fs/promises";
-import { buffer } from "node:stream/consumers";
 import type { ServiceChange, ServiceInfo } from "../../../proto/gen/godwit/v1/api.ts";
 import type { ContainerSpec } from "../../../proto/gen/godwit/v1/spec.ts";
-import { GodwitError } from "../../../proto/contract/error.ts";
 import type { ApiClient } from "../api-client.ts";
 import { EXIT, ExitWith, isCallFailure } from "../failure.ts";
 import { remarkOnLimits } from "../limit-notices.ts";
 import { changeDocument, changeLines } from "../manifest/compare.ts";
 import { MAX_MANIFEST_BYTES, readManifest, type Manifest } from "../manifest/service.ts";
 import { printJson, type OutputFormat } from "../output.ts";
+import { inputName, readText } from "../read-input.ts";
 import { connectApi, waitInterruptibly } from "../session.ts";
 import { containerFields } from "../settings/container.ts";
 import { serviceDetail } from "../shape/service.ts";
@@ -94,8 +92,8 @@ function show(changes: readonly ServiceChange[], format: OutputFormat): void {
 
 /** Reads the file. If it has errors, prints them with their positions on standard error and throws. */
 async function load(file: string): Promise<Manifest> {
-  const name = file === "-" ? "standard input" : file;
-  const manifest = readManifest(name, await textOf(file));
+  const name = inputName(file);
+  const manifest = readManifest(name, await readText(file, MAX_MANIFEST_BYTES));
   const { problems } = manifest.source;
   if (problems.length === 0) return manifest;
   remark(manifest.source.describe().join("\n"));
@@ -103,18 +101,6 @@ async function load(file: string): Promise<Manifest> {
     EXIT.usage,
     `${name} has ${problems.length === 1 ? "an error" : `${problems.length} errors`}; nothing was changed`,
   );
-}
-
-async function textOf(file: string): Promise<string> {
-  try {
-    if (file !== "-" && (await stat(file)).size > MAX_MANIFEST_BYTES)
-      throw new GodwitError("invalid", `${file} is larger than ${MAX_MANIFEST_BYTES / 2 ** 20} MiB`);
-    const bytes = file === "-" ? await buffer(process.stdin) : await readFile(file);
-    return new TextDecoder("utf-8", { fatal: true }).decode(bytes);
-  } catch (error) {
-    if (error instanceof TypeError) throw new GodwitError("invalid", `${file} is not UTF-8 text`);
-    throw error;
-  }
 }
 
 /**
@@ -134,7 +120,7 @@ async function planned(api: ApiClient, { services, source }: Manifest): Promise<
         await api.call("applyServices", request([service]));
       } catch (own) {
         if (isCallFailure(own) && own.code === error.code)
-          own.details = `${source.name}:${service.line}: ${own.details}`;
+          own.details = `${source.name}:${own.details.startsWith("there is no image") ? service.imageLine : service.line}: ${own.details}`;
         throw own;
       }
     }

@@ -23,13 +23,14 @@ export interface ImportOptions {
   readonly output: OutputFormat;
   readonly format: string;
   readonly config: ImageConfig;
+  readonly project?: string | undefined;
 }
 
 export async function importImage(name: string, path: string, options: ImportOptions): Promise<void> {
   const source = await openSource(path);
   using api = await connectApi(options.api);
   await api.findLeader();
-  const header = { name, format: options.format, config: options.config };
+  const header = { name, format: options.format, config: options.config, project: options.project };
   const image = await upload<ImportImageHeader, ImageInfo>(
     (done) => api.stub.importImage(done),
     header,

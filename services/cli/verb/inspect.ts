@@ -2,10 +2,10 @@
 
 import type { ClusterStatus } from "../../../proto/gen/godwit/v1/api.ts";
 import type { ApiClient } from "../api-client.ts";
-import { isUnreachable } from "../failure.ts";
+import { EXIT, ExitWith, isUnreachable } from "../failure.ts";
 import { connectApi } from "../session.ts";
 import { printFields, printJson, printList, type OutputFormat } from "../output.ts";
-import { statusDocument, statusFields } from "../shape/cluster.ts";
+import { isWell, statusDocument, statusFields } from "../shape/cluster.ts";
 import { containerColumns, containerDetail, containerFields, containerRow } from "../shape/container.ts";
 import { imageColumns, imageRow } from "../shape/image.ts";
 import { migrationColumns, migrationDetail, migrationFields } from "../shape/migration.ts";
@@ -29,11 +29,12 @@ export async function inspect(nameOrId: string, options: ListOptions): Promise<v
   else await printFields(containerFields(info, Date.now()));
 }
 
-export async function status(options: ListOptions): Promise<void> {
+export async function status(options: ListOptions & { readonly check: boolean }): Promise<void> {
   using api = await connectApi(options.api);
   const answer = await clusterStatus(api);
   if (options.output === "json") printJson(statusDocument(answer));
   else await printFields(statusFields(answer));
+  if (options.check && !isWell(answer)) throw new ExitWith(EXIT.unwell);
 }
 
 /** Time to look for the leader before all schedulers are asked for what they know. */

@@ -1,0 +1,47 @@
+/** `complete`: prints what a shell can offer for the last word, a word a line. */
+
+import type { Command } from "commander";
+
+import type { ApiClient } from "../api-client.ts";
+import { say } from "../say.ts";
+import { connectApi } from "../session.ts";
+import { expectedAfter, type NameKind } from "./expected.ts";
+
+/** A person is waiting at a prompt. */
+const PATIENCE_MS = 2_000;
+
+const names = (items: readonly ({ readonly name: string } | undefined)[]): string[] =>
+  items.flatMap((one) => one?.name ?? []);
+const secrets = (config: boolean) => async (api: ApiClient) =>
+  names((await api.call("listSecrets", { config })).secrets.map(({ secret }) => secret));
+
+const LISTS: Readonly<Record<NameKind, (api: ApiClient) => Promise<string[]>>> = {
+  container: async (api) =>
+    names((await api.call("listContainers", { node: "" })).containers.map(({ spec }) => spec)),
+  node: async (api) => names((await api.call("listNodes", {})).nodes),
+  image: async (api) => names((await api.call("listImages", {})).images),
+  service: async (api) => names((await api.call("listServices", {})).services),
+  volume: async (api) => names((await api.call("listVolumes", {})).volumes.map(({ volume }) => volume)),
+  network: async (api) => names((await api.call("listNetworks", {})).networks.map(({ network }) => network)),
+  project: async (api) => names((await api.call("listProjects", {})).projects),
+  secret: secrets(false),
+  config: secrets(true),
+  token: async (api) =>
+    (await api.call("listAccess", {})).bindings.flatMap(
+      ({ subject }) => /^token:(.*)/.exec(subject)?.[1] ?? [],
+    ),
+};
+
+async function namesOf(kind: NameKind, address: string | undefined): Promise<string[]> {
+  using api = await connectApi(address);
+  const late = new Promise<string[]>((resolve) => setTimeout(resolve, PATIENCE_MS, []));
+  return await Promise.race([LISTS[kind](api), late]);
+}
+
+export async function complete(program: Command, words: readonly string[]): Promise<void> {
+  const { api, expected } = expectedAfter(program, words);
+  const all = typeof expected === "string" ? await namesOf(expected, api) : expected;
+  // Bash puts a word into the line without quoting it.
+  for (const word of new Set(all))
+    if (word.startsWith(words.at(-1) ?? "") && /^[\w./:@-]+$/.test(word)) say(word);
+}

@@ -1,0 +1,137 @@
+/** Flags of the verbs for tokens, roles and the audit trail. */
+
+import { type Command, Option } from "commander";
+
+import { GodwitError } from "../../proto/contract/error.ts";
+import { parseGrant } from "../../proto/contract/rights.ts";
+import type { Grant } from "../../proto/gen/godwit/v1/access.ts";
+import { parseCount, parseDurationMs, parseSinceMs } from "./quantity.ts";
+import { apiOption, outputOption } from "./shared-flags.ts";
+
+const DAY_SECONDS = 86_400;
+
+const verbs = () => import("./verb/access.ts");
+const verb = (parent: Command, name: string, description: string): Command =>
+  parent.command(name).description(description).addOption(outputOption()).addOption(apiOption());
+
+const roleOption = (): Option =>
+  new Option(
+    "--role <role[:project]>",
+    "admin, operator, viewer, or one right: run, move, logs, exec, files, checkpoint, secrets, hosts; can be repeated",
+  )
+    .argParser((text, before: Grant[] = []) => [...before, parseGrant(text)])
+    .makeOptionMandatory();
+
+function parseValidSeconds(text: string): number {
+  if (text === "never") return 0;
+  const seconds = Math.ceil(parseDurationMs(text) / 1_000);
+  if (seconds > 0 && seconds < 2 ** 32) return seconds;
+  throw new GodwitError("invalid", "--expires takes a duration such as 12h or 90d, or never");
+}
+
+export function addAccessVerbs(program: Command): void {
+  verb(program, "whoami", "show your name and your roles").action(async (_: unknown, self: Command) => {
+    await (await verbs()).whoAmI(self.optsWithGlobals());
+  });
+  program
+    .command("login")
+    .description("log in at your company's OpenID Connect provider, and print a value for GODWIT_TOKEN")
+    .requiredOption("--issuer <url>", "the provider, as in the API's configuration")
+    .requiredOption("--client-id <id>", "Godwit's id there")
+    .option("--scope <scopes>", 'what to ask the provider for (default "openid email")', "openid email")
+    .action(async (_: unknown, self: Command) => {
+      await (await import("./verb/login.ts")).logIn(self.opts());
+    });
+
+  const token = program
+    .command("token")
+    .description("manage tokens of people and programs: create, ls, revoke");
+  verb(token, "create", "make a token and print it; it is never shown again")
+    .argument("<name>")
+    .addOption(roleOption())
+    .option(
+      "--expires <duration>",
+      "such as 12h, or never (default 90d)",
+      parseValidSeconds,
+      90 * DAY_SECONDS,
+    )
+    .action(async (name: string, _: unknown, self: Command) => {
+      await (await verbs()).createToken(name, self.optsWithGlobals());
+    });
+  verb(token, "ls", "list tokens").action(async (_: unknown, self: Command) => {
+    await (await verbs()).listAccess("token:", self.optsWithGlobals());
+  });
+  token
+    .command("revoke")
+    .description("revoke a token, and end what is being done with it")
+    .argument("<name>")
+    .addOption(apiOption())
+    .action(async (name: string, _: unknown, self: Command) => {
+      await (await verbs()).revoke(`token:${name.replace(/^token:/, "")}`, self.optsWithGlobals());
+    });
+
+  const access = program
+    .command("access")
+    .description("manage the roles of certificates, users and groups: set, ls, revoke, rm");
+  const SUBJECT = [
+    "<subject>",
+    "cert:NAME, cert:* for all other certificates, user:NAME, group:NAME or token:NAME",
+  ] as const;
+  verb(access, "set", "replace the roles of a name")
+    .argument(...SUBJECT)
+    .addOption(roleOption())
+    .action(async (subject: string, _: unknown, self: Command) => {
+      await (await verbs()).setAccess(subject, self.optsWithGlobals());
+    });
+  verb(access, "ls", "list all names and their roles").action(async (_: unknown, self: Command) => {
+    await (await verbs()).listAccess("", self.optsWithGlobals());
+  });
+  for (const [name, description, run] of [
+    ["revoke", "take all rights from a name, at once", "revoke"],
+    [
+      "rm",
+      "forget a name: a certificate then has the roles of cert:*, a user those of the groups",
+      "removeAccess",
+    ],
+  ] as const)
+    access
+      .command(name)
+      .description(description)
+      .argument(...SUBJECT)
+      .addOption(apiOption())
+      .action(async (subject: string, _: unknown, self: Command) => {
+        await (await verbs())[run](subject, self.optsWithGlobals());
+      });
+
+  program
+    .command("audit")
+    .description("show who did what, from where, and with what result")
+    .option("-f, --follow", "keep printing new records", false)
+    .option(
+      "--since <time>",
+      "only since this time, or since this long ago",
+      (text) => parseSinceMs(text, Date.now()),
+      0,
+    )
+    .option(
+      "--after <number>",
+      "only records after this one",
+      (text) => parseCount(text, "number of a record"),
+      0,
+    )
+    .option(
+      "--verify <file>",
+      "check the chain of a file that -o json has written, and compare it with the cluster's",
+    )
+    .addOption(
+      new Option("-o, --output <format>", "table (default), json (a record a line), csv or syslog")
+        .choices(["table", "json", "csv", "syslog"])
+        .default("table"),
+    )
+    .addOption(apiOption())
+    .action(async (_: unknown, self: Command) => {
+      const { audit, verify } = await import("./verb/audit.ts");
+      const file = self.opts<{ verify?: string }>().verify;
+      await (file === undefined ? audit(self.optsWithGlobals()) : verify(file, self.optsWithGlobals()));
+    });
+}

@@ -1,0 +1,97 @@
+/** `whoami`, `token` and `access`. */
+
+import { ANY_CERTIFICATE, grantsText, grantText } from "../../../proto/contract/rights.ts";
+import { Binding, type Grant } from "../../../proto/gen/godwit/v1/access.ts";
+import { type Column, type OutputFormat, printJson, printList } from "../output.ts";
+import { formatAge } from "../quantity.ts";
+import { remark, say } from "../say.ts";
+import { connectApi } from "../session.ts";
+import { timeOrNull } from "../shape/words.ts";
+
+interface Options {
+  readonly api?: string;
+  readonly output: OutputFormat;
+}
+interface RoleOptions extends Options {
+  readonly role: Grant[];
+}
+
+const row = ({ expiresAtMs, grants, subject }: Pick<Binding, "expiresAtMs" | "grants" | "subject">) => ({
+  name: subject,
+  roles: grants.map(grantText),
+  expiresAt: timeOrNull(expiresAtMs),
+});
+
+const expiry = (atMs: number): string =>
+  atMs === 0 ? "never" : atMs <= Date.now() ? "expired" : `in ${formatAge(atMs - Date.now())}`;
+
+const COLUMNS: Column<Binding>[] = [
+  { title: "NAME", cell: ({ subject }) => subject },
+  { title: "ROLES", cell: ({ grants }) => grantsText(grants) },
+  { title: "EXPIRES", cell: ({ expiresAtMs }) => expiry(expiresAtMs) },
+];
+
+export async function whoAmI(options: Options): Promise<void> {
+  using api = await connectApi(options.api);
+  const { expiresAtMs, grants, name } = await api.call("whoAmI", {});
+  if (options.output === "json") printJson(row({ subject: name, grants, expiresAtMs }));
+  else say(`${name}: ${grantsText(grants)}${expiresAtMs === 0 ? "" : `; expires ${expiry(expiresAtMs)}`}`);
+}
+
+export async function createToken(
+  name: string,
+  options: RoleOptions & { readonly expires: number },
+): Promise<void> {
+  using api = await connectApi(options.api);
+  await api.findLeader();
+  const request = { name, grants: options.role, validSeconds: options.expires };
+  const { binding = Binding.create(), token } = await api.call("createToken", request);
+  if (options.output === "json") return printJson({ ...row(binding), token });
+  say(token);
+  remark(
+    `This is shown only once. Put it into GODWIT_TOKEN, or into the page. It expires ${expiry(binding.expiresAtMs)}.`,
+  );
+}
+
+export async function listAccess(prefix: string, options: Options): Promise<void> {
+  using api = await connectApi(options.api);
+  const { bindings } = await api.call("listAccess", {});
+  await printList(
+    options.output,
+    bindings.filter(({ subject }) => subject.startsWith(prefix)),
+    COLUMNS,
+    row,
+  );
+  if (
+    prefix === "" &&
+    options.output !== "json" &&
+    !bindings.some(({ subject }) => subject === ANY_CERTIFICATE)
+  )
+    remark(
+      `Other operators' certificates are admins; "godwit access revoke '${ANY_CERTIFICATE}'" ends that.`,
+    );
+}
+
+export async function setAccess(subject: string, options: RoleOptions): Promise<void> {
+  using api = await connectApi(options.api);
+  const binding = await api.call("setAccess", { subject, grants: options.role });
+  if (options.output === "json") printJson(row(binding));
+  else say(`${subject}: ${grantsText(binding.grants)}`);
+}
+
+export async function revoke(subject: string, options: Pick<Options, "api">): Promise<void> {
+  using api = await connectApi(options.api);
+  if (subject.startsWith("token:")) await api.call("removeAccess", { subject });
+  else await api.call("setAccess", { subject, grants: [] });
+  say(`${subject} revoked`);
+}
+
+export async function removeAccess(subject: string, options: Pick<Options, "api">): Promise<void> {
+  using api = await connectApi(options.api);
+  const { bindings } = await api.call("listAccess", {});
+  await api.call("removeAccess", { subject });
+  const others = bindings.find((one) => one.subject === ANY_CERTIFICATE && one.subject !== subject);
+  say(
+    `${subject} removed${subject.startsWith("cert:") ? `; its roles are now: ${others ? grantsText(others.grants) : "admin"}` : ""}`,
+  );
+}
