@@ -14,6 +14,8 @@ import {
   type ListNodesResponse,
   type NodeSummary,
 } from "../../proto/gen/godwit/v1/api.ts";
+import { EVERYTHING } from "../../proto/contract/rights.ts";
+import type { CreatedToken } from "../../proto/gen/godwit/v1/access.ts";
 import { Network } from "../../proto/gen/godwit/v1/network.ts";
 import { ENTRY_ADDRESS, LAN_RANGE } from "./plan.ts";
 
@@ -75,6 +77,15 @@ export async function listContainers(addresses: string): Promise<ContainerInfo[]
     client.listContainers({ node: "" }, new Metadata(), options, done),
   );
   return answer.containers;
+}
+
+/** Returns an admin's token, with which the owner of this machine opens the page. */
+export async function createPageToken(addresses: string): Promise<string> {
+  const request = { name: "dev", grants: [...EVERYTHING], validSeconds: 0 };
+  const { token } = await askInTurn<CreatedToken>(addresses, (client, options, done) =>
+    client.createToken(request, new Metadata(), options, done),
+  );
+  return token;
 }
 
 /** Makes the LAN "lan" of the hosts' own network, and gives the cluster an entry address in it. */

@@ -46,6 +46,7 @@ export interface SchedulerPlan {
   readonly dataDir: string;
   readonly configPath: string;
   readonly socketPath: string;
+  readonly pageSocketPath: string;
 }
 export interface NodePlan {
   readonly name: string;
@@ -145,6 +146,7 @@ const planSchedulers = (dataDir: string, count: number): SchedulerPlan[] =>
     dataDir: join(dataDir, `api${number}`),
     configPath: join(dataDir, `api${number}.json`),
     socketPath: join(dataDir, "run", `api${number}.sock`),
+    pageSocketPath: join(dataDir, "run", `web${number}.sock`),
   }));
 
 export const markerPath = (dataDir: string): string => join(dataDir, "dev.json");

@@ -1,7 +1,7 @@
 /** Configures and starts the processes of a cluster: nats-servers, APIs and the hosts' shims. */
 
-import { randomBytes } from "node:crypto";
-import { existsSync, mkdirSync, writeFileSync } from "node:fs";
+import { createHash, randomBytes } from "node:crypto";
+import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { availableParallelism, totalmem } from "node:os";
 import { join } from "node:path";
 
@@ -37,6 +37,9 @@ export interface StartSettings {
   readonly rehearsals?: boolean;
   /** Connects the cluster to this machine's network and localhost. Default: only a cluster that is announced. */
   readonly uplink?: boolean;
+  /** Further settings for the configuration of each API, and of each agent. */
+  readonly apiSettings?: object;
+  readonly agentSettings?: object;
 }
 
 const repository = join(import.meta.dirname, "../..");
@@ -51,7 +54,8 @@ export function writeConfigs(plan: ClusterPlan, settings: StartSettings): void {
   const backupPasswordFile = join(plan.dataDir, "backup-password");
   if (!existsSync(backupPasswordFile))
     writeFileSync(backupPasswordFile, randomBytes(24).toString("base64url"), { mode: 0o600 });
-  for (const { configPath, dataDir, id, socketPath } of plan.schedulers)
+  const sealKey = createHash("sha256").update("seal").update(readFileSync(backupPasswordFile)).digest("hex");
+  for (const { configPath, dataDir, id, pageSocketPath, socketPath } of plan.schedulers)
     writeJson(configPath, {
       schedulerId: id,
       natsUrl: plan.natsUrl,
@@ -65,6 +69,9 @@ export function writeConfigs(plan: ClusterPlan, settings: StartSettings): void {
       logLevel,
       ...(leaseMs === undefined ? {} : { leaseMs }),
       ...(snapshotEvery === undefined ? {} : { snapshotEvery }),
+      sealKey,
+      ...(settings.uplink === true ? { webListen: `unix:${pageSocketPath}` } : {}),
+      ...settings.apiSettings,
     });
   // The memory that this process may use where a cgroup limits it; 0 where none does.
   const limitBytes = process.constrainedMemory() || totalmem();
@@ -87,6 +94,7 @@ export function writeConfigs(plan: ClusterPlan, settings: StartSettings): void {
       cpuMillis: settings.cpuMillis ?? availableParallelism() * 1000,
       logLevel,
       ...(settings.rehearsals === undefined ? {} : { rehearsals: settings.rehearsals }),
+      ...settings.agentSettings,
     });
   }
 }

@@ -21,7 +21,7 @@ import { API_BACK_WITHIN_MS, createOperator, renew } from "./certificates.ts";
 import { askApi, awaitControlPlane, listMembers } from "./cluster.ts";
 import { ask, meet, patiently } from "./control-client.ts";
 import { catchUp } from "./control/change.ts";
-import { API_PORT, apiConfig, OWN_API_KEYS } from "./control/config.ts";
+import { API_PORT, apiConfig, OWN_API_KEYS, PAGE_PORT } from "./control/config.ts";
 import type { Member } from "./control/plane.ts";
 import { newPlane, readRole, startApi, takeRole } from "./control/role.ts";
 import { examine, examineHost, type Finding, type Surroundings } from "./doctor.ts";
@@ -142,6 +142,7 @@ export async function init(flags: SetUpFlags): Promise<void> {
   await awaitControlPlane();
   await joinOwn({ ...settings, ...own });
   say(`${own.name} is ready at ${own.address}, and controls the cluster`);
+  say(`The page is at https://${own.address}:${PAGE_PORT}, and 'godwit token create' makes a token for it.`);
   sayInvitation(await invite());
 }
 

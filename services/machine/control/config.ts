@@ -8,7 +8,7 @@ import { API_SOCKET } from "../../cli/address.ts";
 import { NATS_DIR, pairOf } from "../files.ts";
 import type { ControlPlane, Member } from "./plane.ts";
 
-export const [NATS_PORT, ROUTE_PORT, API_PORT] = [4222, 6222, 7443];
+export const [NATS_PORT, ROUTE_PORT, API_PORT, PAGE_PORT] = [4222, 6222, 7443, 7446];
 /** systemd shows the API's secret files here; see deploy/systemd/godwit-api.service. */
 const CREDENTIALS = "/run/credentials/godwit-api.service";
 const PATIENCE_SECONDS = 10;
@@ -80,6 +80,7 @@ export function apiConfig({ address, name }: Place, plane: Pick<Plane, "machines
     dataDir: "/var/lib/godwit-api",
     listen: [`unix:${API_SOCKET}`, `${address}:${API_PORT}`],
     tls,
+    webListen: `${address}:${PAGE_PORT}`,
     joinListen: `${address}:${JOIN_PORT}`,
     authorityKeyFile: `${CREDENTIALS}/ca.key`,
     natsIssuerSeedFile: `${CREDENTIALS}/issuer.seed`,

@@ -59,7 +59,8 @@ export const newPlane = (
   generation: randomBytes(6).toString("hex"),
   machines,
   apiNames,
-  api,
+  // The log's secrets are sealed with this key, so it outlasts every generation.
+  api: { sealKey: randomBytes(32).toString("hex"), ...api },
   secrets: newSecrets(),
 });
 const isGeneration = (name: string): boolean => /^[0-9a-f]{12}$/.test(name);

@@ -1,0 +1,106 @@
+/** The page's connection to its server. It is opened again whenever it breaks. */
+
+import type { GodwitService } from "../../../proto/gen/godwit/v1/api.ts";
+import type { Failure, FromPage, PageCall, ToPage } from "../protocol.ts";
+
+const AGAIN_MS = 1_000;
+
+type Methods = typeof GodwitService;
+export type RequestOf<C extends PageCall> = Partial<Parameters<Methods[C]["requestSerialize"]>[0]>;
+export type AnswerOf<C extends PageCall> = ReturnType<Methods[C]["responseDeserialize"]>;
+type Input = { input: string } | { resize: { rows: number; columns: number } };
+
+export interface Stream {
+  send(input: Input): void;
+  cancel(): void;
+}
+interface Listener {
+  readonly onMessage: (message: never) => void;
+  readonly onEnd: (error?: Failure) => void;
+}
+
+const LOST: Failure = { code: "unavailable", message: "the connection to the cluster was lost" };
+
+export class Connection {
+  readonly #token: string;
+  readonly #onRefused: (why: string) => void;
+  readonly #listeners = new Map<number, Listener>();
+  #socket: WebSocket | undefined;
+  #waiting: string[] = [];
+  #lastId = 0;
+  #openedAtMs = -Infinity;
+
+  /** @param onRefused is called when the token is not valid, or no longer */
+  constructor(token: string, onRefused: (why: string) => void) {
+    this.#token = token;
+    this.#onRefused = onRefused;
+  }
+
+  stream<C extends PageCall>(
+    call: C,
+    request: C extends "exec" ? object : RequestOf<C>,
+    onMessage: (message: AnswerOf<C>) => void,
+    onEnd: Listener["onEnd"],
+  ): Stream {
+    const id = (this.#lastId += 1);
+    this.#listeners.set(id, { onMessage, onEnd });
+    this.#send({ id, call, request });
+    return {
+      send: (input) => this.#listeners.has(id) && this.#send({ id, ...input }),
+      cancel: () => this.#listeners.delete(id) && this.#send({ id, cancel: true }),
+    };
+  }
+
+  /** Resolves with the last answer. */
+  call<C extends Exclude<PageCall, "exec">>(call: C, request: RequestOf<C>): Promise<AnswerOf<C>> {
+    return new Promise((resolve, reject) => {
+      let last: AnswerOf<C>;
+      const onEnd = (error?: Failure): void => (error ? reject(new Error(error.message)) : resolve(last));
+      this.stream(call, request as never, (answer) => (last = answer), onEnd);
+    });
+  }
+
+  /** Ends all calls. The next one opens a new socket. A browser takes minutes to notice a silent network by itself. */
+  drop(error = LOST): void {
+    this.#socket?.close();
+    this.#socket = undefined;
+    this.#waiting = [];
+    const listeners = [...this.#listeners.values()];
+    this.#listeners.clear();
+    for (const { onEnd } of listeners) onEnd(error);
+  }
+
+  #send(message: FromPage): void {
+    if (this.#socket?.readyState === WebSocket.OPEN) return this.#socket.send(JSON.stringify(message));
+    this.#waiting.push(JSON.stringify(message));
+    if (this.#waiting.length === 1)
+      setTimeout(() => this.#open(), this.#openedAtMs + AGAIN_MS - performance.now());
+  }
+
+  #open(): void {
+    if (this.#socket !== undefined || this.#waiting.length === 0) return;
+    this.#openedAtMs = performance.now();
+    const socket = (this.#socket = new WebSocket("/calls"));
+    socket.addEventListener("open", () => {
+      for (const text of [JSON.stringify({ token: this.#token }), ...this.#waiting.splice(0)])
+        socket.send(text);
+    });
+    socket.addEventListener("close", () => socket === this.#socket && this.drop());
+    socket.addEventListener("message", ({ data }: MessageEvent<string>) => {
+      if (socket === this.#socket) this.#take(JSON.parse(data) as ToPage);
+    });
+  }
+
+  #take(message: ToPage): void {
+    const listener = this.#listeners.get(message.id);
+    if ("message" in message) return listener?.onMessage(message.message as never);
+    this.#listeners.delete(message.id);
+    if (message.error?.code === "unauthenticated") this.#onRefused(message.error.message);
+    if (message.id === 0) this.drop(message.error);
+    else listener?.onEnd(message.error);
+  }
+}
+
+/** The server sends bytes in base64, whatever the API's types say. */
+export const bytesOf = (base64: unknown): Uint8Array =>
+  Uint8Array.from(atob(String(base64)), (letter) => letter.charCodeAt(0));

@@ -1,0 +1,46 @@
+/** Follows the cluster's events, newest first. */
+
+import { type ComponentChildren, h } from "preact";
+import { useEffect, useState } from "preact/hooks";
+
+import { harmless } from "../../../proto/contract/harmless.ts";
+import type { Event } from "../../../proto/gen/godwit/v1/api.ts";
+import { useVisit } from "./hooks.ts";
+import { table } from "./parts.ts";
+
+const KEPT = 200;
+const PAST_MS = 24 * 3_600_000;
+const SHOW_EVERY_MS = 300;
+const AGAIN_MS = 2_000;
+
+export function Events(): ComponentChildren {
+  const { connection } = useVisit();
+  const [events, setEvents] = useState<readonly Event[]>([]);
+  const [attempt, setAttempt] = useState(0);
+  useEffect(() => {
+    let newest: readonly Event[] = [];
+    let again: ReturnType<typeof setTimeout> | undefined;
+    const stream = connection.stream(
+      "events",
+      { follow: true, sinceMs: Date.now() - PAST_MS },
+      (event) => (newest = [event, ...newest.slice(0, KEPT - 1)]),
+      () => (again = setTimeout(() => setAttempt(attempt + 1), AGAIN_MS)),
+    );
+    const showing = setInterval(() => newest.length > 0 && setEvents(newest), SHOW_EVERY_MS);
+    return () => {
+      clearInterval(showing);
+      clearTimeout(again);
+      stream.cancel();
+    };
+  }, [attempt]);
+  const rows = events.map(({ atMs, by, kind, message, subject }) => [
+    new Date(atMs).toLocaleTimeString(),
+    ...[kind, subject, message, by ?? ""].map(harmless),
+  ]);
+  return h(
+    "section",
+    null,
+    h("h2", null, "Events of the last day"),
+    table("Events", ["Time", "Kind", "Subject", "Message", "By"], rows),
+  );
+}

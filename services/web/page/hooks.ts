@@ -1,0 +1,72 @@
+/** Lets the parts of the page ask the cluster. */
+
+import { createContext } from "preact";
+import { useContext, useEffect, useState } from "preact/hooks";
+
+import { messageOf } from "../../../proto/contract/error.ts";
+import type { Right } from "../../../proto/contract/rights.ts";
+import type { PageCall } from "../protocol.ts";
+import type { AnswerOf, Connection, RequestOf } from "./connection.ts";
+
+/** An answer that takes longer means that the connection is dead. */
+const SILENCE_MS = 8_000;
+
+export interface Visit {
+  readonly connection: Connection;
+  /** Only decides which buttons are shown. The API makes the real check. */
+  readonly may: (right: Right, project?: string) => boolean;
+}
+
+export const VisitContext = createContext<Visit | undefined>(undefined);
+
+export function useVisit(): Visit {
+  const visit = useContext(VisitContext);
+  if (visit === undefined) throw new Error("nobody is logged in");
+  return visit;
+}
+
+export interface Polled<T> {
+  /** The last answer, which stays while there is an error. */
+  readonly answer?: T;
+  readonly atMs?: number;
+  readonly error?: string;
+}
+
+/** Repeats a call while the page can be seen. */
+export function usePolled<C extends Exclude<PageCall, "exec">>(
+  connection: Connection,
+  call: C,
+  request: RequestOf<C>,
+  pauseMs: (last: AnswerOf<C> | undefined) => number,
+): Polled<AnswerOf<C>> {
+  const [polled, setPolled] = useState<Polled<AnswerOf<C>>>({});
+  useEffect(() => {
+    let isWanted = true;
+    void (async () => {
+      for (let isFirst = true; isWanted; isFirst = false) {
+        let answer: AnswerOf<C> | undefined;
+        const silence = setTimeout(() => connection.drop(), SILENCE_MS);
+        try {
+          if (isFirst || !document.hidden) answer = await connection.call(call, request);
+          if (isWanted && answer !== undefined) setPolled({ answer, atMs: Date.now() });
+        } catch (error) {
+          if (isWanted) setPolled((before) => ({ ...before, error: messageOf(error) }));
+        }
+        clearTimeout(silence);
+        await new Promise((resolve) => setTimeout(resolve, answer === undefined ? 1_000 : pauseMs(answer)));
+      }
+    })();
+    return () => (isWanted = false);
+  }, [connection, call, JSON.stringify(request)]);
+  return polled;
+}
+
+/** Returns a function that carries out an action, and the text that says how it went. */
+export function useAction(): [act: (work: () => Promise<string>) => void, outcome: string] {
+  const [outcome, setOutcome] = useState("");
+  const act = (work: () => Promise<string>): void => {
+    setOutcome("Working…");
+    work().then(setOutcome, (error: unknown) => setOutcome(messageOf(error)));
+  };
+  return [act, outcome];
+}

@@ -1,0 +1,112 @@
+/** The panel of one host. A drain shows its plan first, and begins only with a second button. */
+
+import { type ComponentChildren, h } from "preact";
+import { useEffect, useState } from "preact/hooks";
+
+import type { DrainPlanItem, DrainStatus } from "../../../proto/gen/godwit/v1/api.ts";
+import { formatBytes, formatDuration } from "../../cli/quantity.ts";
+import { hostState, loads, tiles } from "./cluster.ts";
+import { useAction, usePolled, useVisit } from "./hooks.ts";
+import { button, Panel, table } from "./parts.ts";
+
+const ACTIONS: Readonly<Record<string, string>> = {
+  live: "moves live",
+  cold: "is restarted elsewhere",
+  stop: "is stopped",
+  wait: "waits",
+  stay: "stays",
+};
+
+const planRow = ({ action, container, forecast, reason, remark, to }: DrainPlanItem): ComponentChildren[] => [
+  container,
+  `${ACTIONS[action] ?? action}${to && ` to ${to}`}`,
+  forecast && formatDuration(forecast.blackoutMs),
+  forecast && `${formatBytes(forecast.sentBytes)} in ${formatDuration(forecast.totalMs)}`,
+  reason || remark,
+];
+
+const progressOf = ({ error, failed, moved, notices, remaining, state }: DrainStatus): ComponentChildren => [
+  h(
+    "p",
+    { role: "status" },
+    `The drain is ${state === "drained" ? "done" : state}: ${moved.length} moved, ${remaining.length} left. ${error}`,
+  ),
+  notices.map((notice) => h("p", { class: "bad" }, notice)),
+  table(
+    "Progress of the drain",
+    ["Container", "Result"],
+    [
+      ...moved.map(({ blackoutMs, container, to }) => [
+        container,
+        `on ${to}, blackout ${formatDuration(blackoutMs)}`,
+      ]),
+      ...[...failed, ...remaining].map(({ container, reason }) => [container, reason || "waiting"]),
+    ],
+  ),
+];
+
+export function HostPanel({ node }: { node: string }): ComponentChildren {
+  const { connection, may } = useVisit();
+  const { answer, error } = usePolled(connection, "overview", { node }, () => 1_000);
+  const [act, outcome] = useAction();
+  const [plan, setPlan] = useState<DrainStatus>();
+  const [drain, setDrain] = useState<DrainStatus>();
+  const [request, setRequest] = useState<{ follow: boolean }>();
+  const host = answer?.hosts[0];
+  const isDraining = host?.stats?.state === "draining";
+
+  useEffect(() => {
+    if (isDraining && request === undefined && may("view")) setRequest({ follow: true });
+  }, [isDraining]);
+  useEffect(() => {
+    if (request === undefined) return undefined;
+    const stream = connection.stream("drain", { node, ...request }, setDrain, (failure) =>
+      act(async () => failure?.message ?? ""),
+    );
+    return () => stream.cancel();
+  }, [request]);
+
+  if (host === undefined)
+    return h(Panel, { title: node }, h("p", null, error ?? (answer ? "There is no such host." : "Loading…")));
+  const makePlan = async (): Promise<string> => {
+    setDrain(undefined);
+    setPlan(await connection.call("drain", { node, dryRun: true }));
+    return "";
+  };
+  const begin = (): void => {
+    setPlan(undefined);
+    act(async () => "Starting…");
+    setRequest({ follow: false });
+  };
+  const setSchedulable = () =>
+    connection.call("setSchedulable", { node, schedulable: !host.schedulable }).then(() => "");
+  return h(
+    Panel,
+    { title: node },
+    h("p", null, h("span", { class: `state ${hostState(host)}` }, hostState(host))),
+    loads(host),
+    h(
+      "p",
+      { class: "actions" },
+      may("view") && !isDraining && button("Plan a drain", () => act(makePlan)),
+      may("hosts") &&
+        isDraining &&
+        button("Cancel the drain", () => act(() => connection.call("cancelDrain", { node }).then(() => ""))),
+      may("hosts") && button(host.schedulable ? "Cordon" : "Uncordon", () => act(setSchedulable)),
+      h("span", { role: "status" }, drain && outcome === "Starting…" ? "" : outcome),
+    ),
+    plan && [
+      h("h3", null, "Plan"),
+      table(
+        "Plan of the drain",
+        ["Container", "What happens", "Blackout", "Copy", "Remark"],
+        plan.plan.map(planRow),
+      ),
+      plan.notices.map((notice) => h("p", { class: "bad" }, notice)),
+      may("hosts") && h("p", null, button(`Drain ${node}`, begin, "main")),
+    ],
+    drain && drain.state !== "planned" && progressOf(drain),
+    h("h3", null, "Containers"),
+    tiles(host.containers, host.containersMatching),
+  );
+}

@@ -1,0 +1,87 @@
+/** Serves the page: its files, the way to the provider of logins, and the WebSocket for its calls. */
+
+import { createServer, type IncomingMessage, type Server, type ServerResponse } from "node:http";
+import { createServer as createTlsServer } from "node:https";
+
+import type { Logger } from "pino";
+import { WebSocketServer } from "ws";
+
+import { messageOf } from "../../proto/contract/error.ts";
+import { type Asset, CONTENT_POLICY, loadAssets } from "./assets.ts";
+import type { Login } from "./login.ts";
+import type { OidcConfig } from "./oidc.ts";
+import { type ApiPlace, PageSession } from "./session.ts";
+
+const MOST_CONNECTIONS = 2_000;
+const MAX_MESSAGE_BYTES = 64 * 1024;
+const HEADERS = {
+  "content-security-policy": CONTENT_POLICY,
+  "x-content-type-options": "nosniff",
+  "referrer-policy": "no-referrer",
+  "cache-control": "no-cache",
+};
+const TEXT = { ...HEADERS, "content-type": "text/plain; charset=utf-8" };
+
+interface Options extends ApiPlace {
+  /** Undefined means plain HTTP. */
+  readonly pair: { readonly cert: Buffer; readonly key: Buffer } | undefined;
+  readonly oidc: OidcConfig | undefined;
+  readonly logger: Pick<Logger, "warn">;
+}
+
+function sendAsset(
+  { headers }: IncomingMessage,
+  response: ServerResponse,
+  { etag, gzipped, plain, type }: Asset,
+): void {
+  const own = { ...HEADERS, etag, "content-type": type, vary: "accept-encoding" };
+  if (headers["if-none-match"] === etag) response.writeHead(304, own).end();
+  else if (headers["accept-encoding"]?.includes("gzip"))
+    response.writeHead(200, { ...own, "content-encoding": "gzip" }).end(gzipped);
+  else response.writeHead(200, own).end(plain);
+}
+
+/**
+ * Returns a server that does not listen yet. No cookie opens anything: the page sends its token on the WebSocket, which
+ * another site therefore cannot use in a visitor's name.
+ */
+export function pageServer(options: Options): Server {
+  const { logger, oidc, pair } = options;
+  let assets: ReadonlyMap<string, Asset> | undefined;
+  let login: Login | undefined;
+
+  async function answer(request: IncomingMessage, response: ServerResponse): Promise<void> {
+    const isSecure = pair !== undefined || request.headers["x-forwarded-proto"] === "https";
+    const url = new URL(request.url ?? "/", `${isSecure ? "https" : "http"}://${request.headers.host}`);
+    if (request.method !== "GET" && request.method !== "HEAD")
+      return void response.writeHead(405, TEXT).end();
+    if (oidc !== undefined && url.pathname.startsWith("/login")) {
+      const { Login, RETURN_PATH } = await import("./login.ts");
+      login ??= new Login(oidc);
+      const redirect = await (url.pathname === RETURN_PATH ? login.finish(url, request) : login.begin(url));
+      return void response.writeHead(302, { ...HEADERS, ...redirect, "cache-control": "no-store" }).end();
+    }
+    const asset = (assets ??= loadAssets(oidc !== undefined)).get(url.pathname);
+    if (asset === undefined) response.writeHead(404, TEXT).end("There is no such page.\n");
+    else sendAsset(request, response, asset);
+  }
+
+  const server = pair === undefined ? createServer() : createTlsServer(pair);
+  server.maxConnections = MOST_CONNECTIONS;
+  server.on("request", (request: IncomingMessage, response: ServerResponse) => {
+    answer(request, response).catch((error: unknown) => {
+      logger.warn({ reason: messageOf(error) }, "a request for the page failed");
+      response.writeHead(400, TEXT).end(`That did not work: ${messageOf(error)}\n`);
+    });
+  });
+  const sockets = new WebSocketServer({ noServer: true, path: "/calls", maxPayload: MAX_MESSAGE_BYTES });
+  server.on("upgrade", (request: IncomingMessage, socket, head: Buffer) =>
+    sockets.handleUpgrade(
+      request,
+      socket,
+      head,
+      (opened) => new PageSession(opened, options, request.socket.remoteAddress),
+    ),
+  );
+  return server;
+}

@@ -1,0 +1,48 @@
+/** Speaks to the page's server as a browser does. */
+
+import { once } from "node:events";
+
+import { type ClientOptions, WebSocket } from "ws";
+
+import type { Failure, ToPage } from "../protocol.ts";
+
+export interface PageAnswer {
+  readonly message?: unknown;
+  readonly error?: Failure | undefined;
+}
+
+export class PageClient implements Disposable {
+  readonly #socket: WebSocket;
+  readonly #waiting = new Map<number, (answer: PageAnswer) => void>();
+  #lastId = 0;
+
+  private constructor(socket: WebSocket) {
+    this.#socket = socket;
+    socket.on("message", (data: Buffer) => {
+      const { id, ...answer } = JSON.parse(data.toString()) as ToPage;
+      this.#waiting.get(id)?.(answer);
+      if (this.#waiting.delete(id) && "message" in answer) socket.send(JSON.stringify({ id, cancel: true }));
+    });
+    socket.on("close", () => {
+      for (const resolve of this.#waiting.values()) resolve({ error: { code: "closed", message: "" } });
+    });
+  }
+
+  static async open(url: string, token: unknown, options: ClientOptions = {}): Promise<PageClient> {
+    const socket = new WebSocket(url, options);
+    await once(socket, "open");
+    socket.send(JSON.stringify({ token }));
+    return new PageClient(socket);
+  }
+
+  /** Resolves with the first answer, and ends a stream there. */
+  call(call: string, request: object = {}): Promise<PageAnswer> {
+    const id = (this.#lastId += 1);
+    this.#socket.send(JSON.stringify({ id, call, request }));
+    return new Promise((resolve) => this.#waiting.set(id, resolve));
+  }
+
+  [Symbol.dispose](): void {
+    this.#socket.terminate();
+  }
+}

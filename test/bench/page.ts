@@ -1,0 +1,94 @@
+/**
+ * Measures the API and its page under many clients: the time of their reads, the API's memory, and how much longer it
+ * takes to place a container. Periods with and without the clients alternate, so that the machine's own drift cancels.
+ *
+ *   npm run bench:page -- [--clients 100] [--minutes 10] [--nodes 1000] [--containers 50000]
+ */
+
+import { readFileSync } from "node:fs";
+import { setTimeout as delay } from "node:timers/promises";
+import { parseArgs } from "node:util";
+
+import { ContainerSpec } from "../../proto/gen/godwit/v1/spec.ts";
+import { PageClient } from "../../services/web/testing/page-client.ts";
+import { LargeCluster } from "./large-cluster.ts";
+
+const ROUNDS = 5;
+const PLACE_EVERY_MS = 250;
+
+const count = (byDefault: number) => ({ type: "string", default: String(byDefault) }) as const;
+const { values } = parseArgs({
+  options: { clients: count(100), minutes: count(10), nodes: count(1_000), containers: count(50_000) },
+});
+const roundMs = (Number(values.minutes) * 60_000) / ROUNDS;
+
+await using cluster = await LargeCluster.start(Number(values.nodes), Number(values.containers));
+const { root } = cluster;
+
+const memoryMiB = (): number =>
+  Math.round(
+    Number(/VmRSS:\s+(\d+)/.exec(readFileSync(`/proc/${cluster.apiPid}/status`, "utf8"))?.[1]) / 1024,
+  );
+const quantile = (all: readonly number[], share: number): string =>
+  `${all.toSorted((a, b) => a - b)[Math.floor(share * (all.length - 1))]?.toFixed(1)} ms`;
+
+/** Every other client is a team's, and each looks at its own part of the cluster, as often as the page does. */
+async function browse(number: number, token: string, untilMs: number, times: number[]): Promise<void> {
+  await delay(number * 10);
+  using page = await PageClient.open(`ws://${cluster.page}/calls`, token);
+  const view = number % 10 === 0 ? { search: `app${number}-` } : { skip: 24 * (number % 5) };
+  for (let second = 0; performance.now() < untilMs; second += 1) {
+    const calls = [
+      "overview",
+      ...(second % 2 === 0 ? ["whoAmI"] : []),
+      ...(second % 5 === 0 && number % 2 === 0 ? ["history"] : []),
+    ];
+    for (const call of calls) {
+      const beganMs = performance.now();
+      const { error } = await page.call(call, call === "overview" ? view : {});
+      if (error !== undefined) throw new Error(`${call}: ${error.message}`);
+      times.push(performance.now() - beganMs);
+    }
+    await delay(1_000);
+  }
+}
+
+let placed = 0;
+async function place(untilMs: number, times: number[]): Promise<void> {
+  while (performance.now() < untilMs) {
+    const beganMs = performance.now();
+    const { node } = await root.run({
+      spec: ContainerSpec.create({ name: `probe-${(placed += 1)}`, image: "base" }),
+    });
+    if (node === "") throw new Error("a container was not placed at once");
+    times.push(performance.now() - beganMs);
+    await delay(PLACE_EVERY_MS);
+  }
+}
+
+const tokens: string[] = [];
+for (let number = 0; number < Number(values.clients); number += 1) {
+  const grants = [{ role: "viewer", project: number % 2 === 0 ? "" : `team-${number % 10}` }];
+  tokens.push((await root.createToken({ name: `client-${number}`, grants })).token);
+}
+const [reads, alone, beside, memory]: [number[], number[], number[], number[]] = [[], [], [], []];
+for (let round = 0; round < ROUNDS; round += 1) {
+  await place(performance.now() + roundMs / 4, alone);
+  const untilMs = performance.now() + roundMs;
+  await Promise.all([
+    place(untilMs, beside),
+    ...tokens.map((token, number) => browse(number, token, untilMs, reads)),
+  ]);
+  memory.push(memoryMiB());
+}
+const row = (times: readonly number[]) => ({
+  count: times.length,
+  median: quantile(times, 0.5),
+  "99 %": quantile(times, 0.99),
+});
+console.table({
+  reads: row(reads),
+  "placements alone": row(alone),
+  "placements beside the clients": row(beside),
+});
+console.log(`memory of the API after each round: ${memory.join(", ")} MiB`);

@@ -1,0 +1,47 @@
+/** Opens pages in Debian's Chromium, and checks them as a person with a screen reader would need. */
+
+import axe from "axe-core";
+import { type BrowserContextOptions, chromium, type Page } from "playwright-core";
+import { expect } from "vitest";
+
+export interface Tab extends AsyncDisposable {
+  readonly page: Page;
+  /** Errors of scripts, breaches of the content policy, and dialogs that markup has opened. */
+  readonly faults: readonly string[];
+}
+
+export async function openTab(url: string, options: BrowserContextOptions = {}): Promise<Tab> {
+  const browser = await chromium.launch({ executablePath: "/usr/bin/chromium" });
+  const page = await browser.newPage({
+    viewport: { width: 1280, height: 760 },
+    ignoreHTTPSErrors: true,
+    ...options,
+  });
+  page.setDefaultTimeout(60_000);
+  const faults: string[] = [];
+  page.on("pageerror", ({ message }) => faults.push(message));
+  page.on("dialog", (dialog) => void faults.push(`dialog: ${dialog.message()}`));
+  page.on("console", (line) => {
+    if (line.type() === "error" && !line.text().startsWith("WebSocket")) faults.push(line.text());
+  });
+  await page.goto(url);
+  return { page, faults, [Symbol.asyncDispose]: () => browser.close() };
+}
+
+export async function expectAccessible(page: Page): Promise<void> {
+  await page.evaluate(axe.source);
+  const { violations } = await page.evaluate<axe.AxeResults>("axe.run()");
+  expect(
+    violations.map(
+      ({ id, nodes }) =>
+        `${id}: ${nodes.map(({ failureSummary, html }) => `${html} ${failureSummary}`).join()}`,
+    ),
+  ).toEqual([]);
+  expect(await page.evaluate(() => document.documentElement.scrollWidth - innerWidth)).toBeLessThanOrEqual(0);
+}
+
+/** With GODWIT_SCREENSHOTS=1, replaces a picture of the manual. */
+export async function screenshot(page: Page, name: string): Promise<void> {
+  if (process.env["GODWIT_SCREENSHOTS"] === "1")
+    await page.screenshot({ path: `${import.meta.dirname}/../../docs/pictures/${name}.png` });
+}
