@@ -19,7 +19,7 @@ const roleOption = (): Option =>
     "--role <role[:project]>",
     "admin, operator, viewer, or one right: run, move, logs, exec, files, checkpoint, secrets, hosts; can be repeated",
   )
-    .argParser((text, before: Grant[] = []) => [...before, parseGrant(text)])
+    .argParser((text, before: Grant[] | undefined) => [...(before ?? []), parseGrant(text)])
     .makeOptionMandatory();
 
 function parseValidSeconds(text: string): number {

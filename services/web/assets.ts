@@ -6,6 +6,7 @@
 import { createHash } from "node:crypto";
 import { readFileSync } from "node:fs";
 import { stripTypeScriptTypes } from "node:module";
+import { extname } from "node:path";
 import { gzipSync } from "node:zlib";
 
 export interface Asset {
@@ -66,7 +67,7 @@ export function loadAssets(hasProvider: boolean): ReadonlyMap<string, Asset> {
   const addModule = (url: URL): void => {
     if (assets.has(pathOf(url))) return;
     const source = readFileSync(url, "utf8");
-    const text = /\.ts$/.test(url.pathname) ? stripTypeScriptTypes(source) : source;
+    const text = extname(url.pathname).slice(1) === "ts" ? stripTypeScriptTypes(source) : source;
     add(pathOf(url), "javascript", text);
     for (const [, path = ""] of text.matchAll(/(?:from |import\()"(\.[^"]+)"/g))
       addModule(new URL(path, url));

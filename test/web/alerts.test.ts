@@ -209,7 +209,7 @@ test("an API's disk fills up", async () => {
   mkdirSync(folder);
   execFileSync("mount", ["-t", "tmpfs", "-o", "size=8m,mode=700", "small", folder]);
   own.defer(() => void execFileSync("umount", ["--lazy", folder]));
-  const [{ configPath = "", name = "" } = {}] = planCluster(cluster.dev.dataDir, 3, 3).schedulers;
+  const { configPath = "", name = "" } = planCluster(cluster.dev.dataDir, 3, 3).schedulers[0] ?? {};
   editJson(configPath, { dataDir: folder });
   await cluster.dev.killApi(name);
   await cluster.dev.startApi(undefined, name);

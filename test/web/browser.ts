@@ -37,7 +37,9 @@ export async function expectAccessible(page: Page): Promise<void> {
         `${id}: ${nodes.map(({ failureSummary, html }) => `${html} ${failureSummary}`).join()}`,
     ),
   ).toEqual([]);
-  expect(await page.evaluate(() => document.documentElement.scrollWidth - innerWidth)).toBeLessThanOrEqual(0);
+  expect(
+    await page.evaluate<number>("document.documentElement.scrollWidth - innerWidth"),
+  ).toBeLessThanOrEqual(0);
 }
 
 /** With GODWIT_SCREENSHOTS=1, replaces a picture of the manual. */

@@ -22,13 +22,11 @@ test("a person logs in with the company's account, pages through the hosts and f
   await page.getByRole("link", { name: "Log in with your company's account" }).click();
   await page.getByText("user:ada@example.org (viewer)").waitFor();
   await page.getByText("of 50,000 containers running").waitFor();
-  await page.evaluate(() => {
-    const longest = Object.assign(window, { longestTaskMs: 0 });
+  await page.evaluate(`
+    window.longestTaskMs = 0;
     new PerformanceObserver((list) => {
-      for (const { duration } of list.getEntries())
-        longest.longestTaskMs = Math.max(longest.longestTaskMs, duration);
-    }).observe({ type: "longtask" });
-  });
+      for (const { duration } of list.getEntries()) longestTaskMs = Math.max(longestTaskMs, duration);
+    }).observe({ type: "longtask" })`);
   for (const first of [25, 49, 73]) {
     await page.getByRole("button", { name: "Next" }).click();
     await page.getByText(`Hosts ${first} to ${first + 23} of 1000`).waitFor();

@@ -93,7 +93,7 @@ test("an admin logs in, watches a move, drains a host after reading its plan, an
   await page.locator(".xterm-rows").getByText("12000000").waitFor();
   await expectAccessible(page);
   await page.keyboard.press("Shift+Tab");
-  expect(await page.evaluate(() => document.activeElement?.tagName)).not.toBe("TEXTAREA");
+  expect(await page.evaluate("document.activeElement?.tagName")).not.toBe("TEXTAREA");
   expect(await cluster.must("audit")).toMatch(/token:admin +127.0.0.1 via socket|token:admin +socket/);
 
   await cluster.must("token", "revoke", "admin");
@@ -115,7 +115,7 @@ test("a team sees its own containers on a telephone in the dark, and moves one b
     await page.getByText(name, { exact: true }).first().waitFor();
     for (
       let count = 0;
-      count < 40 && (await page.evaluate(() => document.activeElement?.textContent)) !== name;
+      count < 40 && (await page.evaluate("document.activeElement?.textContent")) !== name;
       count += 1
     )
       await page.keyboard.press("Tab");

@@ -209,7 +209,7 @@ const REQUESTS: Record<CallName, object | (() => object | Promise<object>)> = {
 
 const requestOf = async (call: CallName): Promise<object> => {
   const given = REQUESTS[call];
-  return typeof given === "function" ? await (given as () => object)() : given;
+  return typeof given === "function" ? await (given as () => Promise<object>)() : given;
 };
 
 const HIDDEN = /^(there is )?no (container|volume|service|network|image|migration|checkpoint) '/;
