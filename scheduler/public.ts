@@ -224,6 +224,8 @@ export interface Scheduler extends AsyncDisposable, FailoverOperations, Checkpoi
   /** Takes leadership, whichever scheduler has it. */
   lead(): Promise<void>;
   runtime(): Runtime;
+  /** Returns the id of the container with this full name. */
+  idOf(name: string): string | undefined;
   /** Undefined when there is no such container. */
   why(containerId: string): WhyView | undefined;
   readonly services: Services;

@@ -11,6 +11,8 @@ export const Feature = {
   nameServers: "name-servers",
   volumes: "volumes",
   secrets: "secrets",
+  /** The agent resolves names that are a project's own; see full-names.ts. */
+  ownNames: "project-names",
   /** The agent follows ContainerSpec.networking, and can hold the entry address. */
   networks: "networks",
   /** The host has WireGuard, and the agent follows Connectivity.encryption. */

@@ -7,7 +7,7 @@ export const snapshotImageName = (container: string, name: string): string => `s
 
 /** Returns undefined for an image that is no snapshot. */
 export function snapshotOfImage(image: string): { container: string; name: string } | undefined {
-  const [, container, name] = /^snapshot\/([a-z0-9-]+):([a-z0-9-]+)$/.exec(image) ?? [];
+  const [, container, name] = /^snapshot\/([a-z0-9.-]+):([a-z0-9-]+)$/.exec(image) ?? [];
   return container === undefined || name === undefined ? undefined : { container, name };
 }
 

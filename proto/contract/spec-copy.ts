@@ -1,5 +1,6 @@
 /** Derives the request for a new container from the specification of an existing one. Pure. */
 
+import { derivedName, shortName } from "./full-names.ts";
 import {
   type ContainerSpec,
   FailoverPolicy,
@@ -34,4 +35,6 @@ const withOwnAddresses = (networking: Networking | undefined): Networking | unde
 
 /** Gives a copy's volumes names of their own. Shared storage stays what it is. */
 export const mountsOfCopy = (mounts: readonly VolumeMount[], name: string): VolumeMount[] =>
-  mounts.map((mount) => (isVolume(mount) ? { ...mount, name: `${name}-${mount.name}` } : mount));
+  mounts.map((mount) =>
+    isVolume(mount) ? { ...mount, name: derivedName(name, shortName(mount.name)) } : mount,
+  );

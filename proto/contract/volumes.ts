@@ -1,5 +1,6 @@
 /** Rules for volumes that all parts share. Pure. */
 
+import { derivedName } from "./full-names.ts";
 import type { ContainerSpec, VolumeMount } from "../gen/godwit/v1/spec.ts";
 import { Feature } from "./sandbox.ts";
 
@@ -21,4 +22,4 @@ interface User {
 
 /** Returns the name of the volume that a container's mount stands for. */
 export const volumeNameOf = ({ service, spec }: User, { name }: Pick<VolumeMount, "name">): string =>
-  service === "" ? name : `${spec?.name ?? ""}-${name}`;
+  service === "" ? name : derivedName(spec?.name ?? "", name);

@@ -32,6 +32,7 @@ export const SINCE = {
   invitations: 11,
   access: 12,
   secrets: 12,
+  ownNames: 12,
 } as const;
 
 const UPGRADE = 'upgrade it first ("godwit status" lists them)';
@@ -43,6 +44,11 @@ export const checkUpgraded = (logVersion: number, since: number, instead = UPGRA
       "unavailable",
       `a scheduler of an earlier version is still running and does not support this: ${instead}`,
     );
+};
+
+/** Earlier schedulers reject a name that is a project's own. */
+export const checkKnownName = (name: string, logVersion: number): void => {
+  if (name.includes(".")) checkUpgraded(logVersion, SINCE.ownNames);
 };
 
 /** Whether every scheduler and every agent knows sandboxes, so that all new containers can have one. */
@@ -84,6 +90,14 @@ export const checkKnownToAll = (
   if (volumes.length > 0) checkUpgraded(logVersion, SINCE.volumes);
   if (rest.networking !== undefined || rest.ports?.some(isNewerPort))
     checkUpgraded(logVersion, SINCE.networks);
+  const { allow = [], networks = [] } = rest.networking ?? {};
+  const names = [
+    rest.name ?? "",
+    ...volumes.map(({ name }) => name),
+    ...networks.map(({ network }) => network),
+    ...allow.map(({ from }) => from),
+  ];
+  for (const name of names) checkKnownName(name, logVersion);
   if (rest.secrets?.[0] !== undefined) checkUpgraded(logVersion, SINCE.secrets);
   if (rest.backupEverySeconds || rest.backupKeep) checkUpgraded(logVersion, SINCE.backups);
   if (sandbox !== undefined) checkUpgraded(logVersion, SINCE.sandboxes);

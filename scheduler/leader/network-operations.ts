@@ -11,7 +11,7 @@ import type { Networks } from "../public-networks.ts";
 import { nameOf, type Cluster } from "../state/cluster.ts";
 import type { Outcome } from "../state/rejection.ts";
 import { allow } from "./allow.ts";
-import { checkUpgraded, SINCE } from "./log-version-check.ts";
+import { checkKnownName, checkUpgraded, SINCE } from "./log-version-check.ts";
 import { asRequested } from "./request.ts";
 
 /** The ranges of private networks that name none. */
@@ -40,6 +40,7 @@ export class NetworkOperations implements Networks {
       ? given
       : { ...given, project: given.project || DEFAULT_PROJECT, range: given.range || this.#freeRange() };
     checkNetwork(network);
+    checkKnownName(network.name, this.#options.logVersion());
     if (isLan(network) && network.range6 !== "") checkUpgraded(this.#options.logVersion(), SINCE.lan6);
     await this.#propose(command("networkCreated", { network }));
   }

@@ -366,6 +366,9 @@ export class RunningScheduler implements Scheduler {
   state(): DeepReadonlyState {
     return this.#cluster.state;
   }
+  idOf(name: string): string | undefined {
+    return this.#cluster.index.idByName.get(name);
+  }
   why(containerId: string): WhyView | undefined {
     const container = this.#cluster.state.containers[containerId];
     return container === undefined ? undefined : whyOf(this.#cluster, this.#seen, container);

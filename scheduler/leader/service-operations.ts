@@ -61,7 +61,7 @@ export class ServiceOperations implements Services {
   /** Checks the service and adds the digest that its image's name stands for now. */
   #resolved(given: ServiceSpec): ServiceSpec {
     checkServiceSpec(given);
-    checkKnownToAll(given.template ?? {}, this.#logVersion());
+    checkKnownToAll({ ...given.template, name: given.name }, this.#logVersion());
     allow(secretsCheck(this.#cluster, given.template));
     const image = this.#cluster.state.images[given.template?.image ?? ""];
     if (image === undefined)

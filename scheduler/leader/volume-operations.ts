@@ -15,7 +15,7 @@ import { unpromisedDisk } from "../state/capacity.ts";
 import type { Cluster } from "../state/cluster.ts";
 import type { Outcome } from "../state/rejection.ts";
 import { allow } from "./allow.ts";
-import { checkUpgraded, SINCE } from "./log-version-check.ts";
+import { checkKnownName, checkUpgraded, SINCE } from "./log-version-check.ts";
 import { asRequested } from "./request.ts";
 
 interface VolumeOperationsOptions {
@@ -40,6 +40,7 @@ export class VolumeOperations implements Volumes {
 
   async create(request: CreateVolumeRequest, importing: boolean): Promise<void> {
     checkVolumeName(request.name);
+    checkKnownName(request.name, this.#options.logVersion());
     const node = request.node || (importing ? this.#roomiest(request.sizeBytes) : "");
     const id = idFrom(this.#options.machine);
     const volume = Volume.fromPartial({ ...request, copies: request.copies || 1, id, node, importing });

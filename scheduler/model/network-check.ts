@@ -1,5 +1,6 @@
 /** Checks networks, and the network settings of a container; the latter is part of spec-check.ts. */
 
+import { foreignName, isFullName } from "../../proto/contract/full-names.ts";
 import { isName } from "../../proto/contract/ids.ts";
 import { isIpv4, overlap, parseRange, rangeOf } from "../../proto/contract/ipv4.ts";
 import { MAX_PORT } from "../../proto/contract/limits.ts";
@@ -21,7 +22,7 @@ export const isLan = ({ external, routed }: Pick<Network, "external" | "routed">
   external !== "" || routed;
 
 const checkName = (what: string, name: string): void => {
-  if (!isName(name))
+  if (!(what === "project" ? isName : isFullName)(name))
     throw invalid(
       `${quoted(name)} is not a valid ${what} name: use 1 to 63 lower-case letters, digits and dashes`,
     );
@@ -46,6 +47,8 @@ export const checkNetwork = (network: Network): void => {
   checkName("network", name);
   if (name === DEFAULT_NETWORK) throw invalid(`the name ${name} stands for the container network`);
   if (project !== "" || !isLan(network)) checkName("project", project);
+  const foreign = foreignName(name, project);
+  if (foreign !== undefined) throw invalid(foreign);
   if (external !== "" && routed) throw invalid("give either an external interface or --routed");
   if (external !== "" && !/^\w[\w.-]{0,14}$/.test(external))
     throw invalid(`${quoted(external)} is not the name of an interface`);
@@ -65,7 +68,7 @@ export const checkMembership = ({ address, network }: Membership): void => {
 
 const checkAllowance = ({ from, lastPort, port, protocol, toHosts }: Allowance): void => {
   const name = /^(?:project|service|container):(.*)$/s.exec(from)?.[1] ?? "";
-  if (toHosts ? from !== "" : from !== "any" && !isName(name))
+  if (toHosts ? from !== "" : from !== "any" && !isFullName(name))
     throw invalid(
       "a rule needs either from=any, from=project:NAME, from=service:NAME or from=container:NAME, or to=hosts",
     );

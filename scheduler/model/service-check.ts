@@ -33,6 +33,10 @@ const checkVolumes = (name: string, { volumes }: ContainerSpec, update: UpdatePo
       throw invalid(
         `each replica of ${name} gets a volume of its own, so ${mount.name} needs a size: add ":size=10g"`,
       );
+    if (mount.name.includes("."))
+      throw invalid(
+        `each replica of ${name} gets a volume of its own, so ${mount.name} cannot name a project`,
+      );
     if (isVolume(mount) && update?.order === UpdateOrder.START_FIRST)
       throw invalid(`a new replica of ${name} takes over the volume of an old one, so it cannot start first`);
   }

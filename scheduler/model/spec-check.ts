@@ -1,5 +1,6 @@
 /** Checks the specifications of containers and images. */
 
+import { foreignName, isFullName } from "../../proto/contract/full-names.ts";
 import { LEAST_BACKUP_SECONDS, parseKeep } from "../../proto/contract/backups.ts";
 import { encoded } from "../../proto/contract/encoded.ts";
 import { isImageName, isImageDigest } from "../../proto/contract/image-name.ts";
@@ -115,10 +116,14 @@ const checkBackoff = ({ initialMs, maxMs, resetAfterMs }: RestartBackoff): void 
  * @throws GodwitError `invalid` with what is wrong
  */
 export const checkSpec = (spec: ContainerSpec): void => {
-  if (!isName(spec.name))
+  if (!isFullName(spec.name))
     throw invalid(
       `${quoted(spec.name)} is not a valid container name: use 1 to 63 lower-case letters, digits and dashes, no dash at either end`,
     );
+  for (const { name } of [spec, ...spec.volumes]) {
+    const foreign = isFullName(name) ? foreignName(name, spec.project) : undefined;
+    if (foreign !== undefined) throw invalid(foreign);
+  }
   if (spec.image === "") throw invalid("no image given");
   if (!isImageName(spec.image)) throw invalid(`${quoted(spec.image)} is not a valid image name`);
   if (spec.node !== "" && !isName(spec.node)) throw invalid(`${quoted(spec.node)} is not a valid node name`);

@@ -1,5 +1,6 @@
 /** Says which settings of a container can be changed, and which of them need a restart. Pure functions. */
 
+import { shortName } from "../../proto/contract/full-names.ts";
 import type { ContainerSpec } from "../../proto/gen/godwit/v1/spec.ts";
 import { sameValue } from "./service-policy.ts";
 
@@ -63,7 +64,7 @@ const valueOf = (spec: ContainerSpec, setting: Setting): unknown => {
   if (setting === "openFiles" || setting === "logBytes" || setting === "diskEnforced")
     return spec.limits?.[setting];
   if (setting === "networks") return spec.networking && [spec.networking.networks, spec.networking.lan];
-  return setting === "hostname" ? spec.hostname || spec.name : spec[setting];
+  return setting === "hostname" ? spec.hostname || shortName(spec.name) : spec[setting];
 };
 
 /** Returns the names of the settings that differ: those of one kind, or all. */

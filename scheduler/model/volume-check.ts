@@ -1,6 +1,6 @@
 /** Checks the settings of volumes, and how a container mounts them. */
 
-import { isName } from "../../proto/contract/ids.ts";
+import { isFullName } from "../../proto/contract/full-names.ts";
 import { isVolume } from "../../proto/contract/volumes.ts";
 import type { ContainerSpec, VolumeMount } from "../../proto/gen/godwit/v1/spec.ts";
 import type { Volume } from "../../proto/gen/godwit/v1/volume.ts";
@@ -17,7 +17,7 @@ export const isWithin = (path: string, folder: string): boolean =>
   folder === "/" || `${path}/`.startsWith(`${folder}/`);
 
 export const checkVolumeName = (name: string): void => {
-  if (!isName(name))
+  if (!isFullName(name))
     throw invalid(
       `${quoted(name)} is not a valid volume name: use 1 to 63 lower-case letters, digits and dashes, no dash at either end`,
     );

@@ -3,6 +3,7 @@
  * up. Pure functions. All their inputs are in the log, so that another leader can continue at any point.
  */
 
+import { derivedName, shortName } from "../../proto/contract/full-names.ts";
 import { isVolume } from "../../proto/contract/volumes.ts";
 import {
   AllocationState,
@@ -115,7 +116,7 @@ export const creationRefusal = (cluster: Cluster, service: Service): string | un
 /** Yields the names for new containers, lowest number first. */
 function* freeNames({ index }: Cluster, service: string): Generator<string> {
   for (let number = 1; ; number += 1)
-    if (!index.idByName.has(`${service}-${number}`)) yield `${service}-${number}`;
+    if (!index.idByName.has(derivedName(service, number))) yield derivedName(service, number);
 }
 
 /** A volume goes with its container's name, so such a service must keep the names from 1 up. */
@@ -196,7 +197,7 @@ const shrink = (look: Look): Command[] => {
   if (hasVolumes(look.service))
     return retire(
       look,
-      active.filter((one) => Number(nameOf(one).split("-").at(-1)) > wanted),
+      active.filter((one) => Number(shortName(nameOf(one)).split("-").at(-1)) > wanted),
       excess,
     );
   const outdated = new Set(old);

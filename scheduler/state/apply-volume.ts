@@ -1,5 +1,6 @@
 /** Commands of volumes. */
 
+import { foreignName, isFullName } from "../../proto/contract/full-names.ts";
 import { DEFAULT_PROJECT } from "../../proto/contract/rights.ts";
 import { isId, isName } from "../../proto/contract/ids.ts";
 import { Feature } from "../../proto/contract/sandbox.ts";
@@ -55,6 +56,8 @@ export const volumeCreated = (
   const project = given.project || DEFAULT_PROJECT;
   if (!isId(id)) return reject("invalid", `${id} is not a valid volume id`);
   if (!isName(project)) return reject("invalid", "invalid project name");
+  const foreign = isFullName(given.name) ? foreignName(given.name, project) : undefined;
+  if (foreign !== undefined) return reject("invalid", foreign);
   if (cluster.state.volumes[name] !== undefined)
     return reject("exists", `there is a volume named ${name} already`);
   const refused =

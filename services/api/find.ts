@@ -7,7 +7,7 @@
 import type { DeepReadonlyState } from "../../scheduler/mod.ts";
 import { lookUp, type LookUpOptions } from "../../proto/contract/lookup.ts";
 import { isShared, seesImage } from "./access/images.ts";
-import { demand, lookUpOwn, projectOfSpec } from "./access/scope.ts";
+import { demand, lookUpOwn, ownAmong, ownProjects, projectOfSpec } from "./access/scope.ts";
 import type { StateContainer } from "./view/container.ts";
 import type { ImageRecord } from "./view/image.ts";
 import type { MigrationRecord } from "./view/migration.ts";
@@ -67,8 +67,14 @@ export function findImage(state: DeepReadonlyState, wanted: string): ImageRecord
       ...(isDigest ? { id: record.digest } : {}),
       record,
     }));
+  const own = ownProjects().map((project) => `${project}/${wanted}`);
   const hint = "'godwit image ls' lists them, 'godwit image import NAME PATH' adds one";
-  const { record } = lookUp(named, wanted, "image", hint);
+  const { record } = lookUp(
+    named,
+    ownAmong(wanted, own, (name) => state.images[name]?.project === name.split("/", 1)[0]),
+    "image",
+    hint,
+  );
   if (!isShared(record)) demand(record.project);
   return record;
 }

@@ -1,6 +1,7 @@
 /** Flags of the verbs that change an existing container's settings. */
 
 import type { Command } from "commander";
+import { shortName } from "../../proto/contract/full-names.ts";
 import { changedSpec, changeOptions } from "./settings/changes.ts";
 import type { GivenFlags } from "./settings/field.ts";
 import { apiOption } from "./shared-flags.ts";
@@ -31,7 +32,7 @@ export function addChangeVerbs(program: Command): void {
       const { update } = await import("./verb/update.ts");
       await update(
         former,
-        (spec) => ({ ...spec, name, hostname: spec.hostname || spec.name }),
+        (spec) => ({ ...spec, name, hostname: spec.hostname || shortName(spec.name) }),
         self.optsWithGlobals(),
       );
     });

@@ -25,5 +25,8 @@ export async function lookUpAll<T extends Named>(
 ): Promise<readonly string[]> {
   if (names.length < 2) return names;
   const items = await list();
-  return [...new Set(names.map((name) => label(lookUp(items, name, kind, hint))))];
+  // Only the API knows whether "web" stands for "web.shop", or the image "app" for "shop/app".
+  const isShort = (given: string): boolean =>
+    items.some(({ name }) => name?.startsWith(`${given}.`) || name?.endsWith(`/${given}`));
+  return [...new Set(names.map((name) => (isShort(name) ? name : label(lookUp(items, name, kind, hint)))))];
 }

@@ -74,7 +74,7 @@ test("an admin logs in, watches a move, drains a host after reading its plan, an
   await page.getByRole("heading", { name: "n2" }).getByRole("link").click();
   await press(page, "Plan a drain");
   await page.getByRole("row", { name: /cache moves live to n[13] \d/ }).waitFor();
-  expect((await cluster.nodes()).map(({ schedulable }) => schedulable)).not.toContain(false);
+  expect(await cluster.must("node", "ls")).not.toContain("drain");
   await screenshot(page, "drain");
   await expectAccessible(page);
   await press(page, "Drain n2");

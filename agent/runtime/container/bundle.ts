@@ -1,5 +1,6 @@
 /** Generates the config.json of a container's OCI bundle from its spec and image. Pure. */
 
+import { shortName } from "../../../proto/contract/full-names.ts";
 import type { ContainerSpec, ImageConfig } from "../../../proto/gen/godwit/v1/spec.ts";
 import { signalNumber } from "../../../proto/contract/signals.ts";
 import { GUEST_IDS, GUEST_ROOT, isGuest, SHUTDOWN_SIGNALS } from "../../model/guest.ts";
@@ -67,7 +68,7 @@ function applyCures(environment: Map<string, string>): void {
 }
 
 /** Returns the host name that the container's programs see. */
-export const hostNameOf = (spec: ContainerSpec): string => spec.hostname || spec.name;
+export const hostNameOf = (spec: ContainerSpec): string => spec.hostname || shortName(spec.name);
 
 /** Returns the environment as K=V. The spec's variables override the image's. */
 export function environmentOf(spec: ContainerSpec, image: ImageConfig): string[] {

@@ -66,6 +66,7 @@ async function featuresOf({ cgroups, config, criuNamespaces }: AgentContext): Pr
     [Feature.nameServers]: true,
     [Feature.networks]: true,
     [Feature.secrets]: true,
+    [Feature.ownNames]: true,
     [Feature.encryption]: await hasWireGuard(),
     ...Object.fromEntries(lanInterfaces().map((name) => [interfaceFeature(name), true])),
     ...limits,

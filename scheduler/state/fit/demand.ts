@@ -161,6 +161,7 @@ export const demandOf = (cluster: Cluster, container: Container, context: Demand
       ...featuresFor(spec?.limits),
       ...featuresOfMounts(spec?.volumes),
       ...(spec?.secrets[0] === undefined ? [] : [Feature.secrets]),
+      ...(spec?.name.includes(".") === true ? [Feature.ownNames] : []),
       ...featuresOfNetworking(spec),
       ...featuresOfAddresses(container.addresses),
       ...featuresOfConnectivity(cluster.state.connectivity),

@@ -188,7 +188,7 @@ describe("projects", () => {
       .toContainEqual(
         expect.objectContaining({
           kind: "container.created",
-          subject: "pot",
+          subject: "pot.tea",
           by: "token:tea",
           project: "tea",
         }),
@@ -238,16 +238,69 @@ describe("projects", () => {
       await expect(blind.run(spec("thief", { image }))).rejects.toMatchObject({ code: "not-found" });
       await expect(seeing.run(spec("thief", { image }))).rejects.toMatchObject(failure("denied", '"files"'));
     }
-    await expect(blind.applyServices(service("x"))).rejects.toMatchObject({ code: "exists" });
-    await expect(seeing.applyServices(service("x"))).rejects.toMatchObject({ code: "denied" });
+    expect((await seeing.applyServices(service("x"))).services).toMatchObject([
+      { name: "ledger.x", action: "create" },
+    ]);
+    await expect(blind.run(spec("squatter.finance", { project: "finance" }))).rejects.toMatchObject({
+      code: "denied",
+    });
+    await expect(blind.run(spec("squatter.finance", { project: "x" }))).rejects.toMatchObject({
+      code: "invalid",
+    });
+    const volumes = [{ name: "squatter.finance", path: "/data", sizeBytes: 2 ** 27 }];
+    await expect(blind.run(spec("squatter", { volumes }))).rejects.toMatchObject({ code: "invalid" });
     await expect(blind.removeImage({ name: "base" })).rejects.toMatchObject({ code: "denied" });
     const env = { GODWIT_TOKEN: await api.token("importer", "operator:x") };
     writeFileSync(`${cluster.folder}/own.tar`, await tarOf([{ name: "own", content: "own" }]));
     const importAs = (name: string) =>
       api.cli(["image", "import", name, `${cluster.folder}/own.tar`, "-o", "json"], { env });
-    expect((await importAs("base")).stderr).toContain("which replacing the image base needs");
-    expect((await importAs("books")).stderr).toContain("the name books is taken");
-    expect(JSON.parse((await importAs("own")).stdout)).toMatchObject({ project: "x" });
+    expect(JSON.parse((await importAs("base")).stdout)).toMatchObject({ name: "x/base", project: "x" });
+    expect((await blind.run(spec("own-image"))).spec?.image).toBe("x/base");
+  });
+
+  test("two teams have the same names, and only a team itself may leave its project out", async () => {
+    const teams = [await as("red", "operator:red"), await as("blue", "operator:blue")] as const;
+    for (const team of teams) {
+      await team.run(spec("same"));
+      await team.createVolume({ name: "same", sizeBytes: 2 ** 27 });
+      await team.createNetwork({ name: "same" });
+      await team.applyServices({
+        services: [{ spec: ServiceSpec.create({ name: "pair", replicas: 2, template: { image: "base" } }) }],
+      });
+    }
+    const [red, blue] = teams;
+    const namesOf = async (team: typeof red) =>
+      (await team.listContainers()).containers.map((one) => one.spec?.name);
+    await expect.poll(() => namesOf(blue)).toEqual(["pair-1.blue", "pair-2.blue", "same.blue"]);
+    await expect(red.run(spec("same"))).rejects.toMatchObject({ code: "exists" });
+    await expect(api.root.removeContainer({ nameOrId: "same", force: true })).rejects.toMatchObject(
+      failure("not-found", "'same.blue' or 'same.red'"),
+    );
+    await expect(
+      (await as("both", "viewer:red", "viewer:blue")).inspectVolume({ name: "same" }),
+    ).rejects.toMatchObject(failure("invalid", "could be same.red or same.blue"));
+    await red.removeContainer({ nameOrId: "same", force: true });
+    await Promise.all([
+      red.removeVolume({ name: "same" }),
+      red.removeNetwork({ name: "same" }),
+      red.removeService({ name: "pair" }),
+    ]);
+    await expect.poll(() => namesOf(red)).toEqual([]);
+    expect((await api.root.inspectContainer({ nameOrId: "same.blue" })).spec?.project).toBe("blue");
+    expect((await blue.inspectNetwork({ name: "same" })).network?.name).toBe("same.blue");
+  });
+
+  test("a team keeps using the plain names that an admin has made for it", async () => {
+    const service = (replicas: number) => ({
+      services: [
+        {
+          spec: ServiceSpec.create({ name: "older", replicas, template: { image: "base", project: "old" } }),
+        },
+      ],
+    });
+    await api.root.applyServices(service(0));
+    const { services } = await (await as("heir", "operator:old")).applyServices(service(1));
+    expect(services).toMatchObject([{ name: "older", action: "update" }]);
   });
 });
 

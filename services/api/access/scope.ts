@@ -7,6 +7,7 @@
 
 import { AsyncLocalStorage } from "node:async_hooks";
 
+import { projectInName } from "../../../proto/contract/full-names.ts";
 import { GodwitError } from "../../../proto/contract/error.ts";
 import { lookUp, type LookUpOptions, type Named } from "../../../proto/contract/lookup.ts";
 import {
@@ -49,10 +50,14 @@ export function demand(project: string | undefined, right = presentScope().right
   throw lacking(presentScope(), right, ` ${where}${purpose && `, which ${purpose} needs`}`);
 }
 
-/** Returns the project in which something is to be made. A caller who has only one need not name it. */
-export function projectFor(given: string, right = presentScope().right): string {
+/**
+ * Returns the project in which something is to be made. A caller who has only one need not name it.
+ * @param name the thing's name, which may choose among the caller's projects
+ */
+export function projectFor(given: string, right = presentScope().right, name = ""): string {
   const own = projectsWith(presentScope().grants, right);
-  const project = given || (own.length === 1 ? (own[0] ?? "") : "");
+  const project =
+    given || own.find((one) => one === projectInName(name)) || (own.length === 1 ? (own[0] ?? "") : "");
   demand(project || DEFAULT_PROJECT, right);
   return project;
 }
@@ -60,14 +65,36 @@ export function projectFor(given: string, right = presentScope().right): string 
 export const projectOfSpec = (spec: { readonly project: string } | undefined): string | undefined =>
   spec && (spec.project || DEFAULT_PROJECT);
 
+/** Lists the projects in which the caller has roles of their own. Only there does "web" stand for "web.shop". */
+export const ownProjects = (): string[] => projectsWith(presentScope().grants, "view").filter(Boolean);
+
+/** Returns the one of the caller's own names that exists, or else the name as it was given. */
+export function ownAmong(given: string, own: readonly string[], exists: (name: string) => boolean): string {
+  const [first = given, ...others] = own.filter(exists);
+  if (others.length === 0) return first;
+  throw new GodwitError(
+    "invalid",
+    `'${given}' could be ${[first, ...others].join(" or ")}; use the full name`,
+  );
+}
+
+export const ownName = (given: string, exists: (name: string) => boolean): string =>
+  ownAmong(
+    given,
+    ownProjects().map((project) => `${given}.${project}`),
+    exists,
+  );
+
 /** Like `lookUp`, but things of other projects do not exist, and the caller needs the call's right to the one found. */
 export function lookUpOwn<T extends Named & { readonly project: string | undefined }>(
   items: readonly T[],
-  ...query: [wanted: string, kind: string, hint: string, options?: LookUpOptions | undefined]
+  wanted: string,
+  ...query: [kind: string, hint: string, options?: LookUpOptions | undefined]
 ): T {
   const sees = sight();
   const found = lookUp(
     items.filter(({ project }) => sees(project)),
+    ownName(wanted, (own) => items.some(({ name }) => name === own)),
     ...query,
   );
   demand(found.project);

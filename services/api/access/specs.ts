@@ -4,9 +4,9 @@ import { GodwitError } from "../../../proto/contract/error.ts";
 import { DEFAULT_PROJECT } from "../../../proto/contract/rights.ts";
 import { isVolume } from "../../../proto/contract/volumes.ts";
 import type { ContainerSpec } from "../../../proto/gen/godwit/v1/spec.ts";
-import type { DeepReadonlyState } from "../../../scheduler/mod.ts";
 import type { StateContainer } from "../view/container.ts";
 import { isShared, seesImage } from "./images.ts";
+import { type Names, withFullNames } from "./own-names.ts";
 import { demand, may, projectFor } from "./scope.ts";
 
 const FIRST_FREE_PORT = 1024;
@@ -46,11 +46,19 @@ export function checkPrivileges(spec: Spec, before: Spec): void {
   if (added !== undefined) demand(undefined, "hosts", added.slice(0, 200));
 }
 
-/** Returns the specification with the caller's project, if it names none. */
-export function admitSpec(state: DeepReadonlyState, given: ContainerSpec, before?: Spec): ContainerSpec {
-  const spec = { ...given, project: projectFor(given.project, "run") };
-  checkPrivileges(spec, before);
-  const image = state.images[spec.image];
+/**
+ * Returns the specification with full names, and with the caller's project if it names none.
+ * @param service if it is a template: the service's name, and its present template
+ */
+export function admitSpec(
+  names: Names,
+  given: ContainerSpec,
+  service?: { name: string; before: Spec },
+): ContainerSpec {
+  const project = projectFor(given.project, "run", service?.name ?? given.name);
+  const spec = withFullNames(names, { ...given, project }, service?.before, service !== undefined);
+  checkPrivileges(spec, service?.before);
+  const image = names.state().images[spec.image];
   if (image === undefined || isShared(image) || image.project === (spec.project || DEFAULT_PROJECT))
     return spec;
   if (!seesImage(image))

@@ -1,6 +1,7 @@
 /** Handles the API's call that makes an image of a container. */
 
 import type { NatsConnection } from "@nats-io/transport-node";
+import { ownImageName } from "../access/own-names.ts";
 import { GodwitError } from "../../../proto/contract/error.ts";
 import { Feature } from "../../../proto/contract/sandbox.ts";
 import { CommitProgress, type CommitRequest } from "../../../proto/gen/godwit/v1/commit.ts";
@@ -49,7 +50,8 @@ export async function* commitContainer(
   snapshot = "",
 ): AsyncGenerator<CommitProgress> {
   const { base, id, node, spec } = findCommittable(scheduler, request.nameOrId);
-  checkImageName(scheduler, request.image);
+  const name = snapshot === "" ? ownImageName(request.image, projectOfSpec(spec)) : request.image;
+  checkImageName(scheduler, name);
   const progress = CommitProgress.create();
   async function* layer(): AsyncGenerator<Buffer> {
     for await (const { blackoutMs, data } of fetchLayer(connection, node, { containerId: id, snapshot })) {
@@ -59,7 +61,7 @@ export async function* commitContainer(
     }
   }
   // A host is trusted no more than a user's archive, so its layer goes through the same checks.
-  const header = { name: request.image, format: "tar", config: request.config, base };
+  const header = { name, format: "tar", config: request.config, base };
   const importing = importImage(
     settings,
     header,

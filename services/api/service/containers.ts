@@ -1,5 +1,6 @@
 /** Handles the API's calls about containers, except for exec and logs. */
 
+import { withFullNames } from "../access/own-names.ts";
 import type {
   ContainerInfo,
   ContainerRef,
@@ -31,7 +32,7 @@ export class ContainerService {
 
   async run(request: RunRequest): Promise<ContainerInfo> {
     if (request.spec === undefined) throw new GodwitError("invalid", "the request has no spec");
-    const container = await this.#scheduler.createContainer(admitSpec(this.#scheduler.state(), request.spec));
+    const container = await this.#scheduler.createContainer(admitSpec(this.#scheduler, request.spec));
     // The client chooses its request's id, and may have named the request that made another project's container.
     const info = this.#info(container.id);
     demand(projectOfSpec(info.spec));
@@ -120,7 +121,11 @@ export class ContainerService {
         "refused",
         `${spec?.name} uses ${Math.ceil(usedBytes / 2 ** 20)} MiB, and a lower limit could kill its processes; add --restart`,
       );
-    await this.#scheduler.updateContainer({ id, ...change });
+    await this.#scheduler.updateContainer({
+      id,
+      ...change,
+      after: change.after && withFullNames(this.#scheduler, change.after, spec, false),
+    });
     return this.#info(id);
   }
 

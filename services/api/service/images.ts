@@ -1,6 +1,7 @@
 /** Handles the API's calls about images, and deletes unused layers. */
 
 import type { Logger } from "pino";
+import { ownImageName } from "../access/own-names.ts";
 import type {
   ImageInfo,
   ImportImageRequest,
@@ -41,10 +42,11 @@ export class ImageService {
   }
 
   async import(requests: AsyncIterable<ImportImageRequest>, signal: AbortSignal): Promise<ImageInfo> {
-    const { data, header } = await splitUpload(requests);
+    const { data, header: given } = await splitUpload(requests);
     const project =
-      !header.project && may("run") ? undefined : projectFor(header.project ?? "") || DEFAULT_PROJECT;
+      !given.project && may("run") ? undefined : projectFor(given.project ?? "") || DEFAULT_PROJECT;
     if (project !== undefined && !isName(project)) throw new GodwitError("invalid", "invalid project name");
+    const header = { ...given, name: ownImageName(given.name, project) };
     checkImageName(this.#scheduler, header.name);
     const before = this.#layersOf(header.name);
     const { image, notices } = await importImage(

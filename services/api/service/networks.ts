@@ -1,5 +1,6 @@
 /** Handles the API's calls about networks. */
 
+import { fullName } from "../access/own-names.ts";
 import { lookUp, type LookUpOptions } from "../../../proto/contract/lookup.ts";
 import {
   Connectivity,
@@ -10,7 +11,7 @@ import {
   type NetworkRef,
 } from "../../../proto/gen/godwit/v1/network.ts";
 import type { Scheduler } from "../../../scheduler/mod.ts";
-import { demand, may, projectFor, projectOfSpec, sight } from "../access/scope.ts";
+import { demand, may, ownName, projectFor, projectOfSpec, sight } from "../access/scope.ts";
 
 const isLan = ({ external, routed }: Network): boolean => routed || external !== "";
 
@@ -44,7 +45,8 @@ export class NetworkService {
   }
 
   inspect(name: string, options?: LookUpOptions): NetworkInfo {
-    return this.#info(lookUp(this.#all(), name, "network", "'godwit network ls' lists them", options));
+    const wanted = ownName(name, (own) => this.#scheduler.state().networks[own] !== undefined);
+    return this.#info(lookUp(this.#all(), wanted, "network", "'godwit network ls' lists them", options));
   }
 
   list(): ListNetworksResponse {
@@ -54,16 +56,17 @@ export class NetworkService {
 
   async create(network: Network): Promise<NetworkInfo> {
     if (isLan(network)) demand(undefined, "hosts", "a range of the LAN");
-    const project = isLan(network) ? network.project : projectFor(network.project);
-    await this.#scheduler.networks.create({ ...network, project });
-    return this.inspect(network.name);
+    const project = isLan(network) ? network.project : projectFor(network.project, "run", network.name);
+    const name = fullName(this.#scheduler, "network", network.name, project);
+    await this.#scheduler.networks.create({ ...network, name, project });
+    return this.inspect(name);
   }
 
   async remove({ name }: NetworkRef): Promise<NetworkRef> {
     const { network } = this.inspect(name);
     if (network === undefined || isLan(network)) demand(undefined, "hosts", "a range of the LAN");
     else demand(network.project);
-    await this.#scheduler.networks.remove(name);
+    await this.#scheduler.networks.remove(network?.name ?? name);
     return { name };
   }
 

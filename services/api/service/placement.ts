@@ -29,7 +29,7 @@ export class PlacementService {
 
   async planRun(request: RunRequest): Promise<PlacementReport> {
     if (request.spec === undefined) throw new GodwitError("invalid", "the request has no spec");
-    const view = this.#scheduler.placement.planPlacement(admitSpec(this.#scheduler.state(), request.spec));
+    const view = this.#scheduler.placement.planPlacement(admitSpec(this.#scheduler, request.spec));
     return {
       node: view.node ?? "",
       why: view.why,

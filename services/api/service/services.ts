@@ -1,5 +1,6 @@
 /** Handles the API's calls about services. */
 
+import { fullName } from "../access/own-names.ts";
 import type {
   ApplyServicesRequest,
   ApplyServicesResponse,
@@ -14,7 +15,7 @@ import { GodwitError } from "../../../proto/contract/error.ts";
 import { MOST_SERVICES_APPLIED } from "../../../proto/contract/limits.ts";
 import type { Scheduler } from "../../../scheduler/mod.ts";
 import { follow } from "../follow.ts";
-import { demand, lookUpOwn, may, projectOfSpec } from "../access/scope.ts";
+import { demand, lookUpOwn, may, projectFor, projectOfSpec } from "../access/scope.ts";
 import { admitSpec } from "../access/specs.ts";
 import type { LookUpOptions } from "../../../proto/contract/lookup.ts";
 import { containerInfo } from "../view/container.ts";
@@ -48,15 +49,16 @@ export class ServiceService {
     return projectOfSpec(this.#scheduler.state().services[name]?.spec?.template);
   }
 
-  #admit(spec: ServiceSpec): ServiceSpec {
-    const state = this.#scheduler.state();
-    const before = state.services[spec.name]?.spec?.template;
-    if (before !== undefined) {
-      if (!may("view", projectOfSpec(before)))
-        throw new GodwitError("exists", `the name ${spec.name} is taken: choose another`);
-      demand(projectOfSpec(before));
-    }
-    return { ...spec, template: spec.template && admitSpec(state, spec.template, before) };
+  #admit({ template, ...spec }: ServiceSpec): ServiceSpec {
+    const name = fullName(
+      this.#scheduler,
+      "service",
+      spec.name,
+      projectFor(template?.project ?? "", "run", spec.name),
+    );
+    const before = this.#scheduler.state().services[name]?.spec?.template;
+    if (before !== undefined) demand(projectOfSpec(before));
+    return { ...spec, name, template: template && admitSpec(this.#scheduler, template, { name, before }) };
   }
 
   async list(): Promise<ListServicesResponse> {

@@ -1,6 +1,7 @@
 /** Handles the API's calls about snapshots of containers: an image of the files, and a snapshot of each volume. */
 
 import type { NatsConnection } from "@nats-io/transport-node";
+import { fullName } from "../access/own-names.ts";
 import { GodwitError } from "../../../proto/contract/error.ts";
 import { lookUp } from "../../../proto/contract/lookup.ts";
 import { checkSnapshotName, snapshotImageName, snapshotOfImage } from "../../../proto/contract/snapshots.ts";
@@ -16,7 +17,7 @@ import type { CommitProgress } from "../../../proto/gen/godwit/v1/commit.ts";
 import { ContainerSpec, type Image } from "../../../proto/gen/godwit/v1/spec.ts";
 import type { Scheduler } from "../../../scheduler/mod.ts";
 import { addImageTo, seesImage } from "../access/images.ts";
-import { demand, projectOfSpec } from "../access/scope.ts";
+import { demand, ownName, projectOfSpec } from "../access/scope.ts";
 import { findContainer, findNode } from "../find.ts";
 import type { ImportSettings } from "../image/import.ts";
 import type { PieceSource } from "../image/serve-pieces.ts";
@@ -40,15 +41,16 @@ export class SnapshotService {
   }
 
   /** Snapshots outlive their container, so this takes a name that need not exist. */
-  list(container: string): SnapshotInfo[] {
-    return Object.values(this.#copying.scheduler.state().images)
+  list(given: string): SnapshotInfo[] {
+    const all = Object.values(this.#copying.scheduler.state().images)
       .filter(seesImage)
       .flatMap(({ importedAtMs, name }) => {
         const snapshot = snapshotOfImage(name);
         return snapshot === undefined ? [] : { ...snapshot, takenAtMs: importedAtMs };
       })
-      .filter((snapshot) => container === "" || snapshot.container === container)
       .sort((a, b) => a.takenAtMs - b.takenAtMs);
+    const container = ownName(given, (own) => all.some((one) => one.container === own));
+    return all.filter((snapshot) => container === "" || snapshot.container === container);
   }
 
   #container(nameOrId: string) {
@@ -103,12 +105,10 @@ export class SnapshotService {
 
   async remove(request: SnapshotRequest): Promise<void> {
     const { scheduler, volumes } = this.#copying;
-    const isGone = Object.values(scheduler.state().containers).every(
-      ({ spec }) => spec?.name !== request.container,
-    );
+    const left = request.container === "" ? undefined : this.list(request.container)[0]?.container;
     const { container, own } =
-      isGone && request.container !== "" && this.list(request.container).length > 0
-        ? { container: request.container, own: [] }
+      left !== undefined && scheduler.idOf(left) === undefined
+        ? { container: left, own: [] }
         : this.#container(request.container);
     const image = this.#imageOf(container, request.name);
     await volumes.dropSnapshots(own, request.name);
@@ -118,7 +118,8 @@ export class SnapshotService {
   async copy(request: CopySnapshotRequest, signal: AbortSignal): Promise<CopySnapshotResponse> {
     const { container, mounts, own, spec: original } = this.#container(request.container);
     const { scheduler, volumes } = this.#copying;
-    const { name: snapshot, newContainer } = request;
+    const { name: snapshot } = request;
+    const newContainer = fullName(scheduler, "container", request.newContainer, original?.project ?? "");
     const source = scheduler.state().images[this.#imageOf(container, snapshot)];
     const node = request.node === "" ? "" : findNode(scheduler.state(), request.node).name;
     await volumes.checkSnapshots(own, snapshot, true);

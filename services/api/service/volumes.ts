@@ -1,6 +1,7 @@
 /** Handles the API's calls about volumes. The log says where a volume is; its node knows what is in it. */
 
 import type { NatsConnection } from "@nats-io/transport-node";
+import { fullName } from "../access/own-names.ts";
 import { GodwitError, messageOf } from "../../../proto/contract/error.ts";
 import { isName } from "../../../proto/contract/ids.ts";
 import type { LookUpOptions } from "../../../proto/contract/lookup.ts";
@@ -113,11 +114,10 @@ export class VolumeService {
 
   async #create(request: CreateVolumeRequest, importing: boolean): Promise<Volume> {
     const node = request.node === "" ? "" : findNode(this.#scheduler.state(), request.node).name;
-    await this.#scheduler.volumes.create(
-      { ...request, node, project: projectFor(request.project, "run") },
-      importing,
-    );
-    return this.find(request.name);
+    const project = projectFor(request.project, "run", request.name);
+    const name = fullName(this.#scheduler, "volume", request.name, project);
+    await this.#scheduler.volumes.create({ ...request, node, name, project }, importing);
+    return this.find(name);
   }
 
   async create(request: CreateVolumeRequest): Promise<VolumeInfo> {

@@ -38,7 +38,7 @@ export interface Manifest {
 /** Largest file that is read, so that a log file or an image given by mistake is refused early. */
 export const MAX_MANIFEST_BYTES = 4 * 2 ** 20;
 
-const NAME = /^[a-z0-9]([a-z0-9-]{0,54}[a-z0-9])?$/;
+const NAME = /^[a-z0-9]([a-z0-9-]{0,54}[a-z0-9])?(\.[a-z0-9-]+)?$/;
 
 const update = (map: MapReader): UpdatePolicy => ({
   batch: map.count("batch", "how many are replaced at a time", 1, 10_000) ?? 0,

@@ -22,7 +22,7 @@ const NOT_FOUND = 127;
 const LONGEST_COMPLAINT = 500;
 
 function remoteOf(word: string): Remote | undefined {
-  const [, nameOrId, path = ""] = /^([a-z0-9-]+):(.*)$/s.exec(word) ?? [];
+  const [, nameOrId, path = ""] = /^([a-z0-9-]+(?:\.[a-z0-9-]+)?):(.*)$/s.exec(word) ?? [];
   return nameOrId === undefined ? undefined : { nameOrId, path: resolve("/", path) };
 }
 

@@ -24,7 +24,7 @@ export async function createNetwork(network: Network, options: Options): Promise
   using api = await connectApi(options.api);
   const info = await api.call("createNetwork", network);
   if (options.output === "json") printJson(networkRow(info));
-  else say(`${network.name} created: ${rangesText(info.network)}`);
+  else say(`${info.network?.name} created: ${rangesText(info.network)}`);
 }
 
 export async function listNetworks(options: Options): Promise<void> {

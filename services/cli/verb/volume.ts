@@ -53,7 +53,7 @@ export async function createVolume(
       ? await api.call("createVolume", request)
       : await imported(api, request, options.from);
   const node = info.volume?.node ? ` on ${info.volume.node}` : "";
-  tell(info, options, `${request.name} created${node}: ${formatBytes(request.sizeBytes)}`);
+  tell(info, options, `${info.volume?.name} created${node}: ${formatBytes(request.sizeBytes)}`);
 }
 
 export async function listVolumes(options: Options): Promise<void> {

@@ -1,9 +1,10 @@
 /** Puts together what the hosts have told about the cluster. Pure. */
 
+import { isFullName } from "../../../proto/contract/full-names.ts";
 import { type ContainerRecord, decodeRecord } from "../../../agent/model/record.ts";
 import { Directory } from "../../../agent/runtime/network/directory.ts";
 import { GodwitError } from "../../../proto/contract/error.ts";
-import { isId, isName } from "../../../proto/contract/ids.ts";
+import { isId } from "../../../proto/contract/ids.ts";
 import { contains, numberOf, rangeOf } from "../../../proto/contract/ipv4.ts";
 import { CONTAINER_CIDR } from "../../../proto/contract/network.ts";
 import { DirectoryPage } from "../../../proto/gen/godwit/v1/network.ts";
@@ -43,7 +44,7 @@ export function findingsOf(hosts: readonly Host[], gone: readonly string[], nowM
     for (const record of records.map(decodeRecord)) {
       if (
         !isId(record.containerId) ||
-        !isName(record.spec.name) ||
+        !isFullName(record.spec.name) ||
         !contains(rangeOf(CONTAINER_CIDR), numberOf(record.address))
       )
         throw new GodwitError(

@@ -34,7 +34,8 @@ function outcome({ error, figures, state }: MigrationInfo): ComponentChildren {
       "p",
       null,
       h("strong", null, `blackout ${formatDuration(blackoutMs)}`),
-      `, ${rounds} ${rounds === 1 ? "round" : "rounds"}, ${formatBytes(sentBytes)} in ${formatDuration(totalMs)}`,
+      h("br", null),
+      `${rounds} ${rounds === 1 ? "round" : "rounds"}, ${formatBytes(sentBytes)} in ${formatDuration(totalMs)}`,
     ),
   ];
 }

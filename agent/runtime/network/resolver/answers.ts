@@ -4,6 +4,7 @@ import { isIPv6, SocketAddress } from "node:net";
 
 import type { Answer, Question } from "dns-packet";
 
+import { shortName } from "../../../../proto/contract/full-names.ts";
 import { contains, isIpv4, numberOf, rangeOf, withoutPrefix } from "../../../../proto/contract/ipv4.ts";
 import { CONTAINER_CIDR, SERVICE_CIDR } from "../../../../proto/contract/network.ts";
 import type { ListedContainer } from "../../../../proto/gen/godwit/v1/network.ts";
@@ -66,7 +67,7 @@ function nameOf(directory: Directory, asker: ListedContainer, address: string): 
   // A server may also look up its clients.
   const isKnown = container && (directory.mayReach(asker, container) || directory.mayReach(container, asker));
   const found = isKnown ? container : service && addressesOf(directory, asker, service.name) && service;
-  return found && `${found.name}.${found.project}`;
+  return found && `${shortName(found.name)}.${found.project}`;
 }
 
 export function answersTo(directory: Directory, asker: ListedContainer, { name, type }: Question): Verdict {
@@ -79,7 +80,13 @@ export function answersTo(directory: Directory, asker: ListedContainer, { name, 
       ? "no such name"
       : "outside";
   }
-  const found = labels.length > 2 ? undefined : addressesOf(directory, asker, labels[0] ?? "", labels[1]);
+  const [short = "", project] = labels;
+  // A project's own name comes before a plain one.
+  const found =
+    labels.length > 2
+      ? undefined
+      : (addressesOf(directory, asker, `${short}.${project ?? asker.project}`) ??
+        addressesOf(directory, asker, short, project));
   if (type !== "A" && type !== "AAAA") return found === undefined ? "outside" : [];
   // A name without a dot was meant for a container, and is nobody else's business.
   if (found === undefined) return labels.length === 1 ? "no such name" : "outside";
