@@ -19,11 +19,11 @@ export function isFullName(name: string): boolean {
 }
 
 /** Says why something of the project cannot have this name; undefined means that it can. */
-export function foreignName(name: string, project: string): string | undefined {
+export function foreignName(kind: string, name: string, project: string): string | undefined {
   const named = projectInName(name);
   return named === undefined || named === (project || DEFAULT_PROJECT)
     ? undefined
-    : `"${name}" is not a valid name in the project ${project || DEFAULT_PROJECT}: only the project's name may follow a dot`;
+    : `"${name}" is not a valid ${kind} name: only its project, ${project || DEFAULT_PROJECT}, may follow a dot`;
 }
 
 /** Makes "web-1.shop" of "web.shop" and "1". */

@@ -47,7 +47,7 @@ export const checkNetwork = (network: Network): void => {
   checkName("network", name);
   if (name === DEFAULT_NETWORK) throw invalid(`the name ${name} stands for the container network`);
   if (project !== "" || !isLan(network)) checkName("project", project);
-  const foreign = foreignName(name, project);
+  const foreign = foreignName("network", name, project);
   if (foreign !== undefined) throw invalid(foreign);
   if (external !== "" && routed) throw invalid("give either an external interface or --routed");
   if (external !== "" && !/^\w[\w.-]{0,14}$/.test(external))

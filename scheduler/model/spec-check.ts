@@ -120,8 +120,10 @@ export const checkSpec = (spec: ContainerSpec): void => {
     throw invalid(
       `${quoted(spec.name)} is not a valid container name: use 1 to 63 lower-case letters, digits and dashes, no dash at either end`,
     );
-  for (const { name } of [spec, ...spec.volumes]) {
-    const foreign = isFullName(name) ? foreignName(name, spec.project) : undefined;
+  for (const [at, { name }] of [spec, ...spec.volumes].entries()) {
+    const foreign = isFullName(name)
+      ? foreignName(at === 0 ? "container" : "volume", name, spec.project)
+      : undefined;
     if (foreign !== undefined) throw invalid(foreign);
   }
   if (spec.image === "") throw invalid("no image given");

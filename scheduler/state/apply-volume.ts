@@ -56,7 +56,7 @@ export const volumeCreated = (
   const project = given.project || DEFAULT_PROJECT;
   if (!isId(id)) return reject("invalid", `${id} is not a valid volume id`);
   if (!isName(project)) return reject("invalid", "invalid project name");
-  const foreign = isFullName(given.name) ? foreignName(given.name, project) : undefined;
+  const foreign = isFullName(given.name) ? foreignName("volume", given.name, project) : undefined;
   if (foreign !== undefined) return reject("invalid", foreign);
   if (cluster.state.volumes[name] !== undefined)
     return reject("exists", `there is a volume named ${name} already`);

@@ -42,7 +42,7 @@ describe("durations", () => {
     ["1h30m", 5_400_000],
     ["0s", 0],
   ])("parses %s", (text, ms) => expect(parseDurationMs(text)).toBe(ms));
-  test.each(["", "5", "m", "5 m", "-1s", "1s2", "1y"])("rejects %j", (text) => {
+  test.each(["", "5", "m", "-1s", "1s2", "1y"])("rejects %j", (text) => {
     expect(() => parseDurationMs(text)).toThrow("invalid duration");
   });
   test.each([

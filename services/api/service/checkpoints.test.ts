@@ -12,7 +12,7 @@ test("clients can read a list whose sizes add up to more than a safe integer", a
   const checkpoint = (id: string, baseId = ""): Checkpoint =>
     Checkpoint.fromPartial({ id, baseId, state: CheckpointState.STORED, sizeBytes: Number.MAX_SAFE_INTEGER });
   const checkpoints = { a: checkpoint("a"), b: checkpoint("b", "a") };
-  const scheduler = { state: () => ({ checkpoints }) } as unknown as Scheduler;
+  const scheduler = { state: () => ({ checkpoints, containers: {} }) } as unknown as Scheduler;
   const list = await new CheckpointService(scheduler).list({ container: "" });
   const read = ListCheckpointsResponse.decode(ListCheckpointsResponse.encode(list).finish());
   expect(read.checkpoints.map(({ id, keptBytes }) => [id, keptBytes])).toEqual([
