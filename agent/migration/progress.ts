@@ -4,6 +4,7 @@ import type { ErrorCode, GodwitError } from "../../proto/contract/error.ts";
 import type { MigrationPhase, MigrationReport, Role } from "../../proto/gen/godwit/v1/agent.ts";
 import { MigrationPhase as Phase } from "../../proto/gen/godwit/v1/agent.ts";
 import {
+  type BlackoutStep,
   type CopyProgress,
   type MigrationForecast,
   MigrationFigures,
@@ -23,6 +24,8 @@ export class MigrationProgress {
   #forecast: MigrationForecast | undefined;
   #copy: CopyProgress | undefined;
   #errorCode: ErrorCode | undefined;
+  #steps: BlackoutStep[] = [];
+  #stepBeganAt = 0;
 
   constructor(id: string, containerId: string, role: Role, phase: MigrationPhase, changed: () => void) {
     this.id = id;
@@ -54,6 +57,18 @@ export class MigrationProgress {
 
   figures(known: Partial<MigrationFigures>): void {
     this.#figures = { ...this.#figures, ...known };
+  }
+
+  /** @param at when this host's part of the blackout began, by performance.now() */
+  beginTrace(at: number): void {
+    this.#steps = [];
+    this.#stepBeganAt = at;
+  }
+
+  /** Gives a name to the time since the step before, so that no wait can be missing from the trace. */
+  stepDone(name: string, at = performance.now()): void {
+    this.#steps.push({ name, ms: at - this.#stepBeganAt });
+    this.#stepBeganAt = at;
   }
 
   /** Records the forecast that was made before the first byte was sent. */
@@ -91,6 +106,8 @@ export class MigrationProgress {
       copy: this.#phase === Phase.COPYING ? this.#copy : undefined,
       errorCode: this.#errorCode,
       pageSession: 0,
+      // Reports within the blackout are kept small.
+      ...(this.#figures.blackoutMs > 0 && { steps: { list: this.#steps } }),
     };
   }
 }

@@ -36,3 +36,7 @@ test("a report within the limits stays unchanged", () => {
   });
   expect(tellable(report)).toEqual(report);
 });
+
+test("lists stay lists", () => {
+  expect(tellable({ list: [{ ms: -1 }] })).toEqual({ list: [{ ms: 0 }] });
+});

@@ -14,5 +14,6 @@ export const tellable = <Message extends object>(message: Message): Message =>
 function bounded(value: unknown): unknown {
   if (typeof value === "string") return shorten(value, LONGEST_WORDS);
   if (typeof value === "number") return value >= 0 ? Math.min(value, Number.MAX_SAFE_INTEGER) : 0;
+  if (Array.isArray(value)) return value.map(bounded);
   return typeof value === "object" && value !== null ? tellable(value) : value;
 }

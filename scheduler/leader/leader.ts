@@ -12,6 +12,8 @@ import type { Link } from "../log/link.ts";
 import { idFrom, type Machine } from "../log/machine.ts";
 import { WaitingRoom } from "../plan/placement/waiting-room.ts";
 import { placeAtOnce } from "../plan/place-at-once.ts";
+import { withoutTrace } from "../plan/blackout-trace.ts";
+import { SINCE } from "./log-version-check.ts";
 import { reconcile } from "../plan/reconcile.ts";
 import { VoterPlanner } from "../plan/voters.ts";
 import { isPutOut } from "../state/barred-hosts.ts";
@@ -244,7 +246,8 @@ export class Leader implements AsyncDisposable {
       this.#isTick = false;
       this.reports.fresh.clear();
       if (commands.length === 0) return;
-      const outcomes = await Promise.all(commands.map((command) => committer.propose(command)));
+      const known = this.#options.logVersion() >= SINCE.traces ? commands : commands.map(withoutTrace);
+      const outcomes = await Promise.all(known.map((command) => committer.propose(command)));
       for (const [at, outcome] of outcomes.entries())
         if (outcome !== undefined)
           logger.info({ command: commands[at]?.command, outcome }, "a planned step was superseded");

@@ -33,6 +33,7 @@ export const SINCE = {
   access: 12,
   secrets: 12,
   ownNames: 12,
+  traces: 12,
 } as const;
 
 const UPGRADE = 'upgrade it first ("godwit status" lists them)';

@@ -17,6 +17,7 @@ import { isHeldBySource } from "../state/apply-migration.ts";
 import type { Cluster } from "../state/cluster.ts";
 import { isWhole, memoryLost } from "./arrived.ts";
 import { command, LONGEST_REASON } from "./command.ts";
+import { traceOf } from "./blackout-trace.ts";
 import { observedOn, type MigrationSeen, type ObservedCluster } from "./observed-cluster.ts";
 
 /** A target that is not ready after this time is given up, unless it still receives image data. */
@@ -317,6 +318,7 @@ const planMigration = (
     id,
     figures: mergeFigures(migration, seen, nowMs),
     ...predictedOf(migration, seen),
+    ...traceOf(seen),
   });
 };
 

@@ -292,6 +292,7 @@ export const migrationFinished = (
   if (migration === undefined) return missing(finished.id);
   if (migration.state !== MigrationState.SWITCHED) return tooLate(migration);
   migration.figures = finished.figures;
+  if (finished.trace !== undefined) migration.trace = finished.trace;
   if (finished.predicted !== undefined) migration.predicted ??= finished.predicted;
   endMigration(cluster, migration, MigrationState.FINISHED, "", atMs);
   return undefined;

@@ -36,11 +36,16 @@ export function addClusterVerbs(program: Command): void {
       (text: string) => parseCount(text, "limit", 1),
       100,
     )
+    .option("--trace", "show each step of its blackout; into a file or a pipe, as a page for a browser")
     .option("--cancel <id>", "cancel a running migration; the container stays on its source node")
     .addOption(outputOption())
     .addOption(apiOption())
     .action(async (id: string | undefined, _: unknown, self: Command) => {
-      const flags = self.optsWithGlobals<Common & { container?: string; limit: number; cancel?: string }>();
+      const flags = self.optsWithGlobals<
+        Common & { container?: string; limit: number; cancel?: string; trace?: boolean }
+      >();
+      if (flags.trace === true && id === undefined)
+        throw new GodwitError("invalid", "--trace needs the id of a migration");
       if (flags.cancel === undefined) {
         const { migrations } = await import("./verb/inspect.ts");
         await migrations(id, flags);

@@ -48,6 +48,24 @@ describe("why a container is where it is", () => {
     await cluster.must("run", ...where, ...flags, name, "python", "--", "python3", "-c", script);
   };
 
+  test("the trace of a move accounts for all of its blackout", async () => {
+    await python("traced", "import time; time.sleep(100000)");
+    const { blackoutMs, id } = await cluster.json<MoveRow>("move", "traced", "n2");
+    const steps = await cluster.json<{ name: string; node: string; ms: number }[]>(
+      "migrations",
+      id,
+      "--trace",
+    );
+    expect(steps.reduce((sum, { ms }) => sum + ms, 0)).toBeCloseTo(blackoutMs, 0);
+    expect(steps).toContainEqual(
+      expect.objectContaining({ node: "n2", name: "wait for the switch in the log" }),
+    );
+    expect(await cluster.must("migrations", id, "--trace")).toMatch(
+      /^<!doctype html>.*<td>n1<td>CRIU dumps<td>/s,
+    );
+    await cluster.must("rm", "-f", "traced");
+  });
+
   test("io_uring is hidden from programs, and blocks a move where it is not hidden", async () => {
     await python("cured", IO_URING);
     await python("uncured", IO_URING, "--no-cures");

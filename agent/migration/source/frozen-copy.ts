@@ -146,6 +146,7 @@ export class FrozenCopy {
     await settleConnections(link.plug, init.pid, pilot.signal);
     pilot.freezes();
     this.#freezeBeganAt = performance.now();
+    inputs.progress.beginTrace(this.#freezeBeganAt);
     const { cutOff, exitCodes } = await freezeAtRest(runtime, init.pid, link, pilot.signal);
     // Cut-off connections are noted only in a move: after a checkpoint the container runs on here, where the
     // kernel still has them.
@@ -163,6 +164,7 @@ export class FrozenCopy {
     await writer.write(RecordKind.STANDSTILL, new Uint8Array(0));
     await sender.flush();
     this.#frozenAt = performance.now();
+    inputs.progress.stepDone("freeze", this.#frozenAt);
   }
 
   async #dump(withSqlite: SqliteUsers): Promise<void> {
@@ -202,6 +204,7 @@ export class FrozenCopy {
     remembered.catch(() => undefined); // likewise
     const volumes = this.#leaveVolumes();
     volumes.catch(() => undefined); // likewise
+    inputs.progress.stepDone("begin the work beside the dump");
     try {
       await dump({
         ...dumpOptionsOf(runtime, inputs.record.spec, init.pid),
@@ -212,13 +215,17 @@ export class FrozenCopy {
         // The container is unplugged only now: what the kernel has received and acknowledged until here need
         // not be sent again.
         onNetworkLock: async () => {
+          inputs.progress.stepDone("CRIU seizes the processes");
           // CRIU changes some settings of sockets while it reads them, so they are saved first.
           await this.#socketsSaved;
           unplug(link);
+          inputs.progress.stepDone("save the sockets' settings, and unplug");
         },
         onDumped: async () => {
+          inputs.progress.stepDone("CRIU dumps");
           // CRIU has thawed the cgroup and stops the tasks by tracing them. If it died now, they would run.
           await runtime.cgroup.freeze(signal);
+          inputs.progress.stepDone("freeze again");
           await this.#sendRest({ lastRound, output, remembered, settings, volumes });
         },
       });
@@ -270,6 +277,7 @@ export class FrozenCopy {
         "its processes share much of their memory, and a post-copy would send it once for each process; use --mode precopy",
       );
     const dumpedAt = performance.now();
+    progress.stepDone("send the last pages", dumpedAt);
     progress.figures({
       memoryBytes,
       rounds: memory.rounds + (this.#isPostcopy ? 1 : 0),
@@ -279,8 +287,10 @@ export class FrozenCopy {
     const { partial } = await output;
     await this.#sendVolumes(volumes);
     await files.sendChange(signal);
+    progress.stepDone("send changed files and volumes");
     const log = await files.sendLog();
     await settings;
+    progress.stepDone("send the output, and wait for the processes' settings");
     // The TCP connections of a checkpoint are closed when it is restored.
     if (chain === undefined && inputs.record.spec.networking !== undefined)
       saveFlows(runtime.paths.images, runtime.attachment.namespacePath);
@@ -289,6 +299,7 @@ export class FrozenCopy {
     await writer.writeFiles(runtime.paths.images, await listDumpFiles(runtime.paths.images));
     const description = this.#describe({ memoryBytes, ownMemoryBytes, log, partial });
     description.rememberedFiles = await remembered;
+    progress.stepDone("correct and send the dump");
     const sent = (state: "maybe" | "yes"): void => {
       inputs.setStatus(this.#frozen(state));
       if (state === "maybe") pilot.committed();
@@ -304,6 +315,7 @@ export class FrozenCopy {
       wholeBytes: memoryBytes + files.sizeBytes,
     });
     const nowMs = performance.now();
+    progress.stepDone("wait for the target to have everything", nowMs);
     pilot.sent(round, nowMs - this.#freezeBeganAt);
     progress.figures({
       filesystemBytes: files.bytes + this.#options.volumes.bytes,

@@ -294,16 +294,20 @@ export class RestorePlace implements AsyncDisposable {
     { closesConnections = false, receivedAt, lazy, hold, isMounted, filling, synced, took }: RestoreOptions,
   ): Promise<InitProcess> {
     const { host, runtime, record, migrationId, progress } = inputs;
+    progress.beginTrace(receivedAt);
     if (isMounted !== true) await runtime.mountRootfs(record, inputs.signal);
     await runtime.mountVolumes(record);
     fitMemoryMounts(record.spec, runtime.paths);
+    progress.stepDone("record the arrival, and mount");
     this.#admission.admit(description, EXTERNAL_NETNS);
+    progress.stepDone("check the dump");
     const enterCgroups = isGuest(record.spec)
       ? restoreCgroups(runtime.cgroup.v2Folder, runtime.paths.images)
       : undefined;
     const plug = await runtime.plug(record);
     restoreFlows(runtime.paths.images, runtime.attachment.namespacePath);
     await filling;
+    progress.stepDone("restore translated connections, and wait for the pager");
     const settings = settingsIn(runtime.paths.images);
     if (host.criuCorrections !== undefined)
       writePlan(runtime.paths.images, personalitiesOf(settings), exitCodesOf(settings));
@@ -340,6 +344,7 @@ export class RestorePlace implements AsyncDisposable {
         attached.catch(() => undefined); // awaited below, unless CRIU fails first
       },
       onRestored: async () => {
+        progress.stepDone("CRIU restores");
         if (init === undefined)
           throw new GodwitError("internal", "CRIU never named the container's first process");
         process.kill(this.#placeholderPid, "SIGKILL");
@@ -355,12 +360,15 @@ export class RestorePlace implements AsyncDisposable {
             "could not restore some settings of the processes",
           );
         await restoreSockets(inputs, init);
+        progress.stepDone("apply the settings of processes and sockets");
         await Promise.all([synced, runtime.disk.enforce(diskQuotaOf(record.spec.limits))]);
+        progress.stepDone("wait for the files to reach the disk");
         const restoreMs = performance.now() - receivedAt;
         progress.figures({ restoreMs });
         progress.enter(MigrationPhase.RESTORED);
         await inputs.switched();
         switchedAt = performance.now();
+        progress.stepDone("wait for the switch in the log", switchedAt);
         // From here on CRIU completes the restore even if this process dies.
         inputs.setStatus({ kind: "restoring", migrationId, stage: "ran", init });
       },
@@ -373,6 +381,7 @@ export class RestorePlace implements AsyncDisposable {
     if (init === undefined)
       throw new GodwitError("internal", "CRIU never said that it had restored the container");
     const runningAt = performance.now();
+    progress.stepDone("CRIU resumes", runningAt);
     progress.figures({ resumeMs: runningAt - switchedAt, blackoutMs: runningAt - receivedAt });
     took?.(runningAt - receivedAt);
     host.logger.info({ migration: migrationId, heldPackets }, "the container is running here");

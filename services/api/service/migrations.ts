@@ -134,8 +134,10 @@ export class MigrationService {
   async list(request: ListMigrationsRequest): Promise<ListMigrationsResponse> {
     const state = this.#scheduler.state();
     if (request.id !== "") {
-      const found = this.#view(findMigration(state, request.id, { byPrefix: true }).id);
-      return { migrations: found === undefined ? [] : [found] };
+      const { id, trace } = findMigration(state, request.id, { byPrefix: true });
+      const found = this.#view(id);
+      const steps = trace && { source: [...trace.source], target: [...trace.target] };
+      return { migrations: found === undefined ? [] : [{ ...found, trace: steps }] };
     }
     // A container that was removed still has a history under its name.
     const wanted =

@@ -1,6 +1,6 @@
 /** Verbs that show what exists: `ps`, `inspect`, `status`, `node ls`, `image ls` and `migrations`. */
 
-import type { ClusterStatus } from "../../../proto/gen/godwit/v1/api.ts";
+import type { ClusterStatus, MigrationInfo } from "../../../proto/gen/godwit/v1/api.ts";
 import type { ApiClient } from "../api-client.ts";
 import { EXIT, ExitWith, isUnreachable } from "../failure.ts";
 import { connectApi } from "../session.ts";
@@ -68,14 +68,28 @@ export async function images(options: ListOptions): Promise<void> {
 /** Shows one migration in full when an id is given, otherwise a list. */
 export async function migrations(
   id: string | undefined,
-  options: ListOptions & { readonly container?: string; readonly limit: number },
+  options: ListOptions & { readonly container?: string; readonly limit: number; readonly trace?: boolean },
 ): Promise<void> {
   using api = await connectApi(options.api);
   const request = { id: id ?? "", container: options.container ?? "", limit: options.limit };
   const answer = await api.call("listMigrations", request);
   const [only] = answer.migrations;
+  if (options.trace === true && only !== undefined) return await printTrace(only, options.output);
   if (id !== undefined && only !== undefined && options.output !== "wide")
     if (options.output === "json") printJson(migrationDetail(only));
     else await printFields(migrationFields(only, Date.now()));
   else await printList(options.output, answer.migrations, migrationColumns(Date.now()), migrationDetail);
+}
+
+async function printTrace(info: MigrationInfo, format: OutputFormat): Promise<void> {
+  if (info.trace === undefined)
+    throw new ExitWith(
+      EXIT.failed,
+      `${info.id} has no trace: only a finished live move between up-to-date hosts has one`,
+    );
+  const { stepsOf, tracePage } = await import("../shape/trace.ts");
+  const steps = stepsOf(info, info.trace);
+  if (format === "json") return printJson(steps);
+  if (!process.stdout.isTTY) return void process.stdout.write(tracePage(info, info.trace));
+  await printFields(steps.map(({ ms, name, node }) => [node, `${ms.toFixed(1).padStart(7)} ms  ${name}`]));
 }

@@ -21,6 +21,7 @@ import {
 } from "./log.ts";
 import { Addresses, DirectoryPosition, TranslatedConnections } from "./network.ts";
 import {
+  BlackoutStep,
   Blocker,
   ContainerSpec,
   CopyProgress,
@@ -716,6 +717,8 @@ export interface MigrationReport {
    * to the source.
    */
   pageSession: number;
+  /** This host's part of the blackout, once it is over. */
+  steps?: BlackoutSteps | undefined;
 }
 
 /** Forecast of a move, which the API requests on "godwit.node.<source>.forecast". */
@@ -871,6 +874,10 @@ export interface ImageAnswer {
   count: number;
   sequence: number;
   data: Buffer;
+}
+
+export interface BlackoutSteps {
+  list: BlackoutStep[];
 }
 
 function createBaseReport(): Report {
@@ -4508,6 +4515,7 @@ function createBaseMigrationReport(): MigrationReport {
     copy: undefined,
     errorCode: undefined,
     pageSession: 0,
+    steps: undefined,
   };
 }
 
@@ -4548,6 +4556,9 @@ export const MigrationReport: MessageFns<MigrationReport> = {
     }
     if (message.pageSession !== 0) {
       writer.uint32(1280).uint64(message.pageSession);
+    }
+    if (message.steps !== undefined) {
+      BlackoutSteps.encode(message.steps, writer.uint32(3682).fork()).join();
     }
     return writer;
   },
@@ -4661,6 +4672,14 @@ export const MigrationReport: MessageFns<MigrationReport> = {
             message.pageSession = longToNumber(reader.uint64());
             continue;
           }
+          case 460: {
+            if (tag !== 3682) {
+              break;
+            }
+
+            message.steps = BlackoutSteps.decode(reader, reader.uint32());
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -4707,6 +4726,7 @@ export const MigrationReport: MessageFns<MigrationReport> = {
         : isSet(object.page_session)
         ? globalThis.Number(object.page_session)
         : 0,
+      steps: isSet(object.steps) ? BlackoutSteps.fromJSON(object.steps) : undefined,
     };
   },
 
@@ -4748,6 +4768,9 @@ export const MigrationReport: MessageFns<MigrationReport> = {
     if (message.pageSession !== 0) {
       obj.pageSession = Math.round(message.pageSession);
     }
+    if (message.steps !== undefined) {
+      obj.steps = BlackoutSteps.toJSON(message.steps);
+    }
     return obj;
   },
 
@@ -4774,6 +4797,9 @@ export const MigrationReport: MessageFns<MigrationReport> = {
       : undefined;
     message.errorCode = object.errorCode ?? undefined;
     message.pageSession = object.pageSession ?? 0;
+    message.steps = (object.steps !== undefined && object.steps !== null)
+      ? BlackoutSteps.fromPartial(object.steps)
+      : undefined;
     return message;
   },
 };
@@ -6763,6 +6789,75 @@ export const ImageAnswer: MessageFns<ImageAnswer> = {
     message.count = object.count ?? 0;
     message.sequence = object.sequence ?? 0;
     message.data = object.data ?? Buffer.alloc(0);
+    return message;
+  },
+};
+
+function createBaseBlackoutSteps(): BlackoutSteps {
+  return { list: [] };
+}
+
+export const BlackoutSteps: MessageFns<BlackoutSteps> = {
+  encode(message: BlackoutSteps, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    for (const v of message.list) {
+      BlackoutStep.encode(v!, writer.uint32(10).fork()).join();
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): BlackoutSteps {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseBlackoutSteps();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.list.push(BlackoutStep.decode(reader, reader.uint32()));
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  fromJSON(object: any): BlackoutSteps {
+    return {
+      list: globalThis.Array.isArray(object?.list) ? object.list.map((e: any) => BlackoutStep.fromJSON(e)) : [],
+    };
+  },
+
+  toJSON(message: BlackoutSteps): unknown {
+    const obj: any = {};
+    if (message.list?.length) {
+      obj.list = message.list.map((e) => BlackoutStep.toJSON(e));
+    }
+    return obj;
+  },
+
+  create(base?: DeepPartial<BlackoutSteps>): BlackoutSteps {
+    return BlackoutSteps.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<BlackoutSteps>): BlackoutSteps {
+    const message = createBaseBlackoutSteps();
+    message.list = object.list?.map((e) => BlackoutStep.fromPartial(e)) || [];
     return message;
   },
 };

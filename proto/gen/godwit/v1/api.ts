@@ -102,6 +102,7 @@ import {
   BalanceForecast,
   BalanceOutcome,
   BalanceSettings,
+  BlackoutTrace,
   Blocker,
   ContainerSpec,
   CopyProgress,
@@ -529,7 +530,11 @@ export interface MigrationInfo {
     | undefined;
   /** For a move that the balancer made. */
   balance?: BalanceForecast | undefined;
-  balanceOutcome?: BalanceOutcome | undefined;
+  balanceOutcome?:
+    | BalanceOutcome
+    | undefined;
+  /** Only for a finished live move, and only when ListMigrations is asked for its id. */
+  trace?: BlackoutTrace | undefined;
 }
 
 export interface ListMigrationsRequest {
@@ -5807,6 +5812,7 @@ function createBaseMigrationInfo(): MigrationInfo {
     rehearsal: undefined,
     balance: undefined,
     balanceOutcome: undefined,
+    trace: undefined,
   };
 }
 
@@ -5877,6 +5883,9 @@ export const MigrationInfo: MessageFns<MigrationInfo> = {
     }
     if (message.balanceOutcome !== undefined) {
       BalanceOutcome.encode(message.balanceOutcome, writer.uint32(1130).fork()).join();
+    }
+    if (message.trace !== undefined) {
+      BlackoutTrace.encode(message.trace, writer.uint32(3682).fork()).join();
     }
     return writer;
   },
@@ -6070,6 +6079,14 @@ export const MigrationInfo: MessageFns<MigrationInfo> = {
             message.balanceOutcome = BalanceOutcome.decode(reader, reader.uint32());
             continue;
           }
+          case 460: {
+            if (tag !== 3682) {
+              break;
+            }
+
+            message.trace = BlackoutTrace.decode(reader, reader.uint32());
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -6134,6 +6151,7 @@ export const MigrationInfo: MessageFns<MigrationInfo> = {
         : isSet(object.balance_outcome)
         ? BalanceOutcome.fromJSON(object.balance_outcome)
         : undefined,
+      trace: isSet(object.trace) ? BlackoutTrace.fromJSON(object.trace) : undefined,
     };
   },
 
@@ -6205,6 +6223,9 @@ export const MigrationInfo: MessageFns<MigrationInfo> = {
     if (message.balanceOutcome !== undefined) {
       obj.balanceOutcome = BalanceOutcome.toJSON(message.balanceOutcome);
     }
+    if (message.trace !== undefined) {
+      obj.trace = BlackoutTrace.toJSON(message.trace);
+    }
     return obj;
   },
 
@@ -6244,6 +6265,9 @@ export const MigrationInfo: MessageFns<MigrationInfo> = {
       : undefined;
     message.balanceOutcome = (object.balanceOutcome !== undefined && object.balanceOutcome !== null)
       ? BalanceOutcome.fromPartial(object.balanceOutcome)
+      : undefined;
+    message.trace = (object.trace !== undefined && object.trace !== null)
+      ? BlackoutTrace.fromPartial(object.trace)
       : undefined;
     return message;
   },

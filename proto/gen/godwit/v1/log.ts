@@ -42,6 +42,7 @@ import {
   BalanceForecast,
   BalanceOutcome,
   BalanceSettings,
+  BlackoutTrace,
   ContainerSpec,
   DefaultLimits,
   HealthState,
@@ -962,6 +963,7 @@ export interface MigrationFinished {
   id: string;
   figures: MigrationFigures | undefined;
   predicted?: MigrationForecast | undefined;
+  trace?: BlackoutTrace | undefined;
 }
 
 /**
@@ -1560,6 +1562,7 @@ export interface Migration {
   balanceOutcome?: BalanceOutcome | undefined;
   returnId?: string | undefined;
   forContainerId?: string | undefined;
+  trace?: BlackoutTrace | undefined;
 }
 
 /** Changes the settings of a container that still has the spec `before`; see UpdateContainerRequest. */
@@ -9209,7 +9212,7 @@ export const MigrationAborted: MessageFns<MigrationAborted> = {
 };
 
 function createBaseMigrationFinished(): MigrationFinished {
-  return { id: "", figures: undefined, predicted: undefined };
+  return { id: "", figures: undefined, predicted: undefined, trace: undefined };
 }
 
 export const MigrationFinished: MessageFns<MigrationFinished> = {
@@ -9222,6 +9225,9 @@ export const MigrationFinished: MessageFns<MigrationFinished> = {
     }
     if (message.predicted !== undefined) {
       MigrationForecast.encode(message.predicted, writer.uint32(26).fork()).join();
+    }
+    if (message.trace !== undefined) {
+      BlackoutTrace.encode(message.trace, writer.uint32(3682).fork()).join();
     }
     return writer;
   },
@@ -9263,6 +9269,14 @@ export const MigrationFinished: MessageFns<MigrationFinished> = {
             message.predicted = MigrationForecast.decode(reader, reader.uint32());
             continue;
           }
+          case 460: {
+            if (tag !== 3682) {
+              break;
+            }
+
+            message.trace = BlackoutTrace.decode(reader, reader.uint32());
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -9280,6 +9294,7 @@ export const MigrationFinished: MessageFns<MigrationFinished> = {
       id: isSet(object.id) ? globalThis.String(object.id) : "",
       figures: isSet(object.figures) ? MigrationFigures.fromJSON(object.figures) : undefined,
       predicted: isSet(object.predicted) ? MigrationForecast.fromJSON(object.predicted) : undefined,
+      trace: isSet(object.trace) ? BlackoutTrace.fromJSON(object.trace) : undefined,
     };
   },
 
@@ -9293,6 +9308,9 @@ export const MigrationFinished: MessageFns<MigrationFinished> = {
     }
     if (message.predicted !== undefined) {
       obj.predicted = MigrationForecast.toJSON(message.predicted);
+    }
+    if (message.trace !== undefined) {
+      obj.trace = BlackoutTrace.toJSON(message.trace);
     }
     return obj;
   },
@@ -9308,6 +9326,9 @@ export const MigrationFinished: MessageFns<MigrationFinished> = {
       : undefined;
     message.predicted = (object.predicted !== undefined && object.predicted !== null)
       ? MigrationForecast.fromPartial(object.predicted)
+      : undefined;
+    message.trace = (object.trace !== undefined && object.trace !== null)
+      ? BlackoutTrace.fromPartial(object.trace)
       : undefined;
     return message;
   },
@@ -17322,6 +17343,7 @@ function createBaseMigration(): Migration {
     balanceOutcome: undefined,
     returnId: undefined,
     forContainerId: undefined,
+    trace: undefined,
   };
 }
 
@@ -17398,6 +17420,9 @@ export const Migration: MessageFns<Migration> = {
     }
     if (message.forContainerId !== undefined) {
       writer.uint32(882).string(message.forContainerId);
+    }
+    if (message.trace !== undefined) {
+      BlackoutTrace.encode(message.trace, writer.uint32(3682).fork()).join();
     }
     return writer;
   },
@@ -17607,6 +17632,14 @@ export const Migration: MessageFns<Migration> = {
             message.forContainerId = reader.string();
             continue;
           }
+          case 460: {
+            if (tag !== 3682) {
+              break;
+            }
+
+            message.trace = BlackoutTrace.decode(reader, reader.uint32());
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -17697,6 +17730,7 @@ export const Migration: MessageFns<Migration> = {
         : isSet(object.for_container_id)
         ? globalThis.String(object.for_container_id)
         : undefined,
+      trace: isSet(object.trace) ? BlackoutTrace.fromJSON(object.trace) : undefined,
     };
   },
 
@@ -17774,6 +17808,9 @@ export const Migration: MessageFns<Migration> = {
     if (message.forContainerId !== undefined) {
       obj.forContainerId = message.forContainerId;
     }
+    if (message.trace !== undefined) {
+      obj.trace = BlackoutTrace.toJSON(message.trace);
+    }
     return obj;
   },
 
@@ -17814,6 +17851,9 @@ export const Migration: MessageFns<Migration> = {
       : undefined;
     message.returnId = object.returnId ?? undefined;
     message.forContainerId = object.forContainerId ?? undefined;
+    message.trace = (object.trace !== undefined && object.trace !== null)
+      ? BlackoutTrace.fromPartial(object.trace)
+      : undefined;
     return message;
   },
 };

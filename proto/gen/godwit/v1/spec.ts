@@ -986,6 +986,18 @@ export interface MigrationFigures {
   reusedBytes: number;
 }
 
+/** The steps of a blackout in their order, without gaps: the source's, and then the target's. */
+export interface BlackoutTrace {
+  source: BlackoutStep[];
+  target: BlackoutStep[];
+}
+
+/** The names are for people, and change with the code. */
+export interface BlackoutStep {
+  name: string;
+  ms: number;
+}
+
 /** Expected cost of a move, calculated before it begins. 0 where it is not known. */
 export interface MigrationForecast {
   /** Mode that will actually be used. */
@@ -5864,6 +5876,176 @@ export const MigrationFigures: MessageFns<MigrationFigures> = {
     message.sentBytes = object.sentBytes ?? 0;
     message.filesystemBytes = object.filesystemBytes ?? 0;
     message.reusedBytes = object.reusedBytes ?? 0;
+    return message;
+  },
+};
+
+function createBaseBlackoutTrace(): BlackoutTrace {
+  return { source: [], target: [] };
+}
+
+export const BlackoutTrace: MessageFns<BlackoutTrace> = {
+  encode(message: BlackoutTrace, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    for (const v of message.source) {
+      BlackoutStep.encode(v!, writer.uint32(10).fork()).join();
+    }
+    for (const v of message.target) {
+      BlackoutStep.encode(v!, writer.uint32(18).fork()).join();
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): BlackoutTrace {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseBlackoutTrace();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.source.push(BlackoutStep.decode(reader, reader.uint32()));
+            continue;
+          }
+          case 2: {
+            if (tag !== 18) {
+              break;
+            }
+
+            message.target.push(BlackoutStep.decode(reader, reader.uint32()));
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  fromJSON(object: any): BlackoutTrace {
+    return {
+      source: globalThis.Array.isArray(object?.source) ? object.source.map((e: any) => BlackoutStep.fromJSON(e)) : [],
+      target: globalThis.Array.isArray(object?.target) ? object.target.map((e: any) => BlackoutStep.fromJSON(e)) : [],
+    };
+  },
+
+  toJSON(message: BlackoutTrace): unknown {
+    const obj: any = {};
+    if (message.source?.length) {
+      obj.source = message.source.map((e) => BlackoutStep.toJSON(e));
+    }
+    if (message.target?.length) {
+      obj.target = message.target.map((e) => BlackoutStep.toJSON(e));
+    }
+    return obj;
+  },
+
+  create(base?: DeepPartial<BlackoutTrace>): BlackoutTrace {
+    return BlackoutTrace.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<BlackoutTrace>): BlackoutTrace {
+    const message = createBaseBlackoutTrace();
+    message.source = object.source?.map((e) => BlackoutStep.fromPartial(e)) || [];
+    message.target = object.target?.map((e) => BlackoutStep.fromPartial(e)) || [];
+    return message;
+  },
+};
+
+function createBaseBlackoutStep(): BlackoutStep {
+  return { name: "", ms: 0 };
+}
+
+export const BlackoutStep: MessageFns<BlackoutStep> = {
+  encode(message: BlackoutStep, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.name !== "") {
+      writer.uint32(10).string(message.name);
+    }
+    if (message.ms !== 0) {
+      writer.uint32(17).double(message.ms);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): BlackoutStep {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseBlackoutStep();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.name = reader.string();
+            continue;
+          }
+          case 2: {
+            if (tag !== 17) {
+              break;
+            }
+
+            message.ms = reader.double();
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  fromJSON(object: any): BlackoutStep {
+    return {
+      name: isSet(object.name) ? globalThis.String(object.name) : "",
+      ms: isSet(object.ms) ? globalThis.Number(object.ms) : 0,
+    };
+  },
+
+  toJSON(message: BlackoutStep): unknown {
+    const obj: any = {};
+    if (message.name !== "") {
+      obj.name = message.name;
+    }
+    if (message.ms !== 0) {
+      obj.ms = floatToJson(message.ms);
+    }
+    return obj;
+  },
+
+  create(base?: DeepPartial<BlackoutStep>): BlackoutStep {
+    return BlackoutStep.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<BlackoutStep>): BlackoutStep {
+    const message = createBaseBlackoutStep();
+    message.name = object.name ?? "";
+    message.ms = object.ms ?? 0;
     return message;
   },
 };
