@@ -199,7 +199,7 @@ export async function startApi(options: ApiOptions): Promise<Api> {
       await drained;
       clearTimeout(timer);
       owned.dispose();
-      await Promise.all([collecting, scheduling]);
+      await Promise.all([collecting, scheduling, audit.flushed()]);
       await gate.watching;
     },
   };

@@ -61,6 +61,16 @@ test("they are in memory, travel with a move, and are replaced at the next start
   );
 });
 
+test("a system container has them below its own /run, before and after a move", async () => {
+  await set("secret", "root-key", "k3y");
+  const flags = ["--system", "--node", "n1", "--stop-grace", "1s", "--secret", "root-key:/etc/key"];
+  await cluster.must("run", ...flags, "server", "redis", "--", "sleep", "9999");
+  await cluster.must("move", "server", "n2");
+  expect(await cluster.sh("server", "cat /etc/key; stat -c ' %u %a' /run/secrets/root-key")).toBe(
+    "k3y 0 444\n",
+  );
+});
+
 test("a path that cannot be made says why", async () => {
   await set("config", "lost", "x");
   const { stderr } = await cluster.cli([

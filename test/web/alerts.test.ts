@@ -24,10 +24,10 @@ let cluster: TestCluster;
 let root: Godwit;
 let inControl: string[];
 
-const promtool = (words: readonly string[], input = ""): string =>
+const promtool = (words: readonly string[]): string =>
   execFileSync("ip", [...inControl, `${BIN}/promtool`, ...words], {
     encoding: "utf8",
-    input,
+    stdio: "pipe",
     timeout: 60_000,
   });
 const query = (expression: string): { metric: Record<string, string> }[] =>
@@ -157,7 +157,7 @@ test("faults of containers, hooks and callers", async () => {
       await cluster.cli(["backup", "create", "cache"]);
       // The container dies in the middle of its move.
       await cluster.must("move", "cache", "n2", "--bandwidth", "20k", "--detach");
-      const { id } = await cluster.container("cache");
+      const { id } = await root.inspectContainer({ nameOrId: "cache" });
       await until("the copy", async () => (await root.listMigrations()).migrations[0]?.copy?.round);
       for (const pid of cluster.processesOn("n1", id)) process.kill(pid, "SIGKILL");
     },

@@ -59,5 +59,5 @@ export function releasedReport(
     MigrationPhase.RELEASED,
     () => undefined,
   ).report();
-  return { ...released, figures: measured?.figures, forecast: measured?.forecast };
+  return { ...released, figures: measured?.figures, forecast: measured?.forecast, steps: measured?.steps };
 }

@@ -10,6 +10,7 @@ import { AuditRecord, type CallEnded } from "../../../proto/gen/godwit/v1/access
 import type { Scheduler } from "../../../scheduler/mod.ts";
 
 const RETRY_MS = 1_000;
+const FLUSH_MS = 2_000;
 const MAX_ERROR_LENGTH = 300;
 /** Without this limit, somebody without rights could push everything else out of the trail. */
 const DENIALS_A_MINUTE = 30;
@@ -66,9 +67,9 @@ export class AuditWriter {
       this.#track(this.#scheduler.access.beginCall(AuditRecord.create({ ...call, ...outcome, id: newId() })));
   }
 
-  /** Resolves when the results of the calls that have ended by now are in the log. */
+  /** Resolves when the results of the calls that have ended by now are in the log, or if that takes long. */
   async flushed(): Promise<void> {
-    await Promise.all(this.#ending);
+    await Promise.race([Promise.all(this.#ending), delay(FLUSH_MS, undefined, { ref: false })]);
   }
 
   #track(writing: Promise<void>): void {
