@@ -12,7 +12,8 @@ const MEMORY_MEGABYTES = 1536;
  * An emulated machine boots in about 25 s when it has a core to itself, and in many minutes on a busy host.
  */
 const BOOT_TIMEOUT_MS = 1_200_000;
-const COMMAND_TIMEOUT_MS = 1_800_000;
+/** One upgrade of three emulated machines takes most of an hour. */
+const COMMAND_TIMEOUT_MS = 5_400_000;
 
 export interface MachineOptions {
   readonly name: string;

@@ -9,7 +9,7 @@ export default defineConfig({
   test: {
     root: fileURLToPath(new URL("../..", import.meta.url)),
     include: ["test/vm/**/*.test.ts"],
-    testTimeout: 7_200_000,
+    testTimeout: 14_400_000,
     hookTimeout: 3_600_000,
     fileParallelism: false,
     maxWorkers: 1,
