@@ -139,6 +139,7 @@ export function addContainerVerbs(program: Command): void {
       -1,
     )
     .option("--timestamps", "print the time of each line", false)
+    .option("--raw", "on a terminal, pass on all escape sequences, and not only colours", false)
     .addOption(apiOption())
     .action(async (name: string, _: unknown, self: Command) => {
       const { logs } = await import("./verb/stream.ts");

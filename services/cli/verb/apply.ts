@@ -3,7 +3,7 @@
 import type { ServiceChange, ServiceInfo } from "../../../proto/gen/godwit/v1/api.ts";
 import type { ContainerSpec } from "../../../proto/gen/godwit/v1/spec.ts";
 import type { ApiClient } from "../api-client.ts";
-import { EXIT, ExitWith, isCallFailure } from "../failure.ts";
+import { EXIT, ExitWith, isCallFailure, isUnreachable } from "../failure.ts";
 import { remarkOnLimits } from "../limit-notices.ts";
 import { changeDocument, changeLines } from "../manifest/compare.ts";
 import { MAX_MANIFEST_BYTES, readManifest, type Manifest } from "../manifest/service.ts";
@@ -114,7 +114,7 @@ async function planned(api: ApiClient, { services, source }: Manifest): Promise<
   try {
     return (await api.call("applyServices", request(services))).services;
   } catch (error) {
-    if (!isCallFailure(error) || services.length === 0) throw error;
+    if (!isCallFailure(error) || isUnreachable(error) || services.length === 0) throw error;
     for (const service of services) {
       try {
         await api.call("applyServices", request([service]));

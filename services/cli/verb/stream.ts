@@ -7,6 +7,7 @@ import type { ApiClient } from "../api-client.ts";
 import { followStream } from "../follow.ts";
 import { jsonText, printJson, type OutputFormat } from "../output.ts";
 import { connectApi, waitInterruptibly } from "../session.ts";
+import { terminalFilter } from "../terminal-log.ts";
 import { eventLine, eventRow } from "../shape/cluster.ts";
 import { memoryKillsText } from "../shape/container.ts";
 import { oneLine, remark } from "../say.ts";
@@ -17,12 +18,16 @@ export interface LogsOptions {
   /** Number of last lines to show; a negative number means all. */
   readonly tail: number;
   readonly timestamps: boolean;
+  readonly raw: boolean;
 }
 
 export async function logs(nameOrId: string, options: LogsOptions): Promise<void> {
   using api = await connectApi(options.api);
   await api.findLeader();
   const { follow, tail, timestamps } = options;
+  const filterFor = ({ isTTY }: NodeJS.WriteStream) =>
+    isTTY && !options.raw ? terminalFilter() : (piece: Buffer) => piece;
+  const filters = { stdout: filterFor(process.stdout), stderr: filterFor(process.stderr) };
   // Remarks are easiest to notice after the log. A followed log has no end, so they come first there.
   if (follow) await remarkKills(api, nameOrId);
   await waitInterruptibly(
@@ -44,7 +49,7 @@ export async function logs(nameOrId: string, options: LogsOptions): Promise<void
           const fresh = message[name].subarray(again[name]);
           again[name] -= message[name].length - fresh.length;
           shown[name] += fresh.length;
-          if (fresh.length > 0) await write(process[name], fresh);
+          if (fresh.length > 0) await write(process[name], filters[name](fresh));
         }
         if (message.nextOffset === undefined) continue;
         fromOffset = message.nextOffset;
