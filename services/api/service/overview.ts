@@ -1,5 +1,7 @@
 /** Handles the call that feeds the page. Many browsers ask every second, so they share one pass over the containers. */
 
+import { setImmediate as turn } from "node:timers/promises";
+
 import { projectsWith } from "../../../proto/contract/rights.ts";
 import type {
   ContainerTile,
@@ -23,11 +25,16 @@ const MOST_KEPT_PAGES = 256;
 const FRESH_MS = 500;
 /** A pass is kept for this many times as long as it took, so that a large cluster's leader has time for its work. */
 const PASS_FACTOR = 50;
+/** A pass lets other work in after this many containers, which take about two milliseconds. */
+const SLICE = 2_000;
+/** While a long pass is under way, the one before is shown, unless it has been due for longer than this. */
+const OVERDUE_MS = 5_000;
 
 type Page = Omit<OverviewPage, "migrations">;
 
 interface Pass {
   readonly untilMs: number;
+  readonly isLong: boolean;
   readonly nodes: readonly string[];
   /** Containers without a host are under the empty name. */
   readonly tiles: ReadonlyMap<string, readonly ContainerTile[]>;
@@ -45,10 +52,12 @@ const first = (tiles: readonly ContainerTile[], count: number): ContainerTile[] 
     )
     .slice(0, count);
 
-function passOver(state: DeepReadonlyState): Pass {
+async function passOver(state: DeepReadonlyState): Promise<Pass> {
   const beganMs = performance.now();
   const tiles = new Map<string, ContainerTile[]>();
-  for (const container of Object.values(state.containers)) {
+  const containers = Object.values(state.containers);
+  for (const [at, container] of containers.entries()) {
+    if (at % SLICE === SLICE - 1) await turn();
     const { allocation, id, spec } = container;
     const node = state.nodes[allocation?.node ?? ""];
     const key = node?.info?.name ?? "";
@@ -63,6 +72,7 @@ function passOver(state: DeepReadonlyState): Pass {
   const endedMs = performance.now();
   return {
     untilMs: endedMs + Math.max(FRESH_MS, (endedMs - beganMs) * PASS_FACTOR),
+    isLong: containers.length >= SLICE,
     nodes,
     tiles,
     pages: new Map(),
@@ -72,22 +82,32 @@ function passOver(state: DeepReadonlyState): Pass {
 export class OverviewService {
   readonly #scheduler: Pick<Scheduler, "balancing" | "runtime" | "state">;
   #pass: Pass | undefined;
+  #next: Promise<Pass> | undefined;
 
   constructor(scheduler: Pick<Scheduler, "balancing" | "runtime" | "state">) {
     this.#scheduler = scheduler;
   }
 
+  async #present(): Promise<Pass> {
+    const last = this.#pass;
+    const dueMs = performance.now() - (last?.untilMs ?? 0);
+    if (last !== undefined && dueMs < 0) return last;
+    this.#next ??= passOver(this.#scheduler.state())
+      .then((pass) => (this.#pass = pass))
+      .finally(() => (this.#next = undefined));
+    return last?.isLong === true && dueMs < OVERDUE_MS ? last : await this.#next;
+  }
+
   async overview(request: OverviewRequest): Promise<OverviewPage> {
-    if (this.#pass === undefined || this.#pass.untilMs < performance.now())
-      this.#pass = passOver(this.#scheduler.state());
-    const { pages } = this.#pass;
+    const pass = await this.#present();
+    const { pages } = pass;
     const wanted = {
       ...request,
       search: request.search.trim().toLowerCase().slice(0, 64),
       node: request.node.slice(0, 64),
     };
     const key = JSON.stringify([wanted, projectsWith(presentScope().grants, "view")]);
-    const page = pages.get(key) ?? this.#page(this.#pass, wanted);
+    const page = pages.get(key) ?? this.#page(pass, wanted);
     if (pages.size < MOST_KEPT_PAGES) pages.set(key, page);
     return { ...page, migrations: this.#moves() };
   }
