@@ -4,6 +4,7 @@ export { connectionOptions } from "./log/connection.ts";
 export { keepReplicas } from "./log/replicas.ts";
 export { rewriteState } from "./log/rewrite.ts";
 export { hostOf, MAX_NODES, nodeAddress } from "./model/network.ts";
+export { isLan } from "./model/network-check.ts";
 export { templateChange } from "./model/service-policy.ts";
 export { specWithDefaults } from "./state/default-limits.ts";
 export { someOf } from "./model/quantity.ts";

@@ -38,6 +38,17 @@ async function expectAccess(control: Machine, host: Machine): Promise<void> {
   expect(await host.sh(`${settings}\ngodwit ps`)).toContain("cache");
   const asHost = "GODWIT_TLS_CERT=/etc/godwit/tls/host.crt GODWIT_TLS_KEY=/etc/godwit/tls/host.key godwit ps";
   expect((await host.try(`${settings}\n${asHost}`)).stderr).toContain("not of an operator");
+  const token = (await control.sh("godwit token create team --role operator:team")).trim();
+  const asTeam = `${settings}\nunset GODWIT_TLS_CERT GODWIT_TLS_KEY; export GODWIT_TOKEN=${token}\n`;
+  const withSecret =
+    "echo s3 | godwit secret set key; godwit run --node m1 --stop-grace 1s --secret key app redis -- sleep 999";
+  expect(
+    await host.sh(`${asTeam}${withSecret}; godwit exec app -- cat /run/secrets/key; godwit rm -f app`),
+  ).toContain("\ns3\n");
+  const browser = `openssl s_client -quiet -verify_return_error -CAfile /root/ca.crt -connect ${control.address}:7446`;
+  expect((await host.try(`printf 'GET / HTTP/1.0\\r\\nHost: a\\r\\n\\r\\n' | ${browser}`)).stdout).toContain(
+    "<title>Godwit</title>",
+  );
   // Neither of the two may give orders to a machine.
   for (const pair of ["/etc/godwit/tls/host", "/root/anna"]) {
     const request = "printf 'POST /describe HTTP/1.0\\r\\ngodwit-order: e30=\\r\\n\\r\\n'";
@@ -72,7 +83,7 @@ test("a rack becomes a cluster, is upgraded and is taken apart again", async () 
   );
   expect(await m1.sh(manual("godwit doctor m2"))).toMatch(/ok +MTU +1500 on eth0 and to 10.0.0.1/);
   expect(await m2.sh("godwit version")).toContain(`godwit ${VERSION} `);
-  const complete = 'COMP_WORDS=(godwit node dr); COMP_CWORD=2; _godwit; echo "${COMPREPLY[@]}"';
+  const complete = 'COMP_LINE="godwit node dr"; COMP_POINT=14; _godwit; echo "${COMPREPLY[@]}"';
   expect(await m2.sh(`. /usr/share/bash-completion/completions/godwit; ${complete}`)).toBe("drain\n");
 
   const expectClientToGoOn = await startCache(m1, "m2", m1);

@@ -209,17 +209,18 @@ describe("projects", () => {
     { sandbox: { capAdd: ["SYS_ADMIN"] } },
     { volumes: [{ name: "nas", folder: "/", path: "/nas" }] },
     { ports: [{ hostPort: 22, containerPort: 22 }] },
+    { user: "range", ports: [{ hostPort: 7000, lastHostPort: 8000, containerPort: 7000 }] },
     { priority: 1 },
     { networking: { allow: [{ toHosts: true }] } },
   ])("a team cannot reach beyond its project with %j", async (more) => {
-    const team = await as(`wide-${Object.keys(more).join()}`, "operator:wide");
+    const team = await as(`wide-${Object.keys(more).join("-")}`, "operator:wide");
     const template = spec("", more).spec;
     const denied = failure("denied", '"hosts" for the whole cluster');
     await expect(team.run(spec("wide", more))).rejects.toMatchObject(denied);
     await expect(
       team.applyServices({ services: [{ spec: ServiceSpec.create({ name: "wide", template }) }] }),
     ).rejects.toMatchObject(denied);
-    const { id, spec: before } = await team.run(spec(`wide-${Object.keys(more).join()}`));
+    const { id, spec: before } = await team.run(spec(`wide-${Object.keys(more).join("-")}`));
     await expect(
       team.updateContainer({ nameOrId: id, before, after: { ...template, project: "wide" } }),
     ).rejects.toMatchObject(denied);

@@ -9,7 +9,8 @@ import { isShared, seesImage } from "./images.ts";
 import { type Names, withFullNames } from "./own-names.ts";
 import { demand, may, projectFor } from "./scope.ts";
 
-const FIRST_FREE_PORT = 1024;
+/** A container that publishes one of these would take it from its host's own programs, or from Godwit. */
+const HOSTS_PORTS = [[1, 1023], [4222, 4224], [4753, 4753], [4789, 4789], [6222, 6222], [7443, 7448]] as const; // prettier-ignore
 
 type Spec = StateContainer["spec"];
 
@@ -23,7 +24,9 @@ const privilegesOf = (spec: Spec): string[] => {
       .filter((one) => !isVolume(one))
       .map((one) => `${one.name}:${one.folder}${one.readOnly ? ":ro" : ""}`),
     ...ports
-      .filter(({ hostPort }) => hostPort < FIRST_FREE_PORT)
+      .filter(({ hostPort, lastHostPort = hostPort }) =>
+        HOSTS_PORTS.some(([first, last]) => hostPort <= last && lastHostPort >= first),
+      )
       .map(
         ({ hostPort, lastHostPort }) =>
           `publishing port ${hostPort}${lastHostPort ? `-${lastHostPort}` : ""}`,

@@ -10,10 +10,8 @@ import {
   type NetworkInfo,
   type NetworkRef,
 } from "../../../proto/gen/godwit/v1/network.ts";
-import type { Scheduler } from "../../../scheduler/mod.ts";
+import { isLan, type Scheduler } from "../../../scheduler/mod.ts";
 import { demand, may, ownName, projectFor, projectOfSpec, sight } from "../access/scope.ts";
-
-const isLan = ({ external, routed }: Network): boolean => routed || external !== "";
 
 export class NetworkService {
   readonly #scheduler: Scheduler;
