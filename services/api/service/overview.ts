@@ -32,12 +32,18 @@ const OVERDUE_MS = 5_000;
 
 type Page = Omit<OverviewPage, "migrations">;
 
+interface View {
+  readonly tiles: Pass["tiles"];
+  readonly counts: Pick<Page, "containersRunning" | "containersTotal">;
+}
+
 interface Pass {
   readonly untilMs: number;
   readonly isLong: boolean;
   readonly nodes: readonly string[];
   /** Containers without a host are under the empty name. */
   readonly tiles: ReadonlyMap<string, readonly ContainerTile[]>;
+  readonly views: Map<string, View>;
   readonly pages: Map<string, Page>;
 }
 
@@ -75,8 +81,29 @@ async function passOver(state: DeepReadonlyState): Promise<Pass> {
     isLong: containers.length >= SLICE,
     nodes,
     tiles,
+    views: new Map(),
     pages: new Map(),
   };
+}
+
+/** Returns the part of a pass that the caller may see. All who see the same projects share it. */
+function viewOf({ tiles, views }: Pass): View {
+  const key = JSON.stringify(projectsWith(presentScope().grants, "view"));
+  const known = views.get(key);
+  if (known !== undefined) return known;
+  const sees = sight();
+  const view = {
+    tiles: new Map<string, ContainerTile[]>(),
+    counts: { containersRunning: 0, containersTotal: 0 },
+  };
+  for (const [node, all] of tiles) {
+    const own = all.filter(({ project }) => sees(project));
+    view.tiles.set(node, own);
+    view.counts.containersTotal += own.length;
+    for (const one of own) view.counts.containersRunning += Number(isUp(one));
+  }
+  if (views.size < MOST_KEPT_PAGES) views.set(key, view);
+  return view;
 }
 
 export class OverviewService {
@@ -112,13 +139,11 @@ export class OverviewService {
     return { ...page, migrations: this.#moves() };
   }
 
-  #page({ nodes, tiles }: Pass, { node: only, search, skip }: OverviewRequest): Page {
-    const [state, runtime, sees] = [this.#scheduler.state(), this.#scheduler.runtime(), sight()];
-    const counts = { containersRunning: 0, containersTotal: 0 };
-    const [waiting, ...hosts] = ["", ...nodes].map((name) => {
-      const own = (tiles.get(name) ?? []).filter(({ project }) => sees(project));
-      counts.containersTotal += own.length;
-      counts.containersRunning += own.filter(isUp).length;
+  #page(pass: Pass, { node: only, search, skip }: OverviewRequest): Page {
+    const [state, runtime] = [this.#scheduler.state(), this.#scheduler.runtime()];
+    const { counts, tiles } = viewOf(pass);
+    const [waiting, ...hosts] = ["", ...pass.nodes].map((name) => {
+      const own = tiles.get(name) ?? [];
       const node = state.nodes[name];
       const isNamed = name.includes(search) || rackOf(node).toLowerCase().includes(search);
       const found = isNamed
