@@ -4,7 +4,7 @@ import { statfsSync } from "node:fs";
 
 import { Registry } from "prom-client";
 
-import { gauge, metricsServer } from "../../proto/contract/gauges.ts";
+import { diskGauges, gauge, metricsServer } from "../../proto/contract/gauges.ts";
 import type { AgentContext } from "../agent-context.ts";
 import type { Node } from "./node/node.ts";
 import { hostPressure } from "./pressure.ts";
@@ -26,8 +26,7 @@ export function serveMetrics(host: AgentContext, node: Pick<Node, "containers">,
     "Share of time in which some process of this host waits.",
     "resource",
   );
-  const diskBytes = make("disk_bytes", "Size of a file system with Godwit's data.", "path");
-  const freeBytes = make("disk_free_bytes", "Free space of a file system with Godwit's data.", "path");
+  const setDisk = diskGauges(registry);
   const server = metricsServer(registry, "agent", () => {
     for (const { record } of node.containers)
       if (record !== undefined) containers.inc({ status: record.status.kind });
@@ -37,8 +36,7 @@ export function serveMetrics(host: AgentContext, node: Pick<Node, "containers">,
       if (averages !== undefined) pressure.set({ resource }, averages.avg10 / 100);
     const path = host.config.dataDir;
     const { bavail, blocks, bsize } = statfsSync(path);
-    diskBytes.set({ path }, blocks * bsize);
-    freeBytes.set({ path }, bavail * bsize);
+    setDisk({ path, bytes: blocks * bsize, freeBytes: bavail * bsize });
   });
   // A port that is taken must not keep the agent from its containers.
   server.on("error", (error) => host.logger.error({ err: error }, `cannot serve metrics on ${listen}`));

@@ -4,6 +4,7 @@ import { createServer, type Server } from "node:http";
 
 import { collectDefaultMetrics, Gauge, type Registry } from "prom-client";
 
+import type { Disk } from "../gen/godwit/v1/scheduler.ts";
 import { messageOf } from "./error.ts";
 import { VERSION } from "./version.ts";
 
@@ -12,6 +13,16 @@ const FRESH_MS = 1_000;
 
 export function gauge(registry: Registry, name: string, help: string, ...labelNames: string[]): Gauge {
   return new Gauge({ name: `godwit_${name}`, help, labelNames, registers: [registry] });
+}
+
+/** Returns the function that sets the gauges of one disk. Schedulers and agents have the same ones. */
+export function diskGauges(registry: Registry): (disk: Pick<Disk, "bytes" | "freeBytes" | "path">) => void {
+  const size = gauge(registry, "disk_bytes", "Size of a file system with Godwit's data.", "path");
+  const free = gauge(registry, "disk_free_bytes", "Free space of a file system with Godwit's data.", "path");
+  return ({ bytes, freeBytes, path }) => {
+    size.set({ path }, bytes);
+    free.set({ path }, freeBytes);
+  };
 }
 
 /**

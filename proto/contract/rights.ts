@@ -6,6 +6,9 @@ import { isName } from "./ids.ts";
 
 export const DEFAULT_PROJECT = "default";
 
+export const projectOfSpec = (spec: { readonly project: string } | undefined): string | undefined =>
+  spec && (spec.project || DEFAULT_PROJECT);
+
 /** The last two exist only for the whole cluster. docs/access.md says what each allows. */
 const RIGHTS = [
   "view",

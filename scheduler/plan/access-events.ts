@@ -1,6 +1,6 @@
 /** Translates log commands about access and secrets into events, and finds the project that an event concerns. */
 
-import { DEFAULT_PROJECT, grantsText } from "../../proto/contract/rights.ts";
+import { grantsText, projectOfSpec } from "../../proto/contract/rights.ts";
 import { kindOf } from "../../proto/contract/secrets.ts";
 import type { Command } from "../../proto/gen/godwit/v1/log.ts";
 import type { Cluster } from "../state/cluster.ts";
@@ -31,16 +31,14 @@ export const projectOfHappening = (
   { index, state }: Cluster,
   { kind, subject }: Happening,
 ): string | undefined => {
-  const ofSpec = (spec: { readonly project: string } | undefined): string | undefined =>
-    spec && (spec.project || DEFAULT_PROJECT);
   switch (kind.split(".", 1)[0]) {
     case "container":
     case "migration":
     case "checkpoint":
     case "backup":
-      return ofSpec(state.containers[index.idByName.get(subject) ?? ""]?.spec);
+      return projectOfSpec(state.containers[index.idByName.get(subject) ?? ""]?.spec);
     case "service":
-      return ofSpec(state.services[subject]?.spec?.template);
+      return projectOfSpec(state.services[subject]?.spec?.template);
     case "volume":
       return state.volumes[subject]?.project;
     case "network":

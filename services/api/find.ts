@@ -6,8 +6,9 @@
 
 import type { DeepReadonlyState } from "../../scheduler/mod.ts";
 import { lookUp, type LookUpOptions } from "../../proto/contract/lookup.ts";
+import { projectOfSpec } from "../../proto/contract/rights.ts";
 import { isShared, seesImage } from "./access/images.ts";
-import { demand, lookUpOwn, ownAmong, ownProjects, projectOfSpec } from "./access/scope.ts";
+import { demand, lookUpOwn, ownAmong, ownProjects } from "./access/scope.ts";
 import type { StateContainer } from "./view/container.ts";
 import type { ImageRecord } from "./view/image.ts";
 import type { MigrationRecord } from "./view/migration.ts";

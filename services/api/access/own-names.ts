@@ -4,12 +4,12 @@
  */
 
 import { projectInName, shortName } from "../../../proto/contract/full-names.ts";
-import { DEFAULT_PROJECT } from "../../../proto/contract/rights.ts";
+import { DEFAULT_PROJECT, projectOfSpec } from "../../../proto/contract/rights.ts";
 import { isVolume } from "../../../proto/contract/volumes.ts";
 import type { ContainerSpec, Membership } from "../../../proto/gen/godwit/v1/spec.ts";
 import type { Scheduler } from "../../../scheduler/mod.ts";
 import type { StateContainer } from "../view/container.ts";
-import { may, projectOfSpec } from "./scope.ts";
+import { may } from "./scope.ts";
 
 export type Names = Pick<Scheduler, "idOf" | "state">;
 type Kind = "container" | "service" | "volume" | "network";

@@ -62,9 +62,6 @@ export function projectFor(given: string, right = presentScope().right, name = "
   return project;
 }
 
-export const projectOfSpec = (spec: { readonly project: string } | undefined): string | undefined =>
-  spec && (spec.project || DEFAULT_PROJECT);
-
 /** Lists the projects in which the caller has roles of their own. Only there does "web" stand for "web.shop". */
 export const ownProjects = (): string[] => projectsWith(presentScope().grants, "view").filter(Boolean);
 

@@ -3,10 +3,11 @@
 import { GodwitError } from "../../../proto/contract/error.ts";
 import { mountsOfCopy, specOfCopy } from "../../../proto/contract/spec-copy.ts";
 import { isVolume } from "../../../proto/contract/volumes.ts";
+import { projectOfSpec } from "../../../proto/contract/rights.ts";
 import type { RestoreBackupRequest } from "../../../proto/gen/godwit/v1/backup.ts";
 import type { Image } from "../../../proto/gen/godwit/v1/spec.ts";
 import { addImageTo } from "../access/images.ts";
-import { demand, projectOfSpec } from "../access/scope.ts";
+import { demand } from "../access/scope.ts";
 import { importImage } from "../image/import.ts";
 import type { Copying } from "../service/snapshots.ts";
 import { referencedLayers } from "../view/image.ts";

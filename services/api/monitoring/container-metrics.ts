@@ -3,9 +3,9 @@
 import { Counter, type Registry } from "prom-client";
 
 import { gauge } from "../../../proto/contract/gauges.ts";
+import { projectOfSpec } from "../../../proto/contract/rights.ts";
 import { NodeState } from "../../../proto/gen/godwit/v1/log.ts";
 import type { Scheduler } from "../../../scheduler/mod.ts";
-import { projectOfSpec } from "../access/scope.ts";
 import { containerState } from "../view/container.ts";
 
 /** Further pairs of a project and a service are counted together, under a name that no project can have. */

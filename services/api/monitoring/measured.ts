@@ -1,8 +1,10 @@
 /** The metrics of the scheduler and the nodes, which are read at each scrape. */
 
+import type { Logger } from "pino";
 import type { Registry } from "prom-client";
 
-import { gauge } from "../../../proto/contract/gauges.ts";
+import { messageOf } from "../../../proto/contract/error.ts";
+import { diskGauges, gauge } from "../../../proto/contract/gauges.ts";
 import type { Disk } from "../../../proto/gen/godwit/v1/scheduler.ts";
 import type { Scheduler } from "../../../scheduler/mod.ts";
 import { nodeState } from "../view/node.ts";
@@ -19,6 +21,7 @@ export interface Sources {
 export function measured(
   registry: Registry,
   { disks, isConnected, scheduler }: Sources,
+  logger: Pick<Logger, "warn">,
 ): () => Promise<void> {
   const make = gauge.bind(undefined, registry);
   const leader = make("leader", "1 if this scheduler leads.");
@@ -29,26 +32,26 @@ export function measured(
   );
   const connected = make("nats_connected", "1 if this process is connected to a nats-server.");
   const current = make("nats_server_current", "1 if the nats-server has the whole log.", "server");
-  const diskBytes = make("disk_bytes", "Size of a file system with Godwit's data.", "path");
-  const freeBytes = make("disk_free_bytes", "Free space of a file system with Godwit's data.", "path");
+  const setDisk = diskGauges(registry);
   const warnings = make("warnings", "Number of the scheduler's warnings in 'godwit status'.");
   const nodes = make("nodes", "Nodes in each state.", "state");
   const lease = make("node_lease_seconds", "Time left of a node's lease; negative after its end.", "node");
   const cpu = make("node_cpu_ratio", "Share of a node's CPU that its containers use.", "node");
   const memory = make("node_memory_ratio", "Share of a node's memory that its containers use.", "node");
+  const unknown = (error: unknown): [] => {
+    logger.warn({ reason: messageOf(error) }, "the state of the nats-servers is missing from the metrics");
+    return [];
+  };
   return async () => {
     const late = new Promise<[]>((resolve) => setTimeout(resolve, SERVERS_MS, []).unref());
-    const servers = scheduler.leads ? await Promise.race([scheduler.servers().catch(() => []), late]) : [];
+    const servers = scheduler.leads ? await Promise.race([scheduler.servers().catch(unknown), late]) : [];
     for (const server of servers) current.set({ server: server.name }, Number(server.current));
     const status = scheduler.status();
     leader.set(Number(scheduler.leads));
     sequence.set(status.logSequence);
     stuck.set(status.logStuckMs / 1_000);
     connected.set(Number(isConnected()));
-    for (const disk of disks()) {
-      diskBytes.set({ path: disk.path }, disk.bytes);
-      freeBytes.set({ path: disk.path }, disk.freeBytes);
-    }
+    for (const disk of disks()) setDisk(disk);
     if (!scheduler.leads) return;
     warnings.set(status.warnings.length);
     for (const state of ["ready", "lost", "draining", "drained"]) nodes.set({ state }, 0);

@@ -47,7 +47,7 @@ export class Monitoring {
     await using stack = new AsyncDisposableStack();
     if (metricsListen !== undefined) {
       const [measure, measureContainers] = [
-        measured(this.#registry, sources),
+        measured(this.#registry, sources, logger),
         containerMetrics(this.#registry, scheduler),
       ];
       const server = metricsServer(this.#registry, "api", () => measure().then(measureContainers));

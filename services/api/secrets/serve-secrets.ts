@@ -6,9 +6,9 @@ import type { Logger } from "pino";
 import { GodwitError } from "../../../proto/contract/error.ts";
 import { kindOf, secretKey } from "../../../proto/contract/secrets.ts";
 import { isInbox, nodeOf, secretSubject } from "../../../proto/contract/subjects.ts";
+import { projectOfSpec } from "../../../proto/contract/rights.ts";
 import { SecretAnswer, SecretQuestion } from "../../../proto/gen/godwit/v1/secret.ts";
 import { type DeepReadonlyState, isPutOut, type Scheduler } from "../../../scheduler/mod.ts";
-import { projectOfSpec } from "../access/scope.ts";
 import { unseal } from "./seal.ts";
 
 function valueFor(

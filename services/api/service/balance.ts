@@ -9,8 +9,9 @@ import type {
   StatsReport,
 } from "../../../proto/gen/godwit/v1/api.ts";
 import { GodwitError } from "../../../proto/contract/error.ts";
+import { projectOfSpec } from "../../../proto/contract/rights.ts";
 import type { Scheduler } from "../../../scheduler/mod.ts";
-import { projectOfSpec, sight } from "../access/scope.ts";
+import { sight } from "../access/scope.ts";
 import { findContainer } from "../find.ts";
 import { migrationInfo } from "../view/migration.ts";
 import { containerStats, nodeStats } from "../view/stats.ts";

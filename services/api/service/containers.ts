@@ -15,8 +15,9 @@ import type {
   WhyReport,
 } from "../../../proto/gen/godwit/v1/api.ts";
 import { GodwitError } from "../../../proto/contract/error.ts";
+import { projectOfSpec } from "../../../proto/contract/rights.ts";
 import type { Scheduler } from "../../../scheduler/mod.ts";
-import { demand, projectOfSpec, sight } from "../access/scope.ts";
+import { demand, sight } from "../access/scope.ts";
 import { admitSpec, checkPrivileges } from "../access/specs.ts";
 import { findContainer, findNode } from "../find.ts";
 import { follow } from "../follow.ts";

@@ -2,6 +2,7 @@
 
 import { fullName } from "../access/own-names.ts";
 import { lookUp, type LookUpOptions } from "../../../proto/contract/lookup.ts";
+import { projectOfSpec } from "../../../proto/contract/rights.ts";
 import {
   Connectivity,
   type ConnectivitySet,
@@ -11,7 +12,7 @@ import {
   type NetworkRef,
 } from "../../../proto/gen/godwit/v1/network.ts";
 import { isLan, type Scheduler } from "../../../scheduler/mod.ts";
-import { demand, may, ownName, projectFor, projectOfSpec, sight } from "../access/scope.ts";
+import { demand, may, ownName, projectFor, sight } from "../access/scope.ts";
 
 export class NetworkService {
   readonly #scheduler: Scheduler;

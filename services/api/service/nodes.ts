@@ -16,8 +16,9 @@ import {
 import { NodeState } from "../../../proto/gen/godwit/v1/log.ts";
 import { GodwitError } from "../../../proto/contract/error.ts";
 import { agentUser } from "../../../proto/contract/subjects.ts";
+import { projectOfSpec } from "../../../proto/contract/rights.ts";
 import type { LogServer, Scheduler } from "../../../scheduler/mod.ts";
-import { may, projectOfSpec, sight } from "../access/scope.ts";
+import { may, sight } from "../access/scope.ts";
 import { findNode, projectOfContainer } from "../find.ts";
 import { someOf } from "../../../scheduler/mod.ts";
 import type { LeaderGate } from "../leader-gate.ts";

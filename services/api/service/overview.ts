@@ -2,7 +2,7 @@
 
 import { setImmediate as turn } from "node:timers/promises";
 
-import { projectsWith } from "../../../proto/contract/rights.ts";
+import { projectsWith, projectOfSpec } from "../../../proto/contract/rights.ts";
 import type {
   ContainerTile,
   MigrationInfo,
@@ -11,7 +11,7 @@ import type {
 } from "../../../proto/gen/godwit/v1/api.ts";
 import { NodeState } from "../../../proto/gen/godwit/v1/log.ts";
 import type { DeepReadonlyState, Scheduler } from "../../../scheduler/mod.ts";
-import { presentScope, projectOfSpec, sight } from "../access/scope.ts";
+import { presentScope, sight } from "../access/scope.ts";
 import { projectOfContainer } from "../find.ts";
 import { containerState } from "../view/container.ts";
 import { migrationInfo, runningThenNewest } from "../view/migration.ts";

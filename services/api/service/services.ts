@@ -15,9 +15,10 @@ import { GodwitError } from "../../../proto/contract/error.ts";
 import { MOST_SERVICES_APPLIED } from "../../../proto/contract/limits.ts";
 import type { Scheduler } from "../../../scheduler/mod.ts";
 import { follow } from "../follow.ts";
-import { demand, lookUpOwn, may, projectFor, projectOfSpec } from "../access/scope.ts";
+import { demand, lookUpOwn, may, projectFor } from "../access/scope.ts";
 import { admitSpec } from "../access/specs.ts";
 import type { LookUpOptions } from "../../../proto/contract/lookup.ts";
+import { projectOfSpec } from "../../../proto/contract/rights.ts";
 import { containerInfo } from "../view/container.ts";
 import { serviceChange, serviceInfo } from "../view/service.ts";
 

@@ -7,6 +7,7 @@ import { lookUp } from "../../../proto/contract/lookup.ts";
 import { checkSnapshotName, snapshotImageName, snapshotOfImage } from "../../../proto/contract/snapshots.ts";
 import { mountsOfCopy, specOfCopy } from "../../../proto/contract/spec-copy.ts";
 import { isVolume } from "../../../proto/contract/volumes.ts";
+import { projectOfSpec } from "../../../proto/contract/rights.ts";
 import type {
   CopySnapshotRequest,
   CopySnapshotResponse,
@@ -17,7 +18,7 @@ import type { CommitProgress } from "../../../proto/gen/godwit/v1/commit.ts";
 import { ContainerSpec, type Image } from "../../../proto/gen/godwit/v1/spec.ts";
 import type { Scheduler } from "../../../scheduler/mod.ts";
 import { addImageTo, seesImage } from "../access/images.ts";
-import { demand, ownName, projectOfSpec } from "../access/scope.ts";
+import { demand, ownName } from "../access/scope.ts";
 import { findContainer, findNode } from "../find.ts";
 import type { ImportSettings } from "../image/import.ts";
 import type { PieceSource } from "../image/serve-pieces.ts";
