@@ -226,6 +226,8 @@ export interface Scheduler extends AsyncDisposable, FailoverOperations, Checkpoi
   runtime(): Runtime;
   /** Returns the id of the container with this full name. */
   idOf(name: string): string | undefined;
+  /** With many containers this is far quicker than listing the keys of the state. */
+  containerIds(): string[];
   /** Undefined when there is no such container. */
   why(containerId: string): WhyView | undefined;
   readonly services: Services;

@@ -369,6 +369,9 @@ export class RunningScheduler implements Scheduler {
   idOf(name: string): string | undefined {
     return this.#cluster.index.idByName.get(name);
   }
+  containerIds(): string[] {
+    return [...this.#cluster.index.idByName.values()];
+  }
   why(containerId: string): WhyView | undefined {
     const container = this.#cluster.state.containers[containerId];
     return container === undefined ? undefined : whyOf(this.#cluster, this.#seen, container);

@@ -4,11 +4,7 @@ import { Server, type UntypedServiceImplementation } from "@grpc/grpc-js";
 import { HealthImplementation } from "grpc-health-check";
 import type { NatsConnection } from "@nats-io/transport-node";
 import type { Logger } from "pino";
-import {
-  GodwitService,
-  type ApplyServicesRequest,
-  type GodwitServer,
-} from "../../proto/gen/godwit/v1/api.ts";
+import type { ApplyServicesRequest, GodwitServer } from "../../proto/gen/godwit/v1/api.ts";
 import { GodwitError } from "../../proto/contract/error.ts";
 import type { Scheduler } from "../../scheduler/mod.ts";
 import { Repository } from "./backup/repository.ts";
@@ -27,7 +23,8 @@ import type { Provider } from "./access/provider.ts";
 import { UsageSamples } from "./monitoring/usage-samples.ts";
 import { serveSecrets } from "./secrets/serve-secrets.ts";
 import { AccessService } from "./service/access.ts";
-import { OverviewService } from "./service/overview.ts";
+import { OverviewService } from "./overview/overview.ts";
+import { SERVICE_WITH_SHARED_ANSWERS } from "./overview/shared-answers.ts";
 import { SecretService } from "./service/secrets.ts";
 import { addReflection } from "./reflection.ts";
 import { BackupService } from "./service/backups.ts";
@@ -157,7 +154,10 @@ export async function startApi(options: ApiOptions): Promise<Api> {
   const servers = new Map<Door, Server>();
   const serverFor = (door: Door): Server => {
     const server = new Server({ ...SERVER_OPTIONS, interceptors: [callers.interceptor(door)] });
-    server.addService(GodwitService, implementation as GodwitServer & UntypedServiceImplementation);
+    server.addService(
+      SERVICE_WITH_SHARED_ANSWERS,
+      implementation as GodwitServer & UntypedServiceImplementation,
+    );
     health.addToServer(server);
     addReflection(server);
     stack.defer(() => server.forceShutdown());

@@ -111,6 +111,15 @@ export class ApiClient implements Disposable {
     request: RequestOf<M>,
     patienceMs = PATIENCE_MS,
   ): Promise<ResponseOf<M>> {
+    return definitionOf(method).responseDeserialize(await this.callEncoded(method, request, patienceMs));
+  }
+
+  /** Like `call`, but leaves the answer as it came. */
+  async callEncoded<M extends UnaryName>(
+    method: M,
+    request: RequestOf<M>,
+    patienceMs = PATIENCE_MS,
+  ): Promise<Buffer> {
     const metadata = requestMetadata();
     const giveUpMs = performance.now() + patienceMs;
     /** True once an earlier attempt may have succeeded although its answer never arrived. */
@@ -130,7 +139,7 @@ export class ApiClient implements Disposable {
           continue;
         }
         const gone = isCallFailure(error) && error.code === GRPC.notFound && method.startsWith("remove");
-        if (ambiguous && gone) return definitionOf(method).responseDeserialize(Buffer.alloc(0));
+        if (ambiguous && gone) return Buffer.alloc(0);
         if (!isUnreachable(error) || performance.now() > giveUpMs) throw error;
         const elsewhere = leaderElsewhere(error);
         if (this.#endpoints.length === 1 && elsewhere?.length !== 0) throw error;
@@ -183,7 +192,7 @@ export class ApiClient implements Disposable {
     request: RequestOf<M>,
     metadata: Metadata,
     giveUpMs: number,
-  ): Promise<ResponseOf<M>> {
+  ): Promise<Buffer> {
     const from = this.#endpoints[this.#at];
     const where = `the scheduler at ${from?.target ?? "its address"}`;
     const channel = this.stub.getChannel();
@@ -290,13 +299,13 @@ function send<M extends UnaryName>(
   request: RequestOf<M>,
   metadata: Metadata,
   withinMs = Infinity,
-): { readonly answer: Promise<ResponseOf<M>>; readonly cancel: () => void } {
-  const { path, requestSerialize, responseDeserialize } = definitionOf(method);
-  const { promise, resolve, reject } = Promise.withResolvers<ResponseOf<M>>();
+): { readonly answer: Promise<Buffer>; readonly cancel: () => void } {
+  const { path, requestSerialize } = definitionOf(method);
+  const { promise, resolve, reject } = Promise.withResolvers<Buffer>();
   const call = stub.makeUnaryRequest(
     path,
     requestSerialize,
-    responseDeserialize,
+    (bytes) => bytes,
     request,
     metadata,
     { deadline: Date.now() + withinMs },

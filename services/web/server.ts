@@ -7,6 +7,7 @@ import type { Logger } from "pino";
 import { WebSocketServer } from "ws";
 
 import { messageOf } from "../../proto/contract/error.ts";
+import { AnswerTexts } from "./answer-texts.ts";
 import { type Asset, CONTENT_POLICY, loadAssets } from "./assets.ts";
 import type { Login } from "./login.ts";
 import type { OidcConfig } from "./oidc.ts";
@@ -74,13 +75,14 @@ export function pageServer(options: Options): Server {
       response.writeHead(400, TEXT).end(`That did not work: ${messageOf(error)}\n`);
     });
   });
+  const texts = new AnswerTexts();
   const sockets = new WebSocketServer({ noServer: true, path: "/calls", maxPayload: MAX_MESSAGE_BYTES });
   server.on("upgrade", (request: IncomingMessage, socket, head: Buffer) =>
     sockets.handleUpgrade(
       request,
       socket,
       head,
-      (opened) => new PageSession(opened, options, request.socket.remoteAddress),
+      (opened) => new PageSession(opened, options, texts, request.socket.remoteAddress),
     ),
   );
   return server;

@@ -4,10 +4,16 @@ import type { ClientDuplexStream } from "@grpc/grpc-js";
 import type { WebSocket } from "ws";
 
 import { GodwitError } from "../../proto/contract/error.ts";
-import { type ExecRequest, type ExecResponse, ExecStart } from "../../proto/gen/godwit/v1/api.ts";
+import {
+  type ExecRequest,
+  type ExecResponse,
+  ExecStart,
+  OverviewRequest,
+} from "../../proto/gen/godwit/v1/api.ts";
 import { apiAddress } from "../cli/address.ts";
 import { ApiClient, messagesOf } from "../cli/api-client.ts";
 import { connectWith, type Godwit, rethrow } from "../client/calls.ts";
+import { type AnswerTexts, jsonOf } from "./answer-texts.ts";
 import { type FromPage, type Hello, PAGE_CALLS, type PageCall, type ToPage } from "./protocol.ts";
 
 const HELLO_MS = 10_000;
@@ -28,31 +34,36 @@ interface OpenCall {
   terminal?: ClientDuplexStream<ExecRequest, ExecResponse>;
 }
 
-function withBase64(this: Record<string, unknown>, key: string, value: unknown): unknown {
-  const original = this[key];
-  return Buffer.isBuffer(original) ? original.toString("base64") : value;
+interface Client {
+  readonly api: ApiClient;
+  readonly godwit: Godwit;
 }
 
-async function logIn({ api, caFile }: ApiPlace, { token }: Hello, from: string | undefined): Promise<Godwit> {
+const MESSAGE_END = Buffer.from("}");
+
+async function logIn(place: ApiPlace, { token }: Hello, from: string | undefined): Promise<Client> {
   if (typeof token !== "string" || !/^[!-~]+$/.test(token))
     throw new GodwitError("unauthenticated", "that is not a token");
-  const env = { GODWIT_TOKEN: token, GODWIT_TLS_CA: caFile };
-  const godwit = await connectWith(new ApiClient([apiAddress(api, env)], env, from));
+  const env = { GODWIT_TOKEN: token, GODWIT_TLS_CA: place.caFile };
+  const api = new ApiClient([apiAddress(place.api, env)], env, from);
+  const godwit = await connectWith(api);
   // A leader of an earlier version would ignore the token. It does not know this call either.
   await godwit.whoAmI().catch((error: unknown) => {
     godwit.close();
     throw error;
   });
-  return godwit;
+  return { api, godwit };
 }
 
 export class PageSession {
   readonly #socket: WebSocket;
   readonly #calls = new Map<number, OpenCall>();
-  #godwit: Promise<Godwit> | undefined;
+  readonly #texts: AnswerTexts;
+  #client: Promise<Client> | undefined;
 
   /** @param from the browser's address */
-  constructor(socket: WebSocket, place: ApiPlace, from: string | undefined) {
+  constructor(socket: WebSocket, place: ApiPlace, texts: AnswerTexts, from: string | undefined) {
+    this.#texts = texts;
     this.#socket = socket;
     const unknown = setTimeout(() => socket.terminate(), HELLO_MS);
     let isAlive = true;
@@ -66,9 +77,9 @@ export class PageSession {
     socket.on("message", (data: Buffer) => {
       try {
         const message: unknown = JSON.parse(data.toString());
-        if (this.#godwit !== undefined) return this.#take(message as FromPage, this.#godwit);
-        this.#godwit = logIn(place, message as Hello, from);
-        this.#godwit.then(
+        if (this.#client !== undefined) return this.#take(message as FromPage, this.#client);
+        this.#client = logIn(place, message as Hello, from);
+        this.#client.then(
           () => clearTimeout(unknown),
           (error: unknown) => this.#end(0, error).then(() => socket.close()),
         );
@@ -80,14 +91,14 @@ export class PageSession {
       clearTimeout(unknown);
       clearInterval(pinging);
       for (const { cancelled } of this.#calls.values()) cancelled.abort();
-      this.#godwit?.then(
-        (godwit) => godwit.close(),
+      this.#client?.then(
+        ({ godwit }) => godwit.close(),
         () => undefined,
       );
     });
   }
 
-  #take(message: FromPage, godwit: Promise<Godwit>): void {
+  #take(message: FromPage, client: Promise<Client>): void {
     const { id } = message;
     const known = this.#calls.get(id);
     if ("cancel" in message) return known?.cancelled.abort();
@@ -106,7 +117,13 @@ export class PageSession {
     this.#calls.set(id, call);
     void (async () => {
       try {
-        for await (const one of answers(await godwit, message, call)) await this.#send({ id, message: one });
+        const { api, godwit } = await client;
+        if (message.call === "overview" || message.call === "history") {
+          const request = OverviewRequest.create(message.request);
+          const answer = await api.callEncoded(message.call, request).catch(rethrow);
+          const head = Buffer.from(`{"id":${id},"message":`);
+          await this.#write(Buffer.concat([head, this.#texts.of(message.call, answer), MESSAGE_END]));
+        } else for await (const one of answers(godwit, message, call)) await this.#send({ id, message: one });
         await this.#end(id);
       } catch (error) {
         await this.#end(id, error);
@@ -121,9 +138,13 @@ export class PageSession {
     return this.#send({ id, end: true, error: { code, message } });
   }
 
-  /** Resolves when the message has gone out, so that a slow browser slows its own streams down. */
   #send(message: ToPage): Promise<void> {
-    return new Promise((resolve) => this.#socket.send(JSON.stringify(message, withBase64), () => resolve()));
+    return this.#write(jsonOf(message));
+  }
+
+  /** Resolves when the message has gone out, so that a slow browser slows its own streams down. */
+  #write(json: Buffer): Promise<void> {
+    return new Promise((resolve) => this.#socket.send(json, { binary: false }, () => resolve()));
   }
 }
 

@@ -5,12 +5,13 @@
  *   npm run bench:page -- [--clients 100] [--minutes 10] [--nodes 1000] [--containers 50000]
  */
 
+import { once } from "node:events";
 import { readFileSync } from "node:fs";
 import { setTimeout as delay } from "node:timers/promises";
 import { parseArgs } from "node:util";
+import { Worker } from "node:worker_threads";
 
 import { ContainerSpec } from "../../proto/gen/godwit/v1/spec.ts";
-import { PageClient } from "../../services/web/testing/page-client.ts";
 import { LargeCluster } from "./large-cluster.ts";
 
 const ROUNDS = 5;
@@ -32,27 +33,6 @@ const memoryMiB = (): number =>
 const quantile = (all: readonly number[], share: number): string =>
   `${all.toSorted((a, b) => a - b)[Math.floor(share * (all.length - 1))]?.toFixed(1)} ms`;
 
-/** Every other client is a team's, and each looks at its own part of the cluster, as often as the page does. */
-async function browse(number: number, token: string, untilMs: number, times: number[]): Promise<void> {
-  await delay(number * 10);
-  using page = await PageClient.open(`ws://${cluster.page}/calls`, token);
-  const view = number % 10 === 0 ? { search: `app${number}-` } : { skip: 24 * (number % 5) };
-  for (let second = 0; performance.now() < untilMs; second += 1) {
-    const calls = [
-      "overview",
-      ...(second % 2 === 0 ? ["whoAmI"] : []),
-      ...(second % 5 === 0 && number % 2 === 0 ? ["history"] : []),
-    ];
-    for (const call of calls) {
-      const beganMs = performance.now();
-      const { error } = await page.call(call, call === "overview" ? view : {});
-      if (error !== undefined) throw new Error(`${call}: ${error.message}`);
-      times.push(performance.now() - beganMs);
-    }
-    await delay(1_000);
-  }
-}
-
 let placed = 0;
 async function place(untilMs: number, times: number[]): Promise<void> {
   while (performance.now() < untilMs) {
@@ -66,19 +46,21 @@ async function place(untilMs: number, times: number[]): Promise<void> {
   }
 }
 
+// Every other client is a team's.
 const tokens: string[] = [];
 for (let number = 0; number < Number(values.clients); number += 1) {
   const grants = [{ role: "viewer", project: number % 2 === 0 ? "" : `team-${number % 10}` }];
   tokens.push((await root.createToken({ name: `client-${number}`, grants })).token);
 }
+await using clients = new Worker(new URL("page-clients.ts", import.meta.url), {
+  workerData: { page: cluster.page, tokens },
+});
 const [reads, alone, beside, memory]: [number[], number[], number[], number[]] = [[], [], [], []];
 for (let round = 0; round < ROUNDS; round += 1) {
   await place(performance.now() + roundMs / 4, alone);
-  const untilMs = performance.now() + roundMs;
-  await Promise.all([
-    place(untilMs, beside),
-    ...tokens.map((token, number) => browse(number, token, untilMs, reads)),
-  ]);
+  clients.postMessage(roundMs);
+  const [answer] = await Promise.all([once(clients, "message"), place(performance.now() + roundMs, beside)]);
+  reads.push(...(answer[0] as number[]));
   memory.push(memoryMiB());
 }
 const row = (times: readonly number[]) => ({

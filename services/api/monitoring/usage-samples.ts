@@ -13,9 +13,12 @@ type Sample = readonly [atMs: number, cpuShare: number, memoryShare: number];
 export class UsageSamples implements Disposable {
   readonly #samples: Sample[] = [];
   readonly #timer: NodeJS.Timeout;
+  /** All callers get this until the next sample. */
+  #history: UsageHistory | undefined;
 
   constructor(scheduler: Pick<Scheduler, "balancing" | "leads" | "state">, nowMs: () => number) {
     this.#timer = setInterval(() => {
+      this.#history = undefined;
       if (!scheduler.leads) return void this.#samples.splice(0);
       let [cpu, cpus, memory, memories] = [0, 0, 0, 0];
       for (const [name, { info, state }] of Object.entries(scheduler.state().nodes)) {
@@ -31,8 +34,12 @@ export class UsageSamples implements Disposable {
     }, EVERY_MS);
   }
 
-  /** Returns means of neighbouring samples, if there are more than a chart can show. */
   history(): UsageHistory {
+    return (this.#history ??= this.#condensed());
+  }
+
+  /** Returns means of neighbouring samples, if there are more than a chart can show. */
+  #condensed(): UsageHistory {
     const size = Math.ceil(this.#samples.length / MOST_POINTS);
     const groups = [...Map.groupBy(this.#samples, (_, at) => Math.floor(at / size)).values()];
     const means = (column: 0 | 1 | 2): number[] =>

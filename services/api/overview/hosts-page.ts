@@ -1,0 +1,95 @@
+/** Makes one page of hosts from a census, with the containers that the caller may see. */
+
+import { setImmediate as turn } from "node:timers/promises";
+
+import { projectOfSpec } from "../../../proto/contract/rights.ts";
+import type {
+  ContainerTile,
+  HostOverview,
+  OverviewPage,
+  OverviewRequest,
+} from "../../../proto/gen/godwit/v1/api.ts";
+import { NodeState } from "../../../proto/gen/godwit/v1/log.ts";
+import type { Scheduler } from "../../../scheduler/mod.ts";
+import { sight } from "../access/scope.ts";
+import { containerState, type StateContainer } from "../view/container.ts";
+import { nodeStats } from "../view/stats.ts";
+import { type Census, rackOf, SLICE } from "./census.ts";
+
+const HOSTS_PER_PAGE = 24;
+const TILES_PER_HOST = 24;
+const TILES_OF_ONE_HOST = 1_000;
+
+export type HostsPage = Omit<OverviewPage, "migrations">;
+
+/** Returns the first tiles. Those that are not simply running come first. */
+function tilesOf(containers: readonly StateContainer[], isLost: boolean, count: number): ContainerTile[] {
+  return containers
+    .map((container) => ({
+      id: container.id,
+      name: container.spec?.name ?? container.id,
+      project: projectOfSpec(container.spec) ?? "",
+      state: containerState(container, isLost),
+    }))
+    .sort(
+      (a, b) => Number(a.state === "running") - Number(b.state === "running") || (a.name < b.name ? -1 : 1),
+    )
+    .slice(0, count);
+}
+
+/** @param request with its search in lower case */
+export async function hostsPage(
+  scheduler: Pick<Scheduler, "balancing" | "runtime" | "state">,
+  { nodes, nodesReady, ofProject, onNode }: Census,
+  { node: only, search, skip }: OverviewRequest,
+): Promise<HostsPage> {
+  const [state, runtime, sees] = [scheduler.state(), scheduler.runtime(), sight()];
+  const isSeen = ({ spec }: StateContainer): boolean => sees(projectOfSpec(spec) ?? "");
+  const isFound = ({ spec }: StateContainer): boolean =>
+    spec?.name.includes(search) === true || projectOfSpec(spec)?.includes(search) === true;
+  const isNamed = (name: string): boolean =>
+    name.includes(search) || rackOf(state.nodes[name]).toLowerCase().includes(search);
+  const foundOn = (name: string): { readonly count: number; readonly found: StateContainer[] } => {
+    const own = onNode.get(name)?.filter(isSeen) ?? [];
+    return { count: own.length, found: isNamed(name) ? own : own.filter(isFound) };
+  };
+
+  const matching: string[] = [];
+  let looked = 0;
+  for (const name of only === "" ? nodes : nodes.filter((one) => one === only)) {
+    const containers = name === only || isNamed(name) ? undefined : (onNode.get(name) ?? []);
+    if (containers?.some((one) => isFound(one) && isSeen(one)) !== false) matching.push(name);
+    looked += containers?.length ?? 0;
+    if (looked < 4 * SLICE) continue;
+    looked = 0;
+    await turn();
+  }
+
+  const hosts: HostOverview[] = [];
+  for (const name of matching.slice(skip, skip + HOSTS_PER_PAGE)) {
+    const node = state.nodes[name];
+    if (node === undefined) continue;
+    const { count, found } = foundOn(name);
+    const most = only === "" ? TILES_PER_HOST : TILES_OF_ONE_HOST;
+    hosts.push({
+      stats: nodeStats(name, node, count, runtime.node(name)?.load, scheduler.balancing.nodeUsage(name)),
+      schedulable: node.schedulable,
+      rack: rackOf(node),
+      containers: tilesOf(found, node.state === NodeState.LOST, most),
+      containersMatching: found.length,
+    });
+  }
+  const waiting = foundOn("").found;
+  const counts = [...ofProject].filter(([project]) => sees(project)).map(([, ofOne]) => ofOne);
+  return {
+    hosts,
+    hostsMatching: matching.length,
+    hostsPerPage: HOSTS_PER_PAGE,
+    hostsReady: nodesReady,
+    hostsTotal: nodes.length,
+    containersRunning: counts.reduce((sum, { running }) => sum + running, 0),
+    containersTotal: counts.reduce((sum, { total }) => sum + total, 0),
+    waiting: tilesOf(waiting.slice(0, TILES_OF_ONE_HOST), false, TILES_PER_HOST),
+    waitingTotal: waiting.length,
+  };
+}

@@ -1,0 +1,73 @@
+/** Tests that the answers which browsers share never give one team what only another may see. */
+
+import { readFileSync } from "node:fs";
+
+import { afterAll, beforeAll, expect, test } from "vitest";
+
+import type { OverviewPage } from "../../../proto/gen/godwit/v1/api.ts";
+import { ContainerSpec } from "../../../proto/gen/godwit/v1/spec.ts";
+import { NatsServer } from "../../../scheduler/testing/nats-server.ts";
+import { SimulatedAgent } from "../../../scheduler/testing/simulated-agent.ts";
+import { PageClient } from "../../web/testing/page-client.ts";
+import { tarOf } from "../image/testing/archives.ts";
+import { ApiCluster } from "../testing/api-cluster.ts";
+import { type SecuredApi, startSecuredApi } from "../testing/secured-api.ts";
+
+let cluster: ApiCluster;
+let api: SecuredApi;
+
+beforeAll(async () => {
+  cluster = await ApiCluster.start(
+    () => NatsServer.start(),
+    (url, name) => SimulatedAgent.start(url, name),
+  );
+  api = await startSecuredApi(cluster);
+  await cluster.importTar("base", await tarOf([{ name: "bin/app", content: "app" }]));
+  for (const [name, project, node] of [
+    ["cart", "shop", "n1"],
+    ["till", "shop", "n2"],
+    ["posts", "blog", "n1"],
+  ] as const) {
+    await api.root.run({ spec: ContainerSpec.create({ name, project, image: "base" }), node });
+    await cluster.untilState(name, "running");
+  }
+});
+afterAll(() => cluster[Symbol.asyncDispose]());
+
+const browser = async (name: string, role: string): Promise<PageClient> =>
+  await PageClient.open(`wss://${api.page}/calls`, await api.token(name, role), {
+    ca: readFileSync(api.caFile),
+  });
+
+async function seenBy(page: PageClient, request: object = {}) {
+  const { containersTotal, hosts } = (await page.call("overview", request)).message as OverviewPage;
+  return { total: containersTotal, names: hosts.flatMap((host) => host.containers.map(({ name }) => name)) };
+}
+
+test("teams that ask at the same moment see, count and find only their own containers", async () => {
+  using all = await browser("all", "viewer");
+  using shop = await browser("shop", "viewer:shop");
+  using blog = await browser("blog", "viewer:blog");
+  const ask = (request?: object) => Promise.all([all, shop, blog].map((page) => seenBy(page, request)));
+  expect(await ask()).toEqual([
+    { total: 3, names: ["cart", "posts", "till"] },
+    { total: 2, names: ["cart", "till"] },
+    { total: 1, names: ["posts"] },
+  ]);
+  expect((await ask({ search: " TILL" })).map(({ names }) => names)).toEqual([["till"], ["till"], []]);
+  expect((await ask({ node: "n1" })).map(({ names }) => names)).toEqual([
+    ["cart", "posts"],
+    ["cart"],
+    ["posts"],
+  ]);
+  expect((await blog.call("overview", { search: "till" })).message).toMatchObject({ hostsMatching: 0 });
+});
+
+test("a revoked token does not get the answer that others still share", async () => {
+  using stays = await browser("stays", "viewer:shop");
+  using leaves = await browser("leaves", "viewer:shop");
+  expect(await seenBy(leaves)).toEqual(await seenBy(stays));
+  await api.cli(["token", "revoke", "leaves"]);
+  await seenBy(stays);
+  expect(await leaves.call("overview")).toMatchObject({ error: { code: "unauthenticated" } });
+});

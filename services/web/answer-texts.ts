@@ -1,0 +1,38 @@
+/** Turns the API's answers into JSON. Many browsers get the same large answers, and each of those is converted once. */
+
+import { hash } from "node:crypto";
+
+import { GodwitService } from "../../proto/gen/godwit/v1/api.ts";
+
+const MOST_KEPT_BYTES = 4 * 2 ** 20;
+
+type SharedCall = "history" | "overview";
+
+function withBase64(this: Record<string, unknown>, key: string, value: unknown): unknown {
+  const original = this[key];
+  return Buffer.isBuffer(original) ? original.toString("base64") : value;
+}
+
+export const jsonOf = (value: unknown): Buffer => Buffer.from(JSON.stringify(value, withBase64));
+
+/** A text is found only by the answer that it stands for, so no browser can get what the API has not sent to it. */
+export class AnswerTexts {
+  readonly #texts = new Map<string, Buffer>();
+  #bytes = 0;
+
+  of(call: SharedCall, answer: Buffer): Buffer {
+    const key = call + hash("sha256", answer, "base64");
+    const known = this.#texts.get(key);
+    if (known !== undefined) return known;
+    // These answers have no bytes in them, and JSON is made several times faster without a replacer.
+    const text = Buffer.from(JSON.stringify(GodwitService[call].responseDeserialize(answer)));
+    this.#texts.set(key, text);
+    this.#bytes += text.length;
+    for (const [oldest, { length }] of this.#texts) {
+      if (this.#bytes <= MOST_KEPT_BYTES) break;
+      this.#texts.delete(oldest);
+      this.#bytes -= length;
+    }
+    return text;
+  }
+}
