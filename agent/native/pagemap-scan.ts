@@ -36,6 +36,42 @@ const Page = {
   zero: 1n << 5n,
 } as const;
 const WRITTEN = Number(Page.written);
+const ZERO = Number(Page.zero);
+const THERE = Number(Page.present | Page.swapped);
+
+interface Query {
+  readonly flags: bigint;
+  /** These kinds count when a page is not of them. */
+  readonly inverted: bigint;
+  readonly allOf: bigint;
+  readonly anyOf: bigint;
+  readonly returned: bigint;
+}
+
+const OWN_PAGES: Query = {
+  flags: 0n,
+  inverted: Page.zero | Page.file,
+  allOf: Page.zero | Page.file,
+  anyOf: Page.present | Page.swapped,
+  returned: Page.present | Page.written,
+};
+const QUERIES: Readonly<Record<ScanOptions["pages"], Query>> = {
+  all: OWN_PAGES,
+  "all-reset": { ...OWN_PAGES, flags: WP_MATCHING | CHECK_WPASYNC },
+  "written-reset": {
+    ...OWN_PAGES,
+    flags: WP_MATCHING | CHECK_WPASYNC,
+    allOf: OWN_PAGES.allOf | Page.written,
+  },
+  // This asks for the exceptions. The kernel then reads only page tables, and skips the protected pages.
+  "all-tracked": {
+    flags: 0n,
+    inverted: Page.present,
+    allOf: 0n,
+    anyOf: Page.present | Page.written | Page.zero,
+    returned: Page.present | Page.swapped | Page.written | Page.zero,
+  },
+};
 
 export interface AddressRange {
   readonly start: number;
@@ -46,12 +82,14 @@ export interface ScanOptions extends AddressRange {
   /**
    * Which pages to find:
    * - "all": every page with content of its own.
+   * - "all-tracked": the same, in a quarter of the time if most are write-protected. The whole range must be anonymous
+   *   memory, and must stay mapped meanwhile.
    * - "written-reset": those of them that are not write-protected. They are protected in the same step.
    * - "all-reset": every page with content of its own. They are protected in the same step.
    *
    * Where writes are not tracked, each finds all pages and protects none.
    */
-  readonly pages: "all" | "written-reset" | "all-reset";
+  readonly pages: "all" | "all-tracked" | "written-reset" | "all-reset";
 }
 
 export interface FoundRange extends AddressRange {
@@ -122,8 +160,9 @@ export class PagemapScanner {
     const argument = this.#argument;
     let stepBytes = FIRST_STEP_BYTES;
     while (at < options.end) {
+      const query = QUERIES[pages];
       argument.writeBigUInt64LE(BigInt(ARGUMENT_BYTES), 0);
-      argument.writeBigUInt64LE(pages === "all" ? 0n : WP_MATCHING | CHECK_WPASYNC, 8);
+      argument.writeBigUInt64LE(query.flags, 8);
       argument.writeBigUInt64LE(BigInt(at), 16);
       const end = Math.min(options.end, at + stepBytes);
       argument.writeBigUInt64LE(BigInt(end), 24);
@@ -131,11 +170,10 @@ export class PagemapScanner {
       argument.writeBigUInt64LE(BigInt(this.#regionsAddress), 40);
       argument.writeBigUInt64LE(BigInt(REGIONS), 48);
       argument.writeBigUInt64LE(0n, 56);
-      argument.writeBigUInt64LE(Page.zero | Page.file, 64);
-      const wanted = pages === "written-reset" ? Page.written : 0n;
-      argument.writeBigUInt64LE(Page.zero | Page.file | wanted, 72);
-      argument.writeBigUInt64LE(Page.present | Page.swapped, 80);
-      argument.writeBigUInt64LE(Page.present | Page.written, 88);
+      argument.writeBigUInt64LE(query.inverted, 64);
+      argument.writeBigUInt64LE(query.allOf, 72);
+      argument.writeBigUInt64LE(query.anyOf, 80);
+      argument.writeBigUInt64LE(query.returned, 88);
       const calledMs = performance.now();
       const found = ioctl(pagemap, PAGEMAP_SCAN, argument);
       const isQuick = performance.now() - calledMs < QUICK_MS;
@@ -152,16 +190,21 @@ export class PagemapScanner {
       }
       const next = Number(argument.readBigUInt64LE(32));
       const halves = this.#halves;
-      let last = 0;
+      const tellsGaps = pages === "all-tracked";
+      let last = at;
       for (let index = 0; index < found; index += 1) {
         const word = index * REGION_WORDS * 2;
         const start = (halves[word] ?? 0) + (halves[word + 1] ?? 0) * 2 ** 32;
+        if (tellsGaps && start > last) tell(last, start, false);
         last = (halves[word + 2] ?? 0) + (halves[word + 3] ?? 0) * 2 ** 32;
-        tell(start, last, ((halves[word + 4] ?? 0) & WRITTEN) !== 0);
+        const kinds = halves[word + 4] ?? 0;
+        if ((kinds & ZERO) === 0 && (!tellsGaps || (kinds & THERE) !== 0))
+          tell(start, last, (kinds & WRITTEN) !== 0);
       }
-      yield;
       // The kernel reports too low an end when its own buffer became full at the very end of the walk.
       const reached = Math.max(next, last);
+      if (tellsGaps && reached > last) tell(last, reached, false);
+      yield;
       if (reached <= at) return;
       at = reached;
     }

@@ -18,7 +18,7 @@ export interface FoundPages {
 export async function lookAt(
   scanner: PagemapScanner,
   pagemap: number,
-  range: AddressRange,
+  range: AddressRange & { readonly pages: "all" | "all-tracked" },
   turn: () => Promise<void>,
 ): Promise<FoundPages> {
   const there: { address: number; pages: number }[] = [];
@@ -32,6 +32,6 @@ export async function lookAt(
     reached = end;
     if (isWritten) written.push({ address, pages });
   };
-  for (const _ of scanner.steps(pagemap, { ...range, pages: "all" }, take)) await turn();
+  for (const _ of scanner.steps(pagemap, range, take)) await turn();
   return { there, written };
 }

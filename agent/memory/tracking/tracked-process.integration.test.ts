@@ -6,7 +6,9 @@ import { createInterface } from "node:readline";
 import { afterEach, expect, test } from "vitest";
 
 import { ProcessMemory } from "../process-memory.ts";
+import { PagemapScanner } from "../../native/pagemap-scan.ts";
 import { processStat } from "../../native/process.ts";
+import { lookAt } from "./look.ts";
 import { canWriteProtect } from "./support.ts";
 import { type LastMapping, TrackedProcess } from "./tracked-process.ts";
 import { Tracer } from "./tracer.ts";
@@ -34,6 +36,9 @@ for line in sys.stdin:
     word, *numbers = line.split()
     if word == "write":
         for number in numbers: memory[int(number) * 4096] = 2
+    if word == "drop": memory.madvise(mmap.MADV_DONTNEED, int(numbers[0]) * 4096, int(numbers[1]) * 4096)
+    if word == "read":
+        for number in numbers: assert memory[int(number) * 4096] == 0
     if word == "aside":
         aside = mapped(None, MIDDLE, 0, 0x22, -1, 0)
         assert moved(middle(), MIDDLE, MIDDLE, 3, aside) == aside
@@ -242,3 +247,31 @@ test.skipIf(!canWriteProtect())("tracking lets go of a process that does not sto
   expect(readFileSync(`/proc/${pid}/status`, "utf8")).toMatch(/^TracerPid:\s*0$/m);
   await expect.poll(() => processStat(pid)?.state).toBe("S");
 });
+
+test.skipIf(!canWriteProtect())(
+  "the quick look at tracked memory finds the same pages as the thorough one",
+  async () => {
+    const { pid, say } = await start();
+    using tracer = new Tracer();
+    using memory = open(pid);
+    using tracked = await TrackedProcess.begin(memory, "write-protect", tracer, (reason) => {
+      throw new Error(reason);
+    });
+    // The new half has no page tables.
+    await say("resize 128");
+    count(tracked.takeWritten(memory));
+    await say("drop 100 3");
+    await say("drop 2048 2048");
+    await say("read 101 3000 30000");
+    // These are more runs than one call of the kernel returns.
+    const scattered = Array.from({ length: 5_000 }, (_, at) => 5_000 + 2 * at);
+    await say(`write 0 3001 ${2 * PAGES - 1} ${scattered.join(" ")}`);
+    const first = Number(await say("where 0"));
+    const range = { start: first, end: first + 2 * PAGES * 4096 };
+    const look = (pages: "all" | "all-tracked") =>
+      lookAt(new PagemapScanner(), memory.pagemap, { ...range, pages }, () => Promise.resolve());
+    const quick = await look("all-tracked");
+    expect(quick).toEqual(await look("all"));
+    expect([count(quick.there), count(quick.written)]).toEqual([PAGES - 3 - 2048 + 2, 5_003]);
+  },
+);

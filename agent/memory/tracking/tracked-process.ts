@@ -160,7 +160,8 @@ export class TrackedProcess implements Disposable {
     for (const mapping of step.value) {
       const { start, end } = mapping;
       const told = isTracked(mapping) && this.#scanner.isTracked(memory.pagemap, mapping);
-      const { there, written } = await lookAt(this.#scanner, memory.pagemap, mapping, turn);
+      const range = { start, end, pages: told ? "all-tracked" : "all" } as const;
+      const { there, written } = await lookAt(this.#scanner, memory.pagemap, range, turn);
       looked.push({ start, end, there, written: told ? written : undefined });
     }
     return looked;

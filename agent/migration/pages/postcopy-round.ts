@@ -97,7 +97,7 @@ export class PostcopyRound {
   async #look(memory: ProcessMemory, turn: () => Promise<void>): Promise<NamedMapping[]> {
     const looked: NamedMapping[] = [];
     for (const { start, end } of memory.mappings()) {
-      const { there } = await lookAt(this.#scanner, memory.pagemap, { start, end }, turn);
+      const { there } = await lookAt(this.#scanner, memory.pagemap, { start, end, pages: "all" }, turn);
       looked.push({ start, end, there });
     }
     return looked;
