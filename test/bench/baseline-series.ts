@@ -5,6 +5,7 @@ import type { BenchAddress } from "./bench-address.ts";
 import type { BenchHost } from "./bench-host.ts";
 import { LoadClient } from "./load-client.ts";
 import { type MoveSample, seen, type Series, type SeriesPlan } from "./series.ts";
+import { putUnderLoad } from "./workload.ts";
 
 export interface BaselineHosts {
   readonly first: BenchHost;
@@ -26,8 +27,7 @@ export async function measureBaseline(
   } catch (error) {
     note = error instanceof Error ? error.message : String(error);
   }
-  const { sizeMegabytes, writeMegabytesPerSecond, processes } = plan;
-  return { sizeMegabytes, writeMegabytesPerSecond, processes, method: baseline.name, samples, note };
+  return { ...plan, method: baseline.name, samples, note };
 }
 
 async function measureInto(
@@ -43,8 +43,7 @@ async function measureInto(
   await baseline.start(from);
   {
     await using client = new LoadClient(hosts.clientArgv);
-    await client.fill(plan.sizeMegabytes);
-    await client.rate(plan.writeMegabytesPerSecond);
+    await putUnderLoad(client, plan);
     for (let round = -plan.warmups; round < plan.rounds; round += 1) {
       await address.attach(to);
       await client.mark();

@@ -1,13 +1,11 @@
 /** Measures moves with Godwit. */
 
-import { readFileSync } from "node:fs";
-
-import { REDIS_COMMAND, type TestCluster } from "../e2e/cluster.ts";
-import { PYTHON_IMAGE } from "../e2e/workload-program.ts";
+import type { TestCluster } from "../e2e/cluster.ts";
 
 import { LoadClient } from "./load-client.ts";
 import { loadArgv } from "./place.ts";
 import { type MoveSample, seen, type Series, type SeriesPlan } from "./series.ts";
+import { limitMegabytes, putUnderLoad, workloadOf } from "./workload.ts";
 
 const NAME = "bench";
 export const MODES = ["auto", "checkpoint"] as const;
@@ -25,10 +23,6 @@ interface MigrationDetail {
   readonly predicted: { readonly blackoutMs: number } | null;
 }
 
-/** Returns the container's memory limit. Redis needs a fifth more memory than the size of its keys. */
-export const limitMegabytes = ({ sizeMegabytes }: Pick<SeriesPlan, "sizeMegabytes">): number =>
-  Math.ceil(sizeMegabytes * 1.3) + 256;
-
 /** Moves one container back and forth between n1 and n2 in each mode, while a client on n3 uses it. */
 export async function measureGodwit(
   cluster: TestCluster,
@@ -37,18 +31,15 @@ export async function measureGodwit(
   say: (text: string) => void,
 ): Promise<Series[]> {
   const memory = `${limitMegabytes(plan)}m`;
-  const share = Math.ceil(plan.sizeMegabytes / plan.processes);
-  const isOne = plan.processes === 1;
-  if (!isOne) await cluster.must("image", "import", "python", PYTHON_IMAGE);
-  const command = isOne ? REDIS_COMMAND : manyCommand(plan.processes, share);
-  const image = isOne ? "redis" : "python";
-  await cluster.must("run", "--node", "n1", "--memory", memory, NAME, image, "--", ...command);
+  const { command, image, imageTar } = workloadOf(plan);
+  if (image !== "redis") await cluster.must("image", "import", image, imageTar);
+  const limits = ["--memory", memory, "--pids", "8192"];
+  await cluster.must("run", "--node", "n1", ...limits, NAME, image, "--", ...command);
   const series: Series[] = [];
   try {
     const { address } = await cluster.container(NAME);
     await using client = new LoadClient(loadArgv(cluster.dev.dataDir, "n3", address));
-    await client.fill(share);
-    await client.rate(plan.writeMegabytesPerSecond);
+    await putUnderLoad(client, plan);
     for (const mode of modes) {
       say(`godwit, mode ${mode} …`);
       series.push(await measureMode(cluster, client, plan, mode));
@@ -57,14 +48,6 @@ export async function measureGodwit(
     await cluster.cli(["rm", "--force", NAME]);
   }
   return series;
-}
-
-/**
- * Returns a command that runs one process that answers the client, and others beside it, in one container.
- */
-function manyCommand(processes: number, megabytesEach: number): string[] {
-  const program = readFileSync(new URL("many-processes.py", import.meta.url), "utf8");
-  return ["python3", "-c", program, String(processes), String(megabytesEach)];
 }
 
 async function measureMode(
@@ -81,11 +64,11 @@ async function measureMode(
       if (round >= 0) samples.push(sample);
       if (!sample.isIntact) throw new Error(`the client: ${sample.error || "a wrong answer"}`);
     }
+    await client.idle(0);
   } catch (error) {
     note = error instanceof Error ? error.message : String(error);
   }
-  const { sizeMegabytes, writeMegabytesPerSecond, processes } = plan;
-  return { sizeMegabytes, writeMegabytesPerSecond, processes, method: `godwit-${mode}`, samples, note };
+  return { ...plan, method: `godwit-${mode}`, samples, note };
 }
 
 async function measureMove(cluster: TestCluster, client: LoadClient, mode: string): Promise<MoveSample> {
@@ -111,6 +94,7 @@ async function measureMove(cluster: TestCluster, client: LoadClient, mode: strin
     mode: move.mode,
     rounds: move.rounds,
     phasesMs: move.phases,
+    steps: await cluster.json<NonNullable<MoveSample["steps"]>>("migrations", id, "--trace"),
     requests: window.requests,
     writtenBytes: window.writtenBytes,
   };

@@ -34,6 +34,11 @@ export class LoadClient implements AsyncDisposable {
     await this.#ask(`fill ${megabytes}`);
   }
 
+  /** Opens further connections that stay idle, and checks that all of them get answers. */
+  async idle(more: number): Promise<void> {
+    await this.#ask(`idle ${more}`);
+  }
+
   async rate(megabytesPerSecond: number): Promise<void> {
     await this.#ask(`rate ${megabytesPerSecond}`);
   }

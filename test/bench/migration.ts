@@ -1,5 +1,6 @@
 /**
- * npm run bench:migration [-- --quick] [--sizes 4,128,566] [--rates 0,10] [--processes 1,40] [--rounds N]
+ * npm run bench:migration [-- --quick] [--sizes 4,128,566] [--rates 0,10] [--rounds N]
+ *                               [--processes 1,40] [--threads 1,2000] [--connections 1,10000] [--files 10,100000]
  *                               [--only METHODS] [--modes MODES] [--json FILE]
  *
  * Measures what a client notices while a redis of a given size moves between two hosts, with Godwit and with the
@@ -17,7 +18,8 @@
  *   --quick     sizes 4 and 64, rate 0 and 3 rounds, unless given
  *   --sizes     megabytes of keys
  *   --rates     megabytes a second that a second connection overwrites meanwhile
- *   --processes processes that share the size (1); more than one is measured with Godwit only
+ *   --processes, --threads, --connections, --files
+ *               measures a Python program in place of redis, with each of these numbers of one kind at a time
  *   --rounds    counted moves for each method (10), after one that is not counted
  *   --only      some of godwit,runc,podman
  *   --modes     some of Godwit's: auto,checkpoint
@@ -33,18 +35,19 @@ import { cpus, release, totalmem } from "node:os";
 import { dirname, resolve } from "node:path";
 import { parseArgs } from "node:util";
 
-import { REDIS_COMMAND, REDIS_IMAGE, TestCluster } from "../e2e/cluster.ts";
+import { TestCluster } from "../e2e/cluster.ts";
 
 import type { Baseline, BaselinePlace } from "./baseline.ts";
 import { measureBaseline, type BaselineHosts } from "./baseline-series.ts";
 import { BenchAddress } from "./bench-address.ts";
 import { BenchHost } from "./bench-host.ts";
-import { limitMegabytes, measureGodwit, MODES } from "./godwit-series.ts";
+import { measureGodwit, MODES } from "./godwit-series.ts";
 import { loadArgv } from "./place.ts";
 import { PodmanBaseline } from "./podman-baseline.ts";
-import { notesOf, renderTable } from "./report.ts";
+import { notesOf, renderSteps, renderTable } from "./report.ts";
 import { RuncBaseline } from "./runc-baseline.ts";
-import type { Series, SeriesPlan } from "./series.ts";
+import { KINDS, type Series, type SeriesPlan, titleOf } from "./series.ts";
+import { limitMegabytes, workloadOf } from "./workload.ts";
 
 /** After an interrupted measurement, time for it to notice that its cluster is gone, and to end. */
 const UNWIND_TIMEOUT_MS = 15_000;
@@ -66,7 +69,10 @@ function readArguments() {
       quick: { type: "boolean", default: false },
       sizes: { type: "string" },
       rates: { type: "string" },
-      processes: { type: "string", default: "1" },
+      processes: { type: "string" },
+      threads: { type: "string" },
+      connections: { type: "string" },
+      files: { type: "string" },
       rounds: { type: "string" },
       only: { type: "string", default: METHODS.join(",") },
       modes: { type: "string", default: MODES.join(",") },
@@ -86,7 +92,11 @@ function readArguments() {
   return {
     sizes: numbers(values.sizes ?? (values.quick ? "4,64" : "4,128,566"), "sizes", 1),
     rates: numbers(values.rates ?? (values.quick ? "0" : "0,10"), "rates", 0),
-    processes: numbers(values.processes, "processes", 1).map(Math.round),
+    crowds: KINDS.flatMap((kind) =>
+      values[kind] === undefined
+        ? []
+        : numbers(values[kind], kind, 1).map((count) => ({ kind, count: Math.round(count) })),
+    ),
     rounds: Math.round(rounds),
     methods: new Set(methods),
     modes,
@@ -109,11 +119,11 @@ class SharedFolder implements Disposable {
 
 type Arguments = ReturnType<typeof readArguments>;
 
-function plans({ sizes, rates, processes: counts, rounds }: Arguments): SeriesPlan[] {
+function plans({ sizes, rates, crowds, rounds }: Arguments): SeriesPlan[] {
   return sizes.flatMap((sizeMegabytes) =>
     rates.flatMap((writeMegabytesPerSecond) =>
-      counts.map((processes) => ({
-        ...{ sizeMegabytes, writeMegabytesPerSecond, processes, rounds },
+      (crowds.length > 0 ? crowds : [undefined]).map((crowd) => ({
+        ...{ sizeMegabytes, writeMegabytesPerSecond, crowd, rounds },
         warmups: 1,
       })),
     ),
@@ -147,31 +157,32 @@ async function measure(
     ...{ first, second, address },
     clientArgv: loadArgv(dataDir, "n3", address.address),
   };
-  const place: BaselinePlace = { sharedDir, imageTar: REDIS_IMAGE, command: REDIS_COMMAND, address };
-  const usable: Baseline[] = [];
-  for (const baseline of [new RuncBaseline(place), new PodmanBaseline(place)]) {
-    if (!options.methods.has(baseline.name)) continue;
-    const why = await readyOrWhy(baseline, [first, second]);
-    if (why === undefined) usable.push(baseline);
-    else say(`Left out: ${baseline.name}: ${why}`);
-  }
-  for (const plan of plans(options)) {
-    const tasks = plan.processes === 1 ? "" : `, ${plan.processes} processes`;
-    const what = `${plan.sizeMegabytes} MB, ${plan.writeMegabytesPerSecond} MB/s of writes${tasks}`;
+  const leftOut = new Set<string>(METHODS.filter((method) => !options.methods.has(method)));
+  for (const [at, plan] of plans(options).entries()) {
+    const what = titleOf(plan);
     if (options.methods.has("godwit")) {
       signal.throwIfAborted();
       const series = await measureGodwit(cluster, plan, options.modes, (text) => say(`${what}: ${text}`));
       series.forEach(add);
     }
-    for (const baseline of plan.processes === 1 ? [...usable] : []) {
+    const place: BaselinePlace = { ...workloadOf(plan), sharedDir: `${sharedDir}/${at}`, address };
+    mkdirSync(place.sharedDir);
+    for (const baseline of [new RuncBaseline(place), new PodmanBaseline(place)]) {
       signal.throwIfAborted();
+      if (leftOut.has(baseline.name)) continue;
+      const why = await readyOrWhy(baseline, [first, second], at === 0);
+      if (why !== undefined) {
+        leftOut.add(baseline.name);
+        say(`Left out: ${baseline.name}: ${why}`);
+        continue;
+      }
       say(`${what}: ${baseline.name} …`);
       const series = await measureBaseline(baseline, hosts, plan);
       add(series);
       // Leftovers of the baseline would disturb its next series, and it is not safe to remove
       // them by force.
       if (series.note !== "") {
-        usable.splice(usable.indexOf(baseline), 1);
+        leftOut.add(baseline.name);
         say(`Left out from here on: ${baseline.name}: ${series.note}`);
       }
     }
@@ -181,12 +192,13 @@ async function measure(
 async function readyOrWhy(
   baseline: Baseline,
   hosts: readonly [BenchHost, BenchHost],
+  isFirst: boolean,
 ): Promise<string | undefined> {
   try {
     const missing = await baseline.missing(hosts[0]);
     if (missing !== undefined) return missing;
     await baseline.prepare(hosts);
-    say(`Baseline: ${await baseline.describe(hosts[0])}`);
+    if (isFirst) say(`Baseline: ${await baseline.describe(hosts[0])}`);
     return undefined;
   } catch (error) {
     return error instanceof Error ? error.message : String(error);
@@ -258,12 +270,14 @@ try {
 if (all.length > 0) {
   const [cpu] = cpus();
   const machine = { kernel: release(), cpus: cpus().length, cpuModel: cpu?.model, memoryBytes: totalmem() };
-  const { sizes, rates, processes, rounds } = options;
-  const document = { startedAt, machine, sizes, rates, processes, rounds, series: all };
+  const { sizes, rates, crowds, rounds } = options;
+  const document = { startedAt, machine, sizes, rates, crowds, rounds, series: all };
   say(renderTable(all));
   say(
-    "Stall: the client's longest request, median and 95th percentile. Blackout, total, sent: as the mover tells it.",
+    "Stall: the client's longest request, median and 99th percentile. Blackout, total, sent: as the mover tells it.",
   );
+  say(renderSteps(all));
+  say("Steps of Godwit's blackouts in ms: the median, and in brackets the move with the longest stall.");
   for (const note of notesOf(all)) say(`Note: ${note}`);
   mkdirSync(dirname(resolve(options.json)), { recursive: true });
   writeFileSync(options.json, `${JSON.stringify(document, undefined, 2)}\n`);

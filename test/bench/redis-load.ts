@@ -4,6 +4,7 @@
  * lines on standard input, and each is answered with one line of JSON:
  *
  *   fill MEGABYTES   stores this much in keys, and begins to count
+ *   idle COUNT       opens this many more connections, and asks once on each that it has opened so far
  *   rate MB/S        overwrites keys at this rate from now on; 0 stops
  *   mark             waits until requests are answered again, and reports the time since the last mark (LoadWindow)
  *   end              stops
@@ -12,6 +13,8 @@
  */
 
 import { randomBytes, randomInt } from "node:crypto";
+import { once } from "node:events";
+import { createConnection, type Socket } from "node:net";
 import { createInterface } from "node:readline";
 import { setTimeout as delay } from "node:timers/promises";
 
@@ -163,12 +166,42 @@ class BenchLoad {
   }
 }
 
-const load = new BenchLoad(process.argv[2] ?? "127.0.0.1");
+const host = process.argv[2] ?? "127.0.0.1";
+const idle: Socket[] = [];
+
+async function ask(socket: Socket): Promise<void> {
+  if (socket.destroyed) throw new Error("an idle connection was lost");
+  socket.write("*1\r\n$4\r\nPING\r\n");
+  await once(socket, "data", { signal: AbortSignal.timeout(SETTLE_TIMEOUT_MS) });
+}
+
+async function askIdle(more: number): Promise<void> {
+  for (const socket of idle) await ask(socket);
+  for (let opened = 0; opened < more; opened += 1) {
+    const socket = createConnection(6379, host).on("error", () => undefined); // `ask` reports it
+    idle.push(socket);
+    await ask(socket);
+  }
+}
+
+/** A crowded container takes a while before it listens. */
+async function untilListening(): Promise<void> {
+  for (const endMs = performance.now() + 2 * SETTLE_TIMEOUT_MS; performance.now() < endMs; await delay(100)) {
+    const socket = createConnection(6379, host);
+    const isOpen = await once(socket, "connect").then(Boolean, () => false);
+    socket.destroy();
+    if (isOpen) return;
+  }
+}
+
+await untilListening();
+const load = new BenchLoad(host);
 for await (const line of createInterface({ input: process.stdin })) {
   const [verb, argument] = line.split(" ");
   let answer: object = {};
   try {
     if (verb === "fill") await load.fill(Number(argument));
+    else if (verb === "idle") await askIdle(Number(argument));
     else if (verb === "rate") load.rate(Number(argument));
     else if (verb === "mark") answer = await load.mark();
     else await load.end();

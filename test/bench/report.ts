@@ -2,7 +2,7 @@
 
 import Table from "cli-table3";
 
-import type { MoveSample, Series } from "./series.ts";
+import { type MoveSample, type Series, titleOf } from "./series.ts";
 import { median, quantile } from "./statistics.ts";
 
 const TITLES = {
@@ -61,32 +61,24 @@ function forecastError(samples: readonly MoveSample[]): string {
 export function renderTable(all: readonly Series[]): string {
   const table = new Table({
     head: [
-      ...["size MB", "tasks", "writes MB/s", "method", "moves", "kept", "stall ms", "p95 ms"],
+      ...["container", "method", "moves", "kept", "stall ms", "p99 ms"],
       ...["blackout ms", "forecast off", "total ms", "memory MiB", "sent MiB", "podman/this", "runc/this"],
     ],
     colAligns: [
-      ...(["right", "right", "right", "left", "right", "right", "right", "right"] as const),
+      ...(["left", "left", "right", "right", "right", "right"] as const),
       ...(["right", "right", "right", "right", "right", "right", "right"] as const),
     ],
     style: { head: [], border: [], compact: true },
   });
   for (const series of all) {
-    const { samples, sizeMegabytes, processes, writeMegabytesPerSecond, method } = series;
+    const { samples, method } = series;
     const other = (name: Series["method"]): number[] =>
-      stalls(
-        all.find(
-          (candidate) =>
-            candidate.method === name &&
-            candidate.sizeMegabytes === sizeMegabytes &&
-            candidate.processes === processes &&
-            candidate.writeMegabytesPerSecond === writeMegabytesPerSecond,
-        ),
-      );
+      stalls(all.find((candidate) => candidate.method === name && titleOf(candidate) === titleOf(series)));
     const own = stalls(series);
     table.push([
-      ...[sizeMegabytes, processes, writeMegabytesPerSecond, TITLES[method], samples.length],
+      ...[titleOf(series), TITLES[method], samples.length],
       `${samples.filter(({ isIntact }) => isIntact).length}/${samples.length}`,
-      ...[milliseconds(own), milliseconds(own, 0.95)],
+      ...[milliseconds(own), milliseconds(own, 0.99)],
       milliseconds(known(samples, (sample) => sample.blackoutMs)),
       forecastError(samples),
       milliseconds(samples.map(({ totalMs }) => totalMs)),
@@ -98,11 +90,35 @@ export function renderTable(all: readonly Series[]): string {
     const floor = floorOf === undefined ? [] : sums(series, floorOf.phases);
     if (floorOf !== undefined && floor.length > 0) {
       table.push([
-        ...[sizeMegabytes, processes, writeMegabytesPerSecond, floorOf.title, floor.length, ""],
-        ...[milliseconds(floor), milliseconds(floor, 0.95), "", "", "", "", "", "", ""],
+        ...[titleOf(series), floorOf.title, floor.length, ""],
+        ...[milliseconds(floor), milliseconds(floor, 0.99), "", "", "", "", "", "", ""],
       ]);
     }
   }
+  return table.toString();
+}
+
+/** Returns a row for each step of the blackout, and a column for each of Godwit's series. */
+export function renderSteps(all: readonly Series[]): string {
+  const traced = all.filter(({ samples }) => samples.some(({ steps }) => steps !== undefined));
+  const table = new Table({
+    head: [
+      "host",
+      "step",
+      ...traced.map((series) => `${titleOf(series).replaceAll(", ", "\n")}\n${series.method}`),
+    ],
+    colAligns: ["left", "left", ...traced.map(() => "right" as const)],
+    style: { head: [], border: [], compact: true },
+  });
+  const cells = (pick: (sample: MoveSample) => number | undefined): string[] =>
+    traced.map(({ samples }) => {
+      const worst = samples.toSorted((a, b) => b.stallMs - a.stallMs).slice(0, 1);
+      return `${milliseconds(known(samples, pick))} (${milliseconds(known(worst, pick))})`;
+    });
+  const steps = traced.flatMap(({ samples }) => samples.flatMap((sample) => sample.steps ?? []));
+  for (const [name, side] of new Map(steps.map((step) => [step.name, step.side])))
+    table.push([side, name, ...cells((sample) => sample.steps?.find((step) => step.name === name)?.ms)]);
+  table.push(["client", "longest request", ...cells(({ stallMs }) => stallMs)]);
   return table.toString();
 }
 
@@ -111,7 +127,7 @@ export function notesOf(all: readonly Series[]): string[] {
   return all
     .filter(({ note }) => note !== "")
     .map(
-      ({ method, sizeMegabytes, processes, writeMegabytesPerSecond, note, samples }) =>
-        `${TITLES[method]} (${sizeMegabytes} MB in ${processes}, ${writeMegabytesPerSecond} MB/s), after ${samples.length} moves: ${note}`,
+      (series) =>
+        `${TITLES[series.method]} (${titleOf(series)}), after ${series.samples.length} moves: ${series.note}`,
     );
 }

@@ -21,17 +21,24 @@ export interface MoveSample {
   readonly rounds?: number;
   /** Godwit's phases, or for a baseline its two commands. */
   readonly phasesMs: Readonly<Record<string, number>>;
+  /** The steps of Godwit's trace. */
+  readonly steps?: readonly { readonly side: string; readonly name: string; readonly ms: number }[];
   readonly requests: number;
   readonly writtenBytes: number;
 }
 
 export type Method = "godwit-auto" | "godwit-checkpoint" | "runc" | "podman";
 
+export const KINDS = ["processes", "threads", "connections", "files"] as const;
+
+/** What a container has many of. Processes divide the memory among them, and the client talks to one. */
+export interface Crowd {
+  readonly kind: (typeof KINDS)[number];
+  readonly count: number;
+}
+
 /** Consecutive moves of one container with one method. */
-export interface Series {
-  readonly sizeMegabytes: number;
-  readonly processes: number;
-  readonly writeMegabytesPerSecond: number;
+export interface Series extends SeriesPlan {
   readonly method: Method;
   readonly samples: readonly MoveSample[];
   /** Why the series failed or ended early. */
@@ -40,8 +47,8 @@ export interface Series {
 
 export interface SeriesPlan {
   readonly sizeMegabytes: number;
-  /** Number of processes among which the memory is divided; the client talks to one of them. */
-  readonly processes: number;
+  /** Undefined means a real redis. Otherwise the container runs crowded.py. */
+  readonly crowd: Crowd | undefined;
   readonly writeMegabytesPerSecond: number;
   readonly rounds: number;
   /** Moves at the start that are not counted, because they fetch images and fill caches. */
@@ -53,3 +60,8 @@ export const seen = (window: LoadWindow): Pick<MoveSample, "stallMs" | "isIntact
   isIntact: window.intact,
   error: window.error,
 });
+
+export const titleOf = ({ crowd, sizeMegabytes, writeMegabytesPerSecond: rate }: SeriesPlan): string =>
+  [`${sizeMegabytes} MB`, rate > 0 && `${rate} MB/s of writes`, crowd && `${crowd.kind}: ${crowd.count}`]
+    .filter(Boolean)
+    .join(", ");

@@ -28,7 +28,7 @@ beforeAll(async () => {
     ["till", "shop", "n2"],
     ["posts", "blog", "n1"],
   ] as const) {
-    await api.root.run({ spec: ContainerSpec.create({ name, project, image: "base" }), node });
+    await api.root.run({ spec: ContainerSpec.create({ name, project, image: "base", node }) });
     await cluster.untilState(name, "running");
   }
 });

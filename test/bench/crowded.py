@@ -1,20 +1,31 @@
-"""Serves a few redis commands, with its memory spread over many processes: many-processes.py PROCESSES MEGABYTES_EACH.
+"""Serves a few redis commands, with many of something else: crowded.py MEGABYTES_EACH KIND COUNT.
 
-The first one answers; it gets its memory from the client. The others hold as much, and sleep.
+The first process answers; it gets its memory from the client. Further processes hold as much, and sleep. Threads sleep
+too. Files are small, and closed. Connections are made by the client.
 """
 
 import os
+import resource
 import select
 import socket
 import sys
+import threading
 import time
 
-processes, megabytes = int(sys.argv[1]), int(sys.argv[2])
-for _ in range(processes - 1):
-    if os.fork() == 0:
+megabytes, kind, count = int(sys.argv[1]), sys.argv[2], int(sys.argv[3])
+resource.setrlimit(resource.RLIMIT_NOFILE, (resource.getrlimit(resource.RLIMIT_NOFILE)[1],) * 2)
+threading.stack_size(64 << 10)
+for number in range(1, count):
+    if kind == "processes" and os.fork() == 0:
         memory = [os.urandom(1 << 20) for _ in range(megabytes)]
         while True:
             time.sleep(3600)
+    if kind == "threads":
+        threading.Thread(target=time.sleep, args=(86400,), daemon=True).start()
+    if kind == "files":
+        os.makedirs(f"/files/{number // 100}", exist_ok=True)
+        with open(f"/files/{number // 100}/{number}", "w") as file:
+            file.write(str(number))
 
 values = {}
 
@@ -55,7 +66,7 @@ class Client:
         return words
 
 
-listener = socket.create_server(("0.0.0.0", 6379))
+listener = socket.create_server(("0.0.0.0", 6379), backlog=1024)
 clients = {}
 waiting = select.epoll()
 waiting.register(listener, select.EPOLLIN)
