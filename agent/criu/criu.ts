@@ -102,6 +102,21 @@ export async function checkpointFault(criuPath: string): Promise<string> {
     .slice(0, MAX_FAULT);
 }
 
+let hasProbed = false;
+
+/**
+ * Lets CRIU find out what this kernel can do, once. It keeps the result in a file, a separate one under the tracking
+ * library. Otherwise a host's first dump would spend 60 ms on that, while its container is frozen.
+ */
+export async function probeKernel(criuPath: string, trackingLibrary: string): Promise<void> {
+  if (hasProbed) return;
+  // If this finds a fault, the dump will report it.
+  await runCommand(criuPath, ["check", "--feature", "mem_dirty_track"], {
+    environment: { LD_PRELOAD: trackingLibrary },
+  });
+  hasProbed = true;
+}
+
 /**
  * Dumps a frozen container. It stays frozen and alive afterwards, because CRIU does not know which host owns
  * it.

@@ -5,6 +5,7 @@
 
 import { closeSync } from "node:fs";
 
+import { probeKernel } from "../../criu/criu.ts";
 import { CriuSession } from "../../criu/criu-session.ts";
 import type { AgentContext } from "../../agent-context.ts";
 import { openStreamPair } from "../../native/sockets.ts";
@@ -31,6 +32,8 @@ export class PreparedDump implements AsyncDisposable {
     initPid: number,
     freezerPath: string,
   ): Promise<PreparedDump> {
+    const trackingLibrary = writeTracking.kind === "write-protect" ? writeTracking.criuLibrary : undefined;
+    if (trackingLibrary !== undefined) await probeKernel(criuPath, trackingLibrary);
     const [pageSocket, criusEnd] = openStreamPair(PAGE_SOCKET_BYTES);
     using opened = new DisposableStack();
     opened.defer(() => closeSync(pageSocket));
@@ -38,7 +41,7 @@ export class PreparedDump implements AsyncDisposable {
       const session = await CriuSession.start({
         criuPath,
         inherit: [criusEnd],
-        trackingLibrary: writeTracking.kind === "write-protect" ? writeTracking.criuLibrary : undefined,
+        trackingLibrary,
         correctionsLibrary: criuCorrections,
         guardian: criuGuardian === undefined ? undefined : { library: criuGuardian, freezerPath },
         containerRoot: `/proc/${initPid}/root`,
