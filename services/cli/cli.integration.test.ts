@@ -153,6 +153,7 @@ describe("images, containers, moves and nodes from the command line", () => {
       nodes: { ready: 2, total: 2 },
       containers: { running: 1, total: 1 },
     });
+    expect(await godwit(["status", "--check"])).toMatchObject({ code: 0 });
     expect((await json<{ kind: string }[]>("events")).map((event) => event.kind)).toContain(
       "migration.switched",
     );
@@ -188,6 +189,11 @@ describe("images, containers, moves and nodes from the command line", () => {
     expect((await json<{ warnings: string[] }>("status")).warnings.join()).toContain(
       "container c is waiting for a node",
     );
+    expect(await godwit(["status"])).toMatchObject({ code: 0 });
+    expect(await godwit(["status", "--check"])).toMatchObject({
+      code: 5,
+      stdout: expect.stringContaining("waiting"),
+    });
     expect(await godwit(["rm", "-f", "c", "b", "a"])).toMatchObject({
       code: 0,
       stdout: "c removed\nb removed\na removed\n",
