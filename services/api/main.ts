@@ -70,7 +70,7 @@ async function run(config: ApiConfig, root: Logger, logger: Logger, stop: AbortS
     let isConnected = true;
     const sources = { scheduler, isConnected: () => isConnected, disks: () => ownDisks(config) };
     await using _monitored = await monitoring?.start(sources, logger);
-    using _page =
+    await using _page =
       config.webListen && (await (await import("./page.ts")).startPage(config, api.addresses, logger));
     flushCompileCache();
     const watching = watchNats(connection, logger, (connected) => api.setServing((isConnected = connected)));

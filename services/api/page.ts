@@ -1,13 +1,17 @@
-/** Runs the page's server beside the API. */
+/** Runs the page's server beside the API, in a thread of its own. */
 
 import { readFile } from "node:fs/promises";
+import { Worker } from "node:worker_threads";
 
 import type { Logger } from "pino";
 
-import { GodwitError } from "../../proto/contract/error.ts";
-import { pageServer } from "../web/server.ts";
+import { GodwitError, messageOf } from "../../proto/contract/error.ts";
 import type { ApiConfig } from "./config.ts";
-import { listenOn } from "./listen.ts";
+import type { FromPageThread, PageOrder } from "./page-thread.ts";
+
+const AGAIN_MS = 1_000;
+/** The thread keeps little. With V8's usual limits its garbage would take some hundred megabytes. */
+const LIMITS = { maxYoungGenerationSizeMb: 12, maxOldGenerationSizeMb: 1_024 };
 
 type Config = Pick<ApiConfig, "oidc" | "tls" | "webListen" | "webTls">;
 
@@ -16,7 +20,7 @@ export async function startPage(
   { oidc, tls, webListen, webTls }: Config,
   addresses: readonly string[],
   logger: Logger,
-): Promise<Disposable & { readonly address: string }> {
+): Promise<AsyncDisposable & { readonly address: string }> {
   const api = addresses.find((address) => address.startsWith("unix:"));
   if (api === undefined || webListen === undefined)
     throw new GodwitError(
@@ -24,13 +28,41 @@ export async function startPage(
       "webListen needs a unix socket in listen, through which the page calls the API",
     );
   const files = webListen.kind === "unix" ? undefined : (webTls ?? tls);
-  const pair = files && { cert: await readFile(files.certFile), key: await readFile(files.keyFile) };
-  const stack = new DisposableStack();
-  const address = await listenOn(
-    pageServer({ api, caFile: tls?.caFile, pair, oidc, logger }),
-    webListen,
-    stack,
-  );
-  logger.info({ address }, "the page is served");
-  return Object.assign(stack, { address });
+  const pair = files && {
+    cert: await readFile(files.certFile, "utf8"),
+    key: await readFile(files.keyFile, "utf8"),
+  };
+  const order: PageOrder = { api, caFile: tls?.caFile, pair, oidc, listen: webListen };
+  const first = Promise.withResolvers<string>();
+  let worker: Worker;
+  let again: NodeJS.Timeout | undefined;
+  const fail = (reason: string): void => {
+    first.reject(new GodwitError("invalid", reason));
+    logger.error({ reason }, "the page is not served");
+  };
+  const start = (): void => {
+    worker = new Worker(new URL("page-thread.ts", import.meta.url), {
+      name: "page",
+      workerData: order,
+      resourceLimits: LIMITS,
+    });
+    worker.on("message", (message: FromPageThread) => {
+      if (message.kind === "listening") {
+        logger.info({ address: message.address }, "the page is served");
+        first.resolve(message.address);
+      } else if (message.kind === "failed") fail(message.reason);
+      else logger.warn({ reason: message.reason }, "a request for the page failed");
+    });
+    worker.on("error", (error) => fail(messageOf(error)));
+    // A fault of the page must not take the scheduler with it.
+    worker.on("exit", () => (again = setTimeout(start, AGAIN_MS)));
+  };
+  await using stack = new AsyncDisposableStack();
+  start();
+  stack.defer(async () => {
+    clearTimeout(again);
+    await worker.removeAllListeners("exit").terminate();
+  });
+  const address = await first.promise;
+  return Object.assign(stack.move(), { address });
 }

@@ -3,7 +3,6 @@
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from "node:http";
 import { createServer as createTlsServer } from "node:https";
 
-import type { Logger } from "pino";
 import { WebSocketServer } from "ws";
 
 import { messageOf } from "../../proto/contract/error.ts";
@@ -25,9 +24,10 @@ const TEXT = { ...HEADERS, "content-type": "text/plain; charset=utf-8" };
 
 interface Options extends ApiPlace {
   /** Undefined means plain HTTP. */
-  readonly pair: { readonly cert: Buffer; readonly key: Buffer } | undefined;
+  readonly pair: { readonly cert: string; readonly key: string } | undefined;
   readonly oidc: OidcConfig | undefined;
-  readonly logger: Pick<Logger, "warn">;
+  /** Told why a request has failed. */
+  readonly onFailed: (reason: string) => void;
 }
 
 function sendAsset(
@@ -47,7 +47,7 @@ function sendAsset(
  * another site therefore cannot use in a visitor's name.
  */
 export function pageServer(options: Options): Server {
-  const { logger, oidc, pair } = options;
+  const { oidc, onFailed, pair } = options;
   let assets: ReadonlyMap<string, Asset> | undefined;
   let login: Login | undefined;
 
@@ -71,7 +71,7 @@ export function pageServer(options: Options): Server {
   server.maxConnections = MOST_CONNECTIONS;
   server.on("request", (request: IncomingMessage, response: ServerResponse) => {
     answer(request, response).catch((error: unknown) => {
-      logger.warn({ reason: messageOf(error) }, "a request for the page failed");
+      onFailed(messageOf(error));
       response.writeHead(400, TEXT).end(`That did not work: ${messageOf(error)}\n`);
     });
   });

@@ -1,9 +1,13 @@
 /** Browses as many people at once would. It is a thread of its own, so that it does not delay what else is measured. */
 
+import { setPriority } from "node:os";
 import { setTimeout as delay } from "node:timers/promises";
 import { parentPort, workerData } from "node:worker_threads";
 
 import { PageClient } from "../../services/web/testing/page-client.ts";
+
+// Real browsers have processors of their own.
+setPriority(19);
 
 const { page: address, tokens } = workerData as { page: string; tokens: string[] };
 

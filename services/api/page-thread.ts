@@ -1,0 +1,41 @@
+/**
+ * The thread that serves the page. Browsers, their handshakes and strangers who knock thus cost the scheduler only the
+ * calls that reach the API.
+ */
+
+import { getPriority, setPriority } from "node:os";
+import { parentPort, workerData } from "node:worker_threads";
+
+import { messageOf } from "../../proto/contract/error.ts";
+import type { OidcConfig } from "../web/oidc.ts";
+import { pageServer } from "../web/server.ts";
+import type { ApiPlace } from "../web/session.ts";
+import type { ListenAddress } from "./config.ts";
+import { listenOn } from "./listen.ts";
+
+const NICER_BY = 5;
+const NICEST = 19;
+
+export interface PageOrder extends ApiPlace {
+  readonly listen: ListenAddress;
+  /** In PEM. Undefined means plain HTTP. */
+  readonly pair: { readonly cert: string; readonly key: string } | undefined;
+  readonly oidc: OidcConfig | undefined;
+}
+
+export type FromPageThread =
+  | { readonly kind: "listening"; readonly address: string }
+  | { readonly kind: "failed" | "warning"; readonly reason: string };
+
+const tell = (message: FromPageThread): void => parentPort?.postMessage(message);
+const { listen, ...options } = workerData as PageOrder;
+
+// On Linux this concerns only the calling thread.
+setPriority(Math.min(getPriority() + NICER_BY, NICEST));
+try {
+  const server = pageServer({ ...options, onFailed: (reason) => tell({ kind: "warning", reason }) });
+  // The server's sockets are closed when the thread is ended.
+  tell({ kind: "listening", address: await listenOn(server, listen, new DisposableStack()) });
+} catch (error) {
+  tell({ kind: "failed", reason: messageOf(error) });
+}
