@@ -11,6 +11,8 @@ import type {
   handleUnaryCall,
   ServerDuplexStream,
   ServerReadableStream,
+  sendUnaryData,
+  ServerUnaryCall,
   ServerWritableStream,
 } from "@grpc/grpc-js";
 import type { Logger } from "pino";
@@ -66,23 +68,31 @@ export class Calls {
     });
   }
 
-  /** Handles a call that reads and is repeated so often that a moment's delay does not matter. */
-  glance<Q, R>(handler: Unary<Q, R>): handleUnaryCall<Q, R> {
-    return this.anywhere(async (request, signal) => {
-      this.#gate.look();
-      return await handler(request, signal);
-    });
+  /**
+   * Handles a call that reads and is repeated so often that a moment's delay does not matter. It gets no signal: it
+   * waits for nothing, and making one would cost more than its answer.
+   */
+  glance<Q, R>(handler: (request: Q) => Promise<R>): handleUnaryCall<Q, R> {
+    return (call, callback) =>
+      this.#answer(call, callback, () => {
+        this.#gate.look();
+        return handler(call.request);
+      });
   }
 
   /** Handles a call that every scheduler answers. */
   anywhere<Q, R>(handler: Unary<Q, R>): handleUnaryCall<Q, R> {
     return (call, callback) => {
       const signal = this.#signalOf(call);
-      this.#work(call, call.request, () => handler(call.request, signal)).then(
-        (response) => callback(null, response),
-        (error: unknown) => callback(statusOf(this.#seen(error, call.getPath()))),
-      );
+      this.#answer(call, callback, () => handler(call.request, signal));
     };
+  }
+
+  #answer<Q, R>(call: ServerUnaryCall<Q, R>, callback: sendUnaryData<R>, work: () => Promise<R>): void {
+    this.#work(call, call.request, work).then(
+      (response) => callback(null, response),
+      (error: unknown) => callback(statusOf(this.#seen(error, call.getPath()))),
+    );
   }
 
   clientStream<Q, R>(handler: ClientStream<Q, R>): handleClientStreamingCall<Q, R> {

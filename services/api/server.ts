@@ -91,6 +91,8 @@ const SERVER_OPTIONS = {
   // This detects clients whose host vanished, so that what runs for them is ended.
   "grpc.keepalive_time_ms": 30_000,
   "grpc.keepalive_timeout_ms": 10_000,
+  // Nothing reads these statistics.
+  "grpc.enable_channelz": 0,
 };
 
 export async function startApi(options: ApiOptions): Promise<Api> {

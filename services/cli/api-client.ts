@@ -268,6 +268,7 @@ export class ApiClient implements Disposable {
       // Notices a host that vanished, or a laptop that slept, while a stream is followed.
       "grpc.keepalive_time_ms": 5_000,
       "grpc.keepalive_timeout_ms": 5_000,
+      "grpc.enable_channelz": 0,
       "grpc.initial_reconnect_backoff_ms": RETRY_MS,
       "grpc.max_reconnect_backoff_ms": 1_000,
       ...(addressOf(target) === undefined ? {} : { "grpc.ssl_target_name_override": NO_NAME }),

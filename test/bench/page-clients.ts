@@ -28,7 +28,7 @@ async function browse(number: number, token: string, untilMs: number, times: num
       if (error !== undefined) throw new Error(`${call}: ${error.message}`);
       times.push(performance.now() - beganMs);
     }
-    await delay(1_000);
+    await delay(750 + Math.random() * 500);
   }
 }
 

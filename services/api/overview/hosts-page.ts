@@ -40,7 +40,7 @@ function tilesOf(containers: readonly StateContainer[], isLost: boolean, count: 
 /** @param request with its search in lower case */
 export async function hostsPage(
   scheduler: Pick<Scheduler, "balancing" | "runtime" | "state">,
-  { nodes, nodesReady, ofProject, onNode }: Census,
+  { namesOn, nodes, nodesReady, ofProject, onNode }: Census,
   { node: only, search, skip }: OverviewRequest,
 ): Promise<HostsPage> {
   const [state, runtime, sees] = [scheduler.state(), scheduler.runtime(), sight()];
@@ -54,12 +54,20 @@ export async function hostsPage(
     return { count: own.length, found: isNamed(name) ? own : own.filter(isFound) };
   };
 
-  const matching: string[] = [];
+  const isInProject = ofProject.keys().some((project) => project.includes(search) && sees(project));
   let looked = 0;
+  const isMatch = (name: string): boolean => {
+    if (name === only || isNamed(name)) return true;
+    const hasName = namesOn.get(name)?.includes(search) === true;
+    if (hasName && sees(undefined)) return true;
+    if (!hasName && !isInProject) return false;
+    const containers = onNode.get(name) ?? [];
+    looked += containers.length;
+    return containers.some((one) => isSeen(one) && isFound(one));
+  };
+  const matching: string[] = [];
   for (const name of only === "" ? nodes : nodes.filter((one) => one === only)) {
-    const containers = name === only || isNamed(name) ? undefined : (onNode.get(name) ?? []);
-    if (containers?.some((one) => isFound(one) && isSeen(one)) !== false) matching.push(name);
-    looked += containers?.length ?? 0;
+    if (isMatch(name)) matching.push(name);
     if (looked < 4 * SLICE) continue;
     looked = 0;
     await turn();

@@ -55,6 +55,7 @@ test("teams that ask at the same moment see, count and find only their own conta
     { total: 1, names: ["posts"] },
   ]);
   expect((await ask({ search: " TILL" })).map(({ names }) => names)).toEqual([["till"], ["till"], []]);
+  expect((await ask({ search: "blo" })).map(({ names }) => names)).toEqual([["posts"], [], ["posts"]]);
   expect((await ask({ node: "n1" })).map(({ names }) => names)).toEqual([
     ["cart", "posts"],
     ["cart"],

@@ -53,7 +53,9 @@ export function usePolled<C extends Exclude<PageCall, "exec">>(
           if (isWanted) setPolled((before) => ({ ...before, error: messageOf(error) }));
         }
         clearTimeout(silence);
-        await new Promise((resolve) => setTimeout(resolve, answer === undefined ? 1_000 : pauseMs(answer)));
+        // With equal pauses, all browsers that one delay has held up would go on asking at the same moment.
+        const waitMs = (answer === undefined ? 1_000 : pauseMs(answer)) * (0.75 + Math.random() / 2);
+        await new Promise((resolve) => setTimeout(resolve, waitMs));
       }
     })();
     return () => (isWanted = false);
