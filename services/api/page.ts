@@ -10,7 +10,7 @@ import type { ApiConfig } from "./config.ts";
 import type { FromPageThread, PageOrder } from "./page-thread.ts";
 
 const AGAIN_MS = 1_000;
-/** The thread keeps little. With V8's usual limits its garbage would take some hundred megabytes. */
+/** The thread keeps little, so a small young generation is enough for it. */
 const LIMITS = { maxYoungGenerationSizeMb: 12, maxOldGenerationSizeMb: 1_024 };
 
 type Config = Pick<ApiConfig, "oidc" | "tls" | "webListen" | "webTls">;

@@ -24,7 +24,7 @@ export class AnswerTexts {
     const key = call + hash("sha256", answer, "base64");
     const known = this.#texts.get(key);
     if (known !== undefined) return known;
-    // These answers have no bytes in them, and JSON is made several times faster without a replacer.
+    // These answers have no bytes in them, so they need no replacer, which would be called for every field.
     const text = Buffer.from(JSON.stringify(GodwitService[call].responseDeserialize(answer)));
     this.#texts.set(key, text);
     this.#bytes += text.length;

@@ -31,7 +31,7 @@ export type Method = "godwit-auto" | "godwit-checkpoint" | "runc" | "podman";
 
 export const KINDS = ["processes", "threads", "connections", "files"] as const;
 
-/** What a container has many of. Processes divide the memory among them, and the client talks to one. */
+/** A container has many things of this kind. Processes divide its memory, and the client talks to one of them. */
 export interface Crowd {
   readonly kind: (typeof KINDS)[number];
   readonly count: number;

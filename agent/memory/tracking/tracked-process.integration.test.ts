@@ -76,6 +76,11 @@ function open(pid: number): ProcessMemory {
   return memory;
 }
 
+const mustTrack = (memory: ProcessMemory, tracer: Tracer): Promise<TrackedProcess> =>
+  TrackedProcess.begin(memory, "write-protect", tracer, (reason) => {
+    throw new Error(reason);
+  });
+
 /** Counts the pages of all runs. */
 function count(runs: Iterable<{ pages: number }>): number {
   return [...runs].reduce((sum, { pages }) => sum + pages, 0);
@@ -105,9 +110,7 @@ test.skipIf(!canWriteProtect())("tracking finds written pages without disturbing
   const { pid, say } = await start();
   using tracer = new Tracer();
   using memory = open(pid);
-  using tracked = await TrackedProcess.begin(memory, "write-protect", tracer, (reason) => {
-    throw new Error(reason);
-  });
+  using tracked = await mustTrack(memory, tracer);
   expect(tracked.knowsWrites).toBe(true);
   expect(count(tracked.takeWritten(memory))).toBeGreaterThanOrEqual(PAGES);
   expect(await say("write 5 6 7 9000")).toBe("done");
@@ -132,9 +135,7 @@ test.skipIf(!canWriteProtect())(
     const { pid, say } = await start();
     using tracer = new Tracer();
     using memory = open(pid);
-    using tracked = await TrackedProcess.begin(memory, "write-protect", tracer, (reason) => {
-      throw new Error(reason);
-    });
+    using tracked = await mustTrack(memory, tracer);
     // There is free space behind the mapping now, so it grows in place.
     expect(await say("resize 16")).toBe("done");
     const round = tracked.takeWritten(memory);
@@ -155,9 +156,7 @@ test.skipIf(!canWriteProtect())(
     const { pid, say } = await start();
     using tracer = new Tracer();
     using memory = open(pid);
-    using tracked = await TrackedProcess.begin(memory, "write-protect", tracer, (reason) => {
-      throw new Error(reason);
-    });
+    using tracked = await mustTrack(memory, tracer);
     count(tracked.takeWritten(memory));
     expect(await say("aside")).toBe("done");
     count(tracked.takeWritten(memory));
@@ -184,9 +183,7 @@ test.skipIf(!canWriteProtect())("tracking counts all memory as written after an 
   const { pid, say } = await start();
   using tracer = new Tracer();
   using before = open(pid);
-  using tracked = await TrackedProcess.begin(before, "write-protect", tracer, (reason) => {
-    throw new Error(reason);
-  });
+  using tracked = await mustTrack(before, tracer);
   count(tracked.takeWritten(before));
   expect(await say("exec")).toBe("again");
   using after = open(pid);
@@ -202,9 +199,7 @@ test.skipIf(!canWriteProtect())(
     for (let turn = 0; turn < 20; turn += 1) {
       using tracer = new Tracer();
       using memory = open(pid);
-      using tracked = await TrackedProcess.begin(memory, "write-protect", tracer, (reason) => {
-        throw new Error(reason);
-      });
+      using tracked = await mustTrack(memory, tracer);
       count(tracked.takeWritten(memory));
       expect(await say(`write ${turn}`)).toBe("done");
     }
@@ -254,9 +249,7 @@ test.skipIf(!canWriteProtect())(
     const { pid, say } = await start();
     using tracer = new Tracer();
     using memory = open(pid);
-    using tracked = await TrackedProcess.begin(memory, "write-protect", tracer, (reason) => {
-      throw new Error(reason);
-    });
+    using tracked = await mustTrack(memory, tracer);
     // The new half has no page tables.
     await say("resize 128");
     count(tracked.takeWritten(memory));

@@ -16,7 +16,7 @@ export interface Census {
   readonly nodesReady: number;
   /** Containers without a host are under the empty name. */
   readonly onNode: ReadonlyMap<string, readonly StateContainer[]>;
-  /** The names of each host's containers in one text, which a search gets through far faster than the containers. */
+  /** Each host has its containers' names in one text, so that a search need not look at every container. */
   readonly namesOn: ReadonlyMap<string, string>;
   readonly ofProject: ReadonlyMap<string, { readonly running: number; readonly total: number }>;
 }
