@@ -29,6 +29,8 @@ const wishedVoters = (cluster: Cluster, observed: ObservedNodes): readonly strin
     const node = nodes[name];
     return node !== undefined && canVouch(node) && !isFenced(node);
   });
+  // This runs after every change of the log, so a large cluster's other hosts are looked at only if one is needed.
+  if (kept.length === MOST_VOTERS) return kept;
   const ready = Object.keys(nodes).filter((name) => nodes[name]?.state === NodeState.READY);
   const others = ready
     .filter((name) => !kept.includes(name) && observed.nodes.has(name))
