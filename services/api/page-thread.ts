@@ -7,20 +7,15 @@ import { getPriority, setPriority } from "node:os";
 import { parentPort, workerData } from "node:worker_threads";
 
 import { messageOf } from "../../proto/contract/error.ts";
-import type { OidcConfig } from "../web/oidc.ts";
-import { pageServer } from "../web/server.ts";
-import type { ApiPlace } from "../web/session.ts";
+import { type PageOptions, pageServer } from "../web/server.ts";
 import type { ListenAddress } from "./config.ts";
 import { listenOn } from "./listen.ts";
 
 const NICER_BY = 5;
 const NICEST = 19;
 
-export interface PageOrder extends ApiPlace {
+export interface PageOrder extends PageOptions {
   readonly listen: ListenAddress;
-  /** In PEM. Undefined means plain HTTP. */
-  readonly pair: { readonly cert: string; readonly key: string } | undefined;
-  readonly oidc: OidcConfig | undefined;
 }
 
 export type FromPageThread =
@@ -33,7 +28,7 @@ const { listen, ...options } = workerData as PageOrder;
 // On Linux this concerns only the calling thread.
 setPriority(Math.min(getPriority() + NICER_BY, NICEST));
 try {
-  const server = pageServer({ ...options, onFailed: (reason) => tell({ kind: "warning", reason }) });
+  const server = pageServer(options, (reason) => tell({ kind: "warning", reason }));
   // The server's sockets are closed when the thread is ended.
   tell({ kind: "listening", address: await listenOn(server, listen, new DisposableStack()) });
 } catch (error) {

@@ -1,8 +1,12 @@
 /** Tests the life of the thread that serves the page. */
 
+import { once } from "node:events";
+import type { Worker } from "node:worker_threads";
+
 import { pino } from "pino";
 import { expect, test } from "vitest";
 
+import { freePort } from "../../scheduler/testing/free-port.ts";
 import { startPage } from "./page.ts";
 
 const start = (port: number) =>
@@ -20,4 +24,13 @@ test("a port that is taken is refused by name, and is free once the page has sto
   await using second = await start(port);
   const answer = await fetch(`http://${second.address}/`);
   expect([answer.status, await answer.text()]).toEqual([200, expect.stringContaining("<title>")]);
+});
+
+test("a thread that has died is started again", async () => {
+  const started = once(process, "worker") as Promise<[Worker]>;
+  await using page = await start(await freePort());
+  await (await started)[0].terminate();
+  const status = () => fetch(`http://${page.address}/`).then((answer) => answer.status, String);
+  expect(await status()).not.toBe(200);
+  await expect.poll(status, { timeout: 20_000 }).toBe(200);
 });

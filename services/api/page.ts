@@ -10,8 +10,6 @@ import type { ApiConfig } from "./config.ts";
 import type { FromPageThread, PageOrder } from "./page-thread.ts";
 
 const AGAIN_MS = 1_000;
-/** The thread keeps little, so a small young generation is enough for it. */
-const LIMITS = { maxYoungGenerationSizeMb: 12, maxOldGenerationSizeMb: 1_024 };
 
 type Config = Pick<ApiConfig, "oidc" | "tls" | "webListen" | "webTls">;
 
@@ -44,7 +42,6 @@ export async function startPage(
     worker = new Worker(new URL("page-thread.ts", import.meta.url), {
       name: "page",
       workerData: order,
-      resourceLimits: LIMITS,
     });
     worker.on("message", (message: FromPageThread) => {
       if (message.kind === "listening") {

@@ -22,12 +22,10 @@ const HEADERS = {
 };
 const TEXT = { ...HEADERS, "content-type": "text/plain; charset=utf-8" };
 
-interface Options extends ApiPlace {
-  /** Undefined means plain HTTP. */
+export interface PageOptions extends ApiPlace {
+  /** In PEM. Undefined means plain HTTP. */
   readonly pair: { readonly cert: string; readonly key: string } | undefined;
   readonly oidc: OidcConfig | undefined;
-  /** Told why a request has failed. */
-  readonly onFailed: (reason: string) => void;
 }
 
 function sendAsset(
@@ -45,9 +43,10 @@ function sendAsset(
 /**
  * Returns a server that does not listen yet. No cookie opens anything: the page sends its token on the WebSocket, which
  * another site therefore cannot use in a visitor's name.
+ * @param onFailed is told why a request has failed
  */
-export function pageServer(options: Options): Server {
-  const { oidc, onFailed, pair } = options;
+export function pageServer(options: PageOptions, onFailed: (reason: string) => void): Server {
+  const { oidc, pair } = options;
   let assets: ReadonlyMap<string, Asset> | undefined;
   let login: Login | undefined;
 

@@ -57,7 +57,7 @@ export class LargeCluster implements AsyncDisposable {
     writeFileSync(`${path}/api.json`, JSON.stringify({ ...config, ...settings }));
     const { pid: apiPid = 0 } = start(API, "--config", `${path}/api.json`);
     const root = stack.use(await until("the API", () => connect({ address: socket })));
-    start(NODES, url, String(nodes), "5000");
+    start(NODES, url, String(nodes), "5000", "voters");
     await until("the nodes", async () => (await root.overview()).hostsReady === nodes, 300_000);
     const stdin = await tarOf([{ name: "app", content: "app" }]);
     await runCommand(["image", "import", "base", "-"], { api: socket, stdin, timeoutMs: 60_000 });

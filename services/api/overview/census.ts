@@ -10,6 +10,9 @@ import { containerState, type StateContainer } from "../view/container.ts";
 /** Other work is let in after this many containers, which take about a tenth of a millisecond. */
 export const SLICE = 250;
 
+/** Neither a name nor a search has a capital letter, so a search cannot match across two names. */
+const BETWEEN_NAMES = "X";
+
 export interface Census {
   /** Names of the nodes, by rack and then by name. */
   readonly nodes: readonly string[];
@@ -36,7 +39,6 @@ export async function takeCensus(
   const state = scheduler.state();
   const onNode = new Map<string, StateContainer[]>();
   const ofProject = new Map<string, { running: number; total: number }>();
-  const names = new Map<string, string[]>();
   let seen = 0;
   for (const id of scheduler.containerIds()) {
     if ((seen += 1) % SLICE === 0) await turn();
@@ -45,8 +47,6 @@ export async function takeCensus(
     const node = state.nodes[container.allocation?.node ?? ""];
     const [host, project] = [node?.info?.name ?? "", projectOfSpec(container.spec) ?? ""];
     if (onNode.get(host)?.push(container) === undefined) onNode.set(host, [container]);
-    const own = container.spec?.name ?? "";
-    if (names.get(host)?.push(own) === undefined) names.set(host, [own]);
     const counts = ofProject.get(project) ?? { running: 0, total: 0 };
     if (counts.total === 0) ofProject.set(project, counts);
     const name = containerState(container, node?.state === NodeState.LOST);
@@ -54,9 +54,12 @@ export async function takeCensus(
     counts.running += Number(name === "running" || name === "migrating");
   }
   const namesOn = new Map<string, string>();
-  for (const [host, ofHost] of names) {
-    namesOn.set(host, ofHost.join(" "));
-    if (namesOn.size % SLICE === 0) await turn();
+  seen = 0;
+  for (const [host, containers] of onNode) {
+    namesOn.set(host, containers.map(({ spec }) => spec?.name).join(BETWEEN_NAMES));
+    if ((seen += containers.length) < SLICE) continue;
+    seen = 0;
+    await turn();
   }
   const nodes = [...new Set([...(before?.nodes ?? []), ...Object.keys(state.nodes)])]
     .filter((name) => state.nodes[name] !== undefined)

@@ -20,7 +20,7 @@ const HOSTS_PER_PAGE = 24;
 const TILES_PER_HOST = 24;
 const TILES_OF_ONE_HOST = 1_000;
 
-export type HostsPage = Omit<OverviewPage, "migrations">;
+export type HostsPage = Omit<OverviewPage, "migrations" | "unchanged" | "version">;
 
 /** Returns the first tiles. Those that are not simply running come first. */
 function tilesOf(containers: readonly StateContainer[], isLost: boolean, count: number): ContainerTile[] {
@@ -41,7 +41,7 @@ function tilesOf(containers: readonly StateContainer[], isLost: boolean, count: 
 export async function hostsPage(
   scheduler: Pick<Scheduler, "balancing" | "runtime" | "state">,
   { namesOn, nodes, nodesReady, ofProject, onNode }: Census,
-  { node: only, search, skip }: OverviewRequest,
+  { node: only, search, skip }: Omit<OverviewRequest, "knownVersion">,
 ): Promise<HostsPage> {
   const [state, runtime, sees] = [scheduler.state(), scheduler.runtime(), sight()];
   const isSeen = ({ spec }: StateContainer): boolean => sees(projectOfSpec(spec) ?? "");

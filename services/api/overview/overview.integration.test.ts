@@ -62,6 +62,8 @@ test("teams that ask at the same moment see, count and find only their own conta
     ["posts"],
   ]);
   expect((await blog.call("overview", { search: "till" })).message).toMatchObject({ hostsMatching: 0 });
+  for (const search of ["cart posts", "posts cart", "cartXposts", "postsXcart"])
+    expect((await all.call("overview", { search })).message).toMatchObject({ hostsMatching: 0 });
 });
 
 test("a revoked token does not get the answer that others still share", async () => {
@@ -71,4 +73,16 @@ test("a revoked token does not get the answer that others still share", async ()
   await api.cli(["token", "revoke", "leaves"]);
   await seenBy(stays);
   expect(await leaves.call("overview")).toMatchObject({ error: { code: "unauthenticated" } });
+});
+
+test("an answer that the caller already has is not sent again, and another team's version does not count", async () => {
+  using shop = await browser("shop-again", "viewer:shop");
+  using blog = await browser("blog-again", "viewer:blog");
+  const ask = async (page: PageClient, knownVersion = "") =>
+    (await page.call("overview", { knownVersion })).message as OverviewPage;
+  // A new census can come between the two calls.
+  await expect
+    .poll(async () => await ask(shop, (await ask(shop)).version))
+    .toMatchObject({ unchanged: true, hosts: [] });
+  expect(await ask(blog, (await ask(shop)).version)).toMatchObject({ unchanged: false, containersTotal: 1 });
 });

@@ -3,10 +3,11 @@
  * the same hosts get the very same object, so that it is also encoded only once.
  */
 
+import { randomUUID } from "node:crypto";
 import { isDeepStrictEqual } from "node:util";
 
 import { projectsWith } from "../../../proto/contract/rights.ts";
-import type { MigrationInfo, OverviewPage, OverviewRequest } from "../../../proto/gen/godwit/v1/api.ts";
+import { type MigrationInfo, OverviewPage, type OverviewRequest } from "../../../proto/gen/godwit/v1/api.ts";
 import type { Scheduler } from "../../../scheduler/mod.ts";
 import { presentScope, sight } from "../access/scope.ts";
 import { projectOfContainer } from "../find.ts";
@@ -47,7 +48,13 @@ export class OverviewService {
     this.#scheduler = scheduler;
   }
 
-  async overview({ node, search, skip }: OverviewRequest): Promise<OverviewPage> {
+  async overview(request: OverviewRequest): Promise<OverviewPage> {
+    const answer = await this.#shared(request);
+    const { version } = answer;
+    return version === request.knownVersion ? OverviewPage.create({ version, unchanged: true }) : answer;
+  }
+
+  async #shared({ node, search, skip }: OverviewRequest): Promise<OverviewPage> {
     const { census, pages } = await this.#present();
     const wanted = { node: node.slice(0, 64), search: search.trim().toLowerCase().slice(0, 64), skip };
     const key = JSON.stringify([wanted, projectsWith(presentScope().grants, "view")]);
@@ -58,7 +65,7 @@ export class OverviewService {
     page.movesUntilMs = performance.now() + MOVES_FRESH_MS;
     const migrations = this.#moves();
     if (page.answer === undefined || !isDeepStrictEqual(migrations, page.answer.migrations))
-      page.answer = { ...hosts, migrations };
+      page.answer = { ...hosts, migrations, version: randomUUID(), unchanged: false };
     return page.answer;
   }
 

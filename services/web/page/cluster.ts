@@ -101,7 +101,7 @@ export function Cluster(): ComponentChildren {
   const { connection, may } = useVisit();
   const [wanted, setWanted] = useState({ search: "", skip: 0 });
   const { answer: page, error } = usePolled(connection, "overview", wanted, (last) =>
-    last?.migrations.some(isUnderWay) ? 250 : 1_000,
+    last.migrations.some(isUnderWay) ? 250 : 1_000,
   );
   useFlights(page);
   if (page === undefined) return h("p", null, error ?? "Loading…");

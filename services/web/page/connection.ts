@@ -22,6 +22,8 @@ interface Listener {
 const LOST: Failure = { code: "unavailable", message: "the connection to the cluster was lost" };
 
 export class Connection {
+  /** When the cluster last answered any call, by Date.now(). */
+  answeredAtMs = 0;
   readonly #token: string;
   readonly #onRefused: (why: string) => void;
   readonly #listeners = new Map<number, Listener>();
@@ -60,6 +62,17 @@ export class Connection {
     });
   }
 
+  /** Like `call`, but an overview is not sent again if `last` still holds. */
+  async callAgain<C extends Exclude<PageCall, "exec">>(
+    call: C,
+    request: RequestOf<C>,
+    last: AnswerOf<C> | undefined,
+  ): Promise<AnswerOf<C>> {
+    if (last === undefined || !("unchanged" in last)) return await this.call(call, request);
+    const answer = await this.call(call, { ...request, knownVersion: last.version });
+    return "unchanged" in answer && answer.unchanged ? last : answer;
+  }
+
   /** Ends all calls. The next one opens a new socket. A browser takes minutes to notice a silent network by itself. */
   drop(error = LOST): void {
     this.#socket?.close();
@@ -93,7 +106,10 @@ export class Connection {
 
   #take(message: ToPage): void {
     const listener = this.#listeners.get(message.id);
-    if ("message" in message) return listener?.onMessage(message.message as never);
+    if ("message" in message) {
+      this.answeredAtMs = Date.now();
+      return listener?.onMessage(message.message as never);
+    }
     this.#listeners.delete(message.id);
     if (message.error?.code === "unauthenticated") this.#onRefused(message.error.message);
     if (message.id === 0) this.drop(message.error);

@@ -28,33 +28,40 @@ export function useVisit(): Visit {
 export interface Polled<T> {
   /** The last answer, which stays while there is an error. */
   readonly answer?: T;
-  readonly atMs?: number;
   readonly error?: string;
 }
 
-/** Repeats a call while the page can be seen. */
+/**
+ * Repeats a call while the page can be seen.
+ * @param isDue can put the call off; it is given the age of the last answer
+ */
 export function usePolled<C extends Exclude<PageCall, "exec">>(
   connection: Connection,
   call: C,
   request: RequestOf<C>,
-  pauseMs: (last: AnswerOf<C> | undefined) => number,
+  pauseMs: (last: AnswerOf<C>) => number,
+  isDue: (ageMs: number) => boolean = () => true,
 ): Polled<AnswerOf<C>> {
   const [polled, setPolled] = useState<Polled<AnswerOf<C>>>({});
   useEffect(() => {
     let isWanted = true;
     void (async () => {
+      let last: { readonly answer: AnswerOf<C>; readonly atMs: number } | undefined;
       for (let isFirst = true; isWanted; isFirst = false) {
-        let answer: AnswerOf<C> | undefined;
         const silence = setTimeout(() => connection.drop(), SILENCE_MS);
         try {
-          if (isFirst || !document.hidden) answer = await connection.call(call, request);
-          if (isWanted && answer !== undefined) setPolled({ answer, atMs: Date.now() });
+          if (isFirst || (!document.hidden && isDue(performance.now() - (last?.atMs ?? -Infinity)))) {
+            const answer = await connection.callAgain(call, request, last?.answer);
+            if (isWanted && answer !== last?.answer) setPolled({ answer });
+            last = { answer, atMs: performance.now() };
+          }
         } catch (error) {
+          last = undefined;
           if (isWanted) setPolled((before) => ({ ...before, error: messageOf(error) }));
         }
         clearTimeout(silence);
         // With equal pauses, all browsers that one delay has held up would go on asking at the same moment.
-        const waitMs = (answer === undefined ? 1_000 : pauseMs(answer)) * (0.75 + Math.random() / 2);
+        const waitMs = (last === undefined ? 1_000 : pauseMs(last.answer)) * (0.75 + Math.random() / 2);
         await new Promise((resolve) => setTimeout(resolve, waitMs));
       }
     })();

@@ -14,6 +14,9 @@ import { button } from "./parts.ts";
 
 /** The token lasts as long as the browser's tab. */
 const TOKEN_KEY = "godwit-token";
+const HEARTBEAT_MS = 2_000;
+/** Roles only decide which buttons are shown, so they may be this old. */
+const ROLES_FRESH_MS = 15_000;
 
 function takeTokenFromAddress(): void {
   if (!location.hash.startsWith("#token=")) return;
@@ -61,7 +64,10 @@ function Views({
 }): ComponentChildren {
   const connection = useMemo(() => new Connection(token, logOut), [token]);
   useEffect(() => () => connection.drop(), [connection]);
-  const { answer: identity, atMs, error } = usePolled(connection, "whoAmI", {}, () => 2_000);
+  // This call is also the page's heartbeat, which is not needed while the cluster answers other calls.
+  const isDue = (ageMs: number): boolean =>
+    ageMs > ROLES_FRESH_MS || Date.now() - connection.answeredAtMs > HEARTBEAT_MS;
+  const { answer: identity, error } = usePolled(connection, "whoAmI", {}, () => HEARTBEAT_MS, isDue);
   const roles = grantsText(identity?.grants ?? []);
   const visit = useMemo<Visit>(
     () => ({ connection, may: (right, project) => hasRight(identity?.grants ?? [], right, project) }),
@@ -70,8 +76,8 @@ function Views({
   const [, view, name = ""] = route.split("/");
   const link = (href: string, label: string, isHere: boolean) =>
     h("a", { href, "aria-current": isHere ? "page" : undefined }, label);
-  const since =
-    atMs === undefined ? "" : ` This is what was known at ${new Date(atMs).toLocaleTimeString()}.`;
+  const known = identity && new Date(connection.answeredAtMs).toLocaleTimeString();
+  const since = known === undefined ? "" : ` This is what was known at ${known}.`;
   return h(
     VisitContext.Provider,
     { value: visit },

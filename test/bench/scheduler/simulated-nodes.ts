@@ -1,7 +1,7 @@
 /**
  * Simulates many nodes in one process, for the scheduler's benchmark. Each node reports like an agent, and
- * reports every container that it must run as running. `simulated-nodes.ts URL COUNT REPORT_EVERY_MS` ends
- * with its standard input.
+ * reports every container that it must run as running. `simulated-nodes.ts URL COUNT REPORT_EVERY_MS [voters]` ends
+ * with its standard input. With `voters` the nodes offer to vote, as real ones do, but answer no new leader.
  */
 
 import { connect, type NatsConnection } from "@nats-io/transport-node";
@@ -18,7 +18,7 @@ import {
 } from "../../../proto/gen/godwit/v1/agent.ts";
 import { AllocationState, DesiredState, type NodeInfo } from "../../../proto/gen/godwit/v1/log.ts";
 import { connectionOptions } from "../../../scheduler/mod.ts";
-import { sampleNode, sampleSight } from "../../../scheduler/testing/sample.ts";
+import { sampleNode, sampleSight, sampleVoter } from "../../../scheduler/testing/sample.ts";
 
 const GIB = 1024 ** 3;
 /** Capacity of one node, large enough for everything in the benchmark. */
@@ -51,7 +51,7 @@ class SimulatedNode {
   constructor(connection: NatsConnection, name: string) {
     this.#connection = connection;
     this.#name = name;
-    this.#info = sampleNode(name, CAPACITY);
+    this.#info = (voting === "voters" ? sampleVoter : sampleNode)(name, CAPACITY);
     connection.subscribe(desiredSubject(name), {
       callback: (error, message) => {
         if (error === null) this.#take(Desired.decode(message.data));
@@ -124,7 +124,7 @@ class SimulatedNode {
   }
 }
 
-const [url = "", count = "0", every = "1000"] = process.argv.slice(2);
+const [url = "", count = "0", every = "1000", voting] = process.argv.slice(2);
 /** Interval between reports, which the leader can change. */
 let everyMs = Number(every);
 const connection = await connect({ servers: url, ...connectionOptions });

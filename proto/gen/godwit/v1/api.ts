@@ -1040,6 +1040,8 @@ export interface OverviewRequest {
   skip: number;
   /** Shows only this host, with more of its containers. */
   node: string;
+  /** The version of the caller's last answer. If that still holds, the answer has only `unchanged` and `version`. */
+  knownVersion: string;
 }
 
 export interface OverviewPage {
@@ -1055,6 +1057,8 @@ export interface OverviewPage {
   waitingTotal: number;
   /** Running ones first, then the newest. */
   migrations: MigrationInfo[];
+  version: string;
+  unchanged: boolean;
 }
 
 export interface HostOverview {
@@ -13554,7 +13558,7 @@ export const PlacementDefault: MessageFns<PlacementDefault> = {
 };
 
 function createBaseOverviewRequest(): OverviewRequest {
-  return { search: "", skip: 0, node: "" };
+  return { search: "", skip: 0, node: "", knownVersion: "" };
 }
 
 export const OverviewRequest: MessageFns<OverviewRequest> = {
@@ -13567,6 +13571,9 @@ export const OverviewRequest: MessageFns<OverviewRequest> = {
     }
     if (message.node !== "") {
       writer.uint32(26).string(message.node);
+    }
+    if (message.knownVersion !== "") {
+      writer.uint32(34).string(message.knownVersion);
     }
     return writer;
   },
@@ -13608,6 +13615,14 @@ export const OverviewRequest: MessageFns<OverviewRequest> = {
             message.node = reader.string();
             continue;
           }
+          case 4: {
+            if (tag !== 34) {
+              break;
+            }
+
+            message.knownVersion = reader.string();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -13625,6 +13640,11 @@ export const OverviewRequest: MessageFns<OverviewRequest> = {
       search: isSet(object.search) ? globalThis.String(object.search) : "",
       skip: isSet(object.skip) ? globalThis.Number(object.skip) : 0,
       node: isSet(object.node) ? globalThis.String(object.node) : "",
+      knownVersion: isSet(object.knownVersion)
+        ? globalThis.String(object.knownVersion)
+        : isSet(object.known_version)
+        ? globalThis.String(object.known_version)
+        : "",
     };
   },
 
@@ -13639,6 +13659,9 @@ export const OverviewRequest: MessageFns<OverviewRequest> = {
     if (message.node !== "") {
       obj.node = message.node;
     }
+    if (message.knownVersion !== "") {
+      obj.knownVersion = message.knownVersion;
+    }
     return obj;
   },
 
@@ -13650,6 +13673,7 @@ export const OverviewRequest: MessageFns<OverviewRequest> = {
     message.search = object.search ?? "";
     message.skip = object.skip ?? 0;
     message.node = object.node ?? "";
+    message.knownVersion = object.knownVersion ?? "";
     return message;
   },
 };
@@ -13666,6 +13690,8 @@ function createBaseOverviewPage(): OverviewPage {
     waiting: [],
     waitingTotal: 0,
     migrations: [],
+    version: "",
+    unchanged: false,
   };
 }
 
@@ -13700,6 +13726,12 @@ export const OverviewPage: MessageFns<OverviewPage> = {
     }
     for (const v of message.migrations) {
       MigrationInfo.encode(v!, writer.uint32(82).fork()).join();
+    }
+    if (message.version !== "") {
+      writer.uint32(90).string(message.version);
+    }
+    if (message.unchanged !== false) {
+      writer.uint32(96).bool(message.unchanged);
     }
     return writer;
   },
@@ -13797,6 +13829,22 @@ export const OverviewPage: MessageFns<OverviewPage> = {
             message.migrations.push(MigrationInfo.decode(reader, reader.uint32()));
             continue;
           }
+          case 11: {
+            if (tag !== 90) {
+              break;
+            }
+
+            message.version = reader.string();
+            continue;
+          }
+          case 12: {
+            if (tag !== 96) {
+              break;
+            }
+
+            message.unchanged = reader.bool();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -13853,6 +13901,8 @@ export const OverviewPage: MessageFns<OverviewPage> = {
       migrations: globalThis.Array.isArray(object?.migrations)
         ? object.migrations.map((e: any) => MigrationInfo.fromJSON(e))
         : [],
+      version: isSet(object.version) ? globalThis.String(object.version) : "",
+      unchanged: isSet(object.unchanged) ? globalThis.Boolean(object.unchanged) : false,
     };
   },
 
@@ -13888,6 +13938,12 @@ export const OverviewPage: MessageFns<OverviewPage> = {
     if (message.migrations?.length) {
       obj.migrations = message.migrations.map((e) => MigrationInfo.toJSON(e));
     }
+    if (message.version !== "") {
+      obj.version = message.version;
+    }
+    if (message.unchanged !== false) {
+      obj.unchanged = message.unchanged;
+    }
     return obj;
   },
 
@@ -13906,6 +13962,8 @@ export const OverviewPage: MessageFns<OverviewPage> = {
     message.waiting = object.waiting?.map((e) => ContainerTile.fromPartial(e)) || [];
     message.waitingTotal = object.waitingTotal ?? 0;
     message.migrations = object.migrations?.map((e) => MigrationInfo.fromPartial(e)) || [];
+    message.version = object.version ?? "";
+    message.unchanged = object.unchanged ?? false;
     return message;
   },
 };
