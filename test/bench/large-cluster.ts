@@ -3,7 +3,7 @@
 import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
 import { mkdtempDisposableSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { setPriority, tmpdir } from "node:os";
 
 import { ServiceSpec } from "../../proto/gen/godwit/v1/service.ts";
 import { freePort } from "../../scheduler/testing/free-port.ts";
@@ -57,7 +57,9 @@ export class LargeCluster implements AsyncDisposable {
     writeFileSync(`${path}/api.json`, JSON.stringify({ ...config, ...settings }));
     const { pid: apiPid = 0 } = start(API, "--config", `${path}/api.json`);
     const root = stack.use(await until("the API", () => connect({ address: socket })));
-    start(NODES, url, String(nodes), "5000", "voters");
+    // Real hosts have processors of their own. Collecting this one's garbage would take two for a second.
+    const hosts = start("--single-threaded-gc", NODES, url, String(nodes), "5000", "voters");
+    if (hosts.pid !== undefined) setPriority(hosts.pid, 19);
     await until("the nodes", async () => (await root.overview()).hostsReady === nodes, 300_000);
     const stdin = await tarOf([{ name: "app", content: "app" }]);
     await runCommand(["image", "import", "base", "-"], { api: socket, stdin, timeoutMs: 60_000 });

@@ -20,7 +20,7 @@ const MOST_KEPT_PAGES = 256;
 const MOVES_FRESH_MS = 200;
 const FRESH_MS = 500;
 /** The census of a large cluster is kept longer, so that its leader has time for its work. */
-const FRESH_MS_PER_CONTAINER = 0.1;
+const FRESH_MS_PER_CONTAINER = 0.2;
 /** While such a census is under way, the one before is shown, unless it has been due for longer than this. */
 const OVERDUE_MS = 5_000;
 
