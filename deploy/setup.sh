@@ -225,7 +225,8 @@ if [ -e "$tools/lib/tracking.recipe" ] || "$node" --disable-warning=Experimental
     process.exit(canWriteProtect() ? 0 : 1);' "$repo/agent/memory/tracking/support.$ending" 2>/dev/null; then
   build tracking lib/libgodwit-tracking.so "tracks written memory without soft-dirty bits" "$repo/deploy/criu/tracking.c"
 fi
-build corrections lib/libgodwit-corrections.so "lets CRIU dump what it otherwise refuses" "$repo"/deploy/criu/{corrections,terminal-queues}.c
+build corrections lib/libgodwit-corrections.so "lets CRIU dump what it otherwise refuses" "$repo"/deploy/criu/{corrections,terminal-queues}.c \
+  "$repo"/deploy/criu/shortcuts/*.[ch]
 build namespaces lib/libgodwit-namespaces.so "restores user and cgroup namespaces" "$repo/deploy/criu/namespaces.c"
 build guardian lib/libgodwit-guardian.so "lets a container outlive a CRIU that is killed" "$repo"/deploy/criu/guardian/*.[ch]
 build fence bin/godwit-fence "freezes the containers of a host that has lost the cluster" "$repo/deploy/fence/fence.c"

@@ -185,7 +185,7 @@ function environmentOf(options: CriuSessionOptions): NodeJS.ProcessEnv {
     // This turns off CRIU's cache of pagemaps, so that CRIU asks about one mapping at a time.
     ...(trackingLibrary === undefined ? {} : { GODWIT_NAME_MAPPINGS: "1", CRIU_PMC_OFF: "1" }),
     ...(guardian === undefined ? {} : { GODWIT_FREEZER: guardian.freezerPath }),
-    ...(containerRoot === undefined ? {} : { GODWIT_ROOT: containerRoot }),
+    ...(containerRoot === undefined ? {} : { GODWIT_ROOT: containerRoot, GODWIT_SHORT_SMAPS: "1" }),
     ...(guest === undefined
       ? {}
       : {

@@ -50,7 +50,12 @@
 #include <sys/user.h>
 #include <unistd.h>
 
+#include "shortcuts/shortcuts.h"
+
 /* --- shared executable mappings --- */
+
+/* CRIU's instruction and its argument lie within this many bytes from the start of a mapping. */
+#define CODE_BYTES 32
 
 /* Where CRIU wants to execute an instruction in `pid`, and where it is executed. */
 static struct {
@@ -102,7 +107,10 @@ long ptrace(enum __ptrace_request request, ...)
 	va_end(arguments);
 	if (next == NULL)
 		next = dlsym(RTLD_NEXT, "ptrace");
-	if (request == PTRACE_PEEKDATA || request == PTRACE_POKEDATA) {
+	if (request == PTRACE_CONT || request == PTRACE_SYSCALL)
+		note_resumed(pid);
+	/* CRIU also reads a word of every thread. Looking for that one's mapping would take milliseconds each time. */
+	if ((request == PTRACE_PEEKDATA || request == PTRACE_POKEDATA) && address % 4096 < CODE_BYTES) {
 		if (pid != place.pid || address < place.start || address >= place.end)
 			find_place(pid, address);
 		if (place.instead != 0) {
@@ -377,7 +385,9 @@ int openat64(int folder, const char *path, int flags, ...)
 	va_end(arguments);
 	if (next == NULL)
 		next = dlsym(RTLD_NEXT, "openat64");
-	int matched = 0;
+	int matched = 0, lines = strcmp(path, "smaps") == 0 ? open_short_smaps(folder) : -1;
+	if (lines >= 0)
+		return lines;
 	if (sscanf(path, "task/%*d/cgroup%n", &matched) == 0 && matched > 0 && path[matched] == '\0' &&
 	    getenv("GODWIT_ROOT") != NULL)
 		path = "/dev/null";

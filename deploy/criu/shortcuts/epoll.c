@@ -1,0 +1,107 @@
+/*
+ * For each descriptor that an epoll instance watches, CRIU asks with kcmp(2) whether it still is the watched
+ * file, and the kernel goes through all watched files each time. A socket cannot be opened twice, so its inode
+ * gives the same answer. The inodes of all watched files are in the instance's fdinfo, which is read once.
+ */
+#define _GNU_SOURCE
+#include <dlfcn.h>
+#include <linux/kcmp.h>
+#include <stdarg.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/stat.h>
+#include <sys/syscall.h>
+#include <sys/sysmacros.h>
+
+#include "shortcuts.h"
+
+struct watched {
+	unsigned int descriptor, device;
+	unsigned long inode;
+};
+
+/* The instance that CRIU asked about last. Its process is stopped, so it does not change. */
+static struct {
+	pid_t pid;
+	unsigned int descriptor;
+	struct watched *files;
+	size_t count, room;
+} last;
+
+static int by_descriptor(const void *one, const void *other)
+{
+	unsigned int a = ((const struct watched *)one)->descriptor, b = ((const struct watched *)other)->descriptor;
+	return (a > b) - (a < b);
+}
+
+/* Returns 0 unless the list is complete. */
+static int read_watched(pid_t pid, unsigned int descriptor)
+{
+	char path[64], line[256];
+	struct watched one;
+	snprintf(path, sizeof(path), "/proc/%d/fdinfo/%u", pid, descriptor);
+	FILE *info = fopen(path, "re");
+	if (info == NULL)
+		return 0;
+	for (last.count = 0; fgets(line, sizeof(line), info) != NULL;) {
+		if (strncmp(line, "tfd:", 4) != 0)
+			continue;
+		if (sscanf(line, "tfd: %u events: %*x data: %*x pos:%*d ino:%lx sdev:%x", &one.descriptor, &one.inode,
+			   &one.device) != 3)
+			break;
+		if (last.count == last.room) {
+			struct watched *more = reallocarray(last.files, 2 * last.room + 64, sizeof(one));
+			if (more == NULL)
+				break;
+			last.files = more;
+			last.room = 2 * last.room + 64;
+		}
+		last.files[last.count++] = one;
+	}
+	int is_complete = feof(info);
+	fclose(info);
+	qsort(last.files, last.count, sizeof(one), by_descriptor);
+	return is_complete;
+}
+
+/* Returns 0 also where only the kernel can tell. */
+static int is_watched_socket(pid_t pid, unsigned int descriptor, pid_t watcher, const struct kcmp_epoll_slot *slot)
+{
+	char path[64];
+	struct stat found;
+	if (watcher != last.pid || slot->efd != last.descriptor) {
+		last.pid = watcher;
+		last.descriptor = slot->efd;
+		if (!read_watched(watcher, slot->efd))
+			last.count = 0;
+	}
+	struct watched wanted = { .descriptor = slot->tfd };
+	const struct watched *file = bsearch(&wanted, last.files, last.count, sizeof(wanted), by_descriptor);
+	/* Several files can be watched under one number, if it was used again while they stayed open elsewhere. */
+	if (file == NULL || slot->toff != 0 || (file > last.files && file[-1].descriptor == slot->tfd) ||
+	    (file + 1 < last.files + last.count && file[1].descriptor == slot->tfd))
+		return 0;
+	snprintf(path, sizeof(path), "/proc/%d/fd/%u", pid, descriptor);
+	/* In fdinfo a device has the kernel's own format. */
+	return stat(path, &found) == 0 && S_ISSOCK(found.st_mode) && found.st_ino == file->inode &&
+	       (major(found.st_dev) << 20 | minor(found.st_dev)) == file->device;
+}
+
+long syscall(long name, ...)
+{
+	static long (*next)(long, ...);
+	/* The caller's registers and stack hold six words in any case (System V ABI). */
+	long a[6];
+	va_list arguments;
+	va_start(arguments, name);
+	for (int i = 0; i < 6; i += 1)
+		a[i] = va_arg(arguments, long);
+	va_end(arguments);
+	if (next == NULL)
+		next = dlsym(RTLD_NEXT, "syscall");
+	if (name == SYS_kcmp && (int)a[2] == KCMP_EPOLL_TFD &&
+	    is_watched_socket((pid_t)a[0], (unsigned int)a[3], (pid_t)a[1], (const void *)a[4]))
+		return 0;
+	return next(name, a[0], a[1], a[2], a[3], a[4], a[5]);
+}

@@ -1,0 +1,31 @@
+/*
+ * Gives CRIU the kernel's own answers by faster ways, where the usual way takes time in proportion to a
+ * container's memory, or to the square of its threads or connections. Where a shortcut cannot be sure of its
+ * answer, CRIU asks the kernel as usual. These files are a part of the library of corrections.c.
+ */
+#ifndef GODWIT_SHORTCUTS_H
+#define GODWIT_SHORTCUTS_H
+
+#include <stdint.h>
+#include <sys/types.h>
+
+#pragma GCC visibility push(hidden)
+
+struct mapping {
+	uint64_t start, end, flags;
+};
+
+/* Returns a program for list_mappings, or -1 if this kernel cannot run it. It takes some milliseconds. */
+int load_mapping_program(void);
+/* Returns a descriptor from which the mappings of a process can be read by rising address, or -1. */
+int list_mappings(int program, pid_t pid);
+
+/* Returns a descriptor with the lines of /proc/PID/smaps that CRIU reads, or -1. `folder` is /proc/PID. */
+int open_short_smaps(int folder);
+
+/* Notes that a traced thread was told to continue. */
+void note_resumed(pid_t pid);
+
+#pragma GCC visibility pop
+
+#endif

@@ -1,0 +1,158 @@
+/*
+ * CRIU reads /proc/PID/smaps only for the flags of the mappings, but the kernel counts every page for that file.
+ * Here the same lines are made from /proc/PID/maps and from the flags as numbers (mapping-list.c).
+ *
+ * These numbers are the kernel's internal ones. So the shortcut is taken only after it has given the right
+ * lines for CRIU's own process, which gets a mapping with each flag for that test.
+ */
+#define _GNU_SOURCE
+#include <fcntl.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/mman.h>
+#include <unistd.h>
+
+#include "shortcuts.h"
+
+#define PAGE 4096
+#define DROPPABLE 0x08
+/* These bits are a number, which smaps shows in another line. */
+#define PROTECTION_KEY (0xfULL << 32)
+#define FLAGS_LINE "VmFlags: "
+
+/* Names of the flags by bit (fs/proc/task_mmu.c). */
+static const char *const names[64] = { "rd", "wr", "ex", "sh", "mr", "mw", "me", "ms", "gd", "um", "pf", NULL, "uw",
+				       "lo", "io", "sr", "rr", "dc", "de", "lf", "ac", "nr", "ht", "sf", "ar", "wf",
+				       "dd", "sd", "mm", "hg", "nh", "mg", [40] = "dp", [42] = "sl", [63] = "sl" };
+
+static int program = -1;
+/* The lower bits have kept their meaning for many years. A higher one counts only if the test has met it. */
+static uint64_t trusted = UINT32_MAX;
+
+static FILE *read_from(int descriptor)
+{
+	return descriptor < 0 ? NULL : fdopen(descriptor, "r");
+}
+
+static void end(FILE *file)
+{
+	if (file != NULL)
+		fclose(file);
+}
+
+/* Writes the lines of a process, and adds its flags to `met`. Returns 0 if any line might be wrong. */
+static int write_lines(FILE *to, int folder, pid_t pid, uint64_t *met)
+{
+	FILE *maps = read_from(openat(folder, "maps", O_RDONLY | O_CLOEXEC)), *list = read_from(list_mappings(program, pid));
+	char *line = NULL, *after;
+	size_t room = 0;
+	int is_right = maps != NULL && list != NULL;
+	while (is_right && getline(&line, &room, maps) > 0) {
+		/* The kernel shows [vsyscall] in each process, but it is not one of its mappings. */
+		uint64_t start = strtoull(line, &after, 16);
+		struct mapping one;
+		if (start >> 63)
+			one.flags = (after[18] == 'r' ? 1 : 0) | 4;
+		else
+			is_right = fread(&one, sizeof(one), 1, list) == 1 && one.start == start &&
+				   one.end == strtoull(after + 1, NULL, 16);
+		if (!is_right)
+			break;
+		one.flags &= ~PROTECTION_KEY;
+		*met |= one.flags;
+		fputs(line, to);
+		fputs(FLAGS_LINE, to);
+		for (uint64_t left = one.flags; left != 0 && is_right; left &= left - 1) {
+			const char *name = names[__builtin_ctzll(left)];
+			is_right = name != NULL && fputs(name, to) >= 0 && fputc(' ', to) >= 0;
+		}
+		fputc('\n', to);
+	}
+	/* The list is not read to its end: a long one begins again there. */
+	is_right = is_right && !ferror(maps) && fflush(to) == 0;
+	free(line);
+	end(maps);
+	end(list);
+	return is_right;
+}
+
+/* Returns a descriptor from which the lines can be read, or -1. */
+static int open_lines(int folder, pid_t pid, uint64_t *met)
+{
+	int lines = memfd_create("smaps", MFD_CLOEXEC);
+	FILE *to = lines < 0 ? NULL : fdopen(dup(lines), "w");
+	int is_right = to != NULL && write_lines(to, folder, pid, met);
+	end(to);
+	if (is_right && lseek(lines, 0, SEEK_SET) == 0)
+		return lines;
+	if (lines >= 0)
+		close(lines);
+	return -1;
+}
+
+int open_short_smaps(int folder)
+{
+	char link[32], target[32] = "";
+	int pid, length = 0;
+	uint64_t met = 0;
+	snprintf(link, sizeof(link), "/proc/self/fd/%d", folder);
+	if (program < 0 || readlink(link, target, sizeof(target) - 1) < 0 ||
+	    sscanf(target, "/proc/%d%n", &pid, &length) != 1 || target[length] != 0)
+		return -1;
+	int lines = open_lines(folder, pid, &met);
+	if (lines < 0 || (met & ~trusted) == 0)
+		return lines;
+	close(lines);
+	return -1;
+}
+
+static int next_flags(FILE *file, char *line, int room)
+{
+	while (fgets(line, room, file) != NULL)
+		if (strncmp(line, FLAGS_LINE, strlen(FLAGS_LINE)) == 0)
+			return 1;
+	return 0;
+}
+
+static int is_right_for_self(uint64_t *met)
+{
+	char one[256], other[256];
+	int folder = open("/proc/self", O_PATH | O_CLOEXEC);
+	FILE *made = read_from(open_lines(folder, getpid(), met)), *real = fopen("/proc/self/smaps", "re");
+	int is_right = made != NULL && real != NULL;
+	while (is_right && next_flags(real, one, sizeof(one)))
+		is_right = next_flags(made, other, sizeof(other)) && strcmp(one, other) == 0;
+	end(made);
+	end(real);
+	close(folder);
+	return is_right;
+}
+
+/* This runs when a CRIU that is to dump starts, long before the container is frozen. */
+__attribute__((constructor)) static void prepare(void)
+{
+	static const int advice[] = { MADV_SEQUENTIAL, MADV_RANDOM,   MADV_DONTFORK,   MADV_DONTDUMP,
+				      MADV_WIPEONFORK, MADV_HUGEPAGE, MADV_NOHUGEPAGE, MADV_MERGEABLE };
+	const size_t count = sizeof(advice) / sizeof(*advice), bytes = (count + 2) * PAGE;
+	uint64_t met = 0;
+	if (getenv("GODWIT_SHORT_SMAPS") == NULL)
+		return;
+	/* Programs that CRIU starts dump nothing. */
+	unsetenv("GODWIT_SHORT_SMAPS");
+	char *pages = mmap(NULL, bytes, PROT_READ | PROT_WRITE, MAP_PRIVATE | MAP_ANONYMOUS | MAP_NORESERVE, -1, 0);
+	if (pages == MAP_FAILED)
+		return;
+	/* A call fails where the kernel lacks its flag, which no container can have then. */
+	for (size_t i = 0; i < count; i += 1)
+		madvise(pages + i * PAGE, PAGE, advice[i]);
+	mlock(pages + count * PAGE, PAGE);
+	mmap(pages + bytes - PAGE, PAGE, PROT_READ | PROT_WRITE, DROPPABLE | MAP_ANONYMOUS | MAP_FIXED, -1, 0);
+	program = load_mapping_program();
+	if (program >= 0 && !is_right_for_self(&met)) {
+		close(program);
+		program = -1;
+	}
+	trusted |= met;
+	munmap(pages, bytes);
+}

@@ -1,0 +1,41 @@
+/*
+ * CRIU lets traced threads continue and then waits for any of them. For that the kernel goes through all of
+ * them each time. Here it is first asked about the one that has been running for the longest time.
+ */
+#define _GNU_SOURCE
+#include <dlfcn.h>
+#include <sys/resource.h>
+#include <sys/wait.h>
+
+#include "shortcuts.h"
+
+#define MOST_RESUMED 65536
+/* With fewer threads than this, the kernel's search is as fast as a further call. */
+#define WORTH_ASKING 32
+
+static pid_t resumed[MOST_RESUMED];
+static unsigned int first, count;
+
+void note_resumed(pid_t pid)
+{
+	if (count < MOST_RESUMED)
+		resumed[(first + count++) % MOST_RESUMED] = pid;
+}
+
+pid_t wait4(pid_t pid, int *status, int options, struct rusage *usage)
+{
+	static pid_t (*next)(pid_t, int *, int, struct rusage *);
+	if (next == NULL)
+		next = dlsym(RTLD_NEXT, "wait4");
+	if (pid > 0 && count > 0 && resumed[(first + count - 1) % MOST_RESUMED] == pid)
+		count -= 1;
+	/* Each thread is asked about once. If it has not stopped yet, the kernel's search finds it later. */
+	while (pid == -1 && options == __WALL && count >= WORTH_ASKING) {
+		pid_t oldest = resumed[first];
+		first = (first + 1) % MOST_RESUMED;
+		count -= 1;
+		if (next(oldest, status, options | WNOHANG, usage) == oldest)
+			return oldest;
+	}
+	return next(pid, status, options, usage);
+}
