@@ -27,7 +27,7 @@ const MEGABYTE = 1e6;
  * A container with less memory than this gets all of it before it runs: filling it in on demand would take as
  * long.
  */
-const FILL_LATER_FROM_BYTES = 48 * 1024 * 1024;
+export const FILL_LATER_FROM_BYTES = 48 * 1024 * 1024;
 
 /**
  * The pager fills in a page separately for each process that shares it, so a restored container can need more
@@ -44,9 +44,15 @@ const SHARED_BYTES = 16 * 1024 * 1024;
 export const sharesLittle = (memoryBytes: number, ownMemoryBytes: number): boolean =>
   ownMemoryBytes === 0 || memoryBytes <= ownMemoryBytes * SHARED_TIMES + SHARED_BYTES;
 
-/** Whether a restored container runs before all its memory is in place. */
-export const isFilledLater = ({ memoryBytes }: MoveSize, ownMemoryBytes = 0): boolean =>
-  memoryBytes >= FILL_LATER_FROM_BYTES && sharesLittle(memoryBytes, ownMemoryBytes);
+export type FilledLater = "everything" | "nothing" | "unshared";
+
+/** Says which memory may be put in place while a restored container already runs. */
+export function filledLater(memoryBytes: number, ownMemoryBytes = 0): FilledLater {
+  if (memoryBytes < FILL_LATER_FROM_BYTES) return "nothing";
+  return sharesLittle(memoryBytes, ownMemoryBytes) ? "everything" : "unshared";
+}
+
+const isFilledLater = ({ memoryBytes }: MoveSize): boolean => filledLater(memoryBytes) !== "nothing";
 
 /**
  * Milliseconds from the freeze to the acknowledgement of the last byte, without the time that changed pages

@@ -1,11 +1,14 @@
 /** Collects, round by round, which pages of a container have been received. */
 
 import { type Pages, union, without } from "../memory/page-runs.ts";
+import type { AddressRange } from "../native/pagemap-scan.ts";
 import { PageIndex, type RoundIndex } from "./page-index.ts";
 
 /** The last round of one address space. It also lists the pages that no longer exist. */
 export interface LastIndex extends RoundIndex {
   readonly gone: readonly Pages[];
+  /** The mappings that are left to the pager. Undefined means all that can be filled on demand. */
+  readonly lazy?: readonly AddressRange[];
 }
 
 /** The pages received of one address space. */

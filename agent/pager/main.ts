@@ -121,11 +121,8 @@ class Pager {
       if (pid === undefined) continue;
       const follows = index.follows === true;
       const known = dump.spaces.get(space);
-      const pages = this.#lazyPagesOf(pid, {
-        index: known?.index ?? new PageIndex(),
-        there,
-        follows,
-      });
+      const ranges = index.lazy ?? lazyRanges(readFileSync(`${this.#folder}/mm-${pid}.img`));
+      const pages = new DumpPages(known?.index ?? new PageIndex(), lazyPages(there, ranges), follows);
       this.#prepared.set(pid, { pages, likely: likelyFirst([...(known?.rounds ?? []), index]) });
       if (follows) this.#following.set(pid, pages);
     }
@@ -177,18 +174,6 @@ class Pager {
     this.#dumps.push(dump);
     this.#dumpPages += dump.pages;
     this.#spaces.push(AddressSpace.restored(descriptor, dump, this.#files, likely));
-  }
-
-  #lazyPagesOf(
-    pid: number,
-    {
-      follows,
-      index,
-      there,
-    }: { readonly index: PageIndex; readonly there: readonly Pages[]; readonly follows: boolean },
-  ): DumpPages {
-    const ranges = lazyRanges(readFileSync(`${this.#folder}/mm-${pid}.img`));
-    return new DumpPages(index, lazyPages(there, ranges), follows);
   }
 
   #answer(space: AddressSpace): void {

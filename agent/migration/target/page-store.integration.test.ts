@@ -140,7 +140,10 @@ test("CRIU and the pager find the latest content of every page, and no page that
           // These files list no mappings, so nothing can be left to the pager, and CRIU finds everything in one list.
           for (const pid of [1, 7]) writeFileSync(join(folder, `mm-${pid}.img`), Buffer.alloc(12));
           const total = expected.values().reduce((sum, { size }) => sum + size, 0);
-          expect(await store.finish(isLazy)).toBe(total);
+          expect(await store.finish(isLazy ? "everything" : "nothing")).toEqual({
+            pages: total,
+            lazy: isLazy,
+          });
           if (isLazy) for (const [space, pages] of expected) expect(filledFrom(folder, space)).toEqual(pages);
           const check = (): void => {
             for (const [space, pages] of expected)

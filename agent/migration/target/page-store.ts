@@ -4,12 +4,11 @@
  * in the dump's own folder, and lists the pages that no longer exist.
  */
 
-import { closeSync, mkdirSync, openSync, readFileSync, renameSync, rmSync, writeSync } from "node:fs";
+import { closeSync, mkdirSync, openSync, renameSync, rmSync, writeSync } from "node:fs";
 
 import { GodwitError } from "../../../proto/contract/error.ts";
 import { splitLazy } from "../../criu/dump-files/lazy-list.ts";
 import { joined, type Pages, pagesOf, rises } from "../../memory/page-runs.ts";
-import { lazyRanges } from "../../criu/dump-files/pagemap-image.ts";
 import { DumpIndex, type LastIndex } from "../../pager/dump-index.ts";
 import { writeLastIndex, writeRoundIndex } from "../../pager/index-files.ts";
 import { PageIndex, type RoundIndex } from "../../pager/page-index.ts";
@@ -17,6 +16,8 @@ import type { CachedMemory } from "../page-cache/cached-memory.ts";
 import { PAGE_BYTES } from "../../model/page-size.ts";
 import type { AddressRange } from "../../native/pagemap-scan.ts";
 import { linkParents, roundFolderOf, writeList, writeParentLists } from "./criu-lists.ts";
+import type { FilledLater } from "../../model/move-costs.ts";
+import { chooseLazyRanges, lazyRangesIn } from "./lazy-ranges.ts";
 import { writeFollowingList, writeLazyList } from "./lazy-image.ts";
 import { decodePageRun, type PageRun, PAGE_RUN_HEAD_BYTES, pagemapFileOf } from "../pages/page-run.ts";
 import { sortContent } from "./sort-content.ts";
@@ -39,8 +40,8 @@ interface Space {
  */
 const SUPERSEDED_SHARE = 0.1;
 /**
- * Up to this many pages that CRIU restores itself are copied into one file, which takes milliseconds. More
- * are left where they are.
+ * Up to this many pages that CRIU restores itself, of all processes together, are copied into one file for
+ * each process, which takes milliseconds. More are left where they are.
  */
 const MAX_COPIED_PAGES = 2048;
 /**
@@ -66,6 +67,7 @@ export class PageStore implements Disposable {
   contentBytes = 0;
   /** Number of the next pages file. Each number is used once in a dump. */
   #nextPagesId = 1;
+  #copiesLeft = MAX_COPIED_PAGES;
 
   /**
    * @param folder folder of the dump, on a tmpfs
@@ -176,16 +178,16 @@ export class PageStore implements Disposable {
   }
 
   /**
-   * Moves the last round into the dump's own folder and returns the number of pages that the dump has. Needs
-   * the other files of the dump.
+   * Moves the last round into the dump's own folder. Needs the other files of the dump.
    *
-   * @param lazy leaves those pages to the pager that can be put in place later
+   * @param later the mappings that are left to the pager
+   * @returns the number of pages that the dump has, and whether the pager is needed
    */
-  async finish(lazy: boolean): Promise<number> {
+  async finish(later: FilledLater): Promise<{ readonly pages: number; readonly lazy: boolean }> {
     if (!this.#isComplete) throw new GodwitError("corrupt", "the last round of memory did not arrive");
     const folder = this.#roundFolder();
     const last = new Map<string, LastIndex>();
-    let hasParent = false;
+    const whole = new Map<string, { readonly index: LastIndex; readonly there: readonly Pages[] }>();
     let pages = 0;
     for (const [space, { pagesId, runs: came, gone, following }] of this.#spaces) {
       const file = `${folder}/pages-${pagesId}.img`;
@@ -193,24 +195,30 @@ export class PageStore implements Disposable {
       renameSync(file, `${this.#folder}/pages-${pagesId}.img`);
       if (following.length > 0) {
         const image = { pagesId, content: runs, following };
-        last.set(space, await writeFollowingList(this.#folder, space, this.#lazyRanges(space), image));
+        const ranges = lazyRangesIn(this.#folder, space);
+        last.set(space, await writeFollowingList(this.#folder, space, ranges, image));
         pages += pagesOf(runs) + pagesOf(following);
         continue;
       }
       const index = { folder: ".", pagesId, runs, gone: joined(gone.filter((run) => run.pages > 0)) };
-      last.set(space, index);
       const there = this.#image.end(space, index);
+      whole.set(space, { index, there });
       pages += pagesOf(there);
-      const ranges = lazy && space.startsWith("1-") ? this.#lazyRanges(space) : undefined;
+    }
+    const lazy = chooseLazyRanges(this.#folder, whole, later);
+    let hasParent = false;
+    for (const [space, { index, there }] of whole) {
+      const ranges = lazy?.get(space);
+      last.set(space, { ...index, ...(ranges && { lazy: ranges }) });
       hasParent = this.#writeList(space, index, there, ranges) || hasParent;
     }
-    if (lazy) {
+    if (lazy !== undefined) {
       this.writeIndexes();
       writeLastIndex(this.#folder, last);
     }
     rmSync(folder, { recursive: true });
     if (hasParent) linkParents(this.#folder, this.#round - 1);
-    return pages;
+    return { pages, lazy: lazy !== undefined };
   }
 
   /** Writes the pagemap of an address space. Returns whether CRIU has to look into earlier rounds. */
@@ -222,7 +230,8 @@ export class PageStore implements Disposable {
   ): boolean {
     const known = this.#image.spaces.get(space);
     const split = ranges === undefined ? undefined : splitLazy(there, ranges);
-    if (split !== undefined && pagesOf(split.rest) <= MAX_COPIED_PAGES) {
+    if (split !== undefined && pagesOf(split.rest) <= this.#copiesLeft) {
+      this.#copiesLeft -= pagesOf(split.rest);
       const pagesId = this.#nextPagesId;
       this.#nextPagesId += 1;
       writeLazyList(this.#folder, { space, pagesId }, split, known?.index ?? new PageIndex());
@@ -232,10 +241,6 @@ export class PageStore implements Disposable {
     const rounds = known?.rounds ?? [];
     if (rounds.length > 0) writeParentLists(this.#folder, space, rounds, this.#round - 1);
     return rounds.length > 0;
-  }
-
-  #lazyRanges(space: string): AddressRange[] {
-    return lazyRanges(readFileSync(`${this.#folder}/mm-${space.slice(2)}.img`));
   }
 
   /** Whether the content of some pages is received later. */

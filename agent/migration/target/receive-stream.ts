@@ -12,7 +12,7 @@ import { applyDeletions, applyLayer } from "../../runtime/layer/apply.ts";
 import { decodePaths } from "../../runtime/layer/paths.ts";
 import { UnsyncedFiles } from "../../runtime/layer/unsynced.ts";
 import type { ContainerRecord } from "../../model/record.ts";
-import { isFilledLater } from "../../model/move-costs.ts";
+import { filledLater } from "../../model/move-costs.ts";
 import { PAGE_BYTES } from "../../model/page-size.ts";
 import { LogImport } from "../../shim/log-store.ts";
 import type { StreamRecord } from "../../stream/records.ts";
@@ -46,6 +46,8 @@ export interface Received {
   /** Whether the memory is left to the pager. */
   readonly lazy: boolean;
   readonly processes: number;
+  /** When the stream's last record came, by performance.now(). */
+  readonly receivedAt: number;
   /** Resolves when the container's files are on the disk. */
   readonly synced: Promise<void>;
 }
@@ -59,6 +61,7 @@ export async function receiveStream(
 ): Promise<Received> {
   let lazy = false;
   let processes = 1;
+  let receivedAt = 0;
   let description: CheckpointDescription | undefined;
   let open: { name: string; descriptor: number } | undefined;
   let files = 0;
@@ -150,16 +153,19 @@ export async function receiveStream(
           log.finish(description.logOffset);
           break;
         case RecordKind.END: {
+          receivedAt = performance.now();
           processes = pages.processes;
           const memoryBytes = description?.memoryBytes ?? 0;
-          lazy = isPostcopy || isFilledLater({ memoryBytes, processes }, description?.ownMemoryBytes);
           if (pages.hasFollowing && !isPostcopy)
             throw new GodwitError(
               "corrupt",
               "the source leaves pages for later, but this is not a post-copy",
             );
+          const later = isPostcopy ? "everything" : filledLater(memoryBytes, description?.ownMemoryBytes);
+          const finished = await pages.finish(later);
+          lazy = finished.lazy;
           // A page that got lost on its way would be restored as zeros.
-          if ((await pages.finish(lazy)) * PAGE_BYTES !== memoryBytes)
+          if (finished.pages * PAGE_BYTES !== memoryBytes)
             throw new GodwitError("corrupt", "the dump does not have as many pages as the container");
           break;
         }
@@ -181,12 +187,12 @@ export async function receiveStream(
   // The last changes go to the disk while CRIU restores the container.
   const synced = unsynced.sync();
   synced.catch(() => undefined); // awaited by the restore, unless something else fails first
-  return { description, lazy, processes, synced };
+  return { description, lazy, processes, receivedAt, synced };
 }
 
 /**
  * Memory received after which the pager is started: the container will probably be large enough to need it
- * (isFilledLater).
+ * (filledLater).
  */
 const PAGER_FROM_BYTES = 24 * 1024 * 1024;
 const MAX_IMAGE_FILES = 100_000;

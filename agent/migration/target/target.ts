@@ -139,7 +139,7 @@ export async function restoreReceived(
   inputs: TargetInputs,
   place: RestorePlace,
   lazyPages: LazyPages,
-  { description, lazy, processes, synced }: Received,
+  { description, lazy, processes, receivedAt, synced }: Received,
   options: Pick<RestoreOptions, "closesConnections" | "hold" | "isMounted"> & {
     /** Where the rest of the memory is, if most of it is still on the source. */
     readonly following?: FollowingMemory;
@@ -147,7 +147,6 @@ export async function restoreReceived(
 ): Promise<InitProcess> {
   const { host, migrationId, progress, runtime } = inputs;
   const { following, ...rest } = options;
-  const receivedAt = performance.now();
   const { memoryBytes, ownMemoryBytes } = description;
   progress.figures({ memoryBytes });
   host.logger.info(
@@ -298,7 +297,7 @@ export class RestorePlace implements AsyncDisposable {
     if (isMounted !== true) await runtime.mountRootfs(record, inputs.signal);
     await runtime.mountVolumes(record);
     fitMemoryMounts(record.spec, runtime.paths);
-    progress.stepDone("record the arrival, and mount");
+    progress.stepDone("list the pages, record the arrival, and mount");
     this.#admission.admit(description, EXTERNAL_NETNS);
     progress.stepDone("check the dump");
     const enterCgroups = isGuest(record.spec)
