@@ -27,13 +27,13 @@ export interface DumpInputs {
   readonly rootfs: string;
   /** Folder for the dump's files; only root can read it. */
   readonly imagesDir: string;
-  /** The container's cgroup. The caller has frozen it, and CRIU leaves it frozen whatever happens. */
+  /** The container's cgroup. It must be frozen when `onBegun` resolves, and CRIU leaves it frozen whatever happens. */
   readonly freezerPath: string;
   readonly netnsInode: number;
   /** Mount points inside the container that the target provides itself. */
   readonly externalMounts: readonly string[];
-  /** Called when CRIU begins the dump; CRIU continues as soon as it returns. */
-  readonly onBegun: () => void;
+  /** Called when CRIU has set itself up and has not touched the container yet. CRIU waits for it. */
+  readonly onBegun: () => Promise<void>;
   /** Called when CRIU has stopped the container's network code and is about to read its sockets. */
   readonly onNetworkLock: () => Promise<void>;
   /**
@@ -102,21 +102,6 @@ export async function checkpointFault(criuPath: string): Promise<string> {
     .slice(0, MAX_FAULT);
 }
 
-let hasProbed = false;
-
-/**
- * Lets CRIU find out what this kernel can do, once. It keeps the result in a file, a separate one under the tracking
- * library. Otherwise a host's first dump would spend 60 ms on that, while its container is frozen.
- */
-export async function probeKernel(criuPath: string, trackingLibrary: string): Promise<void> {
-  if (hasProbed) return;
-  // If this finds a fault, the dump will report it.
-  await runCommand(criuPath, ["check", "--feature", "mem_dirty_track"], {
-    environment: { LD_PRELOAD: trackingLibrary },
-  });
-  hasProbed = true;
-}
-
 /**
  * Dumps a frozen container. It stays frozen and alive afterwards, because CRIU does not know which host owns
  * it.
@@ -150,7 +135,7 @@ export async function dump(inputs: DumpInputs): Promise<void> {
       logFile: "dump.log",
     });
     const response = await inputs.session.run(RequestType.DUMP, options, async (script) => {
-      if (script === "pre-dump") inputs.onBegun();
+      if (script === "pre-dump") await inputs.onBegun();
       if (script === "network-lock") await inputs.onNetworkLock();
       if (script === "post-dump") await inputs.onDumped();
     });

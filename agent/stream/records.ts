@@ -38,12 +38,15 @@ function faultOf({ kind, length, name }: RecordHeader): string | undefined {
   return undefined;
 }
 
+/** A new writer for each header would cost more than the encoding. */
+const headers = new BinaryWriter();
+
 /** Encodes everything before a record's body: a varint with the header's length, then the header. */
 export function encodeRecordHeader(fields: { kind: RecordKind; length?: number; name?: string }): Uint8Array {
   const header = RecordHeader.fromPartial(fields);
   const fault = faultOf(header);
   if (fault !== undefined) throw new GodwitError("internal", `a record header has ${fault}`);
-  return new BinaryWriter().bytes(RecordHeader.encode(header).finish()).finish();
+  return RecordHeader.encode(header, headers.fork()).join().finish();
 }
 
 /** Reads from an iterable of chunks in portions of the caller's choice. */
@@ -130,7 +133,7 @@ export async function* readRecords(
         return;
       }
       yield { header, body: body() };
-      for await (const skipped of body()) void skipped;
+      if (left > 0) for await (const skipped of body()) void skipped;
     }
   } finally {
     await source.close();

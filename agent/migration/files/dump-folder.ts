@@ -1,7 +1,7 @@
 /** Makes and lists the folders that hold CRIU dumps. */
 
-import { statSync } from "node:fs";
-import { mkdir, readdir } from "node:fs/promises";
+import { readdirSync } from "node:fs";
+import { mkdir } from "node:fs/promises";
 
 import { WATCHED_FILES } from "../../criu/dump-files/watched-files.ts";
 import { mustRun } from "../../native/command.ts";
@@ -26,15 +26,9 @@ export async function makeDumpFolder(folder: string): Promise<void> {
   ]);
 }
 
-export interface DumpFile {
-  readonly name: string;
-  readonly sizeBytes: number;
-}
-
 /** Lists the files of a dump, without CRIU's logs and the earlier dumps that it builds upon. */
-export async function listDumpFiles(folder: string): Promise<DumpFile[]> {
-  const names = (await readdir(folder, { withFileTypes: true }))
+export const listDumpFiles = (folder: string): string[] =>
+  readdirSync(folder, { withFileTypes: true })
     .filter((entry) => entry.isFile() && !entry.name.endsWith(".log") && entry.name !== WATCHED_FILES)
-    .map(({ name }) => name);
-  return names.sort().map((name) => ({ name, sizeBytes: statSync(`${folder}/${name}`).size }));
-}
+    .map(({ name }) => name)
+    .sort();

@@ -10,6 +10,12 @@ import type { RecordWriter } from "./record-writer.ts";
 import { TreeCopy, type TreeState } from "./tree-copy.ts";
 import { treesOf } from "./trees.ts";
 
+/** Changes of a shorter time than this are left for the freeze. */
+const WORTH_A_PASS_MS = 1_000;
+const MOST_PASSES = 4;
+/** A pass that has sent less than this is the last: the next would find next to nothing. */
+const LITTLE_BYTES = 1024 * 1024;
+
 export class FilesCopy {
   /** Bytes of files sent so far, before compression. */
   bytes = 0;
@@ -17,6 +23,7 @@ export class FilesCopy {
   readonly #writer: RecordWriter;
   readonly #trees: readonly TreeCopy[];
   #logSent: number;
+  #firstPassAt = 0;
 
   /**
    * @param base what the other end has already
@@ -37,8 +44,30 @@ export class FilesCopy {
   }
 
   async sendAll(signal: AbortSignal): Promise<void> {
+    this.#firstPassAt = performance.now();
     for (const tree of this.#trees) this.bytes += await tree.sendAll(() => this.#pids(), signal);
     await this.sendLog();
+  }
+
+  /**
+   * Sends what the running container has written since `sendAll` began, for as long as that becomes less. Copying
+   * its memory can take minutes, and all that would otherwise be sent during the freeze.
+   *
+   * @param arrived resolves when the other end has stored what was sent
+   * @returns whether it has made a pass
+   */
+  async catchUp(arrived: () => Promise<void>, signal: AbortSignal): Promise<boolean> {
+    if (performance.now() - this.#firstPassAt < WORTH_A_PASS_MS) return false;
+    for (let pass = 0, before = Infinity; pass < MOST_PASSES; pass += 1) {
+      let bytes = 0;
+      for (const tree of this.#trees) bytes += await tree.catchUp(() => this.#pids(), signal);
+      this.bytes += bytes;
+      await this.sendLog();
+      await arrived();
+      if (bytes < LITTLE_BYTES || bytes > before / 2) break;
+      before = bytes;
+    }
+    return true;
   }
 
   /** Sends changed files, but not the log. */

@@ -1,13 +1,13 @@
 /** Writes records to the stream of a migration or checkpoint. */
 
-import { createReadStream, readFileSync } from "node:fs";
+import { closeSync, openSync, readSync } from "node:fs";
 
 import { RecordKind } from "../../../proto/gen/godwit/v1/stream.ts";
 import { encodeRecordHeader } from "../../stream/records.ts";
 import type { ImageSender } from "../../stream/sender.ts";
-import type { DumpFile } from "./dump-folder.ts";
 
-const WHOLE_FILE_BYTES = 1024 * 1024;
+/** The target stores one piece while the next is read, so a small one lets it begin early. */
+const PIECE_BYTES = 128 * 1024;
 
 export class RecordWriter {
   readonly #sender: ImageSender;
@@ -41,27 +41,29 @@ export class RecordWriter {
    * Writes the files of a dump, which lie on a tmpfs. CRIU makes one for each TCP connection, and clients are
    * waiting, so small files are joined before they are sent.
    */
-  async writeFiles(folder: string, files: readonly DumpFile[]): Promise<void> {
+  async writeFiles(folder: string, names: readonly string[]): Promise<void> {
+    const piece = Buffer.allocUnsafe(PIECE_BYTES);
+    const kind = RecordKind.IMAGE_FILE;
     let together: Uint8Array[] = [];
     let bytes = 0;
     const send = async (): Promise<void> => {
       await this.#sender.write(Buffer.concat(together));
       [together, bytes] = [[], 0];
     };
-    for (const { name, sizeBytes } of files) {
-      if (sizeBytes > WHOLE_FILE_BYTES) {
-        await send();
-        const body = createReadStream(`${folder}/${name}`, { highWaterMark: WHOLE_FILE_BYTES });
-        await this.writePieces(RecordKind.IMAGE_FILE, body, name);
-        continue;
+    for (const name of names) {
+      const file = openSync(`${folder}/${name}`, "r");
+      try {
+        // On a tmpfs only the last read of a file is short.
+        for (let length = PIECE_BYTES; length === PIECE_BYTES;) {
+          length = readSync(file, piece);
+          if (length === 0) break;
+          together.push(encodeRecordHeader({ kind, length, name }), Buffer.from(piece.subarray(0, length)));
+          if ((bytes += length) >= PIECE_BYTES) await send();
+        }
+      } finally {
+        closeSync(file);
       }
-      const body = readFileSync(`${folder}/${name}`);
-      const kind = RecordKind.IMAGE_FILE;
-      if (body.byteLength > 0)
-        together.push(encodeRecordHeader({ kind, length: body.byteLength, name }), body);
       together.push(encodeRecordHeader({ kind, name }));
-      bytes += body.byteLength;
-      if (bytes >= WHOLE_FILE_BYTES) await send();
     }
     await send();
   }

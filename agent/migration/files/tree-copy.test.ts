@@ -32,11 +32,16 @@ const nobody = (): number[] => [];
 interface Copy {
   readonly pieces: Uint8Array[];
   readonly bytes: number;
+  readonly frozenBytes: number;
   readonly state: TreeState;
 }
 
 /** Copies a tree like a checkpoint does: first while the container runs, which does `meanwhile`, and then frozen. */
-async function copy(folder: string, base: TreeState | undefined, meanwhile: () => void): Promise<Copy> {
+async function copy(
+  folder: string,
+  base: TreeState | undefined,
+  meanwhile: (tree: TreeCopy) => unknown,
+): Promise<Copy> {
   const pieces: Uint8Array[] = [];
   const sender: ImageSender = {
     ...{ flush: nothing, drain: nothing, finish: nothing, [Symbol.asyncDispose]: nothing },
@@ -49,10 +54,15 @@ async function copy(folder: string, base: TreeState | undefined, meanwhile: () =
   const writer = new RecordWriter(sender);
   const tree = new TreeCopy({ name: "", folder, place: "" }, writer, base, true);
   await tree.sendAll(nobody, signal);
-  meanwhile();
-  await tree.sendChange([], signal);
+  await meanwhile(tree);
+  const frozenBytes = await tree.sendChange([], signal);
   await writer.end();
-  return { pieces, bytes: pieces.reduce((sum, { byteLength }) => sum + byteLength, 0), state: tree.state };
+  return {
+    frozenBytes,
+    pieces,
+    bytes: pieces.reduce((sum, { byteLength }) => sum + byteLength, 0),
+    state: tree.state,
+  };
 }
 
 async function apply({ pieces }: Copy, folder: string): Promise<void> {
@@ -143,5 +153,27 @@ test("a failed copy does not change the state that the next copy is based on", a
   rmSync(join(from, "large"));
   await copy(from, whole.state, () => undefined);
   await apply(await copy(from, whole.state, () => undefined), to);
+  expect(portrait(to)).toEqual(portrait(from));
+});
+
+test("what a pass has caught up with is not sent during the freeze, and later changes of it are", async () => {
+  await using temporary = await temporaryFolder();
+  const [from, to] = [join(temporary.path, "from"), join(temporary.path, "to")];
+  for (const folder of [from, to]) mkdirSync(folder);
+  const at = (name: string): string => join(from, name);
+  writeFileSync(at("log"), randomBytes(2 * MIB));
+  writeFileSync(at("early"), "goes and comes back");
+  const made = await copy(from, undefined, async (tree) => {
+    appendFileSync(at("log"), randomBytes(8 * MIB));
+    writeFileSync(at("new"), randomBytes(4 * MIB));
+    writeFileSync(at("passing"), "comes and goes");
+    rmSync(at("early"));
+    expect(await tree.catchUp(nobody, signal)).toBeGreaterThan(12 * MIB);
+    appendFileSync(at("log"), "the last line");
+    writeFileSync(at("early"), "is back");
+    rmSync(at("passing"));
+  });
+  expect(made.frozenBytes).toBeLessThan(MIB / 4);
+  await apply(made, to);
   expect(portrait(to)).toEqual(portrait(from));
 });

@@ -39,7 +39,7 @@ export class TreeCopy {
   readonly #writer: TreeSink;
   readonly #sent: Map<string, EntryStamp>;
   readonly #blocks: SentBlocks;
-  /** Files that were mapped shared and writable around the first pass. */
+  /** Files that were mapped shared and writable around a pass. */
   readonly #mapped = new Set<string>();
   readonly #base: TreeState | undefined;
   readonly #isBuiltUpon: boolean;
@@ -75,13 +75,8 @@ export class TreeCopy {
 
   /** Sends the files while the container runs. Returns the number of bytes sent. */
   async sendAll(pids: () => Iterable<number>, signal: AbortSignal): Promise<number> {
+    if (this.#base !== undefined) return await this.catchUp(pids, signal);
     await this.#noteMapped(pids());
-    if (this.#base !== undefined) {
-      const mapped = new Set([...this.#base.mapped, ...this.#mapped]);
-      const bytes = await this.#sendChanged(mapped, true, signal);
-      await this.#noteMapped(pids());
-      return bytes;
-    }
     const { folder, name } = this.#tree;
     const pack = packLayer(folder, "all", {
       signal,
@@ -94,8 +89,20 @@ export class TreeCopy {
     return bytes;
   }
 
+  /** Sends what has changed while the container runs. Returns the number of bytes sent. */
+  async catchUp(pids: () => Iterable<number>, signal: AbortSignal): Promise<number> {
+    await this.#noteMapped(pids());
+    const bytes = await this.#sendChanged(
+      new Set([...(this.#base?.mapped ?? []), ...this.#mapped]),
+      true,
+      signal,
+    );
+    await this.#noteMapped(pids());
+    return bytes;
+  }
+
   /**
-   * Sends what has changed since `sendAll`, while the container is frozen. Returns the number of bytes sent.
+   * Sends what has changed since the last pass, while the container is frozen. Returns the number of bytes sent.
    *
    * Files that were mapped shared and writable are always sent again, because their time stamps cannot be
    * trusted: when a page of such a mapping is dirty already, another write to it does not change the time

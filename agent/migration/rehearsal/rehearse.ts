@@ -32,6 +32,8 @@ import type { WriteTracking } from "../../memory/tracking/support.ts";
  * How long connections and processes may take to settle. The container keeps running meanwhile, except for moments.
  */
 const AT_REST_MS = 500;
+/** Longest wait for CRIU to set itself up. The container runs meanwhile. */
+const START_MS = 30_000;
 /** How long CRIU may take to give up after it was told to. After that it is killed. */
 const HANGS_AFTER_MS = 10_000;
 /** Stands in the record of a frozen container instead of a migration's id. No migration has this id. */
@@ -85,7 +87,7 @@ export async function rehearseDump(inputs: RehearsalInputs): Promise<void> {
   let refusal: GodwitError | undefined;
   // From here on the host changes things that a thaw reverts. An agent that finds this status thaws the container.
   inputs.setStatus({ kind: "frozen", init, startedAtMs, migrationId: REHEARSAL, sent: "no" });
-  try {
+  const freeze = async (): Promise<void> => {
     deadline.set(AT_REST_MS, `its processes and connections did not settle within ${AT_REST_MS} ms`);
     await settleConnections(plug, init.pid, signal);
     frozenAtMs = performance.now();
@@ -93,11 +95,15 @@ export async function rehearseDump(inputs: RehearsalInputs): Promise<void> {
     runtime.cgroup.limitCpu(0);
     await freezeAtRest(runtime, init.pid, { plug, stragglers }, signal);
     deadline.set(inputs.limitMs, `the dump took longer than ${Math.round(inputs.limitMs)} ms`);
+  };
+  try {
+    deadline.set(START_MS, `CRIU did not start within ${START_MS} ms`);
     await dumpWithoutMemory(inputs, {
       spec: before.spec,
       initPid: init.pid,
       link: { plug, stragglers },
       waitingDump,
+      freeze,
       signal,
     });
     isDumped = true;
@@ -111,7 +117,7 @@ export async function rehearseDump(inputs: RehearsalInputs): Promise<void> {
     const now = record();
     if (now !== undefined) await (isDumped ? thawAfterDump : thaw)(runtime, now);
     if (frozenAtMs !== undefined) inputs.frozenFor(performance.now() - frozenAtMs);
-    if (isDumped) refusal = await refusalElsewhere(host.criuVersion, runtime, before);
+    if (isDumped) refusal = refusalElsewhere(host.criuVersion, runtime, before);
     const isKnownToWork = refusal === undefined && (isDumped || (running.dumped === true && !isRefused));
     inputs.setStatus({ kind: "running", init, startedAtMs, ...(isKnownToWork ? { dumped: true } : {}) });
   }
@@ -122,14 +128,13 @@ export async function rehearseDump(inputs: RehearsalInputs): Promise<void> {
  * Returns why other hosts would reject the dump, or undefined if they would take it. They compare it with
  * what they allow their own containers.
  */
-async function refusalElsewhere(
+function refusalElsewhere(
   criuVersion: string,
   { paths }: ContainerRuntime,
   { spec }: ContainerRecord,
-): Promise<GodwitError | undefined> {
+): GodwitError | undefined {
   try {
-    const files = await listDumpFiles(paths.images);
-    const names = files.map(({ name }) => name);
+    const names = listDumpFiles(paths.images);
     const { noCures } = spec;
     Admission.prepare(paths, process.pid, { criuVersion, noCures }).foresee(names, EXTERNAL_NETNS);
     return undefined;
@@ -138,20 +143,20 @@ async function refusalElsewhere(
   }
 }
 
-interface FrozenOptions {
+interface DumpOptions {
   readonly spec: ContainerRecord["spec"];
   readonly initPid: number;
   readonly link: { readonly plug: NetworkPlug; readonly stragglers: Stragglers };
   readonly waitingDump: PreparedDump;
+  readonly freeze: () => Promise<void>;
   readonly signal: AbortSignal;
 }
 
 async function dumpWithoutMemory(
   { host, runtime }: RehearsalInputs,
-  { initPid, link, signal, spec, waitingDump }: FrozenOptions,
+  { freeze, initPid, link, signal, spec, waitingDump }: DumpOptions,
 ): Promise<void> {
   const { pageSocket, session } = waitingDump;
-  runFirst(session.pid);
   const isTracked = host.writeTracking.kind !== "compare";
   if (isTracked) makeParentImage(runtime.paths.images);
   const pages = dropPages(pageSocket, host.criuVersion, host.writeTracking.kind);
@@ -166,7 +171,10 @@ async function dumpWithoutMemory(
       session,
       pageSocketIndex: 0,
       tracked: isTracked,
-      onBegun: () => undefined,
+      onBegun: async () => {
+        await freeze();
+        runFirst(session.pid);
+      },
       onNetworkLock: () => {
         signal.throwIfAborted();
         unplug(link);

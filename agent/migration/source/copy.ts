@@ -78,10 +78,12 @@ export async function copyThrough(
   });
   const rounds = new RunningRounds(memory, job, inputs, sentSoFar);
   await rounds.copy();
-  // The volumes catch up with what was written meanwhile, and the memory then does the same.
+  // Files and volumes catch up with what was written meanwhile, and the memory then does the same.
   const memoryCopiedAt = performance.now();
+  // A checkpoint would have to store each pass.
+  const hasCaughtUp = chain === undefined && (await files.catchUp(() => sender.drain(), signal));
   await volumes.converge();
-  if (volumes.bytes > 0) await rounds.once(performance.now() - memoryCopiedAt);
+  if (hasCaughtUp || volumes.bytes > 0) await rounds.once(performance.now() - memoryCopiedAt);
   using turn = await host.limits.freezes.take(signal);
   if (turn.waitedMs > WORTH_A_ROUND_MS) await rounds.catchUp(turn.waitedMs);
   await recording?.close();

@@ -4,6 +4,7 @@
  */
 
 import { existsSync } from "node:fs";
+import { setImmediate } from "node:timers/promises";
 
 import { GodwitError } from "../../../proto/contract/error.ts";
 import { MigrationPhase } from "../../../proto/gen/godwit/v1/agent.ts";
@@ -110,7 +111,6 @@ export class FrozenCopy {
       (await runtime.watchedPaths.find(running.init.pid, watches)).files,
     );
     await this.#options.sockets?.ready();
-    await this.#freeze();
     await this.#dump(withSqlite);
   }
 
@@ -167,51 +167,60 @@ export class FrozenCopy {
     inputs.progress.stepDone("freeze", this.#frozenAt);
   }
 
+  /** Starts the work that goes on while CRIU dumps the frozen container. */
+  #beginBeside(withSqlite: SqliteUsers): UnderWay {
+    const { inputs, job, memory, waitingDump } = this.#options;
+    const { host, record, runtime } = inputs;
+    const toServe = {
+      descriptor: waitingDump.pageSocket,
+      header: pageServerHeader(host.criuVersion),
+      pids: runtime.cgroup.processes(),
+      // This lets CRIU get its answer first.
+      begun: setImmediate(),
+      signal: job.pilot.signal,
+    };
+    const { cpuset } = record.spec.limits ?? {};
+    const underWay = {
+      lastRound: this.#postcopyRound?.serve(toServe) ?? memory.copyFrozen(this.#lastMemory, toServe),
+      // The frozen container writes no more output, so this collects all of it.
+      output: host.shim.detach(runtime.id),
+      settings: toServe.begun.then(() =>
+        keepSettings(runtime.paths.images, toServe.pids, this.#exitCodes, cpuset),
+      ),
+      remembered: toServe.begun.then(() => this.#findRemembered(withSqlite)),
+      volumes: toServe.begun.then(() => this.#leaveVolumes()),
+    };
+    // These are awaited when the rest is sent, unless something else fails first.
+    for (const work of Object.values(underWay)) work.catch(() => undefined);
+    // If this round fails, the dump must fail too: CRIU would otherwise go on writing to a socket that nobody reads.
+    underWay.lastRound.catch(() => shutdownSocket(waitingDump.pageSocket));
+    return underWay;
+  }
+
   async #dump(withSqlite: SqliteUsers): Promise<void> {
-    const { inputs, link, job, memory, running, waitingDump } = this.#options;
+    const { inputs, link, job, running, waitingDump } = this.#options;
     const { host, runtime } = inputs;
     const { signal } = job.pilot;
     const { init } = running;
     const { pageSocket, session } = waitingDump;
-    // CRIU stops each thread several times and executes code in it. On a busy host that takes seconds for a
-    // thousand threads, so CRIU gets priority.
-    runFirst(session.pid);
     const isTracked = host.writeTracking.kind !== "compare";
     if (isTracked) makeParentImage(runtime.paths.images);
-    const begun = Promise.withResolvers<void>();
-    const toServe = {
-      descriptor: pageSocket,
-      header: pageServerHeader(host.criuVersion),
-      pids: runtime.cgroup.processes(),
-      begun: begun.promise,
-      signal,
-    };
-    const lastRound: Promise<RoundFigures> =
-      this.#postcopyRound?.serve(toServe) ?? memory.copyFrozen(this.#lastMemory, toServe);
-    // If this round fails, the dump must fail too: CRIU would otherwise go on writing to a socket that nobody reads.
-    lastRound.catch(() => shutdownSocket(pageSocket));
-    // The frozen container writes no more output, so this collects all of it.
-    const output = host.shim.detach(runtime.id);
-    output.catch(() => undefined); // awaited when the rest is sent, unless something else fails first
-    const settings = keepSettings(
-      runtime.paths.images,
-      toServe.pids,
-      this.#exitCodes,
-      inputs.record.spec.limits?.cpuset,
-    );
-    settings.catch(() => undefined); // awaited there, too
-    const remembered = this.#findRemembered(withSqlite);
-    remembered.catch(() => undefined); // likewise
-    const volumes = this.#leaveVolumes();
-    volumes.catch(() => undefined); // likewise
-    inputs.progress.stepDone("begin the work beside the dump");
+    let underWay: UnderWay | undefined;
     try {
       await dump({
         ...dumpOptionsOf(runtime, inputs.record.spec, init.pid),
         session,
         pageSocketIndex: 0,
         tracked: isTracked,
-        onBegun: begun.resolve,
+        // CRIU takes milliseconds to set itself up, and 60 more for a host's first dump. The container runs meanwhile.
+        onBegun: async () => {
+          await this.#freeze();
+          // CRIU stops each thread several times and executes code in it. On a busy host that takes seconds for a
+          // thousand threads, so CRIU gets priority.
+          runFirst(session.pid);
+          underWay = this.#beginBeside(withSqlite);
+          inputs.progress.stepDone("begin the work beside the dump");
+        },
         // The container is unplugged only now: what the kernel has received and acknowledged until here need
         // not be sent again.
         onNetworkLock: async () => {
@@ -226,18 +235,17 @@ export class FrozenCopy {
           // CRIU has thawed the cgroup and stops the tasks by tracing them. If it died now, they would run.
           await runtime.cgroup.freeze(signal);
           inputs.progress.stepDone("freeze again");
-          await this.#sendRest({ lastRound, output, remembered, settings, volumes });
+          if (underWay === undefined) throw new GodwitError("internal", "CRIU never said that it had begun");
+          await this.#sendRest(underWay);
         },
       });
     } catch (error) {
       job.sender.abort(messageForPeer(reasonOf(error, signal, runtime, init)));
       throw error;
     } finally {
-      // If CRIU failed before its first page, the last round is still waiting for this.
-      begun.resolve();
       shutdownSocket(pageSocket);
-      await lastRound.catch(() => undefined);
-      await (await volumes.catch(() => undefined))?.[Symbol.asyncDispose]();
+      await underWay?.lastRound.catch(() => undefined);
+      await (await underWay?.volumes.catch(() => undefined))?.[Symbol.asyncDispose]();
     }
   }
 
@@ -296,7 +304,7 @@ export class FrozenCopy {
       saveFlows(runtime.paths.images, runtime.attachment.namespacePath);
     if (isGuest(inputs.record.spec)) saveCgroups(runtime.cgroup.v2Folder, runtime.paths.images);
     correctFiles(runtime.paths.images, { isGuest: isGuest(inputs.record.spec) });
-    await writer.writeFiles(runtime.paths.images, await listDumpFiles(runtime.paths.images));
+    await writer.writeFiles(runtime.paths.images, listDumpFiles(runtime.paths.images));
     const description = this.#describe({ memoryBytes, ownMemoryBytes, log, partial });
     description.rememberedFiles = await remembered;
     progress.stepDone("correct and send the dump");

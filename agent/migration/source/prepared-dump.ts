@@ -5,7 +5,6 @@
 
 import { closeSync } from "node:fs";
 
-import { probeKernel } from "../../criu/criu.ts";
 import { CriuSession } from "../../criu/criu-session.ts";
 import type { AgentContext } from "../../agent-context.ts";
 import { openStreamPair } from "../../native/sockets.ts";
@@ -33,7 +32,6 @@ export class PreparedDump implements AsyncDisposable {
     freezerPath: string,
   ): Promise<PreparedDump> {
     const trackingLibrary = writeTracking.kind === "write-protect" ? writeTracking.criuLibrary : undefined;
-    if (trackingLibrary !== undefined) await probeKernel(criuPath, trackingLibrary);
     const [pageSocket, criusEnd] = openStreamPair(PAGE_SOCKET_BYTES);
     using opened = new DisposableStack();
     opened.defer(() => closeSync(pageSocket));
