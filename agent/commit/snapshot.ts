@@ -7,6 +7,7 @@ import type { Errand } from "../model/errand.ts";
 import { whileRoom } from "../native/disk-room.ts";
 import { applyDeletions, applyLayer } from "../runtime/layer/apply.ts";
 import { decodePaths } from "../runtime/layer/paths.ts";
+import { findSharedWritableFiles } from "../runtime/layer/mappings.ts";
 
 const NO_ROOM = "its host has no room for a copy of its files; free some, or move it first";
 
@@ -26,5 +27,5 @@ export const snapshotErrand =
     const copy = new TreeCopy({ name: "", folder: upper, place: "" }, sink);
     await copy.sendAll(processes, signal);
     await freeze();
-    await copy.sendChange(processes(), signal);
+    await copy.sendChange(await findSharedWritableFiles(processes()), signal);
   };

@@ -4,6 +4,7 @@
 
 import type { ContainerRecord } from "../../model/record.ts";
 import type { ContainerRuntime } from "../../runtime/container/runtime.ts";
+import { findSharedWritableFiles } from "../../runtime/layer/mappings.ts";
 import type { Copied } from "./copied.ts";
 import { sendLog } from "./log-copy.ts";
 import type { RecordWriter } from "./record-writer.ts";
@@ -72,7 +73,8 @@ export class FilesCopy {
 
   /** Sends changed files, but not the log. */
   async sendChange(signal: AbortSignal): Promise<void> {
-    for (const tree of this.#trees) this.bytes += await tree.sendChange(this.#pids(), signal);
+    const mapped = await findSharedWritableFiles(this.#pids());
+    for (const tree of this.#trees) this.bytes += await tree.sendChange(mapped, signal);
   }
 
   /** Sends what was written to the log since it was last sent. Returns which part of the log is kept. */

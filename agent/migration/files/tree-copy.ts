@@ -108,9 +108,11 @@ export class TreeCopy {
    * trusted: when a page of such a mapping is dirty already, another write to it does not change the time
    * stamp. This holds while the file is mapped, and also if it was mapped when it was first sent and no
    * longer is.
+   *
+   * @param mapped the files that are mapped so now, from findSharedWritableFiles
    */
-  async sendChange(pids: Iterable<number>, signal: AbortSignal): Promise<number> {
-    await this.#noteMapped(pids);
+  async sendChange(mapped: readonly string[], signal: AbortSignal): Promise<number> {
+    this.#note(mapped);
     return await this.#sendChanged(this.#mapped, false, signal);
   }
 
@@ -141,8 +143,11 @@ export class TreeCopy {
   }
 
   async #noteMapped(pids: Iterable<number>): Promise<void> {
+    this.#note(await findSharedWritableFiles(pids));
+  }
+
+  #note(mapped: readonly string[]): void {
     const prefix = this.#tree.place === "" ? "" : `${this.#tree.place}/`;
-    for (const path of await findSharedWritableFiles(pids))
-      if (path.startsWith(prefix)) this.#mapped.add(path.slice(prefix.length));
+    for (const path of mapped) if (path.startsWith(prefix)) this.#mapped.add(path.slice(prefix.length));
   }
 }
