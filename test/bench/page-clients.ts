@@ -11,30 +11,33 @@ import { PageClient } from "../../services/web/testing/page-client.ts";
 setPriority(19);
 
 const { page: address, tokens } = workerData as { page: string; tokens: string[] };
-/** All log in within the first second. Between the rounds they stay connected and ask nothing, as hidden tabs do. */
+/** Between the rounds the clients stay connected and ask nothing, as hidden tabs do. */
 const pages: PageClient[] = [];
+const ARRIVE_WITHIN_MS = 5_000;
 
 /** Each client looks at its own part of the cluster, as often as the page does. */
 async function browse(number: number, token: string, untilMs: number, times: number[]): Promise<void> {
-  await delay(number * 10);
+  await delay((number * ARRIVE_WITHIN_MS) / tokens.length);
   const page = (pages[number] ??= await PageClient.open(`ws://${address}/calls`, token));
   const view = number % 10 === 0 ? { search: `app${number}-` } : { skip: 24 * (number % 5) };
-  let knownVersion = "";
-  for (let second = number; performance.now() < untilMs; second += 1) {
-    const calls = [
-      "overview",
-      ...(second % 15 === 0 ? ["whoAmI"] : []),
-      ...(second % 5 === 0 && number % 2 === 0 ? ["history"] : []),
-    ];
-    for (const call of calls) {
+  let last = { version: "", pauseMs: 0 };
+  const repeat = async (call: string, everyMs: number): Promise<void> => {
+    while (performance.now() < untilMs) {
       const beganMs = performance.now();
-      const { error, message } = await page.call(call, call === "overview" ? { ...view, knownVersion } : {});
+      const request = call === "overview" ? { ...view, knownVersion: last.version } : {};
+      const { error, message } = await page.call(call, request);
       if (error !== undefined) throw new Error(`${call}: ${error.message}`);
       times.push(performance.now() - beganMs);
-      if (call === "overview") knownVersion = (message as OverviewPage).version;
+      if (call === "overview") last = message as OverviewPage;
+      const waitMs = (everyMs + last.pauseMs) * (0.75 + Math.random() / 2);
+      await delay(Math.max(0, Math.min(waitMs, untilMs - performance.now() + 1)));
     }
-    await delay(750 + Math.random() * 500);
-  }
+  };
+  await Promise.all([
+    repeat("overview", 1_000),
+    repeat("whoAmI", 15_000),
+    number % 2 === 0 && repeat("history", 5_000),
+  ]);
 }
 
 // Each message gives the length of a round, and is answered with the time that each read took.

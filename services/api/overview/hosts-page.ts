@@ -20,7 +20,7 @@ const HOSTS_PER_PAGE = 24;
 const TILES_PER_HOST = 24;
 const TILES_OF_ONE_HOST = 1_000;
 
-export type HostsPage = Omit<OverviewPage, "migrations" | "unchanged" | "version">;
+export type HostsPage = Omit<OverviewPage, "migrations" | "pauseMs" | "unchanged" | "version">;
 
 /** Returns the first tiles. Those that are not simply running come first. */
 function tilesOf(containers: readonly StateContainer[], isLost: boolean, count: number): ContainerTile[] {

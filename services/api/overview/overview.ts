@@ -14,6 +14,7 @@ import { projectOfContainer } from "../find.ts";
 import { migrationInfo, runningThenNewest } from "../view/migration.ts";
 import { type Census, takeCensus } from "./census.ts";
 import { type HostsPage, hostsPage } from "./hosts-page.ts";
+import { Pace } from "./pace.ts";
 
 const MOST_MOVES = 12;
 const MOST_KEPT_PAGES = 256;
@@ -41,6 +42,7 @@ interface Round {
 
 export class OverviewService {
   readonly #scheduler: Source;
+  readonly #pace = new Pace();
   #round: Round | undefined;
   #next: Promise<Round> | undefined;
 
@@ -49,12 +51,15 @@ export class OverviewService {
   }
 
   async overview(request: OverviewRequest): Promise<OverviewPage> {
-    const answer = await this.#shared(request);
+    const pauseMs = this.#pace.pauseMs(performance.now());
+    const answer = await this.#shared(request, pauseMs);
     const { version } = answer;
-    return version === request.knownVersion ? OverviewPage.create({ version, unchanged: true }) : answer;
+    return version === request.knownVersion
+      ? OverviewPage.create({ pauseMs, version, unchanged: true })
+      : answer;
   }
 
-  async #shared({ node, search, skip }: OverviewRequest): Promise<OverviewPage> {
+  async #shared({ node, search, skip }: OverviewRequest, pauseMs: number): Promise<OverviewPage> {
     const { census, pages } = await this.#present();
     const wanted = { node: node.slice(0, 64), search: search.trim().toLowerCase().slice(0, 64), skip };
     const key = JSON.stringify([wanted, projectsWith(presentScope().grants, "view")]);
@@ -65,7 +70,7 @@ export class OverviewService {
     page.movesUntilMs = performance.now() + MOVES_FRESH_MS;
     const migrations = this.#moves();
     if (page.answer === undefined || !isDeepStrictEqual(migrations, page.answer.migrations))
-      page.answer = { ...hosts, migrations, version: randomUUID(), unchanged: false };
+      page.answer = { ...hosts, migrations, pauseMs, version: randomUUID(), unchanged: false };
     return page.answer;
   }
 

@@ -24,6 +24,8 @@ const LOST: Failure = { code: "unavailable", message: "the connection to the clu
 export class Connection {
   /** When the cluster last answered any call, by Date.now(). */
   answeredAtMs = 0;
+  /** The cluster asks for this much more time between repeated calls while many are watching. */
+  pauseMs = 0;
   readonly #token: string;
   readonly #onRefused: (why: string) => void;
   readonly #listeners = new Map<number, Listener>();
@@ -68,9 +70,11 @@ export class Connection {
     request: RequestOf<C>,
     last: AnswerOf<C> | undefined,
   ): Promise<AnswerOf<C>> {
-    if (last === undefined || !("unchanged" in last)) return await this.call(call, request);
-    const answer = await this.call(call, { ...request, knownVersion: last.version });
-    return "unchanged" in answer && answer.unchanged ? last : answer;
+    const known = last !== undefined && "unchanged" in last ? { knownVersion: last.version } : {};
+    const answer = await this.call(call, { ...request, ...known });
+    if (!("unchanged" in answer)) return answer;
+    this.pauseMs = answer.pauseMs;
+    return answer.unchanged && last !== undefined ? last : answer;
   }
 
   /** Ends all calls. The next one opens a new socket. A browser takes minutes to notice a silent network by itself. */

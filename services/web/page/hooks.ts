@@ -61,7 +61,9 @@ export function usePolled<C extends Exclude<PageCall, "exec">>(
         }
         clearTimeout(silence);
         // With equal pauses, all browsers that one delay has held up would go on asking at the same moment.
-        const waitMs = (last === undefined ? 1_000 : pauseMs(last.answer)) * (0.75 + Math.random() / 2);
+        const waitMs =
+          (last === undefined ? 1_000 : pauseMs(last.answer) + connection.pauseMs) *
+          (0.75 + Math.random() / 2);
         await new Promise((resolve) => setTimeout(resolve, waitMs));
       }
     })();

@@ -66,7 +66,7 @@ function Views({
   useEffect(() => () => connection.drop(), [connection]);
   // This call is also the page's heartbeat, which is not needed while the cluster answers other calls.
   const isDue = (ageMs: number): boolean =>
-    ageMs > ROLES_FRESH_MS || Date.now() - connection.answeredAtMs > HEARTBEAT_MS;
+    ageMs > ROLES_FRESH_MS || Date.now() - connection.answeredAtMs > HEARTBEAT_MS + 1.25 * connection.pauseMs;
   const { answer: identity, error } = usePolled(connection, "whoAmI", {}, () => HEARTBEAT_MS, isDue);
   const roles = grantsText(identity?.grants ?? []);
   const visit = useMemo<Visit>(

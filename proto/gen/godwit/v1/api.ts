@@ -1040,7 +1040,10 @@ export interface OverviewRequest {
   skip: number;
   /** Shows only this host, with more of its containers. */
   node: string;
-  /** The version of the caller's last answer. If that still holds, the answer has only `unchanged` and `version`. */
+  /**
+   * The version of the caller's last answer. If that still holds, the answer has only `unchanged`, `version`
+   * and `pause_ms`.
+   */
   knownVersion: string;
 }
 
@@ -1059,6 +1062,8 @@ export interface OverviewPage {
   migrations: MigrationInfo[];
   version: string;
   unchanged: boolean;
+  /** While many are watching, callers are asked to wait this much longer than usual before they ask again. */
+  pauseMs: number;
 }
 
 export interface HostOverview {
@@ -13692,6 +13697,7 @@ function createBaseOverviewPage(): OverviewPage {
     migrations: [],
     version: "",
     unchanged: false,
+    pauseMs: 0,
   };
 }
 
@@ -13732,6 +13738,9 @@ export const OverviewPage: MessageFns<OverviewPage> = {
     }
     if (message.unchanged !== false) {
       writer.uint32(96).bool(message.unchanged);
+    }
+    if (message.pauseMs !== 0) {
+      writer.uint32(104).uint32(message.pauseMs);
     }
     return writer;
   },
@@ -13845,6 +13854,14 @@ export const OverviewPage: MessageFns<OverviewPage> = {
             message.unchanged = reader.bool();
             continue;
           }
+          case 13: {
+            if (tag !== 104) {
+              break;
+            }
+
+            message.pauseMs = reader.uint32();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -13903,6 +13920,11 @@ export const OverviewPage: MessageFns<OverviewPage> = {
         : [],
       version: isSet(object.version) ? globalThis.String(object.version) : "",
       unchanged: isSet(object.unchanged) ? globalThis.Boolean(object.unchanged) : false,
+      pauseMs: isSet(object.pauseMs)
+        ? globalThis.Number(object.pauseMs)
+        : isSet(object.pause_ms)
+        ? globalThis.Number(object.pause_ms)
+        : 0,
     };
   },
 
@@ -13944,6 +13966,9 @@ export const OverviewPage: MessageFns<OverviewPage> = {
     if (message.unchanged !== false) {
       obj.unchanged = message.unchanged;
     }
+    if (message.pauseMs !== 0) {
+      obj.pauseMs = Math.round(message.pauseMs);
+    }
     return obj;
   },
 
@@ -13964,6 +13989,7 @@ export const OverviewPage: MessageFns<OverviewPage> = {
     message.migrations = object.migrations?.map((e) => MigrationInfo.fromPartial(e)) || [];
     message.version = object.version ?? "";
     message.unchanged = object.unchanged ?? false;
+    message.pauseMs = object.pauseMs ?? 0;
     return message;
   },
 };
