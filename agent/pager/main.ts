@@ -34,6 +34,7 @@ import { PAGE_BYTES } from "../model/page-size.ts";
 import { PageIndex, pagesFileOf } from "./page-index.ts";
 import { AgentConnection } from "./agent-connection.ts";
 import { PAGES_SOCKET } from "./page-messages.ts";
+import { processOf } from "../model/address-space.ts";
 
 /** Name of the socket in CRIU (criu/uffd.c). */
 const LAZY_SOCKET = "lazy-pages.socket";
@@ -273,13 +274,6 @@ class Pager {
     this.#givingBack = this.#files.giveBackAllBut(this.#dumps.values().flatMap((dump) => dump.places()));
   }
 }
-
-/**
- * Returns the pid of the process that an address space belongs to ("<type>-<id>" as in
- * migration/pages/page-run.ts), or undefined for shared memory.
- */
-const processOf = (space: string): number | undefined =>
-  space.startsWith("1-") ? Number(space.slice(2)) : undefined;
 
 const EVERYWHERE = [{ start: 0, end: Number.MAX_SAFE_INTEGER }];
 

@@ -9,6 +9,7 @@ import type { CacheIndex } from "../page-cache/cache-index.ts";
 import type { ImageSender } from "../../stream/sender.ts";
 import { PageLedger } from "./page-ledger.ts";
 import { PageWriter } from "./page-writer.ts";
+import { spaceOfProcess } from "../../model/address-space.ts";
 
 export const BUFFER_BYTES = 4 * 1024 * 1024;
 const BUFFER_PAGES = BUFFER_BYTES / PAGE_BYTES;
@@ -22,7 +23,7 @@ export class PageBuffer {
 
 /** Returns the name of a process's address space; see SPACE_NAME in page-run.ts. */
 export function spaceOf(memory: ProcessMemory): string {
-  return `1-${memory.innerPid}`;
+  return spaceOfProcess(memory.innerPid);
 }
 
 export class PageCopier {

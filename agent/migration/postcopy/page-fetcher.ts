@@ -24,6 +24,7 @@ import { PageSet } from "../pages/page-set.ts";
 import { SESSION_IDLE_MS, sessionEnds } from "../stream-ends.ts";
 import { untilAborted } from "../until-aborted.ts";
 import { encodeWanted, MAX_WANTED_RUNS } from "./wanted-pages.ts";
+import { spaceOfProcess } from "../../model/address-space.ts";
 
 /** Pause before a broken session is opened again. */
 const PAUSE_MS = 500;
@@ -160,7 +161,7 @@ async function sendRequest(
   for (const [pid, runs] of byProcess)
     for (let first = 0; first < runs.length; first += MAX_WANTED_RUNS) {
       const body = encodeWanted(runs.slice(first, first + MAX_WANTED_RUNS));
-      await sender.write(encodeRecordHeader({ kind, length: body.byteLength, name: `1-${pid}` }));
+      await sender.write(encodeRecordHeader({ kind, length: body.byteLength, name: spaceOfProcess(pid) }));
       await sender.write(body);
     }
 }

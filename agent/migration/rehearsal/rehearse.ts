@@ -27,6 +27,7 @@ import type { NetworkPlug } from "../../runtime/network/plug.ts";
 import type { Stragglers } from "../../runtime/network/stragglers.ts";
 import { watchesOf } from "../../criu/watches.ts";
 import type { WriteTracking } from "../../memory/tracking/support.ts";
+import { processOf } from "../../model/address-space.ts";
 
 /**
  * How long connections and processes may take to settle. The container keeps running meanwhile, except for moments.
@@ -199,14 +200,11 @@ async function dumpWithoutMemory(
 function dropPages(descriptor: number, criuVersion: string, tracking: WriteTracking["kind"]): Promise<void> {
   const buffers = [new PageBuffer(), new PageBuffer()] as const;
   return hearDump({ descriptor, header: pageServerHeader(criuVersion) }, buffers, {
-    opened: (space) => tracking !== "compare" && space.startsWith(OF_PROCESS),
+    opened: (space) => tracking !== "compare" && processOf(space) !== undefined,
     take: () => undefined,
     flush: () => Promise.resolve(),
   });
 }
-
-/** Prefix of address spaces that belong to a process; see page-run.ts. */
-const OF_PROCESS = "1-";
 
 /** Clears the soft-dirty bits of a process, so that CRIU counts only later writes as changes. */
 function forgetWrites(pid: number): void {

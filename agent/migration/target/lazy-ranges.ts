@@ -9,12 +9,10 @@ import { type Pages, pagesOf } from "../../memory/page-runs.ts";
 import { FILL_LATER_FROM_BYTES, type FilledLater } from "../../model/move-costs.ts";
 import { PAGE_BYTES } from "../../model/page-size.ts";
 import type { AddressRange } from "../../native/pagemap-scan.ts";
-
-/** A process's address space is named by this and its pid. */
-const PROCESS = "1-";
+import { processOf, spaceOfProcess } from "../../model/address-space.ts";
 
 export const lazyRangesIn = (folder: string, space: string): AddressRange[] =>
-  lazyRanges(readFileSync(`${folder}/mm-${space.slice(PROCESS.length)}.img`));
+  lazyRanges(readFileSync(`${folder}/mm-${space.slice(2)}.img`));
 
 /** Returns the mappings by address space, or undefined if CRIU is to restore all memory itself. */
 export function chooseLazyRanges(
@@ -23,18 +21,19 @@ export function chooseLazyRanges(
   later: FilledLater,
 ): Map<string, AddressRange[]> | undefined {
   if (later === "nothing") return undefined;
-  const processes = [...spaces.keys()].filter((space) => space.startsWith(PROCESS));
-  const all = processes.map((space) => [space, lazyRangesIn(folder, space)] as const);
-  if (later === "everything") return new Map(all);
-  const byPid = unsharedRanges(
-    new Map(all.map(([space, ranges]) => [Number(space.slice(PROCESS.length)), ranges])),
-    parentsIn(readFileSync(`${folder}/pstree.img`)),
-  );
-  const unshared = new Map(byPid.entries().map(([pid, ranges]) => [PROCESS + pid, ranges]));
+  const all = new Map<number, AddressRange[]>();
+  for (const space of spaces.keys()) {
+    const pid = processOf(space);
+    if (pid !== undefined) all.set(pid, lazyRangesIn(folder, space));
+  }
+  const byPid =
+    later === "everything" ? all : unsharedRanges(all, parentsIn(readFileSync(`${folder}/pstree.img`)));
+  const chosen = new Map(byPid.entries().map(([pid, ranges]) => [spaceOfProcess(pid), ranges]));
+  if (later === "everything") return chosen;
   let pages = 0;
-  for (const [space, ranges] of unshared) {
+  for (const [space, ranges] of chosen) {
     const there = spaces.get(space)?.there ?? [];
     pages += pagesOf(there) - pagesOf(splitLazy(there, ranges).rest);
   }
-  return pages * PAGE_BYTES >= FILL_LATER_FROM_BYTES ? unshared : undefined;
+  return pages * PAGE_BYTES >= FILL_LATER_FROM_BYTES ? chosen : undefined;
 }

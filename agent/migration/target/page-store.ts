@@ -22,6 +22,7 @@ import { writeFollowingList, writeLazyList } from "./lazy-image.ts";
 import { decodePageRun, type PageRun, PAGE_RUN_HEAD_BYTES, pagemapFileOf } from "../pages/page-run.ts";
 import { sortContent } from "./sort-content.ts";
 import { Superseded } from "./superseded.ts";
+import { processOf } from "../../model/address-space.ts";
 
 /** An address space in the present round. */
 interface Space {
@@ -250,7 +251,7 @@ export class PageStore implements Disposable {
 
   /** Number of processes whose memory the last round has brought. */
   get processes(): number {
-    return [...this.#spaces.keys()].filter((space) => space.startsWith("1-")).length;
+    return [...this.#spaces.keys()].filter((space) => processOf(space) !== undefined).length;
   }
 
   [Symbol.dispose](): void {
