@@ -10,6 +10,8 @@ import type { ApiConfig } from "./config.ts";
 import type { FromPageThread, PageOrder } from "./page-thread.ts";
 
 const AGAIN_MS = 1_000;
+/** A thread that outgrows this ends, and the scheduler goes on. */
+const LIMITS = { maxOldGenerationSizeMb: 1_024 };
 
 type Config = Pick<ApiConfig, "oidc" | "tls" | "webListen" | "webTls">;
 
@@ -42,6 +44,7 @@ export async function startPage(
     worker = new Worker(new URL("page-thread.ts", import.meta.url), {
       name: "page",
       workerData: order,
+      resourceLimits: LIMITS,
     });
     worker.on("message", (message: FromPageThread) => {
       if (message.kind === "listening") {
