@@ -1,9 +1,7 @@
 /** Shortens the list of pages that CRIU reads when memory is filled in later. Pure. */
 
-import { PAGE_BYTES } from "../../model/page-size.ts";
 import type { AddressRange } from "../../native/pagemap-scan.ts";
-import type { Pages } from "../../memory/page-runs.ts";
-import { splitByRanges } from "../../memory/split-ranges.ts";
+import { between, clipped, endOf, inRanges, type Pages } from "../../memory/page-runs.ts";
 
 export interface LazySplit {
   /** One run for each range that has any pages, from the first to the last of them. */
@@ -19,36 +17,15 @@ export interface LazySplit {
  * address.
  */
 export function splitLazy(runs: readonly Pages[], ranges: readonly AddressRange[]): LazySplit {
-  const lazy: { address: number; pages: number }[] = [];
-  const rest: Pages[] = [];
-  let range = 0;
-  let open = -1;
-  for (const run of runs) {
-    const end = run.address + run.pages * PAGE_BYTES;
-    while ((ranges[range]?.end ?? Infinity) <= run.address) range += 1;
-    const here = ranges[range];
-    if (here === undefined || end <= here.start) {
-      rest.push(run);
-      continue;
-    }
-    const last = lazy.at(-1);
-    if (open === range && last !== undefined && end <= here.end) {
-      last.pages = (end - last.address) / PAGE_BYTES;
-      continue;
-    }
-    // Only the few runs that cross a border of a range have to be split.
-    for (const { address, pages, inside } of splitByRanges(run, ranges)) {
-      if (!inside) {
-        rest.push({ address, pages });
-        continue;
-      }
-      while ((ranges[range]?.end ?? Infinity) <= address) range += 1;
-      const before = lazy.at(-1);
-      if (open === range && before !== undefined)
-        before.pages = (address - before.address) / PAGE_BYTES + pages;
-      else lazy.push({ address, pages });
-      open = range;
-    }
+  const lazy: Pages[] = [];
+  const gaps: AddressRange[] = [];
+  let reached = 0;
+  for (const { start, end } of ranges) {
+    if (reached < start) gaps.push({ start: reached, end: start });
+    reached = end;
+    const parts = clipped(runs, start, end);
+    const [first, last] = [parts[0], parts.at(-1)];
+    if (first !== undefined && last !== undefined) lazy.push(between(first.address, endOf(last)));
   }
-  return { lazy, rest };
+  return { lazy, rest: inRanges(runs, [...gaps, { start: reached, end: Infinity }]) };
 }
