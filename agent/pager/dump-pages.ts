@@ -5,15 +5,6 @@ import { PAGE_BYTES } from "../model/page-size.ts";
 import type { PageIndex } from "./page-index.ts";
 import type { PendingRange, Present } from "./pending-pages.ts";
 
-/** Pages that are contiguous in one file. */
-interface Segment {
-  /** Number of the first page. */
-  readonly page: number;
-  readonly pages: number;
-  readonly file: string;
-  readonly offset: number;
-}
-
 export interface FileRange {
   readonly file: string;
   readonly offset: number;
@@ -29,8 +20,13 @@ const PRESENT = 1;
  * Counts for each page how many processes still lack it: the restored one and those that it has forked.
  */
 export class DumpPages {
-  readonly #segments: Segment[] = [];
-  readonly #lacking: Uint32Array;
+  readonly #index: PageIndex;
+  readonly #runs: readonly Pages[];
+  /**
+   * For each page, the number of processes that lack it, minus one. So it begins with zeros, which the kernel
+   * provides only when they are needed.
+   */
+  readonly #othersLacking: Int32Array;
   /** State of each page; undefined means that all have arrived. */
   readonly #present: Uint8Array | undefined;
   #absentPages = 0;
@@ -42,20 +38,18 @@ export class DumpPages {
   /**
    * @param pages Pages that are left out of the restore, sorted by address.
    * @param follow Their content has yet to arrive (post-copy).
-   * @throws when the dump does not have all of them.
    */
   constructor(index: PageIndex, pages: readonly Pages[], follow = false) {
-    let first = 0;
-    for (const run of pages) {
-      this.missing.push({ start: run.address, end: run.address + run.pages * PAGE_BYTES, page: first });
-      first += run.pages;
-    }
+    // The container is frozen now, so where a page is in the files is looked up only when it is needed.
+    this.#index = index;
+    this.#runs = pages;
     let count = 0;
-    for (const { file, offset, pages: many } of index.locateAll(pages)) {
-      this.#segments.push({ page: count, pages: many, file, offset });
-      count += many;
+    for (let at = 0; at < pages.length; at += 1) {
+      const run = pages[at] as Pages;
+      this.missing.push({ start: run.address, end: run.address + run.pages * PAGE_BYTES, page: count });
+      count += run.pages;
     }
-    this.#lacking = new Uint32Array(count).fill(1);
+    this.#othersLacking = new Int32Array(count);
     if (follow) {
       this.#present = new Uint8Array(count);
       this.#absentPages = count;
@@ -70,7 +64,7 @@ export class DumpPages {
       const last = page + (end - start) / PAGE_BYTES;
       let from = -1;
       for (let index = page; index <= last; index += 1) {
-        const lacks = index < last && present[index] === ABSENT && (this.#lacking[index] ?? 0) > 0;
+        const lacks = index < last && present[index] === ABSENT && this.#isLacked(index);
         if (lacks && from < 0) from = index;
         if (lacks || from < 0) continue;
         yield { address: start + (from - page) * PAGE_BYTES, pages: index - from };
@@ -91,7 +85,7 @@ export class DumpPages {
       if (page === undefined) throw new Error("received a page that the dump does not have");
       if (present[page] === ABSENT) this.#absentPages -= 1;
       present[page] = PRESENT;
-      if (this.#lacking[page] === 0) yield* this.locate(page, 1);
+      if (!this.#isLacked(page)) yield* this.locate(page, 1);
     }
     this.arrivals += 1;
   }
@@ -112,9 +106,14 @@ export class DumpPages {
 
   /** Returns the address that a page had when the dump was made. */
   addressOf(page: number): number {
+    const range = this.#rangeWith(page);
+    return range.start + (page - range.page) * PAGE_BYTES;
+  }
+
+  #rangeWith(page: number): PendingRange {
     const range = this.#rangeOf((one) => one.page + (one.end - one.start) / PAGE_BYTES <= page);
     if (range === undefined) throw new Error(`the dump has no page ${page}`);
-    return range.start + (page - range.page) * PAGE_BYTES;
+    return range;
   }
 
   #pageAt(address: number): number | undefined {
@@ -138,7 +137,11 @@ export class DumpPages {
   }
 
   get pages(): number {
-    return this.#lacking.length;
+    return this.#othersLacking.length;
+  }
+
+  #isLacked(page: number): boolean {
+    return (this.#othersLacking[page] ?? -1) >= 0;
   }
 
   /** Notes that one more process lacks these pages. */
@@ -146,7 +149,7 @@ export class DumpPages {
     for (const { start, end, page } of ranges) {
       const pages = (end - start) / PAGE_BYTES;
       for (let index = page; index < page + pages; index += 1)
-        this.#lacking[index] = (this.#lacking[index] ?? 0) + 1;
+        this.#othersLacking[index] = (this.#othersLacking[index] ?? 0) + 1;
     }
   }
 
@@ -159,9 +162,8 @@ export class DumpPages {
       const last = page + (end - start) / PAGE_BYTES;
       let free = page;
       for (let index = page; index < last; index += 1) {
-        const left = (this.#lacking[index] ?? 1) - 1;
-        this.#lacking[index] = left;
-        if (left === 0) continue;
+        this.#othersLacking[index] = (this.#othersLacking[index] ?? 0) - 1;
+        if (!this.#isLacked(index)) continue;
         yield* this.locate(free, index - free);
         free = index + 1;
       }
@@ -169,32 +171,27 @@ export class DumpPages {
     }
   }
 
-  /** Yields the file ranges that contain these pages. */
+  /**
+   * Yields the file ranges that contain these pages.
+   * @throws when the dump does not have all of them.
+   */
   *locate(page: number, pages: number): Generator<FileRange> {
-    let low = 0;
-    let high = this.#segments.length;
-    while (low < high) {
-      const middle = (low + high) >>> 1;
-      const segment = this.#segments[middle];
-      if (segment !== undefined && segment.page + segment.pages <= page) low = middle + 1;
-      else high = middle;
-    }
-    for (let at = page; at < page + pages; low += 1) {
-      const segment = this.#segments[low];
-      if (segment === undefined) throw new Error(`the dump has no page ${at}`);
-      const skipped = at - segment.page;
-      const count = Math.min(segment.pages - skipped, page + pages - at);
-      yield {
-        file: segment.file,
-        offset: segment.offset + skipped * PAGE_BYTES,
-        bytes: count * PAGE_BYTES,
-      };
+    for (let at = page; at < page + pages;) {
+      const { start, end, page: first } = this.#rangeWith(at);
+      const address = start + (at - first) * PAGE_BYTES;
+      const count = Math.min((end - address) / PAGE_BYTES, page + pages - at);
+      yield* this.#placesOf([{ address, pages: count }]);
       at += count;
     }
   }
 
   /** Yields the file ranges of all pages, sorted by offset within each file. */
-  *places(): Generator<FileRange> {
-    for (const { file, offset, pages } of this.#segments) yield { file, offset, bytes: pages * PAGE_BYTES };
+  places(): Generator<FileRange> {
+    return this.#placesOf(this.#runs);
+  }
+
+  *#placesOf(runs: readonly Pages[]): Generator<FileRange> {
+    for (const { file, offset, pages } of this.#index.locateAll(runs))
+      yield { file, offset, bytes: pages * PAGE_BYTES };
   }
 }

@@ -17,10 +17,9 @@
 
 import { readFileSync, readSync, rmSync, statSync, writeSync } from "node:fs";
 
-import { type Pages, pagesOf } from "../memory/page-runs.ts";
+import { inRanges } from "../memory/page-runs.ts";
 import { lazyRanges } from "../criu/dump-files/pagemap-image.ts";
 import { RESUMED_FILE } from "../criu/resumption.ts";
-import { splitByRanges } from "../memory/split-ranges.ts";
 import { holdDescriptors } from "../native/descriptor-holder.ts";
 import type { Placing } from "../native/fault-descriptor.ts";
 import type { AddressRange } from "../native/pagemap-scan.ts";
@@ -34,6 +33,7 @@ import { PAGE_BYTES } from "../model/page-size.ts";
 import { PageIndex, pagesFileOf } from "./page-index.ts";
 import { AgentConnection } from "./agent-connection.ts";
 import { PAGES_SOCKET } from "./page-messages.ts";
+import { warmUp } from "./warm-up.ts";
 import { processOf } from "../model/address-space.ts";
 
 /** Name of the socket in CRIU (criu/uffd.c). */
@@ -69,7 +69,6 @@ class Pager {
   #isRestored = false;
   #files: DumpFiles | undefined;
   readonly #index: IndexReader;
-  #rehearsedPages = 0;
   /**
    * The pages of each process that are filled in later, and where the process will probably access its memory
    * first.
@@ -100,13 +99,6 @@ class Pager {
   /** Reads the index of rounds that have ended, while the container still runs on its source host. */
   takeRounds(): void {
     this.#index.readRounds();
-    const { spaces } = this.#index.dump;
-    const pages = spaces.values().reduce((sum, { known }) => sum + pagesOf(known), 0);
-    // Rehearse again only when the number of pages has doubled. No rehearsal may be running when the last
-    // round comes.
-    if (pages < 2 * this.#rehearsedPages) return;
-    this.#rehearsedPages = pages;
-    for (const { index, known } of spaces.values()) rehearse(index, known);
   }
 
   /** Prepares the pages of a dump that is complete. */
@@ -123,7 +115,7 @@ class Pager {
       const follows = index.follows === true;
       const known = dump.spaces.get(space);
       const ranges = index.lazy ?? lazyRanges(readFileSync(`${this.#folder}/mm-${pid}.img`));
-      const pages = new DumpPages(known?.index ?? new PageIndex(), lazyPages(there, ranges), follows);
+      const pages = new DumpPages(known?.index ?? new PageIndex(), inRanges(there, ranges), follows);
       this.#prepared.set(pid, { pages, likely: likelyFirst([...(known?.rounds ?? []), index]) });
       if (follows) this.#following.set(pid, pages);
     }
@@ -275,37 +267,6 @@ class Pager {
   }
 }
 
-const EVERYWHERE = [{ start: 0, end: Number.MAX_SAFE_INTEGER }];
-
-/**
- * Runs the code that will be needed while the container is frozen, with the pages received so far, and drops
- * the result. Code that runs for the first time takes several times as long.
- */
-function rehearse(index: PageIndex, known: readonly Pages[]): void {
-  const pages = new DumpPages(index, lazyPages(known, EVERYWHERE));
-  for (const _ of pages.settle(pages.missing));
-}
-
-/**
- * Returns the parts of the runs that lie in mappings which are filled later. Both lists must be sorted by
- * address.
- */
-function lazyPages(runs: readonly Pages[], ranges: readonly AddressRange[]): Pages[] {
-  const lazy: Pages[] = [];
-  let at = 0;
-  for (const run of runs) {
-    const end = run.address + run.pages * PAGE_BYTES;
-    while ((ranges[at]?.end ?? Infinity) <= run.address) at += 1;
-    const { start: from, end: to } = ranges[at] ?? { start: Infinity, end: Infinity };
-    if (from >= end) continue;
-    if (from <= run.address && end <= to) lazy.push(run);
-    else
-      for (const { address, pages, inside } of splitByRanges(run, ranges))
-        if (inside) lazy.push({ address, pages });
-  }
-  return lazy;
-}
-
 /** Waits until the dump is complete. Returns false when the agent gives up the move before that. */
 function isWanted(holder: number, pager: Pager): boolean {
   const word = Buffer.alloc(4);
@@ -346,6 +307,7 @@ try {
   const listener = listenIn(folder, LAZY_SOCKET);
   const pagesListener = listenIn(folder, PAGES_SOCKET);
   const pager = new Pager(folder, listener, pagesListener);
+  warmUp();
   isNeeded = isWanted(holder, pager);
   if (isNeeded) {
     pager.open();
