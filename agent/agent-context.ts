@@ -15,6 +15,7 @@ import type { ImageStore } from "./runtime/image/mod.ts";
 import type { LeaseKeeper } from "./fence/keeper.ts";
 import type { HostNetwork } from "./runtime/network/host-network.ts";
 import type { ShimClient } from "./shim/client.ts";
+import type { Blackouts } from "./migration/blackouts.ts";
 import type { ConcurrencyLimit } from "./migration/concurrency-limit.ts";
 import type { StreamIdentity } from "./stream/identity.ts";
 import type { VolumeStore } from "./volumes/volume-store.ts";
@@ -56,6 +57,7 @@ export interface AgentContext {
   readonly costs: CostBook;
   /** Limits concurrent copies and freezes on this host. */
   readonly limits: { readonly copies: ConcurrencyLimit; readonly freezes: ConcurrencyLimit };
+  readonly blackouts: Blackouts;
   /** Runs commands in containers, and ends them before a freeze; see ExecService. Throws until it has started. */
   readonly exec: () => Pick<ExecService, "quiesce" | "admit" | "pause" | "isBusy" | "visit" | "command">;
 }

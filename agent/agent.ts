@@ -29,6 +29,7 @@ import { serveKept } from "./runtime/kept/kept-service.ts";
 import { KeptStore } from "./runtime/kept/kept-store.ts";
 import { openImageStore } from "./runtime/image/mod.ts";
 import type { LeaseKeeper } from "./fence/keeper.ts";
+import { Blackouts } from "./migration/blackouts.ts";
 import { ConcurrencyLimit } from "./migration/concurrency-limit.ts";
 import { serveLogs } from "./sessions/logs/logs-service.ts";
 import { hardLimit } from "./native/process.ts";
@@ -94,6 +95,7 @@ export async function runAgent({
   const cgroups = CgroupTree.detect();
   reserveForHost(cgroups, logger);
   let wakeReporter = (): void => undefined;
+  const blackouts = new Blackouts();
   const host: AgentContext = {
     config,
     connection,
@@ -131,8 +133,17 @@ export async function runAgent({
     shim,
     identity,
     network: stack.use(
-      new HostNetwork({ config, connection, fence, identity, logger, changed: () => wakeReporter() }),
+      new HostNetwork({
+        config,
+        connection,
+        fence,
+        identity,
+        logger,
+        changed: () => wakeReporter(),
+        shouldChoresWait: () => blackouts.shouldChoresWait(),
+      }),
     ),
+    blackouts,
     costs: CostBook.open(`${config.dataDir}/move-costs.json`, logger),
     limits: {
       copies: new ConcurrencyLimit(COPIES_AT_A_TIME),

@@ -9,6 +9,7 @@ import { GodwitError } from "../../proto/contract/error.ts";
 import { FILLING_FILE, ROUND_ENDED } from "./index-files.ts";
 import { isAlive, processStat, signalExactly } from "../native/process.ts";
 import { openPacketPair, receivePacket, sendPacket, shutdownSocket } from "../native/sockets.ts";
+import { AGENT_FLAGS } from "../shim/agent-flags.ts";
 
 const READY_DEADLINE_MS = 30_000;
 const PAGER_PROGRAM = fileURLToPath(new URL("./main.ts", import.meta.url));
@@ -23,6 +24,7 @@ export class LazyPages implements Disposable {
   #started = false;
   #closed = false;
   #isTold = true;
+  readonly #died = new AbortController();
 
   constructor(imagesDir: string) {
     this.#imagesDir = imagesDir;
@@ -33,8 +35,18 @@ export class LazyPages implements Disposable {
    * start takes longer than a blackout may.
    */
   begin(): PagerProcess {
-    this.#pager ??= spawnPager(this.#imagesDir);
+    if (this.#pager !== undefined) return this.#pager;
+    this.#pager = spawnPager(this.#imagesDir);
+    this.#pager.child.once("exit", (code) => {
+      if (code !== 0)
+        this.#died.abort(new GodwitError("internal", "the pager died before the container ran"));
+    });
     return this.#pager;
+  }
+
+  /** Aborts when the pager ends without having done its work. */
+  get died(): AbortSignal {
+    return this.#died.signal;
   }
 
   /** Tells the pager, if it was started, that a round has ended and that its index can be read. */
@@ -89,7 +101,7 @@ interface PagerProcess {
 function spawnPager(imagesDir: string): PagerProcess {
   const [socket, theirs] = openPacketPair();
   try {
-    const child = spawn(process.execPath, [PAGER_PROGRAM, imagesDir], {
+    const child = spawn(process.execPath, [...AGENT_FLAGS, PAGER_PROGRAM, imagesDir], {
       stdio: ["ignore", "ignore", "inherit", theirs],
       detached: true,
       cwd: "/",

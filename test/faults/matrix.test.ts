@@ -27,6 +27,7 @@ const CHOSEN = [
   "scheduler, after entry migrationSwitched: kill scheduler",
   "reorder chunks",
   "target's disk is full",
+  "pause filler, and kill it in the restore",
   "kill filler after the switch",
 ];
 

@@ -30,6 +30,8 @@ export const WHOLE_MOVE_FAULTS = [
   "kill criu 30 ms into the dump",
   "target's disk is full",
   "target is out of memory",
+  "kill filler before the restore",
+  "pause filler, and kill it in the restore",
   "kill filler after the switch",
   "target's CRIU can never restore",
   "container exits",

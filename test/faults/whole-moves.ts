@@ -22,13 +22,16 @@ import { DAMAGES, orderDamage, withdrawDamage } from "./stream-damage.ts";
  * Size of the keys, in MB. It is large enough that the container's memory is filled on demand after a move.
  */
 const LAZY_MB = 120;
+/** By this time CRIU has come as far as it can without the pager. */
+const RESTORE_BEGUN_MS = 1_000;
 const DAMAGED_EVERY = 5;
 
 export async function moveUnder(laboratory: Laboratory, fault: WholeMoveFault): Promise<Outcome> {
   await whole(laboratory);
   await laboratory.refreshShims();
   if (fault.startsWith("container ")) return await guestUnder(laboratory, fault);
-  if (fault.includes("after the switch") && fault.startsWith("kill")) return await killFiller(laboratory);
+  if (fault === "kill filler after the switch") return await killFiller(laboratory);
+  if (fault.includes(" filler")) return await killFillerEarly(laboratory, fault.startsWith("pause"));
   const { source, target } = await laboratory.ready();
   if (fault.includes(" is gone for good ")) return await loseHost(laboratory, fault, source, target);
   const damage = DAMAGES.find((one) => fault.startsWith(one));
@@ -116,6 +119,25 @@ async function firstRunc(laboratory: Laboratory, node: string, isOver: () => boo
     await delay(1);
   }
   throw new Error(`no runc was seen on ${node}`);
+}
+
+/** Kills the pager before the switch. The container must go on at its source, without waiting for a timeout. */
+async function killFillerEarly(laboratory: Laboratory, isInRestore: boolean): Promise<Outcome> {
+  const { source, target } = await laboratory.ready(LAZY_MB);
+  return await heldAt(laboratory, target, "status restoring:received", "after", async (held) => {
+    const id = await laboratory.startMove(target);
+    const agent = await held();
+    const filler = fillerOn(laboratory, target);
+    signal(filler, isInRestore ? "SIGSTOP" : "SIGKILL");
+    signal(agent, "SIGCONT");
+    if (isInRestore) {
+      await delay(RESTORE_BEGUN_MS);
+      signal(filler, "SIGKILL");
+    }
+    const outcome = await checked(laboratory, id, source, target);
+    if (!outcome.words.includes("the pager died")) throw new Error(`it ${outcome.outcome}: ${outcome.words}`);
+    return outcome;
+  });
 }
 
 /**

@@ -124,6 +124,7 @@ const hostOf = (
     network: { fault: "", follow: done, reopen: done, expectDirectory: () => undefined, report: () => ({}) },
     costs: { learn: () => undefined },
     limits: undefined,
+    blackouts: undefined,
     runc: { adoptInit: done },
     exec: () => ({
       quiesce: done,

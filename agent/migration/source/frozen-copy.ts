@@ -111,6 +111,7 @@ export class FrozenCopy {
       (await runtime.watchedPaths.find(running.init.pid, watches)).files,
     );
     await this.#options.sockets?.ready();
+    using _ = inputs.host.blackouts.begin();
     await this.#dump(withSqlite);
   }
 

@@ -133,8 +133,8 @@ export async function receiveStream(
           if (pages.contentBytes >= PAGER_FROM_BYTES) lazyPages.begin();
           break;
         case RecordKind.STANDSTILL:
+          if (!isStill) events.frozen?.();
           isStill = true;
-          events.frozen?.();
           break;
         case RecordKind.PACKET: {
           const packet = await collect(body);

@@ -106,6 +106,7 @@ export async function receiveFromSource(inputs: TargetInputs, order: MigrationOr
   using offer = loan === undefined || isPostcopy ? undefined : new Offer(host, order, loan.memory, signal);
   const mountRootfs = await runtime.prepareRootfs(record, signal);
   let isMounted = false;
+  using blackout = new DisposableStack();
   preparation[Symbol.dispose]();
   progress.enter(MigrationPhase.READY);
 
@@ -115,7 +116,10 @@ export async function receiveFromSource(inputs: TargetInputs, order: MigrationOr
     signal,
     {
       begun: () => progress.enter(MigrationPhase.RECEIVING),
-      frozen: () => hold.begin(),
+      frozen: () => {
+        hold.begin();
+        blackout.use(host.blackouts.begin());
+      },
       packet: (packet) => hold.take(packet),
       filesComplete: () => {
         mountRootfs();
@@ -176,6 +180,7 @@ export async function restoreReceived(
     receivedAt,
     lazy,
     filling,
+    ...(lazy ? { pagerDied: lazyPages.died } : {}),
     synced,
     ...rest,
     // Learn only from moves: restoring a checkpoint says nothing about their duration.
@@ -217,6 +222,8 @@ interface RestoreOptions {
   readonly hold?: PacketHold;
   /** Resolves when the pager is ready. */
   readonly filling?: Promise<void>;
+  /** Aborts when the pager has died. */
+  readonly pagerDied?: AbortSignal;
   /** Resolves when the container's files are on the disk. The switch waits for that. */
   readonly synced?: Promise<void>;
   /** Called with the milliseconds from `receivedAt` until the container ran. */
@@ -290,8 +297,10 @@ export class RestorePlace implements AsyncDisposable {
   async restore(
     inputs: TargetInputs,
     description: CheckpointDescription,
-    { closesConnections = false, receivedAt, lazy, hold, isMounted, filling, synced, took }: RestoreOptions,
+    options: RestoreOptions,
   ): Promise<InitProcess> {
+    const { closesConnections = false, receivedAt, lazy, hold, isMounted, filling, synced, took } = options;
+    const { pagerDied } = options;
     const { host, runtime, record, migrationId, progress } = inputs;
     progress.beginTrace(receivedAt);
     if (isMounted !== true) await runtime.mountRootfs(record, inputs.signal);
@@ -321,6 +330,9 @@ export class RestorePlace implements AsyncDisposable {
     inputs.signal.throwIfAborted();
     inputs.signal.addEventListener("abort", abort, { once: true });
     using _ = { [Symbol.dispose]: () => inputs.signal.removeEventListener("abort", abort) };
+    // The tasks that CRIU builds would wait for ever for the pages of a dead pager.
+    pagerDied?.throwIfAborted();
+    pagerDied?.addEventListener("abort", abort, { once: true });
     await restore({
       rootfs: reachablePath(record.spec, runtime.paths, runtime.paths.rootfs),
       imagesDir: runtime.paths.images,
@@ -362,6 +374,8 @@ export class RestorePlace implements AsyncDisposable {
         progress.stepDone("apply the settings of processes and sockets");
         await Promise.all([synced, runtime.disk.enforce(diskQuotaOf(record.spec.limits))]);
         progress.stepDone("wait for the files to reach the disk");
+        pagerDied?.throwIfAborted();
+        pagerDied?.removeEventListener("abort", abort);
         const restoreMs = performance.now() - receivedAt;
         progress.figures({ restoreMs });
         progress.enter(MigrationPhase.RESTORED);
@@ -376,6 +390,9 @@ export class RestorePlace implements AsyncDisposable {
       onResumes: () => {
         heldPackets = plug.plugIn(hold);
       },
+    }).catch((error: unknown) => {
+      pagerDied?.throwIfAborted();
+      throw error;
     });
     if (init === undefined)
       throw new GodwitError("internal", "CRIU never said that it had restored the container");

@@ -51,6 +51,8 @@ const TICKS_PER_LOOK = 10;
 const READY_WITHIN_MS = 15_000;
 
 interface Means {
+  /** True while a moving container is frozen. */
+  readonly shouldChoresWait: () => boolean;
   readonly config: AgentConfig;
   readonly connection: NatsConnection;
   readonly fence: { readonly isClosed: boolean };
@@ -257,6 +259,7 @@ export class HostNetwork implements Disposable {
     if (isFenced !== this.#wasFenced || this.#routes.isDue) void this.#upkeep.routes.run();
     this.#wasFenced = isFenced;
     if (this.#wireGuard.isDue) void this.#upkeep.paths.run();
+    if (this.#means.shouldChoresWait()) return;
     void this.#upkeep.probe.run();
     this.#ticks += 1;
     if (this.#ticks % TICKS_PER_LOOK === 0) void this.#upkeep.lookAround.run();
