@@ -12,6 +12,8 @@ import { CACHE_CIPHER } from "./cache-writer-messages.ts";
 
 /** Largest number of pages in one read. */
 const READ_PAGES = 256;
+/** A read counts as following the last one if it skips fewer pages than this. */
+const NEAR_PAGES = 32;
 const CIPHER_BLOCK_BYTES = 16;
 /** Bytes freed at once when a file is removed, before a pause. */
 const GIVEN_BACK_BYTES = 64 * 1024 * 1024;
@@ -23,6 +25,12 @@ export interface RecordedPages {
   readonly digests: readonly Uint32Array[];
 }
 
+interface Window {
+  readonly firstSlot: number;
+  readonly content: Buffer;
+  readonly hasher: PageHasher;
+}
+
 export class CachedMemory {
   readonly containerId: string;
   readonly sizeBytes: number;
@@ -30,6 +38,8 @@ export class CachedMemory {
   readonly #key: Uint8Array;
   readonly #pages: RecordedPages;
   #index: CacheIndex | undefined;
+  /** The result of the last read. */
+  #window: Window | undefined;
   /** Whether a page was found to differ from what was recorded. */
   isDamaged = false;
 
@@ -79,35 +89,48 @@ export class CachedMemory {
    * was recorded
    */
   async *read({ space, first, pages }: CachedRun): AsyncGenerator<Buffer, void, undefined> {
-    await using file = await open(this.#path, "r");
     for (let done = 0; done < pages;) {
       const slot = this.#slot(space, first + done);
-      let count = 1;
-      while (
-        count < READ_PAGES &&
-        done + count < pages &&
-        this.#slot(space, first + done + count) === slot + count
-      )
-        count += 1;
-      const sealed = Buffer.allocUnsafeSlow(count * PAGE_BYTES);
-      const { bytesRead } = await file.read(sealed, 0, sealed.byteLength, slot * PAGE_BYTES);
-      const content = this.#open(sealed, slot);
-      const hasher = new PageHasher(content);
-      for (let page = 0; page < count; page += 1) {
-        if (
-          bytesRead !== sealed.byteLength ||
-          !this.index.holds(space, first + done + page, hasher.digest(page * PAGE_BYTES))
-        ) {
+      const { content, firstSlot, hasher } = await this.#windowAt(slot, pages - done);
+      const from = (slot - firstSlot) * PAGE_BYTES;
+      let to = from;
+      do {
+        if (to >= content.byteLength || !this.index.holds(space, first + done, hasher.digest(to))) {
           this.isDamaged = true;
           throw new GodwitError(
             "corrupt",
             "the container's memory in this host's page cache is damaged; try the move again",
           );
         }
-      }
-      yield content;
-      done += count;
+        to += PAGE_BYTES;
+        done += 1;
+      } while (
+        done < pages &&
+        to < content.byteLength &&
+        this.#slot(space, first + done) === firstSlot + to / PAGE_BYTES
+      );
+      yield content.subarray(from, to);
     }
+  }
+
+  /**
+   * Returns decrypted pages among which is this slot, unless the file is too short. A source names pages in
+   * short runs, mostly in the order of the file. Then this reads ahead, because each read costs far more than
+   * a few pages do.
+   */
+  async #windowAt(slot: number, pages: number): Promise<Window> {
+    const last = this.#window;
+    const beyond = last === undefined ? 0 : slot - last.firstSlot - last.content.byteLength / PAGE_BYTES;
+    if (last !== undefined && slot >= last.firstSlot && beyond < 0) return last;
+    const isInOrder = beyond >= 0 && beyond < NEAR_PAGES;
+    const sealed = Buffer.allocUnsafeSlow(
+      (isInOrder ? READ_PAGES : Math.min(READ_PAGES, pages)) * PAGE_BYTES,
+    );
+    await using file = await open(this.#path, "r");
+    const { bytesRead } = await file.read(sealed, 0, sealed.byteLength, slot * PAGE_BYTES);
+    const content = this.#open(sealed.subarray(0, bytesRead - (bytesRead % PAGE_BYTES)), slot);
+    this.#window = { content, firstSlot: slot, hasher: new PageHasher(content) };
+    return this.#window;
   }
 
   #slot(space: string, page: number): number {
@@ -125,6 +148,7 @@ export class CachedMemory {
 
   /** Removes the file. Does not wait until all of its space is free. Idempotent. */
   async remove(): Promise<void> {
+    this.#window = undefined;
     const file = await open(this.#path, "r+").catch(() => undefined);
     await rm(this.#path, { force: true });
     // If this fails, the space is still freed when the descriptor is closed, since the file has no name any
