@@ -11,6 +11,7 @@ const refuse = (what: string): never => refuseIt(`a message with ${what}`);
 const Wire = { varint: 0, fixed64: 1, bytes: 2, fixed32: 5 } as const;
 const TWO_32 = 2 ** 32;
 const MOST_VARINT_BYTES = 10;
+const NONE = Object.freeze([]);
 
 class Cursor {
   readonly bytes: Uint8Array;
@@ -120,10 +121,13 @@ export function message<F extends Fields>(fields: F, harmless: readonly number[]
     if (described !== undefined) byNumber[described.number] = { ...described, name, bit: 1 << index };
   }
   const known = new Set(harmless);
+  // Copying this object is several times as fast as adding its properties one by one.
+  const blank = Object.fromEntries(
+    names.map((name) => [name, fields[name]?.isMany === true ? NONE : undefined]),
+  );
   return {
     read: (cursor) => {
-      const content: Record<string, unknown> = {};
-      for (const name of names) content[name] = fields[name]?.isMany === true ? [] : undefined;
+      const content: Record<string, unknown> = { ...blank };
       let seen = 0;
       while (cursor.at < cursor.end) {
         const tag = cursor.varint();
@@ -135,6 +139,7 @@ export function message<F extends Fields>(fields: F, harmless: readonly number[]
             refuse(`the field ${number}, which this version of Godwit does not know`);
           cursor.skip(wire);
         } else if (described.isMany) {
+          if (content[described.name] === NONE) content[described.name] = [];
           const list = content[described.name] as unknown[];
           if (wire === described.wire) list.push(described.read(cursor));
           else if (wire === Wire.bytes) readPacked(cursor.inner(), described, list);
