@@ -8,6 +8,7 @@ import { type MoveSample, seen, type Series, type SeriesPlan } from "./series.ts
 import { limitMegabytes, putUnderLoad, workloadOf } from "./workload.ts";
 
 const NAME = "bench";
+const EXIT_REFUSED = 3;
 export const MODES = ["auto", "checkpoint"] as const;
 
 /** The fields of `godwit migrations ID -o json` that are used here. */
@@ -58,9 +59,14 @@ async function measureMode(
 ): Promise<Series> {
   const samples: MoveSample[] = [];
   let note = "";
+  let refused = 0;
   try {
     for (let round = -plan.warmups; round < plan.rounds; round += 1) {
-      const sample = await measureMove(cluster, client, mode);
+      const sample = await measureMove(cluster, client, mode, round < 0 ? 0 : plan.budgetMs);
+      if (sample === undefined) {
+        refused += 1;
+        continue;
+      }
       if (round >= 0) samples.push(sample);
       if (!sample.isIntact) throw new Error(`the client: ${sample.error || "a wrong answer"}`);
     }
@@ -68,19 +74,33 @@ async function measureMode(
   } catch (error) {
     note = error instanceof Error ? error.message : String(error);
   }
-  return { ...plan, method: `godwit-${mode}`, samples, note };
+  return { ...plan, method: `godwit-${mode}`, samples, refused, note };
 }
 
-async function measureMove(cluster: TestCluster, client: LoadClient, mode: string): Promise<MoveSample> {
+/** Returns undefined if the move was refused because of its budget. */
+async function measureMove(
+  cluster: TestCluster,
+  client: LoadClient,
+  mode: string,
+  budgetMs: number,
+): Promise<MoveSample | undefined> {
   const { node } = await cluster.container(NAME);
   await client.mark();
-  const { id } = await cluster.json<MigrationDetail>(
+  const budget = budgetMs > 0 ? ["--blackout-budget", `${budgetMs}ms`] : [];
+  const target = node === "n1" ? "n2" : "n1";
+  const { code, stderr, stdout } = await cluster.cli([
     "move",
     NAME,
-    node === "n1" ? "n2" : "n1",
+    target,
     "--mode",
     mode,
-  );
+    ...budget,
+    "-o",
+    "json",
+  ]);
+  if (code === EXIT_REFUSED && budgetMs > 0) return undefined;
+  if (code !== 0) throw new Error(`godwit move: exit ${code}: ${stderr.trim()}`);
+  const { id } = JSON.parse(stdout) as MigrationDetail;
   const window = await client.mark();
   const move = (await cluster.json<MigrationDetail[]>("migrations")).find((row) => row.id === id);
   if (move === undefined) throw new Error(`'godwit migrations' does not list ${id}`);

@@ -1,7 +1,7 @@
 /**
  * npm run bench:migration [-- --quick] [--sizes 4,128,566] [--rates 0,10] [--rounds N]
  *                               [--processes 1,40] [--threads 1,2000] [--connections 1,10000] [--files 10,100000]
- *                               [--only METHODS] [--modes MODES] [--json FILE]
+ *                               [--budget MS] [--only METHODS] [--modes MODES] [--json FILE]
  *
  * Measures what a client notices while a redis of a given size moves between two hosts, with Godwit and with the
  * tools that one would use without it, in one run on one machine. The stall is the longest time that one request
@@ -21,6 +21,7 @@
  *   --processes, --threads, --connections, --files
  *               measures a Python program in place of redis, with each of these numbers of one kind at a time
  *   --rounds    counted moves for each method (10), after one that is not counted
+ *   --budget    blackout budget of Godwit's moves, in ms; counts those that keep it and those that are refused
  *   --only      some of godwit,runc,podman
  *   --modes     some of Godwit's: auto,checkpoint
  *   --json      file for the figures of each move (dist/bench-migration.json, which git ignores)
@@ -44,7 +45,7 @@ import { BenchHost } from "./bench-host.ts";
 import { measureGodwit, MODES } from "./godwit-series.ts";
 import { loadArgv } from "./place.ts";
 import { PodmanBaseline } from "./podman-baseline.ts";
-import { notesOf, renderSteps, renderTable } from "./report.ts";
+import { budgetsOf, notesOf, renderSteps, renderTable } from "./report.ts";
 import { RuncBaseline } from "./runc-baseline.ts";
 import { KINDS, type Series, type SeriesPlan, titleOf } from "./series.ts";
 import { limitMegabytes, workloadOf } from "./workload.ts";
@@ -74,6 +75,7 @@ function readArguments() {
       connections: { type: "string" },
       files: { type: "string" },
       rounds: { type: "string" },
+      budget: { type: "string", default: "0" },
       only: { type: "string", default: METHODS.join(",") },
       modes: { type: "string", default: MODES.join(",") },
       json: { type: "string", default: resolve(import.meta.dirname, "../../dist/bench-migration.json") },
@@ -98,6 +100,7 @@ function readArguments() {
         : numbers(values[kind], kind, 1).map((count) => ({ kind, count: Math.round(count) })),
     ),
     rounds: Math.round(rounds),
+    budgetMs: numbers(values.budget, "budget", 0)[0] ?? 0,
     methods: new Set(methods),
     modes,
     json: values.json,
@@ -119,11 +122,11 @@ class SharedFolder implements Disposable {
 
 type Arguments = ReturnType<typeof readArguments>;
 
-function plans({ sizes, rates, crowds, rounds }: Arguments): SeriesPlan[] {
+function plans({ sizes, rates, crowds, rounds, budgetMs }: Arguments): SeriesPlan[] {
   return sizes.flatMap((sizeMegabytes) =>
     rates.flatMap((writeMegabytesPerSecond) =>
       (crowds.length > 0 ? crowds : [undefined]).map((crowd) => ({
-        ...{ sizeMegabytes, writeMegabytesPerSecond, crowd, rounds },
+        ...{ sizeMegabytes, writeMegabytesPerSecond, crowd, rounds, budgetMs },
         warmups: 1,
       })),
     ),
@@ -278,6 +281,7 @@ if (all.length > 0) {
   );
   say(renderSteps(all));
   say("Steps of Godwit's blackouts in ms: the median, and in brackets the move with the longest stall.");
+  for (const line of budgetsOf(all)) say(line);
   for (const note of notesOf(all)) say(`Note: ${note}`);
   mkdirSync(dirname(resolve(options.json)), { recursive: true });
   writeFileSync(options.json, `${JSON.stringify(document, undefined, 2)}\n`);

@@ -131,3 +131,14 @@ export function notesOf(all: readonly Series[]): string[] {
         `${TITLES[series.method]} (${titleOf(series)}), after ${series.samples.length} moves: ${series.note}`,
     );
 }
+
+/** Says for each series with a budget how many moves have kept it. */
+export function budgetsOf(all: readonly Series[]): string[] {
+  return all.flatMap((series) => {
+    const { budgetMs, refused, samples } = series;
+    if (budgetMs === 0 || refused === undefined) return [];
+    const within = (values: readonly number[]): number => values.filter((ms) => ms <= budgetMs).length;
+    const own = within(known(samples, ({ blackoutMs }) => blackoutMs));
+    return `Budget of ${budgetMs} ms (${titleOf(series)}): of ${samples.length} moves, ${own} kept it by their own figure and ${within(stalls(series))} by the client's; ${refused} more were refused.`;
+  });
+}

@@ -41,6 +41,8 @@ export interface Crowd {
 export interface Series extends SeriesPlan {
   readonly method: Method;
   readonly samples: readonly MoveSample[];
+  /** Moves that were refused because of the budget. They are not among the samples. */
+  readonly refused?: number;
   /** Why the series failed or ended early. */
   readonly note: string;
 }
@@ -51,6 +53,8 @@ export interface SeriesPlan {
   readonly crowd: Crowd | undefined;
   readonly writeMegabytesPerSecond: number;
   readonly rounds: number;
+  /** Blackout budget of each of Godwit's moves; 0 means none. */
+  readonly budgetMs: number;
   /** Moves at the start that are not counted, because they fetch images and fill caches. */
   readonly warmups: number;
 }
