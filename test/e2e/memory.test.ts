@@ -5,6 +5,7 @@ import { afterAll, beforeAll, describe, expect, test } from "vitest";
 
 import { RedisClient } from "../demo/client-process.ts";
 import { type MoveRow, REDIS_COMMAND, redisClientArgv, TestCluster, until } from "./cluster.ts";
+import { PYTHON_IMAGE } from "./workload-program.ts";
 
 const LIMIT_BYTES = 200 * 1024 * 1024;
 
@@ -61,6 +62,50 @@ describe("an agent that moves 1 GB", () => {
     expect(most).toBeGreaterThan(move.memoryBytes);
     expect(most).toBeLessThan(move.memoryBytes * MOST_TIMES);
   });
+});
+
+/** Three children share 64 MB with their parent, and have 32 MB each of their own. They check both for ever. */
+const FAMILY = `
+import mmap, os, time, zlib
+def filled(size):
+    memory = mmap.mmap(-1, size, mmap.MAP_PRIVATE)
+    for _ in range(size >> 20): memory.write(os.urandom(1 << 20))
+    return memory, zlib.crc32(memory)
+shared = filled(64 << 20)
+# The advice keeps the kernel from joining mappings. CRIU does not share the one above a child's own.
+shared[0].madvise(mmap.MADV_RANDOM)
+between = filled(8 << 20)
+between[0].madvise(mmap.MADV_SEQUENTIAL)
+for child in range(3):
+    if os.fork() == 0:
+        own = filled(32 << 20)
+        while True:
+            is_right = all(zlib.crc32(memory) == sum for memory, sum in (shared, own))
+            os.write(1, f"{child} {'right' if is_right else 'WRONG'}\\n".encode())
+            time.sleep(0.5)
+time.sleep(3600)
+`;
+
+test("forked processes go on sharing their memory, while the rest of it is filled on demand", async () => {
+  await using cluster = await TestCluster.start(2);
+  await cluster.must("image", "import", "python", PYTHON_IMAGE);
+  const program = ["python", "--", "python3", "-c", FAMILY];
+  await cluster.must("run", "--node", "n1", "--memory", "512m", "family", ...program);
+  const { id } = await cluster.container("family");
+  const output = async (): Promise<string> => await cluster.must("logs", "family");
+  const eachHasChecked = async (from: number): Promise<boolean> =>
+    new Set((await output()).slice(from).match(/^\d/gm)).size === 3;
+  await until("each child to check its memory", () => eachHasChecked(0));
+  const before = containerBytes(cluster, "n1", id);
+
+  const move = await cluster.json<MoveRow>("move", "family", "n2");
+  const { length } = await output();
+  await until("each child to check it again", () => eachHasChecked(length));
+  expect(await output()).not.toContain("WRONG");
+  const log = readFileSync(`${cluster.dev.dataDir}/logs/n2.log`, "utf8").split("\n");
+  expect(log.find((line) => line.includes(move.id) && line.includes('"lazy"'))).toContain('"lazy":true');
+  expect(move.memoryBytes).toBeGreaterThan(2 * before);
+  expect(containerBytes(cluster, "n2", id)).toBeLessThan(before * MOST_TIMES);
 });
 
 /** Returns the resident memory of a process, anonymous and mapped. */
