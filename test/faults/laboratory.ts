@@ -1,8 +1,10 @@
 /** A cluster in which faults are caused, with one container whose every byte and answer is checked. */
 
+import { execFile } from "node:child_process";
 import { readFileSync, statSync } from "node:fs";
 import { setTimeout as delay } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
+import { promisify } from "node:util";
 
 import type { ContainerInfo, MigrationInfo } from "../../proto/gen/godwit/v1/api.ts";
 import { MigrationMode } from "../../proto/gen/godwit/v1/spec.ts";
@@ -11,6 +13,7 @@ import type { Window } from "../demo/redis-client.ts";
 import { REDIS_COMMAND, redisClientArgv, TestCluster, until } from "../e2e/cluster.ts";
 import { leftovers, switches } from "./host-view.ts";
 
+const run = promisify(execFile);
 const fixture = (name: string): string => fileURLToPath(new URL(`fixture/${name}.ts`, import.meta.url));
 /** Programs of the cluster that can be stopped and disturbed; see the folder fixture. */
 export const FIXTURES = { agentMain: fixture("agent"), apiMain: fixture("api") } as const;
@@ -45,9 +48,13 @@ export class Laboratory implements AsyncDisposable {
     this.cluster = cluster;
   }
 
-  /** @param hasVolume redis keeps its file in a volume */
-  static async open(hasVolume = false): Promise<Laboratory> {
-    const cluster = await TestCluster.start(3, { leaseMs: LEASE_MS, rehearsals: false, ...FIXTURES });
+  /**
+   * @param hasVolume redis keeps its file in a volume
+   * @param agent name of the agent's program in the folder fixture
+   */
+  static async open(hasVolume = false, agent = "agent"): Promise<Laboratory> {
+    const programs = { ...FIXTURES, agentMain: fixture(agent) };
+    const cluster = await TestCluster.start(3, { leaseMs: LEASE_MS, rehearsals: false, ...programs });
     return new Laboratory(cluster, hasVolume);
   }
 
@@ -164,6 +171,7 @@ export class Laboratory implements AsyncDisposable {
     });
     if (this.#harm !== "") throw new Error(this.#harm);
     await this.#nothingLeft(home, gone);
+    await until("a new connection to be accepted", () => this.#acceptsConnection());
     // The file may briefly contain a request that is not answered yet. If it still has one too many after
     // that, it was written twice.
     await until("the file to hold what was answered, once", async () => {
@@ -183,6 +191,14 @@ export class Laboratory implements AsyncDisposable {
     const row = await cluster.info(CONTAINER);
     if (row.restarts !== 0) throw new Error(`it was started again ${row.restarts} times`);
     if (cluster.runningOn(this.#id).join() !== home) throw new Error("another copy came to life");
+  }
+
+  /** A move holds off new connections for a while, which the client's one connection would never notice. */
+  async #acceptsConnection(): Promise<boolean> {
+    const { address } = await this.container();
+    const connect = ["bash", "-c", `exec 3<>/dev/tcp/${address}/6379`];
+    await run("ip", ["netns", "exec", this.cluster.dev.node("n3").netns, ...connect], { timeout: 3_000 });
+    return true;
   }
 
   async #runsOn(home: string): Promise<void> {

@@ -4,6 +4,8 @@ import { expect, test } from "vitest";
 
 import { MigrationPhase } from "../../proto/gen/godwit/v1/agent.ts";
 import { MigrationState } from "../../proto/gen/godwit/v1/log.ts";
+import { plant } from "../sim/plant.ts";
+import { PLANTED } from "./planted-bugs.ts";
 import { ENTRIES, FROZEN, HALTED, PHASES, POINTS, RESTORING, STATES, STATUSES } from "./points.ts";
 import { rowName, ROWS } from "./rows.ts";
 
@@ -38,4 +40,12 @@ test("every state of the protocol is listed", () => {
 test("every row has a unique name", () => {
   const names = ROWS.map(rowName);
   expect(new Set(names).size).toBe(names.length);
+});
+
+test.each(PLANTED)("the planted bug $name matches existing lines and a row", (bug) => {
+  expect(ROWS.map(rowName)).toContain(bug.row);
+  for (const { file } of bug.rewrites) {
+    const source = readFileSync(new URL(`../../${file}`, import.meta.url), "utf8");
+    expect(plant(bug, file, source)).not.toBe(source);
+  }
 });

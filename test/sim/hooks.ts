@@ -5,6 +5,7 @@
  */
 
 import { registerHooks } from "node:module";
+import { plant } from "./plant.ts";
 import type { Planted } from "./planted-bugs.ts";
 
 const here = (name: string): string => new URL(`./replaced/${name}.ts`, import.meta.url).href;
@@ -57,20 +58,6 @@ const absent = (name: string): string =>
         `const of_${key} = function () { throw new Error("a simulation has no ${name} to give (${key})"); };\nexport { of_${key} as ${key} };`,
     )
     .join("\n");
-
-/** Returns the file's source with the bug in it. */
-export const plant = (bug: Planted, file: string, source: string): string => {
-  let planted = source;
-  for (const { file: of, line, instead } of bug.rewrites) {
-    if (of !== file) continue;
-    if (planted.split(line).length !== 2)
-      throw new Error(
-        `the bug "${bug.name}" is planted at a line of ${file} that is not there once: ${line}`,
-      );
-    planted = planted.replace(line, () => instead);
-  }
-  return planted;
-};
 
 /** @param bug Rewrites lines of the product, each of which must occur exactly once. */
 export const registerSimulation = (bug?: Planted): void => {

@@ -3,20 +3,12 @@
  * it.
  */
 
+import type { Rewritten } from "./plant.ts";
 import type { SeedKind } from "./seed-kind.ts";
 
-export interface Rewrite {
-  readonly file: string;
-  /** Text that must occur exactly once in the file. */
-  readonly line: string;
-  readonly instead: string;
-}
-export interface Planted {
-  readonly name: string;
-  readonly what: string;
+export interface Planted extends Rewritten {
   /** The only kind of seeds in which the bug can show, or is likely to. */
   readonly seeds?: SeedKind;
-  readonly rewrites: readonly Rewrite[];
 }
 
 export const PLANTED: readonly Planted[] = [

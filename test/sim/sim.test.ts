@@ -2,7 +2,7 @@ import { readFile } from "node:fs/promises";
 import { stripTypeScriptTypes } from "node:module";
 import { beforeAll, describe, expect, test } from "vitest";
 import { FATES, type Fate } from "./conditions.ts";
-import { plant } from "./hooks.ts";
+import { plant } from "./plant.ts";
 import { PLANTED } from "./planted-bugs.ts";
 import { runSeeds } from "./pool.ts";
 import type { Outcome } from "./simulation.ts";

@@ -1,0 +1,86 @@
+/**
+ * Bugs in the order of a move's steps, each with a row of the fault matrix that must find it. The simulation
+ * cannot find these, because it replaces the code that drives CRIU.
+ */
+
+import type { Rewritten } from "../sim/plant.ts";
+
+/** File in a host's state folder that names the bug with which its next agent starts. */
+export const BUG_FILE = "planted-bug";
+
+export const PLANTED: readonly (Rewritten & { readonly row: string })[] = [
+  {
+    name: "freeze-unrecorded",
+    what: "The source freezes the container without having written that down",
+    row: "source, after phase FROZEN: kill agent",
+    rewrites: [
+      {
+        file: "agent/migration/source/frozen-copy.ts",
+        line: 'inputs.setStatus(this.#frozen("no"));',
+        instead: "",
+      },
+    ],
+  },
+  {
+    name: "dump-before-freeze",
+    what: "CRIU goes on from its first notification without waiting for the freeze",
+    row: "source, before status frozen:no: cancel",
+    rewrites: [
+      {
+        file: "agent/criu/criu.ts",
+        line: "await inputs.onBegun();",
+        instead: "setTimeout(() => void inputs.onBegun().catch(() => undefined), 500);",
+      },
+    ],
+  },
+  {
+    name: "connections-held-unrecorded",
+    what: "The source holds off new connections before it has written down that it freezes the container",
+    row: "source, before status frozen:no: kill agent",
+    rewrites: [
+      {
+        file: "agent/migration/source/frozen-copy.ts",
+        line: 'inputs.setStatus(this.#frozen("no"));',
+        instead: 'link.plug.holdConnections(); inputs.setStatus(this.#frozen("no"));',
+      },
+    ],
+  },
+  {
+    name: "files-only-catch-up",
+    what: "Files catch up before the freeze, and are not looked at in it",
+    row: "container forks",
+    rewrites: [
+      { file: "agent/migration/source/frozen-copy.ts", line: "await files.sendChange(signal);", instead: "" },
+    ],
+  },
+  {
+    name: "last-writes-lost",
+    what: "Pages that were written since the last round are not sent",
+    row: "duplicate credits",
+    rewrites: [
+      {
+        file: "agent/migration/pages/last-round.ts",
+        line: ".flatMap((mapping) => mapping.written ?? []);",
+        instead: ".flatMap(() => []);",
+      },
+    ],
+  },
+  {
+    name: "switch-not-awaited",
+    what: "The target lets the container run before the log has given it over",
+    row: "target, before phase RESTORED: cut target|scheduler",
+    rewrites: [{ file: "agent/migration/target/target.ts", line: "await inputs.switched();", instead: "" }],
+  },
+  {
+    name: "dead-pager-unnoticed",
+    what: "A restore waits for a pager that has died",
+    row: "pause filler, and kill it in the restore",
+    rewrites: [
+      {
+        file: "agent/migration/target/target.ts",
+        line: 'pagerDied?.addEventListener("abort", abort, { once: true });',
+        instead: "",
+      },
+    ],
+  },
+];
