@@ -430,12 +430,23 @@ def many_watches():
         open(path, "w").close()
         watches.append(libc.inotify_add_watch(descriptor, path.encode(), 0x2))  # IN_MODIFY
     assert min(watches) > 0
-    n = 0
-    while (yield):
-        n = (n + 997) % len(paths)
+    n = lost = 0
+
+    def event_of_write():
         with open(paths[n], "a") as file:
             file.write("x")
-        assert struct.unpack_from("iI", os.read(descriptor, 4096)) == (watches[n], 0x2)
+        return struct.unpack_from("iI", os.read(descriptor, 4096))
+
+    while (yield):
+        n = (n + 997) % len(paths)
+        try:
+            event = event_of_write()
+        except BlockingIOError:
+            # A freeze between the write and the read loses that event, but the watch must still fire.
+            lost += 1
+            event = event_of_write()
+        assert event == (watches[n], 0x2)
+    assert lost <= 2, lost
 
 
 @kind
