@@ -91,7 +91,20 @@ test("a larger container, more processes and more changes never cost less, whate
 test("learnt costs are decoded as they were encoded", () => {
   let costs = learnRate(learnRate(startingCosts(), "n2", 100e6), "n3", 50e6);
   costs = learnArrival(costs, size(64), 200);
-  expect(decodeCosts(encodeCosts(costs))).toEqual(costs);
+  expect(decodeCosts(encodeCosts(costs))).toEqual({ ...costs, hasReceived: false });
+});
+
+test("an agent's slow first move is expected after a restart, and not of the moves that follow it", () => {
+  let costs = startingCosts();
+  for (let starts = 0; starts < 4; starts += 1) {
+    for (const ms of [110, 60, 60, 60])
+      costs = learnDeparture(learnArrival(costs, size(4), ms), size(4), 0, RATE, ms);
+    costs = decodeCosts(encodeCosts(costs));
+  }
+  const blackoutMs = (): number => departureMs(costs, size(4), 0, RATE) + arrivalMs(costs, size(4));
+  expect(Math.abs(blackoutMs() - 220)).toBeLessThan(22);
+  costs = learnDeparture(learnArrival(costs, size(4), 110), size(4), 0, RATE, 110);
+  expect(Math.abs(blackoutMs() - 120)).toBeLessThan(12);
 });
 
 test.each([
@@ -137,16 +150,16 @@ test("threads, sockets and descriptors have initial costs, which are corrected b
   }
 });
 
-test("costs that an older agent learnt without threads and sockets are still used", () => {
+test.each([4, 7])("costs that an older agent learnt with %i measures are still used", (count) => {
   const costs = startingCosts();
   const earlier = ({ weights, covariance }: typeof costs.arrival) => ({
-    weights: [777, ...weights.slice(1, 4)],
-    covariance: covariance.slice(0, 4).map((line) => line.slice(0, 4)),
+    weights: [777, ...weights.slice(1, count)],
+    covariance: covariance.slice(0, count).map((line) => line.slice(0, count)),
   });
   const read = decodeCosts(
     JSON.stringify({ ...costs, departure: earlier(costs.departure), arrival: earlier(costs.arrival) }),
   );
-  expect(arrivalMs(read, { memoryBytes: 0, processes: 1 })).toBe(777);
+  expect(arrivalMs({ ...read, hasReceived: true }, { memoryBytes: 0, processes: 1 })).toBe(777);
   expect(read.departure.weights).toEqual([777, ...costs.departure.weights.slice(1)]);
   expect(decodeCosts(encodeCosts(read))).toEqual(read);
 });

@@ -66,6 +66,7 @@ const DEPARTURE_PRIOR: Prior = [
   { weight: 0.2, deviation: 0.3 }, // each further thread of a process
   { weight: 0.1, deviation: 0.2 }, // each TCP socket
   { weight: 0.02, deviation: 0.05 }, // each descriptor
+  { weight: 30, deviation: 15 }, // the agent's first time
 ];
 /** Milliseconds from the last byte to the first instruction, including the switch. */
 const ARRIVAL_PRIOR: Prior = [
@@ -76,9 +77,10 @@ const ARRIVAL_PRIOR: Prior = [
   { weight: 0.2, deviation: 0.3 }, // each further thread of a process
   { weight: 0.1, deviation: 0.2 }, // each TCP socket
   { weight: 0.02, deviation: 0.05 }, // each descriptor
+  { weight: 30, deviation: 15 }, // the agent's first time
 ];
-/** Number of measures in costs that were stored before threads, sockets and descriptors counted. */
-const FIRST_MEASURES = 4;
+/** Numbers of measures in costs that earlier versions have stored. Later measures were added at the end. */
+const EARLIER_MEASURES = [4, 7];
 /** Milliseconds for a round over memory that has not changed. */
 const SCAN_PRIOR: Prior = [
   { weight: 5, deviation: 20 },
@@ -103,6 +105,12 @@ export interface MoveCosts {
    * comes first.
    */
   readonly peers: readonly (readonly [node: string, bytesPerSecond: number])[];
+  /**
+   * Whether the agent has sent a container since it started, and whether it has received one. The first time
+   * takes longer, because Node compiles the code on the way. Neither is stored.
+   */
+  readonly hasSent: boolean;
+  readonly hasReceived: boolean;
 }
 
 export const startingCosts = (): MoveCosts => ({
@@ -111,6 +119,8 @@ export const startingCosts = (): MoveCosts => ({
   scan: firstGuess(SCAN_PRIOR),
   overhead: firstGuess(OVERHEAD_PRIOR),
   peers: [],
+  hasSent: false,
+  hasReceived: false,
 });
 
 const contents = ({ processes, threads = 0, connections = 0, descriptors = 0 }: MoveSize): number[] => [
@@ -118,14 +128,15 @@ const contents = ({ processes, threads = 0, connections = 0, descriptors = 0 }: 
   connections,
   descriptors,
 ];
-const departureMeasures = (size: MoveSize, changedBytes: number): number[] => [
+const departureMeasures = (costs: MoveCosts, size: MoveSize, changedBytes: number): number[] => [
   1,
   Math.max(0, size.processes - 1),
   size.memoryBytes / MEGABYTE,
   changedBytes / MEGABYTE,
   ...contents(size),
+  costs.hasSent ? 0 : 1,
 ];
-const arrivalMeasures = (size: MoveSize): number[] => {
+const arrivalMeasures = (costs: MoveCosts, size: MoveSize): number[] => {
   const megabytes = size.memoryBytes / MEGABYTE;
   return [
     1,
@@ -133,6 +144,7 @@ const arrivalMeasures = (size: MoveSize): number[] => {
     isFilledLater(size) ? megabytes : 0,
     isFilledLater(size) ? 0 : megabytes,
     ...contents(size),
+    costs.hasReceived ? 0 : 1,
   ];
 };
 
@@ -143,11 +155,11 @@ export const departureMs = (
   changedBytes: number,
   bytesPerSecond: number,
 ): number =>
-  expectedCost(costs.departure, departureMeasures(size, changedBytes)) +
+  expectedCost(costs.departure, departureMeasures(costs, size, changedBytes)) +
   (changedBytes / bytesPerSecond) * 1000;
 
 export const arrivalMs = (costs: MoveCosts, size: MoveSize): number =>
-  expectedCost(costs.arrival, arrivalMeasures(size));
+  expectedCost(costs.arrival, arrivalMeasures(costs, size));
 
 export const scanMs = (costs: MoveCosts, memoryBytes: number): number =>
   expectedCost(costs.scan, [1, memoryBytes / MEGABYTE]);
@@ -176,9 +188,10 @@ export const learnDeparture = (
   measuredMs: number,
 ): MoveCosts => ({
   ...costs,
+  hasSent: true,
   departure: learn(
     costs.departure,
-    departureMeasures(size, changedBytes),
+    departureMeasures(costs, size, changedBytes),
     Math.max(0, measuredMs - (changedBytes / bytesPerSecond) * 1000),
     DEPARTURE_PRIOR,
   ),
@@ -186,7 +199,8 @@ export const learnDeparture = (
 
 export const learnArrival = (costs: MoveCosts, size: MoveSize, measuredMs: number): MoveCosts => ({
   ...costs,
-  arrival: learn(costs.arrival, arrivalMeasures(size), measuredMs, ARRIVAL_PRIOR),
+  hasReceived: true,
+  arrival: learn(costs.arrival, arrivalMeasures(costs, size), measuredMs, ARRIVAL_PRIOR),
 });
 
 export const learnScan = (costs: MoveCosts, memoryBytes: number, measuredMs: number): MoveCosts => ({
@@ -207,7 +221,8 @@ export function learnRate(costs: MoveCosts, peer: string, bytesPerSecond: number
   return { ...costs, peers: [...others, [peer, smoothed] as const].slice(-MAX_PEERS) };
 }
 
-export const encodeCosts = (costs: MoveCosts): string => JSON.stringify(costs);
+export const encodeCosts = ({ departure, arrival, scan, overhead, peers }: MoveCosts): string =>
+  JSON.stringify({ departure, arrival, scan, overhead, peers });
 
 /** Reads stored costs. Parts that are damaged or of an unknown version start anew from their priors. */
 export function decodeCosts(text: string): MoveCosts {
@@ -220,11 +235,13 @@ export function decodeCosts(text: string): MoveCosts {
   const kept = (key: "departure" | "arrival" | "scan" | "overhead", prior: Prior): LearnedCost => {
     const value = parsed[key];
     if (isLearnedCost(value, prior)) return value;
-    const isEarlier = isLearnedCost(value, prior.slice(0, FIRST_MEASURES));
-    return isEarlier ? withNewMeasures(value, prior) : firstGuess(prior);
+    for (const count of EARLIER_MEASURES)
+      if (isLearnedCost(value, prior.slice(0, count))) return withNewMeasures(value, prior);
+    return firstGuess(prior);
   };
   const peers = Array.isArray(parsed.peers) ? (parsed.peers as unknown[]) : [];
   return {
+    ...startingCosts(),
     departure: kept("departure", DEPARTURE_PRIOR),
     arrival: kept("arrival", ARRIVAL_PRIOR),
     scan: kept("scan", SCAN_PRIOR),
