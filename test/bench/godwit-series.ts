@@ -1,13 +1,14 @@
 /** Measures moves with Godwit. */
 
-import type { TestCluster } from "../e2e/cluster.ts";
+import { type TestCluster, until } from "../e2e/cluster.ts";
 
 import { LoadClient } from "./load-client.ts";
 import { loadArgv } from "./place.ts";
 import { type MoveSample, seen, type Series, type SeriesPlan } from "./series.ts";
-import { limitMegabytes, putUnderLoad, workloadOf } from "./workload.ts";
+import { isGuest, limitMegabytes, putUnderLoad, servicesScript, workloadOf } from "./workload.ts";
 
 const NAME = "bench";
+const GUEST_IMAGE = `${process.env["GODWIT_PREFIX"] ?? "/opt/godwit"}/images/init-systemd.tar`;
 const EXIT_REFUSED = 3;
 export const MODES = ["auto", "checkpoint"] as const;
 
@@ -31,13 +32,9 @@ export async function measureGodwit(
   modes: readonly (typeof MODES)[number][],
   say: (text: string) => void,
 ): Promise<Series[]> {
-  const memory = `${limitMegabytes(plan)}m`;
-  const { command, image, imageTar } = workloadOf(plan);
-  if (image !== "redis") await cluster.must("image", "import", image, imageTar);
-  const limits = ["--memory", memory, "--pids", "8192"];
-  await cluster.must("run", "--node", "n1", ...limits, NAME, image, "--", ...command);
   const series: Series[] = [];
   try {
+    await startContainer(cluster, plan);
     const { address } = await cluster.container(NAME);
     await using client = new LoadClient(loadArgv(cluster.dev.dataDir, "n3", address));
     await putUnderLoad(client, plan);
@@ -49,6 +46,20 @@ export async function measureGodwit(
     await cluster.cli(["rm", "--force", NAME]);
   }
   return series;
+}
+
+async function startContainer(cluster: TestCluster, plan: SeriesPlan): Promise<void> {
+  const run = ["run", "--node", "n1", "--memory", `${limitMegabytes(plan)}m`, "--pids", "8192"];
+  if (isGuest(plan)) {
+    await cluster.must("image", "import", "debian", GUEST_IMAGE);
+    await cluster.must(...run, "--system", NAME, "debian");
+    await until("the guest's bus", () => cluster.sh(NAME, "systemctl show --property Version"));
+    await cluster.sh(NAME, servicesScript(plan));
+    return;
+  }
+  const { command, image, imageTar } = workloadOf(plan);
+  if (image !== "redis") await cluster.must("image", "import", image, imageTar);
+  await cluster.must(...run, NAME, image, "--", ...command);
 }
 
 async function measureMode(

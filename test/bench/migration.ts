@@ -1,7 +1,7 @@
 /**
  * npm run bench:migration [-- --quick] [--sizes 4,128,566] [--rates 0,10] [--rounds N]
  *                               [--processes 1,40] [--threads 1,2000] [--connections 1,10000] [--files 10,100000]
- *                               [--budget MS] [--only METHODS] [--modes MODES] [--json FILE]
+ *                               [--services 1,10] [--budget MS] [--only METHODS] [--modes MODES] [--json FILE]
  *
  * Measures what a client notices while a redis of a given size moves between two hosts, with Godwit and with the
  * tools that one would use without it, in one run on one machine. The stall is the longest time that one request
@@ -20,6 +20,8 @@
  *   --rates     megabytes a second that a second connection overwrites meanwhile
  *   --processes, --threads, --connections, --files
  *               measures a Python program in place of redis, with each of these numbers of one kind at a time
+ *   --services  measures a Debian guest with systemd and that many redis services; it has no baselines, and needs
+ *               `deploy/images/build.sh inits`
  *   --rounds    counted moves for each method (10), after one that is not counted
  *   --budget    blackout budget of Godwit's moves, in ms; counts those that keep it and those that are refused
  *   --only      some of godwit,runc,podman
@@ -48,7 +50,7 @@ import { PodmanBaseline } from "./podman-baseline.ts";
 import { budgetsOf, notesOf, renderSteps, renderTable } from "./report.ts";
 import { RuncBaseline } from "./runc-baseline.ts";
 import { KINDS, type Series, type SeriesPlan, titleOf } from "./series.ts";
-import { limitMegabytes, workloadOf } from "./workload.ts";
+import { isGuest, limitMegabytes, workloadOf } from "./workload.ts";
 
 /** After an interrupted measurement, time for it to notice that its cluster is gone, and to end. */
 const UNWIND_TIMEOUT_MS = 15_000;
@@ -74,6 +76,7 @@ function readArguments() {
       threads: { type: "string" },
       connections: { type: "string" },
       files: { type: "string" },
+      services: { type: "string" },
       rounds: { type: "string" },
       budget: { type: "string", default: "0" },
       only: { type: "string", default: METHODS.join(",") },
@@ -168,6 +171,7 @@ async function measure(
       const series = await measureGodwit(cluster, plan, options.modes, (text) => say(`${what}: ${text}`));
       series.forEach(add);
     }
+    if (isGuest(plan)) continue;
     const place: BaselinePlace = { ...workloadOf(plan), sharedDir: `${sharedDir}/${at}`, address };
     mkdirSync(place.sharedDir);
     for (const baseline of [new RuncBaseline(place), new PodmanBaseline(place)]) {

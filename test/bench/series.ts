@@ -29,7 +29,7 @@ export interface MoveSample {
 
 export type Method = "godwit-auto" | "godwit-checkpoint" | "runc" | "podman";
 
-export const KINDS = ["processes", "threads", "connections", "files"] as const;
+export const KINDS = ["processes", "threads", "connections", "files", "services"] as const;
 
 /** A container has many things of this kind. Processes divide its memory, and the client talks to one of them. */
 export interface Crowd {
@@ -49,7 +49,7 @@ export interface Series extends SeriesPlan {
 
 export interface SeriesPlan {
   readonly sizeMegabytes: number;
-  /** Undefined means a real redis. Otherwise the container runs crowded.py. */
+  /** Undefined means a real redis, and "services" a guest with systemd. Any other kind runs crowded.py. */
   readonly crowd: Crowd | undefined;
   readonly writeMegabytesPerSecond: number;
   readonly rounds: number;

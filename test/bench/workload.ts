@@ -28,6 +28,22 @@ export function workloadOf(plan: SeriesPlan): Workload {
   return { image: "python", imageTar: PYTHON_IMAGE, command: ["python3", "-c", program, ...words] };
 }
 
+export const isGuest = ({ crowd }: SeriesPlan): boolean => crowd?.kind === "services";
+
+/**
+ * Returns a script that starts the services of a guest once it has booted. Each is a redis, and the client
+ * talks to the one on the usual port.
+ */
+export const servicesScript = ({ crowd }: SeriesPlan): string =>
+  [
+    "systemctl is-system-running --wait",
+    "set -e",
+    "systemctl stop redis-server",
+    `for port in $(seq 6379 ${6378 + (crowd?.count ?? 1)}); do`,
+    `  systemd-run --unit "store-$port" ${REDIS_COMMAND.map((word) => `'${word}'`).join(" ")} --port "$port"`,
+    "done",
+  ].join("\n");
+
 export async function putUnderLoad(client: LoadClient, plan: SeriesPlan): Promise<void> {
   await client.fill(megabytesEach(plan));
   if (plan.crowd?.kind === "connections") await client.idle(plan.crowd.count - 1);
