@@ -9,6 +9,13 @@ export interface LearnedCost {
   readonly weights: readonly number[];
   /** Covariance matrix of the weights, row by row. */
   readonly covariance: readonly (readonly number[])[];
+  /** The latest measurements, oldest first. Earlier versions have stored none. */
+  readonly latest?: readonly Measurement[];
+}
+
+interface Measurement {
+  readonly measures: readonly number[];
+  readonly measured: number;
 }
 
 /** Assumption before the first measurement: each weight and its standard deviation. */
@@ -24,6 +31,7 @@ const SCATTER_FLOOR_MS = 3;
 const OUTLIER_DEVIATIONS = 2.5;
 /** Variance that a weight regains between two measurements, as a share of its initial variance. */
 const DRIFT = 0.05;
+const KEPT_MEASUREMENTS = 15;
 
 export const firstGuess = (prior: Prior): LearnedCost => ({
   weights: prior.map(({ weight }) => weight),
@@ -64,7 +72,21 @@ export function learn(
     covariance: drifted.map((line, row) =>
       line.map((value, column) => value - (gain[row] ?? 0) * (spread[column] ?? 0)),
     ),
+    latest: [...(cost.latest ?? []), { measures, measured }].slice(-KEPT_MEASUREMENTS),
   };
+}
+
+/**
+ * Undoes the effect of a few unusually high measurements. If the weights expect too much of most of the latest
+ * measurements, they are lowered until they fit the median one. They are never raised.
+ */
+export function usual(cost: LearnedCost): LearnedCost {
+  const shares = (cost.latest ?? [])
+    .map(({ measures, measured }) => measured / expectedCost(cost, measures))
+    .filter((share) => Number.isFinite(share))
+    .toSorted((a, b) => a - b);
+  const share = shares[Math.floor(shares.length / 2)] ?? 1;
+  return share < 1 ? { ...cost, weights: cost.weights.map((weight) => weight * share) } : cost;
 }
 
 /**
@@ -83,7 +105,7 @@ export const withNewMeasures = (cost: LearnedCost, prior: Prior): LearnedCost =>
 
 /** Whether a value read from a file can be the result of `learn` with this prior. */
 export const isLearnedCost = (value: unknown, prior: Prior): value is LearnedCost => {
-  const { weights, covariance } = (value ?? {}) as Partial<Record<string, unknown>>;
+  const { weights, covariance, latest = [] } = (value ?? {}) as Partial<Record<string, unknown>>;
   const numbers = (list: unknown): list is number[] =>
     Array.isArray(list) && list.length === prior.length && list.every((one) => Number.isFinite(one));
   return (
@@ -91,6 +113,8 @@ export const isLearnedCost = (value: unknown, prior: Prior): value is LearnedCos
     weights.every((weight) => weight >= 0) &&
     Array.isArray(covariance) &&
     covariance.length === prior.length &&
-    covariance.every(numbers)
+    covariance.every(numbers) &&
+    Array.isArray(latest) &&
+    latest.every((one: Partial<Measurement> | null) => numbers(one?.measures) && (one.measured ?? -1) >= 0)
   );
 };

@@ -7,6 +7,7 @@ import {
   learn,
   type LearnedCost,
   type Prior,
+  usual,
   withNewMeasures,
 } from "./learned-cost.ts";
 
@@ -211,6 +212,13 @@ export const learnScan = (costs: MoveCosts, memoryBytes: number, measuredMs: num
 export const learnOverhead = (costs: MoveCosts, measuredMs: number): MoveCosts => ({
   ...costs,
   overhead: learn(costs.overhead, [1], Math.max(0, measuredMs), OVERHEAD_PRIOR),
+});
+
+/** Returns the costs of a blackout without what a short busy spell of the host has added to them. */
+export const usualCosts = (costs: MoveCosts): MoveCosts => ({
+  ...costs,
+  departure: usual(costs.departure),
+  arrival: usual(costs.arrival),
 });
 
 export function learnRate(costs: MoveCosts, peer: string, bytesPerSecond: number): MoveCosts {

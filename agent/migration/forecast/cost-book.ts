@@ -7,15 +7,28 @@ import { readFileSync, renameSync, writeFileSync } from "node:fs";
 
 import type { Logger } from "pino";
 
-import { decodeCosts, encodeCosts, type MoveCosts, startingCosts } from "../../model/move-costs.ts";
+import {
+  decodeCosts,
+  encodeCosts,
+  type MoveCosts,
+  startingCosts,
+  usualCosts,
+} from "../../model/move-costs.ts";
 
 const PROBE_HOLDS_MS = 600_000;
+/**
+ * For this long, forecasts follow the latest moves even if those were unusually slow. It must end by itself: a
+ * host learns only from moves, and a high forecast gets those with a budget refused.
+ */
+const SLOW_SPELL_MS = 600_000;
 
 export class CostBook {
   readonly #path: string;
   readonly #logger: Logger;
   readonly #probes = new Map<string, { readonly bytesPerSecond: number; readonly atMs: number }>();
   #costs: MoveCosts;
+  /** When this agent last measured a blackout, by performance.now(). */
+  #measuredAtMs = -Infinity;
 
   private constructor(path: string, logger: Logger, costs: MoveCosts) {
     this.#path = path;
@@ -51,11 +64,14 @@ export class CostBook {
   }
 
   get costs(): MoveCosts {
-    return this.#costs;
+    return performance.now() - this.#measuredAtMs < SLOW_SPELL_MS ? this.#costs : usualCosts(this.#costs);
   }
 
   learn(change: (costs: MoveCosts) => MoveCosts): void {
-    this.#costs = change(this.#costs);
+    const before = this.costs;
+    this.#costs = change(before);
+    if (this.#costs.departure !== before.departure || this.#costs.arrival !== before.arrival)
+      this.#measuredAtMs = performance.now();
     try {
       writeFileSync(`${this.#path}.new`, encodeCosts(this.#costs), { mode: 0o600 });
       renameSync(`${this.#path}.new`, this.#path);
