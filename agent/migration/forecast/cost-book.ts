@@ -3,7 +3,7 @@
  * from scratch.
  */
 
-import { readFileSync, renameSync, writeFileSync } from "node:fs";
+import { readFileSync } from "node:fs";
 
 import type { Logger } from "pino";
 
@@ -14,6 +14,7 @@ import {
   startingCosts,
   usualCosts,
 } from "../../model/move-costs.ts";
+import { replaceFile } from "../../native/replace-file.ts";
 
 const PROBE_HOLDS_MS = 600_000;
 /**
@@ -73,8 +74,7 @@ export class CostBook {
     if (this.#costs.departure !== before.departure || this.#costs.arrival !== before.arrival)
       this.#measuredAtMs = performance.now();
     try {
-      writeFileSync(`${this.#path}.new`, encodeCosts(this.#costs), { mode: 0o600 });
-      renameSync(`${this.#path}.new`, this.#path);
+      replaceFile(this.#path, encodeCosts(this.#costs));
     } catch (error) {
       this.#logger.warn({ err: error, path: this.#path }, "could not save the costs of a move");
     }

@@ -1,10 +1,11 @@
 /** Saves the records of this host's containers and reads them again. */
 
-import { readFileSync, readdirSync, renameSync, rmSync, writeFileSync } from "node:fs";
+import { readFileSync, readdirSync } from "node:fs";
 
 import { isId } from "../../../proto/contract/ids.ts";
 import type { AgentConfig } from "../../config.ts";
 import { type ContainerRecord, decodeRecord, encodeRecord } from "../../model/record.ts";
+import { replaceFile } from "../../native/replace-file.ts";
 import { containerPaths } from "./paths.ts";
 import { SyncedCopies } from "./synced-copies.ts";
 
@@ -17,13 +18,7 @@ const copies = new SyncedCopies();
 export function writeRecord(config: AgentConfig, record: ContainerRecord): void {
   const { record: path } = containerPaths(config, record.containerId);
   const text = encodeRecord(record);
-  try {
-    writeFileSync(`${path}.new`, text, { mode: 0o600 });
-  } catch (error) {
-    rmSync(`${path}.new`, { force: true });
-    throw error;
-  }
-  renameSync(`${path}.new`, path);
+  replaceFile(path, text);
   copies.keep(path, text);
 }
 
