@@ -4,7 +4,7 @@
  */
 
 import { createCipheriv } from "node:crypto";
-import { closeSync, openSync, statfsSync, unlinkSync, writeSync } from "node:fs";
+import { closeSync, fdatasyncSync, openSync, statfsSync, unlinkSync, writeSync } from "node:fs";
 import { parentPort, workerData } from "node:worker_threads";
 
 import { messageOf } from "../../../proto/contract/error.ts";
@@ -23,6 +23,12 @@ import {
  */
 const PIECE_BYTES = 64 * 1024;
 const LOOK_AT_DISK_EVERY = 64;
+/**
+ * Slabs after which the file is synced. It need not survive a power cut, but otherwise the kernel and the disk's
+ * own cache collect gigabytes and write them at once, often during the blackout. Everything else that needs the
+ * disk then waits, such as the cluster's log.
+ */
+const SYNC_EVERY = 8;
 /** Share of the disk that must stay free for others. */
 const FREE_PART = 0.1;
 
@@ -53,6 +59,7 @@ function record(slab: ArrayBuffer, pages: number): void {
     const piece = cipher.update(bytes.subarray(offset, offset + PIECE_BYTES));
     for (let written = 0; written < piece.byteLength;) written += writeSync(file, piece, written);
   }
+  if (slabs % SYNC_EVERY === 0) fdatasyncSync(file);
   say({ kind: "recorded", slab, digests }, [slab, digests.buffer]);
 }
 
