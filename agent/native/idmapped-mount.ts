@@ -4,12 +4,12 @@ import { closeSync } from "node:fs";
 
 import { failed } from "./errno.ts";
 import { syscall } from "./system-call.ts";
+import { AT_FDCWD } from "./kernel-constants.ts";
 
 /** The numbers of these system calls are the same on every architecture. */
 const SYS_OPEN_TREE = 428;
 const SYS_MOVE_MOUNT = 429;
 const SYS_MOUNT_SETATTR = 442;
-const AT_FDCWD = -100;
 const AT_EMPTY_PATH = 0x1000;
 const OPEN_TREE_CLONE = 1;
 const OPEN_TREE_CLOEXEC = 0x8_0000;

@@ -4,18 +4,19 @@ import { renameSync, rmSync, writeFileSync } from "node:fs";
 
 import koffi from "koffi";
 
+import { AT_FDCWD } from "./kernel-constants.ts";
+
 const renameat2 = koffi
   .load("libc.so.6")
   .func("int renameat2(int fromFolder, const char *from, int toFolder, const char *to, uint32_t flags)");
 
-const AT_FDCWD = -100;
 const RENAME_EXCHANGE = 2;
 
 /**
  * Gives a file new content. Readers get the old content or the new one, even if this process dies. After a
  * power cut the file may be empty.
  *
- * The two files swap names. When a file is renamed over another one, ext4 and btrfs first start to write it to
+ * The two files swap names. When a file is renamed over another one, ext4 first starts to write it to
  * the disk, and on a busy disk that blocks for seconds.
  */
 export function replaceFile(path: string, text: string): void {

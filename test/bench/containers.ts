@@ -12,13 +12,12 @@ import { parseArgs } from "node:util";
 import Table from "cli-table3";
 
 import { CLI } from "../e2e/cluster-user.ts";
-import { type MoveRow, TestCluster, until } from "../e2e/cluster.ts";
+import { type MoveRow, PREFIX, TestCluster, until } from "../e2e/cluster.ts";
 import { BenchAddress } from "./bench-address.ts";
 import { BenchHost, type HostAnswer } from "./bench-host.ts";
 import { IMAGE, PodmanBaseline } from "./podman-baseline.ts";
 import { median } from "./statistics.ts";
 
-const PREFIX = process.env["GODWIT_PREFIX"] ?? "/opt/godwit";
 const PYTHON_IMAGE = `${PREFIX}/images/python.tar`;
 const WORK = ["python3", "-c", readFileSync(`${import.meta.dirname}/overhead.py`, "utf8")];
 const SETTLE_MS = 5_000;

@@ -1,6 +1,6 @@
 /** Measures moves with Godwit. */
 
-import { type TestCluster, until } from "../e2e/cluster.ts";
+import { PREFIX, type TestCluster, until } from "../e2e/cluster.ts";
 
 import { LoadClient } from "./load-client.ts";
 import { loadArgv } from "./place.ts";
@@ -8,7 +8,7 @@ import { type MoveSample, seen, type Series, type SeriesPlan } from "./series.ts
 import { isGuest, limitMegabytes, putUnderLoad, servicesScript, workloadOf } from "./workload.ts";
 
 const NAME = "bench";
-const GUEST_IMAGE = `${process.env["GODWIT_PREFIX"] ?? "/opt/godwit"}/images/init-systemd.tar`;
+const GUEST_IMAGE = `${PREFIX}/images/init-systemd.tar`;
 const EXIT_REFUSED = 3;
 export const MODES = ["auto", "checkpoint"] as const;
 

@@ -38,7 +38,7 @@ import { cpus, release, totalmem } from "node:os";
 import { dirname, resolve } from "node:path";
 import { parseArgs } from "node:util";
 
-import { TestCluster } from "../e2e/cluster.ts";
+import { PREFIX, TestCluster } from "../e2e/cluster.ts";
 
 import type { Baseline, BaselinePlace } from "./baseline.ts";
 import { measureBaseline, type BaselineHosts } from "./baseline-series.ts";
@@ -153,7 +153,7 @@ async function measure(
       name,
       underlayAddress: cluster.dev.node(name).underlayAddress,
       dataDir,
-      toolsDir: `${process.env["GODWIT_PREFIX"] ?? "/opt/godwit"}/tools/bin`,
+      toolsDir: `${PREFIX}/tools/bin`,
     });
   await using first = enter("n1");
   await using second = enter("n2");

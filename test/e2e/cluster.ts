@@ -12,7 +12,7 @@ import { ClusterUser } from "./cluster-user.ts";
 export type { ContainerRow, MoveRow } from "./cluster-user.ts";
 
 const repo = fileURLToPath(new URL("../..", import.meta.url));
-const PREFIX = process.env["GODWIT_PREFIX"] ?? "/opt/godwit";
+export const PREFIX = process.env["GODWIT_PREFIX"] ?? "/opt/godwit";
 export const REDIS_IMAGE = `${PREFIX}/images/redis.tar`;
 export const REDIS_COMMAND = ["redis-server", "--bind", "0.0.0.0", "--protected-mode", "no", "--save", ""];
 
