@@ -9,7 +9,7 @@
 
 import koffi from "koffi";
 
-import { AT_FDCWD } from "./kernel-constants.ts";
+import { AT_FDCWD, AT_SYMLINK_NOFOLLOW } from "./kernel-constants.ts";
 
 /** stat(2) counts blocks of this size, whatever the block size of the file system is. */
 export const BLOCK_BYTES = 512;
@@ -30,7 +30,6 @@ const lseek64 = libc.func("int64_t lseek64(int descriptor, int64_t offset, int w
 const fallocate = libc.func("int fallocate64(int descriptor, int mode, int64_t offset, int64_t length)");
 const syncfs = libc.func("int syncfs(int descriptor)");
 
-const AT_SYMLINK_NOFOLLOW = 0x100;
 const UTIME_OMIT = (1n << 30n) - 2n;
 const FALLOC_FL_KEEP_SIZE = 1;
 const FALLOC_FL_PUNCH_HOLE = 2;

@@ -9,6 +9,7 @@ export const SOL_SOCKET = 1;
 export const MSG_DONTWAIT = 0x40;
 
 export const AT_FDCWD = -100;
+export const AT_SYMLINK_NOFOLLOW = 0x100;
 export const O_CLOEXEC = 0o2000000;
 /** Length of the longest file name, in bytes. */
 export const NAME_MAX = 255;

@@ -1,13 +1,17 @@
 import { randomBytes } from "node:crypto";
 import {
   appendFileSync,
+  chmodSync,
+  chownSync,
   closeSync,
   linkSync,
   mkdirSync,
   openSync,
   renameSync,
   rmSync,
+  symlinkSync,
   truncateSync,
+  utimesSync,
   writeFileSync,
   writeSync,
 } from "node:fs";
@@ -18,6 +22,7 @@ import { expect, test } from "vitest";
 import { RecordKind } from "../../../proto/gen/godwit/v1/stream.ts";
 import { applyDeletions, applyLayer } from "../../runtime/layer/apply.ts";
 import { decodePaths } from "../../runtime/layer/paths.ts";
+import { scanLayer } from "../../runtime/layer/scan.ts";
 import { portrait, temporaryFolder } from "../../runtime/layer/testing/tree.ts";
 import { readRecords } from "../../stream/records.ts";
 import type { ImageSender } from "../../stream/sender.ts";
@@ -174,6 +179,38 @@ test("what a pass has caught up with is not sent during the freeze, and later ch
     rmSync(at("passing"));
   });
   expect(made.frozenBytes).toBeLessThan(MIB / 4);
+  await apply(made, to);
+  expect(portrait(to)).toEqual(portrait(from));
+});
+
+test("the freeze confirms the stamps of unchanged files, and finds changes that keep a file's size and time", async () => {
+  await using temporary = await temporaryFolder();
+  const [from, to] = [join(temporary.path, "from"), join(temporary.path, "to")];
+  const at = (name: string): string => join(from, name);
+  for (const folder of [to, at("quiet"), at("moves")]) mkdirSync(folder, { recursive: true });
+  const write = (name: string, content: string): void => {
+    writeFileSync(at(name), content);
+    utimesSync(at(name), 1, 1);
+  };
+  for (const name of ["same", "content", "mode", "owner", "linked"]) write(`quiet/${name}`, "old");
+  write("moves/same", "old");
+  await expect
+    .poll(async () => (await scanLayer(from, signal)).values().every(({ settled }) => settled))
+    .toBe(true);
+  const made = await copy(from, undefined, async ({ state: { sent } }) => {
+    write("quiet/content", "new");
+    chmodSync(at("quiet/mode"), 0o400);
+    chownSync(at("quiet/owner"), 7, 7);
+    linkSync(at("quiet/linked"), at("passing"));
+    write("passing", "new");
+    rmSync(at("passing"));
+    renameSync(at("moves"), at("moved"));
+    symlinkSync("moved", at("moves"));
+    const confirmed = [...(await scanLayer(from, signal, sent))].filter(
+      ([path, stamp]) => sent.get(path) === stamp,
+    );
+    expect(confirmed.map(([path]) => path)).toEqual(["quiet/same"]);
+  });
   await apply(made, to);
   expect(portrait(to)).toEqual(portrait(from));
 });

@@ -118,7 +118,7 @@ export class TreeCopy {
 
   async #sendChanged(mapped: ReadonlySet<string>, isRunning: boolean, signal: AbortSignal): Promise<number> {
     const { folder, name } = this.#tree;
-    const after = await scanLayer(folder, signal);
+    const after = await scanLayer(folder, signal, this.#sent);
     const change = compareLayers(this.#sent, after);
     const written = [...mapped].filter((path) => after.has(path));
     const changed = withOtherNames([...change.changed, ...written], after);

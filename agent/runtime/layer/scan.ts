@@ -14,6 +14,7 @@ import {
 import { setImmediate } from "node:timers/promises";
 
 import { BLOCK_BYTES } from "../../native/files.ts";
+import { hasStatus } from "../../native/folder-status.ts";
 import { GodwitError } from "../../../proto/contract/error.ts";
 import { ROOT_PATH, atPath } from "./paths.ts";
 import { checkSize, stampOf, type EntryStamp, type LayerManifest } from "./stamp.ts";
@@ -71,16 +72,28 @@ export function statEntry(path: Buffer): BigIntStats | undefined {
 /**
  * Returns the names as byte strings, in no order. There are none if the folder is gone or something else is
  * in its place.
+ *
+ * @param isWanted chooses among the names; it gets the open folder too
  */
-export async function listFolder(path: Buffer, sizeBytes: bigint): Promise<string[]> {
+export async function listFolder(
+  path: Buffer,
+  sizeBytes: bigint,
+  isWanted?: (folder: number, name: string) => boolean,
+): Promise<string[]> {
   let descriptor: number | undefined;
   try {
     descriptor = openSync(path, constants.O_RDONLY | constants.O_DIRECTORY | constants.O_NOFOLLOW);
     if (!isAt(descriptor, path)) return [];
     const opened = `/proc/self/fd/${descriptor}`;
-    return sizeBytes < LONG_FOLDER_BYTES
-      ? readdirSync(opened, { encoding: "latin1" })
-      : await listLong(opened);
+    const names =
+      sizeBytes < LONG_FOLDER_BYTES ? readdirSync(opened, { encoding: "latin1" }) : await listLong(opened);
+    if (isWanted === undefined) return names;
+    const wanted: string[] = [];
+    for (const [at, name] of names.entries()) {
+      if (at % PIECE === PIECE - 1) await setImmediate();
+      if (isWanted(descriptor, name)) wanted.push(name);
+    }
+    return wanted;
   } catch (error) {
     if (isGone(error)) return [];
     throw error;
@@ -106,14 +119,18 @@ async function listLong(path: string): Promise<string[]> {
 /**
  * Yields every path below `root`, the root first and parents before children. What vanishes meanwhile is left
  * out. `heldBytes` is the size of a file's data without its holes.
+ *
+ * @param isSkipped leaves out an entry, and all below it; it gets the entry's open folder and its name too
  */
 export async function* walkLayer(
   root: Buffer,
   signal: AbortSignal,
+  isSkipped?: (path: string, folder: number, name: string) => boolean,
 ): AsyncGenerator<{ path: string; stamp: EntryStamp; heldBytes: number }, void, undefined> {
   const pending = [ROOT_PATH];
   for (let path = pending.pop(), visited = 0; path !== undefined; path = pending.pop()) {
-    if (++visited % FILES_PER_TURN === 0) {
+    if (++visited >= FILES_PER_TURN) {
+      visited = 0;
       await setImmediate();
       signal.throwIfAborted();
     }
@@ -130,19 +147,37 @@ export async function* walkLayer(
       stamp.kind === "file" ? Math.min(stamp.sizeBytes, Number(stats.blocks) * BLOCK_BYTES) : 0;
     yield { path, stamp, heldBytes };
     if (stamp.kind !== "directory") continue;
-    for (const name of await listFolder(full, stats.size))
-      pending.push(path === ROOT_PATH ? name : `${path}/${name}`);
+    const prefix = path === ROOT_PATH ? "" : `${path}/`;
+    const isWanted = (folder: number, name: string): boolean => {
+      visited += 1;
+      return isSkipped?.(prefix + name, folder, name) !== true;
+    };
+    for (const name of await listFolder(full, stats.size, isWanted)) pending.push(prefix + name);
   }
 }
 
-/** Returns the state of a layer (an overlayfs upperdir) for compareLayers. This is cheap, because no file is read. */
-export async function scanLayer(upperDir: string, signal: AbortSignal): Promise<LayerManifest> {
+/**
+ * Returns the state of a layer (an overlayfs upperdir) for compareLayers. No file is read.
+ *
+ * @param known Earlier stamps. Confirming one is several times as fast as making it, and gives the same result.
+ */
+export async function scanLayer(
+  upperDir: string,
+  signal: AbortSignal,
+  known?: LayerManifest,
+): Promise<LayerManifest> {
   signal.throwIfAborted();
   const manifest = new Map<string, EntryStamp>();
-  const root = realpathSync(upperDir, "buffer");
-  for await (const { path, stamp } of walkLayer(root, signal)) {
-    manifest.set(path, stamp);
-    checkSize(manifest.size);
-  }
+  const note = (path: string, stamp: EntryStamp): void => checkSize(manifest.set(path, stamp).size);
+  const confirm = (path: string, folder: number, name: string): boolean => {
+    const stamp = known?.get(path);
+    // A folder's status says nothing about the files in it. A change of owner or mode shows in the ctime.
+    if (stamp?.settled !== true || stamp.kind === "directory" || !hasStatus(folder, name, stamp))
+      return false;
+    note(path, stamp);
+    return true;
+  };
+  for await (const { path, stamp } of walkLayer(realpathSync(upperDir, "buffer"), signal, confirm))
+    note(path, stamp);
   return manifest;
 }

@@ -1,0 +1,46 @@
+/** Asks for the status of many files in one folder, without Node's cost of a path and an object for each. For x86_64. */
+
+import koffi from "koffi";
+
+import { AT_SYMLINK_NOFOLLOW, NAME_MAX } from "./kernel-constants.ts";
+import { addressOf } from "./sockets.ts";
+
+const fstatat = koffi
+  .load("libc.so.6")
+  .func("int fstatat(int folder, uintptr_t name, uintptr_t status, int flags)");
+
+/** Size of struct stat, and the places of its fields, in words of 64 bits. A time is seconds, then nanoseconds. */
+const [WORDS, INODE, SIZE, MODIFIED, CHANGED] = [18, 1, 6, 11, 13];
+const NS_A_SECOND = 1_000_000_000n;
+
+const nameBytes = Buffer.allocUnsafeSlow(NAME_MAX + 1);
+const statusBytes = Buffer.allocUnsafeSlow(WORDS * 8);
+const status = new BigInt64Array(statusBytes.buffer, statusBytes.byteOffset, WORDS);
+const [nameAddress, statusAddress] = [addressOf(nameBytes), addressOf(statusBytes)];
+
+interface ExpectedStatus {
+  readonly inode: bigint;
+  readonly sizeBytes: number;
+  readonly mtimeNs: bigint;
+  readonly ctimeNs: bigint;
+}
+
+const timeAt = (word: number): bigint => (status[word] ?? 0n) * NS_A_SECOND + (status[word + 1] ?? 0n);
+
+/**
+ * Tells whether an entry of an open folder has this status. Any error means no. Does not follow a symbolic link.
+ *
+ * @param name a byte string (latin1) from a listing of the folder
+ */
+export function hasStatus(folder: number, name: string, expected: ExpectedStatus): boolean {
+  if (name.length > NAME_MAX) return false;
+  for (let at = 0; at < name.length; at += 1) nameBytes[at] = name.charCodeAt(at);
+  nameBytes[name.length] = 0;
+  return (
+    fstatat(folder, nameAddress, statusAddress, AT_SYMLINK_NOFOLLOW) === 0 &&
+    status[INODE] === expected.inode &&
+    timeAt(CHANGED) === expected.ctimeNs &&
+    timeAt(MODIFIED) === expected.mtimeNs &&
+    Number(status[SIZE]) === expected.sizeBytes
+  );
+}
