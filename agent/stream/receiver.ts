@@ -129,6 +129,8 @@ class NatsImageReceiver implements ImageReceiver {
       if (this.#failure !== undefined) throw this.#failure;
       const stored = this.#queue.shift();
       if (stored !== undefined) {
+        // A small chunk may decode to a large buffer.
+        this.#garbage.moved(Math.max(0, stored.chunk.rawLength - stored.chunk.payload.byteLength));
         const raw = this.#decode(stored);
         if (raw.byteLength > 0) yield raw;
         continue;

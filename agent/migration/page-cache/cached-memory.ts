@@ -7,6 +7,7 @@ import { setTimeout as delay } from "node:timers/promises";
 import { GodwitError } from "../../../proto/contract/error.ts";
 import { PAGE_BYTES } from "../../model/page-size.ts";
 import { PageHasher } from "../../native/page-hash.ts";
+import { GarbageMeter } from "../../stream/garbage.ts";
 import { DIGEST_WORDS, CacheIndex, type CachedRun } from "./cache-index.ts";
 import { CACHE_CIPHER } from "./cache-writer-messages.ts";
 
@@ -37,6 +38,7 @@ export class CachedMemory {
   readonly #path: string;
   readonly #key: Uint8Array;
   readonly #pages: RecordedPages;
+  readonly #garbage = new GarbageMeter();
   #index: CacheIndex | undefined;
   /** The result of the last read. */
   #window: Window | undefined;
@@ -123,9 +125,9 @@ export class CachedMemory {
     const beyond = last === undefined ? 0 : slot - last.firstSlot - last.content.byteLength / PAGE_BYTES;
     if (last !== undefined && slot >= last.firstSlot && beyond < 0) return last;
     const isInOrder = beyond >= 0 && beyond < NEAR_PAGES;
-    const sealed = Buffer.allocUnsafeSlow(
-      (isInOrder ? READ_PAGES : Math.min(READ_PAGES, pages)) * PAGE_BYTES,
-    );
+    const bytes = (isInOrder ? READ_PAGES : Math.min(READ_PAGES, pages)) * PAGE_BYTES;
+    this.#garbage.moved(bytes);
+    const sealed = Buffer.allocUnsafeSlow(bytes);
     await using file = await open(this.#path, "r");
     const { bytesRead } = await file.read(sealed, 0, sealed.byteLength, slot * PAGE_BYTES);
     const content = this.#open(sealed.subarray(0, bytesRead - (bytesRead % PAGE_BYTES)), slot);
