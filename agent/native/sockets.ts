@@ -76,17 +76,22 @@ export function addressOf(buffer: Uint8Array): number {
   return Number(koffi.address(buffer));
 }
 
+/** Copying this much takes less time than handing the work to another thread. */
+const FEW_BYTES = 64 * 1024;
+
 /**
  * Waits for at least one byte and returns the number received; 0 means that the other side is gone. A thread
- * of libuv's pool copies the data, which may be megabytes.
+ * of libuv's pool copies the data if it is much.
  */
 export async function receiveInto(
   descriptor: number,
   address: number,
   maximumBytes: number,
 ): Promise<number> {
-  const there = await takeInto(descriptor, address, maximumBytes);
-  if (there >= 0) return there;
+  const first = Number(recvInto(descriptor, address, Math.min(FEW_BYTES, maximumBytes), MSG_DONTWAIT));
+  if (first === FEW_BYTES && first < maximumBytes)
+    return first + Math.max(0, await takeInto(descriptor, address + first, maximumBytes - first));
+  if (first >= 0) return first;
   await readable(descriptor);
   const received = Number(recvInto(descriptor, address, maximumBytes, MSG_DONTWAIT));
   if (received < 0) throw failed("recv");

@@ -11,9 +11,10 @@ import type { PageSegment, PageServerHeader } from "../../criu/page-server.ts";
 import { ProcessMemory } from "../../memory/process-memory.ts";
 import { within } from "../../memory/rising-ranges.ts";
 import { fairTurns } from "../../native/fair-turns.ts";
+import { shutdownSocket } from "../../native/sockets.ts";
 import { PAGE_BYTES } from "../../model/page-size.ts";
 import { encodeRecordHeader } from "../../stream/records.ts";
-import type { LastMapping } from "../../memory/tracking/tracked-process.ts";
+import type { LastMapping, TrackedProcess } from "../../memory/tracking/tracked-process.ts";
 import type { WriteTracker } from "../../memory/tracking/write-tracker.ts";
 import { hearDump } from "./dump-listener.ts";
 import type { RoundFigures } from "./round-figures.ts";
@@ -31,6 +32,11 @@ export interface DumpToServe {
    */
   readonly begun: Promise<void>;
   readonly signal: AbortSignal;
+}
+
+interface OpenProcess {
+  readonly memory: ProcessMemory;
+  readonly tracked: TrackedProcess;
 }
 
 /** A process whose memory CRIU believes to be in a parent dump. */
@@ -81,26 +87,27 @@ export class LastRound {
     const startedAt = performance.now();
     const { sender } = this.#copier;
     using opened = new DisposableStack();
-    const written = new PageWriter(sender);
-    for (const pid of new Set(pids)) {
-      const memory = ProcessMemory.open(pid);
-      if (memory !== undefined) await this.#sendWritten(opened.use(memory), written, signal);
-    }
-    if (written.contentPages + written.cachedPages > 0) {
-      await sender.write(encodeRecordHeader({ kind: RecordKind.ROUND_END }));
-      // This lets the target process these pages while CRIU dumps the rest.
-      await sender.flush();
-    }
-
-    const writer = new PageWriter(sender);
-    await hearDump({ descriptor, header }, this.#buffers, {
+    const tracked = this.#openTracked(pids, opened);
+    const [written, writer] = [new PageWriter(sender), new PageWriter(sender)];
+    // CRIU goes on meanwhile. It waits only if it has content to send, which belongs to the round after this one.
+    const writtenSent = this.#sendWritten(tracked, written, signal);
+    const heard = hearDump({ descriptor, header }, this.#buffers, {
       opened: (space) => {
         this.#named.set(space, []);
-        return this.#processes.has(space);
+        return tracked.has(space);
       },
       take: (segment, buffer) => this.#take(segment, buffer, writer),
-      flush: (buffer) => writer.flush(buffer.bytes),
+      flush: async (buffer) => {
+        if (!writer.hasAny) return;
+        await writtenSent;
+        await writer.flush(buffer.bytes);
+      },
     });
+    // Both use descriptors that are closed afterwards, so neither may be left running when the other fails.
+    await Promise.allSettled([writtenSent.catch(() => shutdownSocket(descriptor)), heard]);
+    await writtenSent;
+    await heard;
+    this.#noteNamedMappings();
     for (const [space, process] of this.#processes) await this.#sendUntold(space, process, writer, signal);
     const pages = await this.#sendLists(writer, signal);
     await sender.write(encodeRecordHeader({ kind: RecordKind.ROUND_END, name: LAST_ROUND }));
@@ -113,13 +120,36 @@ export class LastRound {
     };
   }
 
-  async #sendWritten(memory: ProcessMemory, writer: PageWriter, signal: AbortSignal): Promise<void> {
-    const tracked = this.#tracker.find(memory);
-    if (tracked?.knowsWrites !== true) return;
-    const mappings = await tracked.lookAtLast(memory, fairTurns(signal));
-    const runs = (mappings ?? []).flatMap((mapping) => mapping.written ?? []);
-    await this.#copier.send(memory, runs, writer, signal);
-    this.#processes.set(spaceOf(memory), { memory, mappings, named: new Set() });
+  /** Opens the processes whose writes are known, and returns them by address space. */
+  #openTracked(pids: Iterable<number>, opened: DisposableStack): Map<string, OpenProcess> {
+    const found = new Map<string, OpenProcess>();
+    for (const pid of new Set(pids)) {
+      const memory = opened.use(ProcessMemory.open(pid));
+      const tracked = memory === undefined ? undefined : this.#tracker.find(memory);
+      if (memory !== undefined && tracked?.knowsWrites === true)
+        found.set(spaceOf(memory), { memory, tracked });
+    }
+    return found;
+  }
+
+  /** Sends the pages that were written since the last round, as a round of their own. */
+  async #sendWritten(
+    processes: ReadonlyMap<string, OpenProcess>,
+    writer: PageWriter,
+    signal: AbortSignal,
+  ): Promise<void> {
+    const { sender } = this.#copier;
+    const turn = fairTurns(signal);
+    for (const [space, { memory, tracked }] of processes) {
+      const mappings = await tracked.lookAtLast(memory, turn);
+      const runs = (mappings ?? []).flatMap((mapping) => mapping.written ?? []);
+      await this.#copier.send(memory, runs, writer, signal);
+      this.#processes.set(space, { memory, mappings, named: new Set() });
+    }
+    if (!writer.hasAny) return;
+    await sender.write(encodeRecordHeader({ kind: RecordKind.ROUND_END }));
+    // This lets the target process these pages while CRIU dumps the rest.
+    await sender.flush();
   }
 
   #take({ space, address, pages, offset }: PageSegment, buffer: PageBuffer, writer: PageWriter): void {
@@ -127,11 +157,12 @@ export class LastRound {
     if (named === undefined) throw new GodwitError("internal", "CRIU sent pages of an unknown address space");
     named.push({ address, pages });
     if (offset !== undefined) this.#copier.compare(buffer, offset, { space, address, pages }, writer);
-    const process = this.#processes.get(space);
-    if (process?.mappings === undefined) return;
-    for (const mapping of within(process.mappings, address, address + pages * PAGE_BYTES)) {
-      process.named.add(mapping);
-    }
+  }
+
+  #noteNamedMappings(): void {
+    for (const [space, { mappings = [], named }] of this.#processes)
+      for (const { address, pages } of this.#named.get(space) ?? [])
+        for (const mapping of within(mappings, address, address + pages * PAGE_BYTES)) named.add(mapping);
   }
 
   /**

@@ -31,6 +31,11 @@ export class PageWriter {
     this.#recording = recording;
   }
 
+  /** Whether a page has ever been added. */
+  get hasAny(): boolean {
+    return this.contentPages + this.cachedPages > 0;
+  }
+
   /**
    * Adds one page, which lies at `offset` of the buffer, to those to be written. Call `flush` before the
    * buffer is used again.
