@@ -19,7 +19,11 @@ export class Blackouts {
     return blackout;
   }
 
+  get isAnyUnderWay(): boolean {
+    return this.#underWay.size > 0;
+  }
+
   shouldChoresWait(nowMs = performance.now()): boolean {
-    return this.#underWay.size > 0 && nowMs - this.#sinceMs < LONGEST_MS;
+    return this.isAnyUnderWay && nowMs - this.#sinceMs < LONGEST_MS;
   }
 }

@@ -3,6 +3,7 @@
 import type { AgentConfig } from "../../agent/config.ts";
 import type { AgentContext } from "../../agent/agent-context.ts";
 import { Node } from "../../agent/supervisor/node/node.ts";
+import { Blackouts } from "../../agent/migration/blackouts.ts";
 import { Reporter } from "../../agent/supervisor/node/reporter.ts";
 import { NodeInfo } from "../../proto/gen/godwit/v1/log.ts";
 import { SimCheckpoints } from "./checkpoints.ts";
@@ -124,7 +125,7 @@ const hostOf = (
     network: { fault: "", follow: done, reopen: done, expectDirectory: () => undefined, report: () => ({}) },
     costs: { learn: () => undefined },
     limits: undefined,
-    blackouts: undefined,
+    blackouts: new Blackouts(),
     runc: { adoptInit: done },
     exec: () => ({
       quiesce: done,

@@ -1,9 +1,10 @@
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 
 import { reportSubject } from "../../../proto/contract/subjects.ts";
-import { ReportReply } from "../../../proto/gen/godwit/v1/agent.ts";
+import { MigrationPhase, MigrationReport, ReportReply } from "../../../proto/gen/godwit/v1/agent.ts";
 import { NodeInfo } from "../../../proto/gen/godwit/v1/log.ts";
 import type { AgentContext } from "../../agent-context.ts";
+import { Blackouts } from "../../migration/blackouts.ts";
 import type { Node } from "./node.ts";
 import { Reporter } from "./reporter.ts";
 
@@ -14,6 +15,7 @@ const accepted = (reportEveryMs: number): ReportReply =>
 const hostThat = (answers: () => Promise<ReportReply>): AgentContext =>
   ({
     config: { node: "n1", dataDir: "/" },
+    blackouts: new Blackouts(),
     cgroups: { v2Root: undefined },
     connection: {
       request: async (subject: string) => {
@@ -47,7 +49,7 @@ const node = {
 } as unknown as Node;
 
 beforeEach(() => {
-  vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout"] });
+  vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout", "performance"] });
 });
 afterEach(() => {
   vi.useRealTimers();
@@ -116,4 +118,30 @@ test("a host that fails to make one report sends the next one as usual", async (
   isBroken = false;
   await vi.advanceTimersByTimeAsync(1_000);
   expect(reports).toBe(1);
+});
+
+test.each([
+  ["a freeze", { phase: MigrationPhase.FROZEN }, 200],
+  ["progress", { bytesDone: 1 }, 200],
+  ["a restored container", { phase: MigrationPhase.RESTORED }, 0],
+  ["a failure", { phase: MigrationPhase.FAILED }, 0],
+  ["a request for pages", { pageSession: 1 }, 0],
+])("during a blackout, %s (%o) is reported after %i ms", async (_, change, afterMs) => {
+  const reportedAt: number[] = [];
+  const host = hostThat(() => {
+    reportedAt.push(performance.now());
+    return Promise.resolve(accepted(0));
+  });
+  let migration = MigrationReport.fromPartial({ id: "m", phase: MigrationPhase.COPYING });
+  await using reporter = new Reporter(host, NodeInfo.fromPartial({ name: "n1" }), "i");
+  reporter.start(Object.create(node, { migrationReports: { value: () => [migration] } }) as Node);
+  await vi.advanceTimersByTimeAsync(0);
+  host.blackouts.begin();
+  reporter.wake();
+  await vi.advanceTimersByTimeAsync(0);
+  migration = { ...migration, ...change };
+  const changedAt = performance.now();
+  reporter.wake();
+  await vi.advanceTimersByTimeAsync(500);
+  expect(reportedAt.slice(1)).toEqual([changedAt + afterMs]);
 });

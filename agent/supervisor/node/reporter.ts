@@ -7,7 +7,12 @@ import { GodwitError, messageOf } from "../../../proto/contract/error.ts";
 import { checkLabels } from "../../../proto/contract/node-labels.ts";
 import { ReportBook } from "../../../proto/contract/report-book.ts";
 import { reportSubject } from "../../../proto/contract/subjects.ts";
-import { Report, ReportReply } from "../../../proto/gen/godwit/v1/agent.ts";
+import {
+  MigrationPhase,
+  type MigrationReport,
+  Report,
+  ReportReply,
+} from "../../../proto/gen/godwit/v1/agent.ts";
 import { bootTimeNs } from "../../native/boot-clock.ts";
 import type { NodeInfo } from "../../../proto/gen/godwit/v1/log.ts";
 import type { Pressure } from "../../../proto/gen/godwit/v1/spec.ts";
@@ -23,6 +28,17 @@ const INTERVAL_MS = 1_000;
 /** Minimum number of reports per lease, whatever the leader asks for: a lease has to outlive a lost report. */
 const REPORTS_PER_LEASE = 3;
 const ANSWER_WITHIN_MS = 3_000;
+/** A blackout delays a report for no longer than this. */
+const QUIET_MS = 200;
+
+/** Sums up what the leader needs to take moves further. It does nothing about a freeze, so that is left out. */
+const stagesOf = (migrations: readonly MigrationReport[]): string =>
+  migrations
+    .map(
+      ({ id, pageSession, phase }) =>
+        `${id} ${pageSession} ${phase === MigrationPhase.FROZEN ? MigrationPhase.COPYING : phase}`,
+    )
+    .join();
 
 /**
  * Reports every second, or less often if the leader of many nodes asks for that, and at once when something
@@ -40,6 +56,8 @@ export class Reporter implements AsyncDisposable {
   #images: string[] = [];
   #imagesAtMs = 0;
   #answered: boolean | undefined;
+  /** The stages of moves in the last report that the leader has accepted. */
+  #knownStages = "";
   #intervalMs = INTERVAL_MS;
   readonly #book: ReportBook;
   readonly #ownLimits = new OwnLimits();
@@ -73,21 +91,42 @@ export class Reporter implements AsyncDisposable {
       this.#wake = Promise.withResolvers();
       try {
         await this.#listImages();
+        if (this.#mayWait(node)) await this.#keepQuiet(node);
         // The leader lacks the state that this report builds upon, so it gets a full report at once.
         if ((await this.#report(node)) === "anew") await this.#report(node);
       } catch (error) {
         // Something cannot be read now, such as on a faulty disk. That must not end the reports for good.
         this.#tell(false, `could not read this host's state: ${GodwitError.from(error).message}`);
       }
-      let timer: NodeJS.Timeout | undefined;
-      await Promise.race([
-        this.#wake.promise,
-        new Promise<void>((resolve) => {
-          timer = setTimeout(resolve, this.#intervalMs);
-        }),
-      ]);
-      clearTimeout(timer);
+      await this.#sleep(this.#intervalMs);
     }
+  }
+
+  /** Returns early when something has changed. */
+  async #sleep(ms: number): Promise<void> {
+    const timer = setTimeout(this.wake, ms);
+    await this.#wake.promise;
+    clearTimeout(timer);
+  }
+
+  #mayWait(node: Node): boolean {
+    return (
+      !this.#closed &&
+      this.#host.blackouts.isAnyUnderWay &&
+      stagesOf(node.migrationReports()) === this.#knownStages
+    );
+  }
+
+  /**
+   * Holds a report back during a blackout, in which the container's record changes several times. Each report
+   * takes milliseconds here and at the leader, and the one that asks for the switch would queue behind them.
+   */
+  async #keepQuiet(node: Node): Promise<void> {
+    const untilMs = performance.now() + QUIET_MS;
+    do {
+      await this.#sleep(Math.ceil(untilMs - performance.now()));
+      this.#wake = Promise.withResolvers();
+    } while (performance.now() < untilMs && this.#mayWait(node));
   }
 
   async #listImages(): Promise<void> {
@@ -151,6 +190,7 @@ export class Reporter implements AsyncDisposable {
         return "done";
       }
       this.#book.acknowledge(reply.acknowledged);
+      this.#knownStages = stagesOf(report.migrations);
       this.#tell(true, "");
       this.#intervalMs = Math.max(
         INTERVAL_MS,
