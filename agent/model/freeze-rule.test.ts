@@ -93,3 +93,10 @@ test("a container that may not be throttled is refused if its budget cannot be k
   expect(kind(rounds, { budgetMs: 300, canThrottle: false })).toBe("refuse");
   expect(kind([...rounds, round(90_000)], { canThrottle: false })).toBe("freeze");
 });
+
+test("a container that keeps forking is slowed down only for a budget", () => {
+  const forking = round(20_000, { forkedPages: 18_000 });
+  expect(kind([round(100_000), forking, forking])).toBe("freeze");
+  expect(kind([round(100_000), forking, forking], { budgetMs: 200 })).toBe("throttle");
+  expect(kind([round(100_000), round(20_000), forking])).toBe("throttle");
+});

@@ -11,6 +11,8 @@ export interface CopiedRound {
   /** Pages that were checked, and the number of those that had changed and were sent. */
   readonly pages: number;
   readonly changedPages: number;
+  /** Those of the changed pages that belong to processes which began after the round before. */
+  readonly forkedPages?: number;
   readonly tookMs: number;
   /**
    * CPU time that the container got during this round, in percent of what it used before the move; undefined
@@ -73,6 +75,8 @@ export function decideAfterRound(view: CopyView): CopyDecision {
   if (fits && left <= SMALL_CHANGE_PAGES) return { kind: "freeze", expectedMs };
   if (isShrinking(rounds, left) && atThisPace.length < MAX_ROUNDS) return { kind: "copy" };
   if (fits) return { kind: "freeze", expectedMs };
+  // A budget that would be missed is worth a try even so.
+  if (budgetMs === 0 && keepsForking(rounds)) return { kind: "freeze", expectedMs };
   if (view.canThrottle && cpuPercent > LEAST_CPU_PERCENT) {
     const room = (goalMs - standstillMs) / Math.max(pageMs, Number.EPSILON);
     // Cut the CPU time at least by half: a cut that turns out slightly too small would cost a round for nothing.
@@ -82,6 +86,13 @@ export function decideAfterRound(view: CopyView): CopyDecision {
   if (budgetMs > 0 && expectedMs > budgetMs) return { kind: "refuse", expectedMs };
   return { kind: "freeze", expectedMs };
 }
+
+/**
+ * Whether the last two rounds have mostly sent the memory of new processes. Less CPU time does not help against
+ * that: such processes only live longer, and take longer to stop for their tracking.
+ */
+const keepsForking = (rounds: readonly CopiedRound[]): boolean =>
+  rounds.slice(-2).every(({ changedPages, forkedPages = 0 }) => forkedPages > changedPages / 2);
 
 /** Whether another round promises to leave fewer pages than the last one did. */
 function isShrinking(rounds: readonly CopiedRound[], left: number): boolean {

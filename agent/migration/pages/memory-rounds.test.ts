@@ -33,7 +33,9 @@ test("a process with much memory that began after the last round counts as misse
   expect(rounds.hasMissed([early.pid])).toBe(false);
   using late = await withMemory(20e6);
   expect(rounds.hasMissed([early.pid, late.pid])).toBe(true);
-  await rounds.copyRunning([early.pid, late.pid], signal);
+  const second = await rounds.copyRunning([early.pid, late.pid], signal);
+  expect(round.forkedPages).toBe(0);
+  expect(second.forkedPages).toBeGreaterThan(4_000);
   expect(rounds.hasMissed([early.pid, late.pid])).toBe(false);
   // A process that has ended has no memory.
   expect(rounds.hasMissed([2 ** 22])).toBe(false);

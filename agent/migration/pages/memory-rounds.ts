@@ -58,11 +58,16 @@ export class MemoryRounds {
   async copyRunning(pids: Iterable<number>, signal: AbortSignal): Promise<RoundFigures> {
     const startedAt = performance.now();
     const writer = new PageWriter(this.#copier.sender, this.#recording);
+    let [forkedPages, trackingMs] = [0, 0];
     for (const pid of new Set(pids)) {
       using memory = ProcessMemory.open(pid);
       if (memory === undefined) continue;
+      const isNew = this.#tracker.find(memory) === undefined;
+      const [pagesBefore, askedAt] = [writer.contentPages, performance.now()];
       const tracked = await this.#tracker.track(memory);
+      trackingMs += performance.now() - askedAt;
       await this.#copier.send(memory, tracked.takeWritten(memory), writer, signal);
+      if (isNew && this.rounds > 0) forkedPages += writer.contentPages - pagesBefore;
     }
     await this.#copier.sender.write(encodeRecordHeader({ kind: RecordKind.ROUND_END }));
     const tookMs = performance.now() - startedAt;
@@ -70,7 +75,7 @@ export class MemoryRounds {
     this.cachedPages += writer.cachedPages;
     if (this.rounds === 1) await this.prepareLast().rehearse(pids, signal);
     const { contentPages: changedPages, cachedPages } = writer;
-    return { pages: this.#copier.ledger.pages, changedPages, cachedPages, tookMs };
+    return { pages: this.#copier.ledger.pages, changedPages, cachedPages, forkedPages, trackingMs, tookMs };
   }
 
   /**

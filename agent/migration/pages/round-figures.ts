@@ -5,5 +5,9 @@ export interface RoundFigures {
   readonly changedPages: number;
   /** Pages that were sent as references to the target's cache. */
   readonly cachedPages: number;
+  /** Those of the changed pages that belong to processes which no earlier round has met. */
+  readonly forkedPages?: number;
+  /** The part of `tookMs` in which the round waited for such processes to be tracked. */
+  readonly trackingMs?: number;
   readonly tookMs: number;
 }

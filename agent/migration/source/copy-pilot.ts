@@ -177,8 +177,8 @@ export class CopyPilot implements Disposable {
     return true;
   }
 
-  add({ pages, changedPages, cachedPages, tookMs }: RoundFigures): void {
-    this.#rounds.push({ pages, changedPages, tookMs, cpuPercent: this.#cpuPercent });
+  add({ pages, changedPages, cachedPages, forkedPages = 0, trackingMs = 0, tookMs }: RoundFigures): void {
+    this.#rounds.push({ pages, changedPages, forkedPages, tookMs, cpuPercent: this.#cpuPercent });
     const { host, order } = this.#inputs;
     const changedBytes = changedPages * PAGE_BYTES;
     const { memoryBytes } = this.#size();
@@ -186,14 +186,15 @@ export class CopyPilot implements Disposable {
     if (cachedPages > 0) {
       // A round that refers to cached pages measures neither the link nor the scan.
     } else if (changedBytes >= MEASURES_LINK_BYTES) {
-      const measured = changedBytes / (Math.max(tookMs - looking, tookMs * LEAST_SENDING) / 1000);
+      const measured =
+        changedBytes / (Math.max(tookMs - trackingMs - looking, tookMs * LEAST_SENDING) / 1000);
       this.#bytesPerSecond = measured;
       // A move with a bandwidth cap does not show what the link can do.
       if (bandwidthOf(this.#inputs) === 0)
         host.costs.learn((costs) => learnRate(costs, order.peerNode, measured));
     } else if (this.#rounds.length > 1) {
       const sendingMs = (changedBytes / this.#rate()) * 1000;
-      host.costs.learn((costs) => learnScan(costs, memoryBytes, tookMs - sendingMs));
+      host.costs.learn((costs) => learnScan(costs, memoryBytes, tookMs - trackingMs - sendingMs));
     }
     this.#tell();
   }
