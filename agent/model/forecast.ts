@@ -17,6 +17,7 @@ export interface MoveSubject {
   readonly threads?: number;
   readonly connections?: number;
   readonly descriptors?: number;
+  readonly files?: number;
   readonly filesystemBytes: number;
   readonly dirty: readonly DirtySample[];
   /** Compressed size of the memory as a share of its size, from 0 to 1. */
@@ -69,6 +70,7 @@ export const sizeOf = (
   threads: subject.threads ?? 0,
   connections: subject.connections ?? 0,
   descriptors: subject.descriptors ?? 0,
+  files: subject.files ?? 0,
 });
 
 export function freezeCosts(

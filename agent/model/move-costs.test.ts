@@ -150,7 +150,7 @@ test("threads, sockets and descriptors have initial costs, which are corrected b
   }
 });
 
-test.each([4, 7])("costs that an older agent learnt with %i measures are still used", (count) => {
+test.each([4, 7, 8])("costs that an older agent learnt with %i measures are still used", (count) => {
   const costs = startingCosts();
   const earlier = ({ weights, covariance }: typeof costs.arrival) => ({
     weights: [777, ...weights.slice(1, count)],

@@ -21,6 +21,8 @@ export interface MoveSize {
   readonly connections?: number;
   /** Open descriptors of all processes together. */
   readonly descriptors?: number;
+  /** Files and folders in the writable layer. */
+  readonly files?: number;
 }
 
 const MEGABYTE = 1e6;
@@ -68,6 +70,7 @@ const DEPARTURE_PRIOR: Prior = [
   { weight: 0.1, deviation: 0.2 }, // each TCP socket
   { weight: 0.02, deviation: 0.05 }, // each descriptor
   { weight: 30, deviation: 15 }, // the agent's first time
+  { weight: 0.003, deviation: 0.003 }, // each file
 ];
 /** Milliseconds from the last byte to the first instruction, including the switch. */
 const ARRIVAL_PRIOR: Prior = [
@@ -81,7 +84,7 @@ const ARRIVAL_PRIOR: Prior = [
   { weight: 30, deviation: 15 }, // the agent's first time
 ];
 /** Numbers of measures in costs that earlier versions have stored. Later measures were added at the end. */
-const EARLIER_MEASURES = [4, 7];
+const EARLIER_MEASURES = [4, 7, 8];
 /** Milliseconds for a round over memory that has not changed. */
 const SCAN_PRIOR: Prior = [
   { weight: 5, deviation: 20 },
@@ -136,6 +139,7 @@ const departureMeasures = (costs: MoveCosts, size: MoveSize, changedBytes: numbe
   changedBytes / MEGABYTE,
   ...contents(size),
   costs.hasSent ? 0 : 1,
+  size.files ?? 0,
 ];
 const arrivalMeasures = (costs: MoveCosts, size: MoveSize): number[] => {
   const megabytes = size.memoryBytes / MEGABYTE;

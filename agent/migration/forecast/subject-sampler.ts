@@ -16,6 +16,7 @@ export class SubjectSampler implements Disposable {
   readonly #abort = new AbortController();
   #sample: MemorySample | undefined;
   #filesystemBytes: number;
+  #files = 0;
   #contents: Contents | undefined;
   /** Resolves after the first look, when there is enough to make a forecast from. */
   readonly first: Promise<void>;
@@ -45,8 +46,10 @@ export class SubjectSampler implements Disposable {
     const sample = await MemorySample.take(runtime.cgroup.processes(), signal);
     this.#sample = sample;
     const takenAtMs = performance.now();
-    for await (const { heldBytes } of walkLayer(Buffer.from(runtime.paths.upper), signal))
+    for await (const { heldBytes } of walkLayer(Buffer.from(runtime.paths.upper), signal)) {
       this.#filesystemBytes += heldBytes;
+      this.#files += 1;
+    }
     for (const lookMs of LOOKS_MS) {
       await delay(Math.max(0, takenAtMs + lookMs - performance.now()), undefined, { signal });
       await sample.look(signal);
@@ -64,6 +67,7 @@ export class SubjectSampler implements Disposable {
       dirty,
       compressedShare,
       filesystemBytes: this.#filesystemBytes,
+      files: this.#files,
       ...this.#contents,
     };
   }
