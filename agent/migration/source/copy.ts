@@ -86,11 +86,13 @@ export async function copyThrough(
   if (hasCaughtUp || volumes.bytes > 0) await rounds.once(performance.now() - memoryCopiedAt);
   using turn = await host.limits.freezes.take(signal);
   if (turn.waitedMs > WORTH_A_ROUND_MS) await rounds.catchUp(turn.waitedMs);
+  const caughtUpAt = performance.now();
   await recording?.close();
   undo.use(await endExecSessions(inputs));
   // Wait for the shim now rather than while the container is frozen: after a restart the shim has to be
   // attached to the output again.
   await host.shim.reads(runtime.id, signal);
+  await rounds.once(performance.now() - caughtUpAt);
   signal.throwIfAborted();
 
   const link = { plug, stragglers };
