@@ -111,14 +111,12 @@ const agents = new Map<string, number>();
 async function agentIsBack(cluster: TestCluster, host: string): Promise<void> {
   const pid = await cluster.dev.node(host).agentPid();
   if (agents.get(host) === pid) return;
-  let lastMs = Infinity;
+  // The lease does not tell: it can still grow after the earlier agent has died.
   await until(
     `a report of the new agent of ${host}`,
-    async () => {
-      const leaseMs = (await cluster.nodes()).find(({ name }) => name === host)?.leaseMs ?? 0;
-      const hasReported = leaseMs > lastMs;
-      lastMs = leaseMs;
-      return hasReported;
+    () => {
+      const log = readFileSync(`${cluster.dev.dataDir}/logs/${host}.log`, "utf8");
+      return log.lastIndexOf("the scheduler accepts reports") > log.lastIndexOf("starting it again");
     },
     SETTLE_MS,
   );
