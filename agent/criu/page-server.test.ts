@@ -2,30 +2,12 @@ import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 
 import { PAGE_SERVER_ADD_F, pageServerHeader, PageStreamParser } from "./page-server.ts";
+import { type Command, encodeCommand, FORCE_CLOSE, OPEN2 } from "./testing/page-commands.ts";
 
 const PAGE = 64; // small pages keep the examples small; the parser does not depend on the size
-const OPEN2 = 4;
-const FORCE_CLOSE = 0x1024;
 const header = pageServerHeader("4.2.1");
 
-interface Command {
-  readonly operation: number;
-  readonly pages: number;
-  readonly address: number;
-  readonly space: bigint;
-  readonly inParent?: boolean;
-}
-
-function encode({ operation, pages, address, space, inParent = false }: Command): Buffer {
-  const head = Buffer.alloc(header.bytes);
-  const flags = operation !== PAGE_SERVER_ADD_F ? 0 : inParent ? 1 : 4;
-  head.writeUInt32LE((flags << 16) | operation, 0);
-  head.writeBigUInt64LE(BigInt(pages), 8);
-  head.writeBigUInt64LE(BigInt(address), 16);
-  head.writeBigUInt64LE((space << 8n) | 1n, 24);
-  const content = flags === 4 ? pages * PAGE : 0;
-  return Buffer.concat([head, Buffer.alloc(content, address / PAGE)]);
-}
+const encode = (command: Command): Buffer => encodeCommand(command, PAGE);
 
 test.each([
   ["4.1.1", 24, 4, 8, 16],

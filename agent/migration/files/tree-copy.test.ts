@@ -25,13 +25,12 @@ import { decodePaths } from "../../runtime/layer/paths.ts";
 import { scanLayer } from "../../runtime/layer/scan.ts";
 import { portrait, temporaryFolder } from "../../runtime/layer/testing/tree.ts";
 import { readRecords } from "../../stream/records.ts";
-import type { ImageSender } from "../../stream/sender.ts";
+import { senderInto } from "../../stream/testing/kept-sender.ts";
 import { RecordWriter } from "./record-writer.ts";
 import { collect, joinedBodies } from "./record-bodies.ts";
 import { TreeCopy, type TreeState } from "./tree-copy.ts";
 
 const signal = new AbortController().signal;
-const nothing = (): Promise<void> => Promise.resolve();
 const nobody = (): number[] => [];
 
 interface Copy {
@@ -48,15 +47,7 @@ async function copy(
   meanwhile: (tree: TreeCopy) => unknown,
 ): Promise<Copy> {
   const pieces: Uint8Array[] = [];
-  const sender: ImageSender = {
-    ...{ flush: nothing, drain: nothing, finish: nothing, [Symbol.asyncDispose]: nothing },
-    ...{ hurry: () => undefined, abort: () => undefined, sentBytes: 0, rawBytes: 0, offersPages: false },
-    write: (bytes) => {
-      pieces.push(Buffer.from(bytes));
-      return Promise.resolve();
-    },
-  };
-  const writer = new RecordWriter(sender);
+  const writer = new RecordWriter(senderInto(pieces));
   const tree = new TreeCopy({ name: "", folder, place: "" }, writer, base, true);
   await tree.sendAll(nobody, signal);
   await meanwhile(tree);

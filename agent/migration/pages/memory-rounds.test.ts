@@ -4,15 +4,9 @@ import { once } from "node:events";
 import { pino } from "pino";
 import { expect, test } from "vitest";
 
-import type { ImageSender } from "../../stream/sender.ts";
+import { senderInto } from "../../stream/testing/kept-sender.ts";
 import { WriteTracker } from "../../memory/tracking/write-tracker.ts";
 import { MemoryRounds } from "./memory-rounds.ts";
-
-const nothing = (): Promise<void> => Promise.resolve();
-const SENDER: ImageSender = {
-  ...{ write: nothing, flush: nothing, drain: nothing, finish: nothing, [Symbol.asyncDispose]: nothing },
-  ...{ hurry: () => undefined, abort: () => undefined, sentBytes: 0, rawBytes: 0, offersPages: false },
-};
 
 /** Starts a process with this much private memory, and waits until it is allocated. */
 async function withMemory(bytes: number): Promise<{ pid: number } & Disposable> {
@@ -25,7 +19,7 @@ async function withMemory(bytes: number): Promise<{ pid: number } & Disposable> 
 test("a process with much memory that began after the last round counts as missed", async () => {
   const { signal } = new AbortController();
   using tracker = new WriteTracker({ kind: "compare", reason: "for this test" }, pino({ level: "silent" }));
-  const rounds = new MemoryRounds({ sender: SENDER, tracker, cached: undefined, recording: undefined });
+  const rounds = new MemoryRounds({ sender: senderInto(), tracker, cached: undefined, recording: undefined });
   using early = await withMemory(20e6);
   expect(rounds.hasMissed([early.pid])).toBe(false);
   const round = await rounds.copyRunning([early.pid], signal);

@@ -159,7 +159,7 @@ export async function* walkLayer(
 /**
  * Returns the state of a layer (an overlayfs upperdir) for compareLayers. No file is read.
  *
- * @param known Earlier stamps. Confirming one is several times as fast as making it, and gives the same result.
+ * @param known Earlier stamps. Confirming one is about twice as fast as making it, and gives the same result.
  */
 export async function scanLayer(
   upperDir: string,
