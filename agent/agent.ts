@@ -37,6 +37,7 @@ import { describeNode } from "./supervisor/node/host-info.ts";
 import { connectToNats } from "./supervisor/node/nats-connection.ts";
 import { Node } from "./supervisor/node/node.ts";
 import { hostPressure } from "./supervisor/pressure.ts";
+import { returnMemoryAfterMoves } from "./supervisor/memory-return.ts";
 import { Reporter } from "./supervisor/node/reporter.ts";
 import { HostNetwork } from "./runtime/network/host-network.ts";
 import { ShimClient } from "./shim/client.ts";
@@ -230,6 +231,7 @@ export async function runAgent({
     }),
   );
   stack.use(serveKept({ connection, node: config.node, kept: host.kept, logger }));
+  stack.use(returnMemoryAfterMoves(() => blackouts.isAnyUnderWay || node.migrationReports().length > 0));
   stack.use(new Replication(host));
   stack.use(serveVolumes(host));
   stack.use(

@@ -15,7 +15,9 @@ type Collect = (options: { type: "minor" | "major" }) => void;
 let collect: Collect | undefined;
 
 /** Returns V8's garbage collector as a function, or one that does nothing if it cannot be reached. */
-export function findCollect(): Collect {
+export const findCollect = (): Collect => (collect ??= exposeCollect());
+
+function exposeCollect(): Collect {
   const exposed = (globalThis as { gc?: Collect }).gc;
   if (exposed !== undefined) return exposed;
   // This avoids starting Node with --expose-gc: the flag takes effect in contexts created after it was set.
@@ -33,7 +35,6 @@ export class GarbageMeter {
     this.#bytes += bytes;
     if (this.#bytes < EACH_BYTES) return;
     this.#bytes = 0;
-    collect ??= findCollect();
-    collect({ type: "minor" });
+    findCollect()({ type: "minor" });
   }
 }

@@ -1,0 +1,28 @@
+import { afterEach, expect, test, vi } from "vitest";
+
+import { returnMemoryAfterMoves } from "./memory-return.ts";
+
+afterEach(() => {
+  vi.useRealTimers();
+});
+
+test("memory is returned once after a move that has used much, and never during one", () => {
+  vi.useFakeTimers();
+  let now = { isMoving: false, megabytes: 150 };
+  const done: string[] = [];
+  using _ = returnMemoryAfterMoves(() => now.isMoving, {
+    residentBytes: () => now.megabytes * 2 ** 20,
+    collect: () => done.push("collect"),
+    trim: () => done.push("trim"),
+  });
+  const minuteOf = (isMoving: boolean, megabytes: number): string[] => {
+    now = { isMoving, megabytes };
+    vi.advanceTimersByTime(60_000);
+    return done.splice(0);
+  };
+  expect(minuteOf(true, 230)).toEqual([]);
+  expect(minuteOf(false, 230)).toEqual(["collect", "trim"]);
+  // That has freed nothing, so the agent needs this much now.
+  expect(minuteOf(true, 240)).toEqual([]);
+  expect(minuteOf(false, 240)).toEqual([]);
+});

@@ -1,0 +1,46 @@
+/** Gives the memory that moves have used back to the host, at a moment at which no container waits for the agent. */
+
+import koffi from "koffi";
+
+import { findCollect } from "../stream/garbage.ts";
+
+const trimHeap = koffi.load("libc.so.6").func("int malloc_trim(size_t pad)");
+
+const LOOK_MS = 250;
+/** A full collection stops the agent for about a tenth of a second, so it is not worth making for less than this. */
+const WORTH_BYTES = 32 * 1024 * 1024;
+
+export interface OwnMemory {
+  readonly residentBytes: () => number;
+  readonly collect: () => void;
+  /** Returns freed memory to the kernel. By itself, glibc does that only at the end of its heap. */
+  readonly trim: () => void;
+}
+
+const THIS_PROCESS: OwnMemory = {
+  residentBytes: () => process.memoryUsage.rss(),
+  collect: () => findCollect()({ type: "major" }),
+  trim: () => void trimHeap(0),
+};
+
+/**
+ * A move leaves tens of megabytes of dead buffers. V8 would collect them when the next move adds more, which
+ * may be in its blackout.
+ */
+export function returnMemoryAfterMoves(isMoving: () => boolean, memory = THIS_PROCESS): Disposable {
+  let restingBytes = memory.residentBytes();
+  let next: "collect" | "trim" | undefined;
+  const timer = setInterval(() => {
+    if (isMoving()) next = "collect";
+    else if (next === "collect") {
+      // Another thread frees the collected buffers, so the trim waits for the next look.
+      next = memory.residentBytes() - restingBytes >= WORTH_BYTES ? "trim" : undefined;
+      if (next === "trim") memory.collect();
+    } else if (next === "trim") {
+      memory.trim();
+      restingBytes = memory.residentBytes();
+      next = undefined;
+    }
+  }, LOOK_MS).unref();
+  return { [Symbol.dispose]: () => clearInterval(timer) };
+}
