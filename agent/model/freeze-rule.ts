@@ -75,7 +75,7 @@ export function decideAfterRound(view: CopyView): CopyDecision {
   if (fits && left <= SMALL_CHANGE_PAGES) return { kind: "freeze", expectedMs };
   if (isShrinking(rounds, left) && atThisPace.length < MAX_ROUNDS) return { kind: "copy" };
   if (fits) return { kind: "freeze", expectedMs };
-  // A budget that would be missed is worth a try even so.
+  // With a budget, slowing down is tried even for a forking container, because the move might be refused otherwise.
   if (budgetMs === 0 && keepsForking(rounds)) return { kind: "freeze", expectedMs };
   if (view.canThrottle && cpuPercent > LEAST_CPU_PERCENT) {
     const room = (goalMs - standstillMs) / Math.max(pageMs, Number.EPSILON);

@@ -149,7 +149,7 @@ export async function* walkLayer(
     if (stamp.kind !== "directory") continue;
     const prefix = path === ROOT_PATH ? "" : `${path}/`;
     const isWanted = (folder: number, name: string): boolean => {
-      visited += 1;
+      if (++visited % PIECE === 0) signal.throwIfAborted();
       return isSkipped?.(prefix + name, folder, name) !== true;
     };
     for (const name of await listFolder(full, stats.size, isWanted)) pending.push(prefix + name);
@@ -159,7 +159,7 @@ export async function* walkLayer(
 /**
  * Returns the state of a layer (an overlayfs upperdir) for compareLayers. No file is read.
  *
- * @param known Earlier stamps. Confirming one is about twice as fast as making it, and gives the same result.
+ * @param known Earlier stamps. Confirming one is faster than making it, and gives the same result.
  */
 export async function scanLayer(
   upperDir: string,

@@ -145,3 +145,15 @@ test.each([
   await vi.advanceTimersByTimeAsync(500);
   expect(reportedAt.slice(1)).toEqual([changedAt + afterMs]);
 });
+
+test("a reporter that holds a report back closes without waiting", async () => {
+  const host = hostThat(() => Promise.resolve(accepted(0)));
+  host.blackouts.begin();
+  const reporter = new Reporter(host, NodeInfo.fromPartial({ name: "n1" }), "i");
+  reporter.start(node);
+  await vi.advanceTimersByTimeAsync(0);
+  const closed = reporter[Symbol.asyncDispose]();
+  await vi.advanceTimersByTimeAsync(0);
+  expect(vi.getTimerCount()).toBe(0);
+  await closed;
+});

@@ -43,6 +43,7 @@ const stagesOf = (migrations: readonly MigrationReport[]): string =>
 /**
  * Reports every second, or less often if the leader of many nodes asks for that, and at once when something
  * has changed. Only one report is under way at a time; changes in the meantime are part of the next one.
+ * During a blackout, reports that no move needs wait for up to QUIET_MS.
  */
 export class Reporter implements AsyncDisposable {
   readonly #connection: NatsConnection;
@@ -98,7 +99,7 @@ export class Reporter implements AsyncDisposable {
         // Something cannot be read now, such as on a faulty disk. That must not end the reports for good.
         this.#tell(false, `could not read this host's state: ${GodwitError.from(error).message}`);
       }
-      await this.#sleep(this.#intervalMs);
+      if (!this.#closed) await this.#sleep(this.#intervalMs);
     }
   }
 
