@@ -70,7 +70,7 @@ const DEPARTURE_PRIOR: Prior = [
   { weight: 0.1, deviation: 0.2 }, // each TCP socket
   { weight: 0.02, deviation: 0.05 }, // each descriptor
   { weight: 30, deviation: 15 }, // the agent's first time
-  { weight: 0.003, deviation: 0.003 }, // each file
+  { weight: 0.008, deviation: 0.005 }, // each file
 ];
 /** Milliseconds from the last byte to the first instruction, including the switch. */
 const ARRIVAL_PRIOR: Prior = [
