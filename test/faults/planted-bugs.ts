@@ -8,6 +8,9 @@ import type { Rewritten } from "../sim/plant.ts";
 /** File in a host's state folder that names the bug with which its next agent starts. */
 export const BUG_FILE = "planted-bug";
 
+/** Source of a wait that makes a planted race go wrong every time. */
+const A_WHILE = "new Promise((resolve) => setTimeout(resolve, 500))";
+
 export const PLANTED: readonly (Rewritten & { readonly row: string })[] = [
   {
     name: "freeze-unrecorded",
@@ -62,6 +65,35 @@ export const PLANTED: readonly (Rewritten & { readonly row: string })[] = [
         file: "agent/migration/pages/last-round.ts",
         line: ".flatMap((mapping) => mapping.written ?? []);",
         instead: ".flatMap(() => []);",
+      },
+    ],
+  },
+  {
+    name: "last-round-before-freeze",
+    what: "The work beside the dump begins while the container still runs",
+    row: "duplicate credits",
+    rewrites: [
+      {
+        file: "agent/migration/source/frozen-copy.ts",
+        line: "underWay = this.#beginBeside(withSqlite);",
+        instead: "",
+      },
+      {
+        file: "agent/migration/source/frozen-copy.ts",
+        line: "await this.#freeze();",
+        instead: `underWay = this.#beginBeside(withSqlite); await ${A_WHILE}; await this.#freeze();`,
+      },
+    ],
+  },
+  {
+    name: "last-writes-not-awaited",
+    what: "The last round ends with CRIU's dump, although the written pages have not been sent yet",
+    row: "duplicate credits",
+    rewrites: [
+      {
+        file: "agent/migration/pages/last-round.ts",
+        line: "this.#sendWritten(tracked, written, signal);",
+        instead: `Promise.resolve(); ${A_WHILE}.then(() => this.#sendWritten(tracked, written, signal)).catch(() => {});`,
       },
     ],
   },

@@ -11,6 +11,7 @@ import type { Laboratory } from "./laboratory.ts";
 import { FROZEN, PHASES, type Point, type When } from "./points.ts";
 import { orderSpoil, spoilRestore } from "./spoil.ts";
 import { type Row, rowName } from "./rows.ts";
+import { DAMAGES } from "./stream-damage.ts";
 import { moveUnder } from "./whole-moves.ts";
 
 export interface RowResult {
@@ -28,7 +29,7 @@ export async function runRow(laboratory: Laboratory, row: Row): Promise<RowResul
   let result: Pick<RowResult, "outcome" | "words"> | undefined;
   for (let attempt = 1; result === undefined; attempt += 1) {
     try {
-      result = row.kind === "move" ? await moveUnder(laboratory, row.fault) : await faultAt(laboratory, row);
+      result = row.kind === "move" ? await faultIn(laboratory, row) : await faultAt(laboratory, row);
     } catch (error) {
       if (error instanceof EarlyEnd && attempt < ATTEMPTS) continue;
       result = { outcome: "wrong", words: wordsOf(error) };
@@ -52,6 +53,18 @@ const SLOW = 6e6;
 const ATTEMPTS = 3;
 const MISSED = /^node \w+ was lost \(no report|agent restarted during the move$/;
 class EarlyEnd extends Error {}
+
+async function faultIn(
+  laboratory: Laboratory,
+  { fault }: Extract<Row, { kind: "move" }>,
+): Promise<Pick<RowResult, "outcome" | "words">> {
+  const result = await moveUnder(laboratory, fault);
+  // The stream repairs damage by itself. Without this check, these rows would pass even if no move ever finished.
+  const mustMove = DAMAGES.some((damage) => fault.startsWith(damage));
+  if (!mustMove || result.outcome === "moved") return result;
+  const words = `the move was called off: ${result.words}`;
+  throw MISSED.test(result.words) ? new EarlyEnd(words) : new Error(words);
+}
 
 const MAY_BE_ELSEWHERE: ReadonlySet<string | undefined> = new Set([
   FROZEN.maybe,
