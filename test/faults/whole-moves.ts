@@ -75,8 +75,13 @@ export async function moveUnder(laboratory: Laboratory, fault: WholeMoveFault): 
       return { outcome: "stayed", words: error };
     }
     case "target is out of memory": {
-      await using _ = squeezeMemory(laboratory, target);
-      return await moveAndCheck(laboratory, source, target);
+      await using shortage = new AsyncDisposableStack();
+      shortage.use(squeezeMemory(laboratory, target));
+      const id = await laboratory.startMove(target);
+      await laboratory.ended(id);
+      // An agent may need more memory to start than the killed one had, so the host cannot recover under the limit.
+      await shortage.disposeAsync();
+      return await checked(laboratory, id, source, target);
     }
     case "target's CRIU can never restore":
       orderSpoil(laboratory, target);
