@@ -5,6 +5,7 @@ import { setTimeout as delay } from "node:timers/promises";
 import { MigrationMode } from "../../proto/gen/godwit/v1/spec.ts";
 import { until } from "../e2e/cluster.ts";
 import { inflict, PAUSE_MS, processId, signal, whole } from "./faults.ts";
+import type { Outcome } from "./held-at.ts";
 import { heldProcess, orderHold, withdrawHold } from "./hold.ts";
 import { endFrozen } from "./host-faults.ts";
 import type { Laboratory } from "./laboratory.ts";
@@ -54,10 +55,7 @@ const ATTEMPTS = 3;
 const MISSED = /^node \w+ was lost \(no report|agent restarted during the move$/;
 class EarlyEnd extends Error {}
 
-async function faultIn(
-  laboratory: Laboratory,
-  { fault }: Extract<Row, { kind: "move" }>,
-): Promise<Pick<RowResult, "outcome" | "words">> {
+async function faultIn(laboratory: Laboratory, { fault }: Extract<Row, { kind: "move" }>): Promise<Outcome> {
   const result = await moveUnder(laboratory, fault);
   // The stream repairs damage by itself. Without this check, these rows would pass even if no move ever finished.
   const mustMove = DAMAGES.some((damage) => fault.startsWith(damage));
@@ -75,7 +73,7 @@ const MAY_BE_ELSEWHERE: ReadonlySet<string | undefined> = new Set([
 async function faultAt(
   laboratory: Laboratory,
   { point, when, fault }: Extract<Row, { kind: "point" }>,
-): Promise<Pick<RowResult, "outcome" | "words">> {
+): Promise<Outcome> {
   await whole(laboratory);
   await laboratory.refreshShims();
   const { source, target } = await laboratory.ready();
@@ -182,7 +180,7 @@ async function lostAndBegunAnew(
   state: string,
   error: string,
   target: string,
-): Promise<Pick<RowResult, "outcome" | "words">> {
+): Promise<Outcome> {
   if (state !== "lost") throw new Error(`the migration has ${state}: ${error}`);
   await until("it to be started afresh", async () => {
     const row = await laboratory.container();
