@@ -1,5 +1,5 @@
 /**
- * npm run bench:migration [-- --quick] [--sizes 4,128,566] [--rates 0,10] [--rounds N]
+ * npm run bench:migration [-- --quick] [--sizes 4,128,566] [--rates 0,10] [--rounds N] [--baseline-rounds N]
  *                               [--processes 1,40] [--threads 1,2000] [--connections 1,10000] [--files 10,100000]
  *                               [--services 1,10] [--budget MS] [--only METHODS] [--modes MODES] [--json FILE]
  *
@@ -23,6 +23,8 @@
  *   --services  measures a Debian guest with systemd and that many redis services; it has no baselines, and needs
  *               `deploy/images/build.sh inits`
  *   --rounds    counted moves for each method (10), after one that is not counted
+ *   --baseline-rounds
+ *               another number for runc and podman, which are compared only by their medians
  *   --budget    blackout budget of Godwit's moves, in ms; counts those that keep it and those that are refused
  *   --only      some of godwit,runc,podman
  *   --modes     some of Godwit's: auto,checkpoint
@@ -47,7 +49,7 @@ import { BenchHost } from "./bench-host.ts";
 import { measureGodwit, MODES } from "./godwit-series.ts";
 import { loadArgv } from "./place.ts";
 import { PodmanBaseline } from "./podman-baseline.ts";
-import { budgetsOf, notesOf, renderSteps, renderTable } from "./report.ts";
+import { budgetsOf, notesOf, renderSteps, renderTable, tailOf } from "./report.ts";
 import { RuncBaseline } from "./runc-baseline.ts";
 import { KINDS, type Series, type SeriesPlan, titleOf } from "./series.ts";
 import { isGuest, limitMegabytes, workloadOf } from "./workload.ts";
@@ -78,6 +80,7 @@ function readArguments() {
       files: { type: "string" },
       services: { type: "string" },
       rounds: { type: "string" },
+      "baseline-rounds": { type: "string" },
       budget: { type: "string", default: "0" },
       only: { type: "string", default: METHODS.join(",") },
       modes: { type: "string", default: MODES.join(",") },
@@ -94,6 +97,7 @@ function readArguments() {
     return known;
   });
   const [rounds = 1] = numbers(values.rounds ?? (values.quick ? "3" : "10"), "rounds", 1);
+  const [baselineRounds = 1] = numbers(values["baseline-rounds"] ?? `${rounds}`, "baseline-rounds", 1);
   return {
     sizes: numbers(values.sizes ?? (values.quick ? "4,64" : "4,128,566"), "sizes", 1),
     rates: numbers(values.rates ?? (values.quick ? "0" : "0,10"), "rates", 0),
@@ -103,6 +107,7 @@ function readArguments() {
         : numbers(values[kind], kind, 1).map((count) => ({ kind, count: Math.round(count) })),
     ),
     rounds: Math.round(rounds),
+    baselineRounds: Math.round(baselineRounds),
     budgetMs: numbers(values.budget, "budget", 0)[0] ?? 0,
     methods: new Set(methods),
     modes,
@@ -184,7 +189,7 @@ async function measure(
         continue;
       }
       say(`${what}: ${baseline.name} …`);
-      const series = await measureBaseline(baseline, hosts, plan);
+      const series = await measureBaseline(baseline, hosts, { ...plan, rounds: options.baselineRounds });
       add(series);
       // Leftovers of the baseline would disturb its next series, and it is not safe to remove
       // them by force.
@@ -285,6 +290,7 @@ if (all.length > 0) {
   );
   say(renderSteps(all));
   say("Steps of Godwit's blackouts in ms: the median, and in brackets the move with the longest stall.");
+  for (const line of all.flatMap(tailOf)) say(line);
   for (const line of budgetsOf(all)) say(line);
   for (const note of notesOf(all)) say(`Note: ${note}`);
   mkdirSync(dirname(resolve(options.json)), { recursive: true });

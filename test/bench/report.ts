@@ -22,6 +22,7 @@ const FLOORS: Partial<
   },
   runc: { title: "  CRIU's own frozen + restore", phases: ["criuFrozenMs", "criuRestoreMs"] },
 };
+const NAMED_STEPS = 3;
 
 const milliseconds = (values: readonly number[], share = 0.5): string =>
   values.length === 0 ? "-" : quantile(values, share).toFixed(0);
@@ -34,6 +35,12 @@ function known(samples: readonly MoveSample[], pick: (sample: MoveSample) => num
 
 const stalls = (series: Series | undefined): number[] =>
   (series?.samples ?? []).filter(({ isIntact }) => isIntact).map(({ stallMs }) => stallMs);
+
+const slowestFirst = (samples: readonly MoveSample[]): MoveSample[] =>
+  samples.toSorted((a, b) => b.stallMs - a.stallMs);
+
+const stepMs = ({ steps }: MoveSample, name: string): number | undefined =>
+  steps?.find((step) => step.name === name)?.ms;
 
 function sums(series: Series, phases: readonly string[]): number[] {
   return known(series.samples, ({ phasesMs }) => {
@@ -112,14 +119,30 @@ export function renderSteps(all: readonly Series[]): string {
   });
   const cells = (pick: (sample: MoveSample) => number | undefined): string[] =>
     traced.map(({ samples }) => {
-      const worst = samples.toSorted((a, b) => b.stallMs - a.stallMs).slice(0, 1);
+      const worst = slowestFirst(samples).slice(0, 1);
       return `${milliseconds(known(samples, pick))} (${milliseconds(known(worst, pick))})`;
     });
   const steps = traced.flatMap(({ samples }) => samples.flatMap((sample) => sample.steps ?? []));
   for (const [name, side] of new Map(steps.map((step) => [step.name, step.side])))
-    table.push([side, name, ...cells((sample) => sample.steps?.find((step) => step.name === name)?.ms)]);
+    table.push([side, name, ...cells((sample) => stepMs(sample, name))]);
   table.push(["client", "longest request", ...cells(({ stallMs }) => stallMs)]);
   return table.toString();
+}
+
+/** Describes the slowest hundredth of a series' moves, each by the steps that exceeded their medians the most. */
+export function tailOf(series: Series): string[] {
+  const traced = series.samples.filter(({ steps }) => steps !== undefined);
+  const usualMs = (name: string): number => median(known(traced, (sample) => stepMs(sample, name)));
+  return slowestFirst(traced)
+    .slice(0, Math.floor(traced.length / 100))
+    .map(({ stallMs, steps = [] }) => {
+      const causes = steps
+        .map(({ name, ms }) => ({ name, extraMs: ms - usualMs(name) }))
+        .toSorted((a, b) => b.extraMs - a.extraMs)
+        .slice(0, NAMED_STEPS)
+        .map(({ name, extraMs }) => `${name}: ${extraMs.toFixed(0)} ms more`);
+      return `Stall of ${stallMs.toFixed(0)} ms (${titleOf(series)}). ${causes.join("; ")}.`;
+    });
 }
 
 /** Returns notes that do not fit into a cell. */
