@@ -2,10 +2,10 @@
 
 import type { AgentConfig } from "../../agent/config.ts";
 import type { AgentContext } from "../../agent/agent-context.ts";
-import { Node } from "../../agent/supervisor/node/node.ts";
 import { Blackouts } from "../../agent/migration/blackouts.ts";
 import { Reporter } from "../../agent/supervisor/node/reporter.ts";
 import { NodeInfo } from "../../proto/gen/godwit/v1/log.ts";
+import { CheckedNode } from "./checked-node.ts";
 import { SimCheckpoints } from "./checkpoints.ts";
 import { context } from "./context.ts";
 import { askForErrands } from "./errands.ts";
@@ -150,7 +150,7 @@ export const startAgent = (machine: Machine, skewMs: number): Process => {
     const host = hostOf(machine, owner, thread, () => wake());
     const reporter = new Reporter(host, infoOf(machine), machine.bootedAs);
     wake = reporter.wake;
-    const node = new Node(host, reporter.wake);
+    const node = new CheckedNode(host, reporter.wake);
     node.start();
     reporter.start(node);
     void askForErrands(node);

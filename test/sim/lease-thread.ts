@@ -51,8 +51,16 @@ export class LeaseThread {
     setInterval(() => this.#turn(), leaseMs * TURN_PART);
   }
 
+  /** Checks each confirmation against the disk, because a premature one does visible harm in very few seeds. */
   get known(): LeaseKnown {
-    return this.#lease.known;
+    const { known } = this.#lease;
+    const { leaseFile, name } = this.#machine;
+    // Without the file, the next agent vouches for nobody, which is safe.
+    if (leaseFile === undefined || known.withheldEpoch === 0) return known;
+    const { withheld } = JSON.parse(leaseFile.text) as LeaseMemory;
+    if (withheld?.epoch !== known.withheldEpoch || withheld.version !== known.withheldVersion)
+      context().world.violated(`${name} confirms a list of withheld hosts that is not on its disk`);
+    return known;
   }
   get leaseMs(): number | undefined {
     return this.#lease.deadlineMs === undefined ? undefined : this.#lease.leaseMs;
@@ -119,7 +127,7 @@ export class LeaseThread {
         .of(this.#owner)
         ?.request(
           reportSubject(this.#machine.name),
-          encodeBeat({ incarnation: this.#machine.bootedAs, known: this.#lease.known }),
+          encodeBeat({ incarnation: this.#machine.bootedAs, known: this.known }),
           { timeout: BEAT_ANSWER_WITHIN_MS },
         );
       const reply = answer === undefined ? undefined : ReportReply.decode(answer.data);

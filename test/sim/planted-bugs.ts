@@ -431,7 +431,6 @@ export const PLANTED: readonly Planted[] = [
   {
     name: "whole-unwritten",
     what: "The source of a post-copy lets go before its target's disk has it that all of the memory came",
-    seeds: "splits",
     rewrites: [
       {
         file: "agent/supervisor/allocation/incoming-migration.ts",
