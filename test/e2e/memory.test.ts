@@ -90,7 +90,7 @@ test("forked processes go on sharing their memory, while the rest of it is fille
   await using cluster = await TestCluster.start(2);
   await cluster.must("image", "import", "python", PYTHON_IMAGE);
   const program = ["python", "--", "python3", "-c", FAMILY];
-  await cluster.must("run", "--node", "n1", "--memory", "512m", "family", ...program);
+  await cluster.must("run", "--node", "n1", "--memory", "320m", "family", ...program);
   const { id } = await cluster.container("family");
   const output = async (): Promise<string> => await cluster.must("logs", "family");
   const eachHasChecked = async (from: number): Promise<boolean> =>
@@ -106,6 +106,43 @@ test("forked processes go on sharing their memory, while the rest of it is fille
   expect(log.find((line) => line.includes(move.id) && line.includes('"lazy"'))).toContain('"lazy":true');
   expect(move.memoryBytes).toBeGreaterThan(2 * before);
   expect(containerBytes(cluster, "n2", id)).toBeLessThan(before * MOST_TIMES);
+});
+
+/** Five children share 48 MB with their parent. Each splits the mapping, so that CRIU does not recognize it. */
+const SPLIT_FAMILY = `
+import mmap, os, time
+memory = mmap.mmap(-1, 48 << 20, mmap.MAP_PRIVATE)
+for _ in range(48): memory.write(os.urandom(1 << 20))
+for _ in range(5):
+    if os.fork() == 0:
+        memory.madvise(mmap.MADV_RANDOM, 0, 24 << 20)
+        os.write(1, b"ready\\n")
+        break
+time.sleep(3600)
+`;
+
+test("a container that would outgrow its memory limit by a move stays, and moves with a higher limit", async () => {
+  await using cluster = await TestCluster.start(2);
+  await cluster.must("image", "import", "python", PYTHON_IMAGE);
+  const program = ["python", "--", "python3", "-c", SPLIT_FAMILY];
+  await cluster.must("run", "--node", "n1", "--memory", "200m", "--swap", "0", "family", ...program);
+  const { id } = await cluster.container("family");
+  await until(
+    "all children",
+    async () => (await cluster.must("logs", "family")).match(/ready/g)?.length === 5,
+  );
+
+  const { code, stderr } = await cluster.cli(["move", "family", "n2"]);
+  const needed = Number(/at least (\d+) MiB after the move, and its limit is 200 MiB/.exec(stderr)?.[1]);
+  expect(needed / (6 * 48), stderr).toBeGreaterThan(0.9);
+  expect(needed / (6 * 48)).toBeLessThan(MOST_TIMES);
+  expect(code).toBe(3);
+  await until("it to run on its source alone", () => cluster.runningOn(id).join() === "n1");
+
+  await cluster.must("update", "family", "--memory", "400m");
+  await cluster.must("move", "family", "n2");
+  await until("each process to have its copy", () => containerBytes(cluster, "n2", id) > 6 * 48 * 2 ** 20);
+  expect(await cluster.container("family")).toMatchObject({ node: "n2", state: "running", restarts: 0 });
 });
 
 /** Returns the resident memory of a process, anonymous and mapped. */

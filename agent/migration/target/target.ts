@@ -42,6 +42,7 @@ import { correctRememberedFiles } from "../inodes/remembered-files.ts";
 import { tellOfImages } from "./preparation.ts";
 import { Offer } from "../offer.ts";
 import { makeWhole } from "./criu-lists.ts";
+import { refuseGrowthOverLimit } from "./memory-growth.ts";
 import { raiseOomScores } from "./oom-scores.ts";
 import type { PageFetcher } from "../postcopy/page-fetcher.ts";
 import type { MigrationProgress } from "../progress.ts";
@@ -361,6 +362,9 @@ export class RestorePlace implements AsyncDisposable {
         process.kill(this.#placeholderPid, "SIGKILL");
         raiseOomScores(runtime.cgroup.processes());
         const restored = runtime.cgroup.processes().filter((pid) => pid !== this.#placeholderPid);
+        // A checkpoint has no source on which the container could run on instead.
+        if (!closesConnections)
+          refuseGrowthOverLimit(runtime.cgroup, restored, description, record.spec.limits);
         enterCgroups?.(restored);
         await correctRememberedFiles(description.rememberedFiles, restored);
         await attached;

@@ -1,0 +1,51 @@
+/**
+ * Refuses a move after which the container would be killed for its memory limit. CRIU cannot share all pages of
+ * forked processes again, so a restored container may need far more memory than it did on its source.
+ */
+
+import { GodwitError } from "../../../proto/contract/error.ts";
+import type { Resources } from "../../../proto/gen/godwit/v1/spec.ts";
+import type { CheckpointDescription } from "../../../proto/gen/godwit/v1/stream.ts";
+import { sharesLittle } from "../../model/move-costs.ts";
+import { readText } from "../../native/proc.ts";
+import type { ContainerRuntime } from "../../runtime/container/runtime.ts";
+
+/**
+ * Must be called before the restored processes run, while the source can still take the container back.
+ *
+ * @param pids the restored processes
+ * @throws GodwitError `refused`
+ */
+export function refuseGrowthOverLimit(
+  cgroup: ContainerRuntime["cgroup"],
+  pids: readonly number[],
+  { memoryBytes: dumpBytes, ownMemoryBytes: beforeBytes }: CheckpointDescription,
+  { memoryBytes: limitBytes = 0, swapBytes = Infinity }: Partial<Resources> = {},
+): void {
+  // The dump has a shared page once for each process, so its size is the worst case.
+  if (limitBytes === 0 || dumpBytes <= limitBytes || sharesLittle(dumpBytes, beforeBytes)) return;
+  let placedBytes = cgroup.sharedMemoryBytes();
+  let pageTableBytes = 0;
+  for (const pid of pids) {
+    const status = readText(`/proc/${pid}/status`);
+    placedBytes += bytesIn(status, "RssAnon") + bytesIn(status, "VmSwap");
+    pageTableBytes += bytesIn(status, "VmPTE");
+  }
+  // The pager has yet to fill in the rest of the dump, and none of those pages will be shared.
+  const afterBytes = (cgroup.ownMemoryBytes() ?? 0) + Math.max(0, dumpBytes - placedBytes);
+  // The figure includes CRIU's own memory, which must not keep a nearly full container from moving.
+  if (sharesLittle(afterBytes, beforeBytes)) return;
+  const neededBytes = afterBytes + pageTableBytes;
+  const freeSwapBytes = bytesIn(readText("/proc/meminfo"), "SwapFree");
+  if (neededBytes <= limitBytes + Math.min(swapBytes, freeSwapBytes)) return;
+  throw new GodwitError(
+    "refused",
+    `its processes share memory that CRIU cannot share again, so it would need at least ${mebibytes(neededBytes)} ` +
+      `after the move, and its limit is ${mebibytes(limitBytes)}; raise that with 'godwit update --memory', or use --mode cold`,
+  );
+}
+
+const bytesIn = (text: string, field: string): number =>
+  Number(new RegExp(`^${field}:\\s*(\\d+) kB$`, "m").exec(text)?.[1] ?? 0) * 1024;
+
+const mebibytes = (bytes: number): string => `${Math.ceil(bytes / 2 ** 20)} MiB`;
