@@ -28,6 +28,7 @@ const COUNTER = "bench:counter";
 /** Number of answers after which the container counts as back, and the time to wait for them. */
 const SETTLED_ANSWERS = 20;
 const SETTLE_TIMEOUT_MS = 30_000;
+const FIRST_PROBE_MS = 7_200_000;
 const WRITE_TICK_MS = 10;
 /** After a blackout, missed writes are made up for, but only as many as belong to this time. */
 const WRITE_BACKLOG_MS = 50;
@@ -42,6 +43,8 @@ function connect(host: string): Redis {
     autoResendUnfulfilledCommands: false,
     enableOfflineQueue: true,
     connectTimeout: 10_000,
+    // Node gives an idle connection up after ten unanswered probes, a second apart, and a stall may be longer.
+    keepAlive: FIRST_PROBE_MS,
   });
 }
 

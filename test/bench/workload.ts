@@ -17,9 +17,12 @@ export interface Workload {
 const megabytesEach = ({ crowd, sizeMegabytes }: SeriesPlan): number =>
   Math.ceil(sizeMegabytes / (crowd?.kind === "processes" ? crowd.count : 1));
 
-/** Returns the container's memory limit. Redis needs a fifth more memory than the size of its keys. */
+/**
+ * Returns the container's memory limit. Redis needs a fifth more memory than the size of its keys. Forked processes
+ * need more after a move than before it, because CRIU does not share all of their pages again.
+ */
 export const limitMegabytes = (plan: SeriesPlan): number =>
-  Math.ceil(plan.sizeMegabytes * 1.3) + 256 + (plan.crowd?.kind === "processes" ? 2 * plan.crowd.count : 0);
+  Math.ceil(plan.sizeMegabytes * 1.3) + 256 + (plan.crowd?.kind === "processes" ? 4 * plan.crowd.count : 0);
 
 export function workloadOf(plan: SeriesPlan): Workload {
   if (plan.crowd === undefined) return { image: "redis", imageTar: REDIS_IMAGE, command: REDIS_COMMAND };
