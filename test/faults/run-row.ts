@@ -4,6 +4,7 @@ import { setTimeout as delay } from "node:timers/promises";
 
 import { MigrationMode } from "../../proto/gen/godwit/v1/spec.ts";
 import { until } from "../e2e/cluster.ts";
+import { EarlyEnd, isEarlyEnd } from "./early-end.ts";
 import { inflict, PAUSE_MS, processId, signal, whole } from "./faults.ts";
 import type { Outcome } from "./held-at.ts";
 import { heldProcess, orderHold, withdrawHold } from "./hold.ts";
@@ -12,7 +13,6 @@ import type { Laboratory } from "./laboratory.ts";
 import { FROZEN, PHASES, type Point, type When } from "./points.ts";
 import { orderSpoil, spoilRestore } from "./spoil.ts";
 import { type Row, rowName } from "./rows.ts";
-import { DAMAGES } from "./stream-damage.ts";
 import { moveUnder } from "./whole-moves.ts";
 
 export interface RowResult {
@@ -30,7 +30,7 @@ export async function runRow(laboratory: Laboratory, row: Row): Promise<RowResul
   let result: Pick<RowResult, "outcome" | "words"> | undefined;
   for (let attempt = 1; result === undefined; attempt += 1) {
     try {
-      result = row.kind === "move" ? await faultIn(laboratory, row) : await faultAt(laboratory, row);
+      result = row.kind === "move" ? await moveUnder(laboratory, row.fault) : await faultAt(laboratory, row);
     } catch (error) {
       if (error instanceof EarlyEnd && attempt < ATTEMPTS) continue;
       result = { outcome: "wrong", words: wordsOf(error) };
@@ -47,22 +47,7 @@ function wordsOf(error: unknown): string {
 
 /** Rate in bytes a second, so low that the remaining memory of a post-copy takes some seconds. */
 const SLOW = 6e6;
-/**
- * Number of attempts. On a busy machine, a host may count as lost before the fault is caused, and an agent
- * that the previous row killed may not be back yet.
- */
 const ATTEMPTS = 3;
-const MISSED = /^node \w+ was lost \(no report|agent restarted during the move$/;
-class EarlyEnd extends Error {}
-
-async function faultIn(laboratory: Laboratory, { fault }: Extract<Row, { kind: "move" }>): Promise<Outcome> {
-  const result = await moveUnder(laboratory, fault);
-  // The stream repairs damage by itself. Without this check, these rows would pass even if no move ever finished.
-  const mustMove = DAMAGES.some((damage) => fault.startsWith(damage));
-  if (!mustMove || result.outcome === "moved") return result;
-  const words = `the move was called off: ${result.words}`;
-  throw MISSED.test(result.words) ? new EarlyEnd(words) : new Error(words);
-}
 
 const MAY_BE_ELSEWHERE: ReadonlySet<string | undefined> = new Set([
   FROZEN.maybe,
@@ -99,7 +84,7 @@ async function faultAt(
       held = await come(laboratory, { point, when, here, source, target, folder, order, asked });
     } catch (error) {
       // No fault has been caused yet.
-      if (MISSED.test(await endedBecause(laboratory, asked))) throw new EarlyEnd(String(error));
+      if (isEarlyEnd(await endedBecause(laboratory, asked))) throw new EarlyEnd(String(error));
       throw error;
     }
     const migration = point.name === "entry migrationStarted" ? "" : await asked;

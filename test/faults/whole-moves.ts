@@ -7,6 +7,7 @@ import { setTimeout as delay } from "node:timers/promises";
 
 import { processStat } from "../../agent/native/process.ts";
 import { until } from "../e2e/cluster.ts";
+import { EarlyEnd, isEarlyEnd } from "./early-end.ts";
 import { criuOf, PAUSE_MS, signal, whole } from "./faults.ts";
 import { guestUnder } from "./guests.ts";
 import { fillDisk, loseHost, squeezeMemory } from "./host-faults.ts";
@@ -39,7 +40,8 @@ export async function moveUnder(laboratory: Laboratory, fault: WholeMoveFault): 
     const folder = laboratory.holdFolder(fault.endsWith("chunks") ? source : target);
     orderDamage(folder, { damage, every: DAMAGED_EVERY });
     try {
-      return await moveAndCheck(laboratory, source, target);
+      // The stream repairs damage by itself.
+      return await mustMove(laboratory, source, target);
     } finally {
       withdrawDamage(folder);
     }
@@ -89,6 +91,18 @@ export async function moveUnder(laboratory: Laboratory, fault: WholeMoveFault): 
     default:
       throw new Error(`nothing is known of '${fault}'`);
   }
+}
+
+/** Checks that the move finishes and that neither agent dies on the way. */
+async function mustMove(laboratory: Laboratory, source: string, target: string): Promise<Outcome> {
+  const agents = async (): Promise<string> =>
+    (await Promise.all([source, target].map((node) => laboratory.cluster.dev.node(node).agentPid()))).join();
+  const before = await agents();
+  const result = await moveAndCheck(laboratory, source, target);
+  if ((await agents()) !== before) throw new Error("an agent died during the move");
+  if (result.outcome === "moved") return result;
+  const words = `the move was called off: ${result.words}`;
+  throw isEarlyEnd(result.words) ? new EarlyEnd(words) : new Error(words);
 }
 
 async function moveAndCheck(
