@@ -30,6 +30,18 @@ const seedsOf = ({ seeds }: Planted): number[] =>
     .filter((seed) => seeds === undefined || kindOf(seed) === seeds)
     .slice(0, TRIED);
 
+const failsWithoutBug = async (seed: number): Promise<boolean> => {
+  let fails = false;
+  await runSeeds([seed], {
+    threads: 1,
+    onOutcome: ({ violation }) => {
+      fails = violation !== undefined;
+      return true;
+    },
+  });
+  return fails;
+};
+
 const look = async (bug: Planted): Promise<Found> => {
   let found: { readonly seed: number; readonly violation: string } | undefined;
   await runSeeds(seedsOf(bug), {
@@ -41,6 +53,11 @@ const look = async (bug: Planted): Promise<Found> => {
       return found === undefined;
     },
   });
+  if (found !== undefined && (await failsWithoutBug(found.seed))) {
+    const violation = `not found: seed ${found.seed} also fails without the bug`;
+    process.stdout.write(`${bug.name}: ${violation}\n`);
+    return { bug, seed: undefined, violation };
+  }
   process.stdout.write(
     `${bug.name}: ${found === undefined ? "NOT FOUND" : `seed ${found.seed}: ${found.violation}`}\n`,
   );
