@@ -1,8 +1,12 @@
 import { expect, test } from "vitest";
-import type { Command } from "../../proto/gen/godwit/v1/log.ts";
+import type { Command, MigrationStarted } from "../../proto/gen/godwit/v1/log.ts";
+import { BalancePolicy, BalanceSettings } from "../../proto/gen/godwit/v1/spec.ts";
+import { command } from "../plan/command.ts";
+import { settingsAtMsOf } from "../state/apply-balance.ts";
 import { BalanceWorld } from "../testing/balance-world.ts";
 import { idOf } from "../testing/drive.ts";
 import { BalanceOperations } from "./balance-operations.ts";
+import { commandForAll, SINCE } from "./log-version-check.ts";
 import { Reports } from "./reports.ts";
 import { withRequest } from "./request.ts";
 
@@ -25,9 +29,9 @@ const uneven = (): {
   const operations = (): BalanceOperations =>
     new BalanceOperations({
       cluster: world.cluster,
-      propose: (command) => {
-        proposed.push(command);
-        return Promise.resolve(world.drive.try(command));
+      propose: (one) => {
+        proposed.push(one);
+        return Promise.resolve(world.drive.try(one));
       },
       nowMs: () => world.drive.atMs,
       newId: () => idOf((next += 1)),
@@ -76,4 +80,51 @@ test("a request without an id starts new moves each time", async () => {
   const again = await operations().run();
   expect(again.migrationIds.some((id) => first.migrationIds.includes(id))).toBe(false);
   expect(world.migrations).toHaveLength(first.migrationIds.length + again.migrationIds.length);
+});
+
+/** Plans two moves between four different nodes, without applying them. */
+const plannedMoves = async (): Promise<[MigrationStarted, MigrationStarted]> => {
+  const { proposed, operations } = uneven();
+  await operations().run();
+  const [first, second] = proposed.flatMap(({ command: one }) =>
+    one?.$case === "migrationStarted" ? one.value : [],
+  );
+  if (first === undefined || second === undefined) throw new Error("this test needs two moves");
+  return [first, second];
+};
+const refusalOf = (world: BalanceWorld, start: MigrationStarted): string | undefined =>
+  world.drive.try(command("migrationStarted", start))?.message;
+
+test("a planned move does not start once the balancer has been switched off", async () => {
+  const [move] = await plannedMoves();
+  const { world, operations } = uneven();
+  await operations().set(BalanceSettings.fromPartial({ policy: BalancePolicy.OFF }), ["policy"]);
+  expect(refusalOf(world, move)).toMatch(/settings have changed/);
+});
+
+test("moves that were planned at the same time keep to the cluster's limit", async () => {
+  const [first, second] = await plannedMoves();
+  const { world, operations } = uneven();
+  await operations().set(BalanceSettings.fromPartial({ parallel: 1 }), ["parallel"]);
+  const settingsAtMs = settingsAtMsOf(world.cluster);
+  expect(refusalOf(world, { ...first, settingsAtMs })).toBeUndefined();
+  expect(refusalOf(world, { ...second, settingsAtMs })).toMatch(/the cluster is at its limit/);
+});
+
+test("moves that were planned at the same time keep to a node's limit", async () => {
+  const [first, second] = await plannedMoves();
+  const { world } = uneven();
+  expect(refusalOf(world, first)).toBeUndefined();
+  expect(refusalOf(world, { ...second, to: first.to })).toBe(
+    `${first.to} is at its limit of concurrent moves`,
+  );
+});
+
+test("a move in the format of earlier schedulers is applied as they apply it", async () => {
+  const moves = await plannedMoves();
+  const { world, operations } = uneven();
+  await operations().set(BalanceSettings.fromPartial({ parallel: 1 }), ["parallel"]);
+  for (const move of moves)
+    world.drive.must(commandForAll(command("migrationStarted", move), SINCE.checkedBalancing - 1));
+  expect(world.migrations).toHaveLength(2);
 });

@@ -146,7 +146,7 @@ export class BalanceOperations implements Balancing {
     const choice = this.#choice();
     let number = 0;
     const nextId = request === undefined ? newId : () => idWithin(request, number++);
-    const starts = this.#reports.balancer.startNow(choice, nextId);
+    const starts = this.#reports.balancer.startNow(cluster, choice, nextId);
     // Each start is a command of its own, because the log may already contain some of them when a request is
     // repeated.
     const outcomes = await Promise.all(

@@ -12,8 +12,7 @@ import type { Link } from "../log/link.ts";
 import { idFrom, type Machine } from "../log/machine.ts";
 import { WaitingRoom } from "../plan/placement/waiting-room.ts";
 import { placeAtOnce } from "../plan/place-at-once.ts";
-import { withoutTrace } from "../plan/blackout-trace.ts";
-import { SINCE } from "./log-version-check.ts";
+import { commandForAll } from "./log-version-check.ts";
 import { reconcile } from "../plan/reconcile.ts";
 import { VoterPlanner } from "../plan/voters.ts";
 import { isPutOut } from "../state/barred-hosts.ts";
@@ -246,7 +245,8 @@ export class Leader implements AsyncDisposable {
       this.#isTick = false;
       this.reports.fresh.clear();
       if (commands.length === 0) return;
-      const known = this.#options.logVersion() >= SINCE.traces ? commands : commands.map(withoutTrace);
+      const logVersion = this.#options.logVersion();
+      const known = commands.map((command) => commandForAll(command, logVersion));
       const outcomes = await Promise.all(known.map((command) => committer.propose(command)));
       for (const [at, outcome] of outcomes.entries())
         if (outcome !== undefined)

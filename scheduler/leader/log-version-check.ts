@@ -7,6 +7,7 @@ import { GodwitError } from "../../proto/contract/error.ts";
 import { isNewerPort } from "../../proto/contract/network.ts";
 import { RATES } from "../../proto/contract/rates.ts";
 import { Feature } from "../../proto/contract/sandbox.ts";
+import type { Command } from "../../proto/gen/godwit/v1/log.ts";
 import { type ContainerSpec, type Image, Networking } from "../../proto/gen/godwit/v1/spec.ts";
 import { constraintText, needsOperatorLabel } from "../model/labels.ts";
 import type { Cluster } from "../state/cluster.ts";
@@ -34,6 +35,8 @@ export const SINCE = {
   secrets: 12,
   ownNames: 12,
   traces: 12,
+  pendingRestores: 13,
+  checkedBalancing: 13,
 } as const;
 
 const UPGRADE = 'upgrade it first ("godwit status" lists them)';
@@ -119,4 +122,16 @@ export const imageForAll = (given: Image, logVersion: number): Image => {
   return image.config === undefined || logVersion >= SINCE.imageHints
     ? image
     : { ...image, config: { ...image.config, volumes: [], exposedPorts: [], health: undefined } };
+};
+
+/** Leaves out the fields of a planned command that some scheduler would drop, which would give it another state. */
+export const commandForAll = (given: Command, logVersion: number): Command => {
+  const { command } = given;
+  if (command?.$case === "migrationFinished" && logVersion < SINCE.traces)
+    return { ...given, command: { ...command, value: { ...command.value, trace: undefined } } };
+  if (command?.$case === "allocationObserved" && logVersion < SINCE.pendingRestores)
+    return { ...given, command: { ...command, value: { ...command.value, restorePending: undefined } } };
+  if (command?.$case === "migrationStarted" && logVersion < SINCE.checkedBalancing)
+    return { ...given, command: { ...command, value: { ...command.value, settingsAtMs: undefined } } };
+  return given;
 };

@@ -26,9 +26,10 @@ const SILENT_BEATS = 5;
  * volumes, ports and health checks of images. 7: name servers, disk quotas, rates, CPU weights and sets, and swap.
  * 8: volumes.
  * 9: I/O weights, and moves of volumes without a container. 10: networks, and ranges of published ports.
- * 11: encryption between hosts, IPv6 addresses of a LAN, and invitations.
+ * 11: encryption between hosts, IPv6 addresses of a LAN, and invitations. 12: access, secrets, projects' own
+ * names, and traces of blackouts. 13: restores that outlast a stop, and checked moves of the balancer.
  */
-export const LOG_VERSION = 12;
+export const LOG_VERSION = 13;
 
 export interface MembershipOptions {
   readonly id: string;

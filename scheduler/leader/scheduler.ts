@@ -44,6 +44,7 @@ import { KeptOperations } from "./kept-operations.ts";
 import { LimitsOperations, limitsWarning } from "./limits-operations.ts";
 import { machineWarnings, stuckWarnings } from "./machine-warnings.ts";
 import { Leader } from "./leader.ts";
+import { commandForAll } from "./log-version-check.ts";
 import { MaintenanceOperations } from "./maintenance-operations.ts";
 import { Membership } from "./membership.ts";
 import { NodeOperations } from "./node-operations.ts";
@@ -165,7 +166,7 @@ export class RunningScheduler implements Scheduler {
     this.#checkpoints = new Checkpoints(replica.cluster, this.#propose, machine, () => this.#seen);
     this.balancing = new BalanceOperations({
       cluster: replica.cluster,
-      propose: this.#propose,
+      propose: (command) => this.#propose(commandForAll(command, logVersion())),
       nowMs: () => machine.nowMs(),
       newId: () => idFrom(machine),
       reports: () => this.#leader?.reports,

@@ -2,7 +2,7 @@
 
 import { shorten } from "../../proto/contract/shorten.ts";
 import type { MigrationReport } from "../../proto/gen/godwit/v1/agent.ts";
-import type { Command, MigrationFinished } from "../../proto/gen/godwit/v1/log.ts";
+import type { MigrationFinished } from "../../proto/gen/godwit/v1/log.ts";
 import type { BlackoutStep } from "../../proto/gen/godwit/v1/spec.ts";
 import type { MigrationSeen } from "./observed-cluster.ts";
 
@@ -21,9 +21,3 @@ export const traceOf = (seen: MigrationSeen | undefined): Pick<MigrationFinished
   const [source, target] = [stepsOf(seen?.source), stepsOf(seen?.target)];
   return source.length > 0 && target.length > 0 ? { trace: { source, target } } : {};
 };
-
-/** Schedulers of an earlier version would drop the trace, and then have another state. */
-export const withoutTrace = (given: Command): Command =>
-  given.command?.$case === "migrationFinished"
-    ? { ...given, command: { ...given.command, value: { ...given.command.value, trace: undefined } } }
-    : given;

@@ -85,12 +85,13 @@ const messageOf = ({ health, healthOutput, message }: ObservedAllocation): strin
 
 /**
  * Records a container that is to be stopped and is not on its node as stopped. No report will ever name it:
- * its agent never heard of it, or the host came back with another disk.
+ * its agent never heard of it or has given up restoring it, or the host came back with another disk.
  */
 const notThere = (container: Container, node: string): Command | undefined => {
   const { allocation, desired, id, migrationId } = container;
   if (allocation?.node !== node || desired !== DesiredState.STOPPED || migrationId !== "") return undefined;
   if (isOver(allocation.state)) return undefined;
+  const { restoreFrom } = allocation;
   const wasThere = allocation.state !== AllocationState.PENDING;
   return command("allocationObserved", {
     containerId: id,
@@ -101,6 +102,9 @@ const notThere = (container: Container, node: string): Command | undefined => {
     restarts: 0,
     message: wasThere ? "gone from its host" : "stopped before it was started",
     health: HealthState.UNSPECIFIED,
+    ...(restoreFrom === undefined
+      ? {}
+      : { restorePending: true, message: `stopped before checkpoint ${restoreFrom} was restored` }),
   });
 };
 
@@ -123,7 +127,10 @@ const compare = (
   if (observed.state === AllocationState.UNSPECIFIED) return "agreed";
   if (isMigrationFreeze(cluster, container, observed, current)) return "later";
   if (isHeldAtTarget(cluster, container, observed, report.fenceClosed)) return "later";
+  // A restored container may exit before it is seen running, and the log must still learn of the restore.
+  const endsRestore = allocation.restoreFrom !== undefined && isOver(observed.state);
   if (
+    !endsRestore &&
     observed.state === allocation.state &&
     observed.exitCode === allocation.exitCode &&
     observed.restarts === allocation.restarts &&

@@ -6,6 +6,7 @@ import {
   type BalancePaused,
   type BalanceSet,
   type Balancing,
+  type MigrationStarted,
   MigrationState,
   type State,
 } from "../../proto/gen/godwit/v1/log.ts";
@@ -23,6 +24,32 @@ export const balanceSettingsOf = ({ balancing }: Pick<State, "balancing">): Read
   return settings.policy === BalancePolicy.UNSPECIFIED
     ? { ...settings, policy: DEFAULT_BALANCE.policy }
     : settings;
+};
+
+/** When the balancer's settings were last changed; 0 means never. */
+export const settingsAtMsOf = ({ state }: Cluster): number => state.balancing?.setAtMs ?? 0;
+
+/**
+ * Checks a move of the balancer when it enters the log. Its planner could not see commands that were still
+ * waiting for the log: new settings, or the moves of a `balance run` at the same time.
+ */
+export const balanceCheck = (
+  cluster: Cluster,
+  { balance, from, settingsAtMs, to }: MigrationStarted,
+): Outcome => {
+  if (settingsAtMs === undefined) return undefined;
+  if (settingsAtMs !== settingsAtMsOf(cluster))
+    return reject("refused", "the balancer's settings have changed since this move was planned");
+  // The limits do not apply to moves that separate containers.
+  if (balance === undefined) return undefined;
+  const { parallel, parallelPerNode } = balanceSettingsOf(cluster.state);
+  const moving = [...cluster.index.moving].flatMap((id) => cluster.state.migrations[id] ?? []);
+  if (moving.filter((move) => move.balance !== undefined).length >= parallel)
+    return reject("refused", "the cluster is at its limit of concurrent moves");
+  const busy = [from, to].find(
+    (node) => moving.filter((move) => move.from === node || move.to === node).length >= parallelPerNode,
+  );
+  return busy === undefined ? undefined : reject("refused", `${busy} is at its limit of concurrent moves`);
 };
 
 const ENDED: ReadonlySet<MigrationState> = new Set([

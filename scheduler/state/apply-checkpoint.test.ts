@@ -3,7 +3,9 @@ import { CheckpointState } from "../../proto/gen/godwit/v1/checkpoint.ts";
 import { AllocationState, DesiredState, NodeState } from "../../proto/gen/godwit/v1/log.ts";
 import { HealthState } from "../../proto/gen/godwit/v1/spec.ts";
 import { command } from "../plan/command.ts";
+import { planObserved } from "../plan/observe.ts";
 import { Drive, idOf } from "../testing/drive.ts";
+import { FakeObservedCluster } from "../testing/fake-observed-cluster.ts";
 import { chainOf, LONGEST_CHAIN } from "./checkpoint-chain.ts";
 import { newestCheckpoint } from "./checkpoint-fit.ts";
 
@@ -184,6 +186,31 @@ test("a checkpoint is restored only when its container has stopped, and only on 
   expect(container?.allocation?.restoreFrom).toBeUndefined();
   drive.must(command("checkpointRemoved", { id: idOf(7) }));
   expect(drive.cluster.index.keeping.size).toBe(0);
+});
+
+test("a restore outlasts a stop, and ends when the host has had the container", () => {
+  const drive = site();
+  drive.must(started(7));
+  drive.must(stored(7));
+  stop(drive);
+  drive.must(restored(7, "n2"));
+  drive.must(
+    command("containerDesiredSet", { id: web, desired: DesiredState.STOPPED, restartGeneration: 0 }),
+  );
+  const observed = new FakeObservedCluster();
+  const record = () => {
+    observed.reopen("n2", web);
+    for (const one of planObserved(drive.cluster, observed)) drive.must(one);
+    return drive.cluster.state.containers[web]?.allocation;
+  };
+  observed.report("n2", []);
+  expect(record()).toMatchObject({ state: AllocationState.EXITED, restoreFrom: idOf(7) });
+  expect(drive.try(removed(7))?.code).toBe("refused");
+  drive.must(
+    command("containerDesiredSet", { id: web, desired: DesiredState.RUNNING, restartGeneration: 1 }),
+  );
+  observed.report("n2", [{ containerId: web, epoch: 2, state: AllocationState.EXITED }]);
+  expect(record()).toMatchObject({ state: AllocationState.EXITED, restoreFrom: undefined });
 });
 
 test("a container on a lost node is restored from a checkpoint only after the node was fenced", () => {

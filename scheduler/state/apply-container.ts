@@ -284,7 +284,7 @@ export const allocationObserved = (
   if (hasRun(allocation)) noteVolumesMade(cluster, container);
   if (container.heldBack !== undefined && hasRun(allocation)) container.heldBack = undefined;
   // The container has started from the checkpoint or failed to; from now on it is started like any other.
-  if (BEGUN.has(seen.state) && allocation.restoreFrom !== undefined) {
+  if (BEGUN.has(seen.state) && allocation.restoreFrom !== undefined && seen.restorePending !== true) {
     allocation.restoreFrom = undefined;
     touchContainer(cluster, container);
   }

@@ -14,6 +14,7 @@ import {
 } from "../../proto/gen/godwit/v1/log.ts";
 import { MigrationMode } from "../../proto/gen/godwit/v1/spec.ts";
 import { isId } from "../../proto/contract/ids.ts";
+import { balanceCheck } from "./apply-balance.ts";
 import { yieldCheck } from "./apply-placement.ts";
 import { isPutOut } from "./barred-hosts.ts";
 import { insertEnded, keptName, nameOf, reindex, type Cluster } from "./cluster.ts";
@@ -117,7 +118,8 @@ export const migrationStarted = (
   const refused =
     leaveCheck(cluster, container, force) ??
     modeCheck(container, mode, force) ??
-    targetCheck(cluster, container, start.to, mode);
+    targetCheck(cluster, container, start.to, mode) ??
+    balanceCheck(cluster, start);
   if (refused !== undefined) return refused;
   const { forContainerId } = start;
   const waiting = forContainerId === undefined ? undefined : state.containers[forContainerId];

@@ -60,18 +60,19 @@ describe("lost hosts", () => {
       return readFileSync(join(folder, entry.name), "utf8").split("\n").filter(Boolean).map(Number);
     });
 
+  const agentPid = (node: string): number => {
+    const text = readFileSync(join(cluster.dev.node(node).stateDir, "agent.json"), "utf8");
+    return (JSON.parse(text) as { pid: number }).pid;
+  };
+
   test("an agent that dies alone changes nothing", async () => {
     await cluster.must("run", "--node", "n1", "steady", "redis", "--", ...COUNTER);
     const id = await idOf("steady");
-    const { pid } = JSON.parse(readFileSync(join(cluster.dev.node("n1").stateDir, "agent.json"), "utf8")) as {
-      pid: number;
-    };
+    const pid = agentPid("n1");
     signal(pid, "SIGKILL");
     const before = count("n1", id);
     await until("another agent to report", async () => {
-      const { pid: now } = JSON.parse(
-        readFileSync(join(cluster.dev.node("n1").stateDir, "agent.json"), "utf8"),
-      ) as { pid: number };
+      const now = agentPid("n1");
       const nodes = await cluster.json<{ name: string; state: string; lease: number }[]>("node", "ls");
       const n1 = nodes.find(({ name }) => name === "n1");
       return now !== pid && n1?.state === "ready" && n1.lease > LEASE_MS / 2;
@@ -202,6 +203,35 @@ describe("lost hosts", () => {
     );
     await cluster.must("rm", "--force", "store");
     await until("nothing to be kept", () => ["n1", "n2", "n3"].every((node) => kept(node).length === 0));
+  });
+
+  test("a container that is stopped during its restore resumes from the checkpoint at its next start", async () => {
+    await cluster.must("run", "--node", "n1", "--memory", "128m", "late", "redis", "--", ...REDIS_COMMAND);
+    await until("redis to answer", async () => {
+      const { stdout } = await cluster.cli(["exec", "late", "--", "redis-cli", "set", "key", "memory"]);
+      return stdout.includes("OK");
+    });
+    await cluster.sh("late", "echo file >/note");
+    const taken = await cluster.json<CheckpointRow>("checkpoint", "create", "late");
+    await cluster.must("stop", "late");
+    // The agent is paused, so that it cannot finish the restore before the stop.
+    const pid = agentPid("n2");
+    signal(pid, "SIGSTOP");
+    let stopping: Promise<unknown>;
+    try {
+      await cluster.must("checkpoint", "restore", taken.id, "--node", "n2");
+      stopping = cluster.cli(["stop", "late"]);
+      await until("the stop to be in the log", async () => (await row("late")).state !== "pending");
+    } finally {
+      signal(pid, "SIGCONT");
+    }
+    await stopping;
+    await until("the stop to be confirmed", async () => /stopped before/.test((await row("late")).message));
+    await cluster.must("start", "late");
+    await until("it to run", async () => (await row("late")).state === "running");
+    expect(await cluster.sh("late", "cat /note; redis-cli get key")).toBe("file\nmemory\n");
+    await cluster.must("checkpoint", "rm", taken.id);
+    await cluster.must("rm", "--force", "late");
   });
 
   test("a container whose memory cannot be restored restarts with the files of its checkpoint", async () => {

@@ -353,6 +353,8 @@ export class Kernel {
       );
   }
   #areFilesOver(containerId: string): boolean {
+    // The files of an unfinished restore are still in the checkpoint, and `begin` checks that it is used.
+    if (this.#wanted.has(containerId)) return true;
     return this.#filesExcused.has(containerId) || this.ruling.isForgotten(containerId);
   }
 

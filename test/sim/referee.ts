@@ -4,7 +4,6 @@
  */
 
 import {
-  AllocationState,
   LogEntry,
   MigrationState,
   NodeState,
@@ -54,8 +53,6 @@ const isCompared = (sequence: number): boolean => sequence % COMPARED_EVERY === 
 
 /** Largest age of a report on which a leader still acts. */
 const HEARD_MS = 30_000;
-
-const ENDED: ReadonlySet<AllocationState> = new Set([AllocationState.EXITED, AllocationState.FAILED]);
 
 /** Longest time between the decision to remove something and the log entry for it. */
 const LATE_MS = 500;
@@ -196,9 +193,6 @@ export class Referee implements Ruling {
           this.#kernel.beginsFrom(containerId, checkpointId === "" ? undefined : { checkpointId, epoch });
           break;
         }
-        case "allocationObserved":
-          if (ENDED.has(command.value.state)) this.#kernel.beginsFrom(command.value.containerId, undefined);
-          break;
         default:
       }
     }

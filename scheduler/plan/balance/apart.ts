@@ -6,6 +6,7 @@
 
 import { MigrationState, type Command, type Container } from "../../../proto/gen/godwit/v1/log.ts";
 import { MigrationMode } from "../../../proto/gen/godwit/v1/spec.ts";
+import { settingsAtMsOf } from "../../state/apply-balance.ts";
 import { isAvailable } from "../../state/availability.ts";
 import { nameOf, nextEpoch, type Cluster } from "../../state/cluster.ts";
 import { command } from "../command.ts";
@@ -142,5 +143,6 @@ const moveApart = (
     drainId: "",
     bandwidthBytesPerSecond: 0,
     reason: APART,
+    settingsAtMs: settingsAtMsOf(cluster),
   });
 };

@@ -12,7 +12,7 @@ import {
 } from "../../../proto/gen/godwit/v1/spec.ts";
 import { isWithin } from "../../model/maintenance-window.ts";
 import { formatPoints } from "../../model/quantity.ts";
-import { balanceSettingsOf } from "../../state/apply-balance.ts";
+import { balanceSettingsOf, settingsAtMsOf } from "../../state/apply-balance.ts";
 import { nameOf, type Cluster } from "../../state/cluster.ts";
 import { command } from "../command.ts";
 import type { ObservedMoves } from "../observed-cluster.ts";
@@ -47,7 +47,11 @@ export const frozenBecause = (settings: Readonly<BalanceSettings>, nowMs: number
     : `outside its windows (${settings.windows.join(", ")}; it is ${new Date(nowMs).toISOString()})`;
 };
 
-const startOf = ({ container, forecast, from, to, blackoutBudgetMs }: BalanceMove, id: string): Command =>
+const startOf = (
+  cluster: Cluster,
+  { container, forecast, from, to, blackoutBudgetMs }: BalanceMove,
+  id: string,
+): Command =>
   command("migrationStarted", {
     id,
     containerId: container.id,
@@ -60,6 +64,7 @@ const startOf = ({ container, forecast, from, to, blackoutBudgetMs }: BalanceMov
     bandwidthBytesPerSecond: 0,
     reason: "balance",
     balance: forecast,
+    settingsAtMs: settingsAtMsOf(cluster),
   });
 
 export const adviceOf = ({ container, forecast, from, to }: BalanceMove): BalanceAdvice => ({
@@ -125,7 +130,7 @@ export class Balancer {
     // moves in this round.
     const hasMissed = outcomes.some(({ outcome }) => outcome.missed);
     if (hasMissed || pause.length > 0 || stopped !== undefined) return [...measured, ...pause];
-    return [...measured, ...choice.moves.map((move) => startOf(move, newId()))];
+    return [...measured, ...choice.moves.map((move) => startOf(cluster, move, newId()))];
   }
 
   /** Returns the moves that would be started now, without waiting for an imbalance to last. */
@@ -134,10 +139,14 @@ export class Balancer {
     return this.#choose(options, this.#simulate(options), settings, true);
   }
 
-  startNow(choice: Choice, newId: () => string): { readonly id: string; readonly command: Command }[] {
+  startNow(
+    cluster: Cluster,
+    choice: Choice,
+    newId: () => string,
+  ): { readonly id: string; readonly command: Command }[] {
     return choice.moves.map((move) => {
       const id = newId();
-      return { id, command: startOf(move, id) };
+      return { id, command: startOf(cluster, move, id) };
     });
   }
 

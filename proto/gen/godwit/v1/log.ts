@@ -918,6 +918,8 @@ export interface AllocationObserved {
   restarts: number;
   message: string;
   health: HealthState;
+  /** The container was stopped before its checkpoint was restored, so its next start still has to do that. */
+  restorePending?: boolean | undefined;
 }
 
 export interface MigrationStarted {
@@ -944,7 +946,14 @@ export interface MigrationStarted {
     | undefined;
   /** Present for a move that the balancer makes. */
   balance?: BalanceForecast | undefined;
-  returnId?: string | undefined;
+  returnId?:
+    | string
+    | undefined;
+  /**
+   * For a move of the balancer: Balancing.set_at_ms at the time of planning. If it is present, the move is
+   * refused when the settings have changed since then, or when their limits leave no room for it.
+   */
+  settingsAtMs?: number | undefined;
 }
 
 export interface MigrationSwitched {
@@ -8513,6 +8522,7 @@ function createBaseAllocationObserved(): AllocationObserved {
     restarts: 0,
     message: "",
     health: HealthState.UNSPECIFIED,
+    restorePending: undefined,
   };
 }
 
@@ -8541,6 +8551,9 @@ export const AllocationObserved: MessageFns<AllocationObserved> = {
     }
     if (message.health !== HealthState.UNSPECIFIED) {
       writer.uint32(960).int32(healthStateToNumber(message.health));
+    }
+    if (message.restorePending !== undefined) {
+      writer.uint32(3760).bool(message.restorePending);
     }
     return writer;
   },
@@ -8622,6 +8635,14 @@ export const AllocationObserved: MessageFns<AllocationObserved> = {
             message.health = healthStateFromJSON(reader.int32());
             continue;
           }
+          case 470: {
+            if (tag !== 3760) {
+              break;
+            }
+
+            message.restorePending = reader.bool();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -8652,6 +8673,11 @@ export const AllocationObserved: MessageFns<AllocationObserved> = {
       restarts: isSet(object.restarts) ? globalThis.Number(object.restarts) : 0,
       message: isSet(object.message) ? globalThis.String(object.message) : "",
       health: isSet(object.health) ? healthStateFromJSON(object.health) : HealthState.UNSPECIFIED,
+      restorePending: isSet(object.restorePending)
+        ? globalThis.Boolean(object.restorePending)
+        : isSet(object.restore_pending)
+        ? globalThis.Boolean(object.restore_pending)
+        : undefined,
     };
   },
 
@@ -8681,6 +8707,9 @@ export const AllocationObserved: MessageFns<AllocationObserved> = {
     if (message.health !== HealthState.UNSPECIFIED) {
       obj.health = healthStateToJSON(message.health);
     }
+    if (message.restorePending !== undefined) {
+      obj.restorePending = message.restorePending;
+    }
     return obj;
   },
 
@@ -8697,6 +8726,7 @@ export const AllocationObserved: MessageFns<AllocationObserved> = {
     message.restarts = object.restarts ?? 0;
     message.message = object.message ?? "";
     message.health = object.health ?? HealthState.UNSPECIFIED;
+    message.restorePending = object.restorePending ?? undefined;
     return message;
   },
 };
@@ -8717,6 +8747,7 @@ function createBaseMigrationStarted(): MigrationStarted {
     predicted: undefined,
     balance: undefined,
     returnId: undefined,
+    settingsAtMs: undefined,
   };
 }
 
@@ -8763,6 +8794,9 @@ export const MigrationStarted: MessageFns<MigrationStarted> = {
     }
     if (message.returnId !== undefined) {
       writer.uint32(1042).string(message.returnId);
+    }
+    if (message.settingsAtMs !== undefined) {
+      writer.uint32(3760).int64(message.settingsAtMs);
     }
     return writer;
   },
@@ -8892,6 +8926,14 @@ export const MigrationStarted: MessageFns<MigrationStarted> = {
             message.returnId = reader.string();
             continue;
           }
+          case 470: {
+            if (tag !== 3760) {
+              break;
+            }
+
+            message.settingsAtMs = longToNumber(reader.int64());
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -8944,6 +8986,11 @@ export const MigrationStarted: MessageFns<MigrationStarted> = {
         : isSet(object.return_id)
         ? globalThis.String(object.return_id)
         : undefined,
+      settingsAtMs: isSet(object.settingsAtMs)
+        ? globalThis.Number(object.settingsAtMs)
+        : isSet(object.settings_at_ms)
+        ? globalThis.Number(object.settings_at_ms)
+        : undefined,
     };
   },
 
@@ -8991,6 +9038,9 @@ export const MigrationStarted: MessageFns<MigrationStarted> = {
     if (message.returnId !== undefined) {
       obj.returnId = message.returnId;
     }
+    if (message.settingsAtMs !== undefined) {
+      obj.settingsAtMs = Math.round(message.settingsAtMs);
+    }
     return obj;
   },
 
@@ -9017,6 +9067,7 @@ export const MigrationStarted: MessageFns<MigrationStarted> = {
       ? BalanceForecast.fromPartial(object.balance)
       : undefined;
     message.returnId = object.returnId ?? undefined;
+    message.settingsAtMs = object.settingsAtMs ?? undefined;
     return message;
   },
 };
