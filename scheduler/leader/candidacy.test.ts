@@ -52,7 +52,9 @@ test("a candidate leads once it finds its election in the log, even if the appen
   await candidacy.begin();
   await eventually("its entry to be in the log", async () => (await log.bounds()).last === 1);
   await eventually("nobody to wait for it", () => given.length > 0);
-  expect(given).toMatchObject([{ code: "unavailable", message: /not known whether the change was made/ }]);
+  expect(given).toMatchObject([
+    { code: "unavailable", message: expect.stringMatching(/not known whether the change was made/) },
+  ]);
   expect(heard).toEqual([]);
   answered.resolve();
   await eventually("it to learn that it leads", () => heard.length > 0);

@@ -57,7 +57,7 @@ test("a second agent of the same name is refused while the first one lives", asy
   await eventually("the twin to be answered", () => twin.replies.length > 0);
   expect(twin.replies[0]).toMatchObject({
     accepted: false,
-    refusal: /another agent already reports as node n1 \(incarnation i-n1/,
+    refusal: expect.stringMatching(/another agent already reports as node n1 \(incarnation i-n1/),
   });
   expect(twin.desired?.allocations ?? []).toEqual([]);
   expect(s.state().nodes["n1"]?.incarnation).toBe("i-n1");
@@ -155,18 +155,25 @@ test("a container that can never run is refused at once, one that may fit later 
   const create = (rest: object): Promise<unknown> => s.createContainer(sampleSpec("web", rest));
   await expect(create({ image: "nginx" })).rejects.toMatchObject({
     code: "not-found",
-    message: /no image nginx/,
+    message: expect.stringMatching(/no image nginx/),
   });
-  await expect(create({ node: "n9" })).rejects.toMatchObject({ code: "not-found", message: /no node n9/ });
-  await expect(create(memoryLimit(1))).rejects.toMatchObject({ code: "invalid", message: /at least 6 MiB/ });
+  await expect(create({ node: "n9" })).rejects.toMatchObject({
+    code: "not-found",
+    message: expect.stringMatching(/no node n9/),
+  });
+  await expect(create(memoryLimit(1))).rejects.toMatchObject({
+    code: "invalid",
+    message: expect.stringMatching(/at least 6 MiB/),
+  });
   await expect(create(memoryLimit(2048))).rejects.toMatchObject({
     code: "exhausted",
     message: "2 GiB of memory is more than any node has (1 GiB)",
   });
   await expect(create({ name: "Web" })).rejects.toMatchObject({ code: "invalid" });
-  await expect(create({ env: { A: "x".repeat(300_000) } })).rejects.toMatchObject({
+  const long = "x".repeat(100_000);
+  await expect(create({ env: { A: long, B: long, C: long } })).rejects.toMatchObject({
     code: "invalid",
-    message: /256 KiB/,
+    message: expect.stringMatching(/256 KiB/),
   });
 
   const first = await runOn(s, "first", "n1", memoryLimit(600));
@@ -179,13 +186,16 @@ test("a container that can never run is refused at once, one that may fit later 
   );
   await expect(move(s, id)).rejects.toMatchObject({
     code: "refused",
-    message: /has no node yet: no node fits/,
+    message: expect.stringMatching(/has no node yet: no node fits/),
   });
   await s.removeContainer(first, true);
   await running(s, id);
   expect(s.state().containers[id]).toMatchObject({ placementFailure: "", allocation: { node: "n1" } });
   expect([...n1.held.keys()]).toEqual([id]);
-  await expect(s.removeImage("redis")).rejects.toMatchObject({ code: "refused", message: /second, third/ });
+  await expect(s.removeImage("redis")).rejects.toMatchObject({
+    code: "refused",
+    message: expect.stringMatching(/second, third/),
+  });
 });
 
 test("creating a container takes one log entry, which also places it", async () => {
@@ -284,7 +294,7 @@ test("a drain moves what it can and says why the rest stays", async () => {
   const progress = s.drainProgress("n1");
   expect(progress).toMatchObject({
     state: "failed",
-    error: /^cannot be moved: big \(no node fits: 1 of 1 lacks 600 MiB/,
+    error: expect.stringMatching(/^cannot be moved: big \(no node fits: 1 of 1 lacks 600 MiB/),
   });
   expect(progress?.moved).toMatchObject([{ container: "mover", to: "n2", blackoutMs: 120 }]);
   expect(progress?.failed.map(({ container, reason }) => [container, reason])).toEqual([
@@ -292,7 +302,9 @@ test("a drain moves what it can and says why the rest stays", async () => {
     ["moody", "failed to move 3 times, last: the target n2 failed: no such cpu"],
     ["pinned", 'pinned has the migration policy "never"'],
   ]);
-  expect(progress?.remaining).toMatchObject([{ container: "asleep", reason: /^stopped: stays/ }]);
+  expect(progress?.remaining).toMatchObject([
+    { container: "asleep", reason: expect.stringMatching(/^stopped: stays/) },
+  ]);
   expect(s.state().nodes["n1"]?.schedulable).toBe(false);
 });
 

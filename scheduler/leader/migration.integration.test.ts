@@ -47,7 +47,10 @@ test("a move can be cancelled while the target prepares", async () => {
   await all.s.cancelMigration(id);
   expect(await ended(all.s, id)).toMatchObject({ state: MigrationState.ABORTED, error: "cancelled" });
   await asBefore(all);
-  await expect(all.s.cancelMigration(id)).rejects.toMatchObject({ code: "refused", message: /was aborted/ });
+  await expect(all.s.cancelMigration(id)).rejects.toMatchObject({
+    code: "refused",
+    message: expect.stringMatching(/was aborted/),
+  });
 });
 
 test("a move can be cancelled while the container is frozen, which then thaws", async () => {
@@ -154,7 +157,10 @@ test("a move is aborted when the source is lost before the switch, and the sourc
   const { id } = await move(all.s, all.id, "n2");
   await phase(all.s, id, "source", MigrationPhase.DUMPED);
   all.n1.mute(true);
-  expect(await ended(all.s, id)).toMatchObject({ state: MigrationState.ABORTED, error: /node n1 was lost/ });
+  expect(await ended(all.s, id)).toMatchObject({
+    state: MigrationState.ABORTED,
+    error: expect.stringMatching(/node n1 was lost/),
+  });
   expect(all.s.state().nodes["n1"]?.state).toBe(NodeState.LOST);
   all.n1.mute(false);
   await asBefore(all);
@@ -181,7 +187,7 @@ test("a move cannot be cancelled after the switch", async () => {
   await eventually("the switch", () => all.s.state().migrations[id]?.state === MigrationState.SWITCHED);
   await expect(all.s.cancelMigration(id)).rejects.toMatchObject({
     code: "refused",
-    message: /already belongs to the target/,
+    message: expect.stringMatching(/already belongs to the target/),
   });
   await eventually("the orders", () => all.n2.roleOf(all.id) === Role.OWNER);
   // Nobody knows yet that the container runs on the target, so the source keeps its frozen copy.

@@ -30,7 +30,7 @@ test("one scheduler leads and the others follow, and a leader that stops hands o
   expect(s2.schedulers()[0]).toMatchObject({ addresses: ["unix:/s1"] });
   await expect(s2.setSchedulable("n1", false)).rejects.toMatchObject({
     code: "unavailable",
-    message: /the log names s1 \(epoch 1\)/,
+    message: expect.stringMatching(/the log names s1 \(epoch 1\)/),
   });
   await expect(s2.confirm()).rejects.toMatchObject({ code: "unavailable" });
   await s.confirm();
@@ -116,7 +116,10 @@ test("repeated requests for containers and moves change nothing, not even at the
   await remove(s2);
   await eventually("it to be gone", () => s2.state().containers[first.id] === undefined);
   await remove(s2);
-  await expect(create(s2)).rejects.toMatchObject({ code: "not-found", message: /removed again/ });
+  await expect(create(s2)).rejects.toMatchObject({
+    code: "not-found",
+    message: expect.stringMatching(/has since been removed/),
+  });
   await eventually("s1 to follow", () => s1.stateHash() === s2.stateHash());
 });
 

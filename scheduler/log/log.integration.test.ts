@@ -80,7 +80,7 @@ describe("appending", () => {
     expect(a.committer.leading).toBe(true); // it has not heard of the new leader yet
     await expect(a.committer.propose(join("n1"))).rejects.toMatchObject({
       code: "unavailable",
-      message: /the log names b \(epoch 2\)/,
+      message: expect.stringMatching(/the log names b \(epoch 2\)/),
     });
     expect(a.committer.leading).toBe(false);
     await b.committer.propose(join("n2"));
@@ -280,7 +280,7 @@ describe("damage is noticed", () => {
     await forge(Buffer.alloc(32, 7), 1);
     await expect(a.committer.synchronize()).rejects.toMatchObject({
       code: "corrupt",
-      message: /chain breaks at entry 2/,
+      message: expect.stringMatching(/chain breaks at entry 2/),
     });
     await expect(a.committer.propose(join("n1"))).rejects.toMatchObject({ code: "corrupt" });
     expect(a.committer.leading).toBe(false);
@@ -294,7 +294,7 @@ describe("damage is noticed", () => {
     await (await jetstreamManager(connection)).jetstream().publish(LOG_SUBJECT, "garbage");
     await expect(a.committer.synchronize()).rejects.toMatchObject({
       code: "corrupt",
-      message: /entry 2 .*cannot be read/,
+      message: expect.stringMatching(/entry 2 .*cannot be read/),
     });
   });
 
@@ -315,7 +315,7 @@ describe("damage is noticed", () => {
     await JetStreamLog.open(connection, { replicas: 1, writer: "x" });
     await expect(a.committer.synchronize()).rejects.toMatchObject({
       code: "corrupt",
-      message: /lost entries/,
+      message: expect.stringMatching(/lost entries/),
     });
   });
 

@@ -130,9 +130,15 @@ test("a trimmed log without an intact snapshot is refused", async () => {
   const store = await new Objm(connection).open(SNAPSHOT_STORE);
   const names = (await store.list()).map((object) => object.name);
   for (const name of names) await store.putBlob({ name, metadata: { format: "1" } }, Buffer.from("oops"));
-  await expect(opened()).rejects.toMatchObject({ code: "corrupt", message: /there is no intact snapshot/ });
+  await expect(opened()).rejects.toMatchObject({
+    code: "corrupt",
+    message: expect.stringMatching(/there is no intact snapshot/),
+  });
   for (const name of names) await store.delete(name);
-  await expect(opened()).rejects.toMatchObject({ code: "corrupt", message: /there is no intact snapshot/ });
+  await expect(opened()).rejects.toMatchObject({
+    code: "corrupt",
+    message: expect.stringMatching(/there is no intact snapshot/),
+  });
 });
 
 test("a log that was never trimmed needs no intact snapshot, unless entries are missing", async () => {
@@ -147,7 +153,10 @@ test("a log that was never trimmed needs no intact snapshot, unless entries are 
   const manager = await jetstreamManager(connection);
   await manager.streams.delete(LOG_STREAM);
   await JetStreamLog.open(connection, { replicas: 1, writer: "x" });
-  await expect(opened()).rejects.toMatchObject({ code: "corrupt", message: /before the snapshot/ });
+  await expect(opened()).rejects.toMatchObject({
+    code: "corrupt",
+    message: expect.stringMatching(/before the snapshot/),
+  });
 });
 
 test("a snapshot of another log is refused", async () => {
@@ -156,9 +165,15 @@ test("a snapshot of another log is refused", async () => {
   const manager = await jetstreamManager(connection);
   await manager.streams.delete(LOG_STREAM);
   await JetStreamLog.open(connection, { replicas: 1, writer: "x" });
-  await expect(opened()).rejects.toMatchObject({ code: "corrupt", message: /before the snapshot/ });
+  await expect(opened()).rejects.toMatchObject({
+    code: "corrupt",
+    message: expect.stringMatching(/before the snapshot/),
+  });
   for (let at = 0; at < 10; at += 1) await manager.jetstream().publish(LOG_SUBJECT, `other ${at}`);
-  await expect(opened()).rejects.toMatchObject({ code: "corrupt", message: /was not made from this log/ });
+  await expect(opened()).rejects.toMatchObject({
+    code: "corrupt",
+    message: expect.stringMatching(/was not made from this log/),
+  });
 });
 
 test("a large snapshot is made only when the log has grown by the same size", async () => {
@@ -234,7 +249,7 @@ test("a replica that missed trimmed entries stops if there is no newer snapshot"
   await grow(a, 33);
   await expect(b.committer.synchronize()).rejects.toMatchObject({
     code: "corrupt",
-    message: /trimmed beyond entry/,
+    message: expect.stringMatching(/trimmed beyond entry/),
   });
 });
 

@@ -195,7 +195,7 @@ test("a container that is to be stopped counts as ended when its host returns wi
   expect(round()).toMatchObject([
     {
       $case: "allocationObserved",
-      value: { containerId: idOf(1), state: AllocationState.EXITED, message: /nothing of it is left/ },
+      value: { containerId: idOf(1), state: AllocationState.EXITED, message: "gone from its host" },
     },
   ]);
 });
@@ -210,7 +210,11 @@ describe("placement", () => {
       { $case: "allocationPlaced", value: { containerId: idOf(2), node: "n2", epoch: 1 } },
       {
         $case: "allocationObserved",
-        value: { containerId: idOf(3), node: "", message: /^no node fits: 2 of 2 lack/ },
+        value: {
+          containerId: idOf(3),
+          node: "",
+          message: expect.stringMatching(/^no node fits: 2 of 2 lack/),
+        },
       },
     ]);
     for (const one of planned) drive.must({ command: one });
@@ -298,7 +302,9 @@ describe("drain", () => {
     for (const one of round()) drive.must({ command: one });
     drive.must(command("migrationCancelRequested", { id: idOf(901) }));
     for (const one of round()) drive.must({ command: one });
-    expect(round()).toMatchObject([{ $case: "drainEnded", value: { outcome: /its move was cancelled/ } }]);
+    expect(round()).toMatchObject([
+      { $case: "drainEnded", value: { outcome: expect.stringMatching(/its move was cancelled/) } },
+    ]);
   });
 
   test("ends at once on an empty node, and at the deadline in any case", () => {
@@ -310,7 +316,9 @@ describe("drain", () => {
     late.drive.place(1, "n1");
     drain(late.drive, { deadlineMs: 5_000 });
     expect(late.round(4_999)).toEqual([]);
-    expect(late.round(5_000)).toMatchObject([{ value: { outcome: /^failed: the deadline passed/ } }]);
+    expect(late.round(5_000)).toMatchObject([
+      { value: { outcome: expect.stringMatching(/^failed: the deadline passed/) } },
+    ]);
   });
 
   test.each<[string, (drive: Drive) => void, "failed" | "waiting" | "staying" | "departures", RegExp]>([

@@ -303,7 +303,7 @@ describe("images", () => {
     drive.create(1, "web");
     expect(drive.try(command("imageRemoved", { name: "redis" }))).toMatchObject({
       code: "refused",
-      message: /used by web/,
+      message: expect.stringMatching(/used by web/),
     });
     drive.must(command("imageAdded", { image: sampleImage("redis", "b") }));
     expect(drive.cluster.state.images[digestOf("a")]?.digest).toBe(digestOf("a"));
