@@ -289,10 +289,11 @@ export class Bus {
     for (const connection of this.connections) if (!connection.link.cut) this.cut(connection);
   }
   /** Brings the servers back; clients reconnect one after the other within this time. */
-  comeBack(withinMs: number): void {
+  comeBack(withinMs: number, except: readonly SimConnection[] = []): void {
     this.#isDown = false;
     for (const connection of this.connections)
-      this.#world.after(this.#random.between(0, withinMs), undefined, () => this.heal(connection));
+      if (!except.includes(connection))
+        this.#world.after(this.#random.between(0, withinMs), undefined, () => this.heal(connection));
   }
 
   send(from: SimConnection, { subject, data, reply, headers }: Outgoing): void {

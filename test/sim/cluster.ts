@@ -20,7 +20,7 @@ import { StreamHub } from "./stream-hub.ts";
 import type { World } from "./world.ts";
 
 export const MIB = 1024 * 1024;
-/** Longest time that a client takes to reconnect, as a fraction of a lease. */
+/** Longest time that a client usually takes to reconnect, as a fraction of a lease. */
 const WAY_BACK = 0.8;
 const HOUR_MS = 3_600_000;
 
@@ -163,14 +163,20 @@ export class SimCluster {
     this.server.down = true;
     this.bus.goDown();
   }
-  restoreNats(): void {
+  /** @param straggler A host that takes a whole lease to reconnect, while all other clients are fast. */
+  restoreNats(straggler?: Machine): void {
     this.world.trace("the nats-servers are back");
     this.server.down = false;
-    this.bus.comeBack(WAY_BACK * this.leaseMs);
+    if (straggler === undefined) {
+      this.bus.comeBack(WAY_BACK * this.leaseMs);
+      return;
+    }
+    const late = this.connectionsOf(straggler);
+    this.bus.comeBack(0, late);
+    for (const connection of late) this.world.after(this.leaseMs, undefined, () => this.bus.heal(connection));
   }
-  votersKnownTo({ leaseFile }: Machine): number {
-    const memory = leaseFile === undefined ? undefined : (JSON.parse(leaseFile.text) as LeaseMemory);
-    return memory?.voters?.version ?? 0;
+  storedLeaseOf({ leaseFile }: Machine): LeaseMemory | undefined {
+    return leaseFile === undefined ? undefined : (JSON.parse(leaseFile.text) as LeaseMemory);
   }
   count(what: string): void {
     this.counts.set(what, (this.counts.get(what) ?? 0) + 1);

@@ -8,10 +8,13 @@
 import { NodeState } from "../../proto/gen/godwit/v1/log.ts";
 import type { SimCluster } from "./cluster.ts";
 import type { Troubles } from "./conditions.ts";
+import type { Machine } from "./machine.ts";
 import type { Random } from "./random.ts";
 
 const PARTS = ["nats", "schedulers"] as const;
 const LOOK_MS = 2_000;
+/** Time between two looks at what the hosts have stored. It is far shorter than the time between two reports. */
+const WATCH_MS = 10;
 
 /**
  * Takes parts of the control plane away, each for a time of its own. Returns the time when the last one is
@@ -69,8 +72,36 @@ const isAtRest = (cluster: SimCluster): boolean => {
         !machine.isFenced &&
         machine.peers.size === cluster.machines.length - 1 &&
         nodes[machine.name]?.state === NodeState.READY &&
-        cluster.votersKnownTo(machine) === voters.version,
+        cluster.storedLeaseOf(machine)?.voters?.version === voters.version,
     )
+  );
+};
+
+/**
+ * Cuts a host off until all others withhold it, and calls `onCleared` as soon as the leader has heard it
+ * again, when the others do not know that yet. There is no call if the host's lease ends first.
+ */
+const withholdAndClear = (cluster: SimCluster, host: Machine, onCleared: () => void): void => {
+  const { bus, leaseMs, machines, world } = cluster;
+  const listOf = (machine: Machine) => cluster.storedLeaseOf(machine)?.withheld;
+  const others = machines.filter((machine) => machine !== host);
+  const untilMs = world.nowMs + leaseMs;
+  const watch = (holds: () => boolean, then: () => void): void => {
+    if (holds() || world.nowMs >= untilMs) then();
+    else world.after(WATCH_MS, undefined, () => watch(holds, then));
+  };
+  world.trace(`${host.name} loses its way to NATS`);
+  for (const connection of cluster.connectionsOf(host)) bus.cut(connection);
+  watch(
+    () => others.every((other) => listOf(other)?.nodes.includes(host.name)),
+    () => {
+      const withheldIn = Math.max(...others.map((other) => listOf(other)?.version ?? 0));
+      const isCleared = (): boolean => (listOf(host)?.version ?? 0) > withheldIn;
+      for (const connection of cluster.connectionsOf(host)) bus.heal(connection);
+      watch(isCleared, () => {
+        if (isCleared() && isAtRest(cluster)) onCleared();
+      });
+    },
   );
 };
 
@@ -84,6 +115,15 @@ export const scheduleOutage = (cluster: SimCluster, untilMs: number): void => {
     if (!isOnlyOutage || cluster.machines.some(({ isUp }) => !isUp)) return;
     world.violated(`${machine.name} stops its containers, and only the control plane was away`);
   };
+  const begin = (what: string): void => {
+    isOnlyOutage = true;
+    cluster.count(what);
+  };
+  const natsGoes = (what: string, straggler?: Machine): void => {
+    begin(what);
+    cluster.loseNats();
+    world.after(random.between(1, 2) * cluster.leaseMs, undefined, () => cluster.restoreNats(straggler));
+  };
   const look = (): void => {
     world.after(LOOK_MS, undefined, () => {
       const leftMs = untilMs - world.nowMs;
@@ -92,9 +132,15 @@ export const scheduleOutage = (cluster: SimCluster, untilMs: number): void => {
         look();
         return;
       }
-      isOnlyOutage = true;
-      cluster.count("outage that may stop nobody");
-      controlPlaneGoes(cluster, random, leftMs - 10_000);
+      // Chance alone almost never brings about the two worst cases.
+      const host = random.pick(cluster.machines);
+      if (random.chance(0.2)) natsGoes("outage with a straggler", host);
+      else if (random.chance(0.25))
+        withholdAndClear(cluster, host, () => natsGoes("outage after a clearance"));
+      else {
+        begin("outage that may stop nobody");
+        controlPlaneGoes(cluster, random, leftMs - 10_000);
+      }
     });
   };
   look();

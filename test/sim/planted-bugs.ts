@@ -489,6 +489,17 @@ export const PLANTED: readonly Planted[] = [
     ],
   },
   {
+    name: "restore-forgotten",
+    what: "A container that is stopped during its restore begins from its image at its next start",
+    rewrites: [
+      {
+        file: "scheduler/state/apply-container.ts",
+        line: "seen.restorePending !== true",
+        instead: "true",
+      },
+    ],
+  },
+  {
     name: "no-rest",
     what: "The balancer moves a container again that it has just moved",
     rewrites: [

@@ -97,6 +97,8 @@ export class Referee implements Ruling {
   #leaderEpoch = 0;
   /** Called at each step of each move. */
   onMove: (from: string, to: string, isSwitched: boolean) => void = () => undefined;
+  /** Called when a container is ordered to resume from a checkpoint. */
+  onRestore: (containerId: string) => void = () => undefined;
   counts = new Map<string, number>();
 
   constructor(world: World, kernel: Kernel) {
@@ -187,10 +189,12 @@ export class Referee implements Ruling {
           // An operator has asked for an earlier state of the container, so the present one may be lost.
           this.#kernel.forgive(command.value.containerId);
           this.#kernel.beginsFrom(command.value.containerId, command.value);
+          this.onRestore(command.value.containerId);
           break;
         case "allocationPlaced": {
           const { checkpointId = "", containerId, epoch } = command.value;
           this.#kernel.beginsFrom(containerId, checkpointId === "" ? undefined : { checkpointId, epoch });
+          if (checkpointId !== "") this.onRestore(containerId);
           break;
         }
         default:

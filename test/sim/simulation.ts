@@ -2,6 +2,7 @@
 
 import { SimCluster } from "./cluster.ts";
 import { scheduleFaults } from "./faults.ts";
+import { scheduleInterruptions } from "./interruptions.ts";
 import { Operator } from "./operator.ts";
 import { scheduleOutage } from "./outage.ts";
 import { scheduleTheft } from "./stolen.ts";
@@ -54,6 +55,7 @@ export const simulate = async (
   if (cluster.kind === "splits") scheduleSplits(cluster, troubledMs);
   if (cluster.kind === "deaf leaders") scheduleDeafLeaders(cluster, troubledMs);
   scheduleZones(cluster, operator, troubledMs);
+  scheduleInterruptions(cluster, operator, troubledMs);
   scheduleTheft(cluster, operator, troubledMs);
   await world.runUntil(troubledMs);
   cluster.heal();
