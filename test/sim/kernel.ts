@@ -148,6 +148,13 @@ export class Kernel {
     if (wanted === undefined) this.#wanted.delete(containerId);
     else this.#wanted.set(containerId, wanted);
   }
+  /**
+   * Counts a restore as complete if it is stopped after CRIU was told to resume. Like any stopped container,
+   * this one loses its memory and must keep its files.
+   */
+  stoppedWhileResuming(containerId: string, epoch: number): void {
+    if (this.#wanted.get(containerId)?.epoch === epoch) this.#wanted.delete(containerId);
+  }
   /** Replaces the container's files with those of a checkpoint. */
   layFiles(machine: Machine, containerId: string): void {
     machine.files.delete(containerId);

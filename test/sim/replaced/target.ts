@@ -108,6 +108,7 @@ export async function restoreImage(inputs: TargetInputs): Promise<InitProcess> {
   try {
     await within(promise, alive);
   } catch (error) {
+    if (signal.aborted && image.resumes) kernel.stoppedWhileResuming(runtime.id, record.epoch);
     // Ending CRIU also ends the copy that it has built.
     if (copy.state === "held" && machine.copies.get(runtime.id) === copy) machine.copies.delete(runtime.id);
     throw error;
