@@ -11,6 +11,7 @@ import { revertCheck } from "../state/apply-backup.ts";
 import type { Cluster } from "../state/cluster.ts";
 import { nextEpoch } from "../state/cluster.ts";
 import type { Outcome } from "../state/rejection.ts";
+import { roomCheck } from "../state/resting.ts";
 import { allow } from "./allow.ts";
 import { checkUpgraded, SINCE } from "./log-version-check.ts";
 
@@ -38,12 +39,17 @@ export class BackupOperations implements Backups {
 
   checkRevert(containerId: string): void {
     const container = this.#container(containerId);
-    allow(revertCheck(this.#options.cluster, container, nextEpoch(container)));
+    const { cluster } = this.#options;
+    allow(revertCheck(cluster, container, nextEpoch(container)) ?? roomCheck(cluster, containerId));
   }
 
   async revert(containerId: string, image: string): Promise<void> {
     const epoch = nextEpoch(this.#container(containerId));
-    allow(await this.#options.propose(command("containerReverted", { containerId, image, epoch })));
+    allow(
+      await this.#options.propose(
+        command("containerReverted", { containerId, image, epoch, checksRoom: true }),
+      ),
+    );
   }
 
   next(): string | undefined {

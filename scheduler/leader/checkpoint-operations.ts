@@ -11,6 +11,7 @@ import type { CheckpointOperations } from "../public-checkpoints.ts";
 import { restoreCheck } from "../state/apply-checkpoint.ts";
 import { nameOf, nextEpoch, type Cluster } from "../state/cluster.ts";
 import type { Outcome } from "../state/rejection.ts";
+import { roomCheck } from "../state/resting.ts";
 import { allow } from "./allow.ts";
 import { asRequested, isRequestDone, takeRequestId } from "./request.ts";
 import { unknownContainer } from "./unknown.ts";
@@ -58,7 +59,8 @@ export class Checkpoints implements CheckpointOperations {
       return this.#cluster.state.containers[containerId]?.allocation?.node ?? "";
     const refusals: Outcome[] = [];
     const to = (node === undefined ? keepers : [node]).find((keeper) => {
-      const refused = restoreCheck(this.#cluster, containerId, id, keeper);
+      const refused =
+        restoreCheck(this.#cluster, containerId, id, keeper) ?? roomCheck(this.#cluster, containerId, keeper);
       refusals.push(refused);
       return refused === undefined;
     });
@@ -67,7 +69,15 @@ export class Checkpoints implements CheckpointOperations {
     const epoch = container === undefined ? 1 : nextEpoch(container);
     allow(
       await this.#propose(
-        asRequested(command("containerRestored", { containerId, checkpointId: id, node: to ?? "", epoch })),
+        asRequested(
+          command("containerRestored", {
+            containerId,
+            checkpointId: id,
+            node: to ?? "",
+            epoch,
+            checksRoom: true,
+          }),
+        ),
       ),
     );
     return to ?? "";

@@ -57,7 +57,14 @@ export class KeptOperations implements KeptFiles {
     if (container === undefined) throw unknownContainer(containerId);
     const image = ["", container.spec?.imageDigest].includes(imageDigest) ? {} : { imageDigest };
     await this.#propose(
-      command("keptCopyRestored", { containerId, copy, node, epoch: nextEpoch(container), ...image }),
+      command("keptCopyRestored", {
+        containerId,
+        copy,
+        node,
+        epoch: nextEpoch(container),
+        checksRoom: true,
+        ...image,
+      }),
     );
   }
 }

@@ -37,6 +37,7 @@ export const SINCE = {
   traces: 12,
   pendingRestores: 13,
   checkedBalancing: 13,
+  checkedRoom: 13,
 } as const;
 
 const UPGRADE = 'upgrade it first ("godwit status" lists them)';
@@ -124,14 +125,23 @@ export const imageForAll = (given: Image, logVersion: number): Image => {
     : { ...image, config: { ...image.config, volumes: [], exposedPorts: [], health: undefined } };
 };
 
-/** Leaves out the fields of a planned command that some scheduler would drop, which would give it another state. */
+type Case = NonNullable<Command["command"]>;
+
+/** Fields without which a command still works, each with the version that first knew it. */
+const NEWER_FIELDS: { readonly [C in Case as C["$case"]]?: readonly [keyof C["value"], number] } = {
+  migrationFinished: ["trace", SINCE.traces],
+  allocationObserved: ["restorePending", SINCE.pendingRestores],
+  migrationStarted: ["settingsAtMs", SINCE.checkedBalancing],
+  containerRestored: ["checksRoom", SINCE.checkedRoom],
+  containerReverted: ["checksRoom", SINCE.checkedRoom],
+  keptCopyRestored: ["checksRoom", SINCE.checkedRoom],
+};
+
+/** Leaves out the field of a command that some scheduler would drop, which would give it another state. */
 export const commandForAll = (given: Command, logVersion: number): Command => {
   const { command } = given;
-  if (command?.$case === "migrationFinished" && logVersion < SINCE.traces)
-    return { ...given, command: { ...command, value: { ...command.value, trace: undefined } } };
-  if (command?.$case === "allocationObserved" && logVersion < SINCE.pendingRestores)
-    return { ...given, command: { ...command, value: { ...command.value, restorePending: undefined } } };
-  if (command?.$case === "migrationStarted" && logVersion < SINCE.checkedBalancing)
-    return { ...given, command: { ...command, value: { ...command.value, settingsAtMs: undefined } } };
-  return given;
+  if (command === undefined) return given;
+  const [field, since = 0] = NEWER_FIELDS[command.$case] ?? [];
+  if (field === undefined || logVersion >= since) return given;
+  return { ...given, command: { ...command, value: { ...command.value, [field]: undefined } } as Case };
 };

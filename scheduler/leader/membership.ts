@@ -27,7 +27,7 @@ const SILENT_BEATS = 5;
  * 8: volumes.
  * 9: I/O weights, and moves of volumes without a container. 10: networks, and ranges of published ports.
  * 11: encryption between hosts, IPv6 addresses of a LAN, and invitations. 12: access, secrets, projects' own
- * names, and traces of blackouts. 13: restores that outlast a stop, and checked moves of the balancer.
+ * names, and traces of blackouts. 13: restores that outlast a stop, and checks of restores and balancer moves.
  */
 export const LOG_VERSION = 13;
 

@@ -105,7 +105,8 @@ export class RunningScheduler implements Scheduler {
   readonly access: Access;
   readonly backups: BackupOperations;
   readonly limits: LimitsOperations;
-  readonly #propose = (command: Command): Promise<Outcome> => this.#committer.propose(withItsAuthor(command));
+  readonly #propose = (command: Command): Promise<Outcome> =>
+    this.#committer.propose(withItsAuthor(commandForAll(command, this.#membership.logVersion)));
   readonly #changes = new Changes();
   readonly #cleanup = new DisposableStack();
   /** Events of the entry that is being applied, one list for each command. */
@@ -166,7 +167,7 @@ export class RunningScheduler implements Scheduler {
     this.#checkpoints = new Checkpoints(replica.cluster, this.#propose, machine, () => this.#seen);
     this.balancing = new BalanceOperations({
       cluster: replica.cluster,
-      propose: (command) => this.#propose(commandForAll(command, logVersion())),
+      propose: this.#propose,
       nowMs: () => machine.nowMs(),
       newId: () => idFrom(machine),
       reports: () => this.#leader?.reports,

@@ -8,6 +8,7 @@ import { beginOn, replaceCheck } from "./apply-checkpoint.ts";
 import { imageOf } from "./apply-image.ts";
 import { type Cluster, nameOf, reindex } from "./cluster.ts";
 import { type ApplyContext, type Outcome, reject } from "./rejection.ts";
+import { roomCheck } from "./resting.ts";
 
 /** The files in a checkpoint are changes to the container's present image. */
 export const imageChangeCheck = ({ index }: Cluster, container: Container): Outcome =>
@@ -41,14 +42,15 @@ export const revertCheck = (cluster: Cluster, container: Container, epoch: numbe
 
 export const containerReverted = (
   cluster: Cluster,
-  { containerId, epoch, image: imageName }: ContainerReverted,
+  { checksRoom, containerId, epoch, image: imageName }: ContainerReverted,
   { atMs }: ApplyContext,
 ): Outcome => {
   const { containers, images } = cluster.state;
   const [container, image] = [containers[containerId], images[imageName]];
   if (container === undefined) return reject("not-found", `there is no container ${containerId}`);
   if (image === undefined) return reject("not-found", `there is no image ${imageName}`);
-  const refused = revertCheck(cluster, container, epoch);
+  const refused =
+    revertCheck(cluster, container, epoch) ?? (checksRoom ? roomCheck(cluster, containerId) : undefined);
   if (refused !== undefined) return refused;
   changeImage(cluster, container, image);
   beginOn(cluster, container, { node: container.allocation?.node ?? "", epoch, atMs });

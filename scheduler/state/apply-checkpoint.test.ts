@@ -1,11 +1,12 @@
 import { expect, test } from "vitest";
 import { CheckpointState } from "../../proto/gen/godwit/v1/checkpoint.ts";
 import { AllocationState, DesiredState, NodeState } from "../../proto/gen/godwit/v1/log.ts";
-import { HealthState } from "../../proto/gen/godwit/v1/spec.ts";
+import { HealthState, PreemptionPolicy } from "../../proto/gen/godwit/v1/spec.ts";
 import { command } from "../plan/command.ts";
 import { planObserved } from "../plan/observe.ts";
 import { Drive, idOf } from "../testing/drive.ts";
 import { FakeObservedCluster } from "../testing/fake-observed-cluster.ts";
+import { memoryLimit } from "../testing/sample.ts";
 import { chainOf, LONGEST_CHAIN } from "./checkpoint-chain.ts";
 import { newestCheckpoint } from "./checkpoint-fit.ts";
 
@@ -241,4 +242,32 @@ test("checkpoints are removed with their container", () => {
   drive.must(command("containerRemoved", { id: web }));
   expect(drive.cluster.state.checkpoints).toEqual({});
   expect([drive.cluster.index.keeping.size, drive.cluster.index.taking.size]).toEqual([0, 0]);
+});
+
+const again = { containerId: web, epoch: 3, checksRoom: true };
+test.each([
+  ["a checkpoint", command("containerRestored", { ...again, node: "n2", checkpointId: idOf(7) })],
+  ["kept files", command("keptCopyRestored", { ...again, node: "n2", copy: "k" })],
+  ["a snapshot", command("containerReverted", { ...again, image: "redis" })],
+])("a container that has given up its room is restored from %s only when it fits again", (kind, restore) => {
+  const drive = new Drive("n1", "n2", "n3");
+  drive.run(1, "web", "n1", { ...memoryLimit(600), preemption: PreemptionPolicy.STOP });
+  drive.must(started(7));
+  drive.must(stored(7));
+  stop(drive);
+  drive.must(restored(7, "n2"));
+  drive.observe(1, AllocationState.EXITED);
+  if (kind !== "a checkpoint") drive.must(removed(7));
+  drive.create(2, "urgent", { ...memoryLimit(600), priority: 9 });
+  const there = { containerId: web, node: "n2", epoch: 2 };
+  drive.must(command("containerPreempted", { ...there, forContainerId: idOf(2) }));
+  drive.must(command("containerRested", there));
+  drive.place(2, "n2");
+  drive.must(
+    command("containerDesiredSet", { id: web, desired: DesiredState.STOPPED, restartGeneration: 0 }),
+  );
+  expect(drive.try(restore)?.code).toBe("exhausted");
+  drive.must(command("containerRemoveRequested", { id: idOf(2), force: true }));
+  drive.must(command("containerRemoved", { id: idOf(2) }));
+  expect(drive.try(restore)).toBeUndefined();
 });

@@ -28,6 +28,7 @@ import { settleLimits } from "./default-limits.ts";
 import { isHomeless } from "./failover.ts";
 import { targetCheck } from "./move-check.ts";
 import { noSuchNode, reject, type ApplyContext, type Outcome } from "./rejection.ts";
+import { roomCheck } from "./resting.ts";
 import { zoneOf, zoneWords } from "./zones.ts";
 
 const CHECKPOINT_KEY_BYTES = 32;
@@ -244,7 +245,7 @@ export const restoreCheck = (
   if (node.state !== NodeState.READY) return reject("refused", `node ${nodeName} is lost`);
   const [unfit] = unfitFor(checkpoint, node.info);
   if (unfit !== undefined) return reject("refused", unfit);
-  // On the node where the container lies stopped, its room is already reserved.
+  // On the node where the container lies stopped, its room is already reserved; see roomCheck for the exception.
   return container.allocation?.node === nodeName
     ? undefined
     : targetCheck(cluster, container, nodeName, MigrationMode.COLD);
@@ -272,13 +273,15 @@ export const replaceCheck = (cluster: Cluster, container: Container, epoch: numb
 
 export const containerRestored = (
   cluster: Cluster,
-  { checkpointId, containerId, epoch, node }: ContainerRestored,
+  { checkpointId, checksRoom, containerId, epoch, node }: ContainerRestored,
   { atMs }: ApplyContext,
 ): Outcome => {
   const container = cluster.state.containers[containerId];
   if (container === undefined) return reject("not-found", `there is no container ${containerId}`);
   const refused =
-    replaceCheck(cluster, container, epoch) ?? restoreCheck(cluster, containerId, checkpointId, node);
+    replaceCheck(cluster, container, epoch) ??
+    restoreCheck(cluster, containerId, checkpointId, node) ??
+    (checksRoom ? roomCheck(cluster, containerId, node) : undefined);
   if (refused !== undefined) return refused;
   beginOn(cluster, container, { node, epoch, atMs, restoreFrom: checkpointId });
   return undefined;

@@ -8,6 +8,7 @@ import { imageOf } from "./apply-image.ts";
 import type { Cluster } from "./cluster.ts";
 import { targetCheck } from "./move-check.ts";
 import { reject, type ApplyContext, type Outcome } from "./rejection.ts";
+import { roomCheck } from "./resting.ts";
 import { volumesOf } from "./volumes.ts";
 
 const DEFAULT_SECONDS = 7 * 86_400;
@@ -24,7 +25,7 @@ export const keepSet = (cluster: Cluster, { seconds }: KeepSet): Outcome => {
 
 export const keptCopyRestored = (
   cluster: Cluster,
-  { containerId, copy, epoch, imageDigest, node }: KeptCopyRestored,
+  { checksRoom, containerId, copy, epoch, imageDigest, node }: KeptCopyRestored,
   { atMs }: ApplyContext,
 ): Outcome => {
   const container = cluster.state.containers[containerId];
@@ -45,6 +46,7 @@ export const keptCopyRestored = (
   const refused =
     replaceCheck(cluster, container, epoch) ??
     (image === undefined ? undefined : imageChangeCheck(cluster, container)) ??
+    (checksRoom ? roomCheck(cluster, containerId, node) : undefined) ??
     (isThere ? undefined : targetCheck(cluster, container, node, MigrationMode.COLD));
   if (refused !== undefined) return refused;
   if (image !== undefined) changeImage(cluster, container, image);

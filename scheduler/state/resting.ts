@@ -51,6 +51,18 @@ export const obstaclesToResume = (
 };
 
 /**
+ * Refuses to run a container on the node where it rests while others have its room.
+ * @param node where it is to run, if that may be another node
+ */
+export const roomCheck = (cluster: Cluster, containerId: string, node?: string): Outcome => {
+  const container = cluster.state.containers[containerId];
+  if (container === undefined || !isResting(container)) return undefined;
+  if (node !== undefined && node !== container.allocation?.node) return undefined;
+  const [obstacle] = obstaclesToResume(cluster, container);
+  return obstacle === undefined ? undefined : reject(obstacle.code, obstacle.message);
+};
+
+/**
  * Applies `change` to a container that has stopped because it was asked to make room. Rejects any other
  * container, and one that was handled before.
  */
@@ -88,8 +100,8 @@ export const containerResumed = (
     return reject("refused", `${nameOf(container)} is not waiting for room on ${node}`);
   if (container.removing || container.desired !== DesiredState.RUNNING)
     return reject("refused", `${nameOf(container)} was told to stop`);
-  const [obstacle] = obstaclesToResume(cluster, container);
-  if (obstacle !== undefined) return reject(obstacle.code, obstacle.message);
+  const refused = roomCheck(cluster, containerId);
+  if (refused !== undefined) return refused;
   reindex(cluster, container, () => {
     endWaiting(cluster, container, atMs);
     // This restarts it regardless of its restart policy, because it was stopped and has not ended by itself.

@@ -20,6 +20,8 @@ export interface ContainerReverted {
   containerId: string;
   image: string;
   epoch: number;
+  /** see ContainerRestored */
+  checksRoom?: boolean | undefined;
 }
 
 /** Has either the id of the backup or an error. */
@@ -140,7 +142,7 @@ export interface RemoveBackupResponse {
 }
 
 function createBaseContainerReverted(): ContainerReverted {
-  return { containerId: "", image: "", epoch: 0 };
+  return { containerId: "", image: "", epoch: 0, checksRoom: undefined };
 }
 
 export const ContainerReverted: MessageFns<ContainerReverted> = {
@@ -153,6 +155,9 @@ export const ContainerReverted: MessageFns<ContainerReverted> = {
     }
     if (message.epoch !== 0) {
       writer.uint32(24).uint64(message.epoch);
+    }
+    if (message.checksRoom !== undefined) {
+      writer.uint32(3760).bool(message.checksRoom);
     }
     return writer;
   },
@@ -194,6 +199,14 @@ export const ContainerReverted: MessageFns<ContainerReverted> = {
             message.epoch = longToNumber(reader.uint64());
             continue;
           }
+          case 470: {
+            if (tag !== 3760) {
+              break;
+            }
+
+            message.checksRoom = reader.bool();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -215,6 +228,11 @@ export const ContainerReverted: MessageFns<ContainerReverted> = {
         : "",
       image: isSet(object.image) ? globalThis.String(object.image) : "",
       epoch: isSet(object.epoch) ? globalThis.Number(object.epoch) : 0,
+      checksRoom: isSet(object.checksRoom)
+        ? globalThis.Boolean(object.checksRoom)
+        : isSet(object.checks_room)
+        ? globalThis.Boolean(object.checks_room)
+        : undefined,
     };
   },
 
@@ -229,6 +247,9 @@ export const ContainerReverted: MessageFns<ContainerReverted> = {
     if (message.epoch !== 0) {
       obj.epoch = Math.round(message.epoch);
     }
+    if (message.checksRoom !== undefined) {
+      obj.checksRoom = message.checksRoom;
+    }
     return obj;
   },
 
@@ -240,6 +261,7 @@ export const ContainerReverted: MessageFns<ContainerReverted> = {
     message.containerId = object.containerId ?? "";
     message.image = object.image ?? "";
     message.epoch = object.epoch ?? 0;
+    message.checksRoom = object.checksRoom ?? undefined;
     return message;
   },
 };

@@ -242,6 +242,8 @@ export interface ContainerRestored {
   checkpointId: string;
   node: string;
   epoch: number;
+  /** Refuses a container that gave up its room on this node and does not fit now. Earlier versions did not. */
+  checksRoom?: boolean | undefined;
 }
 
 /** ---- orders to agents, and their reports ---- */
@@ -1313,7 +1315,7 @@ export const CheckpointRemoved: MessageFns<CheckpointRemoved> = {
 };
 
 function createBaseContainerRestored(): ContainerRestored {
-  return { containerId: "", checkpointId: "", node: "", epoch: 0 };
+  return { containerId: "", checkpointId: "", node: "", epoch: 0, checksRoom: undefined };
 }
 
 export const ContainerRestored: MessageFns<ContainerRestored> = {
@@ -1329,6 +1331,9 @@ export const ContainerRestored: MessageFns<ContainerRestored> = {
     }
     if (message.epoch !== 0) {
       writer.uint32(32).uint64(message.epoch);
+    }
+    if (message.checksRoom !== undefined) {
+      writer.uint32(3760).bool(message.checksRoom);
     }
     return writer;
   },
@@ -1378,6 +1383,14 @@ export const ContainerRestored: MessageFns<ContainerRestored> = {
             message.epoch = longToNumber(reader.uint64());
             continue;
           }
+          case 470: {
+            if (tag !== 3760) {
+              break;
+            }
+
+            message.checksRoom = reader.bool();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -1404,6 +1417,11 @@ export const ContainerRestored: MessageFns<ContainerRestored> = {
         : "",
       node: isSet(object.node) ? globalThis.String(object.node) : "",
       epoch: isSet(object.epoch) ? globalThis.Number(object.epoch) : 0,
+      checksRoom: isSet(object.checksRoom)
+        ? globalThis.Boolean(object.checksRoom)
+        : isSet(object.checks_room)
+        ? globalThis.Boolean(object.checks_room)
+        : undefined,
     };
   },
 
@@ -1421,6 +1439,9 @@ export const ContainerRestored: MessageFns<ContainerRestored> = {
     if (message.epoch !== 0) {
       obj.epoch = Math.round(message.epoch);
     }
+    if (message.checksRoom !== undefined) {
+      obj.checksRoom = message.checksRoom;
+    }
     return obj;
   },
 
@@ -1433,6 +1454,7 @@ export const ContainerRestored: MessageFns<ContainerRestored> = {
     message.checkpointId = object.checkpointId ?? "";
     message.node = object.node ?? "";
     message.epoch = object.epoch ?? 0;
+    message.checksRoom = object.checksRoom ?? undefined;
     return message;
   },
 };

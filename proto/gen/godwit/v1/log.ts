@@ -818,7 +818,11 @@ export interface KeptCopyRestored {
   epoch: number;
   copy: string;
   /** The image that the files are changes to, if the container has gone back to a snapshot since. */
-  imageDigest?: string | undefined;
+  imageDigest?:
+    | string
+    | undefined;
+  /** see ContainerRestored */
+  checksRoom?: boolean | undefined;
 }
 
 /** kept_copy: kept files on spec.node with which the container begins. */
@@ -7205,7 +7209,7 @@ export const KeepSet: MessageFns<KeepSet> = {
 };
 
 function createBaseKeptCopyRestored(): KeptCopyRestored {
-  return { containerId: "", node: "", epoch: 0, copy: "", imageDigest: undefined };
+  return { containerId: "", node: "", epoch: 0, copy: "", imageDigest: undefined, checksRoom: undefined };
 }
 
 export const KeptCopyRestored: MessageFns<KeptCopyRestored> = {
@@ -7224,6 +7228,9 @@ export const KeptCopyRestored: MessageFns<KeptCopyRestored> = {
     }
     if (message.imageDigest !== undefined) {
       writer.uint32(2882).string(message.imageDigest);
+    }
+    if (message.checksRoom !== undefined) {
+      writer.uint32(3760).bool(message.checksRoom);
     }
     return writer;
   },
@@ -7281,6 +7288,14 @@ export const KeptCopyRestored: MessageFns<KeptCopyRestored> = {
             message.imageDigest = reader.string();
             continue;
           }
+          case 470: {
+            if (tag !== 3760) {
+              break;
+            }
+
+            message.checksRoom = reader.bool();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -7308,6 +7323,11 @@ export const KeptCopyRestored: MessageFns<KeptCopyRestored> = {
         : isSet(object.image_digest)
         ? globalThis.String(object.image_digest)
         : undefined,
+      checksRoom: isSet(object.checksRoom)
+        ? globalThis.Boolean(object.checksRoom)
+        : isSet(object.checks_room)
+        ? globalThis.Boolean(object.checks_room)
+        : undefined,
     };
   },
 
@@ -7328,6 +7348,9 @@ export const KeptCopyRestored: MessageFns<KeptCopyRestored> = {
     if (message.imageDigest !== undefined) {
       obj.imageDigest = message.imageDigest;
     }
+    if (message.checksRoom !== undefined) {
+      obj.checksRoom = message.checksRoom;
+    }
     return obj;
   },
 
@@ -7341,6 +7364,7 @@ export const KeptCopyRestored: MessageFns<KeptCopyRestored> = {
     message.epoch = object.epoch ?? 0;
     message.copy = object.copy ?? "";
     message.imageDigest = object.imageDigest ?? undefined;
+    message.checksRoom = object.checksRoom ?? undefined;
     return message;
   },
 };
