@@ -7,7 +7,11 @@ import { RedisClient } from "../demo/client-process.ts";
 import { type MoveRow, REDIS_COMMAND, redisClientArgv, TestCluster, until } from "./cluster.ts";
 import { PYTHON_IMAGE } from "./workload-program.ts";
 
-const LIMIT_BYTES = 200 * 1024 * 1024;
+/**
+ * An agent streams a container's memory, so it may grow by only this part of it. Its absolute size depends on
+ * the machine and on the garbage collector, and is only printed.
+ */
+const MOST_GROWTH = 0.1;
 
 /**
  * Largest amount of memory that the target may use while a container arrives, as a multiple of the
@@ -24,19 +28,19 @@ describe("an agent that moves 1 GB", () => {
     await cluster[Symbol.asyncDispose]();
   });
 
-  test("stays under 200 MB on both hosts, and frees the dump while the container is restored", async () => {
+  test("holds little of it on either host, and frees the dump while the container is restored", async () => {
     await cluster.must("run", "--node", "n1", "--memory", "2g", "big", "redis", "--", ...REDIS_COMMAND);
     const { address, id } = await cluster.container("big");
     await using client = new RedisClient(redisClientArgv(cluster, "n2", address));
     await client.fill(1024);
     await client.mark();
     const pids = await Promise.all(["n1", "n2"].map((node) => cluster.dev.node(node).agentPid()));
-    let highest = 0;
+    const agents = pids.map((pid) => ({ pid, before: residentBytes(pid), highest: 0 }));
     let most = 0;
     let moving = true;
     const watching = (async () => {
       while (moving) {
-        for (const pid of pids) highest = Math.max(highest, residentBytes(pid));
+        for (const agent of agents) agent.highest = Math.max(agent.highest, residentBytes(agent.pid));
         most = Math.max(
           most,
           imageBytes(cluster, "n2", id, pids[1] ?? 0) + containerBytes(cluster, "n2", id),
@@ -55,10 +59,16 @@ describe("an agent that moves 1 GB", () => {
     expect(move.state).toBe("finished");
     expect(move.memoryBytes).toBeGreaterThan(1024 * 1024 * 1024);
     expect(await client.mark()).toMatchObject({ connections: 1, wrong: 0, lost: 0 });
+    const sizes = agents
+      .map(({ before, highest }) => `${before >> 20} to ${highest >> 20} MiB`)
+      .join(" and ");
     process.stdout.write(
-      `highest resident memory of an agent: ${(highest / 1048576).toFixed(0)} MiB, of container and image: ${(most / 1048576).toFixed(0)} MiB, blackout ${move.blackoutMs.toFixed(0)} ms\n`,
+      `resident memory of the agents: ${sizes}, of container and image: ${(most / 1048576).toFixed(0)} MiB, blackout ${move.blackoutMs.toFixed(0)} ms\n`,
     );
-    expect(highest).toBeLessThan(LIMIT_BYTES);
+    for (const { before, highest } of agents) {
+      expect(before).toBeGreaterThan(0);
+      expect(highest - before).toBeLessThan(move.memoryBytes * MOST_GROWTH);
+    }
     expect(most).toBeGreaterThan(move.memoryBytes);
     expect(most).toBeLessThan(move.memoryBytes * MOST_TIMES);
   });
