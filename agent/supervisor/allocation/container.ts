@@ -12,6 +12,7 @@ import { ContainerRuntime } from "../../runtime/container/runtime.ts";
 import type { AgentContext } from "../../agent-context.ts";
 import { amended, hasOtherLimits } from "../../model/amendment.ts";
 import type { ContainerRecord, RecordStatus } from "../../model/record.ts";
+import { exitCodeFrom } from "./exit-code.ts";
 
 const LOOK_MS = 100;
 
@@ -149,9 +150,7 @@ export class RecordedContainer {
 
   /** Returns the exit code that the shim has recorded for the container's init process. */
   async recordedExit(initPid: number): Promise<number | undefined> {
-    const all = await this.host.shim.status();
-    const recorded = all.find(({ container }) => container === this.id);
-    return recorded?.initPid === initPid ? recorded.exit?.code : undefined;
+    return await exitCodeFrom(this.host.shim, this.id, initPid);
   }
 }
 
