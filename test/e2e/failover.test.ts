@@ -60,19 +60,14 @@ describe("lost hosts", () => {
       return readFileSync(join(folder, entry.name), "utf8").split("\n").filter(Boolean).map(Number);
     });
 
-  const agentPid = (node: string): number => {
-    const text = readFileSync(join(cluster.dev.node(node).stateDir, "agent.json"), "utf8");
-    return (JSON.parse(text) as { pid: number }).pid;
-  };
-
   test("an agent that dies alone changes nothing", async () => {
     await cluster.must("run", "--node", "n1", "steady", "redis", "--", ...COUNTER);
     const id = await idOf("steady");
-    const pid = agentPid("n1");
+    const pid = await cluster.dev.node("n1").agentPid();
     signal(pid, "SIGKILL");
     const before = count("n1", id);
     await until("another agent to report", async () => {
-      const now = agentPid("n1");
+      const now = await cluster.dev.node("n1").agentPid();
       const nodes = await cluster.json<{ name: string; state: string; lease: number }[]>("node", "ls");
       const n1 = nodes.find(({ name }) => name === "n1");
       return now !== pid && n1?.state === "ready" && n1.lease > LEASE_MS / 2;
@@ -215,7 +210,7 @@ describe("lost hosts", () => {
     const taken = await cluster.json<CheckpointRow>("checkpoint", "create", "late");
     await cluster.must("stop", "late");
     // The agent is paused, so that it cannot finish the restore before the stop.
-    const pid = agentPid("n2");
+    const pid = await cluster.dev.node("n2").agentPid();
     signal(pid, "SIGSTOP");
     let stopping: Promise<unknown>;
     try {

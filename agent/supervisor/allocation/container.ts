@@ -12,7 +12,6 @@ import { ContainerRuntime } from "../../runtime/container/runtime.ts";
 import type { AgentContext } from "../../agent-context.ts";
 import { amended, hasOtherLimits } from "../../model/amendment.ts";
 import type { ContainerRecord, RecordStatus } from "../../model/record.ts";
-import { exitCodeFrom } from "./exit-code.ts";
 
 const LOOK_MS = 100;
 
@@ -146,11 +145,6 @@ export class RecordedContainer {
   forget(): void {
     this.#record = undefined;
     this.#isBehind = false;
-  }
-
-  /** Returns the exit code that the shim has recorded for the container's init process. */
-  async recordedExit(initPid: number): Promise<number | undefined> {
-    return await exitCodeFrom(this.host.shim, this.id, initPid);
   }
 }
 

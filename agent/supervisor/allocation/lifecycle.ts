@@ -4,6 +4,7 @@ import { GodwitError } from "../../../proto/contract/error.ts";
 import type { DesiredAllocation } from "../../../proto/gen/godwit/v1/agent.ts";
 import { hasRecovered, restartDelayMs } from "../../model/restart-policy.ts";
 import type { RecordedContainer } from "./container.ts";
+import { exitCodeFrom } from "./exit-code.ts";
 import type { KillWatch } from "./memory-kills.ts";
 
 /** Exit code of a process that was ended by SIGKILL. */
@@ -139,6 +140,6 @@ export class Lifecycle {
   async #exitCode(initPid: number): Promise<number | undefined> {
     const reported = this.#exits.get(initPid);
     this.#exits.clear();
-    return reported ?? (await this.#container.recordedExit(initPid));
+    return reported ?? (await exitCodeFrom(this.#container.host.shim, this.#container.id, initPid));
   }
 }
