@@ -33,8 +33,6 @@ export interface AgentContext {
   readonly criuCorrections: string | undefined;
   /** Path of the library built from deploy/criu/namespaces.c; undefined if it is not built. */
   readonly criuNamespaces: string | undefined;
-  /** Path of the library built from deploy/criu/guardian; undefined if it is not built or switched off. */
-  readonly criuGuardian: string | undefined;
   /** Path of the program built from deploy/sockets/sockets.c; undefined if it is not built. */
   readonly socketsProgram: string | undefined;
   /** How this host finds the memory that a container writes while it is copied. */

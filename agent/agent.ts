@@ -107,7 +107,6 @@ export async function runAgent({
     criuCorrections: findCriuLibrary("corrections"),
     criuNamespaces: findCriuLibrary("namespaces"),
     // Off by default: a dump has hung with it when the host's fence froze and thawed the container meanwhile.
-    criuGuardian: process.env["GODWIT_CRIU_GUARDIAN"] === "1" ? findCriuLibrary("guardian") : undefined,
     socketsProgram: findSocketsProgram(),
     writeTracking: detectWriteTracking(config.criuTrackingLibrary ?? CRIU_TRACKING_LIBRARY),
     cgroups,

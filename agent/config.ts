@@ -178,7 +178,7 @@ const PRIVATE_TOOLS = `${TOOLS}/bin`;
 export const CRIU_TRACKING_LIBRARY = `${TOOLS}/lib/libgodwit-tracking.so`;
 
 /** Finds a library built from deploy/criu; undefined if setup.sh has not built it. */
-export function findCriuLibrary(name: "corrections" | "guardian" | "namespaces"): string | undefined {
+export function findCriuLibrary(name: "corrections" | "namespaces"): string | undefined {
   const path = `${TOOLS}/lib/libgodwit-${name}.so`;
   return (statSync(path, { throwIfNoEntry: false })?.isFile() ?? false) ? path : undefined;
 }

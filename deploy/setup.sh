@@ -213,7 +213,7 @@ build() { # NAME OUTPUT WHY SOURCE...
   gcc -O2 -o "$built" "${flags[@]}" >"$scratch/gcc.log" 2>&1 ||
     die "$1 does not compile: $(grep -m1 error "$scratch/gcc.log" || tail -n 1 "$scratch/gcc.log")"
   [[ $output != *.so ]] ||
-    PATH=$tools/bin:$PATH timeout 20 env GODWIT_FREEZER=/nonexistent LD_PRELOAD="$built" criu --version >/dev/null ||
+    PATH=$tools/bin:$PATH timeout 20 env LD_PRELOAD="$built" criu --version >/dev/null ||
     die "CRIU does not start with $1"
   mkdir -p "$tools/lib"
   # Replace the file instead of writing into it: a running program keeps the old one.
@@ -228,7 +228,8 @@ fi
 build corrections lib/libgodwit-corrections.so "lets CRIU dump what it otherwise refuses" "$repo"/deploy/criu/{corrections,terminal-queues}.c \
   "$repo"/deploy/criu/shortcuts/*.[ch]
 build namespaces lib/libgodwit-namespaces.so "restores user and cgroup namespaces" "$repo/deploy/criu/namespaces.c"
-build guardian lib/libgodwit-guardian.so "lets a container outlive a CRIU that is killed" "$repo"/deploy/criu/guardian/*.[ch]
+# Version 0.2 built this library. A package is made from the whole folder, and must not contain it.
+rm -f "$tools"/lib/{libgodwit-guardian.so,guardian.recipe}
 build fence bin/godwit-fence "freezes the containers of a host that has lost the cluster" "$repo/deploy/fence/fence.c"
 build sockets bin/godwit-sockets "preserves socket settings during moves" "$repo/deploy/sockets/sockets.c"
 

@@ -30,8 +30,6 @@ export interface CriuSessionOptions {
    * /dev/userfaultfd among the inherited descriptors.
    */
   readonly guest?: { readonly userNamespace: string; readonly faultDeviceIndex: number } | undefined;
-  /** Traces the container's processes on behalf of a dumping CRIU, and restores their state when CRIU dies. */
-  readonly guardian?: Guardian | undefined;
   /** Root of the dumped container, as in /proc/PID/root. The corrections look for terminals there. */
   readonly containerRoot?: string;
   /** File that the corrections read when a restore begins, if it exists by then (restore-plan.ts). */
@@ -43,16 +41,6 @@ export interface CriuSessionOptions {
    * and a frozen process may not die.
    */
   readonly killedIn?: string | undefined;
-}
-
-export interface Guardian {
-  /**
-   * The library built from deploy/criu/guardian. It is preloaded after all others, because it answers their
-   * calls of ptrace(2).
-   */
-  readonly library: string;
-  /** Cgroup that holds the container's processes. It is frozen when the guardian releases them. */
-  readonly freezerPath: string;
 }
 
 /** How long CRIU may take to end by itself before it is killed. */
@@ -172,9 +160,9 @@ export class CriuSession implements AsyncDisposable {
 }
 
 function environmentOf(options: CriuSessionOptions): NodeJS.ProcessEnv {
-  const { containerRoot, correctionsLibrary, guardian, planFile, trackingLibrary } = options;
+  const { containerRoot, correctionsLibrary, planFile, trackingLibrary } = options;
   const { guest, namespacesLibrary } = options;
-  const libraries = [trackingLibrary, correctionsLibrary, namespacesLibrary, guardian?.library].filter(
+  const libraries = [trackingLibrary, correctionsLibrary, namespacesLibrary].filter(
     (library) => library !== undefined,
   );
   return {
@@ -184,7 +172,6 @@ function environmentOf(options: CriuSessionOptions): NodeJS.ProcessEnv {
     ...(libraries.length === 0 ? {} : { LD_PRELOAD: libraries.join(":") }),
     // This turns off CRIU's cache of pagemaps, so that CRIU asks about one mapping at a time.
     ...(trackingLibrary === undefined ? {} : { GODWIT_NAME_MAPPINGS: "1", CRIU_PMC_OFF: "1" }),
-    ...(guardian === undefined ? {} : { GODWIT_FREEZER: guardian.freezerPath }),
     ...(containerRoot === undefined ? {} : { GODWIT_ROOT: containerRoot, GODWIT_SHORT_SMAPS: "1" }),
     ...(guest === undefined
       ? {}

@@ -101,7 +101,6 @@ const hostOf = (
     criuVersion: "4.2",
     criuCorrections: undefined,
     criuNamespaces: undefined,
-    criuGuardian: undefined,
     socketsProgram: undefined,
     shim,
     images: {

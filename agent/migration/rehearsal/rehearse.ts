@@ -74,7 +74,7 @@ export async function rehearseDump(inputs: RehearsalInputs): Promise<void> {
   await using undo = new AsyncDisposableStack();
   undo.defer(() => unmountAndRemove(runtime.paths.images));
   await makeDumpFolder(runtime.paths.images);
-  const waitingDump = undo.use(await PreparedDump.start(host, init.pid, runtime.cgroup.freezerPath));
+  const waitingDump = undo.use(await PreparedDump.start(host, init.pid));
   const plug = await runtime.plug(before);
   const stragglers = await plug.openStragglers(true);
   undo.defer(() => plug.dropStragglers());

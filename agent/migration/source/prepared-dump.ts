@@ -25,11 +25,9 @@ export class PreparedDump implements AsyncDisposable {
     {
       criuPath,
       criuCorrections,
-      criuGuardian,
       writeTracking,
-    }: Pick<AgentContext, "criuPath" | "criuCorrections" | "criuGuardian" | "writeTracking">,
+    }: Pick<AgentContext, "criuPath" | "criuCorrections" | "writeTracking">,
     initPid: number,
-    freezerPath: string,
   ): Promise<PreparedDump> {
     const trackingLibrary = writeTracking.kind === "write-protect" ? writeTracking.criuLibrary : undefined;
     const [pageSocket, criusEnd] = openStreamPair(PAGE_SOCKET_BYTES);
@@ -41,7 +39,6 @@ export class PreparedDump implements AsyncDisposable {
         inherit: [criusEnd],
         trackingLibrary,
         correctionsLibrary: criuCorrections,
-        guardian: criuGuardian === undefined ? undefined : { library: criuGuardian, freezerPath },
         containerRoot: `/proc/${initPid}/root`,
       });
       opened.move();
