@@ -19,6 +19,8 @@ export const Feature = {
   encryption: "encryption",
   /** The host has IPv6, and the agent follows LanAddress.address6. */
   lan6: "lan-ipv6",
+  /** The agent follows MigrationOrder.verify and CheckpointOrder.verify. */
+  verify: "verified-moves",
   /** Limits that the host can enforce; see rates.ts. */
   diskQuota: "disk-quota",
   ioRates: "io-rates",

@@ -57,6 +57,7 @@ const orderOf = (
     peerKey: keyOf(state, peerNode),
     bandwidthBytesPerSecond: migration.bandwidthBytesPerSecond,
     pageSession: role === Role.SOURCE ? pageSession : 0,
+    verify: false,
   };
 };
 
@@ -81,6 +82,7 @@ const checkpointOrders = (
         key,
         keepers: keepers.map((node) => peerOf(cluster, node)),
         baseId,
+        verify: false,
       };
     if (checkpointId === allocation?.restoreFrom) {
       const base = chainOf(cluster, baseId).map((link) => ({ id: link.id, key: link.key }));

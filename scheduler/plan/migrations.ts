@@ -150,7 +150,7 @@ const predictedOf = (
 const figuresOf = (report: MigrationReport | undefined): MigrationFigures => {
   const figures = MigrationFigures.fromPartial(report?.figures ?? {});
   for (const key of Object.keys(figures) as (keyof MigrationFigures)[])
-    if (!Number.isFinite(figures[key]) || figures[key] < 0) figures[key] = 0;
+    if (key !== "verified" && (!Number.isFinite(figures[key]) || figures[key] < 0)) figures[key] = 0;
   return figures;
 };
 
@@ -177,6 +177,8 @@ const mergeFigures = (
     sentBytes: source.sentBytes || target.sentBytes,
     filesystemBytes: source.filesystemBytes || target.filesystemBytes,
     reusedBytes: source.reusedBytes,
+    verifyMs: source.verifyMs + target.verifyMs,
+    verified: target.verified,
   };
   if (merged.blackoutMs === 0)
     merged.blackoutMs =

@@ -67,6 +67,7 @@ async function featuresOf({ cgroups, config, criuNamespaces }: AgentContext): Pr
     [Feature.networks]: true,
     [Feature.secrets]: true,
     [Feature.ownNames]: true,
+    [Feature.verify]: true,
     [Feature.encryption]: await hasWireGuard(),
     ...Object.fromEntries(lanInterfaces().map((name) => [interfaceFeature(name), true])),
     ...limits,

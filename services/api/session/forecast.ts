@@ -30,7 +30,7 @@ export async function askForecast(
   { from, ...terms }: MovePlan,
   rehearse = false,
 ): Promise<ForecastAnswer> {
-  const request = ForecastRequest.encode({ containerId, ...terms, rehearse }).finish();
+  const request = ForecastRequest.encode({ containerId, ...terms, rehearse, verify: false }).finish();
   try {
     const reply = ForecastReply.decode(await askAgent(connection, forecastSubject(from), from, request));
     if (reply.error !== "")

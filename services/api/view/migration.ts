@@ -87,7 +87,8 @@ export function migrationInfo(record: MigrationRecord, runtime: MigrationRuntime
 function mergedFigures(all: readonly (Readonly<MigrationFigures> | undefined)[]): MigrationFigures {
   const merged = MigrationFigures.fromPartial({});
   for (const key of Object.keys(merged) as (keyof MigrationFigures)[]) {
-    merged[key] = all.map((figures) => figures?.[key] ?? 0).find((value) => value !== 0) ?? 0;
+    if (key === "verified") merged.verified = all.some((figures) => figures?.verified);
+    else merged[key] = all.map((figures) => figures?.[key] ?? 0).find((value) => value !== 0) ?? 0;
   }
   return merged;
 }

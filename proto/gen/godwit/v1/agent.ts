@@ -687,6 +687,8 @@ export interface MigrationOrder {
   bandwidthBytesPerSecond: number;
   /** For SOURCE, post-copy: the session in which the target requests pages, as the target has reported it. */
   pageSession: number;
+  /** For SOURCE and TARGET: compare digests of the frozen container's memory and files before the switch. */
+  verify: boolean;
 }
 
 export interface MigrationReport {
@@ -730,6 +732,8 @@ export interface ForecastRequest {
   bandwidthBytesPerSecond: number;
   /** Rehearse the container's dump first, which freezes the container for a moment. */
   rehearse: boolean;
+  /** The move will be verified, which lengthens its blackout. */
+  verify: boolean;
 }
 
 export interface ForecastReply {
@@ -4285,6 +4289,7 @@ function createBaseMigrationOrder(): MigrationOrder {
     peerKey: Buffer.alloc(0),
     bandwidthBytesPerSecond: 0,
     pageSession: 0,
+    verify: false,
   };
 }
 
@@ -4316,6 +4321,9 @@ export const MigrationOrder: MessageFns<MigrationOrder> = {
     }
     if (message.pageSession !== 0) {
       writer.uint32(1280).uint64(message.pageSession);
+    }
+    if (message.verify !== false) {
+      writer.uint32(3840).bool(message.verify);
     }
     return writer;
   },
@@ -4405,6 +4413,14 @@ export const MigrationOrder: MessageFns<MigrationOrder> = {
             message.pageSession = longToNumber(reader.uint64());
             continue;
           }
+          case 480: {
+            if (tag !== 3840) {
+              break;
+            }
+
+            message.verify = reader.bool();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -4448,6 +4464,7 @@ export const MigrationOrder: MessageFns<MigrationOrder> = {
         : isSet(object.page_session)
         ? globalThis.Number(object.page_session)
         : 0,
+      verify: isSet(object.verify) ? globalThis.Boolean(object.verify) : false,
     };
   },
 
@@ -4480,6 +4497,9 @@ export const MigrationOrder: MessageFns<MigrationOrder> = {
     if (message.pageSession !== 0) {
       obj.pageSession = Math.round(message.pageSession);
     }
+    if (message.verify !== false) {
+      obj.verify = message.verify;
+    }
     return obj;
   },
 
@@ -4497,6 +4517,7 @@ export const MigrationOrder: MessageFns<MigrationOrder> = {
     message.peerKey = object.peerKey ?? Buffer.alloc(0);
     message.bandwidthBytesPerSecond = object.bandwidthBytesPerSecond ?? 0;
     message.pageSession = object.pageSession ?? 0;
+    message.verify = object.verify ?? false;
     return message;
   },
 };
@@ -4812,6 +4833,7 @@ function createBaseForecastRequest(): ForecastRequest {
     blackoutBudgetMs: 0,
     bandwidthBytesPerSecond: 0,
     rehearse: false,
+    verify: false,
   };
 }
 
@@ -4834,6 +4856,9 @@ export const ForecastRequest: MessageFns<ForecastRequest> = {
     }
     if (message.rehearse !== false) {
       writer.uint32(320).bool(message.rehearse);
+    }
+    if (message.verify !== false) {
+      writer.uint32(3840).bool(message.verify);
     }
     return writer;
   },
@@ -4899,6 +4924,14 @@ export const ForecastRequest: MessageFns<ForecastRequest> = {
             message.rehearse = reader.bool();
             continue;
           }
+          case 480: {
+            if (tag !== 3840) {
+              break;
+            }
+
+            message.verify = reader.bool();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -4931,6 +4964,7 @@ export const ForecastRequest: MessageFns<ForecastRequest> = {
         ? globalThis.Number(object.bandwidth_bytes_per_second)
         : 0,
       rehearse: isSet(object.rehearse) ? globalThis.Boolean(object.rehearse) : false,
+      verify: isSet(object.verify) ? globalThis.Boolean(object.verify) : false,
     };
   },
 
@@ -4954,6 +4988,9 @@ export const ForecastRequest: MessageFns<ForecastRequest> = {
     if (message.rehearse !== false) {
       obj.rehearse = message.rehearse;
     }
+    if (message.verify !== false) {
+      obj.verify = message.verify;
+    }
     return obj;
   },
 
@@ -4968,6 +5005,7 @@ export const ForecastRequest: MessageFns<ForecastRequest> = {
     message.blackoutBudgetMs = object.blackoutBudgetMs ?? 0;
     message.bandwidthBytesPerSecond = object.bandwidthBytesPerSecond ?? 0;
     message.rehearse = object.rehearse ?? false;
+    message.verify = object.verify ?? false;
     return message;
   },
 };

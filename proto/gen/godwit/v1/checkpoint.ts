@@ -254,13 +254,14 @@ export interface CheckpointPeer {
 
 /**
  * base_id: the source sends only the differences from this checkpoint, if it still has the data to compare
- * with.
+ * with. verify: see MigrationOrder.
  */
 export interface CheckpointOrder {
   id: string;
   key: Buffer;
   keepers: CheckpointPeer[];
   baseId: string;
+  verify: boolean;
 }
 
 /** A checkpoint that the node keeps. Checkpoints that are not listed are deleted from the node. */
@@ -1545,7 +1546,7 @@ export const CheckpointPeer: MessageFns<CheckpointPeer> = {
 };
 
 function createBaseCheckpointOrder(): CheckpointOrder {
-  return { id: "", key: Buffer.alloc(0), keepers: [], baseId: "" };
+  return { id: "", key: Buffer.alloc(0), keepers: [], baseId: "", verify: false };
 }
 
 export const CheckpointOrder: MessageFns<CheckpointOrder> = {
@@ -1561,6 +1562,9 @@ export const CheckpointOrder: MessageFns<CheckpointOrder> = {
     }
     if (message.baseId !== "") {
       writer.uint32(1202).string(message.baseId);
+    }
+    if (message.verify !== false) {
+      writer.uint32(3840).bool(message.verify);
     }
     return writer;
   },
@@ -1610,6 +1614,14 @@ export const CheckpointOrder: MessageFns<CheckpointOrder> = {
             message.baseId = reader.string();
             continue;
           }
+          case 480: {
+            if (tag !== 3840) {
+              break;
+            }
+
+            message.verify = reader.bool();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -1634,6 +1646,7 @@ export const CheckpointOrder: MessageFns<CheckpointOrder> = {
         : isSet(object.base_id)
         ? globalThis.String(object.base_id)
         : "",
+      verify: isSet(object.verify) ? globalThis.Boolean(object.verify) : false,
     };
   },
 
@@ -1651,6 +1664,9 @@ export const CheckpointOrder: MessageFns<CheckpointOrder> = {
     if (message.baseId !== "") {
       obj.baseId = message.baseId;
     }
+    if (message.verify !== false) {
+      obj.verify = message.verify;
+    }
     return obj;
   },
 
@@ -1663,6 +1679,7 @@ export const CheckpointOrder: MessageFns<CheckpointOrder> = {
     message.key = object.key ?? Buffer.alloc(0);
     message.keepers = object.keepers?.map((e) => CheckpointPeer.fromPartial(e)) || [];
     message.baseId = object.baseId ?? "";
+    message.verify = object.verify ?? false;
     return message;
   },
 };

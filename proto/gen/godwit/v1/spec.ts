@@ -984,6 +984,10 @@ export interface MigrationFigures {
    * references.
    */
   reusedBytes: number;
+  /** Time that verification added to the blackout. Each side reports its own, and the move's is their sum. */
+  verifyMs: number;
+  /** The target has compared all memory and files with the source's digests, and found no difference. */
+  verified: boolean;
 }
 
 /** The steps of a blackout in their order, without gaps: the source's, and then the target's. */
@@ -5592,6 +5596,8 @@ function createBaseMigrationFigures(): MigrationFigures {
     sentBytes: 0,
     filesystemBytes: 0,
     reusedBytes: 0,
+    verifyMs: 0,
+    verified: false,
   };
 }
 
@@ -5632,6 +5638,12 @@ export const MigrationFigures: MessageFns<MigrationFigures> = {
     }
     if (message.reusedBytes !== 0) {
       writer.uint32(96).uint64(message.reusedBytes);
+    }
+    if (message.verifyMs !== 0) {
+      writer.uint32(3841).double(message.verifyMs);
+    }
+    if (message.verified !== false) {
+      writer.uint32(3848).bool(message.verified);
     }
     return writer;
   },
@@ -5745,6 +5757,22 @@ export const MigrationFigures: MessageFns<MigrationFigures> = {
             message.reusedBytes = longToNumber(reader.uint64());
             continue;
           }
+          case 480: {
+            if (tag !== 3841) {
+              break;
+            }
+
+            message.verifyMs = reader.double();
+            continue;
+          }
+          case 481: {
+            if (tag !== 3848) {
+              break;
+            }
+
+            message.verified = reader.bool();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -5815,6 +5843,12 @@ export const MigrationFigures: MessageFns<MigrationFigures> = {
         : isSet(object.reused_bytes)
         ? globalThis.Number(object.reused_bytes)
         : 0,
+      verifyMs: isSet(object.verifyMs)
+        ? globalThis.Number(object.verifyMs)
+        : isSet(object.verify_ms)
+        ? globalThis.Number(object.verify_ms)
+        : 0,
+      verified: isSet(object.verified) ? globalThis.Boolean(object.verified) : false,
     };
   },
 
@@ -5856,6 +5890,12 @@ export const MigrationFigures: MessageFns<MigrationFigures> = {
     if (message.reusedBytes !== 0) {
       obj.reusedBytes = Math.round(message.reusedBytes);
     }
+    if (message.verifyMs !== 0) {
+      obj.verifyMs = floatToJson(message.verifyMs);
+    }
+    if (message.verified !== false) {
+      obj.verified = message.verified;
+    }
     return obj;
   },
 
@@ -5876,6 +5916,8 @@ export const MigrationFigures: MessageFns<MigrationFigures> = {
     message.sentBytes = object.sentBytes ?? 0;
     message.filesystemBytes = object.filesystemBytes ?? 0;
     message.reusedBytes = object.reusedBytes ?? 0;
+    message.verifyMs = object.verifyMs ?? 0;
+    message.verified = object.verified ?? false;
     return message;
   },
 };
