@@ -15,6 +15,7 @@ import { dirname, join } from "node:path";
 import { gzipSync } from "node:zlib";
 
 import { makeProgram } from "../../services/cli/program.ts";
+import { hostFiles } from "../../services/machine/host-files.ts";
 import { git, npmPackages, productFiles, REPOSITORY } from "./contents.ts";
 import { COMPLETION_SCRIPTS } from "../../services/cli/completion/scripts.ts";
 import { manPages } from "./manual.ts";
@@ -83,6 +84,7 @@ export function buildDeb(root: string, version: string, file: string): string[] 
   write("usr/bin/godwit", own("godwit"), 0o755);
   for (const unit of readdirSync(`${REPOSITORY}/deploy/systemd`))
     write(`lib/systemd/system/${unit}`, own(`../systemd/${unit}`));
+  for (const { path, source } of hostFiles()) write(path, readFileSync(source));
   const program = makeProgram();
   for (const [name, text] of manPages(program, version))
     write(`usr/share/man/man1/${name}.gz`, gzipSync(text));
@@ -100,6 +102,8 @@ export function buildDeb(root: string, version: string, file: string): string[] 
     "DEBIAN/control",
     own("debian/control").replace(/@(\w+)@/g, (_, name: string) => values[name] ?? ""),
   );
+  const conffiles = hostFiles().filter(({ path }) => path.startsWith("/etc/"));
+  write("DEBIAN/conffiles", conffiles.map(({ path }) => `${path}\n`).join(""));
   for (const script of ["postinst", "prerm", "postrm"])
     write(`DEBIAN/${script}`, own(`debian/${script}`), 0o755);
   run("chmod", "-R", "u=rwX,go=rX", root);

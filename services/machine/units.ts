@@ -1,10 +1,11 @@
 /** Starts and stops Godwit's units. */
 
-import { copyFileSync, existsSync, readdirSync, realpathSync } from "node:fs";
-import { join } from "node:path";
+import { copyFileSync, existsSync, mkdirSync, readdirSync, realpathSync } from "node:fs";
+import { dirname, join } from "node:path";
 
 import { mustRun, runCommand } from "../../agent/native/command.ts";
 import { GodwitError } from "../../proto/contract/error.ts";
+import { hostFiles } from "./host-files.ts";
 
 /** The units start the programs in this folder. */
 const APP = "/opt/godwit/app";
@@ -38,8 +39,12 @@ export function checkInstalled(): void {
     );
 }
 
-/** The package brings the units. For a checkout, they are copied. */
+/** The package brings the units and the host's files. For a checkout, they are copied. */
 async function installUnits(): Promise<void> {
+  for (const { path, source } of hostFiles().filter((file) => !existsSync(file.path))) {
+    mkdirSync(dirname(path), { recursive: true });
+    copyFileSync(source, path);
+  }
   if ((await runCommand("systemctl", ["cat", "godwit-machine.socket"])).code === 0) return;
   for (const name of readdirSync(`${APP}/deploy/systemd`))
     copyFileSync(`${APP}/deploy/systemd/${name}`, `/etc/systemd/system/${name}`);
