@@ -3,6 +3,7 @@
 import type { NatsConnection } from "@nats-io/transport-node";
 import type { Logger } from "pino";
 
+import type { Platform } from "../proto/gen/godwit/v1/spec.ts";
 import type { AgentConfig } from "./config.ts";
 import type { CheckpointStore } from "./checkpoints/store.ts";
 import type { CgroupTree } from "./runtime/container/cgroup.ts";
@@ -35,6 +36,9 @@ export interface AgentContext {
   readonly criuNamespaces: string | undefined;
   /** Path of the program built from deploy/sockets/sockets.c; undefined if it is not built. */
   readonly socketsProgram: string | undefined;
+  /** Path of the program built from deploy/platform/bind.c; undefined if it is not built. */
+  readonly bindProgram: string | undefined;
+  readonly platform: Platform;
   /** How this host finds the memory that a container writes while it is copied. */
   readonly writeTracking: WriteTracking;
   readonly cgroups: CgroupTree;

@@ -10,7 +10,7 @@ import {
   type AgentConfig,
   CRIU_TRACKING_LIBRARY,
   findCriuLibrary,
-  findSocketsProgram,
+  findOwnProgram,
   findProgram,
 } from "./config.ts";
 import { environmentOf, restrictionsOf } from "./runtime/container/bundle.ts";
@@ -39,6 +39,7 @@ import { Node } from "./supervisor/node/node.ts";
 import { hostPressure } from "./supervisor/pressure.ts";
 import { returnMemoryAfterMoves } from "./supervisor/memory-return.ts";
 import { Reporter } from "./supervisor/node/reporter.ts";
+import { measurePlatform } from "./runtime/platform.ts";
 import { HostNetwork } from "./runtime/network/host-network.ts";
 import { ShimClient } from "./shim/client.ts";
 import type { StreamIdentity } from "./stream/identity.ts";
@@ -107,7 +108,9 @@ export async function runAgent({
     criuCorrections: findCriuLibrary("corrections"),
     criuNamespaces: findCriuLibrary("namespaces"),
     // Off by default: a dump has hung with it when the host's fence froze and thawed the container meanwhile.
-    socketsProgram: findSocketsProgram(),
+    socketsProgram: findOwnProgram("sockets"),
+    bindProgram: findOwnProgram("bind"),
+    platform: await measurePlatform(findOwnProgram("xsave")),
     writeTracking: detectWriteTracking(config.criuTrackingLibrary ?? CRIU_TRACKING_LIBRARY),
     cgroups,
     fence,
@@ -161,6 +164,10 @@ export async function runAgent({
   if (host.socketsProgram === undefined)
     logger.warn(
       "deploy/sockets/sockets.c is not built here: run deploy/setup.sh, or sockets lose settings and multicast groups in moves",
+    );
+  if (host.bindProgram === undefined || host.platform.xsaveBytes === 0)
+    logger.warn(
+      "deploy/platform is not built here: run deploy/setup.sh, or containers get no boot id of their own, and moves compare CPUs by their flags alone",
     );
   if (hostPressure(host.cgroups.v2Root) === undefined)
     logger.warn(

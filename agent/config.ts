@@ -189,9 +189,9 @@ export function findFence(): string | undefined {
   return (statSync(path, { throwIfNoEntry: false })?.isFile() ?? false) ? path : undefined;
 }
 
-/** Finds the program built from deploy/sockets/sockets.c; undefined if setup.sh has not built it. */
-export function findSocketsProgram(): string | undefined {
-  const path = `${PRIVATE_TOOLS}/godwit-sockets`;
+/** Finds a program built from the C file of this name in deploy; undefined if setup.sh has not built it. */
+export function findOwnProgram(name: "bind" | "sockets" | "xsave"): string | undefined {
+  const path = `${PRIVATE_TOOLS}/godwit-${name}`;
   return (statSync(path, { throwIfNoEntry: false })?.isFile() ?? false) ? path : undefined;
 }
 

@@ -232,6 +232,8 @@ build namespaces lib/libgodwit-namespaces.so "restores user and cgroup namespace
 rm -f "$tools"/lib/{libgodwit-guardian.so,guardian.recipe}
 build fence bin/godwit-fence "freezes the containers of a host that has lost the cluster" "$repo/deploy/fence/fence.c"
 build sockets bin/godwit-sockets "preserves socket settings during moves" "$repo/deploy/sockets/sockets.c"
+build xsave bin/godwit-xsave "tells which CPUs a running container can move to" "$repo/deploy/platform/xsave.c"
+build bind bin/godwit-bind "gives each container its own boot id" "$repo/deploy/platform/bind.c"
 
 # --- the images of the demo and the tests ----------------------------------------------------------
 GODWIT_PREFIX=$prefix "$repo/deploy/images/build.sh" || die "could not build an image for the demo and the tests"

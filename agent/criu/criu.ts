@@ -234,6 +234,7 @@ const MEANINGS: readonly (readonly [RegExp, string])[] = [
     /No space left on device|Cannot allocate memory/,
     "this host has too little free memory for the dump; try again when it has more",
   ],
+  [/wrong aio/, "a process has an AIO ring that is too small for this host's number of possible CPUs"],
   [/In-flight connection/, "a process has not accepted a new connection yet; try again"],
 ];
 

@@ -21,6 +21,8 @@ export const Feature = {
   lan6: "lan-ipv6",
   /** The agent follows MigrationOrder.verify and CheckpointOrder.verify. */
   verify: "verified-moves",
+  /** The agent restores containers that have their own boot id. */
+  bootId: "boot-id",
   /** Limits that the host can enforce; see rates.ts. */
   diskQuota: "disk-quota",
   ioRates: "io-rates",

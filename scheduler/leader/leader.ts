@@ -90,6 +90,7 @@ export class Leader implements AsyncDisposable {
       directory: this.#directory,
       propose: (command) => committer.propose(command),
       leading: () => this.#acts,
+      logVersion: options.logVersion,
       leaseMs,
       nowMs,
       machine,

@@ -7,8 +7,8 @@ import { GodwitError } from "../../proto/contract/error.ts";
 import { isNewerPort } from "../../proto/contract/network.ts";
 import { RATES } from "../../proto/contract/rates.ts";
 import { Feature } from "../../proto/contract/sandbox.ts";
-import type { Command } from "../../proto/gen/godwit/v1/log.ts";
-import { type ContainerSpec, type Image, Networking } from "../../proto/gen/godwit/v1/spec.ts";
+import type { Command, NodeInfo } from "../../proto/gen/godwit/v1/log.ts";
+import { type ContainerSpec, type Image, Networking, Platform } from "../../proto/gen/godwit/v1/spec.ts";
 import { constraintText, needsOperatorLabel } from "../model/labels.ts";
 import type { Cluster } from "../state/cluster.ts";
 
@@ -38,6 +38,7 @@ export const SINCE = {
   pendingRestores: 13,
   checkedBalancing: 13,
   checkedRoom: 13,
+  platforms: 14,
 } as const;
 
 const UPGRADE = 'upgrade it first ("godwit status" lists them)';
@@ -124,6 +125,15 @@ export const imageForAll = (given: Image, logVersion: number): Image => {
     ? image
     : { ...image, config: { ...image.config, volumes: [], exposedPorts: [], health: undefined } };
 };
+
+/**
+ * Returns a node's description as the log gets it. Its platform turns on rules of placement that earlier schedulers
+ * lack, so it is left out while one of them runs. Afterwards every node has one, even if its agent reports none.
+ */
+export const infoForAll = (info: NodeInfo, logVersion: number): NodeInfo => ({
+  ...info,
+  platform: logVersion < SINCE.platforms ? undefined : (info.platform ?? Platform.create()),
+});
 
 type Case = NonNullable<Command["command"]>;
 

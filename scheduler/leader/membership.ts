@@ -28,8 +28,9 @@ const SILENT_BEATS = 5;
  * 9: I/O weights, and moves of volumes without a container. 10: networks, and ranges of published ports.
  * 11: encryption between hosts, IPv6 addresses of a LAN, and invitations. 12: access, secrets, projects' own
  * names, and traces of blackouts. 13: restores that outlast a stop, and checks of restores and balancer moves.
+ * 14: platforms of nodes.
  */
-export const LOG_VERSION = 13;
+export const LOG_VERSION = 14;
 
 export interface MembershipOptions {
   readonly id: string;

@@ -31,6 +31,7 @@ test("a leader that may have been replaced answers no reports, but records which
     directory: new DirectorySender({ publish: () => undefined }, 1),
     propose: () => Promise.reject(new Error("nothing is written to the log")),
     leading: () => false,
+    logVersion: () => 1,
     leaseMs: LEASE_MS,
     nowMs: () => nowMs,
     machine: { monotonicMs: () => nowMs, soon: () => ({ [Symbol.dispose]: () => undefined }) },

@@ -31,6 +31,7 @@ import type { Outcome } from "../state/rejection.ts";
 import type { DesiredSender } from "./desired-sender.ts";
 import type { DirectorySender } from "./directory-sender.ts";
 import type { Reports } from "./reports.ts";
+import { infoForAll } from "./log-version-check.ts";
 import { SlicedWork } from "./sliced-work.ts";
 
 export interface ReportServiceOptions {
@@ -41,6 +42,7 @@ export interface ReportServiceOptions {
   readonly directory: DirectorySender;
   readonly propose: (command: Command) => Promise<Outcome>;
   readonly leading: () => boolean;
+  readonly logVersion: () => number;
   readonly leaseMs: number;
   readonly nowMs: () => number;
   readonly machine: Pick<Machine, "monotonicMs" | "soon">;
@@ -351,8 +353,9 @@ export class ReportService implements Disposable {
   /** Compares two descriptions and remembers equal ones, because a node's description hardly ever changes. */
   #isSame({ info: logged }: Node, info: NodeInfo): boolean {
     if (logged !== undefined && this.#same.get(info) === logged) return true;
-    if (logged === undefined || !sameInfo(logged, info)) return false;
-    this.#same.set(info, logged);
+    if (logged === undefined || !sameInfo(logged, infoForAll(info, this.#options.logVersion()))) return false;
+    // A description without a platform is replaced when the last earlier scheduler is gone.
+    if (logged.platform !== undefined) this.#same.set(info, logged);
     return true;
   }
 
@@ -449,7 +452,8 @@ export class ReportService implements Disposable {
     return joined;
   }
 
-  async #proposeJoin(info: NodeInfo, incarnation: string): Promise<Verdict> {
+  async #proposeJoin(reported: NodeInfo, incarnation: string): Promise<Verdict> {
+    const info = infoForAll(reported, this.#options.logVersion());
     try {
       const outcome = await this.#options.propose(command("nodeJoined", { info, incarnation }));
       return outcome === undefined ? { kind: "accepted" } : { kind: "refused", why: outcome.message };

@@ -51,6 +51,8 @@ export const nodeInfoFault = (info: NodeInfo): string | undefined => {
     if (info[field].length > MAX_TEXT) return `the field ${field} is longer than ${MAX_TEXT} characters`;
   if ((info.certificateFingerprint ?? "").length > MAX_TEXT)
     return "the fingerprint of its certificate is too long";
+  if (Object.values(info.platform ?? {}).some((value) => String(value).length > MAX_TEXT))
+    return `a field of its platform is longer than ${MAX_TEXT} characters`;
   if (info.cpuFlags.length > MAX_CPU_FLAGS) return `the node reports more than ${MAX_CPU_FLAGS} cpu flags`;
   if (info.features.length > MAX_FEATURES) return `the node reports more than ${MAX_FEATURES} features`;
   if (info.streamKey.length !== 0 && info.streamKey.length !== STREAM_KEY_BYTES)

@@ -1,5 +1,6 @@
 /** Builds the orders (Desired) for one node from the state and the agents' reports. */
 
+import { Feature } from "../../proto/contract/sandbox.ts";
 import { CONTAINER_CIDR } from "../../proto/contract/network.ts";
 import { isVolume, volumeNameOf } from "../../proto/contract/volumes.ts";
 import {
@@ -183,8 +184,15 @@ const NOBODY = NodeInfo.fromPartial({});
 /** Describes a node to the other nodes. A peer without an address is no longer a member of the cluster. */
 export const knownPeer = ({ state }: Cluster, node: string): Peer => {
   const info = isPutOut(state, node) ? undefined : state.nodes[node]?.info;
-  const { leasePort, streamKey, tunnelKey, underlayAddress } = info ?? NOBODY;
-  return { node, underlayAddress, streamKey, leasePort, ...(tunnelKey && { tunnelKey }) };
+  const { features, leasePort, streamKey, tunnelKey, underlayAddress } = info ?? NOBODY;
+  return {
+    node,
+    underlayAddress,
+    streamKey,
+    leasePort,
+    ...(tunnelKey && { tunnelKey }),
+    ...(features.includes(Feature.bootId) && { takesBootIds: true }),
+  };
 };
 
 /** All nodes, the same list for each agent: an agent knows which entry is its own. */

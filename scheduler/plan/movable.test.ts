@@ -1,6 +1,7 @@
 import { expect, test } from "vitest";
+import { mostCpusForRing } from "../../proto/contract/platform.ts";
 import { AllocationState } from "../../proto/gen/godwit/v1/log.ts";
-import { Blocker, MigrationPolicy } from "../../proto/gen/godwit/v1/spec.ts";
+import { Blocker, MigrationMode, MigrationPolicy, Platform } from "../../proto/gen/godwit/v1/spec.ts";
 import { Drive, idOf } from "../testing/drive.ts";
 import { FakeObservedCluster } from "../testing/fake-observed-cluster.ts";
 import { memoryLimit, sampleNode } from "../testing/sample.ts";
@@ -11,7 +12,10 @@ import { blockersOf, chooseTarget, stayCheck, targetRefusals, UNSEEN, whyOf } fr
 const uring = Blocker.fromPartial({ kind: "io-uring", reason: "process 1 (x) uses io_uring: stop that" });
 const watch = Blocker.fromPartial({ kind: "inotify", reason: "process 2 (y) watches files" });
 
-const seenWith = (container: number, rest: { blockers?: Blocker[]; needs?: string[]; epoch?: number }) => {
+const seenWith = (
+  container: number,
+  rest: { blockers?: Blocker[]; needs?: string[]; mostCpus?: number; epoch?: number },
+) => {
   const seen = new FakeObservedCluster();
   seen.report("n1", [
     {
@@ -71,6 +75,30 @@ test("a node on which the container could not continue is refused and not chosen
   expect(failure).toMatch(/no node fits: .*lacks avx2.*; .*has no IPv6.*, 1 of 3 cordoned/);
   // The log itself refuses the move for the reasons that it can know.
   expect(drive.startMove(7, 1, "n2")?.message).toMatch(/lacks avx2/);
+});
+
+test("a node with another XSAVE area, or with too many CPUs for an AIO ring, takes only a cold move", () => {
+  const drive = new Drive();
+  for (const [name, xsaveBytes, possibleCpus] of [
+    ["n1", 2440, 8],
+    ["n2", 2696, 8],
+    ["n3", 2440, 16],
+    ["n4", 2440, 15],
+  ] as const) {
+    const info = sampleNode(name, { platform: Platform.create({ xsaveBytes, possibleCpus }) });
+    drive.must(command("nodeJoined", { info, incarnation: `i-${name}` }));
+  }
+  const web = drive.run(1, "web", "n1");
+  const seen = seenWith(1, { mostCpus: mostCpusForRing(4096) });
+  expect(whyOf(drive.cluster, seen, web).nodes.map(({ reasons }) => reasons)).toEqual([
+    [expect.stringMatching(/n2 has an XSAVE area of 2696 bytes/)],
+    [expect.stringMatching(/n3 has 16 possible CPUs, and a process has an AIO ring .* at most 15/)],
+    [],
+  ]);
+  expect(chooseTarget(drive.cluster, seen, web)).toEqual({ node: "n4" });
+  for (const to of ["n2", "n3"])
+    expect(targetRefusals(drive.cluster, seen, web, to, MigrationMode.COLD)).toEqual([]);
+  expect(drive.startMove(7, 1, "n2")?.message).toMatch(/XSAVE/);
 });
 
 test("why lists all reasons of all nodes, and how the container was placed", () => {

@@ -17,6 +17,7 @@ import { describeScore } from "./placement/score.ts";
 import { choosePlacement, placeOne, type Placement, type PlacementOptions } from "./placement.ts";
 import { stalledReason } from "./stalled-migration.ts";
 import { strandingOf } from "./stranded.ts";
+import { atMostCpus } from "../state/host-match.ts";
 import { observedOn, type ObservedMoves } from "./observed-cluster.ts";
 
 /** Empty reports, for a scheduler that does not lead. */
@@ -42,8 +43,11 @@ const asRejection = (name: string, blockers: readonly Blocker[]): Outcome => {
  * Kernel features that the container uses and that a live move's target must have. Empty for a cold move,
  * after which the program starts again and detects them itself.
  */
-const needsOf = (seen: ObservedMoves, container: Container, mode: MigrationMode): readonly string[] =>
-  mode === MigrationMode.COLD ? [] : (observedNow(seen, container)?.needs ?? []);
+const needsOf = (seen: ObservedMoves, container: Container, mode: MigrationMode): readonly string[] => {
+  if (mode === MigrationMode.COLD) return [];
+  const { mostCpus, needs = [] } = observedNow(seen, container) ?? {};
+  return mostCpus === undefined ? needs : [...needs, atMostCpus(mostCpus)];
+};
 
 /** Mode of a move that leaves it to the container's policy. */
 export const usualMode = (container: Container): MigrationMode =>
@@ -186,7 +190,7 @@ export const whyOf = (cluster: Cluster, seen: ObservedMoves, container: Containe
       ? []
       : blockersOf(seen, container).map(({ reason }) => reason)),
   ];
-  const demand = demandOf(cluster, container, { needs: observedNow(seen, container)?.needs ?? [] });
+  const demand = demandOf(cluster, container, { needs: needsOf(seen, container, MigrationMode.PRECOPY) });
   const tally = new ReasonTally();
   const others = Object.entries(nodes)
     .filter(([name]) => name !== container.allocation?.node)

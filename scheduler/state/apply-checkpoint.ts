@@ -126,7 +126,7 @@ export const checkpointStarted = (
   const fault = baseId === "" ? undefined : baseFault(cluster, baseId, { containerId, epoch, keepers });
   if (fault !== undefined) return reject("refused", fault);
   for (const one of before) if (one.state === CheckpointState.FAILED) forget(cluster, one);
-  const { arch, cpuFlags, criuVersion, features } = source.info;
+  const { arch, cpuFlags, criuVersion, features, platform } = source.info;
   const checkpoint: Checkpoint = {
     id,
     containerId,
@@ -147,6 +147,7 @@ export const checkpointStarted = (
     cpuFlags,
     features,
     arch,
+    ...(platform && { platform }),
     baseId,
     superseded: false,
     wholeBytes: 0,

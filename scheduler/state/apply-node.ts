@@ -1,5 +1,6 @@
 /** Commands of nodes: joining, trusted keys, state, cordon, and removal. */
 
+import { Feature } from "../../proto/contract/sandbox.ts";
 import { STREAM_KEY_BYTES } from "../../proto/contract/stream-key.ts";
 import {
   NodeState,
@@ -61,6 +62,7 @@ export const nodeJoined = (cluster: Cluster, { info, incarnation }: NodeJoined):
     const moved =
       known.info?.underlayAddress !== info.underlayAddress ||
       known.info.leasePort !== info.leasePort ||
+      known.info.features.includes(Feature.bootId) !== info.features.includes(Feature.bootId) ||
       !sameKey(known.info.tunnelKey ?? NO_KEY, info.tunnelKey ?? NO_KEY) ||
       // The orders of moves that are under way carry this key.
       !sameKey(known.info.streamKey, info.streamKey);

@@ -8,11 +8,14 @@ import { hostDifferences } from "./host-match.ts";
 
 /** Returns why a host cannot restore the checkpoint; empty means that it can. */
 export const unfitFor = (
-  checkpoint: Pick<Checkpoint, "arch" | "cpuFlags" | "criuVersion" | "features" | "source">,
+  checkpoint: Pick<Checkpoint, "arch" | "cpuFlags" | "criuVersion" | "features" | "platform" | "source">,
   to: NodeInfo,
 ): string[] => {
-  const { arch, cpuFlags, criuVersion, features, source } = checkpoint;
-  return hostDifferences(NodeInfo.fromPartial({ name: source, arch, cpuFlags, criuVersion, features }), to);
+  const { arch, cpuFlags, criuVersion, features, platform, source } = checkpoint;
+  return hostDifferences(
+    NodeInfo.fromPartial({ name: source, arch, cpuFlags, criuVersion, features, platform }),
+    to,
+  );
 };
 
 /** Returns the complete checkpoints of a container, newest first. */

@@ -1,6 +1,8 @@
 import { describe, expect, test } from "vitest";
 import { NodeInfo } from "../../proto/gen/godwit/v1/log.ts";
-import { hostDifferences, missingFeatures } from "./host-match.ts";
+import { Platform } from "../../proto/gen/godwit/v1/spec.ts";
+import { unfitFor } from "./checkpoint-fit.ts";
+import { hostDifferences, isAlike, missingFeatures } from "./host-match.ts";
 
 const info = (name: string, rest: Partial<NodeInfo> = {}): NodeInfo =>
   NodeInfo.fromPartial({
@@ -12,10 +14,39 @@ const info = (name: string, rest: Partial<NodeInfo> = {}): NodeInfo =>
     ...rest,
   });
 
+const on = (rest: Partial<Platform> = {}): Partial<NodeInfo> => ({
+  platform: {
+    xsaveBytes: 2440,
+    xsaveLayout: "2@576 9@2432",
+    possibleCpus: 8,
+    vdsoOutline: "a",
+    vdsoFunctions: "a",
+    ...rest,
+  },
+});
+const UNREPORTED = { platform: Platform.create() };
+const AVX512 = { cpuFlags: ["fpu", "sse2", "avx2", "avx512f"] };
+
 describe("what differs between two hosts", () => {
   test.each<[string, Partial<NodeInfo>, Partial<NodeInfo>, RegExp | undefined]>([
     ["nothing", {}, {}, undefined],
-    ["a newer CPU", {}, { cpuFlags: ["fpu", "sse2", "avx2", "avx512f"] }, undefined],
+    ["more instructions", on(), { ...on(), cpuFlags: ["fpu", "sse2", "avx2", "sha_ni"] }, undefined],
+    ["more registers", on(), { ...on(), ...AVX512 }, /n2 has more registers \(avx512f\).*--mode cold/],
+    ["more registers, between earlier agents", UNREPORTED, { ...UNREPORTED, ...AVX512 }, /more registers/],
+    ["more registers, in entries of an earlier scheduler", {}, AVX512, undefined],
+    [
+      "a larger XSAVE area",
+      on(),
+      on({ xsaveBytes: 2696 }),
+      /n2 has an XSAVE area of 2696 bytes instead of 2440/,
+    ],
+    ["a smaller XSAVE area", on(), on({ xsaveBytes: 832 }), /832 bytes instead of 2440/],
+    ["the layout of the XSAVE area", on(), on({ xsaveLayout: "2@576 9@2432 19@960" }), /another layout/],
+    ["an earlier agent on the target", on(), UNREPORTED, undefined],
+    ["an earlier agent on the source", UNREPORTED, on(), undefined],
+    ["a vDSO that CRIU redirects", on(), on({ vdsoOutline: "b", vdsoFunctions: "b" }), undefined],
+    ["a vDSO that CRIU takes for the same", on(), on({ vdsoFunctions: "b" }), /vDSO differs/],
+    ["the number of CPUs", on(), on({ possibleCpus: 128 }), undefined],
     ["an older CPU", {}, { cpuFlags: ["fpu", "sse2"] }, /CPU of node n2 lacks avx2,.*on n1/],
     [
       "many missing CPU flags",
@@ -49,7 +80,17 @@ describe("what differs between two hosts", () => {
     else {
       expect(reasons).toHaveLength(1);
       expect(reasons[0]).toMatch(expected);
+      expect(isAlike(info("n1", from), info("n2", to))).toBe(false);
     }
+  });
+
+  test("a checkpoint is restored only with the XSAVE area of its source", () => {
+    const checkpoint = { ...info("n1", on()), source: "n1" };
+    expect(unfitFor(checkpoint, info("n2", on()))).toEqual([]);
+    expect(unfitFor(checkpoint, info("n2", on({ xsaveBytes: 2696 })))[0]).toMatch(/XSAVE/);
+    expect(unfitFor({ ...checkpoint, platform: undefined }, info("n2", { ...on(), ...AVX512 }))[0]).toMatch(
+      /more registers/,
+    );
   });
 
   test("missing kernel features that a container needs", () => {

@@ -1,5 +1,6 @@
 /** Tells whether a running container can continue on another host without a restart. Pure functions. */
 
+import { platformDifference } from "../../proto/contract/platform.ts";
 import { Feature } from "../../proto/contract/sandbox.ts";
 import type { NodeInfo } from "../../proto/gen/godwit/v1/log.ts";
 import { someOf } from "../model/quantity.ts";
@@ -22,7 +23,13 @@ const signatureOf = (info: NodeInfo): string => {
   let signature = signatures.get(info);
   if (signature === undefined) {
     const instructions = info.cpuFlags.filter((flag) => INSTRUCTIONS.test(flag));
-    signature = JSON.stringify([info.arch, info.criuVersion, info.checkpointFault, instructions]);
+    signature = JSON.stringify([
+      info.arch,
+      info.criuVersion,
+      info.checkpointFault,
+      instructions,
+      info.platform,
+    ]);
     signatures.set(info, signature);
   }
   return signature;
@@ -35,6 +42,25 @@ export const isAlike = (from: NodeInfo, to: NodeInfo): boolean =>
 const missingInstructions = (from: NodeInfo, to: NodeInfo): string[] => {
   const there = new Set(to.cpuFlags);
   return from.cpuFlags.filter((flag) => INSTRUCTIONS.test(flag) && !there.has(flag));
+};
+
+/** CPU flags that each stand for registers in the XSAVE area. */
+const REGISTERS = ["xsave", "avx", "mpx", "avx512f", "ospke", "amx_tile"];
+const RESTART = "move the container with --mode cold, which restarts it";
+
+/**
+ * Returns why processes cannot continue on a host that has all their instructions. Entries of the log from before
+ * there were platforms did not follow this rule.
+ */
+const otherPlatform = (from: NodeInfo, to: NodeInfo): string | undefined => {
+  if (from.platform === undefined && to.platform === undefined) return undefined;
+  // The flags also tell it of agents that report no XSAVE area, and they give the difference a name.
+  const more = REGISTERS.filter((flag) => to.cpuFlags.includes(flag) && !from.cpuFlags.includes(flag));
+  const difference =
+    more.length > 0
+      ? `has more registers (${more.join(", ")}) and thus another XSAVE area, which would overwrite the stacks of running programs`
+      : platformDifference(from.platform, to.platform);
+  return difference && `unlike ${from.name}, node ${to.name} ${difference}: ${RESTART}`;
 };
 
 /** Returns why a program that ran on `from` cannot even be started on `to`; undefined means that it can. */
@@ -57,6 +83,8 @@ export const hostDifferences = (from: NodeInfo, to: NodeInfo): string[] => {
         `the CPU of node ${to.name} lacks ${someOf(missing, MISSING_SHOWN)}, which programs on ${from.name} may be using: ` +
           `move the container to a node with these features, or remove it and run it again on ${to.name}`,
       );
+    const other = missing.length > 0 ? undefined : otherPlatform(from, to);
+    if (other !== undefined) reasons.push(other);
   }
   if (from.checkpointFault !== "")
     reasons.push(
@@ -73,14 +101,26 @@ export const hostDifferences = (from: NodeInfo, to: NodeInfo): string[] => {
   return reasons;
 };
 
+const MOST_CPUS = "most-cpus:";
+/** Returns the need that stands for ObservedAllocation.mostCpus. */
+export const atMostCpus = (count: number): string => `${MOST_CPUS}${count}`;
+
+export const provides = ({ features, platform }: NodeInfo, need: string): boolean =>
+  need.startsWith(MOST_CPUS)
+    ? (platform?.possibleCpus ?? 0) <= Number(need.slice(MOST_CPUS.length))
+    : features.includes(need);
+
+const lackOf = ({ platform }: NodeInfo, need: string): string =>
+  need.startsWith(MOST_CPUS)
+    ? `has ${platform?.possibleCpus} possible CPUs, and a process has an AIO ring that can be restored with at most ${need.slice(MOST_CPUS.length)}: ${RESTART}`
+    : (LACKS.get(need) ?? `lacks ${need}, which the container uses`);
+
 /**
  * Returns the kernel features that the container uses (as its node reports them) and the other host lacks, as
  * messages.
  */
 export const missingFeatures = (needs: readonly string[], to: NodeInfo): string[] =>
-  needs
-    .filter((need) => !to.features.includes(need))
-    .map((need) => `node ${to.name} ${LACKS.get(need) ?? `lacks ${need}, which the container uses`}`);
+  needs.filter((need) => !provides(to, need)).map((need) => `node ${to.name} ${lackOf(to, need)}`);
 
 const OTHER_CGROUPS = "has another version of cgroups than the container sees: move it with --mode cold";
 const UPGRADED = "this version of Godwit";
@@ -115,6 +155,7 @@ const LACKS: ReadonlyMap<string, string> = new Map([
     "cannot run system containers: they need Linux 6.1, user namespaces and a mounted cgroup v2 hierarchy",
   ],
   [Feature.lxcfs, "has no lxcfs, which the container needs: start that service there, and restart the agent"],
+  [Feature.bootId, `cannot keep the container's boot id, which needs ${UPGRADED}: upgrade it, or ${RESTART}`],
   [Feature.cgroupV1, OTHER_CGROUPS],
   [Feature.cgroupV2, OTHER_CGROUPS],
 ]);

@@ -18,6 +18,7 @@ import { CheckpointPhase, CheckpointReport } from "../../proto/gen/godwit/v1/che
 import { AllocationState, type Command } from "../../proto/gen/godwit/v1/log.ts";
 import { DesiredSender } from "../leader/desired-sender.ts";
 import { DirectorySender } from "../leader/directory-sender.ts";
+import { LOG_VERSION } from "../leader/membership.ts";
 import { ReportService } from "../leader/report-service.ts";
 import { Reports } from "../leader/reports.ts";
 import type { Incoming } from "../log/link.ts";
@@ -152,6 +153,7 @@ class Leader {
       directory: new DirectorySender({ publish: () => undefined }, 1),
       propose: (command) => Promise.resolve(world.drive.try(command)),
       leading: () => world.leader === this,
+      logVersion: () => LOG_VERSION,
       leaseMs: LEASE_MS,
       nowMs: () => world.nowMs,
       machine: { monotonicMs: () => 0, soon: () => ({ [Symbol.dispose]: () => undefined }) },

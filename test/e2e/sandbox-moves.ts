@@ -11,16 +11,21 @@ const linesOf = (text: string): string[] =>
     .split("\n")
     .map((line) => line.trim().replace(/\s+/g, " "));
 
-/** Expects the same output of each command before and after each move. */
+export const bootIdIn = async (cluster: ClusterUser, name: string): Promise<string> =>
+  (await cluster.sh(name, "cat /proc/sys/kernel/random/boot_id")).trim();
+
+/** Expects the same boot id, and the same output of each command, before and after each move. */
 async function expectEverywhere(
   cluster: ClusterUser,
   name: string,
   outputs: Readonly<Record<string, string>>,
 ): Promise<void> {
+  const bootId = await bootIdIn(cluster, name);
   for (const to of [undefined, "n2", "n1"]) {
     if (to !== undefined) await cluster.must("move", name, to);
     const said = await cluster.sh(name, Object.keys(outputs).join("\n"));
     expect(linesOf(said), `on ${to ?? "its first host"}`).toEqual(Object.values(outputs));
+    expect(await bootIdIn(cluster, name)).toBe(bootId);
   }
   expect(await cluster.container(name)).toMatchObject({ state: "running", restarts: 0 });
 }

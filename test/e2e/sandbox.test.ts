@@ -13,8 +13,9 @@ import { tmpdir } from "node:os";
 
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 
+import { readBootId } from "../../agent/native/proc.ts";
 import { REDIS_COMMAND, REDIS_IMAGE, TestCluster, until } from "./cluster.ts";
-import { expectSandboxMoves, expectSystemContainerMoves } from "./sandbox-moves.ts";
+import { bootIdIn, expectSandboxMoves, expectSystemContainerMoves } from "./sandbox-moves.ts";
 
 let cluster: TestCluster;
 beforeAll(async () => {
@@ -26,6 +27,9 @@ afterAll(async () => {
 
 test("a container keeps its sandbox in a move", async () => {
   await expectSandboxMoves(cluster);
+  const bootId = await bootIdIn(cluster, "boxed");
+  expect(bootId).toMatch(/^[0-9a-f-]{36}$/);
+  expect(bootId).not.toBe(readBootId());
 });
 
 test("--args keeps the image's entrypoint, and setuid programs work by default", async () => {
@@ -150,10 +154,13 @@ test("a system container moves with its own mounts and mount namespaces, and nam
   const flags = "--node n1 --system --cap-add SYS_ADMIN".split(" ");
   await cluster.must("run", ...flags, "units", "redis", "--", "sh", "-c", script);
   await until("its mounts", () => cluster.sh("units", "ls /tmp/own/ready"));
+  const bootId = await bootIdIn(cluster, "units");
   for (const to of ["n2", "n1"]) {
     await cluster.must("move", "units", to);
     const look = "cd /proc/$(cat /pid)/root; ls tmp; cat root/file; touch file 2>&1; ls /root";
     expect(await cluster.sh("units", look)).toBe("ready\nkept\ntouch: file: Read-only file system\n");
+    const inUnit = await cluster.sh("units", "cat /proc/$(cat /pid)/root/proc/sys/kernel/random/boot_id");
+    expect(inUnit.trim()).toBe(bootId);
   }
   await cluster.sh("units", "mount -t tmpfs other /tmp");
   expect((await cluster.cli(["move", "units", "n2"])).stderr).toContain("something else at /tmp");
@@ -234,13 +241,16 @@ describe("a system container that has moved there and back", () => {
   test("returns to a checkpoint after a clean shutdown", async () => {
     await cluster.sh("server", "redis-cli flushall; redis-cli set moment then; rm -f /shut-down");
     const { id } = await cluster.json<{ id: string }>("checkpoint", "create", "server");
+    const bootId = await bootIdIn(cluster, "server");
     await cluster.must("restart", "server");
     await answers();
+    expect([bootId, readBootId()]).not.toContain(await bootIdIn(cluster, "server"));
     expect(await cluster.sh("server", "ls /shut-down; ls /run")).toBe("/shut-down\nlock\n");
     await cluster.must("stop", "server");
     await cluster.must("checkpoint", "restore", id);
     await answers();
     expect(await cluster.sh("server", "redis-cli get moment")).toBe("then\n");
+    expect(await bootIdIn(cluster, "server")).toBe(bootId);
   });
 
   test("keeps the owners of its files in a cold move, and leaves no mount behind", async () => {

@@ -102,6 +102,8 @@ const hostOf = (
     criuCorrections: undefined,
     criuNamespaces: undefined,
     socketsProgram: undefined,
+    bindProgram: undefined,
+    platform: undefined,
     shim,
     images: {
       list: async () => {

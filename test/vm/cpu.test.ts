@@ -14,7 +14,7 @@ describe("a machine with an older CPU", () => {
     await cluster[Symbol.asyncDispose]();
   });
 
-  test("takes no container from a machine with a newer CPU, but can move its own there", async () => {
+  test("exchanges containers with a machine whose CPU has more registers only by restarting them", async () => {
     for (const [name, node] of [
       ["strong", "n1"],
       ["weak", "n2"],
@@ -24,6 +24,11 @@ describe("a machine with an older CPU", () => {
     expect(refused.code).toBe(3);
     expect(refused.stderr).toContain("the CPU of node n2 lacks");
     expect(await cluster.container("strong")).toMatchObject({ node: "n1", state: "running" });
-    expect(await cluster.json("move", "weak", "n1")).toMatchObject({ state: "finished", to: "n1" });
+    const larger = await cluster.cli(["move", "weak", "n1"]);
+    expect([larger.code, larger.stderr]).toEqual([3, expect.stringContaining("another XSAVE area")]);
+    expect(await cluster.json("move", "weak", "n1", "--mode", "cold")).toMatchObject({
+      state: "finished",
+      to: "n1",
+    });
   });
 });

@@ -9,7 +9,9 @@ import { existsSync, lstatSync, readdirSync, readFileSync, writeFileSync } from 
 import { isBeyondKnownCriu } from "../../../proto/contract/criu-release.ts";
 import { GodwitError } from "../../../proto/contract/error.ts";
 import type { CheckpointDescription } from "../../../proto/gen/godwit/v1/stream.ts";
+import { BOOT_ID } from "../../runtime/container/bundle.ts";
 import type { ContainerPaths } from "../../runtime/container/paths.ts";
+import { stagedPath } from "../../runtime/guest/staging.ts";
 import { splitDeviceNumber } from "../../native/files.ts";
 import { readText } from "../../native/proc.ts";
 import { hardLimit } from "../../native/process.ts";
@@ -55,7 +57,11 @@ export class Admission {
     const own = { nice: hardLimit("nice priority"), realtime: hardLimit("realtime priority") };
     const attributes = `/proc/${labelledPid}/attr`;
     const label = labelIn(readText(`${attributes}/apparmor/current`) || readText(`${attributes}/current`));
-    const rules = hostRules(config, { ioUring: noCures, label, limits: own });
+    const isGuest = config.linux.namespaces.some(({ type }) => type === "user");
+    // The agent mounts this one itself, so runc's configuration lacks it.
+    const source = isGuest ? stagedPath(paths, paths.bootId) : paths.bootId;
+    const mounts = [...config.mounts, { destination: BOOT_ID, type: "bind", source, options: ["ro"] }];
+    const rules = hostRules({ ...config, mounts }, { ioUring: noCures, label, limits: own });
     return new Admission(paths, rules, isBeyondKnownCriu(criuVersion));
   }
 

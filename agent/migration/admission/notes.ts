@@ -7,8 +7,11 @@ import { refuse } from "./refusal.ts";
 
 /** Name by which CRIU knows the container's output; see OutputPipes. Empty if the first process has closed it. */
 const PIPE = /^(pipe:\[\d+\])?$/;
+const UUID = /^[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$/;
 
-export function checkDescription({ rememberedFiles, stderrPipe, stdoutPipe }: CheckpointDescription): void {
+export function checkDescription(description: CheckpointDescription): void {
+  const { bootId, rememberedFiles, stderrPipe, stdoutPipe } = description;
+  if (bootId !== undefined && !UUID.test(bootId)) refuse("its boot id is invalid");
   if (rememberedFiles.length > MOST_REMEMBERED_FILES) refuse("it lists too many inode numbers to correct");
   for (const pipe of [stdoutPipe, stderrPipe])
     if (!PIPE.test(pipe)) refuse(`its output goes to '${pipe}' instead of a pipe`);

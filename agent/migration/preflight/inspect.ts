@@ -2,11 +2,12 @@
 
 import { statSync } from "node:fs";
 
+import { mostCpusForRing } from "../../../proto/contract/platform.ts";
 import { CAPABILITIES, Feature } from "../../../proto/contract/sandbox.ts";
 import type { Blocker, VolumeMount } from "../../../proto/gen/godwit/v1/spec.ts";
 import { MOST_MOUNTS } from "../../model/guest.ts";
 import { longTurns } from "../../native/fair-turns.ts";
-import { CGROUP_MOUNT, MASKED_PATHS, READONLY_PATHS } from "../../runtime/container/bundle.ts";
+import { BOOT_ID, CGROUP_MOUNT, MASKED_PATHS, READONLY_PATHS } from "../../runtime/container/bundle.ts";
 import { LXCFS_FILES } from "../../runtime/container/lxcfs.ts";
 import { GHOST_LIMIT_BYTES } from "../../criu/criu.ts";
 import { readMappings } from "../../memory/mappings.ts";
@@ -44,6 +45,8 @@ export interface Findings {
   readonly blockers: readonly Blocker[];
   /** Features that the container's next host must have; see NodeInfo. */
   readonly needs: readonly string[];
+  /** See ObservedAllocation.mostCpus. */
+  readonly mostCpus?: number;
   /** TCP connections that no process had accepted yet. */
   readonly backlog: ReadonlySet<string>;
   /** Whether something was left out, because inspecting all of the container would cost too much. */
@@ -59,7 +62,7 @@ const MAX_MAPS = 64;
 
 const NAMESPACES = ["user", "mnt", "pid", "net", "ipc", "uts", "time"] as const;
 /** Every host mounts something of its own at these places. */
-const MASKED = new Set([...MASKED_PATHS, ...READONLY_PATHS, ...LXCFS_FILES, CGROUP_MOUNT]);
+const MASKED = new Set([...MASKED_PATHS, ...READONLY_PATHS, ...LXCFS_FILES, BOOT_ID, CGROUP_MOUNT]);
 
 /**
  * Inspects a container's processes. What they open afterwards is not seen.
@@ -99,6 +102,7 @@ export async function inspect(
   return {
     blockers: look.found,
     needs: [...look.needs, ...(usesIpv6 ? ["ipv6"] : [])],
+    ...(look.ringBytes === Infinity ? {} : { mostCpus: mostCpusForRing(look.ringBytes) }),
     backlog: waiting,
     partial: look.isFull || members.length > MAX_PROCESSES,
   };
@@ -131,6 +135,8 @@ class Look {
   readonly found: Blocker[] = [];
   readonly watches: Watch[] = [];
   readonly needs = new Set<string>();
+  /** Size of the smallest AIO ring. */
+  ringBytes = Infinity;
   readonly #initPid: number;
   readonly #namespaces: readonly string[];
   readonly #devices: ReadonlySet<number>;
@@ -164,6 +170,8 @@ class Look {
 
   /** @param provided paths of the container's volumes, which its next host mounts, too */
   mounts(provided: readonly string[]): void {
+    const [file, folder] = [BOOT_ID, "/proc"].map((path) => deviceOf(`/proc/${this.#initPid}/root${path}`));
+    if (file !== -1 && file !== folder) this.needs.add(Feature.bootId);
     if (this.#mountNamespaces !== undefined)
       return this.add(ownMountsBlocker([this.#initPid, ...this.#mountNamespaces.values()], provided));
     for (const mount of parseMountinfo(readText(`/proc/${this.#initPid}/mountinfo`))) {
@@ -198,7 +206,8 @@ class Look {
     });
     if (this.#maps < MAX_MAPS) {
       this.#maps += 1;
-      const { paths, longestBytes, allBytes } = yield* mappingsOf(pid);
+      const { paths, longestBytes, allBytes, ringBytes } = yield* mappingsOf(pid);
+      this.ringBytes = Math.min(this.ringBytes, ringBytes);
       for (const path of paths) this.add(mappingBlocker(who, path));
       const limitBytes = canScanPagemap() ? Infinity : MOST_RESERVED_BYTES;
       this.add(reservationBlocker(who, { longestBytes, allBytes }, limitBytes));
@@ -344,6 +353,8 @@ const unfound = (count: number): Blocker =>
   );
 
 interface MappingsSeen {
+  /** Size of the smallest AIO ring. */
+  readonly ringBytes: number;
   /** Mapped devices and other special mappings, each once. */
   readonly paths: ReadonlySet<string>;
   /** Sizes of private mappings; see reservationBlocker. */
@@ -364,18 +375,20 @@ function* mappingsOf(pid: number): Generator<void, MappingsSeen> {
   const paths = new Set<string>();
   let longestBytes = 0;
   let allBytes = 0;
+  let ringBytes = Infinity;
   for (const part of readMappings(pid)) {
     for (const { start, end, own: isOwn, usable, name } of part) {
       if (name.startsWith("/secretmem") || name === "[uprobes]") paths.add(name);
       else if (name.startsWith("/dev/") && !paths.has(name) && isDevice(mappedFile(pid, start, end)))
         paths.add(name);
+      if (name === "/[aio] (deleted)") ringBytes = Math.min(ringBytes, end - start);
       if (!isOwn) continue;
       allBytes += end - start;
       if (usable) longestBytes = Math.max(longestBytes, end - start);
     }
     yield;
   }
-  return { paths, longestBytes, allBytes };
+  return { paths, longestBytes, allBytes, ringBytes };
 }
 
 const major = (device: number): number => ((device >> 8) & 0xfff) | (Math.floor(device / 2 ** 32) & ~0xfff);

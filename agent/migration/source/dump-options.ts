@@ -7,7 +7,8 @@ import type { ContainerSpec } from "../../../proto/gen/godwit/v1/spec.ts";
 import type { DumpInputs } from "../../criu/criu.ts";
 import { parseMountinfo } from "../../native/mountinfo.ts";
 import { readText } from "../../native/proc.ts";
-import { MASKED_PATHS } from "../../runtime/container/bundle.ts";
+import { bootIdOf } from "../../runtime/container/boot-id.ts";
+import { BOOT_ID, MASKED_PATHS } from "../../runtime/container/bundle.ts";
 import { mayMount } from "../../runtime/container/confinement.ts";
 import { memoryMountsOf } from "../../runtime/container/memory-mounts.ts";
 import { volumeFolder } from "../../runtime/container/paths.ts";
@@ -42,7 +43,8 @@ export function providedIn(runtime: ContainerRuntime, spec: ContainerSpec, initP
   const masked = MASKED_PATHS.filter(
     (path) => statSync(`/proc/${initPid}/root${path}`, { throwIfNoEntry: false }) !== undefined,
   );
-  return [...providedMountsOf(spec, runtime).map(({ destination }) => destination), ...masked];
+  const bootId = bootIdOf(runtime.paths) === undefined ? [] : [BOOT_ID];
+  return [...providedMountsOf(spec, runtime).map(({ destination }) => destination), ...masked, ...bootId];
 }
 
 /** CRIU recognizes the host's mounts by their paths alone. It would drop the files of another mount at such a path. */

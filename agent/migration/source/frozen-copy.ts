@@ -14,6 +14,7 @@ import {
   RecordKind,
   type RememberedFile,
 } from "../../../proto/gen/godwit/v1/stream.ts";
+import { bootIdOf } from "../../runtime/container/boot-id.ts";
 import { dump } from "../../criu/criu.ts";
 import { correctFiles } from "../../criu/dump-files/correct-files.ts";
 import { pageServerHeader } from "../../criu/page-server.ts";
@@ -342,6 +343,8 @@ export class FrozenCopy {
     return CheckpointDescription.fromPartial({
       containerId: runtime.id,
       criuVersion: host.criuVersion,
+      platform: host.platform,
+      bootId: bootIdOf(runtime.paths),
       stdoutPipe: output.stdout,
       stderrPipe: output.stderr,
       externalMounts: providedIn(runtime, record.spec, pid),

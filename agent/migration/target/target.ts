@@ -4,6 +4,7 @@ import { closeSync, openSync } from "node:fs";
 import { rm } from "node:fs/promises";
 
 import { GodwitError } from "../../../proto/contract/error.ts";
+import { platformDifference } from "../../../proto/contract/platform.ts";
 import { diskQuotaOf } from "../../../proto/contract/rates.ts";
 import { MigrationPhase, type MigrationOrder } from "../../../proto/gen/godwit/v1/agent.ts";
 import { MigrationMode } from "../../../proto/gen/godwit/v1/spec.ts";
@@ -11,9 +12,11 @@ import { CheckpointDescription } from "../../../proto/gen/godwit/v1/stream.ts";
 import { Admission } from "../admission/admission.ts";
 import { EXTERNAL_NETNS, restore } from "../../criu/criu.ts";
 import { CriuSession } from "../../criu/criu-session.ts";
+import { completeVdsos } from "../../criu/vdso.ts";
 import { endFilling, filled, forgetFilling, isUnfinished, LazyPages } from "../../pager/lazy-pages.ts";
 import { planFile, writePlan } from "../../criu/restore-plan.ts";
 import { contentsOf } from "../forecast/contents.ts";
+import { keepBootId } from "../../runtime/container/boot-id.ts";
 import { dropMemoryMounts } from "../../runtime/container/memory-mounts.ts";
 import { OutputPipes } from "../../runtime/container/output-pipes.ts";
 import { restoreCgroups } from "../../runtime/guest/cgroups.ts";
@@ -164,6 +167,9 @@ export async function restoreReceived(
       `the dump was made by CRIU ${description.criuVersion}, and this host has CRIU ${host.criuVersion}; install the same version on both hosts (deploy/setup.sh)`,
     );
   }
+  const difference = platformDifference(description.platform, host.platform);
+  if (difference !== undefined)
+    throw new GodwitError("refused", `unlike the host that made the dump, this one ${difference}`);
   const encoded = Buffer.from(CheckpointDescription.encode(description).finish()).toString("base64");
   inputs.setStatus({
     kind: "restoring",
@@ -309,6 +315,7 @@ export class RestorePlace implements AsyncDisposable {
     fitMemoryMounts(record.spec, runtime.paths);
     progress.stepDone("list the pages, record the arrival, and mount");
     this.#admission.admit(description, EXTERNAL_NETNS);
+    keepBootId(runtime.paths, description.bootId);
     progress.stepDone("check the dump");
     const enterCgroups = isGuest(record.spec)
       ? restoreCgroups(runtime.cgroup.v2Folder, runtime.paths.images)
@@ -366,6 +373,7 @@ export class RestorePlace implements AsyncDisposable {
         if (!closesConnections)
           refuseGrowthOverLimit(runtime.cgroup, restored, description, record.spec.limits);
         enterCgroups?.(restored);
+        completeVdsos(init.pid, restored, description.platform?.vdsoOutline === host.platform.vdsoOutline);
         await correctRememberedFiles(description.rememberedFiles, restored);
         await attached;
         const differences = applySettings(settings, runtime.cgroup.processes());

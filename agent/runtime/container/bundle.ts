@@ -8,6 +8,8 @@ import { capabilitiesOf, devicesOf, seccompProfile } from "./confinement.ts";
 
 /** The place where a container sees its own cgroups. */
 export const CGROUP_MOUNT = "/sys/fs/cgroup";
+/** The place where a container reads its boot id; see boot-id.ts. */
+export const BOOT_ID = "/proc/sys/kernel/random/boot_id";
 /** The place of the init in containers that ask for one. */
 export const INIT_PROGRAM = "/dev/init";
 

@@ -25,6 +25,8 @@ export interface ContainerPaths {
   readonly log: string;
   /** File with the names of the output pipes; see output-names.ts. */
   readonly outputNames: string;
+  /** File with its boot id; see boot-id.ts. */
+  readonly bootId: string;
   readonly data: string;
   /** These two change when the container gets a disk quota. */
   readonly upper: string;
@@ -65,6 +67,7 @@ export function containerPaths(config: AgentConfig, containerId: string): Contai
     staging: `/run/godwit-guests/${containerId}`,
     log: `${dir}/log`,
     outputNames: `${dir}/output-pipes.json`,
+    bootId: `${dir}/boot-id`,
     data,
     get upper() {
       return `${layerParentIn(data)}/upper`;

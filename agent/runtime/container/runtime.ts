@@ -26,6 +26,7 @@ import { prepareSystemd } from "../guest/systemd.ts";
 import { enforceLimits } from "../limits/container-limits.ts";
 import { QuotaDisk } from "../limits/quota-disk.ts";
 import { mountVolumes, prepareVolumeFolders } from "../../volumes/container-mounts.ts";
+import { expectBootId, renewBootId } from "./boot-id.ts";
 import { commandOf, ociConfig, ociJson, stopSignalOf } from "./bundle.ts";
 import { allowsSetuid, capabilitiesOf } from "./confinement.ts";
 import {
@@ -122,6 +123,9 @@ export class ContainerRuntime {
         throw withEntrypointHint(GodwitError.from(error), record);
       });
     const init = this.initProcess(pid);
+    // With a boot id of its own, the container could not move to a host of an earlier version.
+    const mayHaveBootId = this.#host.network.peers.every(({ takesBootIds }) => takesBootIds === true);
+    await renewBootId(this.paths, pid, mayHaveBootId ? this.#host.bindProgram : undefined);
     await this.attachOutput(record, pipes, init);
     await this.applyOwnLimits(spec);
     return init;
@@ -141,6 +145,7 @@ export class ContainerRuntime {
   async createPlaceholder(record: ContainerRecord, pipes: OutputPipes, signal: AbortSignal): Promise<number> {
     await keepMemoryMounts(record.spec, this.paths);
     await prepareProvidedMounts(record.spec, this);
+    expectBootId(record.spec, this.paths);
     prepareVolumeFolders({ spec: record.spec, paths: this.paths });
     await this.prepareNetwork(record);
     const { placeholderRootfs: target, placeholderUpper: upper, placeholderWork: work } = this.paths;

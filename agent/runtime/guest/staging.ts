@@ -4,7 +4,7 @@
  * that user and the host's root can enter.
  */
 
-import { chmodSync, chownSync, lchownSync, mkdirSync, readdirSync } from "node:fs";
+import { chmodSync, chownSync, lchownSync, mkdirSync, readdirSync, statSync, writeFileSync } from "node:fs";
 import { basename, dirname } from "node:path";
 
 import type { ContainerSpec } from "../../../proto/gen/godwit/v1/spec.ts";
@@ -19,10 +19,12 @@ export const stagedPath = ({ staging }: ContainerPaths, folder: string): string 
 export const reachablePath = (spec: ContainerSpec, paths: ContainerPaths, folder: string): string =>
   isGuest(spec) ? stagedPath(paths, folder) : folder;
 
-/** Mounts one of the container's folders at its `stagedPath`. */
+/** Mounts one of the container's folders or files at its `stagedPath`. */
 export function stage(paths: ContainerPaths, folder: string): void {
   const target = stagedPath(paths, folder);
-  mkdirSync(target, { recursive: true, mode: 0o700 });
+  const isFile = statSync(folder).isFile();
+  mkdirSync(isFile ? paths.staging : target, { recursive: true, mode: 0o700 });
+  if (isFile) writeFileSync(target, "");
   for (const parent of [dirname(paths.staging), paths.staging]) {
     chownSync(parent, 0, GUEST_ROOT);
     chmodSync(parent, 0o710);

@@ -13,7 +13,7 @@ import { withoutPrefix } from "../../../proto/contract/ipv4.ts";
 import { ENTRY_GATEWAY } from "../../../proto/contract/network.ts";
 import type { Orders } from "../../../proto/contract/orders.ts";
 import { directorySubject } from "../../../proto/contract/subjects.ts";
-import { type DesiredAllocation, type Report, Role } from "../../../proto/gen/godwit/v1/agent.ts";
+import { type DesiredAllocation, type Peer, type Report, Role } from "../../../proto/gen/godwit/v1/agent.ts";
 import { DesiredState } from "../../../proto/gen/godwit/v1/log.ts";
 import { DirectoryPage } from "../../../proto/gen/godwit/v1/network.ts";
 import type { AgentConfig } from "../../config.ts";
@@ -168,6 +168,11 @@ export class HostNetwork implements Disposable {
     return faults.filter(Boolean).join("; ");
   }
 
+  /** All nodes of the cluster, including this one. */
+  get peers(): Peer[] {
+    return this.#orders?.peers ?? [];
+  }
+
   get tunnelKey(): Buffer | undefined {
     return this.#wireGuard.offeredKey;
   }
@@ -289,7 +294,7 @@ export class HostNetwork implements Disposable {
   }
 
   get #wantedPaths(): Paths {
-    const hosts = new Set((this.#orders?.peers ?? []).map((peer) => peer.underlayAddress));
+    const hosts = new Set(this.peers.map((peer) => peer.underlayAddress));
     hosts.delete(this.#means.config.underlayAddress);
     const isEncrypted = this.#reader.directory.connectivity.encryption === true;
     return { hosts: [...hosts], isEncrypted, underlayMtu: this.#overlay.underlayMtu };
@@ -300,7 +305,7 @@ export class HostNetwork implements Disposable {
     const paths = this.#wantedPaths;
     const key = base64Of(this.tunnelKey);
     if (!paths.isEncrypted) await this.#wireGuard.remove();
-    else if (await this.#wireGuard.apply(this.#orders?.peers ?? [], paths.underlayMtu)) this.#paths.forget();
+    else if (await this.#wireGuard.apply(this.peers, paths.underlayMtu)) this.#paths.forget();
     await this.#paths.apply(paths);
     await this.#overlay.fitInto(this.#paths.smallestMtu(paths));
     if (base64Of(this.tunnelKey) !== key) this.#means.changed();
@@ -330,10 +335,7 @@ export class HostNetwork implements Disposable {
     if (nodeAddress === undefined || !this.#isInformed) return;
     const { directory } = this.#reader;
     const allocations = this.#allocations;
-    const hosts = [
-      ...(this.#orders?.peers ?? []).map((peer) => peer.underlayAddress),
-      ...this.#natsAddresses,
-    ];
+    const hosts = [...this.peers.map((peer) => peer.underlayAddress), ...this.#natsAddresses];
     const links = new Map(this.#links.entries().filter(([id]) => hasHostInterface(attachmentOf(id))));
     const view = {
       nodeAddress,
@@ -377,7 +379,7 @@ export class HostNetwork implements Disposable {
     await this.#entry.follow({
       entry,
       forwards: entry?.node === this.#means.config.node ? clusterForwards(directory) : [],
-      peers: this.#orders?.peers ?? [],
+      peers: this.peers,
       gateway: this.#nodeAddress,
       mtu: this.#overlay.mtu,
     });

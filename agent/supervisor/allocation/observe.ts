@@ -30,6 +30,7 @@ export function observe(
     restartGeneration: record.restartGeneration,
     blockers: [...(findings?.blockers ?? []), ...obstacles],
     needs: [...(findings?.needs ?? [])],
+    ...(findings?.mostCpus === undefined ? {} : { mostCpus: findings.mostCpus }),
     health: healthOf(record),
   };
 }

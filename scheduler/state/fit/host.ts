@@ -1,6 +1,6 @@
 /** Placement filter for the compatibility of hosts. */
 
-import { hostDifferences, isAlike, missingFeatures, otherArchitecture } from "../host-match.ts";
+import { hostDifferences, isAlike, missingFeatures, otherArchitecture, provides } from "../host-match.ts";
 import type { Demand, Spot } from "./demand.ts";
 import type { Filter, Obstacle } from "./filter.ts";
 
@@ -23,7 +23,7 @@ export const HOST: Filter = {
   blocks: (demand, spot) => {
     const { info } = spot.node;
     if (info === undefined) return false;
-    for (const need of demand.needs) if (!info.features.includes(need)) return true;
+    for (const need of demand.needs) if (!provides(info, need)) return true;
     if (demand.source === undefined || isAlike(demand.source, info)) return false;
     return differences(demand, spot).length > 0;
   },

@@ -14,6 +14,7 @@ import { AllocationState, Command } from "../../../proto/gen/godwit/v1/log.ts";
 import { HealthState } from "../../../proto/gen/godwit/v1/spec.ts";
 import { DesiredSender } from "../../../scheduler/leader/desired-sender.ts";
 import { DirectorySender } from "../../../scheduler/leader/directory-sender.ts";
+import { LOG_VERSION } from "../../../scheduler/leader/membership.ts";
 import { ReportService } from "../../../scheduler/leader/report-service.ts";
 import { Reports } from "../../../scheduler/leader/reports.ts";
 import type { Incoming } from "../../../scheduler/log/link.ts";
@@ -58,6 +59,7 @@ class World {
       sender,
       directory: new DirectorySender({ publish: () => undefined }, 1),
       propose: (one) => Promise.resolve(this.drive.try(one)),
+      logVersion: () => LOG_VERSION,
       leading: () => true,
       leaseMs: LEASE_MS,
       nowMs: () => 1_000,

@@ -504,6 +504,8 @@ export interface ObservedAllocation {
    * NodeInfo.features.
    */
   needs: string[];
+  /** Its next host may have at most this many possible CPUs, or its AIO rings would get another size there. */
+  mostCpus?: number | undefined;
   health: HealthState;
   /** Output of the last health check, cut to a few hundred bytes. */
   healthOutput: string;
@@ -620,7 +622,11 @@ export interface Peer {
   /** See the fields of the same names in NodeInfo. */
   streamKey: Buffer;
   leasePort: number;
-  tunnelKey?: Buffer | undefined;
+  tunnelKey?:
+    | Buffer
+    | undefined;
+  /** The node accepts containers that have their own boot id. */
+  takesBootIds?: boolean | undefined;
 }
 
 export interface NetworkSettings {
@@ -2539,6 +2545,7 @@ function createBaseObservedAllocation(): ObservedAllocation {
     restartGeneration: 0,
     blockers: [],
     needs: [],
+    mostCpus: undefined,
     health: HealthState.UNSPECIFIED,
     healthOutput: "",
     restartInMs: 0,
@@ -2588,6 +2595,9 @@ export const ObservedAllocation: MessageFns<ObservedAllocation> = {
     }
     for (const v of message.needs) {
       writer.uint32(90).string(v!);
+    }
+    if (message.mostCpus !== undefined) {
+      writer.uint32(2000).uint32(message.mostCpus);
     }
     if (message.health !== HealthState.UNSPECIFIED) {
       writer.uint32(960).int32(healthStateToNumber(message.health));
@@ -2727,6 +2737,14 @@ export const ObservedAllocation: MessageFns<ObservedAllocation> = {
             }
 
             message.needs.push(reader.string());
+            continue;
+          }
+          case 250: {
+            if (tag !== 2000) {
+              break;
+            }
+
+            message.mostCpus = reader.uint32();
             continue;
           }
           case 120: {
@@ -2874,6 +2892,11 @@ export const ObservedAllocation: MessageFns<ObservedAllocation> = {
       needs: globalThis.Array.isArray(object?.needs)
         ? object.needs.map((e: any) => globalThis.String(e))
         : [],
+      mostCpus: isSet(object.mostCpus)
+        ? globalThis.Number(object.mostCpus)
+        : isSet(object.most_cpus)
+        ? globalThis.Number(object.most_cpus)
+        : undefined,
       health: isSet(object.health) ? healthStateFromJSON(object.health) : HealthState.UNSPECIFIED,
       healthOutput: isSet(object.healthOutput)
         ? globalThis.String(object.healthOutput)
@@ -2956,6 +2979,9 @@ export const ObservedAllocation: MessageFns<ObservedAllocation> = {
     if (message.needs?.length) {
       obj.needs = message.needs;
     }
+    if (message.mostCpus !== undefined) {
+      obj.mostCpus = Math.round(message.mostCpus);
+    }
     if (message.health !== HealthState.UNSPECIFIED) {
       obj.health = healthStateToJSON(message.health);
     }
@@ -3011,6 +3037,7 @@ export const ObservedAllocation: MessageFns<ObservedAllocation> = {
     message.restartGeneration = object.restartGeneration ?? 0;
     message.blockers = object.blockers?.map((e) => Blocker.fromPartial(e)) || [];
     message.needs = object.needs?.map((e) => e) || [];
+    message.mostCpus = object.mostCpus ?? undefined;
     message.health = object.health ?? HealthState.UNSPECIFIED;
     message.healthOutput = object.healthOutput ?? "";
     message.restartInMs = object.restartInMs ?? 0;
@@ -3640,7 +3667,14 @@ export const Desired: MessageFns<Desired> = {
 };
 
 function createBasePeer(): Peer {
-  return { node: "", underlayAddress: "", streamKey: Buffer.alloc(0), leasePort: 0, tunnelKey: undefined };
+  return {
+    node: "",
+    underlayAddress: "",
+    streamKey: Buffer.alloc(0),
+    leasePort: 0,
+    tunnelKey: undefined,
+    takesBootIds: undefined,
+  };
 }
 
 export const Peer: MessageFns<Peer> = {
@@ -3659,6 +3693,9 @@ export const Peer: MessageFns<Peer> = {
     }
     if (message.tunnelKey !== undefined) {
       writer.uint32(1618).bytes(message.tunnelKey);
+    }
+    if (message.takesBootIds !== undefined) {
+      writer.uint32(2000).bool(message.takesBootIds);
     }
     return writer;
   },
@@ -3716,6 +3753,14 @@ export const Peer: MessageFns<Peer> = {
             message.tunnelKey = Buffer.from(reader.bytes());
             continue;
           }
+          case 250: {
+            if (tag !== 2000) {
+              break;
+            }
+
+            message.takesBootIds = reader.bool();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -3751,6 +3796,11 @@ export const Peer: MessageFns<Peer> = {
         : isSet(object.tunnel_key)
         ? Buffer.from(bytesFromBase64(object.tunnel_key))
         : undefined,
+      takesBootIds: isSet(object.takesBootIds)
+        ? globalThis.Boolean(object.takesBootIds)
+        : isSet(object.takes_boot_ids)
+        ? globalThis.Boolean(object.takes_boot_ids)
+        : undefined,
     };
   },
 
@@ -3771,6 +3821,9 @@ export const Peer: MessageFns<Peer> = {
     if (message.tunnelKey !== undefined) {
       obj.tunnelKey = base64FromBytes(message.tunnelKey);
     }
+    if (message.takesBootIds !== undefined) {
+      obj.takesBootIds = message.takesBootIds;
+    }
     return obj;
   },
 
@@ -3784,6 +3837,7 @@ export const Peer: MessageFns<Peer> = {
     message.streamKey = object.streamKey ?? Buffer.alloc(0);
     message.leasePort = object.leasePort ?? 0;
     message.tunnelKey = object.tunnelKey ?? undefined;
+    message.takesBootIds = object.takesBootIds ?? undefined;
     return message;
   },
 };

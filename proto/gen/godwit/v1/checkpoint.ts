@@ -6,6 +6,7 @@
 
 /* eslint-disable */
 import { BinaryReader, BinaryWriter } from "@bufbuild/protobuf/wire";
+import { Platform } from "./spec.ts";
 
 export const protobufPackage = "godwit.v1";
 
@@ -182,6 +183,9 @@ export interface Checkpoint {
   cpuFlags: string[];
   features: string[];
   arch: string;
+  platform?:
+    | Platform
+    | undefined;
   /**
    * Id of the checkpoint on which this one builds: this one contains only the differences. Empty: it contains
    * everything.
@@ -368,6 +372,7 @@ function createBaseCheckpoint(): Checkpoint {
     cpuFlags: [],
     features: [],
     arch: "",
+    platform: undefined,
     baseId: "",
     superseded: false,
     wholeBytes: 0,
@@ -432,6 +437,9 @@ export const Checkpoint: MessageFns<Checkpoint> = {
     }
     if (message.arch !== "") {
       writer.uint32(154).string(message.arch);
+    }
+    if (message.platform !== undefined) {
+      Platform.encode(message.platform, writer.uint32(2002).fork()).join();
     }
     if (message.baseId !== "") {
       writer.uint32(1202).string(message.baseId);
@@ -610,6 +618,14 @@ export const Checkpoint: MessageFns<Checkpoint> = {
             message.arch = reader.string();
             continue;
           }
+          case 250: {
+            if (tag !== 2002) {
+              break;
+            }
+
+            message.platform = Platform.decode(reader, reader.uint32());
+            continue;
+          }
           case 150: {
             if (tag !== 1202) {
               break;
@@ -705,6 +721,7 @@ export const Checkpoint: MessageFns<Checkpoint> = {
         ? object.features.map((e: any) => globalThis.String(e))
         : [],
       arch: isSet(object.arch) ? globalThis.String(object.arch) : "",
+      platform: isSet(object.platform) ? Platform.fromJSON(object.platform) : undefined,
       baseId: isSet(object.baseId)
         ? globalThis.String(object.baseId)
         : isSet(object.base_id)
@@ -778,6 +795,9 @@ export const Checkpoint: MessageFns<Checkpoint> = {
     if (message.arch !== "") {
       obj.arch = message.arch;
     }
+    if (message.platform !== undefined) {
+      obj.platform = Platform.toJSON(message.platform);
+    }
     if (message.baseId !== "") {
       obj.baseId = message.baseId;
     }
@@ -814,6 +834,9 @@ export const Checkpoint: MessageFns<Checkpoint> = {
     message.cpuFlags = object.cpuFlags?.map((e) => e) || [];
     message.features = object.features?.map((e) => e) || [];
     message.arch = object.arch ?? "";
+    message.platform = (object.platform !== undefined && object.platform !== null)
+      ? Platform.fromPartial(object.platform)
+      : undefined;
     message.baseId = object.baseId ?? "";
     message.superseded = object.superseded ?? false;
     message.wholeBytes = object.wholeBytes ?? 0;

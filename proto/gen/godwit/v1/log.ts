@@ -60,6 +60,7 @@ import {
   placementStrategyFromJSON,
   placementStrategyToJSON,
   placementStrategyToNumber,
+  Platform,
 } from "./spec.ts";
 import {
   Volume,
@@ -614,7 +615,11 @@ export interface NodeInfo {
     | string
     | undefined;
   /** WireGuard's public key (32 bytes). A node has one while encryption is on, and replaces it from time to time. */
-  tunnelKey?: Buffer | undefined;
+  tunnelKey?:
+    | Buffer
+    | undefined;
+  /** The log has it only once all schedulers know it, and from then on for every node: an earlier agent's is empty. */
+  platform?: Platform | undefined;
 }
 
 export interface NodeInfo_LabelsEntry {
@@ -4016,6 +4021,7 @@ function createBaseNodeInfo(): NodeInfo {
     leasePort: 0,
     certificateFingerprint: undefined,
     tunnelKey: undefined,
+    platform: undefined,
   };
 }
 
@@ -4080,6 +4086,9 @@ export const NodeInfo: MessageFns<NodeInfo> = {
     }
     if (message.tunnelKey !== undefined) {
       writer.uint32(1930).bytes(message.tunnelKey);
+    }
+    if (message.platform !== undefined) {
+      Platform.encode(message.platform, writer.uint32(2002).fork()).join();
     }
     return writer;
   },
@@ -4260,6 +4269,14 @@ export const NodeInfo: MessageFns<NodeInfo> = {
             message.tunnelKey = Buffer.from(reader.bytes());
             continue;
           }
+          case 250: {
+            if (tag !== 2002) {
+              break;
+            }
+
+            message.platform = Platform.decode(reader, reader.uint32());
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -4369,6 +4386,7 @@ export const NodeInfo: MessageFns<NodeInfo> = {
         : isSet(object.tunnel_key)
         ? Buffer.from(bytesFromBase64(object.tunnel_key))
         : undefined,
+      platform: isSet(object.platform) ? Platform.fromJSON(object.platform) : undefined,
     };
   },
 
@@ -4440,6 +4458,9 @@ export const NodeInfo: MessageFns<NodeInfo> = {
     if (message.tunnelKey !== undefined) {
       obj.tunnelKey = base64FromBytes(message.tunnelKey);
     }
+    if (message.platform !== undefined) {
+      obj.platform = Platform.toJSON(message.platform);
+    }
     return obj;
   },
 
@@ -4476,6 +4497,9 @@ export const NodeInfo: MessageFns<NodeInfo> = {
     message.leasePort = object.leasePort ?? 0;
     message.certificateFingerprint = object.certificateFingerprint ?? undefined;
     message.tunnelKey = object.tunnelKey ?? undefined;
+    message.platform = (object.platform !== undefined && object.platform !== null)
+      ? Platform.fromPartial(object.platform)
+      : undefined;
     return message;
   },
 };

@@ -1119,6 +1119,23 @@ export interface MemoryKills {
   process: string;
 }
 
+/**
+ * What running processes have learned about their host, and keep relying on after a move. Empty fields are not
+ * known.
+ */
+export interface Platform {
+  /** Size of the area in which XSAVE stores all registers that the kernel has enabled. */
+  xsaveBytes: number;
+  /** The enabled components of that area beyond SSE with their offsets, such as "2@576 9@2432". */
+  xsaveLayout: string;
+  /** Number of CPUs that the kernel is prepared for, including those that are not plugged in. */
+  possibleCpus: number;
+  /** Digest of those parts of the vDSO by which CRIU decides whether two kernels have the same one. */
+  vdsoOutline: string;
+  /** Digest of the places and sizes of all functions of the vDSO. */
+  vdsoFunctions: string;
+}
+
 function createBaseResources(): Resources {
   return {
     memoryBytes: 0,
@@ -7491,6 +7508,159 @@ export const MemoryKills: MessageFns<MemoryKills> = {
     const message = createBaseMemoryKills();
     message.count = object.count ?? 0;
     message.process = object.process ?? "";
+    return message;
+  },
+};
+
+function createBasePlatform(): Platform {
+  return { xsaveBytes: 0, xsaveLayout: "", possibleCpus: 0, vdsoOutline: "", vdsoFunctions: "" };
+}
+
+export const Platform: MessageFns<Platform> = {
+  encode(message: Platform, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.xsaveBytes !== 0) {
+      writer.uint32(8).uint32(message.xsaveBytes);
+    }
+    if (message.xsaveLayout !== "") {
+      writer.uint32(18).string(message.xsaveLayout);
+    }
+    if (message.possibleCpus !== 0) {
+      writer.uint32(24).uint32(message.possibleCpus);
+    }
+    if (message.vdsoOutline !== "") {
+      writer.uint32(34).string(message.vdsoOutline);
+    }
+    if (message.vdsoFunctions !== "") {
+      writer.uint32(42).string(message.vdsoFunctions);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): Platform {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBasePlatform();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 8) {
+              break;
+            }
+
+            message.xsaveBytes = reader.uint32();
+            continue;
+          }
+          case 2: {
+            if (tag !== 18) {
+              break;
+            }
+
+            message.xsaveLayout = reader.string();
+            continue;
+          }
+          case 3: {
+            if (tag !== 24) {
+              break;
+            }
+
+            message.possibleCpus = reader.uint32();
+            continue;
+          }
+          case 4: {
+            if (tag !== 34) {
+              break;
+            }
+
+            message.vdsoOutline = reader.string();
+            continue;
+          }
+          case 5: {
+            if (tag !== 42) {
+              break;
+            }
+
+            message.vdsoFunctions = reader.string();
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  fromJSON(object: any): Platform {
+    return {
+      xsaveBytes: isSet(object.xsaveBytes)
+        ? globalThis.Number(object.xsaveBytes)
+        : isSet(object.xsave_bytes)
+        ? globalThis.Number(object.xsave_bytes)
+        : 0,
+      xsaveLayout: isSet(object.xsaveLayout)
+        ? globalThis.String(object.xsaveLayout)
+        : isSet(object.xsave_layout)
+        ? globalThis.String(object.xsave_layout)
+        : "",
+      possibleCpus: isSet(object.possibleCpus)
+        ? globalThis.Number(object.possibleCpus)
+        : isSet(object.possible_cpus)
+        ? globalThis.Number(object.possible_cpus)
+        : 0,
+      vdsoOutline: isSet(object.vdsoOutline)
+        ? globalThis.String(object.vdsoOutline)
+        : isSet(object.vdso_outline)
+        ? globalThis.String(object.vdso_outline)
+        : "",
+      vdsoFunctions: isSet(object.vdsoFunctions)
+        ? globalThis.String(object.vdsoFunctions)
+        : isSet(object.vdso_functions)
+        ? globalThis.String(object.vdso_functions)
+        : "",
+    };
+  },
+
+  toJSON(message: Platform): unknown {
+    const obj: any = {};
+    if (message.xsaveBytes !== 0) {
+      obj.xsaveBytes = Math.round(message.xsaveBytes);
+    }
+    if (message.xsaveLayout !== "") {
+      obj.xsaveLayout = message.xsaveLayout;
+    }
+    if (message.possibleCpus !== 0) {
+      obj.possibleCpus = Math.round(message.possibleCpus);
+    }
+    if (message.vdsoOutline !== "") {
+      obj.vdsoOutline = message.vdsoOutline;
+    }
+    if (message.vdsoFunctions !== "") {
+      obj.vdsoFunctions = message.vdsoFunctions;
+    }
+    return obj;
+  },
+
+  create(base?: DeepPartial<Platform>): Platform {
+    return Platform.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<Platform>): Platform {
+    const message = createBasePlatform();
+    message.xsaveBytes = object.xsaveBytes ?? 0;
+    message.xsaveLayout = object.xsaveLayout ?? "";
+    message.possibleCpus = object.possibleCpus ?? 0;
+    message.vdsoOutline = object.vdsoOutline ?? "";
+    message.vdsoFunctions = object.vdsoFunctions ?? "";
     return message;
   },
 };

@@ -6,6 +6,7 @@
 
 /* eslint-disable */
 import { BinaryReader, BinaryWriter } from "@bufbuild/protobuf/wire";
+import { Platform } from "./spec.ts";
 
 export const protobufPackage = "godwit.v1";
 
@@ -355,6 +356,12 @@ export interface CheckpointDescription {
   /** Number of files that inotify watches. Restoring a watched file takes as long as restoring a descriptor. */
   watchedFiles: number;
   rememberedFiles: RememberedFile[];
+  /** The source's platform. Absent: the source is of an earlier version. */
+  platform?:
+    | Platform
+    | undefined;
+  /** The container's own boot id. Absent: it sees its host's. */
+  bootId?: string | undefined;
 }
 
 /** A place in a process's memory that holds a file's device and inode numbers. Pids are those inside the container. */
@@ -877,6 +884,8 @@ function createBaseCheckpointDescription(): CheckpointDescription {
     ownMemoryBytes: 0,
     watchedFiles: 0,
     rememberedFiles: [],
+    platform: undefined,
+    bootId: undefined,
   };
 }
 
@@ -926,6 +935,12 @@ export const CheckpointDescription: MessageFns<CheckpointDescription> = {
     }
     for (const v of message.rememberedFiles) {
       RememberedFile.encode(v!, writer.uint32(154).fork()).join();
+    }
+    if (message.platform !== undefined) {
+      Platform.encode(message.platform, writer.uint32(2002).fork()).join();
+    }
+    if (message.bootId !== undefined) {
+      writer.uint32(2010).string(message.bootId);
     }
     return writer;
   },
@@ -1063,6 +1078,22 @@ export const CheckpointDescription: MessageFns<CheckpointDescription> = {
             message.rememberedFiles.push(RememberedFile.decode(reader, reader.uint32()));
             continue;
           }
+          case 250: {
+            if (tag !== 2002) {
+              break;
+            }
+
+            message.platform = Platform.decode(reader, reader.uint32());
+            continue;
+          }
+          case 251: {
+            if (tag !== 2010) {
+              break;
+            }
+
+            message.bootId = reader.string();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -1148,6 +1179,12 @@ export const CheckpointDescription: MessageFns<CheckpointDescription> = {
         : globalThis.Array.isArray(object?.remembered_files)
         ? object.remembered_files.map((e: any) => RememberedFile.fromJSON(e))
         : [],
+      platform: isSet(object.platform) ? Platform.fromJSON(object.platform) : undefined,
+      bootId: isSet(object.bootId)
+        ? globalThis.String(object.bootId)
+        : isSet(object.boot_id)
+        ? globalThis.String(object.boot_id)
+        : undefined,
     };
   },
 
@@ -1198,6 +1235,12 @@ export const CheckpointDescription: MessageFns<CheckpointDescription> = {
     if (message.rememberedFiles?.length) {
       obj.rememberedFiles = message.rememberedFiles.map((e) => RememberedFile.toJSON(e));
     }
+    if (message.platform !== undefined) {
+      obj.platform = Platform.toJSON(message.platform);
+    }
+    if (message.bootId !== undefined) {
+      obj.bootId = message.bootId;
+    }
     return obj;
   },
 
@@ -1221,6 +1264,10 @@ export const CheckpointDescription: MessageFns<CheckpointDescription> = {
     message.ownMemoryBytes = object.ownMemoryBytes ?? 0;
     message.watchedFiles = object.watchedFiles ?? 0;
     message.rememberedFiles = object.rememberedFiles?.map((e) => RememberedFile.fromPartial(e)) || [];
+    message.platform = (object.platform !== undefined && object.platform !== null)
+      ? Platform.fromPartial(object.platform)
+      : undefined;
+    message.bootId = object.bootId ?? undefined;
     return message;
   },
 };

@@ -1,0 +1,51 @@
+/**
+ * Gives a container its own boot id, which is new at each start and stays in moves and checkpoints. Programs such as
+ * systemd remember it, and take another one for a reboot. It is a file of the host, out of the container's reach, that
+ * is bound over the kernel's. Containers that an earlier version has started have no such file.
+ */
+
+import { randomUUID } from "node:crypto";
+import { chmodSync, writeFileSync } from "node:fs";
+
+import type { ContainerSpec } from "../../../proto/gen/godwit/v1/spec.ts";
+import { isGuest } from "../../model/guest.ts";
+import { mustRun } from "../../native/command.ts";
+import { readText } from "../../native/proc.ts";
+import { stage } from "../guest/staging.ts";
+import { BOOT_ID } from "./bundle.ts";
+import type { ContainerPaths } from "./paths.ts";
+
+/** Returns undefined if the container sees its host's boot id. */
+export const bootIdOf = (paths: ContainerPaths): string | undefined =>
+  readText(paths.bootId).trim() || undefined;
+
+function write(paths: ContainerPaths, text: string): void {
+  writeFileSync(paths.bootId, text);
+  chmodSync(paths.bootId, 0o444);
+}
+
+/**
+ * Gives a new boot id to a container that has been created and does not run yet.
+ *
+ * @param bindProgram the program built from deploy/platform/bind.c; without it, the container sees its host's
+ */
+export async function renewBootId(
+  paths: ContainerPaths,
+  initPid: number,
+  bindProgram: string | undefined,
+): Promise<void> {
+  write(paths, bindProgram === undefined ? "" : `${randomUUID()}\n`);
+  if (bindProgram !== undefined) await mustRun(bindProgram, [String(initPid), paths.bootId, BOOT_ID]);
+}
+
+/** Makes an empty file from which CRIU can bind the boot id of a container that is on its way here. */
+export function expectBootId(spec: ContainerSpec, paths: ContainerPaths): void {
+  write(paths, "");
+  if (isGuest(spec)) stage(paths, paths.bootId);
+}
+
+/** Keeps the boot id that came with a dump. Call `expectBootId` first. */
+export function keepBootId(paths: ContainerPaths, id: string | undefined): void {
+  // The container is frozen, and ext4 would begin to write a file to the disk at once if it had been truncated.
+  if (id !== undefined) writeFileSync(paths.bootId, `${id}\n`, { flag: "r+" });
+}

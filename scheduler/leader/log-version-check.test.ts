@@ -1,0 +1,12 @@
+import { expect, test } from "vitest";
+
+import { Platform } from "../../proto/gen/godwit/v1/spec.ts";
+import { sampleNode } from "../testing/sample.ts";
+import { infoForAll, SINCE } from "./log-version-check.ts";
+
+test("the log gets no platform while an earlier scheduler runs, and afterwards one for every node", () => {
+  const platform = Platform.create({ xsaveBytes: 2440 });
+  expect(infoForAll(sampleNode("n1", { platform }), SINCE.platforms - 1).platform).toBeUndefined();
+  expect(infoForAll(sampleNode("n1", { platform }), SINCE.platforms).platform).toEqual(platform);
+  expect(infoForAll(sampleNode("n1"), SINCE.platforms).platform).toEqual(Platform.create());
+});
