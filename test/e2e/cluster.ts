@@ -24,7 +24,7 @@ export class TestCluster extends ClusterUser implements AsyncDisposable {
     this.dev = dev;
   }
 
-  /** Starts a cluster and imports the image "redis" (redis and busybox). */
+  /** Starts a cluster and imports its images, by default "redis" (redis and busybox). */
   static async start(
     nodes = 3,
     options: Pick<
@@ -40,13 +40,14 @@ export class TestCluster extends ClusterUser implements AsyncDisposable {
       | "rehearsals"
       | "schedulers"
       | "uplink"
-    > = {},
+    > & { readonly images?: Readonly<Record<string, string>> } = {},
   ): Promise<TestCluster> {
     const dataDir = `/var/lib/godwit-test-${process.pid}-${Math.random().toString(36).slice(2, 8)}`;
     const dev = await devUp({ nodes, dataDir, announce: false, ...options });
     const cluster = new TestCluster(dev);
     try {
-      await cluster.must("image", "import", "redis", REDIS_IMAGE);
+      for (const [name, path] of Object.entries(options.images ?? { redis: REDIS_IMAGE }))
+        await cluster.must("image", "import", name, path);
     } catch (error) {
       await cluster[Symbol.asyncDispose]();
       throw error;

@@ -9,10 +9,11 @@ repo=$(cd "$(dirname "${BASH_SOURCE[0]}")/../.." && pwd)
 prefix=${GODWIT_PREFIX:-/opt/godwit}
 export LC_ALL=C PATH="$PATH:/usr/sbin:/sbin"
 die() { printf 'godwit vm: %s\n' "$*" >&2; exit 1; }
-[ "$prefix" = /opt/godwit ] || die "the tools in $prefix know that folder only; run this without GODWIT_PREFIX"
 for tool in criu nats-server; do
   [ -x "$prefix/tools/$tool/$tool" ] || die "$prefix/tools has no $tool of its own for Debian 12: this machine's is good enough for itself"
 done
+[[ $(patchelf --print-interpreter "$prefix/tools/criu/criu") == /opt/godwit/* ]] ||
+  die "the tools in $prefix know that folder only; run this without GODWIT_PREFIX"
 work=$(mktemp -d "$disk.XXXXXX")
 trap 'rm -rf --one-file-system "$work"' EXIT
 top=$work/top
@@ -37,6 +38,6 @@ if patchelf --print-needed "$top/tools/criu/criu" | grep -qx libgodwit-limits.so
   patchelf --remove-needed libgodwit-limits.so "$top/tools/criu/criu"
   rm "$top/tools/criu/lib/libgodwit-limits.so"
 fi
-mkdir "$top/images"
+mkdir "$top/images" "$top/cache"
 cp "$prefix/images/redis.tar"* "$top/images/"
 make_disk

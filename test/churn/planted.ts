@@ -1,0 +1,73 @@
+/**
+ * npm run test:churn:planted [-- --only NAME,… --without KIND,… --oracle model|verification]
+ *
+ * Moves the random program with each planted bug, once with verification and once with only the program's own model.
+ * Both must find a difference, and the same seeds must be right without a bug. Exits with 1 otherwise.
+ */
+
+import { mkdtempDisposableSync, readFileSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { parseArgs } from "node:util";
+
+import { plant } from "../sim/plant.ts";
+import { UNMOVABLE_KINDS } from "./plan.ts";
+import { PLANTED } from "./planted-bugs.ts";
+import { runChurn, type RunOptions, type SeedResult } from "./run.ts";
+import { seedWords } from "./summary.ts";
+import { trackingsOfKernel } from "./tracking.ts";
+
+const MOST_MOVES = 40;
+const ORACLES = ["verification", "model"] as const;
+const AGENT = new URL("fixture/planted-agent.ts", import.meta.url).href;
+
+const { values } = parseArgs({
+  options: { only: { type: "string" }, without: { type: "string" }, oracle: { type: "string" } },
+});
+const say = (text: string): void => void process.stdout.write(`${text}\n`);
+const stop = new AbortController();
+for (const name of ["SIGINT", "SIGTERM"] as const) process.on(name, () => stop.abort());
+
+async function run(
+  options: Pick<RunOptions, "moves" | "tracking" | "verify" | "agentMain">,
+): Promise<{ moves: number; failed: SeedResult | undefined }> {
+  const without = [...UNMOVABLE_KINDS, ...(values.without?.split(",") ?? [])];
+  const fixed = { firstSeed: 1, mode: "precopy", atOnce: 1, failures: 1, slowness: 1 } as const;
+  const { seeds } = await runChurn({ ...fixed, ...options, without, signal: stop.signal });
+  const failed = seeds.find(({ failure }) => failure !== undefined);
+  return { moves: seeds.flatMap((seed) => seed.moves).length + (failed === undefined ? 0 : 1), failed };
+}
+
+async function isFound(bug: (typeof PLANTED)[number], oracle: (typeof ORACLES)[number]): Promise<boolean> {
+  // An agent that cannot plant its bug would only fail to start, so this reports an outdated line first.
+  for (const { file } of bug.rewrites)
+    plant(bug, file, readFileSync(`${import.meta.dirname}/../../${file}`, "utf8"));
+  using folder = mkdtempDisposableSync(`${tmpdir()}/godwit-churn-`);
+  const agentMain = `${folder.path}/agent.mjs`;
+  writeFileSync(agentMain, `await (await import("${AGENT}")).runAgentWith("${bug.name}");\n`);
+  const options = { tracking: bug.tracking, verify: oracle === "verification" };
+  const { moves, failed } = await run({ ...options, moves: MOST_MOVES, agentMain });
+  if (failed?.failure?.kind !== oracle) {
+    say(
+      `${bug.name}: NOT FOUND by the ${oracle} in ${moves} moves${failed ? ` · ${seedWords(failed)}` : ""}`,
+    );
+    return false;
+  }
+  const control = await run({ ...options, moves });
+  if (control.failed !== undefined) say(`${bug.name}: FAILS WITHOUT THE BUG · ${seedWords(control.failed)}`);
+  else say(`${bug.name}: found by the ${oracle} in move ${moves} · ${failed.failure.words}`);
+  return control.failed === undefined;
+}
+
+const bugs = PLANTED.filter(({ name }) => values.only?.split(",").includes(name) ?? true);
+const oracles = ORACLES.filter((oracle) => oracle === (values.oracle ?? oracle));
+if (bugs.length === 0 || oracles.length === 0)
+  throw new Error("--only or --oracle names nothing that exists");
+for (const bug of bugs) {
+  if (!trackingsOfKernel().includes(bug.tracking)) {
+    say(`${bug.name}: NOT RUN, because this kernel lacks ${bug.tracking}`);
+    process.exitCode = 1;
+    continue;
+  }
+  for (const oracle of oracles)
+    if (stop.signal.aborted || !(await isFound(bug, oracle))) process.exitCode = 1;
+}

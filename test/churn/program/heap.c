@@ -1,0 +1,60 @@
+/* Memory outside the arena: the heap that brk resizes, and the busy pages. */
+#include "churn.h"
+
+#include <malloc.h>
+
+/* A move copies another round only while more than 2 MiB keep changing. */
+enum { HEAP_PAGES = 128, BUSY_PAGES = 700, BUSY_PER_STEP = 100 };
+
+static char *heap, *busy;
+static int heap_pages, next_busy;
+static struct stamp heap_stamps[HEAP_PAGES], busy_stamps[BUSY_PAGES];
+
+static void check(const char *what, const char *start, const struct stamp *stamps, int first, int end) {
+  for (int at = first; at < end; at++)
+    if (!holds(start + at * PAGE, stamps[at], false))
+      wrong("%s page %p %s", what, start + at * PAGE, difference(start + at * PAGE, stamps[at]));
+}
+
+void open_heap(void) {
+  /* From now on, malloc leaves the break alone. */
+  MUST(mallopt(M_MMAP_THRESHOLD, 0) && mallopt(M_TRIM_THRESHOLD, -1) && mallopt(M_ARENA_MAX, 1));
+  heap = (char *)(((uintptr_t)sbrk(0) + PAGE - 1) & -PAGE);
+  if (!is_on("busy")) return;
+  MUST((busy = mmap(NULL, BUSY_PAGES * PAGE, READ_WRITE, MAP_PRIVATE | MAP_ANONYMOUS, -1, 0)) != MAP_FAILED);
+  for (int at = 0; at < BUSY_PAGES; at++) fill(busy + at * PAGE, busy_stamps[at] = new_stamp());
+}
+
+void check_heap(void) {
+  check("heap", heap, heap_stamps, 0, heap_pages);
+  if (busy != NULL) check("busy", busy, busy_stamps, 0, BUSY_PAGES);
+}
+
+enum outcome op_brk(void) {
+  int size = below(HEAP_PAGES + 1);
+  check("heap", heap, heap_stamps, size, heap_pages);
+  MUST(brk(heap + size * PAGE) == 0);
+  for (int at = heap_pages; at < size; at++) {
+    heap_stamps[at] = ZEROS;
+    if (one_in(2)) fill(heap + at * PAGE, heap_stamps[at] = new_stamp());
+  }
+  heap_pages = size;
+  if (size == 0) return DONE;
+  int at = below(size);
+  poke(heap + at * PAGE, &heap_stamps[at]);
+  return DONE;
+}
+
+/* Changes one word in each of the next busy pages, after it has checked that the last change is there. */
+void keep_busy(void) {
+  for (int count = 0; busy != NULL && count < BUSY_PER_STEP; count++, next_busy = (next_busy + 1) % BUSY_PAGES) {
+    char *page = busy + next_busy * PAGE;
+    if (!holds_spot(page, busy_stamps[next_busy])) check("busy", busy, busy_stamps, next_busy, next_busy + 1);
+    poke(page, &busy_stamps[next_busy]);
+  }
+}
+
+void drop_busy_pages(void) {
+  if (busy != NULL) MUST(munmap(busy, BUSY_PAGES * PAGE) == 0);
+  busy = NULL;
+}

@@ -1,0 +1,19 @@
+/**
+ * Fills Node's compile cache with the sources of a cluster, without their types. An emulated processor would need
+ * minutes to remove them.
+ */
+
+import { globSync } from "node:fs";
+import { join } from "node:path";
+import { pathToFileURL } from "node:url";
+
+const repo = join(import.meta.dirname, "../..");
+const sources = globSync(["{agent,deploy,proto,scheduler,services}/**/*.ts", "test/{churn,e2e}/*.ts"], {
+  cwd: repo,
+  exclude: ["**/*.test.ts", "**/{fixture,testing,page}/**"],
+});
+for (const source of sources) {
+  // Node loads and compiles a module before it finds that the name is missing, and runs nothing of it.
+  const importer = `import { "no such name" as _ } from "${pathToFileURL(join(repo, source)).href}";`;
+  await import(`data:text/javascript,${encodeURIComponent(importer)}`).catch(() => undefined);
+}
