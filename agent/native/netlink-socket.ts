@@ -45,11 +45,14 @@ export function receiveNetlink(descriptor: number, buffer: Buffer): number {
 const bind = libc.func("int bind(int fd, const uint8_t *address, uint32_t length)");
 const ADDRESS_BYTES = 12;
 
-/** Subscribes the socket to a multicast group of its protocol. */
-export function joinNetlinkGroup(descriptor: number, group: number): void {
+/** Subscribes the socket to multicast groups of its protocol. */
+export function joinNetlinkGroups(descriptor: number, groups: readonly number[]): void {
   const address = Buffer.alloc(ADDRESS_BYTES);
   address.writeUInt16LE(AF_NETLINK, 0);
-  address.writeUInt32LE(2 ** (group - 1), 8);
+  address.writeUInt32LE(
+    groups.reduce((mask, group) => mask + 2 ** (group - 1), 0),
+    8,
+  );
   if (bind(descriptor, address, ADDRESS_BYTES) !== 0)
     throw new GodwitError("internal", `bind(AF_NETLINK): errno ${koffi.errno()}`);
 }

@@ -14,6 +14,7 @@ const NETLINK_ROUTE = 0;
 const RTM_SETLINK = 19;
 const IFINFOMSG_BYTES = 16;
 const IFLA_ADDRESS = 1;
+const IFLA_MTU = 4;
 const IFLA_MASTER = 10;
 const IFLA_GROUP = 27;
 
@@ -24,6 +25,9 @@ export interface LinkChange {
   readonly address?: string;
   /** Number by which rules of the packet filter can distinguish interfaces. */
   readonly group?: number;
+  readonly mtu?: number;
+  /** Flags to turn on (netdevice(7)). The others stay as they are. */
+  readonly flags?: number;
 }
 
 /** An rtnetlink socket. It stays in the network namespace in which it was created. */
@@ -51,11 +55,14 @@ export class RouteSocket implements Disposable {
     const attributes: Buffer[] = [];
     if (change.master !== undefined) attributes.push(numberAttribute(IFLA_MASTER, change.master));
     if (change.group !== undefined) attributes.push(numberAttribute(IFLA_GROUP, change.group));
+    if (change.mtu !== undefined) attributes.push(numberAttribute(IFLA_MTU, change.mtu));
     if (change.address !== undefined) {
       attributes.push(attribute(IFLA_ADDRESS, macBytes(change.address)));
     }
     const body = Buffer.concat([Buffer.alloc(IFINFOMSG_BYTES), ...attributes]);
     body.writeInt32LE(index, 4);
+    // The second number says which flags are meant.
+    for (const at of [8, 12]) body.writeUInt32LE(change.flags ?? 0, at);
     sendNetlink(this.#descriptor, message(RTM_SETLINK, NLM_F_ACK, body));
     const errno = acknowledgement(this.#descriptor);
     if (errno !== 0)

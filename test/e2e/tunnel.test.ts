@@ -80,9 +80,10 @@ test("encryption is turned on and off, and a key replaced, under a connection th
   expect(stored().map(({ publicKey }) => publicKey)).toEqual([await keyOf()]);
 
   // Without its route through WireGuard, a host must send nothing at all.
-  await on("n1", "ip", "rule", "del", "priority", "4789");
+  await on("n1", "ip", "rule", "add", "priority", "100", "table", "main");
   expect(await client.knock("server", 7000, "udp")).toBe("no");
   expect(await server.ask("heard")).toBe("");
+  await on("n1", "ip", "rule", "del", "priority", "100");
 
   await cluster.must("network", "set", "--encryption", "off");
   await expect.poll(isReadable, { timeout: 60_000 }).toBe(true);

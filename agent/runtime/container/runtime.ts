@@ -237,7 +237,9 @@ export class ContainerRuntime {
   /** Returns the container's connection to the container network. Its network namespace must exist. */
   async plug(record: ContainerRecord): Promise<NetworkPlug> {
     this.#plug ??= await NetworkPlug.open(this.attachment, record);
-    return this.#plug;
+    const plug = this.#plug;
+    await plug.findLinks();
+    return plug;
   }
 
   #dropPlug(): void {

@@ -6,6 +6,7 @@ import { withoutPrefix } from "../../../proto/contract/ipv4.ts";
 import { macOfAddress, RESOLVER_ADDRESS, SERVICE_CIDR } from "../../../proto/contract/network.ts";
 import type { Addresses, PrivateLink } from "../../../proto/gen/godwit/v1/network.ts";
 import { mustRun, runCommand } from "../../native/command.ts";
+import { LinkGroup } from "./container-links.ts";
 import { HAS_IPV6, NO_LINK_LOCAL, routerOf } from "./ipv6.ts";
 
 /** A container's network namespace. eth0 in it is one end of a veth pair, and the host has the other. */
@@ -111,12 +112,23 @@ export async function prepareAttachment(
   address: AttachmentAddress,
   makeNamespace = (name: string): Promise<unknown> => mustRun("ip", ["netns", "add", name]),
 ): Promise<void> {
-  const links = address.addresses?.links ?? [];
   await removeAttachment(attachment);
   await makeNamespace(attachment.namespace);
+  await makeLink(attachment, address, false);
+}
+
+/** Makes the link of a namespace again, after somebody has deleted it. It has the group `unfinished` then. */
+export async function replaceLink(attachment: Attachment, address: AttachmentAddress): Promise<void> {
+  await removeLink(attachment);
+  await makeLink(attachment, address, true);
+}
+
+async function makeLink(attachment: Attachment, address: AttachmentAddress, isAgain: boolean): Promise<void> {
+  const links = address.addresses?.links ?? [];
+  const group = isAgain ? LinkGroup.unfinished : 0;
   await mustRun("ip", ["-batch", "-"], {
     input: [
-      `link add ${attachment.hostInterface} mtu ${address.mtu} type veth peer name eth0 netns ${attachment.namespace}`,
+      `link add ${attachment.hostInterface} group ${group} mtu ${address.mtu} type veth peer name eth0 netns ${attachment.namespace}`,
       // The host itself must not answer on this link. When it is unplugged from the bridge, what the
       // container sends (a reset by a copy that is being removed, for example) must end here and not in the
       // host's own sockets.
@@ -130,7 +142,8 @@ export async function prepareAttachment(
     ...SETTINGS,
     ...(address.gateway === undefined ? [] : GATEWAY_SETTINGS),
     ...(address.addresses?.lan?.address6 === undefined ? [] : LAN6_SETTINGS),
-  ];
+    // A container that runs may have its own values for the others.
+  ].filter((setting) => !isAgain || setting.includes(".eth0."));
   await mustRun("nsenter", [inside, "sysctl", "-q", "-w", ...settings]);
   await mustRun("nsenter", [inside, "ip", "-batch", "-"], {
     input: [
@@ -148,7 +161,11 @@ export async function prepareAttachment(
 export const hasHostInterface = ({ hostInterface }: Attachment): boolean =>
   existsSync(`/proc/sys/net/ipv4/conf/${hostInterface}`);
 
-export async function removeAttachment(attachment: Attachment): Promise<void> {
+async function removeLink(attachment: Attachment): Promise<void> {
   if (hasHostInterface(attachment)) await runCommand("ip", ["link", "del", attachment.hostInterface]);
+}
+
+export async function removeAttachment(attachment: Attachment): Promise<void> {
+  await removeLink(attachment);
   if (existsSync(attachment.namespacePath)) await mustRun("ip", ["netns", "del", attachment.namespace]);
 }

@@ -93,6 +93,11 @@ export class EntryGateway implements Disposable {
     return this.#held?.id;
   }
 
+  /** The host's end of the link, while this host holds the address. */
+  get link(): string | undefined {
+    return this.#held && ATTACHMENT.hostInterface;
+  }
+
   /** Whether this host is to answer for the address on the LAN. The former holder does until it has handed over. */
   answersFor({ lan, node, previousNode }: Entry): boolean {
     return (
@@ -106,7 +111,7 @@ export class EntryGateway implements Disposable {
   async follow(orders: EntryOrders): Promise<void> {
     const { entry } = orders;
     if (entry?.node === this.#means.node) return await this.#hold(entry, orders);
-    if (!hasHostInterface(ATTACHMENT)) return;
+    if (this.#held === undefined && !hasHostInterface(ATTACHMENT)) return;
     if (entry !== undefined && this.answersFor(entry))
       await this.#send(this.#endsOf("source", entry, orders)).catch(this.#warnOfHandover);
     await removeAttachment(ATTACHMENT);
@@ -117,7 +122,7 @@ export class EntryGateway implements Disposable {
   async #hold(entry: Entry, orders: EntryOrders): Promise<void> {
     const { forwards, gateway, mtu } = orders;
     const address = entry.lan?.address ?? "";
-    if (this.#held?.address !== address) {
+    if (this.#held?.address !== address || !hasHostInterface(ATTACHMENT)) {
       this.#held = undefined;
       this.#filter.forget();
       const own = `${ENTRY_GATEWAY}${CONTAINER_CIDR.slice(CONTAINER_CIDR.indexOf("/"))}`;

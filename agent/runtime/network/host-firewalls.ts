@@ -8,7 +8,7 @@ import type { Logger } from "pino";
 import { GodwitError } from "../../../proto/contract/error.ts";
 import { mustRun, runCommand } from "../../native/command.ts";
 import { NETLINK_NETFILTER } from "../../native/kernel-constants.ts";
-import { joinNetlinkGroup, openNetlink, pollNetlink } from "../../native/netlink-socket.ts";
+import { joinNetlinkGroups, openNetlink, pollNetlink } from "../../native/netlink-socket.ts";
 import { forwardChains, openingOf } from "./forward-chains.ts";
 import { BRIDGE, RESOLVER_PORT } from "./names.ts";
 import { HOST_TABLE } from "./rules/host-table.ts";
@@ -42,7 +42,7 @@ export class HostFirewalls implements Disposable {
   constructor(logger: Logger, onOwnRulesLost: () => void) {
     this.#logger = logger;
     this.#onOwnRulesLost = onOwnRulesLost;
-    joinNetlinkGroup(this.#descriptor, NFNLGRP_NFTABLES);
+    joinNetlinkGroups(this.#descriptor, [NFNLGRP_NFTABLES]);
     this.#timer = setInterval(() => {
       const isDue = this.#haveChanged() || performance.now() - this.#lookedAtMs > LOOK_ANYWAY_MS;
       if (isDue && !this.#looking) void this.#look();

@@ -1,6 +1,7 @@
 /** Keeps this host's network as its orders and the directory want it, and connects containers to it. */
 
 import { lookup } from "node:dns/promises";
+import { existsSync } from "node:fs";
 import { writeFile } from "node:fs/promises";
 import { networkInterfaces } from "node:os";
 import { setTimeout as delay } from "node:timers/promises";
@@ -21,10 +22,17 @@ import type { StreamIdentity } from "../../stream/identity.ts";
 import type { ContainerRecord } from "../../model/record.ts";
 import { capabilitiesOf } from "../container/confinement.ts";
 import { listContainers } from "../container/record-store.ts";
-import { attachmentOf, hasHostInterface, prepareAttachment, removeAttachment } from "./attachment.ts";
+import {
+  type AttachmentAddress,
+  attachmentOf,
+  hasHostInterface,
+  prepareAttachment,
+  removeAttachment,
+} from "./attachment.ts";
 import { DirectoryFile } from "./directory-file.ts";
 import { DirectoryReader } from "./directory.ts";
 import { EntryGateway } from "./entry-gateway.ts";
+import { type Fact, settingFact } from "./facts.ts";
 import { trackGateways } from "./gateways.ts";
 import { HostFirewalls } from "./host-firewalls.ts";
 import { checkHostPorts, listeners } from "./host-ports.ts";
@@ -32,6 +40,7 @@ import { type LanRoute, LanRoutes } from "./lan-routes.ts";
 import { BRIDGE } from "./names.ts";
 import { OverlayNetwork } from "./overlay.ts";
 import { PacketFilter } from "./packet-filter.ts";
+import { NetworkRepair } from "./repair.ts";
 import { Resolver } from "./resolver/resolver.ts";
 import { Upstream } from "./resolver/upstream.ts";
 import { hostTable } from "./rules/host-table.ts";
@@ -44,6 +53,7 @@ import { type Paths, TunnelPaths } from "./tunnel-paths.ts";
 import { Upkeep } from "./upkeep.ts";
 import { WireGuard } from "./wireguard.ts";
 
+const FORWARDING = settingFact("net/ipv4/ip_forward", "1");
 const TICK_MS = 1_000;
 /** The host's own listeners and the addresses of nats-servers are looked up again after this many ticks. */
 const TICKS_PER_LOOK = 10;
@@ -85,6 +95,7 @@ export class HostNetwork implements Disposable {
   readonly #entry: EntryGateway;
   readonly #resolver: Resolver;
   readonly #firewalls: HostFirewalls;
+  readonly #repair: NetworkRepair;
   readonly #translations = new TranslationCounter();
   readonly #upkeep: Readonly<
     Record<"overlay" | "paths" | "probe" | "lookAround" | "resolver" | "rules" | "routes" | "entry", Upkeep>
@@ -98,6 +109,7 @@ export class HostNetwork implements Disposable {
   #expectsDirectory = true;
   #listening: string[] = [];
   #natsAddresses: string[] = [];
+  #forwarding: Fact[] = [];
   #ticks = 0;
   #wasFenced = false;
 
@@ -115,6 +127,21 @@ export class HostNetwork implements Disposable {
       new EntryGateway({ node: config.node, identity, connection, logger, changed: onEntry }),
     );
     this.#firewalls = this.#owned.use(new HostFirewalls(logger, () => this.#restoreRules()));
+    this.#repair = this.#owned.use(
+      new NetworkRepair({
+        ...means,
+        links: this.#links,
+        facts: () =>
+          [this.#overlay, this.#wireGuard, this.#paths, this.#routes, { facts: this.#forwarding }].flatMap(
+            ({ facts }) => facts,
+          ),
+        entryLink: () => this.#entry.link,
+        mtu: () => this.#overlay.mtu,
+        addressOf: (record) => this.#addressOf(record),
+        isOwned: (id) => this.#allocations.some((one) => one.containerId === id && isOwned(one)),
+        setUpAgain: () => this.#setUpAgain(),
+      }),
+    );
     this.#upkeep = {
       overlay: new Upkeep("set up the container network", logger, () => this.#configureOverlay()),
       paths: new Upkeep("route or encrypt the tunnel", logger, () => this.#setPaths()),
@@ -126,7 +153,7 @@ export class HostNetwork implements Disposable {
       entry: new Upkeep("hold the entry address", logger, () => this.#followEntry()),
     };
     for (const id of listContainers(config))
-      if (hasHostInterface(attachmentOf(id))) this.#links.set(id, attachmentOf(id).hostInterface);
+      if (existsSync(attachmentOf(id).namespacePath)) this.#links.set(id, attachmentOf(id).hostInterface);
     const subscription = connection.subscribe(directorySubject(config.node), {
       callback: (error, message) => (error === null ? this.#takePage(message.data) : undefined),
     });
@@ -162,7 +189,7 @@ export class HostNetwork implements Disposable {
   }
 
   get fault(): string {
-    const faults = [this.#firewalls, this.#translations, ...Object.values(this.#upkeep)].map(
+    const faults = [this.#firewalls, this.#repair, this.#translations, ...Object.values(this.#upkeep)].map(
       ({ fault }) => fault,
     );
     return faults.filter(Boolean).join("; ");
@@ -188,23 +215,19 @@ export class HostNetwork implements Disposable {
    * @param makeNamespace see prepareAttachment
    */
   async attach(record: ContainerRecord, makeNamespace?: (name: string) => Promise<unknown>): Promise<void> {
-    const { address, addresses, containerId, mac, spec } = record;
+    const { address, addresses, containerId, spec } = record;
     const attachment = attachmentOf(containerId);
-    const nodeAddress = await this.#whenReadyFor(containerId);
+    await this.#whenReadyFor(containerId);
     await checkHostPorts(spec.ports);
     await this.detach(containerId);
-    const gateway = spec.networking === undefined ? undefined : nodeAddress;
-    await prepareAttachment(
-      attachment,
-      { address, mac, mtu: this.#overlay.mtu, gateway, addresses },
-      makeNamespace,
-    );
+    const wanted = this.#addressOf(record);
+    await prepareAttachment(attachment, wanted, makeNamespace);
     this.#links.set(containerId, attachment.hostInterface);
     const managesNetwork = capabilitiesOf(spec).includes("CAP_NET_ADMIN");
     const { rules } = this.#upkeep;
     await Promise.all([
       rules.run(),
-      gateway && trackGateways(attachment, { address, addresses, managesNetwork }),
+      wanted.gateway && trackGateways(attachment, { address, addresses, managesNetwork }),
     ]);
     if (rules.fault !== "") throw new GodwitError("internal", rules.fault);
   }
@@ -218,18 +241,33 @@ export class HostNetwork implements Disposable {
     await removeAttachment(attachmentOf(containerId));
   }
 
+  #addressOf({ address, addresses, mac, spec }: ContainerRecord): AttachmentAddress {
+    const gateway = spec.networking === undefined ? undefined : this.#nodeAddress;
+    return { address, mac, mtu: this.#overlay.mtu, gateway, addresses };
+  }
+
+  /** Returns whether the rules are in force. */
+  async #setUpAgain(): Promise<boolean> {
+    this.#overlay.forget();
+    await this.#upkeep.overlay.run();
+    // The kernel removes routes and chains together with their links.
+    for (const part of [this.#wireGuard, this.#paths, this.#routes, this.#filter]) part.forget();
+    await this.#update();
+    return this.#upkeep.rules.fault === "";
+  }
+
   /** Whether the rules can be set. Those of the last agent stay in force until then. */
   get #isInformed(): boolean {
     return this.#nodeAddress !== undefined && (this.#reader.isFresh || !this.#expectsDirectory);
   }
 
-  async #whenReadyFor(id: string): Promise<string> {
+  async #whenReadyFor(id: string): Promise<void> {
     for (const untilMs = performance.now() + READY_WITHIN_MS; performance.now() < untilMs; await delay(10)) {
       const isListed = !this.#expectsDirectory || this.#reader.directory.containers.has(id);
-      if (!this.#isInformed || !isListed || this.#nodeAddress === undefined) continue;
+      if (!this.#isInformed || !isListed) continue;
       // The first rules load the kernel's connection tracking, whose settings the namespace needs.
       if (this.#links.size === 0) await this.#upkeep.rules.run();
-      return this.#nodeAddress;
+      return;
     }
     throw new GodwitError(
       "unavailable",
@@ -258,14 +296,16 @@ export class HostNetwork implements Disposable {
 
   #tick(): void {
     const { overlay, ...others } = this.#upkeep;
-    if (overlay.fault !== "") void overlay.run().then(() => this.#update());
-    for (const upkeep of Object.values(others)) upkeep.retry();
     const isFenced = this.#means.fence.isClosed;
+    // The overlay would bring up the links that the fence has taken down.
+    if (overlay.fault !== "" && !isFenced) void overlay.run().then(() => this.#update());
+    for (const upkeep of Object.values(others)) upkeep.retry();
     if (isFenced !== this.#wasFenced || this.#routes.isDue) void this.#upkeep.routes.run();
     this.#wasFenced = isFenced;
     if (this.#wireGuard.isDue) void this.#upkeep.paths.run();
     if (this.#means.shouldChoresWait()) return;
     void this.#upkeep.probe.run();
+    if (this.#isInformed) this.#repair.lookIfDue();
     this.#ticks += 1;
     if (this.#ticks % TICKS_PER_LOOK === 0) void this.#upkeep.lookAround.run();
   }
@@ -353,7 +393,8 @@ export class HostNetwork implements Disposable {
       own.length > 0 ||
       directory.connectivity.entry ||
       directory.containers.values().some(({ networking }) => networking);
-    if (forwards) await writeFile("/proc/sys/net/ipv4/ip_forward", "1");
+    if (forwards) await writeFile(...FORWARDING);
+    this.#forwarding = forwards ? [FORWARDING] : [];
   }
 
   async #setRoutes(): Promise<void> {

@@ -14,13 +14,10 @@ import type { LanAddress } from "../../../proto/gen/godwit/v1/network.ts";
 import { announcementOf, announcementOf6 } from "../../model/addresses.ts";
 import { mustRun } from "../../native/command.ts";
 import { PacketSocket } from "../../native/packet-socket.ts";
+import { addressFact, type Fact, neighbourFact, proxyFact, routeFact } from "./facts.ts";
 import { HAS_IPV6, routerOf } from "./ipv6.ts";
-import { BRIDGE } from "./names.ts";
+import { BRIDGE, OWNED, PASSED_ON } from "./names.ts";
 
-/** Protocol number of the routes to addresses that this host owns. A routing daemon picks them by it. */
-const OWNED = "77";
-/** Protocol number of Godwit's other routes. */
-const PASSED_ON = "78";
 /** An announcement may be lost, so it is repeated each second for this long, and then now and again. */
 const EAGER_MS = 3_500;
 const EAGER_REPEAT_MS = 500;
@@ -55,6 +52,8 @@ function forwardIpv6(): void {
 }
 
 export class LanRoutes {
+  /** What `apply` has set up. */
+  facts: readonly Fact[] = [];
   #applied: string | undefined;
   /** When each address came here, and when it was last announced; by performance.now(). */
   #answered = new Map<string, { readonly external: string; readonly sinceMs: number; saidAtMs: number }>();
@@ -87,6 +86,7 @@ export class LanRoutes {
     const text = JSON.stringify([[...wanted], [...neighbours], answered]);
     if (text === this.#applied) return this.#announce();
     this.#applied = undefined;
+    this.facts = [];
     const proxies = new Set(answered.map(({ address, external }) => `proxy ${address} dev ${external}`));
     // By default, the kernel waits up to 0.8 s before it answers for somebody else.
     for (const { address, external } of answered)
@@ -127,6 +127,13 @@ export class LanRoutes {
       ]),
     );
     this.#applied = text;
+    const gateways = new Map(routes.map(({ lan, via }) => [lan.address, via]));
+    this.facts = [
+      ...Array.from(wanted.keys(), (to) => routeFact(to, { dev: BRIDGE, gateway: gateways.get(to) })),
+      ...Array.from(neighbours, ([to, mac]) => neighbourFact(BRIDGE, to, mac)),
+      ...(neighbours.size === 0 ? [] : [addressFact(BRIDGE, `${routerOf(nodeAddress)}/64`)]),
+      ...answered.map(({ address, external }) => proxyFact(external, address)),
+    ];
     this.#announce();
   }
 

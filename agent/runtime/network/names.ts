@@ -9,3 +9,11 @@ export const HAIRPIN_OUT = "gwhp0";
 export const HAIRPIN_IN = "gwhp1";
 /** The resolver listens here, on the node's address, so that port 53 stays free for the host's own programs. */
 export const RESOLVER_PORT = 4753;
+/** The tunnel's forwarding entries for this MAC address say where broadcasts go. */
+export const FLOOD = "00:00:00:00:00:00";
+/** Protocol number of the routes to addresses that this host owns. A routing daemon picks them by it. */
+export const OWNED = "77";
+/** Protocol number of Godwit's other routes to the bridge. */
+export const PASSED_ON = "78";
+/** systemd-networkd deletes the routing rules of others when it starts, except for those with these words. */
+export const LASTING_RULE = "protocol kernel";

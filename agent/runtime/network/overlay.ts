@@ -4,13 +4,25 @@ import { readFile, writeFile } from "node:fs/promises";
 import { networkInterfaces } from "node:os";
 
 import { GodwitError } from "../../../proto/contract/error.ts";
+import { withoutPrefix } from "../../../proto/contract/ipv4.ts";
 import { macOfAddress } from "../../../proto/contract/network.ts";
 import { VXLAN_PORT } from "../../../proto/contract/vxlan.ts";
 import type { NetworkSettings, Peer } from "../../../proto/gen/godwit/v1/agent.ts";
 import { mustRun, runCommand } from "../../native/command.ts";
+import {
+  addressFact,
+  type Fact,
+  floodFact,
+  linkFacts,
+  networkFact,
+  routeFact,
+  ruleFact,
+  settingFact,
+} from "./facts.ts";
 import { NO_LINK_LOCAL } from "./ipv6.ts";
-import { BRIDGE, HAIRPIN_IN, HAIRPIN_OUT, TUNNEL } from "./names.ts";
+import { BRIDGE, FLOOD, HAIRPIN_IN, HAIRPIN_OUT, LASTING_RULE, TUNNEL } from "./names.ts";
 import { raiseNeighbourLimit } from "./neighbour-limit.ts";
+import { floodedHosts } from "./survey.ts";
 
 /** Size of the outer Ethernet, IPv4, UDP and VXLAN headers. */
 const VXLAN_OVERHEAD_BYTES = 50;
@@ -18,7 +30,14 @@ const VXLAN_OVERHEAD_BYTES = 50;
 export const HAIRPIN_TABLE = 4788;
 /** The kernel turns IPv6 off on an interface with less. */
 const LEAST_IPV6_MTU = 1_280;
-const FLOOD = "00:00:00:00:00:00";
+/**
+ * Because of the hairpin's route, a strict check of the way back would fail, and a host that answers ARP for others
+ * would answer for all containers.
+ */
+const BRIDGE_SETTINGS = [
+  settingFact(`net/ipv4/conf/${BRIDGE}/rp_filter`, "2"),
+  settingFact(`net/ipv4/conf/${BRIDGE}/medium_id`, "-1"),
+];
 
 /**
  * This host's part of the container network: a bridge for its containers and a VXLAN tunnel to every other
@@ -28,7 +47,7 @@ const FLOOD = "00:00:00:00:00:00";
 export class OverlayNetwork {
   readonly #underlayAddress: string;
   #peers = new Set<string>();
-  #settings: string | undefined;
+  #settings: NetworkSettings | undefined;
   #mtu = 1450;
   #underlayMtu = 1500;
   #forwardedMtu = Infinity;
@@ -47,15 +66,43 @@ export class OverlayNetwork {
     return this.#underlayMtu;
   }
 
+  /** What `configure` has set up. */
+  get facts(): Fact[] {
+    if (this.#settings === undefined) return [];
+    const { cidr, nodeAddress } = this.#settings;
+    const [mac, mtu] = [macOfAddress(nodeAddress), this.#mtu];
+    return [
+      ...linkFacts(BRIDGE, { state: "up", arp: "on", master: "none", mac, mtu: this.#bridgeMtu }),
+      ...linkFacts(TUNNEL, { state: "up", master: BRIDGE, mtu }),
+      ...[HAIRPIN_OUT, HAIRPIN_IN].flatMap((end) =>
+        linkFacts(end, { state: "up", arp: "off", master: "none", mac, mtu }),
+      ),
+      addressFact(BRIDGE, nodeAddress),
+      networkFact(BRIDGE, cidr),
+      ruleFact(HAIRPIN_TABLE),
+      routeFact(cidr, { dev: HAIRPIN_OUT }, HAIRPIN_TABLE),
+      ...BRIDGE_SETTINGS,
+      ...Array.from(this.#peers, floodFact),
+    ];
+  }
+
+  get #bridgeMtu(): number {
+    return Math.min(this.#mtu, this.#forwardedMtu);
+  }
+
+  /** Makes the next `configure` set up everything again. */
+  forget(): void {
+    this.#settings = undefined;
+  }
+
   /** Sets up the host's network as described and changes only what differs. */
   async configure(settings: NetworkSettings, peers: readonly Peer[]): Promise<void> {
-    const key = JSON.stringify(settings);
-    if (this.#settings !== key) {
+    if (JSON.stringify(this.#settings) !== JSON.stringify(settings)) {
       this.#underlayMtu = await this.#readUnderlayMtu();
       this.#mtu = settings.mtu > 0 ? settings.mtu : this.#underlayMtu - VXLAN_OVERHEAD_BYTES;
       await this.#build(settings);
-      this.#peers = await existingPeers();
-      this.#settings = key;
+      this.#peers = new Set(await floodedHosts());
+      this.#settings = settings;
     }
     const wanted = new Set(
       peers.map((peer) => peer.underlayAddress).filter((a) => a !== this.#underlayAddress),
@@ -88,8 +135,10 @@ export class OverlayNetwork {
 
   async #build(settings: NetworkSettings): Promise<void> {
     raiseNeighbourLimit();
-    // Both may exist already: when an agent restarts, its containers are still plugged in.
-    await runCommand("ip", ["link", "add", BRIDGE, "type", "bridge"]);
+    const mac = macOfAddress(settings.nodeAddress);
+    // Both may exist already: when an agent restarts, its containers are still plugged in. udev would replace the MAC
+    // address of a link that is made without one, and may do so after the next command.
+    await runCommand("ip", ["link", "add", BRIDGE, "address", mac, "type", "bridge"]);
     await runCommand("ip", [
       ...["link", "add", TUNNEL, "type", "vxlan", "id", String(settings.vni)],
       ...["local", this.#underlayAddress, "dstport", String(VXLAN_PORT)],
@@ -98,11 +147,18 @@ export class OverlayNetwork {
       input: [
         // Without a fixed address, a bridge takes the lowest one among its ports. It would change with every
         // container that comes or goes, and neighbours would send to a container's port.
-        `link set ${BRIDGE} address ${macOfAddress(settings.nodeAddress)} mtu ${Math.min(this.#mtu, this.#forwardedMtu)} ${NO_LINK_LOCAL} up`,
-        `link set ${TUNNEL} mtu ${this.#mtu} ${NO_LINK_LOCAL} master ${BRIDGE} up`,
+        `link set ${BRIDGE} address ${mac} mtu ${this.#bridgeMtu} ${NO_LINK_LOCAL} nomaster arp on`,
+        `link set ${TUNNEL} mtu ${this.#mtu} ${NO_LINK_LOCAL} master ${BRIDGE}`,
+        // In one command, the link would come up first and give itself an IPv6 address.
+        ...[BRIDGE, TUNNEL].map((link) => `link set ${link} up`),
         `addr replace ${settings.nodeAddress} dev ${BRIDGE}`,
       ].join("\n"),
     });
+    // The address brings this route with it only when it is new. The command fails if the route is there.
+    await runCommand("ip", [
+      ...["route", "append", settings.cidr, "dev", BRIDGE],
+      ...["proto", "kernel", "scope", "link", "src", withoutPrefix(settings.nodeAddress)],
+    ]);
     await this.#buildHairpin(settings);
   }
 
@@ -113,29 +169,36 @@ export class OverlayNetwork {
    * interface, so these packets take a link whose far end puts them on the bridge (rules/link-table.ts).
    */
   async #buildHairpin({ cidr, nodeAddress }: NetworkSettings): Promise<void> {
-    // These two fail when they exist already.
+    const mac = macOfAddress(nodeAddress);
+    const { stdout: rule } = await mustRun("ip", [
+      "rule",
+      "show",
+      "priority",
+      String(HAIRPIN_TABLE),
+      "table",
+      String(HAIRPIN_TABLE),
+    ]);
+    // The first command fails if the link exists already.
     await runCommand("ip", ["-force", "-batch", "-"], {
       input: [
-        `link add ${HAIRPIN_OUT} type veth peer name ${HAIRPIN_IN}`,
-        `rule add priority ${HAIRPIN_TABLE} iif ${BRIDGE} to ${cidr} table ${HAIRPIN_TABLE}`,
+        `link add ${HAIRPIN_OUT} address ${mac} type veth peer name ${HAIRPIN_IN} address ${mac}`,
+        ...(rule === ""
+          ? [
+              `rule add priority ${HAIRPIN_TABLE} iif ${BRIDGE} to ${cidr} table ${HAIRPIN_TABLE} ${LASTING_RULE}`,
+            ]
+          : []),
       ].join("\n"),
     });
     await mustRun("ip", ["-batch", "-"], {
       input: [
         ...[HAIRPIN_OUT, HAIRPIN_IN].map(
-          (end) =>
-            `link set ${end} address ${macOfAddress(nodeAddress)} mtu ${this.#mtu} ${NO_LINK_LOCAL} arp off up`,
+          (end) => `link set ${end} address ${mac} mtu ${this.#mtu} ${NO_LINK_LOCAL} nomaster arp off`,
         ),
+        ...[HAIRPIN_OUT, HAIRPIN_IN].map((end) => `link set ${end} up`),
         `route replace ${cidr} dev ${HAIRPIN_OUT} table ${HAIRPIN_TABLE}`,
       ].join("\n"),
     });
-    // Because of that route, a strict check of the way back would fail, and a host that answers ARP for others would
-    // answer for all containers.
-    for (const [name, value] of [
-      ["rp_filter", "2"],
-      ["medium_id", "-1"],
-    ] as const)
-      await writeFile(`/proc/sys/net/ipv4/conf/${BRIDGE}/${name}`, value);
+    for (const [path, value] of BRIDGE_SETTINGS) await writeFile(path, value);
   }
 
   async #readUnderlayMtu(): Promise<number> {
@@ -148,14 +211,4 @@ export class OverlayNetwork {
       `no interface of this host has the underlay address ${this.#underlayAddress}; correct underlayAddress in the agent's configuration`,
     );
   }
-}
-
-async function existingPeers(): Promise<Set<string>> {
-  const { stdout } = await mustRun("bridge", ["fdb", "show", "dev", TUNNEL]);
-  const peers = new Set<string>();
-  for (const line of stdout.split("\n")) {
-    const destination = new RegExp(`^${FLOOD} dst (\\S+)`).exec(line)?.[1];
-    if (destination !== undefined) peers.add(destination);
-  }
-  return peers;
 }

@@ -5,6 +5,7 @@ import { mustRun } from "../../native/command.ts";
 import { RouteSocket } from "../../native/netlink.ts";
 import { type ConnectionEnds, SocketQueues } from "../../native/socket-queues.ts";
 import type { Attachment } from "./attachment.ts";
+import { hostIndexOf, LinkGroup } from "./container-links.ts";
 import { NEWCOMERS_WAIT, prepareNewcomersRule } from "./newcomers.ts";
 import { BRIDGE, TUNNEL } from "./names.ts";
 import { PacketHold } from "./packet-hold.ts";
@@ -30,42 +31,46 @@ export class NetworkPlug implements Disposable {
   readonly #host: RouteSocket;
   readonly #inside: RouteSocket;
   readonly #queues: SocketQueues;
-  readonly #hostIndex: number;
-  readonly #links: readonly Link[];
-  readonly #bridgeIndex: number;
+  #hostIndex = 0;
+  #links: readonly Link[] = [];
   readonly #attachment: Attachment;
   readonly #plugged: Plugged;
   #stragglers: Stragglers | undefined;
 
   private constructor(
     sockets: readonly [host: RouteSocket, inside: RouteSocket, queues: SocketQueues],
-    indexes: readonly [host: number, inside: readonly Link[], bridge: number],
     attachment: Attachment,
     plugged: Plugged,
   ) {
     this.#attachment = attachment;
     [this.#host, this.#inside, this.#queues] = sockets;
-    [this.#hostIndex, this.#links, this.#bridgeIndex] = indexes;
     this.#plugged = plugged;
   }
 
   static async open(attachment: Attachment, plugged: Plugged): Promise<NetworkPlug> {
-    const macs = [plugged, ...(plugged.addresses?.links ?? [])].map(({ mac }) => mac);
-    const linkOf = async (mac: string, at: number): Promise<Link> => ({
-      index: await indexOf(["-n", attachment.namespace], `eth${at}`),
-      mac,
-    });
-    const indexes = await Promise.all([
-      indexOf([], attachment.hostInterface),
-      Promise.all(macs.map(linkOf)),
-      indexOf([], BRIDGE),
-    ]);
     using opened = new DisposableStack();
     const host = opened.use(RouteSocket.open());
     const inside = opened.use(RouteSocket.openIn(attachment.namespacePath));
     const queues = opened.use(SocketQueues.openIn(attachment.namespacePath));
+    const plug = new NetworkPlug([host, inside, queues], attachment, plugged);
+    await plug.findLinks();
     opened.move();
-    return new NetworkPlug([host, inside, queues], indexes, attachment, plugged);
+    return plug;
+  }
+
+  /** Looks up the container's interfaces, unless they are known. They are others after a repair of a deleted link. */
+  async findLinks(): Promise<void> {
+    const { hostInterface, namespace } = this.#attachment;
+    if (this.#hostIndex !== 0 && this.#hostIndex === hostIndexOf(hostInterface)) return;
+    const macs = [this.#plugged, ...(this.#plugged.addresses?.links ?? [])].map(({ mac }) => mac);
+    const linkOf = async (mac: string, at: number): Promise<Link> => ({
+      index: await indexOf(["-n", namespace], `eth${at}`),
+      mac,
+    });
+    [this.#hostIndex, this.#links] = await Promise.all([
+      indexOf([], hostInterface),
+      Promise.all(macs.map(linkOf)),
+    ]);
   }
 
   /**
@@ -74,7 +79,8 @@ export class NetworkPlug implements Disposable {
    */
   plugIn(hold?: PacketHold): number {
     // Connect the link before delivering packets. Otherwise the container's answers would be lost.
-    this.#host.setLink(this.#hostIndex, { master: this.#bridgeIndex });
+    // If somebody has just deleted the bridge, the repair connects the link to the next one.
+    this.#host.setLink(this.#hostIndex, { master: hostIndexOf(BRIDGE), group: LinkGroup.plugged });
     for (const { index } of this.#links) this.#inside.setLink(index, { group: 0 });
     // This host's own bridge must learn the address too before anything arrives through it.
     this.announce();
@@ -131,7 +137,7 @@ export class NetworkPlug implements Disposable {
 
   /** Disconnects the container: nothing that its sockets send leaves the host, and nothing reaches them. */
   unplug(): void {
-    this.#host.setLink(this.#hostIndex, { master: 0 });
+    this.#host.setLink(this.#hostIndex, { master: 0, group: LinkGroup.unplugged });
   }
 
   /** Keeps new connections from reaching the container until `plugIn` delivers their first packets. */

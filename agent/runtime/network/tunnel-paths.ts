@@ -10,7 +10,8 @@ import type { Logger } from "pino";
 
 import { VXLAN_PORT } from "../../../proto/contract/vxlan.ts";
 import { mustRun, runCommand } from "../../native/command.ts";
-import { WIREGUARD } from "./names.ts";
+import { type Fact, routeFact, ruleFact, type Way } from "./facts.ts";
+import { LASTING_RULE, WIREGUARD } from "./names.ts";
 import { findPathMtu, pinging } from "./path-mtu.ts";
 import { WIREGUARD_OVERHEAD_BYTES } from "./wireguard.ts";
 
@@ -43,7 +44,12 @@ async function routes(...words: string[]): Promise<Route[]> {
 const insideWireGuard = (mtu: number): number =>
   Math.floor((mtu - WIREGUARD_OVERHEAD_BYTES) / PADDING_BYTES) * PADDING_BYTES;
 
+const wordsOf = ({ dev, gateway, mtu }: Way): string =>
+  `${gateway === undefined ? "" : `via ${gateway} onlink `}dev ${dev}${mtu === undefined ? "" : ` mtu ${mtu}`}`;
+
 export class TunnelPaths {
+  /** What `apply` has set up. */
+  facts: readonly Fact[] = [];
   readonly #address: string;
   readonly #logger: Logger;
   /** MTU of each path that is smaller than this host's interface. Undefined until the last agent's are read. */
@@ -68,6 +74,7 @@ export class TunnelPaths {
   async apply(paths: Paths): Promise<void> {
     const stateOf = (): string => JSON.stringify([paths, [...(this.#limits ?? [])]]);
     if (stateOf() === this.#applied) return;
+    this.facts = [];
     const old = await routes("show", "table", TABLE);
     const limits = (this.#limits ??= new Map(
       old.flatMap(({ dev, dst, metrics: [{ mtu } = {}] = [] }) =>
@@ -78,29 +85,35 @@ export class TunnelPaths {
     for (const known of [limits, this.#probedAtMs])
       for (const host of known.keys()) if (!hosts.has(host)) known.delete(host);
     const state = stateOf();
-    const wanted = new Map<string, string>();
+    const wanted = new Map<string, Way>();
     for (const host of hosts) {
       const way = await this.#wayTo(host, paths.isEncrypted, limits.get(host));
       if (way !== undefined) wanted.set(host, way);
     }
     const commands = [
-      ...Array.from(wanted, ([host, way]) => `route replace ${host} ${way} table ${TABLE}`),
+      ...Array.from(wanted, ([host, way]) => `route replace ${host} ${wordsOf(way)} table ${TABLE}`),
       ...old.flatMap(({ dst }) => (wanted.has(dst) ? [] : `route del ${dst} table ${TABLE}`)),
     ];
     if (commands.length > 0) await mustRun("ip", ["-batch", "-"], { input: commands.join("\n") });
     const rule = `priority ${TABLE} from ${this.#address} ipproto 17 dport ${VXLAN_PORT} table ${TABLE}`;
     const { stdout: present } = await mustRun("ip", ["rule", "show", "table", TABLE]);
     if (present === "" ? wanted.size > 0 : wanted.size === 0)
-      await mustRun("ip", ["rule", present === "" ? "add" : "del", ...rule.split(" ")]);
+      await mustRun("ip", [
+        "rule",
+        ...(present === "" ? `add ${rule} ${LASTING_RULE}` : `del ${rule}`).split(" "),
+      ]);
+    this.facts = [
+      ...(wanted.size > 0 ? [ruleFact(TABLE)] : []),
+      ...Array.from(wanted, ([host, way]) => routeFact(host, way, TABLE)),
+    ];
     this.#applied = state;
   }
 
-  async #wayTo(host: string, isEncrypted: boolean, limit: number | undefined): Promise<string | undefined> {
-    if (limit === undefined) return isEncrypted ? `dev ${WIREGUARD}` : undefined;
-    if (isEncrypted) return `dev ${WIREGUARD} mtu ${insideWireGuard(limit)}`;
+  async #wayTo(host: string, isEncrypted: boolean, limit: number | undefined): Promise<Way | undefined> {
+    if (limit === undefined) return isEncrypted ? { dev: WIREGUARD } : undefined;
+    if (isEncrypted) return { dev: WIREGUARD, mtu: insideWireGuard(limit) };
     const [usual] = await routes("get", host, "from", this.#address);
-    const via = usual?.gateway === undefined ? "" : `via ${usual.gateway} onlink `;
-    return usual && `${via}dev ${usual.dev} mtu ${limit}`;
+    return usual && { dev: usual.dev, gateway: usual.gateway, mtu: limit };
   }
 
   /** Returns the size of the largest packet of the tunnel that reaches every host. Call `apply` first. */

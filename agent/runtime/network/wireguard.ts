@@ -8,6 +8,7 @@ import type { Logger } from "pino";
 import type { Peer } from "../../../proto/gen/godwit/v1/agent.ts";
 import { mustRun, runCommand } from "../../native/command.ts";
 import type { StreamIdentity } from "../../stream/identity.ts";
+import { addressFact, type Fact, linkFacts, settingFact } from "./facts.ts";
 import { NO_LINK_LOCAL } from "./ipv6.ts";
 import { WIREGUARD, WIREGUARD_PORT } from "./names.ts";
 import { base64Of, sharedSecret, TunnelKeys } from "./tunnel-keys.ts";
@@ -41,7 +42,7 @@ interface Options {
 export class WireGuard {
   readonly #options: Options;
   readonly #keys: TunnelKeys;
-  #applied: { readonly publicKey: string; readonly peers: string } | undefined;
+  #applied: { readonly publicKey: string; readonly peers: string; readonly mtu: number } | undefined;
 
   constructor(options: Options) {
     this.#options = options;
@@ -52,6 +53,21 @@ export class WireGuard {
   get offeredKey(): Buffer | undefined {
     const key = this.#keys.offered;
     return key && Buffer.from(key.publicKey, "base64");
+  }
+
+  /** What `apply` has set up. */
+  get facts(): Fact[] {
+    if (this.#applied === undefined) return [];
+    return [
+      ...linkFacts(WIREGUARD, { state: "up", mtu: this.#applied.mtu }),
+      addressFact(WIREGUARD, UNUSED_ADDRESS),
+      settingFact(`net/ipv4/conf/${WIREGUARD}/rp_filter`, "2"),
+    ];
+  }
+
+  /** Makes the next `apply` set up the interface again. Its sessions continue. */
+  forget(): void {
+    this.#applied = undefined;
   }
 
   /** Whether the key is old, or the interface is gone. */
@@ -72,11 +88,11 @@ export class WireGuard {
       .flatMap((alike) => (alike.length === 1 ? alike : []))
       .filter((peer) => peer !== own && peer.tunnelKey)
       .toArray();
-    const now = { publicKey, peers: JSON.stringify(peers) };
+    const mtu = underlayMtu - WIREGUARD_OVERHEAD_BYTES;
+    const now = { publicKey, peers: JSON.stringify(peers), mtu };
     if (before?.publicKey === publicKey && before.peers === now.peers) return false;
     this.#applied = undefined;
     if (isNew) await this.#create();
-    const mtu = underlayMtu - WIREGUARD_OVERHEAD_BYTES;
     // Only the tunnel's packets are routed through it, so a strict check of the way back would fail. Even the loose
     // one fails on an interface without an address.
     await mustRun("ip", ["-batch", "-"], {

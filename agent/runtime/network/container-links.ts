@@ -1,0 +1,71 @@
+/**
+ * Repairs the host's ends of containers' links. A frozen copy of a moving container must stay off the bridge, so the
+ * agent notes its intent in each link's group, in the same call that plugs or unplugs it. That outlasts the agent.
+ */
+
+import { basename } from "node:path";
+
+import { RouteSocket } from "../../native/netlink.ts";
+import { readLink, readText } from "../../native/proc.ts";
+import { type Difference, differencesOf, linkFacts } from "./facts.ts";
+import { BRIDGE } from "./names.ts";
+import type { Survey } from "./survey.ts";
+
+/** Links of earlier versions have none of these groups, and neither have those that were never plugged in. */
+export const LinkGroup = { plugged: 4781, unplugged: 4782, unfinished: 4783 } as const;
+
+const numberOf = (link: string, name: string): number => Number(readText(`/sys/class/net/${link}/${name}`));
+
+/** Returns 0 if the host has no such link. */
+export const hostIndexOf = (link: string): number => numberOf(link, "ifindex");
+
+/** Whether somebody has deleted the link, or an agent has not finished making it again. */
+export const isLost = (link: string): boolean =>
+  hostIndexOf(link) === 0 || numberOf(link, "netdev_group") === LinkGroup.unfinished;
+
+const IFF_UP = 0x1;
+const IFF_NOARP = 0x80;
+
+interface State {
+  readonly group: number;
+  readonly master: string;
+  readonly mtu: number;
+}
+
+/** A larger MTU than the network's does no harm, and the container may have it from before a change. */
+const wantedOf = ({ group, master, mtu }: State, leastMtu: number) =>
+  ({
+    state: "up",
+    arp: "off",
+    mtu: Math.max(mtu, leastMtu),
+    master:
+      group === LinkGroup.plugged || (group !== LinkGroup.unplugged && master === BRIDGE) ? BRIDGE : "none",
+  }) as const;
+
+/** Puts a link right, and returns what was wrong with it. */
+export function repairLink(link: string, leastMtu: number, { facts, links }: Survey): Difference[] {
+  const seen = links.get(link);
+  if (seen === undefined) return [];
+  const before = { group: Number(seen.group), master: seen.master ?? "none", mtu: seen.mtu };
+  const isNoted = before.master !== BRIDGE || before.group === LinkGroup.plugged;
+  if (isNoted && differencesOf(linkFacts(link, wantedOf(before, leastMtu)), facts).length === 0) return [];
+
+  // A move may have plugged or unplugged the link since the survey. Nothing else runs between this look and the change.
+  const [index, bridge, flags] = [hostIndexOf(link), hostIndexOf(BRIDGE), numberOf(link, "flags")];
+  if (index === 0 || bridge === 0) return [];
+  const master = basename(readLink(`/sys/class/net/${link}/master`)) || "none";
+  const now = { group: numberOf(link, "netdev_group"), master, mtu: numberOf(link, "mtu") };
+  const wanted = wantedOf(now, leastMtu);
+  using socket = RouteSocket.open();
+  socket.setLink(index, {
+    flags: IFF_UP | IFF_NOARP,
+    mtu: wanted.mtu,
+    ...(wanted.master === BRIDGE ? { master: bridge, group: LinkGroup.plugged } : { master: 0 }),
+  });
+  const found = linkFacts(link, {
+    state: (flags & IFF_UP) === 0 ? "down" : "up",
+    arp: (flags & IFF_NOARP) === 0 ? "on" : "off",
+    ...{ master, mtu: now.mtu },
+  });
+  return differencesOf(linkFacts(link, wanted), new Map(found));
+}
