@@ -11,8 +11,16 @@ import type { Window } from "../demo/redis-client.ts";
 import { type MoveRow, REDIS_IMAGE, type TestCluster, until } from "../e2e/cluster.ts";
 import type { CommandResult } from "../../services/cli/testing/run-command.ts";
 
-/** The hosts to which a container moves in turn. It starts on n1, and visits the other two twice. */
-const ROUTE = ["n2", "n3", "n1", "n2", "n3"];
+/** A container starts on n1, and moves to n2, n3, n1 and so on. */
+const HOSTS = 3;
+
+interface Round {
+  /** Number of moves; five by default. */
+  readonly moves?: number;
+  /** Flags of `godwit move`. */
+  readonly flags?: readonly string[];
+  readonly afterEach?: (move: MoveRow) => Promise<void>;
+}
 
 export async function importImages(cluster: TestCluster, ...names: string[]): Promise<void> {
   for (const name of names)
@@ -26,7 +34,7 @@ export function workload(file: string): string {
 /** Runs load/main.ts on the host n3. */
 export function loadOn(
   cluster: TestCluster,
-  protocol: "http" | "memcached",
+  protocol: "http" | "mariadb" | "memcached",
   address: string,
   port: number,
   connections: number,
@@ -39,24 +47,34 @@ export function loadOn(
  * Moves a container through all hosts. Each move must be live, leave exactly one copy, and keep its address
  * without a restart.
  */
-export async function moveRound(
-  cluster: TestCluster,
-  name: string,
-  afterEach: (move: MoveRow) => Promise<void> = () => Promise.resolve(),
-): Promise<MoveRow[]> {
+export async function moveRound(cluster: TestCluster, name: string, round: Round = {}): Promise<MoveRow[]> {
   const { id, address } = await cluster.container(name);
   const moves: MoveRow[] = [];
-  for (const to of ROUTE) {
-    const move = await cluster.json<MoveRow>("move", name, to);
+  for (let step = 1; step <= (round.moves ?? 5); step++) {
+    const to = `n${(step % HOSTS) + 1}`;
+    const move = await cluster.json<MoveRow>("move", name, to, ...(round.flags ?? []));
     expect(move).toMatchObject({ state: "finished", to });
     expect(cluster.runningOn(id)).toEqual([to]);
     expect(await cluster.container(name)).toMatchObject({ state: "running", node: to, address, restarts: 0 });
     moves.push(move);
-    await afterEach(move);
+    await round.afterEach?.(move);
   }
   const blackouts = moves.map((move) => Math.round(move.blackoutMs)).join(", ");
   process.stdout.write(`${name}: blackouts by Godwit's own figures, in ms: ${blackouts}\n`);
   return moves;
+}
+
+const FAULTLESS = { wrong: 0, lost: 0, error: "" };
+
+/** Waits until fifty more requests have been answered, and checks that none went wrong meanwhile. */
+async function untilServed(name: string, load: LoadClient): Promise<void> {
+  let answered = 0;
+  const last = await until(`${name} to be served`, async () => {
+    const window = await load.mark();
+    answered += window.requests;
+    return (answered > 50 || window.error !== "") && window;
+  });
+  expect(last).toMatchObject(FAULTLESS);
 }
 
 /** Runs moveRound with load from load/main.ts, and returns what the load generator noticed in each move. */
@@ -65,18 +83,20 @@ export async function moveUnderLoad(
   name: string,
   load: LoadClient,
   connections: number,
+  round: Round = {},
 ): Promise<Omit<Window, "counter">[]> {
-  let done = 0;
-  // Wait until its connections are open and requests are answered.
-  await until(`${name} to be served`, async () => (done += (await load.mark()).requests) > 50);
+  await untilServed(name, load);
   const seen: Omit<Window, "counter">[] = [];
-  await moveRound(cluster, name, async () => {
-    const window = await load.mark();
-    expect(window).toMatchObject({ connections, wrong: 0, lost: 0, error: "" });
-    seen.push(window);
+  await moveRound(cluster, name, {
+    ...round,
+    afterEach: async (move) => {
+      const window = await load.mark();
+      expect(window).toMatchObject({ connections, ...FAULTLESS });
+      seen.push(window);
+      await round.afterEach?.(move);
+    },
   });
-  let after = 0;
-  await until(`${name} to go on`, async () => (after += (await load.mark()).requests) > 50);
+  await untilServed(name, load);
   expect(await load.wrongKeys()).toBe(0);
   const stalls = seen.map((window) => Math.round(window.longestMs)).join(", ");
   process.stdout.write(`${name}: the longest that a request took in each move, in ms: ${stalls}\n`);

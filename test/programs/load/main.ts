@@ -6,7 +6,7 @@
  *   check   reads back everything that was stored, and counts the values that have changed
  *   end     stops
  *
- * Run as: load/main.ts http|memcached ADDRESS PORT CONNECTIONS
+ * Run as: load/main.ts http|mariadb|memcached ADDRESS PORT CONNECTIONS
  */
 
 import { setTimeout as delay } from "node:timers/promises";
@@ -16,6 +16,7 @@ import { untilListening } from "../../demo/listening.ts";
 import type { Window as ClientWindow } from "../../demo/redis-client.ts";
 import { Connection } from "./connection.ts";
 import { HttpConversation } from "./http.ts";
+import { MariadbConversation } from "./mariadb.ts";
 import { MemcachedConversation } from "./memcached.ts";
 
 /** Pause between two requests of one connection, so that the machine has time for the moves. */
@@ -55,6 +56,7 @@ await untilListening(host, Number(port));
 const conversations = await Promise.all(
   Array.from({ length: Number(count) }, async (_, index) => {
     const connection = await Connection.open(host, Number(port));
+    if (protocol === "mariadb") return await MariadbConversation.open(connection, index);
     return protocol === "http"
       ? new HttpConversation(connection)
       : new MemcachedConversation(connection, `load${index}`);
@@ -76,7 +78,7 @@ async function check(): Promise<{ wrong: number }> {
   await Promise.all(loops);
   let wrong = 0;
   for (const conversation of conversations)
-    if (conversation instanceof MemcachedConversation) wrong += await conversation.wrongKeys();
+    if ("wrongKeys" in conversation) wrong += await conversation.wrongKeys();
   ended = false;
   loops = conversations.map((conversation, index) => converse(index, conversation));
   return { wrong };
