@@ -13,6 +13,7 @@ export { requestId, withAuthor, withRequest } from "./leader/request.ts";
 export { imageOf } from "./state/apply-image.ts";
 export { isPutOut } from "./state/barred-hosts.ts";
 export { beginsAnew, isResting, whyItWaits } from "./state/failover.ts";
+export { verificationOf } from "./state/verification.ts";
 export { zoneOf } from "./state/zones.ts";
 export { startScheduler } from "./leader/start.ts";
 export type {

@@ -34,6 +34,7 @@ import type { LimitSettings } from "./public-limits.ts";
 import type { Services } from "./public-services.ts";
 import type { Balancing } from "./public-balance.ts";
 import type { PlacementScheduling } from "./public-placement.ts";
+import type { Verification } from "./state/verification.ts";
 
 type DeepReadonly<T> = T extends Uint8Array
   ? T
@@ -168,6 +169,8 @@ export interface MoveRequest {
   readonly blackoutBudgetMs: number;
   /** Limit for the stream of the move on the link; 0 or absent means the limit configured for the agents. */
   readonly bandwidthBytesPerSecond?: number;
+  /** Absent when the setting of the container, or else that of the cluster, is to decide. */
+  readonly verify?: boolean | undefined;
   /** Why the container is moved, for the log and `why`. The API passes "operator". */
   readonly reason: string;
   /** Forecast of the move by the source's agent. */
@@ -179,7 +182,7 @@ export interface MoveRequest {
   readonly isTried?: boolean;
 }
 
-export interface MovePlan {
+export interface MovePlan extends Readonly<Verification> {
   readonly from: string;
   readonly to: string;
   readonly mode: MigrationMode;
@@ -263,6 +266,8 @@ export interface Scheduler extends AsyncDisposable, FailoverOperations, Checkpoi
   planMove(request: MoveRequest): MovePlan;
   startMigration(request: MoveRequest): Promise<Migration>;
   cancelMigration(id: string): Promise<void>;
+  /** Sets whether live moves and checkpoints are verified, for containers without a setting of their own. */
+  setVerifyMoves(enabled: boolean): Promise<void>;
 
   /** Trusts this stream key for the node from now on, and replaces any earlier one. */
   trustNodeKey(node: string, key: Uint8Array): Promise<void>;

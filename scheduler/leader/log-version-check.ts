@@ -39,6 +39,7 @@ export const SINCE = {
   checkedBalancing: 13,
   checkedRoom: 13,
   platforms: 14,
+  verification: 14,
 } as const;
 
 const UPGRADE = 'upgrade it first ("godwit status" lists them)';
@@ -106,6 +107,7 @@ export const checkKnownToAll = (
   for (const name of names) checkKnownName(name, logVersion);
   if (rest.secrets?.[0] !== undefined) checkUpgraded(logVersion, SINCE.secrets);
   if (rest.backupEverySeconds || rest.backupKeep) checkUpgraded(logVersion, SINCE.backups);
+  if (rest.verifyMoves !== undefined) checkUpgraded(logVersion, SINCE.verification);
   if (sandbox !== undefined) checkUpgraded(logVersion, SINCE.sandboxes);
   if (sandbox?.nameServers[0] !== undefined) checkUpgraded(logVersion, SINCE.nameServers);
   if (NEWER_LIMITS.some((name) => limits?.[name] !== undefined)) checkUpgraded(logVersion, SINCE.rates);

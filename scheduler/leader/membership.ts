@@ -28,7 +28,7 @@ const SILENT_BEATS = 5;
  * 9: I/O weights, and moves of volumes without a container. 10: networks, and ranges of published ports.
  * 11: encryption between hosts, IPv6 addresses of a LAN, and invitations. 12: access, secrets, projects' own
  * names, and traces of blackouts. 13: restores that outlast a stop, and checks of restores and balancer moves.
- * 14: platforms of nodes.
+ * 14: platforms of nodes, and verified moves.
  */
 export const LOG_VERSION = 14;
 

@@ -12,7 +12,12 @@ import {
   type Command,
   type ContainerUpdated,
 } from "../../proto/gen/godwit/v1/log.ts";
-import { ContainerSpec, FailoverPolicy, type Image } from "../../proto/gen/godwit/v1/spec.ts";
+import {
+  ContainerSpec,
+  FailoverPolicy,
+  type Image,
+  type MigrationMode,
+} from "../../proto/gen/godwit/v1/spec.ts";
 import { formatBytes, formatCpus } from "../model/quantity.ts";
 import { checkedForecast } from "../model/forecast-check.ts";
 import { resolveSpec, withLxcfs } from "../model/resolve-spec.ts";
@@ -25,6 +30,7 @@ import { NODE_PIDS } from "../state/capacity.ts";
 import { nameOf, type Cluster } from "../state/cluster.ts";
 import { resolveMode } from "../state/move-check.ts";
 import type { Outcome } from "../state/rejection.ts";
+import { verificationOf, verifyCheck } from "../state/verification.ts";
 import { idFrom, type Machine } from "../log/machine.ts";
 import { allow } from "./allow.ts";
 import {
@@ -193,10 +199,7 @@ export class Operations {
 
   planMove(request: MoveRequest): MovePlan {
     const container = this.#container(request.containerId);
-    const terms = {
-      blackoutBudgetMs: request.blackoutBudgetMs || (container.spec?.blackoutBudgetMs ?? 0),
-      bandwidthBytesPerSecond: request.bandwidthBytesPerSecond ?? 0,
-    };
+    if (request.verify === true) checkUpgraded(this.#logVersion(), SINCE.verification);
     const seen = this.#seen();
     const from = container.allocation?.node ?? "";
     const mode = resolveMode(request.mode, container.spec?.migration);
@@ -206,14 +209,29 @@ export class Operations {
         "unknown migration mode: use auto, precopy, postcopy, checkpoint or cold",
       );
     allow(stayCheck(this.#cluster, seen, container, false, mode, request.isTried));
-    if (request.to !== undefined) {
-      allow(targetRefusals(this.#cluster, seen, container, request.to, mode)[0]);
-      return { from, to: request.to, mode, ...terms };
+    const to = this.#target(seen, container, mode, request.to);
+    const terms = { nodes: [from, to], mode, asked: request.verify };
+    allow(verifyCheck(this.#cluster.state, terms));
+    return {
+      from,
+      to,
+      mode,
+      blackoutBudgetMs: request.blackoutBudgetMs || (container.spec?.blackoutBudgetMs ?? 0),
+      bandwidthBytesPerSecond: request.bandwidthBytesPerSecond ?? 0,
+      ...verificationOf(this.#cluster.state, container.spec, terms),
+    };
+  }
+
+  /** Checks the target that was named, or chooses one. */
+  #target(seen: ObservedMoves, container: Container, mode: MigrationMode, named: string | undefined): string {
+    if (named !== undefined) {
+      allow(targetRefusals(this.#cluster, seen, container, named, mode)[0]);
+      return named;
     }
     const placement = chooseTarget(this.#cluster, seen, container, { mode });
     if (placement.node === undefined)
       throw new GodwitError("exhausted", `${nameOf(container)} cannot be moved: ${placement.failure}`);
-    return { from, to: placement.node, mode, ...terms };
+    return placement.node;
   }
 
   async startMigration(order: MoveRequest): Promise<Migration> {
@@ -235,6 +253,7 @@ export class Operations {
         drainId: "",
         reason: order.reason,
         bandwidthBytesPerSecond,
+        ...(order.verify === undefined ? {} : { verify: order.verify }),
         ...(order.predicted === undefined ? {} : { predicted: checkedForecast(order.predicted) }),
       }),
       request,
@@ -247,5 +266,10 @@ export class Operations {
 
   async cancelMigration(id: string): Promise<void> {
     await this.#propose(command("migrationCancelRequested", { id }));
+  }
+
+  async setVerifyMoves(enabled: boolean): Promise<void> {
+    checkUpgraded(this.#logVersion(), SINCE.verification);
+    await this.#propose(command("verifyMovesSet", { enabled }));
   }
 }

@@ -416,6 +416,9 @@ export class RunningScheduler implements Scheduler {
   cancelMigration(id: string): Promise<void> {
     return this.#operations.cancelMigration(id);
   }
+  setVerifyMoves(enabled: boolean): Promise<void> {
+    return this.#operations.setVerifyMoves(enabled);
+  }
   trustNodeKey(node: string, key: Uint8Array): Promise<void> {
     return this.#nodes.trustNodeKey(node, key);
   }

@@ -68,6 +68,7 @@ const IN_PLACE: ReadonlySet<string> = new Set([
   "backoff",
   "migration",
   "blackoutBudgetMs",
+  "verifyMoves",
   "labels",
   "stopGraceSeconds",
   "stopSignal",

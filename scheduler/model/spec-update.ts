@@ -20,6 +20,7 @@ const CHANGES: Readonly<Record<keyof ContainerSpec | Part, Change>> = {
   backoff: "live",
   migration: "live",
   blackoutBudgetMs: "live",
+  verifyMoves: "live",
   stopGraceSeconds: "live",
   stopSignal: "live",
   priority: "live",

@@ -58,7 +58,7 @@ const orderOf = (
     peerKey: keyOf(state, peerNode),
     bandwidthBytesPerSecond: migration.bandwidthBytesPerSecond,
     pageSession: role === Role.SOURCE ? pageSession : 0,
-    verify: false,
+    verify: migration.verify === true,
   };
 };
 
@@ -83,7 +83,7 @@ const checkpointOrders = (
         key,
         keepers: keepers.map((node) => peerOf(cluster, node)),
         baseId,
-        verify: false,
+        verify: checkpoint.verify === true,
       };
     if (checkpointId === allocation?.restoreFrom) {
       const base = chainOf(cluster, baseId).map((link) => ({ id: link.id, key: link.key }));

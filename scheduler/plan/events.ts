@@ -3,6 +3,7 @@
  * that the command ends is still known.
  */
 
+import { VERIFICATION_FAILED } from "../../proto/contract/verification.ts";
 import {
   AllocationState,
   DesiredState,
@@ -45,6 +46,15 @@ const aborted = (migration: Migration, reason: string): Happening =>
     migration.containerName,
     `${migration.id} ${migration.from} → ${migration.to}: ${reason}; it stays on ${migration.from}`,
   );
+
+/** The reason may be the target's error or the source's report of it, so the words can stand anywhere. */
+const damaged = (migration: Migration | undefined, reason: string): Happening[] => {
+  const at = reason.indexOf(VERIFICATION_FAILED);
+  if (migration?.verify !== true || at < 0) return [];
+  const { containerName, from, id, to } = migration;
+  const message = `${id} ${from} → ${to}: ${reason.slice(at)}; the copy on ${to} never ran`;
+  return [happening("migration.damaged", containerName, message)];
+};
 
 const lost = (migration: Migration, reason: string): Happening =>
   happening(
@@ -276,6 +286,8 @@ export const happeningsOf = (cluster: Cluster, { command }: Command): Happening[
     }
     case "failoverSet":
       return [happening(command.value.enabled ? "failover.on" : "failover.off", "cluster")];
+    case "verifyMovesSet":
+      return [happening(command.value.enabled ? "verify-moves.on" : "verify-moves.off", "cluster")];
     case "drainStarted": {
       const { evacuate, node } = command.value;
       const arriving = [...(cluster.index.arriving.get(node) ?? [])].flatMap(
@@ -389,8 +401,11 @@ export const happeningsOf = (cluster: Cluster, { command }: Command): Happening[
         ),
       );
     case "migrationAborted": {
-      const { reason } = command.value;
-      return ofMigration(command.value.id, (migration) => aborted(migration, reason));
+      const { id, reason } = command.value;
+      return [
+        ...ofMigration(id, (migration) => aborted(migration, reason)),
+        ...damaged(state.migrations[id], reason),
+      ];
     }
     case "migrationReturned": {
       const { reason } = command.value;
@@ -402,7 +417,7 @@ export const happeningsOf = (cluster: Cluster, { command }: Command): Happening[
         happening(
           "migration.finished",
           migration.containerName,
-          `${migration.id} ${migration.from} → ${migration.to}: blackout ${Math.round(figures?.blackoutMs ?? 0)} ms of ${Math.round(figures?.totalMs ?? 0)} ms`,
+          `${migration.id} ${migration.from} → ${migration.to}: blackout ${Math.round(figures?.blackoutMs ?? 0)} ms of ${Math.round(figures?.totalMs ?? 0)} ms${figures?.verified ? ", verified" : ""}`,
         ),
       );
     }

@@ -271,6 +271,8 @@ describe("after the switch", () => {
       figures: { transferMs: 3, restoreMs: 40, resumeMs: 5, memoryBytes: 8 },
     });
     expect(figuresAt(1_900)).toEqual({
+      verified: false,
+      verifyMs: 0,
       rounds: 1,
       freezeMs: 2,
       dumpMs: 50,

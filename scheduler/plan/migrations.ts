@@ -177,8 +177,9 @@ const mergeFigures = (
     sentBytes: source.sentBytes || target.sentBytes,
     filesystemBytes: source.filesystemBytes || target.filesystemBytes,
     reusedBytes: source.reusedBytes,
-    verifyMs: source.verifyMs + target.verifyMs,
-    verified: target.verified,
+    // Earlier schedulers would drop these two from the log. No move is verified while one of them runs.
+    verifyMs: migration.verify ? source.verifyMs + target.verifyMs : 0,
+    verified: migration.verify === true && target.verified,
   };
   if (merged.blackoutMs === 0)
     merged.blackoutMs =

@@ -30,6 +30,7 @@ import { targetCheck } from "./move-check.ts";
 import { noSuchNode, reject, type ApplyContext, type Outcome } from "./rejection.ts";
 import { roomCheck } from "./resting.ts";
 import { zoneOf, zoneWords } from "./zones.ts";
+import { verificationOf } from "./verification.ts";
 
 const CHECKPOINT_KEY_BYTES = 32;
 /** Largest number of checkpoints of one container. Those that an operator made are only removed by an operator. */
@@ -127,6 +128,8 @@ export const checkpointStarted = (
   if (fault !== undefined) return reject("refused", fault);
   for (const one of before) if (one.state === CheckpointState.FAILED) forget(cluster, one);
   const { arch, cpuFlags, criuVersion, features, platform } = source.info;
+  const terms = { nodes: [allocation.node, ...keepers], mode: MigrationMode.PRECOPY };
+  const { verify } = verificationOf(state, container.spec, terms);
   const checkpoint: Checkpoint = {
     id,
     containerId,
@@ -151,6 +154,7 @@ export const checkpointStarted = (
     baseId,
     superseded: false,
     wholeBytes: 0,
+    ...(verify && { verify }),
   };
   state.checkpoints[id] = checkpoint;
   indexCheckpoint(cluster, checkpoint, 1);

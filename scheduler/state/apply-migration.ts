@@ -21,6 +21,7 @@ import { insertEnded, keptName, nameOf, reindex, type Cluster } from "./cluster.
 import { followOrigin } from "./evacuation.ts";
 import { leaveCheck, modeCheck, resolveMode, targetCheck } from "./move-check.ts";
 import { reject, type ApplyContext, type Outcome } from "./rejection.ts";
+import { verificationOf, verifyCheck } from "./verification.ts";
 import { carryVolumes } from "./volumes.ts";
 
 /** Number of ended migrations that are kept; the oldest ones beyond it are forgotten. */
@@ -115,10 +116,12 @@ export const migrationStarted = (
   const mode = resolveMode(start.mode, container.spec?.migration);
   if (mode === undefined)
     return reject("refused", "unknown migration mode: use auto, precopy, postcopy, checkpoint or cold");
+  const terms = { nodes: [start.from, start.to], mode, asked: start.verify };
   const refused =
     leaveCheck(cluster, container, force) ??
     modeCheck(container, mode, force) ??
     targetCheck(cluster, container, start.to, mode) ??
+    verifyCheck(state, terms) ??
     balanceCheck(cluster, start);
   if (refused !== undefined) return refused;
   const { forContainerId } = start;
@@ -156,6 +159,7 @@ export const migrationStarted = (
       ...(start.predicted === undefined ? {} : { predicted: start.predicted }),
       ...(start.balance === undefined ? {} : { balance: start.balance }),
       ...(start.returnId === undefined ? {} : { returnId: start.returnId }),
+      ...verificationOf(state, container.spec, terms),
     };
     container.migrationId = start.id;
   });

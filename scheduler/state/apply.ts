@@ -75,6 +75,7 @@ import {
 import { hostBarred } from "./barred-hosts.ts";
 import type { Cluster } from "./cluster.ts";
 import { defaultLimitsSet } from "./default-limits.ts";
+import { verifyMovesSet } from "./verification.ts";
 import { startHeldBack } from "./held-back.ts";
 import { isRepeated, noteRequest } from "./requests.ts";
 import { containerRested, containerResumed } from "./resting.ts";
@@ -233,6 +234,8 @@ const applyOne = (
       return defaultLimitsSet(cluster, command.value);
     case "containerPreempted":
       return containerPreempted(cluster, command.value, context);
+    case "verifyMovesSet":
+      return verifyMovesSet(cluster, command.value);
     case "keepSet":
       return keepSet(cluster, command.value);
     case "keptCopyRestored":

@@ -69,6 +69,9 @@ export class CompactSpec implements ContainerSpec {
   get blackoutBudgetMs(): ContainerSpec["blackoutBudgetMs"] {
     return this.#template.spec.blackoutBudgetMs;
   }
+  get verifyMoves(): ContainerSpec["verifyMoves"] {
+    return this.#template.spec.verifyMoves;
+  }
   get labels(): ContainerSpec["labels"] {
     return this.#template.spec.labels;
   }

@@ -26,6 +26,7 @@ const anySpec = fc
     strategy: fc.constantFrom(...Object.values(PlacementStrategy)),
     node: word,
     noCures: fc.boolean(),
+    verifyMoves: fc.constantFrom(undefined, true, false),
     blackoutBudgetMs: fc.nat(9),
     stopGraceSeconds: fc.nat(9),
     constraints: fc.array(fc.record({ key: word, value: word, unequal: fc.boolean() }), { maxLength: 1 }),

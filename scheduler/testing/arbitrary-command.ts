@@ -89,7 +89,7 @@ const plainCommand = fc.oneof(
     weight: 2,
     arbitrary: fc
       .record({
-        info: node.map((name) => sampleVoter(name, { features: [Feature.volumes] })),
+        info: node.map((name) => sampleVoter(name, { features: [Feature.volumes, Feature.verify] })),
         incarnation: fc.constantFrom("a", "b"),
       })
       .map(make("nodeJoined")),
@@ -102,6 +102,7 @@ const plainCommand = fc.oneof(
   fc.record({ node, fenceMs: fc.constantFrom(0, 1_000), fault: fc.constant("") }).map(make("nodeFenceSet")),
   { weight: 2, arbitrary: fc.record({ node }).map(make("nodeFenced")) },
   fc.record({ enabled: fc.boolean() }).map(make("failoverSet")),
+  fc.record({ enabled: fc.boolean() }).map(make("verifyMovesSet")),
   fc
     .record({
       version: fc.integer({ min: 0, max: 3 }),
@@ -244,6 +245,7 @@ const plainCommand = fc.oneof(
         reason: fc.constant("operator"),
         bandwidthBytesPerSecond: fc.constantFrom(0, 1_000_000),
         balance: fc.constantFrom(undefined, BalanceForecast.fromPartial({ predictedGain: 0.2 })),
+        verify: fc.constantFrom(undefined, undefined, false, true),
       })
       .map(make("migrationStarted")),
   },

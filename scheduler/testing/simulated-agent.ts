@@ -251,17 +251,27 @@ export class SimulatedAgent implements AsyncDisposable {
           role: allocation.role,
           phase: error === undefined ? next : MigrationPhase.FAILED,
           error: error ?? "",
-          figures: this.#figures(next),
+          figures: this.#figures(next, allocation.migration?.verify === true),
         }),
       );
     }
   }
 
-  #figures(phase: Phase): MigrationFigures {
+  #figures(phase: Phase, verified: boolean): MigrationFigures {
     if (phase === MigrationPhase.RELEASED)
-      return MigrationFigures.fromPartial({ freezeMs: 1, dumpMs: 60, sentBytes: 4096 });
+      return MigrationFigures.fromPartial({
+        freezeMs: 1,
+        dumpMs: 60,
+        sentBytes: 4096,
+        verifyMs: verified ? 10 : 0,
+      });
     if (phase === MigrationPhase.RUNNING)
-      return MigrationFigures.fromPartial({ restoreMs: 40, blackoutMs: 120 });
+      return MigrationFigures.fromPartial({
+        restoreMs: 40,
+        blackoutMs: 120,
+        verifyMs: verified ? 20 : 0,
+        verified,
+      });
     return MigrationFigures.fromPartial({});
   }
 

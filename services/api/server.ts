@@ -258,6 +258,7 @@ function handlers(
     listCheckpoints: calls.unary((request) => checkpoints.list(request)),
     restoreCheckpoint: calls.change((request) => checkpoints.restore(request)),
     removeCheckpoint: calls.change((request) => checkpoints.remove(request)),
+    setVerifyMoves: calls.change((request) => migrations.setVerifyMoves(request)),
     setFailover: calls.change((request) => setFailover(scheduler, request)),
     removeNode: calls.change((request) => nodes.remove(request)),
     drain: calls.leaderStream((request, signal) => maintenance.drain(request, signal)),

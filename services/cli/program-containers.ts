@@ -205,6 +205,11 @@ export function addContainerVerbs(program: Command): void {
       parseDurationMs,
       0,
     )
+    .option(
+      "--verify",
+      "compare all of its memory and files on both nodes before the switch; lengthens the pause",
+    )
+    .option("--no-verify", "do not verify this move, whatever is set for the container or the cluster")
     .option("--dry-run", "only show the target and the expected cost, or why it cannot move", false)
     .option("--cancel", "cancel the running move; the container stays on its source node", false)
     .addOption(detachOption())
@@ -217,6 +222,7 @@ export function addContainerVerbs(program: Command): void {
           blackoutBudget: number;
           bandwidth: number;
           dryRun: boolean;
+          verify?: boolean;
           cancel: boolean;
           detach: boolean;
         }

@@ -101,7 +101,7 @@ const table = new Table({
   colAligns: ["left", "right", "right", "right", "right", "right", "right"],
   style: { head: [], border: [] },
 });
-await using cluster = await TestCluster.start(2);
+await using cluster = await TestCluster.start(2, { verifyMoves: false });
 for (const [name, content] of Object.entries(CONTENTS)) {
   const rows: { readonly memory: Memory; readonly sentBytes: number }[] = [];
   for (let turn = 0; turn < moves; turn += 1) {

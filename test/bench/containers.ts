@@ -162,7 +162,7 @@ async function enginesOf(cluster: TestCluster, host: BenchHost, sharedDir: strin
 // podman keeps its state here. The host's runner covers these folders with memory, but cannot make them.
 for (const folder of ["/var/lib/cni", "/var/lib/containers"]) mkdirSync(folder, { recursive: true });
 using shared = mkdtempDisposableSync("/dev/shm/godwit-bench-");
-await using cluster = await TestCluster.start(2, { lxcfs: true });
+await using cluster = await TestCluster.start(2, { lxcfs: true, verifyMoves: false });
 const { dataDir } = cluster.dev;
 const { underlayAddress } = cluster.dev.node("n1");
 await using host = new BenchHost({ name: "n1", underlayAddress, dataDir, toolsDir: `${PREFIX}/tools/bin` });

@@ -14,7 +14,7 @@ import { median } from "./statistics.ts";
 const { values } = parseArgs({ options: { containers: { type: "string", default: "30" } } });
 const names = Array.from({ length: Number(values.containers) }, (_, at) => `redis-${at}`);
 
-await using cluster = await TestCluster.start(2);
+await using cluster = await TestCluster.start(2, { verifyMoves: false });
 for (const name of names) await cluster.must("run", "--memory", "64m", name, "redis", "--", ...REDIS_COMMAND);
 
 async function drain(node: string, atOnce: number) {

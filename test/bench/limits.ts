@@ -14,5 +14,5 @@ await using cluster = process.argv.includes("--vm")
       { name: "n1", kernel: "bookworm" },
       { name: "n2", kernel: "trixie" },
     ])
-  : await TestCluster.start(2);
+  : await TestCluster.start(2, { verifyMoves: false });
 process.stdout.write(`${await limitsTable(cluster)}\n`);

@@ -235,10 +235,10 @@ async function bench(options: Arguments, add: (series: Series) => void, signal: 
     // Two of the three hosts hold the largest container in turn, and the third holds none. So each host may
     // report enough memory for it, although they share this machine's.
     const largest = Math.max(...plans(options).map(limitMegabytes)) * 2 ** 20;
-    await using cluster = await TestCluster.start(
-      HOSTS,
-      largest > totalmem() / HOSTS ? { memoryBytes: largest } : {},
-    );
+    await using cluster = await TestCluster.start(HOSTS, {
+      verifyMoves: false,
+      ...(largest > totalmem() / HOSTS && { memoryBytes: largest }),
+    });
     work = measure(cluster, shared.path, options, add, signal);
     await Promise.race([work, interrupted]);
   } finally {

@@ -32,7 +32,7 @@ for _ in range(10_000):
     began = time.perf_counter(); link.send(b"x"); link.recv(1); times.append(time.perf_counter() - began)
 print(sorted(times)[5_000] * 1e6)`;
 
-await using cluster = await TestCluster.start(4, { rehearsals: false });
+await using cluster = await TestCluster.start(4, { rehearsals: false, verifyMoves: false });
 const outside = await Outside.start(cluster);
 const prefix = outside.namespace.replace(/out$/, "");
 const ip = (namespace: string, ...lines: string[]) =>

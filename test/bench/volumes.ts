@@ -26,7 +26,7 @@ const SUMS = [
   "delta) from pgbench_history",
 ];
 
-await using cluster = await TestCluster.start(3, { rehearsals: false });
+await using cluster = await TestCluster.start(3, { rehearsals: false, verifyMoves: false });
 await cluster.must("image", "import", "postgres", REDIS_IMAGE.replace("redis.tar", "postgres.tar"));
 const godwit = (line: string, ...rest: string[]): Promise<string> =>
   cluster.must(...line.split(" "), ...rest);

@@ -54,7 +54,7 @@ let cluster: TestCluster;
 let id: string;
 
 beforeAll(async () => {
-  cluster = await TestCluster.start(2);
+  cluster = await TestCluster.start(2, { verifyMoves: false });
   await cluster.must("image", "import", "python", PYTHON_IMAGE);
 });
 afterAll(async () => {

@@ -48,8 +48,13 @@ export interface MoveRow {
   readonly sentBytes: number;
   readonly reusedBytes: number;
   readonly filesystemBytes: number;
+  readonly verified: boolean;
+  readonly verifyMs: number;
   readonly error: string;
 }
+
+/** A verified move has all memory in place before the switch. Tests of memory that arrives later need this. */
+export const UNVERIFIED = { verify: false } as const;
 
 export class ClusterUser {
   /** Address in the form of $GODWIT_API. */
@@ -140,6 +145,7 @@ export class ClusterUser {
     node: string,
     mode: MigrationMode = MigrationMode.AUTO,
     bandwidthBytesPerSecond = 0,
+    { verify }: { readonly verify?: boolean } = {},
   ): Promise<MigrationInfo> {
     return await new Promise((resolve, reject) => {
       this.api.move(
@@ -150,6 +156,7 @@ export class ClusterUser {
           blackoutBudgetMs: 0,
           bandwidthBytesPerSecond,
           dryRun: false,
+          verify,
         },
         (error, answer) => (error === null ? resolve(answer) : reject(error)),
       );

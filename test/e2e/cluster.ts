@@ -24,10 +24,16 @@ export class TestCluster extends ClusterUser implements AsyncDisposable {
     this.dev = dev;
   }
 
-  /** Starts a cluster and imports its images, by default "redis" (redis and busybox). */
+  /**
+   * Starts a cluster and imports its images, by default "redis" (redis and busybox). It verifies every move and
+   * checkpoint. Benchmarks, and tests that measure a time or a budget, pass `verifyMoves: false`.
+   */
   static async start(
     nodes = 3,
-    options: Pick<
+    {
+      verifyMoves = true,
+      ...options
+    }: { readonly verifyMoves?: boolean } & Pick<
       DevUpOptions,
       | "leaseMs"
       | "lxcfs"
@@ -48,6 +54,7 @@ export class TestCluster extends ClusterUser implements AsyncDisposable {
     try {
       for (const [name, path] of Object.entries(options.images ?? { redis: REDIS_IMAGE }))
         await cluster.must("image", "import", name, path);
+      if (verifyMoves) await cluster.must("verify-moves", "on");
     } catch (error) {
       await cluster[Symbol.asyncDispose]();
       throw error;

@@ -50,7 +50,7 @@ describe("an agent that moves 1 GB", () => {
     })();
     let move: MoveRow;
     try {
-      move = await cluster.json<MoveRow>("move", "big", "n2");
+      move = await cluster.json<MoveRow>("move", "big", "n2", "--no-verify");
       await until("its memory to be all in place", () => imageBytes(cluster, "n2", id, pids[1] ?? 0) === 0);
     } finally {
       moving = false;
@@ -108,7 +108,7 @@ test("forked processes go on sharing their memory, while the rest of it is fille
   await until("each child to check its memory", () => eachHasChecked(0));
   const before = containerBytes(cluster, "n1", id);
 
-  const move = await cluster.json<MoveRow>("move", "family", "n2");
+  const move = await cluster.json<MoveRow>("move", "family", "n2", "--no-verify");
   const { length } = await output();
   await until("each child to check it again", () => eachHasChecked(length));
   expect(await output()).not.toContain("WRONG");

@@ -8,6 +8,7 @@ import { vanish } from "../faults/host-faults.ts";
 import { leftovers } from "../faults/host-view.ts";
 import { cutOffScheduler } from "../faults/partition.ts";
 import { type MoveRow, REDIS_COMMAND, redisClientArgv, TestCluster, until } from "./cluster.ts";
+import { UNVERIFIED } from "./cluster-user.ts";
 
 const KEYS_MB = 190;
 /** Rate in bytes a second, slow enough to test what happens while pages follow. */
@@ -46,7 +47,7 @@ describe("post-copy", () => {
     expect(await client.wrongKeys()).toBe(0);
   };
   const startFilling = async (to: string): Promise<string> => {
-    const { id: migration } = await cluster.startMove("big", to, MigrationMode.POSTCOPY, SLOW);
+    const { id: migration } = await cluster.startMove("big", to, MigrationMode.POSTCOPY, SLOW, UNVERIFIED);
     const info = await cluster.watchMigration(migration, ({ phase }) => phase === "filling");
     expect(info).toMatchObject({ state: "switched", phase: "filling" });
     return migration;
@@ -56,12 +57,12 @@ describe("post-copy", () => {
 
   test("runs the container on the target before its memory is copied, there and back", async () => {
     const planned = await cluster.json<{ predicted: { blackoutMs: number; totalMs: number } }>(
-      ...["move", "big", "n2", "--mode", "postcopy", "--dry-run"],
+      ...["move", "big", "n2", "--mode", "postcopy", "--no-verify", "--dry-run"],
     );
     expect(planned.predicted).toMatchObject({ mode: "postcopy", rounds: 1 });
     expect(planned.predicted.totalMs).toBeGreaterThan(planned.predicted.blackoutMs);
     for (const to of ["n2", "n1"]) {
-      const move = await cluster.json<MoveRow>("move", "big", to, "--mode", "postcopy");
+      const move = await cluster.json<MoveRow>("move", "big", to, "--mode", "postcopy", "--no-verify");
       expect(move).toMatchObject({ state: "finished", mode: "postcopy", to });
       expect(move.memoryBytes).toBeGreaterThan(KEYS_MB * 1024 * 1024);
       // The keys do not compress.

@@ -11,6 +11,7 @@ import { MigrationMode } from "../../proto/gen/godwit/v1/spec.ts";
 import { RedisClient } from "../demo/client-process.ts";
 import type { Window } from "../demo/redis-client.ts";
 import { REDIS_COMMAND, redisClientArgv, TestCluster, until } from "../e2e/cluster.ts";
+import { UNVERIFIED } from "../e2e/cluster-user.ts";
 import { leftovers, switches } from "./host-view.ts";
 
 const run = promisify(execFile);
@@ -119,13 +120,14 @@ export class Laboratory implements AsyncDisposable {
     if (this.#hasVolume) await this.cluster.cli(["volume", "rm", CONTAINER]);
   }
 
-  /** Starts a move; resolves with its id. */
+  /** Starts a move; resolves with its id. The rows of post-copy are about memory that follows the switch. */
   async startMove(
     target: string,
     mode: MigrationMode = MigrationMode.AUTO,
     bandwidthBytesPerSecond = 0,
+    terms: { readonly verify?: boolean } = mode === MigrationMode.POSTCOPY ? UNVERIFIED : {},
   ): Promise<string> {
-    return (await this.cluster.startMove(CONTAINER, target, mode, bandwidthBytesPerSecond)).id;
+    return (await this.cluster.startMove(CONTAINER, target, mode, bandwidthBytesPerSecond, terms)).id;
   }
 
   async migration(id: string): Promise<MigrationInfo | undefined> {

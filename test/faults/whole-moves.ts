@@ -6,7 +6,9 @@
 import { setTimeout as delay } from "node:timers/promises";
 
 import { processStat } from "../../agent/native/process.ts";
+import { MigrationMode } from "../../proto/gen/godwit/v1/spec.ts";
 import { until } from "../e2e/cluster.ts";
+import { UNVERIFIED } from "../e2e/cluster-user.ts";
 import { EarlyEnd, isEarlyEnd } from "./early-end.ts";
 import { criuOf, PAUSE_MS, signal, whole } from "./faults.ts";
 import { guestUnder } from "./guests.ts";
@@ -144,7 +146,7 @@ async function firstRunc(laboratory: Laboratory, node: string, isOver: () => boo
 async function killFillerEarly(laboratory: Laboratory, isInRestore: boolean): Promise<Outcome> {
   const { source, target } = await laboratory.ready(LAZY_MB);
   return await heldAt(laboratory, target, "status restoring:received", "after", async (held) => {
-    const id = await laboratory.startMove(target);
+    const id = await laboratory.startMove(target, MigrationMode.AUTO, 0, UNVERIFIED);
     const agent = await held();
     const filler = fillerOn(laboratory, target);
     signal(filler, isInRestore ? "SIGSTOP" : "SIGKILL");
@@ -166,7 +168,7 @@ async function killFillerEarly(laboratory: Laboratory, isInRestore: boolean): Pr
 async function killFiller(laboratory: Laboratory): Promise<Outcome> {
   const { target } = await laboratory.ready(LAZY_MB);
   return await heldAt(laboratory, target, "status restoring:ran", "after", async (held) => {
-    const id = await laboratory.startMove(target);
+    const id = await laboratory.startMove(target, MigrationMode.AUTO, 0, UNVERIFIED);
     const agent = await held();
     const filler = fillerOn(laboratory, target);
     // Pause this process first. Otherwise, it could be done before CRIU reaches its last step.

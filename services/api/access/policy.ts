@@ -125,6 +125,7 @@ const NEEDS: Readonly<Record<CallName, Need>> = {
   setConnectivity: inCluster("admin"),
   initBackups: inCluster("admin"),
   setFailover: inCluster("admin"),
+  setVerifyMoves: inCluster("admin"),
   setProject: inCluster("admin"),
   removeProject: inCluster("admin"),
   setPlacementDefault: inCluster("admin"),

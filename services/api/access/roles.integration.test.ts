@@ -163,6 +163,7 @@ const REQUESTS: Record<CallName, object | (() => object | Promise<object>)> = {
     invite: {},
     setConnectivity: {},
     setFailover: { enabled: true },
+    setVerifyMoves: {},
   },
   createNetwork: () => ({ name: fresh(), project: "shop" }),
   inspectNetwork: { name: "shop-net" },

@@ -13,7 +13,7 @@ import type {
 } from "../../../proto/gen/godwit/v1/api.ts";
 import { MigrationMode } from "../../../proto/gen/godwit/v1/spec.ts";
 import { GodwitError } from "../../../proto/contract/error.ts";
-import type { DrainProgress, Scheduler } from "../../../scheduler/mod.ts";
+import { type DrainProgress, type Scheduler, verificationOf } from "../../../scheduler/mod.ts";
 import { findNode } from "../find.ts";
 import { follow } from "../follow.ts";
 import { askForecast } from "../session/forecast.ts";
@@ -121,19 +121,22 @@ export class MaintenanceService {
   }
 
   async #forecast(item: DrainPlanItem): Promise<void> {
-    const container = this.#scheduler.state().containers[item.containerId];
+    const state = this.#scheduler.state();
+    const container = state.containers[item.containerId];
     const from = container?.allocation?.node;
     if (from === undefined) {
       item.remark = "no forecast: the container was removed";
       return;
     }
+    const mode = item.action === "cold" ? MigrationMode.COLD : MigrationMode.AUTO;
     try {
       const { forecast, remark } = await askForecast(this.#connection, item.containerId, {
         from,
         to: item.to,
-        mode: item.action === "cold" ? MigrationMode.COLD : MigrationMode.AUTO,
+        mode,
         blackoutBudgetMs: container?.spec?.blackoutBudgetMs ?? 0,
         bandwidthBytesPerSecond: 0,
+        ...verificationOf(state, container?.spec, { nodes: [from, item.to], mode }),
       });
       item.forecast = forecast;
       item.remark = forecast?.refusal || remark;

@@ -6,6 +6,8 @@ import type {
   MigrationInfo,
   MigrationRef,
   MoveRequest,
+  SetVerifyMovesRequest,
+  SetVerifyMovesResponse,
 } from "../../../proto/gen/godwit/v1/api.ts";
 import { AllocationState, NodeState } from "../../../proto/gen/godwit/v1/log.ts";
 import { MigrationFigures, MigrationMode } from "../../../proto/gen/godwit/v1/spec.ts";
@@ -45,6 +47,7 @@ export class MigrationService {
       mode: request.mode === MigrationMode.UNSPECIFIED ? MigrationMode.AUTO : request.mode,
       blackoutBudgetMs: request.blackoutBudgetMs,
       bandwidthBytesPerSecond: request.bandwidthBytesPerSecond,
+      verify: request.verify,
       reason: "operator",
     };
     const plan = this.#scheduler.planMove({ ...order, isTried: request.dryRun });
@@ -87,6 +90,8 @@ export class MigrationService {
       bytesDone: 0,
       bytesTotal: 0,
       reason: order.reason,
+      verify: plan.verify,
+      whyUnverified: plan.whyUnverified,
     };
   }
 
@@ -161,6 +166,11 @@ export class MigrationService {
     const info = this.#view(id);
     if (info === undefined) throw new GodwitError("not-found", `migration ${id} is no longer in the history`);
     return info;
+  }
+
+  async setVerifyMoves({ enabled }: SetVerifyMovesRequest): Promise<SetVerifyMovesResponse> {
+    await this.#scheduler.setVerifyMoves(enabled);
+    return {};
   }
 
   #view(id: string): MigrationInfo | undefined {

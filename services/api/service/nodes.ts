@@ -119,6 +119,7 @@ export class NodeService {
       servers: servers.map((server) => ({ ...server })),
       answeredBy: this.#scheduler.id,
       failoverOff: state.failoverOff,
+      verifyMoves: state.verifyMoves,
       logStuckMs: Math.round(status.logStuckMs),
     };
   }

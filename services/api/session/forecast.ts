@@ -27,10 +27,10 @@ export const NO_FORECAST: ForecastAnswer = { forecast: undefined, remark: "" };
 export async function askForecast(
   connection: NatsConnection,
   containerId: string,
-  { from, ...terms }: MovePlan,
+  { from, verify = false, ...terms }: MovePlan,
   rehearse = false,
 ): Promise<ForecastAnswer> {
-  const request = ForecastRequest.encode({ containerId, ...terms, rehearse, verify: false }).finish();
+  const request = ForecastRequest.encode({ containerId, ...terms, rehearse, verify }).finish();
   try {
     const reply = ForecastReply.decode(await askAgent(connection, forecastSubject(from), from, request));
     if (reply.error !== "")

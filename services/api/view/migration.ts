@@ -78,6 +78,8 @@ export function migrationInfo(record: MigrationRecord, runtime: MigrationRuntime
     errorCode: record.errorCode,
     balance: record.balance,
     balanceOutcome: record.balanceOutcome,
+    verify: record.verify,
+    whyUnverified: record.whyUnverified,
   };
 }
 

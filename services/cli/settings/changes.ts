@@ -6,14 +6,14 @@ import type { ContainerSpec, PublishedPort } from "../../../proto/gen/godwit/v1/
 import { rangeText } from "../shape/placement.ts";
 import { parseRestart } from "../shape/words.ts";
 import { CONTAINER } from "./container.ts";
-import { flag, type Flag, type GivenFlags } from "./field.ts";
+import { bareFlag, flag, type Flag, type GivenFlags } from "./field.ts";
 import { changedLimits } from "./limits.ts";
 import { changedNetworking, networkingChanges } from "./networking.ts";
 
 /** A flag for one of these replaces the setting. */
 const REPLACED = [
   "workingDir", "user", "health", "migration", "blackoutBudgetMs", "stopGraceSeconds", "stopSignal", "priority",
-  "preemption", "failover", "checkpointEverySeconds", "backupEverySeconds", "backupKeep",
+  "preemption", "failover", "checkpointEverySeconds", "backupEverySeconds", "backupKeep", "verifyMoves",
 ] as const; // prettier-ignore
 /** A flag for one of these changes or adds one entry. */
 const MERGED = ["limits", "env", "labels", "ports", "networking"] as const;
@@ -24,6 +24,7 @@ const OWN = {
   unsetEnv: names("--unset-env <name>", "remove an environment variable"),
   unsetLabel: names("--unset-label <name>", "remove a label"),
   unpublish: names("--unpublish <port>", "stop forwarding this port, such as 8080, 5353/udp or 10000-12000"),
+  unsetVerify: bareFlag("--unset-verify-moves", "verify its moves as the cluster's setting says", true),
   policy: flag("--restart-policy <policy>", "when to restart it: always, on-failure or never", parseRestart),
 };
 
@@ -62,6 +63,7 @@ export function changedSpec(before: ContainerSpec, given: GivenFlags): Container
   return {
     ...before,
     ...Object.fromEntries(REPLACED.map((name) => [name, CONTAINER[name].flag?.value(given) ?? before[name]])),
+    ...(OWN.unsetVerify.value(given) && { verifyMoves: undefined }),
     restart: OWN.policy.value(given) ?? before.restart,
     limits: changedLimits(before.limits, given),
     networking: changedNetworking(before.networking, given),

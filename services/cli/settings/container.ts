@@ -21,6 +21,7 @@ import {
   fromKeys,
   type Key,
   key,
+  oneOf,
   optionsOf,
   toggle,
   toKeys,
@@ -159,6 +160,22 @@ export const CONTAINER: Table<Settings> = {
     ),
     key: durationKey("blackoutBudget"),
     absent: 0,
+  },
+  verifyMoves: {
+    flag: oneOf(
+      bareFlag(
+        "--verify-moves",
+        "verify its live moves and checkpoints, which lengthens their pause (default: as 'godwit verify-moves' says)",
+        true,
+      ),
+      bareFlag("--no-verify-moves", "do not verify them, even if the cluster does", false),
+    ),
+    key: key(
+      "verifyMoves",
+      (map, name) => map.flag(name),
+      (isOn) => isOn,
+    ),
+    absent: undefined,
   },
   noCures: {
     flag: bareFlag(

@@ -75,6 +75,8 @@ test.each([
     ["--cap-add", "cap_kill", "--cap-drop", "all", "--ulimit", "core=-1", "--sysctl", "kernel.sem=1 2 3 4"],
     ["capAdd: [KILL]", "capDrop: [ALL]", "ulimits: [core=unlimited]", "sysctls: [kernel.sem=1 2 3 4]"],
   ],
+  [["--verify-moves"], ["verifyMoves: true"]],
+  [["--no-verify-moves"], ["verifyMoves: false"]],
   [["--hostname", "db.example.org"], ["hostname: db.example.org"]],
 ])("flags %j mean the same as keys %j", (flags, lines) => {
   const defaults = {

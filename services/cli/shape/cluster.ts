@@ -25,6 +25,7 @@ export function statusDocument(status: ClusterStatus): Record<string, unknown> {
     servers: status.servers.map(({ name, leads, current, lag }) => ({ name, leads, current, lag })),
     answeredBy: status.answeredBy ?? "",
     failover: !status.failoverOff,
+    verifyMoves: status.verifyMoves ?? false,
     warnings: status.warnings,
   };
 }
@@ -46,6 +47,7 @@ export function statusFields(status: ClusterStatus): (readonly [string, string])
     ["Containers", `${status.containersRunning} of ${status.containersTotal} running`],
     ["Migrations", `${status.migrationsRunning} running`],
     ["Failover", status.failoverOff ? "off" : "on"],
+    ["Verify moves", status.verifyMoves ? "on" : "off"],
     ...status.warnings.map((warning) => ["Warning", warning] as const),
   ];
 }

@@ -141,6 +141,7 @@ export function containerDetail(info: ContainerInfo): Record<string, unknown> {
             backupEverySeconds: spec.backupEverySeconds,
             backupKeep: spec.backupKeep || DEFAULT_KEEP,
             blackoutBudgetMs: spec.blackoutBudgetMs,
+            verifyMoves: spec.verifyMoves ?? null,
             labels: spec.labels,
             node: textOrNull(spec.node),
             cures: !spec.noCures,
@@ -249,7 +250,7 @@ export function containerFields(info: ContainerInfo, nowMs: number): (readonly [
     ["Restart", spec === undefined ? "-" : restartWord(spec.restart)],
     [
       "Migration",
-      `${spec === undefined ? "-" : policyWord(spec.migration)}, blackout budget ${limit(spec?.blackoutBudgetMs ?? 0, formatDuration(spec?.blackoutBudgetMs ?? 0))}`,
+      `${spec === undefined ? "-" : policyWord(spec.migration)}, blackout budget ${limit(spec?.blackoutBudgetMs ?? 0, formatDuration(spec?.blackoutBudgetMs ?? 0))}${spec?.verifyMoves === undefined ? "" : spec.verifyMoves ? ", verified" : ", not verified"}`,
     ],
     ["Failover", spec === undefined ? "-" : failoverWord(spec.failover)],
     [

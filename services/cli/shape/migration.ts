@@ -28,6 +28,8 @@ export function migrationRow(info: MigrationInfo): Record<string, unknown> {
     sentBytes: figures?.sentBytes ?? 0,
     reusedBytes: figures?.reusedBytes ?? 0,
     filesystemBytes: figures?.filesystemBytes ?? 0,
+    verified: figures?.verified ?? false,
+    verifyMs: rounded(figures?.verifyMs),
     error: textOrNull(info.error),
     errorCode: textOrNull(info.errorCode ?? ""),
     predicted: predictedDocument(info.predicted),
@@ -138,6 +140,7 @@ export function migrationColumns(nowMs: number): Column<MigrationInfo>[] {
     },
     { title: "REASON", cell: (info) => info.reason, wide: true },
     { title: "ERROR", cell: (info) => info.error, wide: true },
+    { title: "VERIFIED", cell: (info) => (info.figures?.verified ? "yes" : "no"), wide: true },
   ];
 }
 
@@ -184,6 +187,8 @@ export function migrationFields(info: MigrationInfo, nowMs: number): [string, st
     ["sent", known(figures?.sentBytes, formatBytes)],
     ["reused", known(figures?.reusedBytes, formatBytes)],
   );
+  const verification = verificationWords(info);
+  if (verification !== undefined) fields.push(["verification", verification]);
   if (predicted !== undefined) fields.push(["forecast", forecastWords(predicted)], ["off by", offBy(info)]);
   const gain = gainWords(info);
   if (gain !== undefined) fields.push(["balance", gain]);
@@ -221,8 +226,21 @@ function forecastWords(forecast: MigrationForecast): string {
   return parts.join(", ");
 }
 
+/** Returns undefined when neither a flag nor a setting has asked for verification. */
+function verificationWords({ figures, state, verify, whyUnverified }: MigrationInfo): string | undefined {
+  if (whyUnverified !== undefined) return `not verified, because ${whyUnverified}`;
+  if (figures?.verified) return `verified, which added ${formatDuration(figures.verifyMs)} to the blackout`;
+  if (verify !== true) return undefined;
+  return state === "planned" || state === "running" ? "to be verified" : "not verified";
+}
+
 /** Returns the line that `move` prints at the end. */
 export function migrationSummary(info: MigrationInfo): string {
+  const verification = verificationWords(info);
+  return verification === undefined ? moveWords(info) : `${moveWords(info)}; ${verification}`;
+}
+
+function moveWords(info: MigrationInfo): string {
   const { figures, predicted } = info;
   if (info.state === "planned") {
     const would = `${info.container} would move from ${info.from} to ${info.to} (${modeWord(info.mode)})`;

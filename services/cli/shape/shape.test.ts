@@ -51,6 +51,8 @@ test("JSON output has the documented fields", () => {
     figures: { blackoutMs: 87.1234, totalMs: 400, memoryBytes: 5, sentBytes: 3 },
   });
   expect(migrationRow(move)).toEqual({
+    verified: false,
+    verifyMs: 0,
     id: "m",
     container: "web",
     from: "n1",

@@ -17,13 +17,14 @@ export interface MoveOptions {
   readonly mode: MigrationMode;
   readonly blackoutBudgetMs: number;
   readonly bandwidthBytesPerSecond: number;
+  readonly verify?: boolean;
   readonly dryRun: boolean;
   readonly detach: boolean;
 }
 
 export async function move(nameOrId: string, node: string, options: MoveOptions): Promise<void> {
   using api = await connectApi(options.api);
-  const { mode, blackoutBudgetMs, bandwidthBytesPerSecond, dryRun } = options;
+  const { mode, blackoutBudgetMs, bandwidthBytesPerSecond, dryRun, verify } = options;
   const started = await api.call("move", {
     nameOrId,
     node,
@@ -31,7 +32,14 @@ export async function move(nameOrId: string, node: string, options: MoveOptions)
     blackoutBudgetMs,
     bandwidthBytesPerSecond,
     dryRun,
+    verify,
   });
+  // An API of an earlier version ignores the field.
+  if (verify === true && started.verify !== true)
+    throw new ExitWith(
+      EXIT.failed,
+      `the cluster has an earlier version and cannot verify moves${dryRun ? "" : `; move ${started.id} has begun unverified, cancel it with 'godwit migrations --cancel ${started.id}'`}`,
+    );
   const hint = (): string =>
     `the move continues in the background; check it with 'godwit migrations ${started.id}', cancel it with 'godwit migrations --cancel ${started.id}'`;
   const info =

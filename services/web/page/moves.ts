@@ -19,7 +19,7 @@ function progress({ bytesDone, bytesTotal, copy, phase }: MigrationInfo): Compon
 
 function outcome({ error, figures, state }: MigrationInfo): ComponentChildren {
   if (state !== "finished" || figures === undefined) return h("p", { class: "bad" }, `${state}: ${error}`);
-  const { blackoutMs, rounds, sentBytes, totalMs } = figures;
+  const { blackoutMs, rounds, sentBytes, totalMs, verified } = figures;
   const parts = PHASES.map((name) => ({ name, ms: figures[`${name}Ms`] })).map((one) => ({
     ...one,
     text: `${one.name} ${formatDuration(one.ms)}`,
@@ -35,7 +35,7 @@ function outcome({ error, figures, state }: MigrationInfo): ComponentChildren {
       null,
       h("strong", null, `blackout ${formatDuration(blackoutMs)}`),
       h("br", null),
-      `${rounds} ${rounds === 1 ? "round" : "rounds"}, ${formatBytes(sentBytes)} in ${formatDuration(totalMs)}`,
+      `${rounds} ${rounds === 1 ? "round" : "rounds"}, ${formatBytes(sentBytes)} in ${formatDuration(totalMs)}${verified ? ", verified" : ""}`,
     ),
   ];
 }

@@ -167,7 +167,11 @@ export interface ClusterStatus {
   answeredBy?: string | undefined;
   failoverOff: boolean;
   /** How long nats-server has answered without storing anything. 0: it stores entries. */
-  logStuckMs?: number | undefined;
+  logStuckMs?:
+    | number
+    | undefined;
+  /** See SetVerifyMoves. Absent: off. */
+  verifyMoves?: boolean | undefined;
 }
 
 export interface LeaderRequest {
@@ -484,6 +488,11 @@ export interface MoveRequest {
   dryRun: boolean;
   /** 0: the agents' own default */
   bandwidthBytesPerSecond: number;
+  /**
+   * Compare all memory and files before the switch, which lengthens the blackout. A move that cannot be
+   * verified is refused. Absent: the container's setting applies, else the cluster's.
+   */
+  verify?: boolean | undefined;
 }
 
 export interface MigrationRef {
@@ -534,7 +543,15 @@ export interface MigrationInfo {
     | BalanceOutcome
     | undefined;
   /** Only for a finished live move, and only when ListMigrations is asked for its id. */
-  trace?: BlackoutTrace | undefined;
+  trace?:
+    | BlackoutTrace
+    | undefined;
+  /** The move is to be verified. `figures` says whether it was. */
+  verify?:
+    | boolean
+    | undefined;
+  /** Present when a setting asks for verification and the move is made without it. */
+  whyUnverified?: string | undefined;
 }
 
 export interface ListMigrationsRequest {
@@ -628,6 +645,13 @@ export interface SetFailoverRequest {
 }
 
 export interface SetFailoverResponse {
+}
+
+export interface SetVerifyMovesRequest {
+  enabled: boolean;
+}
+
+export interface SetVerifyMovesResponse {
 }
 
 export interface SetNodeLabelsRequest {
@@ -1180,6 +1204,7 @@ function createBaseClusterStatus(): ClusterStatus {
     answeredBy: undefined,
     failoverOff: false,
     logStuckMs: undefined,
+    verifyMoves: undefined,
   };
 }
 
@@ -1238,6 +1263,9 @@ export const ClusterStatus: MessageFns<ClusterStatus> = {
     }
     if (message.logStuckMs !== undefined) {
       writer.uint32(1920).uint32(message.logStuckMs);
+    }
+    if (message.verifyMoves !== undefined) {
+      writer.uint32(3840).bool(message.verifyMoves);
     }
     return writer;
   },
@@ -1399,6 +1427,14 @@ export const ClusterStatus: MessageFns<ClusterStatus> = {
             message.logStuckMs = reader.uint32();
             continue;
           }
+          case 480: {
+            if (tag !== 3840) {
+              break;
+            }
+
+            message.verifyMoves = reader.bool();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -1485,6 +1521,11 @@ export const ClusterStatus: MessageFns<ClusterStatus> = {
         : isSet(object.log_stuck_ms)
         ? globalThis.Number(object.log_stuck_ms)
         : undefined,
+      verifyMoves: isSet(object.verifyMoves)
+        ? globalThis.Boolean(object.verifyMoves)
+        : isSet(object.verify_moves)
+        ? globalThis.Boolean(object.verify_moves)
+        : undefined,
     };
   },
 
@@ -1544,6 +1585,9 @@ export const ClusterStatus: MessageFns<ClusterStatus> = {
     if (message.logStuckMs !== undefined) {
       obj.logStuckMs = Math.round(message.logStuckMs);
     }
+    if (message.verifyMoves !== undefined) {
+      obj.verifyMoves = message.verifyMoves;
+    }
     return obj;
   },
 
@@ -1570,6 +1614,7 @@ export const ClusterStatus: MessageFns<ClusterStatus> = {
     message.answeredBy = object.answeredBy ?? undefined;
     message.failoverOff = object.failoverOff ?? false;
     message.logStuckMs = object.logStuckMs ?? undefined;
+    message.verifyMoves = object.verifyMoves ?? undefined;
     return message;
   },
 };
@@ -5566,6 +5611,7 @@ function createBaseMoveRequest(): MoveRequest {
     blackoutBudgetMs: 0,
     dryRun: false,
     bandwidthBytesPerSecond: 0,
+    verify: undefined,
   };
 }
 
@@ -5588,6 +5634,9 @@ export const MoveRequest: MessageFns<MoveRequest> = {
     }
     if (message.bandwidthBytesPerSecond !== 0) {
       writer.uint32(160).uint64(message.bandwidthBytesPerSecond);
+    }
+    if (message.verify !== undefined) {
+      writer.uint32(3840).bool(message.verify);
     }
     return writer;
   },
@@ -5653,6 +5702,14 @@ export const MoveRequest: MessageFns<MoveRequest> = {
             message.bandwidthBytesPerSecond = longToNumber(reader.uint64());
             continue;
           }
+          case 480: {
+            if (tag !== 3840) {
+              break;
+            }
+
+            message.verify = reader.bool();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -5689,6 +5746,7 @@ export const MoveRequest: MessageFns<MoveRequest> = {
         : isSet(object.bandwidth_bytes_per_second)
         ? globalThis.Number(object.bandwidth_bytes_per_second)
         : 0,
+      verify: isSet(object.verify) ? globalThis.Boolean(object.verify) : undefined,
     };
   },
 
@@ -5712,6 +5770,9 @@ export const MoveRequest: MessageFns<MoveRequest> = {
     if (message.bandwidthBytesPerSecond !== 0) {
       obj.bandwidthBytesPerSecond = Math.round(message.bandwidthBytesPerSecond);
     }
+    if (message.verify !== undefined) {
+      obj.verify = message.verify;
+    }
     return obj;
   },
 
@@ -5726,6 +5787,7 @@ export const MoveRequest: MessageFns<MoveRequest> = {
     message.blackoutBudgetMs = object.blackoutBudgetMs ?? 0;
     message.dryRun = object.dryRun ?? false;
     message.bandwidthBytesPerSecond = object.bandwidthBytesPerSecond ?? 0;
+    message.verify = object.verify ?? undefined;
     return message;
   },
 };
@@ -5822,6 +5884,8 @@ function createBaseMigrationInfo(): MigrationInfo {
     balance: undefined,
     balanceOutcome: undefined,
     trace: undefined,
+    verify: undefined,
+    whyUnverified: undefined,
   };
 }
 
@@ -5895,6 +5959,12 @@ export const MigrationInfo: MessageFns<MigrationInfo> = {
     }
     if (message.trace !== undefined) {
       BlackoutTrace.encode(message.trace, writer.uint32(3682).fork()).join();
+    }
+    if (message.verify !== undefined) {
+      writer.uint32(3840).bool(message.verify);
+    }
+    if (message.whyUnverified !== undefined) {
+      writer.uint32(3850).string(message.whyUnverified);
     }
     return writer;
   },
@@ -6096,6 +6166,22 @@ export const MigrationInfo: MessageFns<MigrationInfo> = {
             message.trace = BlackoutTrace.decode(reader, reader.uint32());
             continue;
           }
+          case 480: {
+            if (tag !== 3840) {
+              break;
+            }
+
+            message.verify = reader.bool();
+            continue;
+          }
+          case 481: {
+            if (tag !== 3850) {
+              break;
+            }
+
+            message.whyUnverified = reader.string();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -6161,6 +6247,12 @@ export const MigrationInfo: MessageFns<MigrationInfo> = {
         ? BalanceOutcome.fromJSON(object.balance_outcome)
         : undefined,
       trace: isSet(object.trace) ? BlackoutTrace.fromJSON(object.trace) : undefined,
+      verify: isSet(object.verify) ? globalThis.Boolean(object.verify) : undefined,
+      whyUnverified: isSet(object.whyUnverified)
+        ? globalThis.String(object.whyUnverified)
+        : isSet(object.why_unverified)
+        ? globalThis.String(object.why_unverified)
+        : undefined,
     };
   },
 
@@ -6235,6 +6327,12 @@ export const MigrationInfo: MessageFns<MigrationInfo> = {
     if (message.trace !== undefined) {
       obj.trace = BlackoutTrace.toJSON(message.trace);
     }
+    if (message.verify !== undefined) {
+      obj.verify = message.verify;
+    }
+    if (message.whyUnverified !== undefined) {
+      obj.whyUnverified = message.whyUnverified;
+    }
     return obj;
   },
 
@@ -6278,6 +6376,8 @@ export const MigrationInfo: MessageFns<MigrationInfo> = {
     message.trace = (object.trace !== undefined && object.trace !== null)
       ? BlackoutTrace.fromPartial(object.trace)
       : undefined;
+    message.verify = object.verify ?? undefined;
+    message.whyUnverified = object.whyUnverified ?? undefined;
     return message;
   },
 };
@@ -7741,6 +7841,125 @@ export const SetFailoverResponse: MessageFns<SetFailoverResponse> = {
   },
   fromPartial(_: DeepPartial<SetFailoverResponse>): SetFailoverResponse {
     const message = createBaseSetFailoverResponse();
+    return message;
+  },
+};
+
+function createBaseSetVerifyMovesRequest(): SetVerifyMovesRequest {
+  return { enabled: false };
+}
+
+export const SetVerifyMovesRequest: MessageFns<SetVerifyMovesRequest> = {
+  encode(message: SetVerifyMovesRequest, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.enabled !== false) {
+      writer.uint32(8).bool(message.enabled);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): SetVerifyMovesRequest {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseSetVerifyMovesRequest();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 8) {
+              break;
+            }
+
+            message.enabled = reader.bool();
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  fromJSON(object: any): SetVerifyMovesRequest {
+    return { enabled: isSet(object.enabled) ? globalThis.Boolean(object.enabled) : false };
+  },
+
+  toJSON(message: SetVerifyMovesRequest): unknown {
+    const obj: any = {};
+    if (message.enabled !== false) {
+      obj.enabled = message.enabled;
+    }
+    return obj;
+  },
+
+  create(base?: DeepPartial<SetVerifyMovesRequest>): SetVerifyMovesRequest {
+    return SetVerifyMovesRequest.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<SetVerifyMovesRequest>): SetVerifyMovesRequest {
+    const message = createBaseSetVerifyMovesRequest();
+    message.enabled = object.enabled ?? false;
+    return message;
+  },
+};
+
+function createBaseSetVerifyMovesResponse(): SetVerifyMovesResponse {
+  return {};
+}
+
+export const SetVerifyMovesResponse: MessageFns<SetVerifyMovesResponse> = {
+  encode(_: SetVerifyMovesResponse, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): SetVerifyMovesResponse {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseSetVerifyMovesResponse();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  fromJSON(_: any): SetVerifyMovesResponse {
+    return {};
+  },
+
+  toJSON(_: SetVerifyMovesResponse): unknown {
+    const obj: any = {};
+    return obj;
+  },
+
+  create(base?: DeepPartial<SetVerifyMovesResponse>): SetVerifyMovesResponse {
+    return SetVerifyMovesResponse.fromPartial(base ?? {});
+  },
+  fromPartial(_: DeepPartial<SetVerifyMovesResponse>): SetVerifyMovesResponse {
+    const message = createBaseSetVerifyMovesResponse();
     return message;
   },
 };
@@ -15086,6 +15305,18 @@ export const GodwitService = {
     responseSerialize: (value: SetFailoverResponse): Buffer => Buffer.from(SetFailoverResponse.encode(value).finish()),
     responseDeserialize: (value: Buffer): SetFailoverResponse => SetFailoverResponse.decode(value),
   },
+  /** Sets whether live moves and checkpoints are verified, for containers without a setting of their own. */
+  setVerifyMoves: {
+    path: "/godwit.v1.Godwit/SetVerifyMoves" as const,
+    requestStream: false as const,
+    responseStream: false as const,
+    requestSerialize: (value: SetVerifyMovesRequest): Buffer =>
+      Buffer.from(SetVerifyMovesRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): SetVerifyMovesRequest => SetVerifyMovesRequest.decode(value),
+    responseSerialize: (value: SetVerifyMovesResponse): Buffer =>
+      Buffer.from(SetVerifyMovesResponse.encode(value).finish()),
+    responseDeserialize: (value: Buffer): SetVerifyMovesResponse => SetVerifyMovesResponse.decode(value),
+  },
   /** Forgets a lost node. Its containers resume on another host or are started elsewhere. */
   removeNode: {
     path: "/godwit.v1.Godwit/RemoveNode" as const,
@@ -15532,6 +15763,8 @@ export interface GodwitServer extends UntypedServiceImplementation {
   removeCheckpoint: handleUnaryCall<RemoveCheckpointRequest, RemoveCheckpointResponse>;
   /** Sets whether containers of lost nodes are started elsewhere, for the whole cluster. */
   setFailover: handleUnaryCall<SetFailoverRequest, SetFailoverResponse>;
+  /** Sets whether live moves and checkpoints are verified, for containers without a setting of their own. */
+  setVerifyMoves: handleUnaryCall<SetVerifyMovesRequest, SetVerifyMovesResponse>;
   /** Forgets a lost node. Its containers resume on another host or are started elsewhere. */
   removeNode: handleUnaryCall<RemoveNodeRequest, RemoveNodeResponse>;
   /** Starts a drain and follows it until it ends. The drain continues if the client goes away. */
@@ -16448,6 +16681,22 @@ export interface GodwitClient extends Client {
     metadata: Metadata,
     options: Partial<CallOptions>,
     callback: (error: ServiceError | null, response: SetFailoverResponse) => void,
+  ): ClientUnaryCall;
+  /** Sets whether live moves and checkpoints are verified, for containers without a setting of their own. */
+  setVerifyMoves(
+    request: SetVerifyMovesRequest,
+    callback: (error: ServiceError | null, response: SetVerifyMovesResponse) => void,
+  ): ClientUnaryCall;
+  setVerifyMoves(
+    request: SetVerifyMovesRequest,
+    metadata: Metadata,
+    callback: (error: ServiceError | null, response: SetVerifyMovesResponse) => void,
+  ): ClientUnaryCall;
+  setVerifyMoves(
+    request: SetVerifyMovesRequest,
+    metadata: Metadata,
+    options: Partial<CallOptions>,
+    callback: (error: ServiceError | null, response: SetVerifyMovesResponse) => void,
   ): ClientUnaryCall;
   /** Forgets a lost node. Its containers resume on another host or are started elsewhere. */
   removeNode(

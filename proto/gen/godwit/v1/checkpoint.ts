@@ -198,6 +198,8 @@ export interface Checkpoint {
   superseded: boolean;
   /** Size of the container's memory and files at that moment. */
   wholeBytes: number;
+  /** The source is told to verify the checkpoint. */
+  verify?: boolean | undefined;
 }
 
 /** ---- commands of the log ---- */
@@ -376,6 +378,7 @@ function createBaseCheckpoint(): Checkpoint {
     baseId: "",
     superseded: false,
     wholeBytes: 0,
+    verify: undefined,
   };
 }
 
@@ -449,6 +452,9 @@ export const Checkpoint: MessageFns<Checkpoint> = {
     }
     if (message.wholeBytes !== 0) {
       writer.uint32(1216).uint64(message.wholeBytes);
+    }
+    if (message.verify !== undefined) {
+      writer.uint32(3840).bool(message.verify);
     }
     return writer;
   },
@@ -650,6 +656,14 @@ export const Checkpoint: MessageFns<Checkpoint> = {
             message.wholeBytes = longToNumber(reader.uint64());
             continue;
           }
+          case 480: {
+            if (tag !== 3840) {
+              break;
+            }
+
+            message.verify = reader.bool();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -733,6 +747,7 @@ export const Checkpoint: MessageFns<Checkpoint> = {
         : isSet(object.whole_bytes)
         ? globalThis.Number(object.whole_bytes)
         : 0,
+      verify: isSet(object.verify) ? globalThis.Boolean(object.verify) : undefined,
     };
   },
 
@@ -807,6 +822,9 @@ export const Checkpoint: MessageFns<Checkpoint> = {
     if (message.wholeBytes !== 0) {
       obj.wholeBytes = Math.round(message.wholeBytes);
     }
+    if (message.verify !== undefined) {
+      obj.verify = message.verify;
+    }
     return obj;
   },
 
@@ -840,6 +858,7 @@ export const Checkpoint: MessageFns<Checkpoint> = {
     message.baseId = object.baseId ?? "";
     message.superseded = object.superseded ?? false;
     message.wholeBytes = object.wholeBytes ?? 0;
+    message.verify = object.verify ?? undefined;
     return message;
   },
 };

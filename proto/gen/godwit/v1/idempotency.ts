@@ -83,6 +83,7 @@ export const REPEATABLE_CALLS = [
   "setProject",
   "setSchedulable",
   "setSecret",
+  "setVerifyMoves",
   "trustNodeKey",
   "updateContainer",
   "updateVolume",

@@ -552,6 +552,7 @@ export interface Command {
     | { $case: "hookAdvanced"; value: HookAdvanced }
     | { $case: "secretSet"; value: SecretSet }
     | { $case: "secretRemoved"; value: SecretRemoved }
+    | { $case: "verifyMovesSet"; value: VerifyMovesSet }
     | undefined;
   /**
    * Id of the client's request that this command belongs to. A second command with the same request changes
@@ -680,6 +681,11 @@ export interface NodeFenced {
  * lease.
  */
 export interface FailoverSet {
+  enabled: boolean;
+}
+
+/** Sets whether live moves and checkpoints are verified, for containers without a setting of their own. */
+export interface VerifyMovesSet {
   enabled: boolean;
 }
 
@@ -962,7 +968,11 @@ export interface MigrationStarted {
    * For a move of the balancer: Balancing.set_at_ms at the time of planning. If it is present, the move is
    * refused when the settings have changed since then, or when their limits leave no room for it.
    */
-  settingsAtMs?: number | undefined;
+  settingsAtMs?:
+    | number
+    | undefined;
+  /** The operator's choice for this move. Absent: the container's setting applies, else the cluster's. */
+  verify?: boolean | undefined;
 }
 
 export interface MigrationSwitched {
@@ -1157,6 +1167,8 @@ export interface State {
   hooks: { [key: string]: HookPosition };
   /** see secretKey in proto/contract/secrets.ts */
   secrets: { [key: string]: Secret };
+  /** See VerifyMovesSet. Absent: never set, which means off. */
+  verifyMoves?: boolean | undefined;
 }
 
 export interface State_NodesEntry {
@@ -1580,7 +1592,15 @@ export interface Migration {
   balanceOutcome?: BalanceOutcome | undefined;
   returnId?: string | undefined;
   forContainerId?: string | undefined;
-  trace?: BlackoutTrace | undefined;
+  trace?:
+    | BlackoutTrace
+    | undefined;
+  /** The agents are told to verify the move. `figures` says whether they did. */
+  verify?:
+    | boolean
+    | undefined;
+  /** Present when a setting asks for verification and the move is made without it. */
+  whyUnverified?: string | undefined;
 }
 
 /** Changes the settings of a container that still has the spec `before`; see UpdateContainerRequest. */
@@ -1996,6 +2016,9 @@ export const Command: MessageFns<Command> = {
         break;
       case "secretRemoved":
         SecretRemoved.encode(message.command.value, writer.uint32(3570).fork()).join();
+        break;
+      case "verifyMovesSet":
+        VerifyMovesSet.encode(message.command.value, writer.uint32(3842).fork()).join();
         break;
     }
     if (message.requestId !== undefined) {
@@ -2750,6 +2773,14 @@ export const Command: MessageFns<Command> = {
             message.command = { $case: "secretRemoved", value: SecretRemoved.decode(reader, reader.uint32()) };
             continue;
           }
+          case 480: {
+            if (tag !== 3842) {
+              break;
+            }
+
+            message.command = { $case: "verifyMovesSet", value: VerifyMovesSet.decode(reader, reader.uint32()) };
+            continue;
+          }
           case 100: {
             if (tag !== 802) {
               break;
@@ -3145,6 +3176,10 @@ export const Command: MessageFns<Command> = {
         ? { $case: "secretRemoved", value: SecretRemoved.fromJSON(object.secretRemoved) }
         : isSet(object.secret_removed)
         ? { $case: "secretRemoved", value: SecretRemoved.fromJSON(object.secret_removed) }
+        : isSet(object.verifyMovesSet)
+        ? { $case: "verifyMovesSet", value: VerifyMovesSet.fromJSON(object.verifyMovesSet) }
+        : isSet(object.verify_moves_set)
+        ? { $case: "verifyMovesSet", value: VerifyMovesSet.fromJSON(object.verify_moves_set) }
         : undefined,
       requestId: isSet(object.requestId)
         ? globalThis.String(object.requestId)
@@ -3329,6 +3364,8 @@ export const Command: MessageFns<Command> = {
       obj.secretSet = SecretSet.toJSON(message.command.value);
     } else if (message.command?.$case === "secretRemoved") {
       obj.secretRemoved = SecretRemoved.toJSON(message.command.value);
+    } else if (message.command?.$case === "verifyMovesSet") {
+      obj.verifyMovesSet = VerifyMovesSet.toJSON(message.command.value);
     }
     if (message.requestId !== undefined) {
       obj.requestId = message.requestId;
@@ -3900,6 +3937,12 @@ export const Command: MessageFns<Command> = {
       case "secretRemoved": {
         if (object.command?.value !== undefined && object.command?.value !== null) {
           message.command = { $case: "secretRemoved", value: SecretRemoved.fromPartial(object.command.value) };
+        }
+        break;
+      }
+      case "verifyMovesSet": {
+        if (object.command?.value !== undefined && object.command?.value !== null) {
+          message.command = { $case: "verifyMovesSet", value: VerifyMovesSet.fromPartial(object.command.value) };
         }
         break;
       }
@@ -5335,6 +5378,73 @@ export const FailoverSet: MessageFns<FailoverSet> = {
   },
   fromPartial(object: DeepPartial<FailoverSet>): FailoverSet {
     const message = createBaseFailoverSet();
+    message.enabled = object.enabled ?? false;
+    return message;
+  },
+};
+
+function createBaseVerifyMovesSet(): VerifyMovesSet {
+  return { enabled: false };
+}
+
+export const VerifyMovesSet: MessageFns<VerifyMovesSet> = {
+  encode(message: VerifyMovesSet, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.enabled !== false) {
+      writer.uint32(8).bool(message.enabled);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): VerifyMovesSet {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseVerifyMovesSet();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 8) {
+              break;
+            }
+
+            message.enabled = reader.bool();
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  fromJSON(object: any): VerifyMovesSet {
+    return { enabled: isSet(object.enabled) ? globalThis.Boolean(object.enabled) : false };
+  },
+
+  toJSON(message: VerifyMovesSet): unknown {
+    const obj: any = {};
+    if (message.enabled !== false) {
+      obj.enabled = message.enabled;
+    }
+    return obj;
+  },
+
+  create(base?: DeepPartial<VerifyMovesSet>): VerifyMovesSet {
+    return VerifyMovesSet.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<VerifyMovesSet>): VerifyMovesSet {
+    const message = createBaseVerifyMovesSet();
     message.enabled = object.enabled ?? false;
     return message;
   },
@@ -8796,6 +8906,7 @@ function createBaseMigrationStarted(): MigrationStarted {
     balance: undefined,
     returnId: undefined,
     settingsAtMs: undefined,
+    verify: undefined,
   };
 }
 
@@ -8845,6 +8956,9 @@ export const MigrationStarted: MessageFns<MigrationStarted> = {
     }
     if (message.settingsAtMs !== undefined) {
       writer.uint32(3760).int64(message.settingsAtMs);
+    }
+    if (message.verify !== undefined) {
+      writer.uint32(3840).bool(message.verify);
     }
     return writer;
   },
@@ -8982,6 +9096,14 @@ export const MigrationStarted: MessageFns<MigrationStarted> = {
             message.settingsAtMs = longToNumber(reader.int64());
             continue;
           }
+          case 480: {
+            if (tag !== 3840) {
+              break;
+            }
+
+            message.verify = reader.bool();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -9039,6 +9161,7 @@ export const MigrationStarted: MessageFns<MigrationStarted> = {
         : isSet(object.settings_at_ms)
         ? globalThis.Number(object.settings_at_ms)
         : undefined,
+      verify: isSet(object.verify) ? globalThis.Boolean(object.verify) : undefined,
     };
   },
 
@@ -9089,6 +9212,9 @@ export const MigrationStarted: MessageFns<MigrationStarted> = {
     if (message.settingsAtMs !== undefined) {
       obj.settingsAtMs = Math.round(message.settingsAtMs);
     }
+    if (message.verify !== undefined) {
+      obj.verify = message.verify;
+    }
     return obj;
   },
 
@@ -9116,6 +9242,7 @@ export const MigrationStarted: MessageFns<MigrationStarted> = {
       : undefined;
     message.returnId = object.returnId ?? undefined;
     message.settingsAtMs = object.settingsAtMs ?? undefined;
+    message.verify = object.verify ?? undefined;
     return message;
   },
 };
@@ -10873,6 +11000,7 @@ function createBaseState(): State {
     audit: undefined,
     hooks: {},
     secrets: {},
+    verifyMoves: undefined,
   };
 }
 
@@ -10981,6 +11109,9 @@ export const State: MessageFns<State> = {
     globalThis.Object.entries(message.secrets).forEach(([key, value]: [string, Secret]) => {
       State_SecretsEntry.encode({ key: key as any, value }, writer.uint32(3546).fork()).join();
     });
+    if (message.verifyMoves !== undefined) {
+      writer.uint32(3840).bool(message.verifyMoves);
+    }
     return writer;
   },
 
@@ -11317,6 +11448,14 @@ export const State: MessageFns<State> = {
             if (entry443.value !== undefined) {
               message.secrets[entry443.key] = entry443.value;
             }
+            continue;
+          }
+          case 480: {
+            if (tag !== 3840) {
+              break;
+            }
+
+            message.verifyMoves = reader.bool();
             continue;
           }
         }
@@ -11657,6 +11796,11 @@ export const State: MessageFns<State> = {
           {},
         )
         : {},
+      verifyMoves: isSet(object.verifyMoves)
+        ? globalThis.Boolean(object.verifyMoves)
+        : isSet(object.verify_moves)
+        ? globalThis.Boolean(object.verify_moves)
+        : undefined,
     };
   },
 
@@ -11857,6 +12001,9 @@ export const State: MessageFns<State> = {
         });
       }
     }
+    if (message.verifyMoves !== undefined) {
+      obj.verifyMoves = message.verifyMoves;
+    }
     return obj;
   },
 
@@ -12036,6 +12183,7 @@ export const State: MessageFns<State> = {
       },
       {},
     );
+    message.verifyMoves = object.verifyMoves ?? undefined;
     return message;
   },
 };
@@ -17443,6 +17591,8 @@ function createBaseMigration(): Migration {
     returnId: undefined,
     forContainerId: undefined,
     trace: undefined,
+    verify: undefined,
+    whyUnverified: undefined,
   };
 }
 
@@ -17522,6 +17672,12 @@ export const Migration: MessageFns<Migration> = {
     }
     if (message.trace !== undefined) {
       BlackoutTrace.encode(message.trace, writer.uint32(3682).fork()).join();
+    }
+    if (message.verify !== undefined) {
+      writer.uint32(3840).bool(message.verify);
+    }
+    if (message.whyUnverified !== undefined) {
+      writer.uint32(3850).string(message.whyUnverified);
     }
     return writer;
   },
@@ -17739,6 +17895,22 @@ export const Migration: MessageFns<Migration> = {
             message.trace = BlackoutTrace.decode(reader, reader.uint32());
             continue;
           }
+          case 480: {
+            if (tag !== 3840) {
+              break;
+            }
+
+            message.verify = reader.bool();
+            continue;
+          }
+          case 481: {
+            if (tag !== 3850) {
+              break;
+            }
+
+            message.whyUnverified = reader.string();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -17830,6 +18002,12 @@ export const Migration: MessageFns<Migration> = {
         ? globalThis.String(object.for_container_id)
         : undefined,
       trace: isSet(object.trace) ? BlackoutTrace.fromJSON(object.trace) : undefined,
+      verify: isSet(object.verify) ? globalThis.Boolean(object.verify) : undefined,
+      whyUnverified: isSet(object.whyUnverified)
+        ? globalThis.String(object.whyUnverified)
+        : isSet(object.why_unverified)
+        ? globalThis.String(object.why_unverified)
+        : undefined,
     };
   },
 
@@ -17910,6 +18088,12 @@ export const Migration: MessageFns<Migration> = {
     if (message.trace !== undefined) {
       obj.trace = BlackoutTrace.toJSON(message.trace);
     }
+    if (message.verify !== undefined) {
+      obj.verify = message.verify;
+    }
+    if (message.whyUnverified !== undefined) {
+      obj.whyUnverified = message.whyUnverified;
+    }
     return obj;
   },
 
@@ -17953,6 +18137,8 @@ export const Migration: MessageFns<Migration> = {
     message.trace = (object.trace !== undefined && object.trace !== null)
       ? BlackoutTrace.fromPartial(object.trace)
       : undefined;
+    message.verify = object.verify ?? undefined;
+    message.whyUnverified = object.whyUnverified ?? undefined;
     return message;
   },
 };

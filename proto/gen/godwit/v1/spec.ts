@@ -673,6 +673,10 @@ export interface ContainerSpec {
    */
   networking: Networking | undefined;
   secrets: SecretMount[];
+  /** Verify the container's live moves and checkpoints. Absent: the cluster's setting applies. */
+  verifyMoves?:
+    | boolean
+    | undefined;
   /** All constraints must hold for the node on which the container runs. */
   constraints: Constraint[];
   /**
@@ -1737,6 +1741,7 @@ function createBaseContainerSpec(): ContainerSpec {
     backupKeep: "",
     networking: undefined,
     secrets: [],
+    verifyMoves: undefined,
     constraints: [],
     affinity: [],
     antiAffinity: [],
@@ -1832,6 +1837,9 @@ export const ContainerSpec: MessageFns<ContainerSpec> = {
     }
     for (const v of message.secrets) {
       SecretMount.encode(v!, writer.uint32(210).fork()).join();
+    }
+    if (message.verifyMoves !== undefined) {
+      writer.uint32(216).bool(message.verifyMoves);
     }
     for (const v of message.constraints) {
       Constraint.encode(v!, writer.uint32(882).fork()).join();
@@ -2102,6 +2110,14 @@ export const ContainerSpec: MessageFns<ContainerSpec> = {
             message.secrets.push(SecretMount.decode(reader, reader.uint32()));
             continue;
           }
+          case 27: {
+            if (tag !== 216) {
+              break;
+            }
+
+            message.verifyMoves = reader.bool();
+            continue;
+          }
           case 110: {
             if (tag !== 882) {
               break;
@@ -2320,6 +2336,11 @@ export const ContainerSpec: MessageFns<ContainerSpec> = {
       secrets: globalThis.Array.isArray(object?.secrets)
         ? object.secrets.map((e: any) => SecretMount.fromJSON(e))
         : [],
+      verifyMoves: isSet(object.verifyMoves)
+        ? globalThis.Boolean(object.verifyMoves)
+        : isSet(object.verify_moves)
+        ? globalThis.Boolean(object.verify_moves)
+        : undefined,
       constraints: globalThis.Array.isArray(object?.constraints)
         ? object.constraints.map((e: any) => Constraint.fromJSON(e))
         : [],
@@ -2446,6 +2467,9 @@ export const ContainerSpec: MessageFns<ContainerSpec> = {
     if (message.secrets?.length) {
       obj.secrets = message.secrets.map((e) => SecretMount.toJSON(e));
     }
+    if (message.verifyMoves !== undefined) {
+      obj.verifyMoves = message.verifyMoves;
+    }
     if (message.constraints?.length) {
       obj.constraints = message.constraints.map((e) => Constraint.toJSON(e));
     }
@@ -2541,6 +2565,7 @@ export const ContainerSpec: MessageFns<ContainerSpec> = {
       ? Networking.fromPartial(object.networking)
       : undefined;
     message.secrets = object.secrets?.map((e) => SecretMount.fromPartial(e)) || [];
+    message.verifyMoves = object.verifyMoves ?? undefined;
     message.constraints = object.constraints?.map((e) => Constraint.fromPartial(e)) || [];
     message.affinity = object.affinity?.map((e) => LabelMatch.fromPartial(e)) || [];
     message.antiAffinity = object.antiAffinity?.map((e) => LabelMatch.fromPartial(e)) || [];

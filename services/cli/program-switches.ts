@@ -1,4 +1,4 @@
-/** Flags of `failover`, which says what happens to the containers of lost nodes. */
+/** Flags of the verbs that turn a setting of the whole cluster on or off. */
 
 import type { Command } from "commander";
 import { GodwitError } from "../../proto/contract/error.ts";
@@ -11,7 +11,7 @@ const parseSwitch = (text: string): boolean => {
   return text === "on";
 };
 
-export function addFailoverVerbs(program: Command): void {
+export function addSwitchVerbs(program: Command): void {
   program
     .command("failover")
     .description("show or set whether containers of lost nodes are restarted elsewhere")
@@ -21,5 +21,15 @@ export function addFailoverVerbs(program: Command): void {
     .action(async (enabled: boolean | undefined, _: unknown, self: Command) => {
       const { failover } = await import("./verb/failover.ts");
       await failover(enabled, self.optsWithGlobals<{ api?: string; output: OutputFormat }>());
+    });
+  program
+    .command("verify-moves")
+    .description("show or set whether live moves and checkpoints are verified, which lengthens their pause")
+    .argument("[on|off]", "if left out, show the present setting", parseSwitch)
+    .addOption(outputOption())
+    .addOption(apiOption())
+    .action(async (enabled: boolean | undefined, _: unknown, self: Command) => {
+      const { verifyMoves } = await import("./verb/verify-moves.ts");
+      await verifyMoves(enabled, self.optsWithGlobals<{ api?: string; output: OutputFormat }>());
     });
 }
