@@ -25,9 +25,12 @@ beforeAll(async () => {
   cluster = await ApiCluster.start(
     async () => (server = await NatsServer.start()),
     (url, name) =>
-      SimulatedAgent.start((natsUrl = url), name, { script, info: { features: [Feature.verify] } }),
+      SimulatedAgent.start((natsUrl = url), name, {
+        script,
+        info: { features: [Feature.sandbox, Feature.verify] },
+      }),
   );
-  older = await SimulatedAgent.start(natsUrl, "n3");
+  older = await SimulatedAgent.start(natsUrl, "n3", { info: { features: [Feature.sandbox] } });
   await cluster.eventually("n3 to join", () => cluster.scheduler.state().nodes["n3"] !== undefined);
   await cluster.importTar("base", await tarOf([{ name: "bin/app", content: "app" }]));
 });

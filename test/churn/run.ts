@@ -28,7 +28,6 @@ export interface RunOptions {
 
 export interface Move extends MoveRow {
   readonly rounds: number;
-  readonly verified?: boolean;
 }
 
 export interface Failure {
@@ -155,14 +154,14 @@ class Run {
     const { code, stdout, stderr } = await this.#cluster.cli([
       ...["move", name, to, "--mode", planned.mode, "--bandwidth", bandwidth, "-o", "json"],
       ...(planned.hasBudget ? ["--blackout-budget", `${BUDGET_S * slowness}s`] : []),
-      ...(verify ? ["--verify"] : []),
+      verify ? "--verify" : "--no-verify",
     ]);
     if (code !== 0) {
       if (planned.mode === "postcopy" && stderr.includes(EXPECTED_REFUSAL)) return "refused";
       throw new Error(`exit ${code}: ${stderr.trim()}`);
     }
     const move = JSON.parse(stdout) as Move;
-    if (move.state !== "finished" || move.mode !== planned.mode || (move.verified === true) !== verify)
+    if (move.state !== "finished" || move.mode !== planned.mode || move.verified !== verify)
       throw new Error(`the move is not what was asked for: ${JSON.stringify(move)}`);
     return move;
   }
