@@ -27,10 +27,12 @@ beforeAll(async () => {
     (url, name) =>
       SimulatedAgent.start((natsUrl = url), name, {
         script,
-        info: { features: [Feature.sandbox, Feature.verify] },
+        info: { features: [Feature.sandbox, Feature.networks, Feature.verify] },
       }),
   );
-  older = await SimulatedAgent.start(natsUrl, "n3", { info: { features: [Feature.sandbox] } });
+  older = await SimulatedAgent.start(natsUrl, "n3", {
+    info: { features: [Feature.sandbox, Feature.networks] },
+  });
   await cluster.eventually("n3 to join", () => cluster.scheduler.state().nodes["n3"] !== undefined);
   await cluster.importTar("base", await tarOf([{ name: "bin/app", content: "app" }]));
 });
