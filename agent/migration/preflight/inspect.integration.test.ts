@@ -70,6 +70,17 @@ test.each([
   expect(await kinds(LIBC + script)).toEqual(expected);
 });
 
+// The kernel asks for four requests for each CPU, so this is the ring that it would make with that many CPUs.
+test.each([
+  [255, 255],
+  [256, 271],
+])("the smallest AIO ring of a host with %i CPUs fits hosts with up to %i", async (cpus, mostCpus) => {
+  const pid = await program(
+    `${LIBC}assert libc.syscall(206, ${4 * cpus}, ctypes.byref(ctypes.c_ulong())) == 0`,
+  );
+  expect(await inspect(subject(pid))).toMatchObject({ mostCpus });
+});
+
 test.skipIf(!existsSync("/proc/sys/net/mptcp"))("a multipath TCP socket is a blocker", async () => {
   expect(await kinds(`${LIBC}s = socket.socket(socket.AF_INET, socket.SOCK_STREAM, 262)`)).toEqual(["mptcp"]);
 });
