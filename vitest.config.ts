@@ -30,7 +30,7 @@ export default defineConfig({
           name: "unit",
           include: [
             "{agent,scheduler,services,proto,deploy}/**/*.test.ts",
-            "test/{ci,faults}/{docs,states}.test.ts",
+            "test/{ci,faults}/{docs,skips,states}.test.ts",
           ],
           exclude: ["**/*.integration.test.ts"],
           ...SHARED,

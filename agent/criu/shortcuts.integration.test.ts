@@ -7,6 +7,7 @@ import { release, tmpdir } from "node:os";
 import { afterAll, beforeAll, expect, test } from "vitest";
 
 import { findCriuLibrary } from "../config.ts";
+import { testIf } from "../../test/ci/test-if.ts";
 
 const folder = mkdtempSync(`${tmpdir()}/godwit-shortcuts-`);
 const [major = 0, minor = 0] = release().split(".").map(Number);
@@ -29,13 +30,16 @@ function ask(what: string, isPreloaded = true): string {
   });
 }
 
-test.runIf(canListMappings)("the short smaps has the kernel's mappings and flags, and nothing else", () => {
-  const [short = "", whole = ""] = ask("smaps").split("\0");
-  const wanted = whole.split("\n").filter((line) => /^([0-9a-f]+-|VmFlags:)/.test(line));
-  expect(wanted.length).toBeGreaterThan(4_000);
-  expect(short).not.toMatch(/^Rss:/m);
-  expect(short.split("\n").slice(0, -1)).toEqual(wanted);
-});
+testIf(canListMappings, "the kernel cannot list mappings with BPF")(
+  "the short smaps has the kernel's mappings and flags, and nothing else",
+  () => {
+    const [short = "", whole = ""] = ask("smaps").split("\0");
+    const wanted = whole.split("\n").filter((line) => /^([0-9a-f]+-|VmFlags:)/.test(line));
+    expect(wanted.length).toBeGreaterThan(4_000);
+    expect(short).not.toMatch(/^Rss:/m);
+    expect(short.split("\n").slice(0, -1)).toEqual(wanted);
+  },
+);
 
 test("a descriptor counts as the file that epoll watches only if the kernel would say so", () => {
   expect(ask("epoll")).toBe("plain 1\nreplaced 0\ntwice 1\nreopened 0\nelsewhere 0\n");

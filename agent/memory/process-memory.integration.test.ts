@@ -8,6 +8,7 @@ import { canScanPagemap } from "../native/pagemap-scan.ts";
 import { parseMapping } from "./mappings.ts";
 import { readRuns } from "./pagemap-read.ts";
 import { type MemoryRun, ProcessMemory } from "./process-memory.ts";
+import { testIf } from "../../test/ci/test-if.ts";
 
 /** Reserves as much memory as it is told to, and writes 300 pages in the middle of it. */
 const PROGRAM = `
@@ -46,7 +47,7 @@ const found = (runs: readonly MemoryRun[], written: number): number =>
     .filter(({ address }) => address >= written && address < written + 300 * 4096)
     .reduce((sum, { pages }) => sum + pages, 0);
 
-test.skipIf(!canScanPagemap())(
+testIf(canScanPagemap(), "the kernel has no PAGEMAP_SCAN")(
   "reading a process's memory skips address space that is only reserved",
   async () => {
     const { pid, written } = await reserve(60 * 1024);

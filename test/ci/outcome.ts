@@ -1,8 +1,8 @@
 /**
  * Prints the outcome of a CI run: `outcome.ts RESULTS TESTS CHECK`, with vitest's JSON results and the exit
  * codes of the tests and of the checks. Each failed test file runs once more, alone. If it passes then, it is
- * printed as FLAKY and does not fail the run, so that a race is noticed without blocking anybody. The last
- * line is "N passed, N failed".
+ * printed as FLAKY and does not fail the run, so that a race is noticed without blocking anybody. Skipped
+ * tests are printed with their reason (test-if.ts). The last line is "N passed, N failed".
  */
 
 import { spawnSync } from "node:child_process";
@@ -19,6 +19,7 @@ interface TestFile {
     readonly fullName: string;
     readonly status: string;
     readonly failureMessages?: readonly string[];
+    readonly meta?: { readonly skipReason?: string };
   }[];
 }
 
@@ -82,7 +83,18 @@ let passed = count(files, "passed") + (check === "0" ? 1 : 0);
 let failed = check === "0" ? 0 : 1;
 // Something other than a test failed: the runner died, or found no tests.
 if (tests !== "0" && failedFiles.length === 0) failed += 1;
-const notes: string[] = [];
+const notes = files.flatMap((file) =>
+  file.assertionResults
+    // The tests of a file whose set-up has failed count as skipped too; that file is reported below.
+    .filter(
+      ({ meta, status }) =>
+        status === "skipped" && (file.status === "passed" || meta?.skipReason !== undefined),
+    )
+    .map(
+      ({ fullName, meta }) =>
+        `SKIPPED ${relative(repo, file.name)}: ${fullName}\n  ${meta?.skipReason ?? "no reason given"}`,
+    ),
+);
 for (const file of failedFiles) {
   const name = relative(repo, file.name);
   const again = failedFiles.length > MOST_REPEATED ? undefined : repeat(file);

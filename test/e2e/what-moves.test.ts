@@ -137,7 +137,7 @@ describe("what a container may hold while it moves", () => {
       expect(results[kind]?.trim(), results[kind]?.slice(0, 400)).toBe("ok");
     });
 
-    test.runIf(kinds.includes("tcp_outside"))("connections from another host", () => {
+    test.each(kinds.filter((kind) => kind === "tcp_outside"))("connections from another host", () => {
       expect(outside).toMatchObject({ problems: [] });
       expect(outside?.echoed).toBeGreaterThan(10_000);
       expect(outside?.poured).toBeGreaterThan(10_000);

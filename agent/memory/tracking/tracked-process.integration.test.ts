@@ -12,6 +12,9 @@ import { lookAt } from "./look.ts";
 import { canWriteProtect } from "./support.ts";
 import { type LastMapping, TrackedProcess } from "./tracked-process.ts";
 import { Tracer } from "./tracer.ts";
+import { testIf } from "../../../test/ci/test-if.ts";
+
+const LACKS = "the kernel cannot track writes with userfaultfd's write protection";
 
 /**
  * Holds 64 MiB, has threads, waits in system calls that have to be restarted, and writes when it is told to.
@@ -106,7 +109,7 @@ const PAGES = (64 << 20) / 4096;
 
 // The kernel decides what is tracked. Kernels without write protection use another way, which the machines'
 // tests cover.
-test.skipIf(!canWriteProtect())("tracking finds written pages without disturbing the process", async () => {
+testIf(canWriteProtect(), LACKS)("tracking finds written pages without disturbing the process", async () => {
   const { pid, say } = await start();
   using tracer = new Tracer();
   using memory = open(pid);
@@ -129,7 +132,7 @@ test.skipIf(!canWriteProtect())("tracking finds written pages without disturbing
   expect(processStat(pid)?.state).toMatch(/[SR]/);
 });
 
-test.skipIf(!canWriteProtect())(
+testIf(canWriteProtect(), LACKS)(
   "tracking keeps a mapping in one piece when it grows during a round",
   async () => {
     const { pid, say } = await start();
@@ -150,7 +153,7 @@ test.skipIf(!canWriteProtect())(
   },
 );
 
-test.skipIf(!canWriteProtect())(
+testIf(canWriteProtect(), LACKS)(
   "tracking finds writes to pages beside some that were moved away and back",
   async () => {
     const { pid, say } = await start();
@@ -179,7 +182,7 @@ test.skipIf(!canWriteProtect())(
   },
 );
 
-test.skipIf(!canWriteProtect())("tracking counts all memory as written after an exec", async () => {
+testIf(canWriteProtect(), LACKS)("tracking counts all memory as written after an exec", async () => {
   const { pid, say } = await start();
   using tracer = new Tracer();
   using before = open(pid);
@@ -192,7 +195,7 @@ test.skipIf(!canWriteProtect())("tracking counts all memory as written after an 
   expect(count(looked.flatMap(({ there, written }) => written ?? there))).toBeGreaterThanOrEqual(all);
 });
 
-test.skipIf(!canWriteProtect())(
+testIf(canWriteProtect(), LACKS)(
   "tracking can begin again and again in a process that is in the middle of system calls",
   async () => {
     const { pid, say } = await start();
@@ -230,7 +233,7 @@ if libc.syscall(56, 0x4000 | signal.SIGCHLD, 0, 0, 0, 0) == 0:  # CLONE_VFORK: t
 sys.stdin.read()
 `;
 
-test.skipIf(!canWriteProtect())("tracking lets go of a process that does not stop in time", async () => {
+testIf(canWriteProtect(), LACKS)("tracking lets go of a process that does not stop in time", async () => {
   const started = spawn("python3", ["-c", IN_VFORK], { stdio: ["pipe", "pipe", "inherit"] });
   child = started;
   await once(started.stdout, "data");
@@ -243,7 +246,7 @@ test.skipIf(!canWriteProtect())("tracking lets go of a process that does not sto
   await expect.poll(() => processStat(pid)?.state).toBe("S");
 });
 
-test.skipIf(!canWriteProtect())(
+testIf(canWriteProtect(), LACKS)(
   "the quick look at tracked memory finds the same pages as the thorough one",
   async () => {
     const { pid, say } = await start();

@@ -7,6 +7,7 @@ import { expect, onTestFinished, test } from "vitest";
 
 import { inspect } from "./inspect.ts";
 import { WatchedPaths } from "../../criu/watches.ts";
+import { testIf } from "../../../test/ci/test-if.ts";
 
 /** Starts a Python program, and waits until it has run the script. Returns its pid. */
 async function program(script: string): Promise<number> {
@@ -81,9 +82,14 @@ test.each([
   expect(await inspect(subject(pid))).toMatchObject({ mostCpus });
 });
 
-test.skipIf(!existsSync("/proc/sys/net/mptcp"))("a multipath TCP socket is a blocker", async () => {
-  expect(await kinds(`${LIBC}s = socket.socket(socket.AF_INET, socket.SOCK_STREAM, 262)`)).toEqual(["mptcp"]);
-});
+testIf(existsSync("/proc/sys/net/mptcp"), "the kernel has no multipath TCP")(
+  "a multipath TCP socket is a blocker",
+  async () => {
+    expect(await kinds(`${LIBC}s = socket.socket(socket.AF_INET, socket.SOCK_STREAM, 262)`)).toEqual([
+      "mptcp",
+    ]);
+  },
+);
 
 test("a program that was started from memory is a blocker", async () => {
   const script = `import os, shutil, sys

@@ -37,6 +37,7 @@ import { listFolder, scanLayer, walkLayer } from "./scan.ts";
 import type { EntryStamp } from "./stamp.ts";
 import { encodeTarHeader, paddingOf, TAR_END, type TarMember } from "./tar-header.ts";
 import { gather, once, portrait, temporaryFolder } from "./testing/tree.ts";
+import { testIf } from "../../../test/ci/test-if.ts";
 
 const signal = new AbortController().signal;
 const frozen = { signal, tolerateVanished: false };
@@ -496,7 +497,7 @@ test("reading a folder with many names does not block the event loop and finds t
 });
 
 const MAKE_DISK = "/usr/sbin/mkfs.ext4";
-test.skipIf(!existsSync(MAKE_DISK))(
+testIf(existsSync(MAKE_DISK), `${MAKE_DISK} is not installed`)(
   "reading a folder finds all names on a file system that does not store file types",
   async () => {
     await using folder = await temporaryFolder();
