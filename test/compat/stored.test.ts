@@ -1,42 +1,59 @@
 /**
- * Checks that what the released version has stored (stored/v1) is read completely: today's scheduler and
+ * Checks that what each release has stored (stored/v1, stored/v2) is read completely: today's scheduler and
  * agent must describe it as the released ones did. Additions are allowed.
  */
 
 import { mkdtemp, readFile, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { afterAll, beforeAll, expect, test } from "vitest";
+import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { parse } from "yaml";
+import { unmountBelow } from "../../agent/native/remove-tree.ts";
 import { missing } from "./spoken/missing.ts";
-import { STORED_FOLDER, unpack } from "./stored/archive.ts";
+import { storedFolder, unpack } from "./stored/archive.ts";
 import { hostOf, stateOf } from "./stored/host.ts";
-import { answersOf } from "./stored/questions.ts";
-import { REPOSITORY } from "./tree.ts";
+import { backupsOf, restoreCluster, secretsOf, settingsOf, usesOf } from "./stored/outside.ts";
+import { answersOf, type Answers } from "./stored/questions.ts";
+import { volumesOf } from "./stored/volumes.ts";
+import { RELEASES, REPOSITORY, type Release } from "./tree.ts";
 
 /** These tests start servers, and the machine may be busy. */
 const SLOW = { timeout: 240_000 };
 
-/** Intended changes: the released version was wrong there, or the text is for people only. */
-const CORRECTED = [
-  // The released version gave up a container's files with its host, without being asked to.
-  /^inspect \w+ -o json\.spec\.failover was "auto", is "checkpoint"$/,
-  // Programs do not read these texts.
+/** Programs do not read these texts. */
+const REWORDED = [
+  /^volume ls -o json\.\d+\.fault was "/,
   /^events -o json\.\d+\.message was "/,
   /^balance status -o json\.idleBecause\.\d+ was "/,
 ];
+/** Intended changes, where a release was wrong. */
+const CORRECTED: { readonly [release: string]: readonly RegExp[] } = {
+  // It gave up a container's files with its host, without being asked to.
+  v1: [/^inspect \w+ -o json\.spec\.failover was "auto", is "checkpoint"$/],
+};
+/** v1 had no volumes, backups, secrets or roles. */
+const SINCE_V2 = RELEASES.slice(1);
 
 let scratch = "";
 beforeAll(async () => {
   scratch = await mkdtemp(join(tmpdir(), "godwit-compat-"));
 });
 afterAll(async () => {
+  await unmountBelow(scratch);
   // The host's part of the test may still be writing copies of records.
   await rm(scratch, { recursive: true, maxRetries: 10 });
 });
 
-const recorded = async (name: string): Promise<unknown> =>
-  parse(await readFile(join(STORED_FOLDER, name), "utf8")) as unknown;
+/** Returns a new folder with the content of an archive. */
+async function unpacked(release: Release, name: string): Promise<string> {
+  const folder = await mkdtemp(join(scratch, `${name}-`));
+  await unpack(release, name, folder);
+  return folder;
+}
+
+const recorded = async <T = unknown>(release: Release, name: string): Promise<T> =>
+  parse(await readFile(join(storedFolder(release), name), "utf8")) as T;
+const asJson = (value: object): unknown => JSON.parse(JSON.stringify(value));
 
 /**
  * Returns the time of the last event. The recorded drain has a deadline, so the scheduler must run at the
@@ -49,23 +66,64 @@ const lastEventMs = (answers: unknown): number => {
   return Math.max(...events.flatMap(({ at }) => (at === undefined ? [] : Date.parse(at))));
 };
 
-test.for(["log", "snapshots"])("a cluster is read from its %s", SLOW, async (name) => {
-  const store = join(scratch, name);
-  await unpack(name, store);
-  const before = await recorded("answers.yaml");
-  const answers = await answersOf(REPOSITORY, store, {}, lastEventMs(before));
-  const changes = missing(before, answers);
-  expect(changes.filter((change) => !CORRECTED.some((one) => one.test(change)))).toEqual([]);
+/** Runs today's scheduler on a nats-server's folder, and lists where its answers differ from the release's. */
+async function changedAnswers(release: Release, store: string): Promise<string[]> {
+  const before = await recorded<Answers>(release, "answers.yaml");
+  const outside = SINCE_V2.includes(release) ? await unpacked(release, "outside") : undefined;
+  const answers = await answersOf(REPOSITORY, store, {
+    // The others need a token or files, and `usesOf` asks them.
+    questions: Object.keys(before).filter((line) => /^(?!whoami).* -o json$/.test(line)),
+    clockMs: lastEventMs(before),
+    ...(outside !== undefined && {
+      settings: await settingsOf(outside),
+      more: (address) => usesOf(REPOSITORY, outside, address),
+    }),
+  });
+  const intended = [...REWORDED, ...(CORRECTED[release.name] ?? [])];
+  return missing(before, answers).filter((change) => !intended.some((one) => one.test(change)));
+}
+
+describe.for(RELEASES)("$name", (release) => {
+  test.for(["log", "snapshots"])("a cluster is read from its %s", SLOW, async (name) => {
+    expect(await changedAnswers(release, await unpacked(release, name))).toEqual([]);
+  });
+
+  test("a host's containers, files, checkpoints and keys are found", SLOW, async () => {
+    const state = await stateOf(REPOSITORY, await unpacked(release, "log"));
+    const found = asJson(await hostOf(REPOSITORY, await unpacked(release, "host"), state)) as {
+      streamKey: string;
+    };
+    expect(missing(await recorded(release, "host.yaml"), found)).toEqual([]);
+    // The cluster would refuse the host with another key.
+    expect(found.streamKey).toBe(state.nodes["n1"]?.info?.streamKey.toString("hex"));
+  });
 });
 
-test("a host's containers, files, checkpoints and keys are found", SLOW, async () => {
-  const store = join(scratch, "keys");
-  const host = join(scratch, "host");
-  await unpack("log", store);
-  await unpack("host", host);
-  const state = await stateOf(REPOSITORY, store);
-  const found = JSON.parse(JSON.stringify(await hostOf(REPOSITORY, host, state))) as { streamKey: string };
-  expect(missing(await recorded("host.yaml"), found)).toEqual([]);
-  // The cluster would refuse the host with another key.
-  expect(found.streamKey).toBe(state.nodes["n1"]?.info?.streamKey.toString("hex"));
+describe.for(SINCE_V2)("$name", (release) => {
+  test("volumes and their replicas have their files and snapshots", SLOW, async () => {
+    const state = await stateOf(REPOSITORY, await unpacked(release, "log"));
+    const found = {
+      volumes: await volumesOf(
+        REPOSITORY,
+        join(await unpacked(release, "host"), "data/volumes"),
+        "n1",
+        state,
+      ),
+      replicas: await volumesOf(REPOSITORY, await unpacked(release, "replicas"), "n2", state),
+    };
+    expect(missing(await recorded(release, "volumes.yaml"), asJson(found))).toEqual([]);
+  });
+
+  test("secrets, backups of containers and the backup of the cluster open", SLOW, async () => {
+    const outside = await unpacked(release, "outside");
+    const store = join(scratch, `restored-${release.name}`);
+    const manifest = await restoreCluster(REPOSITORY, outside, store);
+    const found = {
+      manifest,
+      secrets: await secretsOf(REPOSITORY, outside, await stateOf(REPOSITORY, store)),
+      backups: await backupsOf(REPOSITORY, outside),
+    };
+    expect(missing(await recorded(release, "outside.yaml"), asJson(found))).toEqual([]);
+    expect(await changedAnswers(release, store)).toEqual([]);
+  });
 });

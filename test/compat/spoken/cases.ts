@@ -127,6 +127,105 @@ checkpoint ls --output json web
 checkpoint restore -o json c1
 checkpoint restore --output json --node n2 c1
 checkpoint rm c1 c2
+--version
+status --check
+run --detach --backup-every 6h --keep 7d,4w --args --no-healthcheck --publish-all --hostname www web nginx -- -v
+run --detach -P --files 4096 --log-size 16m --io-read 10m --io-write 5m --iops-read 200 --iops-write 100 --net-rate 100mbit web nginx
+run --detach --memory 1g --io-weight 50 --cpu-weight 200 --cpuset 0-3 --swap 64m --system --lxcfs web nginx
+run --detach --init --read-only --tmpfs /tmp:64m --dns 192.0.2.53 --device /dev/fuse --cap-add IPC_LOCK --cap-drop MKNOD web nginx
+run --detach --security-opt no-new-privileges --ulimit core=0:unlimited --sysctl net.core.somaxconn=1024 web nginx
+run --detach --volume data:/data:size=1g -v nas:/srv/www:/www:ro --secret password --config nginx.conf:/etc/nginx/nginx.conf web nginx
+run --detach --network back:10.1.0.5 --address lan:192.0.2.60 --no-outbound --allow from=project:web,port=5432 --publish 192.0.2.1:8000-8009:9000-9009 web nginx
+enter --user root web
+enter -u root web
+console web
+cp compose.yaml web:/etc/compose.yaml
+logs --raw web
+start --detach --anew web
+restart --detach --anew web
+update --memory 1g --pids 100 --cpus 2 --disk 2g --files 4096 --log-size 16m --io-weight 50 --cpu-weight 200 --cpuset 0-3 --swap 64m --io-read 10m --io-write 5m --iops-read 200 --iops-write 100 --net-rate 100mbit --env A=1 -e B=2 --label app=web --publish 8080:80 --workdir /srv -w /srv --user root -u root --network back --address lan --no-outbound --allow from=project:web,port=5432 --health-cmd true --health-interval 5s --health-timeout 2s --health-retries 4 --health-start-period 30s web
+update --health-tcp 80 --migration cold --blackout-budget 300ms --stop-grace 30s --stop-signal SIGINT --priority 5 --restart-policy never --outbound --unset-address --unset-label zone --unset-env zone --allow from=any --disallow from=any web
+update --health-http 8080/health --preemption move --failover auto --checkpoint-every 1m --backup-every 6h --keep 7d,4w --unpublish "101-104/some protocol" web
+update --restart --memory 1g web
+rename web www
+commit -o json --entrypoint /bin/sh --cmd -c --env A=1 -e B=2 --workdir /srv -w /srv --user root -u root --stop-signal SIGINT web image
+clone -o json --detach --node n2 web copy
+clone --detach --from monday web copy
+image import --project team web rootfs.tar
+image export web image.tar
+image prune
+image prune --yes -y
+migrations --trace m1
+node invite -o json --valid 2h
+node zone n1 dmz
+node rm --stolen n1
+node drain --detach --wait-connections 30s n1
+node evacuate --detach --wait-connections 30s n1
+maintenance run --nodes n1 --dry-run --wait-connections 30s -- true
+top -o json
+top --once --interval 5s
+project set --outbound --io-read 10m --io-write 5m --iops-read 200 --iops-write 100 --net-rate 100mbit team
+project set --no-outbound team
+limits ls -o json
+limits set --recommended --memory 50% --pids 100 --files 4096 --log-size 16m
+kept ls -o json
+kept restore -o json --name copy k1
+kept rm k1
+kept for 7d
+volume create -o json --size 1g --copies 2 --project team --node n1 data
+volume create --size 1g --from rootfs.tar data
+volume ls -o json
+volume inspect -o json web
+volume resize web 2g
+volume copies web 2
+volume move web n1
+volume move --cancel web
+volume export --snapshot monday web volume.tar
+volume rm web
+volume snapshot ls -o json web
+volume snapshot create -o json web monday
+volume snapshot restore web monday
+volume snapshot rm web monday
+network create -o json --range 10.1.0.0/24 --range6 fd00:1::/64 --project team back
+network create --range 192.0.2.50-192.0.2.99 --external eth0 lan
+network create --range 192.0.2.0/28 --routed lan
+network ls -o json
+network inspect -o json web
+network rm back
+network show -o json
+network set --entry lan:192.0.2.60 --isolation on --encryption on
+network set --no-entry
+snapshot create -o json web monday
+snapshot ls -o json
+snapshot restore --detach web monday
+snapshot rm web monday
+backup init
+backup create -o json web
+backup ls -o json web
+backup restore --detach --name copy --node n2 web
+backup restore --detach --all
+backup get web /etc/hosts hosts
+backup rm b1
+whoami -o json
+token create -o json --role operator:team --expires 30d ci
+token ls -o json
+token revoke ci
+access set -o json --role viewer --role operator:team cert:anna
+access ls -o json
+access revoke cert:anna
+access rm cert:anna
+audit -o json --since 2026-01-01T00:00:00Z --after 5
+audit -f --follow -o csv
+audit --verify broken.yaml
+secret set -o json --project team password compose.yaml
+secret ls -o json
+secret rm --project team password
+config set -o json --project team nginx.conf compose.yaml
+config ls -o json
+config cat --project team nginx.conf
+config rm --project team nginx.conf
+convert compose.yaml
+completion bash
 no-such-command
 `
   .trim()

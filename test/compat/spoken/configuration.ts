@@ -2,7 +2,6 @@
 
 import { readFile } from "node:fs/promises";
 import { join } from "node:path";
-import { VERSION_FOLDER } from "./conversation.ts";
 
 type Read = (text: string) => unknown;
 /** For each key of the file, the settings that depend on it. Undefined means that the key is required. */
@@ -31,8 +30,12 @@ export interface Configurations {
   readonly api: Effects;
 }
 
-export async function configurationsOf(readAgent: Read, readApi: Read): Promise<Configurations> {
-  const text = (file: string): Promise<string> => readFile(join(VERSION_FOLDER, file), "utf8");
+export async function configurationsOf(
+  folder: string,
+  readAgent: Read,
+  readApi: Read,
+): Promise<Configurations> {
+  const text = (file: string): Promise<string> => readFile(join(folder, file), "utf8");
   return {
     agent: effectsOf(readAgent, await text("agent.json")),
     api: effectsOf(readApi, await text("api.json")),

@@ -4,15 +4,17 @@
  */
 
 import { execFile } from "node:child_process";
-import { readFile } from "node:fs/promises";
+import { cp, mkdtempDisposable, readFile } from "node:fs/promises";
+import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { promisify } from "node:util";
 import type { JsonValue } from "@bufbuild/protobuf";
 import { parseAllDocuments } from "yaml";
 import { CommandProcess } from "../../e2e/command-process.ts";
+import type { Release } from "../tree.ts";
 import type { Asked, StandInApi } from "./stand-in-api.ts";
 
-export const VERSION_FOLDER = new URL("v1", import.meta.url).pathname;
+export const spokenFolder = ({ name }: Release): string => join(import.meta.dirname, name);
 const SHOW_FLAGS = new URL("show-flags.ts", import.meta.url).pathname;
 const COMMAND_MS = 120_000;
 const DEV_VERBS = ["up", "start", "down", "exec", "status"];
@@ -51,12 +53,22 @@ export interface Said {
   readonly stdout: string;
 }
 
-/** Runs the tree's command with each line of arguments, one after the other. */
-export async function* speak(tree: string, address: string, lines: Iterable<string>): AsyncGenerator<Said> {
+/**
+ * Runs the tree's command with each line of arguments, one after the other. The arguments can name what is in the
+ * folder `files`.
+ */
+export async function* speak(
+  tree: string,
+  address: string,
+  lines: Iterable<string>,
+  { files, token }: { readonly files?: string; readonly token?: string } = {},
+): AsyncGenerator<Said> {
+  // Some commands write files.
+  await using scratch = await mkdtempDisposable(join(tmpdir(), "godwit-compat-"));
+  if (files !== undefined) await cp(files, scratch.path, { recursive: true });
   using command = new CommandProcess(tree, {
-    // The arguments name files in this folder.
-    cwd: VERSION_FOLDER,
-    env: { PATH: process.env["PATH"], GODWIT_API: address },
+    cwd: scratch.path,
+    env: { PATH: process.env["PATH"], GODWIT_API: address, GODWIT_TOKEN: token },
   });
   for (const line of lines) {
     const { code, stdout } = await command.run(words(line), COMMAND_MS);
@@ -69,8 +81,9 @@ export async function* converse(
   tree: string,
   lines: Iterable<string>,
   api: StandInApi,
+  files: string,
 ): AsyncGenerator<Exchange> {
-  for await (const { exitCode, line, stdout } of speak(tree, api.address, lines)) {
+  for await (const { exitCode, line, stdout } of speak(tree, api.address, lines, { files })) {
     const asks = api
       .takeAsked()
       .filter(({ call, request }) => !LOOKS.test(call) && Object.keys(request).length > 0);
@@ -85,7 +98,7 @@ export async function* converse(
 }
 
 /** Parses one document, or with --follow a document for each line. */
-function documentsOf(stdout: string): JsonValue {
+export function documentsOf(stdout: string): JsonValue {
   // The time that the command of `maintenance run` took differs each time.
   const parse = (text: string): JsonValue =>
     JSON.parse(text, (key, value: JsonValue) => (key === "ms" ? "a time" : value)) as JsonValue;
@@ -96,7 +109,7 @@ function documentsOf(stdout: string): JsonValue {
   }
 }
 
-export async function recordedExchanges(): Promise<Exchange[]> {
-  const text = await readFile(join(VERSION_FOLDER, "exchanges.yaml"), "utf8");
+export async function recordedExchanges(release: Release): Promise<Exchange[]> {
+  const text = await readFile(join(spokenFolder(release), "exchanges.yaml"), "utf8");
   return [...parseAllDocuments(text)].map((document) => document.toJS() as Exchange);
 }

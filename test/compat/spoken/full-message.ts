@@ -25,6 +25,8 @@ const TEXTS: { readonly [field: string]: string } = {
   "ServiceInfo.state": "steady",
   "SchedulerInfo.role": "standby",
   "ServiceChange.action": "update",
+  "Volume.moveError": "",
+  "VolumeInfo.fault": "",
   address: "10.88.0.5/16",
   container: "web",
   from: "n1",
@@ -36,6 +38,9 @@ const TEXTS: { readonly [field: string]: string } = {
   error: "",
   pausedReason: "",
 };
+
+/** A command would wait for ever or give up if one of these were set. */
+const LEFT_OUT = ["Volume.move", "ListKeptResponse.silent"];
 
 /**
  * Returns how many messages are needed to show each value of the enums and each case of the oneofs, including
@@ -93,7 +98,7 @@ export function fullMessage(type: DescMessage, variant = 1, above: readonly stri
   for (const field of type.fields) {
     const cases = field.oneof?.fields;
     if (cases !== undefined && cases[variant % cases.length] !== field) continue;
-    if (isTooDeep(field.message)) continue;
+    if (isTooDeep(field.message) || LEFT_OUT.includes(`${type.name}.${field.localName}`)) continue;
     object[field.jsonName] =
       field.fieldKind === "list"
         ? field.listKind === "message"

@@ -1,17 +1,25 @@
 /**
- * Records how the released version behaves: `node test/compat/spoken/record.ts`. The files that people wrote
+ * Records how the newest release behaves: `node test/compat/spoken/record.ts`. The files that people wrote
  * (service.yaml, agent.json, api.json) are used as they are; the answers come from the released code.
  */
 
+import { writeFileSync } from "node:fs";
 import { cp, mkdtemp, readdir, readFile, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { stringify } from "yaml";
-import { checkOut } from "../tree.ts";
+import { checkOut, importFrom, NEWEST } from "../tree.ts";
 import { CASES } from "./cases.ts";
 import { configurationsOf } from "./configuration.ts";
-import { commandsOf, converse, VERSION_FOLDER, type Exchange } from "./conversation.ts";
+import { commandsOf, converse, spokenFolder, type Exchange } from "./conversation.ts";
+import { INTERFACES, libraryTypesOf, logVersionsOf } from "./interfaces.ts";
 import { protocolOf, startStandInApi } from "./stand-in-api.ts";
+import { tablesOf, type Tables } from "./tables.ts";
+
+const VERSION_FOLDER = spokenFolder(NEWEST);
+/** These commands work on machines or with other services than the API. Only their flags are recorded. */
+const WITHOUT_API =
+  /^(godwit|dev|init|join|leave|doctor|certificate|control-plane|upgrade|cluster|login|image pull)\b/;
 
 const write = (name: string, text: string): Promise<void> => writeFile(join(VERSION_FOLDER, name), text);
 const lines = (list: readonly string[]): string => `${list.join("\n")}\n`;
@@ -31,7 +39,7 @@ async function eventKindsOf(tree: string): Promise<string[]> {
 function checkCoverage(commands: readonly string[]): void {
   const calls = CASES.map((line) => ` ${line} `);
   const missing = commands.filter((line) => {
-    if (/^(godwit|dev)\b/.test(line) || line.endsWith(" arguments") || / (--api|--output|-o) /.test(line))
+    if (WITHOUT_API.test(line) || line.endsWith(" arguments") || / (--api|--output|-o) /.test(line))
       return false;
     const [, name = "", flag = ""] = /^(.*) (--?[\w-]+)/.exec(line) ?? [];
     return !calls.some((call) => call.startsWith(` ${name} `) && call.includes(` ${flag} `));
@@ -39,7 +47,20 @@ function checkCoverage(commands: readonly string[]): void {
   if (missing.length > 0) throw new Error(`no case uses ${missing.join(", ")}`);
 }
 
-await using tree = await checkOut();
+/** Fails if a column in the source is in no recorded table. */
+async function checkColumns(tree: string, tables: Tables): Promise<void> {
+  const folder = join(tree, "services/cli");
+  const files = (await readdir(folder, { recursive: true })).filter((file) => /(?<!\.test)\.ts$/.test(file));
+  const texts = await Promise.all(files.map((file) => readFile(join(folder, file), "utf8")));
+  const seen = new Set(Object.values(tables).flat(2));
+  const missing = [...texts.join().matchAll(/\btitle: "([^"]+)"/g)].filter(
+    ([, title = ""]) => !seen.has(title),
+  );
+  if (missing.length > 0)
+    throw new Error(`no case prints the columns ${missing.map(([, title]) => title).join(", ")}`);
+}
+
+await using tree = await checkOut(NEWEST);
 const { folder } = tree;
 const protos = join(VERSION_FOLDER, "proto");
 await rm(protos, { recursive: true, force: true });
@@ -48,23 +69,30 @@ await write("events.txt", lines(await eventKindsOf(folder)));
 const commands = await commandsOf(folder);
 await write("commands.txt", lines(commands));
 checkCoverage(commands);
+for (const [name, linesOf] of Object.entries(INTERFACES))
+  await write(`${name}.txt`, lines(await linesOf(folder)));
+await write("library-types.ts", await libraryTypesOf(folder));
+await write("log.yaml", stringify(await logVersionsOf(folder)));
 
 type AgentConfig = typeof import("../../../agent/config.ts");
 type ApiConfig = typeof import("../../../services/api/config.ts");
-const { readAgentConfig } = (await import(join(folder, "agent/config.ts"))) as AgentConfig;
-const { parseConfig } = (await import(join(folder, "services/api/config.ts"))) as ApiConfig;
+const { readAgentConfig } = await importFrom<AgentConfig>(folder, "agent/config.ts");
+const { parseConfig } = await importFrom<ApiConfig>(folder, "services/api/config.ts");
 const scratch = await mkdtemp(join(tmpdir(), "godwit-compat-"));
-const { writeFileSync } = await import("node:fs");
-const configurations = await configurationsOf((text) => {
-  writeFileSync(join(scratch, "agent.json"), text);
-  return readAgentConfig(join(scratch, "agent.json"));
-}, parseConfig);
+const configurations = await configurationsOf(
+  VERSION_FOLDER,
+  (text) => {
+    writeFileSync(join(scratch, "agent.json"), text);
+    return readAgentConfig(join(scratch, "agent.json"));
+  },
+  parseConfig,
+);
 await rm(scratch, { recursive: true });
 await write("configuration.yaml", stringify(configurations, { lineWidth: 0, keepUndefined: true }));
 
 await using api = await startStandInApi(await protocolOf(protos));
 const exchanges: Exchange[] = [];
-for await (const exchange of converse(folder, CASES, api)) {
+for await (const exchange of converse(folder, CASES, api, VERSION_FOLDER)) {
   process.stderr.write(`${exchange.exitCode} godwit ${exchange.godwit}\n`);
   exchanges.push(exchange);
 }
@@ -72,3 +100,23 @@ const documents = exchanges.map((exchange) =>
   stringify(exchange, { lineWidth: 0, aliasDuplicateObjects: false }),
 );
 await write("exchanges.yaml", documents.join("---\n"));
+
+// The first case of each command that can print JSON is enough.
+const firstCases = Map.groupBy(
+  CASES.filter((line) => line.includes(" -o json")),
+  (line) => line.split(" -", 1)[0],
+).values();
+const tableCalls = [...firstCases].flatMap(([line = ""]) =>
+  ["table", "wide"].map((format) => line.replace(" -o json", ` -o ${format}`)),
+);
+const tables = await tablesOf(
+  folder,
+  [...tableCalls, "run --dry-run web nginx", "migrations -o wide m1", "audit -o csv"],
+  api,
+  VERSION_FOLDER,
+);
+await checkColumns(folder, tables);
+const tableLines = Object.entries(tables).map(
+  ([call, list]) => `${call}:\n${list.map((headings) => `  - ${JSON.stringify(headings)}`).join("\n")}`,
+);
+await write("tables.yaml", lines(tableLines));

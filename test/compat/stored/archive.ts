@@ -4,27 +4,35 @@ import { execFile } from "node:child_process";
 import { mkdir } from "node:fs/promises";
 import { join } from "node:path";
 import { promisify } from "node:util";
+import type { Release } from "../tree.ts";
 
 const run = promisify(execFile);
-export const STORED_FOLDER = new URL("v1", import.meta.url).pathname;
+export const storedFolder = ({ name }: Release): string => join(import.meta.dirname, name);
 
-const archiveOf = (name: string): string => join(STORED_FOLDER, `${name}.tar.xz`);
+const archiveOf = (release: Release, name: string): string => join(storedFolder(release), `${name}.tar.xz`);
 const KEEPING = ["--xattrs", "--xattrs-include=*", "--numeric-owner", "--sparse"];
 
-export async function pack(folder: string, name: string): Promise<void> {
+/** @param leftOut patterns of files that are not packed */
+export async function pack(
+  release: Release,
+  folder: string,
+  name: string,
+  leftOut: readonly string[] = [],
+): Promise<void> {
   // Leave out sockets and mounts, which only exist while the cluster runs.
   await run("tar", [
     ...["--create", "--xz", "--format=posix", "--one-file-system", "--warning=no-file-ignored"],
     ...KEEPING,
-    ...["--file", archiveOf(name), "--directory", folder, "."],
+    ...leftOut.map((pattern) => `--exclude=${pattern}`),
+    ...["--file", archiveOf(release, name), "--directory", folder, "."],
   ]);
 }
 
-export async function unpack(name: string, folder: string): Promise<void> {
+export async function unpack(release: Release, name: string, folder: string): Promise<void> {
   await mkdir(folder, { recursive: true });
   await run("tar", [
     ...["--extract", "--xz", "--same-permissions", "--same-owner"],
     ...KEEPING,
-    ...["--file", archiveOf(name), "--directory", folder],
+    ...["--file", archiveOf(release, name), "--directory", folder],
   ]);
 }

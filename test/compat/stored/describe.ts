@@ -1,35 +1,52 @@
 /**
- * Records what one source tree finds in the recorded folders, next to them: `node
+ * Records what the newest release finds in its recorded folders, next to them: `node
  * test/compat/stored/describe.ts`.
  */
 
-import { mkdtemp, rm, writeFile } from "node:fs/promises";
+import { mkdtempDisposable, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { stringify } from "yaml";
-import { checkOut } from "../tree.ts";
-import { STORED_FOLDER, unpack } from "./archive.ts";
+import { checkOut, NEWEST } from "../tree.ts";
+import { storedFolder, unpack } from "./archive.ts";
 import { hostOf, stateOf } from "./host.ts";
-import { answersOf, steady } from "./questions.ts";
+import { backupsOf, restoreCluster, secretsOf, settingsOf, usesOf } from "./outside.ts";
+import { answersOf, QUESTIONS, steady } from "./questions.ts";
+import { volumesOf } from "./volumes.ts";
 
 export async function describe(tree: string): Promise<void> {
-  const scratch = await mkdtemp(join(tmpdir(), "godwit-compat-"));
-  const folder = (name: string): string => join(scratch, name);
+  await using scratch = await mkdtempDisposable(join(tmpdir(), "godwit-compat-"));
+  const folder = (name: string): string => join(scratch.path, name);
+  // Values are converted to JSON and back, because the tests do the same with their own results.
   const write = (name: string, value: unknown): Promise<void> =>
-    writeFile(join(STORED_FOLDER, name), stringify(value, { lineWidth: 0, aliasDuplicateObjects: false }));
-  try {
-    for (const name of ["host", "log", "snapshots"]) await unpack(name, folder(name));
-    // Convert it to JSON and back, because the test that compares it does the same with its own result.
-    const host = await hostOf(tree, folder("host"), await stateOf(tree, folder("log")));
-    await write("host.yaml", JSON.parse(JSON.stringify(host)));
-    const answers = await answersOf(tree, folder("log"));
-    await write("answers.yaml", steady(answers, await answersOf(tree, folder("snapshots"))));
-  } finally {
-    await rm(scratch, { recursive: true });
-  }
+    writeFile(
+      join(storedFolder(NEWEST), name),
+      stringify(JSON.parse(JSON.stringify(value)), { lineWidth: 0, aliasDuplicateObjects: false }),
+    );
+  for (const name of ["host", "replicas", "outside", "log", "snapshots"])
+    await unpack(NEWEST, name, folder(name));
+  const outside = folder("outside");
+  const state = await stateOf(tree, folder("log"));
+  await write("host.yaml", await hostOf(tree, folder("host"), state));
+  await write("volumes.yaml", {
+    volumes: await volumesOf(tree, folder("host/data/volumes"), "n1", state),
+    replicas: await volumesOf(tree, folder("replicas"), "n2", state),
+  });
+  await write("outside.yaml", {
+    secrets: await secretsOf(tree, outside, state),
+    backups: await backupsOf(tree, outside),
+    manifest: await restoreCluster(tree, outside, folder("restored")),
+  });
+  const interview = {
+    questions: QUESTIONS,
+    settings: await settingsOf(outside),
+    more: (address: string) => usesOf(tree, outside, address),
+  };
+  const answers = await answersOf(tree, folder("log"), interview);
+  await write("answers.yaml", steady(answers, await answersOf(tree, folder("snapshots"), interview)));
 }
 
 if (process.argv[1] === import.meta.filename) {
-  await using tree = await checkOut();
+  await using tree = await checkOut(NEWEST);
   await describe(tree.folder);
 }

@@ -1,15 +1,16 @@
 /** Describes what the agent of one source tree finds in a host's folders. */
 
 import { createHash } from "node:crypto";
-import { existsSync } from "node:fs";
 import { cp, mkdir, mkdtemp, readdir, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { NatsConnection } from "@nats-io/transport-node";
+import { unmountBelow } from "../../../agent/native/remove-tree.ts";
 import { portrait } from "../../../agent/runtime/layer/testing/tree.ts";
 import type { Cluster } from "../../../scheduler/state/cluster.ts";
 import { silent } from "../../../scheduler/testing/sample.ts";
 import { NatsServer } from "../../../scheduler/testing/nats-server.ts";
+import { importFrom } from "../tree.ts";
 
 const signal = new AbortController().signal;
 
@@ -28,8 +29,8 @@ export async function withStore<T>(store: string, use: (nats: NatsServer) => Pro
 export async function stateOf(tree: string, store: string): Promise<Cluster["state"]> {
   type Open = typeof import("../../../scheduler/log/open.ts");
   type Read = typeof import("../../../scheduler/log/read-entries.ts");
-  const { openLog } = (await import(join(tree, "scheduler/log/open.ts"))) as Open;
-  const { readEntries } = (await import(join(tree, "scheduler/log/read-entries.ts"))) as Read;
+  const { openLog } = await importFrom<Open>(tree, "scheduler/log/open.ts");
+  const { readEntries } = await importFrom<Read>(tree, "scheduler/log/read-entries.ts");
   return await withStore(store, async (nats) => {
     const connection = await nats.connect();
     try {
@@ -62,31 +63,19 @@ export async function hostOf(tree: string, folder: string, state: Cluster["state
   type Cache = typeof import("../../../agent/migration/page-cache/page-cache.ts");
   type Identity = typeof import("../../../agent/stream/identity.ts");
   type Costs = typeof import("../../../agent/migration/forecast/cost-book.ts");
-  /**
-   * Imports a module of the tree's agent.
-   * @param released Path in the first release, if it is another one.
-   */
-  const from = async <T>(path: string, released = path): Promise<T> => {
-    const module = join(tree, "agent", path);
-    return (await import(existsSync(module) ? module : join(tree, "agent", released))) as T;
-  };
+  type Quota = typeof import("../../../agent/runtime/limits/quota-disk.ts");
+  const from = <T>(path: string): Promise<T> => importFrom<T>(tree, `agent/${path}`);
   const { readAgentConfig } = await from<Config>("config.ts");
-  const { listContainers, readRecord } = await from<Records>(
-    "runtime/container/record-store.ts",
-    "container/record-store.ts",
-  );
-  const { containerPaths } = await from<Paths>("runtime/container/paths.ts", "container/paths.ts");
-  const { packLayer } = await from<Pack>("runtime/layer/pack.ts", "layer/pack.ts");
-  const { applyLayer } = await from<Apply>("runtime/layer/apply.ts", "layer/apply.ts");
-  const { openImageStore } = await from<Images>("runtime/image/mod.ts", "image/mod.ts");
+  const { listContainers, readRecord } = await from<Records>("runtime/container/record-store.ts");
+  const { containerPaths } = await from<Paths>("runtime/container/paths.ts");
+  const { packLayer } = await from<Pack>("runtime/layer/pack.ts");
+  const { applyLayer } = await from<Apply>("runtime/layer/apply.ts");
+  const { QuotaDisk } = await from<Quota>("runtime/limits/quota-disk.ts");
+  const { openImageStore } = await from<Images>("runtime/image/mod.ts");
   const { readChain } = await from<Chain>("checkpoints/chain.ts");
-  const cache = await from<Cache | { HeldStore: Cache["PageCache"] }>(
-    "migration/page-cache/page-cache.ts",
-    "keep/held-store.ts",
-  );
-  const PageCache = "PageCache" in cache ? cache.PageCache : cache.HeldStore;
+  const { PageCache } = await from<Cache>("migration/page-cache/page-cache.ts");
   const { loadIdentity } = await from<Identity>("stream/identity.ts");
-  const { CostBook } = await from<Costs>("migration/forecast/cost-book.ts", "forecast/cost-book.ts");
+  const { CostBook } = await from<Costs>("migration/forecast/cost-book.ts");
 
   const config = {
     ...readAgentConfig(join(folder, "agent.json")),
@@ -99,6 +88,7 @@ export async function hostOf(tree: string, folder: string, state: Cluster["state
     for (const id of listContainers(config)) {
       const record = readRecord(config, id);
       if (record === undefined) continue;
+      await new QuotaDisk(containerPaths(config, id).data, silent).mount();
       // Read the files like a move, which reads all of their attributes.
       const copy = join(scratch, id);
       await mkdir(copy);
@@ -146,6 +136,7 @@ export async function hostOf(tree: string, folder: string, state: Cluster["state
       costs: CostBook.open(join(config.dataDir, "move-costs.json"), silent).costs,
     };
   } finally {
+    await unmountBelow(folder);
     await rm(scratch, { recursive: true });
   }
 }

@@ -10,12 +10,13 @@ import { join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import type { JsonValue } from "@bufbuild/protobuf";
 import type { NatsServer } from "../../../scheduler/testing/nats-server.ts";
-import { speak } from "../spoken/conversation.ts";
+import { documentsOf, speak } from "../spoken/conversation.ts";
 import { withStore } from "./host.ts";
 
-const QUESTIONS = [
+/** Questions for a new recording. Tests ask those that a recording has answers to. */
+export const QUESTIONS = [
   "ps",
-  ...["web", "files", "pinned", "moved", "guarded"].map((name) => `inspect ${name}`),
+  ...["web", "files", "pinned", "moved", "guarded", "db"].map((name) => `inspect ${name}`),
   "service ls",
   "service inspect site",
   "project ls",
@@ -27,6 +28,18 @@ const QUESTIONS = [
   "image ls",
   "failover",
   "events",
+  "limits ls",
+  "volume ls",
+  "network ls",
+  "network inspect back",
+  "network show",
+  "snapshot ls",
+  "backup ls",
+  "secret ls",
+  "config ls",
+  "token ls",
+  "access ls",
+  "audit",
 ].map((line) => `${line} -o json`);
 const CLOCK = new URL("clock.ts", import.meta.url).pathname;
 /** Number of attempts until the API leads. */
@@ -37,20 +50,24 @@ export interface Answers {
   readonly [question: string]: JsonValue;
 }
 
+interface Interview {
+  readonly questions: readonly string[];
+  /** Further keys of api.json. */
+  readonly settings?: object;
+  /** Time of the scheduler's clock when it starts. */
+  readonly clockMs?: number;
+  /** Asks the API at this address further questions. */
+  readonly more?: (address: string) => Promise<Answers>;
+}
+
 /**
  * Asks all questions.
  * @param store Folder of a nats-server; what the scheduler adds to it is kept.
  */
-export async function answersOf(
-  tree: string,
-  store: string,
-  settings: { readonly snapshotEvery?: number } = {},
-  /** Time of the scheduler's clock when it starts. */
-  clockMs = Date.now(),
-): Promise<Answers> {
+export async function answersOf(tree: string, store: string, interview: Interview): Promise<Answers> {
   const scratch = await mkdtemp(join(tmpdir(), "godwit-compat-"));
   try {
-    return await withStore(store, (nats) => ask(tree, scratch, nats, settings, store, clockMs));
+    return await withStore(store, (nats) => ask(tree, scratch, nats, store, interview));
   } finally {
     await rm(scratch, { recursive: true });
   }
@@ -60,9 +77,8 @@ async function ask(
   tree: string,
   scratch: string,
   nats: NatsServer,
-  settings: object,
   store: string,
-  clockMs: number,
+  { clockMs = Date.now(), more, questions, settings }: Interview,
 ): Promise<Answers> {
   const socket = join(scratch, "api.sock");
   await mkdir(join(scratch, "data"));
@@ -87,10 +103,11 @@ async function ask(
   try {
     await ready(tree, `unix:${socket}`);
     const answers: { [question: string]: JsonValue } = {};
-    for await (const { exitCode, line, stdout } of speak(tree, `unix:${socket}`, QUESTIONS)) {
+    for await (const { exitCode, line, stdout } of speak(tree, `unix:${socket}`, questions)) {
       if (exitCode !== 0) throw new Error(`'godwit ${line}' ended with exit code ${exitCode}`);
-      answers[line] = JSON.parse(stdout) as JsonValue;
+      answers[line] = documentsOf(stdout);
     }
+    Object.assign(answers, await more?.(`unix:${socket}`));
     api.kill("SIGTERM");
     await ended;
     await nats.kill();

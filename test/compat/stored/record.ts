@@ -1,17 +1,19 @@
 /**
- * Records what the released version stores: `node test/compat/stored/record.ts`, as root. Runs every kind of
+ * Records what the newest release stores: `unshare --uts node test/compat/stored/record.ts`, as root. Runs every kind of
  * operation on a real cluster of that version, switches it off, and packs its folders.
  */
 
 import { execFile } from "node:child_process";
-import { cp, mkdir, mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
+import { cp, mkdir, mkdtemp, readFile, readlink, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import { promisify } from "node:util";
+import { CommandProcess } from "../../e2e/command-process.ts";
 import { words } from "../spoken/conversation.ts";
-import { checkOut } from "../tree.ts";
-import { pack } from "./archive.ts";
+import { checkOut, NEWEST } from "../tree.ts";
+import { pack, storedFolder } from "./archive.ts";
+import { backUpCluster } from "./cluster-backup.ts";
 import { describe } from "./describe.ts";
 import { answersOf } from "./questions.ts";
 
@@ -20,6 +22,7 @@ const FILES_SCRIPT = new URL("files.sh", import.meta.url).pathname;
 const PAUSE = new URL("pause.c", import.meta.url).pathname;
 /** The path must be short, because it becomes part of the paths of sockets. */
 const DATA = "/var/lib/godwit-compat";
+const COMMAND_MS = 300_000;
 
 const service = (env: string): string => `
 name: site
@@ -27,16 +30,29 @@ replicas: 2
 spread: [{ over: node }]
 update: { batch: 1, pause: 0s, order: start-first, monitor: 1s, timeout: 2m, onFailure: rollback }
 disruption: { maxUnavailable: 1 }
-container: { image: tiny, env: { VERSION: ${env} }, stopGrace: 1s, project: team, limits: { memory: 16m, cpus: 0.1, disk: 100m } }
+container: { image: tiny, env: { VERSION: ${env} }, stopGrace: 1s, project: team, limits: { memory: 16m, cpus: 0.1, disk: 64m } }
 `;
-await using tree = await checkOut();
+
+// The recordings must not name this machine. restic notes the host name, and agents report the kernel's release.
+if ((await readlink("/proc/self/ns/uts")) === (await readlink(`/proc/${process.ppid}/ns/uts`)))
+  throw new Error("run this with 'unshare --uts'");
+await writeFile("/proc/sys/kernel/hostname", "recorder");
+await using tree = await checkOut(NEWEST);
+await tree.patch("agent/supervisor/node/host-info.ts", "kernel: release()", 'kernel: "6.12.0"');
 const main = join(tree.folder, "services/cli/main.ts");
 const scratch = await mkdtemp(join(tmpdir(), "godwit-compat-"));
+const outside = join(scratch, "outside");
+
+const env = { ...process.env, GODWIT_DEV_DATA: DATA, GODWIT_API: `unix:${DATA}/run/api.sock` };
+using command = new CommandProcess(tree.folder, { env });
 
 async function godwit(line: string): Promise<string> {
   process.stderr.write(`godwit ${line}\n`);
-  const env = { ...process.env, GODWIT_DEV_DATA: DATA, GODWIT_API: `unix:${DATA}/run/api.sock` };
-  return (await run(process.execPath, [main, ...words(line)], { env, maxBuffer: 2 ** 26 })).stdout;
+  // `godwit dev` prints from a process of its own.
+  if (line.startsWith("dev ")) return (await run(process.execPath, [main, ...words(line)], { env })).stdout;
+  const { code, stderr, stdout } = await command.run(words(line), COMMAND_MS);
+  if (code !== 0) throw new Error(stderr);
+  return stdout;
 }
 
 interface Row {
@@ -49,7 +65,7 @@ const containers = async (): Promise<Row[]> => JSON.parse(await godwit("ps -o js
 
 async function until(what: string, look: () => Promise<boolean>): Promise<void> {
   for (let tries = 0; !(await look()); tries += 1) {
-    if (tries > 120) throw new Error(`waited in vain for ${what}`);
+    if (tries > 600) throw new Error(`waited in vain for ${what}`);
     await delay(500);
   }
 }
@@ -74,26 +90,87 @@ async function importImage(): Promise<void> {
   await godwit(`image import tiny ${join(scratch, "tiny.tar")} --entrypoint /pause`);
 }
 
+/** Returns the root of a container on n1, as that host sees it. */
+async function rootOf(container: string): Promise<string> {
+  const { id = "" } = (await containers()).find(({ name }) => name === container) ?? {};
+  return join(DATA, "hosts/n1/state/containers", id, "root");
+}
+
+/** Makes a container with a secret, networks and a replicated volume, and takes snapshots and a backup of it. */
+async function fillDatabase(): Promise<void> {
+  const value = join(scratch, "value");
+  for (const [kind, name] of [
+    ["secret", "password"],
+    ["config", "motd"],
+  ]) {
+    await writeFile(value, `the ${kind} ${name}\n`);
+    await godwit(`${kind} set --project team ${name} ${value}`);
+  }
+  await godwit("network create back --project team --range 10.1.0.0/24 --range6 fd00:1::/64");
+  await godwit("network create office --external eth0 --range 192.0.2.50-192.0.2.99");
+  await godwit("volume create data --size 64m --copies 2 --project team --node n1");
+  await godwit(
+    "run --stop-grace 1s --node n1 --project team --memory 32m --cpus 0.1 --disk 64m --volume data:/volume --secret password --config motd:/etc/motd " +
+      "--network back:10.1.0.5 --address office --allow from=project:default,port=5432 --hostname database --cap-drop MKNOD --tmpfs /tmp:1m db tiny",
+  );
+  await godwit(`dev exec n1 -- sh ${FILES_SCRIPT} ${await rootOf("db")}`);
+  const { pid } = (
+    JSON.parse(await readFile(join(await rootOf("db"), "../record.json"), "utf8")) as {
+      status: { init: { pid: number } };
+    }
+  ).status.init;
+  const volume = `/proc/${pid}/root/volume`;
+  await run("cp", ["-a", `/proc/${pid}/root/data/plain`, `/proc/${pid}/root/data/attributes`, volume]);
+  await writeFile(`${volume}/day`, "monday\n");
+  await godwit("volume snapshot create data monday");
+  await writeFile(`${volume}/day`, "tuesday\n");
+  await godwit("snapshot create db tuesday");
+  await writeFile(`${volume}/day`, "wednesday\n", { flush: true });
+  const writtenAtMs = Date.now();
+  await godwit("backup init");
+  await godwit("backup create db");
+  await until("the replica to have everything", async () => {
+    const { replica } = JSON.parse(await godwit("volume inspect data -o json")) as {
+      readonly replica: { readonly node: string; readonly copiedAt: string | null } | null;
+    };
+    return replica?.node === "n2" && Date.parse(replica.copiedAt ?? "") > writtenAtMs;
+  });
+  await godwit("stop db");
+}
+
+async function fillAccess(): Promise<void> {
+  await writeFile(join(outside, "token"), (await godwit("token create ci --role operator:team")).trim());
+  await godwit("token create former --role viewer");
+  await godwit("token revoke former");
+  await godwit("access set cert:anna --role viewer --role operator:team");
+  await godwit("access set group:platform --role admin");
+  await godwit("limits set --pids 2000 --log-size 8m");
+  await godwit("kept for 3d");
+}
+
 async function fill(): Promise<void> {
   await importImage();
+  await fillAccess();
   await godwit("node label n1 zone=a disk=ssd");
   await godwit("node label n2 zone=b");
   await godwit("project set team --memory 1g --cpus 4 --disk 10g --containers 20");
   await godwit("placement pack");
   await godwit('balance set --policy recommend --threshold 25 --window "Mon-Fri 22:00-06:00"');
 
+  // Without n3, the volume's replica goes to n2.
+  await godwit("node cordon n3");
+  await fillDatabase();
+  await godwit("node uncordon n3");
+
   const run = (rest: string): Promise<string> => godwit(`run --stop-grace 1s ${rest}`);
-  const limits = "--memory 32m --cpus 0.5 --pids 50 --disk 1g";
+  const limits = "--memory 32m --cpus 0.5 --pids 50 --disk 64m";
   await run(`--node n1 --project team --priority 5 --label app=web -e A=1 ${limits} web tiny`);
   await run("--node n1 --publish 8080:80 files tiny");
   await run("--node n2 --migration never --constraint zone=b pinned tiny");
   await run("--node n1 --restart on-failure moved tiny");
   await run("--node n3 gone tiny");
-  await run("--node n2 --checkpoint-every 15s guarded tiny");
 
-  const files = (await containers()).find(({ name }) => name === "files");
-  const root = join(DATA, "hosts/n1/state/containers", files?.id ?? "", "root");
-  await godwit(`dev exec n1 -- sh ${FILES_SCRIPT} ${root}`);
+  await godwit(`dev exec n1 -- sh ${FILES_SCRIPT} ${await rootOf("files")}`);
   await godwit("stop files");
   await godwit("rm -f gone");
 
@@ -103,6 +180,7 @@ async function fill(): Promise<void> {
     await godwit(`apply ${file}`);
   }
   await godwit("service scale site 3");
+  await run("--node n2 --checkpoint-every 15s guarded tiny");
   await godwit("checkpoint create pinned");
   // After this, n1 keeps pages of the container's memory for a while.
   await godwit("move moved n2");
@@ -114,6 +192,7 @@ async function fill(): Promise<void> {
     return list.some(({ base, state }) => state === "stored" && base !== null);
   });
   await godwit("node evacuate n3 --deadline 1s");
+  await writeFile(join(outside, "audit.jsonl"), await godwit("audit -o json"));
   // Pause the target's agent, so that the drain of n1 is still under way when everything is switched off.
   process.kill(await agentOf("n2"), "SIGSTOP");
   await godwit("node drain n1 --detach --deadline 12h");
@@ -142,23 +221,37 @@ async function switchOff(): Promise<void> {
   }
 }
 
+/** These files describe running processes, and with them this machine. `npm run test:upgrade` covers them. */
+const OF_PROCESSES = ["./state/runc", "bundle"];
+
 const store = join(scratch, "log");
 try {
+  await mkdir(outside);
+  await mkdir(storedFolder(NEWEST), { recursive: true });
   process.stderr.write(
-    await godwit("dev up --nodes 3 --no-announce --lease-ms 60000 --snapshot-every 1000000"),
+    await godwit("dev up --nodes 3 --no-announce --lease-ms 180000 --snapshot-every 1000000"),
   );
   try {
     await fill();
     await switchOff();
+    // The file systems of volumes and quotas are still mounted.
+    await run("sync");
     await cp(join(DATA, "nats"), store, { recursive: true, preserveTimestamps: true });
-    await pack(join(DATA, "hosts/n1"), "host");
-    await pack(store, "log");
+    await pack(NEWEST, join(DATA, "hosts/n1"), "host", OF_PROCESSES);
+    await pack(NEWEST, join(DATA, "hosts/n2/data/volumes"), "replicas");
+    await pack(NEWEST, store, "log");
+    for (const name of ["backups", "backup-password"])
+      await cp(join(DATA, name), join(outside, name), { recursive: true });
+    const { sealKey } = JSON.parse(await readFile(join(DATA, "api.json"), "utf8")) as { sealKey: string };
+    await writeFile(join(outside, "seal-key"), sealKey);
+    await backUpCluster(tree, store, sealKey, outside);
+    await pack(NEWEST, outside, "outside");
   } finally {
     await godwit("dev down");
   }
   // Record the same cluster again, with snapshots made by the released version.
-  await answersOf(tree.folder, store, { snapshotEvery: 1 });
-  await pack(store, "snapshots");
+  await answersOf(tree.folder, store, { questions: [], settings: { snapshotEvery: 1 } });
+  await pack(NEWEST, store, "snapshots");
 } finally {
   await rm(scratch, { recursive: true });
 }

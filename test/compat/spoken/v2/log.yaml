@@ -1,0 +1,26 @@
+version: 13
+since:
+  defaultLimits: 2
+  barredHosts: 3
+  zones: 4
+  hostNames: 5
+  sandboxes: 6
+  updates: 6
+  imageHints: 6
+  nameServers: 7
+  rates: 7
+  volumes: 8
+  backups: 8
+  ioWeight: 9
+  volumeMoves: 9
+  networks: 10
+  encryption: 11
+  lan6: 11
+  invitations: 11
+  access: 12
+  secrets: 12
+  ownNames: 12
+  traces: 12
+  pendingRestores: 13
+  checkedBalancing: 13
+  checkedRoom: 13

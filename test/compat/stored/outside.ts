@@ -1,0 +1,102 @@
+/**
+ * Describes what one source tree finds in the things that operators keep outside a cluster. Their folder has a
+ * restic repository, a backup of the cluster, an export of the audit trail, a token, and the keys to all of these.
+ */
+
+import { createHash } from "node:crypto";
+import { cp, mkdtempDisposable, readFile } from "node:fs/promises";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { buffer } from "node:stream/consumers";
+import type { Cluster } from "../../../scheduler/state/cluster.ts";
+import { NatsServer } from "../../../scheduler/testing/nats-server.ts";
+import { documentsOf, speak } from "../spoken/conversation.ts";
+import { importFrom } from "../tree.ts";
+import type { Answers } from "./questions.ts";
+
+const signal = new AbortController().signal;
+const scratchFolder = () => mkdtempDisposable(join(tmpdir(), "godwit-compat-"));
+
+/** Returns the keys of api.json that the recorded cluster had for backups and secrets. */
+export const settingsOf = async (folder: string) => ({
+  backupRepository: join(folder, "backups"),
+  backupPasswordFile: join(folder, "backup-password"),
+  sealKey: await readFile(join(folder, "seal-key"), "utf8"),
+});
+
+/** Uses the token, checks the exported audit trail, and reads a configuration file and a file from a backup. */
+export async function usesOf(tree: string, folder: string, address: string): Promise<Answers> {
+  const answers: { [question: string]: Answers[string] } = {};
+  const token = await readFile(join(folder, "token"), "utf8");
+  for await (const { line, stdout } of speak(tree, address, ["whoami -o json"], { token }))
+    answers[line] = documentsOf(stdout);
+  const lines = [
+    "audit --verify audit.jsonl",
+    "config cat --project team motd",
+    "backup get db /data/plain -",
+  ];
+  for await (const { exitCode, line, stdout } of speak(tree, address, lines, { files: folder })) {
+    if (exitCode !== 0) throw new Error(`'godwit ${line}' ended with exit code ${exitCode}`);
+    answers[line] = stdout;
+  }
+  return answers;
+}
+
+export async function secretsOf(tree: string, folder: string, state: Cluster["state"]): Promise<object> {
+  type Seal = typeof import("../../../services/api/secrets/seal.ts");
+  const { unseal } = await importFrom<Seal>(tree, "services/api/secrets/seal.ts");
+  const { sealKey } = await settingsOf(folder);
+  return Object.fromEntries(
+    Object.entries(state.secrets).map(([key, secret]) => [
+      key,
+      unseal(sealKey, secret, secret.sealed).toString(),
+    ]),
+  );
+}
+
+/** Reads all parts of each backup of a container, as a restore does. */
+export async function backupsOf(tree: string, folder: string): Promise<object> {
+  type Restic = typeof import("../../../services/api/backup/repository.ts");
+  type Parts = typeof import("../../../services/api/backup/parts.ts");
+  const { Repository } = await importFrom<Restic>(tree, "services/api/backup/repository.ts");
+  const { FILES, IMAGE, readSpec, volumePart } = await importFrom<Parts>(
+    tree,
+    "services/api/backup/parts.ts",
+  );
+  await using cache = await scratchFolder();
+  const { backupPasswordFile: passwordFile, backupRepository } = await settingsOf(folder);
+  const repository = new Repository({ passwordFile, repository: backupRepository }, cache.path);
+  const found: { [id: string]: object } = {};
+  for (const { id } of await repository.list(signal)) {
+    const spec = await readSpec(repository, id, signal);
+    const parts: { [name: string]: string } = {};
+    for (const part of [IMAGE, FILES, ...spec.volumes.map(volumePart)])
+      parts[part] = createHash("sha256")
+        .update(await buffer(repository.read(id, part, signal)))
+        .digest("hex");
+    found[id] = { spec, parts };
+  }
+  return found;
+}
+
+/**
+ * Loads the backup of the cluster into a new nats-server, as `godwit cluster restore` does. Returns its manifest,
+ * with a hash in place of the authority's key.
+ * @param store Receives the server's folder.
+ */
+export async function restoreCluster(tree: string, folder: string, store: string): Promise<object> {
+  type Archive = typeof import("../../../services/machine/recovery/archive.ts");
+  type Streams = typeof import("../../../services/machine/control/streams.ts");
+  const { openBackup } = await importFrom<Archive>(tree, "services/machine/recovery/archive.ts");
+  const { loadStreams } = await importFrom<Streams>(tree, "services/machine/control/streams.ts");
+  await using opened = await scratchFolder();
+  const manifest = await openBackup(join(folder, "cluster.age"), join(folder, "cluster.key"), opened.path);
+  await using nats = await NatsServer.start();
+  {
+    await using connection = await nats.connect();
+    await loadStreams(connection, opened.path, 1);
+  }
+  await nats.kill();
+  await cp(join(nats.folder, "store"), store, { recursive: true, preserveTimestamps: true });
+  return { ...manifest, authorityKey: createHash("sha256").update(manifest.authorityKey).digest("hex") };
+}
