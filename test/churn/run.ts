@@ -144,7 +144,9 @@ class Run {
       const error: unknown = thrown instanceof SuppressedError ? thrown.suppressed : thrown;
       const words = error instanceof Error ? error.message : String(error);
       const other = words.includes("verification") ? "verification" : "error";
-      result.failure = { kind: error instanceof WrongContent ? "model" : other, during, words };
+      const kind = error instanceof WrongContent ? "model" : other;
+      // Ctrl-C also ends the commands that are under way.
+      if (kind !== "error" || this.#options.signal?.aborted !== true) result.failure = { kind, during, words };
     }
   }
 
