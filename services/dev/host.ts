@@ -85,17 +85,26 @@ const mounts = (): Mount[] => parseMountinfo(readFileSync("/proc/self/mountinfo"
  */
 function forgetForeignMounts(dataDir: string): void {
   const isBelow = (path: string, folder: string): boolean => path === folder || path.startsWith(`${folder}/`);
-  for (const { fileSystem, mountPoint, source } of mounts().toReversed()) {
-    const foreign = mountPoint.startsWith("/run/") || fileSystem === "nsfs" || source.startsWith("/dev/loop");
-    if (foreign && mountPoint !== "/" && !isBelow(dataDir, mountPoint) && !isBelow("/usr", mountPoint)) {
+  const isForeign = ({ fileSystem, mountPoint, source }: Mount): boolean =>
+    (mountPoint.startsWith("/run/") || fileSystem === "nsfs" || source.startsWith("/dev/loop")) &&
+    mountPoint !== "/" &&
+    !isBelow(dataDir, mountPoint) &&
+    !isBelow("/usr", mountPoint);
+  // A mount cannot be reached while another one covers its folder, so this may take several passes. Where /run is
+  // shared, as with systemd, each network namespace is also mounted beneath the mount at /run/netns. A mount may also
+  // disappear by itself, because a cluster that is taken down deletes the files of its namespaces.
+  for (let foreign = mounts().filter(isForeign); foreign.length > 0;) {
+    let failure: unknown;
+    for (const { mountPoint } of foreign.toReversed()) {
       try {
         detachMount(mountPoint);
       } catch (error) {
-        // A cluster that is taken down at this moment deletes the files of its namespaces, and with them
-        // these mounts.
-        if (mounts().some((still) => still.mountPoint === mountPoint)) throw error;
+        failure = error;
       }
     }
+    const left = mounts().filter(isForeign);
+    if (left.length === foreign.length) throw GodwitError.from(failure);
+    foreign = left;
   }
 }
 

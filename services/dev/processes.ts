@@ -47,7 +47,7 @@ const repository = join(import.meta.dirname, "../..");
 export const CONTROL_GROUP = "ctl";
 export const UPLINK = "uplink";
 /** A shim has to stay small, because each host always has one. */
-export const SHIM_FLAGS = ["--max-old-space-size=32", "--max-semi-space-size=1"];
+const SHIM_FLAGS = ["--max-old-space-size=32", "--max-semi-space-size=1"];
 
 export function writeConfigs(plan: ClusterPlan, settings: StartSettings): void {
   const { leaseMs, snapshotEvery, logLevel = "info" } = settings;

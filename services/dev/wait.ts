@@ -5,10 +5,10 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { GodwitError } from "../../proto/contract/error.ts";
 
 /**
- * Longest time for the start of a process, which may take minutes on a busy machine. A process that has died
+ * Longest time for the start of a process, which may take minutes on a busy or emulated machine. A process that has died
  * is noticed at once.
  */
-export const START_TIMEOUT_MS = 180_000;
+export const START_TIMEOUT_MS = 600_000;
 const FIRST_PAUSE_MS = 10;
 const LONGEST_PAUSE_MS = 200;
 
