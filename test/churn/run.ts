@@ -146,7 +146,8 @@ class Run {
       const other = words.includes("verification") ? "verification" : "error";
       const kind = error instanceof WrongContent ? "model" : other;
       // Ctrl-C also ends the commands that are under way.
-      if (kind !== "error" || this.#options.signal?.aborted !== true) result.failure = { kind, during, words };
+      if (kind !== "error" || this.#options.signal?.aborted !== true)
+        result.failure = { kind, during, words };
     }
   }
 

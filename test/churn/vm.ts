@@ -13,8 +13,7 @@ import { basename, join } from "node:path";
 import { createInterface } from "node:readline";
 
 import { AGENT_FLAGS } from "../../agent/shim/agent-flags.ts";
-import { SHIM_FLAGS } from "../../services/dev/processes.ts";
-import { PREFIX } from "../e2e/cluster.ts";
+import { CODE_CACHE } from "../../services/dev/mod.ts";
 import { bootMachines } from "../vm/cluster.ts";
 import type { VirtualMachine } from "../vm/machine.ts";
 import { churnImage } from "./image.ts";
@@ -25,22 +24,22 @@ const KERNELS = [
 ] as const;
 /** QEMU emulates "rep movsb" byte by byte. Without these two flags, the kernel and libc copy whole words. */
 const CPU = "max,la57=off,erms=off,fsrm=off";
+/** Without random addresses, QEMU can use the code that it has translated for one process in the next one too. */
+const BOOT_WORDS = "transparent_hugepage=always norandmaps init_on_alloc=0 audit=0";
 const DEFAULT_FLAGS = ["--moves", "50", "--at-once", "1", "--slowness", "10", "--swap"];
 const RUN_TIMEOUT_MS = 4 * 3_600_000;
 
 const repo = join(import.meta.dirname, "../..");
 const NODE = `${repo}/node_modules/.bin/node`;
 const CACHE = "/opt/godwit/cache/node";
-const CACHE_FOLDER = 'require("node:module").getCompileCacheDir()';
 const say = (text: string): void => void process.stdout.write(`${text}\n`);
 const quoted = (word: string): string => `'${word.replaceAll("'", "'\\''")}'`;
 
-/** Returns a folder with the sources without their types. After a change, only the changed files take time. */
-function strippedSources(): string {
-  const cache = `${PREFIX}/vm/compile-cache`;
-  const options = { env: { ...process.env, NODE_COMPILE_CACHE: cache }, timeout: 900_000 };
-  execFileSync(process.execPath, [`${import.meta.dirname}/strip-types.ts`], options);
-  return execFileSync(process.execPath, ["-p", CACHE_FOLDER], options).toString().trim();
+/** Completes this machine's compile cache, which the virtual ones get. It has a part for each set of Node's flags. */
+function compileSources(): void {
+  const options = { env: { ...process.env, ...CODE_CACHE }, timeout: 900_000 };
+  for (const flags of [[], AGENT_FLAGS])
+    execFileSync(process.execPath, [...flags, `${import.meta.dirname}/compile.ts`], options);
 }
 
 /** Runs a shell script on this machine, in which "$@" runs the script `inside` in the virtual one. */
@@ -53,44 +52,35 @@ async function pipe(script: string, machine: VirtualMachine, inside: string): Pr
   if (code !== 0) throw new Error(`${machine.name}: exit ${code} of '${script}' with '${inside}'`);
 }
 
-async function prepare(machine: VirtualMachine, image: string, stripped: string): Promise<void> {
+async function prepare(machine: VirtualMachine, image: string): Promise<void> {
   // The cache knows a source by its path, so the checkout gets the path that it has on this machine.
   await machine.sh(`set -e
     grep -qF '[always]' /sys/kernel/mm/transparent_hugepage/enabled
     test -e /sys/fs/cgroup/cgroup.controllers
     mkdir -p ${quoted(repo)} && mount --bind /opt/godwit/app ${quoted(repo)}
-    mount -t tmpfs images /opt/godwit/images && mount -t tmpfs cache /opt/godwit/cache`);
+    mount -t tmpfs images /opt/godwit/images
+    mkdir /var/cache/upper /var/cache/work
+    mount -t overlay -o lowerdir=/opt/godwit/cache,upperdir=/var/cache/upper,workdir=/var/cache/work cache /opt/godwit/cache`);
   await pipe(`"$@" <${quoted(image)}`, machine, `cat >/opt/godwit/images/${basename(image)}`);
-  // Node keeps one folder for each set of its flags and of the processor's features.
-  const copies = [[], AGENT_FLAGS, SHIM_FLAGS].map(
-    (flags) => `cp -r /opt/godwit/cache/seed/. "$(${quoted(NODE)} ${flags.join(" ")} -p '${CACHE_FOLDER}')"`,
-  );
-  await pipe(
-    `tar -C ${quoted(stripped)} -cf - . | "$@"`,
-    machine,
-    `set -e; export NODE_COMPILE_CACHE=${CACHE}; mkdir /opt/godwit/cache/seed; tar -C /opt/godwit/cache/seed -xf -
-    ${copies.join("\n")}`,
-  );
 }
 
 async function runOn(
   kernel: (typeof KERNELS)[number],
   flags: readonly string[],
   image: string,
-  stripped: string,
 ): Promise<boolean> {
   const beganMs = performance.now();
   const tell = (text: string): void =>
     say(
       `${kernel.version.padEnd(4)} ${`${Math.round((performance.now() - beganMs) / 1000)}`.padStart(4)} s  ${text}`,
     );
-  const wanted = { name: "churn", kernel: kernel.suite, cpu: CPU, bootWords: "transparent_hugepage=always" };
+  const wanted = { name: "churn", kernel: kernel.suite, cpu: CPU, bootWords: BOOT_WORDS };
   await using stack = new AsyncDisposableStack();
   const [machine] = (await bootMachines([wanted], stack)).machines;
   if (machine === undefined) throw new Error("no machine was booted");
   stop.signal.throwIfAborted();
   tell("booted");
-  await prepare(machine, image, stripped);
+  await prepare(machine, image);
   const words = [
     NODE,
     `${repo}/test/churn/main.ts`,
@@ -127,10 +117,8 @@ if (kernels.length === 0)
 const stop = new AbortController();
 for (const name of ["SIGINT", "SIGTERM"] as const) process.on(name, () => stop.abort());
 const image = churnImage();
-const stripped = strippedSources();
-for (const ended of await Promise.allSettled(
-  kernels.map((kernel) => runOn(kernel, flags, image, stripped)),
-)) {
+compileSources();
+for (const ended of await Promise.allSettled(kernels.map((kernel) => runOn(kernel, flags, image)))) {
   if (ended.status === "rejected") say(String(ended.reason));
   if (ended.status === "rejected" || !ended.value) process.exitCode = 1;
 }

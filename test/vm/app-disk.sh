@@ -38,6 +38,8 @@ if patchelf --print-needed "$top/tools/criu/criu" | grep -qx libgodwit-limits.so
   patchelf --remove-needed libgodwit-limits.so "$top/tools/criu/criu"
   rm "$top/tools/criu/lib/libgodwit-limits.so"
 fi
-mkdir "$top/images" "$top/cache"
+# Node's compiled code is of use where the checkout is mounted at the path that it has on this machine.
+cp -a "$prefix/cache" "$top/cache"
+mkdir "$top/images"
 cp "$prefix/images/redis.tar"* "$top/images/"
 make_disk

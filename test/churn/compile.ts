@@ -1,6 +1,6 @@
 /**
- * Fills Node's compile cache with the sources of a cluster, without their types. An emulated processor would need
- * minutes to remove them.
+ * Fills Node's compile cache with all sources of a cluster. An emulated processor would need minutes to remove their
+ * types and compile them.
  */
 
 import { globSync } from "node:fs";
