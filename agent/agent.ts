@@ -107,11 +107,13 @@ export async function runAgent({
     criuVersion: await criuVersion(criuPath),
     criuCorrections: findCriuLibrary("corrections"),
     criuNamespaces: findCriuLibrary("namespaces"),
-    // Off by default: a dump has hung with it when the host's fence froze and thawed the container meanwhile.
     socketsProgram: findOwnProgram("sockets"),
     bindProgram: findOwnProgram("bind"),
     platform: await measurePlatform(findOwnProgram("xsave")),
-    writeTracking: detectWriteTracking(config.criuTrackingLibrary ?? CRIU_TRACKING_LIBRARY),
+    writeTracking: detectWriteTracking(
+      config.criuTrackingLibrary ?? CRIU_TRACKING_LIBRARY,
+      config.writeTracking,
+    ),
     cgroups,
     fence,
     images: await openImageStore({

@@ -8,6 +8,8 @@ import { isName } from "../proto/contract/ids.ts";
 import { MAX_PORT } from "../proto/contract/limits.ts";
 
 /** The agent's configuration file (JSON). Paths are absolute. */
+const WRITE_TRACKING = ["write-protect", "soft-dirty", "compare"] as const;
+
 export interface AgentConfig {
   readonly node: string;
   /** Folder for small files that describe what runs: records, bundles, runc's state, sockets. */
@@ -43,6 +45,8 @@ export interface AgentConfig {
   readonly rehearsals?: boolean;
   /** The IPv4 address and port at which Prometheus finds this host's metrics. Default: nowhere. */
   readonly metricsListen?: string;
+  /** How written pages are found while a container is copied. Default: the first of these that the kernel has. */
+  readonly writeTracking?: (typeof WRITE_TRACKING)[number];
   readonly criuPath?: string;
   /** Path of the library that setup.sh built from deploy/criu/tracking.c. */
   readonly criuTrackingLibrary?: string;
@@ -127,6 +131,8 @@ export function parseAgentConfig(parsed: Readonly<Record<string, unknown>>, path
   const [, metricsHost = "", metricsPort] = /^(.*):(\d+)$/.exec(metricsListen ?? "") ?? [];
   if (metricsListen !== undefined && (!isIPv4(metricsHost) || Number(metricsPort) > MAX_PORT))
     throw wrong("metricsListen", "an IPv4 address and a port, such as 0.0.0.0:7448");
+  const writeTracking = WRITE_TRACKING.find((kind) => kind === parsed["writeTracking"]);
+  if (writeTracking !== parsed["writeTracking"]) throw wrong("writeTracking", WRITE_TRACKING.join(" or "));
   const node = text("node");
   if (!isName(node)) throw wrong("node", "a DNS label (a-z, 0-9 and -)");
   const underlayAddress = text("underlayAddress");
@@ -150,6 +156,7 @@ export function parseAgentConfig(parsed: Readonly<Record<string, unknown>>, path
     ...defined("moveBytesPerSecond", optionalCount("moveBytesPerSecond")),
     ...defined("rehearsals", optionalSwitch("rehearsals")),
     ...defined("metricsListen", metricsListen),
+    ...defined("writeTracking", writeTracking),
     ...defined("criuPath", optionalText("criuPath")),
     ...defined("criuTrackingLibrary", optionalText("criuTrackingLibrary")),
     ...defined("runcPath", optionalText("runcPath")),

@@ -220,12 +220,8 @@ build() { # NAME OUTPUT WHY SOURCE...
   mv "$built" "$tools/$output"
   printf '%s' "$recipe" >"$stamp"
 }
-if [ -e "$tools/lib/tracking.recipe" ] || "$node" --disable-warning=ExperimentalWarning --input-type=module -e '
-    const { canWriteProtect } = await import(process.argv[1]);
-    process.exit(canWriteProtect() ? 0 : 1);' "$repo/agent/memory/tracking/support.$ending" 2>/dev/null; then
-  build tracking lib/libgodwit-tracking.so "tracks written memory without soft-dirty bits" "$repo/deploy/criu/tracking.c"
-fi
-build corrections lib/libgodwit-corrections.so "lets CRIU dump what it otherwise refuses" "$repo"/deploy/criu/{corrections,terminal-queues}.c \
+build tracking lib/libgodwit-tracking.so "lets CRIU leave out the memory that was sent before" "$repo/deploy/criu/tracking.c"
+build corrections lib/libgodwit-corrections.so "lets CRIU dump what it otherwise refuses" "$repo"/deploy/criu/{corrections,guarded-code,terminal-queues}.c \
   "$repo"/deploy/criu/shortcuts/*.[ch]
 build namespaces lib/libgodwit-namespaces.so "restores user and cgroup namespaces" "$repo/deploy/criu/namespaces.c"
 # Version 0.2 built this library. A package is made from the whole folder, and must not contain it.

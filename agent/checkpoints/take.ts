@@ -133,7 +133,7 @@ export async function takeCheckpoint(
       signal,
       progress,
       farewell: "a checkpoint of the container is being taken",
-      order: MigrationOrder.fromPartial({ id: order.id, mode: MigrationMode.PRECOPY }),
+      order: MigrationOrder.fromPartial({ id: order.id, mode: MigrationMode.PRECOPY, verify: order.verify }),
       // No other host runs this copy, so an agent that finds the container frozen may thaw it.
       setStatus: (status) => inputs.setStatus(status.kind === "frozen" ? { ...status, sent: "no" } : status),
     });

@@ -32,6 +32,8 @@ export interface CriuSessionOptions {
   readonly guest?: { readonly userNamespace: string; readonly faultDeviceIndex: number } | undefined;
   /** Root of the dumped container, as in /proc/PID/root. The corrections look for terminals there. */
   readonly containerRoot?: string;
+  /** File in which the corrections note the mappings that they show to CRIU as not executable (hidden-code.ts). */
+  readonly hiddenCodeFile?: string;
   /** File that the corrections read when a restore begins, if it exists by then (restore-plan.ts). */
   readonly planFile?: string;
   /** `cgroup.procs` files that the CRIU process is moved to before it does anything. */
@@ -161,7 +163,7 @@ export class CriuSession implements AsyncDisposable {
 
 function environmentOf(options: CriuSessionOptions): NodeJS.ProcessEnv {
   const { containerRoot, correctionsLibrary, planFile, trackingLibrary } = options;
-  const { guest, namespacesLibrary } = options;
+  const { guest, hiddenCodeFile, namespacesLibrary } = options;
   const libraries = [trackingLibrary, correctionsLibrary, namespacesLibrary].filter(
     (library) => library !== undefined,
   );
@@ -171,7 +173,7 @@ function environmentOf(options: CriuSessionOptions): NodeJS.ProcessEnv {
     TAR_OPTIONS: "--acls --xattrs --xattrs-include=* --numeric-owner",
     ...(libraries.length === 0 ? {} : { LD_PRELOAD: libraries.join(":") }),
     // This turns off CRIU's cache of pagemaps, so that CRIU asks about one mapping at a time.
-    ...(trackingLibrary === undefined ? {} : { GODWIT_NAME_MAPPINGS: "1", CRIU_PMC_OFF: "1" }),
+    ...(trackingLibrary === undefined ? {} : { CRIU_PMC_OFF: "1" }),
     ...(containerRoot === undefined ? {} : { GODWIT_ROOT: containerRoot, GODWIT_SHORT_SMAPS: "1" }),
     ...(guest === undefined
       ? {}
@@ -179,6 +181,7 @@ function environmentOf(options: CriuSessionOptions): NodeJS.ProcessEnv {
           GODWIT_USERNS: guest.userNamespace,
           GODWIT_FAULT_DEVICE: String(CriuSession.inheritedAs(guest.faultDeviceIndex)),
         }),
+    ...(hiddenCodeFile === undefined ? {} : { GODWIT_HIDDEN_CODE: hiddenCodeFile }),
     ...(planFile === undefined ? {} : { GODWIT_PLAN: planFile }),
   };
 }

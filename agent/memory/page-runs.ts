@@ -34,7 +34,7 @@ export function joined(runs: readonly Pages[]): Pages[] {
  * Adds a run behind all others, or joins it with the last one. A run that is not joined stays the same
  * object.
  */
-function append(all: Pages[], run: Pages): void {
+export function append(all: Pages[], run: Pages): void {
   const last = all.at(-1);
   if (last === undefined || endOf(last) < run.address) all.push(run);
   else all[all.length - 1] = spanning(last, run);

@@ -1,22 +1,20 @@
-/** Finds a process's own pages on kernels without PAGEMAP_SCAN (before 6.7). */
+/** Finds a process's own pages by reading its pagemap, on kernels without PAGEMAP_SCAN (before 6.7). */
 
 import { readSync } from "node:fs";
 
 import { GodwitError } from "../../proto/contract/error.ts";
-import type { AddressRange } from "../native/pagemap-scan.ts";
+import type { AddressRange, RangeFound } from "../native/pagemap-scan.ts";
 import { PAGE_BYTES } from "../model/page-size.ts";
-import type { MemoryRun } from "./process-memory.ts";
 
-const PRESENT = 0x80;
-const SWAPPED = 0x40;
-const FILE_OR_SHARED = 0x20;
+/** Bits in the upper half of an entry (Documentation/admin-guide/mm/pagemap.rst). */
+const PRESENT = 1 << 31;
+const SWAPPED = 1 << 30;
+const FILE_OR_SHARED = 1 << 29;
+const GUARD = 1 << 26;
+const EXCLUSIVE = 1 << 24;
+const SOFT_DIRTY = 1 << 23;
 const ENTRY_BYTES = 8;
 const WINDOW_PAGES = 8192;
-
-/**
- * A run without pages. It only gives the caller an opportunity to let other work run; see ProcessMemory.runs.
- */
-export const NO_PAGES: MemoryRun = { address: 0, pages: 0 };
 
 /**
  * Largest amount of memory that a process may have reserved on such a kernel. Its pagemap has 8 bytes for
@@ -25,53 +23,60 @@ export const NO_PAGES: MemoryRun = { address: 0, pages: 0 };
  */
 export const MOST_RESERVED_BYTES = 256 * 1024 ** 3;
 
-const reservedBytes = (mappings: readonly AddressRange[]): number =>
-  mappings.reduce((sum, { start, end }) => sum + end - start, 0);
-
-/**
- * Finds a process's own pages by reading its whole pagemap.
- * @param pagemap An open /proc/PID/pagemap.
- * @throws GodwitError `refused` when the process has reserved too much memory for that.
- */
-export function* readRuns(
-  pid: number,
-  pagemap: number,
-  mappings: readonly AddressRange[],
-): Generator<MemoryRun> {
-  if (reservedBytes(mappings) > MOST_RESERVED_BYTES)
+/** @throws GodwitError `refused` when the process has reserved too much memory to read its pagemap. */
+export function checkReserved(pid: number, mappings: readonly AddressRange[]): void {
+  if (mappings.reduce((sum, { start, end }) => sum + end - start, 0) > MOST_RESERVED_BYTES)
     throw new GodwitError(
       "refused",
       `process ${pid} has reserved more than ${MOST_RESERVED_BYTES / 1024 ** 3} GiB of addresses, which needs Linux 6.7 or later`,
     );
-  const window = Buffer.alloc(WINDOW_PAGES * ENTRY_BYTES);
-  for (const { start, end } of mappings) {
-    let address = start;
-    let from = -1;
-    while (address < end) {
-      const wanted = Math.min(WINDOW_PAGES, (end - address) / PAGE_BYTES);
-      const bytes = readEntries(pagemap, window, address, wanted);
-      const pages = Math.floor(bytes / ENTRY_BYTES);
-      if (pages === 0) break;
-      for (let index = 0; index < pages; index += 1) {
-        const top = window[index * ENTRY_BYTES + 7] ?? 0;
-        const own = (top & (PRESENT | SWAPPED)) !== 0 && (top & FILE_OR_SHARED) === 0;
-        const at = address + index * PAGE_BYTES;
-        if (own && from < 0) from = at;
-        if (!own && from >= 0) {
-          yield { address: from, pages: (at - from) / PAGE_BYTES };
-          from = -1;
-        }
-      }
-      yield NO_PAGES;
-      address += pages * PAGE_BYTES;
+}
+
+/**
+ * Tells by the upper half of its entry whether a page has content of its own, and whether that may have
+ * changed since the soft-dirty bits were cleared. Pure.
+ *
+ * A clear bit proves nothing of a page that others map too: the kernel puts its page of zeros in the place of
+ * one that was given up, without setting the bit.
+ */
+export function stateOf(entry: number): "none" | "unchanged" | "written" {
+  if ((entry & (PRESENT | SWAPPED)) === 0 || (entry & (FILE_OR_SHARED | GUARD)) !== 0) return "none";
+  const isShared = (entry & (PRESENT | EXCLUSIVE)) === PRESENT;
+  return isShared || (entry & SOFT_DIRTY) !== 0 ? "written" : "unchanged";
+}
+
+const window = new Int32Array(WINDOW_PAGES * 2);
+
+/**
+ * Finds the pages in a range, as PagemapScanner.steps does. `written` follows the soft-dirty bits.
+ * @param pagemap An open /proc/PID/pagemap.
+ */
+export function* readSteps(pagemap: number, { start, end }: AddressRange, tell: RangeFound): Generator<void> {
+  for (let address = start; address < end;) {
+    const pages = readEntries(pagemap, address, Math.min(WINDOW_PAGES, (end - address) / PAGE_BYTES));
+    if (pages === 0) return;
+    for (let index = 0; index < pages;) {
+      const first = index;
+      const state = stateOf(window[index * 2 + 1] ?? 0);
+      do index += 1;
+      while (index < pages && stateOf(window[index * 2 + 1] ?? 0) === state);
+      if (state !== "none")
+        tell(address + first * PAGE_BYTES, address + index * PAGE_BYTES, state === "written");
     }
-    if (from >= 0) yield { address: from, pages: (address - from) / PAGE_BYTES };
+    yield;
+    address += pages * PAGE_BYTES;
   }
 }
 
-function readEntries(pagemap: number, window: Buffer, address: number, pages: number): number {
+export const isSoftDirty = (pagemap: number, address: number): boolean =>
+  readEntries(pagemap, address, 1) === 1 && ((window[1] ?? 0) & SOFT_DIRTY) !== 0;
+
+/** Returns the number of entries that it has read into the window. */
+function readEntries(pagemap: number, address: number, pages: number): number {
   try {
-    return readSync(pagemap, window, 0, pages * ENTRY_BYTES, (address / PAGE_BYTES) * ENTRY_BYTES);
+    return (
+      readSync(pagemap, window, 0, pages * ENTRY_BYTES, (address / PAGE_BYTES) * ENTRY_BYTES) / ENTRY_BYTES
+    );
   } catch {
     return 0; // the process has ended in the meantime
   }

@@ -1,12 +1,12 @@
 import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
-import { closeSync, openSync } from "node:fs";
 
 import { afterEach, expect, test } from "vitest";
 
 import { canScanPagemap } from "../native/pagemap-scan.ts";
 import { parseMapping } from "./mappings.ts";
-import { readRuns } from "./pagemap-read.ts";
+import { between, type Pages } from "./page-runs.ts";
+import { checkReserved, readSteps } from "./pagemap-read.ts";
 import { type MemoryRun, ProcessMemory } from "./process-memory.ts";
 import { testIf } from "../../test/ci/test-if.ts";
 
@@ -63,14 +63,14 @@ test("reading without PAGEMAP_SCAN searches reserved address space too, up to 25
   const small = await reserve(1);
   using memory = ProcessMemory.open(small.pid);
   const mappings = memory?.mappings() ?? [];
-  expect(found([...readRuns(small.pid, memory?.pagemap ?? -1, mappings)], small.written)).toBe(300);
+  const runs: Pages[] = [];
+  for (const mapping of mappings)
+    Array.from(readSteps(memory?.pagemap ?? -1, mapping, (start, end) => runs.push(between(start, end))));
+  expect(found(runs, small.written)).toBe(300);
   child?.kill("SIGKILL");
   const large = await reserve(1024);
-  const pagemap = openSync(`/proc/${large.pid}/pagemap`, "r");
   using other = ProcessMemory.open(large.pid);
-  const walk = readRuns(large.pid, pagemap, other?.mappings() ?? []);
-  expect(() => walk.next()).toThrow(/has reserved more than 256 GiB/);
-  closeSync(pagemap);
+  expect(() => checkReserved(large.pid, other?.mappings() ?? [])).toThrow(/has reserved more than 256 GiB/);
 });
 
 test.each([

@@ -3,17 +3,28 @@
 import { openSync, closeSync, readFileSync, readSync } from "node:fs";
 
 import { PAGE_BYTES } from "../model/page-size.ts";
-import { type AddressRange, canScanPagemap, PagemapScanner } from "../native/pagemap-scan.ts";
+import {
+  type AddressRange,
+  canScanPagemap,
+  PagemapScanner,
+  type RangeFound,
+} from "../native/pagemap-scan.ts";
 import { readText } from "../native/proc.ts";
 import { processStat } from "../native/process.ts";
 import { type AnyMapping, HIGHEST_ADDRESS, LOWEST_ADDRESS, type Mapping, readMappings } from "./mappings.ts";
-import { NO_PAGES, readRuns } from "./pagemap-read.ts";
+import { checkReserved, readSteps } from "./pagemap-read.ts";
 
 /** Consecutive pages of one process that have content of their own. */
 export interface MemoryRun {
   readonly address: number;
   readonly pages: number;
 }
+
+/** A run without pages. It only gives the caller an opportunity to let other work run. */
+const NO_PAGES: MemoryRun = { address: 0, pages: 0 };
+
+/** Its buffers are in use only within one step, so all processes share it. */
+const scanner = new PagemapScanner();
 
 /** Runs a generator to its end without interruption, and returns its result. */
 function toTheEnd<T>(steps: Generator<unknown, T>): T {
@@ -85,24 +96,26 @@ export class ProcessMemory implements Disposable {
    * memory.
    */
   *runs(): Generator<MemoryRun> {
-    const mappings = yield* this.mappingsInTurns();
-    if (canScanPagemap()) yield* this.#scan(mappings);
-    else yield* readRuns(this.pid, this.#pagemap, mappings);
-  }
-
-  *#scan(mappings: readonly Mapping[]): Generator<MemoryRun> {
-    const scanner = new PagemapScanner();
+    const mappings = yield* this.#mappingsInSteps();
+    if (!canScanPagemap()) checkReserved(this.pid, mappings);
     let runs: MemoryRun[] = [];
     const take = (start: number, end: number): void => {
       runs.push({ address: start, pages: (end - start) / PAGE_BYTES });
     };
-    for (const { start, end } of mappings) {
-      for (const _ of scanner.steps(this.#pagemap, { start, end, pages: "all" }, take)) {
+    for (const mapping of mappings) {
+      for (const _ of this.findPages(mapping, take)) {
         yield NO_PAGES;
         yield* runs;
         runs = [];
       }
     }
+  }
+
+  /** Finds the same pages in one range, in steps of a millisecond or two. */
+  findPages({ start, end }: AddressRange, tell: RangeFound): Generator<void> {
+    return canScanPagemap()
+      ? scanner.steps(this.#pagemap, { start, end, pages: "all" }, tell)
+      : readSteps(this.#pagemap, { start, end }, tell);
   }
 
   /**
@@ -129,14 +142,18 @@ export class ProcessMemory implements Disposable {
 
   /** Returns the private mappings, sorted by address. */
   mappings(): Mapping[] {
-    return toTheEnd(this.mappingsInTurns());
+    return toTheEnd(this.#mappingsInSteps());
   }
 
-  /**
-   * Returns the same as `mappings`, but yields after a millisecond of work or less, because a process may
-   * have a million mappings.
-   */
-  *mappingsInTurns(): Generator<typeof NO_PAGES, Mapping[]> {
+  /** Returns the same, and awaits `turn` now and then, because a process may have a million mappings. */
+  async mappingsInTurns(turn: () => Promise<void>): Promise<Mapping[]> {
+    for (const steps = this.#mappingsInSteps(); ; await turn()) {
+      const { done, value } = steps.next();
+      if (done === true) return value;
+    }
+  }
+
+  *#mappingsInSteps(): Generator<typeof NO_PAGES, Mapping[]> {
     return (yield* this.#layout()).filter(({ own }) => own);
   }
 

@@ -18,6 +18,7 @@ export interface MoveSubject {
   readonly connections?: number;
   readonly descriptors?: number;
   readonly files?: number;
+  readonly comparedBytes?: number;
   readonly filesystemBytes: number;
   readonly dirty: readonly DirtySample[];
   /** Compressed size of the memory as a share of its size, from 0 to 1. */
@@ -39,6 +40,8 @@ export interface MoveToForecast {
   readonly mode: "precopy" | "checkpoint" | "postcopy";
   readonly budgetMs: number;
   readonly canThrottle: boolean;
+  /** Milliseconds that the verification adds to the blackout, if the move is verified. */
+  readonly verifyMs?: number;
 }
 
 export interface Forecast {
@@ -71,15 +74,21 @@ export const sizeOf = (
   connections: subject.connections ?? 0,
   descriptors: subject.descriptors ?? 0,
   files: subject.files ?? 0,
+  comparedBytes: subject.comparedBytes ?? 0,
 });
 
 export function freezeCosts(
   size: MoveSize,
-  { costs, arrivalMs, bytesPerSecond }: Pick<MoveToForecast, "costs" | "arrivalMs" | "bytesPerSecond">,
+  {
+    costs,
+    arrivalMs,
+    bytesPerSecond,
+    verifyMs = 0,
+  }: Pick<MoveToForecast, "costs" | "arrivalMs" | "bytesPerSecond" | "verifyMs">,
 ): FreezeCosts {
   const standstill = departureMs(costs, size, 0, bytesPerSecond);
   return {
-    standstillMs: standstill + arrivalMs,
+    standstillMs: standstill + arrivalMs + verifyMs,
     pageMs: (departureMs(costs, size, 1000 * PAGE_BYTES, bytesPerSecond) - standstill) / 1000,
   };
 }

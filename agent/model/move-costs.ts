@@ -23,6 +23,8 @@ export interface MoveSize {
   readonly descriptors?: number;
   /** Files and folders in the writable layer. */
   readonly files?: number;
+  /** Memory that the freeze has to read and compare because the kernel does not tell whether it was written. */
+  readonly comparedBytes?: number;
 }
 
 const MEGABYTE = 1e6;
@@ -64,13 +66,14 @@ const isFilledLater = ({ memoryBytes }: MoveSize): boolean => filledLater(memory
 const DEPARTURE_PRIOR: Prior = [
   { weight: 60, deviation: 60 },
   { weight: 2, deviation: 5 }, // each further process
-  { weight: 0.05, deviation: 0.4 }, // each MB: it is scanned where the kernel does not report writes
+  { weight: 0.05, deviation: 0.4 }, // each MB
   { weight: 1, deviation: 1 }, // each MB that has changed
   { weight: 0.2, deviation: 0.3 }, // each further thread of a process
   { weight: 0.1, deviation: 0.2 }, // each TCP socket
   { weight: 0.02, deviation: 0.05 }, // each descriptor
   { weight: 30, deviation: 15 }, // the agent's first time
   { weight: 0.008, deviation: 0.005 }, // each file
+  { weight: 0.4, deviation: 0.2 }, // each MB that is compared
 ];
 /** Milliseconds from the last byte to the first instruction, including the switch. */
 const ARRIVAL_PRIOR: Prior = [
@@ -84,7 +87,7 @@ const ARRIVAL_PRIOR: Prior = [
   { weight: 30, deviation: 15 }, // the agent's first time
 ];
 /** Numbers of measures in costs that earlier versions have stored. Later measures were added at the end. */
-const EARLIER_MEASURES = [4, 7, 8];
+const EARLIER_MEASURES = [4, 7, 8, 9];
 /** Milliseconds for a round over memory that has not changed. */
 const SCAN_PRIOR: Prior = [
   { weight: 5, deviation: 20 },
@@ -140,6 +143,7 @@ const departureMeasures = (costs: MoveCosts, size: MoveSize, changedBytes: numbe
   ...contents(size),
   costs.hasSent ? 0 : 1,
   size.files ?? 0,
+  (size.comparedBytes ?? 0) / MEGABYTE,
 ];
 const arrivalMeasures = (costs: MoveCosts, size: MoveSize): number[] => {
   const megabytes = size.memoryBytes / MEGABYTE;
@@ -162,6 +166,15 @@ export const departureMs = (
 ): number =>
   expectedCost(costs.departure, departureMeasures(costs, size, changedBytes)) +
   (changedBytes / bytesPerSecond) * 1000;
+
+/**
+ * Milliseconds that a verification adds to a blackout: both hosts read everything, one after the other. This is not
+ * learnt. It depends most on whether the files are in the page cache.
+ */
+export const verificationMs = (
+  { memoryBytes, processes, files = 0 }: MoveSize,
+  filesystemBytes: number,
+): number => 50 + (3 * (memoryBytes + filesystemBytes)) / MEGABYTE + 30 * processes + 0.3 * files;
 
 export const arrivalMs = (costs: MoveCosts, size: MoveSize): number =>
   expectedCost(costs.arrival, arrivalMeasures(costs, size));

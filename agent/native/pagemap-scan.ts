@@ -34,9 +34,11 @@ const Page = {
   present: 1n << 3n,
   swapped: 1n << 4n,
   zero: 1n << 5n,
+  guard: 1n << 8n,
 } as const;
 const WRITTEN = Number(Page.written);
-const ZERO = Number(Page.zero);
+/** A guard page (MADV_GUARD_INSTALL) passes for one that is swapped out. */
+const EMPTY = Number(Page.zero | Page.guard);
 const THERE = Number(Page.present | Page.swapped);
 
 interface Query {
@@ -57,7 +59,6 @@ const OWN_PAGES: Query = {
 };
 const QUERIES: Readonly<Record<ScanOptions["pages"], Query>> = {
   all: OWN_PAGES,
-  "all-reset": { ...OWN_PAGES, flags: WP_MATCHING | CHECK_WPASYNC },
   "written-reset": {
     ...OWN_PAGES,
     flags: WP_MATCHING | CHECK_WPASYNC,
@@ -85,11 +86,10 @@ export interface ScanOptions extends AddressRange {
    * - "all-tracked": the same, in a quarter of the time if most are write-protected. The whole range must be anonymous
    *   memory, and must stay mapped meanwhile.
    * - "written-reset": those of them that are not write-protected. They are protected in the same step.
-   * - "all-reset": every page with content of its own. They are protected in the same step.
    *
    * Where writes are not tracked, each finds all pages and protects none.
    */
-  readonly pages: "all" | "all-tracked" | "written-reset" | "all-reset";
+  readonly pages: "all" | "all-tracked" | "written-reset";
 }
 
 export interface FoundRange extends AddressRange {
@@ -99,6 +99,9 @@ export interface FoundRange extends AddressRange {
    */
   readonly written: boolean;
 }
+
+/** Receives a range of pages with content of their own, and whether they may have been written. */
+export type RangeFound = (start: number, end: number, written: boolean) => void;
 
 /** Scans pagemaps, one after the other, with buffers that are reused. */
 export class PagemapScanner {
@@ -131,8 +134,8 @@ export class PagemapScanner {
   }
 
   /**
-   * Yields the pages that a dump would contain: in memory or swapped out, and neither a file's nor the zero
-   * page.
+   * Yields the pages that a dump would contain: in memory or swapped out, and not a file's, the zero page or a
+   * guard page.
    * @param pagemap An open /proc/PID/pagemap.
    * @throws with errno EINVAL or ENOTTY on a kernel without PAGEMAP_SCAN. A process that is gone has no
    * pages, and is no error.
@@ -151,11 +154,7 @@ export class PagemapScanner {
    * Finds the same pages as `scan`, with one step of the generator for each system call. `tell` receives the
    * ranges that a call has found before the step ends.
    */
-  *steps(
-    pagemap: number,
-    options: ScanOptions,
-    tell: (start: number, end: number, written: boolean) => void,
-  ): Generator<void> {
+  *steps(pagemap: number, options: ScanOptions, tell: RangeFound): Generator<void> {
     let { pages, start: at } = options;
     const argument = this.#argument;
     let stepBytes = FIRST_STEP_BYTES;
@@ -173,7 +172,7 @@ export class PagemapScanner {
       argument.writeBigUInt64LE(query.inverted, 64);
       argument.writeBigUInt64LE(query.allOf, 72);
       argument.writeBigUInt64LE(query.anyOf, 80);
-      argument.writeBigUInt64LE(query.returned, 88);
+      argument.writeBigUInt64LE(query.returned | (answers().guards ? Page.guard : 0n), 88);
       const calledMs = performance.now();
       const found = ioctl(pagemap, PAGEMAP_SCAN, argument);
       const isQuick = performance.now() - calledMs < QUICK_MS;
@@ -198,7 +197,7 @@ export class PagemapScanner {
         if (tellsGaps && start > last) tell(last, start, false);
         last = (halves[word + 2] ?? 0) + (halves[word + 3] ?? 0) * 2 ** 32;
         const kinds = halves[word + 4] ?? 0;
-        if ((kinds & ZERO) === 0 && (!tellsGaps || (kinds & THERE) !== 0))
+        if ((kinds & EMPTY) === 0 && (!tellsGaps || (kinds & THERE) !== 0))
           tell(start, last, (kinds & WRITTEN) !== 0);
       }
       // The kernel reports too low an end when its own buffer became full at the very end of the walk.
@@ -211,23 +210,25 @@ export class PagemapScanner {
   }
 }
 
-let isSupported: boolean | undefined;
+let answered: { readonly scans: boolean; readonly guards: boolean } | undefined;
+
+/** Finds out whether this kernel has PAGEMAP_SCAN, and whether that knows guard pages (Linux 6.15). */
+function answers(): NonNullable<typeof answered> {
+  if (answered !== undefined) return answered;
+  const pagemap = openSync("/proc/self/pagemap", "r");
+  const accepts = (returned: bigint): boolean => {
+    const argument = Buffer.alloc(ARGUMENT_BYTES);
+    argument.writeBigUInt64LE(BigInt(ARGUMENT_BYTES), 0);
+    argument.writeBigUInt64LE(returned, 88);
+    return ioctl(pagemap, PAGEMAP_SCAN, argument) >= 0;
+  };
+  answered = { scans: accepts(Page.present), guards: accepts(Page.guard) };
+  closeSync(pagemap);
+  return answered;
+}
 
 /**
  * Tells whether this kernel has PAGEMAP_SCAN. Without it, the time to find a process's pages grows with all
  * the memory that it has reserved.
  */
-export function canScanPagemap(): boolean {
-  if (isSupported !== undefined) return isSupported;
-  const pagemap = openSync("/proc/self/pagemap", "r");
-  try {
-    const nowhere = { start: 0, end: 4096, pages: "all" } as const;
-    for (const _ of new PagemapScanner().steps(pagemap, nowhere, () => undefined));
-    isSupported = true;
-  } catch {
-    isSupported = false;
-  } finally {
-    closeSync(pagemap);
-  }
-  return isSupported;
-}
+export const canScanPagemap = (): boolean => answers().scans;

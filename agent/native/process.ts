@@ -137,6 +137,15 @@ export function processStat(pid: number): ProcessStat | undefined {
   };
 }
 
+const SYS_KCMP = 312;
+const KCMP_VM = 1;
+
+/** Tells whether a process runs in the memory of its parent, as the child of a vfork does until its exec. */
+export function borrowsMemory(pid: number): boolean {
+  const parent = processStat(pid)?.parentPid ?? 0;
+  return Number(syscall(SYS_KCMP, "int", pid, "int", parent, "int", KCMP_VM, "long", 0, "long", 0)) === 0;
+}
+
 /**
  * Returns a hard limit of this process, which the processes that it starts inherit.
  * @param name The limit's name in /proc/self/limits, without "Max".

@@ -19,6 +19,7 @@ export const USERFAULTFD_FLAGS = O_CLOEXEC | UFFD_USER_MODE_ONLY;
 
 const UFFDIO_API = 0xc018_aa3f;
 const UFFDIO_REGISTER = 0xc020_aa00;
+const UFFDIO_WRITEPROTECT = 0xc018_aa06;
 const UFFD_API = 0xaan;
 const FEATURE_WP_UNPOPULATED = 1n << 13n;
 const FEATURE_WP_ASYNC = 1n << 15n;
@@ -58,6 +59,13 @@ export function chooseFeatures(userfaultfd: number, features: bigint): void {
  */
 export const trackWrites = (userfaultfd: number, range: AddressRange): boolean =>
   register(userfaultfd, range, REGISTER_MODE_WP);
+
+/**
+ * Removes the write protection from a range, so that all of its pages count as written. Returns false if a
+ * mapping in it is not tracked.
+ */
+export const unprotect = (userfaultfd: number, { start, end }: AddressRange): boolean =>
+  ioctl(userfaultfd, UFFDIO_WRITEPROTECT, BigUint64Array.of(BigInt(start), BigInt(end - start), 0n)) === 0;
 
 /**
  * Registers a range under the descriptor in a mode of linux/userfaultfd.h. Returns whether the kernel

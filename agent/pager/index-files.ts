@@ -16,6 +16,8 @@ const roundFileOf = (round: number): string => `page-index-${round}.json`;
 export const FILLING_FILE = "filling";
 /** Byte that the agent sends to the pager when a round has ended. */
 export const ROUND_ENDED = 2;
+/** Byte by which the agent asks for all pages to be put in place at once, and with which the pager answers. */
+export const FILL_NOW = 3;
 
 type BySpace<Index> = Readonly<Record<string, Index>>;
 

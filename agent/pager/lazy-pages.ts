@@ -6,7 +6,7 @@ import { setTimeout as delay } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
 
 import { GodwitError } from "../../proto/contract/error.ts";
-import { FILLING_FILE, ROUND_ENDED } from "./index-files.ts";
+import { FILL_NOW, FILLING_FILE, ROUND_ENDED } from "./index-files.ts";
 import { isAlive, processStat, signalExactly } from "../native/process.ts";
 import { openPacketPair, receivePacket, sendPacket, shutdownSocket } from "../native/sockets.ts";
 import { AGENT_FLAGS } from "../shim/agent-flags.ts";
@@ -24,6 +24,7 @@ export class LazyPages implements Disposable {
   #started = false;
   #closed = false;
   #isTold = true;
+  #filled: Promise<Uint8Array> | undefined;
   readonly #died = new AbortController();
 
   constructor(imagesDir: string) {
@@ -81,14 +82,23 @@ export class LazyPages implements Disposable {
     sendPacket(socket, Uint8Array.of(1));
   }
 
+  /** Resolves when all pages are in place. Call this while CRIU holds the processes that it has restored. */
+  async fillNow(): Promise<void> {
+    const { socket } = this.begin();
+    sendPacket(socket, Uint8Array.of(FILL_NOW));
+    this.#filled = receivePacket(socket, 1);
+    const [answer] = await this.#filled;
+    if (answer !== FILL_NOW) throw new GodwitError("internal", "the pager died before the container ran");
+  }
+
   /** Ends the pager if it was never needed. */
   [Symbol.dispose](): void {
     if (this.#pager === undefined) return;
     const { socket, ready } = this.#pager;
     this.#closed = true;
-    // The pager ends by itself when the other end of its socket is closed.
-    if (!this.#started) shutdownSocket(socket);
-    void ready.finally(() => closeSync(socket)).catch(() => undefined);
+    // A pager that has not been started ends by itself when the other end of its socket is closed.
+    if (!this.#started || this.#filled !== undefined) shutdownSocket(socket);
+    void Promise.allSettled([ready, this.#filled]).then(() => closeSync(socket));
   }
 }
 

@@ -9,7 +9,7 @@
  * Descriptor 3 is a socket to the agent. When CRIU may connect, the pager sends the pid of the process that
  * holds its descriptors, as four bytes. The agent sends one byte for each round that has ended (ROUND_ENDED),
  * and another one when the dump is complete. If the agent is gone before that, the pager is not needed and
- * ends.
+ * ends. To verify a copy, it later asks for all pages to be put in place before the container runs (FILL_NOW).
  *
  * In a post-copy the dump is complete when it says which pages exist. Their content follows later (see
  * page-messages.ts).
@@ -27,7 +27,7 @@ import { acceptFrom, listenAt, receiveWithDescriptor, waitForAny } from "../nati
 import { AddressSpace } from "./address-space.ts";
 import { DumpFiles } from "./dump-files.ts";
 import { DumpPages } from "./dump-pages.ts";
-import { FILLING_FILE, IndexReader, readLastIndex, ROUND_ENDED } from "./index-files.ts";
+import { FILL_NOW, FILLING_FILE, IndexReader, readLastIndex, ROUND_ENDED } from "./index-files.ts";
 import { likelyFirst } from "./likely-first.ts";
 import { PAGE_BYTES } from "../model/page-size.ts";
 import { PageIndex, pagesFileOf } from "./page-index.ts";
@@ -67,6 +67,8 @@ class Pager {
   #criu: number | undefined;
   /** CRIU has sent everything, and the container is about to run. */
   #isRestored = false;
+  /** The state of the agent's FILL_NOW. It is "over" when it has been answered, or can no longer come. */
+  #fillNow: "possible" | "asked" | "over" = "possible";
   #files: DumpFiles | undefined;
   readonly #index: IndexReader;
   /**
@@ -137,17 +139,20 @@ class Pager {
       const agent = this.#agent?.watched ?? [];
       const ready = waitForAny([...this.#restorers(), ...agent, ...watched], timeoutMs);
       this.#agent?.hear(ready);
+      if (ready.has(AGENT)) this.#fillNow = hearAgent() === FILL_NOW ? "asked" : "over";
       if (ready.has(this.#listener)) this.#criu = acceptFrom(this.#listener);
       else if (this.#criu !== undefined && ready.has(this.#criu)) this.#hear(this.#criu);
       for (const space of [...this.#spaces])
         if (ready.has(space.descriptor.number)) this.#spaces.push(...space.look());
       for (const space of this.#spaces) if (space.isAwaited) this.#answer(space);
-      timeoutMs = this.#isRestored ? this.#goOn() : this.#anticipate();
+      if (this.#isRestored) timeoutMs = this.#goOn();
+      else timeoutMs = this.#fillNow === "asked" ? this.#fillFirst() : this.#anticipate();
     }
   }
 
   #restorers(): number[] {
-    return this.#isRestored ? [] : [this.#criu ?? this.#listener];
+    if (this.#isRestored) return [];
+    return [this.#criu ?? this.#listener, ...(this.#fillNow === "over" ? [] : [AGENT])];
   }
 
   #hear(connection: number): void {
@@ -200,6 +205,16 @@ class Pager {
     return (
       this.#turn(isAnticipating) ?? patienceMs(this.#isAnyAnswerable() || this.#spaces.some(isAnticipating))
     );
+  }
+
+  /** Fills one block, or tells the agent that none is left. Returns how many milliseconds to wait for events. */
+  #fillFirst(): number {
+    for (const space of this.#spaces) space.anticipateNoMore();
+    if (this.#dumps.length < this.#prepared.size || this.#spaces.some(({ isDone }) => !isDone))
+      return this.#turn((space) => !space.isDone && !space.isStarved) ?? PAUSE_MS;
+    this.#fillNow = "over";
+    tellAgent(Uint8Array.of(FILL_NOW));
+    return -1;
   }
 
   #isAnyAnswerable(): boolean {
@@ -271,16 +286,28 @@ class Pager {
 function isWanted(holder: number, pager: Pager): boolean {
   const word = Buffer.alloc(4);
   word.writeInt32LE(holder);
+  tellAgent(word);
+  for (let byte = hearAgent(); byte !== undefined; byte = hearAgent()) {
+    if (byte !== ROUND_ENDED) return true;
+    pager.takeRounds();
+  }
+  return false;
+}
+
+const tellAgent = (bytes: Uint8Array): void => void unlessGone(() => writeSync(AGENT, bytes));
+
+/** Returns the agent's next byte, or undefined when the agent is gone. */
+function hearAgent(): number | undefined {
+  const byte = Buffer.alloc(1);
+  return unlessGone(() => readSync(AGENT, byte, 0, 1, null)) === 1 ? byte[0] : undefined;
+}
+
+function unlessGone(transfer: () => number): number {
   try {
-    writeSync(AGENT, word);
-    for (;;) {
-      if (readSync(AGENT, word, 0, 1, null) === 0) return false;
-      if (word[0] !== ROUND_ENDED) return true;
-      pager.takeRounds();
-    }
+    return transfer();
   } catch (error) {
     const { code } = error as NodeJS.ErrnoException;
-    if (code === "EPIPE" || code === "ECONNRESET") return false;
+    if (code === "EPIPE" || code === "ECONNRESET") return 0;
     throw error;
   }
 }

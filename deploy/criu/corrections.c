@@ -385,9 +385,11 @@ int openat64(int folder, const char *path, int flags, ...)
 	va_end(arguments);
 	if (next == NULL)
 		next = dlsym(RTLD_NEXT, "openat64");
-	int matched = 0, lines = strcmp(path, "smaps") == 0 ? open_short_smaps(folder) : -1;
-	if (lines >= 0)
-		return lines;
+	if (strcmp(path, "smaps") == 0) {
+		int lines = open_short_smaps(folder);
+		return hide_guarded_code(folder, lines >= 0 ? lines : next(folder, path, flags, mode));
+	}
+	int matched = 0;
 	if (sscanf(path, "task/%*d/cgroup%n", &matched) == 0 && matched > 0 && path[matched] == '\0' &&
 	    getenv("GODWIT_ROOT") != NULL)
 		path = "/dev/null";

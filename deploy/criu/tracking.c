@@ -1,19 +1,17 @@
 /*
- * Lets CRIU leave out of a dump what was sent before, on kernels that do not track soft-dirty pages.
+ * Lets CRIU leave the private memory of processes to the agent, which tracks and sends it itself.
  *
- * CRIU checks once whether its kernel has soft-dirty tracking, and refuses `track_mem` without it. On these
- * kernels Godwit's agent tracks writes by other means (asynchronous userfaultfd write protection, Linux 6.7),
- * and itself provides each page of which CRIU says "my parent has it". Since the soft-dirty bits are always
- * 0, these are all pages of an address space for which the agent has told CRIU that there is a parent. If the
- * agent asks for it, CRIU sees only the first page of each mapping there. The agent has looked at the rest
+ * CRIU leaves out a page if it has a parent dump and the page is not soft-dirty. Here it finds that its kernel
+ * has soft-dirty bits, and that none is set in an address space for which the agent has told it of a parent.
+ * With PAGEMAP_SCAN it sees only the first page of each mapping there. The agent has looked at the rest
  * itself, and listing thousands of parts to it took longer than everything else in a dump.
  *
  * The library also keeps CRIU from asking for the connections that the kernel's firewall tracks in the
  * container's network namespace. There are none, because the namespace has no firewall. On a kernel without
  * such tracking, the question would make it look for a module, twice, while the container is frozen.
  *
- * The agent preloads this library for dumps only, and only on such kernels. What CRIU finds out about its
- * kernel then goes into a separate file, because any other CRIU that believed it would lose memory.
+ * The agent preloads this library for dumps only. What CRIU finds out about its kernel then
+ * goes into a separate file, because any other CRIU that believed it would lose memory.
  */
 #define _GNU_SOURCE
 #include <dlfcn.h>
@@ -36,6 +34,8 @@
 
 /* Copied from linux/fs.h, because on some systems that build this the header is older than the call. */
 #define SCAN_PAGEMAP _IOWR('f', 16, struct scan)
+#define PAGE_IS_SOFT_DIRTY (1 << 7)
+#define PAGE_IS_GUARD (1 << 8)
 struct scan {
 	uint64_t size, flags, start, end, walk_end, vec, vec_len, max_pages;
 	uint64_t category_inverted, category_mask, category_anyof_mask, return_mask;
@@ -105,7 +105,7 @@ ssize_t read(int descriptor, void *buffer, size_t bytes)
 	return result;
 }
 
-/* There are no soft-dirty bits to clear, and the kernel would walk through all memory of a frozen container. */
+/* CRIU must not clear the bits: the agent may still be reading them, and it takes time in a frozen container. */
 ssize_t write(int descriptor, const void *buffer, size_t bytes)
 {
 	static ssize_t (*next)(int, const void *, size_t);
@@ -140,13 +140,31 @@ int ioctl(int descriptor, unsigned long request, ...)
 	va_end(arguments);
 	if (next == NULL)
 		next = dlsym(RTLD_NEXT, "ioctl");
-	if (request != SCAN_PAGEMAP || !has_parent || getenv("GODWIT_NAME_MAPPINGS") == NULL)
-		return next(descriptor, request, argument);
 	struct scan *scan = argument;
+	/* CRIU's search for guard pages is left as it is. */
+	if (request != SCAN_PAGEMAP || !has_parent || scan->category_mask == PAGE_IS_GUARD)
+		return next(descriptor, request, argument);
+	/* A guard page passes for one that is swapped out. CRIU would skip it, and with it the whole mapping. */
+	scan->category_inverted |= scan->return_mask & PAGE_IS_GUARD;
+	scan->category_mask |= scan->return_mask & PAGE_IS_GUARD;
+	scan->return_mask &= ~PAGE_IS_SOFT_DIRTY;
 	scan->max_pages = 1;
 	int result = next(descriptor, request, argument);
 	if (result >= 0)
 		scan->walk_end = scan->end;
+	return result;
+}
+
+/* Without PAGEMAP_SCAN, CRIU reads the entries of a pagemap with this call. */
+ssize_t pread64(int descriptor, void *buffer, size_t bytes, off64_t offset)
+{
+	static ssize_t (*next)(int, void *, size_t, off64_t);
+	if (next == NULL)
+		next = dlsym(RTLD_NEXT, "pread64");
+	ssize_t result = next(descriptor, buffer, bytes, offset);
+	if (has_parent && result > 0 && is_file_of_proc(descriptor, "/pagemap"))
+		for (size_t i = 0; i < (size_t)result / sizeof(uint64_t); i += 1)
+			((uint64_t *)buffer)[i] &= ~SOFT_DIRTY;
 	return result;
 }
 

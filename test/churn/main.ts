@@ -8,18 +8,18 @@
 import { release } from "node:os";
 import { parseArgs } from "node:util";
 
+import { possibleTracking } from "../../agent/memory/tracking/support.ts";
 import { MODES, MOVES_PER_SEED, UNMOVABLE_KINDS } from "./plan.ts";
 import { runChurn, type SeedResult } from "./run.ts";
 import { hadEnoughRounds, operationWords, seedWords, summaryTable } from "./summary.ts";
 import { addSwap, hasSwap } from "./swap.ts";
-import { TRACKINGS, trackingsOfKernel } from "./tracking.ts";
 
 const { values } = parseArgs({
   allowNegative: true,
   options: {
     moves: { type: "string", default: "100" },
     seed: { type: "string", default: `${Math.floor(Math.random() * 1e9)}` },
-    tracking: { type: "string", default: trackingsOfKernel().join(",") },
+    tracking: { type: "string", default: possibleTracking().join(",") },
     mode: { type: "string" },
     "at-once": { type: "string", default: "3" },
     without: { type: "string", default: "" },
@@ -55,7 +55,7 @@ const repetitionOf = ({ seed, tracking }: SeedResult): string =>
 
 const trackings = values.tracking
   .split(",")
-  .map((text) => oneOf("tracking", [...TRACKINGS, "default"] as const, text));
+  .map((text) => oneOf("tracking", [...possibleTracking(), "default"] as const, text));
 const moves = count("moves");
 const firstSeed = count("seed");
 const mostFailures = count("failures");

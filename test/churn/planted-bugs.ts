@@ -5,14 +5,38 @@ import type { Tracking } from "./tracking.ts";
 
 export const PLANTED: readonly (Rewritten & { readonly tracking: Tracking })[] = [
   {
-    name: "untracked-is-unwritten",
-    what: "The last round takes the pages of mappings that the kernel does not track for unwritten",
+    name: "unregistered-is-believed",
+    what: "The last round believes the protection of a mapping that has lost its registration",
     tracking: "write-protect",
     rewrites: [
       {
-        file: "agent/memory/tracking/tracked-process.ts",
-        line: "written: told ? written : undefined",
-        instead: "written: told ? written : []",
+        file: "agent/memory/tracking/write-protection.ts",
+        line: "this.#counts(mapping) && scanner.isTracked(memory.pagemap, mapping)",
+        instead: "this.#counts(mapping)",
+      },
+    ],
+  },
+  {
+    name: "old-protection-counts",
+    what: "A range that is registered again keeps the protection that its pages had before an mremap",
+    tracking: "write-protect",
+    rewrites: [
+      {
+        file: "agent/memory/tracking/write-protection.ts",
+        line: "if (unprotect(userfaultfd, stretch)) return true;",
+        instead: "return true;",
+      },
+    ],
+  },
+  {
+    name: "direct-reads-not-awaited",
+    what: "A round reads pages that a device is still going to fill",
+    tracking: "write-protect",
+    rewrites: [
+      {
+        file: "agent/memory/io/pinned-pages.ts",
+        line: "if (awaited.length === 0) return true;",
+        instead: "return true;",
       },
     ],
   },

@@ -9,12 +9,12 @@ import { mkdtempDisposableSync, readFileSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { parseArgs } from "node:util";
 
+import { possibleTracking } from "../../agent/memory/tracking/support.ts";
 import { plant } from "../sim/plant.ts";
 import { UNMOVABLE_KINDS } from "./plan.ts";
 import { PLANTED } from "./planted-bugs.ts";
 import { runChurn, type RunOptions, type SeedResult } from "./run.ts";
 import { seedWords } from "./summary.ts";
-import { trackingsOfKernel } from "./tracking.ts";
 
 const MOST_MOVES = 40;
 const ORACLES = ["verification", "model"] as const;
@@ -63,7 +63,7 @@ const oracles = ORACLES.filter((oracle) => oracle === (values.oracle ?? oracle))
 if (bugs.length === 0 || oracles.length === 0)
   throw new Error("--only or --oracle names nothing that exists");
 for (const bug of bugs) {
-  if (!trackingsOfKernel().includes(bug.tracking)) {
+  if (!possibleTracking().includes(bug.tracking)) {
     say(`${bug.name}: NOT RUN, because this kernel lacks ${bug.tracking}`);
     process.exitCode = 1;
     continue;

@@ -1,21 +1,11 @@
-/** The kinds of write tracking: which of them this kernel has, and which one a cluster uses. */
+/** Finds out which kind of write tracking a cluster uses. */
 
 import { readFileSync } from "node:fs";
 
-import { canWriteProtect } from "../../agent/memory/tracking/support.ts";
+import type { WriteTracking } from "../../agent/memory/tracking/support.ts";
 import type { TestCluster } from "../e2e/cluster.ts";
 
-export const TRACKINGS = ["write-protect", "soft-dirty", "compare"] as const;
-export type Tracking = (typeof TRACKINGS)[number];
-
-export function trackingsOfKernel(): Tracking[] {
-  const has = {
-    "write-protect": canWriteProtect(),
-    "soft-dirty": /^VmFlags:.* sd\b/m.test(readFileSync("/proc/self/smaps", "utf8")),
-    compare: true,
-  };
-  return TRACKINGS.filter((kind) => has[kind]);
-}
+export type Tracking = WriteTracking["kind"];
 
 /** Returns the kind that the agents have logged at their start. */
 export function trackingOf({ dev }: TestCluster): string {

@@ -11,7 +11,7 @@ import { COMMON_MAGIC, imageEntries, readMessages, words } from "./image-entries
 import { splitByRanges } from "../../memory/split-ranges.ts";
 
 const PAGEMAP_MAGIC = 0x56084025;
-const MM_MAGIC = 0x57492820;
+export const MM_MAGIC = 0x57492820;
 
 export const PageFlag = { parent: 1, lazy: 2, present: 4 } as const;
 

@@ -1,6 +1,6 @@
 /** Makes the parent dump that CRIU wants to see before it dumps only changed pages. */
 
-import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
+import { mkdirSync, writeFileSync } from "node:fs";
 
 import { BinaryWriter } from "@bufbuild/protobuf/wire";
 
@@ -8,23 +8,21 @@ import { BinaryWriter } from "@bufbuild/protobuf/wire";
 const INVENTORY_MAGIC = 0x58313116;
 /** Format of CRIU's files since version 1.6. */
 export const IMAGE_VERSION = 2;
-const MICROSECONDS = 1_000_000;
 /** Name of the parent's folder inside a dump's folder. CRIU resolves it relative to that. */
 export const PARENT_FOLDER = "sent-before";
 
 /**
  * Writes a parent dump that consists of an inventory only, since CRIU reads nothing else of it. CRIU takes
- * from it when the parent was made: a process that was started later is dumped in full, because it has only
- * reused the pid of one that has ended.
+ * from it when the parent was made, and dumps a process that was started later in full. The agent sends the memory
+ * of every process, however young, so that time lies in the future.
  */
 export function makeParentImage(imagesDir: string): void {
-  const uptimeSeconds = Number(readFileSync("/proc/uptime", "latin1").split(" ")[0]);
   // inventory_entry: 1 img_version, 8 dump_uptime in microseconds (CRIU's images/inventory.proto).
   const entry = new BinaryWriter()
     .tag(1, 0)
     .uint32(IMAGE_VERSION)
     .tag(8, 0)
-    .uint64(Math.floor(uptimeSeconds * MICROSECONDS))
+    .uint64(Number.MAX_SAFE_INTEGER)
     .finish();
   const head = Buffer.alloc(8);
   head.writeUInt32LE(INVENTORY_MAGIC, 0);

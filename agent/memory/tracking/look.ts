@@ -1,30 +1,33 @@
-/** Finds the pages of a frozen process, and which of them were written. */
+/** Finds the pages of a process, and which of them were written. */
 
 import type { Pages } from "../page-runs.ts";
 import { PAGE_BYTES } from "../../model/page-size.ts";
-import type { AddressRange, PagemapScanner } from "../../native/pagemap-scan.ts";
+import type { AddressRange, RangeFound } from "../../native/pagemap-scan.ts";
+import type { Mapping } from "../mappings.ts";
+import type { ProcessMemory } from "../process-memory.ts";
 
+/** Awaited now and then to let other work run. */
+export type Turn = () => Promise<void>;
+
+/** The lists are sorted by address. */
 export interface FoundPages {
-  /** Pages with content of their own, sorted by address, with adjacent runs joined. */
+  /** Pages with content of their own, with adjacent runs joined. */
   readonly there: readonly Pages[];
-  /** The pages among them that have lost their write protection, and so were written. */
-  readonly written: readonly Pages[];
+  /** The pages among them that may have been written since the last round; undefined means any of them. */
+  readonly written: readonly Pages[] | undefined;
 }
 
-/**
- * Lists the pages in a part of a frozen process's memory. `turn` is awaited now and then to let other work
- * run, but not for each run of pages, of which there may be tens of thousands.
- */
-export async function lookAt(
-  scanner: PagemapScanner,
-  pagemap: number,
-  range: AddressRange & { readonly pages: "all" | "all-tracked" },
-  turn: () => Promise<void>,
-): Promise<FoundPages> {
+export interface FoundMapping extends Mapping, FoundPages {}
+
+/** Runs a search for pages. It awaits `turn` after each step, but not for each of the thousands of runs. */
+export async function collectPages(
+  search: (tell: RangeFound) => Iterable<void>,
+  turn: Turn,
+): Promise<FoundPages & { readonly written: readonly Pages[] }> {
   const there: { address: number; pages: number }[] = [];
   const written: Pages[] = [];
   let reached = -1;
-  const take = (address: number, end: number, isWritten: boolean): void => {
+  const take: RangeFound = (address, end, isWritten) => {
     const pages = (end - address) / PAGE_BYTES;
     const last = there.at(-1);
     if (last !== undefined && reached === address) last.pages += pages;
@@ -32,6 +35,36 @@ export async function lookAt(
     reached = end;
     if (isWritten) written.push({ address, pages });
   };
-  for (const _ of scanner.steps(pagemap, range, take)) await turn();
+  for (const _ of search(take)) await turn();
   return { there, written };
 }
+
+/** Finds the pages in a range of which nobody knows what was written. */
+export async function allPagesIn(
+  memory: ProcessMemory,
+  range: AddressRange,
+  turn: Turn,
+): Promise<FoundPages> {
+  const { there } = await collectPages((tell) => memory.findPages(range, tell), turn);
+  return { there, written: undefined };
+}
+
+/** Looks at each private mapping of a process. The result is sorted by address, and has no overlaps. */
+export async function lookAtMappings(
+  memory: ProcessMemory,
+  turn: Turn,
+  look = (mapping: Mapping): Promise<FoundPages> => allPagesIn(memory, mapping, turn),
+): Promise<FoundMapping[]> {
+  const found: FoundMapping[] = [];
+  for (const mapping of await memory.mappingsInTurns(turn)) {
+    // The kernel lists a range twice if mappings merge while the list is read. CRIU makes that happen even in a
+    // frozen process, when it makes all memory readable.
+    const rest = { ...mapping, start: Math.max(mapping.start, found.at(-1)?.end ?? 0) };
+    if (rest.start < rest.end) found.push({ ...rest, ...(await look(rest)) });
+  }
+  return found;
+}
+
+/** Returns the pages that have to be read and compared with what was sent. */
+export const changeablePages = (mappings: readonly FoundPages[]): Pages[] =>
+  mappings.flatMap(({ there, written }) => written ?? there);

@@ -1,57 +1,66 @@
 /** Finds out how this host can track the writes of running processes. */
 
-import { closeSync, openSync, readSync, statSync, writeSync } from "node:fs";
+import { closeSync, existsSync, openSync } from "node:fs";
 
 import koffi from "koffi";
 
+import { GodwitError } from "../../../proto/contract/error.ts";
 import { PAGE_BYTES } from "../../model/page-size.ts";
 import { MAP_PRIVATE_ANONYMOUS, PROT_READ_WRITE } from "../../native/kernel-constants.ts";
 import { type AddressRange, PagemapScanner } from "../../native/pagemap-scan.ts";
 import { enableWriteTracking, openUserfaultfd, trackWrites } from "../../native/userfaultfd.ts";
+import { isSoftDirty } from "../pagemap-read.ts";
 
 /**
- * How this host finds the pages that a running process has written since they were copied.
- * - "write-protect": the kernel write-protects copied pages and notes which are written (userfaultfd with
- *   UFFD_FEATURE_WP_ASYNC, and PAGEMAP_SCAN; Linux 6.7).
- * - "soft-dirty": the kernel marks written pages (CONFIG_MEM_SOFT_DIRTY), and CRIU itself reads the marks.
+ * How this host finds the pages that a running process has written since they were copied, the best way first.
+ * - "write-protect": the kernel write-protects copied pages and notes which are written (write-protection.ts).
+ * - "soft-dirty": the kernel marks written pages, but coarsely (soft-dirty.ts).
  * - "compare": the kernel does neither; every page is read and its hash is compared.
  */
-export type WriteTracking =
-  | { readonly kind: "write-protect"; readonly criuLibrary: string }
-  | { readonly kind: "soft-dirty" }
-  | { readonly kind: "compare"; readonly reason: string };
+export interface WriteTracking {
+  readonly kind: "write-protect" | "soft-dirty" | "compare";
+  /** Why it is "compare". */
+  readonly reason?: string;
+  /** The library built from deploy/criu/tracking.c. Without it CRIU reads all memory too, in vain. */
+  readonly criuLibrary?: string;
+}
 
 const libc = koffi.load(null);
 const mmap = libc.func(
   "intptr_t mmap(uintptr_t address, size_t length, int protection, int flags, int fd, intptr_t offset)",
 );
 const munmap = libc.func("int munmap(uintptr_t address, size_t length)");
-const mremap = libc.func(
-  "intptr_t mremap(uintptr_t address, size_t old_length, size_t length, int flags, uintptr_t to)",
-);
 const memset = libc.func("void *memset(uintptr_t address, int value, size_t length)");
 
-const MREMAP_MAYMOVE_FIXED = 3;
-const SOFT_DIRTY_BYTE = 6;
-const SOFT_DIRTY_BIT = 0x80;
-
-/** @param criuLibrary The library built from deploy/criu/tracking.c on this host; it may be missing. */
-export function detectWriteTracking(criuLibrary: string): WriteTracking {
-  if (marksSoftDirty()) return { kind: "soft-dirty" };
-  const missing = whyNoWriteProtection();
-  if (missing !== undefined) return { kind: "compare", reason: missing };
-  if (statSync(criuLibrary, { throwIfNoEntry: false }) === undefined)
-    return { kind: "compare", reason: `${criuLibrary} is missing; run deploy/setup.sh` };
-  return { kind: "write-protect", criuLibrary };
-}
-
 /**
- * Tells whether deploy/criu/tracking.c is of use on this host.
- * @public deploy/setup.sh calls this.
+ * @param criuLibrary The library built from deploy/criu/tracking.c on this host; it may be missing.
+ * @param wanted The operator's choice; undefined means the best way that works.
+ * @throws GodwitError `invalid` when the kernel lacks the chosen way.
  */
-export function canWriteProtect(): boolean {
-  return !marksSoftDirty() && whyNoWriteProtection() === undefined;
+export function detectWriteTracking(criuLibrary: string, wanted?: WriteTracking["kind"]): WriteTracking {
+  const library = existsSync(criuLibrary) ? { criuLibrary } : undefined;
+  let reason = library ? "the configuration says so" : `${criuLibrary} is missing; run deploy/setup.sh`;
+  for (const [kind, whyNot] of library ? WAYS : []) {
+    if (kind !== (wanted ?? kind)) continue;
+    const lack = whyNot();
+    if (lack === undefined) return { kind, ...library };
+    reason = lack;
+  }
+  if (wanted !== undefined && wanted !== "compare")
+    throw new GodwitError("invalid", `"writeTracking" cannot be ${wanted}: ${reason}`);
+  return { kind: "compare", reason, ...library };
 }
+
+const WAYS = [
+  ["write-protect", whyNoWriteProtection],
+  ["soft-dirty", whyNoSoftDirty],
+] as const;
+
+/** Returns the ways that this kernel has, the best first. */
+export const possibleTracking = (): WriteTracking["kind"][] => [
+  ...WAYS.filter(([, whyNot]) => whyNot() === undefined).map(([kind]) => kind),
+  "compare",
+];
 
 /** Runs `body` with two newly mapped pages, both written. */
 function withPages<T>(body: (pages: AddressRange) => T): T {
@@ -66,28 +75,18 @@ function withPages<T>(body: (pages: AddressRange) => T): T {
   }
 }
 
-function marksSoftDirty(): boolean {
-  return withPages(({ start }) => {
-    try {
-      const clear = openSync("/proc/self/clear_refs", "w");
-      writeSync(clear, "4");
-      closeSync(clear);
-    } catch {
-      return false;
-    }
-    memset(start, 2, 1);
-    const pagemap = openSync("/proc/self/pagemap", "r");
-    const entry = Buffer.alloc(8);
-    readSync(pagemap, entry, 0, 8, (start / PAGE_BYTES) * 8);
+function whyNoSoftDirty(): string | undefined {
+  const pagemap = openSync("/proc/self/pagemap", "r");
+  try {
+    return withPages(({ start }) =>
+      isSoftDirty(pagemap, start) ? undefined : "the kernel has no soft-dirty bits",
+    );
+  } finally {
     closeSync(pagemap);
-    return ((entry[SOFT_DIRTY_BYTE] ?? 0) & SOFT_DIRTY_BIT) !== 0;
-  });
+  }
 }
 
-/**
- * Returns why write protection cannot be used, or undefined when it can. Tries it on this very process,
- * including what kernels before 6.14 got wrong: pages that are moved.
- */
+/** Returns why write protection cannot be used, or undefined when it can. Tries it on this very process. */
 function whyNoWriteProtection(): string | undefined {
   const scanner = new PagemapScanner();
   const pagemap = openSync("/proc/self/pagemap", "r");
@@ -104,11 +103,7 @@ function whyNoWriteProtection(): string | undefined {
       if (written(pages, "written-reset") !== 2 || written(pages, "written") !== 0)
         return "the kernel does not tell written pages from others";
       memset(pages.start, 2, 1);
-      if (written(pages, "written") !== 1) return "the kernel does not report every write";
-      return withPages((other) => {
-        mremap(pages.start, 2 * PAGE_BYTES, 2 * PAGE_BYTES, MREMAP_MAYMOVE_FIXED, other.start);
-        return written(other, "written") === 2 ? undefined : "the kernel reports moved pages as unwritten";
-      });
+      return written(pages, "written") === 1 ? undefined : "the kernel does not report every write";
     });
   } catch (error) {
     return (error as Error).message;

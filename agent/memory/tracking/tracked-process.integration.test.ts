@@ -3,18 +3,19 @@ import { once } from "node:events";
 import { readFileSync } from "node:fs";
 import { createInterface } from "node:readline";
 
+import { pino } from "pino";
 import { afterEach, expect, test } from "vitest";
 
 import { ProcessMemory } from "../process-memory.ts";
 import { PagemapScanner } from "../../native/pagemap-scan.ts";
 import { processStat } from "../../native/process.ts";
-import { lookAt } from "./look.ts";
-import { canWriteProtect } from "./support.ts";
-import { type LastMapping, TrackedProcess } from "./tracked-process.ts";
+import { clipped, type Pages } from "../page-runs.ts";
+import { changeablePages, collectPages, type FoundMapping } from "./look.ts";
+import { possibleTracking } from "./support.ts";
+import { TrackedProcess } from "./tracked-process.ts";
 import { Tracer } from "./tracer.ts";
-import { testIf } from "../../../test/ci/test-if.ts";
-
-const LACKS = "the kernel cannot track writes with userfaultfd's write protection";
+import { WriteProtection } from "./write-protection.ts";
+import { WriteTracker } from "./write-tracker.ts";
 
 /**
  * Holds 64 MiB, has threads, waits in system calls that have to be restarted, and writes when it is told to.
@@ -46,6 +47,8 @@ for line in sys.stdin:
         aside = mapped(None, MIDDLE, 0, 0x22, -1, 0)
         assert moved(middle(), MIDDLE, MIDDLE, 3, aside) == aside
     if word == "back": assert moved(aside, MIDDLE, MIDDLE, 3, middle()) == middle()
+    if word == "droppable":  # MAP_DROPPABLE and MAP_FIXED; kernels before 6.11 refuse it and change nothing
+        mapped(middle(), 4096, 3, 0x38, -1, 0)
     if word == "resize": memory.resize(int(numbers[0]) << 20)
     if word == "exec": os.execv(sys.executable, [sys.executable, "-c", "import sys; print('again', flush=True); sys.stdin.read()"])
     print(middle() - MIDDLE + int(numbers[0]) * 4096 if word == "where" else "done", flush=True)
@@ -79,9 +82,30 @@ function open(pid: number): ProcessMemory {
   return memory;
 }
 
-const mustTrack = (memory: ProcessMemory, tracer: Tracer): Promise<TrackedProcess> =>
-  TrackedProcess.begin(memory, "write-protect", tracer, (reason) => {
-    throw new Error(reason);
+const mustTrack = async (memory: ProcessMemory, tracer: Tracer): Promise<TrackedProcess> =>
+  new TrackedProcess(memory, new WriteProtection(await tracer.userfaultfdOf(memory.pid)));
+
+const atOnce = (): Promise<void> => Promise.resolve();
+
+/** Returns the pages of a round, as if all of them had been read. */
+async function round(
+  tracked: TrackedProcess,
+  memory: ProcessMemory,
+  turn = atOnce,
+): Promise<readonly Pages[]> {
+  const runs = await tracked.beginRound(memory, turn);
+  tracked.endRound([]);
+  return runs;
+}
+
+const has = (runs: readonly Pages[], address: number): boolean =>
+  clipped(runs, address, address + 4096).length > 0;
+
+/** Other kernels mark writes in another way, which test/churn covers in virtual machines. */
+const withProtection = (name: string, body: () => Promise<void>): void =>
+  test(name, async ({ skip }) => {
+    skip(!possibleTracking().includes("write-protect"), "this kernel has no asynchronous write protection");
+    await body();
   });
 
 /** Counts the pages of all runs. */
@@ -107,21 +131,19 @@ function countWithContent(memory: ProcessMemory): number {
 
 const PAGES = (64 << 20) / 4096;
 
-// The kernel decides what is tracked. Kernels without write protection use another way, which the machines'
-// tests cover.
-testIf(canWriteProtect(), LACKS)("tracking finds written pages without disturbing the process", async () => {
+withProtection("tracking finds written pages without disturbing the process", async () => {
   const { pid, say } = await start();
   using tracer = new Tracer();
   using memory = open(pid);
   using tracked = await mustTrack(memory, tracer);
   expect(tracked.knowsWrites).toBe(true);
-  expect(count(tracked.takeWritten(memory))).toBeGreaterThanOrEqual(PAGES);
+  expect(count(await round(tracked, memory))).toBeGreaterThanOrEqual(PAGES);
   expect(await say("write 5 6 7 9000")).toBe("done");
-  const second = count(tracked.takeWritten(memory));
+  const second = count(await round(tracked, memory));
   expect(second).toBeGreaterThanOrEqual(4);
   expect(second).toBeLessThan(PAGES / 2);
   expect(await say("write 100")).toBe("done");
-  const looked = (await tracked.lookAtLast(memory, () => Promise.resolve())) ?? [];
+  const looked = await tracked.look(memory, atOnce);
   const last = count(looked.flatMap(({ written }) => written ?? []));
   expect(last).toBeGreaterThanOrEqual(1);
   expect(last).toBeLessThan(PAGES / 2);
@@ -132,70 +154,68 @@ testIf(canWriteProtect(), LACKS)("tracking finds written pages without disturbin
   expect(processStat(pid)?.state).toMatch(/[SR]/);
 });
 
-testIf(canWriteProtect(), LACKS)(
-  "tracking keeps a mapping in one piece when it grows during a round",
-  async () => {
-    const { pid, say } = await start();
-    using tracer = new Tracer();
-    using memory = open(pid);
-    using tracked = await mustTrack(memory, tracer);
-    // There is free space behind the mapping now, so it grows in place.
-    expect(await say("resize 16")).toBe("done");
-    const round = tracked.takeWritten(memory);
-    round.next();
-    expect(await say("resize 32")).toBe("done");
-    count(round);
-    // Growing works only while it is a single mapping: the kernel does not move or cut two with one call.
-    expect(await say("resize 48")).toBe("done");
-    expect(await say("write 9000 12000")).toBe("done");
-    expect(count(tracked.takeWritten(memory))).toBeGreaterThanOrEqual(2);
-    expect(await say("resize 8")).toBe("done");
-  },
-);
+withProtection("tracking keeps a mapping in one piece when it grows during a round", async () => {
+  const { pid, say } = await start();
+  using tracer = new Tracer();
+  using memory = open(pid);
+  using tracked = await mustTrack(memory, tracer);
+  // There is free space behind the mapping now, so it grows in place.
+  expect(await say("resize 16")).toBe("done");
+  let grown: Promise<string> | undefined;
+  await round(tracked, memory, async () => void (await (grown ??= say("resize 32"))));
+  expect(await grown).toBe("done");
+  // Growing works only while it is a single mapping: the kernel does not move or cut two with one call.
+  expect(await say("resize 48")).toBe("done");
+  expect(await say("write 9000 12000")).toBe("done");
+  expect(count(await round(tracked, memory))).toBeGreaterThanOrEqual(2);
+  expect(await say("resize 8")).toBe("done");
+});
 
-testIf(canWriteProtect(), LACKS)(
-  "tracking finds writes to pages beside some that were moved away and back",
-  async () => {
-    const { pid, say } = await start();
-    using tracer = new Tracer();
-    using memory = open(pid);
-    using tracked = await mustTrack(memory, tracer);
-    count(tracked.takeWritten(memory));
-    expect(await say("aside")).toBe("done");
-    count(tracked.takeWritten(memory));
-    // The pages merge with the neighbouring mapping, which loses its tracking but keeps its marks.
-    expect(await say("back")).toBe("done");
-    expect(await say("write 9000")).toBe("done");
-    const isTold = (mapping: LastMapping, page: number): boolean =>
-      (mapping.written ?? mapping.there).some(
-        ({ address, pages }) => address <= page && page < address + pages * 4096,
-      );
-    const looked = (await tracked.lookAtLast(memory, () => Promise.resolve())) ?? [];
-    const [largest] = looked.toSorted((a, b) => count(b.there) - count(a.there));
-    const written = Number(await say("where 9000"));
-    expect(looked.some((mapping) => isTold(mapping, written))).toBe(true);
-    expect(largest?.start).toBeLessThanOrEqual(written);
-    count(tracked.takeWritten(memory));
-    expect(await say("write 9001")).toBe("done");
-    const again = (await tracked.lookAtLast(memory, () => Promise.resolve())) ?? [];
-    expect(again.some((mapping) => isTold(mapping, written + 4096))).toBe(true);
-  },
-);
+withProtection("tracking finds writes to pages beside some that were moved away and back", async () => {
+  const { pid, say } = await start();
+  using tracer = new Tracer();
+  using memory = open(pid);
+  using tracked = await mustTrack(memory, tracer);
+  count(await round(tracked, memory));
+  expect(await say("aside")).toBe("done");
+  count(await round(tracked, memory));
+  // The pages merge with the neighbouring mapping, which loses its tracking but keeps its marks.
+  expect(await say("back")).toBe("done");
+  expect(await say("write 9000")).toBe("done");
+  const isTold = (mapping: FoundMapping, page: number): boolean =>
+    (mapping.written ?? mapping.there).some(
+      ({ address, pages }) => address <= page && page < address + pages * 4096,
+    );
+  const looked = await tracked.look(memory, atOnce);
+  const [largest] = looked.toSorted((a, b) => count(b.there) - count(a.there));
+  const written = Number(await say("where 9000"));
+  expect(looked.some((mapping) => isTold(mapping, written))).toBe(true);
+  expect(largest?.start).toBeLessThanOrEqual(written);
+  count(await round(tracked, memory));
+  expect(await say("write 9001")).toBe("done");
+  const again = await tracked.look(memory, atOnce);
+  expect(again.some((mapping) => isTold(mapping, written + 4096))).toBe(true);
+  // This page was written while it had its old mark and no tracking. It has to be protected anew.
+  await round(tracked, memory);
+  expect(has(changeablePages(await tracked.look(memory, atOnce)), written)).toBe(false);
+  expect(await say("write 9000")).toBe("done");
+  expect(has(await round(tracked, memory), written)).toBe(true);
+});
 
-testIf(canWriteProtect(), LACKS)("tracking counts all memory as written after an exec", async () => {
+withProtection("tracking counts all memory as written after an exec", async () => {
   const { pid, say } = await start();
   using tracer = new Tracer();
   using before = open(pid);
   using tracked = await mustTrack(before, tracer);
-  count(tracked.takeWritten(before));
+  count(await round(tracked, before));
   expect(await say("exec")).toBe("again");
   using after = open(pid);
   const all = countWithContent(after);
-  const looked = (await tracked.lookAtLast(after, () => Promise.resolve())) ?? [];
+  const looked = await tracked.look(after, atOnce);
   expect(count(looked.flatMap(({ there, written }) => written ?? there))).toBeGreaterThanOrEqual(all);
 });
 
-testIf(canWriteProtect(), LACKS)(
+withProtection(
   "tracking can begin again and again in a process that is in the middle of system calls",
   async () => {
     const { pid, say } = await start();
@@ -203,7 +223,7 @@ testIf(canWriteProtect(), LACKS)(
       using tracer = new Tracer();
       using memory = open(pid);
       using tracked = await mustTrack(memory, tracer);
-      count(tracked.takeWritten(memory));
+      count(await round(tracked, memory));
       expect(await say(`write ${turn}`)).toBe("done");
     }
   },
@@ -212,14 +232,47 @@ testIf(canWriteProtect(), LACKS)(
 test("tracking falls back to comparing pages, with a reason, if the process has ended", async () => {
   const { pid } = await start();
   using memory = open(pid);
-  using tracer = new Tracer();
+  const lines: string[] = [];
+  const logger = pino({}, { write: (line) => void lines.push(line) });
+  using tracker = new WriteTracker({ kind: "write-protect", criuLibrary: "" }, logger);
   child?.kill("SIGKILL");
   await once(child as ChildProcess, "exit");
-  let reason = "";
-  using tracked = await TrackedProcess.begin(memory, "write-protect", tracer, (why) => (reason = why));
-  expect(tracked.knowsWrites).toBe(false);
-  expect(reason).not.toBe("");
+  expect((await tracker.track(memory)).knowsWrites).toBe(false);
+  expect(lines).toEqual([expect.stringMatching(/"reason":".+cannot track/)]);
 });
+
+withProtection(
+  "a page that may have been read too early is read again until a round is sure of it",
+  async () => {
+    const { pid, say } = await start();
+    using tracer = new Tracer();
+    using memory = open(pid);
+    using tracked = await mustTrack(memory, tracer);
+    await round(tracked, memory);
+    await say("write 7000 7001");
+    const [kept, dropped] = [Number(await say("where 7000")), Number(await say("where 7001"))];
+    tracked.endRound(await tracked.beginRound(memory, atOnce));
+    await say("drop 7001 1");
+    const changeable = changeablePages(await tracked.look(memory, atOnce));
+    expect([has(changeable, kept), has(changeable, dropped)]).toEqual([true, false]);
+    const again = await round(tracked, memory);
+    expect([has(again, kept), has(again, dropped)]).toEqual([true, false]);
+    expect(has(await round(tracked, memory), kept)).toBe(false);
+  },
+);
+
+withProtection(
+  "a mapping that the kernel may drop does not keep those around it from being tracked",
+  async () => {
+    const { pid, say } = await start();
+    await say("droppable");
+    using tracer = new Tracer();
+    using memory = open(pid);
+    using tracked = await mustTrack(memory, tracer);
+    await round(tracked, memory);
+    expect(count(await round(tracked, memory))).toBeLessThan(PAGES / 4);
+  },
+);
 
 const IN_VFORK = `
 import ctypes, os, signal, sys, time
@@ -233,7 +286,7 @@ if libc.syscall(56, 0x4000 | signal.SIGCHLD, 0, 0, 0, 0) == 0:  # CLONE_VFORK: t
 sys.stdin.read()
 `;
 
-testIf(canWriteProtect(), LACKS)("tracking lets go of a process that does not stop in time", async () => {
+withProtection("tracking lets go of a process that does not stop in time", async () => {
   const started = spawn("python3", ["-c", IN_VFORK], { stdio: ["pipe", "pipe", "inherit"] });
   child = started;
   await once(started.stdout, "data");
@@ -246,28 +299,25 @@ testIf(canWriteProtect(), LACKS)("tracking lets go of a process that does not st
   await expect.poll(() => processStat(pid)?.state).toBe("S");
 });
 
-testIf(canWriteProtect(), LACKS)(
-  "the quick look at tracked memory finds the same pages as the thorough one",
-  async () => {
-    const { pid, say } = await start();
-    using tracer = new Tracer();
-    using memory = open(pid);
-    using tracked = await mustTrack(memory, tracer);
-    // The new half has no page tables.
-    await say("resize 128");
-    count(tracked.takeWritten(memory));
-    await say("drop 100 3");
-    await say("drop 2048 2048");
-    await say("read 101 3000 30000");
-    // These are more runs than one call of the kernel returns.
-    const scattered = Array.from({ length: 5_000 }, (_, at) => 5_000 + 2 * at);
-    await say(`write 0 3001 ${2 * PAGES - 1} ${scattered.join(" ")}`);
-    const first = Number(await say("where 0"));
-    const range = { start: first, end: first + 2 * PAGES * 4096 };
-    const look = (pages: "all" | "all-tracked") =>
-      lookAt(new PagemapScanner(), memory.pagemap, { ...range, pages }, () => Promise.resolve());
-    const quick = await look("all-tracked");
-    expect(quick).toEqual(await look("all"));
-    expect([count(quick.there), count(quick.written)]).toEqual([PAGES - 3 - 2048 + 2, 5_003]);
-  },
-);
+withProtection("the quick look at tracked memory finds the same pages as the thorough one", async () => {
+  const { pid, say } = await start();
+  using tracer = new Tracer();
+  using memory = open(pid);
+  using tracked = await mustTrack(memory, tracer);
+  // The new half has no page tables.
+  await say("resize 128");
+  count(await round(tracked, memory));
+  await say("drop 100 3");
+  await say("drop 2048 2048");
+  await say("read 101 3000 30000");
+  // These are more runs than one call of the kernel returns.
+  const scattered = Array.from({ length: 5_000 }, (_, at) => 5_000 + 2 * at);
+  await say(`write 0 3001 ${2 * PAGES - 1} ${scattered.join(" ")}`);
+  const first = Number(await say("where 0"));
+  const range = { start: first, end: first + 2 * PAGES * 4096 };
+  const look = (pages: "all" | "all-tracked") =>
+    collectPages((tell) => new PagemapScanner().steps(memory.pagemap, { ...range, pages }, tell), atOnce);
+  const quick = await look("all-tracked");
+  expect(quick).toEqual(await look("all"));
+  expect([count(quick.there), count(quick.written)]).toEqual([PAGES - 3 - 2048 + 2, 5_003]);
+});

@@ -3,9 +3,12 @@
 import type { Logger } from "pino";
 
 import type { ProcessMemory } from "../process-memory.ts";
+import type { WriteMarks } from "./marks.ts";
+import { SoftDirtyBits } from "./soft-dirty.ts";
 import type { WriteTracking } from "./support.ts";
 import { TrackedProcess } from "./tracked-process.ts";
 import { Tracer } from "./tracer.ts";
+import { WriteProtection } from "./write-protection.ts";
 
 /** The tracked processes of one container. */
 export class WriteTracker implements Disposable {
@@ -25,14 +28,22 @@ export class WriteTracker implements Disposable {
     const known = this.find(memory);
     if (known !== undefined) return known;
     this.#processes.get(memory.pid)?.[Symbol.dispose]();
-    const process = await TrackedProcess.begin(memory, this.#tracking.kind, this.#tracer, (reason) =>
-      this.#logger.warn(
-        { pid: memory.pid, reason },
-        "cannot track a process's writes; comparing all of its memory instead",
-      ),
-    );
+    const process = new TrackedProcess(memory, await this.#marksOf(memory.pid));
     this.#processes.set(memory.pid, process);
     return process;
+  }
+
+  async #marksOf(pid: number): Promise<WriteMarks | undefined> {
+    if (this.#tracking.kind === "soft-dirty") return new SoftDirtyBits();
+    try {
+      return this.#tracer && new WriteProtection(await this.#tracer.userfaultfdOf(pid));
+    } catch (error) {
+      this.#logger.warn(
+        { pid, reason: (error as Error).message },
+        "cannot track a process's writes; comparing all of its memory instead",
+      );
+      return undefined;
+    }
   }
 
   /** Returns undefined for a process that is not tracked, for example because it has just started. */

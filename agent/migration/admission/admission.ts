@@ -15,11 +15,13 @@ import { stagedPath } from "../../runtime/guest/staging.ts";
 import { splitDeviceNumber } from "../../native/files.ts";
 import { readText } from "../../native/proc.ts";
 import { hardLimit } from "../../native/process.ts";
+import { separateFamilies } from "../../criu/dump-files/separate-families.ts";
 import { settingsIn } from "../../criu/settings/apply-settings.ts";
 import { checkImage } from "./check-image.ts";
 import { adaptCovers } from "./covers.ts";
 import { type HostRules, hostRules, labelIn, type RuntimeConfig } from "./host-rules.ts";
-import { isImageFile, readImage } from "./image.ts";
+import { type Image, isImageFile, readImage } from "./image.ts";
+import { familiesToSeparate } from "./inheritance.ts";
 import { checkDescription, checkSettings } from "./notes.ts";
 import type { FileFacts } from "./open-files.ts";
 import { refuse } from "./refusal.ts";
@@ -74,7 +76,8 @@ export class Admission {
 
   /**
    * Checks a complete dump. The container's files must be mounted, and nothing may have been restored yet. If
-   * this host has to cover other paths in /proc than the source, the dump is changed accordingly.
+   * this host has to cover other paths in /proc than the source, or if CRIU would let a child inherit a wrong
+   * mapping, the dump is changed accordingly.
    *
    * @param networkKey name by which CRIU is given the container's network namespace
    * @throws GodwitError `refused`, with what was found
@@ -82,10 +85,11 @@ export class Admission {
   admit(description: CheckpointDescription, networkKey: string): void {
     const { images } = this.#paths;
     const names = readdirSync(images);
-    saying("this host rejects the dump", () => {
+    const image = saying("this host rejects the dump", () => {
       checkDescription(description);
-      this.#check(names, networkKey);
+      return this.#check(names, networkKey);
     });
+    separateFamilies(images, familiesToSeparate(image));
     // Such a container can remove its covers anyway. Its user namespace protects what lies below them.
     if (this.#rules.mayMount) return;
     for (const name of names.filter((one) => one.startsWith("mountpoints-"))) {
@@ -104,7 +108,7 @@ export class Admission {
     saying("other hosts would reject its dump", () => this.#check(names.filter(belongsToImage), networkKey));
   }
 
-  #check(names: readonly string[], networkKey: string): void {
+  #check(names: readonly string[], networkKey: string): Image {
     const { images } = this.#paths;
     const archive = names.find(isTmpfsArchive);
     if (archive !== undefined && !this.#rules.mayMount) refuse(`unexpected file '${archive}'`);
@@ -119,6 +123,7 @@ export class Admission {
       lookAt: (path) => this.#lookAt(path, false),
       lookBelow: (path) => this.#lookAt(path, true),
     });
+    return image;
   }
 
   /** @param isMountPoint whether to look beneath a mount at this path instead of into it */
@@ -135,9 +140,9 @@ export class Admission {
   }
 }
 
-function saying(what: string, act: () => void): void {
+function saying<T>(what: string, act: () => T): T {
   try {
-    act();
+    return act();
   } catch (error) {
     const { code, message } = GodwitError.from(error);
     throw code === "refused" ? new GodwitError(code, `${what}: ${message}`, { cause: error }) : error;

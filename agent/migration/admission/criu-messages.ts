@@ -121,8 +121,16 @@ export type SeccompFilter = ContentOf<typeof SeccompFilters>["filters"][number];
  * was opened.
  */
 const Mapping = message(
-  { start: uint64(1), end: uint64(2), access: uint32(5), flags: uint32(6), status: uint32(7) },
-  [3, 4, 8, 9, 10],
+  {
+    start: uint64(1),
+    end: uint64(2),
+    offset: uint64(3),
+    file: uint64(4),
+    access: uint32(5),
+    flags: uint32(6),
+    status: uint32(7),
+  },
+  [8, 9, 10],
 );
 export type Mapping = ContentOf<typeof Mapping>;
 

@@ -8,6 +8,8 @@ import { refuse } from "./refusal.ts";
 /** End of user space on x86_64, and CRIU's flag for the only mapping beyond it, which every process has. */
 const END = 0x7fff_ffff_f000;
 const VSYSCALL = 1 << 2;
+/** CRIU lists guard pages (MADV_GUARD_INSTALL) behind the mappings in which they lie, with only this flag. */
+const GUARD = 1 << 16;
 /**
  * CRIU's kinds of mappings (criu/include/image.h) up to guard pages, without those of packet sockets, probes
  * and plugins.
@@ -25,14 +27,32 @@ export function checkMemory(image: Image, alive: ReadonlySet<number>): void {
 
 function checkProcess({ dumpable = 0, mappings }: Memory, pid: number): void {
   if (dumpable > HIGHEST_DUMPABLE) refuse(`process ${pid} has an unknown value for PR_SET_DUMPABLE`);
+  const firstGuard = mappings.findIndex(({ status = 0 }) => (status & GUARD) !== 0);
+  const own = firstGuard < 0 ? mappings : mappings.slice(0, firstGuard);
+  checkGuards(mappings.slice(own.length), own, pid);
   let end = 0;
-  for (const mapping of mappings) {
+  for (const mapping of own) {
     if (((mapping.status ?? 0) & ~KNOWN_STATUS) !== 0)
       refuse(`process ${pid} has a mapping of an unknown kind`);
     if (((mapping.status ?? 0) & VSYSCALL) !== 0 && (mapping.start ?? 0) > END) continue;
     // CRIU puts its own code into gaps between the mappings, and relies on their order.
     if (!isOrderly(mapping, end)) refuse(`the mappings of process ${pid} overlap or are out of order`);
     end = mapping.end ?? 0;
+  }
+}
+
+/** A guard outside of the process's own mappings would discard CRIU's code. */
+function checkGuards(guards: readonly Mapping[], mappings: readonly Mapping[], pid: number): void {
+  let [reached, at] = [0, 0];
+  for (const guard of guards) {
+    if (guard.status !== GUARD || !isOrderly(guard, reached))
+      refuse(`the guard pages of process ${pid} overlap or are out of order`);
+    for (reached = guard.start ?? 0; reached < (guard.end ?? 0);) {
+      const { start = Infinity, end = Infinity } = mappings[at] ?? {};
+      if (start > reached) refuse(`process ${pid} has a guard page outside of its mappings`);
+      reached = Math.max(reached, Math.min(end, guard.end ?? 0));
+      if (end <= reached) at += 1;
+    }
   }
 }
 

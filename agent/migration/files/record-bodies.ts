@@ -19,12 +19,15 @@ export async function* joinedBodies(
   }
 }
 
-export async function collect(body: AsyncIterable<Uint8Array>): Promise<Buffer> {
+export async function collect(
+  body: AsyncIterable<Uint8Array>,
+  maxBytes = MAX_COLLECTED_BYTES,
+): Promise<Buffer> {
   const pieces: Uint8Array[] = [];
   let bytes = 0;
   for await (const piece of body) {
     bytes += piece.byteLength;
-    if (bytes > MAX_COLLECTED_BYTES) throw new GodwitError("corrupt", "a record of the stream is too long");
+    if (bytes > maxBytes) throw new GodwitError("corrupt", "a record of the stream is too long");
     pieces.push(piece);
   }
   return Buffer.concat(pieces);

@@ -6,7 +6,7 @@
 import { RecordKind } from "../../../proto/gen/godwit/v1/stream.ts";
 import { compareLayers, withOtherNames } from "../../runtime/layer/compare.ts";
 import { SentBlocks } from "../../runtime/layer/file-blocks.ts";
-import { findSharedWritableFiles } from "../../runtime/layer/mappings.ts";
+import { findFilesBeingWritten, findSharedWritableFiles } from "../../runtime/layer/mappings.ts";
 import { packLayer } from "../../runtime/layer/pack.ts";
 import { encodePaths } from "../../runtime/layer/paths.ts";
 import { scanLayer } from "../../runtime/layer/scan.ts";
@@ -21,13 +21,15 @@ export interface Tree {
   readonly folder: string;
   /** Path in the container, relative to its root; "" is the root itself. */
   readonly place: string;
+  /** It is a tmpfs. There a file can be mapped, written and unmapped without any change of its times. */
+  readonly isInMemory?: boolean;
 }
 
 /** The entries and blocks that a copy of a tree has sent. */
 export interface TreeState {
   readonly sent: ReadonlyMap<string, EntryStamp>;
   readonly blocks: SentBlocks;
-  /** Files that were mapped shared and writable at that time. */
+  /** Files that could change without their times then. */
   readonly mapped: ReadonlySet<string>;
 }
 
@@ -39,8 +41,9 @@ export class TreeCopy {
   readonly #writer: TreeSink;
   readonly #sent: Map<string, EntryStamp>;
   readonly #blocks: SentBlocks;
-  /** Files that were mapped shared and writable around a pass. */
+  /** Files that could change without their times when a pass began. */
   readonly #mapped = new Set<string>();
+  #lookedAtMs: number | undefined;
   readonly #base: TreeState | undefined;
   readonly #isBuiltUpon: boolean;
 
@@ -83,22 +86,15 @@ export class TreeCopy {
       tolerateVanished: true,
       sent: this.#sent,
       blocks: this.#blocks,
+      lookedAtMs: this.#lookedAtMs,
     });
-    const bytes = await this.#writer.writePieces(RecordKind.LAYER, pack, name);
-    await this.#noteMapped(pids());
-    return bytes;
+    return await this.#writer.writePieces(RecordKind.LAYER, pack, name);
   }
 
   /** Sends what has changed while the container runs. Returns the number of bytes sent. */
   async catchUp(pids: () => Iterable<number>, signal: AbortSignal): Promise<number> {
     await this.#noteMapped(pids());
-    const bytes = await this.#sendChanged(
-      new Set([...(this.#base?.mapped ?? []), ...this.#mapped]),
-      true,
-      signal,
-    );
-    await this.#noteMapped(pids());
-    return bytes;
+    return await this.#sendChanged(new Set([...(this.#base?.mapped ?? []), ...this.#mapped]), true, signal);
   }
 
   /**
@@ -112,6 +108,7 @@ export class TreeCopy {
    * @param mapped the files that are mapped so now, from findSharedWritableFiles
    */
   async sendChange(mapped: readonly string[], signal: AbortSignal): Promise<number> {
+    this.#lookedAtMs = undefined;
     this.#note(mapped);
     return await this.#sendChanged(this.#mapped, false, signal);
   }
@@ -120,7 +117,10 @@ export class TreeCopy {
     const { folder, name } = this.#tree;
     const after = await scanLayer(folder, signal, this.#sent);
     const change = compareLayers(this.#sent, after);
-    const written = [...mapped].filter((path) => after.has(path));
+    const written =
+      this.#tree.isInMemory === true && !isRunning
+        ? [...after].flatMap(([path, { kind, sizeBytes }]) => (kind === "file" && sizeBytes > 0 ? path : []))
+        : [...mapped].filter((path) => after.has(path));
     const changed = withOtherNames([...change.changed, ...written], after);
     if (change.deleted.length > 0)
       await this.#writer.write(RecordKind.LAYER_DELETIONS, encodePaths(change.deleted), name);
@@ -137,13 +137,17 @@ export class TreeCopy {
       tolerateVanished: isRunning,
       sent: this.#sent,
       blocks: this.#blocks,
+      lookedAtMs: this.#lookedAtMs,
       isBuiltUpon: this.#isBuiltUpon,
     });
     return await this.#writer.writePieces(RecordKind.LAYER, pack, name);
   }
 
-  async #noteMapped(pids: Iterable<number>): Promise<void> {
+  async #noteMapped(given: Iterable<number>): Promise<void> {
+    const pids = [...given];
+    this.#lookedAtMs = Date.now();
     this.#note(await findSharedWritableFiles(pids));
+    if (this.#tree.isInMemory !== true) this.#note(await findFilesBeingWritten(pids));
   }
 
   #note(mapped: readonly string[]): void {

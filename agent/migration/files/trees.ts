@@ -10,6 +10,7 @@ export function treesOf(spec: ContainerSpec, paths: ContainerPaths): Tree[] {
     name,
     folder,
     place: destination.slice(1),
+    isInMemory: true,
   }));
   return [{ name: "", folder: paths.upper, place: "" }, ...mounts];
 }

@@ -112,7 +112,12 @@ async function forecast(
   ).blockers;
   if (obstacle !== undefined) throw new GodwitError("refused", obstacle.reason);
   const rehearsal = request.rehearse ? toldOf(await container.rehearse(request.blackoutBudgetMs)) : undefined;
-  using sampler = new SubjectSampler(runtime, host.volumes.bytesToMove(spec, request.to), signal);
+  using sampler = new SubjectSampler(
+    runtime,
+    host.writeTracking,
+    host.volumes.bytesToMove(spec, request.to),
+    signal,
+  );
   await sampler.done;
   const subject = sampler.subject();
   if (subject === undefined || subject.processes === 0)
@@ -123,6 +128,7 @@ async function forecast(
     mode: request.mode,
     budgetMs: request.blackoutBudgetMs,
     canThrottle: runtime.cgroup.canLimitCpu,
+    verify: request.verify,
     bandwidthBytesPerSecond: request.bandwidthBytesPerSecond || (host.config.moveBytesPerSecond ?? 0),
   });
   return {

@@ -10,7 +10,13 @@ import {
   type MoveToForecast,
   sizeOf,
 } from "../../model/forecast.ts";
-import { arrivalMs, bytesPerSecondTo, cappedRate, unmeasuredRate } from "../../model/move-costs.ts";
+import {
+  arrivalMs,
+  bytesPerSecondTo,
+  cappedRate,
+  unmeasuredRate,
+  verificationMs,
+} from "../../model/move-costs.ts";
 import type { CostBook } from "./cost-book.ts";
 import { askPeer } from "./peer-probe.ts";
 
@@ -27,6 +33,7 @@ export interface MoveQuestion {
   readonly mode: MigrationMode;
   readonly budgetMs: number;
   readonly canThrottle: boolean;
+  readonly verify: boolean;
   /** Cap on the rate of the compressed stream. 0 means no cap. */
   readonly bandwidthBytesPerSecond: number;
 }
@@ -40,7 +47,10 @@ export async function moveToForecast(
   book: CostBook,
   question: MoveQuestion,
 ): Promise<MoveToForecast> {
-  const { subject, to, mode, budgetMs, canThrottle, bandwidthBytesPerSecond } = question;
+  const { to, budgetMs, canThrottle, bandwidthBytesPerSecond } = question;
+  const mode = WORDS.get(question.mode) ?? "precopy";
+  // Nothing is compared where nothing is sent beforehand.
+  const subject = mode === "precopy" ? question.subject : { ...question.subject, comparedBytes: 0 };
   const size = sizeOf(subject);
   const measured = bytesPerSecondTo(book.costs, to);
   const peer = await askPeer(connection, to, size, measured === undefined);
@@ -54,7 +64,8 @@ export async function moveToForecast(
       bandwidthBytesPerSecond,
       subject.compressedShare,
     ),
-    mode: WORDS.get(mode) ?? "precopy",
+    mode,
+    verifyMs: question.verify ? verificationMs(size, subject.filesystemBytes) : 0,
     budgetMs,
     canThrottle,
   };

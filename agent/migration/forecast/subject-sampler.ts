@@ -5,7 +5,11 @@ import { setTimeout as delay } from "node:timers/promises";
 import type { ContainerRuntime } from "../../runtime/container/runtime.ts";
 import { walkLayer } from "../../runtime/layer/scan.ts";
 import { GodwitError } from "../../../proto/contract/error.ts";
+import { clearBits, markedPages } from "../../memory/tracking/soft-dirty.ts";
+import type { WriteTracking } from "../../memory/tracking/support.ts";
 import type { MoveSubject } from "../../model/forecast.ts";
+import { PAGE_BYTES } from "../../model/page-size.ts";
+import { fairTurns } from "../../native/fair-turns.ts";
 import { type Contents, contentsOf } from "./contents.ts";
 import { MemorySample } from "./memory-sample.ts";
 
@@ -17,6 +21,8 @@ export class SubjectSampler implements Disposable {
   #sample: MemorySample | undefined;
   #filesystemBytes: number;
   #files = 0;
+  readonly #tracking: WriteTracking["kind"];
+  #markedPages = 0;
   #contents: Contents | undefined;
   /** Resolves after the first look, when there is enough to make a forecast from. */
   readonly first: Promise<void>;
@@ -27,7 +33,8 @@ export class SubjectSampler implements Disposable {
   readonly done: Promise<void>;
 
   /** @param volumeBytes what has to be sent of the container's volumes */
-  constructor(runtime: ContainerRuntime, volumeBytes: number, signal?: AbortSignal) {
+  constructor(runtime: ContainerRuntime, { kind }: WriteTracking, volumeBytes: number, signal?: AbortSignal) {
+    this.#tracking = kind;
     this.#filesystemBytes = volumeBytes;
     const first = Promise.withResolvers<void>();
     this.first = first.promise;
@@ -45,6 +52,9 @@ export class SubjectSampler implements Disposable {
     this.#contents = contentsOf(runtime.cgroup.processes(), runtime.watchedPaths.count);
     const sample = await MemorySample.take(runtime.cgroup.processes(), signal);
     this.#sample = sample;
+    const marked = this.#tracking === "soft-dirty" ? runtime.cgroup.processes() : [];
+    signal.throwIfAborted();
+    for (const pid of marked) clearBits(pid);
     const takenAtMs = performance.now();
     for await (const { heldBytes } of walkLayer(Buffer.from(runtime.paths.upper), signal)) {
       this.#filesystemBytes += heldBytes;
@@ -53,6 +63,7 @@ export class SubjectSampler implements Disposable {
     for (const lookMs of LOOKS_MS) {
       await delay(Math.max(0, takenAtMs + lookMs - performance.now()), undefined, { signal });
       await sample.look(signal);
+      this.#markedPages = await markedPages(marked, fairTurns(signal));
       looked();
     }
   }
@@ -68,6 +79,7 @@ export class SubjectSampler implements Disposable {
       compressedShare,
       filesystemBytes: this.#filesystemBytes,
       files: this.#files,
+      comparedBytes: (this.#tracking === "compare" ? memoryPages : this.#markedPages) * PAGE_BYTES,
       ...this.#contents,
     };
   }

@@ -33,13 +33,14 @@ async function serve(owned: DisposableStack) {
     const written = [{ address: start, pages: 1 }];
     return [{ start, end, there: written, written }];
   };
-  const tracker = { find: () => ({ knowsWrites: true, lookAtLast }) } as unknown as WriteTracker;
+  const tracker = { find: () => ({ look: lookAtLast }) } as unknown as WriteTracker;
   const pieces: Uint8Array[] = [];
   const served = new LastRound(new PageCopier(senderInto(pieces), undefined), tracker).serve({
     descriptor,
     header: pageServerHeader("4.2.1"),
+    hasParent: true,
     pids: [pid],
-    begun: Promise.resolve(),
+    seized: Promise.resolve(),
     signal: new AbortController().signal,
   });
   const say = (operation: number, about: number, pages = 0): void =>

@@ -2,6 +2,9 @@
  * The last round of copying memory, while the container is frozen and CRIU dumps into a socket instead of
  * files. The round sends the pages written since the previous one, and lists pages sent earlier that no
  * longer exist. So its duration grows with what was written, and not with how fragmented the memory is.
+ *
+ * Only the content of shared memory is taken from CRIU. It passes pages on by reference, and writes its own
+ * instructions into a process's code meanwhile, so private memory is read from the process itself.
  */
 
 import { GodwitError } from "../../../proto/contract/error.ts";
@@ -9,14 +12,13 @@ import { RecordKind } from "../../../proto/gen/godwit/v1/stream.ts";
 import { joined, type Pages, pagesOf, union, without } from "../../memory/page-runs.ts";
 import type { PageSegment, PageServerHeader } from "../../criu/page-server.ts";
 import { ProcessMemory } from "../../memory/process-memory.ts";
-import { within } from "../../memory/rising-ranges.ts";
 import { fairTurns } from "../../native/fair-turns.ts";
 import { shutdownSocket } from "../../native/sockets.ts";
-import { PAGE_BYTES } from "../../model/page-size.ts";
 import { encodeRecordHeader } from "../../stream/records.ts";
-import type { LastMapping, TrackedProcess } from "../../memory/tracking/tracked-process.ts";
+import { changeablePages, type FoundMapping, lookAtMappings } from "../../memory/tracking/look.ts";
 import type { WriteTracker } from "../../memory/tracking/write-tracker.ts";
 import { hearDump } from "./dump-listener.ts";
+import { dumpedPages } from "./dumped-pages.ts";
 import type { RoundFigures } from "./round-figures.ts";
 import { PageBuffer, type PageCopier, spaceOf } from "./page-copier.ts";
 import { LAST_ROUND } from "./page-run.ts";
@@ -26,29 +28,20 @@ export interface DumpToServe {
   /** The socket that CRIU writes to. */
   readonly descriptor: number;
   readonly header: PageServerHeader;
+  /** CRIU may be told that a process has a parent dump, and then sends none of its content. */
+  readonly hasParent: boolean;
   readonly pids: Iterable<number>;
   /**
-   * Resolves when CRIU has begun to dump, which it does on another core. Work done here before that would delay CRIU.
+   * Resolves when CRIU has stopped all threads. Until then the kernel may still write to their memory: cgroup v1
+   * freezes a thread in the middle of some system calls, and these end when CRIU takes it over.
    */
-  readonly begun: Promise<void>;
+  readonly seized: Promise<void>;
   readonly signal: AbortSignal;
 }
 
-interface OpenProcess {
-  readonly memory: ProcessMemory;
-  readonly tracked: TrackedProcess;
-}
-
-/** A process whose memory CRIU believes to be in a parent dump. */
 interface FrozenProcess {
   readonly memory: ProcessMemory;
-  /**
-   * The mappings by rising address. CRIU names only one page of each mapping that it would dump
-   * (deploy/criu/tracking.c). That page stands for all pages listed here. Undefined means that CRIU itself
-   * knows what was written.
-   */
-  readonly mappings: readonly LastMapping[] | undefined;
-  readonly named: Set<LastMapping>;
+  mappings: readonly FoundMapping[];
 }
 
 export class LastRound {
@@ -73,7 +66,7 @@ export class LastRound {
       using memory = ProcessMemory.open(pid);
       const tracked = memory === undefined ? undefined : this.#tracker.find(memory);
       if (memory === undefined || tracked === undefined) continue;
-      const mappings = (await tracked.lookAtLast(memory, fairTurns(signal))) ?? [];
+      const mappings = await tracked.look(memory, fairTurns(signal));
       const there = joined(mappings.flatMap((mapping) => mapping.there));
       const known = this.#copier.ledger.runs(spaceOf(memory));
       without(there, known);
@@ -82,19 +75,22 @@ export class LastRound {
   }
 
   /** Serves CRIU's page-server protocol until CRIU closes the socket. */
-  async serve({ descriptor, header, pids, begun, signal }: DumpToServe): Promise<RoundFigures> {
-    await begun;
+  async serve({ descriptor, hasParent, header, pids, seized, signal }: DumpToServe): Promise<RoundFigures> {
+    await seized;
     const startedAt = performance.now();
     const { sender } = this.#copier;
     using opened = new DisposableStack();
-    const tracked = this.#openTracked(pids, opened);
+    for (const pid of new Set(pids)) {
+      const memory = opened.use(ProcessMemory.open(pid));
+      if (memory !== undefined) this.#processes.set(spaceOf(memory), { memory, mappings: [] });
+    }
     const [written, writer] = [new PageWriter(sender), new PageWriter(sender)];
     // CRIU goes on meanwhile. It waits only if it has content to send, which belongs to the round after this one.
-    const writtenSent = this.#sendWritten(tracked, written, signal);
+    const writtenSent = this.#sendWritten(written, signal);
     const heard = hearDump({ descriptor, header }, this.#buffers, {
       opened: (space) => {
         this.#named.set(space, []);
-        return tracked.has(space);
+        return hasParent && this.#processes.has(space);
       },
       take: (segment, buffer) => this.#take(segment, buffer, writer),
       flush: async (buffer) => {
@@ -107,9 +103,8 @@ export class LastRound {
     await Promise.allSettled([writtenSent.catch(() => shutdownSocket(descriptor)), heard]);
     await writtenSent;
     await heard;
-    this.#noteNamedMappings();
-    for (const [space, process] of this.#processes) await this.#sendUntold(space, process, writer, signal);
-    const pages = await this.#sendLists(writer, signal);
+    let pages = 0;
+    for (const [space, named] of this.#named) pages += await this.#complete(space, named, writer, signal);
     await sender.write(encodeRecordHeader({ kind: RecordKind.ROUND_END, name: LAST_ROUND }));
     await sender.flush();
     return {
@@ -120,31 +115,16 @@ export class LastRound {
     };
   }
 
-  /** Opens the processes whose writes are known, and returns them by address space. */
-  #openTracked(pids: Iterable<number>, opened: DisposableStack): Map<string, OpenProcess> {
-    const found = new Map<string, OpenProcess>();
-    for (const pid of new Set(pids)) {
-      const memory = opened.use(ProcessMemory.open(pid));
-      const tracked = memory === undefined ? undefined : this.#tracker.find(memory);
-      if (memory !== undefined && tracked?.knowsWrites === true)
-        found.set(spaceOf(memory), { memory, tracked });
-    }
-    return found;
-  }
-
   /** Sends the pages that were written since the last round, as a round of their own. */
-  async #sendWritten(
-    processes: ReadonlyMap<string, OpenProcess>,
-    writer: PageWriter,
-    signal: AbortSignal,
-  ): Promise<void> {
+  async #sendWritten(writer: PageWriter, signal: AbortSignal): Promise<void> {
     const { sender } = this.#copier;
     const turn = fairTurns(signal);
-    for (const [space, { memory, tracked }] of processes) {
-      const mappings = await tracked.lookAtLast(memory, turn);
-      const runs = (mappings ?? []).flatMap((mapping) => mapping.written ?? []);
-      await this.#copier.send(memory, runs, writer, signal);
-      this.#processes.set(space, { memory, mappings, named: new Set() });
+    for (const process of this.#processes.values()) {
+      const { memory } = process;
+      process.mappings = await (this.#tracker.find(memory)?.look(memory, turn) ??
+        lookAtMappings(memory, turn));
+      const runs = changeablePages(process.mappings.filter(({ executable }) => !executable));
+      await sendWhole(this.#copier, memory, runs, writer, signal);
     }
     if (!writer.hasAny) return;
     await sender.write(encodeRecordHeader({ kind: RecordKind.ROUND_END }));
@@ -156,69 +136,44 @@ export class LastRound {
     const named = this.#named.get(space);
     if (named === undefined) throw new GodwitError("internal", "CRIU sent pages of an unknown address space");
     named.push({ address, pages });
-    if (offset !== undefined) this.#copier.compare(buffer, offset, { space, address, pages }, writer);
-  }
-
-  #noteNamedMappings(): void {
-    for (const [space, { mappings = [], named }] of this.#processes)
-      for (const { address, pages } of this.#named.get(space) ?? [])
-        for (const mapping of within(mappings, address, address + pages * PAGE_BYTES)) named.add(mapping);
+    if (offset !== undefined && !this.#processes.has(space))
+      this.#copier.compare(buffer, offset, { space, address, pages }, writer);
   }
 
   /**
-   * Handles mappings for which nobody knows what was written: compares all of their pages with what the
-   * target has, and sends those that differ.
+   * Sends the last pages of an address space, and tells the target which pages no longer
+   * exist. Returns the number of pages in the space. CRIU must have taken its own code out of the process.
    */
-  async #sendUntold(
+  async #complete(
     space: string,
-    { memory, named }: FrozenProcess,
+    named: readonly Pages[],
     writer: PageWriter,
     signal: AbortSignal,
-  ): Promise<void> {
-    if (!this.#named.has(space)) return;
-    const runs = [...named].flatMap(({ written, there }) => (written === undefined ? there : []));
-    await this.#copier.send(memory, runs, writer, signal);
-  }
-
-  /**
-   * Tells the target which pages no longer exist, and sends those that it still lacks. Returns the number of
-   * pages that the container has.
-   */
-  async #sendLists(writer: PageWriter, signal: AbortSignal): Promise<number> {
-    let pages = 0;
-    for (const [space, named] of this.#named) {
-      const process = this.#processes.get(space);
-      // The mappings are in rising order already. The pages that CRIU has named may not be, but they are few.
-      const stoodFor = process?.mappings?.filter((mapping) => process.named.has(mapping)) ?? [];
-      const there = union(
-        stoodFor.flatMap((mapping) => mapping.there),
-        joined(named),
-      );
-      const missing = without(there, this.#copier.ledger.runs(space));
-      if (missing.length > 0) await this.#sendMissing(space, missing, writer, signal);
-      await writer.writeSpace(space, without(this.#copier.ledger.runs(space), there));
-      pages += pagesOf(there);
+  ): Promise<number> {
+    const { ledger } = this.#copier;
+    const process = this.#processes.get(space);
+    const { there, late } = dumpedPages(process?.mappings ?? [], named);
+    if (process !== undefined) {
+      const unknown = union(late, without(there, ledger.runs(space)));
+      await sendWhole(this.#copier, process.memory, unknown, writer, signal);
     }
-    return pages;
+    await writer.writeSpace(space, without(ledger.runs(space), there));
+    return pagesOf(there);
   }
+}
 
-  /**
-   * Sends pages that CRIU leaves out although the target lacks them, for example those that the kernel itself
-   * provides.
-   */
-  async #sendMissing(
-    space: string,
-    missing: readonly Pages[],
-    writer: PageWriter,
-    signal: AbortSignal,
-  ): Promise<void> {
-    const memory = this.#processes.get(space)?.memory;
-    if (memory !== undefined) await this.#copier.send(memory, missing, writer, signal);
-    const [still] = without(missing, this.#copier.ledger.runs(space));
-    if (still === undefined) return;
+/** Sends pages of a frozen process, where the target lacks their content. All of them must be readable. */
+export async function sendWhole(
+  copier: PageCopier,
+  memory: ProcessMemory,
+  runs: readonly Pages[],
+  writer: PageWriter,
+  signal: AbortSignal,
+): Promise<void> {
+  const [unread] = await copier.send(memory, runs, writer, signal);
+  if (unread !== undefined)
     throw new GodwitError(
       "internal",
-      `page ${still.address.toString(16)} of ${space} of the frozen container cannot be read`,
+      `page ${unread.address.toString(16)} of ${spaceOf(memory)} of the frozen container cannot be read`,
     );
-  }
 }

@@ -5,7 +5,10 @@
  */
 
 import { RecordKind } from "../../../proto/gen/godwit/v1/stream.ts";
+import { pinnedWritesEnded } from "../../memory/io/pinned-pages.ts";
 import { ProcessMemory } from "../../memory/process-memory.ts";
+import { fairTurns } from "../../native/fair-turns.ts";
+import { borrowsMemory } from "../../native/process.ts";
 import { encodeRecordHeader } from "../../stream/records.ts";
 import type { ImageSender } from "../../stream/sender.ts";
 import type { CacheIndex } from "../page-cache/cache-index.ts";
@@ -58,24 +61,40 @@ export class MemoryRounds {
   async copyRunning(pids: Iterable<number>, signal: AbortSignal): Promise<RoundFigures> {
     const startedAt = performance.now();
     const writer = new PageWriter(this.#copier.sender, this.#recording);
-    let [forkedPages, trackingMs] = [0, 0];
-    for (const pid of new Set(pids)) {
-      using memory = ProcessMemory.open(pid);
+    using opened = new DisposableStack();
+    const turn = fairTurns(signal);
+    const all = new Set(pids);
+    const begun = [];
+    let trackingMs = 0;
+    for (const pid of all) {
+      // Resetting the marks through the child of a vfork would take them from its parent.
+      const memory = borrowsMemory(pid) ? undefined : opened.use(ProcessMemory.open(pid));
       if (memory === undefined) continue;
-      const isNew = this.#tracker.find(memory) === undefined;
-      const [pagesBefore, askedAt] = [writer.contentPages, performance.now()];
+      const [isNew, askedAt] = [this.#tracker.find(memory) === undefined, performance.now()];
       const tracked = await this.#tracker.track(memory);
       trackingMs += performance.now() - askedAt;
-      await this.#copier.send(memory, tracked.takeWritten(memory), writer, signal);
+      begun.push({ memory, tracked, isNew, runs: await tracked.beginRound(memory, turn) });
+    }
+    const waitedFrom = performance.now();
+    const isSettled =
+      begun.some(({ tracked }) => tracked.knowsWrites) && (await pinnedWritesEnded(all, signal));
+    trackingMs += performance.now() - waitedFrom;
+    let [forkedPages, comparedPages] = [0, 0];
+    for (const { memory, tracked, isNew, runs } of begun) {
+      const pagesBefore = writer.contentPages;
+      const unread = await this.#copier.send(memory, runs, writer, signal);
+      tracked.endRound(isSettled ? unread : runs);
       if (isNew && this.rounds > 0) forkedPages += writer.contentPages - pagesBefore;
     }
+    for (const { memory, tracked } of begun) comparedPages += await tracked.comparedPages(memory, turn);
     await this.#copier.sender.write(encodeRecordHeader({ kind: RecordKind.ROUND_END }));
     const tookMs = performance.now() - startedAt;
     this.rounds += 1;
     this.cachedPages += writer.cachedPages;
-    if (this.rounds === 1) await this.prepareLast().rehearse(pids, signal);
+    if (this.rounds === 1) await this.prepareLast().rehearse(all, signal);
     const { contentPages: changedPages, cachedPages } = writer;
-    return { pages: this.#copier.ledger.pages, changedPages, cachedPages, forkedPages, trackingMs, tookMs };
+    const { pages } = this.#copier.ledger;
+    return { pages, changedPages, cachedPages, forkedPages, comparedPages, trackingMs, tookMs };
   }
 
   /**

@@ -1,5 +1,6 @@
 /** Sends pages whose content the target lacks, and keeps track of what the target has. */
 
+import { append } from "../../memory/page-runs.ts";
 import type { MemoryRun, ProcessMemory } from "../../memory/process-memory.ts";
 import { fairTurns } from "../../native/fair-turns.ts";
 import { PAGE_BYTES } from "../../model/page-size.ts";
@@ -65,29 +66,29 @@ export class PageCopier {
   }
 
   /**
-   * Reads pages and sends those whose content the target lacks. Short runs share a buffer. Pages that do not
-   * exist, or no longer do, are skipped.
+   * Reads pages and sends those whose content the target lacks. Short runs share a buffer. Returns the pages that
+   * could not be read, mostly because they no longer exist.
    */
   async send(
     memory: ProcessMemory,
     runs: Iterable<MemoryRun>,
     writer: PageWriter,
     signal: AbortSignal,
-  ): Promise<void> {
+  ): Promise<MemoryRun[]> {
+    const unread: MemoryRun[] = [];
     const buffer = (this.#buffer ??= new PageBuffer());
     const space = spaceOf(memory);
     const turn = fairTurns(signal);
     let used = 0;
     for (const run of runs) {
-      if (run.pages === 0) await turn();
       for (let done = 0; done < run.pages;) {
         await turn();
         const address = run.address + done * PAGE_BYTES;
         const wanted = Math.min(BUFFER_PAGES - used, run.pages - done);
         const pages = memory.readPages(buffer.bytes, used * PAGE_BYTES, address, wanted);
         if (pages === 0) {
-          // This page was unmapped meanwhile. Those after it may still exist, and their writes will not be
-          // reported again.
+          // This page was unmapped meanwhile. Those after it may still exist.
+          append(unread, { address, pages: 1 });
           done += 1;
           continue;
         }
@@ -102,5 +103,6 @@ export class PageCopier {
     }
     await writer.flush(buffer.bytes);
     signal.throwIfAborted();
+    return unread;
   }
 }

@@ -7,7 +7,9 @@ export interface RoundFigures {
   readonly cachedPages: number;
   /** Those of the changed pages that belong to processes which no earlier round has met. */
   readonly forkedPages?: number;
-  /** The part of `tookMs` in which the round waited for such processes to be tracked. */
+  /** Pages that a freeze after this round would have to read and compare, changed or not. */
+  readonly comparedPages?: number;
+  /** The part of `tookMs` in which the round waited for such processes to be tracked, and for direct I/O. */
   readonly trackingMs?: number;
   readonly tookMs: number;
 }

@@ -64,8 +64,8 @@ export class PageFetcher implements AsyncDisposable {
     this.#ended ??= this.#follow(this.#over.signal);
   }
 
-  /** Call this when the container runs. From then on all of its pages may be requested. */
-  containerRuns(): void {
+  /** Requests the pages that no process waits for, too. Before the container runs, that delays it. */
+  requestAll(): void {
     this.#runs.resolve();
   }
 

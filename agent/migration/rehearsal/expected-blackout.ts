@@ -12,7 +12,7 @@ import { listFolder, readLink } from "../../native/proc.ts";
 
 /**
  * Estimates the freeze from what this host has learnt in moves. In a rehearsal CRIU does not copy the private
- * memory of processes, unless the host cannot tell which pages were written. It always copies shared memory
+ * memory of processes, unless the host lacks the library for that. It always copies shared memory
  * and deleted files.
  */
 export async function expectedBlackoutMs(
@@ -22,7 +22,7 @@ export async function expectedBlackoutMs(
 ): Promise<number> {
   const pids = cgroup.processes();
   const memoryBytes =
-    writeTracking.kind === "compare"
+    writeTracking.criuLibrary === undefined
       ? (cgroup.ownMemoryBytes() ?? cgroup.memoryBytes())
       : cgroup.sharedMemoryBytes();
   const copiedBytes = memoryBytes + (await deletedBytes(pids, signal));

@@ -1,13 +1,10 @@
 /** Tries out whether CRIU can dump a running container, without moving it. */
 
-import { writeFileSync } from "node:fs";
-
 import { GodwitError } from "../../../proto/contract/error.ts";
 import { Admission } from "../admission/admission.ts";
 import { dump, EXTERNAL_NETNS } from "../../criu/criu.ts";
 import { filled } from "../../pager/lazy-pages.ts";
 import { pageServerHeader } from "../../criu/page-server.ts";
-import { makeParentImage } from "../../criu/dump-files/parent-image.ts";
 import { noteWatchedFiles } from "../../criu/dump-files/watched-files.ts";
 import type { ContainerRuntime } from "../../runtime/container/runtime.ts";
 import type { AgentContext } from "../../agent-context.ts";
@@ -26,7 +23,6 @@ import { shutdownSocket } from "../../native/sockets.ts";
 import type { NetworkPlug } from "../../runtime/network/plug.ts";
 import type { Stragglers } from "../../runtime/network/stragglers.ts";
 import { watchesOf } from "../../criu/watches.ts";
-import type { WriteTracking } from "../../memory/tracking/support.ts";
 import { processOf } from "../../model/address-space.ts";
 
 /**
@@ -74,13 +70,12 @@ export async function rehearseDump(inputs: RehearsalInputs): Promise<void> {
   await using undo = new AsyncDisposableStack();
   undo.defer(() => unmountAndRemove(runtime.paths.images));
   await makeDumpFolder(runtime.paths.images);
-  const waitingDump = undo.use(await PreparedDump.start(host, init.pid));
+  const waitingDump = undo.use(await PreparedDump.start(host, init.pid, runtime.paths.images));
   const plug = await runtime.plug(before);
   const stragglers = await plug.openStragglers(true);
   undo.defer(() => plug.dropStragglers());
   const pids = runtime.cgroup.processes();
   noteWatchedFiles(runtime.paths.images, (await runtime.watchedPaths.find(init.pid, watchesOf(pids))).files);
-  if (host.writeTracking.kind === "soft-dirty") for (const pid of pids) forgetWrites(pid);
   signal.throwIfAborted();
   let frozenAtMs: number | undefined;
   let isDumped = false;
@@ -157,10 +152,8 @@ async function dumpWithoutMemory(
   { host, runtime }: RehearsalInputs,
   { freeze, initPid, link, signal, spec, waitingDump }: DumpOptions,
 ): Promise<void> {
-  const { pageSocket, session } = waitingDump;
-  const isTracked = host.writeTracking.kind !== "compare";
-  if (isTracked) makeParentImage(runtime.paths.images);
-  const pages = dropPages(pageSocket, host.criuVersion, host.writeTracking.kind);
+  const { hasParent, pageSocket, session } = waitingDump;
+  const pages = dropPages(pageSocket, host.criuVersion, hasParent);
   pages.catch(() => shutdownSocket(pageSocket)); // this makes the dump fail
   // Without its page socket CRIU cannot go on. It then reverts its changes and releases the processes.
   const giveUp = (): void => shutdownSocket(pageSocket);
@@ -171,7 +164,7 @@ async function dumpWithoutMemory(
       ...dumpOptionsOf(runtime, spec, initPid),
       session,
       pageSocketIndex: 0,
-      tracked: isTracked,
+      tracked: hasParent,
       onBegun: async () => {
         await freeze();
         runFirst(session.pid);
@@ -197,22 +190,13 @@ async function dumpWithoutMemory(
  * Tells CRIU that the private memory of each process has been sent before. Whatever CRIU still sends, mainly
  * shared memory, is discarded.
  */
-function dropPages(descriptor: number, criuVersion: string, tracking: WriteTracking["kind"]): Promise<void> {
+function dropPages(descriptor: number, criuVersion: string, hasParent: boolean): Promise<void> {
   const buffers = [new PageBuffer(), new PageBuffer()] as const;
   return hearDump({ descriptor, header: pageServerHeader(criuVersion) }, buffers, {
-    opened: (space) => tracking !== "compare" && processOf(space) !== undefined,
+    opened: (space) => hasParent && processOf(space) !== undefined,
     take: () => undefined,
     flush: () => Promise.resolve(),
   });
-}
-
-/** Clears the soft-dirty bits of a process, so that CRIU counts only later writes as changes. */
-function forgetWrites(pid: number): void {
-  try {
-    writeFileSync(`/proc/${pid}/clear_refs`, "4");
-  } catch {
-    // The process has ended.
-  }
 }
 
 /**

@@ -82,6 +82,8 @@ export class CopyPilot implements Disposable {
   readonly #cpuAtBegin: number;
   #bytesPerSecond: number | undefined;
   #cpuPercent = 100;
+  /** The last round has measured this; until then the sample counts. */
+  #comparedBytes: number | undefined;
   #usedCpuMillis: number | undefined;
   #ticker: NodeJS.Timeout | undefined;
   #overrunTimer: NodeJS.Timeout | undefined;
@@ -123,6 +125,7 @@ export class CopyPilot implements Disposable {
             mode: order.mode,
             budgetMs: order.blackoutBudgetMs,
             canThrottle: runtime.cgroup.canLimitCpu,
+            verify: order.verify,
             bandwidthBytesPerSecond: bandwidthOf(inputs),
           });
     return new CopyPilot(inputs, move, new AbortController());
@@ -177,7 +180,17 @@ export class CopyPilot implements Disposable {
     return true;
   }
 
-  add({ pages, changedPages, cachedPages, forkedPages = 0, trackingMs = 0, tookMs }: RoundFigures): void {
+  add(round: RoundFigures): void {
+    const {
+      pages,
+      changedPages,
+      cachedPages,
+      comparedPages = 0,
+      forkedPages = 0,
+      trackingMs = 0,
+      tookMs,
+    } = round;
+    this.#comparedBytes = comparedPages * PAGE_BYTES;
     this.#rounds.push({ pages, changedPages, forkedPages, tookMs, cpuPercent: this.#cpuPercent });
     const { host, order } = this.#inputs;
     const changedBytes = changedPages * PAGE_BYTES;
@@ -275,7 +288,7 @@ export class CopyPilot implements Disposable {
     const subject = this.#move?.subject;
     return subject === undefined
       ? { memoryBytes: (this.#rounds[0]?.pages ?? 0) * PAGE_BYTES, processes: 1 }
-      : sizeOf(subject);
+      : sizeOf({ ...subject, comparedBytes: this.#comparedBytes ?? subject.comparedBytes ?? 0 });
   }
 
   #slowDown(cpuPercent: number): void {

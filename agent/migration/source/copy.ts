@@ -36,7 +36,7 @@ export async function copyThrough(
   const { signal } = pilot;
   await using undo = new AsyncDisposableStack();
   const writer = new RecordWriter(sender);
-  const waitingDump = undo.use(await PreparedDump.start(host, running.init.pid));
+  const waitingDump = undo.use(await PreparedDump.start(host, running.init.pid, runtime.paths.images));
   await refuseObstacles(running.init.pid, inputs);
   pilot.follow(sender);
   using opened = new DisposableStack();

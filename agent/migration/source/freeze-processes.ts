@@ -9,6 +9,7 @@ import type { ConnectionEnds } from "../../native/socket-queues.ts";
 import { hasUnreadNetlink } from "../../native/netlink-backlog.ts";
 import type { NetworkPlug } from "../../runtime/network/plug.ts";
 import type { Stragglers } from "../../runtime/network/stragglers.ts";
+import { finishAsyncIo } from "./finish-io.ts";
 
 const TRIES = 40;
 /**
@@ -115,8 +116,10 @@ export async function freezeAtRest(
     const fresh = [...exitCodes.keys()].some(isFresh);
     const isAtRest = !arriving && !ending && !fresh && !unread;
     // After this many tries the container stays frozen as it is, and CRIU may still refuse it.
-    if (!vfork && (isAtRest || tries >= TRIES))
+    if (!vfork && (isAtRest || tries >= TRIES)) {
+      await finishAsyncIo(runtime.cgroup, signal);
       return { exitCodes, cutOff: await lastBytesSent(plug, signal) };
+    }
     if (vfork && tries >= TRIES && performance.now() - beganMs > VFORK_MS)
       throw new DumpRefused(
         "a process keeps waiting in vfork, which CRIU cannot dump; try again when the container starts fewer programs",

@@ -11,6 +11,7 @@ import { MigrationPhase } from "../../../proto/gen/godwit/v1/agent.ts";
 import { MigrationMode } from "../../../proto/gen/godwit/v1/spec.ts";
 import {
   CheckpointDescription,
+  Digests,
   RecordKind,
   type RememberedFile,
 } from "../../../proto/gen/godwit/v1/stream.ts";
@@ -18,7 +19,7 @@ import { bootIdOf } from "../../runtime/container/boot-id.ts";
 import { dump } from "../../criu/criu.ts";
 import { correctFiles } from "../../criu/dump-files/correct-files.ts";
 import { pageServerHeader } from "../../criu/page-server.ts";
-import { makeParentImage } from "../../criu/dump-files/parent-image.ts";
+import { restoreHiddenCode } from "../../criu/dump-files/hidden-code.ts";
 import { noteWatchedFiles } from "../../criu/dump-files/watched-files.ts";
 import { isGuest } from "../../model/guest.ts";
 import { sharesLittle } from "../../model/move-costs.ts";
@@ -48,6 +49,7 @@ import { PostcopyRound } from "../pages/postcopy-round.ts";
 import { messageForPeer, reasonOf } from "../reason.ts";
 import type { RecordWriter } from "../files/record-writer.ts";
 import type { RoundFigures } from "../pages/round-figures.ts";
+import { takeDigests } from "../verify/verification.ts";
 import { type AtRest, freezeAtRest, settleConnections, unplug } from "./freeze-processes.ts";
 import type { PreparedDump } from "./prepared-dump.ts";
 
@@ -88,14 +90,15 @@ export class FrozenCopy {
   /** Exit codes of processes that no other process has waited for. */
   #exitCodes: AtRest["exitCodes"] = new Map();
   #socketsSaved: Promise<void> | undefined;
+  readonly #seized = Promise.withResolvers<void>();
 
   constructor(options: FrozenCopyOptions) {
-    const { host, order, runtime } = options.inputs;
+    const { order, runtime } = options.inputs;
     this.#options = options;
     this.#isPostcopy = order.mode === MigrationMode.POSTCOPY;
     this.#lastMemory = options.memory.prepareLast();
     this.#postcopyRound = this.#isPostcopy
-      ? new PostcopyRound(options.job.sender, host.writeTracking.kind, runtime.paths.images)
+      ? new PostcopyRound(options.job.sender, runtime.paths.images)
       : undefined;
   }
 
@@ -176,21 +179,21 @@ export class FrozenCopy {
     const toServe = {
       descriptor: waitingDump.pageSocket,
       header: pageServerHeader(host.criuVersion),
+      hasParent: waitingDump.hasParent,
       pids: runtime.cgroup.processes(),
-      // This lets CRIU get its answer first.
-      begun: setImmediate(),
+      seized: this.#seized.promise,
       signal: job.pilot.signal,
     };
+    // This lets CRIU get its answer first.
+    const begun = setImmediate();
     const { cpuset } = record.spec.limits ?? {};
     const underWay = {
       lastRound: this.#postcopyRound?.serve(toServe) ?? memory.copyFrozen(this.#lastMemory, toServe),
       // The frozen container writes no more output, so this collects all of it.
       output: host.shim.detach(runtime.id),
-      settings: toServe.begun.then(() =>
-        keepSettings(runtime.paths.images, toServe.pids, this.#exitCodes, cpuset),
-      ),
-      remembered: toServe.begun.then(() => this.#findRemembered(withSqlite)),
-      volumes: toServe.begun.then(() => this.#leaveVolumes()),
+      settings: begun.then(() => keepSettings(runtime.paths.images, toServe.pids, this.#exitCodes, cpuset)),
+      remembered: toServe.seized.then(() => this.#findRemembered(withSqlite)),
+      volumes: begun.then(() => this.#leaveVolumes()),
     };
     // These are awaited when the rest is sent, unless something else fails first.
     for (const work of Object.values(underWay)) work.catch(() => undefined);
@@ -201,19 +204,17 @@ export class FrozenCopy {
 
   async #dump(withSqlite: SqliteUsers): Promise<void> {
     const { inputs, link, job, running, waitingDump } = this.#options;
-    const { host, runtime } = inputs;
+    const { runtime } = inputs;
     const { signal } = job.pilot;
     const { init } = running;
     const { pageSocket, session } = waitingDump;
-    const isTracked = host.writeTracking.kind !== "compare";
-    if (isTracked) makeParentImage(runtime.paths.images);
     let underWay: UnderWay | undefined;
     try {
       await dump({
         ...dumpOptionsOf(runtime, inputs.record.spec, init.pid),
         session,
         pageSocketIndex: 0,
-        tracked: isTracked,
+        tracked: waitingDump.hasParent,
         // CRIU takes milliseconds to set itself up, and 60 more for a host's first dump. The container runs meanwhile.
         onBegun: async () => {
           await this.#freeze();
@@ -231,6 +232,8 @@ export class FrozenCopy {
           await this.#socketsSaved;
           unplug(link);
           inputs.progress.stepDone("save the sockets' settings, and unplug");
+          // CRIU gets its answer first, and then works on another core.
+          void setImmediate().then(this.#seized.resolve);
         },
         onDumped: async () => {
           inputs.progress.stepDone("CRIU dumps");
@@ -246,6 +249,7 @@ export class FrozenCopy {
       throw error;
     } finally {
       shutdownSocket(pageSocket);
+      this.#seized.resolve();
       await underWay?.lastRound.catch(() => undefined);
       await (await underWay?.volumes.catch(() => undefined))?.[Symbol.asyncDispose]();
     }
@@ -306,10 +310,12 @@ export class FrozenCopy {
       saveFlows(runtime.paths.images, runtime.attachment.namespacePath);
     if (isGuest(inputs.record.spec)) saveCgroups(runtime.cgroup.v2Folder, runtime.paths.images);
     correctFiles(runtime.paths.images, { isGuest: isGuest(inputs.record.spec) });
+    restoreHiddenCode(runtime.paths.images);
     await writer.writeFiles(runtime.paths.images, listDumpFiles(runtime.paths.images));
     const description = this.#describe({ memoryBytes, ownMemoryBytes, log, partial });
     description.rememberedFiles = await remembered;
     progress.stepDone("correct and send the dump");
+    const verifyMs = inputs.order.verify ? await this.#sendDigests() : 0;
     const sent = (state: "maybe" | "yes"): void => {
       inputs.setStatus(this.#frozen(state));
       if (state === "maybe") pilot.committed();
@@ -326,13 +332,26 @@ export class FrozenCopy {
     });
     const nowMs = performance.now();
     progress.stepDone("wait for the target to have everything", nowMs);
-    pilot.sent(round, nowMs - this.#freezeBeganAt);
+    pilot.sent(round, nowMs - this.#freezeBeganAt - verifyMs);
     progress.figures({
       filesystemBytes: files.bytes + this.#options.volumes.bytes,
-      transferMs: nowMs - dumpedAt,
+      transferMs: nowMs - dumpedAt - verifyMs,
+      verifyMs,
       ...sentSoFar(),
       blackoutMs: nowMs - this.#freezeBeganAt,
     });
+  }
+
+  /** Returns the milliseconds that it has taken. */
+  async #sendDigests(): Promise<number> {
+    const { inputs, job, writer } = this.#options;
+    const { progress, record, runtime } = inputs;
+    const beganAt = performance.now();
+    const container = { spec: record.spec, paths: runtime.paths, signal: job.pilot.signal };
+    const digests = await takeDigests(container, runtime.cgroup.processes());
+    await writer.writePieces(RecordKind.DIGESTS, [Digests.encode(digests).finish()]);
+    progress.stepDone("read all memory and files for the verification");
+    return performance.now() - beganAt;
   }
 
   #describe({ log, memoryBytes, ownMemoryBytes, partial }: Described): CheckpointDescription {

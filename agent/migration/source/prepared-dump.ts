@@ -6,6 +6,8 @@
 import { closeSync } from "node:fs";
 
 import { CriuSession } from "../../criu/criu-session.ts";
+import { hiddenCodeFile } from "../../criu/dump-files/hidden-code.ts";
+import { makeParentImage } from "../../criu/dump-files/parent-image.ts";
 import type { AgentContext } from "../../agent-context.ts";
 import { openStreamPair } from "../../native/sockets.ts";
 
@@ -15,8 +17,11 @@ const PAGE_SOCKET_BYTES = 8 * 1024 * 1024;
 export class PreparedDump implements AsyncDisposable {
   readonly session: CriuSession;
   readonly pageSocket: number;
+  /** The dump's folder has a parent dump, so that CRIU can leave private memory to the agent. */
+  readonly hasParent: boolean;
 
-  private constructor(session: CriuSession, pageSocket: number) {
+  private constructor(session: CriuSession, pageSocket: number, hasParent: boolean) {
+    this.hasParent = hasParent;
     this.session = session;
     this.pageSocket = pageSocket;
   }
@@ -28,8 +33,10 @@ export class PreparedDump implements AsyncDisposable {
       writeTracking,
     }: Pick<AgentContext, "criuPath" | "criuCorrections" | "writeTracking">,
     initPid: number,
+    imagesDir: string,
   ): Promise<PreparedDump> {
-    const trackingLibrary = writeTracking.kind === "write-protect" ? writeTracking.criuLibrary : undefined;
+    const trackingLibrary = writeTracking.criuLibrary;
+    if (trackingLibrary !== undefined) makeParentImage(imagesDir);
     const [pageSocket, criusEnd] = openStreamPair(PAGE_SOCKET_BYTES);
     using opened = new DisposableStack();
     opened.defer(() => closeSync(pageSocket));
@@ -40,9 +47,10 @@ export class PreparedDump implements AsyncDisposable {
         trackingLibrary,
         correctionsLibrary: criuCorrections,
         containerRoot: `/proc/${initPid}/root`,
+        hiddenCodeFile: hiddenCodeFile(imagesDir),
       });
       opened.move();
-      return new PreparedDump(session, pageSocket);
+      return new PreparedDump(session, pageSocket, trackingLibrary !== undefined);
     } finally {
       closeSync(criusEnd);
     }

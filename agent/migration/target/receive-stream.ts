@@ -3,7 +3,7 @@
 import { closeSync, openSync, writeSync } from "node:fs";
 
 import { GodwitError } from "../../../proto/contract/error.ts";
-import { CheckpointDescription, RecordKind } from "../../../proto/gen/godwit/v1/stream.ts";
+import { CheckpointDescription, Digests, RecordKind } from "../../../proto/gen/godwit/v1/stream.ts";
 import { belongsToImage } from "../admission/sent-files.ts";
 import type { LazyPages } from "../../pager/lazy-pages.ts";
 import type { ContainerRuntime } from "../../runtime/container/runtime.ts";
@@ -43,6 +43,8 @@ export interface ReceiveEvents {
 
 export interface Received {
   readonly description: CheckpointDescription;
+  /** Present if the copy is to be verified. */
+  readonly digests: Digests | undefined;
   /** Whether the memory is left to the pager. */
   readonly lazy: boolean;
   readonly processes: number;
@@ -63,6 +65,7 @@ export async function receiveStream(
   let processes = 1;
   let receivedAt = 0;
   let description: CheckpointDescription | undefined;
+  let digests: Digests | undefined;
   let open: { name: string; descriptor: number } | undefined;
   let files = 0;
   let isStill = false;
@@ -148,6 +151,9 @@ export async function receiveStream(
           pages.writeIndexes();
           lazyPages.roundEnded();
           break;
+        case RecordKind.DIGESTS:
+          digests = Digests.decode(await collect(joinedBodies(next.value, iterator), MAX_DIGEST_BYTES));
+          break;
         case RecordKind.DESCRIPTION:
           description = CheckpointDescription.decode(await collect(body));
           log.finish(description.logOffset);
@@ -187,7 +193,7 @@ export async function receiveStream(
   // The last changes go to the disk while CRIU restores the container.
   const synced = unsynced.sync();
   synced.catch(() => undefined); // awaited by the restore, unless something else fails first
-  return { description, lazy, processes, receivedAt, synced };
+  return { description, digests, lazy, processes, receivedAt, synced };
 }
 
 /**
@@ -196,6 +202,8 @@ export async function receiveStream(
  */
 const PAGER_FROM_BYTES = 24 * 1024 * 1024;
 const MAX_IMAGE_FILES = 100_000;
+/** This is enough for 100 GB of memory, or a million files. */
+const MAX_DIGEST_BYTES = 256 * 1024 * 1024;
 
 function writeFully(descriptor: number, bytes: Uint8Array): void {
   for (let written = 0; written < bytes.byteLength;) written += writeSync(descriptor, bytes, written);

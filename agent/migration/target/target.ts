@@ -42,6 +42,7 @@ import { readRecords } from "../../stream/records.ts";
 import { receiveVolumes } from "../../volumes/moving-volumes.ts";
 import { makeDumpFolder } from "../files/dump-folder.ts";
 import { correctRememberedFiles } from "../inodes/remembered-files.ts";
+import { ArrivalCheck } from "./arrival-check.ts";
 import { tellOfImages } from "./preparation.ts";
 import { Offer } from "../offer.ts";
 import { makeWhole } from "./criu-lists.ts";
@@ -131,6 +132,8 @@ export async function receiveFromSource(inputs: TargetInputs, order: MigrationOr
       },
     },
   );
+  if (order.verify && taken.digests === undefined)
+    throw new GodwitError("corrupt", "the move is to be verified, but the source has sent no digests");
   hold.begin();
   volumes[Symbol.dispose]();
   offer?.[Symbol.dispose]();
@@ -147,13 +150,13 @@ export async function restoreReceived(
   inputs: TargetInputs,
   place: RestorePlace,
   lazyPages: LazyPages,
-  { description, lazy, processes, receivedAt, synced }: Received,
+  { description, digests, lazy, processes, receivedAt, synced }: Received,
   options: Pick<RestoreOptions, "closesConnections" | "hold" | "isMounted"> & {
     /** Where the rest of the memory is, if most of it is still on the source. */
     readonly following?: FollowingMemory;
   },
 ): Promise<InitProcess> {
-  const { host, migrationId, progress, runtime } = inputs;
+  const { host, migrationId, progress, record, runtime, signal } = inputs;
   const { following, ...rest } = options;
   const { memoryBytes, ownMemoryBytes } = description;
   progress.figures({ memoryBytes });
@@ -183,7 +186,14 @@ export async function restoreReceived(
     : Promise.resolve();
   filling.catch(() => undefined); // awaited by the restore, unless something else fails first
   const size = { memoryBytes, processes };
+  const fill = async (): Promise<void> => {
+    inputs.following?.requestAll();
+    if (lazy) await lazyPages.fillNow();
+  };
+  const check =
+    digests && new ArrivalCheck({ spec: record.spec, paths: runtime.paths, signal, digests, progress, fill });
   return await place.restore(inputs, description, {
+    check,
     receivedAt,
     lazy,
     filling,
@@ -197,7 +207,7 @@ export async function restoreReceived(
           took: (ms) => {
             const contents = contentsOf(runtime.cgroup.processes(), description.watchedFiles);
             const whole = { ...size, ...contents };
-            host.costs.learn((costs) => learnArrival(costs, whole, ms));
+            host.costs.learn((costs) => learnArrival(costs, whole, ms - (check?.tookMs ?? 0)));
           },
         }),
   });
@@ -223,6 +233,7 @@ interface RestoreOptions {
   readonly closesConnections?: boolean;
   readonly receivedAt: number;
   readonly lazy: boolean;
+  readonly check?: ArrivalCheck | undefined;
   /** Whether the root file system has been mounted. */
   readonly isMounted?: boolean;
   /** Packets that were sent to the container while it was frozen. */
@@ -307,7 +318,7 @@ export class RestorePlace implements AsyncDisposable {
     options: RestoreOptions,
   ): Promise<InitProcess> {
     const { closesConnections = false, receivedAt, lazy, hold, isMounted, filling, synced, took } = options;
-    const { pagerDied } = options;
+    const { check, pagerDied } = options;
     const { host, runtime, record, migrationId, progress } = inputs;
     progress.beginTrace(receivedAt);
     if (isMounted !== true) await runtime.mountRootfs(record, inputs.signal);
@@ -317,6 +328,7 @@ export class RestorePlace implements AsyncDisposable {
     this.#admission.admit(description, EXTERNAL_NETNS);
     keepBootId(runtime.paths, description.bootId);
     progress.stepDone("check the dump");
+    await check?.files();
     const enterCgroups = isGuest(record.spec)
       ? restoreCgroups(runtime.cgroup.v2Folder, runtime.paths.images)
       : undefined;
@@ -373,6 +385,7 @@ export class RestorePlace implements AsyncDisposable {
         if (!closesConnections)
           refuseGrowthOverLimit(runtime.cgroup, restored, description, record.spec.limits);
         enterCgroups?.(restored);
+        await check?.memory(restored);
         completeVdsos(init.pid, restored, description.platform?.vdsoOutline === host.platform.vdsoOutline);
         await correctRememberedFiles(description.rememberedFiles, restored);
         await attached;

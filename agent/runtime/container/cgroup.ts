@@ -241,12 +241,7 @@ export class ContainerCgroup {
   async freeze(signal: AbortSignal): Promise<void> {
     const deadlineMs = performance.now() + FREEZE_DEADLINE_MS;
     // A process cannot be frozen while it waits for throttled I/O, and the others would wait for it.
-    using lifted = new DisposableStack();
-    if (this.#io !== undefined) {
-      const { disk, rates } = this.#io;
-      lifted.defer(() => this.limitIo(rates, disk));
-      this.limitIo({}, disk);
-    }
+    using _ = this.liftIoRates();
     for (let round = 0; ; round += 1) {
       signal.throwIfAborted();
       // v1: a freezer that stays in the state FREEZING must be asked again, as the kernel documents.
@@ -436,6 +431,16 @@ export class ContainerCgroup {
   limitIo(rates: Rates, disk: string): void {
     this.#io = { rates, disk };
     for (const setting of ioSettings(rates, disk, this.#v2)) this.#set(setting);
+  }
+
+  /** Lets I/O that waits for the container's rates go ahead, until the result is disposed. */
+  liftIoRates(): Disposable {
+    const lifted = new DisposableStack();
+    if (this.#io === undefined) return lifted;
+    const { disk, rates } = this.#io;
+    lifted.defer(() => this.limitIo(rates, disk));
+    this.limitIo({}, disk);
+    return lifted;
   }
 
   weighIo(weight: number | undefined, sharing: DiskSharing): void {

@@ -58,6 +58,11 @@ export interface PackOptions {
   readonly blocks?: SentBlocks;
   /** Set when a later copy will build upon this one. The files of a frozen container are then remembered as well. */
   readonly isBuiltUpon?: boolean;
+  /**
+   * Wall clock at which the caller looked for files that change without their times. A file that has changed
+   * since may have become one of them, so its stamp is not settled. Default: when the file is read.
+   */
+  readonly lookedAtMs?: number | undefined;
 }
 
 /**
@@ -76,7 +81,7 @@ export async function* packLayer(
   const reader = new BlockReader();
   for await (const path of paths === "all" ? everyPath(root, options.signal) : paths) {
     options.signal.throwIfAborted();
-    using source = openSource(root, path, links);
+    using source = openSource(root, path, links, options.lookedAtMs ?? Date.now());
     if (source === undefined) {
       if (options.tolerateVanished) continue;
       throw new GodwitError("internal", `'${path}' vanished from the layer although its container is frozen`);
@@ -186,11 +191,15 @@ const isGone = (error: unknown): boolean =>
   ["ENOENT", "ENOTDIR", "ELOOP", "ENXIO", "EINVAL"].includes((error as NodeJS.ErrnoException).code ?? "");
 
 /** Opens and describes an entry. Returns undefined when it is gone, or has become another kind of file meanwhile. */
-function openSource(root: Buffer, path: string, links: ReadonlyMap<bigint, string>): Source | undefined {
+function openSource(
+  root: Buffer,
+  path: string,
+  links: ReadonlyMap<bigint, string>,
+  nowMs: number,
+): Source | undefined {
   const full = atPath(root, joinPath(splitPath(path)));
   let descriptor: number | undefined;
   try {
-    const nowMs = Date.now();
     let stats = statEntry(full);
     if (stats === undefined) return undefined;
     if (stats.isFile()) {

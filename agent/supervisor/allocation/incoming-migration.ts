@@ -177,7 +177,7 @@ export class IncomingMigration {
     } else if (this.#following === undefined) {
       this.#following = this.#followingOf(order, Date.now());
       this.#following.begin();
-      this.#following.containerRuns();
+      this.#following.requestAll();
       this.#container.changed();
     }
   }
@@ -367,7 +367,7 @@ export class IncomingMigration {
       dumped: true,
       ...(following === undefined ? {} : { following }),
     });
-    this.#following?.containerRuns();
+    this.#following?.requestAll();
     if (progress !== undefined) this.#tell(progress);
     this.dropImage();
   }

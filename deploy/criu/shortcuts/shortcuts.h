@@ -23,6 +23,11 @@ int list_mappings(int program, pid_t pid);
 /* Returns a descriptor with the lines of /proc/PID/smaps that CRIU reads, or -1. `folder` is /proc/PID. */
 int open_short_smaps(int folder);
 
+/* Returns the PID of a descriptor of /proc/PID, or 0 for another folder. */
+pid_t process_of(int folder);
+/* Takes a descriptor with the lines of smaps, and returns one with corrected lines, or -1 (../guarded-code.c). */
+int hide_guarded_code(int folder, int smaps);
+
 /* Notes that a traced thread was told to continue. */
 void note_resumed(pid_t pid);
 

@@ -91,14 +91,21 @@ static int open_lines(int folder, pid_t pid, uint64_t *met)
 	return -1;
 }
 
-int open_short_smaps(int folder)
+pid_t process_of(int folder)
 {
 	char link[32], target[32] = "";
 	int pid, length = 0;
-	uint64_t met = 0;
 	snprintf(link, sizeof(link), "/proc/self/fd/%d", folder);
-	if (program < 0 || readlink(link, target, sizeof(target) - 1) < 0 ||
-	    sscanf(target, "/proc/%d%n", &pid, &length) != 1 || target[length] != 0)
+	if (readlink(link, target, sizeof(target) - 1) < 0 || sscanf(target, "/proc/%d%n", &pid, &length) != 1)
+		return 0;
+	return target[length] == 0 ? pid : 0;
+}
+
+int open_short_smaps(int folder)
+{
+	uint64_t met = 0;
+	pid_t pid = program < 0 ? 0 : process_of(folder);
+	if (pid == 0)
 		return -1;
 	int lines = open_lines(folder, pid, &met);
 	if (lines < 0 || (met & ~trusted) == 0)

@@ -33,7 +33,7 @@ export class PageFetcher implements AsyncDisposable {
   begin(): void {
     this.#ended ??= this.#follow(this.#over.signal);
   }
-  containerRuns(): void {
+  requestAll(): void {
     this.#runs.resolve();
   }
 

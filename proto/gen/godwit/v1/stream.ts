@@ -120,6 +120,8 @@ export const RecordKind = {
   VOLUME_SNAPSHOT: "RECORD_KIND_VOLUME_SNAPSHOT",
   /** VOLUME_ROUND - A VolumeRound, which follows the snapshots of one round. `name` is the volume's id. */
   VOLUME_ROUND: "RECORD_KIND_VOLUME_ROUND",
+  /** DIGESTS - A part of the Digests of a verified copy; an empty one ends them. */
+  DIGESTS: "RECORD_KIND_DIGESTS",
 } as const;
 
 export type RecordKind = typeof RecordKind[keyof typeof RecordKind];
@@ -141,6 +143,7 @@ export namespace RecordKind {
   export type PACKET = typeof RecordKind.PACKET;
   export type VOLUME_SNAPSHOT = typeof RecordKind.VOLUME_SNAPSHOT;
   export type VOLUME_ROUND = typeof RecordKind.VOLUME_ROUND;
+  export type DIGESTS = typeof RecordKind.DIGESTS;
 }
 
 export function recordKindFromJSON(object: any): RecordKind {
@@ -193,6 +196,9 @@ export function recordKindFromJSON(object: any): RecordKind {
     case 361:
     case "RECORD_KIND_VOLUME_ROUND":
       return RecordKind.VOLUME_ROUND;
+    case 480:
+    case "RECORD_KIND_DIGESTS":
+      return RecordKind.DIGESTS;
     default:
       throw new globalThis.Error("Unrecognized enum value " + object + " for enum RecordKind");
   }
@@ -232,6 +238,8 @@ export function recordKindToJSON(object: RecordKind): string {
       return "RECORD_KIND_VOLUME_SNAPSHOT";
     case RecordKind.VOLUME_ROUND:
       return "RECORD_KIND_VOLUME_ROUND";
+    case RecordKind.DIGESTS:
+      return "RECORD_KIND_DIGESTS";
     default:
       throw new globalThis.Error("Unrecognized enum value " + object + " for enum RecordKind");
   }
@@ -271,6 +279,8 @@ export function recordKindToNumber(object: RecordKind): number {
       return 360;
     case RecordKind.VOLUME_ROUND:
       return 361;
+    case RecordKind.DIGESTS:
+      return 480;
     default:
       throw new globalThis.Error("Unrecognized enum value " + object + " for enum RecordKind");
   }
@@ -372,6 +382,68 @@ export interface RememberedFile {
   /** The process that has the file open, and its descriptor; -100 stands for its working directory. */
   holderPid: number;
   descriptor: number;
+}
+
+/** The content of a frozen container, which the target of a verified copy compares with what it has restored. */
+export interface Digests {
+  processes: ProcessDigest[];
+  /**
+   * Contents of files and shared memory, as far as they are mapped or open after their deletion. Each stands
+   * here once, however many processes have it.
+   */
+  contents: PageSums[];
+  files: FileDigest[];
+}
+
+/** The CRC-32 of each page that is not all zeros. Pages are counted from the start of their region, and rise. */
+export interface PageSums {
+  pages: number[];
+  sums: number[];
+}
+
+export interface ProcessDigest {
+  /** inside the container */
+  pid: number;
+  /** by rising address */
+  regions: RegionDigest[];
+  deletedFiles: DeletedFileDigest[];
+}
+
+/** Adjacent mappings that differ in nothing but their addresses. */
+export interface RegionDigest {
+  start: number;
+  end: number;
+  /** as in /proc/PID/maps: "rw-p" */
+  access: string;
+  /** for messages only */
+  name: string;
+  /** Index in Digests.contents of what the mapped file or shared memory holds. Absent: nothing is mapped. */
+  content?:
+    | number
+    | undefined;
+  /** The process's own pages, also those of zeros, where they differ from that. */
+  own: PageSums | undefined;
+  guardPages: number[];
+  /** Equal for regions that share their memory; counted from 1 in the order of appearance. 0: private. */
+  segment: number;
+}
+
+export interface DeletedFileDigest {
+  descriptor: number;
+  /** index in Digests.contents */
+  content: number;
+}
+
+export interface FileDigest {
+  /** as the container sees it */
+  path: Buffer;
+  /** such as "mode" and "content" */
+  facts: { [key: string]: string };
+}
+
+export interface FileDigest_FactsEntry {
+  key: string;
+  value: string;
 }
 
 function createBaseChunk(): Chunk {
@@ -1413,6 +1485,813 @@ export const RememberedFile: MessageFns<RememberedFile> = {
   },
 };
 
+function createBaseDigests(): Digests {
+  return { processes: [], contents: [], files: [] };
+}
+
+export const Digests: MessageFns<Digests> = {
+  encode(message: Digests, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    for (const v of message.processes) {
+      ProcessDigest.encode(v!, writer.uint32(10).fork()).join();
+    }
+    for (const v of message.contents) {
+      PageSums.encode(v!, writer.uint32(18).fork()).join();
+    }
+    for (const v of message.files) {
+      FileDigest.encode(v!, writer.uint32(26).fork()).join();
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): Digests {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseDigests();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.processes.push(ProcessDigest.decode(reader, reader.uint32()));
+            continue;
+          }
+          case 2: {
+            if (tag !== 18) {
+              break;
+            }
+
+            message.contents.push(PageSums.decode(reader, reader.uint32()));
+            continue;
+          }
+          case 3: {
+            if (tag !== 26) {
+              break;
+            }
+
+            message.files.push(FileDigest.decode(reader, reader.uint32()));
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  fromJSON(object: any): Digests {
+    return {
+      processes: globalThis.Array.isArray(object?.processes)
+        ? object.processes.map((e: any) => ProcessDigest.fromJSON(e))
+        : [],
+      contents: globalThis.Array.isArray(object?.contents) ? object.contents.map((e: any) => PageSums.fromJSON(e)) : [],
+      files: globalThis.Array.isArray(object?.files) ? object.files.map((e: any) => FileDigest.fromJSON(e)) : [],
+    };
+  },
+
+  toJSON(message: Digests): unknown {
+    const obj: any = {};
+    if (message.processes?.length) {
+      obj.processes = message.processes.map((e) => ProcessDigest.toJSON(e));
+    }
+    if (message.contents?.length) {
+      obj.contents = message.contents.map((e) => PageSums.toJSON(e));
+    }
+    if (message.files?.length) {
+      obj.files = message.files.map((e) => FileDigest.toJSON(e));
+    }
+    return obj;
+  },
+
+  create(base?: DeepPartial<Digests>): Digests {
+    return Digests.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<Digests>): Digests {
+    const message = createBaseDigests();
+    message.processes = object.processes?.map((e) => ProcessDigest.fromPartial(e)) || [];
+    message.contents = object.contents?.map((e) => PageSums.fromPartial(e)) || [];
+    message.files = object.files?.map((e) => FileDigest.fromPartial(e)) || [];
+    return message;
+  },
+};
+
+function createBasePageSums(): PageSums {
+  return { pages: [], sums: [] };
+}
+
+export const PageSums: MessageFns<PageSums> = {
+  encode(message: PageSums, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.pages.length !== 0) {
+      writer.uint32(10).fork();
+      for (const v of message.pages) {
+        writer.uint64(v);
+      }
+      writer.join();
+    }
+    if (message.sums.length !== 0) {
+      writer.uint32(18).fork();
+      for (const v of message.sums) {
+        writer.fixed32(v);
+      }
+      writer.join();
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): PageSums {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBasePageSums();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag === 8) {
+              message.pages.push(longToNumber(reader.uint64()));
+
+              continue;
+            }
+
+            if (tag === 10) {
+              const end2 = reader.uint32() + reader.pos;
+              while (reader.pos < end2) {
+                message.pages.push(longToNumber(reader.uint64()));
+              }
+
+              continue;
+            }
+
+            break;
+          }
+          case 2: {
+            if (tag === 21) {
+              message.sums.push(reader.fixed32());
+
+              continue;
+            }
+
+            if (tag === 18) {
+              const end2 = reader.uint32() + reader.pos;
+              while (reader.pos < end2) {
+                message.sums.push(reader.fixed32());
+              }
+
+              continue;
+            }
+
+            break;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  fromJSON(object: any): PageSums {
+    return {
+      pages: globalThis.Array.isArray(object?.pages) ? object.pages.map((e: any) => globalThis.Number(e)) : [],
+      sums: globalThis.Array.isArray(object?.sums) ? object.sums.map((e: any) => globalThis.Number(e)) : [],
+    };
+  },
+
+  toJSON(message: PageSums): unknown {
+    const obj: any = {};
+    if (message.pages?.length) {
+      obj.pages = message.pages.map((e) => Math.round(e));
+    }
+    if (message.sums?.length) {
+      obj.sums = message.sums.map((e) => Math.round(e));
+    }
+    return obj;
+  },
+
+  create(base?: DeepPartial<PageSums>): PageSums {
+    return PageSums.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<PageSums>): PageSums {
+    const message = createBasePageSums();
+    message.pages = object.pages?.map((e) => e) || [];
+    message.sums = object.sums?.map((e) => e) || [];
+    return message;
+  },
+};
+
+function createBaseProcessDigest(): ProcessDigest {
+  return { pid: 0, regions: [], deletedFiles: [] };
+}
+
+export const ProcessDigest: MessageFns<ProcessDigest> = {
+  encode(message: ProcessDigest, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.pid !== 0) {
+      writer.uint32(8).uint32(message.pid);
+    }
+    for (const v of message.regions) {
+      RegionDigest.encode(v!, writer.uint32(18).fork()).join();
+    }
+    for (const v of message.deletedFiles) {
+      DeletedFileDigest.encode(v!, writer.uint32(26).fork()).join();
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): ProcessDigest {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseProcessDigest();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 8) {
+              break;
+            }
+
+            message.pid = reader.uint32();
+            continue;
+          }
+          case 2: {
+            if (tag !== 18) {
+              break;
+            }
+
+            message.regions.push(RegionDigest.decode(reader, reader.uint32()));
+            continue;
+          }
+          case 3: {
+            if (tag !== 26) {
+              break;
+            }
+
+            message.deletedFiles.push(DeletedFileDigest.decode(reader, reader.uint32()));
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  fromJSON(object: any): ProcessDigest {
+    return {
+      pid: isSet(object.pid) ? globalThis.Number(object.pid) : 0,
+      regions: globalThis.Array.isArray(object?.regions)
+        ? object.regions.map((e: any) => RegionDigest.fromJSON(e))
+        : [],
+      deletedFiles: globalThis.Array.isArray(object?.deletedFiles)
+        ? object.deletedFiles.map((e: any) => DeletedFileDigest.fromJSON(e))
+        : globalThis.Array.isArray(object?.deleted_files)
+        ? object.deleted_files.map((e: any) => DeletedFileDigest.fromJSON(e))
+        : [],
+    };
+  },
+
+  toJSON(message: ProcessDigest): unknown {
+    const obj: any = {};
+    if (message.pid !== 0) {
+      obj.pid = Math.round(message.pid);
+    }
+    if (message.regions?.length) {
+      obj.regions = message.regions.map((e) => RegionDigest.toJSON(e));
+    }
+    if (message.deletedFiles?.length) {
+      obj.deletedFiles = message.deletedFiles.map((e) => DeletedFileDigest.toJSON(e));
+    }
+    return obj;
+  },
+
+  create(base?: DeepPartial<ProcessDigest>): ProcessDigest {
+    return ProcessDigest.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<ProcessDigest>): ProcessDigest {
+    const message = createBaseProcessDigest();
+    message.pid = object.pid ?? 0;
+    message.regions = object.regions?.map((e) => RegionDigest.fromPartial(e)) || [];
+    message.deletedFiles = object.deletedFiles?.map((e) => DeletedFileDigest.fromPartial(e)) || [];
+    return message;
+  },
+};
+
+function createBaseRegionDigest(): RegionDigest {
+  return { start: 0, end: 0, access: "", name: "", content: undefined, own: undefined, guardPages: [], segment: 0 };
+}
+
+export const RegionDigest: MessageFns<RegionDigest> = {
+  encode(message: RegionDigest, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.start !== 0) {
+      writer.uint32(8).uint64(message.start);
+    }
+    if (message.end !== 0) {
+      writer.uint32(16).uint64(message.end);
+    }
+    if (message.access !== "") {
+      writer.uint32(26).string(message.access);
+    }
+    if (message.name !== "") {
+      writer.uint32(34).string(message.name);
+    }
+    if (message.content !== undefined) {
+      writer.uint32(40).uint32(message.content);
+    }
+    if (message.own !== undefined) {
+      PageSums.encode(message.own, writer.uint32(50).fork()).join();
+    }
+    if (message.guardPages.length !== 0) {
+      writer.uint32(58).fork();
+      for (const v of message.guardPages) {
+        writer.uint64(v);
+      }
+      writer.join();
+    }
+    if (message.segment !== 0) {
+      writer.uint32(64).uint32(message.segment);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): RegionDigest {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseRegionDigest();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 8) {
+              break;
+            }
+
+            message.start = longToNumber(reader.uint64());
+            continue;
+          }
+          case 2: {
+            if (tag !== 16) {
+              break;
+            }
+
+            message.end = longToNumber(reader.uint64());
+            continue;
+          }
+          case 3: {
+            if (tag !== 26) {
+              break;
+            }
+
+            message.access = reader.string();
+            continue;
+          }
+          case 4: {
+            if (tag !== 34) {
+              break;
+            }
+
+            message.name = reader.string();
+            continue;
+          }
+          case 5: {
+            if (tag !== 40) {
+              break;
+            }
+
+            message.content = reader.uint32();
+            continue;
+          }
+          case 6: {
+            if (tag !== 50) {
+              break;
+            }
+
+            message.own = PageSums.decode(reader, reader.uint32());
+            continue;
+          }
+          case 7: {
+            if (tag === 56) {
+              message.guardPages.push(longToNumber(reader.uint64()));
+
+              continue;
+            }
+
+            if (tag === 58) {
+              const end2 = reader.uint32() + reader.pos;
+              while (reader.pos < end2) {
+                message.guardPages.push(longToNumber(reader.uint64()));
+              }
+
+              continue;
+            }
+
+            break;
+          }
+          case 8: {
+            if (tag !== 64) {
+              break;
+            }
+
+            message.segment = reader.uint32();
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  fromJSON(object: any): RegionDigest {
+    return {
+      start: isSet(object.start) ? globalThis.Number(object.start) : 0,
+      end: isSet(object.end) ? globalThis.Number(object.end) : 0,
+      access: isSet(object.access) ? globalThis.String(object.access) : "",
+      name: isSet(object.name) ? globalThis.String(object.name) : "",
+      content: isSet(object.content) ? globalThis.Number(object.content) : undefined,
+      own: isSet(object.own) ? PageSums.fromJSON(object.own) : undefined,
+      guardPages: globalThis.Array.isArray(object?.guardPages)
+        ? object.guardPages.map((e: any) => globalThis.Number(e))
+        : globalThis.Array.isArray(object?.guard_pages)
+        ? object.guard_pages.map((e: any) => globalThis.Number(e))
+        : [],
+      segment: isSet(object.segment) ? globalThis.Number(object.segment) : 0,
+    };
+  },
+
+  toJSON(message: RegionDigest): unknown {
+    const obj: any = {};
+    if (message.start !== 0) {
+      obj.start = Math.round(message.start);
+    }
+    if (message.end !== 0) {
+      obj.end = Math.round(message.end);
+    }
+    if (message.access !== "") {
+      obj.access = message.access;
+    }
+    if (message.name !== "") {
+      obj.name = message.name;
+    }
+    if (message.content !== undefined) {
+      obj.content = Math.round(message.content);
+    }
+    if (message.own !== undefined) {
+      obj.own = PageSums.toJSON(message.own);
+    }
+    if (message.guardPages?.length) {
+      obj.guardPages = message.guardPages.map((e) => Math.round(e));
+    }
+    if (message.segment !== 0) {
+      obj.segment = Math.round(message.segment);
+    }
+    return obj;
+  },
+
+  create(base?: DeepPartial<RegionDigest>): RegionDigest {
+    return RegionDigest.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<RegionDigest>): RegionDigest {
+    const message = createBaseRegionDigest();
+    message.start = object.start ?? 0;
+    message.end = object.end ?? 0;
+    message.access = object.access ?? "";
+    message.name = object.name ?? "";
+    message.content = object.content ?? undefined;
+    message.own = (object.own !== undefined && object.own !== null) ? PageSums.fromPartial(object.own) : undefined;
+    message.guardPages = object.guardPages?.map((e) => e) || [];
+    message.segment = object.segment ?? 0;
+    return message;
+  },
+};
+
+function createBaseDeletedFileDigest(): DeletedFileDigest {
+  return { descriptor: 0, content: 0 };
+}
+
+export const DeletedFileDigest: MessageFns<DeletedFileDigest> = {
+  encode(message: DeletedFileDigest, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.descriptor !== 0) {
+      writer.uint32(8).uint32(message.descriptor);
+    }
+    if (message.content !== 0) {
+      writer.uint32(16).uint32(message.content);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): DeletedFileDigest {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseDeletedFileDigest();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 8) {
+              break;
+            }
+
+            message.descriptor = reader.uint32();
+            continue;
+          }
+          case 2: {
+            if (tag !== 16) {
+              break;
+            }
+
+            message.content = reader.uint32();
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  fromJSON(object: any): DeletedFileDigest {
+    return {
+      descriptor: isSet(object.descriptor) ? globalThis.Number(object.descriptor) : 0,
+      content: isSet(object.content) ? globalThis.Number(object.content) : 0,
+    };
+  },
+
+  toJSON(message: DeletedFileDigest): unknown {
+    const obj: any = {};
+    if (message.descriptor !== 0) {
+      obj.descriptor = Math.round(message.descriptor);
+    }
+    if (message.content !== 0) {
+      obj.content = Math.round(message.content);
+    }
+    return obj;
+  },
+
+  create(base?: DeepPartial<DeletedFileDigest>): DeletedFileDigest {
+    return DeletedFileDigest.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<DeletedFileDigest>): DeletedFileDigest {
+    const message = createBaseDeletedFileDigest();
+    message.descriptor = object.descriptor ?? 0;
+    message.content = object.content ?? 0;
+    return message;
+  },
+};
+
+function createBaseFileDigest(): FileDigest {
+  return { path: Buffer.alloc(0), facts: {} };
+}
+
+export const FileDigest: MessageFns<FileDigest> = {
+  encode(message: FileDigest, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.path.length !== 0) {
+      writer.uint32(10).bytes(message.path);
+    }
+    globalThis.Object.entries(message.facts).forEach(([key, value]: [string, string]) => {
+      FileDigest_FactsEntry.encode({ key: key as any, value }, writer.uint32(18).fork()).join();
+    });
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): FileDigest {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseFileDigest();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.path = Buffer.from(reader.bytes());
+            continue;
+          }
+          case 2: {
+            if (tag !== 18) {
+              break;
+            }
+
+            const entry2 = FileDigest_FactsEntry.decode(reader, reader.uint32());
+            if (entry2.value !== undefined) {
+              message.facts[entry2.key] = entry2.value;
+            }
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  fromJSON(object: any): FileDigest {
+    return {
+      path: isSet(object.path) ? Buffer.from(bytesFromBase64(object.path)) : Buffer.alloc(0),
+      facts: isObject(object.facts)
+        ? (globalThis.Object.entries(object.facts) as [string, any][]).reduce(
+          (acc: { [key: string]: string }, [key, value]: [string, any]) => {
+            globalThis.Object.defineProperty(acc, key, {
+              value: globalThis.String(value),
+              enumerable: true,
+              configurable: true,
+              writable: true,
+            });
+            return acc;
+          },
+          {},
+        )
+        : {},
+    };
+  },
+
+  toJSON(message: FileDigest): unknown {
+    const obj: any = {};
+    if (message.path.length !== 0) {
+      obj.path = base64FromBytes(message.path);
+    }
+    if (message.facts) {
+      const entries = globalThis.Object.entries(message.facts) as [string, string][];
+      if (entries.length > 0) {
+        obj.facts = {};
+        entries.forEach(([k, v]) => {
+          obj.facts[k] = v;
+        });
+      }
+    }
+    return obj;
+  },
+
+  create(base?: DeepPartial<FileDigest>): FileDigest {
+    return FileDigest.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<FileDigest>): FileDigest {
+    const message = createBaseFileDigest();
+    message.path = object.path ?? Buffer.alloc(0);
+    message.facts = (globalThis.Object.entries(object.facts ?? {}) as [string, string][]).reduce(
+      (acc: { [key: string]: string }, [key, value]: [string, string]) => {
+        if (value !== undefined) {
+          acc[key] = globalThis.String(value);
+        }
+        return acc;
+      },
+      {},
+    );
+    return message;
+  },
+};
+
+function createBaseFileDigest_FactsEntry(): FileDigest_FactsEntry {
+  return { key: "", value: "" };
+}
+
+export const FileDigest_FactsEntry: MessageFns<FileDigest_FactsEntry> = {
+  encode(message: FileDigest_FactsEntry, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.key !== "") {
+      writer.uint32(10).string(message.key);
+    }
+    if (message.value !== "") {
+      writer.uint32(18).string(message.value);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): FileDigest_FactsEntry {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseFileDigest_FactsEntry();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.key = reader.string();
+            continue;
+          }
+          case 2: {
+            if (tag !== 18) {
+              break;
+            }
+
+            message.value = reader.string();
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  fromJSON(object: any): FileDigest_FactsEntry {
+    return {
+      key: isSet(object.key) ? globalThis.String(object.key) : "",
+      value: isSet(object.value) ? globalThis.String(object.value) : "",
+    };
+  },
+
+  toJSON(message: FileDigest_FactsEntry): unknown {
+    const obj: any = {};
+    if (message.key !== "") {
+      obj.key = message.key;
+    }
+    if (message.value !== "") {
+      obj.value = message.value;
+    }
+    return obj;
+  },
+
+  create(base?: DeepPartial<FileDigest_FactsEntry>): FileDigest_FactsEntry {
+    return FileDigest_FactsEntry.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<FileDigest_FactsEntry>): FileDigest_FactsEntry {
+    const message = createBaseFileDigest_FactsEntry();
+    message.key = object.key ?? "";
+    message.value = object.value ?? "";
+    return message;
+  },
+};
+
 function bytesFromBase64(b64: string): Uint8Array {
   return Uint8Array.from(globalThis.Buffer.from(b64, "base64"));
 }
@@ -1439,6 +2318,10 @@ function longToNumber(int64: { toString(): string }): number {
     throw new globalThis.Error("Value is smaller than Number.MIN_SAFE_INTEGER");
   }
   return num;
+}
+
+function isObject(value: any): boolean {
+  return typeof value === "object" && value !== null;
 }
 
 function isSet(value: any): boolean {

@@ -1,0 +1,106 @@
+/**
+ * Marks written pages by their soft-dirty bits, on kernels before 6.7.
+ *
+ * The bits cannot be read and cleared in one step, so every round reads all memory. They spare only the freeze
+ * that work, and not all of it: one write marks a whole huge page, and a mapping that grows is marked as a whole.
+ */
+
+import { closeSync, openSync, readSync, writeFileSync, writeSync } from "node:fs";
+
+import { listFolder, readLink, readText } from "../../native/proc.ts";
+import { type Pages, pagesOf } from "../page-runs.ts";
+import { checkReserved, isSoftDirty, readSteps } from "../pagemap-read.ts";
+import { ProcessMemory } from "../process-memory.ts";
+import { vdsoIn } from "./inject.ts";
+import {
+  allPagesIn,
+  changeablePages,
+  collectPages,
+  type FoundMapping,
+  lookAtMappings,
+  type Turn,
+} from "./look.ts";
+import { isMarkable, type WriteMarks } from "./marks.ts";
+
+const ELF_MAGIC = Buffer.from("\x7fELF", "latin1");
+
+export class SoftDirtyBits implements WriteMarks {
+  #isCleared = false;
+
+  async reset(memory: ProcessMemory, turn: Turn): Promise<readonly Pages[]> {
+    checkReserved(memory.pid, await memory.mappingsInTurns(turn));
+    this.#isCleared = clearBits(memory.pid) && markWitness(memory.pid);
+    return changeablePages(await lookAtMappings(memory, turn));
+  }
+
+  look(memory: ProcessMemory, turn: Turn): Promise<FoundMapping[]> {
+    const areRight = this.#isCleared && hasWitness(memory) && !isMerged(memory.pid);
+    return areRight ? readBits(memory, turn) : lookAtMappings(memory, turn);
+  }
+
+  [Symbol.dispose](): void {
+    // The bits cost the process nothing once they are set.
+  }
+}
+
+const readBits = (memory: ProcessMemory, turn: Turn): Promise<FoundMapping[]> =>
+  lookAtMappings(memory, turn, (mapping) =>
+    isMarkable(mapping)
+      ? collectPages((tell) => readSteps(memory.pagemap, mapping, tell), turn)
+      : allPagesIn(memory, mapping, turn),
+  );
+
+/** Counts the pages that a freeze would have to read, if it came as long after a round as this after `clearBits`. */
+export async function markedPages(pids: readonly number[], turn: Turn): Promise<number> {
+  let pages = 0;
+  for (const pid of pids) {
+    using memory = ProcessMemory.open(pid);
+    if (memory !== undefined)
+      pages += pagesOf(changeablePages(await (isMerged(pid) ? lookAtMappings : readBits)(memory, turn)));
+  }
+  return pages;
+}
+
+/**
+ * Returns whether it has cleared the bits of a process. It leaves one alone that keeps its clear_refs open, as
+ * garbage collectors do that depend on the bits themselves.
+ */
+export function clearBits(pid: number): boolean {
+  const folder = `/proc/${pid}/fd`;
+  if (listFolder(folder).some((name) => readLink(`${folder}/${name}`).endsWith("/clear_refs"))) return false;
+  try {
+    writeFileSync(`/proc/${pid}/clear_refs`, "4");
+    return true;
+  } catch {
+    return false; // the process has ended
+  }
+}
+
+const witnessOf = (pid: number): number | undefined => vdsoIn(readText(`/proc/${pid}/maps`))?.start;
+
+/**
+ * Marks a page that nobody else writes, the first of the vDSO, by writing to it what it holds already. If that
+ * mark is gone later, somebody has cleared the bits in between. Returns whether it could be written.
+ */
+function markWitness(pid: number): boolean {
+  using opened = new DisposableStack();
+  const [address, head] = [witnessOf(pid), Buffer.alloc(ELF_MAGIC.length)];
+  if (address === undefined) return false;
+  try {
+    const memory = opened.adopt(openSync(`/proc/${pid}/mem`, "r+"), closeSync);
+    readSync(memory, head, 0, head.length, address);
+    return head.equals(ELF_MAGIC) && writeSync(memory, head, 0, head.length, address) === head.length;
+  } catch {
+    return false; // the process has ended, or the kernel forbids such writes
+  }
+}
+
+function hasWitness({ pagemap, pid }: ProcessMemory): boolean {
+  const address = witnessOf(pid);
+  return address !== undefined && isSoftDirty(pagemap, address);
+}
+
+/** Tells whether KSM may be at work in a process. A page loses its bit when it is merged with an equal one. */
+const isMerged = (pid: number): boolean =>
+  !/^0?$/.test(readText("/sys/kernel/mm/ksm/run").trim()) &&
+  !/^ksm_rmap_items 0$/m.test(readText(`/proc/${pid}/ksm_stat`));

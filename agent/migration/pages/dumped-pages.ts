@@ -1,0 +1,39 @@
+/** Works out which pages of a process belong into its dump. Pure. */
+
+import { between, endOf, joined, type Pages, union, without } from "../../memory/page-runs.ts";
+import { within } from "../../memory/rising-ranges.ts";
+import type { FoundMapping } from "../../memory/tracking/look.ts";
+
+export interface DumpedPages {
+  /** All of them, sorted by address. */
+  readonly there: readonly Pages[];
+  /** The pages among them that CRIU may change for a moment, or that only it knows of. They are read after the dump. */
+  readonly late: readonly Pages[];
+}
+
+/**
+ * CRIU decides which mappings are dumped: it leaves out its own, and those that the kernel may drop. It need name
+ * only one page of each (deploy/criu/tracking.c). Within a mapping the agent's own look counts, since CRIU takes
+ * a huge page of zeros for content. The vDSO and the rings of AIO lie outside of the mappings that it looks at.
+ *
+ * @param mappings the private mappings of the frozen process
+ * @param named the pages that CRIU has named, in any order
+ */
+export function dumpedPages(mappings: readonly FoundMapping[], named: readonly Pages[]): DumpedPages {
+  const runs = joined(named);
+  const dumped = [...new Set(runs.flatMap((run) => [...within(mappings, run.address, endOf(run))]))];
+  const outside = without(
+    runs,
+    dumped.map(({ start, end }) => between(start, end)),
+  );
+  return {
+    there: union(
+      dumped.flatMap(({ there }) => there),
+      outside,
+    ),
+    late: union(
+      dumped.flatMap(({ executable, there }) => (executable ? there : [])),
+      outside,
+    ),
+  };
+}

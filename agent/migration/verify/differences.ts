@@ -1,0 +1,112 @@
+/** Finds the first difference between the source's digests and the target's, and puts it into words. Pure. */
+
+import { harmless } from "../../../proto/contract/harmless.ts";
+import type {
+  Digests,
+  FileDigest,
+  PageSums,
+  ProcessDigest,
+  RegionDigest,
+} from "../../../proto/gen/godwit/v1/stream.ts";
+import { PAGE_BYTES } from "../../model/page-size.ts";
+
+type Memory = Pick<Digests, "contents" | "processes">;
+/** Returns the pages in which the contents with these indexes differ. */
+type ContentComparer = (expected: number | undefined, found: number | undefined) => number[];
+
+const NOTHING: PageSums = { pages: [], sums: [] };
+
+export function memoryDifference(expected: Memory, found: Memory): string | undefined {
+  const compared = new Map<string, number[]>();
+  const compare: ContentComparer = (one = -1, other = -1) => {
+    const pages =
+      compared.get(`${one} ${other}`) ?? differingPages(expected.contents[one], found.contents[other]);
+    compared.set(`${one} ${other}`, pages);
+    return pages;
+  };
+  const byPid = new Map(found.processes.map((process) => [process.pid, process]));
+  for (const process of expected.processes) {
+    const restored = byPid.get(process.pid);
+    const difference = restored === undefined ? "is missing" : processDifference(process, restored, compare);
+    if (difference !== undefined) return `process ${process.pid} ${difference}`;
+  }
+  return undefined;
+}
+
+function processDifference(
+  expected: ProcessDigest,
+  found: ProcessDigest,
+  compare: ContentComparer,
+): string | undefined {
+  for (const [index, region] of expected.regions.entries()) {
+    const difference = regionDifference(region, found.regions[index], compare);
+    if (difference === undefined) continue;
+    const address = region.start + difference.page * PAGE_BYTES;
+    const name = region.name === "" ? "" : ` (${readable(Buffer.from(region.name, "latin1"))})`;
+    return `differs at 0x${address.toString(16)}${name}: ${difference.how}`;
+  }
+  for (const [index, { content, descriptor }] of expected.deletedFiles.entries()) {
+    const other = found.deletedFiles[index];
+    if (other?.descriptor !== descriptor || compare(content, other.content).length > 0)
+      return `differs in the deleted file that it has open as descriptor ${descriptor}`;
+  }
+  return undefined;
+}
+
+function regionDifference(
+  expected: RegionDigest,
+  found: RegionDigest | undefined,
+  compare: ContentComparer,
+): { readonly page: number; readonly how: string } | undefined {
+  if (found?.start !== expected.start) return { page: 0, how: "nothing is mapped" };
+  if (found.access !== expected.access)
+    return { page: 0, how: `it is mapped ${found.access} instead of ${expected.access}` };
+  if (found.end !== expected.end)
+    return {
+      page: (Math.min(found.end, expected.end) - expected.start) / PAGE_BYTES,
+      how: "another mapping begins",
+    };
+  if (found.segment !== expected.segment)
+    return { page: 0, how: "it is shared with other mappings than before" };
+  const [guard] = new Set(expected.guardPages).symmetricDifference(new Set(found.guardPages));
+  if (guard !== undefined) return { page: guard, how: "only one host has a guard page" };
+  const own = differingPages(expected.own, found.own);
+  const pages = own.length > 0 ? own : compare(expected.content, found.content);
+  const [page] = pages;
+  if (page === undefined) return undefined;
+  const count = pages.length === 1 ? "1 page has" : `${pages.length} pages have`;
+  const lacking = [expected, found].findIndex(
+    (region) => own.length > 0 && !region.own?.pages.includes(page),
+  );
+  const side = lacking < 0 ? "" : `; this one is unwritten on the ${lacking === 0 ? "source" : "target"}`;
+  return { page, how: `${count} other content${side}` };
+}
+
+function differingPages(one = NOTHING, other = NOTHING): number[] {
+  const pages: number[] = [];
+  for (let [at, otherAt] = [0, 0]; at < one.pages.length || otherAt < other.pages.length;) {
+    const [page = Infinity, otherPage = Infinity] = [one.pages[at], other.pages[otherAt]];
+    if (page !== otherPage || one.sums[at] !== other.sums[otherAt]) pages.push(Math.min(page, otherPage));
+    if (page <= otherPage) at += 1;
+    if (otherPage <= page) otherAt += 1;
+  }
+  return pages;
+}
+
+export function fileDifference(
+  expected: readonly FileDigest[],
+  found: readonly FileDigest[],
+): string | undefined {
+  // A mount point is listed twice: in the tree around it, and as the root of its own.
+  const unmatched = Map.groupBy(found, ({ path }) => Buffer.from(path).toString("latin1"));
+  for (const { facts, path } of expected) {
+    const other = unmatched.get(Buffer.from(path).toString("latin1"))?.shift();
+    if (other === undefined) return `${readable(path)} is missing`;
+    const fact = Object.keys({ ...facts, ...other.facts }).find((name) => facts[name] !== other.facts[name]);
+    if (fact !== undefined) return `${readable(path)} differs in its ${fact}`;
+  }
+  const [extra] = unmatched.values().flatMap((digests) => digests);
+  return extra === undefined ? undefined : `${readable(extra.path)} exists only on the target`;
+}
+
+const readable = (path: Uint8Array): string => harmless(Buffer.from(path).toString());

@@ -1,0 +1,97 @@
+/**
+ * Verifies a copy. The source reads all memory and files of the frozen container, the target reads them again in
+ * what it has built, and compares. Neither looks at what was tracked or sent, so a fault in that cannot hide here.
+ */
+
+import { readFileSync } from "node:fs";
+
+import { GodwitError } from "../../../proto/contract/error.ts";
+import { VERIFICATION_FAILED } from "../../../proto/contract/verification.ts";
+import { isVolume } from "../../../proto/contract/volumes.ts";
+import type { ContainerSpec } from "../../../proto/gen/godwit/v1/spec.ts";
+import type { Digests, FileDigest, ProcessDigest } from "../../../proto/gen/godwit/v1/stream.ts";
+import { fieldsOf, imageEntries } from "../../criu/dump-files/image-entries.ts";
+import { innerId } from "../../native/proc.ts";
+import { memoryMountsOf } from "../../runtime/container/memory-mounts.ts";
+import { type ContainerPaths, volumeFolder } from "../../runtime/container/paths.ts";
+import { fileDifference, memoryDifference } from "./differences.ts";
+import { digestFiles } from "./file-digests.ts";
+import { MemoryDigester } from "./memory-digests.ts";
+import type { ByteRange } from "./page-sums.ts";
+
+export interface Verified {
+  readonly spec: ContainerSpec;
+  readonly paths: ContainerPaths;
+  readonly signal: AbortSignal;
+}
+
+/** For the source. CRIU must have written the dump, and still hold the processes. */
+export async function takeDigests(container: Verified, pids: readonly number[]): Promise<Digests> {
+  return { ...(await memoryOf(container, pids)), files: await filesOf(container) };
+}
+
+/** For the target, before the restore, which removes the names that CRIU has given to deleted files. */
+export async function verifyFiles(container: Verified, expected: Digests): Promise<void> {
+  refuse(fileDifference(expected.files, await filesOf(container)));
+}
+
+/** For the target, when the processes have all of their memory and have not run yet. */
+export async function verifyMemory(
+  container: Verified,
+  expected: Digests,
+  pids: readonly number[],
+): Promise<void> {
+  const like = new Map(expected.processes.map((process) => [process.pid, process]));
+  refuse(memoryDifference(expected, await memoryOf(container, pids, like)));
+}
+
+function refuse(difference: string | undefined): void {
+  if (difference !== undefined) throw new GodwitError("corrupt", `${VERIFICATION_FAILED}: ${difference}`);
+}
+
+/** Shared storage is left out: it is not copied, and others may write to it. */
+function filesOf({ paths, signal, spec }: Verified): Promise<FileDigest[]> {
+  const inMemory = memoryMountsOf(spec, paths).map(({ destination, folder }) => ({
+    folder,
+    place: destination,
+  }));
+  const volumes = spec.volumes.flatMap((mount, index) =>
+    isVolume(mount) ? { folder: volumeFolder(paths, index), place: mount.path } : [],
+  );
+  return digestFiles([{ folder: paths.upper, place: "" }, ...inMemory, ...volumes], signal);
+}
+
+async function memoryOf(
+  { paths, signal, spec }: Verified,
+  pids: readonly number[],
+  like?: ReadonlyMap<number, ProcessDigest>,
+): Promise<Omit<Digests, "files">> {
+  const storage = spec.volumes.filter((mount) => !isVolume(mount));
+  const digester = new MemoryDigester({
+    volatileOf: (tid) => rseqAreaOf(paths.images, tid),
+    isForeign: (name) => storage.some(({ path }) => name.startsWith(`${path}/`)),
+    signal,
+  });
+  // CRIU's own process is in the target's cgroup too, but has no pid inside the container.
+  const inside = new Map(pids.map((pid) => [innerId(pid, pid), pid]));
+  const processes: ProcessDigest[] = [];
+  for (const [inner, pid] of [...inside].sort(([a], [b]) => a - b))
+    if (inner !== 0 && like?.has(inner) !== false)
+      processes.push(await digester.digest(pid, like?.get(inner)));
+  return { processes, contents: digester.contents };
+}
+
+const CORE_MAGIC = 0x5505_3847;
+/** Fields of CRIU's core_entry, thread_core_entry and rseq_entry. */
+const Field = { thread: 5, rseq: 15, address: 1, bytes: 2 } as const;
+
+/** Returns where the kernel tells a thread on which CPU it runs (rseq(2)). */
+function rseqAreaOf(imagesDir: string, tid: number): ByteRange | undefined {
+  const [core] = imageEntries(readFileSync(`${imagesDir}/core-${tid}.img`), CORE_MAGIC);
+  const thread = core && fieldsOf(core).bytes.get(Field.thread);
+  const rseq = thread && fieldsOf(thread).bytes.get(Field.rseq);
+  if (rseq === undefined) return undefined;
+  const { numbers } = fieldsOf(rseq);
+  const start = numbers.get(Field.address) ?? 0;
+  return { start, end: start + (numbers.get(Field.bytes) ?? 0) };
+}
