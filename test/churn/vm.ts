@@ -57,6 +57,9 @@ async function prepare(machine: VirtualMachine, image: string): Promise<void> {
   await machine.sh(`set -e
     grep -qF '[always]' /sys/kernel/mm/transparent_hugepage/enabled
     test -e /sys/fs/cgroup/cgroup.controllers
+    # The driver polls, and would otherwise take half of the processor from the cluster.
+    echo +cpu >/sys/fs/cgroup/cgroup.subtree_control
+    echo 10 >/sys/fs/cgroup/system.slice/cpu.weight
     mkdir -p ${quoted(repo)} && mount --bind /opt/godwit/app ${quoted(repo)}
     mount -t tmpfs images /opt/godwit/images
     mkdir /var/cache/upper /var/cache/work
