@@ -49,7 +49,7 @@ import { PostcopyRound } from "../pages/postcopy-round.ts";
 import { messageForPeer, reasonOf } from "../reason.ts";
 import type { RecordWriter } from "../files/record-writer.ts";
 import type { RoundFigures } from "../pages/round-figures.ts";
-import { takeDigests } from "../verify/verification.ts";
+import { droppedPages, takeDigests } from "../verify/verification.ts";
 import { type AtRest, freezeAtRest, settleConnections, unplug } from "./freeze-processes.ts";
 import type { PreparedDump } from "./prepared-dump.ts";
 
@@ -90,6 +90,8 @@ export class FrozenCopy {
   /** Exit codes of processes that no other process has waited for. */
   #exitCodes: AtRest["exitCodes"] = new Map();
   #socketsSaved: Promise<void> | undefined;
+  /** Only for a verification; see droppedPages. */
+  #droppedPages = 0;
   readonly #seized = Promise.withResolvers<void>();
 
   constructor(options: FrozenCopyOptions) {
@@ -149,6 +151,7 @@ export class FrozenCopy {
     // From here on this host changes things that a thaw reverts, and an agent that finds this status thaws
     // the container. Connections that are held off now reach the target.
     await settleConnections(link.plug, init.pid, pilot.signal);
+    if (inputs.order.verify) this.#droppedPages = droppedPages();
     pilot.freezes();
     this.#freezeBeganAt = performance.now();
     inputs.progress.beginTrace(this.#freezeBeganAt);
@@ -348,7 +351,7 @@ export class FrozenCopy {
     const { progress, record, runtime } = inputs;
     const beganAt = performance.now();
     const container = { spec: record.spec, paths: runtime.paths, signal: job.pilot.signal };
-    const digests = await takeDigests(container, runtime.cgroup.processes());
+    const digests = await takeDigests(container, runtime.cgroup.processes(), this.#droppedPages);
     await writer.writePieces(RecordKind.DIGESTS, [Digests.encode(digests).finish()]);
     progress.stepDone("read all memory and files for the verification");
     return performance.now() - beganAt;

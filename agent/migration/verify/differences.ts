@@ -11,75 +11,96 @@ import type {
 import { PAGE_BYTES } from "../../model/page-size.ts";
 
 type Memory = Pick<Digests, "contents" | "processes">;
-/** Returns the pages in which the contents with these indexes differ. */
-type ContentComparer = (expected: number | undefined, found: number | undefined) => number[];
 
 const NOTHING: PageSums = { pages: [], sums: [] };
 
-export function memoryDifference(expected: Memory, found: Memory): string | undefined {
-  const compared = new Map<string, number[]>();
-  const compare: ContentComparer = (one = -1, other = -1) => {
-    const pages =
-      compared.get(`${one} ${other}`) ?? differingPages(expected.contents[one], found.contents[other]);
-    compared.set(`${one} ${other}`, pages);
-    return pages;
-  };
+export function memoryDifference(expected: Omit<Digests, "files">, found: Memory): string | undefined {
+  const comparison = new MemoryComparison(expected, found);
   const byPid = new Map(found.processes.map((process) => [process.pid, process]));
   for (const process of expected.processes) {
     const restored = byPid.get(process.pid);
-    const difference = restored === undefined ? "is missing" : processDifference(process, restored, compare);
+    const difference = restored === undefined ? "is missing" : comparison.ofProcess(process, restored);
     if (difference !== undefined) return `process ${process.pid} ${difference}`;
   }
   return undefined;
 }
 
-function processDifference(
-  expected: ProcessDigest,
-  found: ProcessDigest,
-  compare: ContentComparer,
-): string | undefined {
-  for (const [index, region] of expected.regions.entries()) {
-    const difference = regionDifference(region, found.regions[index], compare);
-    if (difference === undefined) continue;
-    const address = region.start + difference.page * PAGE_BYTES;
-    const name = region.name === "" ? "" : ` (${readable(Buffer.from(region.name, "latin1"))})`;
-    return `differs at 0x${address.toString(16)}${name}: ${difference.how}`;
+class MemoryComparison {
+  readonly #expected: readonly PageSums[];
+  readonly #found: readonly PageSums[];
+  /** The pages in which two contents differ, by their indexes. */
+  readonly #compared = new Map<string, number[]>();
+  /** This many more pages may be zeros on the source alone; see Digests.dropped_pages. */
+  #excused: number;
+
+  constructor(expected: Omit<Digests, "files">, found: Memory) {
+    this.#expected = expected.contents;
+    this.#found = found.contents;
+    this.#excused = expected.droppedPages;
   }
-  for (const [index, { content, descriptor }] of expected.deletedFiles.entries()) {
-    const other = found.deletedFiles[index];
-    if (other?.descriptor !== descriptor || compare(content, other.content).length > 0)
-      return `differs in the deleted file that it has open as descriptor ${descriptor}`;
+
+  ofProcess(expected: ProcessDigest, found: ProcessDigest): string | undefined {
+    for (const [index, region] of expected.regions.entries()) {
+      const other = found.regions[index];
+      const difference = layoutDifference(region, other) ?? (other && this.#ofPages(region, other));
+      if (difference === undefined) continue;
+      const address = region.start + difference.page * PAGE_BYTES;
+      const name = region.name === "" ? "" : ` (${readable(Buffer.from(region.name, "latin1"))})`;
+      return `differs at 0x${address.toString(16)}${name}: ${difference.how}`;
+    }
+    for (const [index, { content, descriptor }] of expected.deletedFiles.entries()) {
+      const other = found.deletedFiles[index];
+      if (other?.descriptor !== descriptor || this.#ofContents(content, other.content).length > 0)
+        return `differs in the deleted file that it has open as descriptor ${descriptor}`;
+    }
+    return undefined;
   }
-  return undefined;
+
+  #ofPages(expected: RegionDigest, found: RegionDigest): Difference | undefined {
+    let own = differingPages(expected.own, found.own);
+    if (own.length > 0 && own.length <= this.#excused && expected.content === undefined) {
+      const written = new Set(expected.own?.pages);
+      this.#excused -= own.length;
+      own = own.filter((page) => written.has(page));
+    }
+    const pages = own.length > 0 ? own : this.#ofContents(expected.content, found.content);
+    const [page] = pages;
+    if (page === undefined) return undefined;
+    const count = pages.length === 1 ? "1 page has" : `${pages.length} pages have`;
+    const lacking = [expected, found].findIndex(
+      (region) => own.length > 0 && !region.own?.pages.includes(page),
+    );
+    const side = lacking < 0 ? "" : `; this one is unwritten on the ${lacking === 0 ? "source" : "target"}`;
+    return { page, how: `${count} other content${side}` };
+  }
+
+  #ofContents(expected = -1, found = -1): number[] {
+    const key = `${expected} ${found}`;
+    const pages = this.#compared.get(key) ?? differingPages(this.#expected[expected], this.#found[found]);
+    this.#compared.set(key, pages);
+    return pages;
+  }
 }
 
-function regionDifference(
-  expected: RegionDigest,
-  found: RegionDigest | undefined,
-  compare: ContentComparer,
-): { readonly page: number; readonly how: string } | undefined {
+interface Difference {
+  /** Counted from the start of the region. */
+  readonly page: number;
+  readonly how: string;
+}
+
+function layoutDifference(expected: RegionDigest, found: RegionDigest | undefined): Difference | undefined {
   if (found?.start !== expected.start) return { page: 0, how: "nothing is mapped" };
   if (found.access !== expected.access)
     return { page: 0, how: `it is mapped ${found.access} instead of ${expected.access}` };
   if (found.end !== expected.end)
     return {
       page: (Math.min(found.end, expected.end) - expected.start) / PAGE_BYTES,
-      how: "another mapping begins",
+      how: "a mapping ends on one host only",
     };
   if (found.segment !== expected.segment)
     return { page: 0, how: "it is shared with other mappings than before" };
   const [guard] = new Set(expected.guardPages).symmetricDifference(new Set(found.guardPages));
-  if (guard !== undefined) return { page: guard, how: "only one host has a guard page" };
-  const own = differingPages(expected.own, found.own);
-  const pages = own.length > 0 ? own : compare(expected.content, found.content);
-  const [page] = pages;
-  if (page === undefined) return undefined;
-  const count = pages.length === 1 ? "1 page has" : `${pages.length} pages have`;
-  const lacking = [expected, found].findIndex(
-    (region) => own.length > 0 && !region.own?.pages.includes(page),
-  );
-  const side = lacking < 0 ? "" : `; this one is unwritten on the ${lacking === 0 ? "source" : "target"}`;
-  return { page, how: `${count} other content${side}` };
+  return guard === undefined ? undefined : { page: guard, how: "only one host has a guard page" };
 }
 
 function differingPages(one = NOTHING, other = NOTHING): number[] {

@@ -11,7 +11,7 @@ import { isVolume } from "../../../proto/contract/volumes.ts";
 import type { ContainerSpec } from "../../../proto/gen/godwit/v1/spec.ts";
 import type { Digests, FileDigest, ProcessDigest } from "../../../proto/gen/godwit/v1/stream.ts";
 import { fieldsOf, imageEntries } from "../../criu/dump-files/image-entries.ts";
-import { innerId } from "../../native/proc.ts";
+import { innerId, readText } from "../../native/proc.ts";
 import { memoryMountsOf } from "../../runtime/container/memory-mounts.ts";
 import { type ContainerPaths, volumeFolder } from "../../runtime/container/paths.ts";
 import { fileDifference, memoryDifference } from "./differences.ts";
@@ -25,9 +25,21 @@ export interface Verified {
   readonly signal: AbortSignal;
 }
 
-/** For the source. CRIU must have written the dump, and still hold the processes. */
-export async function takeDigests(container: Verified, pids: readonly number[]): Promise<Digests> {
-  return { ...(await memoryOf(container, pids)), files: await filesOf(container) };
+/** Counts the pages that this kernel has taken back after MADV_FREE. It can do that in a frozen container too. */
+export const droppedPages = (): number =>
+  Number(/^pglazyfreed (\d+)/m.exec(readText("/proc/vmstat"))?.[1] ?? 0);
+
+/**
+ * For the source. CRIU must have written the dump, and still hold the processes.
+ * @param droppedBefore `droppedPages()` at the freeze
+ */
+export async function takeDigests(
+  container: Verified,
+  pids: readonly number[],
+  droppedBefore: number,
+): Promise<Digests> {
+  const memory = await memoryOf(container, pids);
+  return { ...memory, droppedPages: droppedPages() - droppedBefore, files: await filesOf(container) };
 }
 
 /** For the target, before the restore, which removes the names that CRIU has given to deleted files. */
@@ -65,7 +77,7 @@ async function memoryOf(
   { paths, signal, spec }: Verified,
   pids: readonly number[],
   like?: ReadonlyMap<number, ProcessDigest>,
-): Promise<Omit<Digests, "files">> {
+): Promise<Pick<Digests, "contents" | "processes">> {
   const storage = spec.volumes.filter((mount) => !isVolume(mount));
   const digester = new MemoryDigester({
     volatileOf: (tid) => rseqAreaOf(paths.images, tid),

@@ -393,6 +393,11 @@ export interface Digests {
    */
   contents: PageSums[];
   files: FileDigest[];
+  /**
+   * The source's kernel has taken back this many pages since the freeze that some program had given up
+   * (MADV_FREE). Such a page may hold zeros or its old content, so the target may still have that.
+   */
+  droppedPages: number;
 }
 
 /** The CRC-32 of each page that is not all zeros. Pages are counted from the start of their region, and rise. */
@@ -1486,7 +1491,7 @@ export const RememberedFile: MessageFns<RememberedFile> = {
 };
 
 function createBaseDigests(): Digests {
-  return { processes: [], contents: [], files: [] };
+  return { processes: [], contents: [], files: [], droppedPages: 0 };
 }
 
 export const Digests: MessageFns<Digests> = {
@@ -1499,6 +1504,9 @@ export const Digests: MessageFns<Digests> = {
     }
     for (const v of message.files) {
       FileDigest.encode(v!, writer.uint32(26).fork()).join();
+    }
+    if (message.droppedPages !== 0) {
+      writer.uint32(32).uint64(message.droppedPages);
     }
     return writer;
   },
@@ -1540,6 +1548,14 @@ export const Digests: MessageFns<Digests> = {
             message.files.push(FileDigest.decode(reader, reader.uint32()));
             continue;
           }
+          case 4: {
+            if (tag !== 32) {
+              break;
+            }
+
+            message.droppedPages = longToNumber(reader.uint64());
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -1559,6 +1575,11 @@ export const Digests: MessageFns<Digests> = {
         : [],
       contents: globalThis.Array.isArray(object?.contents) ? object.contents.map((e: any) => PageSums.fromJSON(e)) : [],
       files: globalThis.Array.isArray(object?.files) ? object.files.map((e: any) => FileDigest.fromJSON(e)) : [],
+      droppedPages: isSet(object.droppedPages)
+        ? globalThis.Number(object.droppedPages)
+        : isSet(object.dropped_pages)
+        ? globalThis.Number(object.dropped_pages)
+        : 0,
     };
   },
 
@@ -1573,6 +1594,9 @@ export const Digests: MessageFns<Digests> = {
     if (message.files?.length) {
       obj.files = message.files.map((e) => FileDigest.toJSON(e));
     }
+    if (message.droppedPages !== 0) {
+      obj.droppedPages = Math.round(message.droppedPages);
+    }
     return obj;
   },
 
@@ -1584,6 +1608,7 @@ export const Digests: MessageFns<Digests> = {
     message.processes = object.processes?.map((e) => ProcessDigest.fromPartial(e)) || [];
     message.contents = object.contents?.map((e) => PageSums.fromPartial(e)) || [];
     message.files = object.files?.map((e) => FileDigest.fromPartial(e)) || [];
+    message.droppedPages = object.droppedPages ?? 0;
     return message;
   },
 };
