@@ -29,8 +29,10 @@ const OWN = {
 };
 
 export const changeOptions: readonly Option[] = [
+  // If --no-outbound came before --outbound, Commander would take the latter as given by default.
+  ...networkingChanges.flatMap(({ options }) => options),
   ...[...MERGED, ...REPLACED].flatMap((name) => CONTAINER[name].flag?.options ?? []),
-  ...[...Object.values(OWN), ...networkingChanges].flatMap(({ options }) => options),
+  ...Object.values(OWN).flatMap(({ options }) => options),
 ];
 
 function merged<T>(

@@ -1,7 +1,9 @@
+import { Command } from "commander";
 import { expect, test } from "vitest";
 
 import { addPort } from "../placement-flags.ts";
 import { portText } from "../shape/placement.ts";
+import { changeOptions } from "./changes.ts";
 import { changedNetworking, networking, networkingFields } from "./networking.ts";
 
 const parsed = (name: string, ...texts: string[]): unknown => {
@@ -37,6 +39,16 @@ test("an update adds rules, and leaves a container of an earlier version as it i
     outbound: false,
     allow: ["from=any,port=1", "from=any,port=2"],
   });
+});
+
+test("an update gives no setting a value that was not asked for", () => {
+  const given = (...words: string[]): object => {
+    const update = new Command();
+    for (const option of changeOptions) update.addOption(option);
+    return update.parse(words, { from: "user" }).opts();
+  };
+  expect(given()).toEqual({});
+  expect([given("--outbound"), given("--no-outbound")]).toEqual([{ outbound: true }, { outbound: false }]);
 });
 
 test.each([
