@@ -75,11 +75,7 @@ const NOT_FOR_CHILDREN = (1n << 10n) | (1n << 18n);
  * CRIU itself treats as lazy (vma_entry_can_be_lazy), except those that a fork does not copy.
  */
 export function lazyRanges(mmImage: Uint8Array): AddressRange[] {
-  return readMessages(() =>
-    [...imageEntries(mmImage, MM_MAGIC)]
-      .slice(0, 1)
-      .flatMap((mm) => MmEntry.decode(mm).vmas.map(decodeMapping)),
-  )
+  return mappingsIn(mmImage)
     .filter(
       ({ flags, status, advice }) =>
         (flags & MAP_ANONYMOUS) !== 0 &&
@@ -91,6 +87,17 @@ export function lazyRanges(mmImage: Uint8Array): AddressRange[] {
     .map(({ start, end }) => ({ start, end }))
     .toSorted((a, b) => a.start - b.start);
 }
+
+/** Returns where a process has its vDSO and the data for that, also if they are left from an earlier kernel. */
+export const kernelRanges = (mmImage: Uint8Array): AddressRange[] =>
+  mappingsIn(mmImage).filter(({ status }) => (status & KERNEL_AREAS) !== 0);
+
+const mappingsIn = (mmImage: Uint8Array): ReturnType<typeof decodeMapping>[] =>
+  readMessages(() =>
+    [...imageEntries(mmImage, MM_MAGIC)]
+      .slice(0, 1)
+      .flatMap((mm) => MmEntry.decode(mm).vmas.map(decodeMapping)),
+  );
 
 /** Reads CRIU's vma_entry: 1 start, 2 end, 6 flags, 7 status, 9 madv. */
 function decodeMapping(bytes: Uint8Array): AddressRange & { flags: number; status: number; advice: bigint } {

@@ -32,6 +32,8 @@ const RING_NUMBER_BYTES = 4;
 export interface MemoryToDigest {
   /** Returns the bytes of a thread that the kernel rewrites whenever it runs, by its id inside the container. */
   readonly volatileOf: (tid: number) => ByteRange | undefined;
+  /** Returns the ranges that CRIU rewrites for the kernel of each host, by the pid inside the container. */
+  readonly rewrittenOf: (pid: number) => readonly ByteRange[];
   /** Tells whether others may write to a file, by its path in the container. Its content is then left out. */
   readonly isForeign: (path: string) => boolean;
   readonly signal: AbortSignal;
@@ -58,7 +60,11 @@ export class MemoryDigester {
    * @param like limits the digest to what this one covers: CRIU's own code is still in a restored process
    */
   async digest(pid: number, like?: ProcessDigest): Promise<ProcessDigest> {
-    const mapped = regionsIn(readFileSync(`/proc/${pid}/smaps`, "latin1"));
+    const inner = innerId(pid, pid);
+    const rewritten = this.#options.rewrittenOf(inner);
+    const mapped = regionsIn(readFileSync(`/proc/${pid}/smaps`, "latin1")).filter(
+      ({ start }) => !rewritten.some((range) => range.start <= start && start < range.end),
+    );
     using opened = new DisposableStack();
     const open = (name: string): number => opened.adopt(openSync(`/proc/${pid}/${name}`, "r"), closeSync);
     const process = {
@@ -77,7 +83,7 @@ export class MemoryDigester {
       pid,
       descriptors ?? listFolder(`/proc/${pid}/fd`).map(Number),
     );
-    return { pid: innerId(pid, pid), regions, deletedFiles };
+    return { pid: inner, regions, deletedFiles };
   }
 
   async #digestRegion({ blanked, memory, pagemap, pid }: OpenProcess, region: Region): Promise<RegionDigest> {

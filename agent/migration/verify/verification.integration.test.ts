@@ -59,7 +59,12 @@ async function differenceAfter(
   const digestAfter = async (statement: string): Promise<Digests> => {
     child.stdin.write(`${statement}\n`);
     await once(lines, "line");
-    const digester = new MemoryDigester({ volatileOf: () => undefined, isForeign: () => false, signal });
+    const digester = new MemoryDigester({
+      volatileOf: () => undefined,
+      rewrittenOf: () => [],
+      isForeign: () => false,
+      signal,
+    });
     const all = await digester.digest(child.pid ?? 0);
     const regions = all.regions.filter(({ start }) => start >= AREAS.start && start < AREAS.end);
     const processes = [{ ...all, pid: 7, regions }];

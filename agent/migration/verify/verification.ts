@@ -11,6 +11,7 @@ import { isVolume } from "../../../proto/contract/volumes.ts";
 import type { ContainerSpec } from "../../../proto/gen/godwit/v1/spec.ts";
 import type { Digests, FileDigest, ProcessDigest } from "../../../proto/gen/godwit/v1/stream.ts";
 import { fieldsOf, imageEntries } from "../../criu/dump-files/image-entries.ts";
+import { kernelRanges } from "../../criu/dump-files/pagemap-image.ts";
 import { innerId, readText } from "../../native/proc.ts";
 import { memoryMountsOf } from "../../runtime/container/memory-mounts.ts";
 import { type ContainerPaths, volumeFolder } from "../../runtime/container/paths.ts";
@@ -81,6 +82,7 @@ async function memoryOf(
   const storage = spec.volumes.filter((mount) => !isVolume(mount));
   const digester = new MemoryDigester({
     volatileOf: (tid) => rseqAreaOf(paths.images, tid),
+    rewrittenOf: (pid) => kernelRanges(readFileSync(`${paths.images}/mm-${pid}.img`)),
     isForeign: (name) => storage.some(({ path }) => name.startsWith(`${path}/`)),
     signal,
   });
