@@ -58,3 +58,18 @@ void drop_busy_pages(void) {
   if (busy != NULL) MUST(munmap(busy, BUSY_PAGES * PAGE) == 0);
   busy = NULL;
 }
+
+/* Takes most of the busy pages away and puts them back, so that pages which are written all the time change mappings. */
+enum outcome op_remap_busy(void) {
+  if (busy == NULL) return IDLE;
+  enum { FIRST = 50, PIECE = 600 };
+  int flags = MREMAP_MAYMOVE | MREMAP_FIXED;
+  char *home = busy + FIRST * PAGE, *away = mmap(NULL, PIECE * PAGE, PROT_NONE, MAP_PRIVATE | MAP_ANONYMOUS, -1, 0);
+  MUST(away != MAP_FAILED && mremap(home, PIECE * PAGE, PIECE * PAGE, flags, away) == away);
+  if (one_in(2)) {
+    check("busy", away, busy_stamps + FIRST, 0, PIECE);
+    for (int at = 0; at < PIECE; at++) poke(away + at * PAGE, &busy_stamps[FIRST + at]);
+  }
+  MUST(mremap(away, PIECE * PAGE, PIECE * PAGE, flags, home) == home);
+  return DONE;
+}

@@ -17,6 +17,7 @@ const struct kind kinds[] = {
     {"remap-shrink", 8, op_remap_shrink},
     {"remap-back", 25, op_remap_back},
     {"remap-dontunmap", 8, op_remap_dontunmap},
+    {"remap-busy", 2, op_remap_busy},
     {"brk", 10, op_brk},
     {"dontneed", 25, op_dontneed},
     {"free", 10, op_free},
