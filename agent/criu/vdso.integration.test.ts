@@ -6,10 +6,9 @@ import { tmpdir } from "node:os";
 import { expect, test } from "vitest";
 
 import { findProgram } from "../config.ts";
-import { readMappings } from "../memory/mappings.ts";
 import { mustRun } from "../native/command.ts";
 import { readText } from "../native/proc.ts";
-import { completeVdsos, describeVdso, functionsIn, oldVdsoStarts } from "./vdso.ts";
+import { completeVdsos, describeVdso, functionsIn } from "./vdso.ts";
 
 /** Writes the resolution of the clock to a file whenever that is missing. */
 const PROGRAM = `
@@ -35,15 +34,11 @@ test("clock_getres answers as before in a process whose vDSO CRIU has redirected
   const before = await resolution();
   completeVdsos(pid, [pid], false);
   expect(await resolution()).toBe(before);
-  expect(oldVdsoStarts(pid)).toEqual([]);
-  const mappings = [...readMappings(pid)].flat();
-  const starts = ["[vdso]", "[vvar]"].map((wanted) => mappings.find(({ name }) => name === wanted)?.start);
 
   const criu = [findProgram("criu"), "--images-dir", folder.path, "--manage-cgroups=ignore"];
   await mustRun("env", [...criu, "dump", "--tree", String(pid)]);
   await ended;
   await mustRun("env", [OTHER_KERNEL, ...criu, "restore", "--restore-detached"]);
-  expect(oldVdsoStarts(pid)).toEqual(starts);
   expect(await resolution()).toBe(0);
   completeVdsos(pid, [pid], true);
   expect(await resolution()).toBe(before);

@@ -10,7 +10,6 @@ import { closeSync, openSync, readFileSync, readSync, writeSync } from "node:fs"
 import { GodwitError } from "../../proto/contract/error.ts";
 import type { Platform } from "../../proto/gen/godwit/v1/spec.ts";
 import { readMappings } from "../memory/mappings.ts";
-import { vdsoIn } from "../memory/tracking/inject.ts";
 
 /** The functions that CRIU knows in a 64-bit vDSO (criu/arch/x86/include/asm/vdso.h). */
 const REDIRECTED = ["__vdso_clock_gettime", "__vdso_getcpu", "__vdso_gettimeofday", "__vdso_time"];
@@ -91,23 +90,6 @@ export function describeVdso(): Pick<Platform, "vdsoFunctions" | "vdsoOutline"> 
     vdsoOutline: digestOf([bytesOf("[vdso"), bytesOf("[vvar"), parts[0]?.name, offsets]),
     vdsoFunctions: digestOf([...vdso.functions].toSorted(([a], [b]) => (a < b ? -1 : 1))),
   };
-}
-
-/** CRIU writes this mark over the head of the new vDSO (criu/include/parasite-vdso.h). */
-const MARK = { signature: "CRIUvDSO", oldVdsoAt: 8, oldDataAt: 24, bytes: 32 };
-
-/**
- * Returns where a process's old vDSO and its data begin, if CRIU has redirected that. They look like ordinary memory,
- * but each restore changes them or puts the kernel's own in their place.
- */
-export function oldVdsoStarts(pid: number): number[] {
-  const current = vdsoIn(readFileSync(`/proc/${pid}/maps`, "latin1"));
-  if (current === undefined) return [];
-  const mark = Buffer.alloc(MARK.bytes);
-  using opened = new DisposableStack();
-  readSync(opened.adopt(openSync(`/proc/${pid}/mem`, "r"), closeSync), mark, 0, mark.length, current.start);
-  if (mark.toString("latin1", 0, MARK.signature.length) !== MARK.signature) return [];
-  return [MARK.oldVdsoAt, MARK.oldDataAt].map((at) => Number(mark.readBigUInt64LE(at)));
 }
 
 /** Returns whether CRIU has redirected the process's vDSO. */
