@@ -5,7 +5,7 @@ import { basename, dirname } from "node:path";
 
 import { longTurns } from "../native/fair-turns.ts";
 import type { WatchedFile } from "./dump-files/watched-files.ts";
-import { listFolder, namesIn, readLink, readText } from "../native/proc.ts";
+import { listFolder, namesIn, readLink, readText, statOf } from "../native/proc.ts";
 import { folderInside } from "../native/read-inside.ts";
 
 /** A file that a process watches with inotify, according to its fdinfo. */
@@ -74,7 +74,7 @@ export class WatchedPaths {
     watches: readonly Watch[],
   ): Promise<{ readonly files: readonly WatchedFile[]; readonly missing: readonly Watch[] }> {
     const root = `/proc/${initPid}/root`;
-    const device = String(lstatSync(`${root}/.`).dev);
+    const device = String(statOf(root)?.dev);
     // Other file systems, such as /dev/shm, have file handles that can be opened.
     const wanted = new Set(
       watches.map(({ file }) => file).filter((file) => file.slice(0, file.indexOf(":")) === device),

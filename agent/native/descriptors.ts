@@ -1,9 +1,10 @@
 /** Copies descriptors of other processes (pidfd_getfd(2)). */
 
-import { closeSync, readdirSync, readlinkSync } from "node:fs";
+import { closeSync } from "node:fs";
 
 import koffi from "koffi";
 
+import { listFolder, readLink } from "./proc.ts";
 import { syscall } from "./system-call.ts";
 
 /** The numbers of these system calls are the same on every architecture. */
@@ -40,13 +41,7 @@ export function copyDescriptors(pid: number, link: string): number[] {
   });
 }
 
-function descriptorsOf(pid: number, link: string): number[] {
-  const found: number[] = [];
-  try {
-    for (const number of readdirSync(`/proc/${pid}/fd`))
-      if (readlinkSync(`/proc/${pid}/fd/${number}`).startsWith(link)) found.push(Number(number));
-  } catch {
-    // A descriptor was closed in the meantime, or the process has ended. Return what was found until then.
-  }
-  return found;
-}
+const descriptorsOf = (pid: number, link: string): number[] =>
+  listFolder(`/proc/${pid}/fd`)
+    .filter((number) => readLink(`/proc/${pid}/fd/${number}`).startsWith(link))
+    .map(Number);

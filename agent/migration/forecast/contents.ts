@@ -1,9 +1,7 @@
 /** Counts what CRIU spends time on in a container besides its memory: threads, sockets and open files. */
 
-import { statSync } from "node:fs";
-
 import type { MoveSize } from "../../model/move-costs.ts";
-import { listFolder, readText } from "../../native/proc.ts";
+import { listFolder, readText, statOf } from "../../native/proc.ts";
 
 /** Parts of a container that each take CRIU some time. */
 export type Contents = Required<Pick<MoveSize, "threads" | "connections" | "descriptors">>;
@@ -29,7 +27,7 @@ export function contentsOf(pids: Iterable<number>, watchedFiles: number): Conten
 /** Since Linux 6.2 the size of the folder is the number of descriptors. */
 function descriptorsOf(pid: number): number {
   const folder = `/proc/${pid}/fd`;
-  const size = statSync(folder, { throwIfNoEntry: false })?.size ?? 0;
+  const size = statOf(folder)?.size ?? 0;
   return size > 0 ? size : listFolder(folder).length;
 }
 

@@ -1,7 +1,5 @@
 /** Inspects a running container from outside for anything that prevents a move. */
 
-import { statSync } from "node:fs";
-
 import { mostCpusForRing } from "../../../proto/contract/platform.ts";
 import { CAPABILITIES, Feature } from "../../../proto/contract/sandbox.ts";
 import type { Blocker, VolumeMount } from "../../../proto/gen/godwit/v1/spec.ts";
@@ -16,7 +14,7 @@ import { BLOCK_BYTES, socketProtocol } from "../../native/files.ts";
 import { type Mount, parseMountinfo } from "../../native/mountinfo.ts";
 import { canScanPagemap } from "../../native/pagemap-scan.ts";
 import { processStat } from "../../native/process.ts";
-import { linesOf, namesIn, readLink, readText } from "../../native/proc.ts";
+import { linesOf, namesIn, readLink, readText, statOf } from "../../native/proc.ts";
 import { lockOnStorage } from "../../volumes/shared-storage.ts";
 import { readSockets } from "./backlog.ts";
 import { parseWatches, type Watch, type WatchedPaths } from "../../criu/watches.ts";
@@ -156,7 +154,7 @@ class Look {
     this.#isGuest = !this.#namespaces.includes(readLink("/proc/self/ns/user"));
     this.#mountNamespaces = this.#isGuest && hasSysAdmin(initPid) ? new Map() : undefined;
     const places = ["/", "/dev", "/dev/pts"];
-    this.#devices = new Set(places.map((place) => deviceOf(`/proc/${initPid}/root${place}`)));
+    this.#devices = new Set(places.map((place) => statOf(`/proc/${initPid}/root${place}`)?.dev ?? -1));
   }
 
   get isFull(): boolean {
@@ -267,7 +265,7 @@ class Look {
       this.add(anonymousBlocker(who, target));
       this.#closer(who, target, `/proc/${pid}/fdinfo/${descriptor}`);
     } else if (target.startsWith("/dev/")) {
-      const file = statSync(path, { throwIfNoEntry: false });
+      const file = statOf(path);
       if (file === undefined || !(file.isCharacterDevice() || file.isBlockDevice())) return;
       const device = { path: target, major: major(file.rdev), minor: minor(file.rdev) };
       this.add(
@@ -284,7 +282,7 @@ class Look {
     else if (target.startsWith("/dmabuf")) this.add(anonymousBlocker(who, "anon_inode:[dmabuf]"));
     // CRIU dumps a memfd like memory, so it does not count as a deleted file.
     else if (target.endsWith(DELETED) && !target.startsWith(MEMORY_FILE)) {
-      const file = statSync(path, { throwIfNoEntry: false });
+      const file = statOf(path);
       if (file?.nlink !== 0 || file.blocks * BLOCK_BYTES <= GHOST_LIMIT_BYTES) return;
       const what = `${who} has a deleted file of more than 1 GiB open (${target.slice(0, -DELETED.length)})`;
       this.add(blocker("deleted-file", what, "have it close that, or restart it"));
@@ -313,18 +311,6 @@ function ownMountsBlocker(pids: readonly number[], volumePaths: readonly string[
           provided.set(mount.device, mount);
       }
   return mounts.flatMap((mount) => ownMountBlocker(mount, provided) ?? [])[0];
-}
-
-/**
- * Returns the device that a path is on, or -1 if the path leads nowhere. A process that has changed its root
- * may have put circular links there, for example.
- */
-function deviceOf(path: string): number {
-  try {
-    return statSync(path).dev;
-  } catch {
-    return -1;
-  }
 }
 
 const DELETED = " (deleted)";
@@ -367,7 +353,7 @@ const mappedFile = (pid: number, start: number, end: number): string =>
 
 /** Returns whether a path in /dev is a device. Ordinary files there move with the container. */
 function isDevice(path: string): boolean {
-  const file = statSync(path, { throwIfNoEntry: false });
+  const file = statOf(path);
   return file !== undefined && (file.isCharacterDevice() || file.isBlockDevice());
 }
 

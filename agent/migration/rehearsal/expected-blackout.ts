@@ -1,14 +1,12 @@
 /** Estimates how long a rehearsal would freeze a container. */
 
-import { statSync } from "node:fs";
-
 import { BLOCK_BYTES } from "../../native/files.ts";
 import type { ContainerRuntime } from "../../runtime/container/runtime.ts";
 import { contentsOf } from "../forecast/contents.ts";
 import type { AgentContext } from "../../agent-context.ts";
 import { departureMs } from "../../model/move-costs.ts";
 import { fairTurns } from "../../native/fair-turns.ts";
-import { listFolder, readLink } from "../../native/proc.ts";
+import { listFolder, readLink, statOf } from "../../native/proc.ts";
 
 /**
  * Estimates the freeze from what this host has learnt in moves. In a rehearsal CRIU does not copy the private
@@ -40,7 +38,7 @@ async function deletedBytes(pids: Iterable<number>, signal: AbortSignal): Promis
       const path = `/proc/${pid}/fd/${descriptor}`;
       const target = readLink(path);
       if (!target.endsWith(" (deleted)") || target.startsWith("/memfd:")) continue;
-      const file = statSync(path, { throwIfNoEntry: false });
+      const file = statOf(path);
       if (file?.nlink === 0) files.set(`${file.dev}:${file.ino}`, file.blocks * BLOCK_BYTES);
     }
   }

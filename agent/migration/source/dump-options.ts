@@ -6,7 +6,7 @@ import { GodwitError } from "../../../proto/contract/error.ts";
 import type { ContainerSpec } from "../../../proto/gen/godwit/v1/spec.ts";
 import type { DumpInputs } from "../../criu/criu.ts";
 import { parseMountinfo } from "../../native/mountinfo.ts";
-import { readText } from "../../native/proc.ts";
+import { readText, statOf } from "../../native/proc.ts";
 import { bootIdOf } from "../../runtime/container/boot-id.ts";
 import { BOOT_ID, MASKED_PATHS } from "../../runtime/container/bundle.ts";
 import { mayMount } from "../../runtime/container/confinement.ts";
@@ -40,9 +40,7 @@ export function providedIn(runtime: ContainerRuntime, spec: ContainerSpec, initP
     }));
     checkUnreplaced([...memoryMountsOf(spec, runtime.paths), ...volumes], initPid);
   }
-  const masked = MASKED_PATHS.filter(
-    (path) => statSync(`/proc/${initPid}/root${path}`, { throwIfNoEntry: false }) !== undefined,
-  );
+  const masked = MASKED_PATHS.filter((path) => statOf(`/proc/${initPid}/root${path}`) !== undefined);
   const bootId = bootIdOf(runtime.paths) === undefined ? [] : [BOOT_ID];
   return [...providedMountsOf(spec, runtime).map(({ destination }) => destination), ...masked, ...bootId];
 }
