@@ -4,7 +4,8 @@
  * CRIU reads both queues of a terminal at the end of a dump, and writes them to the other end again: into the same
  * terminal if the container goes on, and into the new one in a restore. The kernel then processes the data a second
  * time, so that each "\r\n" becomes "\r\r\n" and all input is echoed again. CRIU also misses a line that is not
- * finished and a waiting end-of-file, and it restores the output once for each time that the terminal was opened.
+ * finished and a waiting end-of-file. And it uses the first descriptor that it finds, even if that one was opened
+ * only for the other direction.
  *
  * Here, read() gives CRIU the input as it would be typed, and write() turns the processing off while it puts data back.
  */
@@ -13,8 +14,10 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <poll.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <sys/ioctl.h>
+#include <sys/stat.h>
 #include <sys/sysmacros.h>
 #include <termios.h>
 #include <unistd.h>
@@ -106,9 +109,40 @@ static ssize_t read_input(int slave, char *buffer, size_t bytes)
 	return length;
 }
 
+/* Returns a descriptor of the same slave that reads and writes. The caller closes it if it is a new one. */
+static int both_ways(int descriptor)
+{
+	const char *root = getenv("GODWIT_ROOT");
+	char path[128];
+	unsigned int device;
+	struct stat64 found, other;
+	if ((fcntl(descriptor, F_GETFL) & O_ACCMODE) == O_RDWR || is_master(descriptor) ||
+	    ioctl(descriptor, TIOCGDEV, &device) != 0 || fstat64(descriptor, &found) != 0)
+		return descriptor;
+	/* A descriptor of /dev/tty cannot be opened again through /proc, so the terminal's own name is used. */
+	snprintf(path, sizeof(path), "%s/dev/pts/%u", root == NULL ? "" : root, (major(device) - 136) * 256 + minor(device));
+	int place = open(path, O_PATH | O_CLOEXEC), opened = -1;
+	if (place < 0)
+		return descriptor;
+	if (fstat64(place, &other) == 0 && other.st_dev == found.st_dev && other.st_ino == found.st_ino) {
+		snprintf(path, sizeof(path), "/proc/self/fd/%d", place);
+		opened = open(path, O_RDWR | O_NOCTTY | O_NONBLOCK | O_CLOEXEC);
+	}
+	close(place);
+	return opened < 0 ? descriptor : opened;
+}
+
 static ssize_t read_queue(int descriptor, char *buffer, size_t bytes)
 {
-	return (is_master(descriptor) ? read_output : read_input)(descriptor, buffer, bytes);
+	if (is_master(descriptor))
+		return read_output(descriptor, buffer, bytes);
+	int slave = both_ways(descriptor);
+	ssize_t length = read_input(slave, buffer, bytes);
+	int error = errno;
+	if (slave != descriptor)
+		close(slave);
+	errno = error;
+	return length;
 }
 
 static void keep_rest(int descriptor, const char *after)
@@ -176,16 +210,12 @@ static void await_input(int master, const char *data, size_t bytes, const struct
 	close(slave.fd);
 }
 
-ssize_t write(int descriptor, const void *data, size_t bytes)
+ssize_t write(int given, const void *data, size_t bytes)
 {
-	static const void *last;
 	struct termios own, quiet;
-	if (!has_terminals || !is_pty(descriptor) || tcgetattr(descriptor, &own) != 0)
-		return plain_write(descriptor, data, bytes);
-	/* A restore writes the same output through each opening of the terminal. */
-	if (data == last)
-		return (ssize_t)bytes;
-	last = data;
+	if (!has_terminals || !is_pty(given) || tcgetattr(given, &own) != 0)
+		return plain_write(given, data, bytes);
+	int descriptor = both_ways(given);
 	quiet = own;
 	quiet.c_oflag &= ~OPOST;
 	quiet.c_iflag &= ~(ICRNL | IGNCR | INLCR | ISTRIP | IUCLC | IXON | PARMRK);
@@ -202,5 +232,7 @@ ssize_t write(int descriptor, const void *data, size_t bytes)
 		await_input(descriptor, data, done, &quiet);
 	tcsetattr(descriptor, TCSANOW, &own);
 	fcntl(descriptor, F_SETFL, flags);
+	if (descriptor != given)
+		close(descriptor);
 	return (ssize_t)done;
 }

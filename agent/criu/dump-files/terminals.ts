@@ -1,6 +1,6 @@
 /**
- * Finds which session of a container has which controlling terminal. deploy/criu/corrections.c needs that,
- * and explains why CRIU cannot restore it alone.
+ * Prepares the terminals of a dump for their restore. deploy/criu/corrections.c needs to know which session has
+ * which controlling terminal, and explains why CRIU cannot restore that alone.
  */
 
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
@@ -17,6 +17,9 @@ const Pty = { index: 1 } as const;
 const File = { id: 2, reg: 3, tty: 19 } as const;
 const TtyFile = { infoId: 2, regularId: 6 } as const;
 const RegularFile = { name: 6 } as const;
+
+/** CRIU's id is twice the terminal's number, plus one for the master. */
+const isMaster = (infoId: number): boolean => (infoId & 1) === 1;
 
 /** Returns terminals (N of /dev/pts/N) by the session that they control. Pure. */
 export const controllingTerminals = (ttyInfo: Uint8Array): Map<number, number> =>
@@ -46,10 +49,8 @@ function withNamedMasters(files: Uint8Array, terminals: ReadonlySet<number>): Bu
     if (tty === undefined) continue;
     const { numbers } = fieldsOf(tty);
     const infoId = numbers.get(TtyFile.infoId) ?? 0;
-    // CRIU's id is twice the terminal's number, plus one for the master.
     const terminal = infoId >> 1;
-    if ((infoId & 1) === 1 && terminals.has(terminal))
-      names.set(numbers.get(TtyFile.regularId) ?? 0, terminal);
+    if (isMaster(infoId) && terminals.has(terminal)) names.set(numbers.get(TtyFile.regularId) ?? 0, terminal);
   }
   return imageOf(
     FILES_MAGIC,
@@ -66,13 +67,30 @@ function withNamedMasters(files: Uint8Array, terminals: ReadonlySet<number>): Bu
 }
 
 /**
- * Renames the masters of controlling terminals in a dump's list of files, and returns which session has which
- * terminal.
+ * Lists the masters of terminals before their slaves. CRIU takes the first two openings of a terminal for its
+ * two ends. If both are slaves, it drops the unread output and writes the unread input as output. Pure.
+ */
+const mastersFirst = (ttyInfo: Uint8Array): Buffer =>
+  readMessages(() => {
+    const rank = (entry: Uint8Array): number =>
+      isMaster(fieldsOf(entry).numbers.get(TtyInfo.id) ?? 0) ? 0 : 1;
+    const entries = [...imageEntries(ttyInfo, TTY_INFO_MAGIC)];
+    return imageOf(
+      TTY_INFO_MAGIC,
+      entries.toSorted((a, b) => rank(a) - rank(b)),
+    );
+  });
+
+/**
+ * Orders the terminals of a dump, and renames the masters of controlling ones in its list of files. Returns which
+ * session has which terminal.
  */
 export function prepareTerminals(imagesDir: string): ReadonlyMap<number, number> {
   const info = `${imagesDir}/tty-info.img`;
   if (!existsSync(info)) return new Map();
-  const terminals = controllingTerminals(readFileSync(info));
+  const ordered = mastersFirst(readFileSync(info));
+  writeFileSync(info, ordered);
+  const terminals = controllingTerminals(ordered);
   if (terminals.size === 0) return terminals;
   const files = `${imagesDir}/files.img`;
   writeFileSync(files, nameMasters(readFileSync(files), new Set(terminals.values())));

@@ -337,8 +337,15 @@ def unread_in_terminals():
     import pty, termios, tty
 
     def filled():
-        for mode in ("lines", "raw", "packets", "opened twice", "long"):
+        for mode in ("lines", "raw", "packets", "opened twice", "long", "to read", "to write", "slaves first"):
             master, slave = pty.openpty()
+            if mode in ("to read", "to write", "slaves first"):
+                # These openings get lower numbers than the two ends.
+                name, ends = os.ttyname(slave), (master, slave)
+                master, slave = (fcntl.fcntl(end, fcntl.F_DUPFD, 100) for end in ends)
+                os.closerange(min(ends), max(ends) + 1)
+                for access in {"to read": [os.O_RDONLY], "to write": [os.O_WRONLY]}.get(mode, [os.O_RDWR] * 3):
+                    os.open(name, access | os.O_NOCTTY)
             if mode == "raw":
                 tty.setraw(slave)
             if mode == "packets":
@@ -369,6 +376,48 @@ def unread_in_terminals():
     for one, twin in zip(moved, filled()):
         found, wanted = contents(*one), contents(*twin)
         assert found == wanted, (found, wanted)
+
+
+@kind
+def unread_behind_dev_tty():
+    """A leader and its child have their terminal open only as /dev/tty, one way each, and a later process has the master."""
+    import pty
+
+    os.setsid()
+    master, slave = pty.openpty()
+    fcntl.ioctl(slave, 0x540E, 0)  # TIOCSCTTY
+    signal.signal(signal.SIGHUP, signal.SIG_IGN)
+    output = os.open("/dev/tty", os.O_WRONLY)
+    os.close(slave)
+    os.write(output, b"prompt")
+    os.write(master, b"one\ntwo\n")
+
+    def at_the_end(check):
+        if (pid := os.fork()) != 0:
+            return pid
+        try:
+            descriptor, wanted = check()
+            while not os.path.exists("/finish"):
+                time.sleep(0.1)
+            found = b""
+            while select.select([descriptor], [], [], 0.5)[0]:
+                found += os.read(descriptor, 100)
+            write(f"/data/tty-{os.getpid()}", "ok" if found == wanted else repr(found))
+            time.sleep(1)
+        finally:
+            os._exit(0)
+
+    children = [
+        at_the_end(lambda: os.close(master) or (os.open("/dev/tty", os.O_RDONLY), b"one\ntwo\n")),
+        at_the_end(lambda: (master, b"promptone\r\ntwo\r\n")),
+    ]
+    os.close(master)
+    while (yield):
+        pass
+    for pid in children:
+        os.waitpid(pid, 0)
+    found = [open(f"/data/tty-{pid}").read() for pid in children]
+    assert found == ["ok", "ok"], found
 
 
 @kind
