@@ -17,6 +17,8 @@
  *   S PID FD DOMAIN TYPE PROTOCOL   a socket: a process (as the container numbers it) and its descriptor
  *   O LEVEL NAME VALUE              an option of the socket above, in hexadecimal
  *   G LEVEL INTERFACE FILTER        a multicast group that it has joined: a struct group_filter, in hexadecimal
+ *   B ADDRESS                       the address to which a ping or raw socket is bound: a struct sockaddr, in hexadecimal
+ *   C ADDRESS                       the address to which it is connected
  */
 #define _GNU_SOURCE
 #include <dirent.h>
@@ -37,7 +39,7 @@
 
 enum { LONGEST_VALUE = 256, MOST_KINDS = 64, MOST_GROUPS = 4096, MOST_SOURCES = 64, MOST_TWICE = 128 };
 enum { LEVEL_SOCKET = 1, LEVEL_TCP = 6, LEVEL_UDP = 17, LEVEL_IPV6 = 41, LEVEL_PACKET = 263, LEVEL_NETLINK = 270 };
-enum { TCP_STATE_CLOSE = 7, TCP_STATE_LISTEN = 10, TCP_INFO_OPTION = 11 };
+enum { STATE_CONNECTED = 1, TCP_STATE_CLOSE = 7, TCP_STATE_LISTEN = 10, TCP_INFO_OPTION = 11 };
 
 /*
  * Socket options by their numbers in Linux's own headers, because those of the C library lack the newest. A
@@ -355,6 +357,46 @@ static void write_groups(FILE *file, int socket, const struct kind *kind) {
   }
 }
 
+union address { struct sockaddr any; struct sockaddr_in four; struct sockaddr_in6 six; };
+
+static int is_ping_or_raw(int domain, int type, int protocol) {
+  if (domain != AF_INET && domain != AF_INET6) return 0;
+  return type == SOCK_RAW || (type == SOCK_DGRAM && (protocol == IPPROTO_ICMP || protocol == IPPROTO_ICMPV6));
+}
+
+/* Such a socket is usually connected to port 0, for which getpeername() fails. The kernel's table has its peer. */
+static int find_peer(ino_t inode, const struct kind *kind, union address *peer) {
+  char path[32], line[256], digits[33];
+  unsigned port, state;
+  unsigned long found;
+  int is_connected = 0;
+  snprintf(path, sizeof path, "/proc/self/net/%s%s", kind->type == SOCK_RAW ? "raw" : "icmp", kind->domain == AF_INET6 ? "6" : "");
+  FILE *table = fopen(path, "re");
+  while (table != NULL && !is_connected && fgets(line, sizeof line, table) != NULL)
+    is_connected = sscanf(line, "%*s %*s %32[0-9A-F]:%x %x %*s %*s %*s %*s %*s %lu", digits, &port, &state, &found) == 4 &&
+                   found == inode && state == STATE_CONNECTED;
+  if (table != NULL) fclose(table);
+  if (!is_connected) return 0;
+  uint32_t *words = kind->domain == AF_INET ? &peer->four.sin_addr.s_addr : peer->six.sin6_addr.s6_addr32;
+  for (int at = 0; at < (kind->domain == AF_INET ? 1 : 4); at++) sscanf(digits + 8 * at, "%8x", &words[at]);
+  peer->four.sin_port = htons((uint16_t)port);
+  return 1;
+}
+
+/* CRIU binds no socket of ICMP, although the port of a ping socket is its identifier, and connects none to port 0. */
+static void write_addresses(FILE *file, int socket, ino_t inode, const struct kind *kind) {
+  union address address = {0};
+  socklen_t length = sizeof address;
+  if (getsockname(socket, &address.any, &length) != 0) return;
+  if (address.four.sin_port != 0) {
+    fputs("B ", file);
+    write_bytes(file, &address, length);
+  }
+  if (!find_peer(inode, kind, &address)) return;
+  fputs("C ", file);
+  write_bytes(file, &address, length);
+}
+
 static void look_at(struct known *known, int socket, const struct kind *kind) {
   free(known->settings);
   known->settings = NULL, known->length = 0;
@@ -377,6 +419,7 @@ static void look_at(struct known *known, int socket, const struct kind *kind) {
     write_bytes(file, value.bytes, (size_t)value.length);
   }
   if ((kind->domain == AF_INET || kind->domain == AF_INET6) && kind->type != SOCK_STREAM) write_groups(file, socket, kind);
+  if (is_ping_or_raw(kind->domain, kind->type, kind->protocol)) write_addresses(file, socket, known->inode, kind);
   if (fclose(file) != 0) exit(1);
 }
 
@@ -439,6 +482,17 @@ static int join(int socket, int level, const char *name, const struct group_filt
   return setsockopt(socket, level, MCAST_MSFILTER, here, GROUP_FILTER_SIZE(here->gf_numsrc));
 }
 
+/* Binds or connects a ping or raw socket. No other kind is given an address that another host has named. */
+static int place(int socket, char letter, const unsigned char *address, int length) {
+  errno = EPROTOTYPE;
+  if (!is_ping_or_raw(number_of(socket, SO_DOMAIN), number_of(socket, SO_TYPE), number_of(socket, SO_PROTOCOL))) return -1;
+  if (letter == 'C') return connect(socket, (const struct sockaddr *)address, (socklen_t)length);
+  /* If CRIU has connected the socket, the kernel has chosen an address for it. This releases that address. */
+  const struct sockaddr none = {.sa_family = AF_UNSPEC};
+  connect(socket, &none, sizeof none);
+  return bind(socket, (const struct sockaddr *)address, (socklen_t)length);
+}
+
 /* Reports each option that cannot be set in a line on standard error, and sets the rest nevertheless. */
 static void restore(FILE *file, const int *pids, int count) {
   static char line[4 * GROUP_FILTER_SIZE(MOST_SOURCES)];
@@ -470,6 +524,9 @@ static void restore(FILE *file, const int *pids, int count) {
       const int length = bytes_of(line + at, value.room, sizeof value);
       if (length < (int)GROUP_FILTER_SIZE(0) || length < (int)GROUP_FILTER_SIZE(value.filter.gf_numsrc) || join(socket, level, interface, &value.filter) != 0)
         fprintf(stderr, "process %d, descriptor %d: multicast group: %s\n", pid, descriptor, strerror(errno));
+    } else if (socket >= 0 && (line[0] == 'B' || line[0] == 'C') && line[1] == ' ') {
+      if (place(socket, line[0], value.room, bytes_of(line + 2, value.room, sizeof(union address))) != 0)
+        fprintf(stderr, "process %d, descriptor %d: address: %s\n", pid, descriptor, strerror(errno));
     }
   }
 }

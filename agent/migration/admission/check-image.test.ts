@@ -26,6 +26,23 @@ const USUAL: Surroundings = {
   lookBelow: () => ({ isLink: false, major: 0, minor: 0 }),
 };
 
+test("raw and packet sockets are accepted from a container with CAP_NET_RAW, but no ring buffer", () => {
+  const allowed = { ...rules, capabilities: new Set([...rules.capabilities, 13]) };
+  const checked = (field: number[], value: number | Uint8Array) => (): void => {
+    const file = editedFile(FILES.get("files.img") ?? new Uint8Array(0), { file: "files.img", field, value });
+    const files = new Map<string, Uint8Array>([...FILES, ["files.img", file]]);
+    checkImage(
+      readImage(files.keys(), (name) => files.get(name) ?? new Uint8Array(0)),
+      allowed,
+      USUAL,
+    );
+  };
+  expect(checked([4, 4], 3)).not.toThrow();
+  expect(checked([6, 1], 1)).not.toThrow();
+  expect(checked([6, 20], 999)).toThrow("another network namespace");
+  expect(checked([6, 18], Uint8Array.of(8, 1))).toThrow("ring buffer");
+});
+
 function check(
   edits: readonly Edit[] = [],
   surroundings: Partial<Surroundings> = {},

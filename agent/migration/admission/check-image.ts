@@ -31,5 +31,5 @@ export function checkImage(
   (rules.mayMount ? checkOwnMounts : checkMounts)(image.mountpoints, own.mnt, rules.mounts);
   checkMountPoints(rules, lookBelow);
   checkMemory(image, alive);
-  checkFiles(image, own, lookAt);
+  checkFiles(image, own, rules, lookAt);
 }

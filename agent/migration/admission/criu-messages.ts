@@ -192,6 +192,10 @@ const NetlinkSocket = message(
   { options: inside(12, SocketOptions), network: uint32(13) },
   [1, 2, 3, 4, 6, 7, 8, 9, 10, 11],
 );
+const PacketSocket = message(
+  { options: inside(7, SocketOptions), receiveRing: bytes(18), sendRing: bytes(19), network: uint32(20) },
+  [...upTo(6), ...upTo(17).slice(7)],
+);
 
 /** An open file, socket or the like. Kinds that are read as bytes are never accepted. */
 export const OpenFile = message({
@@ -200,7 +204,7 @@ export const OpenFile = message({
   regular: inside(3, RegularFile),
   internet: inside(4, InternetSocket),
   namespace: inside(5, message({ id: uint32(2) }, [1, 3, 4])),
-  packet: bytes(6),
+  packet: inside(6, PacketSocket),
   netlink: inside(7, NetlinkSocket),
   eventfd: inside(8, plain(4)),
   epoll: inside(9, plain(4)),

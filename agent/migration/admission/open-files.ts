@@ -2,9 +2,12 @@
 
 import { join } from "node:path";
 
+import { CAPABILITIES } from "../../../proto/contract/sandbox.ts";
+import { isPortableDevice } from "../../model/portable-devices.ts";
 import { splitDeviceNumber } from "../../native/files.ts";
 import { SOCK_RAW } from "../../native/kernel-constants.ts";
 import type { KernelIds, MountEntry, OpenFile } from "./criu-messages.ts";
+import type { HostRules } from "./host-rules.ts";
 import type { Image } from "./image.ts";
 import { providedAmong } from "./own-mounts.ts";
 import { foldersAbove, isPlain, pathBelow } from "./paths.ts";
@@ -24,7 +27,6 @@ export type LookAt = (path: string) => FileFacts | undefined;
 
 /** Kinds of open files that no container has, so their content is not read. */
 const FOREIGN = {
-  packet: "a packet socket",
   tunnel: "a network tunnel",
   fanotify: "fanotify",
   external: "something open that exists only on its source host",
@@ -35,21 +37,13 @@ const FOREIGN = {
  * for the socket.
  */
 const OUTSIDE = 1;
+const NET_RAW = CAPABILITIES.indexOf("NET_RAW");
 
 const FORMAT = 0o170_000;
 const CHARACTER_DEVICE = 0o020_000;
 const BLOCK_DEVICE = 0o060_000;
-/**
- * Devices that containers have, by major number: null, zero, full, random and urandom; tty and ptmx; the
- * terminals of /dev/pts.
- */
-const DEVICES: Readonly<Record<number, (minor: number) => boolean>> = {
-  1: (minor) => [3, 5, 7, 8, 9].includes(minor),
-  5: (minor) => [0, 2].includes(minor),
-  136: () => true,
-};
 const isForeign = (mode: number, { major, minor }: Pick<FileFacts, "major" | "minor">): boolean =>
-  (mode & FORMAT) === BLOCK_DEVICE || DEVICES[major]?.(minor) !== true;
+  (mode & FORMAT) === BLOCK_DEVICE || !isPortableDevice(major, minor);
 
 /**
  * CRIU's numbers for the way in which a deleted file is restored: 0 from another name that it still has, 1
@@ -60,13 +54,13 @@ const Remade = { asLink: 0, asProcess: 2 } as const;
 /** CRIU's numbers for the container's own terminals, and for /dev/tty. */
 const TERMINALS = new Set([1, 4]);
 
-export function checkFiles(image: Image, own: KernelIds, lookAt: LookAt): void {
+export function checkFiles(image: Image, own: KernelIds, rules: HostRules, lookAt: LookAt): void {
   const files = image.files.get("") ?? [];
   const mounts = new Map([...image.mountpoints.values()].flat().map((mount) => [mount.id, mount]));
   const provided = providedAmong(image.mountpoints.get(String(own.mnt)) ?? []);
   const places = new Map<number | undefined, Place>();
   for (const file of files) {
-    checkFile(file, own);
+    checkFile(file, own, rules);
     if (file.regular === undefined) continue;
     const { isExternal, mode = 0, mount, name = "" } = file.regular;
     if (!isPlain(name)) refuse(`an open file has the invalid path '${name}'`);
@@ -88,12 +82,17 @@ export function checkFiles(image: Image, own: KernelIds, lookAt: LookAt): void {
 
 const isDevice = (mode: number): boolean => [CHARACTER_DEVICE, BLOCK_DEVICE].includes(mode & FORMAT);
 
-function checkFile(file: OpenFile, own: KernelIds): void {
+function checkFile(file: OpenFile, own: KernelIds, { capabilities }: HostRules): void {
   for (const [kind, name] of Object.entries(FOREIGN))
     if (file[kind as keyof typeof FOREIGN] !== undefined) refuse(`it has ${name}`);
-  if (file.internet?.type === SOCK_RAW) refuse("it has a raw socket");
+  if (!capabilities.has(NET_RAW)) {
+    if (file.internet?.type === SOCK_RAW) refuse("it has a raw socket without CAP_NET_RAW");
+    if (file.packet !== undefined) refuse("it has a packet socket without CAP_NET_RAW");
+  }
+  if (file.packet?.receiveRing !== undefined || file.packet?.sendRing !== undefined)
+    refuse("it has a packet socket with a ring buffer");
   if (((file.unix?.origin ?? 0) & ~OUTSIDE) !== 0) refuse("it has a unix socket of the host");
-  for (const socket of [file.internet, file.unix, file.netlink])
+  for (const socket of [file.internet, file.unix, file.netlink, file.packet])
     if (socket?.network !== undefined && socket.network !== own.net)
       refuse("it has a socket of another network namespace");
   if (file.namespace !== undefined && !Object.values(own).includes(file.namespace.id))

@@ -6,6 +6,7 @@
 import { shorten } from "../../../proto/contract/shorten.ts";
 import type { Blocker } from "../../../proto/gen/godwit/v1/spec.ts";
 import { cgroupMountedAt } from "../../criu/dump-files/cgroup-mounts.ts";
+import { isPortableDevice } from "../../model/portable-devices.ts";
 import type { Mount } from "../../native/mountinfo.ts";
 
 /**
@@ -104,7 +105,6 @@ export function tlsBlocker(statistics: string): Blocker | undefined {
     : undefined;
 }
 
-const MEMORY_DEVICES = 1;
 const TERMINALS = 4;
 const TERMINAL_NAMES = 5;
 const PTY_FIRST = 136;
@@ -119,17 +119,11 @@ export interface DeviceFile {
   readonly own: boolean;
 }
 
-/** Minor numbers of memory devices that are the same on every host. CRIU also accepts others, such as /dev/mem. */
-const PORTABLE_MEMORY_DEVICES = new Set([3, 5, 7, 8, 9]);
-
 export function deviceBlocker(who: string, file: DeviceFile): Blocker | undefined {
   const { major, minor, path } = file;
   if (!file.isBlock) {
-    if (major === MEMORY_DEVICES && PORTABLE_MEMORY_DEVICES.has(minor)) return undefined;
-    // /dev/tty and /dev/ptmx are only names for terminals. The terminals themselves are checked separately.
-    if (major === TERMINAL_NAMES && minor !== 1) return undefined;
     const pty = major >= PTY_FIRST && major <= PTY_LAST;
-    if (pty && file.own) return undefined;
+    if (isPortableDevice(major, minor) && (!pty || file.own)) return undefined;
     if (pty || major === TERMINALS || major === TERMINAL_NAMES) {
       return blocker(
         "terminal",
