@@ -213,7 +213,17 @@ const MEANINGS: readonly (readonly [RegExp, string])[] = [
     /ghost file .* size/,
     "a process has a deleted file of more than 1 GiB open; have it close that, or restart it",
   ],
-  [/Control messages in queue/, "a process has not yet received descriptors that were sent to it; try again"],
+  [
+    /Control messages in queue/,
+    "a process has not yet read messages that carry their sender's credentials (SO_PASSCRED); try again",
+  ],
+  [
+    /sys_recvmsg failed: truncated/,
+    "a process has not yet read a message that is larger than its unix socket's send buffer; try again",
+  ],
+  [/No CTL for TTY dump/, "a process has not yet received a terminal that was sent to it; try again"],
+  [/mqueue isn't empty/, "the container has POSIX message queues; it can be moved once they are removed"],
+  [/in-flight socket/, "a process has not accepted a connection to its unix socket yet; try again"],
   [/Individually stopped threads/, "a single thread of a process is stopped; resume it with SIGCONT first"],
   [/PIDFD_THREAD/, "a process has a pidfd of a single thread; it can be moved once that is closed"],
   [/Can't dump nested \S+ namespace/, "a process has a namespace of its own within the container"],

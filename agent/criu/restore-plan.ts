@@ -1,8 +1,10 @@
 /** Writes the file that tells deploy/criu/corrections.c what restored processes have to do for themselves. */
 
-import { writeFileSync } from "node:fs";
+import { readFileSync, writeFileSync } from "node:fs";
 
+import { markPeerUsers } from "./dump-files/peer-users.ts";
 import { prepareTerminals } from "./dump-files/terminals.ts";
+import { savedSockets } from "./settings/socket-settings.ts";
 
 /** File that deploy/criu/corrections.c reads. The environment variable GODWIT_PLAN names it. */
 export const planFile = (imagesDir: string): string => `${imagesDir}/godwit-plan`;
@@ -20,8 +22,16 @@ export function writePlan(
 ): void {
   const lines = [
     ...[...prepareTerminals(imagesDir)].map(([session, terminal]) => `terminal ${session} ${terminal}\n`),
+    ...preparePeerUsers(imagesDir),
     ...[...personalities].map(([pid, personality]) => `personality ${pid} ${personality}\n`),
     ...[...exitCodes].map(([pid, code]) => `exit ${pid} ${code}\n`),
   ];
   if (lines.length > 0) writeFileSync(planFile(imagesDir), lines.join(""), { mode: 0o600 });
+}
+
+function preparePeerUsers(imagesDir: string): string[] {
+  const path = `${imagesDir}/files.img`;
+  const { files, lines } = markPeerUsers(readFileSync(path), savedSockets(imagesDir));
+  if (lines.length > 0) writeFileSync(path, files);
+  return lines;
 }

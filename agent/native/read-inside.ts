@@ -31,6 +31,7 @@ const RESOLVE_IN_ROOT = 0x10n;
 const ON_ITS_DISK = RESOLVE_IN_ROOT | RESOLVE_NO_MAGICLINKS | RESOLVE_NO_XDEV;
 /** Type of the /proc file system (linux/magic.h). */
 const PROC_SUPER_MAGIC = 0x9fa0;
+const MQUEUE_MAGIC = 0x1980_0202;
 
 /**
  * Reads a small file of a container, which may replace it by anything else at any moment. Links are resolved
@@ -147,6 +148,13 @@ export const procInside = (root: string): FolderInside | undefined =>
   held(
     locate(root, "/proc", RESOLVE_IN_ROOT | RESOLVE_NO_SYMLINKS),
     (folder) => fstatSync(folder).isDirectory() && statfsSync(pathOf(folder)).type === PROC_SUPER_MAGIC,
+  );
+
+/** Opens a container's folder of POSIX message queues. Returns undefined when something else is at that path. */
+export const queuesInside = (root: string, path: string): FolderInside | undefined =>
+  held(
+    locate(root, path, RESOLVE_IN_ROOT | RESOLVE_NO_SYMLINKS),
+    (folder) => statfsSync(pathOf(folder)).type === MQUEUE_MAGIC,
   );
 
 const pathOf = (descriptor: number): string => `/proc/self/fd/${descriptor}`;

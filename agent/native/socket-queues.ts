@@ -39,14 +39,13 @@ const ANY_STATE = 0xffff_ffff;
  * FIN_WAIT1, LAST_ACK, CLOSING.
  */
 const UNFINISHED_STATES = (1 << 3) | (1 << 12) | (1 << 4) | (1 << 9) | (1 << 11);
-/**
- * struct unix_diag_req with its "show" field and the flag for queue lengths, and the header and attribute of
- * the answer.
- */
+/** Size of struct unix_diag_req, and the offset of its "show" field. */
 const UNIX_REQUEST_BYTES = 24;
 const UNIX_SHOW_AT = 12;
-const UDIAG_SHOW_RQLEN = 0x10;
-const UNIX_DIAG_RQLEN = 4;
+/** Attributes of the answer. Each is requested by the bit with its number. */
+const Unix = { name: 0, peer: 2, waiting: 3, queues: 4 } as const;
+const UNIX_SHOWN = Object.values(Unix).reduce<number>((bits, attribute) => bits | (1 << attribute), 0);
+const SOCK_DGRAM = 2;
 const UNIX_MESSAGE_BYTES = 16;
 const ANSWER_BYTES = 64 * 1024;
 
@@ -56,6 +55,18 @@ export interface ConnectionEnds {
   readonly localPort: number;
   readonly remoteAddress: string;
   readonly remotePort: number;
+}
+
+/** A unix socket. Other sockets are named by their inodes; 0 stands for none, or for one that was closed. */
+export interface LocalSocket {
+  readonly inode: number;
+  readonly isDatagram: boolean;
+  readonly isNamed: boolean;
+  readonly peer: number;
+  /** Clients of a listener that no process has accepted yet. */
+  readonly waiting: readonly number[];
+  /** Size of what it has sent and nobody has read yet, as the kernel counts it. For a listener, its backlog. */
+  readonly sentBytes: number;
 }
 
 /** The queues of sockets in one network namespace. */
@@ -87,21 +98,14 @@ export class SocketQueues implements Disposable {
     return this.#waiting(AF_INET, IPPROTO_UDP, ANY_STATE) + this.#waiting(AF_INET6, IPPROTO_UDP, ANY_STATE);
   }
 
-  /** Counts connections to listening unix sockets that no process has accepted yet. */
-  localConnections(): number {
+  localSockets(): LocalSocket[] {
     const request = Buffer.alloc(UNIX_REQUEST_BYTES);
     request.writeUInt8(AF_UNIX, 0);
-    request.writeUInt32LE(LISTEN_STATE, 4);
-    request.writeUInt32LE(UDIAG_SHOW_RQLEN, UNIX_SHOW_AT);
-    let waiting = 0;
-    this.#ask(request, (answer) => {
-      for (let at = UNIX_MESSAGE_BYTES; at + 8 <= answer.byteLength;) {
-        const length = answer.readUInt16LE(at);
-        if (answer.readUInt16LE(at + 2) === UNIX_DIAG_RQLEN) waiting += answer.readUInt32LE(at + 4);
-        at += Math.max(4, Math.ceil(length / 4) * 4);
-      }
-    });
-    return waiting;
+    request.writeUInt32LE(ANY_STATE, 4);
+    request.writeUInt32LE(UNIX_SHOWN, UNIX_SHOW_AT);
+    const sockets: LocalSocket[] = [];
+    this.#ask(request, (answer) => sockets.push(localSocketIn(answer)));
+    return sockets;
   }
 
   /**
@@ -160,6 +164,27 @@ export class SocketQueues implements Disposable {
   [Symbol.dispose](): void {
     closeSync(this.#descriptor);
   }
+}
+
+function localSocketIn(answer: Buffer): LocalSocket {
+  const parts = new Map<number, Buffer>();
+  for (let at = UNIX_MESSAGE_BYTES; at + 4 <= answer.byteLength;) {
+    const length = answer.readUInt16LE(at);
+    parts.set(answer.readUInt16LE(at + 2), answer.subarray(at + 4, at + length));
+    at += Math.max(4, Math.ceil(length / 4) * 4);
+  }
+  const waiting = parts.get(Unix.waiting);
+  return {
+    inode: answer.readUInt32LE(4),
+    isDatagram: answer[1] === SOCK_DGRAM,
+    isNamed: parts.has(Unix.name),
+    peer: parts.get(Unix.peer)?.readUInt32LE(0) ?? 0,
+    waiting: Array.from(
+      { length: (waiting?.byteLength ?? 0) / 4 },
+      (_, at) => waiting?.readUInt32LE(at * 4) ?? 0,
+    ),
+    sentBytes: parts.get(Unix.queues)?.readUInt32LE(4) ?? 0,
+  };
 }
 
 function inetRequest(family: number, protocol: number, states: number): Buffer {

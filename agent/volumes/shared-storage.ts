@@ -11,6 +11,10 @@ import { type ContainerPaths, volumeFolder } from "../runtime/container/paths.ts
 
 const MOST_DESCRIPTORS = 100_000;
 
+/** Returns the paths in the container at which shared storage is mounted. */
+export const storagePathsOf = (mounts: readonly VolumeMount[]): string[] =>
+  mounts.filter((mount) => !isVolume(mount)).map(({ path }) => path);
+
 export interface HeldStorage extends AsyncDisposable {
   /** Writes out what this host has cached, so that the next one finds it. */
   readonly flush: () => Promise<void>;
@@ -39,7 +43,7 @@ export async function lockOnStorage(
   pids: readonly number[],
   mounts: readonly VolumeMount[],
 ): Promise<string | undefined> {
-  const storagePaths = mounts.filter((mount) => !isVolume(mount)).map(({ path }) => path);
+  const storagePaths = storagePathsOf(mounts);
   if (storagePaths.length === 0) return undefined;
   const turn = longTurns();
   let seen = 0;

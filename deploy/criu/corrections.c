@@ -13,6 +13,9 @@
  * /dev/tty. CRIU refuses a descriptor that was opened by this name, unless only the leader of a session has
  * it. Here the descriptor looks like the terminal's own device (/dev/pts/N), and is restored as that.
  *
+ * Removed names. A file on shared storage whose name was removed is dumped under another name that it still has. The
+ * file "godwit-names" in the folder of the dump has two strings for each: "INODE LINK", and that name.
+ *
  * Controlling terminals. Processes inherit them when they are forked, and a process that does not lead its
  * session can get one in no other way. CRIU forks all processes before it opens a terminal, so only leaders
  * would get theirs back. Here a leader takes its terminal as soon as it has begun its session, before it
@@ -51,6 +54,7 @@
 #include <unistd.h>
 
 #include "shortcuts/shortcuts.h"
+#include "unix-sockets.h"
 
 /* --- shared executable mappings --- */
 
@@ -189,6 +193,29 @@ int fstat64(int descriptor, struct stat64 *found)
 	return result;
 }
 
+/* Replaces the link of an open file if the agent has found another name for it. Returns the link's length. */
+static ssize_t other_name(int descriptor, char *link, ssize_t length, size_t size)
+{
+	char wanted[4200], *key = NULL, *name = NULL;
+	size_t key_room = 0, name_room = 0;
+	struct stat64 found;
+	int is_removed = memmem(link, length, " (deleted)", 10) != NULL || memmem(link, length, "/.nfs", 5) != NULL;
+	FILE *names = is_removed && plain_fstat(descriptor, &found) == 0 ? fopen("godwit-names", "re") : NULL;
+	if (names == NULL)
+		return length;
+	snprintf(wanted, sizeof(wanted), "%llu %.*s", (unsigned long long)found.st_ino, (int)length, link);
+	while (getdelim(&key, &key_room, '\0', names) > 0 && getdelim(&name, &name_room, '\0', names) > 0)
+		if (strcmp(key, wanted) == 0 && strlen(name) < size) {
+			length = (ssize_t)strlen(name);
+			memcpy(link, name, length);
+			break;
+		}
+	free(key);
+	free(name);
+	fclose(names);
+	return length;
+}
+
 ssize_t readlink(const char *path, char *target, size_t size)
 {
 	static ssize_t (*next)(const char *, char *, size_t);
@@ -196,8 +223,9 @@ ssize_t readlink(const char *path, char *target, size_t size)
 	struct stat64 found;
 	if (next == NULL)
 		next = dlsym(RTLD_NEXT, "readlink");
-	if (sscanf(path, "/proc/self/fd/%d", &descriptor) == 1 && plain_fstat(descriptor, &found) == 0 &&
-	    (terminal = behind_tty(descriptor, &found)) >= 0) {
+	if (sscanf(path, "/proc/self/fd/%d", &descriptor) != 1 || getenv("GODWIT_ROOT") == NULL)
+		return next(path, target, size);
+	if (plain_fstat(descriptor, &found) == 0 && (terminal = behind_tty(descriptor, &found)) >= 0) {
 		char name[32];
 		int length = snprintf(name, sizeof(name), "/dev/pts/%d", terminal);
 		if ((size_t)length > size)
@@ -205,7 +233,8 @@ ssize_t readlink(const char *path, char *target, size_t size)
 		memcpy(target, name, length);
 		return length;
 	}
-	return next(path, target, size);
+	ssize_t length = next(path, target, size);
+	return length > 0 ? other_name(descriptor, target, length, size) : length;
 }
 
 /* --- what restored processes do for themselves --- */
@@ -241,7 +270,7 @@ static void read_plan(void)
 {
 	const char *path = getenv("GODWIT_PLAN");
 	FILE *file = path == NULL ? NULL : fopen(path, "re");
-	char what[16];
+	char line[128], what[16];
 	unsigned int number, value;
 	if (file == NULL)
 		return;
@@ -250,7 +279,8 @@ static void read_plan(void)
 	plan = mmap(NULL, sizeof(*plan), PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
 	if (plan == MAP_FAILED)
 		plan = NULL;
-	while (plan != NULL && fscanf(file, "%15s %u %u", what, &number, &value) == 3) {
+	while (plan != NULL && fgets(line, sizeof(line), file) != NULL && sscanf(line, "%15s %u %u", what, &number, &value) == 3) {
+		note_users(line);
 		if (strcmp(what, "terminal") == 0 && keep != NULL && get != NULL && value < MOST_TERMINALS &&
 		    plan->sessions < MOST_TERMINALS) {
 			plan->of[plan->sessions].session = (int)number;
@@ -297,10 +327,7 @@ void exit(int code)
 /* CRIU's first process opens sockets before it forks. Only that process can see the file. */
 int socket(int domain, int type, int protocol)
 {
-	static int (*next)(int, int, int);
 	static int has_looked;
-	if (next == NULL)
-		next = dlsym(RTLD_NEXT, "socket");
 	/* This socket belongs to CRIU's store of descriptors. */
 	if (!has_looked && domain == AF_UNIX && type == (SOCK_DGRAM | SOCK_NONBLOCK)) {
 		has_looked = 1;
@@ -309,7 +336,7 @@ int socket(int domain, int type, int protocol)
 	/* Each restored process opens one of these sockets before it forks, to receive descriptors. */
 	if (domain == AF_UNIX && type == (SOCK_DGRAM | SOCK_CLOEXEC))
 		take_personality();
-	return next(domain, type, protocol);
+	return open_socket(domain, type, protocol);
 }
 
 /*
@@ -396,8 +423,15 @@ int openat64(int folder, const char *path, int flags, ...)
 	if (strstr(path, "ptmx") != NULL)
 		has_terminals = 1;
 	const char *number = strstr(path, "ptmx:");
-	if (number == NULL || plan == NULL)
-		return next(folder, path, flags, mode);
+	if (number == NULL || plan == NULL) {
+		int opened = next(folder, path, flags, mode);
+		/* In a user namespace, the files in /proc of a process are closed to others while it is not root. */
+		if (opened < 0 && (errno == EACCES || errno == EPERM) && hold_users()) {
+			opened = next(folder, path, flags, mode);
+			release_users();
+		}
+		return opened;
+	}
 	int terminal = atoi(number + 5);
 	if (terminal >= 0 && terminal < MOST_TERMINALS && plan->kept[terminal] > 0) {
 		int master = get(plan->kept[terminal] - 1);

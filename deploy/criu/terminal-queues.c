@@ -1,5 +1,6 @@
 /*
- * Keeps the unread data of pseudo-terminals as it is. This file is a part of the library of corrections.c.
+ * Keeps the unread data of pseudo-terminals as it is. This file is a part of the library of corrections.c,
+ * and of deploy/sockets/sockets.c.
  *
  * CRIU reads both queues of a terminal at the end of a dump, and writes them to the other end again: into the same
  * terminal if the container goes on, and into the new one in a restore. The kernel then processes the data a second
@@ -21,6 +22,8 @@
 #include <sys/sysmacros.h>
 #include <termios.h>
 #include <unistd.h>
+
+#include "terminal-queues.h"
 
 /* CRIU's first read of each queue asks for this much, and it keeps no more. A queue holds up to 22 KB. */
 #define CRIU_BYTES 16384
@@ -132,7 +135,7 @@ static int both_ways(int descriptor)
 	return opened < 0 ? descriptor : opened;
 }
 
-static ssize_t read_queue(int descriptor, char *buffer, size_t bytes)
+ssize_t read_queue(int descriptor, char *buffer, size_t bytes)
 {
 	if (is_master(descriptor))
 		return read_output(descriptor, buffer, bytes);
@@ -210,10 +213,10 @@ static void await_input(int master, const char *data, size_t bytes, const struct
 	close(slave.fd);
 }
 
-ssize_t write(int given, const void *data, size_t bytes)
+ssize_t write_queue(int given, const void *data, size_t bytes)
 {
 	struct termios own, quiet;
-	if (!has_terminals || !is_pty(given) || tcgetattr(given, &own) != 0)
+	if (tcgetattr(given, &own) != 0)
 		return plain_write(given, data, bytes);
 	int descriptor = both_ways(given);
 	quiet = own;
@@ -235,4 +238,9 @@ ssize_t write(int given, const void *data, size_t bytes)
 	if (descriptor != given)
 		close(descriptor);
 	return (ssize_t)done;
+}
+
+ssize_t write(int descriptor, const void *data, size_t bytes)
+{
+	return (has_terminals && is_pty(descriptor) ? write_queue : plain_write)(descriptor, data, bytes);
 }

@@ -19,27 +19,39 @@
  *   G LEVEL INTERFACE FILTER        a multicast group that it has joined: a struct group_filter, in hexadecimal
  *   B ADDRESS                       the address to which a ping or raw socket is bound: a struct sockaddr, in hexadecimal
  *   C ADDRESS                       the address to which it is connected
+ *   F                               descriptors are on their way to this unix socket
+ *   P INODE UID GID UID GID         the user that a unix socket reports for its peer, and that of its holder; the agent reads this
+ *   T PID FD OUTPUT INPUT           the master of a terminal whose other end is closed, with its unread data: "x", then hexadecimal
+ *
+ * `save` ends with code 3 and a reason on standard error if CRIU would lose something that is not saved here.
  */
 #define _GNU_SOURCE
+#include <ctype.h>
 #include <dirent.h>
 #include <errno.h>
 #include <fcntl.h>
 #include <linux/netlink.h>
 #include <net/if.h>
 #include <netinet/in.h>
+#include <poll.h>
 #include <sched.h>
 #include <stdint.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/ioctl.h>
 #include <sys/socket.h>
 #include <sys/stat.h>
 #include <sys/syscall.h>
+#include <sys/sysmacros.h>
 #include <unistd.h>
+
+#include "../criu/terminal-queues.h"
 
 enum { LONGEST_VALUE = 256, MOST_KINDS = 64, MOST_GROUPS = 4096, MOST_SOURCES = 64, MOST_TWICE = 128 };
 enum { LEVEL_SOCKET = 1, LEVEL_TCP = 6, LEVEL_UDP = 17, LEVEL_IPV6 = 41, LEVEL_PACKET = 263, LEVEL_NETLINK = 270 };
-enum { STATE_CONNECTED = 1, TCP_STATE_CLOSE = 7, TCP_STATE_LISTEN = 10, TCP_INFO_OPTION = 11 };
+enum { STATE_CONNECTED = 1, TCP_STATE_CLOSE = 7, TCP_STATE_LISTEN = 10, TCP_INFO_OPTION = 11, TCP_REPAIR_OPTION = 19 };
+enum { REFUSED = 3, QUEUE_BYTES = 32768, MOST_PASSED = 253 };
 
 /*
  * Socket options by their numbers in Linux's own headers, because those of the C library lack the newest. A
@@ -249,6 +261,22 @@ static int pid_as_seen_inside(int pid) {
   return inner;
 }
 
+/* Returns a number from a line of a file in /proc/PID, or 0 if there is no such line. */
+static unsigned number_in(int pid, const char *name, const char *format) {
+  char path[64], line[256];
+  unsigned number = 0;
+  snprintf(path, sizeof path, "/proc/%d/%s", pid, name);
+  FILE *file = fopen(path, "re");
+  while (file != NULL && fgets(line, sizeof line, file) != NULL && sscanf(line, format, &number) != 1) continue;
+  if (file != NULL) fclose(file);
+  return number;
+}
+
+static int events_of(int descriptor) {
+  struct pollfd asked = {descriptor, POLLIN | POLLRDHUP, 0};
+  return poll(&asked, 1, 0) == 1 ? asked.revents : 0;
+}
+
 static ino_t namespace_of(int pid, const char *name) {
   char path[64];
   struct stat file;
@@ -263,6 +291,7 @@ static int take(int process, int descriptor) { return (int)syscall(SYS_pidfd_get
 struct known {
   ino_t inode;
   int look; /* the last look that found it */
+  int is_local; /* a unix socket */
   char *settings; /* lines for FILE */
   size_t length; /* of the lines; 0: the socket has only usual settings */
 };
@@ -333,8 +362,12 @@ static void find_groups(int pid) {
   if (file != NULL) fclose(file);
 }
 
-static void write_bytes(FILE *file, const void *bytes, size_t length) {
+static void write_digits(FILE *file, const void *bytes, size_t length) {
   for (size_t at = 0; at < length; at++) fprintf(file, "%02x", ((const unsigned char *)bytes)[at]);
+}
+
+static void write_bytes(FILE *file, const void *bytes, size_t length) {
+  write_digits(file, bytes, length);
   fputc('\n', file);
 }
 
@@ -423,6 +456,67 @@ static void look_at(struct known *known, int socket, const struct kind *kind) {
   if (fclose(file) != 0) exit(1);
 }
 
+/* The host's ids of root in a process's user namespace, and the effective ids of the process. They are read when needed. */
+struct holder { int pid, is_read; unsigned root_uid, root_gid, uid, gid; };
+
+static void write_users(FILE *file, int socket, ino_t inode, struct holder *holder) {
+  struct ucred peer;
+  socklen_t length = sizeof peer;
+  if (getsockopt(socket, SOL_SOCKET, SO_PEERCRED, &peer, &length) != 0 || peer.uid == (uid_t)-1) return;
+  const int pid = holder->pid;
+  if (!holder->is_read)
+    *holder = (struct holder){pid, 1, number_in(pid, "uid_map", " 0 %u"), number_in(pid, "gid_map", " 0 %u"),
+                              number_in(pid, "status", "Uid: %*u %u"), number_in(pid, "status", "Gid: %*u %u")};
+  if (peer.uid < holder->root_uid || peer.gid < holder->root_gid) return;
+  fprintf(file, "P %lu %u %u %u %u\n", (unsigned long)inode, peer.uid - holder->root_uid, peer.gid - holder->root_gid,
+          holder->uid - holder->root_uid, holder->gid - holder->root_gid);
+}
+
+/* Returns whether descriptors wait in a unix socket. Ends the program if CRIU would not find the socket's queue. */
+static int look_at_queue(int socket, const struct kind *kind, int pid, const char *descriptor) {
+  char name[32];
+  int bytes = -1;
+  const int events = events_of(socket);
+  if (!(events & POLLIN)) return 0;
+  if (kind->type == SOCK_DGRAM && !(events & POLLRDHUP) && ioctl(socket, FIONREAD, &bytes) == 0 && bytes == 0) {
+    fputs("a process has not read an empty datagram in a unix socket yet; try again\n", stderr);
+    exit(REFUSED);
+  }
+  snprintf(name, sizeof name, "fdinfo/%.16s", descriptor);
+  return number_in(pid, name, "scm_fds: %u") > 0;
+}
+
+/* CRIU keeps neither the queues of a terminal whose slave no process has open, nor that the master reads its end. */
+static void write_terminal(FILE *file, int master, int inner, const char *descriptor) {
+  static char data[QUEUE_BYTES];
+  const int slave = events_of(master) & POLLHUP ? ioctl(master, TIOCGPTPEER, O_RDWR | O_NOCTTY | O_NONBLOCK) : -1;
+  if (slave < 0) return;
+  const int ends[] = {master, slave}, flags = fcntl(master, F_GETFL);
+  fcntl(master, F_SETFL, flags | O_NONBLOCK);
+  fprintf(file, "T %d %s", inner, descriptor);
+  for (int at = 0; at < 2; at++) {
+    size_t length = 0;
+    for (ssize_t more; length < sizeof data && (more = read_queue(ends[at], data + length, sizeof data - length)) > 0;) length += (size_t)more;
+    /* The container goes on here if the move is called off. */
+    if (length > 0) write_queue(ends[1 - at], data, length);
+    fputs(" x", file);
+    write_digits(file, data, length);
+  }
+  fputc('\n', file);
+  fcntl(master, F_SETFL, flags);
+  close(slave);
+}
+
+static void save_terminal(FILE *file, int process, int inner, const char *descriptor, dev_t device) {
+  unsigned number;
+  const int master = take(process, atoi(descriptor));
+  if (master < 0) return;
+  /* All masters have the same inode. This key lies beyond the inodes of sockets, which have 32 bits. */
+  struct known *known = ioctl(master, TIOCGPTN, &number) == 0 ? place_of((ino_t)device << 32 | number) : NULL;
+  if (known != NULL && known->look++ == 0) write_terminal(file, master, inner, descriptor);
+  close(master);
+}
+
 /* FILE is NULL at the first look. */
 static void save(FILE *file, int look, const int *pids, int count) {
   int again = 0;
@@ -433,20 +527,26 @@ static void save(FILE *file, int look, const int *pids, int count) {
     DIR *folder = opendir(path);
     const int process = folder == NULL ? -1 : open_pid(pids[at]);
     const int inner = pid_as_seen_inside(pids[at]);
+    struct holder holder = {.pid = pids[at]};
     for (struct dirent *entry; process >= 0 && (entry = readdir(folder)) != NULL;) {
       struct stat what;
-      if (entry->d_name[0] == '.' || fstatat(dirfd(folder), entry->d_name, &what, 0) != 0 || !S_ISSOCK(what.st_mode)) continue;
+      if (entry->d_name[0] == '.' || fstatat(dirfd(folder), entry->d_name, &what, 0) != 0) continue;
+      if (file != NULL && S_ISCHR(what.st_mode) && what.st_rdev == makedev(5, 2)) save_terminal(file, process, inner, entry->d_name, what.st_dev);
+      if (!S_ISSOCK(what.st_mode)) continue;
       struct known *known = place_of(what.st_ino);
       if (known->look == look) continue;
       const int is_new = known->look == 0;
       known->look = look;
-      if (!is_new && known->length == 0 && again >= MOST_TWICE) continue;
+      if (!is_new && !known->is_local && known->length == 0 && again >= MOST_TWICE) continue;
       const int socket = take(process, atoi(entry->d_name));
       const struct kind *kind = socket < 0 ? NULL : kind_of(socket);
       if (kind != NULL) {
         if (is_new || again++ < MOST_TWICE) look_at(known, socket, kind);
-        if (file != NULL && known->length > 0)
-          fprintf(file, "S %d %s %d %d %d\n%s", inner, entry->d_name, kind->domain, kind->type, kind->protocol, known->settings);
+        known->is_local = kind->domain == AF_UNIX;
+        const int is_passed_to = file != NULL && known->is_local && look_at_queue(socket, kind, pids[at], entry->d_name);
+        if (file != NULL && (known->length > 0 || is_passed_to))
+          fprintf(file, "S %d %s %d %d %d\n%s%s", inner, entry->d_name, kind->domain, kind->type, kind->protocol, known->settings, is_passed_to ? "F\n" : "");
+        if (file != NULL && known->is_local && kind->type != SOCK_DGRAM) write_users(file, socket, what.st_ino, &holder);
       }
       if (socket >= 0) close(socket);
     }
@@ -459,7 +559,8 @@ static void save(FILE *file, int look, const int *pids, int count) {
 
 static int bytes_of(const char *text, unsigned char *bytes, int room) {
   int length = 0;
-  while (length < room && sscanf(text + 2 * length, "%2hhx", &bytes[length]) == 1) length++;
+  for (; length < room && isxdigit((unsigned char)text[0]) && isxdigit((unsigned char)text[1]); text += 2)
+    bytes[length++] = (unsigned char)strtoul((char[]){text[0], text[1], '\0'}, NULL, 16);
   return length;
 }
 
@@ -487,32 +588,82 @@ static int place(int socket, char letter, const unsigned char *address, int leng
   errno = EPROTOTYPE;
   if (!is_ping_or_raw(number_of(socket, SO_DOMAIN), number_of(socket, SO_TYPE), number_of(socket, SO_PROTOCOL))) return -1;
   if (letter == 'C') return connect(socket, (const struct sockaddr *)address, (socklen_t)length);
-  /* If CRIU has connected the socket, the kernel has chosen an address for it. This releases that address. */
-  const struct sockaddr none = {.sa_family = AF_UNSPEC};
-  connect(socket, &none, sizeof none);
+  union address peer;
+  socklen_t room = sizeof peer;
+  if (getpeername(socket, &peer.any, &room) == 0) {
+    /* CRIU has connected it, and so it has an address. A raw socket that gave it up would never receive again. */
+    if (number_of(socket, SO_TYPE) == SOCK_RAW) return 0;
+    connect(socket, &(struct sockaddr){.sa_family = AF_UNSPEC}, sizeof(struct sockaddr));
+  }
   return bind(socket, (const struct sockaddr *)address, (socklen_t)length);
+}
+
+/*
+ * CRIU ends the repair mode of TCP connections through their descriptors, and so misses those that are only on their way
+ * to a process. They could neither be read nor written. Peeking at the queue yields copies of them.
+ */
+static void end_repair_of_passed(int socket) {
+  static char data[1 << 20];
+  const int before = number_of(socket, SO_PEEK_OFF), start = 0, off_without_probe = -1;
+  setsockopt(socket, SOL_SOCKET, SO_PEEK_OFF, &start, sizeof start);
+  for (;;) {
+    union { struct cmsghdr first; char room[2 * CMSG_SPACE(MOST_PASSED * sizeof(int))]; } control;
+    struct iovec into = {data, sizeof data};
+    struct msghdr message = {.msg_iov = &into, .msg_iovlen = 1, .msg_control = &control, .msg_controllen = sizeof control};
+    if (recvmsg(socket, &message, MSG_PEEK | MSG_DONTWAIT) <= 0) break;
+    for (struct cmsghdr *part = CMSG_FIRSTHDR(&message); part != NULL; part = CMSG_NXTHDR(&message, part))
+      for (size_t at = 0; part->cmsg_type == SCM_RIGHTS && CMSG_LEN((at + 1) * sizeof(int)) <= part->cmsg_len; at++) {
+        const int passed = ((int *)CMSG_DATA(part))[at];
+        int is_repaired = 0;
+        socklen_t length = sizeof is_repaired;
+        if (getsockopt(passed, LEVEL_TCP, TCP_REPAIR_OPTION, &is_repaired, &length) == 0 && is_repaired)
+          setsockopt(passed, LEVEL_TCP, TCP_REPAIR_OPTION, &off_without_probe, sizeof off_without_probe);
+        close(passed);
+      }
+  }
+  setsockopt(socket, SOL_SOCKET, SO_PEEK_OFF, &before, sizeof before);
+}
+
+/* Fills both queues of a terminal and closes its slave. The text is " xOUTPUT xINPUT". */
+static int restore_terminal(int master, const char *text) {
+  static unsigned char data[QUEUE_BYTES];
+  const int slave = ioctl(master, TIOCGPTPEER, O_RDWR | O_NOCTTY | O_NONBLOCK);
+  if (slave < 0) return -1;
+  const int ends[] = {slave, master};
+  int result = 0;
+  for (int at = 0; at < 2 && (text = strchr(text, 'x')) != NULL; at++) {
+    const int length = bytes_of(++text, data, sizeof data);
+    if (length > 0 && write_queue(ends[at], data, (size_t)length) != length) result = -1;
+  }
+  close(slave);
+  return result;
+}
+
+/* Returns a copy of a descriptor of the process that has this pid in the container, or -1. */
+static int take_inside(const int *pids, int count, int pid, int descriptor) {
+  static int process = -1, of = -1;
+  if (pid != of) {
+    const ino_t inside = namespace_of(pids[0], "pid");
+    if (process >= 0) close(process);
+    process = -1;
+    for (int one = 0; one < count && process < 0; one++)
+      if (pid_as_seen_inside(pids[one]) == pid && namespace_of(pids[one], "pid") == inside) process = open_pid(pids[one]);
+    of = pid;
+  }
+  return process < 0 ? -1 : take(process, descriptor);
 }
 
 /* Reports each option that cannot be set in a line on standard error, and sets the rest nevertheless. */
 static void restore(FILE *file, const int *pids, int count) {
-  static char line[4 * GROUP_FILTER_SIZE(MOST_SOURCES)];
+  static char line[5 * QUEUE_BYTES];
   static union { struct group_filter filter; unsigned char room[GROUP_FILTER_SIZE(MOST_SOURCES)]; } value;
-  const ino_t inside = namespace_of(pids[0], "pid");
-  int socket = -1, process = -1, of = -1, pid = -1, descriptor = -1;
+  int socket = -1, pid = -1, descriptor = -1;
   while (fgets(line, sizeof line, file) != NULL) {
     int level, name, domain, type, protocol, at = 0;
     char interface[IF_NAMESIZE];
     if (sscanf(line, "S %d %d %d %d %d", &pid, &descriptor, &domain, &type, &protocol) == 5) {
       if (socket >= 0) close(socket);
-      socket = -1;
-      if (pid != of) {
-        if (process >= 0) close(process);
-        process = -1;
-        for (int one = 0; one < count && process < 0; one++)
-          if (pid_as_seen_inside(pids[one]) == pid && namespace_of(pids[one], "pid") == inside) process = open_pid(pids[one]);
-        of = pid;
-      }
-      if (process >= 0) socket = take(process, descriptor);
+      socket = take_inside(pids, count, pid, descriptor);
       if (socket >= 0 && (number_of(socket, SO_DOMAIN) != domain || number_of(socket, SO_TYPE) != type)) close(socket), socket = -1;
       if (socket < 0) fprintf(stderr, "process %d has no such socket at descriptor %d\n", pid, descriptor);
     } else if (socket >= 0 && sscanf(line, "O %d %d %n", &level, &name, &at) == 2 && at > 0) {
@@ -524,6 +675,12 @@ static void restore(FILE *file, const int *pids, int count) {
       const int length = bytes_of(line + at, value.room, sizeof value);
       if (length < (int)GROUP_FILTER_SIZE(0) || length < (int)GROUP_FILTER_SIZE(value.filter.gf_numsrc) || join(socket, level, interface, &value.filter) != 0)
         fprintf(stderr, "process %d, descriptor %d: multicast group: %s\n", pid, descriptor, strerror(errno));
+    } else if (socket >= 0 && strcmp(line, "F\n") == 0 && number_of(socket, SO_DOMAIN) == AF_UNIX) {
+      end_repair_of_passed(socket);
+    } else if (sscanf(line, "T %d %d%n", &pid, &descriptor, &at) == 2) {
+      const int master = take_inside(pids, count, pid, descriptor);
+      if (restore_terminal(master, line + at) != 0) fprintf(stderr, "process %d, descriptor %d: terminal: %s\n", pid, descriptor, strerror(errno));
+      if (master >= 0) close(master);
     } else if (socket >= 0 && (line[0] == 'B' || line[0] == 'C') && line[1] == ' ') {
       if (place(socket, line[0], value.room, bytes_of(line + 2, value.room, sizeof(union address))) != 0)
         fprintf(stderr, "process %d, descriptor %d: address: %s\n", pid, descriptor, strerror(errno));

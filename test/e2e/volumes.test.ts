@@ -1,7 +1,7 @@
 /** Checks that volumes keep their files through everything that happens to their containers. */
 
 import { execFileSync } from "node:child_process";
-import { mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
+import { linkSync, mkdirSync, readFileSync, readdirSync, unlinkSync, writeFileSync } from "node:fs";
 
 import { afterAll, afterEach, beforeAll, expect, test } from "vitest";
 
@@ -244,6 +244,45 @@ test("shared storage is not copied, has one writer, and a lock on it prevents a 
   await until("the lock", () => cluster.sh("locker", "ls /locked"));
   expect(await refusal("move locker n2")).toContain("holds a lock on /data/file");
   await move("locker n2 --mode cold");
+});
+
+test("removed files on shared storage move, unless their only other name is out of reach", async () => {
+  mkdirSync(`${scratch}/spool/new`, { recursive: true });
+  const program = `
+import mmap, os, time
+os.chdir("/data")
+def removed(name, other=None):
+    file = os.open(name, os.O_RDWR | os.O_CREAT)
+    os.write(file, b"old")
+    if other: os.link(name, other)
+    os.unlink(name)
+    return file
+opened, alone, behind = removed("a", "b"), removed("c"), removed("d", "new/e")
+mapped = mmap.mmap(behind, 3)
+os.mkdir("gone"); os.chdir("gone"); os.rmdir("/data/gone")
+open("/ready", "w")
+while not os.path.exists("/finish"): time.sleep(0.05)
+os.write(opened, os.pread(alone, 3, 0)); mapped[:] = b"new"
+open("/done", "w"); time.sleep(9999)`;
+  await cluster.must("image", "import", "python", PYTHON_IMAGE);
+  await cluster.must(
+    ..."run --node n1 --stop-signal KILL --volume shared:/spool:/data spooler python -- python3 -c".split(
+      " ",
+    ),
+    program,
+  );
+  await until("its files", () => cluster.sh("spooler", "ls /ready"));
+  for (const node of ["n2", "n1"]) await move(`spooler ${node}`);
+  await cluster.sh("spooler", "touch /finish");
+  await until("its writes", () => cluster.sh("spooler", "ls /done"));
+  expect(readdirSync(`${scratch}/spool`, { recursive: true }).sort()).toEqual(["b", "new", "new/e"]);
+  expect(["b", "new/e"].map((name) => readFileSync(`${scratch}/spool/${name}`, "utf8"))).toEqual([
+    "oldold",
+    "new",
+  ]);
+  linkSync(`${scratch}/spool/b`, `${scratch}/outside`);
+  unlinkSync(`${scratch}/spool/b`);
+  expect(await refusal("move spooler n2")).toContain("removed file on shared storage open (/data/b)");
 });
 
 test("a replica changes places with its volume in a move, and takes over when the host is lost", async () => {

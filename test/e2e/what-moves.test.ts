@@ -159,6 +159,10 @@ const REFUSED: readonly (readonly [string, RegExp])[] = [
   ["eventfd_semaphore", /EFD_SEMAPHORE/],
   ["not_accepted", /accept/],
   ["packet_pipe", /packet mode/],
+  ["closed_queue", /POSIX message queue \/jobs/],
+  ["removed_queue", /POSIX message queue \/jobs/],
+  ["datagram_senders", /addresses of their senders/],
+  ["empty_datagram", /empty datagram/],
 ];
 
 async function start(
@@ -168,7 +172,9 @@ async function start(
   name = group,
 ): Promise<ContainerRow> {
   await cluster.must(
-    ...["run", "--node", "n1", "--memory", "1g", name, "python", "--"],
+    ...["run", "--node", "n1", "--memory", "1g"],
+    ...(group === "sockets" ? ["--cap-add", "NET_RAW"] : []),
+    ...[name, "python", "--"],
     ...workloadCommand(group, kinds),
   );
   return await cluster.container(name);

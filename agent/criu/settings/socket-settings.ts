@@ -2,14 +2,22 @@
 
 import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
-import { statSync } from "node:fs";
+import { existsSync, readFileSync } from "node:fs";
 import { createInterface } from "node:readline";
 
 import { GodwitError } from "../../../proto/contract/error.ts";
 import { mustRun } from "../../native/command.ts";
+import { DumpRefused } from "../dump-refused.ts";
 
 /** File that holds the options. It travels with the dump; deploy/sockets/sockets.c describes its format. */
 const fileIn = (imagesDir: string): string => `${imagesDir}/godwit-sockets.img`;
+
+/** Returns what was saved with a dump. It is empty if the source did not have the program. */
+export const savedSockets = (imagesDir: string): string =>
+  existsSync(fileIn(imagesDir)) ? readFileSync(fileIn(imagesDir), "latin1") : "";
+
+/** The program's exit code for a socket that CRIU would restore wrongly. */
+const REFUSED = 3;
 
 const inLine = (pids: Iterable<number>, initPid: number): string =>
   `${[initPid, ...new Set(pids).difference(new Set([initPid]))].join(" ")}\n`;
@@ -33,7 +41,7 @@ export class SocketSettings implements AsyncDisposable {
   private constructor(child: ChildProcess, processes: Processes) {
     this.#child = child;
     this.#processes = processes;
-    this.#exited = once(child, "exit");
+    this.#exited = once(child, "close");
     this.#ready = Promise.race([
       child.stdout === null ? undefined : once(createInterface(child.stdout), "line"),
       this.#exited,
@@ -60,6 +68,7 @@ export class SocketSettings implements AsyncDisposable {
     this.#child.stdin?.end(inLine(this.#processes.pids(), this.#processes.initPid));
     const [code] = await this.#exited;
     if (code === 0) return;
+    if (code === REFUSED) throw new DumpRefused(this.#complaint);
     throw new GodwitError("internal", `cannot read the options of its sockets: ${this.#complaint}`);
   }
 
@@ -78,8 +87,8 @@ export async function restoreSocketSettings(
   imagesDir: string,
   { initPid, pids }: Processes,
 ): Promise<string[]> {
+  if (!/^[ST] /m.test(savedSockets(imagesDir))) return [];
   const file = fileIn(imagesDir);
-  if ((statSync(file, { throwIfNoEntry: false })?.size ?? 0) === 0) return [];
   const { stderr } = await mustRun(program, ["restore", file], { input: inLine(pids(), initPid) });
   return stderr.split("\n").filter((line) => line !== "");
 }

@@ -29,6 +29,10 @@ const RESET_ON_FORK = 0x4000_0000;
 /** RLIMIT_NICE and RLIMIT_RTPRIO. Anything else that a process could claim is limited by the container's cgroups. */
 const Resource = { nice: 13, realtime: 14 } as const;
 
+/** @param realtimeLimit the host's own hard limit of realtime priority */
+export const isForbiddenPolicy = (policy: number, realtimeLimit: number): boolean =>
+  REALTIME_POLICIES.has(policy & ~RESET_ON_FORK) && realtimeLimit === 0;
+
 /** Checks all processes, and returns those that have not ended. */
 export function checkTasks(image: Image, rules: HostRules): ReadonlySet<number> {
   const filters = image.seccomp.get("")?.[0]?.filters ?? [];
@@ -53,8 +57,7 @@ export function checkTasks(image: Image, rules: HostRules): ReadonlySet<number> 
 function checkThread({ thread }: Core, tid: number, rules: HostRules): void {
   const credentials = thread?.credentials ?? refuse(`the credentials of thread ${tid} are missing`);
   checkCredentials(credentials, tid, rules);
-  const policy = (thread?.schedulingPolicy ?? 0) & ~RESET_ON_FORK;
-  if (REALTIME_POLICIES.has(policy) && rules.limits.realtime === 0)
+  if (isForbiddenPolicy(thread?.schedulingPolicy ?? 0, rules.limits.realtime))
     refuse(`thread ${tid} has realtime priority, which containers may not have`);
 }
 

@@ -8,6 +8,7 @@ import { expect, onTestFinished, test } from "vitest";
 import { inspect } from "./inspect.ts";
 import { WatchedPaths } from "../../criu/watches.ts";
 import { testIf } from "../../../test/ci/test-if.ts";
+import { listFolder, readText } from "../../native/proc.ts";
 
 /** Starts a Python program, and waits until it has run the script. Returns its pid. */
 async function program(script: string): Promise<number> {
@@ -143,5 +144,50 @@ threading.Thread(target=renew, daemon=True).start()`,
     const now = await inspect(subject(pid), before);
     expect(now.blockers.map(({ kind }) => kind)).not.toContain("not-accepted");
     before = now;
+  }
+});
+
+test("sockets that CRIU would refuse or change are blockers if they stay that way", async () => {
+  const UNIX = "def unix(way):\n s = socket.socket(socket.AF_UNIX, way); s.bind(''); return s\n";
+  const cases = {
+    "u = socket.socket(type=2); u.setsockopt(17, 1, 1)": ["corked"],
+    "a, b = socket.socketpair(); b.setsockopt(1, socket.SO_PASSCRED, 1); a.send(b'x')": ["unread"],
+    "a, b = socket.socketpair(type=2); a.send(b'')": ["unread"],
+    "a, b = unix(2), unix(2); a.sendto(b'x', b.getsockname())": ["unread"],
+    "a, b = unix(2), unix(2); a.connect(b.getsockname()); a.send(b'x')": [],
+    "a, b = unix(1), unix(1); b.listen(); a.connect(b.getsockname())": [],
+    "a, b = unix(1), unix(1); b.listen(); a.connect(b.getsockname()); a.send(b'x')": ["not-accepted"],
+    "a, b = unix(1), unix(1); b.listen(); a.connect(b.getsockname()); a.close()": ["not-accepted"],
+    "n = socket.socket(16, 3); n.send(bytes([16, 0, 0, 0, 1, 0, 5, 0] + [0] * 8))": ["unread"],
+    "n = socket.socket(16, 3); n.bind((0, 1 << 17))": [],
+    "n = socket.socket(16, 3); n.bind((0, 0)); n.setsockopt(270, 1, 33)": ["netlink"],
+  };
+  const found = await Promise.all(
+    Object.keys(cases).map(async (script) => {
+      const pid = await program(`${LIBC}${UNIX}${script}`);
+      const { blockers } = await inspect(subject(pid), await inspect(subject(pid)));
+      return [script, blockers.map(({ kind }) => kind).filter((kind) => kind !== "mount")];
+    }),
+  );
+  expect(Object.fromEntries(found)).toEqual(cases);
+});
+
+test("processes that end during an inspection do not fail it", async () => {
+  const pid = await program(`
+import mmap, os, threading, time
+maps = [mmap.mmap(-1, 4096) for _ in range(200)]
+def breed():
+    while True:
+        if os.fork() == 0: time.sleep(0.002); os._exit(0)
+        os.wait()
+threading.Thread(target=breed, daemon=True).start()`);
+  let seen = 0;
+  while (seen < 100) {
+    const children = listFolder(`/proc/${pid}/task`).flatMap((thread) =>
+      readText(`/proc/${pid}/task/${thread}/children`).split(" ").filter(Boolean).map(Number),
+    );
+    seen += children.length;
+    const { blockers } = await inspect({ ...subject(pid), pids: children });
+    expect(blockers.filter(({ kind }) => kind !== "mount")).toEqual([]);
   }
 });

@@ -13,8 +13,12 @@ import { MOST_RESERVED_BYTES } from "../../memory/pagemap-read.ts";
 import { BLOCK_BYTES, socketProtocol } from "../../native/files.ts";
 import { type Mount, parseMountinfo } from "../../native/mountinfo.ts";
 import { canScanPagemap } from "../../native/pagemap-scan.ts";
-import { processStat } from "../../native/process.ts";
+import { hardLimit, processStat } from "../../native/process.ts";
 import { linesOf, namesIn, readLink, readText, statOf } from "../../native/proc.ts";
+import { queuesInside } from "../../native/read-inside.ts";
+import { findOtherNames } from "../../volumes/other-names.ts";
+import { isForbiddenPolicy } from "../admission/tasks.ts";
+import { SocketLook } from "./sockets.ts";
 import { lockOnStorage } from "../../volumes/shared-storage.ts";
 import { readSockets } from "./backlog.ts";
 import { parseWatches, type Watch, type WatchedPaths } from "../../criu/watches.ts";
@@ -26,6 +30,7 @@ import {
   mountBlocker,
   ownMountBlocker,
   protocolBlocker,
+  queueBlocker,
   tlsBlocker,
   reservationBlocker,
 } from "./unsupported.ts";
@@ -45,7 +50,7 @@ export interface Findings {
   readonly needs: readonly string[];
   /** See ObservedAllocation.mostCpus. */
   readonly mostCpus?: number;
-  /** TCP connections that no process had accepted yet. */
+  /** States that prevent a move only if they last, such as a connection that no process had accepted yet. */
   readonly backlog: ReadonlySet<string>;
   /** Whether something was left out, because inspecting all of the container would cost too much. */
   readonly partial: boolean;
@@ -73,15 +78,24 @@ export async function inspect(
 ): Promise<Findings> {
   const turn = longTurns();
   const members = await own(initPid, pids, turn);
-  const look = new Look(initPid, pids);
+  const look = new Look(
+    initPid,
+    pids,
+    volumes.map(({ path }) => path),
+  );
   for (const pid of members.slice(0, MAX_PROCESSES)) {
     if (look.isFull) break;
     for (const _ of look.process(pid)) await turn();
   }
-  look.mounts(volumes.map(({ path }) => path));
+  look.mounts();
   look.add(tlsBlocker(readText(`/proc/${initPid}/net/tls_stat`)));
   const lock = await lockOnStorage(members, volumes);
   if (lock !== undefined) look.add(blocker("storage-lock", lock, "only one host can have that lock"));
+  const { obstacle } = await findOtherNames(initPid, members, volumes);
+  if (obstacle !== undefined)
+    look.add(blocker("storage-deleted", obstacle, "it can be moved once that is closed"));
+  look.sockets.finish(initPid);
+  for (const [key, one] of look.sockets.ifLasting) if (before?.backlog.has(key) === true) look.add(one);
   if (look.watches.length > 0) {
     const { missing } = await watchedPaths.find(initPid, look.watches);
     if (missing.length > 0) look.add(unfound(missing.length));
@@ -101,7 +115,7 @@ export async function inspect(
     blockers: look.found,
     needs: [...look.needs, ...(usesIpv6 ? ["ipv6"] : [])],
     ...(look.ringBytes === Infinity ? {} : { mostCpus: mostCpusForRing(look.ringBytes) }),
-    backlog: waiting,
+    backlog: waiting.union(look.sockets.ifLasting),
     partial: look.isFull || members.length > MAX_PROCESSES,
   };
 }
@@ -133,6 +147,7 @@ class Look {
   readonly found: Blocker[] = [];
   readonly watches: Watch[] = [];
   readonly needs = new Set<string>();
+  readonly sockets = new SocketLook();
   /** Size of the smallest AIO ring. */
   ringBytes = Infinity;
   readonly #initPid: number;
@@ -144,17 +159,36 @@ class Look {
   readonly #isGuest: boolean;
   /** A process of each mount namespace; undefined if the container may not mount. */
   readonly #mountNamespaces: Map<string, number> | undefined;
+  readonly #provided: readonly string[];
+  readonly #mayRaisePriority: boolean;
+  /** Device of the file system that holds its POSIX message queues. */
+  #queueDevice: number | undefined;
   #descriptors = 0;
   #maps = 0;
 
-  constructor(initPid: number, pids: readonly number[]) {
+  /** @param provided paths of the container's volumes, which its next host mounts, too */
+  constructor(initPid: number, pids: readonly number[], provided: readonly string[]) {
+    this.#provided = provided;
     this.#initPid = initPid;
     this.#inside = new Set(pids);
     this.#namespaces = NAMESPACES.map((name) => readLink(`/proc/${initPid}/ns/${name}`));
     this.#isGuest = !this.#namespaces.includes(readLink("/proc/self/ns/user"));
-    this.#mountNamespaces = this.#isGuest && hasSysAdmin(initPid) ? new Map() : undefined;
+    this.#mountNamespaces = this.#isGuest && hasCapability(initPid, "SYS_ADMIN") ? new Map() : undefined;
     const places = ["/", "/dev", "/dev/pts"];
     this.#devices = new Set(places.map((place) => statOf(`/proc/${initPid}/root${place}`)?.dev ?? -1));
+    this.#mayRaisePriority = hasCapability(initPid, "SYS_NICE");
+    this.#messageQueues();
+  }
+
+  #messageQueues(): void {
+    try {
+      using folder = queuesInside(`/proc/${this.#initPid}/root`, "/dev/mqueue");
+      if (folder === undefined) return;
+      this.#queueDevice = statOf(folder.path)?.dev;
+      for (const name of namesIn(folder.path)) return this.add(queueBlocker(`/${name}`));
+    } catch {
+      // The container has ended.
+    }
   }
 
   get isFull(): boolean {
@@ -166,9 +200,11 @@ class Look {
     if (one !== undefined && !this.found.some(({ kind }) => kind === one.kind)) this.found.push(one);
   }
 
-  /** @param provided paths of the container's volumes, which its next host mounts, too */
-  mounts(provided: readonly string[]): void {
-    const [file, folder] = [BOOT_ID, "/proc"].map((path) => deviceOf(`/proc/${this.#initPid}/root${path}`));
+  mounts(): void {
+    const provided = this.#provided;
+    const [file, folder] = [BOOT_ID, "/proc"].map(
+      (path) => statOf(`/proc/${this.#initPid}/root${path}`)?.dev ?? -1,
+    );
     if (file !== -1 && file !== folder) this.needs.add(Feature.bootId);
     if (this.#mountNamespaces !== undefined)
       return this.add(ownMountsBlocker([this.#initPid, ...this.#mountNamespaces.values()], provided));
@@ -188,6 +224,7 @@ class Look {
     const inner = /^NSpid:.*?(\d+)$/m.exec(status)?.[1] ?? String(pid);
     const who = `process ${inner} (${name})`;
     this.#state(who, status);
+    if (this.#mayRaisePriority) yield* this.#priorities(pid, who);
     if (readLink(`/proc/${pid}/exe`).startsWith(MEMORY_FILE))
       this.add(
         blocker("memfd-program", `${who} runs a program that exists only in memory`, "start it from a file"),
@@ -214,6 +251,23 @@ class Look {
       this.#descriptors += 1;
       if (this.isFull) return;
       this.#descriptor(pid, who, descriptor);
+      yield;
+    }
+  }
+
+  *#priorities(pid: number, who: string): Generator<void> {
+    const limit = hardLimit("realtime priority");
+    for (const thread of namesIn(`/proc/${pid}/task`)) {
+      const stat = readText(`/proc/${pid}/task/${thread}/stat`);
+      const policy = Number(stat.slice(stat.lastIndexOf(")") + 2).split(" ")[POLICY_FIELD] ?? 0);
+      if (isForbiddenPolicy(policy, limit))
+        this.add(
+          blocker(
+            "realtime",
+            `${who} has realtime priority`,
+            "hosts accept that only if their own limits allow it",
+          ),
+        );
       yield;
     }
   }
@@ -255,12 +309,20 @@ class Look {
     }
   }
 
+  #isQueue(path: string, target: string): boolean {
+    // Shared storage is not asked, because it may hang.
+    return !this.#provided.includes(target) && this.#queueDevice === (statOf(path)?.dev ?? -1);
+  }
+
   #descriptor(pid: number, who: string, descriptor: string): void {
     const path = `/proc/${pid}/fd/${descriptor}`;
     const target = readLink(path);
     if (target.startsWith("socket:")) {
       const protocol = socketProtocol(path);
-      if (protocol !== undefined) this.add(protocolBlocker(who, protocol));
+      if (protocol !== undefined)
+        this.add(
+          protocolBlocker(who, protocol) ?? this.sockets.look(who, pid, Number(descriptor), target, protocol),
+        );
     } else if (target.startsWith("anon_inode:")) {
       this.add(anonymousBlocker(who, target));
       this.#closer(who, target, `/proc/${pid}/fdinfo/${descriptor}`);
@@ -280,6 +342,9 @@ class Look {
       this.add(blocker("packet-pipe", what, "it can be moved once that is closed"));
     } else if (target.startsWith("/secretmem")) this.add(mappingBlocker(who, target));
     else if (target.startsWith("/dmabuf")) this.add(anonymousBlocker(who, "anon_inode:[dmabuf]"));
+    // A queue that was opened with mq_open has a name at the top of a file system of its own.
+    else if (/^\/[^/]+$/.test(target) && this.#isQueue(path, target))
+      this.add(queueBlocker(target.replace(DELETED, "")));
     // CRIU dumps a memfd like memory, so it does not count as a deleted file.
     else if (target.endsWith(DELETED) && !target.startsWith(MEMORY_FILE)) {
       const file = statOf(path);
@@ -290,9 +355,9 @@ class Look {
   }
 }
 
-function hasSysAdmin(pid: number): boolean {
+function hasCapability(pid: number, name: "SYS_ADMIN" | "SYS_NICE"): boolean {
   const bounding = /^CapBnd:\t(\w+)$/m.exec(readText(`/proc/${pid}/status`))?.[1] ?? "0";
-  return (BigInt(`0x${bounding}`) >> BigInt(CAPABILITIES.indexOf("SYS_ADMIN"))) % 2n === 1n;
+  return (BigInt(`0x${bounding}`) >> BigInt(CAPABILITIES.indexOf(name))) % 2n === 1n;
 }
 
 /** @param pids a process of each mount namespace, the container's first one first */
@@ -316,6 +381,8 @@ function ownMountsBlocker(pids: readonly number[], volumePaths: readonly string[
 const DELETED = " (deleted)";
 /** Prefix of the name of a file that memfd_create(2) has made. */
 const MEMORY_FILE = "/memfd:";
+/** Position of the scheduling policy in /proc/PID/stat, counted from the field after the name. */
+const POLICY_FIELD = 38;
 const O_WRONLY = 0o1;
 const O_EXCL = 0o200;
 const O_DIRECT = 0o40000;
@@ -364,7 +431,8 @@ function* mappingsOf(pid: number): Generator<void, MappingsSeen> {
   let ringBytes = Infinity;
   for (const part of readMappings(pid)) {
     for (const { start, end, own: isOwn, usable, name } of part) {
-      if (name.startsWith("/secretmem") || name === "[uprobes]") paths.add(name);
+      if (name.startsWith("/secretmem") || name.startsWith("socket:") || name === "[uprobes]")
+        paths.add(name);
       else if (name.startsWith("/dev/") && !paths.has(name) && isDevice(mappedFile(pid, start, end)))
         paths.add(name);
       if (name === "/[aio] (deleted)") ringBytes = Math.min(ringBytes, end - start);

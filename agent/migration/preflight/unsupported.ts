@@ -105,6 +105,14 @@ export function tlsBlocker(statistics: string): Blocker | undefined {
     : undefined;
 }
 
+/** CRIU dumps no container that has a POSIX message queue, be it open or not, and be it empty. */
+export const queueBlocker = (name: string): Blocker =>
+  blocker(
+    "message-queue",
+    `the container has the POSIX message queue ${name}`,
+    "CRIU cannot checkpoint that; it can be moved once the queue is closed and removed",
+  );
+
 const TERMINALS = 4;
 const TERMINAL_NAMES = 5;
 const PTY_FIRST = 136;
@@ -172,6 +180,12 @@ export function ownMountBlocker(mount: Mount, provided: ReadonlyMap<string, Moun
 export function mappingBlocker(who: string, path: string): Blocker | undefined {
   if (path === "[uprobes]")
     return blocker("uprobes", `${who} is being traced with uprobes`, "end the tracing first");
+  if (path.startsWith("socket:"))
+    return blocker(
+      "socket-ring",
+      `${who} has mapped the buffer of a socket, as packet captures do`,
+      "it can be moved once that socket is closed",
+    );
   if (path.startsWith("/secretmem"))
     return blocker("secret-memory", `${who} holds secret memory (memfd_secret), which CRIU cannot read`, "");
   if (path.startsWith("/dev/") && !/^\/dev\/(zero|null|shm\/|mqueue\/|hugepages\/)/.test(path))

@@ -3,6 +3,11 @@
 import { GodwitError } from "../../../proto/contract/error.ts";
 import { Admission } from "../admission/admission.ts";
 import { dump, EXTERNAL_NETNS } from "../../criu/criu.ts";
+import { correctFiles } from "../../criu/dump-files/correct-files.ts";
+import { noteOtherNames } from "../../criu/dump-files/other-names.ts";
+import { keepSettings } from "../../criu/settings/read-settings.ts";
+import { isGuest } from "../../model/guest.ts";
+import { findOtherNames } from "../../volumes/other-names.ts";
 import { filled } from "../../pager/lazy-pages.ts";
 import { pageServerHeader } from "../../criu/page-server.ts";
 import { noteWatchedFiles } from "../../criu/dump-files/watched-files.ts";
@@ -89,8 +94,12 @@ export async function rehearseDump(inputs: RehearsalInputs): Promise<void> {
     frozenAtMs = performance.now();
     // A CPU limit would also slow down the code that CRIU runs inside the container. The thaw sets the limit again.
     runtime.cgroup.limitCpu(0);
-    await freezeAtRest(runtime, init.pid, { plug, stragglers }, signal);
+    const { exitCodes } = await freezeAtRest(runtime, init.pid, { plug, stragglers }, signal);
     deadline.set(inputs.limitMs, `the dump took longer than ${Math.round(inputs.limitMs)} ms`);
+    // The target also checks the settings that travel with the dump.
+    const frozen = runtime.cgroup.processes();
+    await keepSettings(runtime.paths.images, frozen, exitCodes, before.spec.limits?.cpuset);
+    noteOtherNames(runtime.paths.images, await findOtherNames(init.pid, frozen, before.spec.volumes));
   };
   try {
     deadline.set(START_MS, `CRIU did not start within ${START_MS} ms`);
@@ -130,6 +139,7 @@ function refusalElsewhere(
   { spec }: ContainerRecord,
 ): GodwitError | undefined {
   try {
+    correctFiles(paths.images, { isGuest: isGuest(spec) });
     const names = listDumpFiles(paths.images);
     const { noCures } = spec;
     Admission.prepare(paths, process.pid, { criuVersion, noCures }).foresee(names, EXTERNAL_NETNS);

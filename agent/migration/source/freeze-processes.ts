@@ -9,6 +9,7 @@ import type { ConnectionEnds } from "../../native/socket-queues.ts";
 import { hasUnreadNetlink } from "../../native/netlink-backlog.ts";
 import type { NetworkPlug } from "../../runtime/network/plug.ts";
 import type { Stragglers } from "../../runtime/network/stragglers.ts";
+import { LOST_SENDERS, lostSenders } from "../preflight/sockets.ts";
 import { finishAsyncIo } from "./finish-io.ts";
 
 const TRIES = 40;
@@ -107,9 +108,13 @@ export async function freezeAtRest(
     // Packets that arrive from now on are kept, so this is the moment to count the unread ones.
     stragglers.containerFrozen();
     const unread = datagrams.areWorthAwaiting();
+    const local = plug.localSockets();
+    const losesSenders = lostSenders(local).length > 0;
+    if (losesSenders && tries >= TRIES) throw new DumpRefused(`${LOST_SENDERS}; try again`);
     const arriving =
+      losesSenders ||
       plug.waitingConnections() > 0 ||
-      (tries <= LOCAL_CONNECTION_LOOKS && plug.waitingLocalConnections() > 0) ||
+      (tries <= LOCAL_CONNECTION_LOOKS && local.some(({ waiting }) => waiting.length > 0)) ||
       (tries <= NETLINK_LOOKS && hasUnreadNetlink(initPid));
     const { vfork, ending, exitCodes } = await settled(initPid, signal);
     for (const pid of exitCodes.keys()) looks.set(pid, (looks.get(pid) ?? 0) + 1);

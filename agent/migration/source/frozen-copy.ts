@@ -18,6 +18,7 @@ import {
 import { bootIdOf } from "../../runtime/container/boot-id.ts";
 import { dump } from "../../criu/criu.ts";
 import { correctFiles } from "../../criu/dump-files/correct-files.ts";
+import { noteOtherNames } from "../../criu/dump-files/other-names.ts";
 import { pageServerHeader } from "../../criu/page-server.ts";
 import { restoreHiddenCode } from "../../criu/dump-files/hidden-code.ts";
 import { noteWatchedFiles } from "../../criu/dump-files/watched-files.ts";
@@ -36,6 +37,7 @@ import { keepSettings } from "../../criu/settings/read-settings.ts";
 import type { SocketSettings } from "../../criu/settings/socket-settings.ts";
 import { watchesOf } from "../../criu/watches.ts";
 import type { LastVolumeRound, OutgoingVolumes } from "../../volumes/moving-volumes.ts";
+import { findOtherNames } from "../../volumes/other-names.ts";
 import { holdStorage, lockOnStorage } from "../../volumes/shared-storage.ts";
 import type { CopyJob, RunningStatus, OutgoingMove } from "./copy-job.ts";
 import type { FilesCopy } from "../files/files-copy.ts";
@@ -73,6 +75,7 @@ interface UnderWay {
   readonly lastRound: Promise<RoundFigures>;
   readonly output: Promise<{ readonly partial: { readonly o: string; readonly e: string } }>;
   readonly settings: Promise<void>;
+  readonly otherNames: Promise<void>;
   readonly remembered: Promise<RememberedFile[]>;
   readonly volumes: Promise<LastVolumeRound>;
 }
@@ -197,6 +200,9 @@ export class FrozenCopy {
       settings: begun.then(() => keepSettings(runtime.paths.images, toServe.pids, this.#exitCodes, cpuset)),
       remembered: toServe.seized.then(() => this.#findRemembered(withSqlite)),
       volumes: begun.then(() => this.#leaveVolumes()),
+      otherNames: begun
+        .then(() => findOtherNames(this.#options.running.init.pid, toServe.pids, record.spec.volumes))
+        .then((found) => noteOtherNames(runtime.paths.images, found)),
     };
     // These are awaited when the rest is sent, unless something else fails first.
     for (const work of Object.values(underWay)) work.catch(() => undefined);
@@ -232,7 +238,7 @@ export class FrozenCopy {
         onNetworkLock: async () => {
           inputs.progress.stepDone("CRIU seizes the processes");
           // CRIU changes some settings of sockets while it reads them, so they are saved first.
-          await this.#socketsSaved;
+          await Promise.all([this.#socketsSaved, underWay?.otherNames]);
           unplug(link);
           inputs.progress.stepDone("save the sockets' settings, and unplug");
           // CRIU gets its answer first, and then works on another core.

@@ -3,7 +3,7 @@
 import type { Addresses } from "../../../proto/gen/godwit/v1/network.ts";
 import { mustRun } from "../../native/command.ts";
 import { RouteSocket } from "../../native/netlink.ts";
-import { type ConnectionEnds, SocketQueues } from "../../native/socket-queues.ts";
+import { type ConnectionEnds, type LocalSocket, SocketQueues } from "../../native/socket-queues.ts";
 import type { Attachment } from "./attachment.ts";
 import { hostIndexOf, LinkGroup } from "./container-links.ts";
 import { NEWCOMERS_WAIT, prepareNewcomersRule } from "./newcomers.ts";
@@ -151,9 +151,9 @@ export class NetworkPlug implements Disposable {
     return this.#queues.connections();
   }
 
-  /** Returns the number of connections to the container's unix sockets that it has not accepted yet. */
-  waitingLocalConnections(): number {
-    return this.#queues.localConnections();
+  /** Lists the container's unix sockets. */
+  localSockets(): LocalSocket[] {
+    return this.#queues.localSockets();
   }
 
   /** See SocketQueues.unfinished. */

@@ -421,6 +421,32 @@ def unread_behind_dev_tty():
 
 
 @kind
+def closed_terminal():
+    """A terminal whose slave was closed keeps both queues, and its master still reads the end."""
+    import pty
+
+    master, slave = pty.openpty()
+    name = os.ttyname(slave)
+    os.write(slave, b"last words\n")
+    os.write(master, b"typed\nunfini")
+    time.sleep(0.1)
+    os.close(slave)
+    copy = os.dup(master)
+    while (yield):
+        pass
+    output = b""
+    try:
+        while select.select([copy], [], [], 5)[0]:
+            output += os.read(copy, 100)
+        raise AssertionError("the master does not read its end")
+    except OSError:
+        assert output == b"last words\r\ntyped\r\nunfini", output
+    slave = os.open(name, os.O_RDWR | os.O_NOCTTY)
+    os.write(master, b"shed\n")
+    assert [os.read(slave, 100), os.read(slave, 100)] == [b"typed\n", b"unfinished\n"]
+
+
+@kind
 def inotify():
     """Watches keep their numbers and still fire: on a folder, a file of the image, a renamed file and a tmpfs."""
     os.makedirs("/data/watched/deep"), os.makedirs("/dev/shm/watched")

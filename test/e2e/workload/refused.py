@@ -70,3 +70,56 @@ def packet_pipe():
         os.write(write_end, b"one")
         os.write(write_end, b"two")
         assert os.read(read, 100) == b"one" and os.read(read, 100) == b"two"
+
+
+def queue_with_a_message():
+    queue = libc.mq_open(b"/jobs", os.O_CREAT | os.O_RDWR, 0o600, None)
+    assert libc.mq_send(queue, b"job", 3, 0) == 0
+    return queue
+
+
+def first_message(queue):
+    message = ctypes.create_string_buffer(8192)
+    return message.value if libc.mq_receive(queue, message, 8192, None) > 0 else None
+
+
+@kind
+def closed_queue():
+    """A POSIX message queue that no process has open."""
+    os.close(queue_with_a_message())
+    while (yield):
+        pass
+    assert first_message(libc.mq_open(b"/jobs", os.O_RDONLY)) == b"job"
+
+
+@kind
+def removed_queue():
+    """A POSIX message queue that is open and has no name any more."""
+    queue = queue_with_a_message()
+    libc.mq_unlink(b"/jobs")
+    while (yield):
+        pass
+    assert first_message(queue) == b"job"
+
+
+@kind
+def datagram_senders():
+    """An unread datagram whose sender waits for an answer at its address."""
+    server, client = (socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM) for _ in range(2))
+    server.bind("/data/server")
+    client.bind("/data/client")
+    client.sendto(b"question", "/data/server")
+    while (yield):
+        pass
+    assert server.recvfrom(10) == (b"question", "/data/client")
+
+
+@kind
+def empty_datagram():
+    """An unread empty datagram, behind which CRIU finds no other."""
+    sender, reader = socket.socketpair(type=socket.SOCK_DGRAM)
+    sender.send(b"")
+    sender.send(b"behind")
+    while (yield):
+        pass
+    assert [reader.recv(10), reader.recv(10)] == [b"", b"behind"]

@@ -1,4 +1,4 @@
-import socket, threading
+import itertools, select, socket, struct, threading
 from harness import *
 
 SOL_NETLINK = 270
@@ -185,3 +185,121 @@ def closed_at_once():
     for reader in readers:
         reader.join(40)
     assert not problems and outcomes["whole"] > 3 and not any(map(threading.Thread.is_alive, readers)), (problems, outcomes)
+
+
+def may_open_raw():
+    try:
+        socket.socket(type=socket.SOCK_RAW, proto=253).close()
+        return True
+    except PermissionError:
+        return False
+
+
+@kind
+def ping_and_raw():
+    """Ping sockets keep their identifier and their peer, which has no port. So do raw ones, given NET_RAW."""
+    families = [(socket.AF_INET, "127.0.0.1", 1, 8)] + [(socket.AF_INET6, "::1", 58, 128)] * socket.has_dualstack_ipv6()
+    protocols, held = itertools.count(200), []
+    for (family, address, icmp, echo), port in itertools.product(families, (0, 7)):
+        ways = [(socket.SOCK_DGRAM, icmp)] + [(socket.SOCK_RAW, next(protocols))] * may_open_raw()
+        for way in ways:
+            one = socket.socket(family, *way)
+            one.connect((address, port))
+            held.append((one, one.getsockname(), bytes([echo, 0, 0, 0, 0, 0, 0, 1]) + b"hello"))
+    if may_open_raw():
+        link = socket.socket(socket.AF_PACKET, socket.SOCK_RAW)
+        link.bind(("lo", 0x88B5))
+        held.append((link, link.getsockname(), bytes(12) + b"\x88\xb5hello"))
+    while (yield):
+        pass
+    for one, name, message in held:
+        assert one.getsockname() == name, (one, name)
+        one.settimeout(5)
+        one.send(message)
+        assert one.recv(200).endswith(b"hello"), one
+
+
+@kind
+def users_of_peers():
+    """Unix sockets report the users that connected and listened, also if the connection was not accepted yet."""
+
+    def become(user):
+        os.seteuid(0)
+        os.setegid(user + 100 if user else 0)
+        os.seteuid(user)
+
+    def peer(one):
+        return struct.unpack("3i", one.getsockopt(socket.SOL_SOCKET, socket.SO_PEERCRED, 12))[1:]
+
+    def client(listener):
+        one = socket.socket(socket.AF_UNIX, listener.type)
+        one.connect(listener.getsockname())
+        return one
+
+    held = []
+    for way in (socket.SOCK_STREAM, socket.SOCK_SEQPACKET):
+        become(5)
+        listener, pair = socket.socket(socket.AF_UNIX, way), socket.socketpair(type=way)
+        listener.bind(b"\0users-%d" % way)
+        listener.listen()
+        become(7)
+        client(listener).close()
+        left, first = listener.accept()[0], client(listener)
+        held.append((listener, pair, left, first, listener.accept()[0], client(listener)))
+    become(0)
+    # A waiting client counts as the user of the process that holds it.
+    waiting = [one[-1] for one in held]
+    if (child := os.fork()) == 0:
+        for one in held:
+            for other in (one[0], *one[1], *one[2:5]):
+                other.close()
+        become(7)
+        signal.pause()
+    for one in waiting:
+        one.close()
+    while (yield):
+        pass
+    for listener, pair, left, first, accepted, _ in held:
+        first.send(b"x")
+        assert accepted.recv(1) == b"x"
+        found = [peer(one) for one in (*pair, first, accepted, left, listener.accept()[0], client(listener))]
+        assert found == [(user, user + 100) for user in (5, 5, 5, 7, 7, 7, 5)], found
+    os.kill(child, signal.SIGKILL)
+
+
+@kind
+def behind_obstacles():
+    """Unread messages stay, also behind an empty one, and when the peer was closed with unread data."""
+    pairs = [socket.socketpair(type=way) for way in (socket.SOCK_DGRAM, socket.SOCK_SEQPACKET)]
+    for sender, _ in pairs:
+        for message in (b"first", b"", b"last"):
+            sender.send(message)
+    gone, left = socket.socketpair(type=socket.SOCK_SEQPACKET)
+    gone.send(b"farewell")
+    left.send(b"never read")
+    gone.close()
+    while (yield):
+        pass
+    for _, reader in pairs:
+        found = []
+        while select.select([reader], [], [], 0)[0]:
+            found.append(reader.recv(10))
+        assert [message for message in found if message] == [b"first", b"last"], found
+    left.getsockopt(socket.SOL_SOCKET, socket.SO_ERROR)
+    assert left.recv(10) == b"farewell"
+
+
+@kind
+def connection_in_flight():
+    """A TCP connection that is on its way from one process to another can be used when it arrives."""
+    sender, receiver = socket.socketpair()
+    ends = connected(socket.AF_INET, "127.0.0.1")
+    ends["client"].send(b"question")
+    socket.send_fds(sender, [b"x"], [ends["server"].fileno()])
+    ends["server"].close()
+    while (yield):
+        pass
+    (arrived,) = socket.recv_fds(receiver, 1, 1)[1]
+    assert os.read(arrived, 10) == b"question"
+    os.write(arrived, b"answer")
+    assert ends["client"].recv(10) == b"answer"

@@ -1,0 +1,69 @@
+/**
+ * Marks the unix sockets of a dump whose peers saw another user or group than root's (SO_PEERCRED).
+ * deploy/criu/unix-sockets.c reads the marks, and makes each such socket as that user. Pure.
+ */
+
+import { GodwitError } from "../../../proto/contract/error.ts";
+import { edited } from "./edited-message.ts";
+import { fieldsOf, FILES_MAGIC, imageEntries, imageOf, readMessages } from "./image-entries.ts";
+
+/** A mark is a number in the upper bits of a socket's type. */
+const MARK_SHIFT = 20;
+const MOST_MARKS = 2048;
+/** Field numbers of CRIU's messages (fdinfo.proto, sk-unix.proto). */
+const UNIX_SOCKET = 16;
+const UnixSocket = { inode: 2, type: 3, state: 4, peer: 8 } as const;
+const LISTENING = 10;
+const SOCK_DGRAM = 2;
+const ROOT = "0 0";
+
+/** Each user is written as "UID GID". */
+interface Users {
+  /** The user that the socket reports for its peer. A listener reports the user that it shows. */
+  readonly seen: string;
+  /** The user of a process that holds the socket. */
+  readonly holder: string;
+}
+
+/**
+ * @param saved text that deploy/sockets/sockets.c has written on the source
+ * @returns the list of files with its marks, and the lines of the plan that explain them
+ */
+export function markPeerUsers(files: Uint8Array, saved: string): { files: Uint8Array; lines: string[] } {
+  const known = new Map<number, Users>();
+  for (const [, inode, seen = ROOT, holder = ROOT] of saved.matchAll(/^P (\d+) (\d+ \d+) (\d+ \d+)$/gm))
+    known.set(Number(inode), { seen, holder });
+  if (known.values().every(({ holder, seen }) => seen === ROOT && holder === ROOT))
+    return { files, lines: [] };
+  return readMessages(() => withMarks(files, known));
+}
+
+function withMarks(files: Uint8Array, known: ReadonlyMap<number, Users>): { files: Buffer; lines: string[] } {
+  const entries = Array.from(imageEntries(files, FILES_MAGIC), (entry) => {
+    const socket = fieldsOf(entry).bytes.get(UNIX_SOCKET);
+    const numbers = socket === undefined ? undefined : fieldsOf(socket).numbers;
+    const [inode = 0, type = 0, state = 0, peer = 0] = Object.values(UnixSocket).map((at) =>
+      numbers?.get(at),
+    );
+    return { entry, inode, type: type % 2 ** MARK_SHIFT, state, peer };
+  });
+  const listeners = new Set(entries.filter(({ state }) => state === LISTENING).map(({ inode }) => inode));
+  const marks = new Map<string, number>();
+  const marked = entries.map(({ entry, inode, peer, type }) => {
+    // The peer of a connection that was not accepted yet is its listener, which does not tell who connected.
+    const [own, other] = [known.get(inode), listeners.has(peer) ? undefined : known.get(peer)];
+    const seen = own?.seen ?? other?.holder ?? ROOT;
+    const shown = listeners.has(inode) ? seen : (other?.seen ?? own?.holder ?? ROOT);
+    if (type === SOCK_DGRAM || (seen === ROOT && shown === ROOT)) return entry;
+    const users = `${shown} ${seen}`;
+    const mark = marks.get(users) ?? marks.size + 1;
+    marks.set(users, mark);
+    return edited(entry, [UNIX_SOCKET, UnixSocket.type], type + mark * 2 ** MARK_SHIFT);
+  });
+  if (marks.size >= MOST_MARKS)
+    throw new GodwitError("refused", `its unix sockets connect more than ${MOST_MARKS - 1} pairs of users`);
+  return {
+    files: imageOf(FILES_MAGIC, marked),
+    lines: Array.from(marks, ([users, mark]) => `users ${mark} ${users}\n`),
+  };
+}

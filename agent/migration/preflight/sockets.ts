@@ -1,0 +1,130 @@
+/** Finds states of UDP, netlink and unix sockets that CRIU refuses or would restore wrongly. */
+
+import { closeSync } from "node:fs";
+
+import type { Blocker } from "../../../proto/gen/godwit/v1/spec.ts";
+import { takeDescriptor } from "../../native/descriptors.ts";
+import { IPPROTO_UDP, SOL_SOCKET } from "../../native/kernel-constants.ts";
+import { hasUnread, localAddressOf, optionOf, readsEmptyMessage } from "../../native/socket-state.ts";
+import { type LocalSocket, SocketQueues } from "../../native/socket-queues.ts";
+import { blocker } from "./unsupported.ts";
+
+const UDP_CORK = 1;
+const SOL_NETLINK = 270;
+const NETLINK_LIST_MEMBERSHIPS = 9;
+/** SO_PASSCRED, SO_PASSSEC and SO_PASSPIDFD each attach something about the sender to every message. */
+const ABOUT_SENDERS = [16, 34, 76];
+const SO_MEMINFO = 55;
+
+export const LOST_SENDERS =
+  "unread datagrams wait in a unix socket, and CRIU would lose the addresses of their senders";
+
+/**
+ * Returns the named datagram sockets whose messages have not been read yet and would arrive from another sender.
+ * CRIU sends a socket's whole queue through the first socket that is connected to it, or else anonymously. Pure.
+ */
+export function lostSenders(sockets: readonly LocalSocket[]): LocalSocket[] {
+  const senders = sockets.filter((one) => one.isDatagram && one.isNamed && one.sentBytes > 0);
+  if (senders.length === 0) return [];
+  const byPeer = Map.groupBy(sockets, ({ peer }) => peer);
+  return senders.filter(({ peer }) => peer === 0 || byPeer.get(peer)?.length !== 1);
+}
+
+/** Inspects the sockets of one container. */
+export class SocketLook {
+  /**
+   * Obstacles that count only if the next inspection finds them under the same key, because programs are in
+   * these states for moments all the time.
+   */
+  readonly ifLasting = new Map<string, Blocker>();
+  readonly #seen = new Set<string>();
+  /** Holders of unix sockets, by inode. */
+  readonly #local = new Map<number, string>();
+
+  /**
+   * Returns an obstacle that holds at once.
+   *
+   * @param link what /proc/PID/fd/N points to
+   */
+  look(who: string, pid: number, descriptor: number, link: string, protocol: string): Blocker | undefined {
+    if (!/^(UDP|NETLINK|UNIX)/.test(protocol) || this.#seen.has(link)) return undefined;
+    this.#seen.add(link);
+    let socket: number;
+    try {
+      socket = takeDescriptor(pid, descriptor);
+    } catch {
+      return undefined; // it was closed, or the process has ended
+    }
+    try {
+      if (protocol === "NETLINK") return this.#netlink(who, socket, link);
+      if (protocol.startsWith("UNIX")) this.#unix(who, socket, link);
+      else if (isSet(optionOf(socket, IPPROTO_UDP, UDP_CORK)))
+        this.#note(
+          link,
+          "corked",
+          `${who} has a corked UDP socket (UDP_CORK)`,
+          "it can be moved once that is off",
+        );
+      return undefined;
+    } finally {
+      closeSync(socket);
+    }
+  }
+
+  #netlink(who: string, socket: number, link: string): Blocker | undefined {
+    if (hasUnread(socket)) {
+      const bytes = optionOf(socket, SOL_SOCKET, SO_MEMINFO).readUInt32LE(0);
+      this.#unread(`${link} ${bytes}`, `${who} does not read the messages of its netlink socket`);
+    }
+    const groups = optionOf(socket, SOL_NETLINK, NETLINK_LIST_MEMBERSHIPS);
+    const isBound = isSet(localAddressOf(socket).subarray(4, 8));
+    if (!isSet(isBound ? groups.subarray(4) : groups)) return undefined;
+    const what = isBound ? "a netlink group above the 32nd" : "netlink groups with an unbound socket";
+    return blocker("netlink", `${who} has joined ${what}`, "it can be moved once that socket is closed");
+  }
+
+  #unix(who: string, socket: number, link: string): void {
+    this.#local.set(Number(/\d+/.exec(link)?.[0]), who);
+    if (readsEmptyMessage(socket))
+      this.#unread(link, `${who} does not read an empty datagram in a unix socket`);
+    else if (hasUnread(socket) && ABOUT_SENDERS.some((name) => isSet(optionOf(socket, SOL_SOCKET, name))))
+      this.#unread(link, `${who} does not read messages that carry their sender's credentials (SO_PASSCRED)`);
+  }
+
+  /** Checks how the unix sockets that `look` has seen relate to each other. */
+  finish(initPid: number): void {
+    const all = this.#local.size === 0 ? [] : listLocal(initPid);
+    const sockets = all.filter(({ inode }) => this.#local.has(inode));
+    for (const { inode, sentBytes } of lostSenders(sockets))
+      this.#unread(`from ${inode} ${sentBytes}`, LOST_SENDERS);
+    const silent = new Set(all.filter(({ sentBytes }) => sentBytes === 0).map(({ inode }) => inode));
+    for (const { inode, waiting } of sockets) {
+      // CRIU connects a waiting client again, unless the client has sent something or is gone.
+      const client = waiting.find((one) => !silent.has(one));
+      const what = `${this.#local.get(inode)} does not accept the connections that wait at its unix socket`;
+      if (client !== undefined)
+        this.#note(`at ${inode} ${client}`, "not-accepted", what, "find out why it does not");
+    }
+  }
+
+  #unread(key: string, what: string): void {
+    this.#note(key, "unread", what, "it can be moved once they are read");
+  }
+
+  #note(key: string, kind: string, what: string, advice: string): void {
+    this.ifLasting.set(key, blocker(kind, what, advice, true));
+  }
+}
+
+const isSet = (value: Buffer): boolean => value.some((byte) => byte !== 0);
+
+function listLocal(initPid: number): LocalSocket[] {
+  let opened: SocketQueues;
+  try {
+    opened = SocketQueues.openIn(`/proc/${initPid}/ns/net`);
+  } catch {
+    return []; // the container has ended
+  }
+  using queues = opened;
+  return queues.localSockets();
+}
