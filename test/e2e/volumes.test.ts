@@ -275,7 +275,11 @@ open("/done", "w"); time.sleep(9999)`;
   for (const node of ["n2", "n1"]) await move(`spooler ${node}`);
   await cluster.sh("spooler", "touch /finish");
   await until("its writes", () => cluster.sh("spooler", "ls /done"));
-  expect(readdirSync(`${scratch}/spool`, { recursive: true }).sort()).toEqual(["b", "new", "new/e"]);
+  expect(readdirSync(`${scratch}/spool`, { recursive: true, encoding: "utf8" }).sort()).toEqual([
+    "b",
+    "new",
+    "new/e",
+  ]);
   expect(["b", "new/e"].map((name) => readFileSync(`${scratch}/spool/${name}`, "utf8"))).toEqual([
     "oldold",
     "new",
