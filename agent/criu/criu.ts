@@ -223,6 +223,11 @@ const MEANINGS: readonly (readonly [RegExp, string])[] = [
   ],
   [/No CTL for TTY dump/, "a process has not yet received a terminal that was sent to it; try again"],
   [/mqueue isn't empty/, "the container has POSIX message queues; it can be moved once they are removed"],
+  [
+    /with unreachable peer/,
+    "a unix socket has a nameless peer that is connected elsewhere; it can be moved once that is closed",
+  ],
+  [/Zombies with threads/, "the main thread of a process has ended before its other threads"],
   [/in-flight socket/, "a process has not accepted a connection to its unix socket yet; try again"],
   [/Individually stopped threads/, "a single thread of a process is stopped; resume it with SIGCONT first"],
   [/PIDFD_THREAD/, "a process has a pidfd of a single thread; it can be moved once that is closed"],

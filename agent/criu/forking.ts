@@ -9,6 +9,8 @@ const CLONE = "56";
 const CLONE_VFORK = 0x4000;
 /** One of a task's flags (linux/sched.h): the task is exiting. */
 const PF_EXITING = 4;
+/** The bit of SIGKILL among pending signals. The kernel sends it to the other threads of a process that exits. */
+const KILL_PENDING = 1 << 8;
 
 export interface Unsettled {
   readonly vfork: boolean;
@@ -41,11 +43,14 @@ export function findUnsettled(initPid: number): Unsettled {
   let ending = false;
   for (const pid of listFolder(proc)) {
     if (!/^\d+$/.test(pid)) continue;
-    const stat = readText(`${proc}/${pid}/stat`).trim();
-    const fields = stat.slice(stat.lastIndexOf(")") + 2).split(" ");
+    const fields = statFields(`${proc}/${pid}`);
     parents.add(fields[1] ?? "0");
-    // The bit stays set in a process that has ended completely.
-    if (fields[0] !== "Z" && (Number(fields[6]) & PF_EXITING) !== 0) ending = true;
+    ending ||= isEnding(fields);
+    // The main thread may be the first to go. CRIU refuses the process until the others have followed.
+    if (fields[0] === "Z" && Number(fields[17]) > 1)
+      ending ||= listFolder(`${proc}/${pid}/task`).some((tid) =>
+        isEnding(statFields(`${proc}/${pid}/task/${tid}`)),
+      );
     const exitCode = Number(fields[49]) >> 8;
     if (fields[0] === "Z" && exitCode >= 128) exitCodes.set(pid, exitCode);
   }
@@ -53,6 +58,16 @@ export function findUnsettled(initPid: number): Unsettled {
   const vfork = [...parents].some((pid) => pid !== "0" && waitsForVfork(`${proc}/${pid}/task`));
   return { vfork, ending, exitCodes };
 }
+
+/** Returns the fields of a task's stat file that follow its name. */
+function statFields(task: string): string[] {
+  const stat = readText(`${task}/stat`).trim();
+  return stat.slice(stat.lastIndexOf(")") + 2).split(" ");
+}
+
+/** The flag stays set in a task that has ended completely. A task that was frozen first only has its signal. */
+const isEnding = (fields: readonly string[]): boolean =>
+  fields[0] !== "Z" && ((Number(fields[6]) & PF_EXITING) !== 0 || (Number(fields[28]) & KILL_PENDING) !== 0);
 
 function waitsForVfork(tasks: string): boolean {
   return listFolder(tasks).some((thread) => {

@@ -13,14 +13,15 @@ import { type MoveRow, REDIS_COMMAND, REDIS_IMAGE, redisClientArgv, TestCluster,
 
 const PYTHON_IMAGE = `${dirname(REDIS_IMAGE)}/python.tar`;
 /**
- * This program has a netlink socket in a group above 32 (RTNLGRP_BRVLAN), which CRIU cannot dump. It closes
+ * This program has a unix socket whose nameless peer has turned to another, which CRIU cannot dump. It closes
  * the socket when a file tells it to.
  */
-const NETLINK = `import os, socket, time
+const LISTENER = `import os, socket, time
+other = socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM)
+other.bind("")
 while True:
-    s = socket.socket(socket.AF_NETLINK, socket.SOCK_RAW, 0)
-    s.bind((0, 0))
-    s.setsockopt(270, 1, 33)
+    s, peer = socket.socketpair(type=socket.SOCK_DGRAM)
+    peer.connect(other.getsockname())
     print("listening", flush=True)
     while not os.path.exists("/let-go"): time.sleep(0.05)
     s.close()
@@ -64,7 +65,7 @@ describe("a rehearsal of the dump", () => {
   test("finds a blocker that is on no list before anybody moves the container, until it is gone", async () => {
     onTestFinished(async () => void (await cluster.cli(["rm", "-f", "listener"])));
     const where = ["--node", "n1", "--memory", "64m"];
-    await cluster.must("run", ...where, "listener", "python", "--", "python3", "-c", NETLINK);
+    await cluster.must("run", ...where, "listener", "python", "--", "python3", "-c", LISTENER);
     const [blocker] = await until(
       "the obstacle to be found",
       async () => {
@@ -74,7 +75,7 @@ describe("a rehearsal of the dump", () => {
       FOUND_MS,
     );
     expect(blocker?.kind).toBe("criu");
-    expect(blocker?.reason).toMatch(/^CRIU cannot checkpoint it: .*netlink/);
+    expect(blocker?.reason).toMatch(/^CRIU cannot checkpoint it: .*nameless/);
     expect(await cluster.must("ps")).toMatch(/^listener .* criu$/m);
     const refused = await cluster.cli(["move", "listener", "n2"]);
     expect(refused.code).toBe(3);

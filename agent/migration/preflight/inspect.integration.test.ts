@@ -172,6 +172,17 @@ test("sockets that CRIU would refuse or change are blockers if they stay that wa
   expect(Object.fromEntries(found)).toEqual(cases);
 });
 
+test("a process whose main thread has ended is a blocker only if its other threads live on", async () => {
+  const pid = await program(`${LIBC}import signal, threading, time
+threading.Thread(target=time.sleep, args=(600,)).start()
+signal.signal(signal.SIGUSR1, lambda *_: libc.syscall(60, 0))`);
+  process.kill(pid, "SIGUSR1");
+  await expect.poll(() => readText(`/proc/${pid}/status`), { timeout: 10_000 }).toMatch(/^State:\s*Z/m);
+  const first = await inspect(subject(pid));
+  expect(first.blockers).toEqual([]);
+  expect((await inspect(subject(pid), first)).blockers).toMatchObject([{ kind: "main-thread" }]);
+});
+
 test("processes that end during an inspection do not fail it", async () => {
   const pid = await program(`
 import mmap, os, threading, time

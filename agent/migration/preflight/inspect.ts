@@ -95,7 +95,7 @@ export async function inspect(
   if (obstacle !== undefined)
     look.add(blocker("storage-deleted", obstacle, "it can be moved once that is closed"));
   look.sockets.finish(initPid);
-  for (const [key, one] of look.sockets.ifLasting) if (before?.backlog.has(key) === true) look.add(one);
+  for (const [key, one] of look.ifLasting) if (before?.backlog.has(key) === true) look.add(one);
   if (look.watches.length > 0) {
     const { missing } = await watchedPaths.find(initPid, look.watches);
     if (missing.length > 0) look.add(unfound(missing.length));
@@ -115,7 +115,7 @@ export async function inspect(
     blockers: look.found,
     needs: [...look.needs, ...(usesIpv6 ? ["ipv6"] : [])],
     ...(look.ringBytes === Infinity ? {} : { mostCpus: mostCpusForRing(look.ringBytes) }),
-    backlog: waiting.union(look.sockets.ifLasting),
+    backlog: waiting.union(look.ifLasting),
     partial: look.isFull || members.length > MAX_PROCESSES,
   };
 }
@@ -147,7 +147,12 @@ class Look {
   readonly found: Blocker[] = [];
   readonly watches: Watch[] = [];
   readonly needs = new Set<string>();
-  readonly sockets = new SocketLook();
+  /**
+   * Obstacles that count only if the next inspection finds them under the same key, because programs are in
+   * these states for moments all the time.
+   */
+  readonly ifLasting = new Map<string, Blocker>();
+  readonly sockets = new SocketLook(this.ifLasting);
   /** Size of the smallest AIO ring. */
   ringBytes = Infinity;
   readonly #initPid: number;
@@ -273,6 +278,10 @@ class Look {
   }
 
   #state(who: string, status: string): void {
+    if (/^State:\s*Z/m.test(status) && !/^Threads:\s*[01]$/m.test(status)) {
+      const what = `the main thread of ${who} has ended before its other threads`;
+      this.ifLasting.set(who, blocker("main-thread", what, "CRIU cannot checkpoint such a process"));
+    }
     if (/^State:\s*T/m.test(status))
       this.add(blocker("stopped", `${who} is stopped (SIGSTOP)`, "resume it with SIGCONT first", true));
     const tracer = Number(/^TracerPid:\s*(\d+)$/m.exec(status)?.[1] ?? 0);

@@ -32,14 +32,15 @@ export function lostSenders(sockets: readonly LocalSocket[]): LocalSocket[] {
 
 /** Inspects the sockets of one container. */
 export class SocketLook {
-  /**
-   * Obstacles that count only if the next inspection finds them under the same key, because programs are in
-   * these states for moments all the time.
-   */
-  readonly ifLasting = new Map<string, Blocker>();
+  readonly #ifLasting: Map<string, Blocker>;
   readonly #seen = new Set<string>();
   /** Holders of unix sockets, by inode. */
   readonly #local = new Map<number, string>();
+
+  /** @param ifLasting receives the obstacles that count only if they last */
+  constructor(ifLasting: Map<string, Blocker>) {
+    this.#ifLasting = ifLasting;
+  }
 
   /**
    * Returns an obstacle that holds at once.
@@ -112,7 +113,7 @@ export class SocketLook {
   }
 
   #note(key: string, kind: string, what: string, advice: string): void {
-    this.ifLasting.set(key, blocker(kind, what, advice, true));
+    this.#ifLasting.set(key, blocker(kind, what, advice, true));
   }
 }
 
