@@ -26,6 +26,9 @@
  * Personalities (personality(2)). CRIU does not restore them. Each process sets its own again, according to
  * lines "personality PID VALUE".
  *
+ * Threads that end at once. A restore releases one thread after the other, and the first may end its process before the
+ * others are released. CRIU would then kill the whole container and wait for ever. Here such a thread counts as released.
+ *
  * Exit codes. CRIU keeps only the lower seven bits of the exit code of a process that has ended and was not
  * waited for yet. A line "exit PID CODE" makes it end with all eight bits again.
  *
@@ -111,6 +114,8 @@ long ptrace(enum __ptrace_request request, ...)
 	va_end(arguments);
 	if (next == NULL)
 		next = dlsym(RTLD_NEXT, "ptrace");
+	if (request == PTRACE_DETACH && getenv("GODWIT_PLAN") != NULL)
+		return next(request, pid, address, data) == 0 || errno == ESRCH ? 0 : -1;
 	if (request == PTRACE_CONT || request == PTRACE_SYSCALL)
 		note_resumed(pid);
 	/* CRIU also reads a word of every thread. Looking for that one's mapping would take milliseconds each time. */

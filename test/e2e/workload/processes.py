@@ -336,3 +336,18 @@ def parenthood():
     assert os.waitpid(middle, 0)[1] == 9
     # The child now belongs to this process, the nearest subreaper, and was told of its parent's death.
     assert os.waitstatus_to_exitcode(os.waitpid(child, 0)[1]) == 42
+
+
+@kind
+def ending_with_threads():
+    """Processes with many threads end all the time, also during the freeze and at the first instruction after it."""
+    import threading
+
+    while (yield):
+        if (pid := os.fork()) == 0:
+            threading.stack_size(1 << 18)
+            for _ in range(8):
+                threading.Thread(target=time.sleep, args=(60,)).start()
+            time.sleep(0.03)
+            os._exit(7)
+        assert os.waitpid(pid, 0)[1] == 7 << 8
