@@ -61,7 +61,7 @@ export default defineConfig({
         // Three at a time keep two cores busy; more only make each of them slower.
         test: {
           name: "cluster",
-          include: ["test/{e2e,faults}/**/*.test.ts"],
+          include: ["test/{e2e,faults,churn}/**/*.test.ts"],
           exclude: ["test/faults/states.test.ts", ...MEASURING],
           ...CLUSTER,
           sequence: { groupOrder: 2 },
