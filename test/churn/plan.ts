@@ -45,7 +45,7 @@ export function planOf(seed: number, onlyMode?: Mode): Plan {
     without: [...random.pick([[], [], ["fork"]]), ...random.pick([[], ["clear-refs"]])],
     moves: Array.from({ length: MOVES_PER_SEED }, () => {
       const drawn = random.pick(MODE_MIX);
-      const megabytesPerSecond = random.pick([25, 40, 60]);
+      const megabytesPerSecond = random.pick([15, 25, 40]);
       return { mode: onlyMode ?? drawn, megabytesPerSecond, hasBudget: random.below(10) > 0 };
     }),
   };

@@ -26,7 +26,7 @@ const KERNELS = [
 const CPU = "max,la57=off,erms=off,fsrm=off";
 /** Without random addresses, QEMU can use the code that it has translated for one process in the next one too. */
 const BOOT_WORDS = "transparent_hugepage=always norandmaps init_on_alloc=0 audit=0";
-const DEFAULT_FLAGS = ["--moves", "50", "--at-once", "1", "--slowness", "10", "--swap"];
+const DEFAULT_FLAGS = ["--moves", "50", "--at-once", "1", "--slowness", "2", "--swap"];
 const RUN_TIMEOUT_MS = 4 * 3_600_000;
 
 const repo = join(import.meta.dirname, "../..");
@@ -77,7 +77,13 @@ async function runOn(
     say(
       `${kernel.version.padEnd(4)} ${`${Math.round((performance.now() - beganMs) / 1000)}`.padStart(4)} s  ${text}`,
     );
-  const wanted = { name: "churn", kernel: kernel.suite, cpu: CPU, bootWords: BOOT_WORDS };
+  const wanted = {
+    name: "churn",
+    kernel: kernel.suite,
+    cpu: CPU,
+    bootWords: BOOT_WORDS,
+    countsInstructions: true,
+  };
   await using stack = new AsyncDisposableStack();
   const [machine] = (await bootMachines([wanted], stack)).machines;
   if (machine === undefined) throw new Error("no machine was booted");

@@ -20,7 +20,7 @@ const CONTAINERS = "/sys/fs/cgroup/system.slice/godwit-containers.service/godwit
 const COMMAND_TIMEOUT_MS = 900_000;
 const READY_TIMEOUT_MS = 900_000;
 
-type Wanted = Pick<MachineOptions, "name" | "kernel" | "cpu" | "system" | "bootWords">;
+type Wanted = Pick<MachineOptions, "name" | "kernel" | "cpu" | "system" | "bootWords" | "countsInstructions">;
 
 export class VmCluster extends ClusterUser implements AsyncDisposable {
   readonly machines: readonly VirtualMachine[];

@@ -28,6 +28,11 @@ export interface MachineOptions {
    * than four.
    */
   readonly cpu?: string;
+  /**
+   * Its clock counts a nanosecond for each instruction, and real time only while it idles. It then feels like a
+   * slow real machine, however busy this host is. Otherwise the timers of a few daemons keep it fully occupied.
+   */
+  readonly countsInstructions?: boolean;
   /** Address on the link between the machines. */
   readonly address: string;
   /** The first machine has a hub with a socket for each other machine, which connects to its own. */
@@ -89,6 +94,7 @@ export class VirtualMachine implements AsyncDisposable {
         "-m",
         String(MEMORY_MEGABYTES),
       ],
+      ...(options.countsInstructions === true ? ["-icount", "shift=0,sleep=on"] : []),
       ...["-nodefaults", "-no-user-config", "-display", "none", "-no-reboot"],
       ...["-kernel", `${kernel}/vmlinuz`, "-initrd", `${kernel}/initrd`],
       "-append",

@@ -6,6 +6,7 @@ import { createInterface } from "node:readline";
 import { pino } from "pino";
 import { afterEach, expect, test } from "vitest";
 
+import { testIf } from "../../../test/ci/test-if.ts";
 import { ProcessMemory } from "../process-memory.ts";
 import { PagemapScanner } from "../../native/pagemap-scan.ts";
 import { processStat } from "../../native/process.ts";
@@ -101,37 +102,10 @@ async function round(
 const has = (runs: readonly Pages[], address: number): boolean =>
   clipped(runs, address, address + 4096).length > 0;
 
-/** Other kernels mark writes in another way, which test/churn covers in virtual machines. */
-const withProtection = (name: string, body: () => Promise<void>): void =>
-  test(name, async ({ skip }) => {
-    skip(!possibleTracking().includes("write-protect"), "this kernel has no asynchronous write protection");
-    await body();
-  });
+const CAN_PROTECT = possibleTracking().includes("write-protect");
+const LACKS = "the kernel cannot track writes with userfaultfd's write protection";
 
-/** Counts the pages of all runs. */
-function count(runs: Iterable<{ pages: number }>): number {
-  return [...runs].reduce((sum, { pages }) => sum + pages, 0);
-}
-
-/**
- * Counts pages that are not all zeros. Kernels differ in whether their shared page of zeros counts as the
- * process's own.
- */
-function countWithContent(memory: ProcessMemory): number {
-  const page = Buffer.alloc(4096);
-  let found = 0;
-  for (const { address, pages } of memory.runs()) {
-    for (let index = 0; index < pages; index += 1) {
-      memory.readPages(page, 0, address + index * 4096, 1);
-      if (page.some((byte) => byte !== 0)) found += 1;
-    }
-  }
-  return found;
-}
-
-const PAGES = (64 << 20) / 4096;
-
-withProtection("tracking finds written pages without disturbing the process", async () => {
+testIf(CAN_PROTECT, LACKS)("tracking finds written pages without disturbing the process", async () => {
   const { pid, say } = await start();
   using tracer = new Tracer();
   using memory = open(pid);
@@ -154,7 +128,7 @@ withProtection("tracking finds written pages without disturbing the process", as
   expect(processStat(pid)?.state).toMatch(/[SR]/);
 });
 
-withProtection("tracking keeps a mapping in one piece when it grows during a round", async () => {
+testIf(CAN_PROTECT, LACKS)("tracking keeps a mapping in one piece when it grows during a round", async () => {
   const { pid, say } = await start();
   using tracer = new Tracer();
   using memory = open(pid);
@@ -171,38 +145,41 @@ withProtection("tracking keeps a mapping in one piece when it grows during a rou
   expect(await say("resize 8")).toBe("done");
 });
 
-withProtection("tracking finds writes to pages beside some that were moved away and back", async () => {
-  const { pid, say } = await start();
-  using tracer = new Tracer();
-  using memory = open(pid);
-  using tracked = await mustTrack(memory, tracer);
-  count(await round(tracked, memory));
-  expect(await say("aside")).toBe("done");
-  count(await round(tracked, memory));
-  // The pages merge with the neighbouring mapping, which loses its tracking but keeps its marks.
-  expect(await say("back")).toBe("done");
-  expect(await say("write 9000")).toBe("done");
-  const isTold = (mapping: FoundMapping, page: number): boolean =>
-    (mapping.written ?? mapping.there).some(
-      ({ address, pages }) => address <= page && page < address + pages * 4096,
-    );
-  const looked = await tracked.look(memory, atOnce);
-  const [largest] = looked.toSorted((a, b) => count(b.there) - count(a.there));
-  const written = Number(await say("where 9000"));
-  expect(looked.some((mapping) => isTold(mapping, written))).toBe(true);
-  expect(largest?.start).toBeLessThanOrEqual(written);
-  count(await round(tracked, memory));
-  expect(await say("write 9001")).toBe("done");
-  const again = await tracked.look(memory, atOnce);
-  expect(again.some((mapping) => isTold(mapping, written + 4096))).toBe(true);
-  // This page was written while it had its old mark and no tracking. It has to be protected anew.
-  await round(tracked, memory);
-  expect(has(changeablePages(await tracked.look(memory, atOnce)), written)).toBe(false);
-  expect(await say("write 9000")).toBe("done");
-  expect(has(await round(tracked, memory), written)).toBe(true);
-});
+testIf(CAN_PROTECT, LACKS)(
+  "tracking finds writes to pages beside some that were moved away and back",
+  async () => {
+    const { pid, say } = await start();
+    using tracer = new Tracer();
+    using memory = open(pid);
+    using tracked = await mustTrack(memory, tracer);
+    count(await round(tracked, memory));
+    expect(await say("aside")).toBe("done");
+    count(await round(tracked, memory));
+    // The pages merge with the neighbouring mapping, which loses its tracking but keeps its marks.
+    expect(await say("back")).toBe("done");
+    expect(await say("write 9000")).toBe("done");
+    const isTold = (mapping: FoundMapping, page: number): boolean =>
+      (mapping.written ?? mapping.there).some(
+        ({ address, pages }) => address <= page && page < address + pages * 4096,
+      );
+    const looked = await tracked.look(memory, atOnce);
+    const [largest] = looked.toSorted((a, b) => count(b.there) - count(a.there));
+    const written = Number(await say("where 9000"));
+    expect(looked.some((mapping) => isTold(mapping, written))).toBe(true);
+    expect(largest?.start).toBeLessThanOrEqual(written);
+    count(await round(tracked, memory));
+    expect(await say("write 9001")).toBe("done");
+    const again = await tracked.look(memory, atOnce);
+    expect(again.some((mapping) => isTold(mapping, written + 4096))).toBe(true);
+    // This page was written while it had its old mark and no tracking. It has to be protected anew.
+    await round(tracked, memory);
+    expect(has(changeablePages(await tracked.look(memory, atOnce)), written)).toBe(false);
+    expect(await say("write 9000")).toBe("done");
+    expect(has(await round(tracked, memory), written)).toBe(true);
+  },
+);
 
-withProtection("tracking counts all memory as written after an exec", async () => {
+testIf(CAN_PROTECT, LACKS)("tracking counts all memory as written after an exec", async () => {
   const { pid, say } = await start();
   using tracer = new Tracer();
   using before = open(pid);
@@ -215,7 +192,7 @@ withProtection("tracking counts all memory as written after an exec", async () =
   expect(count(looked.flatMap(({ there, written }) => written ?? there))).toBeGreaterThanOrEqual(all);
 });
 
-withProtection(
+testIf(CAN_PROTECT, LACKS)(
   "tracking can begin again and again in a process that is in the middle of system calls",
   async () => {
     const { pid, say } = await start();
@@ -241,7 +218,7 @@ test("tracking falls back to comparing pages, with a reason, if the process has 
   expect(lines).toEqual([expect.stringMatching(/"reason":".+cannot track/)]);
 });
 
-withProtection(
+testIf(CAN_PROTECT, LACKS)(
   "a page that may have been read too early is read again until a round is sure of it",
   async () => {
     const { pid, say } = await start();
@@ -261,7 +238,7 @@ withProtection(
   },
 );
 
-withProtection(
+testIf(CAN_PROTECT, LACKS)(
   "a mapping that the kernel may drop does not keep those around it from being tracked",
   async () => {
     const { pid, say } = await start();
@@ -286,7 +263,7 @@ if libc.syscall(56, 0x4000 | signal.SIGCHLD, 0, 0, 0, 0) == 0:  # CLONE_VFORK: t
 sys.stdin.read()
 `;
 
-withProtection("tracking lets go of a process that does not stop in time", async () => {
+testIf(CAN_PROTECT, LACKS)("tracking lets go of a process that does not stop in time", async () => {
   const started = spawn("python3", ["-c", IN_VFORK], { stdio: ["pipe", "pipe", "inherit"] });
   child = started;
   await once(started.stdout, "data");
@@ -299,25 +276,28 @@ withProtection("tracking lets go of a process that does not stop in time", async
   await expect.poll(() => processStat(pid)?.state).toBe("S");
 });
 
-withProtection("the quick look at tracked memory finds the same pages as the thorough one", async () => {
-  const { pid, say } = await start();
-  using tracer = new Tracer();
-  using memory = open(pid);
-  using tracked = await mustTrack(memory, tracer);
-  // The new half has no page tables.
-  await say("resize 128");
-  count(await round(tracked, memory));
-  await say("drop 100 3");
-  await say("drop 2048 2048");
-  await say("read 101 3000 30000");
-  // These are more runs than one call of the kernel returns.
-  const scattered = Array.from({ length: 5_000 }, (_, at) => 5_000 + 2 * at);
-  await say(`write 0 3001 ${2 * PAGES - 1} ${scattered.join(" ")}`);
-  const first = Number(await say("where 0"));
-  const range = { start: first, end: first + 2 * PAGES * 4096 };
-  const look = (pages: "all" | "all-tracked") =>
-    collectPages((tell) => new PagemapScanner().steps(memory.pagemap, { ...range, pages }, tell), atOnce);
-  const quick = await look("all-tracked");
-  expect(quick).toEqual(await look("all"));
-  expect([count(quick.there), count(quick.written)]).toEqual([PAGES - 3 - 2048 + 2, 5_003]);
-});
+testIf(CAN_PROTECT, LACKS)(
+  "the quick look at tracked memory finds the same pages as the thorough one",
+  async () => {
+    const { pid, say } = await start();
+    using tracer = new Tracer();
+    using memory = open(pid);
+    using tracked = await mustTrack(memory, tracer);
+    // The new half has no page tables.
+    await say("resize 128");
+    count(await round(tracked, memory));
+    await say("drop 100 3");
+    await say("drop 2048 2048");
+    await say("read 101 3000 30000");
+    // These are more runs than one call of the kernel returns.
+    const scattered = Array.from({ length: 5_000 }, (_, at) => 5_000 + 2 * at);
+    await say(`write 0 3001 ${2 * PAGES - 1} ${scattered.join(" ")}`);
+    const first = Number(await say("where 0"));
+    const range = { start: first, end: first + 2 * PAGES * 4096 };
+    const look = (pages: "all" | "all-tracked") =>
+      collectPages((tell) => new PagemapScanner().steps(memory.pagemap, { ...range, pages }, tell), atOnce);
+    const quick = await look("all-tracked");
+    expect(quick).toEqual(await look("all"));
+    expect([count(quick.there), count(quick.written)]).toEqual([PAGES - 3 - 2048 + 2, 5_003]);
+  },
+);

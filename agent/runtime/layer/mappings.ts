@@ -21,7 +21,10 @@ const LONGEST_WRITE_MS = 60_000;
  *
  * @param mayBecomeWritable is asked about read-only mappings, by their names in /proc/PID/map_files
  */
-export function sharedWritableFiles(maps: string, mayBecomeWritable = (_: string) => false): string[] {
+export function sharedWritableFiles(
+  maps: string,
+  mayBecomeWritable: (name: string) => boolean = () => false,
+): string[] {
   const paths = new Set<string>();
   for (const line of maps.split("\n")) {
     const match = /^0*(\w+)-0*(\w+) (\S{3})s \S+ \S+ (\d+) +(\/.*)$/.exec(line);

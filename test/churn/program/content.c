@@ -1,7 +1,7 @@
-/* Random numbers, and the content of pages. The content does not compress, so a bandwidth cap slows a move down. */
+/* Random numbers, and the content of pages. Most pages end in zeros, which makes a move of them cheaper. */
 #include "churn.h"
 
-enum { WORDS = PAGE / 8, SPOT_WORD = 300, COMMON_BODIES = 3 };
+enum { WORDS = PAGE / 8, SHORT_WORDS = 128, SPOT_WORD = 100, COMMON_BODIES = 3 };
 #define GOLDEN 0x9e3779b97f4a7c15
 
 static uint64_t state;
@@ -22,6 +22,7 @@ struct stamp new_stamp(void) {
 
 static inline uint64_t word_of(struct stamp stamp, int word) {
   if (word == SPOT_WORD && stamp.spot != 0) return stamp.spot;
+  if (word >= SHORT_WORDS && stamp.body % 8 != 1) return 0;
   return word == 0 || stamp.body == 0 ? stamp.body : mix(((uint64_t)stamp.body * WORDS + word) * GOLDEN);
 }
 
