@@ -63,8 +63,8 @@ export const PLANTED: readonly (Rewritten & { readonly row: string })[] = [
     rewrites: [
       {
         file: "agent/migration/pages/last-round.ts",
-        line: ".flatMap((mapping) => mapping.written ?? []);",
-        instead: ".flatMap(() => []);",
+        line: ".filter(({ executable }) => !executable)",
+        instead: ".filter(({ written }) => written === undefined)",
       },
     ],
   },
@@ -92,8 +92,8 @@ export const PLANTED: readonly (Rewritten & { readonly row: string })[] = [
     rewrites: [
       {
         file: "agent/migration/pages/last-round.ts",
-        line: "this.#sendWritten(tracked, written, signal);",
-        instead: `Promise.resolve(); ${A_WHILE}.then(() => this.#sendWritten(tracked, written, signal)).catch(() => {});`,
+        line: "seized.then(() => this.#sendWritten(written, signal));",
+        instead: `Promise.resolve(); ${A_WHILE}.then(() => this.#sendWritten(written, signal)).catch(() => {});`,
       },
     ],
   },

@@ -20,7 +20,7 @@ import { PageCopier } from "./page-copier.ts";
 import { LAST_ROUND } from "./page-run.ts";
 
 /** Serves a dump in which the test plays CRIU. The look at the one tracked process lasts until `look` is settled. */
-async function serve(owned: DisposableStack) {
+async function serve(owned: DisposableStack, seized = Promise.resolve()) {
   const child = owned.use(spawn("sleep", ["600"]));
   await once(child, "spawn");
   const pid = child.pid ?? 0;
@@ -40,7 +40,7 @@ async function serve(owned: DisposableStack) {
     header: pageServerHeader("4.2.1"),
     hasParent: true,
     pids: [pid],
-    seized: Promise.resolve(),
+    seized,
     signal: new AbortController().signal,
   });
   const say = (operation: number, about: number, pages = 0): void =>
@@ -79,4 +79,15 @@ test("a look that fails ends the round with its own error, and CRIU is not left 
   look.reject(new Error("no pagemap"));
   await expect(served).rejects.toThrow("no pagemap");
   expect(await answer()).toEqual([]);
+});
+
+test("a CRIU that gives up before it has stopped the processes is answered", async () => {
+  using owned = new DisposableStack();
+  const seized = Promise.withResolvers<void>();
+  const { look, served, say, answer } = await serve(owned, seized.promise);
+  say(FORCE_CLOSE, 0);
+  expect(await answer()).toEqual([0]);
+  seized.resolve();
+  look.resolve();
+  await served;
 });

@@ -33,13 +33,14 @@ export interface DumpToServe {
   readonly pids: Iterable<number>;
   /**
    * Resolves when CRIU has stopped all threads. Until then the kernel may still write to their memory: cgroup v1
-   * freezes a thread in the middle of some system calls, and these end when CRIU takes it over.
+   * freezes a thread in the middle of some system calls, and these end when CRIU takes it over. The socket is
+   * served before that, since a CRIU that gives up early waits for an answer there.
    */
   readonly seized: Promise<void>;
   readonly signal: AbortSignal;
 }
 
-interface FrozenProcess {
+export interface FrozenProcess {
   readonly memory: ProcessMemory;
   mappings: readonly FoundMapping[];
 }
@@ -76,7 +77,6 @@ export class LastRound {
 
   /** Serves CRIU's page-server protocol until CRIU closes the socket. */
   async serve({ descriptor, hasParent, header, pids, seized, signal }: DumpToServe): Promise<RoundFigures> {
-    await seized;
     const startedAt = performance.now();
     const { sender } = this.#copier;
     using opened = new DisposableStack();
@@ -86,7 +86,7 @@ export class LastRound {
     }
     const [written, writer] = [new PageWriter(sender), new PageWriter(sender)];
     // CRIU goes on meanwhile. It waits only if it has content to send, which belongs to the round after this one.
-    const writtenSent = this.#sendWritten(written, signal);
+    const writtenSent = seized.then(() => this.#sendWritten(written, signal));
     const heard = hearDump({ descriptor, header }, this.#buffers, {
       opened: (space) => {
         this.#named.set(space, []);

@@ -16,25 +16,20 @@ import { splitByRanges } from "../../memory/split-ranges.ts";
 import { fairTurns } from "../../native/fair-turns.ts";
 import { encodeRecordHeader } from "../../stream/records.ts";
 import type { ImageSender } from "../../stream/sender.ts";
-import { type FoundMapping, lookAtMappings } from "../../memory/tracking/look.ts";
+import { lookAtMappings } from "../../memory/tracking/look.ts";
 import { hearDump } from "./dump-listener.ts";
 import { dumpedPages } from "./dumped-pages.ts";
-import { type DumpToServe, sendWhole } from "./last-round.ts";
+import { type DumpToServe, type FrozenProcess, sendWhole } from "./last-round.ts";
 import type { RoundFigures } from "./round-figures.ts";
 import { PageBuffer, PageCopier, spaceOf } from "./page-copier.ts";
 import { LAST_ROUND } from "./page-run.ts";
 import { PageWriter } from "./page-writer.ts";
 
-interface FrozenSpace {
-  readonly memory: ProcessMemory;
-  readonly mappings: readonly FoundMapping[];
-}
-
 export class PostcopyRound {
   readonly #copier: PageCopier;
   readonly #imagesDir: string;
   readonly #buffers = [new PageBuffer(), new PageBuffer()] as const;
-  readonly #spaces = new Map<string, FrozenSpace>();
+  readonly #spaces = new Map<string, FrozenProcess>();
   /** The pages that CRIU has named, by address space and in CRIU's order. */
   readonly #named = new Map<string, Pages[]>();
 
@@ -46,18 +41,19 @@ export class PostcopyRound {
 
   /** Serves CRIU's page-server protocol until CRIU has finished. */
   async serve({ descriptor, hasParent, header, pids, seized, signal }: DumpToServe): Promise<RoundFigures> {
-    await seized;
     const startedAt = performance.now();
     using opened = new DisposableStack();
-    const turn = fairTurns(signal);
     for (const pid of new Set(pids)) {
-      const memory = ProcessMemory.open(pid);
-      if (memory === undefined) continue;
-      const mappings = await lookAtMappings(memory, turn);
-      this.#spaces.set(spaceOf(opened.use(memory)), { memory, mappings });
+      const memory = opened.use(ProcessMemory.open(pid));
+      if (memory !== undefined) this.#spaces.set(spaceOf(memory), { memory, mappings: [] });
     }
+    const looked = seized.then(async () => {
+      const turn = fairTurns(signal);
+      for (const process of this.#spaces.values())
+        process.mappings = await lookAtMappings(process.memory, turn);
+    });
     const writer = new PageWriter(this.#copier.sender);
-    await hearDump({ descriptor, header }, this.#buffers, {
+    const heard = hearDump({ descriptor, header }, this.#buffers, {
       opened: (space) => {
         this.#named.set(space, []);
         return hasParent && this.#spaces.has(space);
@@ -65,6 +61,10 @@ export class PostcopyRound {
       take: (segment, buffer) => this.#take(segment, buffer, writer),
       flush: (buffer) => writer.flush(buffer.bytes),
     });
+    // Both use descriptors that are closed afterwards, so neither may be left running when the other fails.
+    await Promise.allSettled([looked, heard]);
+    await looked;
+    await heard;
     let pages = 0;
     for (const [space, named] of this.#named) {
       const { there } = dumpedPages(this.#spaces.get(space)?.mappings ?? [], named);
