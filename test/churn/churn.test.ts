@@ -1,6 +1,5 @@
 import { expect, test } from "vitest";
 
-import { UNMOVABLE_KINDS } from "./plan.ts";
 import { runChurn } from "./run.ts";
 import { hadEnoughRounds } from "./summary.ts";
 
@@ -11,7 +10,7 @@ test("the random program finds every byte in place after verified moves", async 
     moves,
     firstSeed: 3,
     atOnce: 3,
-    without: UNMOVABLE_KINDS,
+    without: [],
     verify: true,
     failures: 1,
     slowness: 1,

@@ -9,7 +9,7 @@ import { release } from "node:os";
 import { parseArgs } from "node:util";
 
 import { possibleTracking } from "../../agent/memory/tracking/support.ts";
-import { MODES, MOVES_PER_SEED, UNMOVABLE_KINDS } from "./plan.ts";
+import { MODES, MOVES_PER_SEED } from "./plan.ts";
 import { runChurn, type SeedResult } from "./run.ts";
 import { hadEnoughRounds, operationWords, seedWords, summaryTable } from "./summary.ts";
 import { addSwap, hasSwap } from "./swap.ts";
@@ -23,7 +23,6 @@ const { values } = parseArgs({
     mode: { type: "string" },
     "at-once": { type: "string", default: "3" },
     without: { type: "string", default: "" },
-    unmovable: { type: "boolean", default: false },
     failures: { type: "string", default: "1" },
     slowness: { type: "string", default: "1" },
     verify: { type: "boolean", default: true },
@@ -49,7 +48,6 @@ const repetitionOf = ({ seed, tracking }: SeedResult): string =>
     ...(values.mode === undefined ? [] : [`--mode ${values.mode}`]),
     ...(values.without === "" ? [] : [`--without ${values.without}`]),
     ...(values.verify ? [] : ["--no-verify"]),
-    ...(values.unmovable ? ["--unmovable"] : []),
     ...(values.swap ? ["--swap"] : []),
   ].join(" ");
 
@@ -65,7 +63,7 @@ for (const name of ["SIGINT", "SIGTERM", "SIGHUP"] as const) process.on(name, ()
 const shared = {
   mode: values.mode === undefined ? undefined : oneOf("mode", MODES, values.mode),
   atOnce: count("at-once"),
-  without: [...values.without.split(",").filter(Boolean), ...(values.unmovable ? [] : UNMOVABLE_KINDS)],
+  without: values.without.split(",").filter(Boolean),
   verify: values.verify,
   slowness: count("slowness"),
   signal: stop.signal,

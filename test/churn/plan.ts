@@ -5,12 +5,6 @@ import { Random } from "../soak/random.ts";
 export const MODES = ["precopy", "postcopy", "checkpoint"] as const;
 export type Mode = (typeof MODES)[number];
 
-/**
- * Kinds of operation that are off unless asked for, because they make a move fail before the switch. CRIU can neither
- * dump nor restore a System V segment of which only parts are mapped.
- */
-export const UNMOVABLE_KINDS = ["system-v-pieces"];
-
 export const MOVES_PER_SEED = 10;
 /** With this many pages more, a container is large enough for hosts to cache its pages for a return. */
 const BALLAST_PAGES = 7_000;

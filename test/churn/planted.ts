@@ -11,7 +11,6 @@ import { parseArgs } from "node:util";
 
 import { possibleTracking } from "../../agent/memory/tracking/support.ts";
 import { plant } from "../sim/plant.ts";
-import { UNMOVABLE_KINDS } from "./plan.ts";
 import { PLANTED } from "./planted-bugs.ts";
 import { runChurn, type RunOptions, type SeedResult } from "./run.ts";
 import { seedWords } from "./summary.ts";
@@ -30,7 +29,7 @@ for (const name of ["SIGINT", "SIGTERM"] as const) process.on(name, () => stop.a
 async function run(
   options: Pick<RunOptions, "moves" | "tracking" | "verify" | "agentMain">,
 ): Promise<{ moves: number; failed: SeedResult | undefined }> {
-  const without = [...UNMOVABLE_KINDS, ...(values.without?.split(",") ?? [])];
+  const without = values.without?.split(",") ?? [];
   const fixed = { firstSeed: 1, mode: "precopy", atOnce: 1, failures: 1, slowness: 1 } as const;
   const { seeds } = await runChurn({ ...fixed, ...options, without, signal: stop.signal });
   const failed = seeds.find(({ failure }) => failure !== undefined);

@@ -163,6 +163,8 @@ const REFUSED: readonly (readonly [string, RegExp])[] = [
   ["removed_queue", /POSIX message queue \/jobs/],
   ["datagram_senders", /addresses of their senders/],
   ["empty_datagram", /empty datagram/],
+  ["aio_poll", /IOCB_CMD_POLL/],
+  ["cut_segment", /System V segment/],
 ];
 
 async function start(

@@ -1,5 +1,6 @@
 /** Inspects a running container from outside for anything that prevents a move. */
 
+import { GodwitError } from "../../../proto/contract/error.ts";
 import { mostCpusForRing } from "../../../proto/contract/platform.ts";
 import { CAPABILITIES, Feature } from "../../../proto/contract/sandbox.ts";
 import type { Blocker, VolumeMount } from "../../../proto/gen/godwit/v1/spec.ts";
@@ -8,11 +9,12 @@ import { longTurns } from "../../native/fair-turns.ts";
 import { BOOT_ID, CGROUP_MOUNT, MASKED_PATHS, READONLY_PATHS } from "../../runtime/container/bundle.ts";
 import { LXCFS_FILES } from "../../runtime/container/lxcfs.ts";
 import { GHOST_LIMIT_BYTES } from "../../criu/criu.ts";
+import { aioStateOf } from "../../memory/io/aio.ts";
 import { readMappings } from "../../memory/mappings.ts";
 import { MOST_RESERVED_BYTES } from "../../memory/pagemap-read.ts";
 import { BLOCK_BYTES, socketProtocol } from "../../native/files.ts";
 import { type Mount, parseMountinfo } from "../../native/mountinfo.ts";
-import { canScanPagemap } from "../../native/pagemap-scan.ts";
+import { type AddressRange, canScanPagemap } from "../../native/pagemap-scan.ts";
 import { hardLimit, processStat } from "../../native/process.ts";
 import { linesOf, namesIn, readLink, readText, statOf } from "../../native/proc.ts";
 import { queuesInside } from "../../native/read-inside.ts";
@@ -26,6 +28,8 @@ import {
   anonymousBlocker,
   blocker,
   deviceBlocker,
+  aioPollBlocker,
+  cutSegmentBlocker,
   mappingBlocker,
   mountBlocker,
   ownMountBlocker,
@@ -246,7 +250,9 @@ class Look {
     });
     if (this.#maps < MAX_MAPS) {
       this.#maps += 1;
-      const { paths, longestBytes, allBytes, ringBytes } = yield* mappingsOf(pid);
+      const { paths, longestBytes, allBytes, ringBytes, hasCutSegment } = yield* mappingsOf(pid);
+      if (hasCutSegment) this.add(cutSegmentBlocker(who));
+      if (ringBytes < Infinity) this.add(aioBlocker(who, pid));
       this.ringBytes = Math.min(this.ringBytes, ringBytes);
       for (const path of paths) this.add(mappingBlocker(who, path));
       const limitBytes = canScanPagemap() ? Infinity : MOST_RESERVED_BYTES;
@@ -417,6 +423,8 @@ const unfound = (count: number): Blocker =>
 interface MappingsSeen {
   /** Size of the smallest AIO ring. */
   readonly ringBytes: number;
+  /** A part of a System V segment has been unmapped. */
+  readonly hasCutSegment: boolean;
   /** Mapped devices and other special mappings, each once. */
   readonly paths: ReadonlySet<string>;
   /** Sizes of private mappings; see reservationBlocker. */
@@ -438,6 +446,7 @@ function* mappingsOf(pid: number): Generator<void, MappingsSeen> {
   let longestBytes = 0;
   let allBytes = 0;
   let ringBytes = Infinity;
+  const attached: AddressRange[] = [];
   for (const part of readMappings(pid)) {
     for (const { start, end, own: isOwn, usable, name } of part) {
       if (name.startsWith("/secretmem") || name.startsWith("socket:") || name === "[uprobes]")
@@ -445,13 +454,33 @@ function* mappingsOf(pid: number): Generator<void, MappingsSeen> {
       else if (name.startsWith("/dev/") && !paths.has(name) && isDevice(mappedFile(pid, start, end)))
         paths.add(name);
       if (name === "/[aio] (deleted)") ringBytes = Math.min(ringBytes, end - start);
+      if (name.startsWith("/SYSV")) attached.push({ start, end });
       if (!isOwn) continue;
       allBytes += end - start;
       if (usable) longestBytes = Math.max(longestBytes, end - start);
     }
     yield;
   }
-  return { paths, longestBytes, allBytes, ringBytes };
+  return { paths, longestBytes, allBytes, ringBytes, hasCutSegment: isAnyCut(pid, attached) };
+}
+
+/** mprotect may have split an attached segment into several mappings, which follow each other without a gap. */
+function isAnyCut(pid: number, attached: readonly AddressRange[]): boolean {
+  let [reached, segmentEnd] = [0, 0];
+  for (const { start, end } of attached) {
+    if (reached >= segmentEnd) segmentEnd = start + (statOf(mappedFile(pid, start, end))?.size ?? 0);
+    else if (start !== reached) return true;
+    reached = end;
+  }
+  return reached < segmentEnd;
+}
+
+function aioBlocker(who: string, pid: number): Blocker | undefined {
+  try {
+    return aioStateOf(pid).polls ? aioPollBlocker(who) : undefined;
+  } catch (error) {
+    return blocker("aio", GodwitError.from(error).message, "");
+  }
 }
 
 const major = (device: number): number => ((device >> 8) & 0xfff) | (Math.floor(device / 2 ** 32) & ~0xfff);

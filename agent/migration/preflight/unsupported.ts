@@ -176,6 +176,20 @@ export function ownMountBlocker(mount: Mount, provided: ReadonlyMap<string, Moun
   return blocker("mount", `the container has mounted ${fileSystem} at ${mountPoint}`, "unmount it first");
 }
 
+export const cutSegmentBlocker = (who: string): Blocker =>
+  blocker(
+    "system-v",
+    `${who} has unmapped a part of a System V segment, which CRIU cannot restore`,
+    "it can be moved once that is detached",
+  );
+
+export const aioPollBlocker = (who: string): Blocker =>
+  blocker(
+    "aio",
+    `${who} polls a descriptor by native asynchronous I/O (IOCB_CMD_POLL), which CRIU would lose`,
+    "have it use epoll",
+  );
+
 /** @param path last column of a line in /proc/PID/maps */
 export function mappingBlocker(who: string, path: string): Blocker | undefined {
   if (path === "[uprobes]")

@@ -5,6 +5,7 @@ import { setTimeout as delay } from "node:timers/promises";
 import { DumpRefused } from "../../criu/dump-refused.ts";
 import { aioStateOf, usesAio } from "../../memory/io/aio.ts";
 import type { ContainerCgroup } from "../../runtime/container/cgroup.ts";
+import { aioPollBlocker } from "../preflight/unsupported.ts";
 
 const DEADLINE_MS = 5_000;
 
@@ -19,10 +20,7 @@ export async function finishAsyncIo(cgroup: ContainerCgroup, signal: AbortSignal
   for (const deadlineMs = performance.now() + DEADLINE_MS; ;) {
     const states = users.map(aioStateOf);
     if (states.every(({ isIdle }) => isIdle)) return;
-    if (states.some(({ polls }) => polls))
-      throw new DumpRefused(
-        "a process polls a descriptor by native asynchronous I/O (IOCB_CMD_POLL), which CRIU would lose; have it use epoll",
-      );
+    if (states.some(({ polls }) => polls)) throw new DumpRefused(aioPollBlocker("a process").reason);
     if (performance.now() > deadlineMs)
       throw new DumpRefused(
         `its asynchronous I/O (io_submit) did not complete within ${DEADLINE_MS / 1000} s; try again when the disk has less to do`,

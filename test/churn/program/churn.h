@@ -140,7 +140,7 @@ operation op_dontneed, op_free, op_remove, op_wipeonfork, op_dontfork, op_popula
 
 /* segments.c */
 void give_up_segment(int number);
-operation op_shared_anonymous, op_memfd, op_system_v, op_system_v_pieces, op_unlinked;
+operation op_shared_anonymous, op_memfd, op_system_v, op_unlinked;
 
 /* files.c */
 void create_files(void), check_files(void);

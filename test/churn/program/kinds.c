@@ -37,7 +37,6 @@ const struct kind kinds[] = {
     {"shared-anonymous", 3, op_shared_anonymous},
     {"memfd", 3, op_memfd},
     {"system-v", 3, op_system_v},
-    {"system-v-pieces", 2, op_system_v_pieces},
     {"unlinked", 2, op_unlinked},
     {"map-private", 8, op_map_private},
     {"map-shared", 8, op_map_shared},

@@ -74,4 +74,3 @@ enum outcome op_shared_anonymous(void) { return make_segment(attach_anonymous, 0
 enum outcome op_memfd(void) { return make_segment(attach_memfd, 0); }
 enum outcome op_unlinked(void) { return make_segment(attach_unlinked, 0); }
 enum outcome op_system_v(void) { return make_segment(attach_system_v, WHOLE); }
-enum outcome op_system_v_pieces(void) { return make_segment(attach_system_v, 0); }

@@ -123,3 +123,28 @@ def empty_datagram():
     while (yield):
         pass
     assert [reader.recv(10), reader.recv(10)] == [b"", b"behind"]
+
+
+@kind
+def aio_poll():
+    """A request of native AIO that waits for a pipe."""
+    context, (silent, other_end) = ctypes.c_ulong(), os.pipe()
+    request = ctypes.create_string_buffer(struct.pack("QIIHhIQ", 7, 0, 0, 5, 0, silent, 1), 64)
+    assert libc.syscall(206, 8, ctypes.byref(context)) == 0
+    assert libc.syscall(209, context, 1, ctypes.byref(ctypes.pointer(request))) == 1
+    while (yield):
+        pass
+    os.write(other_end, b"x")
+    event = ctypes.create_string_buffer(32)
+    assert libc.syscall(208, context, 1, 1, event, None) == 1 and event[0] == b"\x07"
+
+
+@kind
+def cut_segment():
+    """A System V segment whose second page of three is unmapped."""
+    libc.shmat.restype = ctypes.c_void_p
+    start = libc.shmat(libc.shmget(0, 3 * 4096, 0o600), None, 0)
+    ctypes.memset(start, 1, 3 * 4096)
+    assert libc.munmap(ctypes.c_void_p(start + 4096), 4096) == 0
+    while (yield):
+        assert ctypes.string_at(start + 2 * 4096, 1) == b"\x01"
