@@ -131,6 +131,7 @@ const NAMES_THE_ROOT = new Set([
   "agent/migration/source/prepared-dump.ts", // for CRIU
   "agent/migration/preflight/inspect.ts", // stat
   "agent/criu/watches.ts", // folderInside
+  "agent/volumes/other-names.ts", // mountedInside
 ]);
 
 test("a container's root path is used only by the source files listed here", () => {

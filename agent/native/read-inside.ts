@@ -150,6 +150,12 @@ export const procInside = (root: string): FolderInside | undefined =>
     (folder) => fstatSync(folder).isDirectory() && statfsSync(pathOf(folder)).type === PROC_SUPER_MAGIC,
   );
 
+/** Opens a folder in one of a container's mounts. Returns undefined when the path leads through a link. */
+export const mountedInside = (root: string, path: string): FolderInside | undefined =>
+  held(locate(root, path, RESOLVE_IN_ROOT | RESOLVE_NO_SYMLINKS), (folder) =>
+    fstatSync(folder).isDirectory(),
+  );
+
 /** Opens a container's folder of POSIX message queues. Returns undefined when something else is at that path. */
 export const queuesInside = (root: string, path: string): FolderInside | undefined =>
   held(

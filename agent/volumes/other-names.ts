@@ -11,6 +11,7 @@ import type { VolumeMount } from "../../proto/gen/godwit/v1/spec.ts";
 import { readMappings } from "../memory/mappings.ts";
 import { longTurns } from "../native/fair-turns.ts";
 import { namesIn, readLink } from "../native/proc.ts";
+import { mountedInside } from "../native/read-inside.ts";
 import { storagePathsOf } from "./shared-storage.ts";
 
 const DELETED = " (deleted)";
@@ -90,14 +91,17 @@ async function search(
 ): Promise<string | undefined> {
   const folders = new Set(first); // grows during the loop
   let seen = 0;
-  for (const folder of folders)
-    for (const name of await readdir(`${root}${folder}`).catch(() => [])) {
+  for (const folder of folders) {
+    using opened = mountedInside(root, folder);
+    if (opened === undefined) continue;
+    for (const name of await readdir(opened.path).catch(() => [])) {
       if (++seen > MOST_NAMES) return undefined;
       const path = `${folder}/${name}`;
-      const found = await lstat(`${root}${path}`, { bigint: true }).catch(() => undefined);
+      const found = await lstat(`${opened.path}/${name}`, { bigint: true }).catch(() => undefined);
       if (found?.dev !== file.dev || KEPT_BY_NFS.test(name)) continue;
       if (found.ino === file.ino) return path;
       if (found.isDirectory()) folders.add(path);
     }
+  }
   return undefined;
 }
