@@ -100,6 +100,12 @@ export const withNewMeasures = (cost: LearnedCost, prior: Prior): LearnedCost =>
     covariance: guess.covariance.map((line, row) =>
       line.map((value, column) => cost.covariance[row]?.[column] ?? value),
     ),
+    ...(cost.latest && {
+      latest: cost.latest.map((one) => ({
+        ...one,
+        measures: prior.map((_, index) => one.measures[index] ?? 0),
+      })),
+    }),
   };
 };
 
