@@ -2,6 +2,7 @@
  * npm run bench:migration [-- --quick] [--sizes 4,128,566] [--rates 0,10] [--rounds N] [--baseline-rounds N]
  *                               [--processes 1,40] [--threads 1,2000] [--connections 1,10000] [--files 10,100000]
  *                               [--services 1,10] [--budget MS] [--only METHODS] [--modes MODES] [--json FILE]
+ *                               [--verify]
  *
  * Measures what a client notices while a redis of a given size moves between two hosts, with Godwit and with the
  * tools that one would use without it, in one run on one machine. The stall is the longest time that one request
@@ -26,6 +27,7 @@
  *   --baseline-rounds
  *               another number for runc and podman, which are compared only by their medians
  *   --budget    blackout budget of Godwit's moves, in ms; counts those that keep it and those that are refused
+ *   --verify    verifies Godwit's moves
  *   --only      some of godwit,runc,podman
  *   --modes     some of Godwit's: auto,checkpoint
  *   --json      file for the figures of each move (dist/bench-migration.json, which git ignores)
@@ -72,6 +74,7 @@ function readArguments() {
   const { values } = parseArgs({
     options: {
       quick: { type: "boolean", default: false },
+      verify: { type: "boolean", default: false },
       sizes: { type: "string" },
       rates: { type: "string" },
       processes: { type: "string" },
@@ -99,6 +102,7 @@ function readArguments() {
   const [rounds = 1] = numbers(values.rounds ?? (values.quick ? "3" : "10"), "rounds", 1);
   const [baselineRounds = 1] = numbers(values["baseline-rounds"] ?? `${rounds}`, "baseline-rounds", 1);
   return {
+    verify: values.verify,
     sizes: numbers(values.sizes ?? (values.quick ? "4,64" : "4,128,566"), "sizes", 1),
     rates: numbers(values.rates ?? (values.quick ? "0" : "0,10"), "rates", 0),
     crowds: KINDS.flatMap((kind) =>
@@ -236,7 +240,7 @@ async function bench(options: Arguments, add: (series: Series) => void, signal: 
     // report enough memory for it, although they share this machine's.
     const largest = Math.max(...plans(options).map(limitMegabytes)) * 2 ** 20;
     await using cluster = await TestCluster.start(HOSTS, {
-      verifyMoves: false,
+      verifyMoves: options.verify,
       ...(largest > totalmem() / HOSTS && { memoryBytes: largest }),
     });
     work = measure(cluster, shared.path, options, add, signal);

@@ -1,15 +1,18 @@
 /** Computes the checksums of pages. Nothing in this folder uses the code or the hash by which pages are copied. */
 
-import { read } from "node:fs";
+import { read, readSync } from "node:fs";
 import { promisify } from "node:util";
 import { crc32 } from "node:zlib";
 
 import type { PageSums } from "../../../proto/gen/godwit/v1/stream.ts";
 import { PAGE_BYTES } from "../../model/page-size.ts";
+import { fairTurns } from "../../native/fair-turns.ts";
 import { nextData } from "../../native/files.ts";
 
 export const SUM_OF_ZEROS = crc32(Buffer.alloc(PAGE_BYTES));
 const PIECE_BYTES = 1024 * 1024;
+/** Reading this much takes less time than handing the work to another thread. */
+const FEW_BYTES = 256 * 1024;
 const readAt = promisify(read);
 
 export interface ByteRange {
@@ -19,10 +22,10 @@ export interface ByteRange {
 
 export class PageSummer {
   readonly #piece = Buffer.allocUnsafeSlow(PIECE_BYTES);
-  readonly #signal: AbortSignal;
+  readonly #turn: () => Promise<void>;
 
   constructor(signal: AbortSignal) {
-    this.#signal = signal;
+    this.#turn = fairTurns(signal);
   }
 
   /**
@@ -37,8 +40,9 @@ export class PageSummer {
   ): Promise<void> {
     const piece = this.#piece;
     for (let at = start; at < end;) {
-      this.#signal.throwIfAborted();
-      const { bytesRead } = await readAt(descriptor, piece, 0, Math.min(PIECE_BYTES, end - at), at);
+      await this.#turn();
+      const wanted = [descriptor, piece, 0, Math.min(PIECE_BYTES, end - at), at] as const;
+      const bytesRead = end - at <= FEW_BYTES ? readSync(...wanted) : (await readAt(...wanted)).bytesRead;
       if (bytesRead === 0) return;
       const bytes = roundedUp(bytesRead);
       piece.fill(0, bytesRead, bytes);
