@@ -26,6 +26,8 @@ const REWORDED = [
   /^events -o json\.\d+\.message was "/,
   /^balance status -o json\.idleBecause\.\d+ was "/,
 ];
+/** A scheduler begins this periodic checkpoint by itself, some time after it has read the log. */
+const NOT_STORED = /^checkpoint ls -o json\.2 was an object, is missing$/;
 /** Intended changes, where a release was wrong. */
 const CORRECTED: { readonly [release: string]: readonly RegExp[] } = {
   // It gave up a container's files with its host, without being asked to.
@@ -79,7 +81,7 @@ async function changedAnswers(release: Release, store: string): Promise<string[]
       more: (address) => usesOf(REPOSITORY, outside, address),
     }),
   });
-  const intended = [...REWORDED, ...(CORRECTED[release.name] ?? [])];
+  const intended = [...REWORDED, NOT_STORED, ...(CORRECTED[release.name] ?? [])];
   return missing(before, answers).filter((change) => !intended.some((one) => one.test(change)));
 }
 

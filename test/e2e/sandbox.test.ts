@@ -140,7 +140,7 @@ test("a system container with SYS_ADMIN may mount, but gets no further user name
     "mounter",
     "unshare -m mount -t fuse -o fd=9,rootmode=40000,user_id=0,group_id=0 test /root 9<>/dev/fuse",
   );
-  for (const script of ["unshare -U true", "umount /proc/sys && true >>/proc/sys/kernel/core_pattern"])
+  for (const script of ["unshare -U true", "umount -l /proc/sys && true >>/proc/sys/kernel/core_pattern"])
     expect((await cluster.cli(["exec", "mounter", "--", "sh", "-c", script])).stderr).toMatch(
       /not permitted|permission denied/i,
     );

@@ -102,6 +102,29 @@ async function round(
 const has = (runs: readonly Pages[], address: number): boolean =>
   clipped(runs, address, address + 4096).length > 0;
 
+/** Counts the pages of all runs. */
+function count(runs: Iterable<{ pages: number }>): number {
+  return [...runs].reduce((sum, { pages }) => sum + pages, 0);
+}
+
+/**
+ * Counts pages that are not all zeros. Kernels differ in whether their shared page of zeros counts as the
+ * process's own.
+ */
+function countWithContent(memory: ProcessMemory): number {
+  const page = Buffer.alloc(4096);
+  let found = 0;
+  for (const { address, pages } of memory.runs()) {
+    for (let index = 0; index < pages; index += 1) {
+      memory.readPages(page, 0, address + index * 4096, 1);
+      if (page.some((byte) => byte !== 0)) found += 1;
+    }
+  }
+  return found;
+}
+
+const PAGES = (64 << 20) / 4096;
+
 const CAN_PROTECT = possibleTracking().includes("write-protect");
 const LACKS = "the kernel cannot track writes with userfaultfd's write protection";
 
