@@ -5,14 +5,14 @@ import type { Tracking } from "./tracking.ts";
 
 export const PLANTED: readonly (Rewritten & { readonly tracking: Tracking })[] = [
   {
-    name: "unregistered-is-believed",
-    what: "The last round believes the protection of a mapping that has lost its registration",
+    name: "unmarked-is-unwritten",
+    what: "The last round takes the pages of mappings without marks for unwritten",
     tracking: "write-protect",
     rewrites: [
       {
-        file: "agent/memory/tracking/write-protection.ts",
-        line: "this.#counts(mapping) && scanner.isTracked(memory.pagemap, mapping)",
-        instead: "this.#counts(mapping)",
+        file: "agent/migration/pages/last-round.ts",
+        line: "({ executable }) => !executable",
+        instead: "({ executable, written }) => !executable && written !== undefined",
       },
     ],
   },

@@ -30,7 +30,8 @@ async function run(
   options: Pick<RunOptions, "moves" | "tracking" | "verify" | "agentMain">,
 ): Promise<{ moves: number; failed: SeedResult | undefined }> {
   const without = values.without?.split(",") ?? [];
-  const fixed = { firstSeed: 1, mode: "precopy", atOnce: 1, failures: 1, slowness: 1 } as const;
+  // The first two of these seeds have a slow disk.
+  const fixed = { firstSeed: 9, mode: "precopy", atOnce: 1, failures: 1, slowness: 1 } as const;
   const { seeds } = await runChurn({ ...fixed, ...options, without, signal: stop.signal });
   const failed = seeds.find(({ failure }) => failure !== undefined);
   return { moves: seeds.flatMap((seed) => seed.moves).length + (failed === undefined ? 0 : 1), failed };

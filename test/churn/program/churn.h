@@ -154,7 +154,7 @@ operation op_direct_read, op_direct_write, op_aio_read, op_aio_write, op_aio_rea
 
 /* heap.c */
 void open_heap(void), check_heap(void), keep_busy(void), drop_busy_pages(void);
-operation op_brk, op_remap_busy;
+operation op_brk, op_remap_busy, op_remap_tail;
 
 /* processes.c */
 void reap_children(void), exit_if_old(void);

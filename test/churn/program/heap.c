@@ -4,7 +4,7 @@
 #include <malloc.h>
 
 /* A move copies another round only while more than 2 MiB keep changing. */
-enum { HEAP_PAGES = 128, BUSY_PAGES = 700, BUSY_PER_STEP = 100 };
+enum { HEAP_PAGES = 128, BUSY_PAGES = 700, BUSY_PER_STEP = 100, TAIL_PAGES = 16 };
 
 static char *heap, *busy;
 static int heap_pages, next_busy;
@@ -21,7 +21,8 @@ void open_heap(void) {
   MUST(mallopt(M_MMAP_THRESHOLD, 0) && mallopt(M_TRIM_THRESHOLD, -1) && mallopt(M_ARENA_MAX, 1));
   heap = (char *)(((uintptr_t)sbrk(0) + PAGE - 1) & -PAGE);
   if (!is_on("busy")) return;
-  MUST((busy = mmap(NULL, BUSY_PAGES * PAGE, READ_WRITE, MAP_PRIVATE | MAP_ANONYMOUS, -1, 0)) != MAP_FAILED);
+  MUST((busy = mmap(NULL, (BUSY_PAGES + TAIL_PAGES) * PAGE, READ_WRITE, MAP_PRIVATE | MAP_ANONYMOUS, -1, 0)) != MAP_FAILED);
+  memset(busy + BUSY_PAGES * PAGE, 1, TAIL_PAGES * PAGE);
   for (int at = 0; at < BUSY_PAGES; at++) fill(busy + at * PAGE, busy_stamps[at] = new_stamp());
 }
 
@@ -71,5 +72,26 @@ enum outcome op_remap_busy(void) {
     for (int at = 0; at < PIECE; at++) poke(away + at * PAGE, &busy_stamps[FIRST + at]);
   }
   MUST(mremap(away, PIECE * PAGE, PIECE * PAGE, flags, home) == home);
+  return DONE;
+}
+
+/*
+ * Takes the end of the busy mapping away, or puts it back. If a move has begun to track both parts in between, they merge,
+ * and the busy pages lose their tracking without having moved.
+ */
+enum outcome op_remap_tail(void) {
+  static char *away;
+  if (busy == NULL) return IDLE;
+  char *home = busy + BUSY_PAGES * PAGE;
+  long length = TAIL_PAGES * PAGE;
+  int flags = MREMAP_MAYMOVE | MREMAP_FIXED, reserved = MAP_PRIVATE | MAP_ANONYMOUS;
+  if (away != NULL) {
+    MUST(mremap(away, length, length, flags, home) == home);
+    away = NULL;
+    return DONE;
+  }
+  MUST((away = mmap(NULL, length, PROT_NONE, reserved, -1, 0)) != MAP_FAILED);
+  MUST(mremap(home, length, length, flags, away) == away);
+  MUST(mmap(home, length, PROT_NONE, reserved | MAP_FIXED_NOREPLACE, -1, 0) == home);
   return DONE;
 }
