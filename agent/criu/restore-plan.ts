@@ -14,13 +14,16 @@ export const planFile = (imagesDir: string): string => `${imagesDir}/godwit-plan
  *
  * @param personalities By pid inside the container; other processes have none.
  * @param exitCodes Exit codes of processes that have ended, by pid inside the container.
+ * @param isLazy Some memory is left to the pager.
  */
 export function writePlan(
   imagesDir: string,
   personalities: Iterable<readonly [number, number]>,
   exitCodes: Iterable<readonly [number, number]>,
+  isLazy: boolean,
 ): void {
   const lines = [
+    ...(isLazy ? ["lazy 0 0\n"] : []),
     ...[...prepareTerminals(imagesDir)].map(([session, terminal]) => `terminal ${session} ${terminal}\n`),
     ...preparePeerUsers(imagesDir),
     ...[...personalities].map(([pid, personality]) => `personality ${pid} ${personality}\n`),

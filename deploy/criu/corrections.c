@@ -32,6 +32,10 @@
  * Exit codes. CRIU keeps only the lower seven bits of the exit code of a process that has ended and was not
  * waited for yet. A line "exit PID CODE" makes it end with all eight bits again.
  *
+ * Huge pages. CRIU fills in some mappings and leaves others to the pager, while all lie side by side. A huge page for one
+ * of the former would put zeros into the latter, and the pager cannot replace a page that exists. With a line "lazy 0 0"
+ * there are no huge pages until CRIU has handed the mappings over and restores each process's own setting.
+ *
  * Cgroups. CRIU dumps them even when it is told to leave them alone. In a cgroup namespace it takes the threads
  * of one process for members of different cgroups, and then cannot restore them. Here it finds no cgroups at all.
  */
@@ -48,6 +52,7 @@
 #include <sys/ioctl.h>
 #include <sys/mman.h>
 #include <sys/personality.h>
+#include <sys/prctl.h>
 #include <sys/ptrace.h>
 #include <sys/socket.h>
 #include <sys/stat.h>
@@ -286,6 +291,8 @@ static void read_plan(void)
 		plan = NULL;
 	while (plan != NULL && fgets(line, sizeof(line), file) != NULL && sscanf(line, "%15s %u %u", what, &number, &value) == 3) {
 		note_users(line);
+		if (strcmp(what, "lazy") == 0 && prctl(PR_SET_THP_DISABLE, 1, 0, 0, 0) != 0)
+			abort();
 		if (strcmp(what, "terminal") == 0 && keep != NULL && get != NULL && value < MOST_TERMINALS &&
 		    plan->sessions < MOST_TERMINALS) {
 			plan->of[plan->sessions].session = (int)number;

@@ -338,7 +338,7 @@ export class RestorePlace implements AsyncDisposable {
     progress.stepDone("restore translated connections, and wait for the pager");
     const settings = settingsIn(runtime.paths.images);
     if (host.criuCorrections !== undefined)
-      writePlan(runtime.paths.images, personalitiesOf(settings), exitCodesOf(settings));
+      writePlan(runtime.paths.images, personalitiesOf(settings), exitCodesOf(settings), lazy);
     if (isGuest(record.spec)) shareDump(runtime.paths.images);
     let init: InitProcess | undefined;
     let attached: Promise<void> | undefined;
