@@ -251,7 +251,8 @@ class Look {
     if (this.#maps < MAX_MAPS) {
       this.#maps += 1;
       const { paths, longestBytes, allBytes, ringBytes, hasCutSegment } = yield* mappingsOf(pid);
-      if (hasCutSegment) this.add(cutSegmentBlocker(who));
+      // A process that changes its mappings while they are listed can look like that once.
+      if (hasCutSegment && (yield* mappingsOf(pid)).hasCutSegment) this.add(cutSegmentBlocker(who));
       if (ringBytes < Infinity) this.add(aioBlocker(who, pid));
       this.ringBytes = Math.min(this.ringBytes, ringBytes);
       for (const path of paths) this.add(mappingBlocker(who, path));
@@ -468,7 +469,9 @@ function* mappingsOf(pid: number): Generator<void, MappingsSeen> {
 function isAnyCut(pid: number, attached: readonly AddressRange[]): boolean {
   let [reached, segmentEnd] = [0, 0];
   for (const { start, end } of attached) {
-    if (reached >= segmentEnd) segmentEnd = start + (statOf(mappedFile(pid, start, end))?.size ?? 0);
+    const segment = statOf(mappedFile(pid, start, end));
+    if (segment === undefined) return false; // the mappings have changed in the meantime
+    if (reached >= segmentEnd) segmentEnd = start + segment.size;
     else if (start !== reached) return true;
     reached = end;
   }
