@@ -21,7 +21,7 @@ const KEPT_BY_NFS = /^\.nfs[0-9a-f]{24}$/;
 const MOST_NAMES = 10_000;
 
 export interface OtherName {
-  /** What the file's link in /proc says. */
+  /** The link in /proc names the file by this path. */
   readonly link: string;
   readonly inode: bigint;
   /** A path in the container that leads to the same file. */

@@ -52,7 +52,7 @@ function forwardIpv6(): void {
 }
 
 export class LanRoutes {
-  /** What `apply` has set up. */
+  /** The repair compares the kernel with these facts, which `apply` has set up. */
   facts: readonly Fact[] = [];
   #applied: string | undefined;
   /** When each address came here, and when it was last announced; by performance.now(). */

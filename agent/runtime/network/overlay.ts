@@ -66,7 +66,7 @@ export class OverlayNetwork {
     return this.#underlayMtu;
   }
 
-  /** What `configure` has set up. */
+  /** The repair compares the kernel with these facts, which `configure` has set up. */
   get facts(): Fact[] {
     if (this.#settings === undefined) return [];
     const { cidr, nodeAddress } = this.#settings;

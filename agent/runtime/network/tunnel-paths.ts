@@ -48,7 +48,7 @@ const wordsOf = ({ dev, gateway, mtu }: Way): string =>
   `${gateway === undefined ? "" : `via ${gateway} onlink `}dev ${dev}${mtu === undefined ? "" : ` mtu ${mtu}`}`;
 
 export class TunnelPaths {
-  /** What `apply` has set up. */
+  /** The repair compares the kernel with these facts, which `apply` has set up. */
   facts: readonly Fact[] = [];
   readonly #address: string;
   readonly #logger: Logger;

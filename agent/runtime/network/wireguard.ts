@@ -55,7 +55,7 @@ export class WireGuard {
     return key && Buffer.from(key.publicKey, "base64");
   }
 
-  /** What `apply` has set up. */
+  /** The repair compares the kernel with these facts, which `apply` has set up. */
   get facts(): Fact[] {
     if (this.#applied === undefined) return [];
     return [
