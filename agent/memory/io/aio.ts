@@ -115,8 +115,10 @@ class AioContexts {
 
 let contexts: AioContexts | undefined;
 
-export const usesAio = (pid: number): boolean =>
-  readText(`/proc/${pid}/maps`).includes(" /[aio] (deleted)\n");
+/** A ring has this name in /proc/PID/maps. */
+export const AIO_RING = "/[aio] (deleted)";
+
+export const usesAio = (pid: number): boolean => readText(`/proc/${pid}/maps`).includes(` ${AIO_RING}\n`);
 
 /**
  * Looks at a process that uses AIO. The first call takes some 50 ms.

@@ -9,7 +9,7 @@ import { longTurns } from "../../native/fair-turns.ts";
 import { BOOT_ID, CGROUP_MOUNT, MASKED_PATHS, READONLY_PATHS } from "../../runtime/container/bundle.ts";
 import { LXCFS_FILES } from "../../runtime/container/lxcfs.ts";
 import { GHOST_LIMIT_BYTES } from "../../criu/criu.ts";
-import { aioStateOf } from "../../memory/io/aio.ts";
+import { AIO_RING, aioStateOf } from "../../memory/io/aio.ts";
 import { readMappings } from "../../memory/mappings.ts";
 import { MOST_RESERVED_BYTES } from "../../memory/pagemap-read.ts";
 import { BLOCK_BYTES, socketProtocol } from "../../native/files.ts";
@@ -454,7 +454,7 @@ function* mappingsOf(pid: number): Generator<void, MappingsSeen> {
         paths.add(name);
       else if (name.startsWith("/dev/") && !paths.has(name) && isDevice(mappedFile(pid, start, end)))
         paths.add(name);
-      if (name === "/[aio] (deleted)") ringBytes = Math.min(ringBytes, end - start);
+      if (name === AIO_RING) ringBytes = Math.min(ringBytes, end - start);
       if (name.startsWith("/SYSV")) attached.push({ start, end });
       if (!isOwn) continue;
       allBytes += end - start;
