@@ -3,6 +3,8 @@
  * addresses, systemd-networkd deletes rules and routes that it does not know, and operators make mistakes.
  */
 
+import { isDeepStrictEqual } from "node:util";
+
 import type { Logger } from "pino";
 
 import { mustRun } from "../../native/command.ts";
@@ -51,8 +53,8 @@ export class NetworkRepair implements Disposable {
   readonly #failedAtMs = new Map<string, number>();
   #lookedAtMs = -Infinity;
   #isLooking = false;
-  /** Names of the facts that the last look found wrong. */
-  #wrong = new Set<string>();
+  /** The differences that the last look found. */
+  #wrong: readonly Difference[] = [];
 
   constructor(means: Means) {
     this.#means = means;
@@ -74,18 +76,26 @@ export class NetworkRepair implements Disposable {
     void this.#upkeep.run().then(() => (this.#isLooking = false));
   }
 
-  async #look(): Promise<void> {
-    const { entryLink, facts, fence, links, mtu } = this.#means;
+  async #compare(): Promise<{ seen: Survey; entry: string[]; differences: Difference[] }> {
+    const { entryLink, facts } = this.#means;
     const before = new Map(facts());
     const seen = await survey(before.keys());
-    if (fence.isClosed) return;
     // The agent itself may have changed something meanwhile.
     const settled = facts().filter(([name, value]) => before.get(name) === value);
     const entry = [entryLink() ?? []].flat();
     const differences = [...differencesOf(settled, seen.facts), ...entry.filter(isLost).map(deletionOf)];
-    const lasting = differences.find(({ what }) => this.#wrong.has(what));
-    this.#wrong = new Set(differences.map(({ what }) => what));
-    if (lasting === undefined) this.#tell(differences);
+    return { seen, entry, differences };
+  }
+
+  async #look(): Promise<void> {
+    const { fence, links, mtu } = this.#means;
+    const first = await this.#compare();
+    // A survey takes several steps, and may have seen only the end of a change. The repair would hide the rest.
+    const { differences, entry, seen } = first.differences.length === 0 ? first : await this.#compare();
+    if (fence.isClosed) return;
+    const lasting = differences.find(({ what }) => this.#wrong.some((earlier) => earlier.what === what));
+    if (!isDeepStrictEqual(differences, this.#wrong)) this.#tell(differences);
+    this.#wrong = differences;
     if (differences.length > 0) await this.#setUpAgain();
     this.#tell([...links.values(), ...entry].flatMap((link) => repairLink(link, mtu(), seen)));
     for (const id of this.#lostAmong(seen)) await this.#replaceLink(id);
