@@ -188,6 +188,7 @@ export function unplug({
   // In this order, as in NetworkPlug.plugIn, a packet may arrive twice, but none is lost.
   stragglers.hearTunnel();
   plug.unplug();
+  plug.stopLoopback();
 }
 
 /** Longest wait for exiting processes while the others are frozen. */

@@ -3,6 +3,7 @@ import { once } from "node:events";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { createInterface } from "node:readline";
+import { setTimeout as delay } from "node:timers/promises";
 
 import { afterEach, beforeEach, expect, onTestFinished, test } from "vitest";
 
@@ -10,7 +11,7 @@ import { RouteSocket } from "../../native/netlink.ts";
 import { withinNetwork } from "../../native/network-namespace.ts";
 import { SocketQueues } from "../../native/socket-queues.ts";
 import { noteCutOff, resetCutOff } from "./cut-off.ts";
-import { NEWCOMERS_WAIT, prepareNewcomersRule } from "./newcomers.ts";
+import { NEWCOMERS_WAIT, prepareNewcomersRule, STANDSTILL } from "./newcomers.ts";
 import { Stragglers } from "./stragglers.ts";
 import { ADDRESS, MAC, TestWire } from "./testing/wire.ts";
 
@@ -78,6 +79,20 @@ test("new connections wait while they are held off, and existing ones continue",
   inside.setLink(eth0, { group: 0 });
   expect(stragglers.deliver()).toBeGreaterThan(0);
   expect(await connected).toBe("connect");
+});
+
+test("no segment passes a loopback interface that stands still, and none is lost", async () => {
+  await wire.ip(wire.inside, ["link set lo up"]);
+  await serve();
+  await prepareNewcomersRule({ namespace: wire.inside });
+  const client = run(wire.inside, CONNECT, "127.0.0.1");
+  expect(await client.next()).toBe("connect");
+  await wire.ip(wire.inside, [`link set lo group ${STANDSTILL}`]);
+  client.child.stdin?.write("late");
+  const echo = client.next();
+  expect(await Promise.race([echo, delay(300, "nothing")])).toBe("nothing");
+  await wire.ip(wire.inside, ["link set lo group 0"]);
+  expect(await echo).toBe("data late");
 });
 
 /** Resolves as soon as the first packet of a connection is among those that are held. */

@@ -1,4 +1,4 @@
-/** Temporarily keeps new TCP connections from reaching a running container. */
+/** Temporarily keeps new TCP connections from reaching a running container, and all segments from a frozen one. */
 
 import { mustRun } from "../../native/command.ts";
 import type { Attachment } from "./attachment.ts";
@@ -8,10 +8,13 @@ const TABLE = "godwit-newcomers";
 /** Group of the container's interface while its kernel accepts no new connections. Any other group lets them in. */
 export const NEWCOMERS_WAIT = 0x6777;
 
+/** Group of the container's loopback interface while it passes no TCP. */
+export const STANDSTILL = 0x6778;
+
 /**
  * Installs the rule that drops the first packets of new TCP connections while the container's interface is in
  * the group NEWCOMERS_WAIT. Changing the group takes effect at once. Existing connections are not disturbed.
- * Idempotent.
+ * A second rule does the same for STANDSTILL. Idempotent.
  */
 export async function prepareNewcomersRule({ namespace }: Pick<Attachment, "namespace">): Promise<void> {
   await mustRun("ip", ["netns", "exec", namespace, "nft", "-f", "-"], {
@@ -22,6 +25,7 @@ export async function prepareNewcomersRule({ namespace }: Pick<Attachment, "name
       "  chain in {",
       "    type filter hook input priority -300;",
       `    iifgroup ${NEWCOMERS_WAIT} tcp flags & (syn | ack) == syn drop`,
+      `    iifgroup ${STANDSTILL} meta l4proto tcp drop`,
       "  }",
       "}\n",
     ].join("\n"),

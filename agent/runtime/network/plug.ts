@@ -6,10 +6,12 @@ import { RouteSocket } from "../../native/netlink.ts";
 import { type ConnectionEnds, type LocalSocket, SocketQueues } from "../../native/socket-queues.ts";
 import type { Attachment } from "./attachment.ts";
 import { hostIndexOf, LinkGroup } from "./container-links.ts";
-import { NEWCOMERS_WAIT, prepareNewcomersRule } from "./newcomers.ts";
+import { NEWCOMERS_WAIT, prepareNewcomersRule, STANDSTILL } from "./newcomers.ts";
 import { BRIDGE, TUNNEL } from "./names.ts";
 import { PacketHold } from "./packet-hold.ts";
 import { Stragglers } from "./stragglers.ts";
+
+const LOOPBACK_INDEX = 1;
 
 /** One of the container's interfaces. */
 interface Link {
@@ -81,7 +83,8 @@ export class NetworkPlug implements Disposable {
     // Connect the link before delivering packets. Otherwise the container's answers would be lost.
     // If somebody has just deleted the bridge, the repair connects the link to the next one.
     this.#host.setLink(this.#hostIndex, { master: hostIndexOf(BRIDGE), group: LinkGroup.plugged });
-    for (const { index } of this.#links) this.#inside.setLink(index, { group: 0 });
+    for (const index of [LOOPBACK_INDEX, ...this.#links.map((link) => link.index)])
+      this.#inside.setLink(index, { group: 0 });
     // This host's own bridge must learn the address too before anything arrives through it.
     this.announce();
     // End the hold only now. A packet that arrives at this moment may be delivered twice, but a lost one
@@ -138,6 +141,14 @@ export class NetworkPlug implements Disposable {
   /** Disconnects the container: nothing that its sockets send leaves the host, and nothing reaches them. */
   unplug(): void {
     this.#host.setLink(this.#hostIndex, { master: 0, group: LinkGroup.unplugged });
+  }
+
+  /**
+   * Stops TCP within the container until `plugIn`. The kernel's timers go on in a frozen container, and a segment that
+   * arrives between the dumps of a connection's two ends would be in neither of them.
+   */
+  stopLoopback(): void {
+    this.#inside.setLink(LOOPBACK_INDEX, { group: STANDSTILL });
   }
 
   /** Keeps new connections from reaching the container until `plugIn` delivers their first packets. */
