@@ -1,9 +1,19 @@
-/** Settings of scheduled backups. Pure. */
+/**
+ * Says whose data a backup has, and which backups expire. Pure.
+ *
+ * A backup belongs to an identity, and not to a name. The identity consists of the ids of a container and its volumes,
+ * each with its lineage, which changes whenever files are replaced by others than their own later state. Only a backup
+ * of the same identity makes another one expire, so the newest of each identity stays until somebody removes it.
+ */
 
+import type { BackupInfo } from "../gen/godwit/v1/backup.ts";
+import type { Container } from "../gen/godwit/v1/log.ts";
+import type { Volume } from "../gen/godwit/v1/volume.ts";
 import { GodwitError } from "./error.ts";
 
 export const LEAST_BACKUP_SECONDS = 60;
 export const DEFAULT_KEEP = "7d,4w";
+const DAY_MS = 86_400_000;
 
 const PERIODS = { "": "last", h: "hourly", d: "daily", w: "weekly", m: "monthly", y: "yearly" } as const;
 type Period = (typeof PERIODS)[keyof typeof PERIODS];
@@ -22,4 +32,55 @@ export function parseKeep(text: string): Map<Period, number> {
     counts.set(period, Number(count));
   }
   return counts;
+}
+
+type Owner = Pick<Container, "id" | "service" | "allocation" | "lastBackup">;
+
+/** Returns the lineage of a container's own files. Moves keep it once a backup has recorded it. */
+export const filesEpochOf = ({ allocation, lastBackup }: Owner): number =>
+  lastBackup?.series?.epoch ?? allocation?.epoch ?? 0;
+
+/**
+ * Returns the identity that a backup of the container gets now. The data of a service's replica with volumes is in
+ * those, so its successors continue its backups.
+ */
+export function identityOf(
+  container: Owner,
+  volumes: readonly Pick<Volume, "id" | "generation" | "rewoundAtMs">[],
+): string {
+  const own =
+    container.service !== "" && volumes.length > 0 ? [] : [`${container.id}.${filesEpochOf(container)}`];
+  const mounted = volumes.map(({ generation, id, rewoundAtMs = 0 }) => `${id}.${generation}.${rewoundAtMs}`);
+  return [...own, ...mounted.sort()].join("+");
+}
+
+/** Two backups are of the same period if they have the same value. Days are those of UTC, and weeks begin on Monday. */
+const PERIOD_OF: { readonly [P in Period]: (atMs: number) => number | string } = {
+  last: (atMs) => atMs,
+  hourly: (atMs) => Math.floor(atMs / 3_600_000),
+  daily: (atMs) => Math.floor(atMs / DAY_MS),
+  weekly: (atMs) => Math.floor((atMs / DAY_MS + 3) / 7),
+  monthly: (atMs) => new Date(atMs).toISOString().slice(0, 7),
+  yearly: (atMs) => new Date(atMs).getUTCFullYear(),
+};
+
+type Retained = Pick<BackupInfo, "id" | "identity" | "takenAtMs" | "scheduled" | "damage">;
+
+/**
+ * Returns the backups that expire because `stored` was taken: earlier scheduled ones of its identity that the rule does
+ * not keep. A damaged backup neither expires nor takes the place of a good one.
+ * @param keep a rule for `parseKeep`
+ */
+export function expiredBy<B extends Retained>(stored: Retained, backups: readonly B[], keep: string): B[] {
+  const counts = ({ damage, identity, scheduled }: Retained): boolean =>
+    scheduled && damage === "" && identity !== "" && identity === stored.identity;
+  if (!counts(stored)) return [];
+  const earlier = backups
+    .filter((one) => counts(one) && one.takenAtMs < stored.takenAtMs)
+    .sort((a, b) => b.takenAtMs - a.takenAtMs || (a.id < b.id ? -1 : 1));
+  const kept = [...parseKeep(keep)].flatMap(([period, count]) => {
+    const periods = Map.groupBy([stored, ...earlier], ({ takenAtMs }) => PERIOD_OF[period](takenAtMs));
+    return [...periods.values()].slice(0, count).map(([newest]) => newest);
+  });
+  return [...new Set(earlier).difference(new Set(kept))];
 }

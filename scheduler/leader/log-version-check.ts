@@ -40,6 +40,7 @@ export const SINCE = {
   checkedRoom: 13,
   platforms: 14,
   verification: 14,
+  backupIdentities: 14,
 } as const;
 
 const UPGRADE = 'upgrade it first ("godwit status" lists them)';
@@ -144,6 +145,8 @@ const NEWER_FIELDS: { readonly [C in Case as C["$case"]]?: readonly [keyof C["va
   migrationFinished: ["trace", SINCE.traces],
   allocationObserved: ["restorePending", SINCE.pendingRestores],
   migrationStarted: ["settingsAtMs", SINCE.checkedBalancing],
+  backupEnded: ["series", SINCE.backupIdentities],
+  volumeChanged: ["rewound", SINCE.backupIdentities],
   containerRestored: ["checksRoom", SINCE.checkedRoom],
   containerReverted: ["checksRoom", SINCE.checkedRoom],
   keptCopyRestored: ["checksRoom", SINCE.checkedRoom],

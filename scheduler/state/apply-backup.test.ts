@@ -1,4 +1,6 @@
 import { expect, test } from "vitest";
+import { identityOf } from "../../proto/contract/backups.ts";
+import { BackupSeries } from "../../proto/gen/godwit/v1/backup.ts";
 import { AllocationState, DesiredState } from "../../proto/gen/godwit/v1/log.ts";
 import { backupWarnings, nextBackup } from "../plan/backups.ts";
 import { command } from "../plan/command.ts";
@@ -62,4 +64,31 @@ test("a backup is due after its interval, and sooner after a failure, which is a
   drive.must(command("backupEnded", { containerId, backupId: "b", error: "" }));
   expect(backupWarnings(drive.cluster)).toEqual([]);
   expect([dueAfter(5 * HOUR_MS), dueAfter(6 * HOUR_MS)]).toEqual([undefined, containerId]);
+});
+
+test("a container's backups get another identity whenever its files are replaced", () => {
+  const drive = new Drive("n1");
+  const containerId = idOf(1);
+  drive.run(1, "db", "n1");
+  const backUp = (): string => {
+    const identity = identityOf(drive.container(1), []);
+    drive.must(
+      command("backupEnded", { containerId, backupId: "b", error: "", series: BackupSeries.create() }),
+    );
+    return identity;
+  };
+  const seen = [backUp(), backUp()];
+  for (const epoch of [2, 3]) {
+    drive.must(
+      command("containerDesiredSet", {
+        id: containerId,
+        desired: DesiredState.STOPPED,
+        restartGeneration: 0,
+      }),
+    );
+    drive.observe(1, AllocationState.EXITED);
+    drive.must(command("containerReverted", { containerId, image: "redis", epoch }));
+    seen.push(backUp(), backUp());
+  }
+  expect(seen).toEqual([1, 1, 2, 2, 3, 3].map((epoch) => `${containerId}.${epoch}`));
 });

@@ -1,5 +1,6 @@
 /** Commands of containers' snapshots and backups. */
 
+import { filesEpochOf } from "../../proto/contract/backups.ts";
 import { LONGEST_WORDS, shorten } from "../../proto/contract/shorten.ts";
 import type { BackupEnded, ContainerReverted } from "../../proto/gen/godwit/v1/backup.ts";
 import { type Container, NodeState } from "../../proto/gen/godwit/v1/log.ts";
@@ -59,12 +60,16 @@ export const containerReverted = (
 
 export const backupEnded = (
   cluster: Cluster,
-  { containerId, error }: BackupEnded,
+  { containerId, error, series }: BackupEnded,
   { atMs }: ApplyContext,
 ): Outcome => {
   const container = cluster.state.containers[containerId];
   if (container === undefined) return reject("not-found", `there is no container ${containerId}`);
-  container.lastBackup = { endedAtMs: atMs, error: shorten(error, LONGEST_WORDS) };
+  container.lastBackup = {
+    endedAtMs: atMs,
+    error: shorten(error, LONGEST_WORDS),
+    ...(series && { series: { epoch: filesEpochOf(container) } }),
+  };
   cluster.index.backedUp.add(containerId);
   return undefined;
 };

@@ -13,6 +13,7 @@ import {
 import { AllocationState, DesiredState, NodeState, type Container } from "../../proto/gen/godwit/v1/log.ts";
 import { HealthState, MigrationMode } from "../../proto/gen/godwit/v1/spec.ts";
 import { NO_CHECKPOINTS } from "../model/volume-check.ts";
+import { endBackupSeries } from "./backup-series.ts";
 import { baseFault, isBuiltUpon } from "./checkpoint-chain.ts";
 import { unfitFor } from "./checkpoint-fit.ts";
 import {
@@ -310,6 +311,7 @@ export const beginOn = (
 ): void =>
   reindex(cluster, container, () => {
     container.desired = DesiredState.RUNNING;
+    endBackupSeries(container);
     container.allocation = {
       node: keptName(cluster, node),
       epoch,

@@ -17,6 +17,7 @@ import {
 import { HealthState, MigrationMode, type ContainerSpec } from "../../proto/gen/godwit/v1/spec.ts";
 import { FIRST_HOST, hostOf, LAST_HOST, usableHost } from "../model/network.ts";
 import { checkSpec } from "../model/spec-check.ts";
+import { endBackupSeries } from "./backup-series.ts";
 import { addressesCheck, takeAddresses } from "./addresses.ts";
 import { dropUnusedReplaced, imageOf } from "./apply-image.ts";
 import { abortMigrationOf, endMigration } from "./apply-migration.ts";
@@ -226,6 +227,7 @@ export const allocationPlaced = (
     checkpointId === "" ? undefined : restoreCheck(cluster, placed.containerId, checkpointId, placed.node);
   if (unfit !== undefined) return unfit;
   reindex(cluster, container, () => {
+    endBackupSeries(container);
     container.allocation = {
       node: keptName(cluster, placed.node),
       epoch: placed.epoch,

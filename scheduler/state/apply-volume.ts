@@ -80,7 +80,7 @@ export const volumeCreated = (
   return undefined;
 };
 
-export const volumeChanged = (cluster: Cluster, change: VolumeChanged): Outcome => {
+export const volumeChanged = (cluster: Cluster, change: VolumeChanged, { atMs }: ApplyContext): Outcome => {
   const volume = cluster.state.volumes[change.name];
   if (volume === undefined) return noSuchVolume(change.name);
   const { copies = volume.copies, imported, sizeBytes = volume.sizeBytes } = change;
@@ -103,6 +103,7 @@ export const volumeChanged = (cluster: Cluster, change: VolumeChanged): Outcome 
     sizeBytes,
     replicaNode,
     ...(imported ? { importing: false, made: true } : {}),
+    ...(change.rewound ? { rewoundAtMs: atMs } : {}),
   });
   return undefined;
 };

@@ -257,7 +257,7 @@ const applyOne = (
     case "volumeCreated":
       return volumeCreated(cluster, command.value, context);
     case "volumeChanged":
-      return volumeChanged(cluster, command.value);
+      return volumeChanged(cluster, command.value, context);
     case "volumeRemoved":
       return volumeRemoved(cluster, command.value);
     case "volumeReplicaSet":

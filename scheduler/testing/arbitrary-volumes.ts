@@ -1,6 +1,7 @@
 /** Random commands about volumes, snapshots and backups, for property tests. */
 
 import * as fc from "fast-check";
+import { BackupSeries } from "../../proto/gen/godwit/v1/backup.ts";
 import type { Command } from "../../proto/gen/godwit/v1/log.ts";
 import { VolumeMount } from "../../proto/gen/godwit/v1/spec.ts";
 import { Volume } from "../../proto/gen/godwit/v1/volume.ts";
@@ -20,7 +21,7 @@ export const volumeCommands: fc.Arbitrary<Command>[] = [
     .record({ id: fc.integer({ min: 301, max: 309 }).map(idOf), name, node, sizeBytes, copies })
     .map((volume) => command("volumeCreated", { volume: Volume.fromPartial(volume) })),
   fc
-    .record({ name, sizeBytes, copies, imported: fc.constant(false) })
+    .record({ name, sizeBytes, copies, imported: fc.constant(false), rewound: fc.boolean() })
     .map((value) => command("volumeChanged", value)),
   fc.record({ name }).map((value) => command("volumeRemoved", value)),
   fc.record({ name, node }).map((value) => command("volumeReplicaSet", value)),
@@ -40,5 +41,5 @@ export const volumeCommands: fc.Arbitrary<Command>[] = [
     .map((value) => command("containerReverted", value)),
   fc
     .record({ containerId, backupId: fc.constant("b"), error: fc.constantFrom("", "full") })
-    .map((value) => command("backupEnded", value)),
+    .map((value) => command("backupEnded", { ...value, series: BackupSeries.create() })),
 ];

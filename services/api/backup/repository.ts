@@ -160,6 +160,8 @@ export class Repository {
         takenAtMs: Number(tagOf(manifest, "at")) || 0,
         bytes: Number(tagOf(manifest, "bytes")) || 0,
         scheduled: manifest.tags.includes("scheduled"),
+        identity: "",
+        damage: "",
       }))
       .sort((a, b) => a.takenAtMs - b.takenAtMs);
   }

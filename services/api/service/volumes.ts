@@ -198,7 +198,11 @@ export class VolumeService {
   }
 
   /** Throws unless all of the volumes have the snapshot, or none of them, as `wanted` says. */
-  async checkSnapshots(mounts: readonly VolumeMount[], snapshot: string, wanted: boolean): Promise<void> {
+  async checkSnapshots(
+    mounts: readonly { name: string }[],
+    snapshot: string,
+    wanted: boolean,
+  ): Promise<void> {
     for (const { name } of mounts) {
       const { snapshots } = await this.#ask(this.#settled(name));
       if (snapshots.some((one) => one.name === snapshot) === wanted) continue;
@@ -291,6 +295,10 @@ export class VolumeService {
         "refused",
         `${user.spec?.name} is not stopped: run "godwit stop ${user.spec?.name}" first`,
       );
+    if (what === "restore") {
+      await this.checkSnapshots([volume], snapshot, true);
+      await this.#scheduler.volumes.change({ name: volume.name, imported: false, rewound: true });
+    }
     await this.#ask(volume, { $case: what, value: snapshot });
     return await this.#info(volume);
   }

@@ -29,12 +29,21 @@ export interface BackupEnded {
   containerId: string;
   backupId: string;
   error: string;
+  /** Absent while a scheduler runs that does not know this field. */
+  series?: BackupSeries | undefined;
 }
 
 /** The outcome of a container's last backup. */
 export interface LastBackup {
   endedAtMs: number;
   error: string;
+  series?: BackupSeries | undefined;
+}
+
+/** The state of all backups of a container since its files were last replaced. */
+export interface BackupSeries {
+  /** Epoch of the allocation in which the first of them ended. The state machine sets it. */
+  epoch: number;
 }
 
 /**
@@ -92,6 +101,10 @@ export interface BackupInfo {
   bytes: number;
   /** It was taken because of `backup_every_seconds`, and is deleted according to `backup_keep`. */
   scheduled: boolean;
+  /** Says whose data it has; see proto/contract/backups.ts. Empty: version 0.2 took it, and it never expires. */
+  identity: string;
+  /** Why it cannot be restored. Empty: no damage is known. */
+  damage: string;
 }
 
 export interface InitBackupsRequest {
@@ -267,7 +280,7 @@ export const ContainerReverted: MessageFns<ContainerReverted> = {
 };
 
 function createBaseBackupEnded(): BackupEnded {
-  return { containerId: "", backupId: "", error: "" };
+  return { containerId: "", backupId: "", error: "", series: undefined };
 }
 
 export const BackupEnded: MessageFns<BackupEnded> = {
@@ -280,6 +293,9 @@ export const BackupEnded: MessageFns<BackupEnded> = {
     }
     if (message.error !== "") {
       writer.uint32(26).string(message.error);
+    }
+    if (message.series !== undefined) {
+      BackupSeries.encode(message.series, writer.uint32(34).fork()).join();
     }
     return writer;
   },
@@ -321,6 +337,14 @@ export const BackupEnded: MessageFns<BackupEnded> = {
             message.error = reader.string();
             continue;
           }
+          case 4: {
+            if (tag !== 34) {
+              break;
+            }
+
+            message.series = BackupSeries.decode(reader, reader.uint32());
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -346,6 +370,7 @@ export const BackupEnded: MessageFns<BackupEnded> = {
         ? globalThis.String(object.backup_id)
         : "",
       error: isSet(object.error) ? globalThis.String(object.error) : "",
+      series: isSet(object.series) ? BackupSeries.fromJSON(object.series) : undefined,
     };
   },
 
@@ -360,6 +385,9 @@ export const BackupEnded: MessageFns<BackupEnded> = {
     if (message.error !== "") {
       obj.error = message.error;
     }
+    if (message.series !== undefined) {
+      obj.series = BackupSeries.toJSON(message.series);
+    }
     return obj;
   },
 
@@ -371,12 +399,15 @@ export const BackupEnded: MessageFns<BackupEnded> = {
     message.containerId = object.containerId ?? "";
     message.backupId = object.backupId ?? "";
     message.error = object.error ?? "";
+    message.series = (object.series !== undefined && object.series !== null)
+      ? BackupSeries.fromPartial(object.series)
+      : undefined;
     return message;
   },
 };
 
 function createBaseLastBackup(): LastBackup {
-  return { endedAtMs: 0, error: "" };
+  return { endedAtMs: 0, error: "", series: undefined };
 }
 
 export const LastBackup: MessageFns<LastBackup> = {
@@ -386,6 +417,9 @@ export const LastBackup: MessageFns<LastBackup> = {
     }
     if (message.error !== "") {
       writer.uint32(18).string(message.error);
+    }
+    if (message.series !== undefined) {
+      BackupSeries.encode(message.series, writer.uint32(26).fork()).join();
     }
     return writer;
   },
@@ -419,6 +453,14 @@ export const LastBackup: MessageFns<LastBackup> = {
             message.error = reader.string();
             continue;
           }
+          case 3: {
+            if (tag !== 26) {
+              break;
+            }
+
+            message.series = BackupSeries.decode(reader, reader.uint32());
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -439,6 +481,7 @@ export const LastBackup: MessageFns<LastBackup> = {
         ? globalThis.Number(object.ended_at_ms)
         : 0,
       error: isSet(object.error) ? globalThis.String(object.error) : "",
+      series: isSet(object.series) ? BackupSeries.fromJSON(object.series) : undefined,
     };
   },
 
@@ -450,6 +493,9 @@ export const LastBackup: MessageFns<LastBackup> = {
     if (message.error !== "") {
       obj.error = message.error;
     }
+    if (message.series !== undefined) {
+      obj.series = BackupSeries.toJSON(message.series);
+    }
     return obj;
   },
 
@@ -460,6 +506,76 @@ export const LastBackup: MessageFns<LastBackup> = {
     const message = createBaseLastBackup();
     message.endedAtMs = object.endedAtMs ?? 0;
     message.error = object.error ?? "";
+    message.series = (object.series !== undefined && object.series !== null)
+      ? BackupSeries.fromPartial(object.series)
+      : undefined;
+    return message;
+  },
+};
+
+function createBaseBackupSeries(): BackupSeries {
+  return { epoch: 0 };
+}
+
+export const BackupSeries: MessageFns<BackupSeries> = {
+  encode(message: BackupSeries, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.epoch !== 0) {
+      writer.uint32(8).uint64(message.epoch);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): BackupSeries {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseBackupSeries();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 8) {
+              break;
+            }
+
+            message.epoch = longToNumber(reader.uint64());
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  fromJSON(object: any): BackupSeries {
+    return { epoch: isSet(object.epoch) ? globalThis.Number(object.epoch) : 0 };
+  },
+
+  toJSON(message: BackupSeries): unknown {
+    const obj: any = {};
+    if (message.epoch !== 0) {
+      obj.epoch = Math.round(message.epoch);
+    }
+    return obj;
+  },
+
+  create(base?: DeepPartial<BackupSeries>): BackupSeries {
+    return BackupSeries.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<BackupSeries>): BackupSeries {
+    const message = createBaseBackupSeries();
+    message.epoch = object.epoch ?? 0;
     return message;
   },
 };
@@ -1142,7 +1258,7 @@ export const CopySnapshotResponse: MessageFns<CopySnapshotResponse> = {
 };
 
 function createBaseBackupInfo(): BackupInfo {
-  return { id: "", container: "", takenAtMs: 0, bytes: 0, scheduled: false };
+  return { id: "", container: "", takenAtMs: 0, bytes: 0, scheduled: false, identity: "", damage: "" };
 }
 
 export const BackupInfo: MessageFns<BackupInfo> = {
@@ -1161,6 +1277,12 @@ export const BackupInfo: MessageFns<BackupInfo> = {
     }
     if (message.scheduled !== false) {
       writer.uint32(40).bool(message.scheduled);
+    }
+    if (message.identity !== "") {
+      writer.uint32(50).string(message.identity);
+    }
+    if (message.damage !== "") {
+      writer.uint32(58).string(message.damage);
     }
     return writer;
   },
@@ -1218,6 +1340,22 @@ export const BackupInfo: MessageFns<BackupInfo> = {
             message.scheduled = reader.bool();
             continue;
           }
+          case 6: {
+            if (tag !== 50) {
+              break;
+            }
+
+            message.identity = reader.string();
+            continue;
+          }
+          case 7: {
+            if (tag !== 58) {
+              break;
+            }
+
+            message.damage = reader.string();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -1241,6 +1379,8 @@ export const BackupInfo: MessageFns<BackupInfo> = {
         : 0,
       bytes: isSet(object.bytes) ? globalThis.Number(object.bytes) : 0,
       scheduled: isSet(object.scheduled) ? globalThis.Boolean(object.scheduled) : false,
+      identity: isSet(object.identity) ? globalThis.String(object.identity) : "",
+      damage: isSet(object.damage) ? globalThis.String(object.damage) : "",
     };
   },
 
@@ -1261,6 +1401,12 @@ export const BackupInfo: MessageFns<BackupInfo> = {
     if (message.scheduled !== false) {
       obj.scheduled = message.scheduled;
     }
+    if (message.identity !== "") {
+      obj.identity = message.identity;
+    }
+    if (message.damage !== "") {
+      obj.damage = message.damage;
+    }
     return obj;
   },
 
@@ -1274,6 +1420,8 @@ export const BackupInfo: MessageFns<BackupInfo> = {
     message.takenAtMs = object.takenAtMs ?? 0;
     message.bytes = object.bytes ?? 0;
     message.scheduled = object.scheduled ?? false;
+    message.identity = object.identity ?? "";
+    message.damage = object.damage ?? "";
     return message;
   },
 };

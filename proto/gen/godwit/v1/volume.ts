@@ -113,6 +113,8 @@ export interface Volume {
     | undefined;
   /** Why the last such move was called off. Empty: it was not. */
   moveError: string;
+  /** When its files were last replaced by earlier ones. Backups from before and after do not expire each other. */
+  rewoundAtMs?: number | undefined;
 }
 
 export interface VolumeMove {
@@ -135,6 +137,8 @@ export interface VolumeChanged {
   sizeBytes?: number | undefined;
   copies?: number | undefined;
   imported: boolean;
+  /** Its files are about to be replaced by earlier ones. */
+  rewound?: boolean | undefined;
 }
 
 export interface VolumeRemoved {
@@ -354,6 +358,7 @@ function createBaseVolume(): Volume {
     formerNodes: [],
     move: undefined,
     moveError: "",
+    rewoundAtMs: undefined,
   };
 }
 
@@ -400,6 +405,9 @@ export const Volume: MessageFns<Volume> = {
     }
     if (message.moveError !== "") {
       writer.uint32(114).string(message.moveError);
+    }
+    if (message.rewoundAtMs !== undefined) {
+      writer.uint32(4000).int64(message.rewoundAtMs);
     }
     return writer;
   },
@@ -529,6 +537,14 @@ export const Volume: MessageFns<Volume> = {
             message.moveError = reader.string();
             continue;
           }
+          case 500: {
+            if (tag !== 4000) {
+              break;
+            }
+
+            message.rewoundAtMs = longToNumber(reader.int64());
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -577,6 +593,11 @@ export const Volume: MessageFns<Volume> = {
         : isSet(object.move_error)
         ? globalThis.String(object.move_error)
         : "",
+      rewoundAtMs: isSet(object.rewoundAtMs)
+        ? globalThis.Number(object.rewoundAtMs)
+        : isSet(object.rewound_at_ms)
+        ? globalThis.Number(object.rewound_at_ms)
+        : undefined,
     };
   },
 
@@ -624,6 +645,9 @@ export const Volume: MessageFns<Volume> = {
     if (message.moveError !== "") {
       obj.moveError = message.moveError;
     }
+    if (message.rewoundAtMs !== undefined) {
+      obj.rewoundAtMs = Math.round(message.rewoundAtMs);
+    }
     return obj;
   },
 
@@ -648,6 +672,7 @@ export const Volume: MessageFns<Volume> = {
       ? VolumeMove.fromPartial(object.move)
       : undefined;
     message.moveError = object.moveError ?? "";
+    message.rewoundAtMs = object.rewoundAtMs ?? undefined;
     return message;
   },
 };
@@ -811,7 +836,7 @@ export const VolumeCreated: MessageFns<VolumeCreated> = {
 };
 
 function createBaseVolumeChanged(): VolumeChanged {
-  return { name: "", sizeBytes: undefined, copies: undefined, imported: false };
+  return { name: "", sizeBytes: undefined, copies: undefined, imported: false, rewound: undefined };
 }
 
 export const VolumeChanged: MessageFns<VolumeChanged> = {
@@ -827,6 +852,9 @@ export const VolumeChanged: MessageFns<VolumeChanged> = {
     }
     if (message.imported !== false) {
       writer.uint32(32).bool(message.imported);
+    }
+    if (message.rewound !== undefined) {
+      writer.uint32(4000).bool(message.rewound);
     }
     return writer;
   },
@@ -876,6 +904,14 @@ export const VolumeChanged: MessageFns<VolumeChanged> = {
             message.imported = reader.bool();
             continue;
           }
+          case 500: {
+            if (tag !== 4000) {
+              break;
+            }
+
+            message.rewound = reader.bool();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -898,6 +934,7 @@ export const VolumeChanged: MessageFns<VolumeChanged> = {
         : undefined,
       copies: isSet(object.copies) ? globalThis.Number(object.copies) : undefined,
       imported: isSet(object.imported) ? globalThis.Boolean(object.imported) : false,
+      rewound: isSet(object.rewound) ? globalThis.Boolean(object.rewound) : undefined,
     };
   },
 
@@ -915,6 +952,9 @@ export const VolumeChanged: MessageFns<VolumeChanged> = {
     if (message.imported !== false) {
       obj.imported = message.imported;
     }
+    if (message.rewound !== undefined) {
+      obj.rewound = message.rewound;
+    }
     return obj;
   },
 
@@ -927,6 +967,7 @@ export const VolumeChanged: MessageFns<VolumeChanged> = {
     message.sizeBytes = object.sizeBytes ?? undefined;
     message.copies = object.copies ?? undefined;
     message.imported = object.imported ?? false;
+    message.rewound = object.rewound ?? undefined;
     return message;
   },
 };
