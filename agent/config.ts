@@ -37,6 +37,8 @@ export interface AgentConfig {
   readonly labels?: Readonly<Record<string, string>>;
   /** Folders that containers may mount, by name. Hosts that use the same name must show the same files there. */
   readonly storage?: Readonly<Record<string, string>>;
+  /** Names in `storage` that accept no more writes from this host once it is lost. Only their writers fail over. */
+  readonly fencedStorage?: readonly string[];
   /** Addresses of the name servers that containers' questions about outside names go to. Default: /etc/resolv.conf. */
   readonly nameServers?: readonly string[];
   /** Limits the stream of one move, unless the move sets its own limit. Default: no limit. */
@@ -121,7 +123,12 @@ export function parseAgentConfig(parsed: Readonly<Record<string, unknown>>, path
   const storage = labels("storage");
   if (Object.entries(storage ?? {}).some(([name, root]) => !isName(name) || !root.startsWith("/")))
     throw wrong("storage", 'names with absolute paths, such as {"nas": "/mnt/nas"}');
-  const { nameServers } = parsed;
+  const { fencedStorage, nameServers } = parsed;
+  if (
+    fencedStorage !== undefined &&
+    !(Array.isArray(fencedStorage) && fencedStorage.every((one) => Object.keys(storage ?? {}).includes(one)))
+  )
+    throw wrong("fencedStorage", 'a list of names in "storage"');
   if (
     nameServers !== undefined &&
     !(Array.isArray(nameServers) && nameServers.every((one) => isIP(one) !== 0))
@@ -152,6 +159,7 @@ export function parseAgentConfig(parsed: Readonly<Record<string, unknown>>, path
     ...defined("diskBytes", optionalCount("diskBytes")),
     ...defined("labels", labels("labels")),
     ...defined("storage", storage),
+    ...defined("fencedStorage", fencedStorage as string[] | undefined),
     ...defined("nameServers", nameServers as string[] | undefined),
     ...defined("moveBytesPerSecond", optionalCount("moveBytesPerSecond")),
     ...defined("rehearsals", optionalSwitch("rehearsals")),

@@ -12,6 +12,9 @@ export const isVolume = ({ folder }: Pick<VolumeMount, "folder">): boolean => fo
 /** Returns the entry of NodeInfo.features by which a host says that it has this storage. */
 export const storageFeature = (name: string): string => `storage:${name}`;
 
+/** Returns the entry by which a host says that this storage shuts it out when it is lost. */
+export const fencedStorageFeature = (name: string): string => `fenced-storage:${name}`;
+
 export const featuresOfMounts = (mounts: ContainerSpec["volumes"] = []): string[] =>
   mounts.map((mount) => (isVolume(mount) ? Feature.volumes : storageFeature(mount.name)));
 

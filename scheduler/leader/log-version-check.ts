@@ -40,6 +40,7 @@ export const SINCE = {
   checkedRoom: 13,
   platforms: 14,
   verification: 14,
+  storageFences: 14,
   backupIdentities: 14,
 } as const;
 
@@ -147,6 +148,7 @@ const NEWER_FIELDS: { readonly [C in Case as C["$case"]]?: readonly [keyof C["va
   migrationStarted: ["settingsAtMs", SINCE.checkedBalancing],
   backupEnded: ["series", SINCE.backupIdentities],
   volumeChanged: ["rewound", SINCE.backupIdentities],
+  nodeFenced: ["holdsWriters", SINCE.storageFences],
   containerRestored: ["checksRoom", SINCE.checkedRoom],
   containerReverted: ["checksRoom", SINCE.checkedRoom],
   keptCopyRestored: ["checksRoom", SINCE.checkedRoom],

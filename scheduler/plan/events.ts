@@ -19,6 +19,7 @@ import { formatBytes, formatSeconds } from "../model/quantity.ts";
 import { changedSettings } from "../model/spec-update.ts";
 import { nameOf, type Cluster } from "../state/cluster.ts";
 import { completeCheckpoints } from "../state/checkpoint-fit.ts";
+import { leavesFencedNode } from "../state/apply-fence.ts";
 import { whyItWaits } from "../state/failover.ts";
 import {
   balanceAdvisedEvent,
@@ -224,7 +225,7 @@ export const happeningsOf = (cluster: Cluster, { command }: Command): Happening[
             return (
               isHeldBySource(cluster, migration) &&
               container !== undefined &&
-              whyItWaits(container) === undefined
+              leavesFencedNode(cluster, container, command.value.holdsWriters === true)
             );
           })
           .map((migration) => aborted(migration, "the node was lost")),

@@ -42,7 +42,7 @@ export const planFences = (
       observed.fencedFromMs(name, node.fenceMs),
       observed.withheldFromMs(name, node.fenceMs, votersOf(cluster)),
     );
-    if (nowMs >= fromMs) commands.push(command("nodeFenced", { node: name }));
+    if (nowMs >= fromMs) commands.push(command("nodeFenced", { node: name, holdsWriters: true }));
   }
   return commands;
 };

@@ -7,7 +7,7 @@ import { formatSeconds } from "../model/quantity.ts";
 import { newReplicaCheck, takeOverCheck } from "../state/apply-volume.ts";
 import { unpromisedDisk } from "../state/capacity.ts";
 import { type Cluster, nextEpoch } from "../state/cluster.ts";
-import { isGivenUp } from "../state/failover.ts";
+import { isGivenUp, unfencedStorage } from "../state/failover.ts";
 import { targetCheck } from "../state/move-check.ts";
 import { userOf } from "../state/volumes.ts";
 import { command } from "./command.ts";
@@ -32,6 +32,7 @@ const replicated = ({ index, state }: Cluster): Volume[] =>
 const planTakeOver = (cluster: Cluster, observed: ObservedCluster, volume: Volume): Command | undefined => {
   const container = userOf(cluster, volume);
   if (container?.migrationId !== "" || !cluster.index.unplaced.has(container.id)) return undefined;
+  if (unfencedStorage(cluster.state.nodes, container) !== undefined) return undefined;
   const replicaAtMs = copiedAtMs(observed, volume);
   const node = volume.replicaNode;
   // Removing the node and `start --anew` are an operator's word that a larger loss is accepted.

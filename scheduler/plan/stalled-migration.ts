@@ -2,7 +2,7 @@
 
 import { MigrationPhase } from "../../proto/gen/godwit/v1/agent.ts";
 import { AllocationState, MigrationState, type Migration } from "../../proto/gen/godwit/v1/log.ts";
-import { whyItWaits } from "../state/failover.ts";
+import { leavesFencedNode } from "../state/apply-fence.ts";
 import type { Cluster } from "../state/cluster.ts";
 import { hasArrived, mayBeReleased } from "./arrived.ts";
 import { lost } from "./migrations.ts";
@@ -40,7 +40,7 @@ export const stalledReason = (
   const kept = source === undefined ? `${from} keeps its frozen copy` : `${source} too, with its frozen copy`;
   const node = cluster.state.nodes[to];
   const container = cluster.state.containers[containerId];
-  const waits = container !== undefined && whyItWaits(container) !== undefined;
+  const waits = container !== undefined && !leavesFencedNode(cluster, container);
   if (node !== undefined && node.fenceMs > 0 && !cluster.state.failoverOff && !waits)
     return `${why}, so it may still run there until the lease of ${to} has certainly ended; ${kept}, which then resumes`;
   return `${why}, so it may still run there; ${kept}. It continues when ${to} is back; if ${to} will not come back, make sure that it is off, then "godwit node rm --is-off ${to}" resumes ${containerName} on ${from}`;

@@ -3,9 +3,15 @@
 import { describe, expect, test } from "vitest";
 import { CheckpointPhase } from "../../proto/gen/godwit/v1/checkpoint.ts";
 import { AllocationState, DesiredState, NodeState } from "../../proto/gen/godwit/v1/log.ts";
-import { FailoverPolicy, RestartPolicy, type ContainerSpec } from "../../proto/gen/godwit/v1/spec.ts";
+import {
+  FailoverPolicy,
+  RestartPolicy,
+  type ContainerSpec,
+  VolumeMount,
+} from "../../proto/gen/godwit/v1/spec.ts";
 import { Drive, idOf } from "../testing/drive.ts";
 import { FakeObservedCluster } from "../testing/fake-observed-cluster.ts";
+import { sampleNode } from "../testing/sample.ts";
 import { command } from "./command.ts";
 import { happeningsOf } from "./events.ts";
 import { WaitingRoom } from "./placement/waiting-room.ts";
@@ -27,7 +33,7 @@ class Scene {
 
   lose(node = "n1"): void {
     this.drive.must(command("nodeStateChanged", { node, state: NodeState.LOST, reason: "silent" }));
-    this.drive.must(command("nodeFenced", { node }));
+    this.drive.must(command("nodeFenced", { node, holdsWriters: true }));
   }
   back(node = "n1"): void {
     this.drive.must(command("nodeStateChanged", { node, state: NodeState.READY, reason: "" }));
@@ -196,5 +202,51 @@ describe("giving up a container's files", () => {
     scene.drive.must(command("nodeFenceSet", { node: "n1", fenceMs: 0, fault: "it has died" }));
     scene.drive.must(command("nodeStateChanged", { node: "n1", state: NodeState.LOST, reason: "silent" }));
     expect(scene.drive.try(giveUp())?.message).toMatch(/may still run on n1.*node rm --is-off n1/);
+  });
+});
+
+describe("a container with shared storage, on a node that is lost", () => {
+  function withStorage(mount: Partial<VolumeMount> = {}, ...features: string[]): Scene {
+    const scene = new Scene();
+    for (const name of ["n1", "n2", "n3"]) {
+      const info = sampleNode(name);
+      info.features.push("storage:nas", ...features);
+      scene.drive.must(command("nodeJoined", { info, incarnation: `i-${name}` }));
+      scene.drive.must(command("nodeFenceSet", { node: name, fenceMs: LEASE_MS, fault: "" }));
+    }
+    const volumes = [VolumeMount.fromPartial({ name: "nas", folder: "/db", path: "/data", ...mount })];
+    scene.drive.run(WEB, "web", "n1", { ...said, volumes });
+    return scene;
+  }
+
+  test.each([
+    command("dataGivenUp", { containerId: idOf(WEB), epoch: 1 }),
+    command("nodeRemoved", { node: "n1" }),
+  ])("waits until an operator says that the node no longer writes: $command.$case", (word) => {
+    const scene = withStorage();
+    scene.lose();
+    expect(scene.home()).toBeUndefined();
+    expect(scene.stranding).toMatch(/n1 is lost and may still write to the storage nas.*start --anew web/);
+    expect(strandedWarning(scene.drive.cluster)).toContain("web (n1)");
+    scene.drive.must(word);
+    expect(scene.home()).toBe("n2");
+  });
+
+  test("fails over if it only reads, or if the storage is fenced", () => {
+    for (const scene of [withStorage({ readOnly: true }), withStorage({}, "fenced-storage:nas")]) {
+      scene.lose();
+      expect(scene.home()).toBe("n2");
+    }
+  });
+
+  test("does not go back to the source of its move, because it may have written on the target", () => {
+    const scene = withStorage();
+    expect(scene.drive.startMove(70, WEB, "n2")).toBeUndefined();
+    scene.drive.must(command("migrationSwitched", { id: idOf(70) }));
+    scene.lose("n2");
+    expect(scene.home()).toBeUndefined();
+    expect(scene.drive.container(WEB).allocation?.node).toBe("n2");
+    scene.drive.must(command("nodeRemoved", { node: "n2" }));
+    expect(scene.drive.container(WEB).allocation?.node).toBe("n1");
   });
 });

@@ -9,7 +9,7 @@ import { takeOverCheck } from "../state/apply-volume.ts";
 import { isPutOut } from "../state/barred-hosts.ts";
 import { completeCheckpoints } from "../state/checkpoint-fit.ts";
 import { nameOf, type Cluster } from "../state/cluster.ts";
-import { needsItsFiles, whyItWaits } from "../state/failover.ts";
+import { needsItsFiles, unfencedStorage, whyItWaits } from "../state/failover.ts";
 import { volumesOf } from "../state/volumes.ts";
 import { heldBackReason } from "./held-back.ts";
 
@@ -20,9 +20,10 @@ const MOST_NAMES = 5;
  * removed the node has thereby given up what was there, but not the checkpoints on other nodes.
  */
 export const keepsItsFiles = (cluster: Cluster, container: Container): boolean =>
-  needsItsFiles(container) &&
-  (cluster.state.nodes[container.allocation?.node ?? ""] !== undefined ||
-    completeCheckpoints(cluster, container.id).length > 0);
+  unfencedStorage(cluster.state.nodes, container) !== undefined ||
+  (needsItsFiles(container) &&
+    (cluster.state.nodes[container.allocation?.node ?? ""] !== undefined ||
+      completeCheckpoints(cluster, container.id).length > 0));
 
 export interface Stranding {
   /** The lost or removed node. */
@@ -43,12 +44,18 @@ const volumeReason = (
   return `${where}: it continues with the replica on ${replicaNode} if that is complete and recent; "godwit start --anew ${nameOf(container)}" accepts an older one`;
 };
 
+const storageReason = (container: Container, node: string, storage: string): string =>
+  `${node} is lost and may still write to the storage ${storage}, which is not fenced: it continues when ${node} is back; once ${node} is off or shut out of ${storage}, "godwit start --anew ${nameOf(container)}" starts it elsewhere`;
+
 /** Returns undefined when the container does not wait for files that it would otherwise lose. */
 export const strandingOf = (cluster: Cluster, container: Container): Stranding | undefined => {
   const { allocation, migrationId } = container;
   if (allocation === undefined || migrationId !== "" || container.removing) return undefined;
   const node = cluster.state.nodes[allocation.node];
   if (node?.state === NodeState.READY || whyItWaits(container) !== undefined) return undefined;
+  const storage = unfencedStorage(cluster.state.nodes, container);
+  if (storage !== undefined)
+    return { node: allocation.node, reason: storageReason(container, allocation.node, storage) };
   const heldBack = heldBackReason(cluster, container);
   if (heldBack !== undefined) return { node: allocation.node, reason: heldBack };
   const [volume] = volumesOf(cluster, container);

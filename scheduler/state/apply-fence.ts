@@ -11,7 +11,7 @@ import {
   type NodeFenceSet,
 } from "../../proto/gen/godwit/v1/log.ts";
 import { LONGEST_FENCE_MS } from "../model/lease.ts";
-import { whyItWaits } from "./failover.ts";
+import { unfencedStorage, whyItWaits } from "./failover.ts";
 import { endMigration, isHeldBySource, isLostWithSource, returnToSource } from "./apply-migration.ts";
 import { nameOf, reindex, reindexNode, type Cluster } from "./cluster.ts";
 import { noSuchNode, reject, type ApplyContext, type Outcome } from "./rejection.ts";
@@ -85,7 +85,16 @@ export const endMovesOf = (
   }
 };
 
-export const nodeFenced = (cluster: Cluster, { node: name }: NodeFenced, { atMs }: ApplyContext): Outcome => {
+/** Whether a container that was switched to a fenced node may continue on its source. */
+export const leavesFencedNode = ({ state }: Cluster, container: Container, holdsWriters = true): boolean =>
+  whyItWaits(container) === undefined &&
+  !(holdsWriters && unfencedStorage(state.nodes, container) !== undefined);
+
+export const nodeFenced = (
+  cluster: Cluster,
+  { holdsWriters = false, node: name }: NodeFenced,
+  { atMs }: ApplyContext,
+): Outcome => {
   const node = cluster.state.nodes[name];
   if (node === undefined) return noSuchNode(name);
   if (node.state !== NodeState.LOST) return reject("refused", `node ${name} is not lost`);
@@ -96,7 +105,7 @@ export const nodeFenced = (cluster: Cluster, { node: name }: NodeFenced, { atMs 
     reason: `node ${name} was lost`,
     atMs,
     isForGood: false,
-    goesOn: (container) => whyItWaits(container) === undefined,
+    goesOn: (container) => leavesFencedNode(cluster, container, holdsWriters),
   });
   reindexNode(cluster, name, () => {
     node.fenced = true;

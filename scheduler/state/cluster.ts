@@ -16,7 +16,7 @@ import { hostOf } from "../model/network.ts";
 import { type AddressIndex, ENTRY_USER, indexAddresses } from "./address-index.ts";
 import { CompactContainer } from "./compact-container.ts";
 import { Templates } from "./compact-spec.ts";
-import { isHomeless, isResting, needsItsFiles } from "./failover.ts";
+import { isHomeless, isResting, needsItsFiles, unfencedStorage } from "./failover.ts";
 import {
   nothingRelisted,
   type Relisted,
@@ -256,7 +256,9 @@ const indexContainer = (cluster: Cluster, container: Container, sign: 1 | -1): v
     news.seeking.delete(id);
   }
   const hasNode = state.nodes[allocation?.node ?? ""] !== undefined;
-  if (index.unplaced.has(id) && hasNode && needsItsFiles(container)) index.stranded.add(id);
+  const waits = (): boolean =>
+    needsItsFiles(container) || unfencedStorage(state.nodes, container) !== undefined;
+  if (index.unplaced.has(id) && hasNode && waits()) index.stranded.add(id);
   else index.stranded.delete(id);
 
   const migration = container.migrationId === "" ? undefined : state.migrations[container.migrationId];

@@ -7,6 +7,7 @@
  * a checkpoint, and waits for its node otherwise.
  */
 
+import { fencedStorageFeature, isVolume } from "../../proto/contract/volumes.ts";
 import {
   AllocationState,
   DesiredState,
@@ -108,3 +109,19 @@ export const needsItsFiles = (container: Container): boolean =>
   !beginsAnew(container) &&
   !isGivenUp(container) &&
   (hasRun(container.allocation) || container.keptOrigin?.epoch === container.allocation.epoch);
+
+/**
+ * Returns the name of a shared storage to which the container's node may still write after its loss. Freezing the
+ * container does not stop that: the node's kernel retries cached writes, over whatever a successor has written.
+ * Removing the node and `start --anew` are an operator's word that it no longer does.
+ */
+export const unfencedStorage = (
+  nodes: { readonly [name: string]: Node },
+  container: Container,
+): string | undefined => {
+  const features = nodes[container.allocation?.node ?? ""]?.info?.features;
+  if (features === undefined || isGivenUp(container)) return undefined;
+  return container.spec?.volumes.find(
+    (mount) => !isVolume(mount) && !mount.readOnly && !features.includes(fencedStorageFeature(mount.name)),
+  )?.name;
+};

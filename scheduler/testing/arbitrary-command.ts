@@ -100,7 +100,7 @@ const plainCommand = fc.oneof(
   fc.record({ node, schedulable: fc.boolean() }).map(make("nodeSchedulableSet")),
   fc.record({ node }).map(make("nodeRemoved")),
   fc.record({ node, fenceMs: fc.constantFrom(0, 1_000), fault: fc.constant("") }).map(make("nodeFenceSet")),
-  { weight: 2, arbitrary: fc.record({ node }).map(make("nodeFenced")) },
+  { weight: 2, arbitrary: fc.record({ node, holdsWriters: fc.boolean() }).map(make("nodeFenced")) },
   fc.record({ enabled: fc.boolean() }).map(make("failoverSet")),
   fc.record({ enabled: fc.boolean() }).map(make("verifyMovesSet")),
   fc

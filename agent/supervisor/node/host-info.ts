@@ -8,7 +8,7 @@ import { interfaceFeature } from "../../../proto/contract/network.ts";
 import { checkLabels } from "../../../proto/contract/node-labels.ts";
 import { Feature } from "../../../proto/contract/sandbox.ts";
 import { VERSION } from "../../../proto/contract/version.ts";
-import { storageFeature } from "../../../proto/contract/volumes.ts";
+import { fencedStorageFeature, storageFeature } from "../../../proto/contract/volumes.ts";
 import type { Load } from "../../../proto/gen/godwit/v1/agent.ts";
 import { NodeInfo } from "../../../proto/gen/godwit/v1/log.ts";
 import type { Pressure } from "../../../proto/gen/godwit/v1/spec.ts";
@@ -75,6 +75,7 @@ async function featuresOf({ cgroups, config, criuNamespaces }: AgentContext): Pr
     ...limits,
     [Feature.volumes]: limits[Feature.diskQuota] === true,
     ...Object.fromEntries(Object.keys(config.storage ?? {}).map((name) => [storageFeature(name), true])),
+    ...Object.fromEntries((config.fencedStorage ?? []).map((name) => [fencedStorageFeature(name), true])),
   };
   return Object.entries(has).flatMap(([feature, isThere]) => (isThere ? feature : []));
 }

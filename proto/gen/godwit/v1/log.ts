@@ -674,6 +674,8 @@ export interface NodeFenceSet {
 /** The containers of a lost node are frozen by now, so those that may be started elsewhere are. */
 export interface NodeFenced {
   node: string;
+  /** A container that was switched to this node, and writes to storage that is not fenced, does not go back to its source. */
+  holdsWriters?: boolean | undefined;
 }
 
 /**
@@ -5250,13 +5252,16 @@ export const NodeFenceSet: MessageFns<NodeFenceSet> = {
 };
 
 function createBaseNodeFenced(): NodeFenced {
-  return { node: "" };
+  return { node: "", holdsWriters: undefined };
 }
 
 export const NodeFenced: MessageFns<NodeFenced> = {
   encode(message: NodeFenced, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
     if (message.node !== "") {
       writer.uint32(10).string(message.node);
+    }
+    if (message.holdsWriters !== undefined) {
+      writer.uint32(4160).bool(message.holdsWriters);
     }
     return writer;
   },
@@ -5282,6 +5287,14 @@ export const NodeFenced: MessageFns<NodeFenced> = {
             message.node = reader.string();
             continue;
           }
+          case 520: {
+            if (tag !== 4160) {
+              break;
+            }
+
+            message.holdsWriters = reader.bool();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -5295,13 +5308,23 @@ export const NodeFenced: MessageFns<NodeFenced> = {
   },
 
   fromJSON(object: any): NodeFenced {
-    return { node: isSet(object.node) ? globalThis.String(object.node) : "" };
+    return {
+      node: isSet(object.node) ? globalThis.String(object.node) : "",
+      holdsWriters: isSet(object.holdsWriters)
+        ? globalThis.Boolean(object.holdsWriters)
+        : isSet(object.holds_writers)
+        ? globalThis.Boolean(object.holds_writers)
+        : undefined,
+    };
   },
 
   toJSON(message: NodeFenced): unknown {
     const obj: any = {};
     if (message.node !== "") {
       obj.node = message.node;
+    }
+    if (message.holdsWriters !== undefined) {
+      obj.holdsWriters = message.holdsWriters;
     }
     return obj;
   },
@@ -5312,6 +5335,7 @@ export const NodeFenced: MessageFns<NodeFenced> = {
   fromPartial(object: DeepPartial<NodeFenced>): NodeFenced {
     const message = createBaseNodeFenced();
     message.node = object.node ?? "";
+    message.holdsWriters = object.holdsWriters ?? undefined;
     return message;
   },
 };
