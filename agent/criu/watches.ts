@@ -1,11 +1,11 @@
 /** Finds the files that a container watches with inotify, and the paths by which CRIU can open them. */
 
-import { lstatSync } from "node:fs";
 import { basename, dirname } from "node:path";
 
 import { longTurns } from "../native/fair-turns.ts";
 import type { WatchedFile } from "./dump-files/watched-files.ts";
-import { listFolder, namesIn, readLink, readText, statOf } from "../native/proc.ts";
+import { statOf } from "../native/cached-status.ts";
+import { listFolder, namesIn, readLink, readText } from "../native/proc.ts";
 import { folderInside } from "../native/read-inside.ts";
 
 /** A file that a process watches with inotify, according to its fdinfo. */
@@ -128,11 +128,6 @@ function fileInside(root: string, path: string): ReturnType<typeof fileAt> {
 }
 
 function fileAt(path: string): { readonly file: string; readonly isFolder: boolean } | undefined {
-  try {
-    // An overlay may use all 64 bits of an inode number, and Node takes the highest for a sign.
-    const stat = lstatSync(path, { bigint: true });
-    return { file: `${stat.dev}:${BigInt.asUintN(64, stat.ino)}`, isFolder: stat.isDirectory() };
-  } catch {
-    return undefined; // the file is gone
-  }
+  const found = statOf(path, { follows: false });
+  return found && { file: `${found.dev}:${found.ino}`, isFolder: found.kind === "folder" };
 }

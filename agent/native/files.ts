@@ -7,6 +7,8 @@
  * `path`), so that callers can treat both alike.
  */
 
+import { lstatSync } from "node:fs";
+
 import koffi from "koffi";
 
 import { AT_FDCWD, AT_SYMLINK_NOFOLLOW } from "./kernel-constants.ts";
@@ -113,6 +115,19 @@ export function splitDeviceNumber(device: bigint): { major: number; minor: numbe
     major: Number(((device >> 32n) & 0xfffff000n) | ((device >> 8n) & 0xfffn)),
     minor: Number(((device >> 12n) & 0xffffff00n) | (device & 0xffn)),
   };
+}
+
+export interface FileFacts {
+  readonly isLink: boolean;
+  /** Number of the device; 0 if it is no device. */
+  readonly major: number;
+  readonly minor: number;
+}
+
+/** @param path a byte string (latin1) */
+export function fileFactsAt(path: string): FileFacts | undefined {
+  const found = lstatSync(Buffer.from(path, "latin1"), { bigint: true, throwIfNoEntry: false });
+  return found && { isLink: found.isSymbolicLink(), ...splitDeviceNumber(found.rdev) };
 }
 
 /**

@@ -9,8 +9,6 @@ import {
   readFileSync,
   readlinkSync,
   readSync,
-  type Stats,
-  statSync,
 } from "node:fs";
 
 /** Returns the names in a folder, or none when it is gone. */
@@ -51,18 +49,6 @@ export function readLink(path: string): string {
     return readlinkSync(path);
   } catch {
     return "";
-  }
-}
-
-/**
- * Returns the status of the file that a path leads to, or undefined if it leads nowhere. The option
- * `throwIfNoEntry` is not enough: for a process that is ending, the kernel also answers ESRCH or EACCES.
- */
-export function statOf(path: string): Stats | undefined {
-  try {
-    return statSync(path);
-  } catch {
-    return undefined;
   }
 }
 

@@ -18,6 +18,7 @@ import {
   writeFileSync,
 } from "node:fs";
 
+import { statOf } from "./cached-status.ts";
 import { readText } from "./proc.ts";
 import { syscall } from "./system-call.ts";
 
@@ -60,17 +61,25 @@ export function readInside(root: string, path: string, mostBytes: number): Buffe
 }
 
 /**
- * Reads the first bytes of a file that a process has open. Returns undefined unless it is a regular file with data
- * on a disk or in memory, which rules out those of /proc and /sys. A file with a lease is left alone, because
- * opening it would break the lease.
+ * Returns whether a process's open file is a regular one with data on a disk or in memory, which rules out those of
+ * /proc and /sys. A file with a lease is left alone, because opening it would break the lease.
  */
+export function isSafeToRead(
+  pid: number,
+  descriptor: number,
+  path = `/proc/${pid}/fd/${descriptor}`,
+): boolean {
+  const status = statOf(path);
+  if (status?.kind !== "file" || status.blocks === 0) return false;
+  return !readText(`/proc/${pid}/fdinfo/${descriptor}`).includes(" LEASE ");
+}
+
+/** Reads the first bytes of a file that a process has open. Returns undefined unless that is safe. */
 export function readStartOfOpenFile(pid: number, descriptor: number, bytes: number): Buffer | undefined {
   using opened = new DisposableStack();
   try {
     const found = opened.adopt(openSync(`/proc/${pid}/fd/${descriptor}`, O_PATH), closeSync);
-    const status = fstatSync(found);
-    if (!status.isFile() || status.blocks === 0) return undefined;
-    if (readText(`/proc/${pid}/fdinfo/${descriptor}`).includes(" LEASE ")) return undefined;
+    if (!isSafeToRead(pid, descriptor, pathOf(found))) return undefined;
     const flags = constants.O_RDONLY | constants.O_NONBLOCK | constants.O_NOATIME;
     const start = Buffer.allocUnsafe(bytes);
     return start.subarray(0, readSync(opened.adopt(openSync(pathOf(found), flags), closeSync), start));
@@ -155,6 +164,11 @@ export const mountedInside = (root: string, path: string): FolderInside | undefi
   held(locate(root, path, RESOLVE_IN_ROOT | RESOLVE_NO_SYMLINKS), (folder) =>
     fstatSync(folder).isDirectory(),
   );
+
+/** Opens a folder of a shared storage, also on a file system that is mounted below the storage's root. */
+export const folderOfStorage = (root: string, path: string): FolderInside | undefined =>
+  // The dot makes an automounter mount the folder.
+  held(locate(root, `${path}/.`, RESOLVE_IN_ROOT | RESOLVE_NO_MAGICLINKS), () => true);
 
 /** Opens a container's folder of POSIX message queues. Returns undefined when something else is at that path. */
 export const queuesInside = (root: string, path: string): FolderInside | undefined =>

@@ -18,6 +18,7 @@ import type { ObservedMoves } from "../plan/observed-cluster.ts";
 import { backupWarnings } from "../plan/backups.ts";
 import { replicaWarnings } from "../plan/replicas.ts";
 import { readOnlyWarnings } from "../plan/volume-warnings.ts";
+import { storageWarnings } from "../plan/storage-warnings.ts";
 import { strandedWarning, strandingOf, type Stranding } from "../plan/stranded.ts";
 import type { DrainOptions, DrainProgress, ReturnOptions } from "../maintenance.ts";
 import type {
@@ -348,6 +349,7 @@ export class RunningScheduler implements Scheduler {
     if (this.#leader !== undefined)
       warnings.push(...replicaWarnings(this.#cluster, this.#seen, this.#options.machine.nowMs()));
     warnings.push(...readOnlyWarnings(this.#cluster, this.#seen));
+    warnings.push(...storageWarnings(this.#cluster, this.#seen));
     warnings.push(...backupWarnings(this.#cluster));
     warnings.push(
       ...limitsWarning(this.#cluster, this.#membership.logVersion),

@@ -131,10 +131,10 @@ const moveOf = (options: CourseOptions, container: Container, mode: MigrationMod
   if (failing !== undefined) return failing;
   const refused = stayCheck(cluster, seen, container, force, mode);
   if (refused !== undefined) {
-    const blockers = blockersOf(seen, container);
+    const blockers = blockersOf(seen, container, mode);
     return {
       why: refused.message,
-      passes: mode !== MigrationMode.COLD && blockers.length > 0 && blockers.every(({ passing }) => passing),
+      passes: blockers.length > 0 && blockers.every(({ passing }) => passing),
     };
   }
   const placement = targetOf(options, container, mode);

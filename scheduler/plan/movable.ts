@@ -3,7 +3,7 @@
  * inspecting it. `move`, drains, `why` and `ps` all ask here. Pure functions.
  */
 
-import { FOUND_BY_TRYING } from "../../proto/contract/blockers.ts";
+import { FOUND_BY_TRYING, SILENT_STORAGE } from "../../proto/contract/blockers.ts";
 import { MigrationState, type Container, type Migration } from "../../proto/gen/godwit/v1/log.ts";
 import { MigrationMode, PlacementStrategy, type Blocker } from "../../proto/gen/godwit/v1/spec.ts";
 import { nameOf, type Cluster } from "../state/cluster.ts";
@@ -28,9 +28,17 @@ const observedNow = (seen: ObservedMoves, { id, allocation }: Container) => {
   return observed?.epoch === allocation?.epoch ? observed : undefined;
 };
 
-/** Obstacles to any live move that the container's agent last found. Also empty when no agent has looked yet. */
-export const blockersOf = (seen: ObservedMoves, container: Container): readonly Blocker[] =>
-  observedNow(seen, container)?.blockers ?? [];
+/**
+ * Obstacles to any move of this mode that the container's agent last found. Also empty when no agent has looked yet.
+ */
+export const blockersOf = (
+  seen: ObservedMoves,
+  container: Container,
+  mode: MigrationMode = MigrationMode.PRECOPY,
+): readonly Blocker[] => {
+  const blockers = observedNow(seen, container)?.blockers ?? [];
+  return mode === MigrationMode.COLD ? blockers.filter(({ kind }) => kind === SILENT_STORAGE) : blockers;
+};
 
 const asRejection = (name: string, blockers: readonly Blocker[]): Outcome => {
   const [first] = blockers;
@@ -68,8 +76,10 @@ export const stayCheck = (
   isTried = false,
 ): Outcome => {
   const refused = leaveCheck(cluster, container, force) ?? modeCheck(container, mode, force);
-  if (refused !== undefined || mode === MigrationMode.COLD) return refused;
-  const blockers = blockersOf(seen, container).filter(({ kind }) => !isTried || kind !== FOUND_BY_TRYING);
+  if (refused !== undefined) return refused;
+  const blockers = blockersOf(seen, container, mode).filter(
+    ({ kind }) => !isTried || kind !== FOUND_BY_TRYING,
+  );
   return asRejection(nameOf(container), blockers);
 };
 
@@ -186,9 +196,7 @@ export const whyOf = (cluster: Cluster, seen: ObservedMoves, container: Containe
     ...(stranding === undefined ? [] : [stranding.reason]),
     ...(standstill === undefined ? [] : [standstill]),
     ...(leave === undefined ? [] : [leave.message]),
-    ...(usualMode(container) === MigrationMode.COLD
-      ? []
-      : blockersOf(seen, container).map(({ reason }) => reason)),
+    ...blockersOf(seen, container, usualMode(container)).map(({ reason }) => reason),
   ];
   const demand = demandOf(cluster, container, { needs: needsOf(seen, container, MigrationMode.PRECOPY) });
   const tally = new ReasonTally();

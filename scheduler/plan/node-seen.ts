@@ -16,6 +16,7 @@ export interface NodeSeen {
       readonly replicas?: Report["replicas"];
       readonly volumeMoves?: Report["volumeMoves"];
       readonly readOnlyVolumes?: readonly string[];
+      readonly silentStorages?: readonly string[];
     };
   readonly info: NodeInfo | undefined;
   /** Reported containers by id. */
@@ -121,6 +122,7 @@ export class NodePicture implements NodeSeen {
       ...(report.replicas.length === 0 ? {} : { replicas: report.replicas }),
       ...(report.volumeMoves.length === 0 ? {} : { volumeMoves: report.volumeMoves }),
       ...(report.readOnlyVolumes.length === 0 ? {} : { readOnlyVolumes: report.readOnlyVolumes }),
+      ...(report.silentStorages.length === 0 ? {} : { silentStorages: report.silentStorages }),
     };
     if (report.info !== undefined) this.info = report.info;
     const isFull = report.base === 0;

@@ -289,6 +289,33 @@ open("/done", "w"); time.sleep(9999)`;
   expect(await refusal("move spooler n2")).toContain("removed file on shared storage open (/data/b)");
 });
 
+test("file systems below a storage's root are mounted, and one that hangs holds up only its own container", async () => {
+  const onHost = (script: string): Promise<string> =>
+    cluster.must("dev", "exec", "--data", cluster.dev.dataDir, "n1", "--", "sh", "-ec", script);
+  await onHost(`cd ${scratch}; mkdir -p dead pool; mount -t tmpfs pool pool
+    mkdir pool/set; mount -t tmpfs set pool/set; echo inner >pool/set/file`);
+  await run("guest", "--system --node n1 --volume shared:/pool:/data:ro");
+  expect(await cluster.sh("guest", "cat /data/set/file; touch /data/set/new 2>&1 || true")).toMatch(
+    /inner\n.*Read-only/,
+  );
+  expect(await refusal("move guest n2")).toContain("/data/set is another file system");
+
+  // Nobody reads this FUSE connection, so every call waits until the sleep is killed.
+  const holder = await onHost(`exec 3<>/dev/fuse
+    mount -i -t fuse -o fd=3,rootmode=40000,user_id=0,group_id=0 dead ${scratch}/dead
+    sleep 120 >/dev/null 2>&1 & echo $!`);
+  try {
+    await run("stuck", "--detach --node n1 --volume shared:/dead/db:/data");
+    await until("the warning", async () => (await godwit("status")).includes("shared does not answer on n1"));
+    expect(await godwit("why stuck")).toContain("it waits for the storage shared");
+    expect(await cluster.sh("guest", "cat /data/set/file")).toBe("inner\n");
+    await godwit("rm -f stuck guest");
+    expect(await onHost(`cat ${scratch}/pool/set/file`)).toBe("inner\n");
+  } finally {
+    await onHost(`kill ${holder.trim()}; umount -lc ${scratch}/dead ${scratch}/pool`);
+  }
+});
+
 test("a replica changes places with its volume in a move, and takes over when the host is lost", async () => {
   await run("db", "--node n1 --volume db:/data:size=100m,copies=2");
   const replicated = async (script: string): Promise<string> => {

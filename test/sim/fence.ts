@@ -110,6 +110,9 @@ export class SimFence {
       containerIds: [...containerIds],
     });
   }
+  children(): string[] {
+    return [];
+  }
   /** Freezes each container separately, so that none runs again when the fence opens. */
   holdEach(): void {
     const { kernel } = context();

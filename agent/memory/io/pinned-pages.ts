@@ -7,9 +7,9 @@
  * Those that begin later mark their pages again.
  */
 
-import { statSync } from "node:fs";
 import { setTimeout as delay } from "node:timers/promises";
 
+import { statOf } from "../../native/cached-status.ts";
 import { fairTurns } from "../../native/fair-turns.ts";
 import { listFolder, readText } from "../../native/proc.ts";
 import { aioStateOf, usesAio } from "./aio.ts";
@@ -63,8 +63,8 @@ function activityOf(thread: string): "running" | "pinning" | "other" {
   if (call === "running") return call;
   if (OTHER_WRITERS.has(call)) return "pinning";
   if (!READS.has(call)) return "other";
-  const file = statSync(`${thread}/fd/${Number(descriptor)}`, { throwIfNoEntry: false });
-  return file === undefined || file.isFile() || file.isBlockDevice() ? "pinning" : "other";
+  const kind = statOf(`${thread}/fd/${Number(descriptor)}`)?.kind;
+  return kind === undefined || kind === "file" || kind === "block-device" ? "pinning" : "other";
 }
 
 /** `reads` counts the calls that have returned. A figure that the kernel does not keep is NaN, and proves nothing. */

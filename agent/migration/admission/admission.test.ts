@@ -38,15 +38,15 @@ beforeEach(() => {
 afterEach(() => rmSync(folder, { recursive: true }));
 
 const prepare = (criuVersion = "4.2.1"): Admission =>
-  Admission.prepare(paths, process.pid, { criuVersion, noCures: false });
+  Admission.prepare(paths, process.pid, criuVersion, { noCures: false, volumes: [] });
 const edit = (file: string, field: readonly number[], value: number): void =>
   writeFileSync(
     `${paths.images}/${file}`,
     editedFile(readFileSync(`${paths.images}/${file}`), { file, field, value }),
   );
 
-test("a dump is accepted, and its mounts over /proc are adapted to this host's kernel", () => {
-  prepare().admit(description, EXTERNAL_NETNS);
+test("a dump is accepted, and its mounts over /proc are adapted to this host's kernel", async () => {
+  await prepare().admit(description, EXTERNAL_NETNS);
   const mounts = Array.from(
     imageEntries(readFileSync(`${paths.images}/mountpoints-13.img`), 0x5556_3928),
     (message) => readMessage(MountEntry, message).path ?? "",
@@ -56,31 +56,32 @@ test("a dump is accepted, and its mounts over /proc are adapted to this host's k
   expect(mounts.filter((path) => path.startsWith("/proc/")).toSorted()).toEqual(covered.toSorted());
 });
 
-test("a dump with additional privileges is refused by the target, and by the source beforehand", () => {
+test("a dump with additional privileges is refused by the target, and by the source beforehand", async () => {
   edit("core-1.img", [5, 10, 18], 0);
-  expect(() => prepare().admit(description, EXTERNAL_NETNS)).toThrow(
+  await expect(prepare().admit(description, EXTERNAL_NETNS)).rejects.toThrow(
     /^this host rejects the dump: thread 1 could get new privileges/,
   );
-  expect(() => prepare().foresee(readdirSync(paths.images), EXTERNAL_NETNS)).toThrow(
+  await expect(prepare().foresee(readdirSync(paths.images), EXTERNAL_NETNS)).rejects.toThrow(
     /^other hosts would reject its dump: thread 1 could get new privileges/,
   );
 });
 
-test("a dump with an unexpected kind of file is refused by the source beforehand", () => {
+test("a dump with an unexpected kind of file is refused by the source beforehand", async () => {
   const names = readdirSync(paths.images);
-  expect(() => prepare().foresee([...names, "cgroup.img"], EXTERNAL_NETNS)).not.toThrow();
-  expect(() => prepare().foresee([...names, "bpfmap-data.img"], EXTERNAL_NETNS)).toThrow(
+  await prepare().foresee([...names, "cgroup.img"], EXTERNAL_NETNS);
+  await expect(prepare().foresee([...names, "bpfmap-data.img"], EXTERNAL_NETNS)).rejects.toThrow(
     "unexpected file 'bpfmap-data.img'",
   );
 });
 
-test("a dump with unknown fields is refused, unless CRIU is newer than the versions that Godwit knows", () => {
+test("a dump with unknown fields is refused, unless CRIU is newer than the versions that Godwit knows", async () => {
   edit("core-1.img", [5, 900], 1);
-  const admit = (criuVersion: string): void => prepare(criuVersion).admit(description, EXTERNAL_NETNS);
-  expect(() => admit("4.2.1")).toThrow(/the field 900, which this version of Godwit does not know/);
-  expect(() => admit("4.3")).not.toThrow();
+  const admit = (criuVersion: string): Promise<void> =>
+    prepare(criuVersion).admit(description, EXTERNAL_NETNS);
+  await expect(admit("4.2.1")).rejects.toThrow(/the field 900, which this version of Godwit does not know/);
+  await admit("4.3");
   edit("mountpoints-13.img", [900], 1);
-  expect(() => admit("4.3")).not.toThrow();
+  await admit("4.3");
   edit("core-1.img", [5, 10, 18], 0);
-  expect(() => admit("4.3")).toThrow(/rejects the dump/);
+  await expect(admit("4.3")).rejects.toThrow(/rejects the dump/);
 });

@@ -4,26 +4,29 @@
  * to which one of their containers is moved.
  */
 
-import { existsSync, lstatSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
+import { existsSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 
 import { isBeyondKnownCriu } from "../../../proto/contract/criu-release.ts";
 import { GodwitError } from "../../../proto/contract/error.ts";
+import type { ContainerSpec } from "../../../proto/gen/godwit/v1/spec.ts";
 import type { CheckpointDescription } from "../../../proto/gen/godwit/v1/stream.ts";
 import { BOOT_ID } from "../../runtime/container/bundle.ts";
 import type { ContainerPaths } from "../../runtime/container/paths.ts";
 import { stagedPath } from "../../runtime/guest/staging.ts";
-import { splitDeviceNumber } from "../../native/files.ts";
+import { type FileFacts, fileFactsAt } from "../../native/files.ts";
 import { readText } from "../../native/proc.ts";
 import { hardLimit } from "../../native/process.ts";
 import { separateFamilies } from "../../criu/dump-files/separate-families.ts";
 import { settingsIn } from "../../criu/settings/apply-settings.ts";
+import { storagePathsOf } from "../../volumes/shared-storage.ts";
+import { askStorage } from "../../volumes/storage-process.ts";
 import { checkImage } from "./check-image.ts";
 import { adaptCovers } from "./covers.ts";
 import { type HostRules, hostRules, labelIn, type RuntimeConfig } from "./host-rules.ts";
 import { type Image, isImageFile, readImage } from "./image.ts";
 import { familiesToSeparate } from "./inheritance.ts";
 import { checkDescription, checkSettings } from "./notes.ts";
-import type { FileFacts } from "./open-files.ts";
+import type { LookAt } from "./open-files.ts";
 import { refuse } from "./refusal.ts";
 import { belongsToImage, isTmpfsArchive } from "./sent-files.ts";
 
@@ -36,8 +39,15 @@ export class Admission {
    * and without this exception its host would accept no container at all. `godwit status` names such hosts.
    */
   readonly #passesUnknown: boolean;
+  readonly #storagePaths: readonly string[];
 
-  private constructor(paths: ContainerPaths, rules: HostRules, passesUnknown: boolean) {
+  private constructor(
+    paths: ContainerPaths,
+    rules: HostRules,
+    passesUnknown: boolean,
+    storagePaths: readonly string[],
+  ) {
+    this.#storagePaths = storagePaths;
     this.#paths = paths;
     this.#rules = rules;
     this.#passesUnknown = passesUnknown;
@@ -53,7 +63,8 @@ export class Admission {
   static prepare(
     paths: ContainerPaths,
     labelledPid: number,
-    { criuVersion, noCures }: { readonly criuVersion: string; readonly noCures: boolean },
+    criuVersion: string,
+    { noCures, volumes }: Pick<ContainerSpec, "noCures" | "volumes">,
   ): Admission {
     const config = JSON.parse(readFileSync(`${paths.bundle}/config.json`, "utf8")) as RuntimeConfig;
     const own = { nice: hardLimit("nice priority"), realtime: hardLimit("realtime priority") };
@@ -64,7 +75,7 @@ export class Admission {
     const source = isGuest ? stagedPath(paths, paths.bootId) : paths.bootId;
     const mounts = [...config.mounts, { destination: BOOT_ID, type: "bind", source, options: ["ro"] }];
     const rules = hostRules({ ...config, mounts }, { ioUring: noCures, label, limits: own });
-    return new Admission(paths, rules, isBeyondKnownCriu(criuVersion));
+    return new Admission(paths, rules, isBeyondKnownCriu(criuVersion), storagePathsOf(volumes));
   }
 
   /** Lists the mounts that this host provides. A masked file is covered with /dev/null. */
@@ -82,10 +93,10 @@ export class Admission {
    * @param networkKey name by which CRIU is given the container's network namespace
    * @throws GodwitError `refused`, with what was found
    */
-  admit(description: CheckpointDescription, networkKey: string): void {
+  async admit(description: CheckpointDescription, networkKey: string): Promise<void> {
     const { images } = this.#paths;
     const names = readdirSync(images);
-    const image = saying("this host rejects the dump", () => {
+    const image = await saying("this host rejects the dump", () => {
       checkDescription(description);
       return this.#check(names, networkKey);
     });
@@ -104,11 +115,13 @@ export class Admission {
    * @param names files that would be sent
    * @throws GodwitError `refused`, with what they would find
    */
-  foresee(names: readonly string[], networkKey: string): void {
-    saying("other hosts would reject its dump", () => this.#check(names.filter(belongsToImage), networkKey));
+  async foresee(names: readonly string[], networkKey: string): Promise<void> {
+    await saying("other hosts would reject its dump", () =>
+      this.#check(names.filter(belongsToImage), networkKey),
+    );
   }
 
-  #check(names: readonly string[], networkKey: string): Image {
+  async #check(names: readonly string[], networkKey: string): Promise<Image> {
     const { images } = this.#paths;
     const archive = names.find(isTmpfsArchive);
     if (archive !== undefined && !this.#rules.mayMount) refuse(`unexpected file '${archive}'`);
@@ -118,31 +131,38 @@ export class Admission {
       (name) => readFileSync(`${images}/${name}`),
       this.#passesUnknown,
     );
-    checkImage(image, this.#rules, {
-      networkKey,
-      lookAt: (path) => this.#lookAt(path, false),
-      lookBelow: (path) => this.#lookAt(path, true),
-    });
+    const check = (lookOnStorage: LookAt): void =>
+      checkImage(image, this.#rules, {
+        networkKey,
+        lookAt: (path) => this.#lookAt(path, false, lookOnStorage),
+        lookBelow: (path) => this.#lookAt(path, true, lookOnStorage),
+      });
+    // The first pass only collects the questions for shared storage, which another process has to answer.
+    const asked = new Set<string>();
+    check((place) => void asked.add(place));
+    if (asked.size === 0) return image;
+    const answers = await askStorage("facts", [...asked]);
+    const facts = new Map([...asked].map((place, at) => [place, answers[at] ?? undefined]));
+    check((place) => facts.get(place));
     return image;
   }
 
   /** @param isMountPoint whether to look beneath a mount at this path instead of into it */
-  #lookAt(path: string, isMountPoint: boolean): FileFacts | undefined {
-    let place = `${this.#paths.rootfs}${path}`;
+  #lookAt(path: string, isMountPoint: boolean, lookOnStorage: LookAt): FileFacts | undefined {
+    let [place, look]: [string, LookAt] = [`${this.#paths.rootfs}${path}`, fileFactsAt];
     // Parents come first, so the innermost mount wins.
     for (const [mount, { source }] of this.#rules.mounts)
-      if (source !== undefined && (path.startsWith(`${mount}/`) || (path === mount && !isMountPoint)))
+      if (source !== undefined && (path.startsWith(`${mount}/`) || (path === mount && !isMountPoint))) {
         place = `${source}${path.slice(mount.length)}`;
-    const found = lstatSync(Buffer.from(place, "latin1"), { bigint: true, throwIfNoEntry: false });
-    return found === undefined
-      ? undefined
-      : { isLink: found.isSymbolicLink(), ...splitDeviceNumber(found.rdev) };
+        look = this.#storagePaths.includes(mount) ? lookOnStorage : fileFactsAt;
+      }
+    return look(place);
   }
 }
 
-function saying<T>(what: string, act: () => T): T {
+async function saying<T>(what: string, act: () => Promise<T>): Promise<T> {
   try {
-    return act();
+    return await act();
   } catch (error) {
     const { code, message } = GodwitError.from(error);
     throw code === "refused" ? new GodwitError(code, `${what}: ${message}`, { cause: error }) : error;

@@ -5,7 +5,7 @@ import { describe, expect, test } from "vitest";
 import { checkImage, type Surroundings } from "./check-image.ts";
 import { hostRules } from "./host-rules.ts";
 import { readImage } from "./image.ts";
-import type { FileFacts } from "./open-files.ts";
+import type { FileFacts } from "../../native/files.ts";
 import { type Edit, editedFile } from "./testing/edited-image.ts";
 import { usualConfig } from "./testing/usual-config.ts";
 

@@ -4,7 +4,7 @@ import { join } from "node:path";
 
 import { CAPABILITIES } from "../../../proto/contract/sandbox.ts";
 import { isPortableDevice } from "../../model/portable-devices.ts";
-import { splitDeviceNumber } from "../../native/files.ts";
+import { type FileFacts, splitDeviceNumber } from "../../native/files.ts";
 import { SOCK_RAW } from "../../native/kernel-constants.ts";
 import type { KernelIds, MountEntry, OpenFile } from "./criu-messages.ts";
 import type { HostRules } from "./host-rules.ts";
@@ -12,13 +12,6 @@ import type { Image } from "./image.ts";
 import { providedAmong } from "./own-mounts.ts";
 import { foldersAbove, isPlain, pathBelow } from "./paths.ts";
 import { refuse } from "./refusal.ts";
-
-export interface FileFacts {
-  readonly isLink: boolean;
-  /** Number of the device; 0 if it is no device. */
-  readonly major: number;
-  readonly minor: number;
-}
 
 /**
  * Returns what is at a path in the container, without following a link there. Undefined means that nothing is there.

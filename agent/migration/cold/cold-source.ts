@@ -15,7 +15,6 @@ import { messageForPeer } from "../reason.ts";
 import { STREAM_IDLE_MS, streamEnds } from "../stream-ends.ts";
 import { TreeCopy } from "../files/tree-copy.ts";
 import { OutgoingVolumes } from "../../volumes/moving-volumes.ts";
-import { holdStorage } from "../../volumes/shared-storage.ts";
 
 const TELL_EVERY_MS = 1_000;
 
@@ -75,10 +74,10 @@ export async function copyStopped(inputs: Omit<OutgoingMove, "sampler">): Promis
     // move has ended the container.
     inputs.setStatus(halted("no"));
     progress.enter(MigrationPhase.FROZEN);
-    // The stop unmounts shared storage, and unmounting one of several mounts writes nothing out.
-    const flushStorage = undo.use(await holdStorage(record.spec, runtime.paths)).flush;
-    await runtime.stop(record, init, signal);
-    await flushStorage();
+    await runtime.halt(record, init, signal);
+    // Unmounting one of several mounts of a storage writes nothing out.
+    await runtime.storage.flush(record.spec, signal);
+    await runtime.tearDown();
     signal.throwIfAborted();
     const stoppedAt = performance.now();
     progress.figures({ freezeMs: stoppedAt - haltedAt });

@@ -1,7 +1,8 @@
 /** Counts what CRIU spends time on in a container besides its memory: threads, sockets and open files. */
 
 import type { MoveSize } from "../../model/move-costs.ts";
-import { listFolder, readText, statOf } from "../../native/proc.ts";
+import { statOf } from "../../native/cached-status.ts";
+import { listFolder, readText } from "../../native/proc.ts";
 
 /** Parts of a container that each take CRIU some time. */
 export type Contents = Required<Pick<MoveSize, "threads" | "connections" | "descriptors">>;

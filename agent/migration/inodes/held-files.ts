@@ -1,7 +1,6 @@
 /** Lists the files and folders that a process holds, with the numbers by which programs recognize them. */
 
-import { statSync } from "node:fs";
-
+import { statOf } from "../../native/cached-status.ts";
 import { namesIn, readLink } from "../../native/proc.ts";
 
 /** A device number and an inode number of 64 bits each, as they lie in memory. */
@@ -30,13 +29,9 @@ export const withInodeFirst = (id: Buffer): Buffer => Buffer.concat([id.subarray
 export function heldFile(pid: number, descriptor: number): HeldFile | undefined {
   const link = `/proc/${pid}/${descriptor === WORKING_DIRECTORY ? "cwd" : `fd/${descriptor}`}`;
   if (!readLink(link).startsWith("/")) return undefined;
-  try {
-    const status = statSync(link, { bigint: true });
-    if (!status.isFile() && !status.isDirectory()) return undefined;
-    return { pid, descriptor, id: Buffer.from(BigUint64Array.of(status.dev, status.ino).buffer) };
-  } catch {
-    return undefined; // it was closed in the meantime
-  }
+  const status = statOf(link);
+  if (status?.kind !== "file" && status?.kind !== "folder") return undefined;
+  return { pid, descriptor, id: Buffer.from(BigUint64Array.of(BigInt(status.dev), status.ino).buffer) };
 }
 
 /** @param step is awaited for each descriptor */

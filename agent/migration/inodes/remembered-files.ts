@@ -5,6 +5,7 @@
  */
 
 import { GodwitError } from "../../../proto/contract/error.ts";
+import type { VolumeMount } from "../../../proto/gen/godwit/v1/spec.ts";
 import type { RememberedFile } from "../../../proto/gen/godwit/v1/stream.ts";
 import { ProcessMemory } from "../../memory/process-memory.ts";
 import { longTurns } from "../../native/fair-turns.ts";
@@ -12,7 +13,7 @@ import { innerId, readLink } from "../../native/proc.ts";
 import { writeMemory } from "../../native/write-memory.ts";
 import { heldFile, openFilesOf, withInodeFirst } from "./held-files.ts";
 import { listerFor, searchMemory } from "./small-programs.ts";
-import { isDatabase, isSqliteLibrary, mappingsOf, searchSqlite } from "./sqlite.ts";
+import { hasDatabase, isSqliteLibrary, mappingsOf, searchSqlite } from "./sqlite.ts";
 
 export const MOST_REMEMBERED_FILES = 4_096;
 /** Bounds each search. A step is one process, one descriptor or one read of memory. */
@@ -47,15 +48,16 @@ export interface SqliteUsers {
 }
 
 /** Finding this out before the freeze keeps the blackout short. */
-export async function programsWithSqlite(pids: readonly number[]): Promise<SqliteUsers> {
+export async function programsWithSqlite(
+  pids: readonly number[],
+  mounts: readonly VolumeMount[] = [],
+): Promise<SqliteUsers> {
   const [found, seen] = [new Set<string>(), new Set<string>()];
   const isComplete = await eachProcess(pids, async (pid, program, step) => {
     if (!seen.has(program) && (await mappingsOf(pid, step)).some(isSqliteLibrary)) found.add(program);
     seen.add(program);
-    for (const file of found.has(program) ? [] : await openFilesOf(pid, step)) {
-      await step();
-      if (isDatabase(file)) found.add(program);
-    }
+    if (!found.has(program) && (await hasDatabase(await openFilesOf(pid, step), mounts, step)))
+      found.add(program);
   });
   return { programs: found, isComplete };
 }
@@ -64,6 +66,7 @@ export async function programsWithSqlite(pids: readonly number[]): Promise<Sqlit
 export async function findRememberedFiles(
   pids: readonly number[],
   withSqlite: SqliteUsers,
+  mounts: readonly VolumeMount[] = [],
 ): Promise<{ readonly files: RememberedFile[]; readonly isComplete: boolean }> {
   const files: RememberedFile[] = [];
   const isComplete = await eachProcess(pids, async (pid, program, step) => {
@@ -72,7 +75,7 @@ export async function findRememberedFiles(
     const held = await (list ?? openFilesOf)(pid, step);
     using memory = held.length === 0 ? undefined : ProcessMemory.open(pid);
     if (memory === undefined) return;
-    const found = await (list === undefined ? searchSqlite : searchMemory)(memory, held, step);
+    const found = await (list === undefined ? searchSqlite : searchMemory)(memory, held, step, mounts);
     if (files.length + found.length > MOST_REMEMBERED_FILES) throw new SearchTooLong();
     for (const { address, file, inodeFirst } of found) {
       const holderPid = file.pid === pid ? memory.innerPid : innerId(file.pid, file.pid);

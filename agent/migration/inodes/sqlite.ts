@@ -6,9 +6,13 @@
  * list that begins at a static variable (inodeList in os_unix.c), and only the members of that list are taken.
  */
 
+import type { VolumeMount } from "../../../proto/gen/godwit/v1/spec.ts";
 import { type AnyMapping, readMappings } from "../../memory/mappings.ts";
 import type { ProcessMemory } from "../../memory/process-memory.ts";
-import { readStartOfOpenFile } from "../../native/read-inside.ts";
+import { readLink } from "../../native/proc.ts";
+import { isSafeToRead, readStartOfOpenFile } from "../../native/read-inside.ts";
+import { isOnStorage } from "../../volumes/shared-storage.ts";
+import { runOnStorage } from "../../volumes/storage-process.ts";
 import { FILE_ID_BYTES, type HeldFile, type IdInMemory } from "./held-files.ts";
 
 const MAGIC = Buffer.from("SQLite format 3\0");
@@ -19,8 +23,37 @@ const PIECE_BYTES = 64 * 1024;
 /** Only this much of a mapping is looked at: zeroed variables may be one mapping with a heap that follows them. */
 const MOST_STATIC_BYTES = 4 * 1024 * 1024;
 
-export const isDatabase = ({ descriptor, pid }: HeldFile): boolean =>
+/** The search for databases on shared storage ends after this many files of a process. */
+const MOST_SHARED_FILES = 4_096;
+
+const linkOf = ({ descriptor, pid }: HeldFile): string => `/proc/${pid}/fd/${descriptor}`;
+const isShared = (file: HeldFile, mounts: readonly VolumeMount[]): boolean =>
+  mounts.length > 0 && isOnStorage(readLink(linkOf(file)), mounts);
+const isDatabase = ({ descriptor, pid }: HeldFile): boolean =>
   readStartOfOpenFile(pid, descriptor, MAGIC.length)?.equals(MAGIC) === true;
+
+/** @param step is awaited for each file */
+export async function hasDatabase(
+  files: readonly HeldFile[],
+  mounts: readonly VolumeMount[],
+  step: () => Promise<void>,
+): Promise<boolean> {
+  const shared: string[] = [];
+  for (const file of files) {
+    await step();
+    if (isShared(file, mounts)) {
+      if (isSafeToRead(file.pid, file.descriptor)) shared.push(linkOf(file));
+    } else if (isDatabase(file)) return true;
+  }
+  if (shared.length === 0) return false;
+  const { stdout } = await runOnStorage([
+    "head",
+    "-qc",
+    `${MAGIC.length}`,
+    ...shared.slice(0, MOST_SHARED_FILES),
+  ]);
+  return stdout.includes(MAGIC.toString());
+}
 
 export const isSqliteLibrary = ({ name }: AnyMapping): boolean => /sqlite[^/]*\.(so|node)\b/i.test(name);
 
@@ -36,17 +69,19 @@ export async function mappingsOf(pid: number, step: () => Promise<void>): Promis
 /**
  * @param files all files that the process has open, since a new database is still empty
  * @param step is awaited for each read
+ * @param mounts of the container; files on shared storage are not read, so each may be a database
  */
 export async function searchSqlite(
   memory: ProcessMemory,
   files: readonly HeldFile[],
   step: () => Promise<void>,
+  mounts: readonly VolumeMount[],
 ): Promise<IdInMemory[]> {
   const byId = new Map(files.map((file) => [file.id.toString("latin1"), file]));
   const missing = new Set<HeldFile>();
   for (const file of byId.values()) {
     await step();
-    if (isDatabase(file)) missing.add(file);
+    if (isShared(file, mounts) || isDatabase(file)) missing.add(file);
   }
   if (missing.size === 0) return [];
   const mappings = await mappingsOf(memory.pid, step);

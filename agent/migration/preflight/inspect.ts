@@ -16,12 +16,13 @@ import { BLOCK_BYTES, socketProtocol } from "../../native/files.ts";
 import { type Mount, parseMountinfo } from "../../native/mountinfo.ts";
 import { type AddressRange, canScanPagemap } from "../../native/pagemap-scan.ts";
 import { hardLimit, processStat } from "../../native/process.ts";
-import { linesOf, namesIn, readLink, readText, statOf } from "../../native/proc.ts";
+import { type CachedStatus, statOf } from "../../native/cached-status.ts";
+import { linesOf, namesIn, readLink, readText } from "../../native/proc.ts";
 import { queuesInside } from "../../native/read-inside.ts";
 import { findOtherNames } from "../../volumes/other-names.ts";
 import { isForbiddenPolicy } from "../admission/tasks.ts";
 import { SocketLook } from "./sockets.ts";
-import { lockOnStorage } from "../../volumes/shared-storage.ts";
+import { isOnStorage, lockOnStorage } from "../../volumes/shared-storage.ts";
 import { readSockets } from "./backlog.ts";
 import { parseWatches, type Watch, type WatchedPaths } from "../../criu/watches.ts";
 import {
@@ -91,6 +92,7 @@ export async function inspect(
     if (look.isFull) break;
     for (const _ of look.process(pid)) await turn();
   }
+  look.add(nestedMountBlocker(initPid, volumes));
   look.mounts();
   look.add(tlsBlocker(readText(`/proc/${initPid}/net/tls_stat`)));
   const lock = await lockOnStorage(members, volumes);
@@ -325,9 +327,8 @@ class Look {
     }
   }
 
-  #isQueue(path: string, target: string): boolean {
-    // Shared storage is not asked, because it may hang.
-    return !this.#provided.includes(target) && this.#queueDevice === (statOf(path)?.dev ?? -1);
+  #isQueue(path: string): boolean {
+    return this.#queueDevice === (statOf(path)?.dev ?? -1);
   }
 
   #descriptor(pid: number, who: string, descriptor: string): void {
@@ -344,11 +345,9 @@ class Look {
       this.#closer(who, target, `/proc/${pid}/fdinfo/${descriptor}`);
     } else if (target.startsWith("/dev/")) {
       const file = statOf(path);
-      if (file === undefined || !(file.isCharacterDevice() || file.isBlockDevice())) return;
-      const device = { path: target, major: major(file.rdev), minor: minor(file.rdev) };
-      this.add(
-        deviceBlocker(who, { ...device, isBlock: file.isBlockDevice(), own: this.#devices.has(file.dev) }),
-      );
+      if (!isDevice(file)) return;
+      const device = { path: target, ...file.rdev, isBlock: file.kind === "block-device" };
+      this.add(deviceBlocker(who, { ...device, own: this.#devices.has(file.dev) }));
     } else if (target.startsWith("pipe:")) {
       const flags = flagsOf(readText(`/proc/${pid}/fdinfo/${descriptor}`));
       if ((flags & O_WRONLY) === 0) this.#pipes.add(target);
@@ -359,7 +358,7 @@ class Look {
     } else if (target.startsWith("/secretmem")) this.add(mappingBlocker(who, target));
     else if (target.startsWith("/dmabuf")) this.add(anonymousBlocker(who, "anon_inode:[dmabuf]"));
     // A queue that was opened with mq_open has a name at the top of a file system of its own.
-    else if (/^\/[^/]+$/.test(target) && this.#isQueue(path, target))
+    else if (/^\/[^/]+$/.test(target) && this.#isQueue(path))
       this.add(queueBlocker(target.replace(DELETED, "")));
     // CRIU dumps a memfd like memory, so it does not count as a deleted file.
     else if (target.endsWith(DELETED) && !target.startsWith(MEMORY_FILE)) {
@@ -369,6 +368,22 @@ class Look {
       this.add(blocker("deleted-file", what, "have it close that, or restart it"));
     }
   }
+}
+
+/** The next host may have other file systems below the folder, and CRIU would reach their places by untrusted paths. */
+function nestedMountBlocker(initPid: number, volumes: readonly VolumeMount[]): Blocker | undefined {
+  if (volumes.length === 0) return undefined;
+  const nested = parseMountinfo(readText(`/proc/${initPid}/mountinfo`)).find(
+    ({ mountPoint }) => isOnStorage(mountPoint, volumes) && volumes.every(({ path }) => path !== mountPoint),
+  );
+  return (
+    nested &&
+    blocker(
+      "mount",
+      `${nested.mountPoint} is another file system within its shared storage`,
+      "move it cold, or give it a --volume for each file system, side by side",
+    )
+  );
 }
 
 function hasCapability(pid: number, name: "SYS_ADMIN" | "SYS_NICE"): boolean {
@@ -436,11 +451,9 @@ interface MappingsSeen {
 const mappedFile = (pid: number, start: number, end: number): string =>
   `/proc/${pid}/map_files/${start.toString(16)}-${end.toString(16)}`;
 
-/** Returns whether a path in /dev is a device. Ordinary files there move with the container. */
-function isDevice(path: string): boolean {
-  const file = statOf(path);
-  return file !== undefined && (file.isCharacterDevice() || file.isBlockDevice());
-}
+/** Returns whether a file in /dev is a device. Ordinary files there move with the container. */
+const isDevice = (file: CachedStatus | undefined): file is CachedStatus =>
+  file?.kind === "character-device" || file?.kind === "block-device";
 
 function* mappingsOf(pid: number): Generator<void, MappingsSeen> {
   const paths = new Set<string>();
@@ -452,7 +465,7 @@ function* mappingsOf(pid: number): Generator<void, MappingsSeen> {
     for (const { start, end, own: isOwn, usable, name } of part) {
       if (name.startsWith("/secretmem") || name.startsWith("socket:") || name === "[uprobes]")
         paths.add(name);
-      else if (name.startsWith("/dev/") && !paths.has(name) && isDevice(mappedFile(pid, start, end)))
+      else if (name.startsWith("/dev/") && !paths.has(name) && isDevice(statOf(mappedFile(pid, start, end))))
         paths.add(name);
       if (name === AIO_RING) ringBytes = Math.min(ringBytes, end - start);
       if (name.startsWith("/SYSV")) attached.push({ start, end });
@@ -485,6 +498,3 @@ function aioBlocker(who: string, pid: number): Blocker | undefined {
     return blocker("aio", GodwitError.from(error).message, "");
   }
 }
-
-const major = (device: number): number => ((device >> 8) & 0xfff) | (Math.floor(device / 2 ** 32) & ~0xfff);
-const minor = (device: number): number => (device & 0xff) | ((device >> 12) & 0xfff00);

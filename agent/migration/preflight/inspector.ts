@@ -30,6 +30,8 @@ const INTERVAL_MS = 12_000;
  */
 const BLOCKED_INTERVAL_MS = 2_000;
 const TICK_MS = 500;
+/** An inspection that has waited for shared storage must not put off those of other containers for long. */
+const LONGEST_PAUSE_MS = 30_000;
 /**
  * Largest share of the time that inspections may take. If there are many containers, each is inspected less often.
  */
@@ -72,7 +74,7 @@ export class Inspector implements AsyncDisposable {
       } catch (error) {
         this.#logger.error({ err: error }, "could not check whether containers can be moved");
       }
-      const pauseMs = Math.max(TICK_MS, (performance.now() - beganMs) / SHARE);
+      const pauseMs = Math.min(LONGEST_PAUSE_MS, Math.max(TICK_MS, (performance.now() - beganMs) / SHARE));
       await delay(pauseMs, undefined, { signal }).catch(() => undefined);
     }
   }

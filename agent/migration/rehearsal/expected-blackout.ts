@@ -6,7 +6,8 @@ import { contentsOf } from "../forecast/contents.ts";
 import type { AgentContext } from "../../agent-context.ts";
 import { departureMs } from "../../model/move-costs.ts";
 import { fairTurns } from "../../native/fair-turns.ts";
-import { listFolder, readLink, statOf } from "../../native/proc.ts";
+import { statOf } from "../../native/cached-status.ts";
+import { listFolder, readLink } from "../../native/proc.ts";
 
 /**
  * Estimates the freeze from what this host has learnt in moves. In a rehearsal CRIU does not copy the private

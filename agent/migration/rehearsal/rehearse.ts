@@ -122,7 +122,7 @@ export async function rehearseDump(inputs: RehearsalInputs): Promise<void> {
     const now = record();
     if (now !== undefined) await (isDumped ? thawAfterDump : thaw)(runtime, now);
     if (frozenAtMs !== undefined) inputs.frozenFor(performance.now() - frozenAtMs);
-    if (isDumped) refusal = refusalElsewhere(host.criuVersion, runtime, before);
+    if (isDumped) refusal = await refusalElsewhere(host.criuVersion, runtime, before);
     const isKnownToWork = refusal === undefined && (isDumped || (running.dumped === true && !isRefused));
     inputs.setStatus({ kind: "running", init, startedAtMs, ...(isKnownToWork ? { dumped: true } : {}) });
   }
@@ -133,16 +133,15 @@ export async function rehearseDump(inputs: RehearsalInputs): Promise<void> {
  * Returns why other hosts would reject the dump, or undefined if they would take it. They compare it with
  * what they allow their own containers.
  */
-function refusalElsewhere(
+async function refusalElsewhere(
   criuVersion: string,
   { paths }: ContainerRuntime,
   { spec }: ContainerRecord,
-): GodwitError | undefined {
+): Promise<GodwitError | undefined> {
   try {
     correctFiles(paths.images, { isGuest: isGuest(spec) });
     const names = listDumpFiles(paths.images);
-    const { noCures } = spec;
-    Admission.prepare(paths, process.pid, { criuVersion, noCures }).foresee(names, EXTERNAL_NETNS);
+    await Admission.prepare(paths, process.pid, criuVersion, spec).foresee(names, EXTERNAL_NETNS);
     return undefined;
   } catch (error) {
     return GodwitError.from(error);

@@ -1,12 +1,14 @@
 /** Options for CRIU that depend only on the container, whatever it is dumped for. */
 
 import { realpathSync, statSync } from "node:fs";
+import { basename, dirname, join } from "node:path";
 
 import { GodwitError } from "../../../proto/contract/error.ts";
 import type { ContainerSpec } from "../../../proto/gen/godwit/v1/spec.ts";
 import type { DumpInputs } from "../../criu/criu.ts";
 import { parseMountinfo } from "../../native/mountinfo.ts";
-import { readText, statOf } from "../../native/proc.ts";
+import { statOf } from "../../native/cached-status.ts";
+import { readText } from "../../native/proc.ts";
 import { bootIdOf } from "../../runtime/container/boot-id.ts";
 import { BOOT_ID, MASKED_PATHS } from "../../runtime/container/bundle.ts";
 import { mayMount } from "../../runtime/container/confinement.ts";
@@ -53,7 +55,8 @@ function checkUnreplaced(
   const mounts = parseMountinfo(readText(`/proc/${initPid}/mountinfo`));
   const own = parseMountinfo(readText("/proc/self/mountinfo"));
   for (const { destination, folder } of provided) {
-    const place = realpathSync(folder);
+    // The folder itself is not looked at, because it may be shared storage.
+    const place = join(realpathSync(dirname(folder)), basename(folder));
     const source = own.findLast(({ mountPoint }) => mountPoint === place);
     for (const { device, mountPoint, root } of mounts)
       if (mountPoint === destination && (device !== source?.device || root !== source.root))

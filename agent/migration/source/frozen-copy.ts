@@ -38,7 +38,7 @@ import type { SocketSettings } from "../../criu/settings/socket-settings.ts";
 import { watchesOf } from "../../criu/watches.ts";
 import type { LastVolumeRound, OutgoingVolumes } from "../../volumes/moving-volumes.ts";
 import { findOtherNames } from "../../volumes/other-names.ts";
-import { holdStorage, lockOnStorage } from "../../volumes/shared-storage.ts";
+import { lockOnStorage } from "../../volumes/shared-storage.ts";
 import type { CopyJob, RunningStatus, OutgoingMove } from "./copy-job.ts";
 import type { FilesCopy } from "../files/files-copy.ts";
 import { dumpOptionsOf, providedIn } from "./dump-options.ts";
@@ -113,7 +113,7 @@ export class FrozenCopy {
   async send(): Promise<void> {
     const { inputs, running } = this.#options;
     const { runtime } = inputs;
-    const withSqlite = await programsWithSqlite(this.#curable());
+    const withSqlite = await programsWithSqlite(this.#curable(), inputs.record.spec.volumes);
     const watches = watchesOf(runtime.cgroup.processes());
     noteWatchedFiles(
       runtime.paths.images,
@@ -131,8 +131,8 @@ export class FrozenCopy {
   }
 
   async #findRemembered(withSqlite: SqliteUsers): Promise<RememberedFile[]> {
-    const { host, order } = this.#options.inputs;
-    const { files, isComplete } = await findRememberedFiles(this.#curable(), withSqlite);
+    const { host, order, record } = this.#options.inputs;
+    const { files, isComplete } = await findRememberedFiles(this.#curable(), withSqlite, record.spec.volumes);
     if (!isComplete)
       host.logger.warn({ migration: order.id }, "too many open files; some processes keep old inode numbers");
     return files;
@@ -273,7 +273,7 @@ export class FrozenCopy {
   }
 
   async #sendVolumes(last: Promise<LastVolumeRound>): Promise<void> {
-    const { inputs, volumes } = this.#options;
+    const { inputs, job, volumes } = this.#options;
     const { record, runtime } = inputs;
     await (await last).send();
     // CRIU may have given an open file a new name since, and notes that in this file.
@@ -281,8 +281,7 @@ export class FrozenCopy {
       await using again = await volumes.beginLast();
       await again.send();
     }
-    await using storage = await holdStorage(record.spec, runtime.paths);
-    await storage.flush();
+    await runtime.storage.flush(record.spec, job.pilot.signal);
   }
 
   /** Sends everything except the memory, which is already on its way. */

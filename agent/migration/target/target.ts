@@ -277,10 +277,7 @@ export class RestorePlace implements AsyncDisposable {
     using opened = new DisposableStack();
     const pipes = opened.use(new OutputPipes());
     const placeholderPid = await runtime.createPlaceholder(record, pipes, signal);
-    const admission = Admission.prepare(runtime.paths, placeholderPid, {
-      criuVersion: host.criuVersion,
-      noCures: record.spec.noCures,
-    });
+    const admission = Admission.prepare(runtime.paths, placeholderPid, host.criuVersion, record.spec);
     await runtime.plug(record);
     await holdClosings(runtime.attachment);
     // CRIU's own processes start in the container's cgroups, where its limits would slow them down.
@@ -325,7 +322,7 @@ export class RestorePlace implements AsyncDisposable {
     await runtime.mountVolumes(record);
     fitMemoryMounts(record.spec, runtime.paths);
     progress.stepDone("list the pages, record the arrival, and mount");
-    this.#admission.admit(description, EXTERNAL_NETNS);
+    await this.#admission.admit(description, EXTERNAL_NETNS);
     keepBootId(runtime.paths, description.bootId);
     progress.stepDone("check the dump");
     await check?.files();

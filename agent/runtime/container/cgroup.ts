@@ -209,6 +209,11 @@ export class ContainerCgroup {
     }
   }
 
+  /** Names of the cgroups directly below this one. */
+  children(): string[] {
+    return list(this.freezerPath);
+  }
+
   /** Whether this cgroup or one below it contains a process. */
   get isPopulated(): boolean {
     // On v2, a system container could hide from `processes` in a cgroup whose path is too long or not UTF-8.
@@ -271,7 +276,7 @@ export class ContainerCgroup {
   /** Sends SIGKILL to everything inside. Resolves when nothing is left. Frozen tasks die without running again. */
   async killAll(): Promise<void> {
     const deadlineMs = performance.now() + KILL_DEADLINE_MS;
-    while (this.isPopulated) {
+    for (let round = 0; this.isPopulated; round += 1) {
       const pids = this.processes();
       if (this.#v2 && exists(`${this.freezerPath}/cgroup.kill`))
         writeFileSync(`${this.freezerPath}/cgroup.kill`, "1");
@@ -293,7 +298,7 @@ export class ContainerCgroup {
           `processes ${pids.join(", ")} of the container still run ${KILL_DEADLINE_MS / 1000} s after SIGKILL`,
         );
       }
-      await delay(2);
+      await delay(Math.min(2 + round / 10, 100));
     }
   }
 

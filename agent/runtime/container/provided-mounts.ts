@@ -5,6 +5,7 @@
 
 import { mkdirSync } from "node:fs";
 
+import { isVolume } from "../../../proto/contract/volumes.ts";
 import type { ContainerSpec } from "../../../proto/gen/godwit/v1/spec.ts";
 import { isGuest } from "../../model/guest.ts";
 import { unmountBelow } from "../../native/remove-tree.ts";
@@ -54,10 +55,10 @@ export function providedMountsOf(spec: ContainerSpec, place: Place): ProvidedMou
     source: LXCFS + destination,
     options: [],
   }));
-  const volumes = spec.volumes.map(({ path, readOnly }, index) => ({
-    destination: path,
+  const volumes = spec.volumes.map((mount, index) => ({
+    destination: mount.path,
     source: reachablePath(spec, place.paths, volumeFolder(place.paths, index)),
-    options: readOnly ? ["nodev", "ro"] : ["nodev"],
+    options: ["nodev", ...(mount.readOnly ? ["ro"] : []), ...(isVolume(mount) ? [] : ["rbind"])],
   }));
   return [...inMemory, ...volumes, ...ofLxcfs, ...cgroupMountsOf(spec, place)];
 }

@@ -26,6 +26,7 @@ import { prepareSystemd } from "../guest/systemd.ts";
 import { enforceLimits } from "../limits/container-limits.ts";
 import { QuotaDisk } from "../limits/quota-disk.ts";
 import { mountVolumes, prepareVolumeFolders } from "../../volumes/container-mounts.ts";
+import { ContainerStorage } from "../../volumes/container-storage.ts";
 import { expectBootId, renewBootId } from "./boot-id.ts";
 import { commandOf, ociConfig, ociJson, stopSignalOf } from "./bundle.ts";
 import { allowsSetuid, capabilitiesOf } from "./confinement.ts";
@@ -57,6 +58,7 @@ export class ContainerRuntime {
   readonly attachment: Attachment;
   readonly cgroup: ContainerCgroup;
   readonly disk: QuotaDisk;
+  readonly storage: ContainerStorage;
   readonly #host: AgentContext;
   /**
    * Reading ends of the output pipes. The container's writes succeed as long as one reader is open: the
@@ -64,6 +66,7 @@ export class ContainerRuntime {
    */
   #spareReaders: readonly number[] = [];
   #plug: NetworkPlug | undefined;
+  #isAbandoned = false;
 
   constructor(host: AgentContext, id: string) {
     this.#host = host;
@@ -72,6 +75,7 @@ export class ContainerRuntime {
     this.attachment = attachmentOf(id);
     this.cgroup = host.cgroups.container(this.paths.cgroup);
     this.disk = new QuotaDisk(this.paths.data, host.logger.child({ container: id }));
+    this.storage = new ContainerStorage(host.config, this.paths);
   }
 
   async makeFolders(): Promise<void> {
@@ -98,6 +102,7 @@ export class ContainerRuntime {
     const { spec } = record;
     // Fetch the image first, so that nothing is half made while that takes long, or if it fails.
     await this.#host.images.ensure(record.image, signal);
+    this.#isAbandoned = false;
     await this.tearDown();
     await this.makeFolders();
     await this.prepareLayer(record, signal);
@@ -107,6 +112,7 @@ export class ContainerRuntime {
     await this.mountRootfs(record, signal);
     checkMountPoints(spec, this.paths.rootfs);
     await this.mountVolumes(record);
+    await this.storage.mount(spec, signal);
     fillEtc(this.paths.rootfs, record, this.paths.upper);
     await provideSecrets(this.#host, record, this.paths, signal);
     const run = memoryMountsOf(spec, this.paths).find(({ destination }) => destination === "/run");
@@ -143,11 +149,14 @@ export class ContainerRuntime {
    * runc sets up (device rules, limits, namespaces) is thereby right for this host.
    */
   async createPlaceholder(record: ContainerRecord, pipes: OutputPipes, signal: AbortSignal): Promise<number> {
+    this.#isAbandoned = false;
+    await this.storage.unmount();
     await keepMemoryMounts(record.spec, this.paths);
     await prepareProvidedMounts(record.spec, this);
     expectBootId(record.spec, this.paths);
     prepareVolumeFolders({ spec: record.spec, paths: this.paths });
     await this.prepareNetwork(record);
+    await this.storage.mount(record.spec, signal);
     const { placeholderRootfs: target, placeholderUpper: upper, placeholderWork: work } = this.paths;
     const mountIt = await this.#prepareOverlay(record, { upper, work, target }, signal);
     mountIt();
@@ -334,16 +343,19 @@ export class ContainerRuntime {
     return isAlive(init.pid, init.startTicks);
   }
 
-  /**
-   * Sends the stop signal, and SIGKILL after the grace period. Resolves when none of its processes runs. Its
-   * files stay.
-   */
+  /** Halts the container and tears it down. Its files stay. */
   async stop(record: ContainerRecord, init: InitProcess, signal: AbortSignal): Promise<void> {
+    await this.halt(record, init, signal);
+    await this.tearDown();
+  }
+
+  /** Sends the stop signal, and SIGKILL after the grace period. Resolves when none of its processes runs. */
+  async halt(record: ContainerRecord, init: InitProcess, signal: AbortSignal): Promise<void> {
     const deadlineMs = performance.now() + stopGraceMs(record.spec);
     this.cgroup.thaw();
     if (this.isRunning(init)) await this.#askToStop(record, init, signal);
     while (this.isRunning(init) && performance.now() < deadlineMs && !signal.aborted) await delay(20);
-    await this.tearDown();
+    await this.cgroup.killAll();
   }
 
   async #askToStop({ image, spec }: ContainerRecord, init: InitProcess, signal: AbortSignal): Promise<void> {
@@ -367,18 +379,35 @@ export class ContainerRuntime {
 
   /** Kills all processes of the container and removes its mounts, network and cgroup. Its files stay. Idempotent. */
   async tearDown(): Promise<void> {
-    await this.cgroup.killAll();
+    if (!this.#isAbandoned) await this.cgroup.killAll();
     await this.#detachOutput();
     this.#dropSpareReaders();
     this.#dropPlug();
     await this.#host.network.detach(this.id);
+    await this.storage.unmount();
     await unmountAndRemove(this.paths.staging);
     await unmountBelow(this.paths.dir);
     await this.removePlaceholder();
     endFilling(this.paths.lazyPages);
     await unmountAndRemove(this.paths.images);
     await this.#host.runc.forget(this.id);
-    await this.cgroup.remove();
+    if (!this.#isAbandoned) await this.cgroup.remove();
+  }
+
+  /**
+   * Kills the processes of a container that leaves this host. Those that wait for a silent storage may not end, but
+   * never run again. They are left in their cgroup, which is removed later.
+   */
+  async abandon(): Promise<void> {
+    if (this.#isAbandoned) return;
+    await this.cgroup.killAll().catch((error: unknown) => {
+      if (this.storage.silent === undefined) throw error;
+      this.#host.logger.warn(
+        { container: this.id, err: error },
+        "left processes that wait for shared storage",
+      );
+      this.#isAbandoned = true;
+    });
   }
 
   /** Tears the container down and removes its files too: nothing is left of it. */

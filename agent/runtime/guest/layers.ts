@@ -3,7 +3,7 @@
 import { chownSync, closeSync, mkdirSync, openSync, statSync } from "node:fs";
 
 import { GUEST_ROOT } from "../../model/guest.ts";
-import { mountIdmapped } from "../../native/idmapped-mount.ts";
+import { bindMount } from "../../native/bind-mount.ts";
 import { unmountBelow } from "../../native/remove-tree.ts";
 import type { ContainerPaths } from "../container/paths.ts";
 import type { OverlayMount } from "../container/rootfs.ts";
@@ -22,7 +22,7 @@ export async function withMappedLayers(overlay: OverlayMount, paths: ContainerPa
     const lower = overlay.lower.map((layer, index) => {
       const target = `${paths.mappedLayers}/${index}`;
       mkdirSync(target, { recursive: true });
-      mountIdmapped(layer, target, namespace);
+      bindMount(layer, target, { userNamespace: namespace, isReadOnly: true });
       return target;
     });
     return { ...overlay, lower };

@@ -19,8 +19,8 @@ export const stagedPath = ({ staging }: ContainerPaths, folder: string): string 
 export const reachablePath = (spec: ContainerSpec, paths: ContainerPaths, folder: string): string =>
   isGuest(spec) ? stagedPath(paths, folder) : folder;
 
-/** Mounts one of the container's folders or files at its `stagedPath`. */
-export function stage(paths: ContainerPaths, folder: string): void {
+/** Mounts one of the container's folders or files at its `stagedPath`, with the mounts below it if it `hasMounts`. */
+export function stage(paths: ContainerPaths, folder: string, hasMounts = false): void {
   const target = stagedPath(paths, folder);
   const isFile = statSync(folder).isFile();
   mkdirSync(isFile ? paths.staging : target, { recursive: true, mode: 0o700 });
@@ -29,7 +29,7 @@ export function stage(paths: ContainerPaths, folder: string): void {
     chownSync(parent, 0, GUEST_ROOT);
     chmodSync(parent, 0o710);
   }
-  mount(folder, target, null, MountFlag.bind);
+  mount(folder, target, null, MountFlag.bind | (hasMounts ? MountFlag.recursive : 0));
   // On hosts with systemd the new mount would be a peer of the first, and pass on whatever is mounted on it.
   mount("none", target, null, MountFlag.private);
 }

@@ -1,8 +1,9 @@
 /** Finds files that may change although their times do not. */
 
-import { constants, lstatSync, readlinkSync, statSync } from "node:fs";
+import { constants, lstatSync, readlinkSync } from "node:fs";
 import { readFile } from "node:fs/promises";
 
+import { statOf } from "../../native/cached-status.ts";
 import { longTurns } from "../../native/fair-turns.ts";
 import { listFolder } from "../../native/proc.ts";
 
@@ -60,8 +61,8 @@ export async function findFilesBeingWritten(pids: Iterable<number>): Promise<str
       try {
         const path = readlinkSync(link, "latin1");
         if (!path.startsWith("/") || !isOpenForWriting(link)) continue;
-        const stats = statSync(link);
-        if (stats.isFile() && Date.now() - stats.ctimeMs < LONGEST_WRITE_MS) paths.add(path.slice(1));
+        const stats = statOf(link);
+        if (stats?.kind === "file" && Date.now() - stats.ctimeMs < LONGEST_WRITE_MS) paths.add(path.slice(1));
       } catch (error) {
         ifGone(error);
       }

@@ -4,6 +4,7 @@ import type { Sight } from "../../../proto/contract/report-book.ts";
 import { setTimeout as delay } from "node:timers/promises";
 
 import { GodwitError } from "../../../proto/contract/error.ts";
+import { silentStorageBlocker } from "../../../proto/contract/blockers.ts";
 import { DumpRefused } from "../../criu/dump-refused.ts";
 import {
   type DesiredAllocation,
@@ -162,7 +163,8 @@ export class Allocation {
   /** Checks whether the container still lives. Cheap; called regularly. */
   check(): void {
     this.#container.catchUp();
-    const status = this.#container.record?.status;
+    const { record, status } = this.#container;
+    if (record !== undefined && "init" in record.status) this.runtime.storage.probe(record.spec);
     const isNeeded =
       status?.kind === "running" ||
       (status?.kind === "frozen" && this.#departure.servesFor(this.#desired?.migration));
@@ -183,7 +185,11 @@ export class Allocation {
     // then.
     const isHere = status.kind === "running" || this.#currentStep.step.kind === "rehearse";
     const findings = isHere && "init" in status ? findingsOf(this.id, status.init.pid) : undefined;
-    const obstacles = isHere ? this.#rehearsing.obstacles : [];
+    const { silent } = this.runtime.storage;
+    const obstacles = [
+      ...(silent === undefined ? [] : [silentStorageBlocker(silent)]),
+      ...(isHere ? this.#rehearsing.obstacles : []),
+    ];
     const nowMs = Date.now();
     const inMs = restartInMs(record, this.#desired, nowMs);
     return {
@@ -229,6 +235,7 @@ export class Allocation {
       this.#ordered &&
       !this.#closed &&
       !this.#container.host.fence.isClosed &&
+      this.runtime.storage.silent === undefined &&
       isLeftAlone(this.#desired, this.#observed())
     );
   }
@@ -240,9 +247,10 @@ export class Allocation {
     return done;
   }
 
-  /** Whether a step other than a rehearsal is under way. */
+  /** Whether a step other than a rehearsal is under way, and does not just wait for shared storage. */
   get isBusy(): boolean {
-    return !["none", "wait", "rehearse"].includes(this.#currentStep.step.kind);
+    const { kind } = this.#currentStep.step;
+    return !["none", "wait", "rehearse"].includes(kind) && this.runtime.storage.silent === undefined;
   }
 
   get checkpointReport(): CheckpointReport | undefined {
@@ -283,6 +291,8 @@ export class Allocation {
     while (!this.#closed) {
       this.#wake = Promise.withResolvers();
       try {
+        if (this.runtime.storage.silent !== undefined && this.#nextStep().kind === "remove")
+          await this.runtime.abandon();
         await this.#lifecycle.noticeExit();
         this.#fenceRecovery.thawIfHeld();
         const step = this.#nextStep();

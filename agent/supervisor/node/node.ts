@@ -3,6 +3,7 @@
 import type { Logger } from "pino";
 
 import { CONTAINER_GONE_SUBJECT, desiredSubject } from "../../../proto/contract/subjects.ts";
+import { isId } from "../../../proto/contract/ids.ts";
 import { Orders } from "../../../proto/contract/orders.ts";
 import type { Sight } from "../../../proto/contract/report-book.ts";
 import { Desired, type MigrationReport, type ReportReply } from "../../../proto/gen/godwit/v1/agent.ts";
@@ -17,6 +18,7 @@ import { type RehearsableContainer, Rehearser } from "../../migration/rehearsal/
 
 /** Interval for checking that the containers that should run still do, in addition to the shim's reports. */
 const CHECK_MS = 1_000;
+const SWEEP_MS = 30_000;
 
 /** All containers of this host, and the orders that they follow. */
 export class Node implements AsyncDisposable {
@@ -45,7 +47,7 @@ export class Node implements AsyncDisposable {
       containers: () =>
         [...this.#allocations.values()].map((allocation) => ({
           id: allocation.id,
-          initPid: allocation.livingInit,
+          initPid: allocation.runtime.storage.silent === undefined ? allocation.livingInit : undefined,
           pids: () => allocation.runtime.cgroup.processes(),
           watchedPaths: allocation.runtime.watchedPaths,
           volumes: allocation.record?.spec.volumes ?? [],
@@ -113,7 +115,20 @@ export class Node implements AsyncDisposable {
     const timer = setInterval(() => {
       for (const allocation of this.#allocations.values()) allocation.check();
     }, CHECK_MS);
-    this.#abort.signal.addEventListener("abort", () => clearInterval(timer), { once: true });
+    const sweeps = setInterval(() => void this.#removeAbandoned(), SWEEP_MS);
+    this.#abort.signal.addEventListener("abort", () => [timer, sweeps].forEach(clearInterval), {
+      once: true,
+    });
+  }
+
+  /** Removes the cgroups of containers that are gone, once their last processes have ended; see `abandon`. */
+  async #removeAbandoned(): Promise<void> {
+    const { cgroups } = this.#host;
+    for (const id of cgroups.container(CONTAINERS_CGROUP).children()) {
+      const cgroup = cgroups.container(`${CONTAINERS_CGROUP}/${id}`);
+      if (!isId(id) || this.#allocations.get(id)?.isGone === false || cgroup.isPopulated) continue;
+      await cgroup.remove().catch((err: unknown) => this.#logger.warn({ err }, "could not remove a cgroup"));
+    }
   }
 
   /**
@@ -225,6 +240,10 @@ export class Node implements AsyncDisposable {
 
   get containers(): Iterable<Allocation> {
     return this.#allocations.values();
+  }
+
+  silentStorages(): string[] {
+    return [...new Set([...this.containers].flatMap(({ runtime }) => runtime.storage.silent ?? []))];
   }
 
   sights(): Sight[] {

@@ -42,6 +42,7 @@ const node = {
   sights: () => [],
   checkpointReports: () => [],
   migrationReports: () => [],
+  silentStorages: () => [],
   containers: [],
   revision: 0,
   leaderEpoch: 0,

@@ -161,6 +161,7 @@ export class Reporter implements AsyncDisposable {
       replicas: this.#host.volumes.replicas(),
       volumeMoves: this.#host.volumes.moveReports(),
       readOnlyVolumes: this.#host.volumes.readOnlyIds(),
+      silentStorages: node.silentStorages(),
       oldNatsRights: this.#rights.areOld(),
     });
     // The lease begins when the report is sent. If it began with the answer, it would end later than the

@@ -1,5 +1,6 @@
 /** Describes containers as users see them, from the replicated state. Pure. */
 
+import { SILENT_STORAGE } from "../../../proto/contract/blockers.ts";
 import type { ContainerInfo } from "../../../proto/gen/godwit/v1/api.ts";
 import {
   AllocationState,
@@ -122,7 +123,7 @@ export function containerInfo(
     stranding?.reason ??
     (allocation === undefined || nodeLost || isResting(container)
       ? waitingMessage(container)
-      : allocation.message);
+      : (runtime?.blockers?.find(({ kind }) => kind === SILENT_STORAGE)?.reason ?? allocation.message));
   return {
     id: container.id,
     spec: specOf(container),

@@ -78,6 +78,7 @@ export class ContainerRuntime {
   readonly watchedPaths = {};
   readonly attachment = {};
   readonly disk = { exists: false, usedBytes: (): undefined => undefined };
+  readonly storage = { silent: undefined, probe: (): void => undefined };
   readonly paths: Readonly<Record<string, string>>;
   readonly #machine: Machine;
 

@@ -375,6 +375,8 @@ export interface Report {
   replicas: ReplicaReport[];
   /** Ids of the volumes that the kernel no longer writes to, after an I/O error. */
   readOnlyVolumes: string[];
+  /** Names of shared storages for which containers of this host wait. */
+  silentStorages: string[];
   volumeMoves: VolumeMoveReport[];
   /** How much of the directory the node has. Absent: it wants none. */
   directory?:
@@ -918,6 +920,7 @@ function createBaseReport(): Report {
     oldNatsRights: false,
     replicas: [],
     readOnlyVolumes: [],
+    silentStorages: [],
     volumeMoves: [],
     directory: undefined,
     entryId: undefined,
@@ -1008,6 +1011,9 @@ export const Report: MessageFns<Report> = {
     }
     for (const v of message.readOnlyVolumes) {
       writer.uint32(2890).string(v!);
+    }
+    for (const v of message.silentStorages) {
+      writer.uint32(4162).string(v!);
     }
     for (const v of message.volumeMoves) {
       VolumeMoveReport.encode(v!, writer.uint32(2898).fork()).join();
@@ -1255,6 +1261,14 @@ export const Report: MessageFns<Report> = {
             message.readOnlyVolumes.push(reader.string());
             continue;
           }
+          case 520: {
+            if (tag !== 4162) {
+              break;
+            }
+
+            message.silentStorages.push(reader.string());
+            continue;
+          }
           case 362: {
             if (tag !== 2898) {
               break;
@@ -1383,6 +1397,11 @@ export const Report: MessageFns<Report> = {
         : globalThis.Array.isArray(object?.read_only_volumes)
         ? object.read_only_volumes.map((e: any) => globalThis.String(e))
         : [],
+      silentStorages: globalThis.Array.isArray(object?.silentStorages)
+        ? object.silentStorages.map((e: any) => globalThis.String(e))
+        : globalThis.Array.isArray(object?.silent_storages)
+        ? object.silent_storages.map((e: any) => globalThis.String(e))
+        : [],
       volumeMoves: globalThis.Array.isArray(object?.volumeMoves)
         ? object.volumeMoves.map((e: any) => VolumeMoveReport.fromJSON(e))
         : globalThis.Array.isArray(object?.volume_moves)
@@ -1478,6 +1497,9 @@ export const Report: MessageFns<Report> = {
     if (message.readOnlyVolumes?.length) {
       obj.readOnlyVolumes = message.readOnlyVolumes;
     }
+    if (message.silentStorages?.length) {
+      obj.silentStorages = message.silentStorages;
+    }
     if (message.volumeMoves?.length) {
       obj.volumeMoves = message.volumeMoves.map((e) => VolumeMoveReport.toJSON(e));
     }
@@ -1526,6 +1548,7 @@ export const Report: MessageFns<Report> = {
     message.oldNatsRights = object.oldNatsRights ?? false;
     message.replicas = object.replicas?.map((e) => ReplicaReport.fromPartial(e)) || [];
     message.readOnlyVolumes = object.readOnlyVolumes?.map((e) => e) || [];
+    message.silentStorages = object.silentStorages?.map((e) => e) || [];
     message.volumeMoves = object.volumeMoves?.map((e) => VolumeMoveReport.fromPartial(e)) || [];
     message.directory = (object.directory !== undefined && object.directory !== null)
       ? DirectoryPosition.fromPartial(object.directory)

@@ -1,0 +1,98 @@
+/** Mounts, flushes and watches the folders of shared storage that one container uses. They are never copied. */
+
+import { mkdirSync } from "node:fs";
+
+import { GodwitError } from "../../proto/contract/error.ts";
+import { isVolume } from "../../proto/contract/volumes.ts";
+import type { ContainerSpec, VolumeMount } from "../../proto/gen/godwit/v1/spec.ts";
+import type { AgentConfig } from "../config.ts";
+import { isGuest } from "../model/guest.ts";
+import { mountPointsBelow } from "../native/mountinfo.ts";
+import { listFolder } from "../native/proc.ts";
+import { type ContainerPaths, volumeFolder } from "../runtime/container/paths.ts";
+import { askStorage, runOnStorage } from "./storage-process.ts";
+
+/** A storage counts as silent when a call has waited for it this long. */
+const SILENT_MS = 5_000;
+const PROBE_EVERY_MS = 10_000;
+
+export class ContainerStorage {
+  readonly #config: AgentConfig;
+  readonly #paths: ContainerPaths;
+  readonly #calls = new Set<{ readonly name: string; readonly sinceMs: number }>();
+  #probes = new AbortController();
+  #probedAtMs = 0;
+
+  constructor(config: AgentConfig, paths: ContainerPaths) {
+    this.#config = config;
+    this.#paths = paths;
+  }
+
+  /** Name of a storage that does not answer; undefined if all do. */
+  get silent(): string | undefined {
+    return this.#calls.values().find(({ sinceMs }) => performance.now() - sinceMs > SILENT_MS)?.name;
+  }
+
+  /** Nothing may be mounted yet. It waits for a silent storage until `signal` aborts. */
+  async mount(spec: ContainerSpec, signal: AbortSignal): Promise<void> {
+    const { node, storage = {} } = this.#config;
+    for (const { folder, name, readOnly, target } of this.#foldersOf(spec)) {
+      const root = Object.hasOwn(storage, name) ? storage[name] : undefined;
+      if (root === undefined) throw new GodwitError("unavailable", `${node} has no storage ${name}`);
+      mkdirSync(target, { recursive: true });
+      const place = { target, paths: this.#paths, isGuest: isGuest(spec) };
+      await this.#await(
+        name,
+        askStorage("mount", { ...place, node, root, folder, isReadOnly: readOnly }, { signal }),
+      );
+    }
+  }
+
+  /** Writes out what this host has cached, so that the next one finds it. */
+  async flush(spec: ContainerSpec, signal: AbortSignal): Promise<void> {
+    for (const { name, target } of this.#foldersOf(spec).filter(({ readOnly }) => !readOnly)) {
+      const places = new Set([target, ...(await mountPointsBelow(target))]);
+      const { code, stderr } = await this.#await(name, runOnStorage(["sync", "-f", ...places], { signal }));
+      if (code !== 0)
+        throw new GodwitError("unavailable", `could not write to the storage ${name}: ${stderr.trim()}`);
+    }
+  }
+
+  /** Finds out from time to time whether the storage still answers. Cheap; called regularly. */
+  probe(spec: ContainerSpec): void {
+    if (this.#calls.size > 0 || performance.now() - this.#probedAtMs < PROBE_EVERY_MS) return;
+    this.#probedAtMs = performance.now();
+    const { signal } = this.#probes;
+    // No client answers statfs from its cache. An error is an answer too, and the container sees it itself.
+    for (const { name, target } of this.#foldersOf(spec))
+      this.#await(name, runOnStorage(["stat", "-f", target], { signal })).catch(() => undefined);
+  }
+
+  /** Call this before anything else unmounts the container's folders: the last unmount of a storage waits for it. */
+  async unmount(): Promise<void> {
+    this.#probes.abort();
+    this.#probes = new AbortController();
+    const { dir, staging } = this.#paths;
+    const places = [staging, dir].flatMap((parent) =>
+      listFolder(parent).flatMap((name) => (name.startsWith("volume-") ? `${parent}/${name}` : [])),
+    );
+    // A mount is gone before that wait begins. The caller finds out what is still mounted.
+    await Promise.allSettled(
+      places.map((place) =>
+        runOnStorage(["umount", "--lazy", "--no-canonicalize", "--internal-only", place]),
+      ),
+    );
+  }
+
+  #foldersOf({ volumes }: ContainerSpec): (VolumeMount & { readonly target: string })[] {
+    return volumes.flatMap((mount, index) =>
+      isVolume(mount) ? [] : { ...mount, target: volumeFolder(this.#paths, index) },
+    );
+  }
+
+  async #await<T>(name: string, answer: Promise<T>): Promise<T> {
+    const call = { name, sinceMs: performance.now() };
+    this.#calls.add(call);
+    return await answer.finally(() => this.#calls.delete(call));
+  }
+}
