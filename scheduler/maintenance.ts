@@ -33,6 +33,8 @@ export interface DrainOptions {
    * started elsewhere are stopped in the end.
    */
   readonly force: boolean;
+  /** Also moves stopped containers and unused volumes. */
+  readonly all?: boolean;
   /** Makes the node remember what is moved off it, so that a return can bring it back. */
   readonly evacuate?: boolean;
   /** Longest wait, after the last move, for connections that go through the node; absent means the default. */
@@ -49,7 +51,10 @@ export interface ReturnOptions {
 }
 
 export interface Maintenance {
-  planDrain(node: string, options?: Partial<Pick<DrainOptions, "deadlineMs" | "force">>): DrainProgress;
+  planDrain(
+    node: string,
+    options?: Partial<Pick<DrainOptions, "all" | "deadlineMs" | "force">>,
+  ): DrainProgress;
   startDrain(options: DrainOptions): Promise<void>;
   /** Ends the drain. Moves that are already running are completed. */
   cancelDrain(node: string): Promise<void>;

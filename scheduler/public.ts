@@ -190,6 +190,8 @@ export interface MovePlan extends Readonly<Verification> {
   readonly blackoutBudgetMs: number;
   /** 0 means the limit configured for the source's agent. */
   readonly bandwidthBytesPerSecond: number;
+  /** The container is stopped, and only its files move. */
+  readonly stopped?: true;
 }
 
 export interface NodeRemoval {

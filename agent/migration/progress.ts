@@ -39,6 +39,10 @@ export class MigrationProgress {
     return this.#phase === Phase.FAILED;
   }
 
+  get phase(): MigrationPhase {
+    return this.#phase;
+  }
+
   enter(phase: MigrationPhase): void {
     this.#phase = phase;
     this.#changed();

@@ -42,6 +42,8 @@ export type Step =
   | { readonly kind: "give-up" }
   /** The spec has changed in fields that need no restart. */
   | { readonly kind: "amend" }
+  /** Target of a stopped container, after the switch: record that it is here, and stopped. */
+  | { readonly kind: "settle"; readonly exitCode: number }
   /** The migration was returned, so the copy on this host belongs to the new epoch. */
   | { readonly kind: "inherit" };
 
@@ -50,6 +52,8 @@ export interface Observation {
   readonly record: ContainerRecord | undefined;
   /** Migrations that have failed here, until the leader aborts them. */
   readonly failedMigrations: ReadonlySet<string>;
+  /** The migration for which this agent has sent everything. */
+  readonly sentMigration?: string | undefined;
   /** The last checkpoint that was begun here, whether it succeeded or not. */
   readonly begunCheckpoint?: string | undefined;
   readonly nowMs: number;
@@ -96,6 +100,11 @@ function sourceStep(desired: DesiredAllocation, observed: Observation, migration
   const status = observed.record?.status;
   // The target owns the container but has not yet reported that it runs, so the copy here stays as it is.
   if (desired.migration?.switched === true) return NONE;
+  // A stopped container stays as it is, so only this agent's memory says that it has been sent.
+  if (desired.migration?.stoppedWith !== undefined) {
+    const isOver = observed.failedMigrations.has(migrationId) || observed.sentMigration === migrationId;
+    return desired.migration.copy && !isOver ? { kind: "copy", migrationId } : NONE;
+  }
   if (status?.kind === "frozen") {
     // The container was frozen for an earlier migration, which is over.
     if (status.migrationId !== migrationId) return { kind: "thaw" };
@@ -136,6 +145,8 @@ function ownerStep(desired: DesiredAllocation, observed: Observation, migrationI
         status.stage !== "receiving"
       ) {
         // Only files came, so there is nothing to resume.
+        const { stoppedWith: exitCode } = desired.migration;
+        if (exitCode !== undefined) return { kind: "settle", exitCode };
         if (desired.migration.mode === MigrationMode.COLD) return startOrStop(desired);
         // After "given-up", the source gets the container back as soon as the leader knows.
         return status.stage === "given-up" ? NONE : { kind: "resume", migrationId };
@@ -170,6 +181,16 @@ function ownerStep(desired: DesiredAllocation, observed: Observation, migrationI
         : { kind: "wait", untilMs: status.startAtMs };
     }
   }
+}
+
+/** Whether the container is stopped under these orders, and this host would not start it again. */
+export function staysStopped(desired: DesiredAllocation, record: ContainerRecord | undefined): boolean {
+  if (record?.status.kind !== "stopped" || record.epoch !== desired.epoch) return false;
+  if (desired.desired !== DesiredState.RUNNING) return true;
+  const { exitCode, failed } = record.status;
+  return (
+    desired.restartGeneration <= record.restartGeneration && !failed && !isRestarted(record.spec, exitCode)
+  );
 }
 
 /**

@@ -23,6 +23,8 @@ export const Feature = {
   verify: "verified-moves",
   /** The agent restores containers that have their own boot id. */
   bootId: "boot-id",
+  /** The agent follows MigrationOrder.stoppedWith. */
+  stoppedMoves: "stopped-moves",
   /** Limits that the host can enforce; see rates.ts. */
   diskQuota: "disk-quota",
   ioRates: "io-rates",

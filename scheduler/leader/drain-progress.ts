@@ -1,11 +1,20 @@
 /** Describes drains and returns to operators. Pure. */
 
 import type { DrainItem, DrainPlanItem } from "../../proto/gen/godwit/v1/api.ts";
-import type { Container } from "../../proto/gen/godwit/v1/log.ts";
+import type { Container, Drain } from "../../proto/gen/godwit/v1/log.ts";
 import { MigrationMode } from "../../proto/gen/godwit/v1/spec.ts";
 import type { DrainProgress } from "../maintenance.ts";
-import { drainItem, hypotheticalDrain, viewDrain, type DrainView } from "../plan/drain.ts";
+import { someOf } from "../model/quantity.ts";
+import {
+  drainItem,
+  hypotheticalDrain,
+  leavingVolumes,
+  viewDrain,
+  volumeItem,
+  type DrainView,
+} from "../plan/drain.ts";
 import type { Course } from "../plan/drain-course.ts";
+import { unusedVolumesOn } from "../plan/drain-volumes.ts";
 import type { ObservedMoves } from "../plan/observed-cluster.ts";
 import { viewReturn, type ReturnView } from "../plan/return.ts";
 import { trafficNotices } from "../plan/through-traffic.ts";
@@ -23,10 +32,36 @@ const remainingOf = (view: DrainView): DrainItem[] => [
     }),
   ),
   ...view.stops.map((container) => drainItem(nameOf(container), { reason: "to be stopped" })),
+  ...leavingVolumes(view).map((volume) => volumeItem({ ...volume, why: "to be moved" })),
   ...view.waiting,
   ...view.deferred,
   ...view.staying,
 ];
+
+/** Names what would be cut off or lost if the node were switched off for good after this drain. */
+const noticesOf = (
+  cluster: Cluster,
+  seen: ObservedMoves,
+  node: string,
+  { staying }: DrainView,
+  { all }: Drain,
+): string[] => {
+  const volumes = all === undefined ? unusedVolumesOn(cluster, node) : [];
+  const staysBehind = [
+    ...staying.map(({ container }) => container),
+    ...volumes.map(({ name }) => `volume ${name}`),
+  ];
+  const hasKept = all !== undefined && (seen.nodes.get(node)?.report.load?.keptCopies ?? 0) > 0;
+  return [
+    ...trafficNotices(cluster, seen, node),
+    ...(staysBehind.length > 0
+      ? [
+          `stopped containers and unused volumes stay on ${node}: ${someOf(staysBehind)}; "godwit node drain --all ${node}" moves them too`,
+        ]
+      : []),
+    ...(hasKept ? [`kept files stay on ${node}: "godwit kept ls" lists them`] : []),
+  ];
+};
 
 const planItem = (container: string, rest: Partial<DrainPlanItem>): DrainPlanItem => ({
   container,
@@ -45,6 +80,7 @@ const coursePlan = (container: Container, course: Course): DrainPlanItem => {
   switch (course.kind) {
     case "live":
     case "cold":
+    case "copy":
       return of({ action: course.kind, to: course.to, reason: course.why });
     case "later": {
       const { rung, why } = course;
@@ -71,13 +107,23 @@ export const plannedDrain = (
   cluster: Cluster,
   seen: ObservedMoves,
   node: string,
-  options: { readonly force: boolean; readonly deadlineMs: number; readonly nowMs: number },
+  options: {
+    readonly all?: boolean;
+    readonly force: boolean;
+    readonly deadlineMs: number;
+    readonly nowMs: number;
+  },
 ): DrainProgress => {
-  const { deadlineMs, force, nowMs } = options;
-  const drain = hypotheticalDrain(force, deadlineMs === 0 ? 0 : nowMs + deadlineMs, nowMs);
+  const { all, deadlineMs, force, nowMs } = options;
+  const drain = hypotheticalDrain(force, deadlineMs === 0 ? 0 : nowMs + deadlineMs, nowMs, all);
   const view = viewDrain(cluster, seen, node, { drain, nowMs });
   const moving = view.moving.map(({ container, reason, to }) =>
     planItem(container, { reason: to === "" || to === node ? reason : `${reason} to ${to}` }),
+  );
+  const volumes = view.volumes.flatMap(({ kind, name, to, why }) =>
+    kind === "moving"
+      ? []
+      : planItem(`volume ${name}`, { action: kind === "failed" ? "stay" : kind, to, reason: why }),
   );
   return {
     node,
@@ -85,12 +131,14 @@ export const plannedDrain = (
     moved: [],
     failed: view.failed,
     remaining: remainingOf(view),
-    notices: trafficNotices(cluster, seen, node),
+    notices: noticesOf(cluster, seen, node, view, drain),
     totalMs: 0,
     error: "",
-    plan: [...view.courses.map(({ container, course }) => coursePlan(container, course)), ...moving].sort(
-      inOrder,
-    ),
+    plan: [
+      ...view.courses.map(({ container, course }) => coursePlan(container, course)),
+      ...moving,
+      ...volumes,
+    ].sort(inOrder),
   };
 };
 
@@ -131,7 +179,7 @@ export const drainProgressOf = (
     moved: view.moved,
     failed: view.failed,
     remaining: remainingOf(view),
-    notices: trafficNotices(cluster, seen, node),
+    notices: noticesOf(cluster, seen, node, view, drain),
     ...ended(drain, "draining", nowMs),
   };
 };

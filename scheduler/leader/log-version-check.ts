@@ -41,6 +41,7 @@ export const SINCE = {
   platforms: 14,
   verification: 14,
   storageFences: 14,
+  stoppedMoves: 14,
   backupIdentities: 14,
 } as const;
 

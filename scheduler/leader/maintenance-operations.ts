@@ -40,20 +40,34 @@ export class MaintenanceOperations implements Maintenance {
     this.#means = means;
   }
 
-  planDrain(node: string, options: Partial<Pick<DrainOptions, "deadlineMs" | "force">> = {}): DrainProgress {
+  planDrain(
+    node: string,
+    options: Partial<Pick<DrainOptions, "all" | "deadlineMs" | "force">> = {},
+  ): DrainProgress {
     this.#checkNode(node);
     const { cluster, machine, seen } = this.#means;
-    const { deadlineMs = 0, force = false } = options;
-    return plannedDrain(cluster, seen(), node, { deadlineMs, force, nowMs: machine.nowMs() });
+    const { all = false, deadlineMs = 0, force = false } = options;
+    return plannedDrain(cluster, seen(), node, { all, deadlineMs, force, nowMs: machine.nowMs() });
   }
 
   async startDrain(options: DrainOptions): Promise<void> {
-    const { deadlineMs, evacuate, force, node, parallel, perLink = 0, plan, waitConnectionsMs } = options;
+    const {
+      all,
+      deadlineMs,
+      evacuate,
+      force,
+      node,
+      parallel,
+      perLink = 0,
+      plan,
+      waitConnectionsMs,
+    } = options;
     if (isRequestDone(this.#means.cluster)) return;
     this.#checkReports(node, "nothing can be moved off it until it reports again");
     if (deadlineMs < 0 || !Number.isSafeInteger(deadlineMs))
       throw new GodwitError("invalid", `invalid deadline: ${deadlineMs} ms`);
     if (waitConnectionsMs !== undefined) checkUpgraded(this.#means.logVersion(), SINCE.networks);
+    if (all) checkUpgraded(this.#means.logVersion(), SINCE.stoppedMoves);
     await this.#propose(
       command("drainStarted", {
         node,
@@ -63,6 +77,7 @@ export class MaintenanceOperations implements Maintenance {
         force,
         perLink: atATime(perLink, MOVES_PER_LINK),
         ...(waitConnectionsMs === undefined ? {} : { waitConnectionsMs }),
+        ...(all === true ? { all } : {}),
         ...(evacuate === true ? { evacuate } : {}),
         ...(plan === undefined || plan.length === 0
           ? {}

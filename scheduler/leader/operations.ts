@@ -16,19 +16,20 @@ import {
   ContainerSpec,
   FailoverPolicy,
   type Image,
-  type MigrationMode,
+  MigrationMode,
+  MigrationPolicy,
 } from "../../proto/gen/godwit/v1/spec.ts";
 import { formatBytes, formatCpus } from "../model/quantity.ts";
 import { checkedForecast } from "../model/forecast-check.ts";
 import { resolveSpec, withLxcfs } from "../model/resolve-spec.ts";
 import { checkImage, checkSpec } from "../model/spec-check.ts";
 import { command } from "../plan/command.ts";
-import { chooseTarget, stayCheck, targetRefusals } from "../plan/movable.ts";
+import { chooseStoppedTarget, chooseTarget, stayCheck, targetRefusals } from "../plan/movable.ts";
 import type { ObservedMoves } from "../plan/observed-cluster.ts";
 import type { MovePlan, MoveRequest } from "../public.ts";
 import { NODE_PIDS } from "../state/capacity.ts";
 import { nameOf, type Cluster } from "../state/cluster.ts";
-import { resolveMode } from "../state/move-check.ts";
+import { leaveCheck, resolveMode, staysStopped, stoppedMoveCheck } from "../state/move-check.ts";
 import type { Outcome } from "../state/rejection.ts";
 import { verificationOf, verifyCheck } from "../state/verification.ts";
 import { idFrom, type Machine } from "../log/machine.ts";
@@ -202,6 +203,7 @@ export class Operations {
     if (request.verify === true) checkUpgraded(this.#logVersion(), SINCE.verification);
     const seen = this.#seen();
     const from = container.allocation?.node ?? "";
+    if (staysStopped(container)) return this.#planStoppedMove(container, request);
     const mode = resolveMode(request.mode, container.spec?.migration);
     if (mode === undefined)
       throw new GodwitError(
@@ -222,6 +224,30 @@ export class Operations {
     };
   }
 
+  #planStoppedMove(container: Container, request: MoveRequest): MovePlan {
+    const [cluster, seen, mode] = [this.#cluster, this.#seen(), MigrationMode.COLD];
+    if (resolveMode(request.mode, MigrationPolicy.COLD) !== mode)
+      throw new GodwitError(
+        "refused",
+        `${nameOf(container)} is stopped, so it cannot be moved live: leave out --mode`,
+      );
+    checkUpgraded(this.#logVersion(), SINCE.stoppedMoves);
+    allow(leaveCheck(cluster, container, false, true));
+    const from = container.allocation?.node ?? "";
+    const to = this.#target(
+      seen,
+      container,
+      mode,
+      request.to ?? chooseStoppedTarget(cluster, seen, container).node,
+    );
+    allow(
+      stoppedMoveCheck(cluster, to) ??
+        verifyCheck(cluster.state, { nodes: [from, to], mode, asked: request.verify }),
+    );
+    const { bandwidthBytesPerSecond = 0 } = request;
+    return { from, to, mode, blackoutBudgetMs: 0, bandwidthBytesPerSecond, stopped: true };
+  }
+
   /** Checks the target that was named, or chooses one. */
   #target(seen: ObservedMoves, container: Container, mode: MigrationMode, named: string | undefined): string {
     if (named !== undefined) {
@@ -239,7 +265,7 @@ export class Operations {
     const id = request ?? idFrom(this.#machine);
     const known = this.#cluster.state.migrations[id];
     if (known !== undefined) return Migration.fromPartial(known);
-    const { from, to, mode, blackoutBudgetMs, bandwidthBytesPerSecond } = this.planMove(order);
+    const { from, to, mode, blackoutBudgetMs, bandwidthBytesPerSecond, stopped } = this.planMove(order);
     const container = this.#container(order.containerId);
     await this.#propose(
       command("migrationStarted", {
@@ -253,6 +279,7 @@ export class Operations {
         drainId: "",
         reason: order.reason,
         bandwidthBytesPerSecond,
+        ...(stopped && { stopped }),
         ...(order.verify === undefined ? {} : { verify: order.verify }),
         ...(order.predicted === undefined ? {} : { predicted: checkedForecast(order.predicted) }),
       }),

@@ -59,6 +59,7 @@ const orderOf = (
     bandwidthBytesPerSecond: migration.bandwidthBytesPerSecond,
     pageSession: role === Role.SOURCE ? pageSession : 0,
     verify: migration.verify === true,
+    ...(migration.stoppedWith === undefined ? {} : { stoppedWith: migration.stoppedWith }),
   };
 };
 

@@ -10,12 +10,13 @@ import {
   type Container,
   type Migration,
 } from "../../proto/gen/godwit/v1/log.ts";
-import { MigrationMode, MigrationPolicy, RestartPolicy } from "../../proto/gen/godwit/v1/spec.ts";
+import { MigrationMode, MigrationPolicy } from "../../proto/gen/godwit/v1/spec.ts";
 import type { Cluster } from "../state/cluster.ts";
 import { isResting } from "../state/failover.ts";
+import { leaveCheck, staysStopped } from "../state/move-check.ts";
 import type { Outcome } from "../state/rejection.ts";
 import { disruptionCheck, type PlannedDisruptions } from "./disruption.ts";
-import { blockersOf, chooseTarget, stayCheck } from "./movable.ts";
+import { blockersOf, chooseStoppedTarget, chooseTarget, stayCheck } from "./movable.ts";
 import type { ObservedMoves } from "./observed-cluster.ts";
 import type { Placement, PlannedUse } from "./placement.ts";
 
@@ -30,6 +31,8 @@ export type Course =
   /** `why` says why a less usual course was taken; empty for the usual one. */
   | { readonly kind: "live"; readonly to: string; readonly why: string }
   | LowerRung
+  /** The container is stopped, and only its files move. */
+  | { readonly kind: "copy"; readonly to: string; readonly why: string }
   /** The obstacle will pass. `patient` means that it is worth waiting for even after the deadline. */
   | { readonly kind: "wait"; readonly why: string; readonly patient?: true }
   /** Nothing can be done now. The cold move or stop in `rung` follows once such steps are allowed. */
@@ -45,6 +48,8 @@ export interface CourseOptions {
   readonly disruptions: PlannedDisruptions;
   /** Moves the container even if its policy forbids it, and allows stopping it as a last resort. */
   readonly force: boolean;
+  /** Whether stopped containers move too. */
+  readonly all: boolean;
   /** Whether cold moves and stops are allowed at some point: there is a deadline, or --force. */
   readonly hasLadder: boolean;
   readonly hasDeadline: boolean;
@@ -57,13 +62,6 @@ export interface CourseOptions {
   /** Target in the plan that was shown to the operator. */
   readonly preferred?: string | undefined;
 }
-
-/** Whether the agent will start the container again by itself. */
-const willRestart = (container: Container): boolean => {
-  const { allocation, spec } = container;
-  if (container.desired !== DesiredState.RUNNING || spec?.restart === RestartPolicy.NEVER) return false;
-  return spec?.restart !== RestartPolicy.ON_FAILURE || allocation?.exitCode !== 0;
-};
 
 const STAYS = "stays on its node until started or removed";
 
@@ -80,7 +78,7 @@ export const idleness = (
       return stopping ? { kind: "wait", why: "is being stopped" } : undefined;
     case AllocationState.EXITED:
       if (stopping) return { kind: "stay", why: `stopped: ${STAYS}` };
-      if (willRestart(container)) return { kind: "wait", why: "is being restarted" };
+      if (!staysStopped(container)) return { kind: "wait", why: "is being restarted" };
       return { kind: "stay", why: `exited with code ${allocation.exitCode}: ${STAYS}` };
     case AllocationState.FAILED: {
       const why = allocation.message || "no reason given";
@@ -154,10 +152,28 @@ const stopOf = (options: CourseOptions, container: Container, why: string): Cour
     : { kind: "wait", why: refused.message, patient: true };
 };
 
+/** Decides about a container that does not run, in a drain that is to leave nothing behind. */
+const copyOf = ({ attempts, cluster, force, planned, seen }: CourseOptions, container: Container): Course => {
+  if (cluster.state.nodes[container.allocation?.node ?? ""]?.state === NodeState.LOST)
+    return { kind: "wait", why: "its node is lost" };
+  const tried = attempts.filter(({ stoppedWith }) => stoppedWith !== undefined);
+  const last = tried.at(-1);
+  const why =
+    leaveCheck(cluster, container, force, true)?.message ??
+    (last?.cancelRequested ? "its move was cancelled" : tooOften(tried)?.why);
+  if (why !== undefined) return { kind: "failed", why, ...(last && { last }) };
+  const { failure, node } = chooseStoppedTarget(cluster, seen, container, {
+    planned,
+    avoid: new Set(tried.map(({ to }) => to)),
+  });
+  return node === undefined ? { kind: "failed", why: failure } : { kind: "copy", to: node, why: "" };
+};
+
 /** Decides about a container that is on the node and in no migration. */
 export const courseOf = (options: CourseOptions, container: Container): Course => {
   const { attempts, cluster, force, isLate } = options;
   const idle = idleness(container);
+  if (idle?.kind === "stay" && options.all) return copyOf(options, container);
   if (idle !== undefined) {
     const canBeStopped =
       idle.kind !== "stay" && !container.removing && container.desired === DesiredState.RUNNING;

@@ -18,6 +18,7 @@ import { byName, nameOf, type Cluster } from "../state/cluster.ts";
 import { command } from "./command.ts";
 import { PlannedDisruptions } from "./disruption.ts";
 import { courseOf, type Course } from "./drain-course.ts";
+import { type VolumeCourse, volumeCoursesOf } from "./drain-volumes.ts";
 import type { MoveLimits } from "./move-limits.ts";
 import type { ObservedMoves } from "./observed-cluster.ts";
 import { PlannedUse } from "./placement.ts";
@@ -45,6 +46,8 @@ export interface Departure {
    * policy.
    */
   readonly why: string;
+  /** The container is stopped, and only its files move. */
+  readonly stopped?: true;
 }
 
 export interface DrainView {
@@ -67,6 +70,8 @@ export interface DrainView {
   readonly staying: DrainItem[];
   /** Decision about each container on the node that is in no migration. */
   readonly courses: { readonly container: Container; readonly course: Course }[];
+  /** Decision about each unused volume. Those that cannot begin to move now are in the lists above, too. */
+  readonly volumes: readonly VolumeCourse[];
 }
 
 export interface DrainContext {
@@ -77,7 +82,8 @@ export interface DrainContext {
 }
 
 /** A drain that would begin now, for plans. */
-export const hypotheticalDrain = (force: boolean, deadlineMs: number, nowMs: number): Drain => ({
+export const hypotheticalDrain = (force: boolean, deadlineMs: number, nowMs: number, all = false): Drain => ({
+  ...(all && { all: { moves: [] } }),
   id: "",
   deadlineMs,
   parallel: 1,
@@ -131,7 +137,7 @@ const viewAt = (
   const { drain } = terms;
   const view: DrainView = {
     ...{ moved: [], failed: [], moving: [], departures: [], stops: [], waiting: [], patient: 0 },
-    ...{ deferred: [], staying: [], courses: [] },
+    ...{ deferred: [], staying: [], courses: [], volumes: volumeCoursesOf(cluster, node, drain) },
   };
   const drainId = drain?.id ?? "";
   const { moved, aborted } = attemptsOf(
@@ -176,6 +182,7 @@ const viewAt = (
     const course = courseOf(
       {
         ...{ cluster, seen, planned, disruptions, isLate, force: drain?.force === true },
+        all: drain?.all !== undefined,
         hasDeadline: (drain?.deadlineMs ?? 0) > 0,
         hasLadder: drain !== undefined && (drain.deadlineMs > 0 || drain.force),
         isYoung: drain === undefined || terms.nowMs < drain.startedAtMs + PASSING_MS,
@@ -194,6 +201,10 @@ const viewAt = (
         planned.add(course.to, container);
         disruptions.add(container);
         view.departures.push({ container, to: course.to, mode: MigrationMode.COLD, why: course.why });
+        break;
+      case "copy":
+        planned.add(course.to, container);
+        view.departures.push({ container, to: course.to, mode: MigrationMode.COLD, why: "", stopped: true });
         break;
       case "stop":
         disruptions.add(container);
@@ -219,14 +230,25 @@ const viewAt = (
         );
     }
   }
+  const lists = { moved: view.moved, moving: view.moving, wait: view.waiting, failed: view.failed };
+  for (const volume of view.volumes) if (volume.kind !== "copy") lists[volume.kind].push(volumeItem(volume));
   return view;
 };
+
+export const volumeItem = ({ name, to, why }: VolumeCourse): DrainItem =>
+  drainItem(`volume ${name}`, { to, reason: why });
+
+/** Returns the unused volumes whose moves can begin now. */
+export const leavingVolumes = ({ volumes }: DrainView): VolumeCourse[] =>
+  volumes.filter(({ kind }) => kind === "copy");
+
+const workOf = (view: DrainView): number =>
+  view.moving.length + view.departures.length + view.stops.length + leavingVolumes(view).length;
 
 const laterWords = (rung: Course, drain: Drain | undefined): string =>
   `${(drain?.deadlineMs ?? 0) > 0 ? "at the deadline" : "after all others"} it is ${rung.kind === "cold" ? `stopped and started on ${rung.to}` : "stopped"}`;
 
-const isOpen = (view: DrainView): boolean =>
-  view.moving.length + view.departures.length + view.stops.length + view.waiting.length > 0;
+const isOpen = (view: DrainView): boolean => workOf(view) + view.waiting.length > 0;
 
 /** The present situation of a drain of the node. Without `drain`, the situation if one began now. */
 export const viewDrain = (
@@ -255,7 +277,7 @@ const departing = ({ departures }: DrainView): DrainItem[] =>
   );
 
 const ending = (view: DrainView, drain: Drain, nowMs: number): string | undefined => {
-  const working = view.moving.length + view.departures.length + view.stops.length;
+  const working = workOf(view);
   if (!isOpen(view) && view.deferred.length === 0)
     return view.failed.length === 0 ? "drained" : failure(`cannot be moved: ${namesOf(view.failed)}`);
   if (drain.deadlineMs === 0 || nowMs < drain.deadlineMs) return undefined;
@@ -263,7 +285,14 @@ const ending = (view: DrainView, drain: Drain, nowMs: number): string | undefine
   // for obstacles that are worth waiting for.
   if (working > 0 && nowMs < drain.deadlineMs + WORK_OVERTIME_MS) return undefined;
   if (working === 0 && view.patient > 0 && nowMs < drain.deadlineMs + OVERTIME_MS) return undefined;
-  const left = [...view.moving, ...departing(view), ...view.waiting, ...view.failed, ...view.deferred];
+  const left = [
+    ...view.moving,
+    ...departing(view),
+    ...leavingVolumes(view).map(volumeItem),
+    ...view.waiting,
+    ...view.failed,
+    ...view.deferred,
+  ];
   return failure(`the deadline passed with ${left.length} still there: ${namesOf(left)}`);
 };
 
@@ -277,7 +306,9 @@ const lingers = (
   nowMs: number,
 ): boolean => {
   if (drain.deadlineMs > 0 && nowMs >= drain.deadlineMs) return false;
-  const emptyAtMs = cluster.state.migrations[moved.at(-1)?.migrationId ?? ""]?.endedAtMs ?? drain.startedAtMs;
+  const emptyAtMs =
+    cluster.state.migrations[moved.findLast(({ migrationId }) => migrationId !== "")?.migrationId ?? ""]
+      ?.endedAtMs ?? drain.startedAtMs;
   return waitsForTraffic(cluster, seen, node, drain, nowMs - emptyAtMs);
 };
 
@@ -301,7 +332,7 @@ export const planDrains = (cluster: Cluster, seen: ObservedMoves, round: DrainRo
       command("containerDesiredSet", { id, desired: DesiredState.STOPPED, restartGeneration }),
     );
     let free = drain.parallel - view.moving.length;
-    for (const { container, to, mode } of view.departures) {
+    for (const { container, to, mode, stopped } of view.departures) {
       if (free <= 0) break;
       if (!round.limits.admits(node, to, drain.perLink ?? 0)) continue;
       round.limits.add(node, to);
@@ -318,8 +349,11 @@ export const planDrains = (cluster: Cluster, seen: ObservedMoves, round: DrainRo
           drainId: drain.id,
           bandwidthBytesPerSecond: 0,
           reason: "drain",
+          ...(stopped && { stopped }),
         }),
       );
     }
+    for (const { name, to } of leavingVolumes(view).slice(0, Math.max(0, free)))
+      commands.push(command("volumeMoveBegun", { name, id: round.newId(), node: to, drainId: drain.id }));
     return commands;
   });

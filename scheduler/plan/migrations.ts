@@ -119,7 +119,8 @@ const outerReason = (cluster: Cluster, migration: Migration): string | undefined
   const container = cluster.state.containers[migration.containerId];
   if (migration.cancelRequested) return "cancelled";
   if (container === undefined || container.removing) return "the container was removed";
-  if (container.desired !== DesiredState.RUNNING) return "the container was stopped";
+  if (container.desired !== DesiredState.RUNNING && migration.stoppedWith === undefined)
+    return "the container was stopped";
   // A lost source may still hold the frozen copy and thaw it when it is back, so it keeps ownership.
   return lost(cluster, migration.from) ?? lost(cluster, migration.to);
 };
@@ -127,7 +128,8 @@ const outerReason = (cluster: Cluster, migration: Migration): string | undefined
 const endReason = (cluster: Cluster, observed: ObservedCluster, migration: Migration): string | undefined => {
   const container = cluster.state.containers[migration.containerId];
   const atSource = observedOn(observed.nodes.get(migration.from), migration.containerId);
-  if (atSource?.epoch !== container?.allocation?.epoch) return undefined;
+  if (atSource?.epoch !== container?.allocation?.epoch || migration.stoppedWith !== undefined)
+    return undefined;
   if (atSource?.state === AllocationState.EXITED)
     return `the container exited with code ${atSource.exitCode} during the move`;
   if (atSource?.state === AllocationState.FAILED)

@@ -9,7 +9,14 @@ import { MigrationMode, PlacementStrategy, type Blocker } from "../../proto/gen/
 import { nameOf, type Cluster } from "../state/cluster.ts";
 import { demandOf } from "../state/fit/demand.ts";
 import { obstaclesOf, spotOf } from "../state/fit/fit.ts";
-import { leaveCheck, modeCheck, resolveMode, targetReasons } from "../state/move-check.ts";
+import {
+  leaveCheck,
+  modeCheck,
+  resolveMode,
+  staysStopped,
+  stoppedMoveCheck,
+  targetReasons,
+} from "../state/move-check.ts";
 import { reject, type Outcome, type Rejection } from "../state/rejection.ts";
 import { volumesOf } from "../state/volumes.ts";
 import { ReasonTally, type ReasonCount } from "./placement/explain.ts";
@@ -138,6 +145,22 @@ const replicaTarget = (
     : placeOne(cluster, container, { ...usual, only });
 };
 
+/** Like `chooseTarget`, for the files of a stopped container. */
+export const chooseStoppedTarget = (
+  cluster: Cluster,
+  seen: ObservedMoves,
+  container: Container,
+  options: Omit<TargetOptions, "mode" | "among"> = {},
+): Placement => {
+  const old = Object.keys(cluster.state.nodes).filter(
+    (node) => stoppedMoveCheck(cluster, node) !== undefined,
+  );
+  const avoid = new Set([...(options.avoid ?? []), ...old]);
+  const placement = chooseTarget(cluster, seen, container, { ...options, avoid, mode: MigrationMode.COLD });
+  const refused = placement.node === undefined ? undefined : stoppedMoveCheck(cluster, placement.node);
+  return refused === undefined ? placement : { failure: refused.message };
+};
+
 /** Like `chooseTarget`, but without a reason when there is no target. */
 export const findTarget = (
   cluster: Cluster,
@@ -188,7 +211,7 @@ export const whyOf = (cluster: Cluster, seen: ObservedMoves, container: Containe
   );
   // A container without a node need not leave one: what counts is which nodes would take it.
   const isUnplaced = cluster.index.unplaced.has(container.id);
-  const leave = isUnplaced ? undefined : leaveCheck(cluster, container, false);
+  const leave = isUnplaced ? undefined : leaveCheck(cluster, container, false, staysStopped(container));
   const running = migrations[container.migrationId];
   const standstill = running === undefined ? undefined : stalledReason(cluster, seen, running);
   const stranding = strandingOf(cluster, container);
@@ -198,7 +221,13 @@ export const whyOf = (cluster: Cluster, seen: ObservedMoves, container: Containe
     ...(leave === undefined ? [] : [leave.message]),
     ...blockersOf(seen, container, usualMode(container)).map(({ reason }) => reason),
   ];
-  const demand = demandOf(cluster, container, { needs: needsOf(seen, container, MigrationMode.PRECOPY) });
+  const demand = demandOf(
+    cluster,
+    container,
+    staysStopped(container)
+      ? { mode: MigrationMode.COLD }
+      : { needs: needsOf(seen, container, MigrationMode.PRECOPY) },
+  );
   const tally = new ReasonTally();
   const others = Object.entries(nodes)
     .filter(([name]) => name !== container.allocation?.node)

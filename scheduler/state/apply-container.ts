@@ -133,7 +133,8 @@ export const containerDesiredSet = (
     const why =
       set.desired === DesiredState.STOPPED ? "the container was stopped" : "the container was restarted";
     abortMigrationOf(cluster, set.id, why, atMs);
-  }
+  } else if (cluster.state.migrations[container.migrationId]?.stoppedWith !== undefined)
+    abortMigrationOf(cluster, set.id, "the container was started", atMs);
   reindex(cluster, container, () => {
     container.desired = set.desired;
     container.restartGeneration = set.restartGeneration;

@@ -31,6 +31,7 @@ export const drainStarted = (cluster: Cluster, started: DrainStarted, { atMs }: 
     endedAtMs: 0,
     ...(started.plan === undefined ? {} : { plan: started.plan }),
     ...(started.perLink === undefined ? {} : { perLink: started.perLink }),
+    ...(started.all ? { all: { moves: [] } } : {}),
     ...(started.evacuate === undefined ? {} : { evacuate: started.evacuate }),
     ...(started.waitConnectionsMs === undefined ? {} : { waitConnectionsMs: started.waitConnectionsMs }),
   };

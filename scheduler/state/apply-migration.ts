@@ -19,7 +19,7 @@ import { yieldCheck } from "./apply-placement.ts";
 import { isPutOut } from "./barred-hosts.ts";
 import { insertEnded, keptName, nameOf, reindex, type Cluster } from "./cluster.ts";
 import { followOrigin } from "./evacuation.ts";
-import { leaveCheck, modeCheck, resolveMode, targetCheck } from "./move-check.ts";
+import { leaveCheck, modeCheck, resolveMode, stoppedMoveCheck, targetCheck } from "./move-check.ts";
 import { reject, type ApplyContext, type Outcome } from "./rejection.ts";
 import { verificationOf, verifyCheck } from "./verification.ts";
 import { carryVolumes } from "./volumes.ts";
@@ -113,14 +113,15 @@ export const migrationStarted = (
   if (container === undefined) return reject("not-found", `there is no container ${start.containerId}`);
   const drain = state.nodes[start.from]?.drain;
   const force = start.drainId !== "" && drain?.id === start.drainId && drain.force;
-  const mode = resolveMode(start.mode, container.spec?.migration);
+  const mode = start.stopped ? MigrationMode.COLD : resolveMode(start.mode, container.spec?.migration);
   if (mode === undefined)
     return reject("refused", "unknown migration mode: use auto, precopy, postcopy, checkpoint or cold");
   const terms = { nodes: [start.from, start.to], mode, asked: start.verify };
   const refused =
-    leaveCheck(cluster, container, force) ??
+    leaveCheck(cluster, container, force, start.stopped) ??
     modeCheck(container, mode, force) ??
     targetCheck(cluster, container, start.to, mode) ??
+    (start.stopped ? stoppedMoveCheck(cluster, start.to) : undefined) ??
     verifyCheck(state, terms) ??
     balanceCheck(cluster, start);
   if (refused !== undefined) return refused;
@@ -159,6 +160,7 @@ export const migrationStarted = (
       ...(start.predicted === undefined ? {} : { predicted: start.predicted }),
       ...(start.balance === undefined ? {} : { balance: start.balance }),
       ...(start.returnId === undefined ? {} : { returnId: start.returnId }),
+      ...(start.stopped ? { stoppedWith: allocation.exitCode } : {}),
       ...verificationOf(state, container.spec, terms),
     };
     container.migrationId = start.id;

@@ -9,29 +9,40 @@ import { type Outcome, reject } from "./rejection.ts";
 import { changeVolume, movingCheck, userOf } from "./volumes.ts";
 import { zoneOf } from "./zones.ts";
 
-function moveCheck(cluster: Cluster, volume: Volume, node: string): Outcome {
+/** Returns why the node cannot take the volume; undefined means that it can. */
+export function volumeTargetCheck(cluster: Cluster, volume: Volume, node: string): Outcome {
+  const refused = holderCheck(cluster, node, volume.replicaNode === node ? 0 : volume.sizeBytes);
+  if (refused === undefined && zoneOf(cluster, node) !== zoneOf(cluster, volume.node))
+    return reject("refused", `node ${node} is in another zone than ${volume.name}`);
+  return refused;
+}
+
+function moveCheck(cluster: Cluster, volume: Volume, node: string, isDrained: boolean): Outcome {
   const { name } = volume;
   const user = userOf(cluster, volume);
   if (user !== undefined)
     return reject("refused", `${name} moves with ${nameOf(user)}: move that container, or remove it first`);
-  if (!volume.made) return reject("refused", `${name} has no files yet: remove it, and create it on ${node}`);
+  if (!volume.made && (!isDrained || volume.importing))
+    return reject("refused", `${name} has no files yet: remove it, and create it on ${node}`);
   if (volume.node === node) return reject("refused", `${name} is on ${node} already`);
   if (cluster.state.nodes[volume.node]?.state !== NodeState.READY)
     return reject("refused", `${name} is on ${volume.node}, which is lost`);
-  const refused = holderCheck(cluster, node, volume.replicaNode === node ? 0 : volume.sizeBytes);
-  if (refused === undefined && zoneOf(cluster, node) !== zoneOf(cluster, volume.node))
-    return reject("refused", `node ${node} is in another zone than ${name}`);
-  return refused;
+  return volumeTargetCheck(cluster, volume, node);
 }
 
-export function volumeMoveBegun(cluster: Cluster, { id, name, node }: VolumeMoveBegun): Outcome {
+export function volumeMoveBegun(cluster: Cluster, { drainId, id, name, node }: VolumeMoveBegun): Outcome {
   const volume = cluster.state.volumes[name];
   if (volume === undefined) return noSuchVolume(name);
   if (!isId(id)) return reject("invalid", `${id} is not a valid id of a move`);
-  const refused = movingCheck(volume) ?? moveCheck(cluster, volume, node);
+  const drain = drainId === undefined ? undefined : cluster.state.nodes[volume.node]?.drain;
+  if (drain?.id !== drainId || (drain !== undefined && drain.outcome !== ""))
+    return reject("refused", `the node of ${name} is not being drained`);
+  const refused = movingCheck(volume) ?? moveCheck(cluster, volume, node, drain !== undefined);
   if (refused !== undefined) return refused;
+  drain?.all?.moves.push({ name, to: node });
   const move = { id, formerReplicaNode: volume.replicaNode };
-  changeVolume(cluster, volume, { move, moveError: "", replicaNode: node });
+  // A volume without files has nothing to copy.
+  changeVolume(cluster, volume, volume.made ? { move, moveError: "", replicaNode: node } : { node });
   return undefined;
 }
 

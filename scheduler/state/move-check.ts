@@ -1,7 +1,9 @@
 /** Decides which container may be moved where. The API, drains and `apply` all use these checks. */
 
+import { Feature } from "../../proto/contract/sandbox.ts";
 import { AllocationState, DesiredState, NodeState, type Container } from "../../proto/gen/godwit/v1/log.ts";
-import { MigrationMode, MigrationPolicy } from "../../proto/gen/godwit/v1/spec.ts";
+import { MigrationMode, MigrationPolicy, RestartPolicy } from "../../proto/gen/godwit/v1/spec.ts";
+import { isOver } from "../model/allocation-state.ts";
 import { nameOf, type Cluster } from "./cluster.ts";
 import { isResting } from "./failover.ts";
 import { demandOf } from "./fit/demand.ts";
@@ -22,11 +24,51 @@ const notRunning = (container: Container): string => {
   }
 };
 
+/** Whether the container does not run, and its agent will not start it again by itself. */
+export const staysStopped = ({ allocation, desired, spec }: Container): boolean => {
+  if (allocation === undefined || !isOver(allocation.state)) return false;
+  if (desired === DesiredState.STOPPED) return true;
+  const isDone = spec?.restart === RestartPolicy.ON_FAILURE && allocation.exitCode === 0;
+  return allocation.state === AllocationState.EXITED && (isDone || spec?.restart === RestartPolicy.NEVER);
+};
+
+/** Returns why the node cannot take part in the move of a stopped container. */
+export const stoppedMoveCheck = ({ state }: Cluster, node: string): Outcome =>
+  state.nodes[node]?.info?.features.includes(Feature.stoppedMoves) === true
+    ? undefined
+    : reject("refused", `the agent of ${node} is too old to move stopped containers: upgrade it`);
+
+const runningCheck = (container: Container): Outcome => {
+  const name = nameOf(container);
+  if (container.allocation?.state !== AllocationState.RUNNING)
+    return reject(
+      "refused",
+      `${name} ${notRunning(container)}: only a running container can be moved, or one that stays stopped`,
+    );
+  return container.desired === DesiredState.RUNNING
+    ? undefined
+    : reject("refused", `${name} is being stopped`);
+};
+
+const stoppedCheck = (cluster: Cluster, container: Container): Outcome => {
+  const name = nameOf(container);
+  if (!staysStopped(container)) return reject("refused", `${name} is not stopped any more`);
+  if (container.allocation?.restoreFrom !== undefined)
+    return reject("refused", `${name} has yet to be restored from its checkpoint: start it first`);
+  return stoppedMoveCheck(cluster, container.allocation?.node ?? "");
+};
+
 /**
  * Returns why the container cannot leave its node, whatever the target; undefined means that it can.
  * @param force overrides the container's migration policy
+ * @param isStopped whether the move is one of a stopped container
  */
-export const leaveCheck = (cluster: Cluster, container: Container, force: boolean): Outcome => {
+export const leaveCheck = (
+  cluster: Cluster,
+  container: Container,
+  force: boolean,
+  isStopped = false,
+): Outcome => {
   const name = nameOf(container);
   const allocation = container.allocation;
   if (container.removing) return reject("refused", `${name} is being removed`);
@@ -47,12 +89,8 @@ export const leaveCheck = (cluster: Cluster, container: Container, force: boolea
       "refused",
       `${name} is waiting for room on ${allocation.node}: ${container.placementFailure}`,
     );
-  if (allocation.state !== AllocationState.RUNNING)
-    return reject(
-      "refused",
-      `${name} ${notRunning(container)}: only a running container can be moved; start it first`,
-    );
-  if (container.desired !== DesiredState.RUNNING) return reject("refused", `${name} is being stopped`);
+  const refused = isStopped ? stoppedCheck(cluster, container) : runningCheck(container);
+  if (refused !== undefined) return refused;
   if (cluster.index.placement.preempted.has(container.id))
     return reject("refused", `${name} is being stopped to make room for ${container.preemption?.forName}`);
   const policy = container.spec?.migration;

@@ -19,6 +19,7 @@ interface MoveManyFlags extends Common {
   readonly cancel: boolean;
 }
 interface DrainFlags extends MoveManyFlags {
+  readonly all?: boolean;
   readonly deadline: number;
   readonly waitConnections?: number;
   readonly force: boolean;
@@ -55,8 +56,8 @@ export function addMaintenanceVerbs(program: Command, node: Command): void {
   for (const [verb, text] of [
     ["drain", "cordon a node and move all its containers away"],
     ["evacuate", "like drain, but remember the containers, so that 'node return' brings them back"],
-  ] as const)
-    node
+  ] as const) {
+    const command = node
       .command(verb)
       .description(text)
       .argument("<node>")
@@ -80,6 +81,12 @@ export function addMaintenanceVerbs(program: Command, node: Command): void {
         if (flags.cancel) await cancelMoves(name, verb, flags);
         else await moveMany(name, drainOf(name, verb, { ...flags, deadlineMs: flags.deadline }), flags);
       });
+    if (verb === "drain")
+      command.option(
+        "--all",
+        "also move stopped containers and unused volumes, so that the node can be removed",
+      );
+  }
   node
     .command("return")
     .description("uncordon a node and move back the containers that were evacuated from it")

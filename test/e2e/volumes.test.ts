@@ -316,6 +316,32 @@ test("file systems below a storage's root are mounted, and one that hangs holds 
   }
 });
 
+test("a drain with --all takes stopped containers and unused volumes along, and runs nothing", async () => {
+  const script = "echo ran >>/runs; echo ran >>/data/runs; cat /runs /data/runs; exit 3";
+  await cluster.cli([
+    ..."run --node n1 --restart never --volume job:/data:size=64m job redis -- sh -c".split(" "),
+    script,
+  ]);
+  await run("user", "--node n1 --volume spare:/data:size=64m");
+  await cluster.sh("user", "echo kept >/data/file");
+  await godwit("rm -f user");
+  await godwit("volume create empty --size 64m --node n1");
+  try {
+    expect(await refusal("node drain n1")).toContain("stay on n1: job, volume empty, volume spare");
+    await godwit("node drain --all n1");
+  } finally {
+    await godwit("node uncordon n1");
+  }
+  for (const name of ["job", "empty", "spare"]) expect((await volume(name)).node).not.toBe("n1");
+  await move("job n1");
+  expect(await cluster.json("inspect", "job")).toMatchObject({ node: "n1", state: "exited", exitCode: 3 });
+  expect(await godwit("logs job")).toBe("ran\n".repeat(2));
+  await cluster.cli(["start", "job"]);
+  await until("its second run", async () => (await godwit("logs job")) === "ran\n".repeat(6));
+  await run("user", "--volume spare:/data");
+  expect(await cluster.sh("user", "cat /data/file")).toBe("kept\n");
+});
+
 test("a replica changes places with its volume in a move, and takes over when the host is lost", async () => {
   await run("db", "--node n1 --volume db:/data:size=100m,copies=2");
   const replicated = async (script: string): Promise<string> => {

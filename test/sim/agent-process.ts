@@ -1,5 +1,6 @@
 /** Runs one agent process on a simulated host: the real loops and decisions, with a kernel in memory. */
 
+import { Feature } from "../../proto/contract/sandbox.ts";
 import type { AgentConfig } from "../../agent/config.ts";
 import type { AgentContext } from "../../agent/agent-context.ts";
 import { Blackouts } from "../../agent/migration/blackouts.ts";
@@ -61,6 +62,7 @@ export const infoOf = (machine: Machine): NodeInfo =>
     kernel: "6.1.0",
     criuVersion: "4.2",
     keepsCopies: true,
+    features: [Feature.stoppedMoves],
     streamKey: keyOf(machine),
   });
 

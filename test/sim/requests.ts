@@ -195,7 +195,7 @@ export const DRAWS: Readonly<Record<string, readonly [weight: number, draw: Draw
       const all = containers(asked);
       const movable = all.filter(
         ({ allocation, migrationId, spec }) =>
-          allocation?.state === AllocationState.RUNNING &&
+          (allocation?.state === AllocationState.RUNNING || allocation?.state === AllocationState.EXITED) &&
           migrationId === "" &&
           spec?.migration !== MigrationPolicy.NEVER,
       );
@@ -256,6 +256,7 @@ export const DRAWS: Readonly<Record<string, readonly [weight: number, draw: Draw
         parallel: random.pick([1, 2, 5]),
         force: random.chance(0.3),
         evacuate: random.chance(0.4),
+        all: random.chance(0.5),
       };
       return silent((scheduler) => scheduler.startDrain(drain));
     },

@@ -3,7 +3,6 @@
 import { GodwitError } from "../../../proto/contract/error.ts";
 import { MigrationPhase } from "../../../proto/gen/godwit/v1/agent.ts";
 import { CheckpointDescription } from "../../../proto/gen/godwit/v1/stream.ts";
-import type { RecordStatus } from "../../model/record.ts";
 import { openSender } from "../../stream/sender.ts";
 import { bandwidthOf } from "../source/copy-pilot.ts";
 import { endExecSessions } from "../source/exec-sessions.ts";
@@ -22,21 +21,21 @@ const TELL_EVERY_MS = 1_000;
  * Runs a cold move up to the phase DUMPED: sends files while the container runs, stops it with its own stop
  * signal and grace period, and sends what has changed. When it returns, the target has everything, and
  * nothing of the container runs here until the log says which host has it. When it throws, the record says
- * whether this host may start the container again by itself.
+ * whether this host may start the container again by itself. The record of a container that was stopped already
+ * does not change.
  */
 export async function copyStopped(inputs: Omit<OutgoingMove, "sampler">): Promise<void> {
   const { host, runtime, record, order, progress, signal } = inputs;
-  const running = record.status;
-  if (running.kind !== "running")
-    throw new GodwitError("refused", `the container is ${running.kind}, not running`);
-  const { init, startedAtMs } = running;
-  const halted = (sent: "no" | "maybe" | "yes"): RecordStatus => ({
-    kind: "halted",
-    init,
-    startedAtMs,
-    migrationId: order.id,
-    sent,
-  });
+  const running = record.status.kind === "running" ? record.status : undefined;
+  if (running === undefined && order.stoppedWith === undefined)
+    throw new GodwitError("refused", `the container is ${record.status.kind}, not running`);
+  const halted = (sent: "no" | "maybe" | "yes"): void => {
+    if (running === undefined) return;
+    const { init, startedAtMs } = running;
+    inputs.setStatus({ kind: "halted", init, startedAtMs, migrationId: order.id, sent });
+  };
+  // A container that could never be started may have no writable layer.
+  if (running === undefined) await runtime.prepareLayer(record, signal);
   progress.enter(MigrationPhase.COPYING);
   await using undo = new AsyncDisposableStack();
   const sender = undo.use(
@@ -66,21 +65,23 @@ export async function copyStopped(inputs: Omit<OutgoingMove, "sampler">): Promis
     tell();
     undo.use(await endExecSessions(inputs));
     signal.throwIfAborted();
-    if (!runtime.isRunning(init))
+    if (running !== undefined && !runtime.isRunning(running.init))
       throw new GodwitError("refused", "the container ended before it was stopped");
 
     const haltedAt = performance.now();
     // Write this before the stop: if the agent dies in between, the next one learns from the record that this
     // move has ended the container.
-    inputs.setStatus(halted("no"));
+    halted("no");
     progress.enter(MigrationPhase.FROZEN);
-    await runtime.halt(record, init, signal);
-    // Unmounting one of several mounts of a storage writes nothing out.
-    await runtime.storage.flush(record.spec, signal);
-    await runtime.tearDown();
+    if (running !== undefined) {
+      await runtime.halt(record, running.init, signal);
+      // Unmounting one of several mounts of a storage writes nothing out.
+      await runtime.storage.flush(record.spec, signal);
+      await runtime.tearDown();
+    }
     signal.throwIfAborted();
     const stoppedAt = performance.now();
-    progress.figures({ freezeMs: stoppedAt - haltedAt });
+    if (running !== undefined) progress.figures({ freezeMs: stoppedAt - haltedAt });
     sender.hurry();
     await undo.use(await volumes.beginLast()).send();
     layerBytes += await files.sendChange([], signal);
@@ -94,11 +95,12 @@ export async function copyStopped(inputs: Omit<OutgoingMove, "sampler">): Promis
     });
     await finishStream(writer, sender, description, {
       signal,
-      sent: (state) => inputs.setStatus(halted(state)),
+      sent: halted,
     });
     tell();
     const nowMs = performance.now();
-    progress.figures({ transferMs: nowMs - stoppedAt, blackoutMs: nowMs - haltedAt });
+    if (running !== undefined)
+      progress.figures({ transferMs: nowMs - stoppedAt, blackoutMs: nowMs - haltedAt });
   } catch (error) {
     sender.abort(messageForPeer(signal.aborted ? signal.reason : error));
     throw error;

@@ -19,9 +19,13 @@ import type { TargetInputs } from "../target/target.ts";
 
 /**
  * Fetches the OCI image, receives files and log, and prepares the start up to the first instruction, which
- * waits for the switch. From then on this is a start like any other, and is repeated after a crash.
+ * waits for the switch. From then on this is a start like any other, and is repeated after a crash. A
+ * container that was stopped already is not started, and undefined is returned after the switch.
  */
-export async function receiveStopped(inputs: TargetInputs, order: MigrationOrder): Promise<InitProcess> {
+export async function receiveStopped(
+  inputs: TargetInputs,
+  order: MigrationOrder,
+): Promise<InitProcess | undefined> {
   const { host, runtime, record, migrationId, signal, progress } = inputs;
   progress.enter(MigrationPhase.PREPARING);
   await runtime.makeFolders();
@@ -46,6 +50,11 @@ export async function receiveStopped(inputs: TargetInputs, order: MigrationOrder
   volumes[Symbol.dispose]();
   const receivedAt = performance.now();
   inputs.setStatus({ kind: "restoring", migrationId, stage: "received" });
+  if (order.stoppedWith !== undefined) {
+    progress.enter(MigrationPhase.RESTORED);
+    await inputs.switched();
+    return undefined;
+  }
   const init = await runtime.create(record, signal);
   progress.figures({ restoreMs: performance.now() - receivedAt });
   progress.enter(MigrationPhase.RESTORED);

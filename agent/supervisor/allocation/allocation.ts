@@ -27,6 +27,7 @@ import {
   nextStep,
   type Observation,
   restartInMs,
+  staysStopped,
   type Step,
 } from "../../model/next-step.ts";
 import { type ContainerRecord, mayResumeAlone } from "../../model/record.ts";
@@ -47,6 +48,7 @@ import { CurrentStep } from "./current-step.ts";
 
 /** Pause before a failed step is tried again: the reason may pass. */
 const RETRY_MS = 1_000;
+const NEVER_RAN = "the container has no files on this host: start it, or remove it";
 const OTHER_ORDERS = "it is being moved, stopped or removed; try again afterwards";
 
 /**
@@ -354,6 +356,7 @@ export class Allocation {
     return {
       record: this.#container.record,
       begunCheckpoint: this.#checkpointing.begun,
+      sentMigration: this.#account.sent,
       failedMigrations: this.#account.failed,
       nowMs: Date.now(),
     };
@@ -408,6 +411,14 @@ export class Allocation {
         return await this.#lifecycle.giveUp(this.#health.output, this.#currentStep.signal);
       case "amend":
         return await this.#container.amend(this.#wanted().spec ?? ContainerSpec.fromPartial({}));
+      case "settle":
+        return this.#container.setStatus({
+          kind: "stopped",
+          exitCode: step.exitCode,
+          failed: false,
+          message: "",
+          startAtMs: 0,
+        });
       case "inherit":
         return this.#container.inherit(this.#wanted().epoch);
       case "none":
@@ -471,6 +482,11 @@ export class Allocation {
     if (order === undefined) return;
     const progress = this.#account.begin(migrationId, Role.SOURCE, MigrationPhase.COPYING);
     try {
+      if (order.stoppedWith !== undefined && !staysStopped(this.#wanted(), this.record))
+        throw new GodwitError(
+          "refused",
+          this.record === undefined ? NEVER_RAN : "the container is being started",
+        );
       await this.#arrival.settled;
       await this.#departure.copy(order, progress, this.#currentStep.signal);
       this.#serve();

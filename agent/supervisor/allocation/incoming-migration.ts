@@ -78,7 +78,8 @@ export class IncomingMigration {
       this.#following = following;
       const inputs = { ...this.#inputs(order), ...(following === undefined ? {} : { following }) };
       const receive = migration.mode === MigrationMode.COLD ? receiveStopped : receiveFromSource;
-      this.#runs(await receive(inputs, migration), order.progress);
+      const init = await receive(inputs, migration);
+      if (init !== undefined) this.#runs(init, order.progress);
     } catch (error) {
       this.#container.logger.warn(
         { err: error, migration: order.migrationId },

@@ -31,6 +31,11 @@ export class MigrationAccount {
     return new Set(this.#progress?.failed === true ? [this.#progress.id] : []);
   }
 
+  /** The migration for which this agent has sent everything. */
+  get sent(): string | undefined {
+    return this.#progress?.phase === MigrationPhase.DUMPED ? this.#progress.id : undefined;
+  }
+
   begin(migrationId: string, role: Role, phase: MigrationPhase): MigrationProgress {
     const { changed, id } = this.#container;
     this.#progress = new MigrationProgress(migrationId, id, role, phase, changed);
@@ -53,7 +58,8 @@ export class MigrationAccount {
     // it has sent everything, the target reports how the move goes on.
     const mayLackItsEnd = status.kind === "frozen" && status.sent === "maybe" && !order.switched;
     const isHalted = status.kind === "halted" && status.sent !== "yes" && !order.switched;
-    const isCutOff = (status.kind === "running" && order.copy) || mayLackItsEnd || isHalted;
+    const isSending = status.kind === "running" || order.stoppedWith !== undefined;
+    const isCutOff = (isSending && order.copy) || mayLackItsEnd || isHalted;
     if (desired?.role === Role.SOURCE && isCutOff)
       this.#failRestarted(order.id, Role.SOURCE, MigrationPhase.COPYING, "source's");
   }

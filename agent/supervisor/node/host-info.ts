@@ -70,6 +70,7 @@ async function featuresOf({ cgroups, config, criuNamespaces }: AgentContext): Pr
     [Feature.ownNames]: true,
     [Feature.verify]: true,
     [Feature.bootId]: true,
+    [Feature.stoppedMoves]: true,
     [Feature.encryption]: await hasWireGuard(),
     ...Object.fromEntries(lanInterfaces().map((name) => [interfaceFeature(name), true])),
     ...limits,

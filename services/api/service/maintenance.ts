@@ -37,18 +37,23 @@ export class MaintenanceService {
 
   /** Makes a plan, starts the drain and follows it to its end. The drain goes on when the client leaves. */
   async *drain(request: DrainRequest, signal: AbortSignal): AsyncGenerator<DrainStatus> {
-    const { deadlineSeconds, dryRun, evacuate = false, force, parallel, perLink = 0 } = request;
+    const { all = false, deadlineSeconds, dryRun, evacuate = false, force, parallel, perLink = 0 } = request;
     const { name } = findNode(this.#scheduler.state(), request.node);
     if (request.follow !== true) {
       const deadlineMs = deadlineSeconds * 1000;
-      const plan = await this.#withForecasts(this.#scheduler.planDrain(name, { deadlineMs, force }), signal);
+      const plan = await this.#withForecasts(
+        this.#scheduler.planDrain(name, { all, deadlineMs, force }),
+        signal,
+      );
       yield plan;
       if (dryRun) return;
       signal.throwIfAborted();
       await this.#scheduler.startDrain({
-        ...{ node: name, deadlineMs, parallel, perLink, force, evacuate },
+        ...{ node: name, all, deadlineMs, parallel, perLink, force, evacuate },
         waitConnectionsMs: request.waitConnectionsMs,
-        plan: plan.plan.filter(({ to }) => to !== "").map(({ containerId, to }) => ({ containerId, to })),
+        plan: plan.plan
+          .filter(({ containerId, to }) => containerId !== "" && to !== "")
+          .map(({ containerId, to }) => ({ containerId, to })),
       });
     }
     yield* this.#follow(name, "drainProgress", signal);

@@ -54,7 +54,7 @@ export class MigrationService {
     // A forecast takes a second to measure. It is awaited only where a blackout budget may forbid the move, or
     // where the caller asked for the forecast itself.
     const { forecast, remark, rehearsal } =
-      request.dryRun || plan.blackoutBudgetMs > 0
+      !plan.stopped && (request.dryRun || plan.blackoutBudgetMs > 0)
         ? await askForecast(this.#connection, containerId, plan, request.dryRun)
         : NO_FORECAST;
     if (forecast !== undefined && forecast.refusal !== "")
@@ -73,7 +73,7 @@ export class MigrationService {
     }
     return {
       predicted: forecast,
-      remark,
+      remark: plan.stopped ? "it is stopped, and only its files move" : remark,
       rehearsal: rehearsal ?? "",
       id: "",
       container: name,

@@ -87,6 +87,7 @@ const known = (value: number | undefined, format: (value: number) => string): st
 const ACTIONS: { readonly [action: string]: string } = {
   live: "live move",
   cold: "stop, start there",
+  copy: "copy files",
   stop: "stop",
   wait: "wait",
   stay: "stays",

@@ -26,6 +26,7 @@ export interface MoveManyOptions extends Common {
 export interface DrainOptions extends MoveManyOptions {
   readonly deadlineMs: number;
   readonly force: boolean;
+  readonly all?: boolean;
   /** In milliseconds. */
   readonly waitConnections?: number | undefined;
 }
@@ -47,12 +48,25 @@ export interface MovingMany {
 export const drainOf = (
   node: string,
   verb: "drain" | "evacuate",
-  options: Pick<DrainOptions, "parallel" | "perLink" | "dryRun" | "deadlineMs" | "force" | "waitConnections">,
+  options: Pick<
+    DrainOptions,
+    "parallel" | "perLink" | "dryRun" | "deadlineMs" | "force" | "all" | "waitConnections"
+  >,
 ): MovingMany => {
-  const { deadlineMs, dryRun, force, parallel, perLink, waitConnections: waitConnectionsMs } = options;
+  const { all, deadlineMs, dryRun, force, parallel, perLink, waitConnections: waitConnectionsMs } = options;
   const deadlineSeconds = Math.ceil(deadlineMs / 1000);
   const evacuate = verb === "evacuate";
-  const request = { node, deadlineSeconds, parallel, perLink, dryRun, force, evacuate, waitConnectionsMs };
+  const request = {
+    node,
+    all,
+    deadlineSeconds,
+    parallel,
+    perLink,
+    dryRun,
+    force,
+    evacuate,
+    waitConnectionsMs,
+  };
   return { verb, open: (api, follow, metadata) => api.stub.drain({ ...request, follow }, metadata) };
 };
 
@@ -88,7 +102,7 @@ export async function followMoves(
   let plan: readonly DrainPlanItem[] = [];
   let last: DrainStatus | undefined;
   let isBegun = false;
-  let said = 0;
+  const said = new Set<string>();
   const metadata = requestMetadata();
   const stream = followStream(() => open(api, isBegun, metadata), signal);
   for await (const status of stream) {
@@ -101,9 +115,11 @@ export async function followMoves(
     }
     isBegun = true;
     if (detach === true) break;
-    for (const item of status.moved.slice(said)) {
-      if (isWatched()) remark(`${item.container} moved to ${item.to}, ${status.remaining.length} to go`);
-      said += 1;
+    for (const item of status.moved) {
+      const move = item.migrationId || item.container;
+      if (isWatched() && !said.has(move))
+        remark(`${item.container} moved to ${item.to}, ${status.remaining.length} to go`);
+      said.add(move);
     }
   }
   if (last === undefined)
@@ -157,6 +173,7 @@ function outcomeOf(status: DrainStatus, plan: readonly DrainPlanItem[], what: st
       return `${node} is uncordoned: ${count}`;
     case "planned":
       if (plan.length > 0) return "";
+      if (status.notices.length > 0) return `${node} has no containers`;
       return what === "return" ? `nothing was evacuated from ${node}` : `${node} is empty already`;
     default:
       return `the ${what} of ${node} is running; follow it with 'godwit events -f'`;

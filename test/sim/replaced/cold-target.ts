@@ -8,7 +8,10 @@ import { context, isReachable, machineOf } from "../context.ts";
 import { within } from "./target.ts";
 import { sleep } from "./timers.ts";
 
-export async function receiveStopped(inputs: TargetInputs, order: MigrationOrder): Promise<InitProcess> {
+export async function receiveStopped(
+  inputs: TargetInputs,
+  order: MigrationOrder,
+): Promise<InitProcess | undefined> {
   const { host, runtime, record, migrationId, signal, progress } = inputs;
   const { hub, conditions, kernel, random } = context();
   const machine = machineOf(host);
@@ -25,6 +28,11 @@ export async function receiveStopped(inputs: TargetInputs, order: MigrationOrder
   machine.files.set(runtime.id, kernel.filesOf(runtime.id));
   await sleep(random.between(0, 5), signal);
   inputs.setStatus({ kind: "restoring", migrationId, stage: "received" });
+  if (order.stoppedWith !== undefined) {
+    progress.enter(MigrationPhase.RESTORED);
+    await within(inputs.switched(), signal);
+    return undefined;
+  }
   const init = await runtime.create(record, signal);
   progress.enter(MigrationPhase.RESTORED);
   await within(inputs.switched(), signal);

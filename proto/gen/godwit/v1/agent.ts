@@ -697,6 +697,8 @@ export interface MigrationOrder {
   pageSession: number;
   /** For SOURCE and TARGET: compare digests of the frozen container's memory and files before the switch. */
   verify: boolean;
+  /** Present for a cold move of a stopped container, which does not start on the target either: its exit code. */
+  stoppedWith?: number | undefined;
 }
 
 export interface MigrationReport {
@@ -4367,6 +4369,7 @@ function createBaseMigrationOrder(): MigrationOrder {
     bandwidthBytesPerSecond: 0,
     pageSession: 0,
     verify: false,
+    stoppedWith: undefined,
   };
 }
 
@@ -4401,6 +4404,9 @@ export const MigrationOrder: MessageFns<MigrationOrder> = {
     }
     if (message.verify !== false) {
       writer.uint32(3840).bool(message.verify);
+    }
+    if (message.stoppedWith !== undefined) {
+      writer.uint32(4160).int32(message.stoppedWith);
     }
     return writer;
   },
@@ -4498,6 +4504,14 @@ export const MigrationOrder: MessageFns<MigrationOrder> = {
             message.verify = reader.bool();
             continue;
           }
+          case 520: {
+            if (tag !== 4160) {
+              break;
+            }
+
+            message.stoppedWith = reader.int32();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -4542,6 +4556,11 @@ export const MigrationOrder: MessageFns<MigrationOrder> = {
         ? globalThis.Number(object.page_session)
         : 0,
       verify: isSet(object.verify) ? globalThis.Boolean(object.verify) : false,
+      stoppedWith: isSet(object.stoppedWith)
+        ? globalThis.Number(object.stoppedWith)
+        : isSet(object.stopped_with)
+        ? globalThis.Number(object.stopped_with)
+        : undefined,
     };
   },
 
@@ -4577,6 +4596,9 @@ export const MigrationOrder: MessageFns<MigrationOrder> = {
     if (message.verify !== false) {
       obj.verify = message.verify;
     }
+    if (message.stoppedWith !== undefined) {
+      obj.stoppedWith = Math.round(message.stoppedWith);
+    }
     return obj;
   },
 
@@ -4595,6 +4617,7 @@ export const MigrationOrder: MessageFns<MigrationOrder> = {
     message.bandwidthBytesPerSecond = object.bandwidthBytesPerSecond ?? 0;
     message.pageSession = object.pageSession ?? 0;
     message.verify = object.verify ?? false;
+    message.stoppedWith = object.stoppedWith ?? undefined;
     return message;
   },
 };

@@ -716,7 +716,11 @@ export interface DrainRequest {
     | boolean
     | undefined;
   /** Longest wait, after the last move, for connections that go through the node. Absent: the default. */
-  waitConnectionsMs?: number | undefined;
+  waitConnectionsMs?:
+    | number
+    | undefined;
+  /** Stopped containers and unused volumes move too. A volume is listed as the container "volume NAME". */
+  all?: boolean | undefined;
 }
 
 export interface ReturnRequest {
@@ -745,7 +749,7 @@ export interface DrainStatus {
 export interface DrainPlanItem {
   container: string;
   containerId: string;
-  /** live|cold|stop|wait|stay */
+  /** live|cold|copy|stop|wait|stay */
   action: string;
   to: string;
   /** Why the container is not moved live, or not at all. For wait: what it waits for. */
@@ -8522,6 +8526,7 @@ function createBaseDrainRequest(): DrainRequest {
     evacuate: undefined,
     follow: undefined,
     waitConnectionsMs: undefined,
+    all: undefined,
   };
 }
 
@@ -8553,6 +8558,9 @@ export const DrainRequest: MessageFns<DrainRequest> = {
     }
     if (message.waitConnectionsMs !== undefined) {
       writer.uint32(3200).uint32(message.waitConnectionsMs);
+    }
+    if (message.all !== undefined) {
+      writer.uint32(4160).bool(message.all);
     }
     return writer;
   },
@@ -8642,6 +8650,14 @@ export const DrainRequest: MessageFns<DrainRequest> = {
             message.waitConnectionsMs = reader.uint32();
             continue;
           }
+          case 520: {
+            if (tag !== 4160) {
+              break;
+            }
+
+            message.all = reader.bool();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -8681,6 +8697,7 @@ export const DrainRequest: MessageFns<DrainRequest> = {
         : isSet(object.wait_connections_ms)
         ? globalThis.Number(object.wait_connections_ms)
         : undefined,
+      all: isSet(object.all) ? globalThis.Boolean(object.all) : undefined,
     };
   },
 
@@ -8713,6 +8730,9 @@ export const DrainRequest: MessageFns<DrainRequest> = {
     if (message.waitConnectionsMs !== undefined) {
       obj.waitConnectionsMs = Math.round(message.waitConnectionsMs);
     }
+    if (message.all !== undefined) {
+      obj.all = message.all;
+    }
     return obj;
   },
 
@@ -8730,6 +8750,7 @@ export const DrainRequest: MessageFns<DrainRequest> = {
     message.evacuate = object.evacuate ?? undefined;
     message.follow = object.follow ?? undefined;
     message.waitConnectionsMs = object.waitConnectionsMs ?? undefined;
+    message.all = object.all ?? undefined;
     return message;
   },
 };

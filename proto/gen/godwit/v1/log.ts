@@ -779,7 +779,11 @@ export interface DrainStarted {
     | boolean
     | undefined;
   /** Longest wait, after the last move, for connections that go through the node. Absent: the default. */
-  waitConnectionsMs?: number | undefined;
+  waitConnectionsMs?:
+    | number
+    | undefined;
+  /** Stopped containers and unused volumes move too. */
+  all?: boolean | undefined;
 }
 
 export interface DrainPlan {
@@ -974,7 +978,11 @@ export interface MigrationStarted {
     | number
     | undefined;
   /** The operator's choice for this move. Absent: the container's setting applies, else the cluster's. */
-  verify?: boolean | undefined;
+  verify?:
+    | boolean
+    | undefined;
+  /** The container is stopped, and only its files move. */
+  stopped?: boolean | undefined;
 }
 
 export interface MigrationSwitched {
@@ -1378,7 +1386,21 @@ export interface Drain {
   plan?: DrainPlan | undefined;
   perLink?: number | undefined;
   evacuate?: boolean | undefined;
-  waitConnectionsMs?: number | undefined;
+  waitConnectionsMs?:
+    | number
+    | undefined;
+  /** Present if stopped containers and unused volumes move too. */
+  all?: DrainedVolumes | undefined;
+}
+
+/** The moves of unused volumes that a drain has begun, oldest first. */
+export interface DrainedVolumes {
+  moves: DrainedVolume[];
+}
+
+export interface DrainedVolume {
+  name: string;
+  to: string;
 }
 
 /** Nodes from which the container was evacuated and to which it has not returned, the first one first. */
@@ -1602,7 +1624,11 @@ export interface Migration {
     | boolean
     | undefined;
   /** Present when a setting asks for verification and the move is made without it. */
-  whyUnverified?: string | undefined;
+  whyUnverified?:
+    | string
+    | undefined;
+  /** Present if the container is stopped and only its files move: its exit code. */
+  stoppedWith?: number | undefined;
 }
 
 /** Changes the settings of a container that still has the spec `before`; see UpdateContainerRequest. */
@@ -6460,6 +6486,7 @@ function createBaseDrainStarted(): DrainStarted {
     perLink: undefined,
     evacuate: undefined,
     waitConnectionsMs: undefined,
+    all: undefined,
   };
 }
 
@@ -6491,6 +6518,9 @@ export const DrainStarted: MessageFns<DrainStarted> = {
     }
     if (message.waitConnectionsMs !== undefined) {
       writer.uint32(3200).uint32(message.waitConnectionsMs);
+    }
+    if (message.all !== undefined) {
+      writer.uint32(4160).bool(message.all);
     }
     return writer;
   },
@@ -6580,6 +6610,14 @@ export const DrainStarted: MessageFns<DrainStarted> = {
             message.waitConnectionsMs = reader.uint32();
             continue;
           }
+          case 520: {
+            if (tag !== 4160) {
+              break;
+            }
+
+            message.all = reader.bool();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -6619,6 +6657,7 @@ export const DrainStarted: MessageFns<DrainStarted> = {
         : isSet(object.wait_connections_ms)
         ? globalThis.Number(object.wait_connections_ms)
         : undefined,
+      all: isSet(object.all) ? globalThis.Boolean(object.all) : undefined,
     };
   },
 
@@ -6651,6 +6690,9 @@ export const DrainStarted: MessageFns<DrainStarted> = {
     if (message.waitConnectionsMs !== undefined) {
       obj.waitConnectionsMs = Math.round(message.waitConnectionsMs);
     }
+    if (message.all !== undefined) {
+      obj.all = message.all;
+    }
     return obj;
   },
 
@@ -6668,6 +6710,7 @@ export const DrainStarted: MessageFns<DrainStarted> = {
     message.perLink = object.perLink ?? undefined;
     message.evacuate = object.evacuate ?? undefined;
     message.waitConnectionsMs = object.waitConnectionsMs ?? undefined;
+    message.all = object.all ?? undefined;
     return message;
   },
 };
@@ -8931,6 +8974,7 @@ function createBaseMigrationStarted(): MigrationStarted {
     returnId: undefined,
     settingsAtMs: undefined,
     verify: undefined,
+    stopped: undefined,
   };
 }
 
@@ -8983,6 +9027,9 @@ export const MigrationStarted: MessageFns<MigrationStarted> = {
     }
     if (message.verify !== undefined) {
       writer.uint32(3840).bool(message.verify);
+    }
+    if (message.stopped !== undefined) {
+      writer.uint32(4160).bool(message.stopped);
     }
     return writer;
   },
@@ -9128,6 +9175,14 @@ export const MigrationStarted: MessageFns<MigrationStarted> = {
             message.verify = reader.bool();
             continue;
           }
+          case 520: {
+            if (tag !== 4160) {
+              break;
+            }
+
+            message.stopped = reader.bool();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -9186,6 +9241,7 @@ export const MigrationStarted: MessageFns<MigrationStarted> = {
         ? globalThis.Number(object.settings_at_ms)
         : undefined,
       verify: isSet(object.verify) ? globalThis.Boolean(object.verify) : undefined,
+      stopped: isSet(object.stopped) ? globalThis.Boolean(object.stopped) : undefined,
     };
   },
 
@@ -9239,6 +9295,9 @@ export const MigrationStarted: MessageFns<MigrationStarted> = {
     if (message.verify !== undefined) {
       obj.verify = message.verify;
     }
+    if (message.stopped !== undefined) {
+      obj.stopped = message.stopped;
+    }
     return obj;
   },
 
@@ -9267,6 +9326,7 @@ export const MigrationStarted: MessageFns<MigrationStarted> = {
     message.returnId = object.returnId ?? undefined;
     message.settingsAtMs = object.settingsAtMs ?? undefined;
     message.verify = object.verify ?? undefined;
+    message.stopped = object.stopped ?? undefined;
     return message;
   },
 };
@@ -15056,6 +15116,7 @@ function createBaseDrain(): Drain {
     perLink: undefined,
     evacuate: undefined,
     waitConnectionsMs: undefined,
+    all: undefined,
   };
 }
 
@@ -15093,6 +15154,9 @@ export const Drain: MessageFns<Drain> = {
     }
     if (message.waitConnectionsMs !== undefined) {
       writer.uint32(3200).uint32(message.waitConnectionsMs);
+    }
+    if (message.all !== undefined) {
+      DrainedVolumes.encode(message.all, writer.uint32(4162).fork()).join();
     }
     return writer;
   },
@@ -15198,6 +15262,14 @@ export const Drain: MessageFns<Drain> = {
             message.waitConnectionsMs = reader.uint32();
             continue;
           }
+          case 520: {
+            if (tag !== 4162) {
+              break;
+            }
+
+            message.all = DrainedVolumes.decode(reader, reader.uint32());
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -15243,6 +15315,7 @@ export const Drain: MessageFns<Drain> = {
         : isSet(object.wait_connections_ms)
         ? globalThis.Number(object.wait_connections_ms)
         : undefined,
+      all: isSet(object.all) ? DrainedVolumes.fromJSON(object.all) : undefined,
     };
   },
 
@@ -15281,6 +15354,9 @@ export const Drain: MessageFns<Drain> = {
     if (message.waitConnectionsMs !== undefined) {
       obj.waitConnectionsMs = Math.round(message.waitConnectionsMs);
     }
+    if (message.all !== undefined) {
+      obj.all = DrainedVolumes.toJSON(message.all);
+    }
     return obj;
   },
 
@@ -15300,6 +15376,163 @@ export const Drain: MessageFns<Drain> = {
     message.perLink = object.perLink ?? undefined;
     message.evacuate = object.evacuate ?? undefined;
     message.waitConnectionsMs = object.waitConnectionsMs ?? undefined;
+    message.all = (object.all !== undefined && object.all !== null)
+      ? DrainedVolumes.fromPartial(object.all)
+      : undefined;
+    return message;
+  },
+};
+
+function createBaseDrainedVolumes(): DrainedVolumes {
+  return { moves: [] };
+}
+
+export const DrainedVolumes: MessageFns<DrainedVolumes> = {
+  encode(message: DrainedVolumes, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    for (const v of message.moves) {
+      DrainedVolume.encode(v!, writer.uint32(10).fork()).join();
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): DrainedVolumes {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseDrainedVolumes();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.moves.push(DrainedVolume.decode(reader, reader.uint32()));
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  fromJSON(object: any): DrainedVolumes {
+    return {
+      moves: globalThis.Array.isArray(object?.moves) ? object.moves.map((e: any) => DrainedVolume.fromJSON(e)) : [],
+    };
+  },
+
+  toJSON(message: DrainedVolumes): unknown {
+    const obj: any = {};
+    if (message.moves?.length) {
+      obj.moves = message.moves.map((e) => DrainedVolume.toJSON(e));
+    }
+    return obj;
+  },
+
+  create(base?: DeepPartial<DrainedVolumes>): DrainedVolumes {
+    return DrainedVolumes.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<DrainedVolumes>): DrainedVolumes {
+    const message = createBaseDrainedVolumes();
+    message.moves = object.moves?.map((e) => DrainedVolume.fromPartial(e)) || [];
+    return message;
+  },
+};
+
+function createBaseDrainedVolume(): DrainedVolume {
+  return { name: "", to: "" };
+}
+
+export const DrainedVolume: MessageFns<DrainedVolume> = {
+  encode(message: DrainedVolume, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.name !== "") {
+      writer.uint32(10).string(message.name);
+    }
+    if (message.to !== "") {
+      writer.uint32(18).string(message.to);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): DrainedVolume {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseDrainedVolume();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.name = reader.string();
+            continue;
+          }
+          case 2: {
+            if (tag !== 18) {
+              break;
+            }
+
+            message.to = reader.string();
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  fromJSON(object: any): DrainedVolume {
+    return {
+      name: isSet(object.name) ? globalThis.String(object.name) : "",
+      to: isSet(object.to) ? globalThis.String(object.to) : "",
+    };
+  },
+
+  toJSON(message: DrainedVolume): unknown {
+    const obj: any = {};
+    if (message.name !== "") {
+      obj.name = message.name;
+    }
+    if (message.to !== "") {
+      obj.to = message.to;
+    }
+    return obj;
+  },
+
+  create(base?: DeepPartial<DrainedVolume>): DrainedVolume {
+    return DrainedVolume.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<DrainedVolume>): DrainedVolume {
+    const message = createBaseDrainedVolume();
+    message.name = object.name ?? "";
+    message.to = object.to ?? "";
     return message;
   },
 };
@@ -17617,6 +17850,7 @@ function createBaseMigration(): Migration {
     trace: undefined,
     verify: undefined,
     whyUnverified: undefined,
+    stoppedWith: undefined,
   };
 }
 
@@ -17702,6 +17936,9 @@ export const Migration: MessageFns<Migration> = {
     }
     if (message.whyUnverified !== undefined) {
       writer.uint32(3850).string(message.whyUnverified);
+    }
+    if (message.stoppedWith !== undefined) {
+      writer.uint32(4160).int32(message.stoppedWith);
     }
     return writer;
   },
@@ -17935,6 +18172,14 @@ export const Migration: MessageFns<Migration> = {
             message.whyUnverified = reader.string();
             continue;
           }
+          case 520: {
+            if (tag !== 4160) {
+              break;
+            }
+
+            message.stoppedWith = reader.int32();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -18032,6 +18277,11 @@ export const Migration: MessageFns<Migration> = {
         : isSet(object.why_unverified)
         ? globalThis.String(object.why_unverified)
         : undefined,
+      stoppedWith: isSet(object.stoppedWith)
+        ? globalThis.Number(object.stoppedWith)
+        : isSet(object.stopped_with)
+        ? globalThis.Number(object.stopped_with)
+        : undefined,
     };
   },
 
@@ -18118,6 +18368,9 @@ export const Migration: MessageFns<Migration> = {
     if (message.whyUnverified !== undefined) {
       obj.whyUnverified = message.whyUnverified;
     }
+    if (message.stoppedWith !== undefined) {
+      obj.stoppedWith = Math.round(message.stoppedWith);
+    }
     return obj;
   },
 
@@ -18163,6 +18416,7 @@ export const Migration: MessageFns<Migration> = {
       : undefined;
     message.verify = object.verify ?? undefined;
     message.whyUnverified = object.whyUnverified ?? undefined;
+    message.stoppedWith = object.stoppedWith ?? undefined;
     return message;
   },
 };

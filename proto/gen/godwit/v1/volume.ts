@@ -154,6 +154,8 @@ export interface VolumeMoveBegun {
   name: string;
   id: string;
   node: string;
+  /** The drain of the volume's node that moves it. */
+  drainId?: string | undefined;
 }
 
 /** Without an error, the target has the volume from now on. */
@@ -1125,7 +1127,7 @@ export const VolumeReplicaSet: MessageFns<VolumeReplicaSet> = {
 };
 
 function createBaseVolumeMoveBegun(): VolumeMoveBegun {
-  return { name: "", id: "", node: "" };
+  return { name: "", id: "", node: "", drainId: undefined };
 }
 
 export const VolumeMoveBegun: MessageFns<VolumeMoveBegun> = {
@@ -1138,6 +1140,9 @@ export const VolumeMoveBegun: MessageFns<VolumeMoveBegun> = {
     }
     if (message.node !== "") {
       writer.uint32(26).string(message.node);
+    }
+    if (message.drainId !== undefined) {
+      writer.uint32(4162).string(message.drainId);
     }
     return writer;
   },
@@ -1179,6 +1184,14 @@ export const VolumeMoveBegun: MessageFns<VolumeMoveBegun> = {
             message.node = reader.string();
             continue;
           }
+          case 520: {
+            if (tag !== 4162) {
+              break;
+            }
+
+            message.drainId = reader.string();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -1196,6 +1209,11 @@ export const VolumeMoveBegun: MessageFns<VolumeMoveBegun> = {
       name: isSet(object.name) ? globalThis.String(object.name) : "",
       id: isSet(object.id) ? globalThis.String(object.id) : "",
       node: isSet(object.node) ? globalThis.String(object.node) : "",
+      drainId: isSet(object.drainId)
+        ? globalThis.String(object.drainId)
+        : isSet(object.drain_id)
+        ? globalThis.String(object.drain_id)
+        : undefined,
     };
   },
 
@@ -1210,6 +1228,9 @@ export const VolumeMoveBegun: MessageFns<VolumeMoveBegun> = {
     if (message.node !== "") {
       obj.node = message.node;
     }
+    if (message.drainId !== undefined) {
+      obj.drainId = message.drainId;
+    }
     return obj;
   },
 
@@ -1221,6 +1242,7 @@ export const VolumeMoveBegun: MessageFns<VolumeMoveBegun> = {
     message.name = object.name ?? "";
     message.id = object.id ?? "";
     message.node = object.node ?? "";
+    message.drainId = object.drainId ?? undefined;
     return message;
   },
 };
