@@ -1,6 +1,7 @@
 /** The scheduler's interface for services, available as `scheduler.services`. */
 
 import type { ServiceSpec } from "../proto/gen/godwit/v1/service.ts";
+import type { VolumePlan } from "./plan/service-volumes.ts";
 
 export interface ServiceApplication {
   readonly spec: ServiceSpec;
@@ -13,7 +14,7 @@ export interface ServiceApplication {
 
 export type ServiceChangeKind = "scale" | "in-place" | "rolling" | "resume";
 
-export interface ServicePlan {
+export interface ServicePlan extends VolumePlan {
   readonly name: string;
   readonly action: "create" | "update" | "none";
   readonly how: readonly ServiceChangeKind[];

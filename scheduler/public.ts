@@ -128,6 +128,8 @@ export interface NodeRuntime {
   readonly fenceClosed: boolean;
   /** Whether the node had read its latest orders when it last reported. */
   readonly isCurrent: boolean;
+  /** Whether `load` counts all kept files: the node has reported, and has no container that the log has forgotten. */
+  readonly hasCountedKept?: () => boolean;
   readonly load: Load;
   /** Digests of the images that are unpacked on the node. */
   readonly images: readonly string[];
@@ -252,7 +254,8 @@ export interface Scheduler extends AsyncDisposable, FailoverOperations, Checkpoi
   changes(signal: AbortSignal): AsyncIterable<void>;
 
   addImage(image: Image): Promise<void>;
-  removeImage(name: string): Promise<void>;
+  /** @param keepsContent only the name goes, and the image stays under its digest */
+  removeImage(name: string, keepsContent?: true): Promise<void>;
 
   /**
    * Resolves `spec.imageDigest` from `spec.image`. A container for which there is no room is recorded and

@@ -42,6 +42,8 @@ export const SINCE = {
   verification: 14,
   storageFences: 14,
   stoppedMoves: 14,
+  keptImages: 14,
+  serviceVolumes: 14,
   backupIdentities: 14,
 } as const;
 
@@ -150,6 +152,9 @@ const NEWER_FIELDS: { readonly [C in Case as C["$case"]]?: readonly [keyof C["va
   backupEnded: ["series", SINCE.backupIdentities],
   volumeChanged: ["rewound", SINCE.backupIdentities],
   nodeFenced: ["holdsWriters", SINCE.storageFences],
+  imageAdded: ["keepsImages", SINCE.keptImages],
+  containerRemoved: ["keepsImages", SINCE.keptImages],
+  serviceContainerAmended: ["amendsVolumes", SINCE.serviceVolumes],
   containerRestored: ["checksRoom", SINCE.checkedRoom],
   containerReverted: ["checksRoom", SINCE.checkedRoom],
   keptCopyRestored: ["checksRoom", SINCE.checkedRoom],

@@ -94,10 +94,13 @@ export class Operations {
 
   async addImage(image: Image): Promise<void> {
     checkImage(image);
-    await this.#propose(command("imageAdded", { image: imageForAll(image, this.#logVersion()) }));
+    await this.#propose(
+      command("imageAdded", { image: imageForAll(image, this.#logVersion()), keepsImages: true }),
+    );
   }
-  async removeImage(name: string): Promise<void> {
-    await this.#propose(command("imageRemoved", { name }));
+  async removeImage(name: string, keepsContent?: true): Promise<void> {
+    if (keepsContent) checkUpgraded(this.#logVersion(), SINCE.keptImages);
+    await this.#propose(command("imageRemoved", { name, keepsContent }));
   }
 
   async createContainer(given: ContainerSpec): Promise<Pick<Container, "id">> {

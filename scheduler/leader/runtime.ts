@@ -18,6 +18,7 @@ export const runtimeOf = (cluster: Cluster, reports: Reports | undefined, nowMs:
         leaseMs: reports.leaseLeftMs(name, nowMs),
         fenceClosed: seen?.report.fenceClosed === true,
         isCurrent: seen?.current === true && !cluster.touched.has(name),
+        hasCountedKept: () => seen?.allocations.keys().every((id) => id in cluster.state.containers) === true,
         load: loadOf(seen),
         images: [...(seen?.images ?? [])],
       };

@@ -394,8 +394,8 @@ export class RunningScheduler implements Scheduler {
   addImage(image: Image): Promise<void> {
     return this.#operations.addImage(image);
   }
-  removeImage(name: string): Promise<void> {
-    return this.#operations.removeImage(name);
+  removeImage(name: string, keepsContent?: true): Promise<void> {
+    return this.#operations.removeImage(name, keepsContent);
   }
   createContainer(spec: ContainerSpec): Promise<Pick<Container, "id">> {
     return this.#operations.createContainer(spec);

@@ -13,13 +13,21 @@ import { sameValue, templateChange } from "../model/service-policy.ts";
 import { command } from "../plan/command.ts";
 import { disruptionsAllowed, PlannedDisruptions } from "../plan/disruption.ts";
 import type { ServiceApplication, ServiceChangeKind, ServicePlan, Services } from "../public-services.ts";
+import { planVolumes } from "../plan/service-volumes.ts";
 import { creationRefusal } from "../plan/services.ts";
 import { isAvailable } from "../state/availability.ts";
 import type { Cluster } from "../state/cluster.ts";
 import type { Outcome } from "../state/rejection.ts";
 import { secretsCheck } from "../state/apply-secret.ts";
 import { allow } from "./allow.ts";
-import { checkKnownToAll, hasSandboxes, withDiskQuota, withNetworking } from "./log-version-check.ts";
+import {
+  checkKnownToAll,
+  checkUpgraded,
+  hasSandboxes,
+  SINCE,
+  withDiskQuota,
+  withNetworking,
+} from "./log-version-check.ts";
 import { asRequested, isRequestDone } from "./request.ts";
 
 const changeKinds = (service: Service, before: ServiceSpec, after: ServiceSpec): ServiceChangeKind[] => {
@@ -95,8 +103,10 @@ export class ServiceOperations implements Services {
     return applications.map(({ spec }) => {
       const after = this.#resolved(spec);
       const service = this.#cluster.state.services[spec.name];
+      const ofVolumes = planVolumes(this.#cluster, service?.spec, after);
+      if (ofVolumes.volumes.length > 0) checkUpgraded(this.#logVersion(), SINCE.serviceVolumes);
       if (service?.spec === undefined)
-        return { name: spec.name, action: "create", how: [], version: 0, after };
+        return { name: spec.name, action: "create", how: [], version: 0, after, ...ofVolumes };
       if (service.removing)
         throw new GodwitError(
           "refused",
@@ -105,19 +115,25 @@ export class ServiceOperations implements Services {
       const before = structuredClone(service.spec);
       const how = changeKinds(service, before, after);
       const action = how.length === 0 ? "none" : "update";
-      return { name: spec.name, action, how, version: service.version, before, after };
+      return { name: spec.name, action, how, version: service.version, before, after, ...ofVolumes };
     });
   }
 
   async apply(applications: readonly ServiceApplication[]): Promise<ServicePlan[]> {
     const plans = this.plan(applications);
-    const services = plans.flatMap(({ action, after, version }, at) => {
+    const services = plans.flatMap(({ action, after, version, volumes }, at) => {
       const expectedVersion = applications[at]?.expectedVersion ?? version;
       // An unchanged service is checked too if another version is expected: somebody may have
       // changed it since the caller looked.
-      return action === "none" && expectedVersion === version ? [] : [{ spec: after, expectedVersion }];
+      return action === "none" && volumes.length === 0 && expectedVersion === version
+        ? []
+        : [{ spec: after, expectedVersion }];
     });
-    if (services.length > 0) await this.#propose(command("servicesApplied", { services }));
+    const list = plans.flatMap(({ volumes }) => volumes);
+    if (services.length > 0)
+      await this.#propose(
+        command("servicesApplied", { services, ...(list.length > 0 && { volumes: { list } }) }),
+      );
     return plans;
   }
 

@@ -84,5 +84,10 @@ export type TemplateChange = "none" | "in-place" | "rolling";
 export const templateChange = (before: ContainerSpec, after: ContainerSpec): TemplateChange => {
   const changed = changedFields(before, after).filter((key) => !OWN.has(key));
   if (changed.length === 0) return "none";
-  return changed.every((key) => IN_PLACE.has(key)) ? "in-place" : "rolling";
+  const mounts = ({ volumes }: ContainerSpec) =>
+    volumes.map((mount) => ({ ...mount, sizeBytes: 0, copies: 0 }));
+  // The size and the copies belong to the volume, and change beneath its container.
+  const isInPlace = (key: string): boolean =>
+    IN_PLACE.has(key) || (key === "volumes" && sameValue(mounts(before), mounts(after)));
+  return changed.every(isInPlace) ? "in-place" : "rolling";
 };

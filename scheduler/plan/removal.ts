@@ -33,6 +33,6 @@ export const planRemovals = (cluster: Cluster, observed: ObservedCluster): Comma
     const container = cluster.state.containers[id];
     if (container === undefined) return [];
     return holders(cluster, container).every((name) => isGone(cluster, observed, container, name))
-      ? command("containerRemoved", { id })
+      ? command("containerRemoved", { id, keepsImages: true })
       : [];
   });

@@ -292,7 +292,7 @@ const planService = (look: Look): Command[] => {
   const amended = isRolling
     ? members.amendable
         .filter(({ migrationId }) => migrationId === "")
-        .map(({ id }) => command("serviceContainerAmended", { id, revision }))
+        .map(({ id }) => command("serviceContainerAmended", { id, revision, amendsVolumes: true }))
     : [];
   const fitted = members.active.length > wanted ? shrink(look) : grow(look);
   const replaced = isRolling && fitted.length === 0 ? nextBatch(look) : [];

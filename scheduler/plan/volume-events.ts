@@ -19,6 +19,10 @@ export const volumeHappenings = (command: Command["command"]): Happening[] => {
       ];
       return [happening("volume.changed", name, changes.filter(Boolean).join(", "))];
     }
+    case "servicesApplied":
+      return (command.value.volumes?.list ?? []).flatMap((value) =>
+        volumeHappenings({ $case: "volumeChanged", value }),
+      );
     case "volumeRemoved":
       return [happening("volume.removed", command.value.name)];
     case "volumeReplicaSet":

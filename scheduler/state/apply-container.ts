@@ -182,7 +182,7 @@ export const containerRemoveRequested = (
 
 export const containerRemoved = (
   cluster: Cluster,
-  { id }: ContainerRemoved,
+  { id, keepsImages }: ContainerRemoved,
   { atMs }: ApplyContext,
 ): Outcome => {
   const { state } = cluster;
@@ -198,6 +198,7 @@ export const containerRemoved = (
   if (container.nominatedNode !== "") cluster.news.freed.add(container.nominatedNode);
   delete state.containers[id];
   state.freeAddresses.push(hostOf(container.address));
+  if (keepsImages) state.keepsImages = true;
   if (container.spec !== undefined) dropUnusedReplaced(cluster, container.spec.imageDigest);
   return undefined;
 };

@@ -17,22 +17,26 @@ export const imageOf = <I extends { readonly digest: string }>(
   return named?.digest === spec.imageDigest ? named : cluster.state.images[spec.imageDigest];
 };
 
-/** Keeps an image whose name was taken over under its digest, for as long as a container needs it. */
-const keepReplaced = (cluster: Cluster, replaced: Image): void => {
-  if (!cluster.index.imageUsers.has(replaced.digest)) return;
-  cluster.state.images[replaced.digest] = { ...replaced, name: replaced.digest };
+const keepUnderDigest = ({ state }: Cluster, image: Image): void => {
+  state.images[image.digest] = { ...image, name: image.digest };
 };
+
+/** Earlier versions dropped an image without a name together with its last container. The API does that now. */
+const mayBeNeeded = ({ index, state }: Cluster, digest: string): boolean =>
+  state.keepsImages === true || index.imageUsers.has(digest);
 
 export const dropUnusedReplaced = (cluster: Cluster, digest: string): void => {
-  if (!cluster.index.imageUsers.has(digest)) delete cluster.state.images[digest];
+  if (!mayBeNeeded(cluster, digest)) delete cluster.state.images[digest];
 };
 
-export const imageAdded = (cluster: Cluster, { image }: ImageAdded): Outcome => {
+export const imageAdded = (cluster: Cluster, { image, keepsImages }: ImageAdded): Outcome => {
   if (image === undefined) return reject("invalid", "no image given");
   const invalid = outcomeOf(() => checkImage(image));
   if (invalid !== undefined) return invalid;
   const known = cluster.state.images[image.name];
-  if (known !== undefined && known.digest !== image.digest) keepReplaced(cluster, known);
+  if (keepsImages) cluster.state.keepsImages = true;
+  if (known !== undefined && known.digest !== image.digest && mayBeNeeded(cluster, known.digest))
+    keepUnderDigest(cluster, known);
   cluster.state.images[image.name] = image;
   if (known?.digest === image.digest && JSON.stringify(known.layers) !== JSON.stringify(image.layers))
     touchUsers(cluster, image.digest);
@@ -66,12 +70,16 @@ const usersOf = (cluster: Cluster, image: Image): string[] => {
   return names;
 };
 
-export const imageRemoved = (cluster: Cluster, { name }: ImageRemoved): Outcome => {
+export const imageRemoved = (cluster: Cluster, { keepsContent, name }: ImageRemoved): Outcome => {
   const image = cluster.state.images[name];
   if (image === undefined) return reject("not-found", `there is no image ${name}`);
   const users = usersOf(cluster, image);
   if (users.length > 0)
     return reject("refused", `image ${name} is used by ${someOf(users.toSorted())}: remove them first`);
   delete cluster.state.images[name];
+  if (keepsContent) {
+    cluster.state.keepsImages = true;
+    keepUnderDigest(cluster, image);
+  }
   return undefined;
 };

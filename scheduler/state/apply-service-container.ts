@@ -6,7 +6,7 @@ import {
   type ServiceContainerCreated,
   type ServiceContainerRetired,
 } from "../../proto/gen/godwit/v1/log.ts";
-import { templateChange } from "../model/service-policy.ts";
+import { sameValue, templateChange } from "../model/service-policy.ts";
 import { containerCreated, touch } from "./apply-container.ts";
 import { nameOf, reindex, type Cluster } from "./cluster.ts";
 import { reject, type ApplyContext, type Outcome } from "./rejection.ts";
@@ -47,7 +47,7 @@ export const serviceContainerRetired = (cluster: Cluster, { id }: ServiceContain
 
 export const serviceContainerAmended = (
   cluster: Cluster,
-  { id, revision }: ServiceContainerAmended,
+  { amendsVolumes, id, revision }: ServiceContainerAmended,
 ): Outcome => {
   const container = cluster.state.containers[id];
   if (container === undefined) return reject("not-found", `there is no container ${id}`);
@@ -60,7 +60,8 @@ export const serviceContainerAmended = (
     return reject("refused", `${nameOf(container)} is being removed`);
   if (container.migrationId !== "") return reject("refused", `${nameOf(container)} is being moved`);
   const { name, node } = container.spec;
-  if (templateChange(container.spec, template) === "rolling")
+  const hasOtherVolumes = !amendsVolumes && !sameValue(container.spec.volumes, template.volumes);
+  if (hasOtherVolumes || templateChange(container.spec, template) === "rolling")
     return reject("refused", `${nameOf(container)} must be replaced to take over the change`);
   reindex(cluster, container, () => {
     container.spec = cluster.index.templates.compact({ ...template, name, node });

@@ -14,12 +14,15 @@ import {
 } from "../../proto/gen/godwit/v1/log.ts";
 import type { ServiceSpec } from "../../proto/gen/godwit/v1/service.ts";
 import type { ContainerSpec } from "../../proto/gen/godwit/v1/spec.ts";
+import type { VolumeChanged } from "../../proto/gen/godwit/v1/volume.ts";
 import { checkServiceSpec } from "../model/service-check.ts";
 import { sameValue, templateChange, updateRules } from "../model/service-policy.ts";
 import { giveServiceAddress, networksCheck } from "./addresses.ts";
 import { dropUnusedReplaced, imageOf } from "./apply-image.ts";
+import { volumeChanged } from "./apply-volume.ts";
 import { reindexService, type Cluster } from "./cluster.ts";
 import { outcomeOf, reject, type ApplyContext, type Outcome } from "./rejection.ts";
+import { changeVolume } from "./volumes.ts";
 
 /** Number of revisions that are kept, so that a service can be rolled back to them. */
 const MAX_HISTORY = 10;
@@ -119,11 +122,32 @@ const create = (cluster: Cluster, spec: ServiceSpec, atMs: number): void => {
   });
 };
 
+/** Makes all of the changes or none. None may drop a replica, which could not be undone. */
+const changeVolumes = (
+  cluster: Cluster,
+  changes: readonly VolumeChanged[],
+  context: ApplyContext,
+): Outcome => {
+  const undo: (() => void)[] = [];
+  for (const change of changes) {
+    const volume = cluster.state.volumes[change.name];
+    const { copies = 0, sizeBytes = 0 } = volume ?? {};
+    const refused = volumeChanged(cluster, change, context);
+    if (refused !== undefined) {
+      for (const step of undo.toReversed()) step();
+      return reject(refused.code, `cannot change the volume ${change.name}: ${refused.message}`);
+    }
+    if (volume !== undefined) undo.push(() => changeVolume(cluster, volume, { copies, sizeBytes }));
+  }
+  return undefined;
+};
+
 export const servicesApplied = (
   cluster: Cluster,
-  { services }: ServicesApplied,
-  { atMs }: ApplyContext,
+  { services, volumes }: ServicesApplied,
+  context: ApplyContext,
 ): Outcome => {
+  const { atMs } = context;
   if (services.length === 0) return reject("invalid", "no service given");
   const names = new Set<string>();
   for (const one of services) {
@@ -136,6 +160,8 @@ export const servicesApplied = (
   const added = services.filter(({ spec }) => cluster.state.services[spec?.name ?? ""] === undefined);
   if (Object.keys(cluster.state.services).length + added.length > MAX_SERVICES)
     return reject("exhausted", `a cluster can have at most ${MAX_SERVICES} services`);
+  const refused = changeVolumes(cluster, volumes?.list ?? [], context);
+  if (refused !== undefined) return refused;
   for (const { spec } of services) {
     if (spec === undefined) continue;
     const service = cluster.state.services[spec.name];

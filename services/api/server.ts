@@ -10,6 +10,7 @@ import type { Scheduler } from "../../scheduler/mod.ts";
 import { Repository } from "./backup/repository.ts";
 import { Calls } from "./calls.ts";
 import type { BackupConfig, ListenAddress, TlsFiles } from "./config.ts";
+import { ImageRemoval } from "./image/image-removal.ts";
 import { LayerLedger, type LayerObjects } from "./image/layer-ledger.ts";
 import type { PieceSource } from "./image/serve-pieces.ts";
 import { SpoolFolder } from "./image/spool.ts";
@@ -102,7 +103,8 @@ export async function startApi(options: ApiOptions): Promise<Api> {
   const spool = await SpoolFolder.open(options.dataDir, options.maxImageBytes);
   const ledger = new LayerLedger(options.layers, logger);
   const settings = { spool, ledger, logger, maxImageBytes: options.maxImageBytes, nowMs };
-  const images = new ImageService(scheduler, settings, options.layers);
+  const removal = new ImageRemoval(scheduler, () => new KeptService(scheduler, connection).list());
+  const images = new ImageService(scheduler, settings, options.layers, removal);
   const gate = new LeaderGate(scheduler, stopping.signal);
   const nodes = new NodeService(scheduler, gate, {
     godwit: options.version,
@@ -145,9 +147,9 @@ export async function startApi(options: ApiOptions): Promise<Api> {
     history: calls.glance(async () => samples.history()),
     ...accessHandlers(calls, new AccessService({ scheduler, callers, audit, nowMs })),
     ...secretHandlers(calls, new SecretService(scheduler, sealKey)),
-    ...snapshotHandlers(calls, new SnapshotService(copying)),
+    ...snapshotHandlers(calls, new SnapshotService(copying, removal)),
     ...backupHandlers(calls, backups),
-    ...handlers(calls, scheduler, connection, images, nodes),
+    ...handlers(calls, scheduler, connection, { images, nodes, volumes }),
     ...volumeHandlers(calls, volumes),
     ...networkHandlers(calls, new NetworkService(scheduler)),
     ...balanceHandlers(calls, new BalanceService(scheduler, nowMs)),
@@ -176,6 +178,7 @@ export async function startApi(options: ApiOptions): Promise<Api> {
   const collecting = images.collectUnused(stopping.signal).catch((error: unknown) => {
     logger.error({ err: error }, "unused layers are no longer deleted; the next start deletes them");
   });
+  void removal.keepSweeping(logger, stopping.signal);
   const scheduling = backups.keepSchedule(() => gate.term, stopping.signal);
 
   const owned = stack.move();
@@ -211,11 +214,10 @@ function handlers(
   calls: Calls,
   scheduler: Scheduler,
   connection: NatsConnection,
-  images: ImageService,
-  nodes: NodeService,
+  { images, nodes, volumes }: { images: ImageService; nodes: NodeService; volumes: VolumeService },
 ): Partial<GodwitServer> {
   const containers = new ContainerService(scheduler);
-  const services = new ServiceService(scheduler);
+  const services = new ServiceService(scheduler, volumes);
   const planned = calls.unary((request: ApplyServicesRequest) => services.apply(request));
   const applied = calls.change((request: ApplyServicesRequest) => services.apply(request));
   const checkpoints = new CheckpointService(scheduler);

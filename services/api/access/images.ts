@@ -1,6 +1,7 @@
 /** Decides who may see and replace an image. An image that holds a container's files belongs to its project. */
 
 import { GodwitError } from "../../../proto/contract/error.ts";
+import { snapshotOfImage } from "../../../proto/contract/snapshots.ts";
 import type { Image } from "../../../proto/gen/godwit/v1/spec.ts";
 import type { Scheduler } from "../../../scheduler/mod.ts";
 import type { ImageRecord } from "../view/image.ts";
@@ -19,6 +20,8 @@ export function checkImageName(scheduler: Pick<Scheduler, "state">, name: string
   const known = scheduler.state().images[name];
   if (known === undefined) return;
   if (!seesImage(known)) throw new GodwitError("exists", `the name ${name} is taken: choose another`);
+  if (snapshotOfImage(name) !== undefined)
+    throw new GodwitError("exists", `${name} is a snapshot, which is never replaced: choose another name`);
   demand(known.project, undefined, `replacing the image ${name}`);
 }
 

@@ -19,6 +19,7 @@ import { addImageTo, checkImageName, seesImage } from "../access/images.ts";
 import { demand, may, projectFor } from "../access/scope.ts";
 import { findImage } from "../find.ts";
 import { exportImage } from "../image/export.ts";
+import type { ImageRemoval } from "../image/image-removal.ts";
 import type { PieceSource } from "../image/serve-pieces.ts";
 import { importImage, type ImportSettings } from "../image/import.ts";
 import { imageInfo, type ImageRecord, referencedLayers } from "../view/image.ts";
@@ -33,8 +34,10 @@ export class ImageService {
   readonly #settings: ImportSettings;
   readonly #store: PieceSource;
   readonly #logger: Logger;
+  readonly #removal: ImageRemoval;
 
-  constructor(scheduler: Scheduler, settings: ImportSettings, store: PieceSource) {
+  constructor(scheduler: Scheduler, settings: ImportSettings, store: PieceSource, removal: ImageRemoval) {
+    this.#removal = removal;
     this.#store = store;
     this.#scheduler = scheduler;
     this.#settings = settings;
@@ -57,6 +60,7 @@ export class ImageService {
       signal,
     );
     // If the name stood for another image before, that image's layers may be unused now.
+    if (before.length > 0) await this.#removal.sweep().catch(() => undefined); // the next sweep tries again
     await this.#collect(before);
     if (hasHints(image.config) && !hasHints(this.#scheduler.state().images[image.name]?.config))
       notices.push(
@@ -82,9 +86,9 @@ export class ImageService {
     const { name, project } = findImage(this.#scheduler.state(), request.name);
     demand(project);
     const layers = this.#layersOf(name);
-    await this.#scheduler.removeImage(name);
+    const notice = await this.#removal.remove(name);
     await this.#collect(layers);
-    return {};
+    return { notice };
   }
 
   /**

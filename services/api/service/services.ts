@@ -21,11 +21,14 @@ import type { LookUpOptions } from "../../../proto/contract/lookup.ts";
 import { projectOfSpec } from "../../../proto/contract/rights.ts";
 import { containerInfo } from "../view/container.ts";
 import { serviceChange, serviceInfo } from "../view/service.ts";
+import type { VolumeService } from "./volumes.ts";
 
 export class ServiceService {
   readonly #scheduler: Scheduler;
+  readonly #volumes: Pick<VolumeService, "checkSize">;
 
-  constructor(scheduler: Scheduler) {
+  constructor(scheduler: Scheduler, volumes: Pick<VolumeService, "checkSize">) {
+    this.#volumes = volumes;
     this.#scheduler = scheduler;
   }
 
@@ -40,9 +43,10 @@ export class ServiceService {
       if (spec === undefined) throw new GodwitError("invalid", "the request has a service without a spec");
       return { spec: this.#admit(spec), ...(expectedVersion === undefined ? {} : { expectedVersion }) };
     });
-    const plans = dryRun
-      ? this.#scheduler.services.plan(applications)
-      : await this.#scheduler.services.apply(applications);
+    const planned = this.#scheduler.services.plan(applications);
+    for (const { name, sizeBytes } of planned.flatMap(({ volumes }) => volumes))
+      await this.#volumes.checkSize(name, sizeBytes);
+    const plans = dryRun ? planned : await this.#scheduler.services.apply(applications);
     return { services: plans.map(serviceChange) };
   }
 

@@ -20,6 +20,7 @@ import type { Scheduler } from "../../../scheduler/mod.ts";
 import { addImageTo, seesImage } from "../access/images.ts";
 import { demand, ownName } from "../access/scope.ts";
 import { findContainer, findNode } from "../find.ts";
+import type { ImageRemoval } from "../image/image-removal.ts";
 import type { ImportSettings } from "../image/import.ts";
 import type { PieceSource } from "../image/serve-pieces.ts";
 import { commitContainer } from "./commit.ts";
@@ -34,10 +35,17 @@ export interface Copying {
   readonly volumes: VolumeService;
 }
 
+function withWords(error: unknown, words: string): unknown {
+  const { code, message } = GodwitError.from(error);
+  return words === "" ? error : new GodwitError(code, message + words, { cause: error });
+}
+
 export class SnapshotService {
   readonly #copying: Copying;
+  readonly #images: ImageRemoval;
 
-  constructor(copying: Copying) {
+  constructor(copying: Copying, images: ImageRemoval) {
+    this.#images = images;
     this.#copying = copying;
   }
 
@@ -82,15 +90,24 @@ export class SnapshotService {
     const exists = (): boolean => Object.hasOwn(scheduler.state().images, image);
     if (exists()) throw new GodwitError("exists", `${container} has a snapshot ${name} already`);
     await volumes.checkSnapshots(own, name, false);
-    let isTakenByOther = false;
+    let isSettled = false;
+    /** Resolves with words about what stays. */
+    const undo = async (): Promise<string> => {
+      if (isSettled || exists()) return "";
+      isSettled = true;
+      return await volumes.dropSnapshots(own, name).then(
+        () => "",
+        () => `; its volumes may have the snapshot ${name}: remove that with "godwit volume snapshot rm"`,
+      );
+    };
     try {
       yield* commitContainer(this.#copying, { nameOrId: id, image, config: undefined }, signal, name);
     } catch (error) {
-      isTakenByOther = GodwitError.from(error).code === "exists";
-      throw error;
+      // With "exists", the volumes' snapshots are those of another call.
+      isSettled = GodwitError.from(error).code === "exists";
+      throw withWords(error, await undo());
     } finally {
-      // If this fails too, "volume snapshot rm" removes them.
-      if (!exists() && !isTakenByOther) await volumes.dropSnapshots(own, name).catch(() => undefined);
+      await undo(); // the client may have gone
     }
   }
 
@@ -100,8 +117,17 @@ export class SnapshotService {
     const image = this.#imageOf(container, request.name);
     scheduler.backups.checkRevert(id);
     await volumes.checkSnapshots(own, request.name, true);
-    for (const { name } of own) await volumes.changeSnapshot("restore", { name, snapshot: request.name });
-    await scheduler.backups.revert(id, image);
+    const restored: string[] = [];
+    try {
+      for (const { name } of own) {
+        await volumes.changeSnapshot("restore", { name, snapshot: request.name });
+        restored.push(name);
+      }
+      await scheduler.backups.revert(id, image);
+    } catch (error) {
+      const half = `; of ${container}, only the volumes ${restored.join(", ")} were restored: restore it again before you start it`;
+      throw withWords(error, restored.length === 0 ? "" : half);
+    }
   }
 
   async remove(request: SnapshotRequest): Promise<void> {
@@ -112,8 +138,13 @@ export class SnapshotService {
         ? { container: left, own: [] }
         : this.#container(request.container);
     const image = this.#imageOf(container, request.name);
-    await volumes.dropSnapshots(own, request.name);
-    await scheduler.removeImage(image);
+    this.#images.check(image);
+    try {
+      await volumes.dropSnapshots(own, request.name);
+      await this.#images.remove(image);
+    } catch (error) {
+      throw withWords(error, own.length === 0 ? "" : "; the snapshot may be incomplete now: remove it again");
+    }
   }
 
   async copy(request: CopySnapshotRequest, signal: AbortSignal): Promise<CopySnapshotResponse> {

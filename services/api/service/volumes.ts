@@ -231,7 +231,8 @@ export class VolumeService {
       if (data.length > 0) yield { data };
   }
 
-  async update({ copies, name, sizeBytes }: UpdateVolumeRequest): Promise<VolumeInfo> {
+  /** Refuses a size that is less than the volume holds. */
+  async checkSize(name: string, sizeBytes: number | undefined): Promise<void> {
     const volume = this.find(name);
     if (sizeBytes !== undefined && sizeBytes < volume.sizeBytes && volume.node !== "") {
       const { usedBytes = 0 } = await this.#ask(volume);
@@ -241,6 +242,11 @@ export class VolumeService {
           `${volume.name} holds ${Math.ceil(usedBytes / 2 ** 20)} MiB, which is more than that: delete files or snapshots first`,
         );
     }
+  }
+
+  async update({ copies, name, sizeBytes }: UpdateVolumeRequest): Promise<VolumeInfo> {
+    const volume = this.find(name);
+    await this.checkSize(volume.name, sizeBytes);
     await this.#scheduler.volumes.change({ name: volume.name, sizeBytes, copies, imported: false });
     return await this.#info(this.find(volume.name));
   }

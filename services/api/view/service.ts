@@ -82,11 +82,8 @@ export function serviceInfo(
 /** Sorts "web-2" before "web-10". */
 const compare = (a: string, b: string): number => a.length - b.length || (a < b ? -1 : a > b ? 1 : 0);
 
-export const serviceChange = ({ action, after, before, how, name, version }: ServicePlan): ServiceChange => ({
-  name,
-  action,
+export const serviceChange = ({ before, how, ...plan }: ServicePlan): ServiceChange => ({
+  ...plan,
   how: [...how],
-  version,
   before,
-  after,
 });

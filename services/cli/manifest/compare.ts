@@ -4,6 +4,8 @@
  */
 
 import type { ServiceChange } from "../../../proto/gen/godwit/v1/api.ts";
+import type { VolumeChanged } from "../../../proto/gen/godwit/v1/volume.ts";
+import { formatBytes } from "../quantity.ts";
 import type { Plain } from "../settings/plain.ts";
 import { serviceFields } from "./document.ts";
 
@@ -72,7 +74,15 @@ const HOW: Readonly<Record<string, string>> = {
 };
 
 /** Returns "~ web: containers replaced" and a line for each changed field. */
-export const changeLines = (change: ServiceChange): string[] => {
+const volumeLine = ({ copies, name, sizeBytes }: VolumeChanged): string =>
+  `~ volume ${name}: ${[sizeBytes && `resize to ${formatBytes(sizeBytes)}`, copies && "add a replica"].filter(Boolean).join(", ")}`;
+
+export const changeLines = (change: ServiceChange): string[] => [
+  ...serviceLines(change),
+  ...change.volumes.map(volumeLine),
+];
+
+const serviceLines = (change: ServiceChange): string[] => {
   const fields = change.action === "none" ? [] : fieldChanges(change);
   const lines = fields.map((one) => `    ${changeText(one)}`);
   switch (change.action) {
@@ -91,4 +101,5 @@ export const changeDocument = (change: ServiceChange): Record<string, unknown> =
   how: change.how,
   version: change.version,
   fields: change.action === "none" ? [] : fieldChanges(change),
+  volumes: change.volumes.map(({ copies = null, name, sizeBytes = null }) => ({ name, sizeBytes, copies })),
 });

@@ -30,7 +30,7 @@ export async function diff(file: string, options: FileOptions): Promise<void> {
   using api = await connectApi(options.api);
   const changes = await planned(api, manifest);
   show(changes, options.output);
-  if (changes.some(({ action }) => action !== "none")) throw new ExitWith(EXIT.changes);
+  if (changes.some(changesAnything)) throw new ExitWith(EXIT.changes);
 }
 
 export async function apply(file: string, options: ApplyOptions): Promise<void> {
@@ -52,7 +52,6 @@ export async function apply(file: string, options: ApplyOptions): Promise<void> 
     if (options.output === "json") printJson(changes.map(changeDocument));
     return;
   }
-  const names = changed.map(({ name }) => name);
   const hint = (): string => `the roll-out continues in the background; check it with 'godwit service ls'`;
   const infos = await waitInterruptibly(hint, (signal) =>
     Promise.all(
@@ -69,7 +68,7 @@ export async function apply(file: string, options: ApplyOptions): Promise<void> 
       EXIT.failed,
       failed.map((info) => `${info.name} is ${info.state}: ${info.message}`).join("; "),
     );
-  if (names.length === 0 && options.output !== "json") say("nothing to change");
+  if (!changes.some(changesAnything) && options.output !== "json") say("nothing to change");
 }
 
 /**
@@ -81,6 +80,9 @@ const isAsApplied = ({ spec }: ServiceInfo, change: ServiceChange | undefined): 
     template === undefined ? "" : JSON.stringify([containerFields(template), template.imageDigest]);
   return written(spec?.template) === written(change?.after?.template);
 };
+
+const changesAnything = ({ action, volumes }: ServiceChange): boolean =>
+  action !== "none" || volumes.length > 0;
 
 const summary = (info: ServiceInfo): string =>
   `${info.name} is ${info.state} at revision ${info.revision}: ${info.available} of ${info.spec?.replicas ?? 0} available`;
@@ -112,7 +114,9 @@ async function planned(api: ApiClient, { services, source }: Manifest): Promise<
     dryRun: true,
   });
   try {
-    return (await api.call("applyServices", request(services))).services;
+    const changes = (await api.call("applyServices", request(services))).services;
+    for (const notice of changes.flatMap(({ notices }) => notices)) remark(`notice: ${notice}`);
+    return changes;
   } catch (error) {
     if (!isCallFailure(error) || isUnreachable(error) || services.length === 0) throw error;
     for (const service of services) {

@@ -12,7 +12,7 @@ import { lastOf, required } from "../progress-stream.ts";
 import { formatBytes } from "../quantity.ts";
 import { remark, say } from "../say.ts";
 import { connectApi } from "../session.ts";
-import { run, type RunOptions } from "./run.ts";
+import { reportRun, type RunOptions } from "./run.ts";
 
 async function committed(api: ApiClient, request: CommitRequest): Promise<CommitProgress & { image: Image }> {
   const last = await lastOf<CommitProgress>(api, request.image, (stub) => stub.commitContainer(request));
@@ -40,6 +40,11 @@ async function copied(api: ApiClient, request: CopySnapshotRequest): Promise<Cop
   return required(files);
 }
 
+/** A clean-up that fails must not hide the outcome of the command. */
+async function orSay(cleanUp: Promise<unknown>, command: string): Promise<void> {
+  await cleanUp.catch(() => remark(`notice: could not clean up; run 'godwit ${command}'`));
+}
+
 /** Copies the present files and volumes through a snapshot, so that they are of one moment. */
 async function copiedNow(
   api: ApiClient,
@@ -50,7 +55,7 @@ async function copiedNow(
   try {
     return await copied(api, { ...request, ...snapshot });
   } finally {
-    await api.call("removeSnapshot", snapshot);
+    await orSay(api.call("removeSnapshot", snapshot), `snapshot rm ${snapshot.container} ${snapshot.name}`);
   }
 }
 
@@ -77,5 +82,12 @@ export async function clone(
   }
   if (original.ports.length > 0)
     remark(`notice: ${name} publishes no ports; 'godwit update ${name} --publish' adds them`);
-  await run({ ...spec, ...files }, options);
+  const recorded = await api.call("run", { spec: { ...spec, ...files } }).catch(async (error: unknown) => {
+    // If the container was created after all, the API refuses to remove what it uses.
+    for (const volume of files.volumes.filter(isVolume))
+      await orSay(api.call("removeVolume", { name: volume.name }), `volume rm ${volume.name}`);
+    await orSay(api.call("removeImage", { name: files.image }), `image rm ${files.image}`);
+    throw error;
+  });
+  await reportRun(api, recorded, options);
 }

@@ -10,6 +10,8 @@ import { connectApi } from "../session.ts";
 export async function pruneImages(options: { readonly api?: string; readonly yes: boolean }): Promise<void> {
   using api = await connectApi(options.api);
   const { copies, silent } = await api.call("listKept", {});
+  for (const { name, state } of (await api.call("listNodes", {})).nodes)
+    if (state === "lost") silent.push(`${name} is lost`);
   if (silent.length > 0)
     throw new GodwitError("unavailable", `cannot tell which images kept files need: ${silent.join("; ")}`);
   const needed = new Set(copies.map(({ copy }) => copy?.spec?.imageDigest));
@@ -19,7 +21,8 @@ export async function pruneImages(options: { readonly api?: string; readonly yes
       usedBy + usedByServices === 0 && !needed.has(digest) && snapshotOfImage(name) === undefined,
   );
   for (const { name, sizeBytes } of unused) {
-    if (options.yes) await api.call("removeImage", { name });
+    const { notice } = options.yes ? await api.call("removeImage", { name }) : {};
+    if (notice !== undefined) remark(`notice: ${notice}`);
     say(`${name} ${options.yes ? "removed" : "is unused"} (${formatBytes(sizeBytes)})`);
   }
   if (unused.length === 0) say("no image is unused");

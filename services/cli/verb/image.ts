@@ -79,7 +79,8 @@ export async function removeImages(
     label: ({ name }) => name,
   });
   for (const name of found) {
-    await api.call("removeImage", { name });
+    const { notice } = await api.call("removeImage", { name });
     say(`${name} removed`);
+    if (notice !== undefined) remark(`notice: ${notice}`);
   }
 }

@@ -1,15 +1,17 @@
 /** `run`: records a container and waits until it runs. */
 
 import type { ContainerInfo } from "../../../proto/gen/godwit/v1/api.ts";
-import type { ContainerSpec } from "../../../proto/gen/godwit/v1/spec.ts";
+import type { ContainerSpec, VolumeMount } from "../../../proto/gen/godwit/v1/spec.ts";
 import type { ApiClient } from "../api-client.ts";
 import { EXIT, ExitWith } from "../failure.ts";
 import { followStream } from "../follow.ts";
 import { remarkOnLimits } from "../limit-notices.ts";
 import { printJson, type OutputFormat } from "../output.ts";
+import { formatBytes } from "../quantity.ts";
 import { connectApi, waitInterruptibly } from "../session.ts";
+import { sizeText } from "../settings/plain.ts";
 import { containerDetail } from "../shape/container.ts";
-import { say } from "../say.ts";
+import { remark, say } from "../say.ts";
 
 export interface RunOptions {
   readonly api?: string;
@@ -24,9 +26,39 @@ const ROOM_IS_MADE_MS = 120_000;
 
 export async function run(spec: ContainerSpec, options: RunOptions): Promise<void> {
   using api = await connectApi(options.api);
-  const recorded = await api.call("run", { spec });
-  await remarkOnLimits(api, recorded.spec?.limits);
-  await reportStart(api, recorded, options);
+  await reportRun(api, await api.call("run", { spec }), options);
+}
+
+/** Says what has become of a new container. One that does not start stays, with its output. */
+export async function reportRun(api: ApiClient, recorded: ContainerInfo, options: RunOptions): Promise<void> {
+  const { limits, name, volumes = [] } = recorded.spec ?? {};
+  const sized = volumes.filter(({ sizeBytes }) => sizeBytes > 0);
+  await remarkOnLimits(api, limits);
+  await remarkOnVolumes(api, sized);
+  try {
+    await reportStart(api, recorded, options);
+  } catch (error) {
+    const names = sized.map((mount) => mount.name).join(", ");
+    if (error instanceof ExitWith && names !== "")
+      remark(`notice: 'godwit rm ${name}' leaves its volumes (${names}); 'godwit volume rm' removes them`);
+    throw error;
+  }
+}
+
+/** The size and the copies of a mount only count for a volume that does not exist yet. */
+async function remarkOnVolumes(api: ApiClient, mounts: readonly VolumeMount[]): Promise<void> {
+  for (const { copies, name, sizeBytes } of mounts) {
+    const { volume } = await api.call("inspectVolume", { name });
+    if (volume === undefined) continue;
+    if (volume.sizeBytes !== sizeBytes)
+      remark(
+        `notice: the volume ${name} exists, and keeps its ${formatBytes(volume.sizeBytes)}; 'godwit volume resize ${name} ${sizeText(sizeBytes)}' changes that`,
+      );
+    if (copies > 0 && volume.copies !== copies)
+      remark(
+        `notice: the volume ${name} exists, and keeps copies=${volume.copies}; 'godwit volume copies ${name} ${copies}' changes that`,
+      );
+  }
 }
 
 /** Waits until a container that was just told to start runs, unless `detach` is set, and says where it is. */

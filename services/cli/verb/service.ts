@@ -1,5 +1,6 @@
 /** `service ls`, `inspect`, `rm`, `rollback` and `scale`. */
 
+import { isVolume } from "../../../proto/contract/volumes.ts";
 import type { ServiceInfo } from "../../../proto/gen/godwit/v1/api.ts";
 import { EXIT, ExitWith, GRPC, isCallFailure } from "../failure.ts";
 import { followStream } from "../follow.ts";
@@ -9,7 +10,7 @@ import { lookUpAll } from "../several-names.ts";
 import { containerColumns } from "../shape/container.ts";
 import { serviceColumns, serviceDetail, serviceRow, serviceSummary } from "../shape/service.ts";
 import { untilRolledOut } from "./roll-out.ts";
-import { say } from "../say.ts";
+import { remark, say } from "../say.ts";
 
 interface ListOptions {
   readonly api?: string;
@@ -83,7 +84,9 @@ export async function remove(
     label: ({ name }) => name,
   });
   for (const wanted of found) {
-    const { name } = await api.call("removeService", { name: wanted });
+    const { name, spec } = await api.call("removeService", { name: wanted });
+    if (spec?.template?.volumes.some(isVolume))
+      remark(`notice: the volumes of ${name} stay; 'godwit volume ls' lists them`);
     if (options.detach) {
       say(`${name}: removal requested`);
       continue;

@@ -133,6 +133,7 @@ import {
   RemoveVolumeRequest,
   RemoveVolumeResponse,
   UpdateVolumeRequest,
+  VolumeChanged,
   VolumeInfo,
   VolumeSnapshotRequest,
 } from "./volume.ts";
@@ -253,7 +254,9 @@ export interface RemoveImageRequest {
   name: string;
 }
 
+/** notice: why the image stays under its digest for now. */
 export interface RemoveImageResponse {
+  notice?: string | undefined;
 }
 
 export interface RunRequest {
@@ -824,7 +827,13 @@ export interface ServiceChange {
     | ServiceSpec
     | undefined;
   /** includes the digest of its image */
-  after: ServiceSpec | undefined;
+  after:
+    | ServiceSpec
+    | undefined;
+  /** Changes to the volumes of its replicas, whatever `action` says. */
+  volumes: VolumeChanged[];
+  /** Each names a volume that keeps more than the service asks for. */
+  notices: string[];
 }
 
 export interface ServiceRef {
@@ -2668,11 +2677,14 @@ export const RemoveImageRequest: MessageFns<RemoveImageRequest> = {
 };
 
 function createBaseRemoveImageResponse(): RemoveImageResponse {
-  return {};
+  return { notice: undefined };
 }
 
 export const RemoveImageResponse: MessageFns<RemoveImageResponse> = {
-  encode(_: RemoveImageResponse, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+  encode(message: RemoveImageResponse, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.notice !== undefined) {
+      writer.uint32(4162).string(message.notice);
+    }
     return writer;
   },
 
@@ -2689,6 +2701,14 @@ export const RemoveImageResponse: MessageFns<RemoveImageResponse> = {
       while (reader.pos < end) {
         const tag = reader.uint32();
         switch (tag >>> 3) {
+          case 520: {
+            if (tag !== 4162) {
+              break;
+            }
+
+            message.notice = reader.string();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -2701,20 +2721,24 @@ export const RemoveImageResponse: MessageFns<RemoveImageResponse> = {
     }
   },
 
-  fromJSON(_: any): RemoveImageResponse {
-    return {};
+  fromJSON(object: any): RemoveImageResponse {
+    return { notice: isSet(object.notice) ? globalThis.String(object.notice) : undefined };
   },
 
-  toJSON(_: RemoveImageResponse): unknown {
+  toJSON(message: RemoveImageResponse): unknown {
     const obj: any = {};
+    if (message.notice !== undefined) {
+      obj.notice = message.notice;
+    }
     return obj;
   },
 
   create(base?: DeepPartial<RemoveImageResponse>): RemoveImageResponse {
     return RemoveImageResponse.fromPartial(base ?? {});
   },
-  fromPartial(_: DeepPartial<RemoveImageResponse>): RemoveImageResponse {
+  fromPartial(object: DeepPartial<RemoveImageResponse>): RemoveImageResponse {
     const message = createBaseRemoveImageResponse();
+    message.notice = object.notice ?? undefined;
     return message;
   },
 };
@@ -9968,7 +9992,7 @@ export const ApplyServicesResponse: MessageFns<ApplyServicesResponse> = {
 };
 
 function createBaseServiceChange(): ServiceChange {
-  return { name: "", action: "", how: [], version: 0, before: undefined, after: undefined };
+  return { name: "", action: "", how: [], version: 0, before: undefined, after: undefined, volumes: [], notices: [] };
 }
 
 export const ServiceChange: MessageFns<ServiceChange> = {
@@ -9990,6 +10014,12 @@ export const ServiceChange: MessageFns<ServiceChange> = {
     }
     if (message.after !== undefined) {
       ServiceSpec.encode(message.after, writer.uint32(50).fork()).join();
+    }
+    for (const v of message.volumes) {
+      VolumeChanged.encode(v!, writer.uint32(4162).fork()).join();
+    }
+    for (const v of message.notices) {
+      writer.uint32(4170).string(v!);
     }
     return writer;
   },
@@ -10055,6 +10085,22 @@ export const ServiceChange: MessageFns<ServiceChange> = {
             message.after = ServiceSpec.decode(reader, reader.uint32());
             continue;
           }
+          case 520: {
+            if (tag !== 4162) {
+              break;
+            }
+
+            message.volumes.push(VolumeChanged.decode(reader, reader.uint32()));
+            continue;
+          }
+          case 521: {
+            if (tag !== 4170) {
+              break;
+            }
+
+            message.notices.push(reader.string());
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -10075,6 +10121,10 @@ export const ServiceChange: MessageFns<ServiceChange> = {
       version: isSet(object.version) ? globalThis.Number(object.version) : 0,
       before: isSet(object.before) ? ServiceSpec.fromJSON(object.before) : undefined,
       after: isSet(object.after) ? ServiceSpec.fromJSON(object.after) : undefined,
+      volumes: globalThis.Array.isArray(object?.volumes)
+        ? object.volumes.map((e: any) => VolumeChanged.fromJSON(e))
+        : [],
+      notices: globalThis.Array.isArray(object?.notices) ? object.notices.map((e: any) => globalThis.String(e)) : [],
     };
   },
 
@@ -10098,6 +10148,12 @@ export const ServiceChange: MessageFns<ServiceChange> = {
     if (message.after !== undefined) {
       obj.after = ServiceSpec.toJSON(message.after);
     }
+    if (message.volumes?.length) {
+      obj.volumes = message.volumes.map((e) => VolumeChanged.toJSON(e));
+    }
+    if (message.notices?.length) {
+      obj.notices = message.notices;
+    }
     return obj;
   },
 
@@ -10116,6 +10172,8 @@ export const ServiceChange: MessageFns<ServiceChange> = {
     message.after = (object.after !== undefined && object.after !== null)
       ? ServiceSpec.fromPartial(object.after)
       : undefined;
+    message.volumes = object.volumes?.map((e) => VolumeChanged.fromPartial(e)) || [];
+    message.notices = object.notices?.map((e) => e) || [];
     return message;
   },
 };

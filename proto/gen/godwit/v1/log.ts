@@ -815,12 +815,16 @@ export interface ReturnEnded {
   outcome: string;
 }
 
+/** keeps_images: see State. */
 export interface ImageAdded {
   image: Image | undefined;
+  keepsImages?: boolean | undefined;
 }
 
+/** keeps_content: only the name goes, and the image stays under its digest. */
 export interface ImageRemoved {
   name: string;
+  keepsContent?: boolean | undefined;
 }
 
 /** How long hosts keep files of replaced copies of containers. 0: the default. */
@@ -880,8 +884,10 @@ export interface ContainerRemoveRequested {
   force: boolean;
 }
 
+/** keeps_images: see State. */
 export interface ContainerRemoved {
   id: string;
+  keepsImages?: boolean | undefined;
 }
 
 /** The container is stopped to make room for one of a higher priority, and then waits for a node again. */
@@ -1029,9 +1035,17 @@ export interface MigrationLost {
   figures: MigrationFigures | undefined;
 }
 
-/** Applies all of the services or none. */
+/**
+ * Applies all of the services or none.
+ * volumes: changes to the replicas' volumes, which are made together with the rest or not at all.
+ */
 export interface ServicesApplied {
   services: ServiceApplied[];
+  volumes?: VolumeChanges | undefined;
+}
+
+export interface VolumeChanges {
+  list: VolumeChanged[];
 }
 
 /** expected_version: the service's version when the change was decided. 0: the service did not exist. */
@@ -1082,10 +1096,14 @@ export interface ServiceContainerRetired {
   id: string;
 }
 
-/** The container takes over those changes of the service's present template that need no restart. */
+/**
+ * The container takes over those changes of the service's present template that need no restart.
+ * amends_volumes: the revision may differ in the sizes and copies of its volumes.
+ */
 export interface ServiceContainerAmended {
   id: string;
   revision: number;
+  amendsVolumes?: boolean | undefined;
 }
 
 /** Replaces all settings of the balancer. It also ends a pause and resets the count of misses. */
@@ -1178,7 +1196,14 @@ export interface State {
   /** see secretKey in proto/contract/secrets.ts */
   secrets: { [key: string]: Secret };
   /** See VerifyMovesSet. Absent: never set, which means off. */
-  verifyMoves?: boolean | undefined;
+  verifyMoves?:
+    | boolean
+    | undefined;
+  /**
+   * An image that has lost its name stays under its digest until an ImageRemoved, because the log does not know which
+   * kept files need it. The first command with this field turns that on.
+   */
+  keepsImages?: boolean | undefined;
 }
 
 export interface State_NodesEntry {
@@ -7209,13 +7234,16 @@ export const ReturnEnded: MessageFns<ReturnEnded> = {
 };
 
 function createBaseImageAdded(): ImageAdded {
-  return { image: undefined };
+  return { image: undefined, keepsImages: undefined };
 }
 
 export const ImageAdded: MessageFns<ImageAdded> = {
   encode(message: ImageAdded, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
     if (message.image !== undefined) {
       Image.encode(message.image, writer.uint32(10).fork()).join();
+    }
+    if (message.keepsImages !== undefined) {
+      writer.uint32(4160).bool(message.keepsImages);
     }
     return writer;
   },
@@ -7241,6 +7269,14 @@ export const ImageAdded: MessageFns<ImageAdded> = {
             message.image = Image.decode(reader, reader.uint32());
             continue;
           }
+          case 520: {
+            if (tag !== 4160) {
+              break;
+            }
+
+            message.keepsImages = reader.bool();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -7254,13 +7290,23 @@ export const ImageAdded: MessageFns<ImageAdded> = {
   },
 
   fromJSON(object: any): ImageAdded {
-    return { image: isSet(object.image) ? Image.fromJSON(object.image) : undefined };
+    return {
+      image: isSet(object.image) ? Image.fromJSON(object.image) : undefined,
+      keepsImages: isSet(object.keepsImages)
+        ? globalThis.Boolean(object.keepsImages)
+        : isSet(object.keeps_images)
+        ? globalThis.Boolean(object.keeps_images)
+        : undefined,
+    };
   },
 
   toJSON(message: ImageAdded): unknown {
     const obj: any = {};
     if (message.image !== undefined) {
       obj.image = Image.toJSON(message.image);
+    }
+    if (message.keepsImages !== undefined) {
+      obj.keepsImages = message.keepsImages;
     }
     return obj;
   },
@@ -7271,18 +7317,22 @@ export const ImageAdded: MessageFns<ImageAdded> = {
   fromPartial(object: DeepPartial<ImageAdded>): ImageAdded {
     const message = createBaseImageAdded();
     message.image = (object.image !== undefined && object.image !== null) ? Image.fromPartial(object.image) : undefined;
+    message.keepsImages = object.keepsImages ?? undefined;
     return message;
   },
 };
 
 function createBaseImageRemoved(): ImageRemoved {
-  return { name: "" };
+  return { name: "", keepsContent: undefined };
 }
 
 export const ImageRemoved: MessageFns<ImageRemoved> = {
   encode(message: ImageRemoved, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
     if (message.name !== "") {
       writer.uint32(10).string(message.name);
+    }
+    if (message.keepsContent !== undefined) {
+      writer.uint32(4160).bool(message.keepsContent);
     }
     return writer;
   },
@@ -7308,6 +7358,14 @@ export const ImageRemoved: MessageFns<ImageRemoved> = {
             message.name = reader.string();
             continue;
           }
+          case 520: {
+            if (tag !== 4160) {
+              break;
+            }
+
+            message.keepsContent = reader.bool();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -7321,13 +7379,23 @@ export const ImageRemoved: MessageFns<ImageRemoved> = {
   },
 
   fromJSON(object: any): ImageRemoved {
-    return { name: isSet(object.name) ? globalThis.String(object.name) : "" };
+    return {
+      name: isSet(object.name) ? globalThis.String(object.name) : "",
+      keepsContent: isSet(object.keepsContent)
+        ? globalThis.Boolean(object.keepsContent)
+        : isSet(object.keeps_content)
+        ? globalThis.Boolean(object.keeps_content)
+        : undefined,
+    };
   },
 
   toJSON(message: ImageRemoved): unknown {
     const obj: any = {};
     if (message.name !== "") {
       obj.name = message.name;
+    }
+    if (message.keepsContent !== undefined) {
+      obj.keepsContent = message.keepsContent;
     }
     return obj;
   },
@@ -7338,6 +7406,7 @@ export const ImageRemoved: MessageFns<ImageRemoved> = {
   fromPartial(object: DeepPartial<ImageRemoved>): ImageRemoved {
     const message = createBaseImageRemoved();
     message.name = object.name ?? "";
+    message.keepsContent = object.keepsContent ?? undefined;
     return message;
   },
 };
@@ -8066,13 +8135,16 @@ export const ContainerRemoveRequested: MessageFns<ContainerRemoveRequested> = {
 };
 
 function createBaseContainerRemoved(): ContainerRemoved {
-  return { id: "" };
+  return { id: "", keepsImages: undefined };
 }
 
 export const ContainerRemoved: MessageFns<ContainerRemoved> = {
   encode(message: ContainerRemoved, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
     if (message.id !== "") {
       writer.uint32(10).string(message.id);
+    }
+    if (message.keepsImages !== undefined) {
+      writer.uint32(4160).bool(message.keepsImages);
     }
     return writer;
   },
@@ -8098,6 +8170,14 @@ export const ContainerRemoved: MessageFns<ContainerRemoved> = {
             message.id = reader.string();
             continue;
           }
+          case 520: {
+            if (tag !== 4160) {
+              break;
+            }
+
+            message.keepsImages = reader.bool();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -8111,13 +8191,23 @@ export const ContainerRemoved: MessageFns<ContainerRemoved> = {
   },
 
   fromJSON(object: any): ContainerRemoved {
-    return { id: isSet(object.id) ? globalThis.String(object.id) : "" };
+    return {
+      id: isSet(object.id) ? globalThis.String(object.id) : "",
+      keepsImages: isSet(object.keepsImages)
+        ? globalThis.Boolean(object.keepsImages)
+        : isSet(object.keeps_images)
+        ? globalThis.Boolean(object.keeps_images)
+        : undefined,
+    };
   },
 
   toJSON(message: ContainerRemoved): unknown {
     const obj: any = {};
     if (message.id !== "") {
       obj.id = message.id;
+    }
+    if (message.keepsImages !== undefined) {
+      obj.keepsImages = message.keepsImages;
     }
     return obj;
   },
@@ -8128,6 +8218,7 @@ export const ContainerRemoved: MessageFns<ContainerRemoved> = {
   fromPartial(object: DeepPartial<ContainerRemoved>): ContainerRemoved {
     const message = createBaseContainerRemoved();
     message.id = object.id ?? "";
+    message.keepsImages = object.keepsImages ?? undefined;
     return message;
   },
 };
@@ -9918,13 +10009,16 @@ export const MigrationLost: MessageFns<MigrationLost> = {
 };
 
 function createBaseServicesApplied(): ServicesApplied {
-  return { services: [] };
+  return { services: [], volumes: undefined };
 }
 
 export const ServicesApplied: MessageFns<ServicesApplied> = {
   encode(message: ServicesApplied, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
     for (const v of message.services) {
       ServiceApplied.encode(v!, writer.uint32(10).fork()).join();
+    }
+    if (message.volumes !== undefined) {
+      VolumeChanges.encode(message.volumes, writer.uint32(4162).fork()).join();
     }
     return writer;
   },
@@ -9950,6 +10044,14 @@ export const ServicesApplied: MessageFns<ServicesApplied> = {
             message.services.push(ServiceApplied.decode(reader, reader.uint32()));
             continue;
           }
+          case 520: {
+            if (tag !== 4162) {
+              break;
+            }
+
+            message.volumes = VolumeChanges.decode(reader, reader.uint32());
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -9967,6 +10069,7 @@ export const ServicesApplied: MessageFns<ServicesApplied> = {
       services: globalThis.Array.isArray(object?.services)
         ? object.services.map((e: any) => ServiceApplied.fromJSON(e))
         : [],
+      volumes: isSet(object.volumes) ? VolumeChanges.fromJSON(object.volumes) : undefined,
     };
   },
 
@@ -9974,6 +10077,9 @@ export const ServicesApplied: MessageFns<ServicesApplied> = {
     const obj: any = {};
     if (message.services?.length) {
       obj.services = message.services.map((e) => ServiceApplied.toJSON(e));
+    }
+    if (message.volumes !== undefined) {
+      obj.volumes = VolumeChanges.toJSON(message.volumes);
     }
     return obj;
   },
@@ -9984,6 +10090,78 @@ export const ServicesApplied: MessageFns<ServicesApplied> = {
   fromPartial(object: DeepPartial<ServicesApplied>): ServicesApplied {
     const message = createBaseServicesApplied();
     message.services = object.services?.map((e) => ServiceApplied.fromPartial(e)) || [];
+    message.volumes = (object.volumes !== undefined && object.volumes !== null)
+      ? VolumeChanges.fromPartial(object.volumes)
+      : undefined;
+    return message;
+  },
+};
+
+function createBaseVolumeChanges(): VolumeChanges {
+  return { list: [] };
+}
+
+export const VolumeChanges: MessageFns<VolumeChanges> = {
+  encode(message: VolumeChanges, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    for (const v of message.list) {
+      VolumeChanged.encode(v!, writer.uint32(10).fork()).join();
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): VolumeChanges {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseVolumeChanges();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.list.push(VolumeChanged.decode(reader, reader.uint32()));
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  fromJSON(object: any): VolumeChanges {
+    return {
+      list: globalThis.Array.isArray(object?.list) ? object.list.map((e: any) => VolumeChanged.fromJSON(e)) : [],
+    };
+  },
+
+  toJSON(message: VolumeChanges): unknown {
+    const obj: any = {};
+    if (message.list?.length) {
+      obj.list = message.list.map((e) => VolumeChanged.toJSON(e));
+    }
+    return obj;
+  },
+
+  create(base?: DeepPartial<VolumeChanges>): VolumeChanges {
+    return VolumeChanges.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<VolumeChanges>): VolumeChanges {
+    const message = createBaseVolumeChanges();
+    message.list = object.list?.map((e) => VolumeChanged.fromPartial(e)) || [];
     return message;
   },
 };
@@ -10669,7 +10847,7 @@ export const ServiceContainerRetired: MessageFns<ServiceContainerRetired> = {
 };
 
 function createBaseServiceContainerAmended(): ServiceContainerAmended {
-  return { id: "", revision: 0 };
+  return { id: "", revision: 0, amendsVolumes: undefined };
 }
 
 export const ServiceContainerAmended: MessageFns<ServiceContainerAmended> = {
@@ -10679,6 +10857,9 @@ export const ServiceContainerAmended: MessageFns<ServiceContainerAmended> = {
     }
     if (message.revision !== 0) {
       writer.uint32(16).uint32(message.revision);
+    }
+    if (message.amendsVolumes !== undefined) {
+      writer.uint32(4160).bool(message.amendsVolumes);
     }
     return writer;
   },
@@ -10712,6 +10893,14 @@ export const ServiceContainerAmended: MessageFns<ServiceContainerAmended> = {
             message.revision = reader.uint32();
             continue;
           }
+          case 520: {
+            if (tag !== 4160) {
+              break;
+            }
+
+            message.amendsVolumes = reader.bool();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -10728,6 +10917,11 @@ export const ServiceContainerAmended: MessageFns<ServiceContainerAmended> = {
     return {
       id: isSet(object.id) ? globalThis.String(object.id) : "",
       revision: isSet(object.revision) ? globalThis.Number(object.revision) : 0,
+      amendsVolumes: isSet(object.amendsVolumes)
+        ? globalThis.Boolean(object.amendsVolumes)
+        : isSet(object.amends_volumes)
+        ? globalThis.Boolean(object.amends_volumes)
+        : undefined,
     };
   },
 
@@ -10739,6 +10933,9 @@ export const ServiceContainerAmended: MessageFns<ServiceContainerAmended> = {
     if (message.revision !== 0) {
       obj.revision = Math.round(message.revision);
     }
+    if (message.amendsVolumes !== undefined) {
+      obj.amendsVolumes = message.amendsVolumes;
+    }
     return obj;
   },
 
@@ -10749,6 +10946,7 @@ export const ServiceContainerAmended: MessageFns<ServiceContainerAmended> = {
     const message = createBaseServiceContainerAmended();
     message.id = object.id ?? "";
     message.revision = object.revision ?? 0;
+    message.amendsVolumes = object.amendsVolumes ?? undefined;
     return message;
   },
 };
@@ -11085,6 +11283,7 @@ function createBaseState(): State {
     hooks: {},
     secrets: {},
     verifyMoves: undefined,
+    keepsImages: undefined,
   };
 }
 
@@ -11195,6 +11394,9 @@ export const State: MessageFns<State> = {
     });
     if (message.verifyMoves !== undefined) {
       writer.uint32(3840).bool(message.verifyMoves);
+    }
+    if (message.keepsImages !== undefined) {
+      writer.uint32(4160).bool(message.keepsImages);
     }
     return writer;
   },
@@ -11542,6 +11744,14 @@ export const State: MessageFns<State> = {
             message.verifyMoves = reader.bool();
             continue;
           }
+          case 520: {
+            if (tag !== 4160) {
+              break;
+            }
+
+            message.keepsImages = reader.bool();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -11885,6 +12095,11 @@ export const State: MessageFns<State> = {
         : isSet(object.verify_moves)
         ? globalThis.Boolean(object.verify_moves)
         : undefined,
+      keepsImages: isSet(object.keepsImages)
+        ? globalThis.Boolean(object.keepsImages)
+        : isSet(object.keeps_images)
+        ? globalThis.Boolean(object.keeps_images)
+        : undefined,
     };
   },
 
@@ -12088,6 +12303,9 @@ export const State: MessageFns<State> = {
     if (message.verifyMoves !== undefined) {
       obj.verifyMoves = message.verifyMoves;
     }
+    if (message.keepsImages !== undefined) {
+      obj.keepsImages = message.keepsImages;
+    }
     return obj;
   },
 
@@ -12268,6 +12486,7 @@ export const State: MessageFns<State> = {
       {},
     );
     message.verifyMoves = object.verifyMoves ?? undefined;
+    message.keepsImages = object.keepsImages ?? undefined;
     return message;
   },
 };

@@ -1,0 +1,60 @@
+/** Decides what applying a service does to the volumes that its replicas have already. Pure. */
+
+import { derivedName } from "../../proto/contract/full-names.ts";
+import { DEFAULT_PROJECT } from "../../proto/contract/rights.ts";
+import { isVolume } from "../../proto/contract/volumes.ts";
+import type { ServiceSpec } from "../../proto/gen/godwit/v1/service.ts";
+import type { Volume, VolumeChanged } from "../../proto/gen/godwit/v1/volume.ts";
+import { formatBytes } from "../model/quantity.ts";
+import type { Cluster } from "../state/cluster.ts";
+import { userOf } from "../state/volumes.ts";
+
+export interface VolumePlan {
+  readonly volumes: VolumeChanged[];
+  /** Each names a volume that keeps more than the service asks for. */
+  readonly notices: string[];
+}
+
+/** The volumes of replicas that were scaled away count too, because those get them back. */
+const volumesFor = (cluster: Cluster, { name, template }: ServiceSpec, mount: string): Volume[] =>
+  Object.values(cluster.state.volumes)
+    .filter(
+      (volume) =>
+        volume.name
+          .match(/\d+/g)
+          ?.some((number) => derivedName(derivedName(name, number), mount) === volume.name) &&
+        volume.project === (template?.project || DEFAULT_PROJECT) &&
+        (userOf(cluster, volume)?.service ?? name) === name,
+    )
+    .sort((a, b) => (a.name < b.name ? -1 : 1));
+
+/**
+ * A volume gets at least the size and the copies of its mount. It shrinks only if it has the size that the service
+ * asked for before, since an operator may have made it larger on purpose. It never loses its replica.
+ */
+export function planVolumes(
+  cluster: Cluster,
+  before: ServiceSpec | undefined,
+  after: ServiceSpec,
+): VolumePlan {
+  const plan: VolumePlan = { volumes: [], notices: [] };
+  for (const mount of after.template?.volumes.filter(isVolume) ?? []) {
+    const earlier = before?.template?.volumes.find((one) => isVolume(one) && one.name === mount.name);
+    for (const { copies, name, sizeBytes } of volumesFor(cluster, after, mount.name)) {
+      const isResized =
+        sizeBytes < mount.sizeBytes || (sizeBytes > mount.sizeBytes && sizeBytes === earlier?.sizeBytes);
+      const change = {
+        ...(isResized && { sizeBytes: mount.sizeBytes }),
+        ...(copies < mount.copies && { copies: mount.copies }),
+      };
+      if (Object.keys(change).length > 0) plan.volumes.push({ name, imported: false, ...change });
+      if (!isResized && sizeBytes > mount.sizeBytes)
+        plan.notices.push(
+          `the volume ${name} keeps its ${formatBytes(sizeBytes)}: "godwit volume resize" makes it smaller`,
+        );
+      if (copies > (mount.copies || 1))
+        plan.notices.push(`the volume ${name} keeps its replica: "godwit volume copies ${name} 1" drops it`);
+    }
+  }
+  return plan;
+}
