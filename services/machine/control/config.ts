@@ -51,7 +51,12 @@ export function natsConfig({ address, name }: Place, plane: Plane): object {
     listen: `${address}:${NATS_PORT}`,
     max_payload: 8 * 2 ** 20,
     tls: { handshake_first: true, ...tls },
-    jetstream: { store_dir: `${NATS_DIR}/${plane.generation}`, sync_interval: "always" },
+    jetstream: {
+      store_dir: `${NATS_DIR}/${plane.generation}`,
+      sync_interval: "always",
+      // Only the disk is the limit. The default depends on how much of it was free when the server started.
+      max_file_store: 2 ** 50,
+    },
     authorization: {
       timeout: PATIENCE_SECONDS,
       users: [{ user: SCHEDULER_USER, password, permissions }],
