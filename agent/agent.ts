@@ -43,6 +43,7 @@ import { measurePlatform } from "./runtime/platform.ts";
 import { HostNetwork } from "./runtime/network/host-network.ts";
 import { ShimClient } from "./shim/client.ts";
 import type { StreamIdentity } from "./stream/identity.ts";
+import { keptCopiesOf } from "./volumes/kept-copies.ts";
 import { Replication } from "./volumes/replication.ts";
 import { serveVolumes } from "./volumes/volume-service.ts";
 import { VolumeStore } from "./volumes/volume-store.ts";
@@ -124,7 +125,7 @@ export async function runAgent({
     }),
     pageCache: stack.use(await PageCache.open({ folder: `${config.dataDir}/held-memory`, logger })),
     kept: stack.use(KeptStore.open(`${config.dataDir}/kept`, logger)),
-    volumes: stack.use(new VolumeStore(`${config.dataDir}/volumes`, logger)),
+    volumes: stack.use(new VolumeStore(`${config.dataDir}/volumes`, config.node, logger)),
     checkpoints: stack.use(
       await CheckpointStore.open({
         folder: `${config.dataDir}/checkpoints`,
@@ -238,9 +239,9 @@ export async function runAgent({
       },
     }),
   );
-  stack.use(serveKept({ connection, node: config.node, kept: host.kept, logger }));
+  stack.use(serveKept({ connection, node: config.node, kept: keptCopiesOf(host), logger }));
   stack.use(returnMemoryAfterMoves(() => blackouts.isAnyUnderWay || node.migrationReports().length > 0));
-  stack.use(new Replication(host));
+  stack.use(new Replication(host, (volume, work) => node.whileStill(volume, work)));
   stack.use(serveVolumes(host));
   stack.use(
     serveLayers(host, (id) => {

@@ -173,6 +173,8 @@ export interface MoveRequest {
   readonly bandwidthBytesPerSecond?: number;
   /** Absent when the setting of the container, or else that of the cluster, is to decide. */
   readonly verify?: boolean | undefined;
+  /** Allows the move of a stopped container. */
+  readonly stopped?: boolean | undefined;
   /** Why the container is moved, for the log and `why`. The API passes "operator". */
   readonly reason: string;
   /** Forecast of the move by the source's agent. */
@@ -201,6 +203,8 @@ export interface NodeRemoval {
   readonly returned: readonly string[];
   /** Names of the containers that are placed again and restarted from their image. */
   readonly placedAnew: readonly string[];
+  /** Says what happens to the other containers, and to volumes without a container. */
+  readonly notices: readonly string[];
 }
 
 /**

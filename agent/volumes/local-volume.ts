@@ -1,59 +1,71 @@
 /** Keeps this host's copy of one volume in the state that its order says. */
 
-import { mkdirSync, renameSync } from "node:fs";
-
 import type { Logger } from "pino";
 
-import { GodwitError } from "../../proto/contract/error.ts";
+import { GodwitError, messageOf } from "../../proto/contract/error.ts";
 import { type VolumeMoveReport, type VolumeOrder, VolumeRole } from "../../proto/gen/godwit/v1/volume.ts";
 import { ConcurrencyLimit } from "../migration/concurrency-limit.ts";
 import { isFull, roomIn } from "../native/disk-room.ts";
 import { hasOwnFileSystem } from "../native/mountinfo.ts";
 import { unmountAndRemove, unmountBelow } from "../native/remove-tree.ts";
 import { QuotaDisk } from "../runtime/limits/quota-disk.ts";
-import { describe, outdatedMarks, type SnapshotKind } from "./snapshot-names.ts";
+import { ReplicaLink } from "./replica-link.ts";
+import { commonMoment, snapshotAt, type SnapshotKind } from "./snapshot-names.ts";
+import { type Lane, type Transfer, Transfers } from "./transfers.ts";
 import { VolumeFiles } from "./volume-files.ts";
-import { readNotes, type VolumeNotes, writeNotes } from "./volume-notes.ts";
+import { makeFolder, readNotes, renameFolder, writeNotes } from "./volume-folders.ts";
+import { mayBeUnique, type VolumeNotes } from "./volume-notes.ts";
 
 /** Reading must not change files, or it would have to be copied. Another host's device nodes must not work here. */
 const MOUNT_OPTIONS = ["noatime", "nodev"];
-const NEARLY_FULL_SHARE = 0.1;
+const ENDS_WITHIN_MS = 3_000;
 const NEVER = new AbortController().signal;
 
-/** Sending or receiving a volume. A host does one of these at a time for each volume. */
-export interface Transfer extends Disposable {
-  readonly signal: AbortSignal;
+/** The parts of its host that a volume needs. */
+export interface VolumeHost {
+  readonly node: string;
+  readonly logger: Logger;
+  readonly byId: (id: string) => LocalVolume | undefined;
+  /** Renames the folder of a kept copy to this one, if there is such a copy. */
+  readonly giveBack: (keptCopy: string, folder: string) => Promise<void>;
 }
 
 export class LocalVolume {
   readonly files: VolumeFiles;
   readonly folder: string;
   readonly logger: Logger;
-  /** For a replica: the time whose files it has; 0 means that it is not complete. */
-  copiedAtMs = 0;
+  readonly transfers = new Transfers();
+  /** For the volume's node. */
+  link = new ReplicaLink();
+  /** For a replica: its complete snapshots, oldest first. */
+  copied: readonly string[] = [];
+  /** For a replica: the sender has said that its files of `momentMs` were still the present ones at `atMs`. */
+  unchanged: { readonly momentMs: number; readonly atMs: number } | undefined;
   /** The outcome of the present move without a container; undefined until there is one. */
   moveReport: VolumeMoveReport | undefined;
   #order: VolumeOrder;
+  readonly #host: VolumeHost;
   readonly #disk: QuotaDisk;
   readonly #changes = new ConcurrencyLimit(1);
-  readonly #transfers = new ConcurrencyLimit(1);
-  /** Aborts the transfer that is under way, and those that wait for it. */
-  #transferEnd = new AbortController();
-  /** Free bytes when the present transfer began; undefined if there is none. */
-  #roomAtTransfer: number | undefined;
-  /** Role, generation and size for which the file system was last made ready. */
-  #readyFor = "";
-  #isEnforced = false;
-  #notedSettings = "";
-
+  readonly #mounts = new ConcurrencyLimit(1);
   readonly #earlier: Promise<void> | undefined;
+  /** The size with which the file system is mounted; undefined if this agent has not mounted it. */
+  #mountedBytes: number | undefined;
+  /** The order for which the file system was last made ready. */
+  #readyFor: VolumeOrder | undefined;
+  #failure = "";
+  #isEnforced = false;
+  /** This agent has seen that another host has all writes of the live files. The notes may not say so yet. */
+  #isKnownCopy: boolean;
 
   /** @param earlier resolves when nothing else works on the folder any more */
-  constructor(folder: string, order: VolumeOrder, logger: Logger, earlier?: Promise<void>) {
+  constructor(folder: string, order: VolumeOrder, host: VolumeHost, earlier?: Promise<void>) {
     this.#earlier = earlier;
     this.folder = folder;
     this.#order = order;
-    this.logger = logger.child({ volume: order.name });
+    this.#host = host;
+    this.#isKnownCopy = order.role === VolumeRole.LEAVING;
+    this.logger = host.logger.child({ volume: order.name });
     this.#disk = new QuotaDisk(folder, this.logger, MOUNT_OPTIONS);
     this.files = new VolumeFiles(this.#disk.mountPoint, folder);
   }
@@ -63,14 +75,39 @@ export class LocalVolume {
   }
 
   follow(order: VolumeOrder): void {
-    if (order.role !== this.#order.role || order.generation !== this.#order.generation)
-      this.endTransfers(`${order.name} has other orders on this host now`);
-    if (order.moveId !== this.#order.moveId) this.moveReport = undefined;
+    const before = this.#order;
     this.#order = order;
+    if (sideOf(order) !== sideOf(before) || order.generation !== before.generation) {
+      this.transfers.end(`${order.name} has other orders on this host now`);
+      this.link = new ReplicaLink();
+    }
+    if (order.migrationId !== before.migrationId) this.link.goOn();
+    if (order.moveId !== before.moveId) this.moveReport = undefined;
+    if (order.role === VolumeRole.LEAVING) this.#isKnownCopy = true;
+    if (order.role === VolumeRole.HOME) this.#isKnownCopy = false;
   }
 
   get isReady(): boolean {
-    return this.#readyFor === stateOf(this.#order);
+    return this.#readyFor !== undefined && stateOf(this.#readyFor) === stateOf(this.#order);
+  }
+
+  /** Whether this host has the volume's replica, whatever part it has in a move. */
+  get isReplica(): boolean {
+    return this.#order.replicaNode === this.#host.node;
+  }
+
+  /** Whether `copied` belongs to the volume's present generation. */
+  get hasReplicaFiles(): boolean {
+    const ready = this.#readyFor;
+    return ready?.generation === this.#order.generation && ready.role !== VolumeRole.HOME;
+  }
+
+  /** Why the files cannot be opened; empty if nothing is known against them. */
+  get fault(): string {
+    const { keptCopy, mayMake, role } = this.#order;
+    if (this.isReady) return "";
+    const isExpected = role === VolumeRole.HOME && !mayMake && keptCopy === "";
+    return isExpected && !this.#disk.exists ? this.#missing().message : this.#failure;
   }
 
   get isReadOnly(): boolean {
@@ -87,13 +124,20 @@ export class LocalVolume {
     return readNotes(this.folder);
   }
 
+  /** Writes the notes if these changes are news. */
   note(changes: Partial<VolumeNotes>): void {
     const { generation, name } = this.#order;
-    writeNotes(this.folder, { name, generation, isCopy: false, ...this.notes, ...changes });
+    const before = this.notes;
+    const after = { name, generation, isCopy: false, ...before, ...changes };
+    if (JSON.stringify(after) !== JSON.stringify(before)) writeNotes(this.folder, after);
   }
 
   usedBytes(): number | undefined {
     return this.#disk.usedBytes();
+  }
+
+  freeBytes(): number {
+    return roomIn(this.#disk.mountPoint).freeBytes;
   }
 
   /** Runs a change when the volume is as ordered, and after all earlier changes. */
@@ -101,85 +145,145 @@ export class LocalVolume {
     using _ = await this.#changes.take(NEVER);
     await this.#earlier;
     if (this.isReadOnly && !this.isInUse() && !isFull(this.folder)) {
-      this.endTransfers(`${this.#order.name} is mounted again after an I/O error`);
-      this.#readyFor = "";
+      this.transfers.end(`${this.#order.name} is mounted again after an I/O error`);
+      this.#readyFor = this.#mountedBytes = undefined;
     }
-    while (!this.isReady) await this.#makeReady(this.#order);
+    try {
+      while (!this.isReady) await this.#makeReady(this.#order);
+      this.#failure = "";
+    } catch (error) {
+      if (GodwitError.from(error).code !== "unavailable") this.#failure = messageOf(error);
+      throw error;
+    }
     return await work();
   }
 
   async #makeReady(order: VolumeOrder): Promise<void> {
-    const { generation, mayMake, name, role, sizeBytes } = order;
+    const { generation, name, role } = order;
     if (role === VolumeRole.UNSPECIFIED)
       throw new GodwitError("not-found", `${name} is no longer on this host`);
     const isHome = role === VolumeRole.HOME;
+    const isArriving = role === VolumeRole.ARRIVING && this.notes?.arrival === order.migrationId;
+    await (isHome ? this.#becomeHome(order) : this.#becomeCopy(order, isArriving));
+    this.note({
+      ...{ name, generation, isCopy: !isHome },
+      ...{ unlistedAtMs: undefined, unlistedForMs: undefined, isRemoved: undefined },
+      ...(isArriving ? {} : { arrival: undefined }),
+      ...(order.isSwitched && !isHome ? {} : { filledBy: undefined }),
+      ...(isHome ? { group: undefined } : { takenOverAtMs: undefined }),
+    });
+    this.copied = this.files.snapshots();
+    this.#isEnforced = false;
+    this.#readyFor = order;
+  }
+
+  async #becomeHome({ generation, keptCopy, mayMake }: VolumeOrder): Promise<void> {
+    if (keptCopy !== "" && this.notes === undefined) await this.#host.giveBack(keptCopy, this.folder);
+    if (!this.#disk.exists && !mayMake) throw this.#missing();
+    makeFolder(this.folder);
+    if (this.notes === undefined) this.note({ isUnused: !this.#disk.exists });
+    await this.#mount();
     const isBehind = (this.notes?.generation ?? generation) < generation;
-    // Such files may have the last writes of a host that was lost.
-    if (isBehind && !isHome) await this.#setAside();
-    const mayBeEmpty = isHome ? mayMake : role !== VolumeRole.LEAVING;
-    if (!this.#disk.exists && !mayBeEmpty) throw missing(name, this.folder);
-    mkdirSync(this.folder, { recursive: true, mode: 0o700 });
-    if (this.notes === undefined) this.note({ isUnused: isHome && !this.#disk.exists, isCopy: !isHome });
-    if (this.#readyFor === "") {
+    // A kept copy may be a replica, which has only snapshots.
+    if (isBehind || (keptCopy !== "" && !this.files.hasLive)) await this.#takeOver();
+    if (this.files.hasLive) return;
+    if (!mayMake) throw this.#missing();
+    await this.files.makeEmpty();
+  }
+
+  async #becomeCopy({ generation, peerNode, role }: VolumeOrder, isArriving: boolean): Promise<void> {
+    const { notes } = this;
+    const hasOtherHistory =
+      (notes?.generation ?? generation) < generation || (notes?.filledBy ?? peerNode) !== peerNode;
+    if (hasOtherHistory) await this.#setAside();
+    else if (notes !== undefined && mayBeUnique(notes) && !this.#isKnownCopy && !isArriving) {
+      // A move that was taken back has left the container's last writes here.
+      await this.#mount();
+      if (this.files.hasLive) await this.#setAside();
+    }
+    if (!this.#disk.exists && role === VolumeRole.LEAVING) throw this.#missing();
+    makeFolder(this.folder);
+    if (this.notes === undefined) this.note({ isUnused: false, isCopy: true });
+    await this.#mount();
+  }
+
+  async #mount(): Promise<void> {
+    using _ = await this.#mounts.take(NEVER);
+    const { sizeBytes } = this.#order;
+    if (this.#mountedBytes === undefined) {
       await this.#disk.prepare(sizeBytes, NEVER);
       await this.files.recover();
-    } else if (!this.#readyFor.endsWith(` ${sizeBytes}`)) await this.#disk.change(sizeBytes);
-    if (isBehind && isHome) await this.#takeOver();
-    if (isHome && !this.files.hasLive) {
-      if (!mayMake) throw missing(name, this.folder);
-      await this.files.makeEmpty();
-    }
-    const notes = this.notes;
-    if (notes?.isCopy === isHome || notes?.generation !== generation || notes.unlistedAtMs !== undefined)
-      this.note({ generation, isCopy: !isHome, unlistedAtMs: undefined });
-    this.countCopy();
-    this.#isEnforced = false;
-    this.#readyFor = stateOf(order);
+    } else if (this.#mountedBytes !== sizeBytes) await this.#disk.change(sizeBytes);
+    this.#mountedBytes = sizeBytes;
   }
 
-  /** Takes the age of a replica from its newest snapshot. Its sender may know that nothing has changed since. */
-  countCopy(): void {
-    const newest = this.files.snapshots().at(-1);
-    this.copiedAtMs = newest === undefined ? 0 : describe(newest).atMs;
+  /** A transfer that is ending may wait for a change of its own, so the change that waits for it must give up. */
+  async #excludeTransfers(): Promise<Disposable> {
+    return await this.transfers.exclude(AbortSignal.timeout(ENDS_WITHIN_MS)).catch(() => {
+      throw new GodwitError("unavailable", `a transfer of ${this.#order.name} has not ended yet`);
+    });
   }
 
+  /** Makes the replica's files the live ones. The volumes of a group all take those of the same moment. */
   async #takeOver(): Promise<void> {
-    using _ = await this.#transfers.take(NEVER);
-    const newest = this.files.snapshots().at(-1);
-    if (newest === undefined) throw missing(this.#order.name, this.folder);
-    await this.files.revertTo(newest);
-    this.logger.info({ snapshot: newest }, "the replica has become the volume");
+    using _ = await this.#excludeTransfers();
+    const group = (this.notes?.group ?? [])
+      .flatMap((id) => this.#host.byId(id) ?? [])
+      .filter((other) => other !== this && other.order.role === VolumeRole.HOME && other.#disk.exists);
+    for (const other of group) await other.#mount();
+    const members = [this, ...group];
+    const moment =
+      members.map(({ notes }) => notes?.takenOverAtMs).find(Boolean) ??
+      commonMoment(members.map(({ files }) => files.snapshots()));
+    const snapshots = this.files.snapshots();
+    const state = snapshotAt(snapshots, moment) ?? snapshots.at(-1);
+    if (state === undefined) throw this.#missing();
+    this.note({ takenOverAtMs: moment });
+    await this.files.revertTo(state);
+    this.logger.info({ snapshot: state }, "the replica has become the volume");
+  }
+
+  /** Makes this copy a kept one, and begins an empty one. Call it in a change. */
+  async beginAnew(): Promise<void> {
+    this.transfers.end(`the replica of ${this.#order.name} begins anew`);
+    await this.#setAside();
   }
 
   async #setAside(): Promise<void> {
-    using _ = await this.#transfers.take(NEVER);
+    using _transfers = await this.#excludeTransfers();
+    using _mounts = await this.#mounts.take(NEVER);
+    this.#readyFor = this.#mountedBytes = undefined;
     await unmountBelow(this.folder);
     const aside = `${this.folder}.replaced-${Date.now()}`;
-    renameSync(this.folder, aside);
-    this.#readyFor = "";
-    this.logger.warn(
-      { folder: aside },
-      "the volume continued on another host; its files here are kept for a while",
-    );
+    renameFolder(this.folder, aside);
+    this.logger.warn({ folder: aside }, "the volume continues without its files here, which are kept");
   }
 
-  /** Takes a snapshot, also of a full volume. The container can use the room made for that until the next `tidy`. */
-  async takeSnapshot(kind: SnapshotKind, label?: string): Promise<string> {
+  /** Call this in a change, before a move fills the volume. */
+  noteArrival(): void {
+    if (this.#order.role !== VolumeRole.ARRIVING)
+      throw new GodwitError("cancelled", `${this.#order.name} no longer moves to this host`);
+    this.note({ arrival: this.#order.migrationId });
+    this.#isKnownCopy = true;
+  }
+
+  /** Takes a snapshot, also of a full volume. The container can use the room made for that until the next `enforce`. */
+  async takeSnapshot(kind: SnapshotKind, label?: string, atMs?: number): Promise<string> {
     return await this.change(async () => {
       await this.files.prepareChange();
+      const take = (): Promise<string> => this.files.take(kind, label, atMs);
       try {
-        return await this.files.take(kind, label);
+        return await take();
       } catch (error) {
         if (GodwitError.from(error).code !== "exhausted") throw error;
       }
-      const full = new GodwitError(
-        "exhausted",
-        `the volume ${this.#order.name} is full; resize it or delete files`,
-      );
-      if (kind === "replica" && this.#order.moveId === "") throw full;
       await this.makeRoom();
-      return await this.files.take(kind, label).catch((error: unknown) => {
-        throw GodwitError.from(error).code === "exhausted" ? full : error;
+      return await take().catch((error: unknown) => {
+        if (GodwitError.from(error).code !== "exhausted") throw error;
+        throw new GodwitError(
+          "exhausted",
+          `the volume ${this.#order.name} is full; resize it or delete files`,
+        );
       });
     });
   }
@@ -199,53 +303,16 @@ export class LocalVolume {
   }
 
   /**
-   * Waits until no other transfer of the volume is under way.
+   * Waits until no other transfer of the volume is in the way.
    * @param isGuarded ends the transfer if the volume is about to run full
    */
-  async beginTransfer(given: AbortSignal, { isGuarded = true } = {}): Promise<Transfer> {
-    const signal = AbortSignal.any([given, this.#transferEnd.signal]);
-    await this.change(() => undefined);
-    const turn = await this.#transfers.take(signal);
-    this.#roomAtTransfer = isGuarded ? roomIn(this.#disk.mountPoint).freeBytes : 0;
-    return {
-      signal,
-      [Symbol.dispose]: () => {
-        this.#roomAtTransfer = undefined;
-        turn[Symbol.dispose]();
-      },
-    };
-  }
-
-  endTransfers(why: string): void {
-    this.#transferEnd.abort(new GodwitError("cancelled", why));
-    this.#transferEnd = new AbortController();
-  }
-
-  /** Enforces the volume's size, and keeps marks from taking the room that its container needs. Call it often. */
-  async tidy(): Promise<void> {
-    await this.change(async () => {
-      const { copies, moveId, name, role, sizeBytes } = this.#order;
-      await this.files.prepareChange();
-      if (this.#notedSettings !== `${sizeBytes} ${copies}` && !isFull(this.folder)) {
-        this.note({ sizeBytes, copies });
-        this.#notedSettings = `${sizeBytes} ${copies}`;
-      }
-      if (role !== VolumeRole.HOME) return;
-      const { freeBytes } = roomIn(this.#disk.mountPoint);
-      const isNearlyFull = freeBytes < NEARLY_FULL_SHARE * sizeBytes;
-      if (this.#roomAtTransfer !== undefined) {
-        if (isNearlyFull && freeBytes < this.#roomAtTransfer / 2)
-          this.endTransfers(
-            `the volume ${name} ran short of room for what is overwritten while it is copied; resize it`,
-          );
-        return;
-      }
-      // The target of a move would delete a mark that is gone here, although that is what it takes over.
-      if (moveId !== "") return;
-      const terms = { isNearlyFull, hasReplica: copies > 1, nowMs: Date.now() };
-      for (const mark of outdatedMarks(this.files.snapshots(), terms)) await this.files.drop(mark);
-      await this.enforce();
-    });
+  async beginTransfer(
+    signal: AbortSignal,
+    { isGuarded = true, lane }: { readonly isGuarded?: boolean; readonly lane?: Lane } = {},
+  ): Promise<Transfer> {
+    return await this.transfers.begin(signal, lane, () =>
+      this.change(() => (isGuarded ? this.freeBytes() : 0)),
+    );
   }
 
   async enforce(): Promise<void> {
@@ -256,18 +323,32 @@ export class LocalVolume {
   /** Unmounts the volume when nothing works on it any more. Its files stay, unless none have arrived. */
   async close(): Promise<void> {
     this.follow({ ...this.#order, role: VolumeRole.UNSPECIFIED });
+    using _transfers = await this.transfers.exclude(NEVER);
     using _changes = await this.#changes.take(NEVER);
-    using _transfers = await this.#transfers.take(NEVER);
-    const wasFilled = [VolumeRole.ARRIVING, VolumeRole.REPLICA].some((role) =>
-      this.#readyFor.startsWith(`${role} `),
+    const wasFilled = this.#readyFor !== undefined && sideOf(this.#readyFor) === VolumeRole.REPLICA;
+    if (wasFilled && !this.files.hasLive && this.files.snapshots().length === 0)
+      return await unmountAndRemove(this.folder);
+    await unmountBelow(this.folder);
+    if (this.#isKnownCopy && this.notes !== undefined) this.note({ isCopy: true, arrival: undefined });
+  }
+
+  #missing(): GodwitError {
+    return new GodwitError(
+      "corrupt",
+      `the files of the volume ${this.#order.name} are missing from ${this.folder}`,
     );
-    const isEmpty = wasFilled && !this.files.hasLive && this.files.snapshots().length === 0;
-    await (isEmpty ? unmountAndRemove(this.folder) : unmountBelow(this.folder));
   }
 }
 
-const stateOf = ({ generation, role, sizeBytes }: VolumeOrder): string =>
-  `${role} ${generation} ${sizeBytes}`;
+/** A replica goes on while its container moves to it, so these two roles count as one. */
+export const sideOf = ({ role }: VolumeOrder): VolumeRole =>
+  role === VolumeRole.ARRIVING ? VolumeRole.REPLICA : role;
 
-const missing = (name: string, folder: string): GodwitError =>
-  new GodwitError("corrupt", `the files of the volume ${name} are missing from ${folder}`);
+/** Returns the parts of an order for which a copy has to be made ready. */
+const stateOf = ({ generation, isSwitched, migrationId, peerNode, role, sizeBytes }: VolumeOrder): string =>
+  [
+    role,
+    generation,
+    sizeBytes,
+    ...(role === VolumeRole.HOME ? [] : [migrationId, isSwitched, peerNode]),
+  ].join();

@@ -6,6 +6,7 @@ import { VolumeRole } from "../../proto/gen/godwit/v1/volume.ts";
 import type { AgentContext } from "../agent-context.ts";
 import type { ImageSender } from "../stream/sender.ts";
 import type { LocalVolume } from "./local-volume.ts";
+import { ofKind } from "./snapshot-names.ts";
 import { VolumeReceiver } from "./volume-receiver.ts";
 import { askForSnapshots, type Round, VolumeSender } from "./volume-sender.ts";
 
@@ -24,7 +25,7 @@ export async function receiveVolumes(
   spec: ContainerSpec,
   signal: AbortSignal,
 ): Promise<VolumeReceiver> {
-  return await VolumeReceiver.open(volumesOf(host, spec, VolumeRole.ARRIVING), signal);
+  return await VolumeReceiver.forMove(volumesOf(host, spec, VolumeRole.ARRIVING), signal);
 }
 
 /** The last round of all volumes, whose snapshots were taken while the container was frozen. */
@@ -32,55 +33,117 @@ export interface LastVolumeRound extends AsyncDisposable {
   send(): Promise<void>;
 }
 
+interface Move {
+  readonly host: AgentContext;
+  readonly record: { readonly spec: ContainerSpec };
+  readonly order: { readonly peerNode: string };
+}
+
+/**
+ * Sends a container's volumes to the target of its move. Their replicas are updated all the while. A replica on the
+ * target is left to its own stream until shortly before the freeze.
+ */
 export class OutgoingVolumes implements Disposable {
   /** Bytes sent so far, before compression. */
   bytes = 0;
-  readonly #senders: readonly VolumeSender[];
+  readonly #move: Move;
+  readonly #stream: ImageSender;
+  readonly #volumes: readonly LocalVolume[];
+  readonly #senders = new Map<LocalVolume, VolumeSender>();
   readonly #transfers: DisposableStack;
   readonly #signal: AbortSignal;
+  #isSent = false;
 
-  private constructor(senders: readonly VolumeSender[], transfers: DisposableStack, signal: AbortSignal) {
-    this.#senders = senders;
+  private constructor(move: Move, stream: ImageSender, transfers: DisposableStack, signal: AbortSignal) {
+    this.#move = move;
+    this.#stream = stream;
+    this.#volumes = volumesOf(move.host, move.record.spec, VolumeRole.HOME);
     this.#transfers = transfers;
     this.#signal = signal;
   }
 
-  static async open(
-    {
-      host,
-      record,
-      order,
-    }: { host: AgentContext; record: { spec: ContainerSpec }; order: { peerNode: string } },
-    stream: ImageSender,
-    given: AbortSignal,
-  ): Promise<OutgoingVolumes> {
+  static async open(move: Move, stream: ImageSender, given: AbortSignal): Promise<OutgoingVolumes> {
     using transfers = new DisposableStack();
     const signals = [given];
-    const senders: VolumeSender[] = [];
-    for (const volume of volumesOf(host, record.spec, VolumeRole.HOME)) {
-      signals.push(transfers.use(await volume.beginTransfer(given)).signal);
-      const theirs = await askForSnapshots(host.connection, order.peerNode, {
-        volumeId: volume.order.id,
-        session: "",
-      });
-      senders.push(new VolumeSender(volume, stream, "move", theirs));
-    }
-    return new OutgoingVolumes(senders, transfers.move(), AbortSignal.any(signals));
+    for (const volume of volumesOf(move.host, move.record.spec, VolumeRole.HOME))
+      signals.push(transfers.use(await volume.beginTransfer(given, { lane: "move" })).signal);
+    return new OutgoingVolumes(move, stream, transfers.move(), AbortSignal.any(signals));
   }
 
-  /** Sends rounds while the container runs, until they are small or no longer get smaller. */
-  async converge(): Promise<void> {
+  /** Sends the bulk of the volumes while the container runs. */
+  async sendAll(): Promise<void> {
+    const follows = this.#volumes.every(({ link }) => link.follows);
+    await this.#converge(this.#volumes.filter((volume) => !(follows && this.#isOnTarget(volume))));
+  }
+
+  /** Sends what has changed since. The freeze should follow soon. */
+  async catchUp(): Promise<void> {
+    await this.#converge(this.#volumes);
+  }
+
+  /** Call this right before the freeze, so that no mark for a replica is in its way. */
+  async pauseReplicas(): Promise<void> {
+    for (const { link } of this.#volumes) link.isPaused = true;
+    for (const volume of this.#volumes) await volume.change(() => undefined);
+  }
+
+  #isOnTarget({ order }: LocalVolume): boolean {
+    return order.replicaNode === this.#move.order.peerNode;
+  }
+
+  /** Sends rounds until they are small or no longer get smaller. */
+  async #converge(volumes: readonly LocalVolume[]): Promise<void> {
     for (let round = 0, before = Infinity; round < MOST_ROUNDS; round += 1) {
-      const bytes = await this.round();
+      let bytes = 0;
+      for (const volume of volumes) bytes += await this.#unlessEnded(this.#round(volume));
+      this.bytes += bytes;
       if (bytes < SMALL_ROUND_BYTES || bytes > 0.8 * before) return;
       before = bytes;
     }
   }
 
-  async round(): Promise<number> {
-    let bytes = 0;
-    for (const sender of this.#senders) bytes += await this.#unlessEnded(sender.round(this.#signal));
-    this.bytes += bytes;
+  async #senderOf(volume: LocalVolume): Promise<VolumeSender> {
+    const known = this.#senders.get(volume);
+    if (known !== undefined) return known;
+    const { host, order } = this.#move;
+    const { id: volumeId, name } = volume.order;
+    if (this.#isOnTarget(volume)) {
+      volume.link.isPaused = true;
+      volume.transfers.end(`the move of ${name} updates its replica now`, "replica");
+    }
+    const theirsOf = await askForSnapshots(host.connection, order.peerNode, {
+      volumeId,
+      session: "",
+      group: [],
+    });
+    const sender = new VolumeSender(volume, this.#stream, theirsOf(volumeId));
+    this.#senders.set(volume, sender);
+    return sender;
+  }
+
+  async #round(volume: LocalVolume): Promise<number> {
+    const sender = await this.#senderOf(volume);
+    const { files, link } = volume;
+    const before = ofKind(sender.theirs, "move");
+    const atMs = Date.now();
+    const mark = await volume.takeSnapshot("move");
+    // With the replica's mark, the target can go on to update the replica without copying it again.
+    const marks = ofKind(files.snapshots(), "replica").filter((name) => name < mark);
+    const anchors = this.#isOnTarget(volume) ? [] : marks.filter((name) => (link.mark ?? name) === name);
+    link.anchors = [...anchors, ...marks.filter((name) => sender.theirs.has(name))];
+    await using round = sender.begin(mark, anchors.length > 0 ? anchors : link.anchors, this.#signal);
+    const bytes = await this.#send(sender, round, atMs);
+    await sender.confirm();
+    link.anchors = ofKind(sender.theirs, "replica");
+    await volume.change(async () => {
+      for (const name of files.snapshots()) if (before.includes(name)) await files.drop(name);
+    });
+    return bytes;
+  }
+
+  async #send(sender: VolumeSender, round: Round, atMs: number): Promise<number> {
+    const bytes = await sender.send(round, this.#signal);
+    await sender.end(round.plan.kept, atMs);
     return bytes;
   }
 
@@ -88,12 +151,19 @@ export class OutgoingVolumes implements Disposable {
   async beginLast(): Promise<LastVolumeRound> {
     await using undo = new AsyncDisposableStack();
     const rounds: (readonly [VolumeSender, Round])[] = [];
-    for (const sender of this.#senders) rounds.push([sender, undo.use(await sender.begin(this.#signal))]);
+    const atMs = Date.now();
+    for (const volume of this.#volumes) {
+      volume.link.isPaused = true;
+      const sender = await this.#senderOf(volume);
+      const mark = await volume.takeSnapshot("move", "", atMs);
+      rounds.push([sender, undo.use(sender.begin(mark, ofKind(sender.theirs, "replica"), this.#signal))]);
+    }
     const opened = undo.move();
     return {
       send: async () => {
         for (const [sender, round] of rounds)
-          this.bytes += await this.#unlessEnded(sender.send(round, this.#signal));
+          this.bytes += await this.#unlessEnded(this.#send(sender, round, atMs));
+        this.#isSent = true;
       },
       [Symbol.asyncDispose]: () => opened.disposeAsync(),
     };
@@ -109,6 +179,8 @@ export class OutgoingVolumes implements Disposable {
   }
 
   [Symbol.dispose](): void {
+    // Once the target may run the container, only new orders can say that these files are still the present ones.
+    if (!this.#isSent) for (const { link } of this.#volumes) link.goOn();
     this.#transfers.dispose();
   }
 }

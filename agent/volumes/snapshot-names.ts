@@ -6,6 +6,8 @@
  * replication sends the differences.
  */
 
+import { BEFORE_RESTORE } from "../../proto/contract/snapshots.ts";
+
 export type SnapshotKind = "user" | "move" | "replica";
 
 const NAME = /^(\d{12})\.(\d{13})\.(?:(move|replica)|user\.([a-z0-9-]{1,63}))$/;
@@ -33,16 +35,18 @@ export interface RoundPlan {
 }
 
 /**
- * Plans a round that brings the other host to the state `mark`. A move takes the marks of the replication along, so
- * that the replica need not be copied again.
+ * Plans a round that brings the other host to the state `mark`.
  *
  * @param ours oldest first
+ * @param alongside earlier marks that the other host is to have as well
  */
-export function planRound(ours: readonly string[], theirs: ReadonlySet<string>, mark: string): RoundPlan {
-  const isWanted = (name: string): boolean => {
-    const { kind } = describe(name);
-    return kind === "user" || (kind === "replica" && describe(mark).kind === "move");
-  };
+export function planRound(
+  ours: readonly string[],
+  theirs: ReadonlySet<string>,
+  mark: string,
+  alongside: readonly string[],
+): RoundPlan {
+  const isWanted = (name: string): boolean => describe(name).kind === "user" || alongside.includes(name);
   const kept = [...ours.filter((name) => name < mark && isWanted(name)), mark];
   const common = ours.filter((name) => theirs.has(name));
   const sends = kept
@@ -56,11 +60,27 @@ export function planRound(ours: readonly string[], theirs: ReadonlySet<string>, 
   return { sends, kept };
 }
 
+export const ofKind = (names: Iterable<string>, kind: SnapshotKind): string[] =>
+  [...names].filter((name) => describe(name).kind === kind);
+
+/**
+ * Returns the newest time of which all of these volumes have the files; undefined means that there is none. Marks that
+ * were taken while the container could not write to two volumes have the same time, and no others do.
+ * @param volumes the snapshots of each, oldest first
+ */
+export function commonMoment(volumes: readonly (readonly string[])[]): number | undefined {
+  const timesOf = (names: readonly string[]): number[] =>
+    names.map(describe).flatMap(({ atMs, kind }) => (kind === "user" && volumes.length > 1 ? [] : atMs));
+  const [first = [], ...others] = volumes.map(timesOf);
+  return first.findLast((atMs) => others.every((times) => times.includes(atMs)));
+}
+
+export const snapshotAt = (names: readonly string[], atMs: number | undefined): string | undefined =>
+  names.findLast((name) => describe(name).atMs === atMs);
+
 /** Marks of moves make a way back cheap. They are kept this long, like the copies that they belong to. */
 export const SPARE_MS = 86_400_000;
 const MOST_MOVE_MARKS = 2;
-/** A replica that is further behind than this may cost a nearly full volume its last room. */
-const BEHIND_MS = 60_000;
 
 /**
  * Returns the marks to delete while nothing is being sent. Each holds on to the data that was overwritten since.
@@ -68,12 +88,35 @@ const BEHIND_MS = 60_000;
  */
 export function outdatedMarks(
   ours: readonly string[],
-  { hasReplica, isNearlyFull, nowMs }: { hasReplica: boolean; isNearlyFull: boolean; nowMs: number },
+  { forReplica, isNearlyFull, nowMs }: { forReplica: boolean; isNearlyFull: boolean; nowMs: number },
 ): string[] {
-  const ofMoves = ours.filter((name) => describe(name).kind === "move").slice(-MOST_MOVE_MARKS);
+  const ofMoves = ofKind(ours, "move").slice(-MOST_MOVE_MARKS);
   return ours.filter((name) => {
     const { atMs, kind } = describe(name);
     if (kind === "move") return isNearlyFull || nowMs - atMs > SPARE_MS || !ofMoves.includes(name);
-    return kind === "replica" && (!hasReplica || (isNearlyFull && nowMs - atMs > BEHIND_MS));
+    return kind === "replica" && !forReplica;
   });
 }
+
+/** Files that a restore of a snapshot has replaced. */
+export interface Replaced {
+  readonly name: string;
+  /** The snapshot's name for users. */
+  readonly label: string;
+  /** When the next restore took place; undefined if there has been none. */
+  readonly followedAtMs: number | undefined;
+}
+
+/**
+ * Lists what restores have replaced. The newest has the label BEFORE_RESTORE, and the others have their number behind it.
+ * @param ours oldest first
+ */
+export const replacedAmong = (ours: readonly string[]): Replaced[] =>
+  ours
+    .filter((name) => describe(name).label === BEFORE_RESTORE)
+    .map((name, at, all) => {
+      const next = all[at + 1];
+      return next === undefined
+        ? { name, label: BEFORE_RESTORE, followedAtMs: undefined }
+        : { name, label: `${BEFORE_RESTORE}-${describe(name).number}`, followedAtMs: describe(next).atMs };
+    });

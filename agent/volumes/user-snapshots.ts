@@ -4,24 +4,44 @@ import { GodwitError } from "../../proto/contract/error.ts";
 import { isName } from "../../proto/contract/ids.ts";
 import { BEFORE_RESTORE } from "../../proto/contract/snapshots.ts";
 import { MOST_SNAPSHOTS } from "../../proto/contract/volumes.ts";
+import { KeptCopy, KeptVolumeKind } from "../../proto/gen/godwit/v1/kept.ts";
 import type { VolumeSnapshot } from "../../proto/gen/godwit/v1/volume.ts";
 import type { LocalVolume } from "./local-volume.ts";
-import { describe } from "./snapshot-names.ts";
+import { describe, ofKind, replacedAmong } from "./snapshot-names.ts";
 
-const withLabel = ({ files }: LocalVolume, label: string): string[] =>
-  files.snapshots().filter((name) => describe(name).label === label);
+/** A restore deletes the oldest replaced files beyond this number, and says so. */
+const MOST_REPLACED = 16;
 
-export const listSnapshots = ({ files }: LocalVolume): VolumeSnapshot[] =>
-  files
-    .snapshots()
-    .map(describe)
-    .flatMap(({ atMs, kind, label }) => (kind === "user" ? { name: label, takenAtMs: atMs } : []));
+/** Lists the snapshots that users see, oldest first. */
+function labelled({ files }: LocalVolume): { readonly name: string; readonly label: string }[] {
+  const names = ofKind(files.snapshots(), "user");
+  const replaced = replacedAmong(names);
+  return names.map(
+    (name) => replaced.find((one) => one.name === name) ?? { name, label: describe(name).label },
+  );
+}
+
+export const listSnapshots = (volume: LocalVolume): VolumeSnapshot[] =>
+  labelled(volume).map(({ label, name }) => ({ name: label, takenAtMs: describe(name).atMs }));
 
 export function findSnapshot(volume: LocalVolume, label: string): string {
-  const name = label === "" ? undefined : withLabel(volume, label).at(-1);
-  if (name === undefined)
+  const found = labelled(volume).findLast((one) => one.label === label);
+  if (found === undefined)
     throw new GodwitError("not-found", `the volume ${volume.order.name} has no snapshot ${label}`);
-  return name;
+  return found.name;
+}
+
+/** Lists the files that restores have replaced as kept copies. */
+export function keptSnapshots({ files, order }: LocalVolume, keepMs: number): KeptCopy[] {
+  return replacedAmong(files.snapshots()).map(({ followedAtMs, label, name }) =>
+    KeptCopy.fromPartial({
+      id: `${order.id}-${describe(name).number}`,
+      keptAtMs: describe(name).atMs,
+      stays: followedAtMs === undefined,
+      leftSeconds: Math.max(0, Math.ceil(((followedAtMs ?? 0) + keepMs - Date.now()) / 1_000)),
+      volume: { ...order, kind: KeptVolumeKind.BEFORE_RESTORE, snapshot: label },
+    }),
+  );
 }
 
 export function checkNewSnapshot(volume: LocalVolume, label: string): void {
@@ -31,9 +51,10 @@ export function checkNewSnapshot(volume: LocalVolume, label: string): void {
       "invalid",
       `invalid name of a snapshot; use lower-case letters, digits and dashes, but not ${BEFORE_RESTORE}`,
     );
-  if (withLabel(volume, label).length > 0)
+  if (labelled(volume).some((one) => one.label === label))
     throw new GodwitError("exists", `the volume ${name} has a snapshot ${label} already`);
-  if (listSnapshots(volume).length >= MOST_SNAPSHOTS)
+  const earlier = replacedAmong(volume.files.snapshots()).slice(0, -1);
+  if (listSnapshots(volume).length - earlier.length >= MOST_SNAPSHOTS)
     throw new GodwitError(
       "exhausted",
       `the volume ${name} has ${MOST_SNAPSHOTS} snapshots already; remove some first`,
@@ -45,24 +66,27 @@ export async function takeSnapshot(volume: LocalVolume, label: string): Promise<
   await volume.takeSnapshot("user", label);
 }
 
+/** Returns the labels of the earlier replaced files that it has deleted. */
 export async function restoreSnapshot(
   volume: LocalVolume,
   label: string,
   signal: AbortSignal,
-): Promise<void> {
+): Promise<string[]> {
   const checkUnused = (): void => {
     if (volume.isInUse())
       throw new GodwitError("refused", `the volume ${volume.order.name} is in use; stop its container first`);
   };
   using _ = await volume.beginTransfer(signal);
-  const [wanted, older] = [findSnapshot(volume, label), withLabel(volume, BEFORE_RESTORE)];
+  const wanted = findSnapshot(volume, label);
   checkUnused();
   await volume.takeSnapshot("user", BEFORE_RESTORE);
-  await volume.change(async () => {
+  return await volume.change(async () => {
     checkUnused();
     await volume.makeRoom();
     await volume.files.revertTo(wanted);
-    for (const name of older) await volume.files.drop(name);
+    const surplus = replacedAmong(volume.files.snapshots()).slice(0, -MOST_REPLACED);
+    for (const { name } of surplus) await volume.files.drop(name);
+    return surplus.map((one) => one.label);
   });
 }
 

@@ -31,8 +31,9 @@ import {
 import { mustRun } from "../native/command.ts";
 import { isFull } from "../native/disk-room.ts";
 import { syncFileSystem } from "../native/files.ts";
-import { type Output, outputOf, runWithInput } from "../../proto/contract/piped-command.ts";
+import { type Output, runWithInput } from "../../proto/contract/piped-command.ts";
 import { unmountAndRemove } from "../native/remove-tree.ts";
+import { sendSnapshot } from "./send-stream.ts";
 import { isSnapshotName, nextName, type SnapshotKind } from "./snapshot-names.ts";
 
 /** The top folder of every subvolume has this inode number. */
@@ -150,8 +151,8 @@ export class VolumeFiles {
   }
 
   /** Returns the name of a new snapshot of the live files. */
-  async take(kind: SnapshotKind, label?: string): Promise<string> {
-    const name = nextName(this.snapshots().at(-1), Date.now(), kind, label);
+  async take(kind: SnapshotKind, label?: string, atMs = Date.now()): Promise<string> {
+    const name = nextName(this.snapshots().at(-1), atMs, kind, label);
     await this.#copy(this.live, this.pathOf(name));
     return name;
   }
@@ -192,8 +193,11 @@ export class VolumeFiles {
   }
 
   send(snapshot: string, parent: string | undefined, signal: AbortSignal): Output {
-    const from = parent === undefined ? [] : ["-p", this.pathOf(parent)];
-    return outputOf("btrfs", ["-q", "send", ...from, this.pathOf(snapshot)], signal);
+    return sendSnapshot(
+      this.pathOf(snapshot),
+      parent === undefined ? undefined : this.pathOf(parent),
+      signal,
+    );
   }
 
   /** Resolves when the snapshot is on the disk. The stream can touch nothing outside this volume's snapshots. */

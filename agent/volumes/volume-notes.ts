@@ -1,41 +1,34 @@
-/** Stores what a host must know about its copy of a volume without mounting it. */
-
-import { closeSync, fsyncSync, openSync, readFileSync, renameSync, writeFileSync } from "node:fs";
+/** What a host must know about its copy of a volume without mounting it. Pure. */
 
 export interface VolumeNotes {
-  /** For people who look for files that were set aside. */
   readonly name: string;
   readonly generation: number;
-  /** A restored control plane learns these two from here. Earlier versions have not written them. */
+  /** A kept copy and a restored control plane get these three from here. Earlier versions have not written them. */
   readonly sizeBytes?: number;
   readonly copies?: number;
+  readonly project?: string;
   /** Another host had the valid files when this one last heard of the volume. */
   readonly isCopy: boolean;
+  /** Id of the move that brings the volume here. The container may have run here before `isCopy` says so. */
+  readonly arrival?: string | undefined;
+  /** The target of a move that may still be taken back. This replica has writes that were made there. */
+  readonly filledBy?: string | undefined;
+  /** Ids of the volumes that this replica is updated together with, and its own. */
+  readonly group?: readonly string[] | undefined;
+  /** The moment whose files the replica had when it became the volume. The others of its group take the same. */
+  readonly takenOverAtMs?: number | undefined;
   /** No container has used the volume, so it still gets the files that the image has at its mount point. */
   readonly isUnused?: boolean;
   /** The place where it was last mounted for a container. */
   readonly mountedAt?: string;
   /** Since when the orders no longer name the volume. */
   readonly unlistedAtMs?: number | undefined;
+  /** For how long agents have seen it so. Unlike the time of day, this cannot jump. */
+  readonly unlistedForMs?: number | undefined;
+  /** A user has removed the volume. */
+  readonly isRemoved?: true | undefined;
 }
 
-export function readNotes(folder: string): VolumeNotes | undefined {
-  try {
-    return JSON.parse(readFileSync(`${folder}/notes.json`, "utf8")) as VolumeNotes;
-  } catch (error) {
-    if ((error as NodeJS.ErrnoException).code === "ENOENT") return undefined;
-    throw error;
-  }
-}
-
-/** The notes survive a power cut when this returns. */
-export function writeNotes(folder: string, notes: VolumeNotes): void {
-  writeFileSync(`${folder}/notes.new`, JSON.stringify(notes), { mode: 0o600, flush: true });
-  renameSync(`${folder}/notes.new`, `${folder}/notes.json`);
-  const opened = openSync(folder, "r");
-  try {
-    fsyncSync(opened);
-  } finally {
-    closeSync(opened);
-  }
-}
+/** Whether the copy may have writes that no other host has got. */
+export const mayBeUnique = ({ arrival, filledBy, isCopy }: VolumeNotes): boolean =>
+  !isCopy || arrival !== undefined || filledBy !== undefined;

@@ -1,75 +1,135 @@
-/** Takes in the records of volumes from another host's stream. */
+/**
+ * Takes in the records of volumes from another host's stream.
+ *
+ * A replica may be all that is left of its volume at any moment. So it keeps the snapshots of its present state until
+ * those of the next one have arrived for its whole group.
+ */
 
 import { GodwitError } from "../../proto/contract/error.ts";
 import { RecordKind } from "../../proto/gen/godwit/v1/stream.ts";
-import { VolumeRound } from "../../proto/gen/godwit/v1/volume.ts";
+import { VolumeRole, VolumeRound } from "../../proto/gen/godwit/v1/volume.ts";
 import { collect, joinedBodies } from "../migration/files/record-bodies.ts";
 import { whileRoom } from "../native/disk-room.ts";
 import type { StreamRecord } from "../stream/records.ts";
 import type { LocalVolume } from "./local-volume.ts";
-import { isSnapshotName } from "./snapshot-names.ts";
+import { commonMoment, isSnapshotName, snapshotAt } from "./snapshot-names.ts";
 
 const NO_ROOM = "the receiving host's disk has no room for the volume";
 
 export class VolumeReceiver implements Disposable {
-  readonly #transfers: DisposableStack;
   readonly #volumes: readonly LocalVolume[];
-  /** Aborts when one of the volumes gets other orders. */
-  readonly signal: AbortSignal;
-  /** The snapshot with which each volume's last round ended. */
-  readonly #states = new Map<LocalVolume, string>();
+  readonly #kind: "move" | "replica";
+  readonly #transfers = new DisposableStack();
+  readonly #opened = new Set<LocalVolume>();
+  readonly #given: AbortSignal;
+  #signal: AbortSignal;
+  /** How each volume's last round has ended. */
+  readonly #rounds = new Map<LocalVolume, VolumeRound>();
+  /** Replicas whose present state the sender cannot go on from, and has said so. */
+  readonly #unrelated = new Set<LocalVolume>();
 
-  private constructor(volumes: readonly LocalVolume[], transfers: DisposableStack, signal: AbortSignal) {
+  private constructor(volumes: readonly LocalVolume[], kind: "move" | "replica", signal: AbortSignal) {
     this.#volumes = volumes;
-    this.#transfers = transfers;
-    this.signal = signal;
+    this.#kind = kind;
+    this.#given = this.#signal = signal;
   }
 
-  /** Another host has the valid files of these volumes, so their live files here are deleted. */
-  static async open(volumes: readonly LocalVolume[], given: AbortSignal): Promise<VolumeReceiver> {
-    using transfers = new DisposableStack();
-    const signals = [given];
-    for (const volume of volumes) {
-      const { signal } = transfers.use(await volume.beginTransfer(given));
-      signals.push(signal);
-      signal.throwIfAborted();
-      await volume.files.recover();
-      await volume.files.dropLive();
-      await volume.makeRoom();
-    }
-    return new VolumeReceiver(volumes, transfers.move(), AbortSignal.any(signals));
+  /** A replica on this host is left to its own stream until the move's first record for it arrives. */
+  static async forMove(volumes: readonly LocalVolume[], signal: AbortSignal): Promise<VolumeReceiver> {
+    return await new VolumeReceiver(volumes, "move", signal).#withOpen(
+      volumes.filter((one) => !one.isReplica),
+    );
+  }
+
+  static async forReplica(group: readonly LocalVolume[], signal: AbortSignal): Promise<VolumeReceiver> {
+    return await new VolumeReceiver(group, "replica", signal).#withOpen(group);
+  }
+
+  /** Aborts when one of the volumes gets other orders. */
+  get signal(): AbortSignal {
+    return this.#signal;
+  }
+
+  async #withOpen(volumes: readonly LocalVolume[]): Promise<this> {
+    using undo = new DisposableStack();
+    undo.use(this);
+    for (const volume of volumes) await this.#open(volume);
+    undo.move();
+    return this;
+  }
+
+  /** Another host has the valid files of the volume, so its live files here are deleted. */
+  async #open(volume: LocalVolume): Promise<void> {
+    const { files, order } = volume;
+    if (this.#kind === "move") volume.transfers.end(`${order.name} is being moved to this host`);
+    const { signal } = this.#transfers.use(await volume.beginTransfer(this.#given));
+    this.#signal = AbortSignal.any([this.#signal, signal]);
+    signal.throwIfAborted();
+    if (this.#kind === "move") volume.noteArrival();
+    else if (volume.order.role === VolumeRole.ARRIVING && files.hasLive)
+      throw new GodwitError("refused", `a move has brought ${order.name} to this host`);
+    else volume.note({ group: order.group });
+    await files.recover();
+    await files.dropLive();
+    await volume.makeRoom();
+    this.#opened.add(volume);
   }
 
   /** Takes a record of a volume, and those that continue it. */
   async take({ body, header }: StreamRecord, rest: AsyncIterator<StreamRecord>): Promise<void> {
-    this.signal.throwIfAborted();
     const [id, snapshot = ""] = header.name.split(":");
     const volume = this.#volumes.find(({ order }) => order.id === id);
     if (volume === undefined)
       throw new GodwitError("corrupt", `unexpected record of a volume ('${header.name}')`);
+    if (!this.#opened.has(volume)) await this.#open(volume);
+    this.signal.throwIfAborted();
     if (header.kind === RecordKind.VOLUME_ROUND)
       return await this.#endRound(volume, VolumeRound.decode(await collect(body)));
     if (!isSnapshotName(snapshot))
       throw new GodwitError("corrupt", `invalid name of a snapshot ('${header.name}')`);
+    if (this.#kind === "replica" && volume.order.isSwitched) volume.note({ filledBy: volume.order.peerNode });
     const stream = whileRoom(joinedBodies({ body, header }, rest), volume.folder, NO_ROOM);
-    await volume.files.receive(snapshot, stream, this.signal);
+    await volume.files.receive(snapshot, stream, this.signal).catch((error: unknown) => {
+      const { code, message } = GodwitError.from(error);
+      if (code === "exhausted" && message !== NO_ROOM && this.#unrelated.has(volume)) this.#beginAnew(volume);
+      throw error;
+    });
   }
 
-  async #endRound(volume: LocalVolume, { atMs, snapshots }: VolumeRound): Promise<void> {
+  /** The volume has no room for its old state beside the new one. The old one becomes a kept copy. */
+  #beginAnew(volume: LocalVolume): void {
+    volume
+      .change(() => (volume.isReplica ? volume.beginAnew() : undefined))
+      .catch((error: unknown) => volume.logger.warn({ err: error }, "could not begin the replica anew"));
+  }
+
+  async #endRound(volume: LocalVolume, round: VolumeRound): Promise<void> {
+    const { atMs, snapshots } = round;
     const present = volume.files.snapshots();
     if (!snapshots.every((name) => present.includes(name)))
       throw new GodwitError("corrupt", `a snapshot of the volume ${volume.order.name} did not arrive`);
-    await volume.files.keepOnly(snapshots);
-    const state = snapshots.at(-1);
-    if (atMs === 0 || state === undefined) return volume.countCopy();
-    volume.copiedAtMs = atMs;
-    this.#states.set(volume, state);
+    if (atMs !== 0) this.#rounds.set(volume, round);
+    const group = this.#volumes.filter((one) => one === volume || (volume.isReplica && one.isReplica));
+    const rounds = group.map((one) => this.#rounds.get(one)?.snapshots ?? []);
+    const momentMs = atMs === 0 ? undefined : commonMoment(rounds.map((names) => names.slice(-1)));
+    if (momentMs === undefined) {
+      const state = volume.isReplica
+        ? snapshotAt(present, commonMoment(group.map(({ files }) => files.snapshots())))
+        : undefined;
+      if (state !== undefined && !snapshots.includes(state)) this.#unrelated.add(volume);
+      return await keepOnly(volume, [...snapshots, ...(state === undefined ? [] : [state])]);
+    }
+    for (const [at, one] of group.entries()) {
+      await keepOnly(one, rounds[at] ?? []);
+      one.unchanged = { momentMs, atMs };
+      this.#unrelated.delete(one);
+    }
   }
 
   /** Makes the last round's files the live ones. Resolves when they are on the disk. */
   async complete(): Promise<void> {
     for (const volume of this.#volumes) {
-      const state = this.#states.get(volume);
+      const state = this.#rounds.get(volume)?.snapshots.at(-1);
       if (state === undefined)
         throw new GodwitError("corrupt", `the volume ${volume.order.name} did not arrive`);
       this.signal.throwIfAborted();
@@ -80,4 +140,9 @@ export class VolumeReceiver implements Disposable {
   [Symbol.dispose](): void {
     this.#transfers.dispose();
   }
+}
+
+async function keepOnly(volume: LocalVolume, snapshots: readonly string[]): Promise<void> {
+  await volume.files.keepOnly(snapshots);
+  volume.copied = volume.files.snapshots();
 }

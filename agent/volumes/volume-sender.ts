@@ -1,4 +1,4 @@
-/** Sends a volume to another host in rounds. Each round takes a snapshot and sends what differs from the last one. */
+/** Sends a volume to another host in rounds. Each sends what differs between a new snapshot and one that both have. */
 
 import { randomBytes } from "node:crypto";
 
@@ -13,128 +13,120 @@ import { RecordWriter } from "../migration/files/record-writer.ts";
 import type { Output } from "../../proto/contract/piped-command.ts";
 import type { ImageSender } from "../stream/sender.ts";
 import type { LocalVolume } from "./local-volume.ts";
-import { describe, planRound, type RoundPlan } from "./snapshot-names.ts";
+import { planRound, type RoundPlan } from "./snapshot-names.ts";
 
 /** The other host may have to make the file system first. */
 const ANSWER_WITHIN_MS = 30_000;
 
-/** Returns the names of the snapshots that another host has. A wrong answer can only make the transfer fail. */
+/** A stream that has little to carry is flushed this often, so that the receiver does not give up. */
+const FLUSH_MS = 2_000;
+
+/**
+ * Returns the names of the snapshots that another host has, for the volume of each id. A wrong answer can only make the
+ * transfer fail.
+ */
 export async function askForSnapshots(
   connection: NatsConnection,
   node: string,
   question: SnapshotQuestion,
-): Promise<Set<string>> {
+): Promise<(volumeId: string) => Set<string>> {
   const reply = probeAnswerSubject(randomBytes(12).toString("hex"));
-  const { error, snapshots } = await connection
+  const { error, others, snapshots } = await connection
     .request(snapshotsSubject(node), SnapshotQuestion.encode(question).finish(), {
       timeout: ANSWER_WITHIN_MS,
       noMux: true,
       reply,
     })
     .then(({ data }) => SnapshotAnswer.decode(data))
-    .catch((cause: unknown) => ({ error: messageOf(cause), snapshots: [] }));
-  if (error === "") return new Set(snapshots);
-  throw new GodwitError("unavailable", `${node} cannot take the volume: ${shorten(error, LONGEST_WORDS)}`);
+    .catch((cause: unknown) => SnapshotAnswer.create({ error: messageOf(cause) }));
+  if (error !== "")
+    throw new GodwitError("unavailable", `${node} cannot take the volume: ${shorten(error, LONGEST_WORDS)}`);
+  return (id) =>
+    new Set(
+      id === question.volumeId
+        ? snapshots
+        : others.flatMap((one) => (one.startsWith(`${id}:`) ? one.slice(id.length + 1) : [])),
+    );
 }
 
-/** A snapshot that is taken, and whose differences are being read. */
+/** A round whose first differences are being read. */
 export interface Round extends AsyncDisposable {
   readonly plan: RoundPlan;
-  readonly atMs: number;
   readonly first: Output | undefined;
 }
 
 export class VolumeSender {
-  readonly #volume: LocalVolume;
+  readonly volume: LocalVolume;
+  /** The snapshots that the other host has. */
+  theirs: ReadonlySet<string>;
   readonly #stream: ImageSender;
   readonly #writer: RecordWriter;
-  readonly #kind: "move" | "replica";
-  #theirs: ReadonlySet<string>;
-  /** The last mark that was sent. */
-  #mark: string | undefined;
-  /** Which live files the last mark was taken of, and when they were last changed. */
-  #version = "";
+  /** The end of the last round; undefined before the first. */
+  #told: VolumeRound | undefined;
 
-  constructor(
-    volume: LocalVolume,
-    stream: ImageSender,
-    kind: "move" | "replica",
-    theirs: ReadonlySet<string>,
-  ) {
-    this.#volume = volume;
+  constructor(volume: LocalVolume, stream: ImageSender, theirs: ReadonlySet<string>) {
+    this.volume = volume;
     this.#stream = stream;
     this.#writer = new RecordWriter(stream);
-    this.#kind = kind;
-    this.#theirs = theirs;
+    this.theirs = theirs;
   }
 
-  /** Sends a round, and waits until it is on the other host's disk. Returns its size in bytes. */
-  async round(signal: AbortSignal): Promise<number> {
-    const before = this.#mark;
-    await using round = await this.begin(signal);
-    const bytes = await this.send(round, signal);
-    // A drain says nothing about the last chunk, so one more follows that has no effect.
-    await this.#stream.flush();
-    await this.#tell(round.plan.kept, round.atMs);
-    await this.#stream.drain();
-    const { files } = this.#volume;
-    const isOutdated = (name: string): boolean =>
-      name !== this.#mark &&
-      (name === before || (this.#kind === "replica" && describe(name).kind === "replica"));
-    await this.#volume.change(async () => {
-      for (const name of files.snapshots().filter(isOutdated)) await files.drop(name);
-    });
-    return bytes;
-  }
-
-  /** Does the part of a round that does not need the stream. */
-  async begin(signal: AbortSignal): Promise<Round> {
-    const { files } = this.#volume;
-    const atMs = Date.now();
-    const mark = (await this.#unchangedMark()) ?? (await this.#newMark());
-    const plan = planRound(files.snapshots(), this.#theirs, mark);
+  /** Does the part of a round that does not need the stream; see `planRound`. */
+  begin(mark: string, alongside: readonly string[], signal: AbortSignal): Round {
+    const { files } = this.volume;
+    const plan = planRound(files.snapshots(), this.theirs, mark, alongside);
     const [one] = plan.sends;
     const first = one === undefined ? undefined : files.send(one.name, one.parent, signal);
-    return { plan, atMs, first, [Symbol.asyncDispose]: async () => await first?.[Symbol.asyncDispose]() };
+    return { plan, first, [Symbol.asyncDispose]: async () => await first?.[Symbol.asyncDispose]() };
   }
 
-  async #newMark(): Promise<string> {
-    const { files } = this.#volume;
-    const liveId = files.liveId;
-    const mark = await this.#volume.takeSnapshot(this.#kind);
-    this.#version = `${liveId}.${files.changedIn(files.pathOf(mark))}`;
-    return mark;
-  }
-
-  /** Keeps the replication of an idle volume from writing to two disks every other second. */
-  async #unchangedMark(): Promise<string | undefined> {
-    const [mark, { files }] = [this.#mark, this.#volume];
-    if (this.#kind === "move" || mark === undefined || files.snapshots().at(-1) !== mark) return undefined;
-    await files.sync();
-    return `${files.liveId}.${files.changedIn(files.live)}` === this.#version ? mark : undefined;
-  }
-
-  async send({ atMs, first, plan }: Round, signal: AbortSignal): Promise<number> {
-    const { files, order } = this.#volume;
+  /** Sends the round's snapshots. Returns their size in bytes. */
+  async send({ first, plan }: Round, signal: AbortSignal): Promise<number> {
+    const { files, order } = this.volume;
     // Snapshots that this host no longer has would only take up room there.
-    if (this.#mark === undefined)
-      await this.#tell(
-        files.snapshots().filter((name) => this.#theirs.has(name)),
+    if (this.#told === undefined)
+      await this.end(
+        files.snapshots().filter((name) => this.theirs.has(name)),
         0,
       );
     let bytes = 0;
     for (const [at, { name, parent }] of plan.sends.entries()) {
       await using output = (at === 0 ? first : undefined) ?? files.send(name, parent, signal);
-      bytes += await this.#writer.writePieces(RecordKind.VOLUME_SNAPSHOT, output, `${order.id}:${name}`);
+      const pieces = this.#flushing(output);
+      bytes += await this.#writer.writePieces(RecordKind.VOLUME_SNAPSHOT, pieces, `${order.id}:${name}`);
     }
-    await this.#tell(plan.kept, atMs);
-    this.#theirs = new Set(plan.kept);
-    this.#mark = plan.kept.at(-1);
     return bytes;
   }
 
-  async #tell(snapshots: readonly string[], atMs: number): Promise<void> {
-    const body = VolumeRound.encode({ snapshots: [...snapshots], atMs }).finish();
-    await this.#writer.write(RecordKind.VOLUME_ROUND, body, this.#volume.order.id);
+  async *#flushing(output: Output): AsyncGenerator<Buffer> {
+    let flushedAtMs = performance.now();
+    for await (const piece of output) {
+      yield piece;
+      if (performance.now() - flushedAtMs < FLUSH_MS) continue;
+      await this.#stream.flush();
+      flushedAtMs = performance.now();
+    }
+  }
+
+  /** Ends a round; see VolumeRound. */
+  async end(snapshots: readonly string[], atMs: number): Promise<void> {
+    this.theirs = new Set(snapshots);
+    await this.#tell((this.#told = { snapshots: [...snapshots], atMs }));
+  }
+
+  /** Waits until everything that was sent on the stream is on the other host's disk. Call it after `end`. */
+  async confirm(): Promise<void> {
+    // A drain says nothing about the last chunk, so one more follows that has no effect.
+    await this.#stream.flush();
+    if (this.#told !== undefined) await this.#tell(this.#told);
+    await this.#stream.drain();
+  }
+
+  async #tell(round: VolumeRound): Promise<void> {
+    await this.#writer.write(
+      RecordKind.VOLUME_ROUND,
+      VolumeRound.encode(round).finish(),
+      this.volume.order.id,
+    );
   }
 }

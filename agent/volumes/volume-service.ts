@@ -22,7 +22,11 @@ export function serveVolumes({ config, connection, logger, volumes }: AgentConte
   const answers = new Map<string, Promise<Partial<VolumeAnswer>>>();
 
   async function act({ action, volumeId: id }: VolumeQuestion): Promise<Partial<VolumeAnswer>> {
-    if (action?.$case === "erase") return await volumes.erase(id).then(() => ({}));
+    if (action?.$case === "erase" || action?.$case === "eraseSpare" || action?.$case === "keep") {
+      volumes.checkGone(id);
+      return { keptCopy: await volumes.kept.removed(id, action.$case) };
+    }
+    let dropped: string[] = [];
     const volume = volumes.find({ id }, VolumeRole.HOME);
     if (action !== undefined && volume.order.moveId !== "")
       throw new GodwitError(
@@ -41,12 +45,16 @@ export function serveVolumes({ config, connection, logger, volumes }: AgentConte
         await takeSnapshot(volume, action.value);
         break;
       case "restore":
-        await restoreSnapshot(volume, action.value, stop.signal);
+        dropped = await restoreSnapshot(volume, action.value, stop.signal);
         break;
       case "drop":
         await dropSnapshot(volume, action.value, stop.signal);
     }
-    return await volume.change(() => ({ usedBytes: volume.usedBytes(), snapshots: listSnapshots(volume) }));
+    return await volume.change(() => ({
+      usedBytes: volume.usedBytes(),
+      snapshots: listSnapshots(volume),
+      dropped,
+    }));
   }
 
   function begin(question: VolumeQuestion): Promise<Partial<VolumeAnswer>> {

@@ -1,53 +1,60 @@
-/** Follows the leader's orders about this host's volumes, and deletes copies that nobody needs any more. */
-
-import { mkdirSync, readdirSync } from "node:fs";
+/** Follows the leader's orders about this host's volumes, and reports on them. */
 
 import type { Logger } from "pino";
 
 import { GodwitError } from "../../proto/contract/error.ts";
 import { isId } from "../../proto/contract/ids.ts";
 import { isVolume } from "../../proto/contract/volumes.ts";
+import type { Report, ReportReply } from "../../proto/gen/godwit/v1/agent.ts";
 import type { ContainerSpec } from "../../proto/gen/godwit/v1/spec.ts";
-import {
-  type ReplicaReport,
-  type VolumeMoveReport,
-  type VolumeOrders,
-  VolumeRole,
-} from "../../proto/gen/godwit/v1/volume.ts";
-import { roomIn } from "../native/disk-room.ts";
-import { unmountAndRemove, unmountBelow } from "../native/remove-tree.ts";
-import { LocalVolume } from "./local-volume.ts";
-import { SPARE_MS } from "./snapshot-names.ts";
-import { readNotes, writeNotes } from "./volume-notes.ts";
+import { type ReplicaReport, type VolumeOrders, VolumeRole } from "../../proto/gen/godwit/v1/volume.ts";
+import { KeptVolumes } from "./kept-volumes.ts";
+import { LocalVolume, type VolumeHost } from "./local-volume.ts";
+import { commonMoment } from "./snapshot-names.ts";
+import { tidyVolume } from "./tidy-volume.ts";
+import { makeFolder } from "./volume-folders.ts";
 
 const TIDY_MS = 1_000;
-/** Spare copies give way when less than this share of the disk is free. */
-const SPARE_UNTIL_SHARE = 0.1;
+
+type VolumesReport = Pick<
+  Report,
+  "expiredVolumes" | "readOnlyVolumes" | "replicas" | "volumeFaults" | "volumeMoves"
+>;
 
 export class VolumeStore implements Disposable {
-  /** How long files are kept that were replaced elsewhere; 0 means that no leader has said so yet. */
-  keepSeconds = 0;
+  readonly kept: KeptVolumes;
   /** Called after new orders. */
   changed = (): void => undefined;
   readonly #folder: string;
-  readonly #logger: Logger;
+  readonly #host: VolumeHost;
   readonly #volumes = new Map<string, LocalVolume>();
-  /** Folders that are being closed or deleted. Nothing else may touch them meanwhile. */
+  /** Folders that are being closed, renamed or deleted. Nothing else may touch them meanwhile. */
   readonly #leaving = new Map<string, Promise<void>>();
   readonly #tidying = new Set<LocalVolume>();
   readonly #faults = new WeakMap<object, string>();
   readonly #timer: NodeJS.Timeout;
   #orders: VolumeOrders | undefined;
 
-  constructor(folder: string, logger: Logger) {
+  constructor(folder: string, node: string, logger: Logger) {
     this.#folder = folder;
-    this.#logger = logger;
-    mkdirSync(folder, { recursive: true, mode: 0o700 });
+    this.kept = new KeptVolumes({
+      folder,
+      logger,
+      isTaken: (name) => this.#volumes.has(name) || this.#leaving.has(name),
+      inTurn: (name, work) => this.#leave(name, work),
+    });
+    this.#host = {
+      node,
+      logger,
+      byId: (id) => this.#volumes.get(id),
+      giveBack: (keptCopy, to) => this.kept.giveBack(keptCopy, to),
+    };
+    makeFolder(folder);
     this.#timer = setInterval(() => this.#tidy(), TIDY_MS);
   }
 
-  get all(): Iterable<LocalVolume> {
-    return this.#volumes.values();
+  get all(): LocalVolume[] {
+    return [...this.#volumes.values()];
   }
 
   follow(orders: VolumeOrders | undefined): void {
@@ -61,11 +68,12 @@ export class VolumeStore implements Disposable {
     }
     for (const [id, order] of listed) {
       const known = this.#volumes.get(id);
+      this.kept.forget(id);
       if (known !== undefined) known.follow(order);
       else
         this.#volumes.set(
           id,
-          new LocalVolume(`${this.#folder}/${id}`, order, this.#logger, this.#leaving.get(id)),
+          new LocalVolume(`${this.#folder}/${id}`, order, this.#host, this.#leaving.get(id)),
         );
     }
     this.#tidy();
@@ -83,81 +91,96 @@ export class VolumeStore implements Disposable {
     throw new GodwitError("unavailable", `this host has no such orders for the volume ${which}; try again`);
   }
 
+  /**
+   * Returns the volumes that are replicated together with this one, and itself. Undefined means that not all of them
+   * have the same replica yet.
+   */
+  groupOf(volume: LocalVolume): LocalVolume[] | undefined {
+    const { group, replicaNode } = volume.order;
+    if (group.length === 0) return [volume];
+    const members = group.flatMap((id) => this.#volumes.get(id) ?? []);
+    const isWhole = members.filter(({ order }) => order.replicaNode === replicaNode).length === group.length;
+    return isWhole ? members : undefined;
+  }
+
   /** Estimates what a move has to send of a container's volumes. A replica has most of it already. */
   bytesToMove(spec: ContainerSpec | undefined, to: string): number {
     const names = new Set(spec?.volumes.filter(isVolume).map(({ name }) => name));
-    return [...this.all]
+    return this.all
       .filter(({ order }) => names.has(order.name) && order.replicaNode !== to)
       .reduce((sum, volume) => sum + (volume.usedBytes() ?? 0), 0);
   }
 
-  replicas(): ReplicaReport[] {
-    return [...this.all].flatMap(({ copiedAtMs, isReady, order: { generation, id, role } }) =>
-      role === VolumeRole.REPLICA && isReady && copiedAtMs > 0
-        ? { volumeId: id, generation, copiedAtMs }
-        : [],
-    );
+  report(): VolumesReport {
+    const { all } = this;
+    return {
+      replicas: all.flatMap((volume) => this.#replicaOf(volume) ?? []),
+      volumeMoves: all.flatMap(({ moveReport }) => moveReport ?? []),
+      readOnlyVolumes: all.filter(({ isReadOnly }) => isReadOnly).map(({ order }) => order.id),
+      volumeFaults: all
+        .filter(({ order }) => order.role === VolumeRole.HOME)
+        .map(({ fault: files, link, order: { generation, id: volumeId, peerNode } }) => ({
+          ...{ volumeId, generation, files },
+          replication: peerNode === "" ? "" : link.fault,
+        }))
+        .filter(({ files, replication }) => files !== "" || replication !== ""),
+      expiredVolumes: this.kept.expired(),
+    };
   }
 
-  moveReports(): VolumeMoveReport[] {
-    return [...this.all].flatMap(({ moveReport }) => moveReport ?? []);
+  #replicaOf(volume: LocalVolume): ReplicaReport | undefined {
+    const members = volume.isReplica ? this.groupOf(volume) : undefined;
+    if (members?.every(({ hasReplicaFiles }) => hasReplicaFiles) !== true) return undefined;
+    const momentMs = commonMoment(members.map(({ copied }) => copied));
+    if (momentMs === undefined) return undefined;
+    const { generation, group, id: volumeId } = volume.order;
+    const copiedAtMs = volume.unchanged?.momentMs === momentMs ? volume.unchanged.atMs : momentMs;
+    return { volumeId, generation, group, copiedAtMs };
   }
 
-  readOnlyIds(): string[] {
-    return [...this.all].filter((volume) => volume.isReadOnly).map(({ order }) => order.id);
+  hear({ keepSeconds, volumeFates }: ReportReply): void {
+    this.kept.keepMs = keepSeconds * 1_000;
+    if (volumeFates !== undefined) this.kept.hear(volumeFates);
   }
 
-  /** Deletes everything that this host has of a volume that was removed. */
-  async erase(id: string): Promise<void> {
-    if (!isId(id) || this.#volumes.has(id))
+  /** @throws GodwitError `unavailable` unless this host has orders, and these do not name the volume */
+  checkGone(id: string): void {
+    if (!isId(id) || this.#orders === undefined || this.#volumes.has(id))
       throw new GodwitError("unavailable", "this host has not heard of the removal yet");
-    for (const name of readdirSync(this.#folder).filter((one) => one.startsWith(id)))
-      await this.#leave(name, () => unmountAndRemove(`${this.#folder}/${name}`));
+  }
+
+  /** Brings the list of kept copies up to date. */
+  async lookAtKept(): Promise<void> {
+    if (this.#orders === undefined)
+      throw new GodwitError("unavailable", `${this.#host.node} has not got its orders yet; try again`);
+    await Promise.all(this.#leaving.values());
+    this.kept.look();
   }
 
   #leave(name: string, work: () => Promise<void>): Promise<void> {
     const done = (this.#leaving.get(name) ?? Promise.resolve()).then(work);
-    const over = done
+    const over: Promise<void> = done
       .catch((error: unknown) => this.#warn(this, error))
       .finally(() => this.#leaving.get(name) === over && this.#leaving.delete(name));
     this.#leaving.set(name, over);
-    return done;
+    const result = over.then(() => done);
+    result.catch(() => undefined); // it has been logged, so callers need not wait for it
+    return result;
   }
 
   #tidy(): void {
     for (const volume of this.all) {
       if (this.#tidying.has(volume)) continue;
       this.#tidying.add(volume);
-      void volume
-        .tidy()
+      void tidyVolume(volume, this.kept.keepMs)
         .catch((error: unknown) => this.#warn(volume, error))
         .finally(() => this.#tidying.delete(volume));
     }
-    if (this.#orders === undefined) return;
     try {
-      for (const name of readdirSync(this.#folder))
-        if (!this.#volumes.has(name) && !this.#leaving.has(name)) this.#expire(name);
+      if (this.#orders !== undefined) this.kept.look();
     } catch (error) {
       this.#warn(this, error);
     }
-  }
-
-  #expire(name: string): void {
-    const folder = `${this.#folder}/${name}`;
-    const notes = readNotes(folder);
-    if (notes === undefined) return;
-    if (notes.unlistedAtMs === undefined) {
-      void this.#leave(name, () => unmountBelow(folder));
-      return writeNotes(folder, { ...notes, unlistedAtMs: Date.now() });
-    }
-    const ageMs = Date.now() - notes.unlistedAtMs;
-    const { freeBytes, sizeBytes } = roomIn(folder);
-    const isOver = notes.isCopy
-      ? ageMs > SPARE_MS || freeBytes < SPARE_UNTIL_SHARE * sizeBytes
-      : this.keepSeconds > 0 && ageMs > this.keepSeconds * 1_000;
-    if (!isOver) return;
-    this.#logger.info({ volume: notes.name, folder }, "deleting an old copy of a volume");
-    void this.#leave(name, () => unmountAndRemove(folder));
   }
 
   /** Everything is tried again each second, but the same failure is logged only once. */
@@ -165,7 +188,7 @@ export class VolumeStore implements Disposable {
     const { message } = GodwitError.from(error);
     if (this.#faults.get(subject) === message) return;
     this.#faults.set(subject, message);
-    (subject instanceof LocalVolume ? subject.logger : this.#logger).warn(
+    (subject instanceof LocalVolume ? subject : this.#host).logger.warn(
       { err: error },
       "could not look after a volume",
     );
@@ -173,6 +196,6 @@ export class VolumeStore implements Disposable {
 
   [Symbol.dispose](): void {
     clearInterval(this.#timer);
-    for (const volume of this.all) volume.endTransfers("the agent is stopping");
+    for (const { transfers } of this.all) transfers.end("the agent is stopping");
   }
 }

@@ -10,6 +10,8 @@ export const Feature = {
   lxcfs: "lxcfs",
   nameServers: "name-servers",
   volumes: "volumes",
+  /** The agent lists kept volumes, and replicates volumes in groups and during moves. */
+  keptVolumes: "kept-volumes",
   secrets: "secrets",
   /** The agent resolves names that are a project's own; see full-names.ts. */
   ownNames: "project-names",

@@ -262,8 +262,11 @@ test("a move that is not possible is refused with the reason", async () => {
   expect(plan({})).toThrow("web cannot be moved: no node fits: 1 of 1 cordoned");
   await s.setDesired(id, "stop");
   await eventually("it to stop", () => stateOf(s, id) === AllocationState.EXITED);
-  expect(plan({ mode: MigrationMode.PRECOPY })).toThrow(/is stopped, so it cannot be moved live/);
-  expect(plan({})).toThrow("the agent of n1 is too old to move stopped containers");
+  expect(plan({})).toThrow(/is stopped.*--stopped/);
+  expect(plan({ stopped: true, mode: MigrationMode.PRECOPY })).toThrow(
+    /is stopped, so it cannot be moved live/,
+  );
+  expect(plan({ stopped: true })).toThrow("the agent of n1 is too old to move stopped containers");
 });
 
 test("a drain moves what it can and says why the rest stays", async () => {

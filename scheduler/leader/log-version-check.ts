@@ -44,6 +44,7 @@ export const SINCE = {
   stoppedMoves: 14,
   keptImages: 14,
   serviceVolumes: 14,
+  keptVolumes: 14,
   backupIdentities: 14,
 } as const;
 
@@ -136,9 +137,11 @@ export const imageForAll = (given: Image, logVersion: number): Image => {
 /**
  * Returns a node's description as the log gets it. Its platform turns on rules of placement that earlier schedulers
  * lack, so it is left out while one of them runs. Afterwards every node has one, even if its agent reports none.
+ * The same holds for the feature that allows replicas of several volumes.
  */
 export const infoForAll = (info: NodeInfo, logVersion: number): NodeInfo => ({
   ...info,
+  features: info.features.filter((one) => one !== Feature.keptVolumes || logVersion >= SINCE.keptVolumes),
   platform: logVersion < SINCE.platforms ? undefined : (info.platform ?? Platform.create()),
 });
 

@@ -28,7 +28,7 @@ test("no command is written that a running scheduler of an earlier version does 
   );
   await expect(nodes.setNodeZone("n1", "red")).rejects.toMatchObject({ code: "unavailable" });
   expect(written).toEqual([]);
-  await nodes.removeNode("n2", false);
+  await nodes.removeNode("n2", false, { nodes: new Map() });
   expect(written).toEqual(["nodeRemoved"]);
   const spec = sampleSpec("web", { constraints: [{ key: "operator:disk", value: "fast", unequal: false }] });
   expect(() => checkKnownToAll(spec, 3)).toThrow(/operator:disk=fast: upgrade it first/);
@@ -39,7 +39,7 @@ test("no command is written that a running scheduler of an earlier version does 
 
 test("a host is barred before its node is removed", async () => {
   const { drive, nodes, written } = open(4);
-  await nodes.removeNode("n2", false);
+  await nodes.removeNode("n2", false, { nodes: new Map() });
   expect(written).toEqual(["hostBarred", "nodeRemoved"]);
   expect(Object.keys(drive.cluster.state.barredHosts)).toEqual(["n2"]);
   expect(await nodes.putOutNode("n2")).toEqual([]);

@@ -5,8 +5,10 @@ import { isName } from "../../proto/contract/ids.ts";
 import { agentUser } from "../../proto/contract/subjects.ts";
 import { NodeState, type Command, type Container } from "../../proto/gen/godwit/v1/log.ts";
 import { command } from "../plan/command.ts";
+import { removalOf } from "../plan/node-removal.ts";
+import type { ObservedNodes } from "../plan/observed-cluster.ts";
 import type { NodeRemoval } from "../public.ts";
-import { isHeldBySource, isLostWithSource } from "../state/apply-migration.ts";
+import { isLostWithSource } from "../state/apply-migration.ts";
 import { nameOf, type Cluster } from "../state/cluster.ts";
 import type { Outcome } from "../state/rejection.ts";
 import { allow } from "./allow.ts";
@@ -75,7 +77,7 @@ export class NodeOperations {
     return [...(index.onNode.get(node) ?? [])].flatMap((id) => state.containers[id] ?? []);
   }
 
-  async removeNode(name: string, isOff: boolean): Promise<NodeRemoval> {
+  async removeNode(name: string, isOff: boolean, seen: ObservedNodes): Promise<NodeRemoval> {
     this.#checkNode(name);
     const { index, state } = this.#cluster;
     if (state.nodes[name]?.state !== NodeState.LOST)
@@ -84,14 +86,7 @@ export class NodeOperations {
         `node ${name} is still reporting and would rejoin at once: stop its agent and wait until the node is lost`,
       );
     const held = this.#heldBy(name);
-    const isReturned = ({ migrationId }: Container): boolean => {
-      const migration = state.migrations[migrationId];
-      return migration?.to === name && isHeldBySource(this.#cluster, migration);
-    };
-    const removal = {
-      returned: held.filter(isReturned).map(nameOf),
-      placedAnew: held.filter((container) => !isReturned(container)).map(nameOf),
-    };
+    const removal = removalOf(this.#cluster, seen, name, held);
     if (held.length > 0 && !isOff)
       throw new GodwitError(
         "refused",

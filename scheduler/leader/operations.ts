@@ -206,7 +206,7 @@ export class Operations {
     if (request.verify === true) checkUpgraded(this.#logVersion(), SINCE.verification);
     const seen = this.#seen();
     const from = container.allocation?.node ?? "";
-    if (staysStopped(container)) return this.#planStoppedMove(container, request);
+    if (request.stopped === true && staysStopped(container)) return this.#planStoppedMove(container, request);
     const mode = resolveMode(request.mode, container.spec?.migration);
     if (mode === undefined)
       throw new GodwitError(

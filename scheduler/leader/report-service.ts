@@ -22,6 +22,7 @@ import { formatSeconds } from "../model/quantity.ts";
 import { boundReport } from "../model/report-bounds.ts";
 import { reportFault } from "../model/report-check.ts";
 import { command } from "../plan/command.ts";
+import { fatesOf } from "../plan/volume-health.ts";
 import type { Cluster } from "../state/cluster.ts";
 import { barredCheck } from "../state/barred-hosts.ts";
 import { canVouch, votersOf } from "../state/apply-voters.ts";
@@ -284,6 +285,8 @@ export class ReportService implements Disposable {
       reportEveryMs: reportIntervalMs(reports.nodes.size, leaseMs),
       keepSeconds: keepSeconds(cluster),
       hasDirectory: true,
+      volumeFates:
+        report.expiredVolumes.length === 0 ? undefined : fatesOf(cluster, reports, report.expiredVolumes),
       ...this.#lease(name, report.lease, report),
     };
     if (missing.length === 1) this.#reply(message, reply, missing[0]);

@@ -16,8 +16,7 @@ import { formatBytes, formatSeconds } from "../model/quantity.ts";
 import { happeningsOf, type Happening } from "../plan/events.ts";
 import type { ObservedMoves } from "../plan/observed-cluster.ts";
 import { backupWarnings } from "../plan/backups.ts";
-import { replicaWarnings } from "../plan/replicas.ts";
-import { readOnlyWarnings } from "../plan/volume-warnings.ts";
+import { volumeWarnings } from "../plan/volume-warnings.ts";
 import { storageWarnings } from "../plan/storage-warnings.ts";
 import { strandedWarning, strandingOf, type Stranding } from "../plan/stranded.ts";
 import type { DrainOptions, DrainProgress, ReturnOptions } from "../maintenance.ts";
@@ -347,8 +346,7 @@ export class RunningScheduler implements Scheduler {
     if (stranded !== undefined) warnings.push(stranded);
     warnings.push(...nodeWarnings(this.#cluster, this.#leader));
     if (this.#leader !== undefined)
-      warnings.push(...replicaWarnings(this.#cluster, this.#seen, this.#options.machine.nowMs()));
-    warnings.push(...readOnlyWarnings(this.#cluster, this.#seen));
+      warnings.push(...volumeWarnings(this.#cluster, this.#seen, this.#options.machine.nowMs()));
     warnings.push(...storageWarnings(this.#cluster, this.#seen));
     warnings.push(...backupWarnings(this.#cluster));
     warnings.push(
@@ -428,7 +426,7 @@ export class RunningScheduler implements Scheduler {
     return this.#nodes.setSchedulable(node, schedulable);
   }
   removeNode(node: string, isOff: boolean): Promise<NodeRemoval> {
-    return this.#nodes.removeNode(node, isOff);
+    return this.#nodes.removeNode(node, isOff, this.#seen);
   }
   setNodeZone(node: string, zone: string): Promise<void> {
     return this.#nodes.setNodeZone(node, zone);
@@ -459,7 +457,10 @@ export class RunningScheduler implements Scheduler {
     return container === undefined ? undefined : strandingOf(this.#cluster, container);
   }
   giveUpFiles(containerId: string): Promise<void> {
-    return giveUpFiles(this.#cluster, this.#propose, containerId);
+    return giveUpFiles(
+      { cluster: this.#cluster, propose: this.#propose, seen: () => this.#seen },
+      containerId,
+    );
   }
   setFailover(enabled: boolean): Promise<void> {
     return setFailover(this.#propose, enabled);

@@ -8,15 +8,17 @@ import { formatBytes } from "../model/quantity.ts";
 import { checkVolumeName } from "../model/volume-check.ts";
 import { command } from "../plan/command.ts";
 import type { ObservedNodes } from "../plan/observed-cluster.ts";
-import { copiedAtMs } from "../plan/replicas.ts";
+import { copiedAtMs, whyOutOfReach } from "../plan/volume-health.ts";
+import { wayOut } from "../plan/volume-warnings.ts";
 import type { Volumes } from "../public-volumes.ts";
 import { holderCheck } from "../state/apply-volume.ts";
 import { unpromisedDisk } from "../state/capacity.ts";
-import type { Cluster } from "../state/cluster.ts";
+import { type Cluster, nextEpoch } from "../state/cluster.ts";
 import type { Outcome } from "../state/rejection.ts";
+import { userOf } from "../state/volumes.ts";
 import { allow } from "./allow.ts";
 import { checkKnownName, checkUpgraded, SINCE } from "./log-version-check.ts";
-import { asRequested } from "./request.ts";
+import { asRequested, isRequestDone, requestId } from "./request.ts";
 
 interface VolumeOperationsOptions {
   readonly cluster: Cluster;
@@ -57,13 +59,41 @@ export class VolumeOperations implements Volumes {
     return node;
   }
 
+  async restore(given: Volume, replaces: string): Promise<string> {
+    const { cluster, machine } = this.#options;
+    const present = cluster.state.volumes[given.name];
+    const user = present === undefined ? undefined : userOf(cluster, present);
+    const volume = { ...given, id: requestId() ?? idFrom(machine) };
+    const epoch = user === undefined ? 0 : nextEpoch(user);
+    await this.#propose(command("volumeRestored", { volume, replaces, epoch }), SINCE.keptVolumes);
+    return volume.id;
+  }
+
   async change(change: VolumeChanged): Promise<void> {
+    const why = this.whyOutOfReach(change.name);
+    if (
+      change.copies === 1 &&
+      why !== undefined &&
+      this.#options.cluster.state.volumes[change.name]?.replicaNode
+    )
+      throw new GodwitError("refused", `${why}, so its replica may be all that is left of it`);
     await this.#propose(command("volumeChanged", change));
   }
 
-  async move(name: string, node: string): Promise<void> {
-    const id = idFrom(this.#options.machine);
-    await this.#propose(command("volumeMoveBegun", { name, id, node }), SINCE.volumeMoves);
+  async move(name: string, node: string): Promise<number> {
+    const { cluster, machine, seen } = this.#options;
+    const volume = cluster.state.volumes[name];
+    const why = this.whyOutOfReach(name);
+    if (volume === undefined || why === undefined || isRequestDone(cluster)) {
+      await this.#propose(command("volumeMoveBegun", { name, id: idFrom(machine), node }), SINCE.volumeMoves);
+      return 0;
+    }
+    const replicaAtMs = this.copiedAtMs(name);
+    if (replicaAtMs === 0 || volume.replicaNode !== node || this.userOf(name) !== undefined)
+      throw new GodwitError("refused", `${why}: ${wayOut(cluster, seen(), volume)}`);
+    const taken = { name, generation: volume.generation, replicaAtMs, epoch: 0 };
+    await this.#propose(command("volumeTakenOver", taken), SINCE.keptVolumes);
+    return replicaAtMs;
   }
 
   async cancelMove(name: string): Promise<void> {
@@ -80,7 +110,14 @@ export class VolumeOperations implements Volumes {
   }
 
   copiedAtMs(name: string): number {
-    const volume = this.#options.cluster.state.volumes[name];
-    return volume === undefined ? 0 : copiedAtMs(this.#options.seen(), volume);
+    const { cluster, seen } = this.#options;
+    const volume = cluster.state.volumes[name];
+    return volume === undefined ? 0 : copiedAtMs(cluster, seen(), volume);
+  }
+
+  whyOutOfReach(name: string): string | undefined {
+    const { cluster, seen } = this.#options;
+    const volume = cluster.state.volumes[name];
+    return volume === undefined ? undefined : whyOutOfReach(cluster, seen(), volume);
   }
 }

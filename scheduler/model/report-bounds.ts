@@ -27,6 +27,10 @@ export function boundReport(report: Report): void {
   for (const used of report.usages) boundUsage(used);
   for (const migration of report.migrations) migration.error = shorten(migration.error, LONGEST_WORDS);
   for (const move of report.volumeMoves) move.error = shorten(move.error, LONGEST_WORDS);
+  for (const fault of report.volumeFaults) {
+    fault.files = shorten(fault.files, LONGEST_WORDS);
+    fault.replication = shorten(fault.replication, LONGEST_WORDS);
+  }
   if (report.translated !== undefined)
     report.translated.examples = report.translated.examples
       .slice(0, MAX_EXAMPLES)

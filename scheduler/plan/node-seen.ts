@@ -15,6 +15,7 @@ export interface NodeSeen {
       readonly isMuted?: true;
       readonly replicas?: Report["replicas"];
       readonly volumeMoves?: Report["volumeMoves"];
+      readonly volumeFaults?: Report["volumeFaults"];
       readonly readOnlyVolumes?: readonly string[];
       readonly silentStorages?: readonly string[];
     };
@@ -121,6 +122,7 @@ export class NodePicture implements NodeSeen {
       ...(report.translated === undefined ? {} : { translated: report.translated }),
       ...(report.replicas.length === 0 ? {} : { replicas: report.replicas }),
       ...(report.volumeMoves.length === 0 ? {} : { volumeMoves: report.volumeMoves }),
+      ...(report.volumeFaults.length === 0 ? {} : { volumeFaults: report.volumeFaults }),
       ...(report.readOnlyVolumes.length === 0 ? {} : { readOnlyVolumes: report.readOnlyVolumes }),
       ...(report.silentStorages.length === 0 ? {} : { silentStorages: report.silentStorages }),
     };

@@ -3,37 +3,30 @@
 import { type Command, NodeState } from "../../proto/gen/godwit/v1/log.ts";
 import { MigrationMode } from "../../proto/gen/godwit/v1/spec.ts";
 import type { Volume } from "../../proto/gen/godwit/v1/volume.ts";
-import { formatSeconds } from "../model/quantity.ts";
 import { newReplicaCheck, takeOverCheck } from "../state/apply-volume.ts";
 import { unpromisedDisk } from "../state/capacity.ts";
 import { type Cluster, nextEpoch } from "../state/cluster.ts";
 import { isGivenUp, unfencedStorage } from "../state/failover.ts";
 import { targetCheck } from "../state/move-check.ts";
-import { userOf } from "../state/volumes.ts";
+import { groupOf, userOf, volumesOf } from "../state/volumes.ts";
 import { command } from "./command.ts";
 import type { ObservedCluster, ObservedNodes } from "./observed-cluster.ts";
+import { allCopiedAtMs, faultOf } from "./volume-health.ts";
 
 /** A lost node keeps its replicas for this long. After a reboot it catches up, while another would need everything. */
 const REPLACE_AFTER_MS = 600_000;
-/** From this age on, `status` warns of a replica. */
-const STALE_MS = 60_000;
 /** A replica takes over by itself only if it was up to date this shortly before the lost node's lease ended. */
 const MOST_LOST_MS = 120_000;
-const MOST_WARNINGS = 5;
 
-/** Returns the time whose files the volume's replica has; 0 means that no complete one is known. */
-export const copiedAtMs = ({ nodes }: ObservedNodes, { generation, id, replicaNode }: Volume): number =>
-  nodes.get(replicaNode)?.report.replicas?.find((one) => one.volumeId === id && one.generation === generation)
-    ?.copiedAtMs ?? 0;
-
-const replicated = ({ index, state }: Cluster): Volume[] =>
+export const replicated = ({ index, state }: Cluster): Volume[] =>
   [...index.volumes.replicated].flatMap((name) => state.volumes[name] ?? []).filter(({ made }) => made);
 
 const planTakeOver = (cluster: Cluster, observed: ObservedCluster, volume: Volume): Command | undefined => {
   const container = userOf(cluster, volume);
   if (container?.migrationId !== "" || !cluster.index.unplaced.has(container.id)) return undefined;
   if (unfencedStorage(cluster.state.nodes, container) !== undefined) return undefined;
-  const replicaAtMs = copiedAtMs(observed, volume);
+  if (volumesOf(cluster, container)[0] !== volume) return undefined;
+  const replicaAtMs = allCopiedAtMs(cluster, observed, container);
   const node = volume.replicaNode;
   // Removing the node and `start --anew` are an operator's word that a larger loss is accepted.
   const isAccepted = cluster.state.nodes[volume.node] === undefined || isGivenUp(container);
@@ -50,28 +43,59 @@ const planTakeOver = (cluster: Cluster, observed: ObservedCluster, volume: Volum
       });
 };
 
-/** Prefers nodes that could run the container now, and then those with the most room. */
+/** Whether the volume's replica should go to another node, if one can take it. */
+const isMisplaced = (
+  { state }: Cluster,
+  observed: ObservedCluster,
+  { replicaNode }: Volume,
+  nowMs: number,
+): boolean => {
+  const node = state.nodes[replicaNode];
+  if (node === undefined) return true;
+  // A node that was drained takes no failover, and is about to be switched off.
+  if (!node.schedulable && node.drain !== undefined && node.drain.outcome !== "cancelled") return true;
+  return node.state === NodeState.LOST && nowMs - observed.leaseUntilMs(replicaNode) > REPLACE_AFTER_MS;
+};
+
+/**
+ * Gives all volumes of a group the same replica's node. It prefers nodes that have some of the replicas, then those that
+ * could run the container now, and then those with the most room.
+ */
 const planReplica = (
   cluster: Cluster,
   observed: ObservedCluster,
   volume: Volume,
   nowMs: number,
-): Command | undefined => {
-  const { nodes } = cluster.state;
-  const present = nodes[volume.replicaNode];
-  const isLostLong = (): boolean => nowMs - observed.leaseUntilMs(volume.replicaNode) > REPLACE_AFTER_MS;
-  if (present !== undefined && !(present.state === NodeState.LOST && isLostLong())) return undefined;
+): Command[] => {
+  const group = groupOf(cluster, volume);
+  // While the volume's own files are out of reach, the present replica may be all that is left of it.
+  if (group[0] !== volume || group.some((one) => faultOf(observed, one)?.files)) return [];
+  const placed = group.filter((one) => !isMisplaced(cluster, observed, one, nowMs));
+  const lackingOn = (node: string): Volume[] => group.filter(({ replicaNode }) => replicaNode !== node);
+  if (placed.length === group.length && lackingOn(volume.replicaNode).length === 0) return [];
   const container = userOf(cluster, volume);
-  const [best] = Object.keys(nodes)
-    .filter((node) => newReplicaCheck(cluster, volume, node) === undefined)
-    .map((node) => ({
-      node,
+  const [best] = Object.keys(cluster.state.nodes)
+    .map((node) => ({ node, lacking: lackingOn(node), free: unpromisedDisk(cluster, node) }))
+    .filter(
+      ({ free, lacking, node }) =>
+        lacking.length > 0 &&
+        lacking.every((one) => newReplicaCheck(cluster, one, node) === undefined) &&
+        lacking.reduce((sum, { sizeBytes }) => sum + sizeBytes, 0) <= free,
+    )
+    .map((one) => ({
+      ...one,
       unfit:
-        container !== undefined && targetCheck(cluster, container, node, MigrationMode.COLD) !== undefined,
-      free: unpromisedDisk(cluster, node),
+        container !== undefined &&
+        targetCheck(cluster, container, one.node, MigrationMode.COLD) !== undefined,
     }))
-    .sort((a, b) => Number(a.unfit) - Number(b.unfit) || b.free - a.free || (a.node < b.node ? -1 : 1));
-  return best === undefined ? undefined : command("volumeReplicaSet", { name: volume.name, node: best.node });
+    .sort(
+      (a, b) =>
+        a.lacking.length - b.lacking.length ||
+        Number(a.unfit) - Number(b.unfit) ||
+        b.free - a.free ||
+        (a.node < b.node ? -1 : 1),
+    );
+  return best?.lacking.map(({ name }) => command("volumeReplicaSet", { name, node: best.node })) ?? [];
 };
 
 const planMoveEnd = ({ state }: Cluster, { nodes }: ObservedNodes, volume: Volume): Command | undefined => {
@@ -90,21 +114,5 @@ export const planReplicas = (cluster: Cluster, observed: ObservedCluster, nowMs:
     (volume) =>
       planMoveEnd(cluster, observed, volume) ??
       planTakeOver(cluster, observed, volume) ??
-      planReplica(cluster, observed, volume, nowMs) ??
-      [],
+      planReplica(cluster, observed, volume, nowMs),
   );
-
-/** Warns of volumes whose node could not fail now without a larger loss than was promised. */
-export const replicaWarnings = (cluster: Cluster, observed: ObservedNodes, nowMs: number): string[] =>
-  replicated(cluster)
-    .filter(({ copies }) => copies > 1)
-    .flatMap((volume) => {
-      const { name, replicaNode } = volume;
-      if (replicaNode === "") return `the volume ${name} has no replica: no other node can take it now`;
-      const atMs = copiedAtMs(observed, volume);
-      if (atMs === 0) return `the replica of the volume ${name} on ${replicaNode} is not complete yet`;
-      return nowMs - atMs > STALE_MS
-        ? `the replica of the volume ${name} on ${replicaNode} is ${formatSeconds(nowMs - atMs)} old`
-        : [];
-    })
-    .slice(0, MOST_WARNINGS);

@@ -38,7 +38,8 @@ const volumeReason = (
   { name, node, replicaNode }: Volume,
 ): string => {
   const where = `its volume ${name} is on ${node}, which ${cluster.state.nodes[node] === undefined ? "was removed" : "is lost"}`;
-  if (replicaNode === "") return `${where}, and has no replica: it continues when ${node} is back`;
+  if (replicaNode === "")
+    return `${where}, and has no replica: it continues when ${node} is back; "godwit kept ls" and "godwit backup ls" list other copies`;
   const obstacle = takeOverCheck(cluster, container, replicaNode)?.message;
   if (obstacle !== undefined) return `${where}: it cannot continue with the replica yet, because ${obstacle}`;
   return `${where}: it continues with the replica on ${replicaNode} if that is complete and recent; "godwit start --anew ${nameOf(container)}" accepts an older one`;
@@ -58,7 +59,8 @@ export const strandingOf = (cluster: Cluster, container: Container): Stranding |
     return { node: allocation.node, reason: storageReason(container, allocation.node, storage) };
   const heldBack = heldBackReason(cluster, container);
   if (heldBack !== undefined) return { node: allocation.node, reason: heldBack };
-  const [volume] = volumesOf(cluster, container);
+  const volumes = volumesOf(cluster, container);
+  const volume = volumes.find(({ replicaNode }) => replicaNode === "") ?? volumes[0];
   if (volume !== undefined)
     return { node: allocation.node, reason: volumeReason(cluster, container, volume) };
   if (!keepsItsFiles(cluster, container)) return undefined;

@@ -25,6 +25,15 @@ export const volumeHappenings = (command: Command["command"]): Happening[] => {
       );
     case "volumeRemoved":
       return [happening("volume.removed", command.value.name)];
+    case "volumeRestored": {
+      const { keptCopy = "", name = "", node = "" } = command.value.volume ?? {};
+      return [happening("volume.restored", name, `from kept files ${keptCopy} on ${node}`)];
+    }
+    case "volumeTakenOver": {
+      const { name, replicaAtMs } = command.value;
+      const at = new Date(replicaAtMs).toISOString();
+      return [happening("volume.taken-over", name, `continues with its replica, as it was at ${at}`)];
+    }
     case "volumeReplicaSet":
       return [happening("volume.replica", command.value.name, `on ${command.value.node}`)];
     case "volumeMoveBegun":

@@ -9,18 +9,23 @@ import {
   VolumeRole,
 } from "../../proto/gen/godwit/v1/volume.ts";
 import type { Cluster } from "../state/cluster.ts";
-import { userOf, volumesOf } from "../state/volumes.ts";
+import { groupIdsOf, knowsGroups, userOf, volumesOf } from "../state/volumes.ts";
 import { keyOf } from "./desired.ts";
 
 const orderFor = (cluster: Cluster, volume: Volume, node: string): VolumeOrder => {
-  const { copies, generation, id, made, name, replicaNode, sizeBytes } = volume;
+  const { copies, generation, id, made, name, project, replicaNode, sizeBytes } = volume;
   const migration = cluster.state.migrations[userOf(cluster, volume)?.migrationId ?? ""];
   const isHome = volume.node === node;
   let role: VolumeRole = isHome ? VolumeRole.HOME : VolumeRole.REPLICA;
   if (migration?.state === MigrationState.RUNNING && migration.to === node) role = VolumeRole.ARRIVING;
   if (migration?.state === MigrationState.SWITCHED && migration.from === node) role = VolumeRole.LEAVING;
-  // A move has the volume to itself.
-  const peerNode = migration !== undefined ? "" : isHome ? volume.replicaNode : volume.node;
+  // Agents of earlier versions cannot update a replica during a move. A source keeps its files for a way back.
+  const isPaused =
+    migration !== undefined &&
+    ((migration.state === MigrationState.SWITCHED && migration.from === replicaNode) ||
+      ![migration.from, migration.to, replicaNode].every((one) => knowsGroups(cluster, one)));
+  const other = isHome ? replicaNode : node === replicaNode ? volume.node : "";
+  const peerNode = isPaused ? "" : other;
   const peerKey = keyOf(cluster.state, peerNode);
   return {
     id,
@@ -33,6 +38,11 @@ const orderFor = (cluster: Cluster, volume: Volume, node: string): VolumeOrder =
     mayMake: isHome && !made,
     peerNode,
     peerKey,
+    project,
+    keptCopy: isHome ? (volume.keptCopy ?? "") : "",
+    migrationId: migration?.id ?? "",
+    isSwitched: migration?.state === MigrationState.SWITCHED,
+    group: groupIdsOf(cluster, volume),
     moveId: isHome ? (volume.move?.id ?? "") : "",
   };
 };

@@ -1,23 +1,82 @@
-/** Warns of volumes that their containers can no longer write to. Pure. */
+/** Warns of volumes that cannot be used, or whose node could not fail now without a larger loss than was promised. Pure. */
 
+import type { Volume } from "../../proto/gen/godwit/v1/volume.ts";
+import { formatSeconds, someOf } from "../model/quantity.ts";
+import { replicaFitCheck } from "../state/apply-volume.ts";
 import { type Cluster, nameOf } from "../state/cluster.ts";
-import { userOf } from "../state/volumes.ts";
+import { userOf, volumesOf } from "../state/volumes.ts";
 import type { ObservedNodes } from "./observed-cluster.ts";
+import { replicated } from "./replicas.ts";
+import { allCopiedAtMs, copiedAtMs, faultOf } from "./volume-health.ts";
 
 const MOST_WARNINGS = 5;
+/** From this age on, `status` warns of a replica. */
+export const STALE_MS = 10_000;
 
-export function readOnlyWarnings(cluster: Cluster, { nodes }: ObservedNodes): string[] {
-  const warnings: string[] = [];
+/** Says what an operator can do about a volume whose files are out of reach. */
+export function wayOut(cluster: Cluster, seen: ObservedNodes, volume: Volume): string {
+  const user = userOf(cluster, volume);
+  const atMs = user === undefined ? copiedAtMs(cluster, seen, volume) : allCopiedAtMs(cluster, seen, user);
+  if (atMs === 0)
+    return 'there is no complete replica; "godwit kept ls" and "godwit backup ls" list other copies';
+  const how =
+    user === undefined ? `volume move ${volume.name} ${volume.replicaNode}` : `start --anew ${nameOf(user)}`;
+  return `"godwit ${how}" continues with the replica on ${volume.replicaNode}, which has the files of ${new Date(atMs).toISOString()}`;
+}
+
+function filesWarning(cluster: Cluster, seen: ObservedNodes, volume: Volume): string | undefined {
+  const { id, name, node } = volume;
+  const fault = faultOf(seen, volume)?.files;
+  if (fault) return `${node} cannot open the volume ${name} (${fault}): ${wayOut(cluster, seen, volume)}`;
+  const user = userOf(cluster, volume);
+  return user !== undefined && seen.nodes.get(node)?.report.readOnlyVolumes?.includes(id) === true
+    ? `the volume ${name} is read-only, because the disk of ${node} was full or has failed: make room there, and run "godwit restart ${nameOf(user)}"`
+    : undefined;
+}
+
+function replicaWarning(
+  cluster: Cluster,
+  seen: ObservedNodes,
+  volume: Volume,
+  nowMs: number,
+): string | undefined {
+  const { name, node, replicaNode } = volume;
+  if (replicaNode === "") return `the volume ${name} has no replica: no other node can take it now`;
+  const replica = `the replica of the volume ${name} on ${replicaNode}`;
+  const fault = faultOf(seen, volume)?.replication;
+  const why = fault ? `: ${fault}` : "";
+  const atMs = copiedAtMs(cluster, seen, volume);
+  if (atMs === 0) return `${replica} is not complete yet${why}`;
+  if (nowMs - atMs > STALE_MS) return `${replica} is ${formatSeconds(nowMs - atMs)} old${why}`;
+  if (atMs - nowMs > STALE_MS)
+    return `the age of ${replica} is not known, because the clock of ${node} is ahead`;
+  const user = userOf(cluster, volume);
+  if (user?.migrationId !== "") return undefined;
+  const single = volumesOf(cluster, user).find(({ copies }) => copies < 2);
+  const obstacle =
+    single === undefined
+      ? replicaFitCheck(cluster, user, replicaNode)?.message
+      : `${single.name} has no replica ("godwit volume copies ${single.name} 2")`;
+  return obstacle && `${nameOf(user)} could not continue with ${replica}, because ${obstacle}`;
+}
+
+/** Each volume that has a warning is named or counted. */
+export function volumeWarnings(cluster: Cluster, seen: ObservedNodes, nowMs: number): string[] {
+  const warnings = new Map<string, string>();
   for (const [node, names] of cluster.index.volumes.onNode) {
-    const ids = new Set(nodes.get(node)?.report.readOnlyVolumes);
-    if (ids.size === 0) continue;
+    const { readOnlyVolumes, volumeFaults } = seen.nodes.get(node)?.report ?? {};
+    if (readOnlyVolumes === undefined && volumeFaults === undefined) continue;
     for (const volume of [...names].flatMap((name) => cluster.state.volumes[name] ?? [])) {
-      const user = userOf(cluster, volume);
-      if (ids.has(volume.id) && volume.node === node && user !== undefined)
-        warnings.push(
-          `the volume ${volume.name} is read-only, because the disk of ${node} was full or has failed: make room there, and run "godwit restart ${nameOf(user)}"`,
-        );
+      const warning = filesWarning(cluster, seen, volume);
+      if (warning !== undefined) warnings.set(volume.name, warning);
     }
   }
-  return warnings.slice(0, MOST_WARNINGS);
+  for (const volume of replicated(cluster)) {
+    if (volume.copies < 2 || warnings.has(volume.name)) continue;
+    const warning = replicaWarning(cluster, seen, volume, nowMs);
+    if (warning !== undefined) warnings.set(volume.name, warning);
+  }
+  const others = [...warnings.keys()].slice(MOST_WARNINGS);
+  const rest = `the volumes ${someOf(others)} have warnings too: see "godwit volume ls"`;
+  return [...[...warnings.values()].slice(0, MOST_WARNINGS), ...(others.length > 0 ? [rest] : [])];
 }

@@ -23,7 +23,7 @@ import { dropUnusedReplaced, imageOf } from "./apply-image.ts";
 import { abortMigrationOf, endMigration } from "./apply-migration.ts";
 import { forgetCheckpointsOf, restoreCheck } from "./apply-checkpoint.ts";
 import { secretsCheck } from "./apply-secret.ts";
-import { takeOverCheck, takeOverReplica } from "./apply-volume.ts";
+import { takeOverCheck, takeOverReplicas } from "./apply-volume.ts";
 import { isWell } from "./availability.ts";
 import { hasRun, isFenced, isHomeless, observeState } from "./failover.ts";
 import { CompactContainer } from "./compact-container.ts";
@@ -33,7 +33,7 @@ import { touchContainer } from "./touched.ts";
 import { targetCheck } from "./move-check.ts";
 import { quotaCheck } from "./quota.ts";
 import { outcomeOf, reject, type ApplyContext, type Outcome } from "./rejection.ts";
-import { carryVolumes, createVolumesOf, mountsCheck, noteVolumesMade } from "./volumes.ts";
+import { carryVolumes, createVolumesOf, mountsCheck, noteVolumesMade, volumesOf } from "./volumes.ts";
 import { rememberZone } from "./zones.ts";
 
 const missing = (id: string): Outcome => reject("not-found", `there is no container ${id}`);
@@ -246,7 +246,7 @@ export const allocationPlaced = (
     settleLimits(cluster, container);
     endWaiting(cluster, container, atMs);
   });
-  if (isTakenOver) takeOverReplica(cluster, container);
+  if (isTakenOver) takeOverReplicas(cluster, volumesOf(cluster, container));
   else carryVolumes(cluster, container);
   return undefined;
 };

@@ -27,7 +27,7 @@ import { zoneOf } from "./zones.ts";
 
 export const noSuchVolume = (name: string): Outcome => reject("not-found", `there is no volume ${name}`);
 
-const roomCheck = (cluster: Cluster, node: string, moreBytes: number): Outcome => {
+export const diskCheck = (cluster: Cluster, node: string, moreBytes: number): Outcome => {
   const free = unpromisedDisk(cluster, node);
   return moreBytes > 0 && moreBytes > free
     ? reject(
@@ -44,7 +44,7 @@ export const holderCheck = (cluster: Cluster, name: string, sizeBytes: number): 
   if (node.state !== NodeState.READY) return reject("refused", `node ${name} is lost`);
   if (!node.schedulable) return reject("refused", `node ${name} is cordoned`);
   const [lack] = missingFeatures([Feature.volumes], node.info);
-  return lack === undefined ? roomCheck(cluster, name, sizeBytes) : reject("refused", lack);
+  return lack === undefined ? diskCheck(cluster, name, sizeBytes) : reject("refused", lack);
 };
 
 export const volumeCreated = (
@@ -93,10 +93,10 @@ export const volumeChanged = (cluster: Cluster, change: VolumeChanged, { atMs }:
   const refused =
     movingCheck(volume) ??
     outcomeOf(() => checkVolumeSettings({ copies, sizeBytes })) ??
-    replicaCheck([{ ...volume, copies }, ...others]) ??
+    replicaCheck(cluster, [{ ...volume, copies }, ...others]) ??
     volumeQuotaCheck(cluster, volume.project, moreBytes) ??
-    roomCheck(cluster, volume.node, moreBytes) ??
-    roomCheck(cluster, replicaNode, moreBytes);
+    diskCheck(cluster, volume.node, moreBytes) ??
+    diskCheck(cluster, replicaNode, moreBytes);
   if (refused !== undefined) return refused;
   changeVolume(cluster, volume, {
     copies,
@@ -143,24 +143,29 @@ export const volumeReplicaSet = (cluster: Cluster, { name, node }: VolumeReplica
   return refused;
 };
 
-/** Returns why a container that has lost its node cannot continue with the replica on this one. */
-export const takeOverCheck = (cluster: Cluster, container: Container, name: string): Outcome => {
-  const [volume] = volumesOf(cluster, container);
+/** Returns why the container could not continue with the replicas on this node. */
+export const replicaFitCheck = (cluster: Cluster, container: Container, name: string): Outcome => {
   const node = cluster.state.nodes[name];
   if (node === undefined) return noSuchNode(name);
-  if (volume?.replicaNode !== name)
+  const volumes = volumesOf(cluster, container);
+  if (volumes.length === 0 || volumes.some(({ replicaNode }) => replicaNode !== name))
     return reject("refused", `node ${name} has no replica for ${nameOf(container)}`);
-  const home = cluster.state.nodes[volume.node];
-  if (home?.state === NodeState.READY)
-    return reject("refused", `${volume.name} is on ${volume.node}, which is not lost`);
   const demand = { ...demandOf(cluster, container, { mode: MigrationMode.COLD }), volumes: [] };
   const [obstacle] = obstaclesOf(demand, spotOf(cluster, name, node));
   return obstacle === undefined ? undefined : reject(obstacle.code, obstacle.message);
 };
 
-/** Makes the replica the container's volume. The lost node's files are out of date from now on. */
-export const takeOverReplica = (cluster: Cluster, container: Container): void => {
-  for (const volume of volumesOf(cluster, container))
+/** Returns why a container that has lost its node cannot continue with the replicas on this one. */
+export const takeOverCheck = (cluster: Cluster, container: Container, name: string): Outcome => {
+  const [volume] = volumesOf(cluster, container);
+  return volume !== undefined && cluster.state.nodes[volume.node]?.state === NodeState.READY
+    ? reject("refused", `${volume.name} is on ${volume.node}, which is not lost`)
+    : replicaFitCheck(cluster, container, name);
+};
+
+/** Makes the replicas the volumes. The files on their former node are out of date from now on. */
+export const takeOverReplicas = (cluster: Cluster, volumes: readonly Volume[]): void => {
+  for (const volume of volumes)
     changeVolume(cluster, volume, {
       node: volume.replicaNode,
       replicaNode: "",

@@ -153,7 +153,7 @@ describe("migrations", () => {
         (d) => d.observe(1, AllocationState.EXITED, 1),
         {},
         "refused",
-        /is stopped \(it exited with code 1\).*only a running container can be moved/,
+        /is stopped \(it exited with code 1\).*(start it first|only a running container)/,
       ],
       ["not placed", (d) => void d.create(2, "b"), { container: 2 }, "refused", /has no node yet/],
       ["same node", () => undefined, { to: "n1" }, "refused", /already on n1/],

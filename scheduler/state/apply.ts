@@ -26,6 +26,7 @@ import { nodeStoodStill } from "./apply-standstill.ts";
 import { containerUpdated } from "./apply-update.ts";
 import { volumeChanged, volumeCreated, volumeRemoved, volumeReplicaSet } from "./apply-volume.ts";
 import { volumeMoveBegun, volumeMoveEnded } from "./apply-volume-move.ts";
+import { volumeRestored, volumeTakenOver } from "./apply-volume-rescue.ts";
 import { bindingRemoved, bindingSet, hookAdvanced } from "./apply-access.ts";
 import { callBegun, callEnded, closeOpenCalls } from "./apply-audit.ts";
 import { secretRemoved, secretSet } from "./apply-secret.ts";
@@ -262,6 +263,10 @@ const applyOne = (
       return volumeRemoved(cluster, command.value);
     case "volumeReplicaSet":
       return volumeReplicaSet(cluster, command.value);
+    case "volumeRestored":
+      return volumeRestored(cluster, command.value, context);
+    case "volumeTakenOver":
+      return volumeTakenOver(cluster, command.value, context);
     case "volumeMoveBegun":
       return volumeMoveBegun(cluster, command.value);
     case "volumeMoveEnded":

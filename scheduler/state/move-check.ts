@@ -43,7 +43,7 @@ const runningCheck = (container: Container): Outcome => {
   if (container.allocation?.state !== AllocationState.RUNNING)
     return reject(
       "refused",
-      `${name} ${notRunning(container)}: only a running container can be moved, or one that stays stopped`,
+      `${name} ${notRunning(container)}: ${staysStopped(container) ? "start it first, or move its files with --stopped" : "only a running container can be moved"}`,
     );
   return container.desired === DesiredState.RUNNING
     ? undefined

@@ -1,6 +1,7 @@
 /** Relates volumes to the containers that use them. A volume is always on the node that its container is on. */
 
 import { DEFAULT_PROJECT } from "../../proto/contract/rights.ts";
+import { Feature } from "../../proto/contract/sandbox.ts";
 import { isVolume, volumeNameOf } from "../../proto/contract/volumes.ts";
 import type { Container } from "../../proto/gen/godwit/v1/log.ts";
 import type { ContainerSpec } from "../../proto/gen/godwit/v1/spec.ts";
@@ -9,6 +10,7 @@ import { isWithin } from "../model/volume-check.ts";
 import { type Cluster, indexVolume, nameOf } from "./cluster.ts";
 import { volumeQuotaCheck } from "./quota.ts";
 import { type Outcome, reject } from "./rejection.ts";
+import { touchVolume } from "./touched.ts";
 
 const MOST_FORMER_NODES = 4;
 const NONE: readonly Volume[] = [];
@@ -27,10 +29,16 @@ export const userOf = ({ index, state }: Cluster, { name }: Volume): Container |
 export const changeVolume = (cluster: Cluster, volume: Volume, fields: Partial<Volume>): void => {
   const before = new Set([volume.node, volume.replicaNode, ...volume.formerNodes]);
   indexVolume(cluster, volume, -1);
+  // Only the volume's first node has the kept copy.
+  if (volume.keptCopy !== undefined && (fields.node ?? volume.node) !== volume.node)
+    volume.keptCopy = undefined;
   Object.assign(volume, fields);
   for (const node of ["", volume.node, volume.replicaNode]) before.delete(node);
   volume.formerNodes = [...before].slice(0, MOST_FORMER_NODES);
   indexVolume(cluster, volume, 1);
+  // The orders of the container's other volumes name their group.
+  const user = userOf(cluster, volume);
+  for (const other of user === undefined ? [] : volumesOf(cluster, user)) touchVolume(cluster, other);
 };
 
 /** Call this when a container has another node. If that had the replica, the two nodes change roles. */
@@ -59,12 +67,40 @@ export const volumesToCreate = ({ state }: Cluster, user: User): Volume[] =>
     return Volume.fromPartial({ name, project, sizeBytes: mount.sizeBytes, copies: mount.copies || 1 });
   });
 
-/** The replicas of two volumes would be of different moments, and a program may depend on their order. */
-export const replicaCheck = (volumes: readonly Pick<Volume, "copies" | "name">[]): Outcome => {
+/** Whether the node's agent knows kept volumes and groups. The log says so only once all schedulers know them. */
+export const knowsGroups = ({ state }: Pick<Cluster, "state">, node: string): boolean =>
+  state.nodes[node]?.info?.features.includes(Feature.keptVolumes) === true;
+
+/** Returns the volumes that are replicated together with this one, and itself, in the order of their ids. */
+export const groupOf = (cluster: Cluster, volume: Volume): readonly Volume[] => {
+  const user = volume.copies > 1 ? userOf(cluster, volume) : undefined;
+  return user === undefined
+    ? [volume]
+    : volumesOf(cluster, user)
+        .filter(({ copies }) => copies > 1)
+        .sort((a, b) => (a.id < b.id ? -1 : 1));
+};
+
+/** Returns the value of VolumeOrder.group. */
+export const groupIdsOf = (cluster: Cluster, volume: Volume): string[] => {
+  const group = groupOf(cluster, volume);
+  return group.length > 1 ? group.map(({ id }) => id) : [];
+};
+
+/** Agents of earlier versions would make replicas of different moments, and a program may depend on their order. */
+export const replicaCheck = (
+  cluster: Cluster,
+  volumes: readonly Pick<Volume, "copies" | "name">[],
+): Outcome => {
   const replicated = volumes.find(({ copies }) => copies > 1);
-  return replicated !== undefined && volumes.length > 1
-    ? reject("refused", `${replicated.name} can have a replica only if it is its container's only volume`)
-    : undefined;
+  if (replicated === undefined || volumes.length === 1) return undefined;
+  const nodes = Object.keys(cluster.state.nodes);
+  return nodes.length > 0 && nodes.every((node) => knowsGroups(cluster, node))
+    ? undefined
+    : reject(
+        "refused",
+        `${replicated.name} can have a replica only if it is its container's only volume, until all hosts and schedulers are upgraded`,
+      );
 };
 
 export const movingCheck = ({ move, name }: Volume): Outcome =>
@@ -130,7 +166,7 @@ export const mountsCheck = (cluster: Cluster, spec: ContainerSpec, service: stri
     );
   const moreBytes = created.reduce((sum, { sizeBytes }) => sum + sizeBytes, spec.limits?.diskBytes ?? 0);
   return (
-    replicaCheck([...existing, ...created]) ??
+    replicaCheck(cluster, [...existing, ...created]) ??
     volumeQuotaCheck(cluster, spec.project || DEFAULT_PROJECT, moreBytes) ??
     writerCheck(cluster, spec)
   );

@@ -103,7 +103,9 @@ export async function startApi(options: ApiOptions): Promise<Api> {
   const spool = await SpoolFolder.open(options.dataDir, options.maxImageBytes);
   const ledger = new LayerLedger(options.layers, logger);
   const settings = { spool, ledger, logger, maxImageBytes: options.maxImageBytes, nowMs };
-  const removal = new ImageRemoval(scheduler, () => new KeptService(scheduler, connection).list());
+  const volumes = new VolumeService(scheduler, connection);
+  const kept = new KeptService({ scheduler, connection, volumes });
+  const removal = new ImageRemoval(scheduler, () => kept.list());
   const images = new ImageService(scheduler, settings, options.layers, removal);
   const gate = new LeaderGate(scheduler, stopping.signal);
   const nodes = new NodeService(scheduler, gate, {
@@ -130,7 +132,6 @@ export async function startApi(options: ApiOptions): Promise<Api> {
   const overview = new OverviewService(scheduler);
   stack.use(setInterval(() => callers.review(), REVIEW_MS));
   stack.use(serveSecrets(connection, scheduler, sealKey, logger));
-  const volumes = new VolumeService(scheduler, connection);
   const copying = { connection, scheduler, settings, volumes, layers: options.layers };
   const repository = options.backup && new Repository(options.backup, `${options.dataDir}/backup-cache`);
   const backups = new BackupService(copying, repository);
@@ -149,7 +150,7 @@ export async function startApi(options: ApiOptions): Promise<Api> {
     ...secretHandlers(calls, new SecretService(scheduler, sealKey)),
     ...snapshotHandlers(calls, new SnapshotService(copying, removal)),
     ...backupHandlers(calls, backups),
-    ...handlers(calls, scheduler, connection, { images, nodes, volumes }),
+    ...handlers(calls, scheduler, connection, { images, kept, nodes, volumes }),
     ...volumeHandlers(calls, volumes),
     ...networkHandlers(calls, new NetworkService(scheduler)),
     ...balanceHandlers(calls, new BalanceService(scheduler, nowMs)),
@@ -214,14 +215,18 @@ function handlers(
   calls: Calls,
   scheduler: Scheduler,
   connection: NatsConnection,
-  { images, nodes, volumes }: { images: ImageService; nodes: NodeService; volumes: VolumeService },
+  {
+    images,
+    kept,
+    nodes,
+    volumes,
+  }: { images: ImageService; kept: KeptService; nodes: NodeService; volumes: VolumeService },
 ): Partial<GodwitServer> {
   const containers = new ContainerService(scheduler);
   const services = new ServiceService(scheduler, volumes);
   const planned = calls.unary((request: ApplyServicesRequest) => services.apply(request));
   const applied = calls.change((request: ApplyServicesRequest) => services.apply(request));
   const checkpoints = new CheckpointService(scheduler);
-  const kept = new KeptService(scheduler, connection);
   const migrations = new MigrationService(scheduler, connection);
   const maintenance = new MaintenanceService(scheduler, connection);
   const placement = new PlacementService(scheduler);
@@ -253,7 +258,7 @@ function handlers(
     setSchedulable: calls.change((request) => nodes.setSchedulable(request)),
     setNodeZone: calls.change((request) => nodes.setZone(request)),
     listKept: calls.unary(() => kept.list()),
-    restoreKept: calls.change((request) => kept.restore(request)),
+    restoreKept: calls.change((request, signal) => kept.restore(request, signal)),
     removeKept: calls.unary((request) => kept.remove(request)),
     setKeep: calls.change((request) => kept.setKeep(request)),
     createCheckpoint: calls.change((request) => checkpoints.create(request)),
@@ -303,7 +308,7 @@ const volumeHandlers = (calls: Calls, volumes: VolumeService): Partial<GodwitSer
   inspectVolume: calls.unary(({ name }) => volumes.inspect(name)),
   moveVolume: calls.change((request) => volumes.move(request)),
   updateVolume: calls.change((request) => volumes.update(request)),
-  removeVolume: calls.change(({ name }) => volumes.remove(name)),
+  removeVolume: calls.change((request) => volumes.remove(request)),
   createVolumeSnapshot: calls.change((request) => volumes.changeSnapshot("take", request)),
   restoreVolumeSnapshot: calls.change((request) => volumes.changeSnapshot("restore", request)),
   removeVolumeSnapshot: calls.change((request) => volumes.changeSnapshot("drop", request)),

@@ -210,6 +210,7 @@ export function addContainerVerbs(program: Command): void {
       "compare all of its memory and files on both nodes before the switch; lengthens the pause",
     )
     .option("--no-verify", "do not verify this move, whatever is set for the container or the cluster")
+    .option("--stopped", "also move a stopped container: its files move, and it does not run")
     .option("--dry-run", "only show the target and the expected cost, or why it cannot move", false)
     .option("--cancel", "cancel the running move; the container stays on its source node", false)
     .addOption(detachOption())
@@ -223,6 +224,7 @@ export function addContainerVerbs(program: Command): void {
           bandwidth: number;
           dryRun: boolean;
           verify?: boolean;
+          stopped?: boolean;
           cancel: boolean;
           detach: boolean;
         }

@@ -1,4 +1,4 @@
-/** Flags of the `kept` verbs, for files that hosts keep of replaced copies of containers. */
+/** Flags of the `kept` verbs, for files of containers and volumes that were replaced or removed. */
 
 import type { Command } from "commander";
 import type { OutputFormat } from "./output.ts";
@@ -13,7 +13,7 @@ interface Common {
 export function addKeptVerbs(program: Command): void {
   const kept = program
     .command("kept")
-    .description("files left on hosts whose containers were restarted elsewhere: ls, restore, rm, for");
+    .description("files of containers and volumes that were replaced or removed: ls, restore, rm, for");
   kept
     .command("ls")
     .description("list kept files and the hosts that have them")
@@ -26,10 +26,10 @@ export function addKeptVerbs(program: Command): void {
   kept
     .command("restore")
     .description(
-      "start the stopped container with its kept files, on the host that has them; its present files are kept in turn",
+      "give kept files back to their stopped container or their volume, on the host that has them; the present files are kept in turn",
     )
     .argument("<id>")
-    .option("--name <name>", "create a new container of this name with the files instead", "")
+    .option("--name <name>", "create a new container or volume of this name with the files instead", "")
     .addOption(outputOption())
     .addOption(apiOption())
     .action(async (id: string, _: unknown, self: Command) => {

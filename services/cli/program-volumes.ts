@@ -67,7 +67,11 @@ export function addVolumeVerbs(program: Command): void {
     .action(async (name: string, copies: number, _: unknown, self: Command) => {
       await (await verbs()).updateVolume({ name, copies }, self.optsWithGlobals());
     });
-  verb(volume, "move", "move a volume that no container uses to another node")
+  verb(
+    volume,
+    "move",
+    "move a volume that no container uses to another node; if its files are out of reach, its replica there takes over",
+  )
     .argument("<name>")
     .argument("[node]")
     .option("--cancel", "call off its move instead")
@@ -91,8 +95,9 @@ export function addVolumeVerbs(program: Command): void {
     });
   volume
     .command("rm")
-    .description("delete volumes for good, with their snapshots and replicas")
+    .description("remove volumes; 'godwit kept' has their files and snapshots for some days")
     .argument("<names...>")
+    .option("--now", "delete them at once and for good, with all earlier copies", false)
     .addOption(apiOption())
     .action(async (names: string[], _: unknown, self: Command) => {
       await (await verbs()).removeVolumes(names, self.optsWithGlobals());

@@ -333,7 +333,7 @@ test("a drain with --all takes stopped containers and unused volumes along, and 
     await godwit("node uncordon n1");
   }
   for (const name of ["job", "empty", "spare"]) expect((await volume(name)).node).not.toBe("n1");
-  await move("job n1");
+  await move("--stopped job n1");
   expect(await cluster.json("inspect", "job")).toMatchObject({ node: "n1", state: "exited", exitCode: 3 });
   expect(await godwit("logs job")).toBe("ran\n".repeat(2));
   await cluster.cli(["start", "job"]);

@@ -1,10 +1,16 @@
 /** Runs one agent process on a simulated host: the real loops and decisions, with a kernel in memory. */
 
-import { Feature } from "../../proto/contract/sandbox.ts";
 import type { AgentConfig } from "../../agent/config.ts";
 import type { AgentContext } from "../../agent/agent-context.ts";
 import { Blackouts } from "../../agent/migration/blackouts.ts";
+import { serveKept } from "../../agent/runtime/kept/kept-service.ts";
 import { Reporter } from "../../agent/supervisor/node/reporter.ts";
+import { keptCopiesOf } from "../../agent/volumes/kept-copies.ts";
+import { Replication } from "../../agent/volumes/replication.ts";
+import { serveVolumes } from "../../agent/volumes/volume-service.ts";
+import { VolumeStore } from "../../agent/volumes/volume-store.ts";
+import { GodwitError } from "../../proto/contract/error.ts";
+import { Feature } from "../../proto/contract/sandbox.ts";
 import { NodeInfo } from "../../proto/gen/godwit/v1/log.ts";
 import { CheckedNode } from "./checked-node.ts";
 import { SimCheckpoints } from "./checkpoints.ts";
@@ -15,6 +21,7 @@ import { LeaseThread } from "./lease-thread.ts";
 import { keyOf, type Machine } from "./machine.ts";
 import { loggerOf } from "./logger.ts";
 import { sleep } from "./replaced/timers.ts";
+import { volumesPath } from "./storage/disks.ts";
 import { Process } from "./world.ts";
 
 interface ExitTold {
@@ -53,6 +60,8 @@ const done = async (): Promise<void> => {
   await Promise.resolve();
 };
 
+const noSuchCopy = (): Promise<void> => Promise.reject(new GodwitError("not-found", "there is no such copy"));
+
 export const infoOf = (machine: Machine): NodeInfo =>
   NodeInfo.fromPartial({
     name: machine.name,
@@ -64,6 +73,9 @@ export const infoOf = (machine: Machine): NodeInfo =>
     keepsCopies: true,
     features: [Feature.stoppedMoves],
     streamKey: keyOf(machine),
+    ...(context().data === undefined
+      ? {}
+      : { diskBytes: 2 ** 30, features: [Feature.volumes, Feature.keptVolumes] }),
   });
 
 const hostOf = (
@@ -114,14 +126,11 @@ const hostOf = (
       },
     },
     checkpoints: new SimCheckpoints(machine, changed),
-    kept: { isOn: true, keep: done, follow: () => undefined, load: {} },
-    volumes: {
-      follow: () => undefined,
-      replicas: () => [],
-      readOnlyIds: () => [],
-      moveReports: () => [],
-      bytesToMove: () => 0,
-    },
+    kept: { isOn: true, keep: done, follow: () => undefined, load: {}, list: () => [], remove: noSuchCopy },
+    volumes:
+      context().data === undefined
+        ? { follow: () => undefined, hear: () => undefined, report: () => ({}), bytesToMove: () => 0 }
+        : new VolumeStore(volumesPath(machine), machine.name, loggerOf(owner.name)),
     pageCache: { forget: done, keep: () => undefined, drop: () => undefined },
     identity: undefined,
     writeTracking: undefined,
@@ -142,6 +151,15 @@ const hostOf = (
   return host as unknown as AgentContext;
 };
 
+/** Starts the parts of an agent that serve volumes. They end with its process. */
+const serveStorage = (host: AgentContext, node: CheckedNode): void => {
+  const { config, connection, logger } = host;
+  const services = new DisposableStack();
+  services.use(new Replication(host, (volume, work) => node.whileStill(volume, work)));
+  services.use(serveVolumes(host));
+  services.use(serveKept({ connection, logger, node: config.node, kept: keptCopiesOf(host) }));
+};
+
 /** Starts an agent on the machine and returns its process. */
 export const startAgent = (machine: Machine, skewMs: number): Process => {
   const { world } = context();
@@ -154,6 +172,7 @@ export const startAgent = (machine: Machine, skewMs: number): Process => {
     const reporter = new Reporter(host, infoOf(machine), machine.bootedAs);
     wake = reporter.wake;
     const node = new CheckedNode(host, reporter.wake);
+    if (context().data !== undefined) serveStorage(host, node);
     node.start();
     reporter.start(node);
     void askForErrands(node);

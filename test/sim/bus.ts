@@ -165,9 +165,9 @@ export class SimConnection {
   async request(
     subject: string,
     data?: Uint8Array | string,
-    options: { timeout?: number } = {},
+    options: { timeout?: number; reply?: string } = {},
   ): Promise<Msg> {
-    const inbox = `${ANSWER}.${kindOf(subject)}.${this.owner.name}.${(this.#inboxes += 1)}`;
+    const inbox = options.reply ?? `${ANSWER}.${kindOf(subject)}.${this.owner.name}.${(this.#inboxes += 1)}`;
     const { promise, resolve, reject } = Promise.withResolvers<Msg>();
     const subscription = this.subscribe(inbox, { callback: (_, message) => resolve(message) });
     const timer = setTimeout(() => reject(new TimeoutError()), options.timeout ?? 1_000);

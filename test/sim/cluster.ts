@@ -13,9 +13,10 @@ import { mild } from "./outage.ts";
 import { LogServer } from "./log-server.ts";
 import { PageSessions } from "./page-sessions.ts";
 import type { Random } from "./random.ts";
-import { drawKind, kindDraws, type SeedKind } from "./seed-kind.ts";
+import { drawKind, FIRST_STORAGE_SEED, kindDraws, type SeedKind } from "./seed-kind.ts";
 import { Referee } from "./referee.ts";
 import { SimScheduler } from "./scheduler-process.ts";
+import { Storage } from "./storage/storage.ts";
 import { StreamHub } from "./stream-hub.ts";
 import type { World } from "./world.ts";
 
@@ -41,6 +42,10 @@ export class SimCluster {
   readonly keptOff = new Set<Machine>();
   readonly counts = new Map<string, number>();
   readonly kind: SeedKind;
+  /** Undefined in seeds without volumes. */
+  readonly storage: Storage | undefined;
+  /** True if nothing breaks. Only some seeds with volumes are so. */
+  readonly isCalm: boolean;
   readonly leaseMs: number;
   readonly #leaderLeaseMs: number;
   readonly #confirmBy: "read" | "append";
@@ -63,6 +68,11 @@ export class SimCluster {
           ? withLateOrders(troubles)
           : troubles,
     );
+    const hasStorage = world.seed >= FIRST_STORAGE_SEED;
+    // With volumes, an outage of the control plane alone shows less than a time without any fault.
+    this.isCalm = hasStorage && this.kind === "outage";
+    if (this.isCalm) this.conditions.calm();
+    this.storage = hasStorage ? new Storage(this) : undefined;
     this.bus = new Bus(world, this.conditions);
     this.hosts = new HostNetwork(world, this.conditions);
     this.server = new LogServer(world, this.conditions);
@@ -74,7 +84,7 @@ export class SimCluster {
     this.#leaderLeaseMs = random.pick([1_000, 3_000]);
     this.#confirmBy = random.pick(["read", "append"]);
     this.#snapshotEvery = random.pick([5, 20, 1_000]);
-    this.#skews = random.chance(0.4);
+    this.#skews = random.chance(hasStorage ? 0.1 : 0.4);
     world.hasTrueClocks = !this.#skews;
     enter({
       world,
@@ -84,6 +94,8 @@ export class SimCluster {
       kernel: this.kernel,
       hub: new StreamHub(world, this.conditions),
       sessions: new PageSessions(world),
+      streams: new Map(),
+      data: this.storage?.referee,
       random: world.random.fork("hosts"),
       leaseMs: this.leaseMs,
       count: (what) => this.count(what),
@@ -222,6 +234,7 @@ export class SimCluster {
   heal(): void {
     this.world.trace("everything works again");
     this.conditions.calm();
+    this.storage?.heal();
     this.kernel.needs.evenFromMs = this.world.nowMs;
     this.server.down = false;
     this.hosts.sides.clear();

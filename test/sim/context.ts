@@ -9,6 +9,8 @@ import type { Kernel } from "./kernel.ts";
 import type { Machine } from "./machine.ts";
 import type { PageSessions } from "./page-sessions.ts";
 import type { Random } from "./random.ts";
+import type { StreamEnd } from "./replaced/stream.ts";
+import type { DataReferee } from "./storage/data-referee.ts";
 import type { StreamHub } from "./stream-hub.ts";
 import type { World } from "./world.ts";
 
@@ -20,6 +22,10 @@ export interface Context {
   readonly kernel: Kernel;
   readonly hub: StreamHub;
   readonly sessions: PageSessions;
+  /** The open ends of the streams that carry volumes. */
+  readonly streams: Map<string, StreamEnd>;
+  /** Undefined in seeds without storage. */
+  readonly data: DataReferee | undefined;
   /** Random numbers for what happens on hosts. */
   readonly random: Random;
   readonly leaseMs: number;
@@ -35,6 +41,12 @@ export const enter = (context: Context): void => {
 export const context = (): Context => {
   if (current === undefined) throw new Error("no simulation is running in this thread");
   return current;
+};
+
+export const dataReferee = (): DataReferee => {
+  const { data } = context();
+  if (data === undefined) throw new Error("this seed has no storage");
+  return data;
 };
 
 export const machineOf = (host: { readonly config: { readonly node: string } }): Machine => {

@@ -32,6 +32,18 @@ const REPLACED: Readonly<Record<string, string>> = {
   "agent/supervisor/allocation/health-probe.ts": here("health-probe"),
   "agent/native/network-bytes.ts": here("network-bytes"),
 };
+/** These are replaced only for the code of volumes, which is the only one that uses them in a simulation. */
+const REPLACED_FOR_VOLUMES: Readonly<Record<string, string>> = {
+  "agent/volumes/volume-files.ts": here("volume-files"),
+  "agent/volumes/volume-folders.ts": here("volume-host"),
+  "agent/runtime/limits/quota-disk.ts": here("volume-host"),
+  "agent/native/disk-room.ts": here("volume-host"),
+  "agent/native/mountinfo.ts": here("volume-host"),
+  "agent/native/remove-tree.ts": here("volume-host"),
+  "agent/volumes/volume-tar.ts": here("volume-tar"),
+  "agent/stream/sender.ts": here("stream"),
+  "agent/stream/receiver.ts": here("stream"),
+};
 const BUILTINS: Readonly<Record<string, string>> = {
   "node:timers/promises": here("timers"),
   "node:crypto": here("crypto"),
@@ -43,7 +55,7 @@ const BUILTINS: Readonly<Record<string, string>> = {
 const root = new URL("../../", import.meta.url).href;
 const isProduct = (url: string | undefined): boolean =>
   url !== undefined &&
-  /^(agent|scheduler|proto)\//.test(url.slice(url.startsWith(root) ? root.length : url.length));
+  /^(agent|scheduler|proto|services)\//.test(url.slice(url.startsWith(root) ? root.length : url.length));
 
 const ABSENT = "absent:";
 /**
@@ -70,7 +82,9 @@ export const registerSimulation = (bug?: Planted): void => {
         return { url: instead, shortCircuit: true };
       }
       const resolved = next(specifier, given);
-      const instead = resolved.url.startsWith(root) ? REPLACED[resolved.url.slice(root.length)] : undefined;
+      const file = resolved.url.startsWith(root) ? resolved.url.slice(root.length) : "";
+      const isOfVolumes = given.parentURL?.startsWith(`${root}agent/volumes/`) === true;
+      const instead = REPLACED[file] ?? (isOfVolumes ? REPLACED_FOR_VOLUMES[file] : undefined);
       return instead === undefined ? resolved : { ...resolved, url: instead };
     },
     load: (url, given, next) => {

@@ -57,6 +57,8 @@ export class Kernel {
   readonly needs: CpuNeeds;
   /** Called when a fence freezes running containers. */
   onStandstill: (machine: Machine) => void = () => undefined;
+  /** Called when a container begins or continues to run. */
+  onRun: (machine: Machine, containerId: string) => void = () => undefined;
 
   constructor(world: World) {
     this.#world = world;
@@ -290,6 +292,7 @@ export class Kernel {
     const newest = this.#lives.get(containerId);
     if (newest !== undefined && newest !== copy.life)
       this.#world.violated(`${containerId} runs on ${machine.name} as it was before life ${newest} began`);
+    this.onRun(machine, containerId);
   }
 
   freeze(machine: Machine, copy: Copy): void {
@@ -374,6 +377,7 @@ export class Kernel {
     for (const containerId of gone)
       if (this.#isLatestGone(containerId, machine))
         this.excuse(containerId, `${machine.name} lost its power`);
+    machine.volumes.powerOff();
     machine.exits.clear();
     machine.onExit = undefined;
     machine.onFenced = undefined;
@@ -396,6 +400,7 @@ export class Kernel {
     machine.standstills.clear();
     const gone = [...machine.files.keys()];
     machine.files.clear();
+    machine.volumes.replace(this.#world.nowMs);
     machine.kept.clear();
     machine.spool.clear();
     machine.diskSinceMs = this.#world.nowMs;

@@ -2,6 +2,7 @@
 
 import type { ContainerRecord, InitProcess } from "../../agent/model/record.ts";
 import type { Standstill } from "../../proto/gen/godwit/v1/log.ts";
+import { VolumeDisk } from "./storage/disks.ts";
 import type { Process } from "./world.ts";
 
 /** The processes of one container on one host. */
@@ -83,6 +84,7 @@ export class Machine {
   readonly records = new Map<string, string>();
   /** For each container, the number of the set of files in its writable layer. */
   readonly files = new Map<string, number>();
+  readonly volumes = new VolumeDisk();
   readonly copies = new Map<string, Copy>();
   readonly images = new Map<string, ReceivedImage>();
   /** Ids of kept checkpoints of other hosts' containers. */

@@ -99,6 +99,8 @@ export class Referee implements Ruling {
   onMove: (from: string, to: string, isSwitched: boolean) => void = () => undefined;
   /** Called when a container is ordered to resume from a checkpoint. */
   onRestore: (containerId: string) => void = () => undefined;
+  /** Called after each entry, with its accepted commands. */
+  onLogged: (commands: readonly Command[]) => void = () => undefined;
   counts = new Map<string, number>();
 
   constructor(world: World, kernel: Kernel) {
@@ -157,6 +159,7 @@ export class Referee implements Ruling {
       }
     this.#excuseLost(entry.commands);
     this.#followCheckpoints(entry.commands, outcomes);
+    this.onLogged(entry.commands.filter((_, at) => outcomes[at] === undefined));
     for (const { command } of entry.commands)
       if (command?.$case === "migrationStarted" || command?.$case === "migrationSwitched") {
         const { containerId, from, id, state, to } = this.state.migrations[command.value.id] ?? {};

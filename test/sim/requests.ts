@@ -219,6 +219,7 @@ export const DRAWS: Readonly<Record<string, readonly [weight: number, draw: Draw
                 MigrationMode.POSTCOPY,
               ]),
         blackoutBudgetMs: 0,
+        stopped: isReasonable,
         reason: "operator",
         ...(random.chance(0.5) ? { to } : {}),
       };

@@ -20,3 +20,6 @@ export const drawKind = (draws: Random): SeedKind => {
 };
 
 export const kindOf = (seed: number): SeedKind => drawKind(kindDraws(new Random(seed)));
+
+/** Seeds from this one on have volumes. Their kinds are drawn like those of the others. */
+export const FIRST_STORAGE_SEED = 1_000_001;

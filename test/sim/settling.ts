@@ -106,7 +106,7 @@ export const unsettled = (cluster: SimCluster): string | undefined => {
   if (first !== undefined) return first;
   for (const container of Object.values(cluster.referee.state.containers)) {
     const fault = containerFault(cluster, container);
-    if (fault !== undefined) return fault;
+    if (fault !== undefined && cluster.storage?.excuses(container.id) !== true) return fault;
   }
-  return leftoverFault(cluster) ?? checkpointFault(cluster);
+  return leftoverFault(cluster) ?? checkpointFault(cluster) ?? cluster.storage?.unsettled();
 };

@@ -46,17 +46,22 @@ export const simulate = async (
   const operator = new Operator(cluster);
   const length = world.random.fork("length");
   const troubledMs = length.pick(
-    ["outage", "deaf leaders"].includes(cluster.kind) ? [80_000, 160_000] : [20_000, 40_000, 80_000],
+    cluster.storage === undefined && ["outage", "deaf leaders"].includes(cluster.kind)
+      ? [80_000, 160_000]
+      : [20_000, 40_000, 80_000],
   );
   cluster.start();
   operator.begin(troubledMs);
-  if (cluster.kind === "outage") scheduleOutage(cluster, troubledMs);
-  else scheduleFaults(cluster, troubledMs);
+  cluster.storage?.begin(troubledMs);
+  if (cluster.kind !== "outage") scheduleFaults(cluster, troubledMs);
+  else if (!cluster.isCalm) scheduleOutage(cluster, troubledMs);
   if (cluster.kind === "splits") scheduleSplits(cluster, troubledMs);
   if (cluster.kind === "deaf leaders") scheduleDeafLeaders(cluster, troubledMs);
-  scheduleZones(cluster, operator, troubledMs);
-  scheduleInterruptions(cluster, operator, troubledMs);
-  scheduleTheft(cluster, operator, troubledMs);
+  if (cluster.storage === undefined) {
+    scheduleZones(cluster, operator, troubledMs);
+    scheduleInterruptions(cluster, operator, troubledMs);
+    scheduleTheft(cluster, operator, troubledMs);
+  }
   await world.runUntil(troubledMs);
   cluster.heal();
   let open: string | undefined = "it has not begun";
@@ -68,6 +73,10 @@ export const simulate = async (
   if (open !== undefined) world.violated(`not settled after ${SETTLES_WITHIN_MS / 1_000} s: ${open}`);
   for (const { id, replica } of cluster.schedulers.values())
     if (open === undefined && replica !== undefined) cluster.referee.compare(id, replica);
+  if (cluster.storage !== undefined && open === undefined) {
+    cluster.storage.checkNothingHidden();
+    await world.runUntil(world.nowMs + LOOK_MS);
+  }
   const broken = operator.broken();
   if (broken !== undefined) world.violated(broken);
   process.off("unhandledRejection", thrown);

@@ -43,6 +43,8 @@ export class World {
   readonly seed: number;
   readonly random: Random;
   nowMs = 0;
+  /** What a true clock shows when `nowMs` is 0. */
+  readonly epochMs = EPOCH_MS;
   /** True if all clocks agree and none has ever jumped. */
   hasTrueClocks = true;
   /** The process whose code is running. */
@@ -264,6 +266,11 @@ export const install = (one: World): void => {
     clearInterval: clear,
     clearImmediate: clear,
   });
+  AbortSignal.timeout = (ms) => {
+    const late = new AbortController();
+    setTimeout(() => late.abort(new Error("the time is up")), ms);
+    return late.signal;
+  };
   Date.now = () => Math.floor(one.clockMs);
   performance.now = () => one.nowMs;
   Math.random = () => numbers.next();

@@ -58,9 +58,10 @@ export async function copyStopped(inputs: Omit<OutgoingMove, "sampler">): Promis
     };
     // The leader calls a move off that shows no progress, and a large volume takes long.
     undo.use(setInterval(tell, TELL_EVERY_MS));
-    await volumes.converge();
+    await volumes.sendAll();
     layerBytes = await files.sendAll(() => runtime.cgroup.processes(), signal);
     const { endOffset: logSent } = await sendLog(writer, runtime.paths.log, 0);
+    await volumes.catchUp();
     await sender.drain();
     tell();
     undo.use(await endExecSessions(inputs));

@@ -58,7 +58,7 @@ export async function copyThrough(
           }),
         );
   const volumes = undo.use(await OutgoingVolumes.open(inputs, sender, signal));
-  await volumes.converge();
+  await volumes.sendAll();
   const files = new FilesCopy(inputs, writer, chain?.base, chain !== undefined);
   await files.sendAll(signal);
   await sender.drain();
@@ -82,7 +82,7 @@ export async function copyThrough(
   const memoryCopiedAt = performance.now();
   // A checkpoint would have to store each pass.
   const hasCaughtUp = chain === undefined && (await files.catchUp(() => sender.drain(), signal));
-  await volumes.converge();
+  await volumes.catchUp();
   if (hasCaughtUp || volumes.bytes > 0) await rounds.once(performance.now() - memoryCopiedAt);
   using turn = await host.limits.freezes.take(signal);
   if (turn.waitedMs > WORTH_A_ROUND_MS) await rounds.catchUp(turn.waitedMs);
@@ -92,6 +92,7 @@ export async function copyThrough(
   // Wait for the shim now rather than while the container is frozen: after a restart the shim has to be
   // attached to the output again.
   await host.shim.reads(runtime.id, signal);
+  await volumes.pauseReplicas();
   await rounds.once(performance.now() - caughtUpAt);
   signal.throwIfAborted();
 

@@ -1,17 +1,21 @@
-/** Tells the API which files of replaced containers this host keeps, and removes them on request. */
+/** Tells the API which files this host keeps, and removes them on request. */
 
 import type { Msg, NatsConnection } from "@nats-io/transport-node";
 import type { Logger } from "pino";
 
 import { GodwitError } from "../../../proto/contract/error.ts";
 import { keptSubject } from "../../../proto/contract/subjects.ts";
-import { KeptAnswer, KeptQuestion } from "../../../proto/gen/godwit/v1/kept.ts";
-import type { KeptStore } from "./kept-store.ts";
+import { KeptAnswer, type KeptCopy, KeptQuestion } from "../../../proto/gen/godwit/v1/kept.ts";
+
+export interface KeptCopies {
+  list(): KeptCopy[] | Promise<KeptCopy[]>;
+  remove(id: string): Promise<void>;
+}
 
 interface KeptServiceOptions {
   readonly connection: NatsConnection;
   readonly node: string;
-  readonly kept: KeptStore;
+  readonly kept: KeptCopies;
   readonly logger: Logger;
 }
 
@@ -21,7 +25,7 @@ export function serveKept({ connection, kept, logger, node }: KeptServiceOptions
     try {
       const { remove } = KeptQuestion.decode(data);
       if (remove !== "") await kept.remove(remove);
-      return { copies: kept.list() };
+      return { copies: await kept.list() };
     } catch (error) {
       const { code, message } = GodwitError.from(error);
       return { error: message, errorCode: code };

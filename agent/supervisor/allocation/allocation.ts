@@ -34,6 +34,7 @@ import { type ContainerRecord, mayResumeAlone } from "../../model/record.ts";
 import type { RehearsalOutcome } from "../../model/rehearsal-course.ts";
 import type { Findings } from "../../migration/preflight/inspect.ts";
 import { IncomingMigration, type IncomingOrder } from "./incoming-migration.ts";
+import { BriefFreeze } from "./brief-freeze.ts";
 import { Checkpointing } from "./checkpointing.ts";
 import { RecordedContainer } from "./container.ts";
 import { OutgoingMigration } from "./outgoing-migration.ts";
@@ -65,6 +66,7 @@ export class Allocation {
   readonly #checkpointing: Checkpointing;
   readonly #rehearsing: Rehearsing;
   readonly #errands: Errands;
+  readonly #briefFreeze: BriefFreeze;
   readonly #account: MigrationAccount;
   readonly #fenceRecovery: FenceRecovery;
   readonly #leaves: (reason: "moved" | "removed") => Promise<void>;
@@ -99,8 +101,10 @@ export class Allocation {
     this.#rehearsing = new Rehearsing(this.#container);
     this.#errands = new Errands(this.#container);
     this.#account = new MigrationAccount(this.#container);
+    const isOurs = (): boolean => belongsHere(this.#desired, this.#container.record);
+    this.#briefFreeze = new BriefFreeze(this.#container, isOurs);
     this.#fenceRecovery = new FenceRecovery(this.#container, this.#currentStep, {
-      isOurs: () => belongsHere(this.#desired, this.#container.record),
+      isOurs,
       isToGo: () => this.#nextStep().kind === "remove",
     });
     this.#loop = this.#run();
@@ -249,6 +253,14 @@ export class Allocation {
     return done;
   }
 
+  /** Runs the work while the container writes nothing. */
+  async whileStill(work: () => Promise<void>): Promise<void> {
+    // A move freezes the container only at its end, and says so in the record first.
+    if (!["none", "wait", "copy"].includes(this.#currentStep.step.kind))
+      throw new GodwitError("unavailable", "its container is being started, stopped or frozen");
+    await this.#briefFreeze.around(work);
+  }
+
   /** Whether a step other than a rehearsal is under way, and does not just wait for shared storage. */
   get isBusy(): boolean {
     const { kind } = this.#currentStep.step;
@@ -296,6 +308,7 @@ export class Allocation {
         if (this.runtime.storage.silent !== undefined && this.#nextStep().kind === "remove")
           await this.runtime.abandon();
         await this.#lifecycle.noticeExit();
+        while (this.#briefFreeze.over !== undefined) await this.#briefFreeze.over;
         this.#fenceRecovery.thawIfHeld();
         const step = this.#nextStep();
         if (step.kind !== "rehearse") this.#rehearsing.putOff("another step is in progress");

@@ -5,7 +5,7 @@ import type { Errand } from "../../model/errand.ts";
 import type { RecordedContainer } from "./container.ts";
 
 /** Longest freeze of a container that has no blackout budget. */
-const LONGEST_FREEZE_MS = 10_000;
+export const LONGEST_FREEZE_MS = 10_000;
 /** Stands in the record of a frozen container instead of a migration's id. No migration has this id. */
 const ERRAND = "errand";
 

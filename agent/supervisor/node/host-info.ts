@@ -75,6 +75,7 @@ async function featuresOf({ cgroups, config, criuNamespaces }: AgentContext): Pr
     ...Object.fromEntries(lanInterfaces().map((name) => [interfaceFeature(name), true])),
     ...limits,
     [Feature.volumes]: limits[Feature.diskQuota] === true,
+    [Feature.keptVolumes]: true,
     ...Object.fromEntries(Object.keys(config.storage ?? {}).map((name) => [storageFeature(name), true])),
     ...Object.fromEntries((config.fencedStorage ?? []).map((name) => [fencedStorageFeature(name), true])),
   };

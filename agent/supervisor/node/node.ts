@@ -11,6 +11,7 @@ import type { CheckpointReport } from "../../../proto/gen/godwit/v1/checkpoint.t
 import { Allocation } from "../allocation/allocation.ts";
 import { CONTAINERS_CGROUP } from "../../runtime/container/paths.ts";
 import { listContainers } from "../../runtime/container/record-store.ts";
+import { isVolume } from "../../../proto/contract/volumes.ts";
 import type { AgentContext } from "../../agent-context.ts";
 import { tellable } from "../../model/tellable.ts";
 import { Inspector } from "../../migration/preflight/inspector.ts";
@@ -213,6 +214,14 @@ export class Node implements AsyncDisposable {
     if (arePeersTold) this.#host.fence.meet(orders.peers);
     await this.#host.network.follow(orders, arePeersTold || desired.network !== undefined);
     this.#changed();
+  }
+
+  /** Runs the work while the container that uses this volume writes nothing. */
+  async whileStill(volume: string, work: () => Promise<void>): Promise<void> {
+    const user = this.#allocations
+      .values()
+      .find(({ record }) => record?.spec.volumes.some((mount) => isVolume(mount) && mount.name === volume));
+    await (user?.whileStill(work) ?? work());
   }
 
   /**

@@ -25,7 +25,7 @@ const hostThat = (answers: () => Promise<ReportReply>): AgentContext =>
     },
     images: { list: () => Promise.resolve([]) },
     kept: { load: {}, follow: () => undefined },
-    volumes: { replicas: () => [], readOnlyIds: () => [], moveReports: () => [] },
+    volumes: { report: () => ({}) },
     network: { fault: "", report: () => ({}), expectDirectory: () => undefined },
     fence: {
       armedMs: undefined,

@@ -158,9 +158,7 @@ export class Reporter implements AsyncDisposable {
       standstills: this.#host.fence.standstills,
       networkFault: [this.#host.network.fault, ...this.#labelFaults].filter(Boolean).join("; "),
       ...this.#host.network.report(),
-      replicas: this.#host.volumes.replicas(),
-      volumeMoves: this.#host.volumes.moveReports(),
-      readOnlyVolumes: this.#host.volumes.readOnlyIds(),
+      ...this.#host.volumes.report(),
       silentStorages: node.silentStorages(),
       oldNatsRights: this.#rights.areOld(),
     });
@@ -199,7 +197,7 @@ export class Reporter implements AsyncDisposable {
         Math.min(reply.reportEveryMs, reply.leaseMs / REPORTS_PER_LEASE),
       );
       this.#host.kept.follow(reply.keepSeconds);
-      this.#host.volumes.keepSeconds = reply.keepSeconds;
+      this.#host.volumes.hear(reply);
       this.#host.network.expectDirectory(reply.hasDirectory);
       await node.followAnswer(reply);
       // Only orders that are as new as the lease say what may still run here.

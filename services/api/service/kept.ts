@@ -1,11 +1,9 @@
-/**
- * Handles the API's calls about kept files: files that a host still has of a container that was restarted
- * elsewhere without them.
- */
+/** Handles the API's calls about kept files: files of containers and volumes that were replaced or removed. */
 
 import type { NatsConnection } from "@nats-io/transport-node";
 import { GodwitError, isErrorCode } from "../../../proto/contract/error.ts";
 import { lookUp } from "../../../proto/contract/lookup.ts";
+import { Feature } from "../../../proto/contract/sandbox.ts";
 import { keptSubject } from "../../../proto/contract/subjects.ts";
 import {
   KeptAnswer,
@@ -20,30 +18,44 @@ import {
   type SetKeepRequest,
   type SetKeepResponse,
 } from "../../../proto/gen/godwit/v1/kept.ts";
+import { NodeState } from "../../../proto/gen/godwit/v1/log.ts";
 import { requestId, type Scheduler } from "../../../scheduler/mod.ts";
 import { findContainer } from "../find.ts";
 import { askAgent } from "../session/agent-request.ts";
+import { describeVolume, type KeptMeans, restoreVolume } from "./kept-volumes.ts";
 
 export class KeptService {
   readonly #scheduler: Scheduler;
   readonly #connection: NatsConnection;
+  readonly #means: KeptMeans;
 
-  constructor(scheduler: Scheduler, connection: NatsConnection) {
-    this.#scheduler = scheduler;
-    this.#connection = connection;
+  constructor(means: KeptMeans) {
+    this.#means = means;
+    this.#scheduler = means.scheduler;
+    this.#connection = means.connection;
   }
 
   async list(): Promise<ListKeptResponse> {
     const runtime = this.#scheduler.runtime();
-    const nodes = Object.keys(this.#scheduler.state().nodes).filter(
-      (node) => (runtime.node(node)?.load.keptCopies ?? 0) > 0,
-    );
     const silent: string[] = [];
+    const nodes = Object.entries(this.#scheduler.state().nodes).flatMap(([node, { info, state }]) => {
+      if ((runtime.node(node)?.load.keptCopies ?? 0) > 0) return node;
+      if (info?.features.includes(Feature.keptVolumes) !== true) return [];
+      if (state === NodeState.READY) return node;
+      silent.push(`${node} is lost, so what it keeps is not listed`);
+      return [];
+    });
     const answers = await Promise.all(
       nodes.map(async (node) => {
         try {
           const copies = await this.#ask(node, "");
-          return copies.map((copy) => ({ copy, node, reason: this.#reasonOf(copy) }));
+          return copies.flatMap((copy) => {
+            const info =
+              copy.volume === undefined
+                ? { node, reason: this.#reasonOf(copy), copy }
+                : describeVolume(this.#means, node, copy, copy.volume);
+            return info === undefined ? [] : { ...info, copy: info.copy ?? copy };
+          });
         } catch (error) {
           silent.push(GodwitError.from(error).message);
           return [];
@@ -62,21 +74,27 @@ export class KeptService {
     return {};
   }
 
-  async restore({ id, name }: RestoreKeptRequest): Promise<RestoreKeptResponse> {
-    const { containers } = this.#scheduler.state();
+  async restore({ id, name }: RestoreKeptRequest, signal: AbortSignal): Promise<RestoreKeptResponse> {
+    const { containers, volumes } = this.#scheduler.state();
     // This request was made before, and only its answer was lost.
     const made = containers[requestId() ?? ""];
+    const restored = Object.values(volumes).find((volume) => volume.id === requestId());
+    if (restored !== undefined)
+      return { containerId: "", container: "", node: restored.node, volume: restored.name };
     if (made !== undefined)
       return {
+        volume: "",
         containerId: made.id,
         container: made.spec?.name ?? "",
         node: made.allocation?.node ?? made.spec?.node ?? "",
       };
     const { copy, node } = await this.#find(id);
+    if (copy.volume !== undefined)
+      return await restoreVolume(this.#means, { copy, node }, copy.volume, name, signal);
     const present = name === "" ? containers[copy.containerId] : undefined;
     if (present !== undefined) {
       await this.#scheduler.kept.replaceBy(copy.id, node, present.id, copy.spec?.imageDigest ?? "");
-      return { containerId: present.id, container: present.spec?.name ?? "", node };
+      return { containerId: present.id, container: present.spec?.name ?? "", node, volume: "" };
     }
     if (copy.spec === undefined)
       throw new GodwitError(
@@ -85,7 +103,7 @@ export class KeptService {
       );
     const spec = { ...copy.spec, name: name || copy.spec.name };
     const containerId = await this.#scheduler.kept.createFrom(copy.id, node, spec);
-    return { containerId, container: spec.name, node };
+    return { containerId, container: spec.name, node, volume: "" };
   }
 
   async setKeep({ seconds }: SetKeepRequest): Promise<SetKeepResponse> {

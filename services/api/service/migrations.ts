@@ -48,6 +48,7 @@ export class MigrationService {
       blackoutBudgetMs: request.blackoutBudgetMs,
       bandwidthBytesPerSecond: request.bandwidthBytesPerSecond,
       verify: request.verify,
+      stopped: request.stopped,
       reason: "operator",
     };
     const plan = this.#scheduler.planMove({ ...order, isTried: request.dryRun });

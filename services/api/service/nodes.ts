@@ -174,8 +174,13 @@ export class NodeService {
   async remove(request: RemoveNodeRequest): Promise<RemoveNodeResponse> {
     if (request.stolen) return await this.#putOut(request);
     const { name } = findNode(this.#scheduler.state(), request.node);
-    const { placedAnew, returned } = await this.#scheduler.removeNode(name, request.isOff);
-    return { node: name, returned: [...returned], placedAnew: [...placedAnew], waiting: [], natsUser: "" };
+    return await this.#remove(name, request.isOff);
+  }
+
+  async #remove(node: string, isOff: boolean): Promise<RemoveNodeResponse> {
+    const { notices, placedAnew, returned } = await this.#scheduler.removeNode(node, isOff);
+    const lists = { returned: [...returned], placedAnew: [...placedAnew], notices: [...notices] };
+    return { node, ...lists, waiting: [], natsUser: "" };
   }
 
   async #putOut({ isOff, node }: RemoveNodeRequest): Promise<RemoveNodeResponse> {
@@ -184,9 +189,8 @@ export class NodeService {
     const answer = { node: name, natsUser: agentUser(name) };
     // The planners may have removed the node already, as they do when it had no containers.
     if (!isOff || !Object.hasOwn(this.#scheduler.state().nodes, name))
-      return { ...answer, returned: [], placedAnew: [], waiting: isOff ? [] : [...waiting] };
-    const { placedAnew, returned } = await this.#scheduler.removeNode(name, true);
-    return { ...answer, returned: [...returned], placedAnew: [...placedAnew], waiting: [] };
+      return { ...answer, returned: [], placedAnew: [], notices: [], waiting: isOff ? [] : [...waiting] };
+    return { ...(await this.#remove(name, true)), ...answer };
   }
 
   /** Finds the name of a node, or of a host that was one. */

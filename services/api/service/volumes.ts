@@ -15,6 +15,7 @@ import {
   type ImportVolumeRequest,
   type ListVolumesResponse,
   type MoveVolumeRequest,
+  type RemoveVolumeRequest,
   type RemoveVolumeResponse,
   type UpdateVolumeRequest,
   type Volume,
@@ -30,6 +31,7 @@ import { decompress } from "../image/decompress.ts";
 import { fetchLayer } from "../session/layer.ts";
 import { askAboutVolume } from "../session/volume-question.ts";
 import { splitUpload } from "../upload.ts";
+import { eraseCopies, keepOneCopy } from "./removed-volumes.ts";
 
 /** A piece of a tar must fit into a NATS message. */
 const PIECE_BYTES = 512 * 1024;
@@ -126,11 +128,11 @@ export class VolumeService {
 
   async import(requests: AsyncIterable<ImportVolumeRequest>, signal: AbortSignal): Promise<VolumeInfo> {
     const { data, header } = await splitUpload<CreateVolumeRequest>(requests);
-    return await this.#fill(header, decompress(data, "the archive"), signal);
+    return await this.fill(header, decompress(data, "the archive"), signal);
   }
 
   /** Creates a volume with the files of a tar. If that fails, the volume is removed. */
-  async #fill(
+  async fill(
     request: CreateVolumeRequest,
     tar: AsyncIterable<Buffer>,
     signal: AbortSignal,
@@ -146,7 +148,7 @@ export class VolumeService {
       await this.#scheduler.volumes.change({ name: volume.name, imported: true });
     } catch (error) {
       const { code, message } = GodwitError.from(error);
-      const left = await this.remove(volume.name).then(
+      const left = await this.remove({ name: volume.name, now: true }).then(
         () => "",
         () => `; remove the incomplete volume ${volume.name}`,
       );
@@ -177,12 +179,12 @@ export class VolumeService {
         if (!isVolume(mount)) continue;
         if (node === undefined) throw new GodwitError("exhausted", `no node can take ${spec.name}: ${why}`);
         const { copies, name, sizeBytes } = mount;
-        await this.#fill({ name, sizeBytes, copies, node, project: spec.project }, tarOf(at), signal);
+        await this.fill({ name, sizeBytes, copies, node, project: spec.project }, tarOf(at), signal);
         made.push(name);
       }
       await finish();
     } catch (error) {
-      for (const name of made) await this.remove(name).catch(() => undefined); // "volume ls" shows what stays
+      for (const name of made) await this.remove({ name, now: true }).catch(() => undefined); // "volume ls" shows what stays
       throw error;
     }
   }
@@ -254,28 +256,21 @@ export class VolumeService {
   async move({ name, node }: MoveVolumeRequest): Promise<VolumeInfo> {
     const { volumes } = this.#scheduler;
     const volume = this.find(name);
-    if (node === "") await volumes.cancelMove(volume.name);
-    else await volumes.move(volume.name, findNode(this.#scheduler.state(), node).name);
-    return await this.#info(this.find(volume.name));
+    const to = node === "" ? "" : findNode(this.#scheduler.state(), node).name;
+    const atMs = await (to === "" ? volumes.cancelMove(volume.name) : volumes.move(volume.name, to));
+    const notices = atMs
+      ? [
+          `its files on ${volume.node} were out of reach; it continues with its replica of ${new Date(atMs).toISOString()}`,
+        ]
+      : [];
+    return { ...(await this.#info(this.find(volume.name))), notices };
   }
 
-  async remove(name: string): Promise<RemoveVolumeResponse> {
+  async remove({ name, now }: RemoveVolumeRequest): Promise<RemoveVolumeResponse> {
     const volume = this.find(name);
     await this.#scheduler.volumes.remove(volume.name);
-    const { nodes } = this.#scheduler.state();
-    const holders = [volume.node, volume.replicaNode, ...volume.formerNodes].filter(
-      (node) => nodes[node] !== undefined,
-    );
-    const erase = { volumeId: volume.id, action: { $case: "erase", value: true } } as const;
-    const notices = await Promise.all(
-      holders.map((node) =>
-        askAboutVolume(this.#connection, node, erase).then(
-          () => [],
-          (error: unknown) => [`${node} deletes its copy later, because ${messageOf(error)}`],
-        ),
-      ),
-    );
-    return { notices: notices.flat() };
+    const clearing = { scheduler: this.#scheduler, connection: this.#connection };
+    return await (now ? eraseCopies(clearing, volume) : keepOneCopy(clearing, volume));
   }
 
   /** Finds a volume that has its files and is not moving. */
@@ -305,8 +300,9 @@ export class VolumeService {
       await this.checkSnapshots([volume], snapshot, true);
       await this.#scheduler.volumes.change({ name: volume.name, imported: false, rewound: true });
     }
-    await this.#ask(volume, { $case: what, value: snapshot });
-    return await this.#info(volume);
+    const { dropped } = await this.#ask(volume, { $case: what, value: snapshot });
+    const notices = dropped.filter(isName).map((one) => `the oldest replaced files, ${one}, were deleted`);
+    return { ...(await this.#info(volume)), notices };
   }
 }
 

@@ -16,11 +16,16 @@ export const keptRow = (info: KeptInfo): Record<string, unknown> => ({
   sizeBytes: info.copy?.sizeBytes ?? 0,
   reason: info.reason,
   leftSeconds: info.copy?.leftSeconds ?? 0,
+  volume: info.copy?.volume?.name ?? null,
+  stays: info.copy?.stays ?? false,
 });
 
 export const keptColumns = (nowMs: number): Column<KeptInfo>[] => [
   { title: "ID", cell: ({ copy }) => copy?.id ?? "" },
-  { title: "CONTAINER", cell: nameOf },
+  {
+    title: "CONTAINER",
+    cell: (info) => (info.copy?.volume ? `volume/${info.copy.volume.name}` : nameOf(info)),
+  },
   { title: "NODE", cell: ({ node }) => node },
   { title: "AGE", cell: ({ copy }) => formatAge(nowMs - (copy?.keptAtMs ?? nowMs)), right: true },
   {
@@ -28,6 +33,10 @@ export const keptColumns = (nowMs: number): Column<KeptInfo>[] => [
     cell: ({ copy }) => ((copy?.sizeBytes ?? 0) === 0 ? "-" : formatBytes(copy?.sizeBytes ?? 0)),
     right: true,
   },
-  { title: "DELETED IN", cell: ({ copy }) => formatAge((copy?.leftSeconds ?? 0) * 1_000), right: true },
+  {
+    title: "DELETED IN",
+    cell: ({ copy }) => (copy?.stays ? "-" : formatAge((copy?.leftSeconds ?? 0) * 1_000)),
+    right: true,
+  },
   { title: "REASON", cell: ({ reason }) => reason },
 ];

@@ -85,7 +85,7 @@ export async function clone(
   const recorded = await api.call("run", { spec: { ...spec, ...files } }).catch(async (error: unknown) => {
     // If the container was created after all, the API refuses to remove what it uses.
     for (const volume of files.volumes.filter(isVolume))
-      await orSay(api.call("removeVolume", { name: volume.name }), `volume rm ${volume.name}`);
+      await orSay(api.call("removeVolume", { name: volume.name, now: true }), `volume rm ${volume.name}`);
     await orSay(api.call("removeImage", { name: files.image }), `image rm ${files.image}`);
     throw error;
   });

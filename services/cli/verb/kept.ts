@@ -1,4 +1,4 @@
-/** `kept`: lists, restores and removes files that hosts keep of replaced copies of containers. */
+/** `kept`: lists, restores and removes files of containers and volumes that were replaced or removed. */
 
 import { GodwitError } from "../../../proto/contract/error.ts";
 import { printJson, printList, type OutputFormat } from "../output.ts";
@@ -6,6 +6,9 @@ import { formatDuration } from "../quantity.ts";
 import { connectApi } from "../session.ts";
 import { keptColumns, keptRow } from "../shape/kept.ts";
 import { remark, say } from "../say.ts";
+
+/** Files that are in a snapshot have to be copied to become another volume. */
+const LONGEST_RESTORE_MS = 6 * 3_600_000;
 
 interface Options {
   readonly api?: string;
@@ -25,9 +28,17 @@ export async function listKept(options: Options): Promise<void> {
 
 export async function restoreKept(id: string, options: Options & { readonly name: string }): Promise<void> {
   using api = await connectApi(options.api);
-  const { container, node } = await api.call("restoreKept", { id, name: options.name });
-  if (options.output === "json") printJson({ container, node });
-  else say(`${container} starts on ${node} with the kept files`);
+  const { container, node, volume } = await api.call(
+    "restoreKept",
+    { id, name: options.name },
+    LONGEST_RESTORE_MS,
+  );
+  if (options.output === "json") printJson({ container, node, ...(volume === "" ? {} : { volume }) });
+  else if (volume === "") say(`${container} starts on ${node} with the kept files`);
+  else {
+    const user = container === "" ? "" : `, and ${container} starts there from its image`;
+    say(`the volume ${volume} on ${node} has the kept files${user}; whatever they replace is kept in turn`);
+  }
 }
 
 export async function removeKept(ids: readonly string[], options: { readonly api?: string }): Promise<void> {
@@ -41,6 +52,11 @@ export async function removeKept(ids: readonly string[], options: { readonly api
 export async function keepFor(durationMs: number, options: { readonly api?: string }): Promise<void> {
   if (durationMs < 1_000) throw new GodwitError("invalid", "the duration must be at least 1s");
   using api = await connectApi(options.api);
+  const { copies, keepSeconds } = await api.call("listKept", {});
   const { seconds } = await api.call("setKeep", { seconds: Math.ceil(durationMs / 1_000) });
   say(`files left behind on hosts are now kept for ${formatDuration(seconds * 1_000)}`);
+  const over = copies.flatMap(({ copy }) =>
+    copy?.stays === false && copy.leftSeconds <= keepSeconds - seconds ? copy.id : [],
+  );
+  if (over.length > 0) say(`these are older than that, and are deleted now: ${over.join(", ")}`);
 }

@@ -18,13 +18,14 @@ export interface MoveOptions {
   readonly blackoutBudgetMs: number;
   readonly bandwidthBytesPerSecond: number;
   readonly verify?: boolean;
+  readonly stopped?: boolean;
   readonly dryRun: boolean;
   readonly detach: boolean;
 }
 
 export async function move(nameOrId: string, node: string, options: MoveOptions): Promise<void> {
   using api = await connectApi(options.api);
-  const { mode, blackoutBudgetMs, bandwidthBytesPerSecond, dryRun, verify } = options;
+  const { mode, blackoutBudgetMs, bandwidthBytesPerSecond, dryRun, verify, stopped } = options;
   const started = await api.call("move", {
     nameOrId,
     node,
@@ -33,6 +34,7 @@ export async function move(nameOrId: string, node: string, options: MoveOptions)
     bandwidthBytesPerSecond,
     dryRun,
     verify,
+    stopped,
   });
   // An API of an earlier version ignores the field.
   if (verify === true && started.verify !== true)

@@ -97,5 +97,6 @@ export async function removeNode(
       );
   } else say(`removed node ${node || name}`);
   for (const container of returned) say(`${container} resumed on its source host`);
-  for (const container of placedAnew) say(`${container} restarted from its image`);
+  for (const container of placedAnew) say(`${container} restarts from its image`);
+  for (const notice of removed.notices) say(notice);
 }

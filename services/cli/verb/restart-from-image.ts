@@ -4,6 +4,7 @@
  */
 
 import { GodwitError } from "../../../proto/contract/error.ts";
+import { isVolume } from "../../../proto/contract/volumes.ts";
 import type { ApiClient } from "../api-client.ts";
 import { EXIT, ExitWith } from "../failure.ts";
 import { followStream } from "../follow.ts";
@@ -21,9 +22,11 @@ export async function restartFromImage(
     if (nameOrId !== name && nameOrId !== id)
       throw new GodwitError("invalid", `${nameOrId} is not the full name; did you mean ${name}?`);
     await api.call("setDesired", { nameOrId: id, action: "start", anew: true });
-    const loss = `its files on ${node} are given up`;
+    const volumes =
+      spec?.volumes.some(isVolume) === true ? ", and its volumes continue with their replicas" : "";
+    const loss = `its files on ${node} are given up${volumes}`;
     if (options.detach) {
-      say(`${name} restarts from its image; ${loss}`);
+      say(`${name} restarts from its image as soon as a node can take it; ${loss}`);
       continue;
     }
     const hint = (): string => `${name} restarts in the background; 'godwit ps' shows where`;

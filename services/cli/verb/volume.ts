@@ -13,7 +13,7 @@ import type {
 import type { ApiClient } from "../api-client.ts";
 import { tarOf } from "../local-tar.ts";
 import { type OutputFormat, printFields, printJson, printList } from "../output.ts";
-import { formatBytes } from "../quantity.ts";
+import { formatBytes, formatDuration } from "../quantity.ts";
 import { remark, say } from "../say.ts";
 import { connectApi, waitInterruptibly } from "../session.ts";
 import { lookUpAll } from "../several-names.ts";
@@ -30,6 +30,7 @@ interface Options {
 function tell(info: VolumeInfo, { output }: Options, text: string): void {
   if (output === "json") printJson(volumeRow(info));
   else say(text);
+  for (const notice of info.notices) remark(`notice: ${notice}`);
 }
 
 async function imported(api: ApiClient, request: CreateVolumeRequest, path: string): Promise<VolumeInfo> {
@@ -95,7 +96,10 @@ export async function moveVolume(request: MoveVolumeRequest, options: Options): 
   tell(info, options, `${name} moved to ${node}`);
 }
 
-export async function removeVolumes(names: readonly string[], options: Pick<Options, "api">): Promise<void> {
+export async function removeVolumes(
+  names: readonly string[],
+  options: Pick<Options, "api"> & { readonly now: boolean },
+): Promise<void> {
   using api = await connectApi(options.api);
   const found = await lookUpAll(names, {
     kind: "volume",
@@ -104,9 +108,13 @@ export async function removeVolumes(names: readonly string[], options: Pick<Opti
     label: ({ name }) => name,
   });
   for (const name of found) {
-    const { notices } = await api.call("removeVolume", { name });
+    const { keepSeconds, keptCopy, notices } = await api.call("removeVolume", { name, now: options.now });
     for (const notice of notices) remark(`notice: ${notice}`);
     say(`${name} removed`);
+    if (keptCopy !== "")
+      remark(
+        `its files are kept for ${formatDuration(keepSeconds * 1_000)}: 'godwit kept restore ${keptCopy}' brings them back`,
+      );
   }
 }
 
@@ -119,7 +127,10 @@ export async function listVolumeSnapshots(name: string, options: Options): Promi
 
 const CHANGES = {
   create: ["createVolumeSnapshot", "taken"],
-  restore: ["restoreVolumeSnapshot", "restored; the replaced files are in the snapshot before-restore"],
+  restore: [
+    "restoreVolumeSnapshot",
+    "restored; the replaced files are in the snapshot before-restore; 'godwit kept ls' lists those of earlier restores too",
+  ],
   rm: ["removeVolumeSnapshot", "removed"],
 } as const;
 

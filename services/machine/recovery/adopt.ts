@@ -76,6 +76,8 @@ function adoptVolumes(state: State, { copies, gone, hosts }: Findings, notes: st
   const found = hosts.flatMap(({ name, volumes }) => volumes.map((volume) => ({ ...volume, node: name })));
   const before = new Map(Object.values(state.volumes).map((volume) => [volume.id, volume]));
   for (const [id, all] of Map.groupBy(found, (volume) => volume.id)) {
+    // Its copies are kept files, and another volume may have its name by now.
+    if (all.some(({ isRemoved }) => isRemoved)) continue;
     const sorted = all.toSorted((a, b) => b.generation - a.generation);
     const [{ copies: wanted, generation, name, sizeBytes }] = sorted as [(typeof found)[number]];
     const present = sorted.filter((one) => one.generation === generation);

@@ -10,7 +10,8 @@ import { listContainers, readRecord } from "../../../agent/runtime/container/rec
 import { directoryPath } from "../../../agent/runtime/network/directory-file.ts";
 import { BRIDGE } from "../../../agent/runtime/network/names.ts";
 import { incarnationOf } from "../../../agent/supervisor/node/incarnation.ts";
-import { readNotes, type VolumeNotes } from "../../../agent/volumes/volume-notes.ts";
+import { readNotes } from "../../../agent/volumes/volume-folders.ts";
+import type { VolumeNotes } from "../../../agent/volumes/volume-notes.ts";
 import { isId } from "../../../proto/contract/ids.ts";
 import { FILES, readMembership } from "../files.ts";
 

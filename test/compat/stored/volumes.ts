@@ -28,7 +28,9 @@ export async function volumesOf(
     const { copies, id, name, sizeBytes } = known;
     const generation = known.generation + (known.node === node ? 0 : 1);
     const order = VolumeOrder.create({ copies, generation, id, name, role: VolumeRole.HOME, sizeBytes });
-    const volume = new LocalVolume(join(folder, id), order, silent);
+    // Earlier trees take the logger in place of the host.
+    const host = { node, logger: silent, byId: () => undefined, giveBack: () => Promise.resolve() };
+    const volume = new LocalVolume(join(folder, id), order, Object.assign(silent.child({}), host));
     const { notes } = volume;
     try {
       found[name] = await volume.change(() => ({

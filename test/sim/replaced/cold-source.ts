@@ -4,6 +4,7 @@ import { GodwitError } from "../../../proto/contract/error.ts";
 import { MigrationPhase } from "../../../proto/gen/godwit/v1/agent.ts";
 import type { OutgoingMove } from "../../../agent/migration/source/copy-job.ts";
 import { context, isReachable, machineOf } from "../context.ts";
+import { sendVolumes } from "../storage/containers.ts";
 import { sleep } from "./timers.ts";
 
 export async function copyStopped(inputs: Omit<OutgoingMove, "sampler">): Promise<void> {
@@ -22,6 +23,8 @@ export async function copyStopped(inputs: Omit<OutgoingMove, "sampler">): Promis
   progress.enter(MigrationPhase.COPYING);
   try {
     await hub.begin(order.id, reachable, { signal });
+    let sent = 0;
+    await using volumes = await sendVolumes(inputs, () => progress.sent((sent += 1)));
     await sleep(random.between(1, 200), signal);
     progress.sent(1_000);
     signal.throwIfAborted();
@@ -32,6 +35,7 @@ export async function copyStopped(inputs: Omit<OutgoingMove, "sampler">): Promis
     if (running !== undefined) await runtime.stop(record, running.init, signal);
     signal.throwIfAborted();
     await sleep(random.between(1, 50), signal);
+    await volumes?.sendLast();
     signal.throwIfAborted();
     halted("maybe");
     await hub.finish(order.id, 0, reachable, { signal });

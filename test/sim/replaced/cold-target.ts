@@ -6,6 +6,7 @@ import type { TargetInputs } from "../../../agent/migration/target/target.ts";
 import type { InitProcess } from "../../../agent/model/record.ts";
 import { context, isReachable, machineOf } from "../context.ts";
 import { within } from "./target.ts";
+import { expectVolumes } from "../storage/containers.ts";
 import { sleep } from "./timers.ts";
 
 export async function receiveStopped(
@@ -20,10 +21,12 @@ export async function receiveStopped(
   await sleep(random.between(1, 100), signal);
   if (random.chance(conditions.troubles.startFailure))
     throw new GodwitError("refused", "this host cannot take it");
+  await using volumes = await expectVolumes(inputs, order);
   using receiver = hub.receive(order.id, () => isReachable(machine));
   progress.enter(MigrationPhase.READY);
   await within(receiver.begun.promise, signal);
   progress.enter(MigrationPhase.RECEIVING);
+  await volumes?.complete();
   await within(receiver.whole.promise, signal);
   machine.files.set(runtime.id, kernel.filesOf(runtime.id));
   await sleep(random.between(0, 5), signal);

@@ -5,6 +5,7 @@ import type { AgentContext } from "../../../agent/agent-context.ts";
 import type { ContainerRecord, InitProcess } from "../../../agent/model/record.ts";
 import { context, machineOf } from "../context.ts";
 import type { Copy, Machine } from "../machine.ts";
+import { mountVolumes } from "../storage/containers.ts";
 import { sleep } from "./timers.ts";
 
 const FENCED_LOOK_MS = 50;
@@ -80,10 +81,12 @@ export class ContainerRuntime {
   readonly disk = { exists: false, usedBytes: (): undefined => undefined };
   readonly storage = { silent: undefined, probe: (): void => undefined };
   readonly paths: Readonly<Record<string, string>>;
+  readonly #host: AgentContext;
   readonly #machine: Machine;
 
   constructor(host: AgentContext, id: string) {
     this.id = id;
+    this.#host = host;
     this.#machine = machineOf(host);
     this.cgroup = new SimCgroup(this.#machine, id);
     // The simulated agent only uses the path of the images folder, from which it learns the host and the
@@ -105,12 +108,13 @@ export class ContainerRuntime {
     return init;
   }
 
-  async create(_record: ContainerRecord, signal: AbortSignal): Promise<InitProcess> {
+  async create(record: ContainerRecord, signal: AbortSignal): Promise<InitProcess> {
     const { conditions, kernel, random } = context();
     await sleep(random.between(1, 60), signal);
     if (random.chance(conditions.troubles.startFailure))
       throw new GodwitError("unavailable", "it could not be started");
     await this.tearDown();
+    if (record.spec.volumes.length > 0) await mountVolumes(this.#host, record);
     await this.#untilOpen(signal);
     signal.throwIfAborted();
     this.#machine.writes();
@@ -153,6 +157,7 @@ export class ContainerRuntime {
     const { kernel, random } = context();
     kernel.kill(this.#machine, this.id);
     kernel.dropImage(this.#machine, this.id);
+    this.#machine.volumes.mounts.delete(this.id);
     await sleep(random.between(0, 10));
   }
 

@@ -6,6 +6,7 @@ import type { OutgoingMove } from "../../../agent/migration/source/copy-job.ts";
 import type { CopyOutcome } from "../../../agent/migration/source/source.ts";
 import type { RecordStatus } from "../../../agent/model/record.ts";
 import { context, isReachable, machineOf } from "../context.ts";
+import { sendVolumes } from "../storage/containers.ts";
 import { isFilled } from "./target.ts";
 import { sleep } from "./timers.ts";
 
@@ -29,6 +30,8 @@ export async function copyToTarget(inputs: OutgoingMove): Promise<CopyOutcome> {
   await isFilled(runtime, signal);
   try {
     await hub.begin(order.id, reachable, { signal });
+    let sent = 0;
+    await using volumes = await sendVolumes(inputs, () => progress.sent((sent += 1)));
     for (let round = 0; round < 2; round += 1) {
       await sleep(random.between(1, 200), signal);
       progress.sent((round + 1) * 1_000);
@@ -42,6 +45,7 @@ export async function copyToTarget(inputs: OutgoingMove): Promise<CopyOutcome> {
     kernel.freeze(machine, copy);
     progress.enter(MigrationPhase.FROZEN);
     await sleep(random.between(5, 80), signal);
+    await volumes?.sendLast();
     if (random.chance(conditions.troubles.streamFailure))
       throw new GodwitError("internal", "the dump failed");
     signal.throwIfAborted();

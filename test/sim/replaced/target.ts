@@ -7,6 +7,7 @@ import type { TargetInputs } from "../../../agent/migration/target/target.ts";
 import type { InitProcess } from "../../../agent/model/record.ts";
 import { MigrationMode } from "../../../proto/gen/godwit/v1/spec.ts";
 import { context, isReachable, machineOf } from "../context.ts";
+import { expectVolumes, mountVolumes } from "../storage/containers.ts";
 import { sleep } from "./timers.ts";
 
 /** Largest number of pieces of memory that a post-copy sends after the switch. */
@@ -31,10 +32,12 @@ export async function receiveFromSource(inputs: TargetInputs, order: MigrationOr
   await sleep(random.between(1, 100), signal);
   if (random.chance(conditions.troubles.startFailure))
     throw new GodwitError("refused", "this host cannot take it");
+  await using volumes = await expectVolumes(inputs, order);
   using receiver = hub.receive(order.id, () => isReachable(machine));
   progress.enter(MigrationPhase.READY);
   await within(receiver.begun.promise, signal);
   progress.enter(MigrationPhase.RECEIVING);
+  await volumes?.complete();
   const life = await within(receiver.whole.promise, signal);
   machine.writes();
   const isPostcopy = order.mode === MigrationMode.POSTCOPY;
@@ -75,6 +78,7 @@ export async function restoreImage(inputs: TargetInputs): Promise<InitProcess> {
   await sleep(random.between(5, 100), signal);
   if (random.chance(conditions.troubles.restoreFailure))
     throw new GodwitError("internal", "CRIU could not restore it");
+  if (record.spec.volumes.length > 0) await mountVolumes(host, record);
   const copy = kernel.restore(machine, runtime.id, image);
   const dead = new AbortController();
   const { agent } = machine;

@@ -39,7 +39,7 @@ import {
   migrationModeToNumber,
   Pressure,
 } from "./spec.ts";
-import { ReplicaReport, VolumeMoveReport, VolumeOrders } from "./volume.ts";
+import { ReplicaReport, VolumeFates, VolumeFault, VolumeMoveReport, VolumeOrders } from "./volume.ts";
 
 export const protobufPackage = "godwit.v1";
 
@@ -378,6 +378,9 @@ export interface Report {
   /** Names of shared storages for which containers of this host wait. */
   silentStorages: string[];
   volumeMoves: VolumeMoveReport[];
+  volumeFaults: VolumeFault[];
+  /** Ids of the volumes of which the node has copies whose time is up. It deletes them only after ReportReply.volume_fates. */
+  expiredVolumes: string[];
   /** How much of the directory the node has. Absent: it wants none. */
   directory?:
     | DirectoryPosition
@@ -574,6 +577,7 @@ export interface ReportReply {
     | undefined;
   /** The leader sends the directory. Earlier ones do not. */
   hasDirectory: boolean;
+  volumeFates?: VolumeFates | undefined;
 }
 
 /**
@@ -924,6 +928,8 @@ function createBaseReport(): Report {
     readOnlyVolumes: [],
     silentStorages: [],
     volumeMoves: [],
+    volumeFaults: [],
+    expiredVolumes: [],
     directory: undefined,
     entryId: undefined,
     translated: undefined,
@@ -1019,6 +1025,12 @@ export const Report: MessageFns<Report> = {
     }
     for (const v of message.volumeMoves) {
       VolumeMoveReport.encode(v!, writer.uint32(2898).fork()).join();
+    }
+    for (const v of message.volumeFaults) {
+      VolumeFault.encode(v!, writer.uint32(4322).fork()).join();
+    }
+    for (const v of message.expiredVolumes) {
+      writer.uint32(4330).string(v!);
     }
     if (message.directory !== undefined) {
       DirectoryPosition.encode(message.directory, writer.uint32(3202).fork()).join();
@@ -1279,6 +1291,22 @@ export const Report: MessageFns<Report> = {
             message.volumeMoves.push(VolumeMoveReport.decode(reader, reader.uint32()));
             continue;
           }
+          case 540: {
+            if (tag !== 4322) {
+              break;
+            }
+
+            message.volumeFaults.push(VolumeFault.decode(reader, reader.uint32()));
+            continue;
+          }
+          case 541: {
+            if (tag !== 4330) {
+              break;
+            }
+
+            message.expiredVolumes.push(reader.string());
+            continue;
+          }
           case 400: {
             if (tag !== 3202) {
               break;
@@ -1409,6 +1437,16 @@ export const Report: MessageFns<Report> = {
         : globalThis.Array.isArray(object?.volume_moves)
         ? object.volume_moves.map((e: any) => VolumeMoveReport.fromJSON(e))
         : [],
+      volumeFaults: globalThis.Array.isArray(object?.volumeFaults)
+        ? object.volumeFaults.map((e: any) => VolumeFault.fromJSON(e))
+        : globalThis.Array.isArray(object?.volume_faults)
+        ? object.volume_faults.map((e: any) => VolumeFault.fromJSON(e))
+        : [],
+      expiredVolumes: globalThis.Array.isArray(object?.expiredVolumes)
+        ? object.expiredVolumes.map((e: any) => globalThis.String(e))
+        : globalThis.Array.isArray(object?.expired_volumes)
+        ? object.expired_volumes.map((e: any) => globalThis.String(e))
+        : [],
       directory: isSet(object.directory) ? DirectoryPosition.fromJSON(object.directory) : undefined,
       entryId: isSet(object.entryId)
         ? globalThis.String(object.entryId)
@@ -1505,6 +1543,12 @@ export const Report: MessageFns<Report> = {
     if (message.volumeMoves?.length) {
       obj.volumeMoves = message.volumeMoves.map((e) => VolumeMoveReport.toJSON(e));
     }
+    if (message.volumeFaults?.length) {
+      obj.volumeFaults = message.volumeFaults.map((e) => VolumeFault.toJSON(e));
+    }
+    if (message.expiredVolumes?.length) {
+      obj.expiredVolumes = message.expiredVolumes;
+    }
     if (message.directory !== undefined) {
       obj.directory = DirectoryPosition.toJSON(message.directory);
     }
@@ -1552,6 +1596,8 @@ export const Report: MessageFns<Report> = {
     message.readOnlyVolumes = object.readOnlyVolumes?.map((e) => e) || [];
     message.silentStorages = object.silentStorages?.map((e) => e) || [];
     message.volumeMoves = object.volumeMoves?.map((e) => VolumeMoveReport.fromPartial(e)) || [];
+    message.volumeFaults = object.volumeFaults?.map((e) => VolumeFault.fromPartial(e)) || [];
+    message.expiredVolumes = object.expiredVolumes?.map((e) => e) || [];
     message.directory = (object.directory !== undefined && object.directory !== null)
       ? DirectoryPosition.fromPartial(object.directory)
       : undefined;
@@ -3098,6 +3144,7 @@ function createBaseReportReply(): ReportReply {
     keepSeconds: 0,
     lease: undefined,
     hasDirectory: false,
+    volumeFates: undefined,
   };
 }
 
@@ -3141,6 +3188,9 @@ export const ReportReply: MessageFns<ReportReply> = {
     }
     if (message.hasDirectory !== false) {
       writer.uint32(3200).bool(message.hasDirectory);
+    }
+    if (message.volumeFates !== undefined) {
+      VolumeFates.encode(message.volumeFates, writer.uint32(4322).fork()).join();
     }
     return writer;
   },
@@ -3262,6 +3312,14 @@ export const ReportReply: MessageFns<ReportReply> = {
             message.hasDirectory = reader.bool();
             continue;
           }
+          case 540: {
+            if (tag !== 4322) {
+              break;
+            }
+
+            message.volumeFates = VolumeFates.decode(reader, reader.uint32());
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -3317,6 +3375,11 @@ export const ReportReply: MessageFns<ReportReply> = {
         : isSet(object.has_directory)
         ? globalThis.Boolean(object.has_directory)
         : false,
+      volumeFates: isSet(object.volumeFates)
+        ? VolumeFates.fromJSON(object.volumeFates)
+        : isSet(object.volume_fates)
+        ? VolumeFates.fromJSON(object.volume_fates)
+        : undefined,
     };
   },
 
@@ -3361,6 +3424,9 @@ export const ReportReply: MessageFns<ReportReply> = {
     if (message.hasDirectory !== false) {
       obj.hasDirectory = message.hasDirectory;
     }
+    if (message.volumeFates !== undefined) {
+      obj.volumeFates = VolumeFates.toJSON(message.volumeFates);
+    }
     return obj;
   },
 
@@ -3386,6 +3452,9 @@ export const ReportReply: MessageFns<ReportReply> = {
       ? LeaseTerms.fromPartial(object.lease)
       : undefined;
     message.hasDirectory = object.hasDirectory ?? false;
+    message.volumeFates = (object.volumeFates !== undefined && object.volumeFates !== null)
+      ? VolumeFates.fromPartial(object.volumeFates)
+      : undefined;
     return message;
   },
 };

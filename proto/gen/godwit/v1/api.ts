@@ -495,7 +495,11 @@ export interface MoveRequest {
    * Compare all memory and files before the switch, which lengthens the blackout. A move that cannot be
    * verified is refused. Absent: the container's setting applies, else the cluster's.
    */
-  verify?: boolean | undefined;
+  verify?:
+    | boolean
+    | undefined;
+  /** Also move a stopped container, which stays stopped. Without this, that is refused. */
+  stopped?: boolean | undefined;
 }
 
 export interface MigrationRef {
@@ -700,6 +704,8 @@ export interface RemoveNodeResponse {
   waiting: string[];
   /** The host's user on each nats-server, which the cluster cannot remove itself. */
   natsUser: string;
+  /** Says what happens to the node's other containers, and to its volumes. */
+  notices: string[];
 }
 
 export interface DrainRequest {
@@ -5640,6 +5646,7 @@ function createBaseMoveRequest(): MoveRequest {
     dryRun: false,
     bandwidthBytesPerSecond: 0,
     verify: undefined,
+    stopped: undefined,
   };
 }
 
@@ -5665,6 +5672,9 @@ export const MoveRequest: MessageFns<MoveRequest> = {
     }
     if (message.verify !== undefined) {
       writer.uint32(3840).bool(message.verify);
+    }
+    if (message.stopped !== undefined) {
+      writer.uint32(4320).bool(message.stopped);
     }
     return writer;
   },
@@ -5738,6 +5748,14 @@ export const MoveRequest: MessageFns<MoveRequest> = {
             message.verify = reader.bool();
             continue;
           }
+          case 540: {
+            if (tag !== 4320) {
+              break;
+            }
+
+            message.stopped = reader.bool();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -5775,6 +5793,7 @@ export const MoveRequest: MessageFns<MoveRequest> = {
         ? globalThis.Number(object.bandwidth_bytes_per_second)
         : 0,
       verify: isSet(object.verify) ? globalThis.Boolean(object.verify) : undefined,
+      stopped: isSet(object.stopped) ? globalThis.Boolean(object.stopped) : undefined,
     };
   },
 
@@ -5801,6 +5820,9 @@ export const MoveRequest: MessageFns<MoveRequest> = {
     if (message.verify !== undefined) {
       obj.verify = message.verify;
     }
+    if (message.stopped !== undefined) {
+      obj.stopped = message.stopped;
+    }
     return obj;
   },
 
@@ -5816,6 +5838,7 @@ export const MoveRequest: MessageFns<MoveRequest> = {
     message.dryRun = object.dryRun ?? false;
     message.bandwidthBytesPerSecond = object.bandwidthBytesPerSecond ?? 0;
     message.verify = object.verify ?? undefined;
+    message.stopped = object.stopped ?? undefined;
     return message;
   },
 };
@@ -8399,7 +8422,7 @@ export const RemoveNodeRequest: MessageFns<RemoveNodeRequest> = {
 };
 
 function createBaseRemoveNodeResponse(): RemoveNodeResponse {
-  return { node: "", returned: [], placedAnew: [], waiting: [], natsUser: "" };
+  return { node: "", returned: [], placedAnew: [], waiting: [], natsUser: "", notices: [] };
 }
 
 export const RemoveNodeResponse: MessageFns<RemoveNodeResponse> = {
@@ -8418,6 +8441,9 @@ export const RemoveNodeResponse: MessageFns<RemoveNodeResponse> = {
     }
     if (message.natsUser !== "") {
       writer.uint32(2330).string(message.natsUser);
+    }
+    for (const v of message.notices) {
+      writer.uint32(4322).string(v!);
     }
     return writer;
   },
@@ -8475,6 +8501,14 @@ export const RemoveNodeResponse: MessageFns<RemoveNodeResponse> = {
             message.natsUser = reader.string();
             continue;
           }
+          case 540: {
+            if (tag !== 4322) {
+              break;
+            }
+
+            message.notices.push(reader.string());
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -8502,6 +8536,7 @@ export const RemoveNodeResponse: MessageFns<RemoveNodeResponse> = {
         : isSet(object.nats_user)
         ? globalThis.String(object.nats_user)
         : "",
+      notices: globalThis.Array.isArray(object?.notices) ? object.notices.map((e: any) => globalThis.String(e)) : [],
     };
   },
 
@@ -8522,6 +8557,9 @@ export const RemoveNodeResponse: MessageFns<RemoveNodeResponse> = {
     if (message.natsUser !== "") {
       obj.natsUser = message.natsUser;
     }
+    if (message.notices?.length) {
+      obj.notices = message.notices;
+    }
     return obj;
   },
 
@@ -8535,6 +8573,7 @@ export const RemoveNodeResponse: MessageFns<RemoveNodeResponse> = {
     message.placedAnew = object.placedAnew?.map((e) => e) || [];
     message.waiting = object.waiting?.map((e) => e) || [];
     message.natsUser = object.natsUser ?? "";
+    message.notices = object.notices?.map((e) => e) || [];
     return message;
   },
 };

@@ -12,6 +12,92 @@ export const protobufPackage = "godwit.v1";
 
 export const protobufFileName = "godwit/v1/kept.proto";
 
+export const KeptVolumeKind = {
+  UNSPECIFIED: "KEPT_VOLUME_KIND_UNSPECIFIED",
+  REMOVED: "KEPT_VOLUME_KIND_REMOVED",
+  /** REPLACED - the node had the valid files, and the volume went on without them */
+  REPLACED: "KEPT_VOLUME_KIND_REPLACED",
+  /** OLD_REPLICA - a replica that had to be begun anew */
+  OLD_REPLICA: "KEPT_VOLUME_KIND_OLD_REPLICA",
+  /** SPARE - left by a move or by a replica; listed only while it may be the last copy */
+  SPARE: "KEPT_VOLUME_KIND_SPARE",
+  BEFORE_RESTORE: "KEPT_VOLUME_KIND_BEFORE_RESTORE",
+} as const;
+
+export type KeptVolumeKind = typeof KeptVolumeKind[keyof typeof KeptVolumeKind];
+
+export namespace KeptVolumeKind {
+  export type UNSPECIFIED = typeof KeptVolumeKind.UNSPECIFIED;
+  export type REMOVED = typeof KeptVolumeKind.REMOVED;
+  export type REPLACED = typeof KeptVolumeKind.REPLACED;
+  export type OLD_REPLICA = typeof KeptVolumeKind.OLD_REPLICA;
+  export type SPARE = typeof KeptVolumeKind.SPARE;
+  export type BEFORE_RESTORE = typeof KeptVolumeKind.BEFORE_RESTORE;
+}
+
+export function keptVolumeKindFromJSON(object: any): KeptVolumeKind {
+  switch (object) {
+    case 0:
+    case "KEPT_VOLUME_KIND_UNSPECIFIED":
+      return KeptVolumeKind.UNSPECIFIED;
+    case 1:
+    case "KEPT_VOLUME_KIND_REMOVED":
+      return KeptVolumeKind.REMOVED;
+    case 2:
+    case "KEPT_VOLUME_KIND_REPLACED":
+      return KeptVolumeKind.REPLACED;
+    case 3:
+    case "KEPT_VOLUME_KIND_OLD_REPLICA":
+      return KeptVolumeKind.OLD_REPLICA;
+    case 4:
+    case "KEPT_VOLUME_KIND_SPARE":
+      return KeptVolumeKind.SPARE;
+    case 5:
+    case "KEPT_VOLUME_KIND_BEFORE_RESTORE":
+      return KeptVolumeKind.BEFORE_RESTORE;
+    default:
+      throw new globalThis.Error("Unrecognized enum value " + object + " for enum KeptVolumeKind");
+  }
+}
+
+export function keptVolumeKindToJSON(object: KeptVolumeKind): string {
+  switch (object) {
+    case KeptVolumeKind.UNSPECIFIED:
+      return "KEPT_VOLUME_KIND_UNSPECIFIED";
+    case KeptVolumeKind.REMOVED:
+      return "KEPT_VOLUME_KIND_REMOVED";
+    case KeptVolumeKind.REPLACED:
+      return "KEPT_VOLUME_KIND_REPLACED";
+    case KeptVolumeKind.OLD_REPLICA:
+      return "KEPT_VOLUME_KIND_OLD_REPLICA";
+    case KeptVolumeKind.SPARE:
+      return "KEPT_VOLUME_KIND_SPARE";
+    case KeptVolumeKind.BEFORE_RESTORE:
+      return "KEPT_VOLUME_KIND_BEFORE_RESTORE";
+    default:
+      throw new globalThis.Error("Unrecognized enum value " + object + " for enum KeptVolumeKind");
+  }
+}
+
+export function keptVolumeKindToNumber(object: KeptVolumeKind): number {
+  switch (object) {
+    case KeptVolumeKind.UNSPECIFIED:
+      return 0;
+    case KeptVolumeKind.REMOVED:
+      return 1;
+    case KeptVolumeKind.REPLACED:
+      return 2;
+    case KeptVolumeKind.OLD_REPLICA:
+      return 3;
+    case KeptVolumeKind.SPARE:
+      return 4;
+    case KeptVolumeKind.BEFORE_RESTORE:
+      return 5;
+    default:
+      throw new globalThis.Error("Unrecognized enum value " + object + " for enum KeptVolumeKind");
+  }
+}
+
 export interface KeptCopy {
   id: string;
   containerId: string;
@@ -26,6 +112,26 @@ export interface KeptCopy {
    * has said how long to keep them.
    */
   leftSeconds: number;
+  /** Set for the files of a volume. These have no container_id, epoch and spec. */
+  volume?:
+    | KeptVolume
+    | undefined;
+  /** The files stay for now, whatever left_seconds says. */
+  stays: boolean;
+}
+
+export interface KeptVolume {
+  id: string;
+  name: string;
+  project: string;
+  sizeBytes: number;
+  copies: number;
+  kind: KeptVolumeKind;
+  /** For BEFORE_RESTORE: the volume's snapshot that has the files. */
+  snapshot: string;
+  generation: number;
+  /** For SPARE and OLD_REPLICA: their time is up after this, if the volume still exists. */
+  spareLeftSeconds: number;
 }
 
 /** The API requests "godwit.node.<name>.kept". With an empty `remove`, it only asks for the list. */
@@ -63,7 +169,10 @@ export interface RemoveKeptRequest {
 export interface RemoveKeptResponse {
 }
 
-/** Starts a container with the kept files, on the node that keeps them. */
+/**
+ * Starts a container with the kept files, on the node that keeps them. Those of a volume become a volume again, and
+ * `name` is then that of a new volume.
+ */
 export interface RestoreKeptRequest {
   id: string;
   /**
@@ -73,10 +182,12 @@ export interface RestoreKeptRequest {
   name: string;
 }
 
+/** For a volume, `container` is set only if that starts with it. */
 export interface RestoreKeptResponse {
   containerId: string;
   container: string;
   node: string;
+  volume: string;
 }
 
 /** 0: the default time. */
@@ -89,7 +200,17 @@ export interface SetKeepResponse {
 }
 
 function createBaseKeptCopy(): KeptCopy {
-  return { id: "", containerId: "", epoch: 0, spec: undefined, keptAtMs: 0, sizeBytes: 0, leftSeconds: 0 };
+  return {
+    id: "",
+    containerId: "",
+    epoch: 0,
+    spec: undefined,
+    keptAtMs: 0,
+    sizeBytes: 0,
+    leftSeconds: 0,
+    volume: undefined,
+    stays: false,
+  };
 }
 
 export const KeptCopy: MessageFns<KeptCopy> = {
@@ -114,6 +235,12 @@ export const KeptCopy: MessageFns<KeptCopy> = {
     }
     if (message.leftSeconds !== 0) {
       writer.uint32(56).uint64(message.leftSeconds);
+    }
+    if (message.volume !== undefined) {
+      KeptVolume.encode(message.volume, writer.uint32(4322).fork()).join();
+    }
+    if (message.stays !== false) {
+      writer.uint32(4328).bool(message.stays);
     }
     return writer;
   },
@@ -187,6 +314,22 @@ export const KeptCopy: MessageFns<KeptCopy> = {
             message.leftSeconds = longToNumber(reader.uint64());
             continue;
           }
+          case 540: {
+            if (tag !== 4322) {
+              break;
+            }
+
+            message.volume = KeptVolume.decode(reader, reader.uint32());
+            continue;
+          }
+          case 541: {
+            if (tag !== 4328) {
+              break;
+            }
+
+            message.stays = reader.bool();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -224,6 +367,8 @@ export const KeptCopy: MessageFns<KeptCopy> = {
         : isSet(object.left_seconds)
         ? globalThis.Number(object.left_seconds)
         : 0,
+      volume: isSet(object.volume) ? KeptVolume.fromJSON(object.volume) : undefined,
+      stays: isSet(object.stays) ? globalThis.Boolean(object.stays) : false,
     };
   },
 
@@ -250,6 +395,12 @@ export const KeptCopy: MessageFns<KeptCopy> = {
     if (message.leftSeconds !== 0) {
       obj.leftSeconds = Math.round(message.leftSeconds);
     }
+    if (message.volume !== undefined) {
+      obj.volume = KeptVolume.toJSON(message.volume);
+    }
+    if (message.stays !== false) {
+      obj.stays = message.stays;
+    }
     return obj;
   },
 
@@ -267,6 +418,225 @@ export const KeptCopy: MessageFns<KeptCopy> = {
     message.keptAtMs = object.keptAtMs ?? 0;
     message.sizeBytes = object.sizeBytes ?? 0;
     message.leftSeconds = object.leftSeconds ?? 0;
+    message.volume = (object.volume !== undefined && object.volume !== null)
+      ? KeptVolume.fromPartial(object.volume)
+      : undefined;
+    message.stays = object.stays ?? false;
+    return message;
+  },
+};
+
+function createBaseKeptVolume(): KeptVolume {
+  return {
+    id: "",
+    name: "",
+    project: "",
+    sizeBytes: 0,
+    copies: 0,
+    kind: KeptVolumeKind.UNSPECIFIED,
+    snapshot: "",
+    generation: 0,
+    spareLeftSeconds: 0,
+  };
+}
+
+export const KeptVolume: MessageFns<KeptVolume> = {
+  encode(message: KeptVolume, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.id !== "") {
+      writer.uint32(10).string(message.id);
+    }
+    if (message.name !== "") {
+      writer.uint32(18).string(message.name);
+    }
+    if (message.project !== "") {
+      writer.uint32(26).string(message.project);
+    }
+    if (message.sizeBytes !== 0) {
+      writer.uint32(32).uint64(message.sizeBytes);
+    }
+    if (message.copies !== 0) {
+      writer.uint32(40).uint32(message.copies);
+    }
+    if (message.kind !== KeptVolumeKind.UNSPECIFIED) {
+      writer.uint32(48).int32(keptVolumeKindToNumber(message.kind));
+    }
+    if (message.snapshot !== "") {
+      writer.uint32(58).string(message.snapshot);
+    }
+    if (message.generation !== 0) {
+      writer.uint32(64).uint32(message.generation);
+    }
+    if (message.spareLeftSeconds !== 0) {
+      writer.uint32(72).uint64(message.spareLeftSeconds);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): KeptVolume {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseKeptVolume();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.id = reader.string();
+            continue;
+          }
+          case 2: {
+            if (tag !== 18) {
+              break;
+            }
+
+            message.name = reader.string();
+            continue;
+          }
+          case 3: {
+            if (tag !== 26) {
+              break;
+            }
+
+            message.project = reader.string();
+            continue;
+          }
+          case 4: {
+            if (tag !== 32) {
+              break;
+            }
+
+            message.sizeBytes = longToNumber(reader.uint64());
+            continue;
+          }
+          case 5: {
+            if (tag !== 40) {
+              break;
+            }
+
+            message.copies = reader.uint32();
+            continue;
+          }
+          case 6: {
+            if (tag !== 48) {
+              break;
+            }
+
+            message.kind = keptVolumeKindFromJSON(reader.int32());
+            continue;
+          }
+          case 7: {
+            if (tag !== 58) {
+              break;
+            }
+
+            message.snapshot = reader.string();
+            continue;
+          }
+          case 8: {
+            if (tag !== 64) {
+              break;
+            }
+
+            message.generation = reader.uint32();
+            continue;
+          }
+          case 9: {
+            if (tag !== 72) {
+              break;
+            }
+
+            message.spareLeftSeconds = longToNumber(reader.uint64());
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  fromJSON(object: any): KeptVolume {
+    return {
+      id: isSet(object.id) ? globalThis.String(object.id) : "",
+      name: isSet(object.name) ? globalThis.String(object.name) : "",
+      project: isSet(object.project) ? globalThis.String(object.project) : "",
+      sizeBytes: isSet(object.sizeBytes)
+        ? globalThis.Number(object.sizeBytes)
+        : isSet(object.size_bytes)
+        ? globalThis.Number(object.size_bytes)
+        : 0,
+      copies: isSet(object.copies) ? globalThis.Number(object.copies) : 0,
+      kind: isSet(object.kind) ? keptVolumeKindFromJSON(object.kind) : KeptVolumeKind.UNSPECIFIED,
+      snapshot: isSet(object.snapshot) ? globalThis.String(object.snapshot) : "",
+      generation: isSet(object.generation) ? globalThis.Number(object.generation) : 0,
+      spareLeftSeconds: isSet(object.spareLeftSeconds)
+        ? globalThis.Number(object.spareLeftSeconds)
+        : isSet(object.spare_left_seconds)
+        ? globalThis.Number(object.spare_left_seconds)
+        : 0,
+    };
+  },
+
+  toJSON(message: KeptVolume): unknown {
+    const obj: any = {};
+    if (message.id !== "") {
+      obj.id = message.id;
+    }
+    if (message.name !== "") {
+      obj.name = message.name;
+    }
+    if (message.project !== "") {
+      obj.project = message.project;
+    }
+    if (message.sizeBytes !== 0) {
+      obj.sizeBytes = Math.round(message.sizeBytes);
+    }
+    if (message.copies !== 0) {
+      obj.copies = Math.round(message.copies);
+    }
+    if (message.kind !== KeptVolumeKind.UNSPECIFIED) {
+      obj.kind = keptVolumeKindToJSON(message.kind);
+    }
+    if (message.snapshot !== "") {
+      obj.snapshot = message.snapshot;
+    }
+    if (message.generation !== 0) {
+      obj.generation = Math.round(message.generation);
+    }
+    if (message.spareLeftSeconds !== 0) {
+      obj.spareLeftSeconds = Math.round(message.spareLeftSeconds);
+    }
+    return obj;
+  },
+
+  create(base?: DeepPartial<KeptVolume>): KeptVolume {
+    return KeptVolume.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<KeptVolume>): KeptVolume {
+    const message = createBaseKeptVolume();
+    message.id = object.id ?? "";
+    message.name = object.name ?? "";
+    message.project = object.project ?? "";
+    message.sizeBytes = object.sizeBytes ?? 0;
+    message.copies = object.copies ?? 0;
+    message.kind = object.kind ?? KeptVolumeKind.UNSPECIFIED;
+    message.snapshot = object.snapshot ?? "";
+    message.generation = object.generation ?? 0;
+    message.spareLeftSeconds = object.spareLeftSeconds ?? 0;
     return message;
   },
 };
@@ -906,7 +1276,7 @@ export const RestoreKeptRequest: MessageFns<RestoreKeptRequest> = {
 };
 
 function createBaseRestoreKeptResponse(): RestoreKeptResponse {
-  return { containerId: "", container: "", node: "" };
+  return { containerId: "", container: "", node: "", volume: "" };
 }
 
 export const RestoreKeptResponse: MessageFns<RestoreKeptResponse> = {
@@ -919,6 +1289,9 @@ export const RestoreKeptResponse: MessageFns<RestoreKeptResponse> = {
     }
     if (message.node !== "") {
       writer.uint32(26).string(message.node);
+    }
+    if (message.volume !== "") {
+      writer.uint32(4322).string(message.volume);
     }
     return writer;
   },
@@ -960,6 +1333,14 @@ export const RestoreKeptResponse: MessageFns<RestoreKeptResponse> = {
             message.node = reader.string();
             continue;
           }
+          case 540: {
+            if (tag !== 4322) {
+              break;
+            }
+
+            message.volume = reader.string();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -981,6 +1362,7 @@ export const RestoreKeptResponse: MessageFns<RestoreKeptResponse> = {
         : "",
       container: isSet(object.container) ? globalThis.String(object.container) : "",
       node: isSet(object.node) ? globalThis.String(object.node) : "",
+      volume: isSet(object.volume) ? globalThis.String(object.volume) : "",
     };
   },
 
@@ -995,6 +1377,9 @@ export const RestoreKeptResponse: MessageFns<RestoreKeptResponse> = {
     if (message.node !== "") {
       obj.node = message.node;
     }
+    if (message.volume !== "") {
+      obj.volume = message.volume;
+    }
     return obj;
   },
 
@@ -1006,6 +1391,7 @@ export const RestoreKeptResponse: MessageFns<RestoreKeptResponse> = {
     message.containerId = object.containerId ?? "";
     message.container = object.container ?? "";
     message.node = object.node ?? "";
+    message.volume = object.volume ?? "";
     return message;
   },
 };

@@ -70,6 +70,8 @@ import {
   VolumeMoveEnded,
   VolumeRemoved,
   VolumeReplicaSet,
+  VolumeRestored,
+  VolumeTakenOver,
 } from "./volume.ts";
 
 export const protobufPackage = "godwit.v1";
@@ -539,6 +541,8 @@ export interface Command {
     | { $case: "backupEnded"; value: BackupEnded }
     | { $case: "volumeMoveBegun"; value: VolumeMoveBegun }
     | { $case: "volumeMoveEnded"; value: VolumeMoveEnded }
+    | { $case: "volumeRestored"; value: VolumeRestored }
+    | { $case: "volumeTakenOver"; value: VolumeTakenOver }
     | { $case: "networkCreated"; value: NetworkCreated }
     | { $case: "networkRemoved"; value: NetworkRemoved }
     | { $case: "connectivitySet"; value: ConnectivitySet }
@@ -2031,6 +2035,12 @@ export const Command: MessageFns<Command> = {
       case "volumeMoveEnded":
         VolumeMoveEnded.encode(message.command.value, writer.uint32(2938).fork()).join();
         break;
+      case "volumeRestored":
+        VolumeRestored.encode(message.command.value, writer.uint32(4322).fork()).join();
+        break;
+      case "volumeTakenOver":
+        VolumeTakenOver.encode(message.command.value, writer.uint32(4330).fork()).join();
+        break;
       case "networkCreated":
         NetworkCreated.encode(message.command.value, writer.uint32(3202).fork()).join();
         break;
@@ -2722,6 +2732,22 @@ export const Command: MessageFns<Command> = {
             message.command = { $case: "volumeMoveEnded", value: VolumeMoveEnded.decode(reader, reader.uint32()) };
             continue;
           }
+          case 540: {
+            if (tag !== 4322) {
+              break;
+            }
+
+            message.command = { $case: "volumeRestored", value: VolumeRestored.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 541: {
+            if (tag !== 4330) {
+              break;
+            }
+
+            message.command = { $case: "volumeTakenOver", value: VolumeTakenOver.decode(reader, reader.uint32()) };
+            continue;
+          }
           case 400: {
             if (tag !== 3202) {
               break;
@@ -3177,6 +3203,14 @@ export const Command: MessageFns<Command> = {
         ? { $case: "volumeMoveEnded", value: VolumeMoveEnded.fromJSON(object.volumeMoveEnded) }
         : isSet(object.volume_move_ended)
         ? { $case: "volumeMoveEnded", value: VolumeMoveEnded.fromJSON(object.volume_move_ended) }
+        : isSet(object.volumeRestored)
+        ? { $case: "volumeRestored", value: VolumeRestored.fromJSON(object.volumeRestored) }
+        : isSet(object.volume_restored)
+        ? { $case: "volumeRestored", value: VolumeRestored.fromJSON(object.volume_restored) }
+        : isSet(object.volumeTakenOver)
+        ? { $case: "volumeTakenOver", value: VolumeTakenOver.fromJSON(object.volumeTakenOver) }
+        : isSet(object.volume_taken_over)
+        ? { $case: "volumeTakenOver", value: VolumeTakenOver.fromJSON(object.volume_taken_over) }
         : isSet(object.networkCreated)
         ? { $case: "networkCreated", value: NetworkCreated.fromJSON(object.networkCreated) }
         : isSet(object.network_created)
@@ -3391,6 +3425,10 @@ export const Command: MessageFns<Command> = {
       obj.volumeMoveBegun = VolumeMoveBegun.toJSON(message.command.value);
     } else if (message.command?.$case === "volumeMoveEnded") {
       obj.volumeMoveEnded = VolumeMoveEnded.toJSON(message.command.value);
+    } else if (message.command?.$case === "volumeRestored") {
+      obj.volumeRestored = VolumeRestored.toJSON(message.command.value);
+    } else if (message.command?.$case === "volumeTakenOver") {
+      obj.volumeTakenOver = VolumeTakenOver.toJSON(message.command.value);
     } else if (message.command?.$case === "networkCreated") {
       obj.networkCreated = NetworkCreated.toJSON(message.command.value);
     } else if (message.command?.$case === "networkRemoved") {
@@ -3912,6 +3950,18 @@ export const Command: MessageFns<Command> = {
       case "volumeMoveEnded": {
         if (object.command?.value !== undefined && object.command?.value !== null) {
           message.command = { $case: "volumeMoveEnded", value: VolumeMoveEnded.fromPartial(object.command.value) };
+        }
+        break;
+      }
+      case "volumeRestored": {
+        if (object.command?.value !== undefined && object.command?.value !== null) {
+          message.command = { $case: "volumeRestored", value: VolumeRestored.fromPartial(object.command.value) };
+        }
+        break;
+      }
+      case "volumeTakenOver": {
+        if (object.command?.value !== undefined && object.command?.value !== null) {
+          message.command = { $case: "volumeTakenOver", value: VolumeTakenOver.fromPartial(object.command.value) };
         }
         break;
       }

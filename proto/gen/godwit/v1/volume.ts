@@ -113,6 +113,10 @@ export interface Volume {
     | undefined;
   /** Why the last such move was called off. Empty: it was not. */
   moveError: string;
+  /** The volume began with this kept copy of its first node; see kept.proto. */
+  keptCopy?:
+    | string
+    | undefined;
   /** When its files were last replaced by earlier ones. Backups from before and after do not expire each other. */
   rewoundAtMs?: number | undefined;
 }
@@ -143,6 +147,28 @@ export interface VolumeChanged {
 
 export interface VolumeRemoved {
   name: string;
+}
+
+/** Creates a volume from a kept copy. Only id, name, project, size_bytes, copies, node and kept_copy count. */
+export interface VolumeRestored {
+  volume:
+    | Volume
+    | undefined;
+  /** Id of the volume that has the name so far, and is removed. Empty: there is none. */
+  replaces: string;
+  /** If that volume's container is on another node, it starts on the new volume's node with this epoch. */
+  epoch: number;
+}
+
+/**
+ * An operator lets the replica take the place of files that are missing or out of reach. If the volume has a
+ * container, which must be stopped, that starts on the replica's node with this epoch.
+ */
+export interface VolumeTakenOver {
+  name: string;
+  generation: number;
+  replicaAtMs: number;
+  epoch: number;
 }
 
 export interface VolumeReplicaSet {
@@ -181,13 +207,42 @@ export interface VolumeOrder {
   generation: number;
   /** For HOME: make the file system if there is none. */
   mayMake: boolean;
-  /** The other end of the replication, with its stream key. Empty: there is none, as during a move. */
+  /** The other end of the replication, with its stream key. Empty: there is none. */
   peerNode: string;
   peerKey: Buffer;
   copies: number;
   replicaNode: string;
   /** For HOME: the volume is moving to the replica's node. Take no more changes, and report when that has everything. */
   moveId: string;
+  /** For HOME: if the node has no files of the volume, it takes those of this kept copy. */
+  keptCopy: string;
+  /** The move of the volume's container, if there is one. */
+  migrationId: string;
+  /** Ids of all volumes of its container that are replicated together, sorted. Empty: it is replicated alone. */
+  group: string[];
+  project: string;
+  /** The move has been switched, and may still be taken back. */
+  isSwitched: boolean;
+}
+
+/** Says what is wrong with a volume on its node. At least one of the two texts is set. */
+export interface VolumeFault {
+  volumeId: string;
+  generation: number;
+  /** Why its files cannot be opened. */
+  files: string;
+  /** Why its replica is not being updated. */
+  replication: string;
+}
+
+/**
+ * Says what has become of volumes of which a node has copies that it wants to delete. A volume that is in neither
+ * list may have no other copy.
+ */
+export interface VolumeFates {
+  /** A node that is ready has their files. */
+  whole: string[];
+  removed: string[];
 }
 
 /** Without an error, the target has all of the volume on its disk. */
@@ -202,21 +257,26 @@ export interface ReplicaReport {
   generation: number;
   /** The replica has everything that was written until then, by the clock of the volume's node. */
   copiedAtMs: number;
+  /** The replicas of all these volumes are of the same moment; see VolumeOrder.group. */
+  group: string[];
 }
 
 /**
  * ---- between agents ----
  * Asks on "godwit.migration.volume.<node>" which snapshots the node has. With a session, the node also opens the
- * stream "<volume_id>-<session>" for a replication.
+ * stream "<volume_id>-<session>" for the replication of that volume, or of the group whose first one it is.
  */
 export interface SnapshotQuestion {
   volumeId: string;
   session: string;
+  group: string[];
 }
 
+/** `others`: the snapshots of the group's other volumes, as "<volume id>:<snapshot>". */
 export interface SnapshotAnswer {
   snapshots: string[];
   error: string;
+  others: string[];
 }
 
 /** Body of RECORD_KIND_VOLUME_ROUND. */
@@ -241,8 +301,13 @@ export interface VolumeQuestion {
     | { $case: "restore"; value: string }
     | { $case: "drop"; value: string }
     | //
-    /** Deletes the node's copy of a volume that was removed. */
+    /**
+     * These three are for a volume that was removed. They delete all copies that the node has, delete its spare
+     * copy, or make its files a kept copy.
+     */
     { $case: "erase"; value: boolean }
+    | { $case: "eraseSpare"; value: boolean }
+    | { $case: "keep"; value: boolean }
     | { $case: "unpack"; value: TarPiece }
     | undefined;
 }
@@ -260,6 +325,10 @@ export interface VolumeAnswer {
   pending: boolean;
   error: string;
   errorCode: string;
+  /** For `keep`: the id of the kept copy. Empty: the node has no files of the volume. */
+  keptCopy: string;
+  /** For `restore`: names of the snapshots that were deleted to make room for another one. */
+  dropped: string[];
 }
 
 export interface VolumeSnapshot {
@@ -281,6 +350,8 @@ export interface VolumeInfo {
   copiedAtMs: number;
   /** Why its node's answer is missing. */
   fault: string;
+  /** What the call has done besides what was asked for. */
+  notices: string[];
 }
 
 /** Without a node, an empty volume goes where its first container does. */
@@ -324,19 +395,26 @@ export interface UpdateVolumeRequest {
   copies?: number | undefined;
 }
 
-/** Returns when the move has begun; Volume.move shows when it has ended. Without a node, it calls a move off. */
+/**
+ * Returns when the move has begun; Volume.move shows when it has ended. Without a node, it calls a move off. If the
+ * volume's files are out of reach and the node has its replica, that takes their place at once.
+ */
 export interface MoveVolumeRequest {
   name: string;
   node: string;
 }
 
+/** Without `now`, the files become a kept copy. */
 export interface RemoveVolumeRequest {
   name: string;
+  now: boolean;
 }
 
 /** `notices`: nodes that may still have a copy, and why. */
 export interface RemoveVolumeResponse {
   notices: string[];
+  keptCopy: string;
+  keepSeconds: number;
 }
 
 export interface VolumeSnapshotRequest {
@@ -360,6 +438,7 @@ function createBaseVolume(): Volume {
     formerNodes: [],
     move: undefined,
     moveError: "",
+    keptCopy: undefined,
     rewoundAtMs: undefined,
   };
 }
@@ -407,6 +486,9 @@ export const Volume: MessageFns<Volume> = {
     }
     if (message.moveError !== "") {
       writer.uint32(114).string(message.moveError);
+    }
+    if (message.keptCopy !== undefined) {
+      writer.uint32(4322).string(message.keptCopy);
     }
     if (message.rewoundAtMs !== undefined) {
       writer.uint32(4000).int64(message.rewoundAtMs);
@@ -539,6 +621,14 @@ export const Volume: MessageFns<Volume> = {
             message.moveError = reader.string();
             continue;
           }
+          case 540: {
+            if (tag !== 4322) {
+              break;
+            }
+
+            message.keptCopy = reader.string();
+            continue;
+          }
           case 500: {
             if (tag !== 4000) {
               break;
@@ -595,6 +685,11 @@ export const Volume: MessageFns<Volume> = {
         : isSet(object.move_error)
         ? globalThis.String(object.move_error)
         : "",
+      keptCopy: isSet(object.keptCopy)
+        ? globalThis.String(object.keptCopy)
+        : isSet(object.kept_copy)
+        ? globalThis.String(object.kept_copy)
+        : undefined,
       rewoundAtMs: isSet(object.rewoundAtMs)
         ? globalThis.Number(object.rewoundAtMs)
         : isSet(object.rewound_at_ms)
@@ -647,6 +742,9 @@ export const Volume: MessageFns<Volume> = {
     if (message.moveError !== "") {
       obj.moveError = message.moveError;
     }
+    if (message.keptCopy !== undefined) {
+      obj.keptCopy = message.keptCopy;
+    }
     if (message.rewoundAtMs !== undefined) {
       obj.rewoundAtMs = Math.round(message.rewoundAtMs);
     }
@@ -674,6 +772,7 @@ export const Volume: MessageFns<Volume> = {
       ? VolumeMove.fromPartial(object.move)
       : undefined;
     message.moveError = object.moveError ?? "";
+    message.keptCopy = object.keptCopy ?? undefined;
     message.rewoundAtMs = object.rewoundAtMs ?? undefined;
     return message;
   },
@@ -1037,6 +1136,230 @@ export const VolumeRemoved: MessageFns<VolumeRemoved> = {
   fromPartial(object: DeepPartial<VolumeRemoved>): VolumeRemoved {
     const message = createBaseVolumeRemoved();
     message.name = object.name ?? "";
+    return message;
+  },
+};
+
+function createBaseVolumeRestored(): VolumeRestored {
+  return { volume: undefined, replaces: "", epoch: 0 };
+}
+
+export const VolumeRestored: MessageFns<VolumeRestored> = {
+  encode(message: VolumeRestored, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.volume !== undefined) {
+      Volume.encode(message.volume, writer.uint32(10).fork()).join();
+    }
+    if (message.replaces !== "") {
+      writer.uint32(18).string(message.replaces);
+    }
+    if (message.epoch !== 0) {
+      writer.uint32(24).uint64(message.epoch);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): VolumeRestored {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseVolumeRestored();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.volume = Volume.decode(reader, reader.uint32());
+            continue;
+          }
+          case 2: {
+            if (tag !== 18) {
+              break;
+            }
+
+            message.replaces = reader.string();
+            continue;
+          }
+          case 3: {
+            if (tag !== 24) {
+              break;
+            }
+
+            message.epoch = longToNumber(reader.uint64());
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  fromJSON(object: any): VolumeRestored {
+    return {
+      volume: isSet(object.volume) ? Volume.fromJSON(object.volume) : undefined,
+      replaces: isSet(object.replaces) ? globalThis.String(object.replaces) : "",
+      epoch: isSet(object.epoch) ? globalThis.Number(object.epoch) : 0,
+    };
+  },
+
+  toJSON(message: VolumeRestored): unknown {
+    const obj: any = {};
+    if (message.volume !== undefined) {
+      obj.volume = Volume.toJSON(message.volume);
+    }
+    if (message.replaces !== "") {
+      obj.replaces = message.replaces;
+    }
+    if (message.epoch !== 0) {
+      obj.epoch = Math.round(message.epoch);
+    }
+    return obj;
+  },
+
+  create(base?: DeepPartial<VolumeRestored>): VolumeRestored {
+    return VolumeRestored.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<VolumeRestored>): VolumeRestored {
+    const message = createBaseVolumeRestored();
+    message.volume = (object.volume !== undefined && object.volume !== null)
+      ? Volume.fromPartial(object.volume)
+      : undefined;
+    message.replaces = object.replaces ?? "";
+    message.epoch = object.epoch ?? 0;
+    return message;
+  },
+};
+
+function createBaseVolumeTakenOver(): VolumeTakenOver {
+  return { name: "", generation: 0, replicaAtMs: 0, epoch: 0 };
+}
+
+export const VolumeTakenOver: MessageFns<VolumeTakenOver> = {
+  encode(message: VolumeTakenOver, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.name !== "") {
+      writer.uint32(10).string(message.name);
+    }
+    if (message.generation !== 0) {
+      writer.uint32(16).uint32(message.generation);
+    }
+    if (message.replicaAtMs !== 0) {
+      writer.uint32(24).int64(message.replicaAtMs);
+    }
+    if (message.epoch !== 0) {
+      writer.uint32(32).uint64(message.epoch);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): VolumeTakenOver {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseVolumeTakenOver();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.name = reader.string();
+            continue;
+          }
+          case 2: {
+            if (tag !== 16) {
+              break;
+            }
+
+            message.generation = reader.uint32();
+            continue;
+          }
+          case 3: {
+            if (tag !== 24) {
+              break;
+            }
+
+            message.replicaAtMs = longToNumber(reader.int64());
+            continue;
+          }
+          case 4: {
+            if (tag !== 32) {
+              break;
+            }
+
+            message.epoch = longToNumber(reader.uint64());
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  fromJSON(object: any): VolumeTakenOver {
+    return {
+      name: isSet(object.name) ? globalThis.String(object.name) : "",
+      generation: isSet(object.generation) ? globalThis.Number(object.generation) : 0,
+      replicaAtMs: isSet(object.replicaAtMs)
+        ? globalThis.Number(object.replicaAtMs)
+        : isSet(object.replica_at_ms)
+        ? globalThis.Number(object.replica_at_ms)
+        : 0,
+      epoch: isSet(object.epoch) ? globalThis.Number(object.epoch) : 0,
+    };
+  },
+
+  toJSON(message: VolumeTakenOver): unknown {
+    const obj: any = {};
+    if (message.name !== "") {
+      obj.name = message.name;
+    }
+    if (message.generation !== 0) {
+      obj.generation = Math.round(message.generation);
+    }
+    if (message.replicaAtMs !== 0) {
+      obj.replicaAtMs = Math.round(message.replicaAtMs);
+    }
+    if (message.epoch !== 0) {
+      obj.epoch = Math.round(message.epoch);
+    }
+    return obj;
+  },
+
+  create(base?: DeepPartial<VolumeTakenOver>): VolumeTakenOver {
+    return VolumeTakenOver.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<VolumeTakenOver>): VolumeTakenOver {
+    const message = createBaseVolumeTakenOver();
+    message.name = object.name ?? "";
+    message.generation = object.generation ?? 0;
+    message.replicaAtMs = object.replicaAtMs ?? 0;
+    message.epoch = object.epoch ?? 0;
     return message;
   },
 };
@@ -1428,6 +1751,11 @@ function createBaseVolumeOrder(): VolumeOrder {
     copies: 0,
     replicaNode: "",
     moveId: "",
+    keptCopy: "",
+    migrationId: "",
+    group: [],
+    project: "",
+    isSwitched: false,
   };
 }
 
@@ -1465,6 +1793,21 @@ export const VolumeOrder: MessageFns<VolumeOrder> = {
     }
     if (message.moveId !== "") {
       writer.uint32(90).string(message.moveId);
+    }
+    if (message.keptCopy !== "") {
+      writer.uint32(98).string(message.keptCopy);
+    }
+    if (message.migrationId !== "") {
+      writer.uint32(106).string(message.migrationId);
+    }
+    for (const v of message.group) {
+      writer.uint32(114).string(v!);
+    }
+    if (message.project !== "") {
+      writer.uint32(122).string(message.project);
+    }
+    if (message.isSwitched !== false) {
+      writer.uint32(128).bool(message.isSwitched);
     }
     return writer;
   },
@@ -1570,6 +1913,46 @@ export const VolumeOrder: MessageFns<VolumeOrder> = {
             message.moveId = reader.string();
             continue;
           }
+          case 12: {
+            if (tag !== 98) {
+              break;
+            }
+
+            message.keptCopy = reader.string();
+            continue;
+          }
+          case 13: {
+            if (tag !== 106) {
+              break;
+            }
+
+            message.migrationId = reader.string();
+            continue;
+          }
+          case 14: {
+            if (tag !== 114) {
+              break;
+            }
+
+            message.group.push(reader.string());
+            continue;
+          }
+          case 15: {
+            if (tag !== 122) {
+              break;
+            }
+
+            message.project = reader.string();
+            continue;
+          }
+          case 16: {
+            if (tag !== 128) {
+              break;
+            }
+
+            message.isSwitched = reader.bool();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -1619,6 +2002,25 @@ export const VolumeOrder: MessageFns<VolumeOrder> = {
         : isSet(object.move_id)
         ? globalThis.String(object.move_id)
         : "",
+      keptCopy: isSet(object.keptCopy)
+        ? globalThis.String(object.keptCopy)
+        : isSet(object.kept_copy)
+        ? globalThis.String(object.kept_copy)
+        : "",
+      migrationId: isSet(object.migrationId)
+        ? globalThis.String(object.migrationId)
+        : isSet(object.migration_id)
+        ? globalThis.String(object.migration_id)
+        : "",
+      group: globalThis.Array.isArray(object?.group)
+        ? object.group.map((e: any) => globalThis.String(e))
+        : [],
+      project: isSet(object.project) ? globalThis.String(object.project) : "",
+      isSwitched: isSet(object.isSwitched)
+        ? globalThis.Boolean(object.isSwitched)
+        : isSet(object.is_switched)
+        ? globalThis.Boolean(object.is_switched)
+        : false,
     };
   },
 
@@ -1657,6 +2059,21 @@ export const VolumeOrder: MessageFns<VolumeOrder> = {
     if (message.moveId !== "") {
       obj.moveId = message.moveId;
     }
+    if (message.keptCopy !== "") {
+      obj.keptCopy = message.keptCopy;
+    }
+    if (message.migrationId !== "") {
+      obj.migrationId = message.migrationId;
+    }
+    if (message.group?.length) {
+      obj.group = message.group;
+    }
+    if (message.project !== "") {
+      obj.project = message.project;
+    }
+    if (message.isSwitched !== false) {
+      obj.isSwitched = message.isSwitched;
+    }
     return obj;
   },
 
@@ -1676,6 +2093,217 @@ export const VolumeOrder: MessageFns<VolumeOrder> = {
     message.copies = object.copies ?? 0;
     message.replicaNode = object.replicaNode ?? "";
     message.moveId = object.moveId ?? "";
+    message.keptCopy = object.keptCopy ?? "";
+    message.migrationId = object.migrationId ?? "";
+    message.group = object.group?.map((e) => e) || [];
+    message.project = object.project ?? "";
+    message.isSwitched = object.isSwitched ?? false;
+    return message;
+  },
+};
+
+function createBaseVolumeFault(): VolumeFault {
+  return { volumeId: "", generation: 0, files: "", replication: "" };
+}
+
+export const VolumeFault: MessageFns<VolumeFault> = {
+  encode(message: VolumeFault, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.volumeId !== "") {
+      writer.uint32(10).string(message.volumeId);
+    }
+    if (message.generation !== 0) {
+      writer.uint32(16).uint32(message.generation);
+    }
+    if (message.files !== "") {
+      writer.uint32(26).string(message.files);
+    }
+    if (message.replication !== "") {
+      writer.uint32(34).string(message.replication);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): VolumeFault {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseVolumeFault();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.volumeId = reader.string();
+            continue;
+          }
+          case 2: {
+            if (tag !== 16) {
+              break;
+            }
+
+            message.generation = reader.uint32();
+            continue;
+          }
+          case 3: {
+            if (tag !== 26) {
+              break;
+            }
+
+            message.files = reader.string();
+            continue;
+          }
+          case 4: {
+            if (tag !== 34) {
+              break;
+            }
+
+            message.replication = reader.string();
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  fromJSON(object: any): VolumeFault {
+    return {
+      volumeId: isSet(object.volumeId)
+        ? globalThis.String(object.volumeId)
+        : isSet(object.volume_id)
+        ? globalThis.String(object.volume_id)
+        : "",
+      generation: isSet(object.generation) ? globalThis.Number(object.generation) : 0,
+      files: isSet(object.files) ? globalThis.String(object.files) : "",
+      replication: isSet(object.replication) ? globalThis.String(object.replication) : "",
+    };
+  },
+
+  toJSON(message: VolumeFault): unknown {
+    const obj: any = {};
+    if (message.volumeId !== "") {
+      obj.volumeId = message.volumeId;
+    }
+    if (message.generation !== 0) {
+      obj.generation = Math.round(message.generation);
+    }
+    if (message.files !== "") {
+      obj.files = message.files;
+    }
+    if (message.replication !== "") {
+      obj.replication = message.replication;
+    }
+    return obj;
+  },
+
+  create(base?: DeepPartial<VolumeFault>): VolumeFault {
+    return VolumeFault.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<VolumeFault>): VolumeFault {
+    const message = createBaseVolumeFault();
+    message.volumeId = object.volumeId ?? "";
+    message.generation = object.generation ?? 0;
+    message.files = object.files ?? "";
+    message.replication = object.replication ?? "";
+    return message;
+  },
+};
+
+function createBaseVolumeFates(): VolumeFates {
+  return { whole: [], removed: [] };
+}
+
+export const VolumeFates: MessageFns<VolumeFates> = {
+  encode(message: VolumeFates, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    for (const v of message.whole) {
+      writer.uint32(10).string(v!);
+    }
+    for (const v of message.removed) {
+      writer.uint32(18).string(v!);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): VolumeFates {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseVolumeFates();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.whole.push(reader.string());
+            continue;
+          }
+          case 2: {
+            if (tag !== 18) {
+              break;
+            }
+
+            message.removed.push(reader.string());
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  fromJSON(object: any): VolumeFates {
+    return {
+      whole: globalThis.Array.isArray(object?.whole) ? object.whole.map((e: any) => globalThis.String(e)) : [],
+      removed: globalThis.Array.isArray(object?.removed) ? object.removed.map((e: any) => globalThis.String(e)) : [],
+    };
+  },
+
+  toJSON(message: VolumeFates): unknown {
+    const obj: any = {};
+    if (message.whole?.length) {
+      obj.whole = message.whole;
+    }
+    if (message.removed?.length) {
+      obj.removed = message.removed;
+    }
+    return obj;
+  },
+
+  create(base?: DeepPartial<VolumeFates>): VolumeFates {
+    return VolumeFates.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<VolumeFates>): VolumeFates {
+    const message = createBaseVolumeFates();
+    message.whole = object.whole?.map((e) => e) || [];
+    message.removed = object.removed?.map((e) => e) || [];
     return message;
   },
 };
@@ -1770,7 +2398,7 @@ export const VolumeMoveReport: MessageFns<VolumeMoveReport> = {
 };
 
 function createBaseReplicaReport(): ReplicaReport {
-  return { volumeId: "", generation: 0, copiedAtMs: 0 };
+  return { volumeId: "", generation: 0, copiedAtMs: 0, group: [] };
 }
 
 export const ReplicaReport: MessageFns<ReplicaReport> = {
@@ -1783,6 +2411,9 @@ export const ReplicaReport: MessageFns<ReplicaReport> = {
     }
     if (message.copiedAtMs !== 0) {
       writer.uint32(24).int64(message.copiedAtMs);
+    }
+    for (const v of message.group) {
+      writer.uint32(34).string(v!);
     }
     return writer;
   },
@@ -1824,6 +2455,14 @@ export const ReplicaReport: MessageFns<ReplicaReport> = {
             message.copiedAtMs = longToNumber(reader.int64());
             continue;
           }
+          case 4: {
+            if (tag !== 34) {
+              break;
+            }
+
+            message.group.push(reader.string());
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -1849,6 +2488,7 @@ export const ReplicaReport: MessageFns<ReplicaReport> = {
         : isSet(object.copied_at_ms)
         ? globalThis.Number(object.copied_at_ms)
         : 0,
+      group: globalThis.Array.isArray(object?.group) ? object.group.map((e: any) => globalThis.String(e)) : [],
     };
   },
 
@@ -1863,6 +2503,9 @@ export const ReplicaReport: MessageFns<ReplicaReport> = {
     if (message.copiedAtMs !== 0) {
       obj.copiedAtMs = Math.round(message.copiedAtMs);
     }
+    if (message.group?.length) {
+      obj.group = message.group;
+    }
     return obj;
   },
 
@@ -1874,12 +2517,13 @@ export const ReplicaReport: MessageFns<ReplicaReport> = {
     message.volumeId = object.volumeId ?? "";
     message.generation = object.generation ?? 0;
     message.copiedAtMs = object.copiedAtMs ?? 0;
+    message.group = object.group?.map((e) => e) || [];
     return message;
   },
 };
 
 function createBaseSnapshotQuestion(): SnapshotQuestion {
-  return { volumeId: "", session: "" };
+  return { volumeId: "", session: "", group: [] };
 }
 
 export const SnapshotQuestion: MessageFns<SnapshotQuestion> = {
@@ -1889,6 +2533,9 @@ export const SnapshotQuestion: MessageFns<SnapshotQuestion> = {
     }
     if (message.session !== "") {
       writer.uint32(18).string(message.session);
+    }
+    for (const v of message.group) {
+      writer.uint32(26).string(v!);
     }
     return writer;
   },
@@ -1922,6 +2569,14 @@ export const SnapshotQuestion: MessageFns<SnapshotQuestion> = {
             message.session = reader.string();
             continue;
           }
+          case 3: {
+            if (tag !== 26) {
+              break;
+            }
+
+            message.group.push(reader.string());
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -1942,6 +2597,7 @@ export const SnapshotQuestion: MessageFns<SnapshotQuestion> = {
         ? globalThis.String(object.volume_id)
         : "",
       session: isSet(object.session) ? globalThis.String(object.session) : "",
+      group: globalThis.Array.isArray(object?.group) ? object.group.map((e: any) => globalThis.String(e)) : [],
     };
   },
 
@@ -1953,6 +2609,9 @@ export const SnapshotQuestion: MessageFns<SnapshotQuestion> = {
     if (message.session !== "") {
       obj.session = message.session;
     }
+    if (message.group?.length) {
+      obj.group = message.group;
+    }
     return obj;
   },
 
@@ -1963,12 +2622,13 @@ export const SnapshotQuestion: MessageFns<SnapshotQuestion> = {
     const message = createBaseSnapshotQuestion();
     message.volumeId = object.volumeId ?? "";
     message.session = object.session ?? "";
+    message.group = object.group?.map((e) => e) || [];
     return message;
   },
 };
 
 function createBaseSnapshotAnswer(): SnapshotAnswer {
-  return { snapshots: [], error: "" };
+  return { snapshots: [], error: "", others: [] };
 }
 
 export const SnapshotAnswer: MessageFns<SnapshotAnswer> = {
@@ -1978,6 +2638,9 @@ export const SnapshotAnswer: MessageFns<SnapshotAnswer> = {
     }
     if (message.error !== "") {
       writer.uint32(18).string(message.error);
+    }
+    for (const v of message.others) {
+      writer.uint32(26).string(v!);
     }
     return writer;
   },
@@ -2011,6 +2674,14 @@ export const SnapshotAnswer: MessageFns<SnapshotAnswer> = {
             message.error = reader.string();
             continue;
           }
+          case 3: {
+            if (tag !== 26) {
+              break;
+            }
+
+            message.others.push(reader.string());
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -2029,6 +2700,7 @@ export const SnapshotAnswer: MessageFns<SnapshotAnswer> = {
         ? object.snapshots.map((e: any) => globalThis.String(e))
         : [],
       error: isSet(object.error) ? globalThis.String(object.error) : "",
+      others: globalThis.Array.isArray(object?.others) ? object.others.map((e: any) => globalThis.String(e)) : [],
     };
   },
 
@@ -2040,6 +2712,9 @@ export const SnapshotAnswer: MessageFns<SnapshotAnswer> = {
     if (message.error !== "") {
       obj.error = message.error;
     }
+    if (message.others?.length) {
+      obj.others = message.others;
+    }
     return obj;
   },
 
@@ -2050,6 +2725,7 @@ export const SnapshotAnswer: MessageFns<SnapshotAnswer> = {
     const message = createBaseSnapshotAnswer();
     message.snapshots = object.snapshots?.map((e) => e) || [];
     message.error = object.error ?? "";
+    message.others = object.others?.map((e) => e) || [];
     return message;
   },
 };
@@ -2170,6 +2846,12 @@ export const VolumeQuestion: MessageFns<VolumeQuestion> = {
       case "erase":
         writer.uint32(40).bool(message.action.value);
         break;
+      case "eraseSpare":
+        writer.uint32(4320).bool(message.action.value);
+        break;
+      case "keep":
+        writer.uint32(4328).bool(message.action.value);
+        break;
       case "unpack":
         TarPiece.encode(message.action.value, writer.uint32(50).fork()).join();
         break;
@@ -2238,6 +2920,22 @@ export const VolumeQuestion: MessageFns<VolumeQuestion> = {
             message.action = { $case: "erase", value: reader.bool() };
             continue;
           }
+          case 540: {
+            if (tag !== 4320) {
+              break;
+            }
+
+            message.action = { $case: "eraseSpare", value: reader.bool() };
+            continue;
+          }
+          case 541: {
+            if (tag !== 4328) {
+              break;
+            }
+
+            message.action = { $case: "keep", value: reader.bool() };
+            continue;
+          }
           case 6: {
             if (tag !== 50) {
               break;
@@ -2274,6 +2972,12 @@ export const VolumeQuestion: MessageFns<VolumeQuestion> = {
         ? { $case: "drop", value: globalThis.String(object.drop) }
         : isSet(object.erase)
         ? { $case: "erase", value: globalThis.Boolean(object.erase) }
+        : isSet(object.eraseSpare)
+        ? { $case: "eraseSpare", value: globalThis.Boolean(object.eraseSpare) }
+        : isSet(object.erase_spare)
+        ? { $case: "eraseSpare", value: globalThis.Boolean(object.erase_spare) }
+        : isSet(object.keep)
+        ? { $case: "keep", value: globalThis.Boolean(object.keep) }
         : isSet(object.unpack)
         ? { $case: "unpack", value: TarPiece.fromJSON(object.unpack) }
         : undefined,
@@ -2296,6 +3000,10 @@ export const VolumeQuestion: MessageFns<VolumeQuestion> = {
       obj.drop = message.action.value;
     } else if (message.action?.$case === "erase") {
       obj.erase = message.action.value;
+    } else if (message.action?.$case === "eraseSpare") {
+      obj.eraseSpare = message.action.value;
+    } else if (message.action?.$case === "keep") {
+      obj.keep = message.action.value;
     } else if (message.action?.$case === "unpack") {
       obj.unpack = TarPiece.toJSON(message.action.value);
     }
@@ -2331,6 +3039,18 @@ export const VolumeQuestion: MessageFns<VolumeQuestion> = {
       case "erase": {
         if (object.action?.value !== undefined && object.action?.value !== null) {
           message.action = { $case: "erase", value: object.action.value };
+        }
+        break;
+      }
+      case "eraseSpare": {
+        if (object.action?.value !== undefined && object.action?.value !== null) {
+          message.action = { $case: "eraseSpare", value: object.action.value };
+        }
+        break;
+      }
+      case "keep": {
+        if (object.action?.value !== undefined && object.action?.value !== null) {
+          message.action = { $case: "keep", value: object.action.value };
         }
         break;
       }
@@ -2431,7 +3151,7 @@ export const TarPiece: MessageFns<TarPiece> = {
 };
 
 function createBaseVolumeAnswer(): VolumeAnswer {
-  return { usedBytes: undefined, snapshots: [], pending: false, error: "", errorCode: "" };
+  return { usedBytes: undefined, snapshots: [], pending: false, error: "", errorCode: "", keptCopy: "", dropped: [] };
 }
 
 export const VolumeAnswer: MessageFns<VolumeAnswer> = {
@@ -2450,6 +3170,12 @@ export const VolumeAnswer: MessageFns<VolumeAnswer> = {
     }
     if (message.errorCode !== "") {
       writer.uint32(42).string(message.errorCode);
+    }
+    if (message.keptCopy !== "") {
+      writer.uint32(4322).string(message.keptCopy);
+    }
+    for (const v of message.dropped) {
+      writer.uint32(4330).string(v!);
     }
     return writer;
   },
@@ -2507,6 +3233,22 @@ export const VolumeAnswer: MessageFns<VolumeAnswer> = {
             message.errorCode = reader.string();
             continue;
           }
+          case 540: {
+            if (tag !== 4322) {
+              break;
+            }
+
+            message.keptCopy = reader.string();
+            continue;
+          }
+          case 541: {
+            if (tag !== 4330) {
+              break;
+            }
+
+            message.dropped.push(reader.string());
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -2536,6 +3278,14 @@ export const VolumeAnswer: MessageFns<VolumeAnswer> = {
         : isSet(object.error_code)
         ? globalThis.String(object.error_code)
         : "",
+      keptCopy: isSet(object.keptCopy)
+        ? globalThis.String(object.keptCopy)
+        : isSet(object.kept_copy)
+        ? globalThis.String(object.kept_copy)
+        : "",
+      dropped: globalThis.Array.isArray(object?.dropped)
+        ? object.dropped.map((e: any) => globalThis.String(e))
+        : [],
     };
   },
 
@@ -2556,6 +3306,12 @@ export const VolumeAnswer: MessageFns<VolumeAnswer> = {
     if (message.errorCode !== "") {
       obj.errorCode = message.errorCode;
     }
+    if (message.keptCopy !== "") {
+      obj.keptCopy = message.keptCopy;
+    }
+    if (message.dropped?.length) {
+      obj.dropped = message.dropped;
+    }
     return obj;
   },
 
@@ -2569,6 +3325,8 @@ export const VolumeAnswer: MessageFns<VolumeAnswer> = {
     message.pending = object.pending ?? false;
     message.error = object.error ?? "";
     message.errorCode = object.errorCode ?? "";
+    message.keptCopy = object.keptCopy ?? "";
+    message.dropped = object.dropped?.map((e) => e) || [];
     return message;
   },
 };
@@ -2663,7 +3421,15 @@ export const VolumeSnapshot: MessageFns<VolumeSnapshot> = {
 };
 
 function createBaseVolumeInfo(): VolumeInfo {
-  return { volume: undefined, container: "", usedBytes: undefined, snapshots: [], copiedAtMs: 0, fault: "" };
+  return {
+    volume: undefined,
+    container: "",
+    usedBytes: undefined,
+    snapshots: [],
+    copiedAtMs: 0,
+    fault: "",
+    notices: [],
+  };
 }
 
 export const VolumeInfo: MessageFns<VolumeInfo> = {
@@ -2685,6 +3451,9 @@ export const VolumeInfo: MessageFns<VolumeInfo> = {
     }
     if (message.fault !== "") {
       writer.uint32(50).string(message.fault);
+    }
+    for (const v of message.notices) {
+      writer.uint32(4322).string(v!);
     }
     return writer;
   },
@@ -2750,6 +3519,14 @@ export const VolumeInfo: MessageFns<VolumeInfo> = {
             message.fault = reader.string();
             continue;
           }
+          case 540: {
+            if (tag !== 4322) {
+              break;
+            }
+
+            message.notices.push(reader.string());
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -2780,6 +3557,9 @@ export const VolumeInfo: MessageFns<VolumeInfo> = {
         ? globalThis.Number(object.copied_at_ms)
         : 0,
       fault: isSet(object.fault) ? globalThis.String(object.fault) : "",
+      notices: globalThis.Array.isArray(object?.notices)
+        ? object.notices.map((e: any) => globalThis.String(e))
+        : [],
     };
   },
 
@@ -2803,6 +3583,9 @@ export const VolumeInfo: MessageFns<VolumeInfo> = {
     if (message.fault !== "") {
       obj.fault = message.fault;
     }
+    if (message.notices?.length) {
+      obj.notices = message.notices;
+    }
     return obj;
   },
 
@@ -2819,6 +3602,7 @@ export const VolumeInfo: MessageFns<VolumeInfo> = {
     message.snapshots = object.snapshots?.map((e) => VolumeSnapshot.fromPartial(e)) || [];
     message.copiedAtMs = object.copiedAtMs ?? 0;
     message.fault = object.fault ?? "";
+    message.notices = object.notices?.map((e) => e) || [];
     return message;
   },
 };
@@ -3592,13 +4376,16 @@ export const MoveVolumeRequest: MessageFns<MoveVolumeRequest> = {
 };
 
 function createBaseRemoveVolumeRequest(): RemoveVolumeRequest {
-  return { name: "" };
+  return { name: "", now: false };
 }
 
 export const RemoveVolumeRequest: MessageFns<RemoveVolumeRequest> = {
   encode(message: RemoveVolumeRequest, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
     if (message.name !== "") {
       writer.uint32(10).string(message.name);
+    }
+    if (message.now !== false) {
+      writer.uint32(16).bool(message.now);
     }
     return writer;
   },
@@ -3624,6 +4411,14 @@ export const RemoveVolumeRequest: MessageFns<RemoveVolumeRequest> = {
             message.name = reader.string();
             continue;
           }
+          case 2: {
+            if (tag !== 16) {
+              break;
+            }
+
+            message.now = reader.bool();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -3637,13 +4432,19 @@ export const RemoveVolumeRequest: MessageFns<RemoveVolumeRequest> = {
   },
 
   fromJSON(object: any): RemoveVolumeRequest {
-    return { name: isSet(object.name) ? globalThis.String(object.name) : "" };
+    return {
+      name: isSet(object.name) ? globalThis.String(object.name) : "",
+      now: isSet(object.now) ? globalThis.Boolean(object.now) : false,
+    };
   },
 
   toJSON(message: RemoveVolumeRequest): unknown {
     const obj: any = {};
     if (message.name !== "") {
       obj.name = message.name;
+    }
+    if (message.now !== false) {
+      obj.now = message.now;
     }
     return obj;
   },
@@ -3654,18 +4455,25 @@ export const RemoveVolumeRequest: MessageFns<RemoveVolumeRequest> = {
   fromPartial(object: DeepPartial<RemoveVolumeRequest>): RemoveVolumeRequest {
     const message = createBaseRemoveVolumeRequest();
     message.name = object.name ?? "";
+    message.now = object.now ?? false;
     return message;
   },
 };
 
 function createBaseRemoveVolumeResponse(): RemoveVolumeResponse {
-  return { notices: [] };
+  return { notices: [], keptCopy: "", keepSeconds: 0 };
 }
 
 export const RemoveVolumeResponse: MessageFns<RemoveVolumeResponse> = {
   encode(message: RemoveVolumeResponse, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
     for (const v of message.notices) {
       writer.uint32(10).string(v!);
+    }
+    if (message.keptCopy !== "") {
+      writer.uint32(18).string(message.keptCopy);
+    }
+    if (message.keepSeconds !== 0) {
+      writer.uint32(24).uint32(message.keepSeconds);
     }
     return writer;
   },
@@ -3691,6 +4499,22 @@ export const RemoveVolumeResponse: MessageFns<RemoveVolumeResponse> = {
             message.notices.push(reader.string());
             continue;
           }
+          case 2: {
+            if (tag !== 18) {
+              break;
+            }
+
+            message.keptCopy = reader.string();
+            continue;
+          }
+          case 3: {
+            if (tag !== 24) {
+              break;
+            }
+
+            message.keepSeconds = reader.uint32();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -3706,6 +4530,16 @@ export const RemoveVolumeResponse: MessageFns<RemoveVolumeResponse> = {
   fromJSON(object: any): RemoveVolumeResponse {
     return {
       notices: globalThis.Array.isArray(object?.notices) ? object.notices.map((e: any) => globalThis.String(e)) : [],
+      keptCopy: isSet(object.keptCopy)
+        ? globalThis.String(object.keptCopy)
+        : isSet(object.kept_copy)
+        ? globalThis.String(object.kept_copy)
+        : "",
+      keepSeconds: isSet(object.keepSeconds)
+        ? globalThis.Number(object.keepSeconds)
+        : isSet(object.keep_seconds)
+        ? globalThis.Number(object.keep_seconds)
+        : 0,
     };
   },
 
@@ -3713,6 +4547,12 @@ export const RemoveVolumeResponse: MessageFns<RemoveVolumeResponse> = {
     const obj: any = {};
     if (message.notices?.length) {
       obj.notices = message.notices;
+    }
+    if (message.keptCopy !== "") {
+      obj.keptCopy = message.keptCopy;
+    }
+    if (message.keepSeconds !== 0) {
+      obj.keepSeconds = Math.round(message.keepSeconds);
     }
     return obj;
   },
@@ -3723,6 +4563,8 @@ export const RemoveVolumeResponse: MessageFns<RemoveVolumeResponse> = {
   fromPartial(object: DeepPartial<RemoveVolumeResponse>): RemoveVolumeResponse {
     const message = createBaseRemoveVolumeResponse();
     message.notices = object.notices?.map((e) => e) || [];
+    message.keptCopy = object.keptCopy ?? "";
+    message.keepSeconds = object.keepSeconds ?? 0;
     return message;
   },
 };

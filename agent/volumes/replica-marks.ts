@@ -1,0 +1,112 @@
+/**
+ * Takes the marks that a round of the replication sends. Those of a container's volumes must be of one moment, because a
+ * program relies on the order of its writes: a database's data must not be ahead of its log.
+ */
+
+import { GodwitError } from "../../proto/contract/error.ts";
+import type { LocalVolume } from "./local-volume.ts";
+import { describe } from "./snapshot-names.ts";
+
+/** Runs the work while the container that uses the volume of this name writes nothing. */
+export type WhileStill = (volume: string, work: () => Promise<void>) => Promise<void>;
+
+interface Mark {
+  readonly name: string;
+  /** Which live files it was taken of, and when they were last changed. */
+  readonly version: string;
+}
+
+const versionOf = ({ files }: LocalVolume, path: string): string =>
+  `${files.liveId}.${files.changedIn(path)}`;
+
+export class ReplicaMarks {
+  readonly #volumes: readonly LocalVolume[];
+  readonly #whileStill: WhileStill;
+  #marks = new Map<LocalVolume, Mark>();
+
+  constructor(volumes: readonly LocalVolume[], whileStill: WhileStill) {
+    this.#volumes = volumes;
+    this.#whileStill = whileStill;
+  }
+
+  of(volume: LocalVolume): string {
+    return this.#marks.get(volume)?.name ?? "";
+  }
+
+  /** Brings the marks up to date. Idle volumes keep theirs, so that they do not write to two disks every other second. */
+  async renew(): Promise<void> {
+    const changed: LocalVolume[] = [];
+    // This also writes out what is cached, for which the container need not stand still.
+    for (const volume of this.#volumes) {
+      await volume.files.sync();
+      if (!this.#isPresent(volume)) changed.push(volume);
+    }
+    const [first] = changed;
+    if (first === undefined) return;
+    if (changed.length === 1 && (await this.#takeRunning(first))) return;
+    await this.#take(async (takeOne) => {
+      await this.#whileStill(first.order.name, async () => {
+        await allSettled(
+          this.#volumes.map(async (volume) => {
+            await takeOne(volume, true);
+            // A full volume has got room for its mark, which its container must not take.
+            await volume.change(() => volume.enforce());
+          }),
+        );
+      });
+      return true;
+    });
+  }
+
+  #isPresent(volume: LocalVolume): boolean {
+    const [mark, { files }] = [this.#marks.get(volume), volume];
+    const newest = files.snapshots().findLast((name) => describe(name).kind !== "move");
+    return mark !== undefined && newest === mark.name && versionOf(volume, files.live) === mark.version;
+  }
+
+  /** Returns whether the marks are of one moment without a freeze. They are if only the first volume has changed. */
+  async #takeRunning(first: LocalVolume): Promise<boolean> {
+    const others = this.#volumes.filter((volume) => volume !== first);
+    return await this.#take(async (takeOne) => {
+      try {
+        await takeOne(first, false);
+        for (const other of others)
+          if ((await takeOne(other, false)).version !== this.#marks.get(other)?.version) return false;
+        return true;
+      } catch (error) {
+        if (GodwitError.from(error).code === "exhausted") return false;
+        throw error;
+      }
+    });
+  }
+
+  /** @param attempt takes a mark of each volume, and returns whether they can be used */
+  async #take(
+    attempt: (takeOne: (volume: LocalVolume, mayMakeRoom: boolean) => Promise<Mark>) => Promise<boolean>,
+  ): Promise<boolean> {
+    const taken = new Map<LocalVolume, Mark>();
+    const atMs = Date.now();
+    try {
+      const isGood = await attempt(async (volume, mayMakeRoom) => {
+        const { files } = volume;
+        const name = await (mayMakeRoom
+          ? volume.takeSnapshot("replica", "", atMs)
+          : volume.change(() => files.prepareChange().then(() => files.take("replica", "", atMs))));
+        const mark = { name, version: versionOf(volume, files.pathOf(name)) };
+        taken.set(volume, mark);
+        return mark;
+      });
+      if (isGood) this.#marks = taken;
+      return isGood;
+    } finally {
+      if (this.#marks !== taken)
+        for (const [volume, { name }] of taken) await volume.change(() => volume.files.drop(name));
+    }
+  }
+}
+
+/** Like Promise.all, but nothing is under way any more when it rejects. */
+async function allSettled(works: readonly Promise<void>[]): Promise<void> {
+  await Promise.allSettled(works);
+  await Promise.all(works);
+}

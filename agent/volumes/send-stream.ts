@@ -1,0 +1,165 @@
+/**
+ * Makes the stream of `btrfs send`, with holes as holes.
+ *
+ * Before Linux 6.17, the difference between two snapshots has zeros for the whole gap around a punched hole, which may be
+ * far larger than the volume. These writes are replaced here by the command that later kernels send.
+ */
+
+import { closeSync, lstatSync, openSync } from "node:fs";
+import { release } from "node:os";
+
+import { type Output, outputOf } from "../../proto/contract/piped-command.ts";
+import { nextData } from "../native/files.ts";
+
+/** Sizes, commands and attributes of the stream (fs/btrfs/send.h). */
+const [STREAM_HEAD_BYTES, COMMAND_HEAD_BYTES, ATTRIBUTE_HEAD_BYTES] = [17, 10, 4];
+const Command = { write: 15, fallocate: 23 } as const;
+const Attribute = { size: 4, path: 15, offset: 18, data: 19, mode: 25 } as const;
+/** FALLOC_FL_PUNCH_HOLE with FALLOC_FL_KEEP_SIZE. */
+const PUNCH_HOLE = 3;
+const SLASH = 0x2f;
+const ZEROS = Buffer.alloc(2 ** 16);
+/** A longer gap is sent in parts, because the receiver gives up on a stream that is silent. */
+const LONGEST_GAP_BYTES = 2 ** 30;
+
+const [MAJOR = 0, MINOR = 0] = release().split(".").map(Number);
+const SENDS_HOLES = MAJOR > 6 || (MAJOR === 6 && MINOR >= 17);
+
+/** @param parent without it, the snapshot is sent whole, and has no zeros for holes */
+export function sendSnapshot(
+  path: string,
+  parent: string | undefined,
+  signal: AbortSignal,
+  kernelSendsHoles = SENDS_HOLES,
+): Output {
+  if (parent === undefined) return outputOf("btrfs", ["-q", "send", path], signal);
+  if (kernelSendsHoles) return outputOf("btrfs", ["-q", "send", "--proto", "2", "-p", parent, path], signal);
+  const output = outputOf("btrfs", ["-q", "send", "-p", parent, path], signal);
+  return {
+    [Symbol.asyncIterator]: () => withHoles(output, path),
+    [Symbol.asyncDispose]: () => output[Symbol.asyncDispose](),
+  };
+}
+
+interface Range {
+  readonly path: Buffer;
+  readonly start: number;
+  end: number;
+}
+
+async function* withHoles(stream: AsyncIterable<Buffer>, snapshot: string): AsyncGenerator<Buffer> {
+  let gap: Range | undefined;
+  /** The hole in the snapshot that was last looked up. */
+  let hole: Range | undefined;
+  for await (const commands of commandsOf(stream)) {
+    const kept: Buffer[] = [];
+    for (const command of commands) {
+      const zeros = zerosIn(command);
+      if (zeros !== undefined && !covers(hole, zeros)) hole = holeAt(snapshot, zeros);
+      // Zeros that a program has written stay, because it may count on the room that they take.
+      const next = zeros !== undefined && covers(hole, zeros) ? zeros : undefined;
+      if (gap !== undefined && next !== undefined && continues(gap, next)) {
+        gap.end = next.end;
+        continue;
+      }
+      if (gap !== undefined) kept.push(...punch(gap));
+      gap = next;
+      if (next === undefined) kept.push(command);
+    }
+    if (kept.length > 0) yield Buffer.concat(kept);
+  }
+}
+
+const covers = (hole: Range | undefined, { end, path, start }: Range): boolean =>
+  hole?.path.equals(path) === true && hole.start <= start && end <= hole.end;
+
+const continues = (gap: Range, next: Range): boolean =>
+  gap.end === next.start && gap.path.equals(next.path) && gap.end - gap.start < LONGEST_GAP_BYTES;
+
+/** Yields the whole commands that each piece of the stream completes. The stream's own head comes first. */
+async function* commandsOf(stream: AsyncIterable<Buffer>): AsyncGenerator<Buffer[]> {
+  let rest: Buffer = Buffer.alloc(0);
+  let hasBegun = false;
+  for await (const piece of stream) {
+    rest = rest.length === 0 ? piece : Buffer.concat([rest, piece]);
+    const commands: Buffer[] = [];
+    while (rest.length >= COMMAND_HEAD_BYTES) {
+      const bytes: number = hasBegun ? COMMAND_HEAD_BYTES + rest.readUInt32LE(0) : STREAM_HEAD_BYTES;
+      if (rest.length < bytes) break;
+      commands.push(rest.subarray(0, bytes));
+      [rest, hasBegun] = [rest.subarray(bytes), true];
+    }
+    yield commands;
+  }
+}
+
+/** Returns where the command writes, if it writes nothing but zeros. */
+function zerosIn(command: Buffer): Range | undefined {
+  if (command.readUInt16LE(4) !== Command.write || command.at(-1) !== 0) return undefined;
+  const values = new Map<number, Buffer>();
+  for (let at = COMMAND_HEAD_BYTES; at < command.length;) {
+    const end = at + ATTRIBUTE_HEAD_BYTES + command.readUInt16LE(at + 2);
+    values.set(command.readUInt16LE(at), command.subarray(at + ATTRIBUTE_HEAD_BYTES, end));
+    at = end;
+  }
+  const [path, offset, data] = [Attribute.path, Attribute.offset, Attribute.data].map((key) =>
+    values.get(key),
+  );
+  if (path === undefined || offset === undefined || !data?.equals(ZEROS.subarray(0, data.length)))
+    return undefined;
+  const start = Number(offset.readBigUInt64LE());
+  return { path, start, end: start + data.length };
+}
+
+/**
+ * Returns the hole that begins where the zeros do; it is empty if there is none. The stream may name a file by a path that
+ * it has only for the moment. A wrong answer then costs room, but the file's content is right either way.
+ */
+function holeAt(snapshot: string, { path, start }: Range): Range {
+  using opened = new DisposableStack();
+  try {
+    const upTo = (end: number): Buffer => Buffer.concat([Buffer.from(`${snapshot}/`), path.subarray(0, end)]);
+    // A link could lead out of the snapshot.
+    const isPlain = path.every((byte, at) => byte !== SLASH || lstatSync(upTo(at)).isDirectory());
+    if (!isPlain || !lstatSync(upTo(path.length)).isFile()) return { path, start, end: Infinity };
+    const data = nextData(opened.adopt(openSync(upTo(path.length), "r"), closeSync), start);
+    return { path, start, end: data?.offset ?? Infinity };
+  } catch {
+    return { path, start, end: Infinity };
+  }
+}
+
+/** The writes may have made the file longer, which punching does not. So its last byte is allocated first. */
+const punch = ({ end, path, start }: Range): Buffer[] => [
+  fallocate(path, 0, end - 1, 1),
+  fallocate(path, PUNCH_HOLE, start, end - start),
+];
+
+function fallocate(path: Buffer, mode: number, offset: number, size: number): Buffer {
+  const number = (value: number): Buffer => Buffer.from(BigUint64Array.of(BigInt(value)).buffer);
+  const attribute = (key: number, value: Buffer): Buffer[] => [
+    Buffer.from(Uint16Array.of(key, value.length).buffer),
+    value,
+  ];
+  const command = Buffer.concat([
+    Buffer.alloc(COMMAND_HEAD_BYTES),
+    ...attribute(Attribute.path, path),
+    ...attribute(Attribute.mode, number(mode).subarray(0, 4)),
+    ...attribute(Attribute.offset, number(offset)),
+    ...attribute(Attribute.size, number(size)),
+  ]);
+  command.writeUInt32LE(command.length - COMMAND_HEAD_BYTES, 0);
+  command.writeUInt16LE(Command.fallocate, 4);
+  command.writeUInt32LE(crc32c(command), 6);
+  return command;
+}
+
+/** The stream's checksum begins with 0, and is not inverted. */
+function crc32c(bytes: Buffer): number {
+  let sum = 0;
+  for (const byte of bytes) {
+    sum ^= byte;
+    for (let bit = 0; bit < 8; bit += 1) sum = (sum >>> 1) ^ (sum & 1 ? 0x82f6_3b78 : 0);
+  }
+  return sum >>> 0;
+}

@@ -1,0 +1,44 @@
+/** Looks after a volume on its node: its size, and the snapshots that nobody needs any more. */
+
+import { VolumeRole } from "../../proto/gen/godwit/v1/volume.ts";
+import { isFull } from "../native/disk-room.ts";
+import type { LocalVolume } from "./local-volume.ts";
+import { ofKind, outdatedMarks, replacedAmong } from "./snapshot-names.ts";
+
+const NEARLY_FULL_SHARE = 0.1;
+/** A replica that is further behind than this may cost a nearly full volume its last room. */
+const BEHIND_MS = 60_000;
+
+/**
+ * Enforces the volume's size, and keeps marks from taking the room that its container needs. Call it often.
+ * @param keepMs how long replaced files are kept; 0 means that no leader has said so yet
+ */
+export async function tidyVolume(volume: LocalVolume, keepMs: number): Promise<void> {
+  await volume.change(async () => {
+    const { files, link, order, transfers } = volume;
+    const { copies, moveId, name, project, role, sizeBytes } = order;
+    await files.prepareChange();
+    if (!isFull(volume.folder)) volume.note({ sizeBytes, copies, project });
+    if (role !== VolumeRole.HOME) return;
+    const freeBytes = volume.freeBytes();
+    const isNearlyFull = freeBytes < NEARLY_FULL_SHARE * sizeBytes;
+    if (isNearlyFull)
+      transfers.endGreedy(
+        freeBytes,
+        `the volume ${name} ran short of room for what is overwritten while it is copied; resize it`,
+      );
+    // The target of a move would delete a mark that is gone here, although that is what it takes over.
+    if (!transfers.isIdle || moveId !== "") return;
+    const [snapshots, nowMs] = [files.snapshots(), Date.now()];
+    const holdsData = (mark: string): boolean =>
+      files.changedIn(files.pathOf(mark)) !== files.changedIn(files.live);
+    const isInTheWay =
+      isNearlyFull && link.silentMs > BEHIND_MS && ofKind(snapshots, "replica").some(holdsData);
+    const expired = replacedAmong(snapshots)
+      .filter(({ followedAtMs = Infinity }) => keepMs > 0 && nowMs - followedAtMs > keepMs)
+      .map((one) => one.name);
+    const terms = { isNearlyFull, forReplica: copies > 1 && !isInTheWay, nowMs };
+    for (const snapshot of [...outdatedMarks(snapshots, terms), ...expired]) await files.drop(snapshot);
+    await volume.enforce();
+  });
+}

@@ -1,0 +1,62 @@
+/** Says what the removal of a lost node means for its containers and volumes. Pure. */
+
+import { type Container, DesiredState } from "../../proto/gen/godwit/v1/log.ts";
+import type { NodeRemoval } from "../public.ts";
+import { isHeldBySource } from "../state/apply-migration.ts";
+import { replicaFitCheck } from "../state/apply-volume.ts";
+import { completeCheckpoints } from "../state/checkpoint-fit.ts";
+import { type Cluster, nameOf } from "../state/cluster.ts";
+import { needsItsFiles } from "../state/failover.ts";
+import { userOf, volumesOf } from "../state/volumes.ts";
+import type { ObservedNodes } from "./observed-cluster.ts";
+import { choosePlacement } from "./placement.ts";
+import { allCopiedAtMs } from "./volume-health.ts";
+import { wayOut } from "./volume-warnings.ts";
+
+/** Returns what happens to the container; undefined means that it simply restarts from its image. */
+function fateOf(cluster: Cluster, seen: ObservedNodes, container: Container): string | undefined {
+  if (container.removing || container.retiring) return "is removed";
+  const [volume] = volumesOf(cluster, container);
+  const atMs = volume === undefined ? 0 : allCopiedAtMs(cluster, seen, container);
+  if (volume !== undefined && atMs === 0)
+    return `does not start without its volume ${volume.name}: ${wayOut(cluster, seen, volume)}`;
+  if (container.desired !== DesiredState.RUNNING) return "stays stopped, and has lost its own files";
+  if (volume !== undefined) {
+    const obstacle = replicaFitCheck(cluster, container, volume.replicaNode)?.message;
+    return obstacle === undefined
+      ? `restarts from its image on ${volume.replicaNode}, with its volumes as they were at ${new Date(atMs).toISOString()}`
+      : `waits, because ${obstacle}`;
+  }
+  const [checkpoint] = needsItsFiles(container) ? completeCheckpoints(cluster, container.id) : [];
+  if (checkpoint !== undefined)
+    return `is restored from its checkpoint of ${new Date(checkpoint.startedAtMs).toISOString()} as soon as ${checkpoint.keepers.join(" or ")} can take it`;
+  const placement = choosePlacement(cluster, container);
+  return "failure" in placement ? `waits, because ${placement.failure}` : undefined;
+}
+
+/** @param held the containers that the node has */
+export function removalOf(
+  cluster: Cluster,
+  seen: ObservedNodes,
+  node: string,
+  held: readonly Container[],
+): NodeRemoval {
+  const { index, state } = cluster;
+  const removal = { returned: [] as string[], placedAnew: [] as string[], notices: [] as string[] };
+  for (const container of held) {
+    const migration = state.migrations[container.migrationId];
+    if (migration?.to === node && isHeldBySource(cluster, migration)) {
+      removal.returned.push(nameOf(container));
+      continue;
+    }
+    const fate = fateOf(cluster, seen, container);
+    if (fate === undefined) removal.placedAnew.push(nameOf(container));
+    else removal.notices.push(`${nameOf(container)} ${fate}`);
+  }
+  for (const volume of [...(index.volumes.onNode.get(node) ?? [])].flatMap(
+    (name) => state.volumes[name] ?? [],
+  ))
+    if (volume.node === node && volume.made && userOf(cluster, volume) === undefined)
+      removal.notices.push(`the volume ${volume.name} was on ${node}: ${wayOut(cluster, seen, volume)}`);
+  return removal;
+}

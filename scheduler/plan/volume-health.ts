@@ -1,0 +1,48 @@
+/** Says what the nodes' reports tell about the copies of volumes. Pure. */
+
+import { type Container, NodeState } from "../../proto/gen/godwit/v1/log.ts";
+import type { Volume, VolumeFates, VolumeFault } from "../../proto/gen/godwit/v1/volume.ts";
+import type { Cluster } from "../state/cluster.ts";
+import { groupIdsOf, volumesOf } from "../state/volumes.ts";
+import type { ObservedNodes } from "./observed-cluster.ts";
+
+/** Returns the time whose files the volume's replica has; 0 means that no complete one is known. */
+export function copiedAtMs(cluster: Cluster, { nodes }: ObservedNodes, volume: Volume): number {
+  const { generation, id, replicaNode } = volume;
+  const report = nodes.get(replicaNode)?.report.replicas?.find(({ volumeId }) => volumeId === id);
+  const isValid =
+    report?.generation === generation && report.group.join() === groupIdsOf(cluster, volume).join();
+  return isValid ? report.copiedAtMs : 0;
+}
+
+/** Returns the time whose files the replicas of all of the container's volumes have; 0 means that one is missing. */
+export const allCopiedAtMs = (cluster: Cluster, seen: ObservedNodes, container: Container): number =>
+  Math.min(...volumesOf(cluster, container).map((volume) => copiedAtMs(cluster, seen, volume)));
+
+export const faultOf = (
+  { nodes }: ObservedNodes,
+  { generation, id, node }: Volume,
+): VolumeFault | undefined =>
+  nodes.get(node)?.report.volumeFaults?.find((one) => one.volumeId === id && one.generation === generation);
+
+/** Returns why the volume's files are out of reach; undefined means that nothing is known against them. */
+export function whyOutOfReach({ state }: Cluster, seen: ObservedNodes, volume: Volume): string | undefined {
+  const { name, node } = volume;
+  if (node === "") return undefined;
+  if (state.nodes[node]?.state !== NodeState.READY)
+    return `the volume ${name} is on ${node}, which ${state.nodes[node] === undefined ? "was removed" : "is lost"}`;
+  const fault = faultOf(seen, volume)?.files;
+  return fault ? `${node} cannot open the volume ${name} (${fault})` : undefined;
+}
+
+/** Answers a node that wants to delete its copies of these volumes. */
+export function fatesOf(cluster: Cluster, seen: ObservedNodes, ids: readonly string[]): VolumeFates {
+  const fates: VolumeFates = { whole: [], removed: [] };
+  const open = new Set(ids);
+  for (const volume of Object.values(cluster.state.volumes)) {
+    if (!open.delete(volume.id)) continue;
+    const hasReported = seen.nodes.get(volume.node)?.current === true;
+    if (hasReported && whyOutOfReach(cluster, seen, volume) === undefined) fates.whole.push(volume.id);
+  }
+  return { ...fates, removed: [...open] };
+}

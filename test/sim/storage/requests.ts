@@ -1,0 +1,200 @@
+/** Draws operators' requests about volumes, snapshots and kept files. They pass through the API's own handlers. */
+
+import { GodwitError } from "../../../proto/contract/error.ts";
+import { BEFORE_RESTORE } from "../../../proto/contract/snapshots.ts";
+import type { Container } from "../../../proto/gen/godwit/v1/log.ts";
+import { ServiceSpec, UpdateOrder } from "../../../proto/gen/godwit/v1/service.ts";
+import { ContainerSpec, RestartPolicy, VolumeMount } from "../../../proto/gen/godwit/v1/spec.ts";
+import type { Volume } from "../../../proto/gen/godwit/v1/volume.ts";
+import type { Scheduler } from "../../../scheduler/mod.ts";
+import { KeptService } from "../../../services/api/service/kept.ts";
+import { VolumeService } from "../../../services/api/service/volumes.ts";
+import { context, dataReferee } from "../context.ts";
+import type { Random } from "../random.ts";
+import { type Call, type Draw, type Drawing, DRAWS, silent } from "../requests.ts";
+
+const MIB = 2 ** 20;
+/** There are few names, so that things are often created again under an old one. */
+const CONTAINERS = ["a", "b", "c"] as const;
+const VOLUMES = ["v", "w", "x", "y"] as const;
+const LABELS = ["monday", "tuesday"] as const;
+
+export interface Api {
+  readonly scheduler: Scheduler;
+  readonly volumes: VolumeService;
+  readonly kept: KeptService;
+}
+
+/** Returns the handlers of the API that runs beside this scheduler. Call it in the scheduler's process. */
+export function apiOf(scheduler: Scheduler): Api {
+  const { bus, world } = context();
+  const connection = world.current === undefined ? undefined : bus.of(world.current)?.asNats();
+  if (connection === undefined) throw new GodwitError("unavailable", "the API is gone");
+  const volumes = new VolumeService(scheduler, connection);
+  return { scheduler, volumes, kept: new KeptService({ scheduler, connection, volumes }) };
+}
+
+/** Agents pass on what a lost or full disk makes their calls fail with. For an operator, that is an answer, too. */
+const viaApi = (call: (api: Api) => Promise<unknown>): Call =>
+  silent(async (scheduler) => {
+    await call(apiOf(scheduler)).catch((error: unknown) => {
+      if (!(error instanceof GodwitError) || !["corrupt", "internal"].includes(error.code)) throw error;
+      throw new GodwitError("refused", error.message);
+    });
+  });
+
+const ofVolume =
+  (draw: (volume: Volume, from: Drawing) => (api: Api) => Promise<unknown>): Draw =>
+  (asked, from) => {
+    const volume = from.random.maybe(Object.values(asked.state().volumes));
+    return volume && viaApi(draw(structuredClone(volume) as Volume, from));
+  };
+
+const ofContainer =
+  (draw: (container: Container, random: Random) => (api: Api) => Promise<unknown>): Draw =>
+  (asked, { random }) => {
+    const container = random.maybe(Object.values(asked.state().containers));
+    return container && viaApi(draw(container as Container, random));
+  };
+
+/** Notes what a request asks for. A request that is repeated may find another volume of that name. */
+const idNow = ({ scheduler }: Api, { name }: Volume): string => scheduler.state().volumes[name]?.id ?? "";
+
+function spec(name: string, names: readonly string[], random: Random): ContainerSpec {
+  const copies = random.pick([1, 2, 2, 2]);
+  return ContainerSpec.fromPartial({
+    name,
+    image: "redis",
+    limits: { memoryBytes: 100 * MIB },
+    restart: RestartPolicy.ALWAYS,
+    ...(random.chance(0.5) ? { backupEverySeconds: 60, backupKeep: "1" } : {}),
+    volumes: names.map((one) =>
+      VolumeMount.fromPartial({ name: one, path: `/${one}`, sizeBytes: 64 * MIB, copies }),
+    ),
+  });
+}
+
+const inherited = (weights: Readonly<Record<string, number>>) =>
+  Object.fromEntries(
+    Object.entries(DRAWS).flatMap(([name, [, draw]]) =>
+      name in weights ? [[name, [weights[name] ?? 0, draw] as const]] : [],
+    ),
+  );
+
+export const STORAGE_DRAWS: typeof DRAWS = {
+  ...inherited({
+    desire: 3,
+    remove: 1.5,
+    move: 5,
+    cancelMove: 0.5,
+    cordon: 0.5,
+    drain: 0.7,
+    cancelDrain: 0.5,
+    removeNode: 1,
+  }),
+  run: [
+    5,
+    (_, { random }) => {
+      const names = new Set(Array.from({ length: random.pick([1, 1, 2]) }, () => random.pick(VOLUMES)));
+      const wanted = spec(random.pick(CONTAINERS), [...names], random);
+      return silent((scheduler) => scheduler.createContainer(wanted));
+    },
+  ],
+  service: [
+    0.5,
+    (_, { random }) => {
+      const template = { ...spec("", ["data"], random), env: { version: String(random.below(3)) } };
+      const update = { order: UpdateOrder.STOP_FIRST };
+      const wanted = ServiceSpec.fromPartial({
+        name: "db",
+        replicas: random.pick([0, 1, 1]),
+        template,
+        update,
+      });
+      return silent((scheduler) => scheduler.services.apply([{ spec: wanted }]));
+    },
+  ],
+  rename: [
+    0.5,
+    ofContainer(({ id, spec: given }, random) => {
+      const before = ContainerSpec.fromPartial(given ?? {});
+      const after = { ...before, name: random.pick(CONTAINERS) };
+      return ({ scheduler }) => scheduler.updateContainer({ id, before, after, restart: true });
+    }),
+  ],
+  "start anew": [
+    2,
+    ofContainer(
+      ({ id }) =>
+        ({ scheduler }) =>
+          scheduler.giveUpFiles(id),
+    ),
+  ],
+  resize: [
+    0.5,
+    ofVolume(({ name }, { random }) => {
+      const sizeBytes = random.pick([64, 128]) * MIB;
+      return ({ volumes }) => volumes.update({ name, sizeBytes });
+    }),
+  ],
+  copies: [
+    1,
+    ofVolume(({ name }, { random }) => {
+      const copies = random.pick([1, 2, 2]);
+      return ({ volumes }) => volumes.update({ name, copies });
+    }),
+  ],
+  "volume move": [
+    2,
+    ofVolume(({ name, replicaNode }, { cluster, random }) => {
+      const node = random.pick([random.pick(cluster.machines).name, replicaNode]);
+      return ({ volumes }) => volumes.move({ name, node });
+    }),
+  ],
+  "volume rm": [
+    2,
+    ofVolume((volume, { random }) => {
+      const now = random.chance(0.2);
+      return (api) => {
+        if (now) dataReferee().named.add(`all of ${idNow(api, volume)}`);
+        return api.volumes.remove({ name: volume.name, now });
+      };
+    }),
+  ],
+  snapshot: [
+    5,
+    ofVolume((volume, { random }) => {
+      const what = random.pick(["take", "take", "restore", "restore", "drop"] as const);
+      const snapshot = random.pick(what === "take" ? LABELS : [...LABELS, ...LABELS, BEFORE_RESTORE]);
+      return (api) => {
+        if (what === "drop") dataReferee().named.add(`${idNow(api, volume)} ${snapshot}`);
+        if (what === "restore") dataReferee().rewound.add(idNow(api, volume));
+        return api.volumes.changeSnapshot(what, { name: volume.name, snapshot });
+      };
+    }),
+  ],
+  kept: [
+    2,
+    (_, { random }) =>
+      viaApi(async ({ kept }) => {
+        const copy = random.maybe((await kept.list()).copies)?.copy;
+        if (copy === undefined) return;
+        if (random.chance(0.3)) {
+          dataReferee().named.add(copy.id);
+          await kept.remove({ id: copy.id });
+          return;
+        }
+        const isSnapshot = copy.volume?.snapshot !== "";
+        if (isSnapshot) dataReferee().rewound.add(copy.volume?.id ?? "");
+        const name = isSnapshot || random.chance(0.7) ? "" : random.pick(VOLUMES);
+        await kept.restore({ id: copy.id, name }, new AbortController().signal);
+      }),
+  ],
+  "kept for": [
+    0.5,
+    (_, { random }) => {
+      const seconds = random.pick([5, 20, 0]);
+      return viaApi(({ kept }) => kept.setKeep({ seconds }));
+    },
+  ],
+};

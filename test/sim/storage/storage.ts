@@ -1,0 +1,221 @@
+/** Adds storage to a seed: containers that write, disks that fail, and the checks of what `status` and `kept ls` say. */
+
+import { commonMoment, snapshotAt } from "../../../agent/volumes/snapshot-names.ts";
+import type { Volume } from "../../../proto/gen/godwit/v1/volume.ts";
+import { STALE_MS } from "../../../scheduler/plan/volume-warnings.ts";
+import { groupOf } from "../../../scheduler/state/volumes.ts";
+import type { SimCluster } from "../cluster.ts";
+import type { Machine } from "../machine.ts";
+import type { Random } from "../random.ts";
+import { scheduleBackups } from "./backups.ts";
+import { DataReferee, oldestMissing } from "./data-referee.ts";
+import { type Content, contentsOf, covers } from "./disks.ts";
+import { apiOf } from "./requests.ts";
+
+const STATUS_MS = 1_009;
+
+export class Storage {
+  readonly referee: DataReferee;
+  readonly #cluster: SimCluster;
+  readonly #random: Random;
+
+  constructor(cluster: SimCluster) {
+    this.#cluster = cluster;
+    this.#random = cluster.world.random.fork("storage");
+    this.referee = new DataReferee(cluster);
+  }
+
+  begin(untilMs: number): void {
+    const { kernel, machines, referee, world } = this.#cluster;
+    const random = this.#random;
+    const repeat = (mostMs: () => number, work: () => void): void => {
+      world.after(mostMs(), undefined, () => {
+        if (world.nowMs > untilMs) return;
+        work();
+        repeat(mostMs, work);
+      });
+    };
+    referee.onLogged = (commands) => this.referee.logged(commands);
+    // The first write comes at once, before the agent has noted anything about the start.
+    kernel.onRun = (machine, id) => this.#write(machine, id);
+    // Bursts of writes fall between the snapshots of a container's volumes.
+    repeat(
+      () => random.pick([5, 15, 30, 1_500]) * random.next(),
+      () => {
+        for (const machine of machines)
+          for (const id of machine.volumes.mounts.keys()) this.#write(machine, id);
+      },
+    );
+    repeat(
+      () => STATUS_MS,
+      () => this.#checkStatus(),
+    );
+    repeat(
+      () => random.between(0, 30_000),
+      () => this.#strike(random.pick(machines)),
+    );
+    scheduleBackups(this.#cluster, untilMs);
+  }
+
+  #write(machine: Machine, id: string): void {
+    const mounts = machine.volumes.mounts.get(id);
+    if (mounts === undefined || machine.isFenced || machine.copies.get(id)?.state !== "running") return;
+    this.referee.write(id, mounts, this.#random.pick([...mounts.keys()]));
+  }
+
+  #strike(machine: Machine): void {
+    const cluster = this.#cluster;
+    const { world } = cluster;
+    const { volumes } = machine;
+    const fault = cluster.isCalm
+      ? "full"
+      : this.#random.pick(["full", "low", "unmounted", "away", "away"] as const);
+    const [id] = this.#random.maybe([...volumes.folders]) ?? [];
+    const forMs = this.#random.pick([5_000, 20_000, 70_000]);
+    world.trace(`storage of ${machine.name}: ${fault}`);
+    const setFull = (isFull: boolean): void => {
+      for (const other of cluster.machines) {
+        const fileSystem = other.volumes.folders.get(id ?? "")?.fileSystem;
+        if (fileSystem !== undefined) fileSystem.isFull = isFull;
+      }
+    };
+    if (fault === "full") setFull(true);
+    else if (fault === "low") volumes.isLow = true;
+    else cluster.powerOff(machine);
+    if (fault === "unmounted") volumes.replace(world.nowMs);
+    world.after(fault === "unmounted" ? 1_000 : forMs, undefined, () => {
+      if (fault === "full") setFull(false);
+      else if (fault !== "low") cluster.powerOn(machine, false);
+    });
+  }
+
+  /** Returns the files with which the volume would continue if its replica took over now. */
+  #replicaOf(volume: Volume): Content | undefined {
+    const disk = this.#cluster.kernel.machines.get(volume.replicaNode)?.volumes;
+    const snapshotsOf = ({ id }: Volume) => disk?.folders.get(id)?.fileSystem?.snapshots;
+    const namesOf = (one: Volume): string[] => [...(snapshotsOf(one)?.keys() ?? [])].sort();
+    const moment = commonMoment(groupOf(this.#cluster.referee.replica.cluster, volume).map(namesOf));
+    return snapshotsOf(volume)?.get(snapshotAt(namesOf(volume), moment) ?? "")?.content;
+  }
+
+  /** Returns the leader's warnings; undefined if no leader knows the whole log. */
+  get #warnings(): readonly string[] | undefined {
+    const { leader, server, world } = this.#cluster;
+    if (leader?.replica?.sequence !== server.last) return undefined;
+    const { current } = world;
+    world.current = leader.process;
+    const warnings = leader.running?.status().warnings;
+    world.current = current;
+    return warnings;
+  }
+
+  #checkStatus(): void {
+    const { isCalm, kernel, referee, world } = this.#cluster;
+    const warnings = this.#warnings;
+    if (warnings === undefined || !world.hasTrueClocks) return;
+    const stale = isCalm ? warnings.find((text) => /^the replica .* old/.test(text)) : undefined;
+    if (stale !== undefined) world.violated(`nothing is broken, and ${stale}`);
+    for (const volume of Object.values(referee.state.volumes)) {
+      const live = this.referee.liveOf(volume);
+      if (volume.copies < 2 || !volume.made || live === undefined || isWarnedOf(volume, warnings)) continue;
+      // A host may have lost its disk since its last report.
+      const sinceMs = kernel.machines.get(volume.replicaNode)?.volumes.sinceMs ?? -Infinity;
+      const missing = this.referee.rewound.has(volume.id)
+        ? undefined
+        : oldestMissing(live, this.#replicaOf(volume));
+      this.#cluster.count("replica called fresh");
+      if (missing === undefined || world.nowMs - Math.max(missing.atMs, sinceMs) <= STALE_MS + 1) continue;
+      if (this.#wasSetAside(volume)) continue;
+      world.violated(
+        `the replica of ${volume.name} lacks a write of ${Math.round(world.nowMs - missing.atMs)} ms ago, and status says nothing`,
+      );
+    }
+  }
+
+  /** Whether the replica has begun anew since the last report that the leader can have heard. */
+  #wasSetAside(volume: Volume): boolean {
+    const { kernel, referee, world } = this.#cluster;
+    const names = [...(kernel.machines.get(volume.replicaNode)?.volumes.folders.keys() ?? [])];
+    return groupOf(referee.replica.cluster, volume).some(({ id }) =>
+      names.some(
+        (name) => world.epochMs + world.nowMs - Number(name.split(`${id}.replaced-`)[1]) <= STALE_MS,
+      ),
+    );
+  }
+
+  /** Whether the container cannot run because its volume is lost, and `status` says so. */
+  excuses(containerId: string): boolean {
+    const { index, state } = this.#cluster.referee.replica.cluster;
+    return Object.values(state.volumes).some(
+      (volume) =>
+        index.volumes.users.get(volume.name) === containerId &&
+        this.referee.liveOf(volume) === undefined &&
+        isWarnedOf(volume, this.#warnings ?? []),
+    );
+  }
+
+  heal(): void {
+    for (const { volumes } of this.#cluster.machines)
+      for (const { fileSystem } of volumes.folders.values())
+        if (fileSystem !== undefined) fileSystem.isFull = false;
+  }
+
+  /** Returns what has not come to rest yet. */
+  unsettled(): string | undefined {
+    const { cluster } = this.#cluster.referee.replica;
+    for (const volume of Object.values(cluster.state.volumes)) {
+      const { move, name, replicaNode } = volume;
+      if (move !== undefined) return `the volume ${name} is still moving`;
+      const group = groupOf(cluster, volume);
+      const live = this.referee.liveOf(volume);
+      const isWhole = group.every(
+        (one) => one.replicaNode === replicaNode && this.referee.liveOf(one) !== undefined,
+      );
+      if (replicaNode !== "" && live !== undefined && isWhole && !covers(this.#replicaOf(volume), live))
+        return `the replica of ${name} on ${replicaNode} does not catch up`;
+    }
+    return undefined;
+  }
+
+  /** Checks that every write that a host still has is in a volume, or in a copy that `kept ls` shows. */
+  checkNothingHidden(): void {
+    const { leader, machines, referee, world } = this.#cluster;
+    world.after(0, leader?.process, () => {
+      if (leader?.running === undefined) return;
+      void apiOf(leader.running)
+        .kept.list()
+        .then(({ copies }) => {
+          const shown = new Set([
+            ...copies.map(({ copy, node }) => `${node} ${copy?.id}`),
+            ...Object.values(referee.state.volumes).flatMap(({ id, node, replicaNode }) => [
+              `${node} ${id}`,
+              `${replicaNode} ${id}`,
+            ]),
+          ]);
+          const all = machines.flatMap(({ name: node, volumes }) =>
+            [...volumes.folders].map(([name, { fileSystem }]) => ({
+              place: `${node} ${name.replace(".replaced-", "-")}`,
+              contents: fileSystem === undefined ? [] : contentsOf(fileSystem),
+            })),
+          );
+          const visible = all.flatMap(({ contents, place }) => (shown.has(place) ? contents : []));
+          for (const { contents, place } of all) {
+            const hidden = contents.find(
+              (one) => this.referee.isNeeded(one) && !visible.some((other) => covers(other, one)),
+            );
+            if (hidden !== undefined)
+              world.violated(`only ${place} has write ${hidden.id}, and no command shows it`);
+          }
+          this.#cluster.count("kept files compared");
+        });
+    });
+  }
+}
+
+const isWarnedOf = ({ name }: Volume, warnings: readonly string[]): boolean =>
+  warnings.some(
+    (text) =>
+      text.includes(`volume ${name} `) ||
+      text.includes(`volume ${name}:`) ||
+      text.includes("have warnings too"),
+  );
