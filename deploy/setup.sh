@@ -221,7 +221,7 @@ build() { # NAME OUTPUT WHY SOURCE...
   printf '%s' "$recipe" >"$stamp"
 }
 build tracking lib/libgodwit-tracking.so "lets CRIU leave out the memory that was sent before" "$repo/deploy/criu/tracking.c"
-build corrections lib/libgodwit-corrections.so "lets CRIU dump what it otherwise refuses" "$repo"/deploy/criu/{corrections,guarded-code}.c \
+build corrections lib/libgodwit-corrections.so "lets CRIU dump what it otherwise refuses" "$repo"/deploy/criu/{corrections,guarded-code,inherited-pages}.c \
   "$repo"/deploy/criu/{terminal-queues,unix-sockets}.[ch] "$repo"/deploy/criu/shortcuts/*.[ch]
 build namespaces lib/libgodwit-namespaces.so "restores user and cgroup namespaces" "$repo/deploy/criu/namespaces.c"
 # Version 0.2 built this library. A package is made from the whole folder, and must not contain it.

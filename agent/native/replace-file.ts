@@ -19,10 +19,10 @@ const RENAME_EXCHANGE = 2;
  * The two files swap names. When a file is renamed over another one, ext4 first starts to write it to
  * the disk, and on a busy disk that blocks for seconds.
  */
-export function replaceFile(path: string, text: string): void {
+export function replaceFile(path: string, content: string | Uint8Array): void {
   const draft = `${path}.new`;
   try {
-    writeFileSync(draft, text, { mode: 0o600 });
+    writeFileSync(draft, content, { mode: 0o600 });
     // The swap fails if there is no such file yet, and on file systems that lack it. The plain rename reports
     // any other error.
     if (renameat2(AT_FDCWD, draft, AT_FDCWD, path, RENAME_EXCHANGE) !== 0) renameSync(draft, path);

@@ -3,8 +3,9 @@
  * programs are the same entry in the list of open files. So each family gets a copy of that entry.
  */
 
-import { existsSync, readFileSync, writeFileSync } from "node:fs";
+import { existsSync, readFileSync } from "node:fs";
 
+import { replaceFile } from "../../native/replace-file.ts";
 import { edited } from "./edited-message.ts";
 import { fieldsOf, FILES_MAGIC, imageEntries, imageOf } from "./image-entries.ts";
 import { MM_MAGIC } from "./pagemap-image.ts";
@@ -20,8 +21,9 @@ export function separateFamilies(imagesDir: string, families: readonly (readonly
   if (families.length === 0) return;
   const read = (name: string, magic: number): Uint8Array[] =>
     existsSync(`${imagesDir}/${name}`) ? [...imageEntries(readFileSync(`${imagesDir}/${name}`), magic)] : [];
+  // The pager reads these files meanwhile, and must never see half of one.
   const write = (name: string, magic: number, entries: readonly Uint8Array[]): void => {
-    if (entries.length > 0) writeFileSync(`${imagesDir}/${name}`, imageOf(magic, entries));
+    if (entries.length > 0) replaceFile(`${imagesDir}/${name}`, imageOf(magic, entries));
   };
   const files = new Map(read("files.img", FILES_MAGIC).map((entry) => [numberIn(entry, Field.id), entry]));
   // A program that was deleted has an entry here too.

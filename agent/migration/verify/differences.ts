@@ -97,6 +97,7 @@ function layoutDifference(expected: RegionDigest, found: RegionDigest | undefine
       page: (Math.min(found.end, expected.end) - expected.start) / PAGE_BYTES,
       how: "a mapping ends on one host only",
     };
+  if (found.offset !== expected.offset) return { page: 0, how: "another part of the file is mapped" };
   if (found.segment !== expected.segment)
     return { page: 0, how: "it is shared with other mappings than before" };
   const [guard] = new Set(expected.guardPages).symmetricDifference(new Set(found.guardPages));

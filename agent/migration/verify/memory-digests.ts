@@ -101,9 +101,12 @@ export class MemoryDigester {
       : await this.#pagesIn(pagemap, region);
     const beneath = sumsByPage(content === undefined ? undefined : this.contents[content]);
     const own: PageSums = { pages: [], sums: [] };
+    // A copy of a file's page counts even if it is equal, because it no longer follows the file. Code is the
+    // exception: CRIU makes such a copy on the source when it borrows a few bytes there.
+    const countsEqualCopies = content !== undefined && !access.includes("x");
     const note = (address: number, sum: number): void => {
       const page = (address - start) / PAGE_BYTES;
-      if (sum === beneath(page)) return;
+      if (sum === beneath(page) && !countsEqualCopies) return;
       own.pages.push(page);
       own.sums.push(sum);
     };
@@ -117,7 +120,7 @@ export class MemoryDigester {
     const isShared = access.endsWith("s") && !isRing;
     if (isShared && !this.#segments.has(object)) this.#segments.set(object, this.#segments.size + 1);
     const segment = isShared ? (this.#segments.get(object) ?? 0) : 0;
-    return { start, end, access, name, content, own, guardPages, segment };
+    return { start, end, access, name, content, own, guardPages, segment, offset: object === "" ? 0 : offset };
   }
 
   async #pagesIn(pagemap: number, region: Region): Promise<{ ownRuns: ByteRange[]; guardPages: number[] }> {

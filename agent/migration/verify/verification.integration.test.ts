@@ -94,6 +94,10 @@ test.each([
     "ctypes.memset(copied, 0, PAGE)",
     "differs at 0x300000200000 (/memfd:mapped (deleted)): 1 page has other content; this one is unwritten on the source",
   ],
+  [
+    "put(copied, ord('f'))",
+    "differs at 0x300000200000 (/memfd:mapped (deleted)): 1 page has other content; this one is unwritten on the source",
+  ],
   ["call('mprotect', private, 16, 7)", "differs at 0x300000000000: it is mapped rwxp instead of rw-p"],
   [
     "call('mprotect', private + 8 * PAGE, 1, 1)",
@@ -107,7 +111,6 @@ test.each([
 
 test.each([
   ["a page of zeros appears", "put(private + 9 * PAGE, 0); put(shared + 9 * PAGE, 0)"],
-  ["a file's page is copied", "put(copied, ord('f'))"],
   ["a mapping is split", "call('madvise', private + 4 * PAGE, 2, 16); call('madvise', copied + PAGE, 1, 16)"],
 ])("memory is the same when %s", async (_, command) => {
   expect(await differenceAfter(command)).toBeUndefined();

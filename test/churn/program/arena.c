@@ -52,10 +52,20 @@ struct stamp expected(int at) {
   return is_own ? page->stamp : block_of(page)->stamp;
 }
 
+/* Returns the line of /proc/self/maps that covers the page. */
+static const char *mapping_of(int at) {
+  static char line[200];
+  FILE *maps = fopen("/proc/self/maps", "r");
+  for (char *start, *end; maps != NULL && fscanf(maps, " %199[^\n]", line) == 1;)
+    if (sscanf(line, "%p-%p", (void **)&start, (void **)&end) == 2 && start <= address(at) && address(at) < end)
+      return line;
+  return "no mapping";
+}
+
 static _Noreturn void wrong_page(int at, const char *how) {
   const struct page *page = &pages[at];
-  wrong("page %p %s; flags %#x, protection %d, object %d, block %d, last changed by %s", address(at), how, page->flags,
-        page->protection, page->object, page->block, kinds[page->last_kind].name);
+  wrong("page %p %s; flags %#x, protection %d, object %d, block %d, last changed by %s; in %s", address(at), how,
+        page->flags, page->protection, page->object, page->block, kinds[page->last_kind].name, mapping_of(at));
 }
 
 /* The kernel reads the page as a path, and reports a fault as an error instead of a signal. */

@@ -126,6 +126,30 @@ def copy_on_write():
     assert os.waitpid(pid, 0)[1] == 0
 
 
+@kind
+def copy_equal_to_its_file():
+    """A child's private copy of a page stays its own, although the file holds the same bytes."""
+    file = os.open("/equal", os.O_RDWR | os.O_CREAT)
+    os.write(file, b"f" * 4096)
+    area = mmap.mmap(file, 4096, flags=mmap.MAP_PRIVATE)
+    stop, stopper = os.pipe()
+    copied, tell = os.pipe()
+    pid = os.fork()
+    if pid == 0:
+        os.close(stopper)
+        area[:] = b"f" * 4096
+        os.write(tell, b".")
+        os.read(stop, 1)
+        os._exit(0 if area[:] == b"f" * 4096 else 1)
+    os.read(copied, 1)
+    while (yield):
+        pass
+    os.pwrite(file, b"g" * 4096, 0)
+    os.close(stopper)
+    assert area[:] == b"g" * 4096
+    assert os.waitpid(pid, 0)[1] == 0
+
+
 def counting(area, at=0):
     """Two processes count up in shared memory, each in a cell of its own and in turns in a third."""
     pid = os.fork()

@@ -426,11 +426,13 @@ export interface RegionDigest {
   content?:
     | number
     | undefined;
-  /** The process's own pages, also those of zeros, where they differ from that. */
+  /** The process's own pages, without zeros where nothing is mapped and without unchanged copies of code. */
   own: PageSums | undefined;
   guardPages: number[];
   /** Equal for regions that share their memory; counted from 1 in the order of appearance. 0: private. */
   segment: number;
+  /** of `start` in the mapped file or shared memory */
+  offset: number;
 }
 
 export interface DeletedFileDigest {
@@ -1834,7 +1836,17 @@ export const ProcessDigest: MessageFns<ProcessDigest> = {
 };
 
 function createBaseRegionDigest(): RegionDigest {
-  return { start: 0, end: 0, access: "", name: "", content: undefined, own: undefined, guardPages: [], segment: 0 };
+  return {
+    start: 0,
+    end: 0,
+    access: "",
+    name: "",
+    content: undefined,
+    own: undefined,
+    guardPages: [],
+    segment: 0,
+    offset: 0,
+  };
 }
 
 export const RegionDigest: MessageFns<RegionDigest> = {
@@ -1866,6 +1878,9 @@ export const RegionDigest: MessageFns<RegionDigest> = {
     }
     if (message.segment !== 0) {
       writer.uint32(64).uint32(message.segment);
+    }
+    if (message.offset !== 0) {
+      writer.uint32(72).uint64(message.offset);
     }
     return writer;
   },
@@ -1957,6 +1972,14 @@ export const RegionDigest: MessageFns<RegionDigest> = {
             message.segment = reader.uint32();
             continue;
           }
+          case 9: {
+            if (tag !== 72) {
+              break;
+            }
+
+            message.offset = longToNumber(reader.uint64());
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -1983,6 +2006,7 @@ export const RegionDigest: MessageFns<RegionDigest> = {
         ? object.guard_pages.map((e: any) => globalThis.Number(e))
         : [],
       segment: isSet(object.segment) ? globalThis.Number(object.segment) : 0,
+      offset: isSet(object.offset) ? globalThis.Number(object.offset) : 0,
     };
   },
 
@@ -2012,6 +2036,9 @@ export const RegionDigest: MessageFns<RegionDigest> = {
     if (message.segment !== 0) {
       obj.segment = Math.round(message.segment);
     }
+    if (message.offset !== 0) {
+      obj.offset = Math.round(message.offset);
+    }
     return obj;
   },
 
@@ -2028,6 +2055,7 @@ export const RegionDigest: MessageFns<RegionDigest> = {
     message.own = (object.own !== undefined && object.own !== null) ? PageSums.fromPartial(object.own) : undefined;
     message.guardPages = object.guardPages?.map((e) => e) || [];
     message.segment = object.segment ?? 0;
+    message.offset = object.offset ?? 0;
     return message;
   },
 };

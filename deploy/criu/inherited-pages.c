@@ -1,0 +1,58 @@
+/*
+ * A child that CRIU restores inherits its parent's private mappings. CRIU compares each page of the child with the
+ * inherited one, and writes only those that differ. But the inherited page may be the mapped file's, and just happen
+ * to be equal. The child would lose its copy, and see later changes of the file.
+ *
+ * Here two pages compare as equal only if the inherited one is the process's own. This file is a part of the library
+ * of corrections.c.
+ */
+#define _GNU_SOURCE
+#include <dlfcn.h>
+#include <fcntl.h>
+#include <stdint.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/syscall.h>
+#include <unistd.h>
+
+#define PAGE 4096
+#define WINDOW_PAGES 512
+#define FILE_PAGE (1ULL << 61)
+#define PRESENT_OR_SWAPPED (3ULL << 62)
+
+/* Entries of the pagemap. No descriptor stays open, because CRIU needs every number for the restored process. */
+static struct {
+	pid_t pid;
+	uintptr_t first;
+	uint64_t entries[WINDOW_PAGES];
+} window;
+
+/* CRIU compares each page once, so an entry is still right when its turn comes. In doubt, a page is not the process's own. */
+static int is_own(uintptr_t page)
+{
+	pid_t pid = getpid();
+	if (pid != window.pid || page - window.first >= WINDOW_PAGES) {
+		window.pid = pid;
+		window.first = page;
+		memset(window.entries, 0, sizeof(window.entries));
+		int pagemap = syscall(SYS_openat, AT_FDCWD, "/proc/self/pagemap", O_RDONLY | O_CLOEXEC);
+		if (pagemap >= 0) {
+			syscall(SYS_pread64, pagemap, window.entries, sizeof(window.entries), page * sizeof(uint64_t));
+			syscall(SYS_close, pagemap);
+		}
+	}
+	uint64_t entry = window.entries[page - window.first];
+	return (entry & PRESENT_OR_SWAPPED) != 0 && (entry & FILE_PAGE) == 0;
+}
+
+int memcmp(const void *one, const void *other, size_t length)
+{
+	static int (*next)(const void *, const void *, size_t);
+	if (next == NULL)
+		next = dlsym(RTLD_NEXT, "memcmp");
+	int order = next(one, other, length);
+	/* Only a restore has a plan. */
+	if (order != 0 || length != PAGE || (uintptr_t)one % PAGE != 0 || getenv("GODWIT_PLAN") == NULL)
+		return order;
+	return !is_own((uintptr_t)one / PAGE);
+}
