@@ -1,4 +1,4 @@
-/** Calls on subvolumes of btrfs (linux/btrfs.h). They are made directly, because a move waits for them. */
+/** Calls on subvolumes and files of btrfs (linux/btrfs.h). They are made directly, because a move waits for them. */
 
 import { closeSync, constants, openSync } from "node:fs";
 import { basename, dirname } from "node:path";
@@ -17,10 +17,13 @@ const SUBVOL_CREATE_V2 = 0x5000_9418;
 const SNAP_DESTROY_V2 = 0x5000_943f;
 const GET_SUBVOL_INFO = 0x81f8_943c;
 const GET_SUBVOL_ROOTREF = 0xd000_943d;
+const FIDEDUPERANGE = 0xc018_9436;
 const ARGUMENT_BYTES = 4096;
 /** Offsets in btrfs_ioctl_vol_args_v2, btrfs_ioctl_get_subvol_info_args and btrfs_ioctl_get_subvol_rootref_args. */
 const Args = { source: 0, flags: 16, name: 56 } as const;
 const Info = { id: 0, flags: 288, changedIn: 344 } as const;
+/** Offsets in file_dedupe_range with one file_dedupe_range_info (linux/fs.h). */
+const Range = { from: 0, length: 8, count: 16, target: 24, to: 32, status: 48, end: 56 } as const;
 const CHILD_COUNT = 4088;
 const CREATE_READ_ONLY = 2n;
 const IS_READ_ONLY = 1n;
@@ -28,7 +31,14 @@ const IS_READ_ONLY = 1n;
 const openFolder = (path: string): number =>
   openSync(path, constants.O_RDONLY | constants.O_DIRECTORY | constants.O_NOFOLLOW);
 
-/** These calls may wait for the disk, so they run on a thread of libuv's pool. */
+/** Returns the error number, or 0. These calls may wait for the disk, so they run on a thread of libuv's pool. */
+const call = (descriptor: number, request: number, args: Buffer): Promise<number> =>
+  new Promise((resolve, reject) => {
+    ioctl.async(descriptor, request, args, (error: Error | null, result: number) =>
+      error === null ? resolve(result >= 0 ? 0 : koffi.errno() || -1) : reject(error),
+    );
+  });
+
 async function change(request: number, path: string, source?: string, flags = 0n): Promise<void> {
   using opened = new DisposableStack();
   const open = (folder: string): number => opened.adopt(openFolder(folder), closeSync);
@@ -36,12 +46,7 @@ async function change(request: number, path: string, source?: string, flags = 0n
   if (source !== undefined) args.writeBigInt64LE(BigInt(open(source)), Args.source);
   args.writeBigUInt64LE(flags, Args.flags);
   args.write(basename(path), Args.name);
-  const parent = open(dirname(path));
-  const errno = await new Promise<number>((resolve, reject) => {
-    ioctl.async(parent, request, args, (error: Error | null, result: number) =>
-      error === null ? resolve(result >= 0 ? 0 : koffi.errno() || -1) : reject(error),
-    );
-  });
+  const errno = await call(open(dirname(path)), request, args);
   if (errno === 0) return;
   const name = errorName(errno);
   throw new GodwitError(name === "ENOSPC" ? "exhausted" : "internal", `btrfs subvolume ${path}: ${name}`);
@@ -61,6 +66,23 @@ export const createSnapshot = (
 
 /** The kernel frees its room in the background. */
 export const deleteSubvolume = (path: string): Promise<void> => change(SNAP_DESTROY_V2, path);
+
+/** Makes a range of `target` use the blocks of `source`. If their content differs, nothing happens. */
+export async function shareRange(
+  source: number,
+  from: number,
+  target: number,
+  to: number,
+  length: number,
+): Promise<void> {
+  const args = Buffer.alloc(Range.end);
+  for (const [field, value] of Object.entries({ from, length, target, to, count: 1 }))
+    args.writeBigUInt64LE(BigInt(value), Range[field as keyof typeof Range]);
+  const errno = (await call(source, FIDEDUPERANGE, args)) || Math.max(0, -args.readInt32LE(Range.status));
+  if (errno === 0) return;
+  const name = errorName(errno);
+  throw new GodwitError(name === "ENOSPC" ? "exhausted" : "internal", `cannot share equal blocks: ${name}`);
+}
 
 function ask(request: number, path: string): Buffer {
   const answer = Buffer.alloc(ARGUMENT_BYTES);

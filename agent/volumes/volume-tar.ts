@@ -6,10 +6,11 @@ import { PassThrough } from "node:stream";
 import { GodwitError } from "../../proto/contract/error.ts";
 import type { TarPiece } from "../../proto/gen/godwit/v1/volume.ts";
 import type { LayerPieces } from "../commit/committed-layer.ts";
-import { whileRoom } from "../native/disk-room.ts";
+import { roomIn, whileRoom } from "../native/disk-room.ts";
 import { outputOf, runWithInput } from "../../proto/contract/piped-command.ts";
 import { Pieces } from "../runtime/layer/pack.ts";
 import type { LocalVolume } from "./local-volume.ts";
+import { SharedBlocks } from "./shared-blocks.ts";
 import { findSnapshot } from "./user-snapshots.ts";
 
 const KEEP_ALL = ["--numeric-owner", "--acls", "--xattrs", "--xattrs-include=*"];
@@ -21,6 +22,8 @@ const REPEATABLE = [
 ];
 /** An import without a piece for this long has lost its API. */
 const ABANDONED_MS = 300_000;
+/** Equal blocks are looked for only when a volume has less room than this. */
+const SHORT_OF_ROOM_BYTES = 2 ** 30;
 
 /** @param label names a snapshot; empty means the files as they are now */
 export async function* tarOfVolume(volume: LocalVolume, label: string, signal: AbortSignal): LayerPieces {
@@ -44,6 +47,34 @@ export async function* tarOfVolume(volume: LocalVolume, label: string, signal: A
   for (const piece of pieces.end()) yield { blackoutMs: 0, data: Buffer.from(piece) };
 }
 
+/** Unpacks a tar. It pauses whenever half of the volume's room is used up, and lets equal blocks share theirs. */
+export async function unpackTar(
+  files: Pick<LocalVolume["files"], "live" | "sync">,
+  tar: AsyncIterable<Uint8Array>,
+  signal: AbortSignal,
+  onProgress: () => void,
+): Promise<void> {
+  let shared: SharedBlocks | undefined;
+  async function* paced(): AsyncGenerator<Uint8Array> {
+    let untilPause = roomIn(files.live).freeBytes / 2;
+    for await (const piece of tar) {
+      yield piece;
+      if ((untilPause -= piece.length) > 0) continue;
+      await files.sync(); // btrfs counts its free room only then
+      const { freeBytes, sizeBytes } = roomIn(files.live);
+      if (freeBytes < SHORT_OF_ROOM_BYTES) {
+        await (shared ??= new SharedBlocks(files.live, sizeBytes, signal, onProgress)).pass();
+        await files.sync();
+      }
+      untilPause = roomIn(files.live).freeBytes / 2;
+    }
+  }
+  // With --ignore-zeros, tar reads all of its input, so that nothing after an early end is overlooked.
+  await runWithInput("tar", ["-xp", "--ignore-zeros", ...KEEP_ALL, "-C", files.live], paced(), signal);
+  await shared?.pass();
+  await files.sync();
+}
+
 /** Takes the pieces of one import in order. */
 export class TarImport {
   readonly #input = new PassThrough();
@@ -64,18 +95,12 @@ export class TarImport {
 
   async #unpack(volume: LocalVolume, given: AbortSignal): Promise<void> {
     using transfer = await volume.beginTransfer(given, { isGuarded: false });
-    await volume.change(() => volume.enforce());
+    // The files of a full volume may take a little more room than they did.
+    await volume.change(() => volume.makeRoom());
     // The input must end with the reason for a failure, which an iterator would replace with its own.
     const input = this.#input.iterator({ destroyOnReturn: false });
     const tar = whileRoom(input, volume.folder, "the host's disk has no room for the volume");
-    // With --ignore-zeros, tar reads all of its input, so that nothing after an early end is overlooked.
-    await runWithInput(
-      "tar",
-      ["-xp", "--ignore-zeros", ...KEEP_ALL, "-C", volume.files.live],
-      tar,
-      transfer.signal,
-    );
-    await volume.files.sync();
+    await unpackTar(volume.files, tar, transfer.signal, () => this.#abandoned.refresh());
     volume.note({ isUnused: false });
   }
 
