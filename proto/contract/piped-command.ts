@@ -10,7 +10,7 @@ const KEPT_ERROR_CHARS = 2_000;
 /** A program may be this far ahead of its reader. */
 const AHEAD_BYTES = 16 * 2 ** 20;
 
-/** Rejects with the program's last words unless it exits with 0. */
+/** Rejects with the program's last words unless it exits with 0. The error's cause is the end of its standard error. */
 function ending(child: ChildProcess): Promise<void> {
   let said = "";
   child.stderr
@@ -22,7 +22,9 @@ function ending(child: ChildProcess): Promise<void> {
       if (code === 0) return resolve();
       const words = said.trim().split("\n").slice(-2).join(" | ") || "it was killed";
       const isFull = said.includes("No space left on device");
-      reject(new GodwitError(isFull ? "exhausted" : "internal", `${child.spawnfile}: ${words}`));
+      reject(
+        new GodwitError(isFull ? "exhausted" : "internal", `${child.spawnfile}: ${words}`, { cause: said }),
+      );
     });
   });
   ended.catch(() => undefined); // the caller awaits it, unless something else fails first

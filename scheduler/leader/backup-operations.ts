@@ -1,10 +1,11 @@
 /** Records what the API does with containers' snapshots and backups. */
 
+import { LEAST_BACKUP_SECONDS } from "../../proto/contract/backups.ts";
 import { GodwitError } from "../../proto/contract/error.ts";
-import type { BackupEnded } from "../../proto/gen/godwit/v1/backup.ts";
+import type { BackupEnded, BackupHealthNoted } from "../../proto/gen/godwit/v1/backup.ts";
 import type { Command, Container } from "../../proto/gen/godwit/v1/log.ts";
 import type { Machine } from "../log/machine.ts";
-import { nextBackup } from "../plan/backups.ts";
+import { dueVerification, isNews, nextBackup } from "../plan/backups.ts";
 import { command } from "../plan/command.ts";
 import type { Backups } from "../public-backups.ts";
 import { revertCheck } from "../state/apply-backup.ts";
@@ -50,6 +51,23 @@ export class BackupOperations implements Backups {
         command("containerReverted", { containerId, image, epoch, checksRoom: true }),
       ),
     );
+  }
+
+  async noteHealth(found: BackupHealthNoted): Promise<void> {
+    // During an upgrade, the repository alone has the findings.
+    if (this.#options.logVersion() < SINCE.backupIdentities || !isNews(this.#options.cluster, found)) return;
+    allow(await this.#options.propose(command("backupHealthNoted", found)));
+  }
+
+  async scheduleVerification(verifyEverySeconds: number): Promise<void> {
+    checkUpgraded(this.#options.logVersion(), SINCE.backupIdentities);
+    if (verifyEverySeconds > 0 && verifyEverySeconds < LEAST_BACKUP_SECONDS)
+      throw new GodwitError("invalid", "backups can be verified at most once a minute");
+    await this.noteHealth({ verifyEverySeconds });
+  }
+
+  dueVerification(): number | undefined {
+    return dueVerification(this.#options.cluster, this.#options.machine.nowMs());
   }
 
   next(): string | undefined {

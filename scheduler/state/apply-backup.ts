@@ -2,7 +2,12 @@
 
 import { filesEpochOf } from "../../proto/contract/backups.ts";
 import { LONGEST_WORDS, shorten } from "../../proto/contract/shorten.ts";
-import type { BackupEnded, ContainerReverted } from "../../proto/gen/godwit/v1/backup.ts";
+import {
+  type BackupEnded,
+  BackupHealth,
+  type BackupHealthNoted,
+  type ContainerReverted,
+} from "../../proto/gen/godwit/v1/backup.ts";
 import { type Container, NodeState } from "../../proto/gen/godwit/v1/log.ts";
 import { ContainerSpec, type Image } from "../../proto/gen/godwit/v1/spec.ts";
 import { beginOn, replaceCheck } from "./apply-checkpoint.ts";
@@ -71,5 +76,43 @@ export const backupEnded = (
     ...(series && { series: { epoch: filesEpochOf(container) } }),
   };
   cluster.index.backedUp.add(containerId);
+  return undefined;
+};
+
+/** The state names this many damaged backups and files at most. `backup ls` has all. */
+const MOST_DAMAGED = 100;
+
+export function healthAfter(
+  before: BackupHealth | undefined,
+  noted: BackupHealthNoted,
+  atMs: number,
+): BackupHealth {
+  const { cleanUpError, damage, round, verifyEverySeconds } = noted;
+  const short = (words: string): string => shorten(words, LONGEST_WORDS);
+  return BackupHealth.fromPartial({
+    ...before,
+    ...(verifyEverySeconds !== undefined && { verifyEverySeconds }),
+    ...(cleanUpError !== undefined && { cleanUpError: short(cleanUpError) }),
+    ...(round && { round: { ...round, endedAtMs: atMs, error: short(round.error) } }),
+    ...(damage && {
+      damage:
+        damage.backups.length + damage.unreadable.length === 0
+          ? undefined
+          : {
+              backups: damage.backups
+                .slice(-MOST_DAMAGED)
+                .map((one) => ({ ...one, reason: short(one.reason) })),
+              unreadable: damage.unreadable.slice(-MOST_DAMAGED),
+            },
+    }),
+  });
+}
+
+export const backupHealthNoted = (
+  { state }: Cluster,
+  noted: BackupHealthNoted,
+  { atMs }: ApplyContext,
+): Outcome => {
+  state.backupHealth = healthAfter(state.backupHealth, noted, atMs);
   return undefined;
 };

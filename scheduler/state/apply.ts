@@ -34,7 +34,7 @@ import { hostAdmitted, hostInvited } from "./apply-admission.ts";
 import { connectivitySet, entryMoved, networkCreated, networkRemoved } from "./apply-network.ts";
 import { previousVotersDropped, votersSet } from "./apply-voters.ts";
 import { keepSet, keptCopyRestored } from "./apply-kept.ts";
-import { backupEnded, containerReverted } from "./apply-backup.ts";
+import { backupEnded, backupHealthNoted, containerReverted } from "./apply-backup.ts";
 import { imageAdded, imageRemoved } from "./apply-image.ts";
 import {
   migrationAborted,
@@ -253,6 +253,8 @@ const applyOne = (
       return allocationReleased(cluster, command.value);
     case "containerReverted":
       return containerReverted(cluster, command.value, context);
+    case "backupHealthNoted":
+      return backupHealthNoted(cluster, command.value, context);
     case "backupEnded":
       return backupEnded(cluster, command.value, context);
     case "volumeCreated":

@@ -42,4 +42,10 @@ export const volumeCommands: fc.Arbitrary<Command>[] = [
   fc
     .record({ containerId, backupId: fc.constant("b"), error: fc.constantFrom("", "full") })
     .map((value) => command("backupEnded", { ...value, series: BackupSeries.create() })),
+  fc
+    .record(
+      { verifyEverySeconds: fc.constantFrom(0, 60), cleanUpError: fc.constantFrom("", "locked") },
+      { requiredKeys: [] },
+    )
+    .map((value) => command("backupHealthNoted", value)),
 ];

@@ -38,6 +38,11 @@ export class Fields {
     const text = this.optionalText(name);
     return text === undefined ? {} : ({ [name]: parse(text) } as Record<N, T>);
   }
+  flag(name: string): boolean {
+    const value = this.#fields.get(name) ?? false;
+    if (typeof value !== "boolean") throw wrong(`${this.#prefix}${name} must be true or false`);
+    return value;
+  }
   texts(name: string): string[] {
     const value = this.#fields.get(name) ?? [];
     if (Array.isArray(value) && value.every((one) => typeof one === "string")) return value;

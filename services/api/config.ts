@@ -19,6 +19,8 @@ export interface BackupConfig {
   /** A repository as restic names it: a folder, "sftp:…", "s3:…" and others. */
   readonly repository: string;
   readonly passwordFile: string;
+  /** The repository refuses to delete, so no backup expires. */
+  readonly appendOnly?: true;
 }
 /** With these settings, an API lets hosts join. */
 export interface JoinConfig {
@@ -89,6 +91,7 @@ const KNOWN = [
   "maxImageBytes",
   "backupRepository",
   "backupPasswordFile",
+  "backupAppendOnly",
   "joinListen",
   "authorityKeyFile",
   "natsIssuerSeedFile",
@@ -189,7 +192,11 @@ function parseBackup(read: Fields): BackupConfig | undefined {
   if (repository === undefined || passwordFile === undefined)
     throw wrong("set both backupRepository and backupPasswordFile, or neither");
   if (!/^[a-z0-9]+:/.test(repository)) checkAbsolute("backupRepository", repository);
-  return { repository, passwordFile: checkAbsolute("backupPasswordFile", passwordFile) };
+  return {
+    repository,
+    passwordFile: checkAbsolute("backupPasswordFile", passwordFile),
+    ...(read.flag("backupAppendOnly") && { appendOnly: true }),
+  };
 }
 
 function parseJoin(read: Fields, tls: TlsFiles | undefined): JoinConfig | undefined {

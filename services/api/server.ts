@@ -353,10 +353,12 @@ const snapshotHandlers = (calls: Calls, snapshots: SnapshotService): Partial<God
 const backupHandlers = (calls: Calls, backups: BackupService): Partial<GodwitServer> => ({
   initBackups: calls.unary((_, signal) => backups.init(signal).then(NOTHING)),
   createBackup: calls.leaderStream(({ container }, signal) => backups.create(container, signal)),
-  listBackups: calls.unary(async ({ container }, signal) => ({
-    backups: await backups.list(container, signal),
-  })),
+  listBackups: calls.unary((request, signal) => backups.list(request, signal)),
+  verifyBackups: calls.leaderStream((request, signal) => backups.verify(request, signal)),
+  scheduleVerification: calls.change(({ everySeconds }) =>
+    backups.scheduleVerification(everySeconds).then(NOTHING),
+  ),
   restoreBackup: calls.leaderStream((request, signal) => backups.restore(request, signal)),
   readBackup: calls.bulkStream((request, signal) => backups.read(request, signal)),
-  removeBackup: calls.unary(({ id }, signal) => backups.remove(id, signal).then(NOTHING)),
+  removeBackup: calls.unary(({ id }, signal) => backups.remove(id, signal)),
 });

@@ -9,14 +9,19 @@ import { GodwitError } from "../../proto/contract/error.ts";
 import type { ApiClient } from "./api-client.ts";
 import { startProgress } from "./progress.ts";
 import { formatBytes } from "./quantity.ts";
-import { say } from "./say.ts";
+import { remark, say } from "./say.ts";
 import { connectApi, waitInterruptibly } from "./session.ts";
+
+interface Piece {
+  readonly data: Buffer;
+  readonly notices?: readonly string[];
+}
 
 export async function download(
   name: string,
   path: string,
   options: { readonly api?: string },
-  begin: (stub: ApiClient["stub"]) => ClientReadableStream<{ data: Buffer }>,
+  begin: (stub: ApiClient["stub"]) => ClientReadableStream<Piece>,
 ): Promise<void> {
   if (path === "-" && process.stdout.isTTY)
     throw new GodwitError("invalid", "standard output is a terminal; redirect it, or name a file");
@@ -29,7 +34,8 @@ export async function download(
     using progress = await startProgress();
     const call = begin(api.stub);
     try {
-      for await (const { data } of call as AsyncIterable<{ data: Buffer }>) {
+      for await (const { data, notices = [] } of call as AsyncIterable<Piece>) {
+        for (const notice of notices) remark(notice);
         progress.update((bytes += data.length), 0, name);
         yield data;
       }

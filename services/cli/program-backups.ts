@@ -1,6 +1,7 @@
 /** Flags of the `snapshot` and `backup` verbs. */
 
 import type { Command } from "commander";
+import { parseSeconds } from "./quantity.ts";
 import { apiOption, detachOption, outputOption } from "./shared-flags.ts";
 import { defaultSnapshotName } from "./snapshot-name.ts";
 
@@ -49,7 +50,7 @@ export function addBackupVerbs(program: Command): void {
   const BACKUP = "its id, or a container's name for the newest one";
   const backup = program
     .command("backup")
-    .description("keep containers outside the cluster: init, create, ls, restore, get, rm");
+    .description("keep containers outside the cluster: init, create, ls, verify, restore, get, rm");
   verb(backup, "init", "create the repository that the API's configuration names").action(
     async (_: unknown, self: Command) => {
       await (await verbs()).initBackups(self.optsWithGlobals());
@@ -66,6 +67,18 @@ export function addBackupVerbs(program: Command): void {
     .addOption(outputOption())
     .action(async (container: string | undefined, _: unknown, self: Command) => {
       await (await verbs()).listBackups(container ?? "", self.optsWithGlobals());
+    });
+  verb(backup, "verify", "restore backups without running them, and compare the files")
+    .argument("[backup]", `${BACKUP}; default: the newest of each identity`)
+    .option("--all", "verify every backup", false)
+    .option(
+      "--every <duration>",
+      "verify the newest of each identity this often from now on, such as 7d; 0 for never",
+      parseSeconds,
+    )
+    .addOption(outputOption())
+    .action(async (wanted: string | undefined, _: unknown, self: Command) => {
+      await (await verbs()).verifyBackups(wanted ?? "", self.optsWithGlobals());
     });
   verb(backup, "restore", "create and start a container from a backup; nothing that exists is replaced")
     .argument("[backup]", BACKUP)

@@ -154,3 +154,5 @@ export function formatAge(ms: number): string {
 }
 
 export const formatCpus = (millis: number): string => String(millis / 1000);
+
+export const parseSeconds = (text: string): number => Math.ceil(parseDurationMs(text) / 1_000);

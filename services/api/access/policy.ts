@@ -98,6 +98,7 @@ const NEEDS: Readonly<Record<CallName, Need>> = {
   restoreKept: inCluster("files"),
   removeKept: inCluster("files"),
   restoreBackup: inCluster("files"),
+  verifyBackups: inCluster("files"),
   readBackup: inCluster("files"),
   removeBackup: inCluster("files"),
 
@@ -123,6 +124,7 @@ const NEEDS: Readonly<Record<CallName, Need>> = {
   invite: inCluster("admin"),
   setKeep: inCluster("admin"),
   setConnectivity: inCluster("admin"),
+  scheduleVerification: inCluster("admin"),
   initBackups: inCluster("admin"),
   setFailover: inCluster("admin"),
   setVerifyMoves: inCluster("admin"),

@@ -13,7 +13,7 @@ function* zeros(bytes: number): Generator<Buffer> {
 
 /** Yields the member with this name, and then its content with the padding. */
 async function* memberOf(tar: AsyncIterable<Buffer>, name: string): AsyncGenerator<TarMember | Buffer> {
-  const scanner = new TarScanner();
+  const scanner = new TarScanner(Infinity);
   let isFound = false;
   for await (const chunk of tar)
     for (const { isContent, member, raw } of scanner.push(chunk)) {

@@ -1,52 +1,72 @@
 import { execFileSync } from "node:child_process";
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { mkdtempSync, readdirSync, rmSync, statSync, truncateSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { Readable } from "node:stream";
 import { text } from "node:stream/consumers";
 import { expect, onTestFinished, test } from "vitest";
 import { BackupInfo } from "../../../proto/gen/godwit/v1/backup.ts";
-import { MANIFEST, Repository } from "./repository.ts";
+import { FILES, IMAGE, MANIFEST, type ResticSnapshot } from "./catalog.ts";
+import { Damage, Repository } from "./repository.ts";
 
 async function* broken(): AsyncGenerator<Buffer> {
   yield Buffer.alloc(2 ** 20);
   throw new Error("the host is gone");
 }
 
-test("only a container's own scheduled backups expire, and a part that broke off is not stored", async ({
-  signal,
-}) => {
+test("a damaged file costs only its own backup, and nothing is deleted because of it", async ({ signal }) => {
   const folder = mkdtempSync(`${tmpdir()}/godwit-repository-`);
   onTestFinished(() => rmSync(folder, { recursive: true }));
   const config = { repository: `${folder}/repository`, passwordFile: `${folder}/password` };
   writeFileSync(config.passwordFile, "secret");
-  const repository = new Repository(config, `${folder}/cache`);
+  const withoutCache = (): Repository => new Repository(config, mkdtempSync(`${folder}/cache-`));
+  let repository = withoutCache();
+  await expect(repository.list(signal)).rejects.toThrow("godwit backup init");
   await repository.init(signal);
   const write = (
     id: string,
     part: string,
-    content: AsyncIterable<Buffer> = Readable.from(Buffer.from(id)),
-  ) => {
-    const [container = "", kind] = id.split("-");
-    return repository.write(
-      BackupInfo.fromPartial({ id, container, scheduled: kind !== "hand" }),
-      part,
-      content,
-      signal,
-    );
-  };
-  await write("db-old", "files.tar");
-  for (const id of ["db-hand", "web-old", "db-old", "db-new"]) await write(id, MANIFEST);
-  await write("db-abandoned", "files.tar");
-  await expect(write("db-broken", MANIFEST, broken())).rejects.toThrow("the host is gone");
-
-  await repository.unlock(signal);
-  const expired = await repository.expired("db", "1", signal);
-  expect(expired).toEqual(["db-old"]);
-  await repository.remove(expired, Date.now() + 3 * 86_400_000, signal);
-  expect((await repository.list(signal)).map(({ id }) => id)).toEqual(["db-hand", "web-old", "db-new"]);
-  expect(await text(repository.read("web-old", MANIFEST, signal))).toBe("web-old");
+    content: AsyncIterable<Buffer> = Readable.from(Buffer.from(id + part)),
+  ) => repository.write(BackupInfo.fromPartial({ id, container: id, takenAtMs: 1 }), part, content, signal);
   const flags = ["--repo", config.repository, "--password-file", config.passwordFile, "--no-cache"];
-  expect(execFileSync("restic", [...flags, "snapshots"], { timeout: 60_000 }).toString()).not.toContain(
-    "files.tar",
-  );
+  const snapshots = () =>
+    JSON.parse(
+      execFileSync("restic", [...flags, "snapshots", "--json"], {
+        timeout: 60_000,
+        stdio: "pipe",
+      }).toString(),
+    ) as ResticSnapshot[];
+  await Promise.all(["db", "web"].flatMap((id) => [FILES, IMAGE, MANIFEST].map((part) => write(id, part))));
+  await expect(write("broken", MANIFEST, broken())).rejects.toThrow("the host is gone");
+
+  const { id } =
+    snapshots().find(({ hostname, paths }) => hostname === "db" && paths[0] === `/${MANIFEST}`) ?? {};
+  truncateSync(`${config.repository}/snapshots/${id}`, 100);
+  truncateSync(`${config.repository}/index/${readdirSync(`${config.repository}/index`)[0]}`, 50);
+  repository = withoutCache();
+  const later = Date.now() + 3 * 86_400_000;
+  expect(await repository.remove(() => [], later, signal)).toMatchObject({
+    backups: [
+      { id: "web", damage: "" },
+      { id: "db", damage: "its manifest.json is missing or unreadable" },
+    ],
+    unreadable: [`snapshots/${id}`],
+  });
+  expect(await text(repository.read("web", FILES, signal))).toBe(`web${FILES}`);
+  expect(await text(repository.read("db", FILES, signal))).toBe(`db${FILES}`);
+
+  // Without the damaged file, the rest of its backup is what an interrupted one leaves.
+  rmSync(`${config.repository}/snapshots/${id}`);
+  await repository.unlock(signal);
+  await repository.remove(() => [], later, signal);
+  expect(snapshots().map(({ hostname }) => hostname)).toEqual(["web", "web", "web"]);
+
+  for (const pack of readdirSync(`${config.repository}/data`, { recursive: true, encoding: "utf8" })) {
+    const path = `${config.repository}/data/${pack}`;
+    if (statSync(path).isFile()) writeFileSync(path, Buffer.alloc(statSync(path).size));
+  }
+  await expect(text(repository.read("web", FILES, signal, false))).rejects.toThrow(Damage);
+  writeFileSync(config.passwordFile, "wrong");
+  const refusal: unknown = await text(repository.read("web", FILES, signal)).catch((error: unknown) => error);
+  expect(refusal).not.toBeInstanceOf(Damage);
+  expect(refusal).toMatchObject({ message: "restic: wrong password or no key found" });
 }, 180_000);

@@ -1,101 +1,65 @@
-/**
- * Stores backups with restic. A backup has several parts, each of which is a restic snapshot of one file. A tag
- * holds them together, and restic's host name is the container's name.
- */
+/** Stores, lists, reads and deletes backups. catalog.ts says how they are laid out. */
 
-import { text } from "node:stream/consumers";
-import { parseKeep } from "../../../proto/contract/backups.ts";
+import { Readable } from "node:stream";
 import { GodwitError, messageOf } from "../../../proto/contract/error.ts";
-import { outputOf, runWithInput } from "../../../proto/contract/piped-command.ts";
 import type { BackupInfo } from "../../../proto/gen/godwit/v1/backup.ts";
 import type { BackupConfig } from "../config.ts";
+import {
+  type Catalog,
+  catalogOf,
+  doomedIn,
+  type Listing,
+  partOf,
+  partsById,
+  type ResticSnapshot,
+  tagsOf,
+  VERDICT,
+} from "./catalog.ts";
+import { LONGEST_REWRITE_MS, Restic } from "./restic.ts";
 
-export const MANIFEST = "manifest.json";
-/** A part without a manifest may belong to a backup that another cluster is still writing. */
-const ABANDONED_MS = 2 * 86_400_000;
-/** restic has no limit of its own for a server that accepts a connection and then says nothing. */
-const SILENT_MS = 900_000;
-const LONGEST_PRUNE_MS = 6 * 3_600_000;
+/** The repository answers, but does not give back what a backup has stored. */
+export class Damage extends GodwitError {
+  readonly reason: string;
 
-interface ResticSnapshot {
-  readonly id: string;
-  readonly time: string;
-  readonly hostname: string;
-  readonly paths: readonly string[];
-  readonly tags: readonly string[];
+  constructor(id: string, reason: string) {
+    super("refused", `the backup ${id} is damaged: ${reason}`);
+    this.reason = reason;
+  }
 }
 
-const tagOf = ({ tags }: ResticSnapshot, key: string): string =>
-  tags.find((tag) => tag.startsWith(`${key}=`))?.slice(key.length + 1) ?? "";
-const isManifest = ({ paths }: ResticSnapshot): boolean => paths[0] === `/${MANIFEST}`;
-
-function explained(error: unknown): GodwitError {
-  const failure = GodwitError.from(error);
-  if (failure.code !== "internal") return failure;
-  const message = messageOf(error);
-  if (message.includes("ENOENT"))
-    return new GodwitError("refused", "restic is not installed on the API's machine");
-  if (message.includes("Is there a repository"))
-    return new GodwitError(
-      "refused",
-      "the backup repository cannot be opened; if it is new, run 'godwit backup init'",
-      { cause: error },
-    );
-  return new GodwitError("refused", message, { cause: error });
-}
-
-/** Aborts when `refresh` has not been called for a while. */
-function watchdog(given: AbortSignal, patienceMs: number) {
-  const silence = new AbortController();
-  const reason = new GodwitError("deadline", "the backup repository does not answer");
-  const timer = setTimeout(() => silence.abort(reason), patienceMs);
-  return {
-    signal: AbortSignal.any([given, silence.signal]),
-    refresh: (): void => void timer.refresh(),
-    [Symbol.dispose]: (): void => clearTimeout(timer),
-  };
-}
+const isOfIndex = (error: unknown): boolean =>
+  /index.*(invalid data returned|ciphertext verification failed)/.test(messageOf(error));
 
 export class Repository {
-  readonly #flags: readonly string[];
+  readonly isAppendOnly: boolean;
+  readonly #restic: Restic;
+  /** The parts in the last listing. restic's own search by tags fails if any other snapshot is damaged. */
+  #parts = new Map<string, ResticSnapshot[]>();
 
-  constructor({ passwordFile, repository }: BackupConfig, cacheFolder: string) {
-    this.#flags = [
-      "--quiet",
-      "--repo",
-      repository,
-      "--password-file",
-      passwordFile,
-      "--cache-dir",
-      cacheFolder,
-    ];
-  }
-
-  async *#output(
-    args: readonly string[],
-    given: AbortSignal,
-    patienceMs = SILENT_MS,
-  ): AsyncGenerator<Buffer> {
-    using watch = watchdog(given, patienceMs);
-    await using output = outputOf("restic", [...this.#flags, ...args], watch.signal);
-    try {
-      for await (const bytes of output) {
-        yield bytes;
-        watch.refresh();
-      }
-    } catch (error) {
-      watch.signal.throwIfAborted();
-      throw explained(error);
-    }
+  constructor(config: BackupConfig, cacheFolder: string) {
+    this.#restic = new Restic(config, cacheFolder);
+    this.isAppendOnly = config.appendOnly === true;
   }
 
   async init(signal: AbortSignal): Promise<void> {
-    await text(this.#output(["init"], signal));
+    await this.#restic.run(["init"], signal);
   }
 
-  /** Removes the locks of restic processes that have died. */
+  /** Removes the locks of restic processes that have died. If one stays that is in the way, the next step names it. */
   async unlock(signal: AbortSignal): Promise<void> {
-    await text(this.#output(["unlock"], signal));
+    await this.#restic.run(["unlock"], signal).catch(() => signal.throwIfAborted());
+  }
+
+  /** One damaged index file makes restic refuse all work, although the index only repeats what the data files say. */
+  async #rebuildIndex(cause: unknown, signal: AbortSignal): Promise<void> {
+    await this.unlock(signal);
+    try {
+      await this.#restic.run(["rebuild-index", "--no-cache"], signal, LONGEST_REWRITE_MS);
+    } catch (error) {
+      signal.throwIfAborted();
+      const message = `the repository's index is damaged (${messageOf(cause)}), and 'restic rebuild-index' has failed (${messageOf(error)})`;
+      throw new GodwitError("refused", message, { cause });
+    }
   }
 
   /** Stores a part. If `content` fails, nothing is stored. */
@@ -103,91 +67,106 @@ export class Repository {
     backup: BackupInfo,
     part: string,
     content: AsyncIterable<Buffer>,
-    given: AbortSignal,
+    signal: AbortSignal,
   ): Promise<void> {
-    using watch = watchdog(given, SILENT_MS);
-    async function* watched(): AsyncGenerator<Buffer> {
-      for await (const bytes of content) {
-        watch.refresh();
-        yield bytes;
+    const labels = ["--host", backup.container, "--tag", tagsOf(backup, part).join()];
+    try {
+      await this.#restic.feed(["backup", "--stdin", "--stdin-filename", part, ...labels], content, signal);
+    } catch (cause) {
+      if (!isOfIndex(cause)) throw cause;
+      await this.#rebuildIndex(cause, signal);
+      throw new GodwitError("refused", "the repository's index was damaged and is repaired now: try again", {
+        cause,
+      });
+    }
+  }
+
+  /** Stores the backup's `verifiedAtMs` and `damage`. */
+  writeVerdict(backup: BackupInfo, signal: AbortSignal): Promise<void> {
+    // The text is unique, so that it never shares a damaged data file with an earlier one.
+    const line = `${backup.id} ${new Date(backup.verifiedAtMs).toISOString()} ${backup.damage || "intact"}\n`;
+    return this.write(backup, VERDICT, Readable.from([Buffer.from(line)]), signal);
+  }
+
+  /**
+   * Takes no lock, so it also works with a repository that can only be read.
+   * @param isCached false reads everything from the repository, as a new cluster would
+   * @throws Damage
+   */
+  async *read(id: string, part: string, signal: AbortSignal, isCached = true): AsyncGenerator<Buffer> {
+    const known = () => this.#parts.get(id)?.find((one) => partOf(one) === part);
+    if (known() === undefined) await this.#listing(signal);
+    const snapshot = known();
+    if (snapshot === undefined) throw new Damage(id, `its ${part} is missing or unreadable`);
+    const args = ["dump", "--no-lock", ...(isCached ? [] : ["--no-cache"]), snapshot.id, `/${part}`];
+    for (let mayRetry = true; ; mayRetry = false) {
+      try {
+        for await (const bytes of this.#restic.output(args, signal)) {
+          mayRetry = false;
+          yield bytes;
+        }
+        return;
+      } catch (error) {
+        if (GodwitError.from(error).code !== "refused") throw error;
+        if (mayRetry && isOfIndex(error)) await this.#rebuildIndex(error, signal);
+        else {
+          await this.#restic.run(["cat", "config", "--no-lock"], signal); // throws if the fault is not the backup's
+          throw new Damage(id, `its ${part} cannot be read (${messageOf(error)})`);
+        }
       }
     }
-    const tags = ["godwit", `backup=${backup.id}`];
-    if (part === MANIFEST)
-      tags.push(
-        `bytes=${backup.bytes}`,
-        `at=${backup.takenAtMs}`,
-        ...(backup.scheduled ? ["scheduled"] : []),
-      );
-    const args = [
-      "backup",
-      "--stdin",
-      "--stdin-filename",
-      part,
-      "--host",
-      backup.container,
-      "--tag",
-      tags.join(),
-    ];
-    await runWithInput("restic", [...this.#flags, ...args], watched(), watch.signal).catch(
-      (error: unknown) => {
-        throw explained(error);
-      },
-    );
   }
 
-  /** Takes no lock, so it also works with a repository that can only be read. */
-  read(id: string, part: string, signal: AbortSignal): AsyncGenerator<Buffer> {
-    const path = `/${part}`;
-    return this.#output(
-      ["dump", "--no-lock", "--tag", `backup=${id}`, "--path", path, "latest", path],
-      signal,
-    );
+  /** `restic snapshots` leaves out what it cannot read and still succeeds, so it is compared with the names of the files. */
+  async #listOnce(signal: AbortSignal): Promise<Listing> {
+    const [names, json] = await Promise.all([
+      this.#restic.run(["list", "snapshots", "--no-lock"], signal),
+      this.#restic.run(["snapshots", "--no-lock", "--json"], signal),
+    ]);
+    const snapshots = (JSON.parse(json) as ResticSnapshot[] | null) ?? [];
+    const read = new Set(snapshots.map(({ id }) => id));
+    return { snapshots, unreadable: names.split("\n").filter((id) => id !== "" && !read.has(id)) };
   }
 
-  async #parts(signal: AbortSignal): Promise<ResticSnapshot[]> {
-    const json = await text(this.#output(["snapshots", "--no-lock", "--json", "--tag", "godwit"], signal));
-    return (JSON.parse(json) as ResticSnapshot[] | null) ?? [];
+  async #listing(signal: AbortSignal): Promise<Listing> {
+    const first = await this.#listOnce(signal);
+    // A snapshot that was written or deleted at that moment is missing only once.
+    const { snapshots, unreadable } = first.unreadable.length === 0 ? first : await this.#listOnce(signal);
+    const listing = { snapshots, unreadable: unreadable.filter((id) => first.unreadable.includes(id)) };
+    this.#parts = partsById(listing);
+    return listing;
   }
 
-  /** Lists the complete backups, the oldest first. */
-  async list(signal: AbortSignal): Promise<BackupInfo[]> {
-    return (await this.#parts(signal))
-      .filter(isManifest)
-      .map((manifest) => ({
-        id: tagOf(manifest, "backup"),
-        container: manifest.hostname,
-        takenAtMs: Number(tagOf(manifest, "at")) || 0,
-        bytes: Number(tagOf(manifest, "bytes")) || 0,
-        scheduled: manifest.tags.includes("scheduled"),
-        identity: "",
-        damage: "",
-      }))
-      .sort((a, b) => a.takenAtMs - b.takenAtMs);
+  async list(signal: AbortSignal): Promise<Catalog> {
+    return catalogOf(await this.#listing(signal));
   }
 
-  /** Returns the ids of the container's scheduled backups that the rule does not keep. */
-  async expired(container: string, keep: string, signal: AbortSignal): Promise<string[]> {
-    const rule = [...parseKeep(keep)].map(([period, count]) => `--keep-${period}=${count}`);
-    const args = ["forget", "--dry-run", "--json", "--host", container, "--tag", "godwit,scheduled", ...rule];
-    const json = await text(this.#output(args, signal));
-    const groups = JSON.parse(json || "[]") as { remove: ResticSnapshot[] | null }[];
-    return groups.flatMap(({ remove }) => remove ?? []).map((manifest) => tagOf(manifest, "backup"));
-  }
-
-  /** Deletes these backups, and the parts that interrupted ones have left. */
-  async remove(ids: readonly string[], nowMs: number, signal: AbortSignal): Promise<void> {
-    const parts = await this.#parts(signal);
-    const complete = new Set(parts.filter(isManifest).map((part) => tagOf(part, "backup")));
-    const doomed = parts.filter((part) => {
-      const id = tagOf(part, "backup");
-      return ids.includes(id) || (!complete.has(id) && nowMs - Date.parse(part.time) > ABANDONED_MS);
-    });
-    // The manifests go first, so that an interruption leaves no backup that is listed and lacks a part.
+  /**
+   * Deletes backups, and the parts that interrupted ones have left. Returns the backups that stay.
+   * @param choose returns the ids of the backups to delete
+   */
+  async remove(
+    choose: (catalog: Catalog) => readonly string[],
+    nowMs: number,
+    signal: AbortSignal,
+  ): Promise<Catalog> {
+    const listing = await this.#listing(signal);
+    const catalog = catalogOf(listing);
+    const ids = choose(catalog);
+    const { manifests, others } = doomedIn(listing, ids, nowMs);
     const forget = (some: readonly ResticSnapshot[], ...flags: string[]): Promise<string> =>
-      text(this.#output(["forget", ...flags, ...some.map(({ id }) => id)], signal, LONGEST_PRUNE_MS));
-    const [manifests, others] = [doomed.filter(isManifest), doomed.filter((part) => !isManifest(part))];
+      this.#restic.run(["forget", ...flags, ...some.map(({ id }) => id)], signal, LONGEST_REWRITE_MS);
+    // The manifests go first, so that an interruption leaves no backup that is listed and lacks a part.
     if (manifests.length > 0) await forget(manifests);
-    if (others.length > 0) await forget(others, "--prune");
+    // restic frees no room while it cannot tell what an unreadable snapshot needs.
+    if (others.length > 0)
+      await forget(others, ...(listing.unreadable.length === 0 ? ["--prune"] : [])).catch(
+        (cause: unknown) => {
+          if (manifests.length === 0 || signal.aborted) throw cause;
+          const message = `${ids.join(", ")} cannot be restored any more, but the room was not freed: ${messageOf(cause)}`;
+          throw new GodwitError("refused", message, { cause });
+        },
+      );
+    return { ...catalog, backups: catalog.backups.filter(({ id }) => !ids.includes(id)) };
   }
 }

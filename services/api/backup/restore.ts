@@ -11,53 +11,51 @@ import { demand } from "../access/scope.ts";
 import { importImage } from "../image/import.ts";
 import type { Copying } from "../service/snapshots.ts";
 import { referencedLayers } from "../view/image.ts";
-import { FILES, IMAGE, readSpec, volumePart } from "./parts.ts";
-import type { Repository } from "./repository.ts";
+import { FILES, IMAGE, volumePart } from "./catalog.ts";
+import type { BackupReader } from "./parts.ts";
 
-/** Makes one image of the backup's image and the container's files. */
-async function importFiles(
+/**
+ * Makes one image of the backup's image and the container's files. Afterwards, it deletes the layers that no image of
+ * the cluster has.
+ * @param use may add the image to the cluster
+ */
+export async function withImageOf(
   { scheduler, settings }: Pick<Copying, "scheduler" | "settings">,
-  { name, project }: { name: string; project: string | undefined },
-  read: (part: string) => AsyncIterable<Buffer>,
+  reader: BackupReader,
+  name: string,
+  use: (image: Image) => Promise<void>,
   signal: AbortSignal,
 ): Promise<void> {
   const header = { name, config: undefined };
-  let stored: string[] = [];
-  const addFiles = async (base: Image): Promise<void> => {
-    stored = base.layers.map(({ object }) => object);
-    await importImage(
-      settings,
-      { ...header, format: "tar", base },
-      read(FILES),
-      (image) => addImageTo(scheduler, project, image),
-      signal,
-    );
+  const stored = new Set<string>();
+  const noted = (next: (image: Image) => Promise<unknown>) => async (image: Image) => {
+    for (const { object } of image.layers) stored.add(object);
+    await next(image);
   };
+  const addFiles = (base: Image) =>
+    importImage(settings, { ...header, format: "tar", base }, reader.part(FILES), noted(use), signal);
   try {
-    await importImage(settings, { ...header, format: "oci" }, read(IMAGE), addFiles, signal);
-  } catch (error) {
+    await importImage(settings, { ...header, format: "oci" }, reader.part(IMAGE), noted(addFiles), signal);
+  } finally {
     // Layers that stay now are deleted at the API's next start.
     await scheduler
       .confirm()
-      .then(() => settings.ledger.collect(stored, () => referencedLayers(scheduler.state())))
+      .then(() => settings.ledger.collect([...stored], () => referencedLayers(scheduler.state())))
       .catch(() => undefined);
-    throw error;
   }
 }
 
-/** @param request names the backup by its id */
 export async function restoreBackup(
   { scheduler, settings, volumes }: Copying,
-  repository: Repository,
+  reader: BackupReader,
   request: RestoreBackupRequest,
-  progress: { bytes: number },
   signal: AbortSignal,
 ): Promise<void> {
-  const saved = await readSpec(repository, request.backup, signal);
-  demand(projectOfSpec(saved), "run");
+  const saved = await reader.spec();
+  const project = projectOfSpec(saved);
+  demand(project, "run");
   const name = request.name || saved.name;
   const mounts = name === saved.name ? saved.volumes : mountsOfCopy(saved.volumes, name);
-  const image = `restored/${name}`;
   const state = scheduler.state();
   if (Object.values(state.containers).some(({ spec }) => spec?.name === name))
     throw new GodwitError("exists", `there is a container named ${name} already: remove it, or use --name`);
@@ -67,28 +65,32 @@ export async function restoreBackup(
       "exists",
       `there is a volume named ${taken.name} already: remove it, or use --name`,
     );
-  async function* read(part: string): AsyncGenerator<Buffer> {
-    for await (const bytes of repository.read(request.backup, part, signal)) {
-      progress.bytes += bytes.length;
-      yield bytes;
+
+  async function create(made: Image): Promise<void> {
+    // The image of an earlier restore may be the last copy of its files.
+    const { images } = scheduler.state();
+    const fits = (known = images[image]): boolean =>
+      known === undefined || (known.digest === made.digest && known.project === project);
+    let image = made.name;
+    for (let number = 2; !fits(); number += 1) image = `${made.name}:${number}`;
+    const isNew = images[image] === undefined;
+    try {
+      if (isNew) await addImageTo(scheduler, project, { ...made, name: image });
+      const spec = { ...specOfCopy(saved, name, request.node), image, volumes: mounts };
+      const parts = saved.volumes.map(volumePart);
+      await volumes.fillFor(
+        spec,
+        (at) => reader.part(parts[at] ?? ""),
+        signal,
+        async () => {
+          await scheduler.createContainer(spec);
+        },
+      );
+    } catch (error) {
+      // If the container was created after all, the scheduler refuses this.
+      if (isNew) await scheduler.removeImage(image).catch(() => undefined);
+      throw error;
     }
   }
-
-  await importFiles({ scheduler, settings }, { name: image, project: projectOfSpec(saved) }, read, signal);
-  try {
-    const spec = { ...specOfCopy(saved, name, request.node), image, volumes: mounts };
-    const parts = saved.volumes.map(volumePart);
-    await volumes.fillFor(
-      spec,
-      (at) => read(parts[at] ?? ""),
-      signal,
-      async () => {
-        await scheduler.createContainer(spec);
-      },
-    );
-  } catch (error) {
-    // If the container was created after all, the scheduler refuses this.
-    await scheduler.removeImage(image).catch(() => undefined);
-    throw error;
-  }
+  await withImageOf({ scheduler, settings }, reader, `restored/${name}`, create, signal);
 }

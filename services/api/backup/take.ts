@@ -1,5 +1,7 @@
 /** Writes a container's image, files, volumes and settings to the backup repository. */
 
+import { createHash } from "node:crypto";
+import { identityOf } from "../../../proto/contract/backups.ts";
 import { DURING_BACKUP } from "../../../proto/contract/snapshots.ts";
 import { isVolume } from "../../../proto/contract/volumes.ts";
 import type { BackupInfo } from "../../../proto/gen/godwit/v1/backup.ts";
@@ -7,10 +9,11 @@ import { exportImage } from "../image/export.ts";
 import { findCommittable } from "../service/commit.ts";
 import type { Copying } from "../service/snapshots.ts";
 import { fetchLayer } from "../session/layer.ts";
-import { FILES, IMAGE, manifestOf, volumePart } from "./parts.ts";
-import { MANIFEST, type Repository } from "./repository.ts";
+import { FILES, IMAGE, MANIFEST, volumePart } from "./catalog.ts";
+import { manifestOf } from "./parts.ts";
+import type { Repository } from "./repository.ts";
 
-/** Adds what it has written to `backup.bytes` as it goes. */
+/** Adds what it has written to `backup.bytes` as it goes, and fills in the identity and the volumes. */
 export async function takeBackup(
   { connection, layers, scheduler, volumes }: Copying,
   repository: Repository,
@@ -21,15 +24,33 @@ export async function takeBackup(
   const { base, node, spec } = findCommittable(scheduler, containerId);
   const mounts = volumes.mountsOf(containerId);
   const own = mounts.filter(isVolume);
-  async function* counted(pieces: AsyncIterable<Buffer | { data: Buffer }>): AsyncGenerator<Buffer> {
+  const identity = (): string => {
+    const container = scheduler.state().containers[containerId];
+    return container
+      ? identityOf(
+          container,
+          own.map(({ name }) => volumes.find(name)),
+        )
+      : "";
+  };
+  backup.identity = identity();
+  backup.volumes = own.map(({ name }) => name);
+  const sums: { [part: string]: string } = {};
+  async function* counted(
+    part: string,
+    pieces: AsyncIterable<Buffer | { data: Buffer }>,
+  ): AsyncGenerator<Buffer> {
+    const hash = createHash("sha256");
     for await (const piece of pieces) {
       const bytes = Buffer.isBuffer(piece) ? piece : piece.data;
       backup.bytes += bytes.length;
+      hash.update(bytes);
       yield bytes;
     }
+    sums[part] = hash.digest("hex");
   }
   const write = (part: string, pieces: AsyncIterable<Buffer | { data: Buffer }>): Promise<void> =>
-    repository.write(backup, part, counted(pieces), signal);
+    repository.write(backup, part, counted(part, pieces), signal);
 
   await repository.unlock(signal);
   await volumes.dropSnapshots(own, DURING_BACKUP);
@@ -40,6 +61,8 @@ export async function takeBackup(
   } finally {
     await volumes.dropSnapshots(own, DURING_BACKUP).catch(() => undefined); // the next backup tries again
   }
+  // If files were replaced meanwhile, nobody knows which the backup has. It must not make those of either expire.
+  if (identity() !== backup.identity) backup.identity += `+${backup.id}`;
   await write(IMAGE, exportImage(base, layers, signal));
-  await repository.write(backup, MANIFEST, manifestOf({ ...spec, volumes: mounts }), signal);
+  await repository.write(backup, MANIFEST, manifestOf({ ...spec, volumes: mounts }, sums), signal);
 }

@@ -54,13 +54,18 @@ export class TarScanner {
   #held: Buffer = NOTHING;
   #contentBytes = 0;
   #isLost = false;
+  readonly #maxRuns: number;
+
+  constructor(maxRuns = MAX_RUNS) {
+    this.#maxRuns = maxRuns;
+  }
 
   *push(chunk: Buffer): Generator<TarPiece, void, undefined> {
     let bytes = this.#held.length === 0 ? chunk : Buffer.concat([this.#held, chunk]);
     this.#held = NOTHING;
     while (bytes.length > 0) {
       const isContent = this.#contentBytes > 0;
-      const found = isContent || this.#isLost ? undefined : readMember(bytes);
+      const found = isContent || this.#isLost ? undefined : readMember(bytes, this.#maxRuns);
       if (found === "incomplete") {
         this.#held = bytes;
         return;
@@ -92,7 +97,7 @@ interface Found {
 }
 
 /** Reads the member at the start of `bytes`. Returns undefined when there is none. */
-function readMember(bytes: Buffer): Found | "incomplete" | undefined {
+function readMember(bytes: Buffer, maxRuns: number): Found | "incomplete" | undefined {
   let pax: PaxRecords = {};
   let [longName, longLink] = ["", ""];
   for (let at = 0; ;) {
@@ -124,13 +129,14 @@ function readMember(bytes: Buffer): Found | "incomplete" | undefined {
       pax,
       block,
     };
-    const sparse = type === "S" ? oldSparse(bytes, at, bodyBytes) : newSparse(bytes, from, bodyBytes, pax);
+    const sparse =
+      type === "S" ? oldSparse(bytes, at, bodyBytes) : newSparse(bytes, from, bodyBytes, pax, maxRuns);
     if (sparse === "incomplete") return sparse;
     if (sparse === undefined)
       return { headerBytes: from, member: { ...header, bodyBytes: header.type === "5" ? 0 : bodyBytes } };
     const { headerBytes, sizeBytes, runs } = sparse;
     const member = { ...header, type: "0", bodyBytes: sparse.bodyBytes, sparse: { sizeBytes, runs } };
-    checkRuns(member, runs, sizeBytes);
+    checkRuns(member, runs, sizeBytes, maxRuns);
     return { headerBytes, member };
   }
 }
@@ -167,6 +173,7 @@ function newSparse(
   from: number,
   bodyBytes: number,
   pax: PaxRecords,
+  maxRuns: number,
 ): SparseHeader | "incomplete" | undefined {
   const map = pax["GNU.sparse.map"];
   if (map !== undefined) {
@@ -182,7 +189,7 @@ function newSparse(
     if (stop < 0 && /^\d{0,20}$/.test(digits) && bytes.length < from + bodyBytes) return "incomplete";
     if (stop < 0 || !/^\d{1,20}$/.test(digits)) return undefined;
     numbers.push(Number(digits));
-    if (numbers.length === 1) wanted += 2 * Math.min(Number(digits), MAX_RUNS + 1);
+    if (numbers.length === 1) wanted += 2 * Math.min(Number(digits), maxRuns + 1);
     end = stop + 1;
   }
   const mapBytes = padded(end - from);
@@ -206,12 +213,17 @@ function runsOf(numbers: readonly number[]): Run[] {
   return runs;
 }
 
-function checkRuns({ bodyBytes, name }: TarMember, runs: readonly Run[], sizeBytes: number): void {
+function checkRuns(
+  { bodyBytes, name }: TarMember,
+  runs: readonly Run[],
+  sizeBytes: number,
+  maxRuns: number,
+): void {
   const shown = JSON.stringify(Buffer.from(name.slice(0, 200), "latin1").toString());
-  if (runs.length > MAX_RUNS)
+  if (runs.length > maxRuns)
     throw new GodwitError(
       "invalid",
-      `the sparse file ${shown} has more than ${MAX_RUNS} runs of data; pack the archive without --sparse`,
+      `the sparse file ${shown} has more than ${maxRuns} runs of data; pack the archive without --sparse`,
     );
   let [end, total] = [0, 0];
   for (const { length, offset } of runs) {

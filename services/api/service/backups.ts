@@ -2,6 +2,12 @@
 
 import { randomBytes } from "node:crypto";
 import { posix } from "node:path";
+import {
+  newestNamed,
+  newestOfEachIdentity,
+  noticesOn,
+  unreadableWords,
+} from "../../../proto/contract/backup-choice.ts";
 import { DEFAULT_KEEP } from "../../../proto/contract/backups.ts";
 import { GodwitError, messageOf } from "../../../proto/contract/error.ts";
 import { lookUp } from "../../../proto/contract/lookup.ts";
@@ -9,14 +15,23 @@ import { isVolume } from "../../../proto/contract/volumes.ts";
 import {
   BackupInfo,
   type BackupProgress,
+  BackupSeries,
+  type ListBackupsRequest,
   type ReadBackupRequest,
+  type ReadBackupResponse,
+  type RemoveBackupResponse,
   type RestoreBackupRequest,
+  type VerifyBackupsRequest,
+  VerifyProgress,
 } from "../../../proto/gen/godwit/v1/backup.ts";
+import { type Catalog, FILES, volumePart } from "../backup/catalog.ts";
 import { fileOf } from "../backup/one-file.ts";
-import { FILES, readSpec, volumePart } from "../backup/parts.ts";
+import { BackupReader } from "../backup/parts.ts";
 import type { Repository } from "../backup/repository.ts";
 import { restoreBackup } from "../backup/restore.ts";
 import { takeBackup } from "../backup/take.ts";
+import { Upkeep } from "../backup/upkeep.ts";
+import { removeScratch } from "../backup/verify.ts";
 import { findContainer, findNode } from "../find.ts";
 import { pause } from "../nats.ts";
 import { ticksUntil } from "../ticks.ts";
@@ -24,6 +39,10 @@ import type { Copying } from "./snapshots.ts";
 
 const LOOK_EVERY_MS = 5_000;
 const HINT = "'godwit backup ls' lists them";
+
+function hintFor({ unreadable }: Catalog): string {
+  return unreadable.length === 0 ? HINT : unreadableWords(unreadable);
+}
 
 export class BackupService {
   readonly #copying: Copying;
@@ -43,6 +62,10 @@ export class BackupService {
     );
   }
 
+  get #upkeep(): Upkeep {
+    return new Upkeep(this.#copying, this.#repository);
+  }
+
   /** Runs one job at a time, because deleting a backup rewrites data that others share. */
   #inTurn<T>(job: () => Promise<T>): Promise<T> {
     const result = this.#last.then(job);
@@ -54,16 +77,28 @@ export class BackupService {
     await this.#repository.init(signal);
   }
 
-  async list(container: string, signal: AbortSignal): Promise<BackupInfo[]> {
-    const all = await this.#repository.list(signal);
-    return all.filter((backup) => container === "" || backup.container === container);
+  async list({ container, withVolumes }: ListBackupsRequest, signal: AbortSignal): Promise<Catalog> {
+    const { backups: all, unreadable } = await this.#repository.list(signal);
+    const backups = all.filter((backup) => container === "" || backup.container === container);
+    for (const backup of withVolumes ? backups : []) {
+      if (backup.identity !== "" || backup !== newestNamed(backups, backup.container)) continue;
+      const reader = new BackupReader(this.#repository, backup.id, signal);
+      try {
+        backup.volumes = (await reader.spec()).volumes.filter(isVolume).map(({ name }) => name);
+      } catch (error) {
+        if (reader.damage === undefined) throw error; // otherwise its restore reports it
+      }
+    }
+    return { backups, unreadable };
   }
 
-  /** The name of a container stands for its newest backup. */
-  async #find(wanted: string, signal: AbortSignal): Promise<BackupInfo> {
-    const newestFirst = (await this.list("", signal)).toReversed();
-    const named = newestFirst.map((backup) => ({ id: backup.id, name: backup.container, backup }));
-    return lookUp(named, wanted, "backup", HINT).backup;
+  /** The name of a container stands for its newest backup, with notices about the others. */
+  async #find(wanted: string, signal: AbortSignal): Promise<{ backup: BackupInfo; notices: string[] }> {
+    const catalog = await this.#repository.list(signal);
+    const newest = newestNamed(catalog.backups, wanted);
+    if (newest !== undefined) return { backup: newest, notices: noticesOn(newest, catalog) };
+    const named = catalog.backups.map((backup) => ({ id: backup.id, name: backup.container, backup }));
+    return { backup: lookUp(named, wanted, "backup", hintFor(catalog)).backup, notices: [] };
   }
 
   #begin(nameOrId: string, scheduled: boolean, signal: AbortSignal) {
@@ -74,59 +109,58 @@ export class BackupService {
       container: spec?.name ?? "",
       scheduled,
     });
+    const noteEnd = (backupId: string, error: string): Promise<void> =>
+      scheduler.backups.noteEnd({ containerId, backupId, error, series: BackupSeries.create() });
     const done = this.#inTurn(async () => {
       try {
         backup.takenAtMs = settings.nowMs();
         await takeBackup(this.#copying, this.#repository, containerId, backup, signal);
-        if (scheduled) await this.#expire(backup.container, spec?.backupKeep || DEFAULT_KEEP, signal);
       } catch (error) {
         // A backup that was called off has not failed. The next leader takes a scheduled one again.
-        if (!signal.aborted)
-          await scheduler.backups.noteEnd({ containerId, backupId: "", error: messageOf(error) });
+        if (!signal.aborted) await noteEnd("", messageOf(error));
         throw error;
       }
-      await scheduler.backups.noteEnd({ containerId, backupId: backup.id, error: "" });
+      await noteEnd(backup.id, "");
+      // The rule may have changed while the backup was taken.
+      const keep = scheduler.state().containers[containerId]?.spec?.backupKeep || DEFAULT_KEEP;
+      if (scheduled) await this.#upkeep.cleanUp(backup, keep, signal);
     });
     return { backup, done };
   }
 
-  async #expire(container: string, keep: string, signal: AbortSignal): Promise<void> {
-    try {
-      const ids = await this.#repository.expired(container, keep, signal);
-      await this.#repository.remove(ids, this.#copying.settings.nowMs(), signal);
-    } catch (cause) {
-      const message = `it is stored, but old backups could not be deleted: ${messageOf(cause)}`;
-      throw new GodwitError("refused", message, { cause });
-    }
-  }
-
   async *create(container: string, signal: AbortSignal): AsyncGenerator<BackupProgress> {
     const { backup, done } = this.#begin(container, false, signal);
-    for await (const _ of ticksUntil(done)) yield { bytes: backup.bytes, backup: undefined };
-    yield { bytes: backup.bytes, backup };
+    for await (const _ of ticksUntil(done)) yield { bytes: backup.bytes, backup: undefined, notices: [] };
+    yield { bytes: backup.bytes, backup, notices: [] };
   }
 
   async *restore(request: RestoreBackupRequest, signal: AbortSignal): AsyncGenerator<BackupProgress> {
     const node = request.node === "" ? "" : findNode(this.#copying.scheduler.state(), request.node).name;
-    const backup = await this.#find(request.backup, signal);
-    const progress = { bytes: 0, backup: undefined };
-    const done = this.#inTurn(() =>
-      restoreBackup(
-        this.#copying,
-        this.#repository,
-        { ...request, node, backup: backup.id },
-        progress,
-        signal,
-      ),
-    );
-    for await (const _ of ticksUntil(done)) yield { ...progress };
-    yield { ...progress, backup };
+    const { backup, notices } = await this.#find(request.backup, signal);
+    yield { bytes: 0, backup: undefined, notices };
+    const reader = new BackupReader(this.#repository, backup.id, signal);
+    const done = this.#inTurn(async () => {
+      try {
+        await restoreBackup(this.#copying, reader, { ...request, node }, signal);
+      } catch (error) {
+        if (reader.damage === undefined) throw error;
+        await this.#find(backup.id, signal); // it may have expired while this waited
+        await this.#upkeep.judge(backup, reader, signal);
+        throw error;
+      }
+    });
+    for await (const _ of ticksUntil(done)) yield { bytes: reader.bytes, backup: undefined, notices: [] };
+    yield { bytes: reader.bytes, backup, notices: [] };
   }
 
-  async *read(request: ReadBackupRequest, signal: AbortSignal): AsyncGenerator<{ data: Buffer }> {
-    const { id } = await this.#find(request.backup, signal);
+  async *read(request: ReadBackupRequest, signal: AbortSignal): AsyncGenerator<ReadBackupResponse> {
+    const {
+      backup: { id },
+      notices,
+    } = await this.#find(request.backup, signal);
+    if (notices.length > 0) yield { data: Buffer.alloc(0), notices };
     const path = posix.resolve("/", request.path);
-    const [mount] = (await readSpec(this.#repository, id, signal)).volumes
+    const [mount] = (await new BackupReader(this.#repository, id, signal).spec()).volumes
       .filter((one) => `${path}/`.startsWith(`${one.path}/`))
       .sort((a, b) => b.path.length - a.path.length);
     if (mount !== undefined && !isVolume(mount))
@@ -138,20 +172,121 @@ export class BackupService {
         mount === undefined ? "among the files that the container has written" : `in ${mount.name}`;
       throw new GodwitError("not-found", `the backup ${id} has no ${path} ${where}`);
     }
-    for await (const data of content()) yield { data };
+    for await (const data of content()) yield { data, notices: [] };
   }
 
-  async remove(wanted: string, signal: AbortSignal): Promise<void> {
-    const byId = (await this.list("", signal)).map(({ id }) => ({ id }));
-    const { id } = lookUp(byId, wanted, "backup", HINT);
-    await this.#inTurn(async () => {
+  remove(wanted: string, signal: AbortSignal): Promise<RemoveBackupResponse> {
+    const { scheduler, settings } = this.#copying;
+    if (this.#repository.isAppendOnly)
+      throw new GodwitError(
+        "refused",
+        "the backup repository is append-only: delete backups with restic on its server",
+      );
+    const choose = (catalog: Catalog): string[] => [
+      lookUp(
+        catalog.backups.map(({ id }) => ({ id })),
+        wanted,
+        "backup",
+        hintFor(catalog),
+      ).id,
+    ];
+    return this.#inTurn(async () => {
       await this.#repository.unlock(signal);
-      await this.#repository.remove([id], this.#copying.settings.nowMs(), signal);
+      const left = await this.#repository.remove(choose, settings.nowMs(), signal);
+      if (scheduler.leads) await this.#upkeep.noteDamage(left);
+      return {
+        notices:
+          left.unreadable.length === 0
+            ? []
+            : [`its room is not freed yet: ${unreadableWords(left.unreadable)}`],
+      };
     });
+  }
+
+  /**
+   * Verifies backups. Others' jobs get their turn between two of them.
+   * @param sinceMs leaves out the backups that have been verified since then
+   */
+  async *verify(
+    { all, backup: wanted }: VerifyBackupsRequest,
+    signal: AbortSignal,
+    sinceMs = Infinity,
+  ): AsyncGenerator<VerifyProgress> {
+    const catalog = await this.#repository.list(signal);
+    await this.#upkeep.noteDamage(catalog);
+    yield VerifyProgress.fromPartial({ unreadable: catalog.unreadable });
+    const everything = all ? catalog.backups : newestOfEachIdentity(catalog.backups);
+    const newest = catalog.backups.findLast(({ container }) => container === wanted);
+    const chosen = wanted === "" ? everything : [newest ?? (await this.#find(wanted, signal)).backup];
+    const round = { endedAtMs: 0, intact: 0, error: "" };
+    for (const one of chosen) {
+      const { backup, error } =
+        one.verifiedAtMs >= sinceMs ? { backup: one, error: "" } : yield* this.#verifyOne(one, signal);
+      if (error !== "") round.error ||= `${backup.id} of ${backup.container}: ${error}`;
+      else if (backup.damage === "") round.intact += 1;
+      yield VerifyProgress.fromPartial({ backup, error });
+    }
+    if (wanted === "") await this.#copying.scheduler.backups.noteHealth({ round });
+  }
+
+  async *#verifyOne(
+    chosen: BackupInfo,
+    signal: AbortSignal,
+  ): AsyncGenerator<VerifyProgress, { backup: BackupInfo; error: string }> {
+    let reader: BackupReader | undefined;
+    const done = this.#inTurn(async () => {
+      // If it has expired in the meantime, a later one of its identity has taken its place.
+      const { backups } = await this.#repository.list(signal);
+      const backup =
+        backups.find(({ id }) => id === chosen.id) ??
+        backups.findLast(({ identity }) => identity !== "" && identity === chosen.identity);
+      if (backup === undefined) throw new GodwitError("not-found", "it was removed in the meantime");
+      reader = this.#upkeep.readerOf(backup, signal);
+      return { backup: await this.#upkeep.verify(backup, reader, signal), error: "" };
+    }).catch((error: unknown) => {
+      signal.throwIfAborted();
+      return { backup: chosen, error: messageOf(error) };
+    });
+    for await (const _ of ticksUntil(done)) yield VerifyProgress.fromPartial({ bytes: reader?.bytes ?? 0 });
+    return await done;
+  }
+
+  async scheduleVerification(everySeconds: number): Promise<void> {
+    if (everySeconds > 0) void this.#repository; // throws if there is none
+    await this.#copying.scheduler.backups.scheduleVerification(everySeconds);
+  }
+
+  async #verifyIfDue(signal: AbortSignal): Promise<void> {
+    const { scheduler } = this.#copying;
+    await this.#inTurn(() => removeScratch(this.#copying));
+    const sinceMs = scheduler.backups.dueVerification();
+    if (sinceMs === undefined) return;
+    try {
+      for await (const _ of this.verify({ backup: "", all: false }, signal, sinceMs));
+    } catch (error) {
+      signal.throwIfAborted();
+      await scheduler.backups.noteHealth({ round: { endedAtMs: 0, intact: 0, error: messageOf(error) } });
+    }
   }
 
   /** @param term returns a signal that aborts when this scheduler no longer leads */
   async keepSchedule(term: () => AbortSignal, stopping: AbortSignal): Promise<void> {
+    await Promise.all([this.#keepTaking(term, stopping), this.#keepVerifying(term, stopping)]);
+  }
+
+  async #keepVerifying(term: () => AbortSignal, stopping: AbortSignal): Promise<void> {
+    const { scheduler, settings } = this.#copying;
+    while (!stopping.aborted) {
+      try {
+        if (scheduler.leads) await this.#verifyIfDue(AbortSignal.any([term(), stopping]));
+      } catch (error) {
+        settings.logger.warn({ reason: messageOf(error) }, "a scheduled verification of backups failed");
+      }
+      await pause(LOOK_EVERY_MS, stopping).catch(() => undefined); // only a stop ends it early
+    }
+  }
+
+  async #keepTaking(term: () => AbortSignal, stopping: AbortSignal): Promise<void> {
     const { scheduler, settings } = this.#copying;
     while (!stopping.aborted) {
       const id = scheduler.leads ? scheduler.backups.next() : undefined;

@@ -139,12 +139,7 @@ export class VolumeService {
   ): Promise<VolumeInfo> {
     const volume = await this.#create(request, true);
     try {
-      let number = 0;
-      for await (const data of inPieces(tar))
-        await this.#ask(volume, { $case: "unpack", value: { number: number++, data } });
-      // The call of a client that has gone ends like a complete one.
-      signal.throwIfAborted();
-      await this.#ask(volume, { $case: "unpack", value: { number, data: Buffer.alloc(0) } });
+      await this.#unpack(volume, tar, signal);
       await this.#scheduler.volumes.change({ name: volume.name, imported: true });
     } catch (error) {
       const { code, message } = GodwitError.from(error);
@@ -231,6 +226,26 @@ export class VolumeService {
       snapshot,
     }))
       if (data.length > 0) yield { data };
+  }
+
+  async #unpack(volume: Volume, tar: AsyncIterable<Buffer>, signal: AbortSignal): Promise<void> {
+    let number = 0;
+    for await (const data of inPieces(tar))
+      await this.#ask(volume, { $case: "unpack", value: { number: number++, data } });
+    // The call of a client that has gone ends like a complete one.
+    signal.throwIfAborted();
+    await this.#ask(volume, { $case: "unpack", value: { number, data: Buffer.alloc(0) } });
+  }
+
+  /** Fills a new volume with a tar, and yields a tar of the result. The caller removes the volume, which nobody can use. */
+  async *roundTrip(
+    request: CreateVolumeRequest,
+    tar: AsyncIterable<Buffer>,
+    signal: AbortSignal,
+  ): AsyncGenerator<{ data: Buffer }> {
+    const volume = await this.#create(request, true);
+    await this.#unpack(volume, tar, signal);
+    yield* fetchLayer(this.#connection, this.#nodeOf(volume), { volumeId: volume.id, snapshot: "" });
   }
 
   /** Refuses a size that is less than the volume holds. */

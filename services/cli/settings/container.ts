@@ -12,7 +12,7 @@ import {
 } from "../../../proto/gen/godwit/v1/spec.ts";
 import { addAssignment } from "../assignment.ts";
 import type { MapReader } from "../manifest/reader.ts";
-import { parseDurationMs } from "../quantity.ts";
+import { parseDurationMs, parseSeconds } from "../quantity.ts";
 import { FAILOVERS, parseFailover, parsePolicy, POLICIES, policyWord } from "../shape/words.ts";
 import {
   bareFlag,
@@ -46,7 +46,6 @@ interface Settings extends Omit<ContainerSpec, "restart" | "backoff"> {
 }
 
 /** Parses a duration to whole seconds, rounded up. */
-const parseSeconds = (text: string): number => Math.ceil(parseDurationMs(text) / 1_000);
 
 const secondsKey = (keyName: string): Key<number> =>
   key(

@@ -1,16 +1,20 @@
-/** `backup`: takes, lists, restores and removes backups. */
+/** `backup`: takes, lists, verifies, restores and removes backups. */
 
+import { hash } from "node:crypto";
+import { planRestores, unreadableWords } from "../../../proto/contract/backup-choice.ts";
 import { GodwitError } from "../../../proto/contract/error.ts";
 import type {
   BackupInfo,
   BackupProgress,
   RestoreBackupRequest,
+  VerifyProgress,
 } from "../../../proto/gen/godwit/v1/backup.ts";
 import type { ApiClient } from "../api-client.ts";
 import { ending, EXIT, ExitWith } from "../failure.ts";
 import { type Column, type OutputFormat, printJson, printList } from "../output.ts";
+import { startProgress } from "../progress.ts";
 import { lastOf, required } from "../progress-stream.ts";
-import { formatAge, formatBytes } from "../quantity.ts";
+import { formatAge, formatBytes, formatDuration } from "../quantity.ts";
 import { remark, say } from "../say.ts";
 import { connectApi } from "../session.ts";
 import { timeOrNull } from "../shape/words.ts";
@@ -28,16 +32,41 @@ interface RestoreOptions extends Pick<RestoreBackupRequest, "name" | "node"> {
 
 /** A removal waits for a running backup, and then rewrites parts of the repository. */
 const LONGEST_REMOVAL_MS = 6 * 3_600_000;
+const LONGEST_LIST_MS = 3_600_000;
 
-const rowOf = ({ takenAtMs, ...rest }: BackupInfo) => ({ ...rest, takenAt: timeOrNull(takenAtMs) });
+const rowOf = ({ takenAtMs, verifiedAtMs, ...rest }: BackupInfo) => ({
+  ...rest,
+  takenAt: timeOrNull(takenAtMs),
+  verifiedAt: timeOrNull(verifiedAtMs),
+});
 const ageOf = ({ takenAtMs }: BackupInfo): string => formatAge(Date.now() - takenAtMs);
+/** Backups with the same mark have the data of the same container and volumes. */
+const markOf = ({ identity }: BackupInfo): string =>
+  identity === "" ? "-" : hash("sha256", identity).slice(0, 6);
+function stateOf({ damage, verifiedAtMs }: BackupInfo): string {
+  if (damage !== "") return `damaged: ${damage}`;
+  return verifiedAtMs === 0 ? "not verified" : `verified ${formatAge(Date.now() - verifiedAtMs)} ago`;
+}
 const COLUMNS: Column<BackupInfo>[] = [
   { title: "ID", cell: ({ id }) => id },
   { title: "CONTAINER", cell: ({ container }) => container },
   { title: "AGE", cell: ageOf, right: true },
   { title: "SIZE", cell: ({ bytes }) => formatBytes(bytes), right: true },
   { title: "TAKEN", cell: ({ scheduled }) => (scheduled ? "by schedule" : "by hand") },
+  { title: "IDENTITY", cell: markOf },
+  { title: "STATE", cell: stateOf },
 ];
+
+function failIfIncomplete(unreadable: readonly string[]): void {
+  if (unreadable.length > 0) throw new ExitWith(EXIT.failed, unreadableWords(unreadable));
+}
+
+async function* withNotices(call: AsyncIterable<BackupProgress>): AsyncGenerator<BackupProgress> {
+  for await (const message of call) {
+    for (const notice of message.notices) remark(notice);
+    yield message;
+  }
+}
 
 export async function initBackups(options: Pick<Options, "api">): Promise<void> {
   using api = await connectApi(options.api);
@@ -55,7 +84,60 @@ export async function createBackup(container: string, options: Options): Promise
 
 export async function listBackups(container: string, options: Options): Promise<void> {
   using api = await connectApi(options.api);
-  await printList(options.output, (await api.call("listBackups", { container })).backups, COLUMNS, rowOf);
+  const { backups, unreadable } = await api.call("listBackups", { container, withVolumes: false });
+  await printList(options.output, backups, COLUMNS, rowOf);
+  failIfIncomplete(unreadable);
+}
+
+interface VerifyOptions extends Options {
+  readonly all: boolean;
+  readonly every?: number;
+}
+
+export async function verifyBackups(
+  wanted: string,
+  { all, every, ...options }: VerifyOptions,
+): Promise<void> {
+  if ([wanted !== "", all, every !== undefined].filter(Boolean).length > 1)
+    throw new GodwitError("invalid", "use only one of a backup, --all and --every");
+  using api = await connectApi(options.api);
+  if (every !== undefined) {
+    await api.call("scheduleVerification", { everySeconds: every });
+    if (options.output === "json") return printJson({ everySeconds: every });
+    return say(
+      every === 0
+        ? "backups are verified only by hand"
+        : `backups are verified every ${formatDuration(every * 1_000)}`,
+    );
+  }
+  await api.findLeader();
+  const results: (BackupInfo & { error: string })[] = [];
+  const unreadable: string[] = [];
+  {
+    using progress = await startProgress();
+    for await (const message of api.stub.verifyBackups({
+      backup: wanted,
+      all,
+    }) as AsyncIterable<VerifyProgress>) {
+      progress.update(message.bytes, 0, `${results.length} verified`);
+      unreadable.push(...message.unreadable);
+      if (message.backup !== undefined) results.push({ ...message.backup, error: message.error });
+    }
+  }
+  const outcome = ({ damage, error }: (typeof results)[number]): string =>
+    error === "" ? (damage === "" ? "intact" : `damaged: ${damage}`) : `not verified: ${error}`;
+  await printList(
+    options.output,
+    results,
+    [...COLUMNS.slice(0, 4), { title: "RESULT", cell: outcome }],
+    rowOf,
+  );
+  const bad = results
+    .filter((one) => outcome(one) !== "intact")
+    .map(({ container, id }) => `${id} of ${container}`);
+  if (bad.length > 0 && unreadable.length > 0) remark(unreadableWords(unreadable));
+  if (bad.length > 0) throw new ExitWith(EXIT.failed, `these backups have not passed: ${bad.join(", ")}`);
+  failIfIncomplete(unreadable);
 }
 
 async function restore(
@@ -64,7 +146,7 @@ async function restore(
   { detach, name, node }: RestoreOptions,
 ): Promise<void> {
   const last = await lastOf<BackupProgress>(api, wanted, (stub) =>
-    stub.restoreBackup({ backup: wanted, name, node }),
+    withNotices(stub.restoreBackup({ backup: wanted, name, node })),
   );
   const backup = required(last.backup);
   say(`backup ${backup.id} of ${backup.container} restored; it is ${ageOf(backup)} old`);
@@ -77,12 +159,18 @@ export async function restoreBackups(wanted: string | undefined, options: Restor
     throw new GodwitError("invalid", "name one backup, or use --all without --name");
   using api = await connectApi(options.api);
   if (wanted !== undefined) return await restore(api, wanted, options);
-  const missing = new Set(
-    (await api.call("listBackups", { container: "" })).backups.map((one) => one.container),
+  const { backups, unreadable } = await api.call(
+    "listBackups",
+    { container: "", withVolumes: true },
+    LONGEST_LIST_MS,
   );
-  for (const { spec } of (await api.call("listContainers", { node: "" })).containers)
-    missing.delete(spec?.name ?? "");
-  if (missing.size === 0) say("no container that has a backup is missing");
+  const { containers } = await api.call("listContainers", { node: "" });
+  const { leftOut, names: missing } = planRestores(
+    backups,
+    containers.map(({ id, spec }) => ({ id, name: spec?.name ?? "" })),
+  );
+  for (const line of leftOut) remark(line);
+  if (missing.length === 0 && unreadable.length === 0) say("no container that has a backup is missing");
   const failed: string[] = [];
   for (const name of missing)
     await restore(api, name, options).catch((error: unknown) => {
@@ -92,10 +180,13 @@ export async function restoreBackups(wanted: string | undefined, options: Restor
       remark(`${name}: ${line}`);
     });
   if (failed.length > 0) throw new ExitWith(EXIT.failed, `these are not running: ${failed.join(", ")}`);
+  failIfIncomplete(unreadable);
 }
 
 export async function removeBackup(id: string, options: Pick<Options, "api">): Promise<void> {
   using api = await connectApi(options.api);
-  await api.call("removeBackup", { id }, LONGEST_REMOVAL_MS);
+  await api.findLeader();
+  const { notices } = await api.call("removeBackup", { id }, LONGEST_REMOVAL_MS);
   say(`backup ${id} removed`);
+  for (const notice of notices) remark(notice);
 }

@@ -7,9 +7,11 @@ import { createHash } from "node:crypto";
 import { cp, mkdtempDisposable, readFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { buffer } from "node:stream/consumers";
+import { buffer, json } from "node:stream/consumers";
+import { BackupManifest } from "../../../proto/gen/godwit/v1/backup.ts";
 import type { Cluster } from "../../../scheduler/state/cluster.ts";
 import { NatsServer } from "../../../scheduler/testing/nats-server.ts";
+import { type Catalog, FILES, IMAGE, MANIFEST, volumePart } from "../../../services/api/backup/catalog.ts";
 import { documentsOf, speak } from "../spoken/conversation.ts";
 import { importFrom } from "../tree.ts";
 import type { Answers } from "./questions.ts";
@@ -54,23 +56,24 @@ export async function secretsOf(tree: string, folder: string, state: Cluster["st
   );
 }
 
+async function repositoryOf(tree: string, folder: string, cache: string) {
+  type Restic = typeof import("../../../services/api/backup/repository.ts");
+  const { Repository } = await importFrom<Restic>(tree, "services/api/backup/repository.ts");
+  const { backupPasswordFile: passwordFile, backupRepository } = await settingsOf(folder);
+  return new Repository({ passwordFile, repository: backupRepository }, cache);
+}
+
 /** Reads all parts of each backup of a container, as a restore does. */
 export async function backupsOf(tree: string, folder: string): Promise<object> {
-  type Restic = typeof import("../../../services/api/backup/repository.ts");
-  type Parts = typeof import("../../../services/api/backup/parts.ts");
-  const { Repository } = await importFrom<Restic>(tree, "services/api/backup/repository.ts");
-  const { FILES, IMAGE, readSpec, volumePart } = await importFrom<Parts>(
-    tree,
-    "services/api/backup/parts.ts",
-  );
   await using cache = await scratchFolder();
-  const { backupPasswordFile: passwordFile, backupRepository } = await settingsOf(folder);
-  const repository = new Repository({ passwordFile, repository: backupRepository }, cache.path);
+  const repository = await repositoryOf(tree, folder, cache.path);
+  // Version 0.2 returns the plain list.
+  const listed = (await repository.list(signal)) as Catalog | Catalog["backups"];
   const found: { [id: string]: object } = {};
-  for (const { id } of await repository.list(signal)) {
-    const spec = await readSpec(repository, id, signal);
+  for (const { id } of Array.isArray(listed) ? listed : listed.backups) {
+    const { spec } = BackupManifest.fromJSON(await json(repository.read(id, MANIFEST, signal)));
     const parts: { [name: string]: string } = {};
-    for (const part of [IMAGE, FILES, ...spec.volumes.map(volumePart)])
+    for (const part of [IMAGE, FILES, ...(spec?.volumes ?? []).map(volumePart)])
       parts[part] = createHash("sha256")
         .update(await buffer(repository.read(id, part, signal)))
         .digest("hex");

@@ -53,8 +53,12 @@ import {
   RemoveBackupRequest,
   RemoveBackupResponse,
   RestoreBackupRequest,
+  ScheduleVerificationRequest,
+  ScheduleVerificationResponse,
   SnapshotRequest,
   SnapshotResponse,
+  VerifyBackupsRequest,
+  VerifyProgress,
 } from "./backup.ts";
 import {
   CheckpointInfo,
@@ -15340,6 +15344,26 @@ export const GodwitService = {
     responseSerialize: (value: ListBackupsResponse): Buffer => Buffer.from(ListBackupsResponse.encode(value).finish()),
     responseDeserialize: (value: Buffer): ListBackupsResponse => ListBackupsResponse.decode(value),
   },
+  verifyBackups: {
+    path: "/godwit.v1.Godwit/VerifyBackups" as const,
+    requestStream: false as const,
+    responseStream: true as const,
+    requestSerialize: (value: VerifyBackupsRequest): Buffer => Buffer.from(VerifyBackupsRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): VerifyBackupsRequest => VerifyBackupsRequest.decode(value),
+    responseSerialize: (value: VerifyProgress): Buffer => Buffer.from(VerifyProgress.encode(value).finish()),
+    responseDeserialize: (value: Buffer): VerifyProgress => VerifyProgress.decode(value),
+  },
+  scheduleVerification: {
+    path: "/godwit.v1.Godwit/ScheduleVerification" as const,
+    requestStream: false as const,
+    responseStream: false as const,
+    requestSerialize: (value: ScheduleVerificationRequest): Buffer =>
+      Buffer.from(ScheduleVerificationRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): ScheduleVerificationRequest => ScheduleVerificationRequest.decode(value),
+    responseSerialize: (value: ScheduleVerificationResponse): Buffer =>
+      Buffer.from(ScheduleVerificationResponse.encode(value).finish()),
+    responseDeserialize: (value: Buffer): ScheduleVerificationResponse => ScheduleVerificationResponse.decode(value),
+  },
   restoreBackup: {
     path: "/godwit.v1.Godwit/RestoreBackup" as const,
     requestStream: false as const,
@@ -15870,6 +15894,8 @@ export interface GodwitServer extends UntypedServiceImplementation {
   initBackups: handleUnaryCall<InitBackupsRequest, InitBackupsResponse>;
   createBackup: handleServerStreamingCall<CreateBackupRequest, BackupProgress>;
   listBackups: handleUnaryCall<ListBackupsRequest, ListBackupsResponse>;
+  verifyBackups: handleServerStreamingCall<VerifyBackupsRequest, VerifyProgress>;
+  scheduleVerification: handleUnaryCall<ScheduleVerificationRequest, ScheduleVerificationResponse>;
   restoreBackup: handleServerStreamingCall<RestoreBackupRequest, BackupProgress>;
   readBackup: handleServerStreamingCall<ReadBackupRequest, ReadBackupResponse>;
   removeBackup: handleUnaryCall<RemoveBackupRequest, RemoveBackupResponse>;
@@ -16694,6 +16720,27 @@ export interface GodwitClient extends Client {
     metadata: Metadata,
     options: Partial<CallOptions>,
     callback: (error: ServiceError | null, response: ListBackupsResponse) => void,
+  ): ClientUnaryCall;
+  verifyBackups(request: VerifyBackupsRequest, options?: Partial<CallOptions>): ClientReadableStream<VerifyProgress>;
+  verifyBackups(
+    request: VerifyBackupsRequest,
+    metadata?: Metadata,
+    options?: Partial<CallOptions>,
+  ): ClientReadableStream<VerifyProgress>;
+  scheduleVerification(
+    request: ScheduleVerificationRequest,
+    callback: (error: ServiceError | null, response: ScheduleVerificationResponse) => void,
+  ): ClientUnaryCall;
+  scheduleVerification(
+    request: ScheduleVerificationRequest,
+    metadata: Metadata,
+    callback: (error: ServiceError | null, response: ScheduleVerificationResponse) => void,
+  ): ClientUnaryCall;
+  scheduleVerification(
+    request: ScheduleVerificationRequest,
+    metadata: Metadata,
+    options: Partial<CallOptions>,
+    callback: (error: ServiceError | null, response: ScheduleVerificationResponse) => void,
   ): ClientUnaryCall;
   restoreBackup(request: RestoreBackupRequest, options?: Partial<CallOptions>): ClientReadableStream<BackupProgress>;
   restoreBackup(

@@ -46,6 +46,46 @@ export interface BackupSeries {
   epoch: number;
 }
 
+/** Changes the parts of BackupHealth that it has. */
+export interface BackupHealthNoted {
+  verifyEverySeconds?: number | undefined;
+  round?: VerificationRound | undefined;
+  cleanUpError?: string | undefined;
+  damage?: BackupDamage | undefined;
+}
+
+/** The state of the backup repository, as the leading API saw it last. */
+export interface BackupHealth {
+  /** 0: backups are verified only by hand. */
+  verifyEverySeconds: number;
+  round?:
+    | VerificationRound
+    | undefined;
+  /** Why expired backups could not be deleted. */
+  cleanUpError: string;
+  damage?: BackupDamage | undefined;
+}
+
+/** A verification of the newest backup of each identity. */
+export interface VerificationRound {
+  /** The state machine sets it. */
+  endedAtMs: number;
+  intact: number;
+  /** Why some backup could not be verified. Damage is not an error. */
+  error: string;
+}
+
+export interface BackupDamage {
+  backups: DamagedBackup[];
+  unreadable: string[];
+}
+
+export interface DamagedBackup {
+  id: string;
+  container: string;
+  reason: string;
+}
+
 /**
  * ---- in the backup repository ----
  * Is written last, so a backup without one is incomplete.
@@ -53,7 +93,16 @@ export interface BackupSeries {
 export interface BackupManifest {
   formatVersion: number;
   /** Its mounts have the volumes' real names, sizes and numbers of copies. */
-  spec: ContainerSpec | undefined;
+  spec:
+    | ContainerSpec
+    | undefined;
+  /** The SHA-256 of each part, in hexadecimal. Version 0.2 wrote none. */
+  sums: { [key: string]: string };
+}
+
+export interface BackupManifest_SumsEntry {
+  key: string;
+  value: string;
 }
 
 /** ---- the public API ---- */
@@ -105,6 +154,10 @@ export interface BackupInfo {
   identity: string;
   /** Why it cannot be restored. Empty: no damage is known. */
   damage: string;
+  /** When it was last verified, with `damage` as the result. 0: never. */
+  verifiedAtMs: number;
+  /** The names of its volumes. For a backup of version 0.2, see ListBackupsRequest. */
+  volumes: string[];
 }
 
 export interface InitBackupsRequest {
@@ -121,17 +174,22 @@ export interface CreateBackupRequest {
 export interface BackupProgress {
   bytes: number;
   backup: BackupInfo | undefined;
+  notices: string[];
 }
 
 export interface ListBackupsRequest {
   container: string;
+  /** Also looks up the volumes in each container's newest backup if version 0.2 took it, which is slow. */
+  withVolumes: boolean;
 }
 
 export interface ListBackupsResponse {
   backups: BackupInfo[];
+  /** Files of the repository that cannot be read. If there are any, backups may be missing from the list. */
+  unreadable: string[];
 }
 
-/** `backup` is an id, or the name of a container for its newest backup. Without `name`, the container gets its old one. */
+/** `backup` is an id, or the name of a container for its newest backup that is not damaged. Without `name`, the container gets its old one. */
 export interface RestoreBackupRequest {
   backup: string;
   name: string;
@@ -145,6 +203,7 @@ export interface ReadBackupRequest {
 
 export interface ReadBackupResponse {
   data: Buffer;
+  notices: string[];
 }
 
 export interface RemoveBackupRequest {
@@ -152,6 +211,29 @@ export interface RemoveBackupRequest {
 }
 
 export interface RemoveBackupResponse {
+  notices: string[];
+}
+
+/** Without `backup`, verifies the newest backup of each identity, and with `all` every backup. */
+export interface VerifyBackupsRequest {
+  backup: string;
+  all: boolean;
+}
+
+/** A message with `backup` has its result: `error` if it could not be verified, and otherwise its `damage`. */
+export interface VerifyProgress {
+  bytes: number;
+  backup: BackupInfo | undefined;
+  error: string;
+  unreadable: string[];
+}
+
+/** 0 ends the schedule. */
+export interface ScheduleVerificationRequest {
+  everySeconds: number;
+}
+
+export interface ScheduleVerificationResponse {
 }
 
 function createBaseContainerReverted(): ContainerReverted {
@@ -580,8 +662,561 @@ export const BackupSeries: MessageFns<BackupSeries> = {
   },
 };
 
+function createBaseBackupHealthNoted(): BackupHealthNoted {
+  return { verifyEverySeconds: undefined, round: undefined, cleanUpError: undefined, damage: undefined };
+}
+
+export const BackupHealthNoted: MessageFns<BackupHealthNoted> = {
+  encode(message: BackupHealthNoted, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.verifyEverySeconds !== undefined) {
+      writer.uint32(8).uint32(message.verifyEverySeconds);
+    }
+    if (message.round !== undefined) {
+      VerificationRound.encode(message.round, writer.uint32(18).fork()).join();
+    }
+    if (message.cleanUpError !== undefined) {
+      writer.uint32(26).string(message.cleanUpError);
+    }
+    if (message.damage !== undefined) {
+      BackupDamage.encode(message.damage, writer.uint32(34).fork()).join();
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): BackupHealthNoted {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseBackupHealthNoted();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 8) {
+              break;
+            }
+
+            message.verifyEverySeconds = reader.uint32();
+            continue;
+          }
+          case 2: {
+            if (tag !== 18) {
+              break;
+            }
+
+            message.round = VerificationRound.decode(reader, reader.uint32());
+            continue;
+          }
+          case 3: {
+            if (tag !== 26) {
+              break;
+            }
+
+            message.cleanUpError = reader.string();
+            continue;
+          }
+          case 4: {
+            if (tag !== 34) {
+              break;
+            }
+
+            message.damage = BackupDamage.decode(reader, reader.uint32());
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  fromJSON(object: any): BackupHealthNoted {
+    return {
+      verifyEverySeconds: isSet(object.verifyEverySeconds)
+        ? globalThis.Number(object.verifyEverySeconds)
+        : isSet(object.verify_every_seconds)
+        ? globalThis.Number(object.verify_every_seconds)
+        : undefined,
+      round: isSet(object.round) ? VerificationRound.fromJSON(object.round) : undefined,
+      cleanUpError: isSet(object.cleanUpError)
+        ? globalThis.String(object.cleanUpError)
+        : isSet(object.clean_up_error)
+        ? globalThis.String(object.clean_up_error)
+        : undefined,
+      damage: isSet(object.damage) ? BackupDamage.fromJSON(object.damage) : undefined,
+    };
+  },
+
+  toJSON(message: BackupHealthNoted): unknown {
+    const obj: any = {};
+    if (message.verifyEverySeconds !== undefined) {
+      obj.verifyEverySeconds = Math.round(message.verifyEverySeconds);
+    }
+    if (message.round !== undefined) {
+      obj.round = VerificationRound.toJSON(message.round);
+    }
+    if (message.cleanUpError !== undefined) {
+      obj.cleanUpError = message.cleanUpError;
+    }
+    if (message.damage !== undefined) {
+      obj.damage = BackupDamage.toJSON(message.damage);
+    }
+    return obj;
+  },
+
+  create(base?: DeepPartial<BackupHealthNoted>): BackupHealthNoted {
+    return BackupHealthNoted.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<BackupHealthNoted>): BackupHealthNoted {
+    const message = createBaseBackupHealthNoted();
+    message.verifyEverySeconds = object.verifyEverySeconds ?? undefined;
+    message.round = (object.round !== undefined && object.round !== null)
+      ? VerificationRound.fromPartial(object.round)
+      : undefined;
+    message.cleanUpError = object.cleanUpError ?? undefined;
+    message.damage = (object.damage !== undefined && object.damage !== null)
+      ? BackupDamage.fromPartial(object.damage)
+      : undefined;
+    return message;
+  },
+};
+
+function createBaseBackupHealth(): BackupHealth {
+  return { verifyEverySeconds: 0, round: undefined, cleanUpError: "", damage: undefined };
+}
+
+export const BackupHealth: MessageFns<BackupHealth> = {
+  encode(message: BackupHealth, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.verifyEverySeconds !== 0) {
+      writer.uint32(8).uint32(message.verifyEverySeconds);
+    }
+    if (message.round !== undefined) {
+      VerificationRound.encode(message.round, writer.uint32(18).fork()).join();
+    }
+    if (message.cleanUpError !== "") {
+      writer.uint32(26).string(message.cleanUpError);
+    }
+    if (message.damage !== undefined) {
+      BackupDamage.encode(message.damage, writer.uint32(34).fork()).join();
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): BackupHealth {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseBackupHealth();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 8) {
+              break;
+            }
+
+            message.verifyEverySeconds = reader.uint32();
+            continue;
+          }
+          case 2: {
+            if (tag !== 18) {
+              break;
+            }
+
+            message.round = VerificationRound.decode(reader, reader.uint32());
+            continue;
+          }
+          case 3: {
+            if (tag !== 26) {
+              break;
+            }
+
+            message.cleanUpError = reader.string();
+            continue;
+          }
+          case 4: {
+            if (tag !== 34) {
+              break;
+            }
+
+            message.damage = BackupDamage.decode(reader, reader.uint32());
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  fromJSON(object: any): BackupHealth {
+    return {
+      verifyEverySeconds: isSet(object.verifyEverySeconds)
+        ? globalThis.Number(object.verifyEverySeconds)
+        : isSet(object.verify_every_seconds)
+        ? globalThis.Number(object.verify_every_seconds)
+        : 0,
+      round: isSet(object.round) ? VerificationRound.fromJSON(object.round) : undefined,
+      cleanUpError: isSet(object.cleanUpError)
+        ? globalThis.String(object.cleanUpError)
+        : isSet(object.clean_up_error)
+        ? globalThis.String(object.clean_up_error)
+        : "",
+      damage: isSet(object.damage) ? BackupDamage.fromJSON(object.damage) : undefined,
+    };
+  },
+
+  toJSON(message: BackupHealth): unknown {
+    const obj: any = {};
+    if (message.verifyEverySeconds !== 0) {
+      obj.verifyEverySeconds = Math.round(message.verifyEverySeconds);
+    }
+    if (message.round !== undefined) {
+      obj.round = VerificationRound.toJSON(message.round);
+    }
+    if (message.cleanUpError !== "") {
+      obj.cleanUpError = message.cleanUpError;
+    }
+    if (message.damage !== undefined) {
+      obj.damage = BackupDamage.toJSON(message.damage);
+    }
+    return obj;
+  },
+
+  create(base?: DeepPartial<BackupHealth>): BackupHealth {
+    return BackupHealth.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<BackupHealth>): BackupHealth {
+    const message = createBaseBackupHealth();
+    message.verifyEverySeconds = object.verifyEverySeconds ?? 0;
+    message.round = (object.round !== undefined && object.round !== null)
+      ? VerificationRound.fromPartial(object.round)
+      : undefined;
+    message.cleanUpError = object.cleanUpError ?? "";
+    message.damage = (object.damage !== undefined && object.damage !== null)
+      ? BackupDamage.fromPartial(object.damage)
+      : undefined;
+    return message;
+  },
+};
+
+function createBaseVerificationRound(): VerificationRound {
+  return { endedAtMs: 0, intact: 0, error: "" };
+}
+
+export const VerificationRound: MessageFns<VerificationRound> = {
+  encode(message: VerificationRound, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.endedAtMs !== 0) {
+      writer.uint32(8).int64(message.endedAtMs);
+    }
+    if (message.intact !== 0) {
+      writer.uint32(16).uint32(message.intact);
+    }
+    if (message.error !== "") {
+      writer.uint32(26).string(message.error);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): VerificationRound {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseVerificationRound();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 8) {
+              break;
+            }
+
+            message.endedAtMs = longToNumber(reader.int64());
+            continue;
+          }
+          case 2: {
+            if (tag !== 16) {
+              break;
+            }
+
+            message.intact = reader.uint32();
+            continue;
+          }
+          case 3: {
+            if (tag !== 26) {
+              break;
+            }
+
+            message.error = reader.string();
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  fromJSON(object: any): VerificationRound {
+    return {
+      endedAtMs: isSet(object.endedAtMs)
+        ? globalThis.Number(object.endedAtMs)
+        : isSet(object.ended_at_ms)
+        ? globalThis.Number(object.ended_at_ms)
+        : 0,
+      intact: isSet(object.intact) ? globalThis.Number(object.intact) : 0,
+      error: isSet(object.error) ? globalThis.String(object.error) : "",
+    };
+  },
+
+  toJSON(message: VerificationRound): unknown {
+    const obj: any = {};
+    if (message.endedAtMs !== 0) {
+      obj.endedAtMs = Math.round(message.endedAtMs);
+    }
+    if (message.intact !== 0) {
+      obj.intact = Math.round(message.intact);
+    }
+    if (message.error !== "") {
+      obj.error = message.error;
+    }
+    return obj;
+  },
+
+  create(base?: DeepPartial<VerificationRound>): VerificationRound {
+    return VerificationRound.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<VerificationRound>): VerificationRound {
+    const message = createBaseVerificationRound();
+    message.endedAtMs = object.endedAtMs ?? 0;
+    message.intact = object.intact ?? 0;
+    message.error = object.error ?? "";
+    return message;
+  },
+};
+
+function createBaseBackupDamage(): BackupDamage {
+  return { backups: [], unreadable: [] };
+}
+
+export const BackupDamage: MessageFns<BackupDamage> = {
+  encode(message: BackupDamage, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    for (const v of message.backups) {
+      DamagedBackup.encode(v!, writer.uint32(10).fork()).join();
+    }
+    for (const v of message.unreadable) {
+      writer.uint32(18).string(v!);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): BackupDamage {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseBackupDamage();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.backups.push(DamagedBackup.decode(reader, reader.uint32()));
+            continue;
+          }
+          case 2: {
+            if (tag !== 18) {
+              break;
+            }
+
+            message.unreadable.push(reader.string());
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  fromJSON(object: any): BackupDamage {
+    return {
+      backups: globalThis.Array.isArray(object?.backups)
+        ? object.backups.map((e: any) => DamagedBackup.fromJSON(e))
+        : [],
+      unreadable: globalThis.Array.isArray(object?.unreadable)
+        ? object.unreadable.map((e: any) => globalThis.String(e))
+        : [],
+    };
+  },
+
+  toJSON(message: BackupDamage): unknown {
+    const obj: any = {};
+    if (message.backups?.length) {
+      obj.backups = message.backups.map((e) => DamagedBackup.toJSON(e));
+    }
+    if (message.unreadable?.length) {
+      obj.unreadable = message.unreadable;
+    }
+    return obj;
+  },
+
+  create(base?: DeepPartial<BackupDamage>): BackupDamage {
+    return BackupDamage.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<BackupDamage>): BackupDamage {
+    const message = createBaseBackupDamage();
+    message.backups = object.backups?.map((e) => DamagedBackup.fromPartial(e)) || [];
+    message.unreadable = object.unreadable?.map((e) => e) || [];
+    return message;
+  },
+};
+
+function createBaseDamagedBackup(): DamagedBackup {
+  return { id: "", container: "", reason: "" };
+}
+
+export const DamagedBackup: MessageFns<DamagedBackup> = {
+  encode(message: DamagedBackup, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.id !== "") {
+      writer.uint32(10).string(message.id);
+    }
+    if (message.container !== "") {
+      writer.uint32(18).string(message.container);
+    }
+    if (message.reason !== "") {
+      writer.uint32(26).string(message.reason);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): DamagedBackup {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseDamagedBackup();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.id = reader.string();
+            continue;
+          }
+          case 2: {
+            if (tag !== 18) {
+              break;
+            }
+
+            message.container = reader.string();
+            continue;
+          }
+          case 3: {
+            if (tag !== 26) {
+              break;
+            }
+
+            message.reason = reader.string();
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  fromJSON(object: any): DamagedBackup {
+    return {
+      id: isSet(object.id) ? globalThis.String(object.id) : "",
+      container: isSet(object.container) ? globalThis.String(object.container) : "",
+      reason: isSet(object.reason) ? globalThis.String(object.reason) : "",
+    };
+  },
+
+  toJSON(message: DamagedBackup): unknown {
+    const obj: any = {};
+    if (message.id !== "") {
+      obj.id = message.id;
+    }
+    if (message.container !== "") {
+      obj.container = message.container;
+    }
+    if (message.reason !== "") {
+      obj.reason = message.reason;
+    }
+    return obj;
+  },
+
+  create(base?: DeepPartial<DamagedBackup>): DamagedBackup {
+    return DamagedBackup.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<DamagedBackup>): DamagedBackup {
+    const message = createBaseDamagedBackup();
+    message.id = object.id ?? "";
+    message.container = object.container ?? "";
+    message.reason = object.reason ?? "";
+    return message;
+  },
+};
+
 function createBaseBackupManifest(): BackupManifest {
-  return { formatVersion: 0, spec: undefined };
+  return { formatVersion: 0, spec: undefined, sums: {} };
 }
 
 export const BackupManifest: MessageFns<BackupManifest> = {
@@ -592,6 +1227,9 @@ export const BackupManifest: MessageFns<BackupManifest> = {
     if (message.spec !== undefined) {
       ContainerSpec.encode(message.spec, writer.uint32(18).fork()).join();
     }
+    globalThis.Object.entries(message.sums).forEach(([key, value]: [string, string]) => {
+      BackupManifest_SumsEntry.encode({ key: key as any, value }, writer.uint32(26).fork()).join();
+    });
     return writer;
   },
 
@@ -624,6 +1262,17 @@ export const BackupManifest: MessageFns<BackupManifest> = {
             message.spec = ContainerSpec.decode(reader, reader.uint32());
             continue;
           }
+          case 3: {
+            if (tag !== 26) {
+              break;
+            }
+
+            const entry3 = BackupManifest_SumsEntry.decode(reader, reader.uint32());
+            if (entry3.value !== undefined) {
+              message.sums[entry3.key] = entry3.value;
+            }
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -644,6 +1293,20 @@ export const BackupManifest: MessageFns<BackupManifest> = {
         ? globalThis.Number(object.format_version)
         : 0,
       spec: isSet(object.spec) ? ContainerSpec.fromJSON(object.spec) : undefined,
+      sums: isObject(object.sums)
+        ? (globalThis.Object.entries(object.sums) as [string, any][]).reduce(
+          (acc: { [key: string]: string }, [key, value]: [string, any]) => {
+            globalThis.Object.defineProperty(acc, key, {
+              value: globalThis.String(value),
+              enumerable: true,
+              configurable: true,
+              writable: true,
+            });
+            return acc;
+          },
+          {},
+        )
+        : {},
     };
   },
 
@@ -654,6 +1317,15 @@ export const BackupManifest: MessageFns<BackupManifest> = {
     }
     if (message.spec !== undefined) {
       obj.spec = ContainerSpec.toJSON(message.spec);
+    }
+    if (message.sums) {
+      const entries = globalThis.Object.entries(message.sums) as [string, string][];
+      if (entries.length > 0) {
+        obj.sums = {};
+        entries.forEach(([k, v]) => {
+          obj.sums[k] = v;
+        });
+      }
     }
     return obj;
   },
@@ -667,6 +1339,100 @@ export const BackupManifest: MessageFns<BackupManifest> = {
     message.spec = (object.spec !== undefined && object.spec !== null)
       ? ContainerSpec.fromPartial(object.spec)
       : undefined;
+    message.sums = (globalThis.Object.entries(object.sums ?? {}) as [string, string][]).reduce(
+      (acc: { [key: string]: string }, [key, value]: [string, string]) => {
+        if (value !== undefined) {
+          acc[key] = globalThis.String(value);
+        }
+        return acc;
+      },
+      {},
+    );
+    return message;
+  },
+};
+
+function createBaseBackupManifest_SumsEntry(): BackupManifest_SumsEntry {
+  return { key: "", value: "" };
+}
+
+export const BackupManifest_SumsEntry: MessageFns<BackupManifest_SumsEntry> = {
+  encode(message: BackupManifest_SumsEntry, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.key !== "") {
+      writer.uint32(10).string(message.key);
+    }
+    if (message.value !== "") {
+      writer.uint32(18).string(message.value);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): BackupManifest_SumsEntry {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseBackupManifest_SumsEntry();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.key = reader.string();
+            continue;
+          }
+          case 2: {
+            if (tag !== 18) {
+              break;
+            }
+
+            message.value = reader.string();
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  fromJSON(object: any): BackupManifest_SumsEntry {
+    return {
+      key: isSet(object.key) ? globalThis.String(object.key) : "",
+      value: isSet(object.value) ? globalThis.String(object.value) : "",
+    };
+  },
+
+  toJSON(message: BackupManifest_SumsEntry): unknown {
+    const obj: any = {};
+    if (message.key !== "") {
+      obj.key = message.key;
+    }
+    if (message.value !== "") {
+      obj.value = message.value;
+    }
+    return obj;
+  },
+
+  create(base?: DeepPartial<BackupManifest_SumsEntry>): BackupManifest_SumsEntry {
+    return BackupManifest_SumsEntry.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<BackupManifest_SumsEntry>): BackupManifest_SumsEntry {
+    const message = createBaseBackupManifest_SumsEntry();
+    message.key = object.key ?? "";
+    message.value = object.value ?? "";
     return message;
   },
 };
@@ -1258,7 +2024,17 @@ export const CopySnapshotResponse: MessageFns<CopySnapshotResponse> = {
 };
 
 function createBaseBackupInfo(): BackupInfo {
-  return { id: "", container: "", takenAtMs: 0, bytes: 0, scheduled: false, identity: "", damage: "" };
+  return {
+    id: "",
+    container: "",
+    takenAtMs: 0,
+    bytes: 0,
+    scheduled: false,
+    identity: "",
+    damage: "",
+    verifiedAtMs: 0,
+    volumes: [],
+  };
 }
 
 export const BackupInfo: MessageFns<BackupInfo> = {
@@ -1283,6 +2059,12 @@ export const BackupInfo: MessageFns<BackupInfo> = {
     }
     if (message.damage !== "") {
       writer.uint32(58).string(message.damage);
+    }
+    if (message.verifiedAtMs !== 0) {
+      writer.uint32(64).int64(message.verifiedAtMs);
+    }
+    for (const v of message.volumes) {
+      writer.uint32(74).string(v!);
     }
     return writer;
   },
@@ -1356,6 +2138,22 @@ export const BackupInfo: MessageFns<BackupInfo> = {
             message.damage = reader.string();
             continue;
           }
+          case 8: {
+            if (tag !== 64) {
+              break;
+            }
+
+            message.verifiedAtMs = longToNumber(reader.int64());
+            continue;
+          }
+          case 9: {
+            if (tag !== 74) {
+              break;
+            }
+
+            message.volumes.push(reader.string());
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -1381,6 +2179,14 @@ export const BackupInfo: MessageFns<BackupInfo> = {
       scheduled: isSet(object.scheduled) ? globalThis.Boolean(object.scheduled) : false,
       identity: isSet(object.identity) ? globalThis.String(object.identity) : "",
       damage: isSet(object.damage) ? globalThis.String(object.damage) : "",
+      verifiedAtMs: isSet(object.verifiedAtMs)
+        ? globalThis.Number(object.verifiedAtMs)
+        : isSet(object.verified_at_ms)
+        ? globalThis.Number(object.verified_at_ms)
+        : 0,
+      volumes: globalThis.Array.isArray(object?.volumes)
+        ? object.volumes.map((e: any) => globalThis.String(e))
+        : [],
     };
   },
 
@@ -1407,6 +2213,12 @@ export const BackupInfo: MessageFns<BackupInfo> = {
     if (message.damage !== "") {
       obj.damage = message.damage;
     }
+    if (message.verifiedAtMs !== 0) {
+      obj.verifiedAtMs = Math.round(message.verifiedAtMs);
+    }
+    if (message.volumes?.length) {
+      obj.volumes = message.volumes;
+    }
     return obj;
   },
 
@@ -1422,6 +2234,8 @@ export const BackupInfo: MessageFns<BackupInfo> = {
     message.scheduled = object.scheduled ?? false;
     message.identity = object.identity ?? "";
     message.damage = object.damage ?? "";
+    message.verifiedAtMs = object.verifiedAtMs ?? 0;
+    message.volumes = object.volumes?.map((e) => e) || [];
     return message;
   },
 };
@@ -1598,7 +2412,7 @@ export const CreateBackupRequest: MessageFns<CreateBackupRequest> = {
 };
 
 function createBaseBackupProgress(): BackupProgress {
-  return { bytes: 0, backup: undefined };
+  return { bytes: 0, backup: undefined, notices: [] };
 }
 
 export const BackupProgress: MessageFns<BackupProgress> = {
@@ -1608,6 +2422,9 @@ export const BackupProgress: MessageFns<BackupProgress> = {
     }
     if (message.backup !== undefined) {
       BackupInfo.encode(message.backup, writer.uint32(18).fork()).join();
+    }
+    for (const v of message.notices) {
+      writer.uint32(26).string(v!);
     }
     return writer;
   },
@@ -1641,6 +2458,14 @@ export const BackupProgress: MessageFns<BackupProgress> = {
             message.backup = BackupInfo.decode(reader, reader.uint32());
             continue;
           }
+          case 3: {
+            if (tag !== 26) {
+              break;
+            }
+
+            message.notices.push(reader.string());
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -1657,6 +2482,7 @@ export const BackupProgress: MessageFns<BackupProgress> = {
     return {
       bytes: isSet(object.bytes) ? globalThis.Number(object.bytes) : 0,
       backup: isSet(object.backup) ? BackupInfo.fromJSON(object.backup) : undefined,
+      notices: globalThis.Array.isArray(object?.notices) ? object.notices.map((e: any) => globalThis.String(e)) : [],
     };
   },
 
@@ -1667,6 +2493,9 @@ export const BackupProgress: MessageFns<BackupProgress> = {
     }
     if (message.backup !== undefined) {
       obj.backup = BackupInfo.toJSON(message.backup);
+    }
+    if (message.notices?.length) {
+      obj.notices = message.notices;
     }
     return obj;
   },
@@ -1680,18 +2509,22 @@ export const BackupProgress: MessageFns<BackupProgress> = {
     message.backup = (object.backup !== undefined && object.backup !== null)
       ? BackupInfo.fromPartial(object.backup)
       : undefined;
+    message.notices = object.notices?.map((e) => e) || [];
     return message;
   },
 };
 
 function createBaseListBackupsRequest(): ListBackupsRequest {
-  return { container: "" };
+  return { container: "", withVolumes: false };
 }
 
 export const ListBackupsRequest: MessageFns<ListBackupsRequest> = {
   encode(message: ListBackupsRequest, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
     if (message.container !== "") {
       writer.uint32(10).string(message.container);
+    }
+    if (message.withVolumes !== false) {
+      writer.uint32(16).bool(message.withVolumes);
     }
     return writer;
   },
@@ -1717,6 +2550,14 @@ export const ListBackupsRequest: MessageFns<ListBackupsRequest> = {
             message.container = reader.string();
             continue;
           }
+          case 2: {
+            if (tag !== 16) {
+              break;
+            }
+
+            message.withVolumes = reader.bool();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -1730,13 +2571,23 @@ export const ListBackupsRequest: MessageFns<ListBackupsRequest> = {
   },
 
   fromJSON(object: any): ListBackupsRequest {
-    return { container: isSet(object.container) ? globalThis.String(object.container) : "" };
+    return {
+      container: isSet(object.container) ? globalThis.String(object.container) : "",
+      withVolumes: isSet(object.withVolumes)
+        ? globalThis.Boolean(object.withVolumes)
+        : isSet(object.with_volumes)
+        ? globalThis.Boolean(object.with_volumes)
+        : false,
+    };
   },
 
   toJSON(message: ListBackupsRequest): unknown {
     const obj: any = {};
     if (message.container !== "") {
       obj.container = message.container;
+    }
+    if (message.withVolumes !== false) {
+      obj.withVolumes = message.withVolumes;
     }
     return obj;
   },
@@ -1747,18 +2598,22 @@ export const ListBackupsRequest: MessageFns<ListBackupsRequest> = {
   fromPartial(object: DeepPartial<ListBackupsRequest>): ListBackupsRequest {
     const message = createBaseListBackupsRequest();
     message.container = object.container ?? "";
+    message.withVolumes = object.withVolumes ?? false;
     return message;
   },
 };
 
 function createBaseListBackupsResponse(): ListBackupsResponse {
-  return { backups: [] };
+  return { backups: [], unreadable: [] };
 }
 
 export const ListBackupsResponse: MessageFns<ListBackupsResponse> = {
   encode(message: ListBackupsResponse, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
     for (const v of message.backups) {
       BackupInfo.encode(v!, writer.uint32(10).fork()).join();
+    }
+    for (const v of message.unreadable) {
+      writer.uint32(18).string(v!);
     }
     return writer;
   },
@@ -1784,6 +2639,14 @@ export const ListBackupsResponse: MessageFns<ListBackupsResponse> = {
             message.backups.push(BackupInfo.decode(reader, reader.uint32()));
             continue;
           }
+          case 2: {
+            if (tag !== 18) {
+              break;
+            }
+
+            message.unreadable.push(reader.string());
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -1799,6 +2662,9 @@ export const ListBackupsResponse: MessageFns<ListBackupsResponse> = {
   fromJSON(object: any): ListBackupsResponse {
     return {
       backups: globalThis.Array.isArray(object?.backups) ? object.backups.map((e: any) => BackupInfo.fromJSON(e)) : [],
+      unreadable: globalThis.Array.isArray(object?.unreadable)
+        ? object.unreadable.map((e: any) => globalThis.String(e))
+        : [],
     };
   },
 
@@ -1806,6 +2672,9 @@ export const ListBackupsResponse: MessageFns<ListBackupsResponse> = {
     const obj: any = {};
     if (message.backups?.length) {
       obj.backups = message.backups.map((e) => BackupInfo.toJSON(e));
+    }
+    if (message.unreadable?.length) {
+      obj.unreadable = message.unreadable;
     }
     return obj;
   },
@@ -1816,6 +2685,7 @@ export const ListBackupsResponse: MessageFns<ListBackupsResponse> = {
   fromPartial(object: DeepPartial<ListBackupsResponse>): ListBackupsResponse {
     const message = createBaseListBackupsResponse();
     message.backups = object.backups?.map((e) => BackupInfo.fromPartial(e)) || [];
+    message.unreadable = object.unreadable?.map((e) => e) || [];
     return message;
   },
 };
@@ -2007,13 +2877,16 @@ export const ReadBackupRequest: MessageFns<ReadBackupRequest> = {
 };
 
 function createBaseReadBackupResponse(): ReadBackupResponse {
-  return { data: Buffer.alloc(0) };
+  return { data: Buffer.alloc(0), notices: [] };
 }
 
 export const ReadBackupResponse: MessageFns<ReadBackupResponse> = {
   encode(message: ReadBackupResponse, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
     if (message.data.length !== 0) {
       writer.uint32(10).bytes(message.data);
+    }
+    for (const v of message.notices) {
+      writer.uint32(18).string(v!);
     }
     return writer;
   },
@@ -2039,6 +2912,14 @@ export const ReadBackupResponse: MessageFns<ReadBackupResponse> = {
             message.data = Buffer.from(reader.bytes());
             continue;
           }
+          case 2: {
+            if (tag !== 18) {
+              break;
+            }
+
+            message.notices.push(reader.string());
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -2052,13 +2933,19 @@ export const ReadBackupResponse: MessageFns<ReadBackupResponse> = {
   },
 
   fromJSON(object: any): ReadBackupResponse {
-    return { data: isSet(object.data) ? Buffer.from(bytesFromBase64(object.data)) : Buffer.alloc(0) };
+    return {
+      data: isSet(object.data) ? Buffer.from(bytesFromBase64(object.data)) : Buffer.alloc(0),
+      notices: globalThis.Array.isArray(object?.notices) ? object.notices.map((e: any) => globalThis.String(e)) : [],
+    };
   },
 
   toJSON(message: ReadBackupResponse): unknown {
     const obj: any = {};
     if (message.data.length !== 0) {
       obj.data = base64FromBytes(message.data);
+    }
+    if (message.notices?.length) {
+      obj.notices = message.notices;
     }
     return obj;
   },
@@ -2069,6 +2956,7 @@ export const ReadBackupResponse: MessageFns<ReadBackupResponse> = {
   fromPartial(object: DeepPartial<ReadBackupResponse>): ReadBackupResponse {
     const message = createBaseReadBackupResponse();
     message.data = object.data ?? Buffer.alloc(0);
+    message.notices = object.notices?.map((e) => e) || [];
     return message;
   },
 };
@@ -2141,11 +3029,14 @@ export const RemoveBackupRequest: MessageFns<RemoveBackupRequest> = {
 };
 
 function createBaseRemoveBackupResponse(): RemoveBackupResponse {
-  return {};
+  return { notices: [] };
 }
 
 export const RemoveBackupResponse: MessageFns<RemoveBackupResponse> = {
-  encode(_: RemoveBackupResponse, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+  encode(message: RemoveBackupResponse, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    for (const v of message.notices) {
+      writer.uint32(10).string(v!);
+    }
     return writer;
   },
 
@@ -2162,6 +3053,14 @@ export const RemoveBackupResponse: MessageFns<RemoveBackupResponse> = {
       while (reader.pos < end) {
         const tag = reader.uint32();
         switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.notices.push(reader.string());
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -2174,20 +3073,357 @@ export const RemoveBackupResponse: MessageFns<RemoveBackupResponse> = {
     }
   },
 
-  fromJSON(_: any): RemoveBackupResponse {
-    return {};
+  fromJSON(object: any): RemoveBackupResponse {
+    return {
+      notices: globalThis.Array.isArray(object?.notices) ? object.notices.map((e: any) => globalThis.String(e)) : [],
+    };
   },
 
-  toJSON(_: RemoveBackupResponse): unknown {
+  toJSON(message: RemoveBackupResponse): unknown {
     const obj: any = {};
+    if (message.notices?.length) {
+      obj.notices = message.notices;
+    }
     return obj;
   },
 
   create(base?: DeepPartial<RemoveBackupResponse>): RemoveBackupResponse {
     return RemoveBackupResponse.fromPartial(base ?? {});
   },
-  fromPartial(_: DeepPartial<RemoveBackupResponse>): RemoveBackupResponse {
+  fromPartial(object: DeepPartial<RemoveBackupResponse>): RemoveBackupResponse {
     const message = createBaseRemoveBackupResponse();
+    message.notices = object.notices?.map((e) => e) || [];
+    return message;
+  },
+};
+
+function createBaseVerifyBackupsRequest(): VerifyBackupsRequest {
+  return { backup: "", all: false };
+}
+
+export const VerifyBackupsRequest: MessageFns<VerifyBackupsRequest> = {
+  encode(message: VerifyBackupsRequest, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.backup !== "") {
+      writer.uint32(10).string(message.backup);
+    }
+    if (message.all !== false) {
+      writer.uint32(16).bool(message.all);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): VerifyBackupsRequest {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseVerifyBackupsRequest();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.backup = reader.string();
+            continue;
+          }
+          case 2: {
+            if (tag !== 16) {
+              break;
+            }
+
+            message.all = reader.bool();
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  fromJSON(object: any): VerifyBackupsRequest {
+    return {
+      backup: isSet(object.backup) ? globalThis.String(object.backup) : "",
+      all: isSet(object.all) ? globalThis.Boolean(object.all) : false,
+    };
+  },
+
+  toJSON(message: VerifyBackupsRequest): unknown {
+    const obj: any = {};
+    if (message.backup !== "") {
+      obj.backup = message.backup;
+    }
+    if (message.all !== false) {
+      obj.all = message.all;
+    }
+    return obj;
+  },
+
+  create(base?: DeepPartial<VerifyBackupsRequest>): VerifyBackupsRequest {
+    return VerifyBackupsRequest.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<VerifyBackupsRequest>): VerifyBackupsRequest {
+    const message = createBaseVerifyBackupsRequest();
+    message.backup = object.backup ?? "";
+    message.all = object.all ?? false;
+    return message;
+  },
+};
+
+function createBaseVerifyProgress(): VerifyProgress {
+  return { bytes: 0, backup: undefined, error: "", unreadable: [] };
+}
+
+export const VerifyProgress: MessageFns<VerifyProgress> = {
+  encode(message: VerifyProgress, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.bytes !== 0) {
+      writer.uint32(8).uint64(message.bytes);
+    }
+    if (message.backup !== undefined) {
+      BackupInfo.encode(message.backup, writer.uint32(18).fork()).join();
+    }
+    if (message.error !== "") {
+      writer.uint32(26).string(message.error);
+    }
+    for (const v of message.unreadable) {
+      writer.uint32(34).string(v!);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): VerifyProgress {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseVerifyProgress();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 8) {
+              break;
+            }
+
+            message.bytes = longToNumber(reader.uint64());
+            continue;
+          }
+          case 2: {
+            if (tag !== 18) {
+              break;
+            }
+
+            message.backup = BackupInfo.decode(reader, reader.uint32());
+            continue;
+          }
+          case 3: {
+            if (tag !== 26) {
+              break;
+            }
+
+            message.error = reader.string();
+            continue;
+          }
+          case 4: {
+            if (tag !== 34) {
+              break;
+            }
+
+            message.unreadable.push(reader.string());
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  fromJSON(object: any): VerifyProgress {
+    return {
+      bytes: isSet(object.bytes) ? globalThis.Number(object.bytes) : 0,
+      backup: isSet(object.backup) ? BackupInfo.fromJSON(object.backup) : undefined,
+      error: isSet(object.error) ? globalThis.String(object.error) : "",
+      unreadable: globalThis.Array.isArray(object?.unreadable)
+        ? object.unreadable.map((e: any) => globalThis.String(e))
+        : [],
+    };
+  },
+
+  toJSON(message: VerifyProgress): unknown {
+    const obj: any = {};
+    if (message.bytes !== 0) {
+      obj.bytes = Math.round(message.bytes);
+    }
+    if (message.backup !== undefined) {
+      obj.backup = BackupInfo.toJSON(message.backup);
+    }
+    if (message.error !== "") {
+      obj.error = message.error;
+    }
+    if (message.unreadable?.length) {
+      obj.unreadable = message.unreadable;
+    }
+    return obj;
+  },
+
+  create(base?: DeepPartial<VerifyProgress>): VerifyProgress {
+    return VerifyProgress.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<VerifyProgress>): VerifyProgress {
+    const message = createBaseVerifyProgress();
+    message.bytes = object.bytes ?? 0;
+    message.backup = (object.backup !== undefined && object.backup !== null)
+      ? BackupInfo.fromPartial(object.backup)
+      : undefined;
+    message.error = object.error ?? "";
+    message.unreadable = object.unreadable?.map((e) => e) || [];
+    return message;
+  },
+};
+
+function createBaseScheduleVerificationRequest(): ScheduleVerificationRequest {
+  return { everySeconds: 0 };
+}
+
+export const ScheduleVerificationRequest: MessageFns<ScheduleVerificationRequest> = {
+  encode(message: ScheduleVerificationRequest, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.everySeconds !== 0) {
+      writer.uint32(8).uint32(message.everySeconds);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): ScheduleVerificationRequest {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseScheduleVerificationRequest();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 8) {
+              break;
+            }
+
+            message.everySeconds = reader.uint32();
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  fromJSON(object: any): ScheduleVerificationRequest {
+    return {
+      everySeconds: isSet(object.everySeconds)
+        ? globalThis.Number(object.everySeconds)
+        : isSet(object.every_seconds)
+        ? globalThis.Number(object.every_seconds)
+        : 0,
+    };
+  },
+
+  toJSON(message: ScheduleVerificationRequest): unknown {
+    const obj: any = {};
+    if (message.everySeconds !== 0) {
+      obj.everySeconds = Math.round(message.everySeconds);
+    }
+    return obj;
+  },
+
+  create(base?: DeepPartial<ScheduleVerificationRequest>): ScheduleVerificationRequest {
+    return ScheduleVerificationRequest.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<ScheduleVerificationRequest>): ScheduleVerificationRequest {
+    const message = createBaseScheduleVerificationRequest();
+    message.everySeconds = object.everySeconds ?? 0;
+    return message;
+  },
+};
+
+function createBaseScheduleVerificationResponse(): ScheduleVerificationResponse {
+  return {};
+}
+
+export const ScheduleVerificationResponse: MessageFns<ScheduleVerificationResponse> = {
+  encode(_: ScheduleVerificationResponse, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): ScheduleVerificationResponse {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseScheduleVerificationResponse();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  fromJSON(_: any): ScheduleVerificationResponse {
+    return {};
+  },
+
+  toJSON(_: ScheduleVerificationResponse): unknown {
+    const obj: any = {};
+    return obj;
+  },
+
+  create(base?: DeepPartial<ScheduleVerificationResponse>): ScheduleVerificationResponse {
+    return ScheduleVerificationResponse.fromPartial(base ?? {});
+  },
+  fromPartial(_: DeepPartial<ScheduleVerificationResponse>): ScheduleVerificationResponse {
+    const message = createBaseScheduleVerificationResponse();
     return message;
   },
 };
@@ -2218,6 +3454,10 @@ function longToNumber(int64: { toString(): string }): number {
     throw new globalThis.Error("Value is smaller than Number.MIN_SAFE_INTEGER");
   }
   return num;
+}
+
+function isObject(value: any): boolean {
+  return typeof value === "object" && value !== null;
 }
 
 function isSet(value: any): boolean {

@@ -16,7 +16,7 @@ import {
   HookAdvanced,
   HookPosition,
 } from "./access.ts";
-import { BackupEnded, ContainerReverted, LastBackup } from "./backup.ts";
+import { BackupEnded, BackupHealth, BackupHealthNoted, ContainerReverted, LastBackup } from "./backup.ts";
 import {
   Checkpoint,
   CheckpointFailed,
@@ -557,6 +557,7 @@ export interface Command {
     | { $case: "secretSet"; value: SecretSet }
     | { $case: "secretRemoved"; value: SecretRemoved }
     | { $case: "verifyMovesSet"; value: VerifyMovesSet }
+    | { $case: "backupHealthNoted"; value: BackupHealthNoted }
     | undefined;
   /**
    * Id of the client's request that this command belongs to. A second command with the same request changes
@@ -1207,6 +1208,7 @@ export interface State {
    * An image that has lost its name stays under its digest until an ImageRemoved, because the log does not know which
    * kept files need it. The first command with this field turns that on.
    */
+  backupHealth?: BackupHealth | undefined;
   keepsImages?: boolean | undefined;
 }
 
@@ -2083,6 +2085,9 @@ export const Command: MessageFns<Command> = {
       case "verifyMovesSet":
         VerifyMovesSet.encode(message.command.value, writer.uint32(3842).fork()).join();
         break;
+      case "backupHealthNoted":
+        BackupHealthNoted.encode(message.command.value, writer.uint32(4002).fork()).join();
+        break;
     }
     if (message.requestId !== undefined) {
       writer.uint32(802).string(message.requestId);
@@ -2860,6 +2865,14 @@ export const Command: MessageFns<Command> = {
             message.command = { $case: "verifyMovesSet", value: VerifyMovesSet.decode(reader, reader.uint32()) };
             continue;
           }
+          case 500: {
+            if (tag !== 4002) {
+              break;
+            }
+
+            message.command = { $case: "backupHealthNoted", value: BackupHealthNoted.decode(reader, reader.uint32()) };
+            continue;
+          }
           case 100: {
             if (tag !== 802) {
               break;
@@ -3267,6 +3280,10 @@ export const Command: MessageFns<Command> = {
         ? { $case: "verifyMovesSet", value: VerifyMovesSet.fromJSON(object.verifyMovesSet) }
         : isSet(object.verify_moves_set)
         ? { $case: "verifyMovesSet", value: VerifyMovesSet.fromJSON(object.verify_moves_set) }
+        : isSet(object.backupHealthNoted)
+        ? { $case: "backupHealthNoted", value: BackupHealthNoted.fromJSON(object.backupHealthNoted) }
+        : isSet(object.backup_health_noted)
+        ? { $case: "backupHealthNoted", value: BackupHealthNoted.fromJSON(object.backup_health_noted) }
         : undefined,
       requestId: isSet(object.requestId)
         ? globalThis.String(object.requestId)
@@ -3457,6 +3474,8 @@ export const Command: MessageFns<Command> = {
       obj.secretRemoved = SecretRemoved.toJSON(message.command.value);
     } else if (message.command?.$case === "verifyMovesSet") {
       obj.verifyMovesSet = VerifyMovesSet.toJSON(message.command.value);
+    } else if (message.command?.$case === "backupHealthNoted") {
+      obj.backupHealthNoted = BackupHealthNoted.toJSON(message.command.value);
     }
     if (message.requestId !== undefined) {
       obj.requestId = message.requestId;
@@ -4046,6 +4065,12 @@ export const Command: MessageFns<Command> = {
       case "verifyMovesSet": {
         if (object.command?.value !== undefined && object.command?.value !== null) {
           message.command = { $case: "verifyMovesSet", value: VerifyMovesSet.fromPartial(object.command.value) };
+        }
+        break;
+      }
+      case "backupHealthNoted": {
+        if (object.command?.value !== undefined && object.command?.value !== null) {
+          message.command = { $case: "backupHealthNoted", value: BackupHealthNoted.fromPartial(object.command.value) };
         }
         break;
       }
@@ -11333,6 +11358,7 @@ function createBaseState(): State {
     hooks: {},
     secrets: {},
     verifyMoves: undefined,
+    backupHealth: undefined,
     keepsImages: undefined,
   };
 }
@@ -11444,6 +11470,9 @@ export const State: MessageFns<State> = {
     });
     if (message.verifyMoves !== undefined) {
       writer.uint32(3840).bool(message.verifyMoves);
+    }
+    if (message.backupHealth !== undefined) {
+      BackupHealth.encode(message.backupHealth, writer.uint32(4002).fork()).join();
     }
     if (message.keepsImages !== undefined) {
       writer.uint32(4160).bool(message.keepsImages);
@@ -11792,6 +11821,14 @@ export const State: MessageFns<State> = {
             }
 
             message.verifyMoves = reader.bool();
+            continue;
+          }
+          case 500: {
+            if (tag !== 4002) {
+              break;
+            }
+
+            message.backupHealth = BackupHealth.decode(reader, reader.uint32());
             continue;
           }
           case 520: {
@@ -12145,6 +12182,11 @@ export const State: MessageFns<State> = {
         : isSet(object.verify_moves)
         ? globalThis.Boolean(object.verify_moves)
         : undefined,
+      backupHealth: isSet(object.backupHealth)
+        ? BackupHealth.fromJSON(object.backupHealth)
+        : isSet(object.backup_health)
+        ? BackupHealth.fromJSON(object.backup_health)
+        : undefined,
       keepsImages: isSet(object.keepsImages)
         ? globalThis.Boolean(object.keepsImages)
         : isSet(object.keeps_images)
@@ -12353,6 +12395,9 @@ export const State: MessageFns<State> = {
     if (message.verifyMoves !== undefined) {
       obj.verifyMoves = message.verifyMoves;
     }
+    if (message.backupHealth !== undefined) {
+      obj.backupHealth = BackupHealth.toJSON(message.backupHealth);
+    }
     if (message.keepsImages !== undefined) {
       obj.keepsImages = message.keepsImages;
     }
@@ -12536,6 +12581,9 @@ export const State: MessageFns<State> = {
       {},
     );
     message.verifyMoves = object.verifyMoves ?? undefined;
+    message.backupHealth = (object.backupHealth !== undefined && object.backupHealth !== null)
+      ? BackupHealth.fromPartial(object.backupHealth)
+      : undefined;
     message.keepsImages = object.keepsImages ?? undefined;
     return message;
   },

@@ -1,0 +1,92 @@
+/** Restores a backup without running it, and compares the result with the backup. */
+
+import { createHash } from "node:crypto";
+import { isVolume } from "../../../proto/contract/volumes.ts";
+import { type TarMember, TarScanner } from "../image/tar-members.ts";
+import type { Copying } from "../service/snapshots.ts";
+import { volumePart } from "./catalog.ts";
+import type { BackupReader } from "./parts.ts";
+import { Damage } from "./repository.ts";
+import { withImageOf } from "./restore.ts";
+
+/** The volume stays an unfinished import, so nobody can use or read it. */
+const SCRATCH = /^verify-[0-9a-f]{12}$/;
+
+/** Describes a member without what depends on the run of tar, such as the name under which it files a sparse file. */
+function described({ block, link, name, pax, sparse, type }: TarMember): string {
+  const attributes = Object.entries(pax).filter(([key]) => /^(SCHILY\.|[ug]id$|mtime$)/.test(key));
+  const [modeAndOwner, mtime] = [block.toString("latin1", 100, 124), block.toString("latin1", 136, 148)];
+  const device = block.toString("latin1", 329, 345);
+  return JSON.stringify([
+    name,
+    type,
+    link,
+    modeAndOwner,
+    mtime,
+    device,
+    sparse,
+    attributes.map(String).sort(),
+  ]);
+}
+
+/** Sums up the names, attributes and contents of the files in a tar. */
+export class FilesSum {
+  readonly #hash = createHash("sha256");
+  readonly #scanner = new TarScanner(Infinity);
+
+  add(chunk: Buffer): void {
+    for (const { isContent, member, raw } of this.#scanner.push(chunk))
+      if (member !== undefined) this.#hash.update(described(member));
+      else if (isContent || raw.some((byte) => byte !== 0)) this.#hash.update(raw);
+  }
+
+  end(): string {
+    return this.#hash.update(this.#scanner.rest()).digest("hex");
+  }
+}
+
+/** Removes the volumes of verifications, also those of a leader that died. No verification may be running. */
+export async function removeScratch({ scheduler, volumes }: Copying): Promise<void> {
+  for (const { importing, name } of Object.values(scheduler.state().volumes))
+    if (importing && SCRATCH.test(name)) await volumes.remove(name);
+}
+
+/** Throws unless the backup is intact. `reader.damage` then says whether the backup is at fault. */
+export async function verifyBackup(
+  copying: Copying,
+  reader: BackupReader,
+  signal: AbortSignal,
+): Promise<void> {
+  const spec = await reader.spec();
+  await withImageOf(copying, reader, `restored/${spec.name}`, () => Promise.resolve(), signal);
+  await removeScratch(copying);
+  for (const mount of spec.volumes.filter(isVolume)) {
+    const [stored, restored] = [new FilesSum(), new FilesSum()];
+    async function* tar(): AsyncGenerator<Buffer> {
+      for await (const bytes of reader.part(volumePart(mount))) {
+        stored.add(bytes);
+        yield bytes;
+      }
+    }
+    const request = {
+      name: `verify-${reader.id}`,
+      sizeBytes: mount.sizeBytes,
+      copies: 1,
+      node: "",
+      project: "",
+    };
+    try {
+      for await (const { data } of copying.volumes.roundTrip(request, tar(), signal)) {
+        signal.throwIfAborted();
+        restored.add(data);
+      }
+    } finally {
+      await removeScratch(copying).catch(() => undefined); // the leader looks for what stays
+    }
+    if (stored.end() !== restored.end())
+      throw (reader.damage = new Damage(
+        reader.id,
+        `the restored files of ${mount.name} differ from the backup's`,
+      ));
+  }
+}
