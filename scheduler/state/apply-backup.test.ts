@@ -2,7 +2,7 @@ import { expect, test } from "vitest";
 import { identityOf } from "../../proto/contract/backups.ts";
 import { BackupSeries } from "../../proto/gen/godwit/v1/backup.ts";
 import { AllocationState, DesiredState } from "../../proto/gen/godwit/v1/log.ts";
-import { backupWarnings, nextBackup } from "../plan/backups.ts";
+import { backupHappenings, backupWarnings, dueVerification, isNews, nextBackup } from "../plan/backups.ts";
 import { command } from "../plan/command.ts";
 import { Drive, idOf } from "../testing/drive.ts";
 import { digestOf, sampleImage } from "../testing/sample.ts";
@@ -91,4 +91,32 @@ test("a container's backups get another identity whenever its files are replaced
     seen.push(backUp(), backUp());
   }
   expect(seen).toEqual([1, 1, 2, 2, 3, 3].map((epoch) => `${containerId}.${epoch}`));
+});
+
+test("verifications keep their schedule, and damage is reported once and warned of until it is gone", () => {
+  const drive = new Drive("n1");
+  const isDueAfter = (hours: number): boolean =>
+    dueVerification(drive.cluster, drive.atMs + hours * HOUR_MS) !== undefined;
+  expect(isDueAfter(999)).toBe(false);
+  drive.must(command("backupHealthNoted", { verifyEverySeconds: 24 * 3_600 }));
+  expect(isDueAfter(0)).toBe(true);
+  drive.must(command("backupHealthNoted", { round: { endedAtMs: 0, intact: 0, error: "no room" } }));
+  expect([isDueAfter(0.5), isDueAfter(2)]).toEqual([false, true]);
+  expect(backupWarnings(drive.cluster)).toEqual(["not all backups could be verified: no room"]);
+  drive.must(command("backupHealthNoted", { round: { endedAtMs: 0, intact: 1, error: "" } }));
+  expect([isDueAfter(23), isDueAfter(25)]).toEqual([false, true]);
+
+  const damage = { backups: [{ id: "b1", container: "db", reason: "bad" }], unreadable: [] };
+  const found = command("backupHealthNoted", { damage });
+  expect(backupHappenings(drive.cluster, found.command)).toEqual([
+    { kind: "backup.damaged", subject: "db", message: "b1: bad" },
+  ]);
+  drive.must(found);
+  expect([isNews(drive.cluster, { damage }), backupHappenings(drive.cluster, found.command)]).toEqual([
+    false,
+    [],
+  ]);
+  expect(backupWarnings(drive.cluster)).toEqual(["these backups are damaged: b1 of db"]);
+  drive.must(command("backupHealthNoted", { damage: { backups: [], unreadable: [] } }));
+  expect(backupWarnings(drive.cluster)).toEqual([]);
 });
