@@ -11,6 +11,7 @@ import { VolumeRole } from "../../proto/gen/godwit/v1/volume.ts";
 import type { AgentContext } from "../agent-context.ts";
 import { unmountAndRemove } from "../native/remove-tree.ts";
 import { volumesOf } from "../volumes/moving-volumes.ts";
+import { lendLayer } from "../volumes/root-volume.ts";
 import { checkNewSnapshot } from "../volumes/user-snapshots.ts";
 import { tarOfVolume } from "../volumes/volume-tar.ts";
 import { type Committable, committedLayer } from "./committed-layer.ts";
@@ -42,7 +43,10 @@ export function serveLayers(
       };
       // Writing out what is cached takes longer than the snapshot itself, and needs no freeze.
       for (const { files } of volumes) await files.sync();
-      yield* committedLayer(container, `${folder}/${session}`, signal, whileFrozen);
+      // With a snapshot, a layer that is in a volume is saved as that volume, and the image gets an empty one.
+      await using lent = snapshot === "" ? await lendLayer(host, container.record.spec) : undefined;
+      const { upper } = lent ?? container;
+      yield* committedLayer({ ...container, upper }, `${folder}/${session}`, signal, whileFrozen);
     }, warn),
   );
   const serve = async (message: Msg): Promise<void> => {

@@ -3,7 +3,7 @@
 import { mkdirSync } from "node:fs";
 
 import { GodwitError } from "../../proto/contract/error.ts";
-import { isVolume } from "../../proto/contract/volumes.ts";
+import { isRootVolume, isVolume } from "../../proto/contract/volumes.ts";
 import type { ContainerSpec, VolumeMount } from "../../proto/gen/godwit/v1/spec.ts";
 import { VolumeRole } from "../../proto/gen/godwit/v1/volume.ts";
 import type { AgentContext } from "../agent-context.ts";
@@ -32,21 +32,26 @@ export function prepareVolumeFolders({ paths, spec }: Container): void {
   }
 }
 
+/** Notes that the volume is mounted at `target` from now on. Throws if another container still has it. */
+export function claim(volume: LocalVolume, target: string): void {
+  if (volume.isInUse(target))
+    throw new GodwitError(
+      "unavailable",
+      `the volume ${volume.order.name} is still mounted in a container that is being removed`,
+    );
+  if (volume.notes?.mountedAt !== target) volume.note({ mountedAt: target });
+}
+
 /** The container's root file system must be mounted, and nothing of it may run. */
 export async function mountVolumes(host: AgentContext, container: Container): Promise<void> {
   for (const [index, wanted] of container.spec.volumes.entries()) {
-    if (!isVolume(wanted)) continue;
+    if (!isVolume(wanted) || isRootVolume(wanted)) continue;
     const target = volumeFolder(container.paths, index);
     await unmountBelow(target);
     mkdirSync(target, { recursive: true });
     const volume = host.volumes.find(wanted, VolumeRole.HOME, VolumeRole.ARRIVING);
     await volume.change(async () => {
-      if (volume.isInUse(target))
-        throw new GodwitError(
-          "unavailable",
-          `the volume ${wanted.name} is still mounted in a container that is being removed`,
-        );
-      if (volume.notes?.mountedAt !== target) volume.note({ mountedAt: target });
+      claim(volume, target);
       bind(volume.files.live, { target, paths: container.paths, isGuest: isGuest(container.spec) });
       if (volume.notes?.isUnused === true) await fillFromImage(volume, wanted, target, container);
       if (volume.order.role === VolumeRole.HOME) await volume.enforce();

@@ -12,6 +12,8 @@ export const Feature = {
   volumes: "volumes",
   /** The agent lists kept volumes, and replicates volumes in groups and during moves. */
   keptVolumes: "kept-volumes",
+  /** The host has volumes, and the agent keeps a container's writable layer in one that is mounted at "/". */
+  rootVolumes: "root-volumes",
   secrets: "secrets",
   /** The agent resolves names that are a project's own; see full-names.ts. */
   ownNames: "project-names",

@@ -9,6 +9,37 @@ export const MOST_SNAPSHOTS = 64;
 
 export const isVolume = ({ folder }: Pick<VolumeMount, "folder">): boolean => folder === "";
 
+/** A volume at "/" holds the container's writable layer. */
+export const isRootVolume = (mount: Pick<VolumeMount, "folder" | "path">): boolean =>
+  isVolume(mount) && mount.path === "/";
+
+/** The folders at the top of such a volume. A system container's layer has other ids, and therefore another name. */
+export const RootFolder = {
+  layer: "layer",
+  systemLayer: "system-layer",
+  work: "work",
+  givenEtc: "given-etc",
+} as const;
+
+export const layerFolderOf = ({ sandbox }: Pick<ContainerSpec, "sandbox">): string =>
+  sandbox?.system === true ? RootFolder.systemLayer : RootFolder.layer;
+
+/** Finds the mount that holds the container's file at this absolute path, and the file's path in that mount. */
+export function mountOfPath(
+  spec: Pick<ContainerSpec, "sandbox" | "volumes">,
+  path: string,
+): { readonly mount: VolumeMount | undefined; readonly inner: string } {
+  const below = spec.volumes
+    .filter((mount) => `${path}/`.startsWith(`${mount.path}/`) && !isRootVolume(mount))
+    .sort((a, b) => b.path.length - a.path.length)[0];
+  if (below !== undefined) return { mount: below, inner: path.slice(below.path.length) };
+  const root = spec.volumes.find(isRootVolume);
+  return { mount: root, inner: root === undefined ? path : `/${layerFolderOf(spec)}${path}` };
+}
+
+export const hasRootVolume = ({ volumes }: Pick<ContainerSpec, "volumes">): boolean =>
+  volumes.some(isRootVolume);
+
 /** Returns the entry of NodeInfo.features by which a host says that it has this storage. */
 export const storageFeature = (name: string): string => `storage:${name}`;
 
@@ -16,7 +47,13 @@ export const storageFeature = (name: string): string => `storage:${name}`;
 export const fencedStorageFeature = (name: string): string => `fenced-storage:${name}`;
 
 export const featuresOfMounts = (mounts: ContainerSpec["volumes"] = []): string[] =>
-  mounts.map((mount) => (isVolume(mount) ? Feature.volumes : storageFeature(mount.name)));
+  mounts.map((mount) =>
+    isRootVolume(mount)
+      ? Feature.rootVolumes
+      : isVolume(mount)
+        ? Feature.volumes
+        : storageFeature(mount.name),
+  );
 
 interface User {
   readonly service: string;

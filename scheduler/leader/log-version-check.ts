@@ -7,6 +7,7 @@ import { GodwitError } from "../../proto/contract/error.ts";
 import { isNewerPort } from "../../proto/contract/network.ts";
 import { RATES } from "../../proto/contract/rates.ts";
 import { Feature } from "../../proto/contract/sandbox.ts";
+import { hasRootVolume } from "../../proto/contract/volumes.ts";
 import type { Command, NodeInfo } from "../../proto/gen/godwit/v1/log.ts";
 import { type ContainerSpec, type Image, Networking, Platform } from "../../proto/gen/godwit/v1/spec.ts";
 import { constraintText, needsOperatorLabel } from "../model/labels.ts";
@@ -39,6 +40,7 @@ export const SINCE = {
   checkedBalancing: 13,
   checkedRoom: 13,
   platforms: 14,
+  rootVolumes: 14,
   verification: 14,
   storageFences: 14,
   stoppedMoves: 14,
@@ -101,6 +103,7 @@ export const checkKnownToAll = (
 ): void => {
   if (hostname !== "") checkUpgraded(logVersion, SINCE.hostNames);
   if (volumes.length > 0) checkUpgraded(logVersion, SINCE.volumes);
+  if (hasRootVolume({ volumes })) checkUpgraded(logVersion, SINCE.rootVolumes);
   if (rest.networking !== undefined || rest.ports?.some(isNewerPort))
     checkUpgraded(logVersion, SINCE.networks);
   const { allow = [], networks = [] } = rest.networking ?? {};

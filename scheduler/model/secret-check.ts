@@ -1,6 +1,7 @@
 /** Checks how a container mounts secrets and configuration files; part of spec-check.ts. */
 
 import { checkSecretName, kindOf, MOST_SECRET_MOUNTS, secretFolders } from "../../proto/contract/secrets.ts";
+import { isRootVolume } from "../../proto/contract/volumes.ts";
 import type { ContainerSpec } from "../../proto/gen/godwit/v1/spec.ts";
 import { invalid } from "./invalid.ts";
 import { checkList, checkMountPoint } from "./sandbox-check.ts";
@@ -22,7 +23,7 @@ export const checkSecretMounts = ({ sandbox, secrets, volumes }: ContainerSpec):
   );
   const folders = secretFolders(secrets);
   const inMemory = (sandbox?.tmpfs ?? []).map(({ path }) => path);
-  const ofVolumes = volumes.map(({ path }) => path);
+  const ofVolumes = volumes.filter((mount) => !isRootVolume(mount)).map(({ path }) => path);
   for (const folder of folders) {
     const other =
       [...inMemory, ...ofVolumes].find((path) => isWithin(path, folder)) ??

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import * as fc from "fast-check";
-import type { ContainerSpec } from "../../proto/gen/godwit/v1/spec.ts";
+import { type ContainerSpec, Sandbox, VolumeMount } from "../../proto/gen/godwit/v1/spec.ts";
 import { GodwitError } from "../../proto/contract/error.ts";
 import { sampleImage, sampleSpec } from "../testing/sample.ts";
 import { isIpv4 } from "../../proto/contract/ipv4.ts";
@@ -11,8 +11,18 @@ import { checkImage, checkSpec } from "./spec-check.ts";
 const limits = (rest: object): Partial<ContainerSpec> => ({
   limits: { memoryBytes: 0, cpuMillis: 0, pids: 0, diskBytes: 0, ...rest },
 });
+const root = VolumeMount.create({ name: "sys", path: "/" });
 
 test.each<[string, Partial<ContainerSpec>, RegExp]>([
+  ["two volumes at /", { volumes: [root, { ...root, name: "other" }] }, /both sys and other/],
+  ["shared storage at /", { volumes: [{ ...root, folder: "/srv" }] }, /only a volume can hold/],
+  ["a read-only volume at /", { volumes: [{ ...root, readOnly: true }] }, /leave out ":ro"/],
+  [
+    "--read-only with a volume at /",
+    { volumes: [root], sandbox: Sandbox.create({ readOnly: true }) },
+    /--read-only/,
+  ],
+  ["--disk with a volume at /", { volumes: [root], ...limits({ diskBytes: 2 ** 30 }) }, /leave out --disk/],
   ["no name", { name: "" }, /not a valid container name/],
   ["capitals", { name: "Web" }, /not a valid container name/],
   ["a dot", { name: "a.b" }, /not a valid container name/],

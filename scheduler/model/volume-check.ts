@@ -1,7 +1,7 @@
 /** Checks the settings of volumes, and how a container mounts them. */
 
 import { isFullName } from "../../proto/contract/full-names.ts";
-import { isVolume } from "../../proto/contract/volumes.ts";
+import { isRootVolume, isVolume } from "../../proto/contract/volumes.ts";
 import type { ContainerSpec, VolumeMount } from "../../proto/gen/godwit/v1/spec.ts";
 import type { Volume } from "../../proto/gen/godwit/v1/volume.ts";
 import { invalid, quoted } from "./invalid.ts";
@@ -34,7 +34,9 @@ export const checkVolumeSettings = ({ copies, sizeBytes }: Pick<Volume, "copies"
 const checkMount = (mount: VolumeMount): void => {
   const { copies, folder, name, path, sizeBytes } = mount;
   checkVolumeName(name);
-  checkMountPoint(path, name, "/data");
+  if (path !== "/") checkMountPoint(path, name, "/data");
+  else if (!isVolume(mount))
+    throw invalid(`cannot mount the storage ${name} at /: only a volume can hold a container's own files`);
   if (sizeBytes === 0 && copies === 0 && (isVolume(mount) || folder === "/" || isPlainPath(folder))) return;
   if (isVolume(mount)) return checkVolumeSettings({ sizeBytes, copies: copies || 1 });
   throw invalid(
@@ -44,11 +46,23 @@ const checkMount = (mount: VolumeMount): void => {
   );
 };
 
+const checkRootVolume = ({ limits, sandbox, volumes }: ContainerSpec): void => {
+  const [root, second] = volumes.filter(isRootVolume);
+  if (root === undefined) return;
+  if (second !== undefined) throw invalid(`cannot mount both ${root.name} and ${second.name} at /`);
+  const holds = `the volume ${root.name} at / holds what the container writes`;
+  if (root.readOnly) throw invalid(`${holds}: leave out ":ro"`);
+  if (sandbox?.readOnly === true) throw invalid(`${holds}: leave out --read-only`);
+  if (limits?.diskBytes) throw invalid(`${holds}, and its size is the limit: leave out --disk`);
+};
+
 /** @throws GodwitError `invalid` with what is wrong */
-export const checkVolumeMounts = ({ checkpointEverySeconds, sandbox, volumes }: ContainerSpec): void => {
+export const checkVolumeMounts = (spec: ContainerSpec): void => {
+  const { checkpointEverySeconds, sandbox, volumes } = spec;
   if (volumes.length === 0) return;
   if (volumes.length > MOST_MOUNTS) throw invalid(`a container can have at most ${MOST_MOUNTS} volumes`);
   volumes.forEach(checkMount);
+  checkRootVolume(spec);
   checkList(
     volumes.filter(isVolume).map(({ name }) => name),
     "volumes",
@@ -57,8 +71,9 @@ export const checkVolumeMounts = ({ checkpointEverySeconds, sandbox, volumes }: 
     ...(sandbox?.tmpfs ?? []).map(({ path }) => path),
     ...(sandbox?.system === true ? ["/run", "/tmp"] : []),
   ];
-  for (const [at, { name, path }] of volumes.entries()) {
-    const others = [...inMemory, ...volumes.slice(0, at).map((one) => one.path)];
+  const below = volumes.filter((mount) => !isRootVolume(mount));
+  for (const [at, { name, path }] of below.entries()) {
+    const others = [...inMemory, ...below.slice(0, at).map((one) => one.path)];
     const other = others.find((one) => isWithin(path, one) || isWithin(one, path));
     if (other !== undefined)
       throw invalid(`cannot mount ${name} at ${path}: it overlaps the mount at ${other}`);

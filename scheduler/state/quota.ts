@@ -1,6 +1,7 @@
 /** Limits on what all containers of a project may use together. Pure functions. */
 
 import { DEFAULT_PROJECT } from "../../proto/contract/rights.ts";
+import { hasRootVolume } from "../../proto/contract/volumes.ts";
 import { RATES } from "../../proto/contract/rates.ts";
 import type { Project } from "../../proto/gen/godwit/v1/log.ts";
 import type { ContainerSpec } from "../../proto/gen/godwit/v1/spec.ts";
@@ -55,6 +56,8 @@ export const quotaCheck = (cluster: Cluster, spec: ContainerSpec, replaced?: Con
   for (const { of, text, what, flag } of MEASURES) {
     const [used = 0, most = 0] = [use[of], limits[of]];
     if (most === 0) continue;
+    // The size of its root volume is such a container's limit, and counts as that of any volume.
+    if (of === "diskBytes" && hasRootVolume(spec)) continue;
     const wanted = spec.limits?.[of] ?? 0;
     const more = wanted - (replaced?.limits?.[of] ?? 0);
     if (wanted === 0 && (replaced === undefined || more < 0))

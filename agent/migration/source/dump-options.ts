@@ -40,7 +40,8 @@ export function providedIn(runtime: ContainerRuntime, spec: ContainerSpec, initP
       destination: path,
       folder: volumeFolder(runtime.paths, index),
     }));
-    checkUnreplaced([...memoryMountsOf(spec, runtime.paths), ...volumes], initPid);
+    const belowRoot = volumes.filter(({ destination }) => destination !== "/");
+    checkUnreplaced([...memoryMountsOf(spec, runtime.paths), ...belowRoot], initPid);
   }
   const masked = MASKED_PATHS.filter((path) => statOf(`/proc/${initPid}/root${path}`) !== undefined);
   const bootId = bootIdOf(runtime.paths) === undefined ? [] : [BOOT_ID];

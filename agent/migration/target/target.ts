@@ -6,6 +6,7 @@ import { rm } from "node:fs/promises";
 import { GodwitError } from "../../../proto/contract/error.ts";
 import { platformDifference } from "../../../proto/contract/platform.ts";
 import { diskQuotaOf } from "../../../proto/contract/rates.ts";
+import { hasRootVolume } from "../../../proto/contract/volumes.ts";
 import { MigrationPhase, type MigrationOrder } from "../../../proto/gen/godwit/v1/agent.ts";
 import { MigrationMode } from "../../../proto/gen/godwit/v1/spec.ts";
 import { CheckpointDescription } from "../../../proto/gen/godwit/v1/stream.ts";
@@ -24,7 +25,7 @@ import { checkInside } from "../../runtime/guest/namespaces.ts";
 import { fitMemoryMounts } from "../../runtime/container/memory-mounts.ts";
 import { reachablePath, shareDump } from "../../runtime/guest/staging.ts";
 import { isGuest } from "../../model/guest.ts";
-import type { ContainerRuntime } from "../../runtime/container/runtime.ts";
+import { type ContainerRuntime, userOf } from "../../runtime/container/runtime.ts";
 import type { AgentContext } from "../../agent-context.ts";
 import { learnArrival } from "../../model/move-costs.ts";
 import type { ContainerRecord, FollowingMemory, InitProcess, RecordStatus } from "../../model/record.ts";
@@ -109,7 +110,8 @@ export async function receiveFromSource(inputs: TargetInputs, order: MigrationOr
     offersPages: loan !== undefined && !isPostcopy,
   });
   using offer = loan === undefined || isPostcopy ? undefined : new Offer(host, order, loan.memory, signal);
-  const mountRootfs = await runtime.prepareRootfs(record, signal);
+  // A volume's files are in place only when the stream has ended.
+  const mountRootfs = hasRootVolume(record.spec) ? undefined : await runtime.prepareRootfs(record, signal);
   let isMounted = false;
   using blackout = new DisposableStack();
   preparation[Symbol.dispose]();
@@ -127,8 +129,8 @@ export async function receiveFromSource(inputs: TargetInputs, order: MigrationOr
       },
       packet: (packet) => hold.take(packet),
       filesComplete: () => {
-        mountRootfs();
-        isMounted = true;
+        mountRootfs?.();
+        isMounted = mountRootfs !== undefined;
       },
     },
   );
@@ -319,6 +321,8 @@ export class RestorePlace implements AsyncDisposable {
     const { host, runtime, record, migrationId, progress } = inputs;
     progress.beginTrace(receivedAt);
     if (isMounted !== true) await runtime.mountRootfs(record, inputs.signal);
+    if (hasRootVolume(record.spec) && !isGuest(record.spec))
+      this.#pipes.giveTo(userOf(record, runtime.paths.rootfs).uid);
     await runtime.mountVolumes(record);
     fitMemoryMounts(record.spec, runtime.paths);
     progress.stepDone("list the pages, record the arrival, and mount");

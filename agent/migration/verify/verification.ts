@@ -7,7 +7,7 @@ import { readFileSync } from "node:fs";
 
 import { GodwitError } from "../../../proto/contract/error.ts";
 import { VERIFICATION_FAILED } from "../../../proto/contract/verification.ts";
-import { isVolume } from "../../../proto/contract/volumes.ts";
+import { isRootVolume, isVolume } from "../../../proto/contract/volumes.ts";
 import type { ContainerSpec } from "../../../proto/gen/godwit/v1/spec.ts";
 import type { Digests, FileDigest, ProcessDigest } from "../../../proto/gen/godwit/v1/stream.ts";
 import { fieldsOf, imageEntries } from "../../criu/dump-files/image-entries.ts";
@@ -15,6 +15,7 @@ import { kernelRanges } from "../../criu/dump-files/pagemap-image.ts";
 import { innerId, readText } from "../../native/proc.ts";
 import { memoryMountsOf } from "../../runtime/container/memory-mounts.ts";
 import { type ContainerPaths, volumeFolder } from "../../runtime/container/paths.ts";
+import { layerInVolume } from "../../volumes/root-volume.ts";
 import { fileDifference, memoryDifference } from "./differences.ts";
 import { digestFiles } from "./file-digests.ts";
 import { MemoryDigester } from "./memory-digests.ts";
@@ -69,9 +70,10 @@ function filesOf({ paths, signal, spec }: Verified): Promise<FileDigest[]> {
     place: destination,
   }));
   const volumes = spec.volumes.flatMap((mount, index) =>
-    isVolume(mount) ? { folder: volumeFolder(paths, index), place: mount.path } : [],
+    isVolume(mount) && !isRootVolume(mount) ? { folder: volumeFolder(paths, index), place: mount.path } : [],
   );
-  return digestFiles([{ folder: paths.upper, place: "" }, ...inMemory, ...volumes], signal);
+  const { upper } = layerInVolume(spec, paths) ?? paths;
+  return digestFiles([{ folder: upper, place: "" }, ...inMemory, ...volumes], signal);
 }
 
 async function memoryOf(

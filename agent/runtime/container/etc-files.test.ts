@@ -14,7 +14,7 @@ import { join } from "node:path";
 import { afterEach, beforeEach, expect, test } from "vitest";
 
 import { ContainerSpec } from "../../../proto/gen/godwit/v1/spec.ts";
-import { etcFiles, fillEtc, removeUnchangedEtc } from "./etc-files.ts";
+import { etcFiles, fillEtc, removeUnchangedEtc, takeOverEtc } from "./etc-files.ts";
 
 const identity = {
   address: "10.80.0.7/16",
@@ -64,6 +64,20 @@ test("an image's files give way to the container's own identity, but not those t
   fillEtc(root, { ...identity, spec: ContainerSpec.create({ name: "db", sandbox: {} }) }, `${root}/upper`);
   expect(read("hosts")).toBe(`${etcFiles(identity).get("hosts")}10.0.0.1 mine\n`);
   expect(read("machine-id")).toBe(etcFiles(identity).get("machine-id"));
+  expect(read("hostname")).toBe("chosen\n");
+});
+
+test("the next container on a layer gets its own identity, and keeps what users have written", () => {
+  const given = `${root}/given`;
+  mkdirSync(given);
+  takeOverEtc(root, identity, given);
+  fillEtc(root, identity);
+  writeFileSync(`${root}/etc/hosts`, `${read("hosts")}10.0.0.1 mine\n`);
+  writeFileSync(`${root}/etc/hostname`, "chosen\n");
+  const next = { address: "10.80.0.8/16", containerId: "cd", spec: ContainerSpec.create({ name: "next" }) };
+  takeOverEtc(root, next, given);
+  expect(read("hosts")).toBe(`${etcFiles(next).get("hosts")}10.0.0.1 mine\n`);
+  expect(read("machine-id")).toBe(etcFiles(next).get("machine-id"));
   expect(read("hostname")).toBe("chosen\n");
 });
 

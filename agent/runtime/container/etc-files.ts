@@ -71,6 +71,24 @@ export function fillEtc(rootfs: string, identity: Identity, upper = rootfs): voi
 }
 
 /**
+ * Replaces the lines that an earlier container was given, in a layer that has outlived it or was copied from it.
+ * Lines that were added below them stay, and so do files that were rewritten.
+ *
+ * @param given a folder that stays with the layer, and remembers those lines
+ */
+export function takeOverEtc(rootfs: string, identity: Identity, given: string): void {
+  const options = { owner: rootIdOf(identity.spec), replaces: true };
+  for (const [name, own] of etcFiles(identity)) {
+    const earlier = readInside(given, `/${name}`, LONGEST_BYTES)?.toString() ?? "";
+    if (earlier === own) continue;
+    const present = readInside(rootfs, `/etc/${name}`, LONGEST_BYTES)?.toString();
+    if (earlier !== "" && present?.startsWith(earlier) === true)
+      fillInside(rootfs, "/etc", name, own + present.slice(earlier.length), options);
+    fillInside(given, "/", name, own, options);
+  }
+}
+
+/**
  * Removes those files that nobody has changed from a writable layer that will be kept. They say nothing about
  * the container's work, and name the wrong container if another one gets the layer.
  */

@@ -1,6 +1,6 @@
 /** Makes the pipes between a container and the shim. */
 
-import { closeSync } from "node:fs";
+import { closeSync, fchownSync } from "node:fs";
 
 import { openPipe } from "../../native/sockets.ts";
 
@@ -19,6 +19,11 @@ export class OutputPipes implements Disposable {
     this.writeStdout = writeStdout;
     this.writeStderr = writeStderr;
     this.#readers = [readStdout, readStderr];
+  }
+
+  /** Lets this user open /dev/stdout and /dev/stderr. runc does so for the user that it starts a command as. */
+  giveTo(uid: number): void {
+    for (const descriptor of [this.writeStdout, this.writeStderr]) fchownSync(descriptor, uid, -1);
   }
 
   /** Returns the reading ends. The caller closes them. */

@@ -28,7 +28,7 @@ export interface ContainerPaths {
   /** File with its boot id; see boot-id.ts. */
   readonly bootId: string;
   readonly data: string;
-  /** These two change when the container gets a disk quota. */
+  /** These two change when the container gets a disk quota. They stay empty if it has a volume at "/". */
   readonly upper: string;
   readonly work: string;
   /** Root file system of the placeholder, whose cgroups and runc state a restored container takes over. */

@@ -60,7 +60,12 @@ export function providedMountsOf(spec: ContainerSpec, place: Place): ProvidedMou
     source: reachablePath(spec, place.paths, volumeFolder(place.paths, index)),
     options: ["nodev", ...(mount.readOnly ? ["ro"] : []), ...(isVolume(mount) ? [] : ["rbind"])],
   }));
-  return [...inMemory, ...volumes, ...ofLxcfs, ...cgroupMountsOf(spec, place)];
+  return [
+    ...inMemory,
+    ...volumes.filter(({ destination }) => destination !== "/"),
+    ...ofLxcfs,
+    ...cgroupMountsOf(spec, place),
+  ];
 }
 
 /** Makes the sources of the provided mounts. The container's mounts in memory must exist. */

@@ -20,6 +20,8 @@ export interface OverlayMount {
    * capabilities that the container lacks.
    */
   readonly allowsSetuid: boolean;
+  /** Turns off the features that tie a layer to the inodes of this host or to one image. Some kernels have them on. */
+  readonly isPortable?: boolean;
 }
 
 /**
@@ -38,14 +40,15 @@ export async function prepareOverlay(overlay: OverlayMount): Promise<() => void>
 /** mount(2) takes one page of options, which ends with a zero. That is enough for the paths of 38 layers. */
 const MAX_OPTION_BYTES = 4095;
 
-function mountNow({ allowsSetuid, lower, target, upper, work }: OverlayMount): void {
+function mountNow({ allowsSetuid, isPortable, lower, target, upper, work }: OverlayMount): void {
   // With layers on two file systems, files would otherwise have other device numbers than the overlay itself,
   // and those that inotify watches could not be found.
   const xino = statSync(upper).dev === statSync(lower[0] ?? upper).dev ? "off" : "on";
+  const features = isPortable === true ? ",index=off,metacopy=off,redirect_dir=off" : "";
   const mountWith = (folders: readonly string[]): void =>
     mount("overlay", target, "overlay", allowsSetuid ? MountFlag.none : MountFlag.noSuid, optionsOf(folders));
   const optionsOf = (folders: readonly string[]): string =>
-    `lowerdir=${folders.join(":")},upperdir=${upper},workdir=${work},xino=${xino}`;
+    `lowerdir=${folders.join(":")},upperdir=${upper},workdir=${work},xino=${xino}${features}`;
   if (Buffer.byteLength(optionsOf(lower)) <= MAX_OPTION_BYTES) {
     mountWith(lower);
     return;

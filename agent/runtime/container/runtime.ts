@@ -8,6 +8,7 @@ import { setTimeout as delay } from "node:timers/promises";
 import { GodwitError } from "../../../proto/contract/error.ts";
 import { diskQuotaOf, featuresFor } from "../../../proto/contract/rates.ts";
 import { stopGraceMs } from "../../../proto/contract/stop-grace.ts";
+import { hasRootVolume } from "../../../proto/contract/volumes.ts";
 import { endFilling } from "../../pager/lazy-pages.ts";
 import type { AgentContext } from "../../agent-context.ts";
 import type { ContainerRecord, InitProcess } from "../../model/record.ts";
@@ -27,6 +28,12 @@ import { enforceLimits } from "../limits/container-limits.ts";
 import { QuotaDisk } from "../limits/quota-disk.ts";
 import { mountVolumes, prepareVolumeFolders } from "../../volumes/container-mounts.ts";
 import { ContainerStorage } from "../../volumes/container-storage.ts";
+import {
+  type LayerFolders,
+  layerInVolume,
+  mountRootVolume,
+  placeholderOf,
+} from "../../volumes/root-volume.ts";
 import { expectBootId, renewBootId } from "./boot-id.ts";
 import { commandOf, ociConfig, ociJson, stopSignalOf } from "./bundle.ts";
 import { allowsSetuid, capabilitiesOf } from "./confinement.ts";
@@ -37,7 +44,7 @@ import {
   makeMemoryMounts,
   memoryMountsOf,
 } from "./memory-mounts.ts";
-import { fillEtc } from "./etc-files.ts";
+import { fillEtc, takeOverEtc } from "./etc-files.ts";
 import { NetworkPlug } from "../network/plug.ts";
 import type { ContainerCgroup } from "./cgroup.ts";
 import { findPipe, type OutputNames, readOutputNames, writeOutputNames } from "./output-names.ts";
@@ -47,7 +54,7 @@ import { dropPingCapability } from "./ping.ts";
 import { prepareProvidedMounts, providedMountsOf } from "./provided-mounts.ts";
 import { provideSecrets } from "./secret-files.ts";
 import { forgetRecord } from "./record-store.ts";
-import { type OverlayMount, prepareOverlay, resolveUser } from "./rootfs.ts";
+import { type OverlayMount, prepareOverlay, type ResolvedUser, resolveUser } from "./rootfs.ts";
 
 /** One container's presence on this host: its folders, mounts, network, cgroup and processes. */
 export class ContainerRuntime {
@@ -109,11 +116,13 @@ export class ContainerRuntime {
     await makeMemoryMounts(spec, this.paths);
     await prepareProvidedMounts(spec, this);
     await this.prepareNetwork(record);
-    await this.mountRootfs(record, signal);
+    await this.mountRootfs(record, signal, ({ givenEtc }) =>
+      takeOverEtc(this.paths.rootfs, record, givenEtc),
+    );
     checkMountPoints(spec, this.paths.rootfs);
     await this.mountVolumes(record);
     await this.storage.mount(spec, signal);
-    fillEtc(this.paths.rootfs, record, this.paths.upper);
+    fillEtc(this.paths.rootfs, record, (layerInVolume(spec, this.paths) ?? this.paths).upper);
     await provideSecrets(this.#host, record, this.paths, signal);
     const run = memoryMountsOf(spec, this.paths).find(({ destination }) => destination === "/run");
     if (isGuest(spec) && run !== undefined) prepareSystemd(this.paths.rootfs, run.folder);
@@ -158,9 +167,10 @@ export class ContainerRuntime {
     await this.prepareNetwork(record);
     await this.storage.mount(record.spec, signal);
     const { placeholderRootfs: target, placeholderUpper: upper, placeholderWork: work } = this.paths;
+    const spec = hasRootVolume(record.spec) ? placeholderOf(record.spec, upper) : record.spec;
     const mountIt = await this.#prepareOverlay(record, { upper, work, target }, signal);
     mountIt();
-    await this.writeBundle(record, this.paths.placeholderRootfs);
+    await this.writeBundle({ ...record, spec }, this.paths.placeholderRootfs);
     return await this.#host.runc.create(
       this.id,
       this.paths.bundle,
@@ -190,10 +200,21 @@ export class ContainerRuntime {
     }
   }
 
-  /** Mounts the root file system over the writable layer as it is now. */
-  async mountRootfs(record: ContainerRecord, signal: AbortSignal): Promise<void> {
-    const mountIt = await this.prepareRootfs(record, signal);
-    mountIt();
+  /**
+   * Mounts the root file system over the writable layer as it is now.
+   * @param adjust is called only for a layer that is in a volume; see `mountRootVolume`
+   */
+  async mountRootfs(
+    record: ContainerRecord,
+    signal: AbortSignal,
+    adjust?: (layer: LayerFolders) => void,
+  ): Promise<void> {
+    if (!hasRootVolume(record.spec)) return (await this.prepareRootfs(record, signal))();
+    const mountOverlay = async ({ upper, work }: LayerFolders): Promise<void> => {
+      const folders = { upper, work, target: this.paths.rootfs, isPortable: true };
+      (await this.#prepareOverlay(record, folders, signal))();
+    };
+    await mountRootVolume(this.#host, record.spec, this.paths, mountOverlay, adjust);
   }
 
   /**
@@ -207,7 +228,7 @@ export class ContainerRuntime {
 
   async #prepareOverlay(
     { image, spec }: ContainerRecord,
-    folders: Pick<OverlayMount, "target" | "upper" | "work">,
+    folders: Omit<OverlayMount, "allowsSetuid" | "lower">,
     signal: AbortSignal,
   ): Promise<() => void> {
     const { lowerDirs } = await this.#host.images.ensure(image, signal);
@@ -264,7 +285,6 @@ export class ContainerRuntime {
         `the image ${record.image.name} has no default command; give one after --`,
       );
     }
-    const user = resolveUser(rootfs, isGuest(record.spec) ? "" : record.spec.user || config.user);
     const bundle = ociConfig({
       spec: record.spec,
       image: config,
@@ -273,7 +293,7 @@ export class ContainerRuntime {
       usernsPath: this.paths.userNamespace,
       netnsPath: this.attachment.namespacePath,
       cgroupsPath: this.#host.cgroups.runcPath(this.paths.cgroup),
-      user,
+      user: userOf(record, rootfs),
       mostOpenFiles: hardLimit("open files"),
     });
     await writeFile(`${this.paths.bundle}/config.json`, ociJson(bundle), { mode: 0o600 });
@@ -431,6 +451,10 @@ export class ContainerRuntime {
     this.#spareReaders = [];
   }
 }
+
+/** Returns the user that the container's command starts as. */
+export const userOf = ({ image, spec }: ContainerRecord, rootfs: string): ResolvedUser =>
+  resolveUser(rootfs, isGuest(spec) ? "" : spec.user || (image.config?.user ?? ""));
 
 /** Users of Docker expect a command to be passed to the image's entrypoint, but here it replaces that. */
 function withEntrypointHint(error: GodwitError, { image, spec }: ContainerRecord): GodwitError {

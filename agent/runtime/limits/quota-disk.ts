@@ -6,12 +6,13 @@
  * both work with a full quota.
  */
 
-import { accessSync, constants, existsSync, mkdirSync, statfsSync, statSync } from "node:fs";
-import { rename, rm, truncate, writeFile } from "node:fs/promises";
+import { existsSync, mkdirSync, statfsSync, statSync } from "node:fs";
+import { appendFile, rename, rm, truncate, writeFile } from "node:fs/promises";
 
 import type { Logger } from "pino";
 
 import { mustRun, runCommand } from "../../native/command.ts";
+import { isReadOnly } from "../../native/read-only.ts";
 import { hasOwnFileSystem } from "../../native/mountinfo.ts";
 import { unmountAndRemove, unmountBelow } from "../../native/remove-tree.ts";
 
@@ -22,6 +23,8 @@ const OVERHEAD_BYTES = 7 * MIB;
 const SMALLEST_BYTES = 32 * MIB;
 /** The kernel resizes to no less than this. */
 const SMALLEST_RESIZE_BYTES = 256 * MIB;
+const LEAST_BALLAST_BYTES = 4 * MIB;
+const BALLAST_STEP = Buffer.alloc(MIB / 16);
 /** Databases overwrite in place, and freed blocks go back to the host. */
 const OPTIONS = "loop,nodatacow,discard=sync";
 
@@ -69,12 +72,7 @@ export class QuotaDisk {
 
   /** After an I/O error, such as a full disk of the host, btrfs stays read-only until it is mounted again. */
   get isReadOnly(): boolean {
-    try {
-      accessSync(this.#mounted, constants.W_OK);
-      return false;
-    } catch (error) {
-      return ["EROFS", "EIO"].includes((error as NodeJS.ErrnoException).code ?? "");
-    }
+    return isReadOnly(this.#mounted);
   }
 
   /** Returns how much the container has stored; undefined if it has no quota. */
@@ -125,13 +123,25 @@ export class QuotaDisk {
     const present = this.#ballastBytes;
     const wanted = blocks * bsize - OVERHEAD_BYTES - quotaBytes;
     if (wanted < present) return await truncate(`${this.#mounted}/ballast`, Math.max(0, wanted));
-    // The last two megabytes cannot be allocated, by the container either.
+    // The last two megabytes cannot be allocated.
     const more = Math.min(wanted - present, bavail * bsize - 2 * MIB);
-    if (more <= 0) return;
-    const range = ["--offset", String(present), "--length", String(more)];
-    const { code, stderr } = await runCommand("fallocate", [...range, `${this.#mounted}/ballast`]);
-    if (code !== 0)
-      this.#logger.warn({ stderr }, "a nearly full container has some room beyond its disk quota");
+    if (more > 0) {
+      const range = ["--offset", String(present), "--length", String(more)];
+      const { code, stderr } = await runCommand("fallocate", [...range, `${this.#mounted}/ballast`]);
+      if (code !== 0)
+        this.#logger.warn({ stderr }, "a nearly full container has some room beyond its disk quota");
+    }
+    await this.#writeBallast(Math.min(wanted, LEAST_BALLAST_BYTES));
+  }
+
+  /** Writes get some of the last two megabytes. If a full container got those at each restart, no ballast would be left. */
+  async #writeBallast(bytes: number): Promise<void> {
+    try {
+      while (this.#ballastBytes < bytes) await appendFile(`${this.#mounted}/ballast`, BALLAST_STEP);
+    } catch (error) {
+      if ((error as NodeJS.ErrnoException).code !== "ENOSPC")
+        this.#logger.warn({ err: error }, "could not write the ballast of a disk quota");
+    }
   }
 
   /** Makes a little room in a full file system, until `enforce` is called. */

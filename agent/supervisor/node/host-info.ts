@@ -74,6 +74,7 @@ async function featuresOf({ cgroups, config, criuNamespaces }: AgentContext): Pr
     [Feature.encryption]: await hasWireGuard(),
     ...Object.fromEntries(lanInterfaces().map((name) => [interfaceFeature(name), true])),
     ...limits,
+    [Feature.rootVolumes]: limits[Feature.diskQuota] === true,
     [Feature.volumes]: limits[Feature.diskQuota] === true,
     [Feature.keptVolumes]: true,
     ...Object.fromEntries(Object.keys(config.storage ?? {}).map((name) => [storageFeature(name), true])),

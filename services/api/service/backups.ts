@@ -11,7 +11,7 @@ import {
 import { DEFAULT_KEEP } from "../../../proto/contract/backups.ts";
 import { GodwitError, messageOf } from "../../../proto/contract/error.ts";
 import { lookUp } from "../../../proto/contract/lookup.ts";
-import { isVolume } from "../../../proto/contract/volumes.ts";
+import { isVolume, mountOfPath } from "../../../proto/contract/volumes.ts";
 import {
   BackupInfo,
   type BackupProgress,
@@ -160,14 +160,12 @@ export class BackupService {
     } = await this.#find(request.backup, signal);
     if (notices.length > 0) yield { data: Buffer.alloc(0), notices };
     const path = posix.resolve("/", request.path);
-    const [mount] = (await new BackupReader(this.#repository, id, signal).spec()).volumes
-      .filter((one) => `${path}/`.startsWith(`${one.path}/`))
-      .sort((a, b) => b.path.length - a.path.length);
+    const { inner, mount } = mountOfPath(await new BackupReader(this.#repository, id, signal).spec(), path);
     if (mount !== undefined && !isVolume(mount))
       throw new GodwitError("not-found", `${path} is on the storage ${mount.name}, which backups leave out`);
     const open = () => this.#repository.read(id, mount === undefined ? FILES : volumePart(mount), signal);
     async function* content(): AsyncGenerator<Buffer> {
-      if (yield* fileOf(open, path.slice(mount?.path.length ?? 0))) return;
+      if (yield* fileOf(open, inner)) return;
       const where =
         mount === undefined ? "among the files that the container has written" : `in ${mount.name}`;
       throw new GodwitError("not-found", `the backup ${id} has no ${path} ${where}`);

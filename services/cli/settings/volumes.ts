@@ -47,7 +47,7 @@ const add = (text: string, before: readonly VolumeMount[] = []): VolumeMount[] =
 export const volumes: Field<VolumeMount[]> = {
   flag: flag<VolumeMount[]>(
     "-v, --volume <name:/path[:options]>",
-    "mount a volume (options: ro; size=10g and copies=2 create it), or shared storage as STORAGE:/FOLDER:/PATH; can be repeated",
+    "mount a volume (options: ro; size=10g and copies=2 create it; at / it holds the container's own files), or shared storage as STORAGE:/FOLDER:/PATH; can be repeated",
     add,
   ),
   key: listKey("volumes", FORM, add, volumeText),

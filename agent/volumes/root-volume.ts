@@ -1,0 +1,119 @@
+/**
+ * Keeps a container's writable layer in the volume that is mounted at "/".
+ *
+ * The layer at `ContainerPaths.upper` then stays empty. So moves, snapshots, backups and kept files find nothing
+ * there, and the container's files go wherever its volumes go.
+ */
+
+import { existsSync, mkdirSync, readdirSync, writeFileSync } from "node:fs";
+
+import { GodwitError } from "../../proto/contract/error.ts";
+import { isRootVolume, layerFolderOf, RootFolder } from "../../proto/contract/volumes.ts";
+import type { ContainerSpec } from "../../proto/gen/godwit/v1/spec.ts";
+import { VolumeRole } from "../../proto/gen/godwit/v1/volume.ts";
+import type { AgentContext } from "../agent-context.ts";
+import { isGuest } from "../model/guest.ts";
+import { isReadOnly } from "../native/read-only.ts";
+import { mount, MountFlag } from "../native/process.ts";
+import { unmountBelow } from "../native/remove-tree.ts";
+import { type ContainerPaths, volumeFolder } from "../runtime/container/paths.ts";
+import { claim } from "./container-mounts.ts";
+
+const NEARLY_FULL_BYTES = 8 * 2 ** 20;
+
+export interface LayerFolders {
+  readonly upper: string;
+  readonly work: string;
+  /** Has copies of the files that the last container was given in /etc. */
+  readonly givenEtc: string;
+}
+
+const foldersIn = (top: string, spec: ContainerSpec): LayerFolders => ({
+  upper: `${top}/${layerFolderOf(spec)}`,
+  work: `${top}/${RootFolder.work}`,
+  givenEtc: `${top}/${RootFolder.givenEtc}`,
+});
+
+/** Returns where the layer is while the root file system is mounted; undefined if it is not in a volume. */
+export function layerInVolume(spec: ContainerSpec, paths: ContainerPaths): LayerFolders | undefined {
+  const index = spec.volumes.findIndex(isRootVolume);
+  return index < 0 ? undefined : foldersIn(volumeFolder(paths, index), spec);
+}
+
+/** Refuses a volume with anything else in it. That includes symbolic links, which could lead to the host's files. */
+function checkContent(top: string, name: string, spec: ContainerSpec): void {
+  const known: readonly string[] = Object.values(RootFolder);
+  const refusal = (why: string): GodwitError => new GodwitError("refused", `the volume ${name} ${why}`);
+  const other = readdirSync(top, { withFileTypes: true }).find(
+    (entry) => !entry.isDirectory() || !known.includes(entry.name),
+  );
+  if (other !== undefined)
+    throw refusal(`has ordinary files, such as ${JSON.stringify(other.name)}; mount an empty volume at /`);
+  if (existsSync(`${top}/${isGuest(spec) ? RootFolder.layer : RootFolder.systemLayer}`))
+    throw refusal(
+      isGuest(spec)
+        ? "has the files of a container without --system, whose owners have other ids; leave out --system"
+        : "has the files of a system container, whose owners have other ids; add --system",
+    );
+}
+
+/**
+ * Binds the container's root volume to its place on the host, and calls `mountOverlay`. Nothing of it may run.
+ * @param adjust may change a few small files then, and has room for that even if the volume is full
+ */
+export async function mountRootVolume(
+  host: AgentContext,
+  spec: ContainerSpec,
+  paths: ContainerPaths,
+  mountOverlay: (folders: LayerFolders) => Promise<void>,
+  adjust: (folders: LayerFolders) => void = () => undefined,
+): Promise<void> {
+  const index = spec.volumes.findIndex(isRootVolume);
+  const [name, place] = [spec.volumes[index]?.name ?? "", volumeFolder(paths, index)];
+  await unmountBelow(place);
+  mkdirSync(place, { recursive: true });
+  const volume = host.volumes.find({ name }, VolumeRole.HOME, VolumeRole.ARRIVING);
+  await volume.change(async () => {
+    claim(volume, place);
+    checkContent(volume.files.live, name, spec);
+    if (volume.freeBytes() < NEARLY_FULL_BYTES) await volume.makeRoom();
+    if (volume.notes?.isUnused === true) volume.note({ isUnused: false });
+    mount(volume.files.live, place, null, MountFlag.bind);
+    mount("none", place, null, MountFlag.private);
+    const folders = foldersIn(place, spec);
+    mkdirSync(folders.givenEtc, { recursive: true });
+    await mountOverlay(folders);
+    // Overlayfs becomes read-only, without an error, if it has no room to renew its work folder.
+    if (isReadOnly(paths.rootfs))
+      throw new GodwitError("exhausted", `the volume ${name} is too full to be mounted at /; resize it`);
+    adjust(folders);
+    if (volume.order.role === VolumeRole.HOME) await volume.enforce();
+  });
+}
+
+/**
+ * Returns the spec for the placeholder of a container whose volume is still on its way. runc looks for the command
+ * and the user, which may both be in that volume.
+ *
+ * @param upper the placeholder's writable layer, before it is mounted
+ */
+export function placeholderOf(spec: ContainerSpec, upper: string): ContainerSpec {
+  mkdirSync(upper, { recursive: true });
+  writeFileSync(`${upper}/.placeholder`, "", { mode: 0o755 });
+  return { ...spec, command: ["/.placeholder"], user: "0", workingDir: "/" };
+}
+
+/** Returns a read-only copy of the container's layer as it is now; undefined if no volume has one. */
+export async function lendLayer(
+  host: AgentContext,
+  spec: ContainerSpec,
+): Promise<({ readonly upper: string } & AsyncDisposable) | undefined> {
+  const wanted = spec.volumes.find(isRootVolume);
+  if (wanted === undefined) return undefined;
+  const volume = host.volumes.find(wanted, VolumeRole.HOME);
+  await using undo = new AsyncDisposableStack();
+  const { path } = undo.use(await volume.lendCopy(() => volume.files.live));
+  checkContent(path, wanted.name, spec);
+  const { upper } = foldersIn(path, spec);
+  return existsSync(upper) ? Object.assign(undo.move(), { upper }) : undefined;
+}
