@@ -1,6 +1,7 @@
 /** The scheduler's interface for containers' snapshots and backups. The API copies the files. */
 
 import type { BackupEnded, BackupHealthNoted } from "../proto/gen/godwit/v1/backup.ts";
+import type { DefinitionsNoted } from "../proto/gen/godwit/v1/log.ts";
 
 export interface Backups {
   /** Throws if the container cannot go back to a snapshot now. */
@@ -16,4 +17,5 @@ export interface Backups {
   scheduleVerification(everySeconds: number): Promise<void>;
   /** If a verification is due, returns the time since which an earlier one still counts. */
   dueVerification(): number | undefined;
+  noteDefinitions(noted: DefinitionsNoted): Promise<void>;
 }

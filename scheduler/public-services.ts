@@ -1,5 +1,6 @@
 /** The scheduler's interface for services, available as `scheduler.services`. */
 
+import type { RestoredReplica } from "../proto/gen/godwit/v1/log.ts";
 import type { ServiceSpec } from "../proto/gen/godwit/v1/service.ts";
 import type { VolumePlan } from "./plan/service-volumes.ts";
 
@@ -10,6 +11,8 @@ export interface ServiceApplication {
    * version.
    */
   readonly expectedVersion?: number;
+  /** The files with which the replicas of a new service begin. */
+  readonly restored?: readonly RestoredReplica[];
 }
 
 export type ServiceChangeKind = "scale" | "in-place" | "rolling" | "resume";

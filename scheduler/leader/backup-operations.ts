@@ -3,7 +3,7 @@
 import { LEAST_BACKUP_SECONDS } from "../../proto/contract/backups.ts";
 import { GodwitError } from "../../proto/contract/error.ts";
 import type { BackupEnded, BackupHealthNoted } from "../../proto/gen/godwit/v1/backup.ts";
-import type { Command, Container } from "../../proto/gen/godwit/v1/log.ts";
+import type { Command, Container, DefinitionsNoted } from "../../proto/gen/godwit/v1/log.ts";
 import type { Machine } from "../log/machine.ts";
 import { dueVerification, isNews, nextBackup } from "../plan/backups.ts";
 import { command } from "../plan/command.ts";
@@ -68,6 +68,11 @@ export class BackupOperations implements Backups {
 
   dueVerification(): number | undefined {
     return dueVerification(this.#options.cluster, this.#options.machine.nowMs());
+  }
+
+  async noteDefinitions(noted: DefinitionsNoted): Promise<void> {
+    checkUpgraded(this.#options.logVersion(), SINCE.definitions);
+    allow(await this.#options.propose(command("definitionsNoted", noted)));
   }
 
   next(): string | undefined {

@@ -48,6 +48,7 @@ export const SINCE = {
   serviceVolumes: 14,
   keptVolumes: 14,
   backupIdentities: 14,
+  definitions: 14,
 } as const;
 
 const UPGRADE = 'upgrade it first ("godwit status" lists them)';

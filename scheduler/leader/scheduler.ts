@@ -17,6 +17,7 @@ import { happeningsOf, type Happening } from "../plan/events.ts";
 import type { ObservedMoves } from "../plan/observed-cluster.ts";
 import { backupWarnings } from "../plan/backups.ts";
 import { volumeWarnings } from "../plan/volume-warnings.ts";
+import { definitionsWarnings } from "../state/apply-definitions.ts";
 import { storageWarnings } from "../plan/storage-warnings.ts";
 import { strandedWarning, strandingOf, type Stranding } from "../plan/stranded.ts";
 import type { DrainOptions, DrainProgress, ReturnOptions } from "../maintenance.ts";
@@ -348,7 +349,7 @@ export class RunningScheduler implements Scheduler {
     if (this.#leader !== undefined)
       warnings.push(...volumeWarnings(this.#cluster, this.#seen, this.#options.machine.nowMs()));
     warnings.push(...storageWarnings(this.#cluster, this.#seen));
-    warnings.push(...backupWarnings(this.#cluster));
+    warnings.push(...backupWarnings(this.#cluster), ...definitionsWarnings(this.#cluster));
     warnings.push(
       ...limitsWarning(this.#cluster, this.#membership.logVersion),
       ...entryWarnings(this.#cluster),

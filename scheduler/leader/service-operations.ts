@@ -123,11 +123,14 @@ export class ServiceOperations implements Services {
     const plans = this.plan(applications);
     const services = plans.flatMap(({ action, after, version, volumes }, at) => {
       const expectedVersion = applications[at]?.expectedVersion ?? version;
+      const replicas = [...(applications[at]?.restored ?? [])];
+      if (replicas.length > 0) checkUpgraded(this.#logVersion(), SINCE.definitions);
+      const restored = { templateDigest: after.template?.imageDigest ?? "", list: replicas };
       // An unchanged service is checked too if another version is expected: somebody may have
       // changed it since the caller looked.
       return action === "none" && volumes.length === 0 && expectedVersion === version
         ? []
-        : [{ spec: after, expectedVersion }];
+        : [{ spec: after, expectedVersion, ...(replicas.length > 0 && { restored }) }];
     });
     const list = plans.flatMap(({ volumes }) => volumes);
     if (services.length > 0)

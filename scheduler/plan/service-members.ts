@@ -3,6 +3,7 @@
 import type { Container, Service } from "../../proto/gen/godwit/v1/log.ts";
 import { templateChange, type TemplateChange } from "../model/service-policy.ts";
 import type { Cluster } from "../state/cluster.ts";
+import { asMadeOfTemplate } from "../state/restored-replicas.ts";
 
 export interface Members {
   /** Number of all containers, including those that are being removed. */
@@ -44,7 +45,7 @@ export const membersOf = ({ index, state }: Cluster, name: string, service: Serv
       }
       let change = changes.get(serviceRevision);
       if (change === undefined && spec !== undefined && template !== undefined)
-        changes.set(serviceRevision, (change = templateChange(spec, template)));
+        changes.set(serviceRevision, (change = templateChange(asMadeOfTemplate(service, spec), template)));
       (change === "rolling" ? old : amendable).push(container);
     }
   }

@@ -10,6 +10,7 @@ import { sameValue, templateChange } from "../model/service-policy.ts";
 import { containerCreated, touch } from "./apply-container.ts";
 import { nameOf, reindex, type Cluster } from "./cluster.ts";
 import { reject, type ApplyContext, type Outcome } from "./rejection.ts";
+import { asMadeOfTemplate, awaitedReplica } from "./restored-replicas.ts";
 
 const overtaken = (service: string): Outcome =>
   reject("refused", `the service ${service} was changed meanwhile`);
@@ -24,10 +25,11 @@ export const serviceContainerCreated = (
   if (service.removing || service.revision !== revision) return overtaken(serviceName);
   const template = service.spec?.template;
   if (template === undefined) return reject("invalid", `the service ${serviceName} has no template`);
-  return containerCreated(cluster, { id, spec: { ...template, name } }, context, {
-    service: serviceName,
-    revision,
-  });
+  const restored = awaitedReplica(cluster, service, name);
+  const spec = { ...template, name, imageDigest: (restored ?? template).imageDigest };
+  const refused = containerCreated(cluster, { id, spec }, context, { service: serviceName, revision });
+  if (refused === undefined && restored !== undefined) restored.created = true;
+  return refused;
 };
 
 export const serviceContainerRetired = (cluster: Cluster, { id }: ServiceContainerRetired): Outcome => {
@@ -59,12 +61,12 @@ export const serviceContainerAmended = (
   if (container.removing || container.retiring)
     return reject("refused", `${nameOf(container)} is being removed`);
   if (container.migrationId !== "") return reject("refused", `${nameOf(container)} is being moved`);
-  const { name, node } = container.spec;
+  const { imageDigest, name, node } = container.spec;
   const hasOtherVolumes = !amendsVolumes && !sameValue(container.spec.volumes, template.volumes);
-  if (hasOtherVolumes || templateChange(container.spec, template) === "rolling")
+  if (hasOtherVolumes || templateChange(asMadeOfTemplate(service, container.spec), template) === "rolling")
     return reject("refused", `${nameOf(container)} must be replaced to take over the change`);
   reindex(cluster, container, () => {
-    container.spec = cluster.index.templates.compact({ ...template, name, node });
+    container.spec = cluster.index.templates.compact({ ...template, imageDigest, name, node });
     container.serviceRevision = revision;
   });
   return undefined;

@@ -22,6 +22,7 @@ import { dropUnusedReplaced, imageOf } from "./apply-image.ts";
 import { volumeChanged } from "./apply-volume.ts";
 import { reindexService, type Cluster } from "./cluster.ts";
 import { outcomeOf, reject, type ApplyContext, type Outcome } from "./rejection.ts";
+import { adoptRestored, restoredCheck } from "./restored-replicas.ts";
 import { changeVolume } from "./volumes.ts";
 
 /** Number of revisions that are kept, so that a service can be rolled back to them. */
@@ -151,7 +152,7 @@ export const servicesApplied = (
   if (services.length === 0) return reject("invalid", "no service given");
   const names = new Set<string>();
   for (const one of services) {
-    const refused = applicationCheck(cluster, one);
+    const refused = applicationCheck(cluster, one) ?? restoredCheck(cluster, one);
     if (refused !== undefined) return refused;
     const name = one.spec?.name ?? "";
     if (names.has(name)) return reject("invalid", `the service ${name} is given twice`);
@@ -162,11 +163,12 @@ export const servicesApplied = (
     return reject("exhausted", `a cluster can have at most ${MAX_SERVICES} services`);
   const refused = changeVolumes(cluster, volumes?.list ?? [], context);
   if (refused !== undefined) return refused;
-  for (const { spec } of services) {
+  for (const { restored, spec } of services) {
     if (spec === undefined) continue;
     const service = cluster.state.services[spec.name];
     if (service === undefined) create(cluster, spec, atMs);
     else update(cluster, service, spec, atMs);
+    if (restored !== undefined) adoptRestored(cluster, spec.name, restored);
     giveServiceAddress(cluster, spec.name);
   }
   return undefined;

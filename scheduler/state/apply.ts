@@ -35,6 +35,7 @@ import { connectivitySet, entryMoved, networkCreated, networkRemoved } from "./a
 import { previousVotersDropped, votersSet } from "./apply-voters.ts";
 import { keepSet, keptCopyRestored } from "./apply-kept.ts";
 import { backupEnded, backupHealthNoted, containerReverted } from "./apply-backup.ts";
+import { definitionsNoted } from "./apply-definitions.ts";
 import { imageAdded, imageRemoved } from "./apply-image.ts";
 import {
   migrationAborted,
@@ -255,6 +256,8 @@ const applyOne = (
       return containerReverted(cluster, command.value, context);
     case "backupHealthNoted":
       return backupHealthNoted(cluster, command.value, context);
+    case "definitionsNoted":
+      return definitionsNoted(cluster, command.value, context);
     case "backupEnded":
       return backupEnded(cluster, command.value, context);
     case "volumeCreated":

@@ -48,4 +48,11 @@ export const volumeCommands: fc.Arbitrary<Command>[] = [
       { requiredKeys: [] },
     )
     .map((value) => command("backupHealthNoted", value)),
+  fc
+    .record({
+      series: fc.constantFrom("s", "t"),
+      error: fc.constantFrom("", "full"),
+      takenOver: fc.subarray(["u"]),
+    })
+    .map((value) => command("definitionsNoted", value)),
 ];

@@ -134,7 +134,7 @@ export async function startApi(options: ApiOptions): Promise<Api> {
   stack.use(serveSecrets(connection, scheduler, sealKey, logger));
   const copying = { connection, scheduler, settings, volumes, layers: options.layers };
   const repository = options.backup && new Repository(options.backup, `${options.dataDir}/backup-cache`);
-  const backups = new BackupService(copying, repository);
+  const backups = new BackupService(copying, repository, sealKey);
   const implementation: Partial<GodwitServer> = {
     commitContainer: calls.leaderStream((request, signal) => commitContainer(copying, request, signal)),
     invite: calls.unary(async (request) => {
@@ -351,6 +351,12 @@ const snapshotHandlers = (calls: Calls, snapshots: SnapshotService): Partial<God
 });
 
 const backupHandlers = (calls: Calls, backups: BackupService): Partial<GodwitServer> => ({
+  saveDefinitions: calls.change((_, signal) => backups.definitions.save(signal)),
+  listDefinitions: calls.unary(async (_, signal) => ({
+    definitions: await backups.definitions.list(signal),
+  })),
+  restoreDefinitions: calls.leaderStream(({ id }, signal) => backups.definitions.restore(id, signal)),
+  removeDefinitions: calls.unary(({ id }, signal) => backups.definitions.remove(id, signal).then(NOTHING)),
   initBackups: calls.unary((_, signal) => backups.init(signal).then(NOTHING)),
   createBackup: calls.leaderStream(({ container }, signal) => backups.create(container, signal)),
   listBackups: calls.unary((request, signal) => backups.list(request, signal)),

@@ -2,6 +2,7 @@
 
 import type { Command } from "commander";
 import { parseSeconds } from "./quantity.ts";
+import { addDefinitionsVerbs } from "./program-definitions.ts";
 import { apiOption, detachOption, outputOption } from "./shared-flags.ts";
 import { defaultSnapshotName } from "./snapshot-name.ts";
 
@@ -50,7 +51,9 @@ export function addBackupVerbs(program: Command): void {
   const BACKUP = "its id, or a container's name for the newest one";
   const backup = program
     .command("backup")
-    .description("keep containers outside the cluster: init, create, ls, verify, restore, get, rm");
+    .description(
+      "keep containers outside the cluster: init, create, ls, verify, restore, get, rm, definitions",
+    );
   verb(backup, "init", "create the repository that the API's configuration names").action(
     async (_: unknown, self: Command) => {
       await (await verbs()).initBackups(self.optsWithGlobals());
@@ -82,7 +85,11 @@ export function addBackupVerbs(program: Command): void {
     });
   verb(backup, "restore", "create and start a container from a backup; nothing that exists is replaced")
     .argument("[backup]", BACKUP)
-    .option("--all", "restore the newest backup of every container that the cluster does not have", false)
+    .option(
+      "--all",
+      "restore every project, network, config, secret, service and container that the cluster lacks",
+      false,
+    )
     .option("--name <name>", "give the container another name", "")
     .option("--node <name>", "start it on this node", "")
     .addOption(detachOption())
@@ -102,4 +109,5 @@ export function addBackupVerbs(program: Command): void {
     .action(async (id: string, _: unknown, self: Command) => {
       await (await verbs()).removeBackup(id, self.optsWithGlobals());
     });
+  addDefinitionsVerbs(backup);
 }

@@ -53,6 +53,7 @@ const NEEDS: Readonly<Record<CallName, Need>> = {
 
   history: inCluster("view"),
   listKept: inCluster("view"),
+  listDefinitions: inCluster("view"),
   listBackups: inCluster("view"),
   balanceStatus: inCluster("view"),
   planBalance: inCluster("view"),
@@ -97,6 +98,9 @@ const NEEDS: Readonly<Record<CallName, Need>> = {
 
   restoreKept: inCluster("files"),
   removeKept: inCluster("files"),
+  saveDefinitions: inCluster("files"),
+  restoreDefinitions: inCluster("files"),
+  removeDefinitions: inCluster("files"),
   restoreBackup: inCluster("files"),
   verifyBackups: inCluster("files"),
   readBackup: inCluster("files"),

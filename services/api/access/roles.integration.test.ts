@@ -180,6 +180,7 @@ const REQUESTS: Record<CallName, object | (() => object | Promise<object>)> = {
   removeSnapshot: { ...ofWeb, name: "other" },
   copySnapshot: { ...ofWeb, name: "old", newContainer: "shop-copy" },
   ...{ initBackups: {}, createBackup: ofWeb, restoreBackup: {}, readBackup: {}, removeBackup: {} },
+  ...{ saveDefinitions: {}, listDefinitions: {}, restoreDefinitions: {}, removeDefinitions: {} },
   ...{ verifyBackups: {}, scheduleVerification: {} },
   createCheckpoint: { container: "shop-stopped" },
   restoreCheckpoint: () => ({ id: ids.checkpoint }),

@@ -38,9 +38,9 @@ export interface Listing {
 
 export type Catalog = ListBackupsResponse;
 
-const valuesOf = ({ tags = [] }: ResticSnapshot, key: string): string[] =>
+export const valuesOf = ({ tags = [] }: ResticSnapshot, key: string): string[] =>
   tags.filter((tag) => tag.startsWith(`${key}=`)).map((tag) => tag.slice(key.length + 1));
-const valueOf = (snapshot: ResticSnapshot | undefined, key: string): string =>
+export const valueOf = (snapshot: ResticSnapshot | undefined, key: string): string =>
   (snapshot && valuesOf(snapshot, key)[0]) ?? "";
 export const partOf = ({ paths }: ResticSnapshot): string => paths[0]?.slice(1) ?? "";
 const isManifest = (snapshot: ResticSnapshot): boolean => partOf(snapshot) === MANIFEST;

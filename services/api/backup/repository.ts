@@ -32,6 +32,7 @@ const isOfIndex = (error: unknown): boolean =>
 
 export class Repository {
   readonly isAppendOnly: boolean;
+  readonly passwordFile: string;
   readonly #restic: Restic;
   /** The parts in the last listing. restic's own search by tags fails if any other snapshot is damaged. */
   #parts = new Map<string, ResticSnapshot[]>();
@@ -39,6 +40,7 @@ export class Repository {
   constructor(config: BackupConfig, cacheFolder: string) {
     this.#restic = new Restic(config, cacheFolder);
     this.isAppendOnly = config.appendOnly === true;
+    this.passwordFile = config.passwordFile;
   }
 
   async init(signal: AbortSignal): Promise<void> {
@@ -63,13 +65,24 @@ export class Repository {
   }
 
   /** Stores a part. If `content` fails, nothing is stored. */
-  async write(
+  write(
     backup: BackupInfo,
     part: string,
     content: AsyncIterable<Buffer>,
     signal: AbortSignal,
   ): Promise<void> {
-    const labels = ["--host", backup.container, "--tag", tagsOf(backup, part).join()];
+    return this.store(backup.container, tagsOf(backup, part), part, content, signal);
+  }
+
+  /** Stores a snapshot of one file. */
+  async store(
+    host: string,
+    tags: readonly string[],
+    part: string,
+    content: AsyncIterable<Buffer>,
+    signal: AbortSignal,
+  ): Promise<void> {
+    const labels = ["--host", host, ...tags.flatMap((tag) => ["--tag", tag])];
     try {
       await this.#restic.feed(["backup", "--stdin", "--stdin-filename", part, ...labels], content, signal);
     } catch (cause) {
@@ -95,9 +108,20 @@ export class Repository {
    */
   async *read(id: string, part: string, signal: AbortSignal, isCached = true): AsyncGenerator<Buffer> {
     const known = () => this.#parts.get(id)?.find((one) => partOf(one) === part);
-    if (known() === undefined) await this.#listing(signal);
+    if (known() === undefined) await this.listing(signal);
     const snapshot = known();
     if (snapshot === undefined) throw new Damage(id, `its ${part} is missing or unreadable`);
+    yield* this.dump(id, snapshot, signal, isCached);
+  }
+
+  /** Reads the one file of a snapshot, like `read`. */
+  async *dump(
+    id: string,
+    snapshot: ResticSnapshot,
+    signal: AbortSignal,
+    isCached = true,
+  ): AsyncGenerator<Buffer> {
+    const part = partOf(snapshot);
     const args = ["dump", "--no-lock", ...(isCached ? [] : ["--no-cache"]), snapshot.id, `/${part}`];
     for (let mayRetry = true; ; mayRetry = false) {
       try {
@@ -128,7 +152,7 @@ export class Repository {
     return { snapshots, unreadable: names.split("\n").filter((id) => id !== "" && !read.has(id)) };
   }
 
-  async #listing(signal: AbortSignal): Promise<Listing> {
+  async listing(signal: AbortSignal): Promise<Listing> {
     const first = await this.#listOnce(signal);
     // A snapshot that was written or deleted at that moment is missing only once.
     const { snapshots, unreadable } = first.unreadable.length === 0 ? first : await this.#listOnce(signal);
@@ -138,7 +162,12 @@ export class Repository {
   }
 
   async list(signal: AbortSignal): Promise<Catalog> {
-    return catalogOf(await this.#listing(signal));
+    return catalogOf(await this.listing(signal));
+  }
+
+  async forget(snapshots: readonly ResticSnapshot[], freesRoom: boolean, signal: AbortSignal): Promise<void> {
+    const args = ["forget", ...(freesRoom ? ["--prune"] : []), ...snapshots.map(({ id }) => id)];
+    await this.#restic.run(args, signal, LONGEST_REWRITE_MS);
   }
 
   /**
@@ -150,23 +179,19 @@ export class Repository {
     nowMs: number,
     signal: AbortSignal,
   ): Promise<Catalog> {
-    const listing = await this.#listing(signal);
+    const listing = await this.listing(signal);
     const catalog = catalogOf(listing);
     const ids = choose(catalog);
     const { manifests, others } = doomedIn(listing, ids, nowMs);
-    const forget = (some: readonly ResticSnapshot[], ...flags: string[]): Promise<string> =>
-      this.#restic.run(["forget", ...flags, ...some.map(({ id }) => id)], signal, LONGEST_REWRITE_MS);
     // The manifests go first, so that an interruption leaves no backup that is listed and lacks a part.
-    if (manifests.length > 0) await forget(manifests);
+    if (manifests.length > 0) await this.forget(manifests, false, signal);
     // restic frees no room while it cannot tell what an unreadable snapshot needs.
     if (others.length > 0)
-      await forget(others, ...(listing.unreadable.length === 0 ? ["--prune"] : [])).catch(
-        (cause: unknown) => {
-          if (manifests.length === 0 || signal.aborted) throw cause;
-          const message = `${ids.join(", ")} cannot be restored any more, but the room was not freed: ${messageOf(cause)}`;
-          throw new GodwitError("refused", message, { cause });
-        },
-      );
+      await this.forget(others, listing.unreadable.length === 0, signal).catch((cause: unknown) => {
+        if (manifests.length === 0 || signal.aborted) throw cause;
+        const message = `${ids.join(", ")} cannot be restored any more, but the room was not freed: ${messageOf(cause)}`;
+        throw new GodwitError("refused", message, { cause });
+      });
     return { ...catalog, backups: catalog.backups.filter(({ id }) => !ids.includes(id)) };
   }
 }

@@ -45,6 +45,22 @@ export async function withImageOf(
   }
 }
 
+/** Adds an image under a name that is free or has it already. That of an earlier restore may be the last copy of its files. */
+export async function addRestoredImage(
+  scheduler: Copying["scheduler"],
+  project: string | undefined,
+  made: Image,
+): Promise<{ name: string; isNew: boolean }> {
+  const { images } = scheduler.state();
+  const fits = (known = images[name]): boolean =>
+    known === undefined || (known.digest === made.digest && known.project === project);
+  let { name } = made;
+  for (let number = 2; !fits(); number += 1) name = `${made.name}:${number}`;
+  const isNew = images[name] === undefined;
+  if (isNew) await addImageTo(scheduler, project, { ...made, name });
+  return { name, isNew };
+}
+
 export async function restoreBackup(
   { scheduler, settings, volumes }: Copying,
   reader: BackupReader,
@@ -67,15 +83,8 @@ export async function restoreBackup(
     );
 
   async function create(made: Image): Promise<void> {
-    // The image of an earlier restore may be the last copy of its files.
-    const { images } = scheduler.state();
-    const fits = (known = images[image]): boolean =>
-      known === undefined || (known.digest === made.digest && known.project === project);
-    let image = made.name;
-    for (let number = 2; !fits(); number += 1) image = `${made.name}:${number}`;
-    const isNew = images[image] === undefined;
+    const { isNew, name: image } = await addRestoredImage(scheduler, project, made);
     try {
-      if (isNew) await addImageTo(scheduler, project, { ...made, name: image });
       const spec = { ...specOfCopy(saved, name, request.node), image, volumes: mounts };
       const parts = saved.volumes.map(volumePart);
       await volumes.fillFor(

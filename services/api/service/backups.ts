@@ -35,6 +35,7 @@ import { removeScratch } from "../backup/verify.ts";
 import { findContainer, findNode } from "../find.ts";
 import { pause } from "../nats.ts";
 import { ticksUntil } from "../ticks.ts";
+import { DefinitionService } from "./definitions.ts";
 import type { Copying } from "./snapshots.ts";
 
 const LOOK_EVERY_MS = 5_000;
@@ -45,11 +46,14 @@ function hintFor({ unreadable }: Catalog): string {
 }
 
 export class BackupService {
+  readonly definitions: DefinitionService;
   readonly #copying: Copying;
   readonly #configured: Repository | undefined;
   #last: Promise<unknown> = Promise.resolve();
 
-  constructor(copying: Copying, repository: Repository | undefined) {
+  constructor(copying: Copying, repository: Repository | undefined, sealKey?: string) {
+    const shared = { repository: () => this.#repository, inTurn: this.#inTurn.bind(this) };
+    this.definitions = new DefinitionService(copying, shared, sealKey);
     this.#copying = copying;
     this.#configured = repository;
   }
@@ -113,6 +117,7 @@ export class BackupService {
       scheduler.backups.noteEnd({ containerId, backupId, error, series: BackupSeries.create() });
     const done = this.#inTurn(async () => {
       try {
+        await this.definitions.saveWithBackup(signal);
         backup.takenAtMs = settings.nowMs();
         await takeBackup(this.#copying, this.#repository, containerId, backup, signal);
       } catch (error) {

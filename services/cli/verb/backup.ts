@@ -18,6 +18,7 @@ import { formatAge, formatBytes, formatDuration } from "../quantity.ts";
 import { remark, say } from "../say.ts";
 import { connectApi } from "../session.ts";
 import { timeOrNull } from "../shape/words.ts";
+import { bringBackAll, failuresOf, isLeftAlone, withoutReplicas } from "./definitions.ts";
 import { reportStart } from "./run.ts";
 
 interface Options {
@@ -159,18 +160,21 @@ export async function restoreBackups(wanted: string | undefined, options: Restor
     throw new GodwitError("invalid", "name one backup, or use --all without --name");
   using api = await connectApi(options.api);
   if (wanted !== undefined) return await restore(api, wanted, options);
+  const outcomes = await bringBackAll(api);
   const { backups, unreadable } = await api.call(
     "listBackups",
     { container: "", withVolumes: true },
     LONGEST_LIST_MS,
   );
   const { containers } = await api.call("listContainers", { node: "" });
-  const { leftOut, names: missing } = planRestores(
+  const { leftOut, names } = planRestores(
     backups,
     containers.map(({ id, spec }) => ({ id, name: spec?.name ?? "" })),
   );
   for (const line of leftOut) remark(line);
-  if (missing.length === 0 && unreadable.length === 0) say("no container that has a backup is missing");
+  const missing = withoutReplicas(names, outcomes);
+  if (names.length === 0 && unreadable.length === 0 && outcomes.every(isLeftAlone))
+    say("no container that has a backup is missing");
   const failed: string[] = [];
   for (const name of missing)
     await restore(api, name, options).catch((error: unknown) => {
@@ -179,6 +183,7 @@ export async function restoreBackups(wanted: string | undefined, options: Restor
       failed.push(name);
       remark(`${name}: ${line}`);
     });
+  failed.push(...(await failuresOf(api, outcomes, options.detach)));
   if (failed.length > 0) throw new ExitWith(EXIT.failed, `these are not running: ${failed.join(", ")}`);
   failIfIncomplete(unreadable);
 }

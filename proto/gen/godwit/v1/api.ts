@@ -72,6 +72,16 @@ import {
 } from "./checkpoint.ts";
 import { CommitProgress, CommitRequest, ExportImageRequest, ExportImageResponse } from "./commit.ts";
 import {
+  DefinitionsInfo,
+  DefinitionsProgress,
+  ListDefinitionsRequest,
+  ListDefinitionsResponse,
+  RemoveDefinitionsRequest,
+  RemoveDefinitionsResponse,
+  RestoreDefinitionsRequest,
+  SaveDefinitionsRequest,
+} from "./definitions.ts";
+import {
   ListKeptRequest,
   ListKeptResponse,
   RemoveKeptRequest,
@@ -15317,6 +15327,48 @@ export const GodwitService = {
       Buffer.from(CopySnapshotResponse.encode(value).finish()),
     responseDeserialize: (value: Buffer): CopySnapshotResponse => CopySnapshotResponse.decode(value),
   },
+  saveDefinitions: {
+    path: "/godwit.v1.Godwit/SaveDefinitions" as const,
+    requestStream: false as const,
+    responseStream: false as const,
+    requestSerialize: (value: SaveDefinitionsRequest): Buffer =>
+      Buffer.from(SaveDefinitionsRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): SaveDefinitionsRequest => SaveDefinitionsRequest.decode(value),
+    responseSerialize: (value: DefinitionsInfo): Buffer => Buffer.from(DefinitionsInfo.encode(value).finish()),
+    responseDeserialize: (value: Buffer): DefinitionsInfo => DefinitionsInfo.decode(value),
+  },
+  listDefinitions: {
+    path: "/godwit.v1.Godwit/ListDefinitions" as const,
+    requestStream: false as const,
+    responseStream: false as const,
+    requestSerialize: (value: ListDefinitionsRequest): Buffer =>
+      Buffer.from(ListDefinitionsRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): ListDefinitionsRequest => ListDefinitionsRequest.decode(value),
+    responseSerialize: (value: ListDefinitionsResponse): Buffer =>
+      Buffer.from(ListDefinitionsResponse.encode(value).finish()),
+    responseDeserialize: (value: Buffer): ListDefinitionsResponse => ListDefinitionsResponse.decode(value),
+  },
+  restoreDefinitions: {
+    path: "/godwit.v1.Godwit/RestoreDefinitions" as const,
+    requestStream: false as const,
+    responseStream: true as const,
+    requestSerialize: (value: RestoreDefinitionsRequest): Buffer =>
+      Buffer.from(RestoreDefinitionsRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): RestoreDefinitionsRequest => RestoreDefinitionsRequest.decode(value),
+    responseSerialize: (value: DefinitionsProgress): Buffer => Buffer.from(DefinitionsProgress.encode(value).finish()),
+    responseDeserialize: (value: Buffer): DefinitionsProgress => DefinitionsProgress.decode(value),
+  },
+  removeDefinitions: {
+    path: "/godwit.v1.Godwit/RemoveDefinitions" as const,
+    requestStream: false as const,
+    responseStream: false as const,
+    requestSerialize: (value: RemoveDefinitionsRequest): Buffer =>
+      Buffer.from(RemoveDefinitionsRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): RemoveDefinitionsRequest => RemoveDefinitionsRequest.decode(value),
+    responseSerialize: (value: RemoveDefinitionsResponse): Buffer =>
+      Buffer.from(RemoveDefinitionsResponse.encode(value).finish()),
+    responseDeserialize: (value: Buffer): RemoveDefinitionsResponse => RemoveDefinitionsResponse.decode(value),
+  },
   initBackups: {
     path: "/godwit.v1.Godwit/InitBackups" as const,
     requestStream: false as const,
@@ -15891,6 +15943,10 @@ export interface GodwitServer extends UntypedServiceImplementation {
   removeSnapshot: handleUnaryCall<SnapshotRequest, SnapshotResponse>;
   /** Answers once, when the files are copied. */
   copySnapshot: handleServerStreamingCall<CopySnapshotRequest, CopySnapshotResponse>;
+  saveDefinitions: handleUnaryCall<SaveDefinitionsRequest, DefinitionsInfo>;
+  listDefinitions: handleUnaryCall<ListDefinitionsRequest, ListDefinitionsResponse>;
+  restoreDefinitions: handleServerStreamingCall<RestoreDefinitionsRequest, DefinitionsProgress>;
+  removeDefinitions: handleUnaryCall<RemoveDefinitionsRequest, RemoveDefinitionsResponse>;
   initBackups: handleUnaryCall<InitBackupsRequest, InitBackupsResponse>;
   createBackup: handleServerStreamingCall<CreateBackupRequest, BackupProgress>;
   listBackups: handleUnaryCall<ListBackupsRequest, ListBackupsResponse>;
@@ -16685,6 +16741,60 @@ export interface GodwitClient extends Client {
     metadata?: Metadata,
     options?: Partial<CallOptions>,
   ): ClientReadableStream<CopySnapshotResponse>;
+  saveDefinitions(
+    request: SaveDefinitionsRequest,
+    callback: (error: ServiceError | null, response: DefinitionsInfo) => void,
+  ): ClientUnaryCall;
+  saveDefinitions(
+    request: SaveDefinitionsRequest,
+    metadata: Metadata,
+    callback: (error: ServiceError | null, response: DefinitionsInfo) => void,
+  ): ClientUnaryCall;
+  saveDefinitions(
+    request: SaveDefinitionsRequest,
+    metadata: Metadata,
+    options: Partial<CallOptions>,
+    callback: (error: ServiceError | null, response: DefinitionsInfo) => void,
+  ): ClientUnaryCall;
+  listDefinitions(
+    request: ListDefinitionsRequest,
+    callback: (error: ServiceError | null, response: ListDefinitionsResponse) => void,
+  ): ClientUnaryCall;
+  listDefinitions(
+    request: ListDefinitionsRequest,
+    metadata: Metadata,
+    callback: (error: ServiceError | null, response: ListDefinitionsResponse) => void,
+  ): ClientUnaryCall;
+  listDefinitions(
+    request: ListDefinitionsRequest,
+    metadata: Metadata,
+    options: Partial<CallOptions>,
+    callback: (error: ServiceError | null, response: ListDefinitionsResponse) => void,
+  ): ClientUnaryCall;
+  restoreDefinitions(
+    request: RestoreDefinitionsRequest,
+    options?: Partial<CallOptions>,
+  ): ClientReadableStream<DefinitionsProgress>;
+  restoreDefinitions(
+    request: RestoreDefinitionsRequest,
+    metadata?: Metadata,
+    options?: Partial<CallOptions>,
+  ): ClientReadableStream<DefinitionsProgress>;
+  removeDefinitions(
+    request: RemoveDefinitionsRequest,
+    callback: (error: ServiceError | null, response: RemoveDefinitionsResponse) => void,
+  ): ClientUnaryCall;
+  removeDefinitions(
+    request: RemoveDefinitionsRequest,
+    metadata: Metadata,
+    callback: (error: ServiceError | null, response: RemoveDefinitionsResponse) => void,
+  ): ClientUnaryCall;
+  removeDefinitions(
+    request: RemoveDefinitionsRequest,
+    metadata: Metadata,
+    options: Partial<CallOptions>,
+    callback: (error: ServiceError | null, response: RemoveDefinitionsResponse) => void,
+  ): ClientUnaryCall;
   initBackups(
     request: InitBackupsRequest,
     callback: (error: ServiceError | null, response: InitBackupsResponse) => void,

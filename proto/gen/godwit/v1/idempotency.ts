@@ -19,6 +19,7 @@ export const READING_CALLS = [
   "listBackups",
   "listCheckpoints",
   "listContainers",
+  "listDefinitions",
   "listImages",
   "listKept",
   "listMigrations",

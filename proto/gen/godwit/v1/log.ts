@@ -539,6 +539,7 @@ export interface Command {
     | { $case: "volumeReplicaSet"; value: VolumeReplicaSet }
     | { $case: "containerReverted"; value: ContainerReverted }
     | { $case: "backupEnded"; value: BackupEnded }
+    | { $case: "definitionsNoted"; value: DefinitionsNoted }
     | { $case: "volumeMoveBegun"; value: VolumeMoveBegun }
     | { $case: "volumeMoveEnded"; value: VolumeMoveEnded }
     | { $case: "volumeRestored"; value: VolumeRestored }
@@ -1053,10 +1054,48 @@ export interface VolumeChanges {
   list: VolumeChanged[];
 }
 
-/** expected_version: the service's version when the change was decided. 0: the service did not exist. */
+/**
+ * expected_version: the service's version when the change was decided. 0: the service did not exist.
+ * restored: only for a service that this command creates.
+ */
 export interface ServiceApplied {
   spec: ServiceSpec | undefined;
   expectedVersion: number;
+  restored?: RestoredReplicas | undefined;
+}
+
+/** Replicas that begin with the files of their backups. Each has an image of its own: the template's, and those files. */
+export interface RestoredReplicas {
+  templateDigest: string;
+  list: RestoredReplica[];
+}
+
+/** created: a container has got these files. Its successors begin with the template's image. */
+export interface RestoredReplica {
+  name: string;
+  image: string;
+  imageDigest: string;
+  created: boolean;
+}
+
+/**
+ * Records what the API has done with backups of the definitions; see definitions.proto. Only the first `series` counts.
+ * error: the outcome of storing them, absent if that was not tried. taken_over is added to the state's list.
+ */
+export interface DefinitionsNoted {
+  series: string;
+  error?: string | undefined;
+  takenOver: string[];
+}
+
+export interface DefinitionsRecord {
+  /** Tells this cluster's definitions in the backup repository from those of others. */
+  series: string;
+  /** Why they could not be stored the last time. Empty: they were. */
+  error: string;
+  /** The series of other clusters that were restored completely, and when that last happened. */
+  takenOver: string[];
+  takenOverAtMs: number;
 }
 
 export interface ServiceScaled {
@@ -1209,7 +1248,11 @@ export interface State {
    * kept files need it. The first command with this field turns that on.
    */
   backupHealth?: BackupHealth | undefined;
-  keepsImages?: boolean | undefined;
+  keepsImages?:
+    | boolean
+    | undefined;
+  /** Absent: the definitions were never stored or restored. */
+  definitions?: DefinitionsRecord | undefined;
 }
 
 export interface State_NodesEntry {
@@ -1605,6 +1648,7 @@ export interface Service {
     | undefined;
   /** Absent: it has never had a template with `networking`. */
   address?: string | undefined;
+  restored?: RestoredReplicas | undefined;
 }
 
 export interface ServiceRevision {
@@ -2030,6 +2074,9 @@ export const Command: MessageFns<Command> = {
         break;
       case "backupEnded":
         BackupEnded.encode(message.command.value, writer.uint32(2922).fork()).join();
+        break;
+      case "definitionsNoted":
+        DefinitionsNoted.encode(message.command.value, writer.uint32(4642).fork()).join();
         break;
       case "volumeMoveBegun":
         VolumeMoveBegun.encode(message.command.value, writer.uint32(2930).fork()).join();
@@ -2721,6 +2768,14 @@ export const Command: MessageFns<Command> = {
             message.command = { $case: "backupEnded", value: BackupEnded.decode(reader, reader.uint32()) };
             continue;
           }
+          case 580: {
+            if (tag !== 4642) {
+              break;
+            }
+
+            message.command = { $case: "definitionsNoted", value: DefinitionsNoted.decode(reader, reader.uint32()) };
+            continue;
+          }
           case 366: {
             if (tag !== 2930) {
               break;
@@ -3208,6 +3263,10 @@ export const Command: MessageFns<Command> = {
         ? { $case: "backupEnded", value: BackupEnded.fromJSON(object.backupEnded) }
         : isSet(object.backup_ended)
         ? { $case: "backupEnded", value: BackupEnded.fromJSON(object.backup_ended) }
+        : isSet(object.definitionsNoted)
+        ? { $case: "definitionsNoted", value: DefinitionsNoted.fromJSON(object.definitionsNoted) }
+        : isSet(object.definitions_noted)
+        ? { $case: "definitionsNoted", value: DefinitionsNoted.fromJSON(object.definitions_noted) }
         : isSet(object.volumeMoveBegun)
         ? { $case: "volumeMoveBegun", value: VolumeMoveBegun.fromJSON(object.volumeMoveBegun) }
         : isSet(object.volume_move_begun)
@@ -3438,6 +3497,8 @@ export const Command: MessageFns<Command> = {
       obj.containerReverted = ContainerReverted.toJSON(message.command.value);
     } else if (message.command?.$case === "backupEnded") {
       obj.backupEnded = BackupEnded.toJSON(message.command.value);
+    } else if (message.command?.$case === "definitionsNoted") {
+      obj.definitionsNoted = DefinitionsNoted.toJSON(message.command.value);
     } else if (message.command?.$case === "volumeMoveBegun") {
       obj.volumeMoveBegun = VolumeMoveBegun.toJSON(message.command.value);
     } else if (message.command?.$case === "volumeMoveEnded") {
@@ -3957,6 +4018,12 @@ export const Command: MessageFns<Command> = {
       case "backupEnded": {
         if (object.command?.value !== undefined && object.command?.value !== null) {
           message.command = { $case: "backupEnded", value: BackupEnded.fromPartial(object.command.value) };
+        }
+        break;
+      }
+      case "definitionsNoted": {
+        if (object.command?.value !== undefined && object.command?.value !== null) {
+          message.command = { $case: "definitionsNoted", value: DefinitionsNoted.fromPartial(object.command.value) };
         }
         break;
       }
@@ -10242,7 +10309,7 @@ export const VolumeChanges: MessageFns<VolumeChanges> = {
 };
 
 function createBaseServiceApplied(): ServiceApplied {
-  return { spec: undefined, expectedVersion: 0 };
+  return { spec: undefined, expectedVersion: 0, restored: undefined };
 }
 
 export const ServiceApplied: MessageFns<ServiceApplied> = {
@@ -10252,6 +10319,9 @@ export const ServiceApplied: MessageFns<ServiceApplied> = {
     }
     if (message.expectedVersion !== 0) {
       writer.uint32(16).uint64(message.expectedVersion);
+    }
+    if (message.restored !== undefined) {
+      RestoredReplicas.encode(message.restored, writer.uint32(4642).fork()).join();
     }
     return writer;
   },
@@ -10285,6 +10355,14 @@ export const ServiceApplied: MessageFns<ServiceApplied> = {
             message.expectedVersion = longToNumber(reader.uint64());
             continue;
           }
+          case 580: {
+            if (tag !== 4642) {
+              break;
+            }
+
+            message.restored = RestoredReplicas.decode(reader, reader.uint32());
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -10305,6 +10383,7 @@ export const ServiceApplied: MessageFns<ServiceApplied> = {
         : isSet(object.expected_version)
         ? globalThis.Number(object.expected_version)
         : 0,
+      restored: isSet(object.restored) ? RestoredReplicas.fromJSON(object.restored) : undefined,
     };
   },
 
@@ -10315,6 +10394,9 @@ export const ServiceApplied: MessageFns<ServiceApplied> = {
     }
     if (message.expectedVersion !== 0) {
       obj.expectedVersion = Math.round(message.expectedVersion);
+    }
+    if (message.restored !== undefined) {
+      obj.restored = RestoredReplicas.toJSON(message.restored);
     }
     return obj;
   },
@@ -10328,6 +10410,449 @@ export const ServiceApplied: MessageFns<ServiceApplied> = {
       ? ServiceSpec.fromPartial(object.spec)
       : undefined;
     message.expectedVersion = object.expectedVersion ?? 0;
+    message.restored = (object.restored !== undefined && object.restored !== null)
+      ? RestoredReplicas.fromPartial(object.restored)
+      : undefined;
+    return message;
+  },
+};
+
+function createBaseRestoredReplicas(): RestoredReplicas {
+  return { templateDigest: "", list: [] };
+}
+
+export const RestoredReplicas: MessageFns<RestoredReplicas> = {
+  encode(message: RestoredReplicas, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.templateDigest !== "") {
+      writer.uint32(10).string(message.templateDigest);
+    }
+    for (const v of message.list) {
+      RestoredReplica.encode(v!, writer.uint32(18).fork()).join();
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): RestoredReplicas {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseRestoredReplicas();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.templateDigest = reader.string();
+            continue;
+          }
+          case 2: {
+            if (tag !== 18) {
+              break;
+            }
+
+            message.list.push(RestoredReplica.decode(reader, reader.uint32()));
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  fromJSON(object: any): RestoredReplicas {
+    return {
+      templateDigest: isSet(object.templateDigest)
+        ? globalThis.String(object.templateDigest)
+        : isSet(object.template_digest)
+        ? globalThis.String(object.template_digest)
+        : "",
+      list: globalThis.Array.isArray(object?.list) ? object.list.map((e: any) => RestoredReplica.fromJSON(e)) : [],
+    };
+  },
+
+  toJSON(message: RestoredReplicas): unknown {
+    const obj: any = {};
+    if (message.templateDigest !== "") {
+      obj.templateDigest = message.templateDigest;
+    }
+    if (message.list?.length) {
+      obj.list = message.list.map((e) => RestoredReplica.toJSON(e));
+    }
+    return obj;
+  },
+
+  create(base?: DeepPartial<RestoredReplicas>): RestoredReplicas {
+    return RestoredReplicas.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<RestoredReplicas>): RestoredReplicas {
+    const message = createBaseRestoredReplicas();
+    message.templateDigest = object.templateDigest ?? "";
+    message.list = object.list?.map((e) => RestoredReplica.fromPartial(e)) || [];
+    return message;
+  },
+};
+
+function createBaseRestoredReplica(): RestoredReplica {
+  return { name: "", image: "", imageDigest: "", created: false };
+}
+
+export const RestoredReplica: MessageFns<RestoredReplica> = {
+  encode(message: RestoredReplica, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.name !== "") {
+      writer.uint32(10).string(message.name);
+    }
+    if (message.image !== "") {
+      writer.uint32(18).string(message.image);
+    }
+    if (message.imageDigest !== "") {
+      writer.uint32(26).string(message.imageDigest);
+    }
+    if (message.created !== false) {
+      writer.uint32(32).bool(message.created);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): RestoredReplica {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseRestoredReplica();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.name = reader.string();
+            continue;
+          }
+          case 2: {
+            if (tag !== 18) {
+              break;
+            }
+
+            message.image = reader.string();
+            continue;
+          }
+          case 3: {
+            if (tag !== 26) {
+              break;
+            }
+
+            message.imageDigest = reader.string();
+            continue;
+          }
+          case 4: {
+            if (tag !== 32) {
+              break;
+            }
+
+            message.created = reader.bool();
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  fromJSON(object: any): RestoredReplica {
+    return {
+      name: isSet(object.name) ? globalThis.String(object.name) : "",
+      image: isSet(object.image) ? globalThis.String(object.image) : "",
+      imageDigest: isSet(object.imageDigest)
+        ? globalThis.String(object.imageDigest)
+        : isSet(object.image_digest)
+        ? globalThis.String(object.image_digest)
+        : "",
+      created: isSet(object.created) ? globalThis.Boolean(object.created) : false,
+    };
+  },
+
+  toJSON(message: RestoredReplica): unknown {
+    const obj: any = {};
+    if (message.name !== "") {
+      obj.name = message.name;
+    }
+    if (message.image !== "") {
+      obj.image = message.image;
+    }
+    if (message.imageDigest !== "") {
+      obj.imageDigest = message.imageDigest;
+    }
+    if (message.created !== false) {
+      obj.created = message.created;
+    }
+    return obj;
+  },
+
+  create(base?: DeepPartial<RestoredReplica>): RestoredReplica {
+    return RestoredReplica.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<RestoredReplica>): RestoredReplica {
+    const message = createBaseRestoredReplica();
+    message.name = object.name ?? "";
+    message.image = object.image ?? "";
+    message.imageDigest = object.imageDigest ?? "";
+    message.created = object.created ?? false;
+    return message;
+  },
+};
+
+function createBaseDefinitionsNoted(): DefinitionsNoted {
+  return { series: "", error: undefined, takenOver: [] };
+}
+
+export const DefinitionsNoted: MessageFns<DefinitionsNoted> = {
+  encode(message: DefinitionsNoted, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.series !== "") {
+      writer.uint32(10).string(message.series);
+    }
+    if (message.error !== undefined) {
+      writer.uint32(18).string(message.error);
+    }
+    for (const v of message.takenOver) {
+      writer.uint32(26).string(v!);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): DefinitionsNoted {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseDefinitionsNoted();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.series = reader.string();
+            continue;
+          }
+          case 2: {
+            if (tag !== 18) {
+              break;
+            }
+
+            message.error = reader.string();
+            continue;
+          }
+          case 3: {
+            if (tag !== 26) {
+              break;
+            }
+
+            message.takenOver.push(reader.string());
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  fromJSON(object: any): DefinitionsNoted {
+    return {
+      series: isSet(object.series) ? globalThis.String(object.series) : "",
+      error: isSet(object.error) ? globalThis.String(object.error) : undefined,
+      takenOver: globalThis.Array.isArray(object?.takenOver)
+        ? object.takenOver.map((e: any) => globalThis.String(e))
+        : globalThis.Array.isArray(object?.taken_over)
+        ? object.taken_over.map((e: any) => globalThis.String(e))
+        : [],
+    };
+  },
+
+  toJSON(message: DefinitionsNoted): unknown {
+    const obj: any = {};
+    if (message.series !== "") {
+      obj.series = message.series;
+    }
+    if (message.error !== undefined) {
+      obj.error = message.error;
+    }
+    if (message.takenOver?.length) {
+      obj.takenOver = message.takenOver;
+    }
+    return obj;
+  },
+
+  create(base?: DeepPartial<DefinitionsNoted>): DefinitionsNoted {
+    return DefinitionsNoted.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<DefinitionsNoted>): DefinitionsNoted {
+    const message = createBaseDefinitionsNoted();
+    message.series = object.series ?? "";
+    message.error = object.error ?? undefined;
+    message.takenOver = object.takenOver?.map((e) => e) || [];
+    return message;
+  },
+};
+
+function createBaseDefinitionsRecord(): DefinitionsRecord {
+  return { series: "", error: "", takenOver: [], takenOverAtMs: 0 };
+}
+
+export const DefinitionsRecord: MessageFns<DefinitionsRecord> = {
+  encode(message: DefinitionsRecord, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.series !== "") {
+      writer.uint32(10).string(message.series);
+    }
+    if (message.error !== "") {
+      writer.uint32(18).string(message.error);
+    }
+    for (const v of message.takenOver) {
+      writer.uint32(26).string(v!);
+    }
+    if (message.takenOverAtMs !== 0) {
+      writer.uint32(32).int64(message.takenOverAtMs);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): DefinitionsRecord {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseDefinitionsRecord();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.series = reader.string();
+            continue;
+          }
+          case 2: {
+            if (tag !== 18) {
+              break;
+            }
+
+            message.error = reader.string();
+            continue;
+          }
+          case 3: {
+            if (tag !== 26) {
+              break;
+            }
+
+            message.takenOver.push(reader.string());
+            continue;
+          }
+          case 4: {
+            if (tag !== 32) {
+              break;
+            }
+
+            message.takenOverAtMs = longToNumber(reader.int64());
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  fromJSON(object: any): DefinitionsRecord {
+    return {
+      series: isSet(object.series) ? globalThis.String(object.series) : "",
+      error: isSet(object.error) ? globalThis.String(object.error) : "",
+      takenOver: globalThis.Array.isArray(object?.takenOver)
+        ? object.takenOver.map((e: any) => globalThis.String(e))
+        : globalThis.Array.isArray(object?.taken_over)
+        ? object.taken_over.map((e: any) => globalThis.String(e))
+        : [],
+      takenOverAtMs: isSet(object.takenOverAtMs)
+        ? globalThis.Number(object.takenOverAtMs)
+        : isSet(object.taken_over_at_ms)
+        ? globalThis.Number(object.taken_over_at_ms)
+        : 0,
+    };
+  },
+
+  toJSON(message: DefinitionsRecord): unknown {
+    const obj: any = {};
+    if (message.series !== "") {
+      obj.series = message.series;
+    }
+    if (message.error !== "") {
+      obj.error = message.error;
+    }
+    if (message.takenOver?.length) {
+      obj.takenOver = message.takenOver;
+    }
+    if (message.takenOverAtMs !== 0) {
+      obj.takenOverAtMs = Math.round(message.takenOverAtMs);
+    }
+    return obj;
+  },
+
+  create(base?: DeepPartial<DefinitionsRecord>): DefinitionsRecord {
+    return DefinitionsRecord.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<DefinitionsRecord>): DefinitionsRecord {
+    const message = createBaseDefinitionsRecord();
+    message.series = object.series ?? "";
+    message.error = object.error ?? "";
+    message.takenOver = object.takenOver?.map((e) => e) || [];
+    message.takenOverAtMs = object.takenOverAtMs ?? 0;
     return message;
   },
 };
@@ -11360,6 +11885,7 @@ function createBaseState(): State {
     verifyMoves: undefined,
     backupHealth: undefined,
     keepsImages: undefined,
+    definitions: undefined,
   };
 }
 
@@ -11476,6 +12002,9 @@ export const State: MessageFns<State> = {
     }
     if (message.keepsImages !== undefined) {
       writer.uint32(4160).bool(message.keepsImages);
+    }
+    if (message.definitions !== undefined) {
+      DefinitionsRecord.encode(message.definitions, writer.uint32(4642).fork()).join();
     }
     return writer;
   },
@@ -11839,6 +12368,14 @@ export const State: MessageFns<State> = {
             message.keepsImages = reader.bool();
             continue;
           }
+          case 580: {
+            if (tag !== 4642) {
+              break;
+            }
+
+            message.definitions = DefinitionsRecord.decode(reader, reader.uint32());
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -12192,6 +12729,7 @@ export const State: MessageFns<State> = {
         : isSet(object.keeps_images)
         ? globalThis.Boolean(object.keeps_images)
         : undefined,
+      definitions: isSet(object.definitions) ? DefinitionsRecord.fromJSON(object.definitions) : undefined,
     };
   },
 
@@ -12401,6 +12939,9 @@ export const State: MessageFns<State> = {
     if (message.keepsImages !== undefined) {
       obj.keepsImages = message.keepsImages;
     }
+    if (message.definitions !== undefined) {
+      obj.definitions = DefinitionsRecord.toJSON(message.definitions);
+    }
     return obj;
   },
 
@@ -12585,6 +13126,9 @@ export const State: MessageFns<State> = {
       ? BackupHealth.fromPartial(object.backupHealth)
       : undefined;
     message.keepsImages = object.keepsImages ?? undefined;
+    message.definitions = (object.definitions !== undefined && object.definitions !== null)
+      ? DefinitionsRecord.fromPartial(object.definitions)
+      : undefined;
     return message;
   },
 };
@@ -17636,6 +18180,7 @@ function createBaseService(): Service {
     createdAtMs: 0,
     releasedZone: undefined,
     address: undefined,
+    restored: undefined,
   };
 }
 
@@ -17673,6 +18218,9 @@ export const Service: MessageFns<Service> = {
     }
     if (message.address !== undefined) {
       writer.uint32(3202).string(message.address);
+    }
+    if (message.restored !== undefined) {
+      RestoredReplicas.encode(message.restored, writer.uint32(4642).fork()).join();
     }
     return writer;
   },
@@ -17778,6 +18326,14 @@ export const Service: MessageFns<Service> = {
             message.address = reader.string();
             continue;
           }
+          case 580: {
+            if (tag !== 4642) {
+              break;
+            }
+
+            message.restored = RestoredReplicas.decode(reader, reader.uint32());
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -17821,6 +18377,7 @@ export const Service: MessageFns<Service> = {
         ? globalThis.String(object.released_zone)
         : undefined,
       address: isSet(object.address) ? globalThis.String(object.address) : undefined,
+      restored: isSet(object.restored) ? RestoredReplicas.fromJSON(object.restored) : undefined,
     };
   },
 
@@ -17859,6 +18416,9 @@ export const Service: MessageFns<Service> = {
     if (message.address !== undefined) {
       obj.address = message.address;
     }
+    if (message.restored !== undefined) {
+      obj.restored = RestoredReplicas.toJSON(message.restored);
+    }
     return obj;
   },
 
@@ -17882,6 +18442,9 @@ export const Service: MessageFns<Service> = {
     message.createdAtMs = object.createdAtMs ?? 0;
     message.releasedZone = object.releasedZone ?? undefined;
     message.address = object.address ?? undefined;
+    message.restored = (object.restored !== undefined && object.restored !== null)
+      ? RestoredReplicas.fromPartial(object.restored)
+      : undefined;
     return message;
   },
 };

@@ -1,0 +1,50 @@
+/**
+ * Lets the replicas of a restored service begin with the files of their backups. Such a replica runs an image of its
+ * own, and counts as made of the template all the same. Its successor gets the template's image.
+ */
+
+import type {
+  RestoredReplica,
+  RestoredReplicas,
+  Service,
+  ServiceApplied,
+} from "../../proto/gen/godwit/v1/log.ts";
+import { ContainerSpec } from "../../proto/gen/godwit/v1/spec.ts";
+import type { Cluster } from "./cluster.ts";
+import { type Outcome, reject } from "./rejection.ts";
+
+export const restoredCheck = ({ state }: Cluster, { expectedVersion, restored }: ServiceApplied): Outcome => {
+  if (restored === undefined) return undefined;
+  if (expectedVersion !== 0) return reject("invalid", "only a new service can begin with restored files");
+  const lost = restored.list.find(({ image, imageDigest }) => state.images[image]?.digest !== imageDigest);
+  return lost && reject("not-found", `the image ${lost.image} was removed or replaced in the meantime`);
+};
+
+export const adoptRestored = ({ state }: Cluster, name: string, restored: RestoredReplicas): void => {
+  const service = state.services[name];
+  if (service === undefined) return;
+  service.restored = { ...restored, list: restored.list.map((one) => ({ ...one, created: false })) };
+  // A replica has the name of the template's image, so it finds its own by the digest.
+  for (const { image, imageDigest } of restored.list) {
+    const named = state.images[image];
+    if (named !== undefined) state.images[imageDigest] ??= { ...named, name: imageDigest };
+  }
+};
+
+/** Returns the files with which the next container of this name begins, if there are any. */
+export const awaitedReplica = (
+  { state }: Cluster,
+  { restored, spec }: Service,
+  name: string,
+): RestoredReplica | undefined =>
+  restored?.templateDigest === spec?.template?.imageDigest
+    ? restored?.list.find(
+        (one) => one.name === name && !one.created && state.images[one.imageDigest] !== undefined,
+      )
+    : undefined;
+
+/** Returns a replica's specification in the form that can be compared with a template. */
+export const asMadeOfTemplate = ({ restored }: Service, spec: ContainerSpec): ContainerSpec =>
+  restored?.list.some(({ imageDigest }) => imageDigest === spec.imageDigest) === true
+    ? { ...ContainerSpec.fromPartial(spec), imageDigest: restored.templateDigest }
+    : spec;

@@ -1,0 +1,114 @@
+/** Says what a backup of a cluster's definitions contains, and which of several backups count. Pure. */
+
+import { derivedName, shortName } from "../../../proto/contract/full-names.ts";
+import { secretKey } from "../../../proto/contract/secrets.ts";
+import { isVolume, volumeNameOf } from "../../../proto/contract/volumes.ts";
+import { Definitions, type DefinitionsInfo } from "../../../proto/gen/godwit/v1/definitions.ts";
+import type { Service } from "../../../proto/gen/godwit/v1/log.ts";
+import { Network } from "../../../proto/gen/godwit/v1/network.ts";
+import { type DeepReadonlyState, imageOf } from "../../../scheduler/mod.ts";
+
+export const FORMAT_VERSION = 1;
+
+/** Returns "web.shop" for "web-2.shop", and undefined for a name that no replica can have. */
+export function serviceInName(container: string): string | undefined {
+  const [, service, number = ""] = /^(.+)-([1-9][0-9]*)$/.exec(shortName(container)) ?? [];
+  return service && container.replace(`${service}-${number}`, service);
+}
+
+/** Returns the names that a new service gives to its containers. */
+export function replicaNames(service: string, count: number, isTaken: (name: string) => boolean): string[] {
+  const names: string[] = [];
+  for (let number = 1; names.length < count; number += 1)
+    if (!isTaken(derivedName(service, number))) names.push(derivedName(service, number));
+  return names;
+}
+
+/** Leaves out what the cluster has chosen itself, and changes with every new member. */
+export const definedNetwork = (network: Network): Network =>
+  Network.fromPartial({ ...network, number: 0, next: 0, createdAtMs: 0 });
+
+const inOrder = <T>(byName: Readonly<Record<string, T>>): T[] =>
+  Object.entries(byName)
+    .sort(([a], [b]) => (a < b ? -1 : 1))
+    .map(([, value]) => value);
+
+/** Equal definitions give an equal result. Its secrets are still sealed with the cluster's own key. */
+export function definitionsOf(state: DeepReadonlyState): Definitions {
+  const services = (inOrder(state.services) as Service[]).filter(({ removing }) => !removing);
+  const members = Map.groupBy(Object.values(state.containers), ({ service }) => service);
+  const singles = (members.get("") ?? []).map(({ spec }) => spec?.name ?? "");
+  const namesakes = Map.groupBy(singles, serviceInName);
+  const volumeIdsOf = (service: string): string[] =>
+    (members.get(service) ?? []).flatMap((container) =>
+      (container.spec?.volumes ?? [])
+        .filter(isVolume)
+        .flatMap((mount) => state.volumes[volumeNameOf(container, mount)]?.id ?? []),
+    );
+  return Definitions.fromPartial({
+    formatVersion: FORMAT_VERSION,
+    projects: inOrder(state.projects),
+    networks: inOrder(state.networks).map(definedNetwork),
+    secrets: inOrder(state.secrets).map((secret) => ({ ...secret, version: 0, setAtMs: 0 })),
+    services: services.map(({ spec }) => ({
+      spec,
+      imageProject: spec?.template && imageOf({ state }, spec.template)?.project,
+      namesakes: namesakes.get(spec?.name)?.sort() ?? [],
+      volumeIds: volumeIdsOf(spec?.name ?? "").sort(),
+    })),
+  });
+}
+
+export type Counts = Pick<DefinitionsInfo, "projects" | "networks" | "configs" | "secrets" | "services">;
+
+export const countsOf = ({ networks, projects, secrets, services }: Definitions): Counts => ({
+  projects: projects.length,
+  networks: networks.length,
+  configs: secrets.filter(({ config }) => config).length,
+  secrets: secrets.filter(({ config }) => !config).length,
+  services: services.length,
+});
+
+/**
+ * Groups the backups by cluster, each with the newest first. An earlier group wins where two have the same name.
+ * What was made in a hurry after a disaster must not hide the lost cluster. So clusters that this one has not taken over
+ * come first, and what it has stored before it took one over comes last. Otherwise the newer one comes first.
+ */
+export function byPrecedence<T extends Pick<DefinitionsInfo, "series" | "own" | "takenAtMs">>(
+  stored: readonly T[],
+  { takenOver = [], takenOverAtMs = 0 }: { takenOver?: readonly string[]; takenOverAtMs?: number } = {},
+): T[][] {
+  const rankOf = ({ own, series, takenAtMs }: T): number =>
+    own ? 1 + Number(takenAtMs < takenOverAtMs) : Number(takenOver.includes(series));
+  const sorted = stored.toSorted((a, b) => rankOf(a) - rankOf(b) || b.takenAtMs - a.takenAtMs);
+  return [...Map.groupBy(sorted, ({ series }) => series).values()];
+}
+
+type Kind = Exclude<keyof Definitions, "formatVersion">;
+export type Merged<S> = {
+  readonly [K in Kind]: {
+    readonly name: string;
+    readonly saved: Definitions[K][number];
+    readonly source: S;
+  }[];
+};
+
+/** Takes each definition from the first source that has one of its name. */
+export function merged<S extends { readonly definitions: Definitions }>(sources: readonly S[]): Merged<S> {
+  function firsts<T>(listOf: (all: Definitions) => T[], nameOf: (one: T) => string) {
+    const all = sources.flatMap((source) =>
+      listOf(source.definitions).map((saved) => ({ name: nameOf(saved), saved, source })),
+    );
+    return [...Map.groupBy(all, ({ name }) => name).values()].flatMap((same) => same.slice(0, 1));
+  }
+  const nameOf = ({ name }: { name: string }): string => name;
+  return {
+    projects: firsts((all) => all.projects, nameOf),
+    networks: firsts((all) => all.networks, nameOf),
+    secrets: firsts((all) => all.secrets, secretKey),
+    services: firsts(
+      (all) => all.services,
+      ({ spec }) => spec?.name ?? "",
+    ),
+  };
+}

@@ -1,0 +1,125 @@
+/** Creates the definitions that the cluster lacks, each before those that need it. It changes none that exists. */
+
+import { GodwitError, messageOf } from "../../../proto/contract/error.ts";
+import { kindOf, secretKey } from "../../../proto/contract/secrets.ts";
+import {
+  type DefinitionOutcome,
+  DefinitionResult,
+  type Definitions,
+} from "../../../proto/gen/godwit/v1/definitions.ts";
+import type { Project } from "../../../proto/gen/godwit/v1/log.ts";
+import type { Network } from "../../../proto/gen/godwit/v1/network.ts";
+import type { Secret } from "../../../proto/gen/godwit/v1/secret.ts";
+import type { ServiceSpec } from "../../../proto/gen/godwit/v1/service.ts";
+import { isLan, sameValue } from "../../../scheduler/mod.ts";
+import { demand } from "../access/scope.ts";
+import { seal } from "../secrets/seal.ts";
+import { definedNetwork, merged } from "./content.ts";
+import { replicaBackups } from "./replicas.ts";
+import { isSameService, restoreService, type Restoring } from "./restore-service.ts";
+import { valueOf } from "./seal.ts";
+import type { StoredDefinitions } from "./store.ts";
+
+export interface Source {
+  readonly stored: StoredDefinitions;
+  readonly definitions: Definitions;
+}
+interface Keys {
+  readonly ofCluster: string | undefined;
+  readonly ofRepository: string;
+}
+/** How to restore one definition. */
+interface Step {
+  /** Undefined means that the cluster has none of this name. */
+  readonly isSame: boolean | undefined;
+  /** Returns notes for the user, if there are any. */
+  create(): Promise<string[] | void>;
+}
+
+function ofProject({ scheduler }: Restoring, saved: Project): Step {
+  const present = scheduler.state().projects[saved.name];
+  const { name, noOutbound = false, ...limits } = saved;
+  return {
+    isSame: present && sameValue(present, saved),
+    async create() {
+      demand(undefined, "admin", "a project's limits");
+      const set = Object.entries(limits).filter(([, value]) => value !== undefined);
+      await scheduler.placement.setProject(name, Object.fromEntries(set), noOutbound);
+    },
+  };
+}
+
+function ofNetwork({ scheduler }: Restoring, saved: Network): Step {
+  const present = scheduler.state().networks[saved.name];
+  return {
+    isSame: present && sameValue(definedNetwork(present), saved),
+    async create() {
+      if (isLan(saved)) demand(undefined, "hosts", "a range of the LAN");
+      else demand(saved.project, "run");
+      await scheduler.networks.create(saved);
+    },
+  };
+}
+
+function ofSecret({ scheduler }: Restoring, saved: Secret, keys: Keys): Step {
+  const present = scheduler.state().secrets[secretKey(saved)] as Secret | undefined;
+  const value = valueOf(keys.ofRepository, saved);
+  return {
+    isSame: present && value !== undefined && valueOf(keys.ofCluster, present)?.equals(value) === true,
+    async create() {
+      demand(saved.project, "secrets");
+      if (value === undefined)
+        throw new GodwitError(
+          "refused",
+          saved.sealed.length === 0
+            ? "its value is not in the backup, because the API had another sealKey than its own: set it anew"
+            : "it was sealed with another of the repository's passwords: give the API the one that the lost cluster had",
+        );
+      await scheduler.access.setSecret({ ...saved, sealed: seal(keys.ofCluster, saved, value) });
+    },
+  };
+}
+
+/** @param sources where two have the same name, the earlier one counts */
+export async function* restoreDefinitions(
+  restoring: Restoring,
+  sources: readonly Source[],
+  keys: Keys,
+): AsyncGenerator<DefinitionOutcome> {
+  async function take(
+    kind: string,
+    name: string,
+    { stored }: Source,
+    step: Step,
+  ): Promise<DefinitionOutcome> {
+    const outcome = { kind, name, source: stored.id, notes: [], replicas: [] };
+    if (step.isSame !== undefined)
+      return { ...outcome, result: step.isSame ? DefinitionResult.SAME : DefinitionResult.DIFFERENT };
+    try {
+      return { ...outcome, result: DefinitionResult.RESTORED, notes: (await step.create()) ?? [] };
+    } catch (error) {
+      restoring.signal.throwIfAborted();
+      return { ...outcome, result: DefinitionResult.FAILED, notes: [messageOf(error)] };
+    }
+  }
+  const { networks, projects, secrets, services } = merged(sources);
+  for (const { name, saved, source } of projects)
+    yield await take("project", name, source, ofProject(restoring, saved));
+  for (const { name, saved, source } of networks)
+    yield await take("network", name, source, ofNetwork(restoring, saved));
+  for (const { saved, source } of secrets)
+    yield await take(
+      kindOf(saved),
+      `${saved.project}/${saved.name}`,
+      source,
+      ofSecret(restoring, saved, keys),
+    );
+  for (const { name, saved, source } of services) {
+    const present = restoring.scheduler.state().services[name]?.spec as ServiceSpec | undefined;
+    const outcome = await take("service", name, source, {
+      isSame: present && isSameService(present, saved),
+      create: () => restoreService(restoring, saved, source.stored),
+    });
+    yield { ...outcome, replicas: replicaBackups(restoring.backups, saved).map((one) => one.container) };
+  }
+}

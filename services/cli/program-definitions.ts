@@ -1,0 +1,34 @@
+/** Flags of `backup definitions`. */
+
+import type { Command } from "commander";
+import { apiOption, detachOption, outputOption } from "./shared-flags.ts";
+
+export function addDefinitionsVerbs(backup: Command): void {
+  const verbs = () => import("./verb/definitions.ts");
+  const definitions = backup
+    .command("definitions")
+    .description("backups of projects, networks, configs, secrets and services: create, ls, restore, rm");
+  const verb = (name: string, description: string): Command =>
+    definitions.command(name).description(description).addOption(apiOption());
+  verb("create", "store them now if they have changed; every backup of a container does that too")
+    .addOption(outputOption())
+    .action(async (_: unknown, self: Command) => {
+      await (await verbs()).saveDefinitions(self.optsWithGlobals());
+    });
+  verb("ls", "list the stored definitions of all clusters")
+    .addOption(outputOption())
+    .action(async (_: unknown, self: Command) => {
+      await (await verbs()).listDefinitions(self.optsWithGlobals());
+    });
+  verb("restore", "create what the cluster lacks, services with their data; nothing that exists is replaced")
+    .argument("[id]", "default: the newest of every cluster")
+    .addOption(detachOption())
+    .action(async (id: string | undefined, _: unknown, self: Command) => {
+      await (await verbs()).restoreDefinitions(id ?? "", self.optsWithGlobals());
+    });
+  verb("rm", "delete stored definitions for good")
+    .argument("<id>")
+    .action(async (id: string, _: unknown, self: Command) => {
+      await (await verbs()).removeDefinitions(id, self.optsWithGlobals());
+    });
+}

@@ -1,0 +1,60 @@
+/** Gives a cluster a definition of each kind, and checks that another cluster has got them back with their data. */
+
+import { expect } from "vitest";
+
+/** Runs a shell script in which `godwit` talks to the cluster, and returns its output. */
+type Shell = (script: string) => Promise<string>;
+
+export const SECRET = "only-the-replicas-know";
+const SERVICES = `name: store
+replicas: 2
+container:
+  image: redis
+  command: [sleep, "9999"]
+  stopSignal: KILL
+  project: shop
+  networks: [back]
+  secrets: [key]
+  configs: [motd]
+  volumes: [data:/data:size=100m]
+---
+name: idle
+replicas: 0
+container: {image: redis}`;
+const withServices = (verb: string): string => `godwit ${verb} - <<'END'\n${SERVICES}\nEND`;
+const REPLICAS = ["store-1", "store-2"];
+
+export async function define(sh: Shell): Promise<void> {
+  await sh(`godwit project set shop --containers 5
+    godwit network create back --project shop --range 10.1.0.0/24
+    printf ${SECRET} | godwit secret set --project shop key
+    printf hello | godwit config set --project shop motd
+    ${withServices("apply")}`);
+  for (const name of REPLICAS)
+    await sh(
+      `godwit exec ${name} -- sh -c 'echo ${name} | tee /data/mine /own'; godwit backup create ${name}`,
+    );
+}
+
+/** @param said the output of `backup restore --all` */
+export async function expectDefined(sh: Shell, said: string): Promise<void> {
+  const things = [
+    "project shop",
+    "network back",
+    "config shop/motd",
+    "secret shop/key",
+    "service idle",
+    "service store",
+  ];
+  const withOutcome = (output: string, outcome: string) =>
+    [...output.matchAll(new RegExp(`^(.*) ${outcome}`, "gm"))].map(([, thing]) => thing);
+  expect(withOutcome(said, "restored from the definitions")).toEqual(things);
+  expect(said).not.toContain(SECRET);
+  for (const name of REPLICAS)
+    expect(await sh(`godwit exec ${name} -- cat /data/mine /own /run/configs/motd /run/secrets/key`)).toBe(
+      `${name}\n${name}\nhello${SECRET}`,
+    );
+  expect(await sh("godwit project ls")).toMatch(/^shop .*2 ?(of|\/) ?5/m);
+  await sh(withServices("diff")); // fails if anything differs
+  expect(withOutcome(await sh("godwit backup restore --all"), "left alone: it exists$")).toEqual(things);
+}
