@@ -48,7 +48,7 @@ export class FilesSum {
 /** Removes the volumes of verifications, also those of a leader that died. No verification may be running. */
 export async function removeScratch({ scheduler, volumes }: Copying): Promise<void> {
   for (const { importing, name } of Object.values(scheduler.state().volumes))
-    if (importing && SCRATCH.test(name)) await volumes.remove(name);
+    if (importing && SCRATCH.test(name)) await volumes.remove({ name, now: true });
 }
 
 /** Throws unless the backup is intact. `reader.damage` then says whether the backup is at fault. */

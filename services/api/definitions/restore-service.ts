@@ -150,7 +150,7 @@ async function restoreVolumes(
   work.nodes.push(node);
   for (const mount of mounts)
     work.undo.defer(() =>
-      volumes.remove(mount.name).then(
+      volumes.remove({ name: mount.name, now: true }).then(
         () => undefined,
         () => undefined,
       ),
