@@ -5,17 +5,28 @@ import { setTimeout as delay } from "node:timers/promises";
 
 import { GodwitError } from "../../../proto/contract/error.ts";
 import type { ContainerRuntime } from "../../runtime/container/runtime.ts";
+import type { NetworkPlug } from "../../runtime/network/plug.ts";
 import type { ContainerRecord } from "../../model/record.ts";
 import { endSocketRepair } from "../../native/socket-repair.ts";
 
-/** Resumes a container that was frozen for a migration. */
-export async function thaw(runtime: ContainerRuntime, record: ContainerRecord): Promise<void> {
-  if (record.status.kind !== "frozen") return;
+/**
+ * Resumes a container that was frozen for a migration. Returns whether it has.
+ * @param isWanted is asked at the last moment, because newer orders may have given the container to another host
+ */
+export async function thaw(
+  runtime: ContainerRuntime,
+  record: ContainerRecord,
+  isWanted = (): boolean => true,
+): Promise<boolean> {
+  if (record.status.kind !== "frozen") return false;
   await untraced(record.status.init.pid);
   // CRIU takes sockets out of repair mode itself, unless it was killed.
   endSocketRepair(runtime.cgroup.processes());
   await runtime.reattachOutput(record, record.status.init);
-  await resume(runtime, record);
+  const plug = await runtime.plug(record);
+  if (!isWanted()) return false;
+  resume(runtime, record, plug);
+  return true;
 }
 
 /**
@@ -24,11 +35,11 @@ export async function thaw(runtime: ContainerRuntime, record: ContainerRecord): 
 export async function thawAfterDump(runtime: ContainerRuntime, record: ContainerRecord): Promise<void> {
   if (record.status.kind !== "frozen") return;
   await untraced(record.status.init.pid);
-  await resume(runtime, record);
+  resume(runtime, record, await runtime.plug(record));
 }
 
-async function resume(runtime: ContainerRuntime, record: ContainerRecord): Promise<void> {
-  (await runtime.plug(record)).plugIn();
+function resume(runtime: ContainerRuntime, record: ContainerRecord, plug: NetworkPlug): void {
+  plug.plugIn();
   runtime.cgroup.limitCpu(record.spec.limits?.cpuMillis ?? 0);
   runtime.cgroup.thaw();
 }

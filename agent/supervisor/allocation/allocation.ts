@@ -529,7 +529,9 @@ export class Allocation {
     if (record?.status.kind !== "frozen") return;
     const { migrationId, init, startedAtMs } = record.status;
     await this.#departure.endService();
-    await thaw(this.runtime, record);
+    const isWanted = (): boolean =>
+      !this.#ordered || nextStep(this.#desired, this.#observed()).kind !== "remove";
+    if (!(await thaw(this.runtime, record, isWanted))) return;
     this.#departure.stayed();
     this.#container.found({ kind: "running", init, startedAtMs });
     // If an agent died during a copy, its dump is still here, and nobody else would remove it.

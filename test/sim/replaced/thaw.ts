@@ -5,8 +5,14 @@ import type { ContainerRecord } from "../../../agent/model/record.ts";
 import { context } from "../context.ts";
 import { sleep } from "./timers.ts";
 
-export async function thaw(runtime: ContainerRuntime, record: ContainerRecord): Promise<void> {
-  if (record.status.kind !== "frozen") return;
+export async function thaw(
+  runtime: ContainerRuntime,
+  record: ContainerRecord,
+  isWanted = (): boolean => true,
+): Promise<boolean> {
+  if (record.status.kind !== "frozen") return false;
   await sleep(context().random.between(0, 20));
+  if (!isWanted()) return false;
   runtime.cgroup.thaw();
+  return true;
 }
