@@ -25,6 +25,7 @@ const NOTE_AGE_MS = 600_000;
 
 interface Copy {
   readonly volumeId: string;
+  readonly isSetAside: boolean;
   notes: VolumeNotes;
   /** Since when it has had no orders, by performance.now(). */
   readonly sinceMs: number;
@@ -72,7 +73,12 @@ export class KeptVolumes {
       const notes = this.#copies.has(name) || isTaken(name) ? undefined : readNotes(this.#pathOf(name));
       if (notes === undefined) continue;
       const [volumeId = ""] = name.split(REPLACED);
-      this.#copies.set(name, { volumeId, notes, sinceMs: performance.now() - (notes.unlistedForMs ?? 0) });
+      this.#copies.set(name, {
+        volumeId,
+        isSetAside: name !== volumeId,
+        notes,
+        sinceMs: performance.now() - (notes.unlistedForMs ?? 0),
+      });
       // An earlier agent may have left it mounted.
       void inTurn(name, () => unmountBelow(this.#pathOf(name)));
     }
@@ -113,9 +119,12 @@ export class KeptVolumes {
     return [...new Set(ids)];
   }
 
-  #isOver(copy: Copy, fate: keyof VolumeFates): boolean {
+  /** @param generation of the volume, if it is known */
+  #isOver(copy: Copy, fate: "whole" | "removed", generation = copy.notes.generation): boolean {
     if (this.keepMs > 0 && ageOf(copy) > this.keepMs) return true;
-    const isSpare = fate === "whole" && !mayBeUnique(copy.notes);
+    // A replica that has taken over since may have been older than this copy.
+    const isOvertaken = !copy.isSetAside && copy.notes.generation < generation;
+    const isSpare = fate === "whole" && !mayBeUnique(copy.notes) && !isOvertaken;
     if (isSpare && ageOf(copy) > SPARE_MS) return true;
     if (!isSpare && copy.notes.isRemoved !== true) return false;
     const { freeBytes, sizeBytes } = roomIn(this.#means.folder);
@@ -129,7 +138,8 @@ export class KeptVolumes {
         .sort(([, a], [, b]) => a.sinceMs - b.sinceMs)
         .find(([, one]) =>
           (["whole", "removed"] as const).some(
-            (fate) => fates[fate].includes(one.volumeId) && this.#isOver(one, fate),
+            (fate) =>
+              fates[fate].includes(one.volumeId) && this.#isOver(one, fate, fates.generations[one.volumeId]),
           ),
         ) ?? [];
     if (name === undefined) return;

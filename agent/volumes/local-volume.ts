@@ -267,6 +267,12 @@ export class LocalVolume {
     this.#isKnownCopy = true;
   }
 
+  /** Whether the present move has brought the live files. Those of a move that was called off do not count. */
+  get hasArrived(): boolean {
+    const { migrationId, role } = this.#order;
+    return role === VolumeRole.ARRIVING && this.notes?.arrival === migrationId && this.files.hasLive;
+  }
+
   /** Takes a snapshot, also of a full volume. The container can use the room made for that until the next `enforce`. */
   async takeSnapshot(kind: SnapshotKind, label?: string, atMs?: number): Promise<string> {
     return await this.change(async () => {

@@ -1,5 +1,7 @@
 /** Sends and receives all volumes of a container that moves. */
 
+import { setTimeout as delay } from "node:timers/promises";
+
 import { isVolume } from "../../proto/contract/volumes.ts";
 import type { ContainerSpec } from "../../proto/gen/godwit/v1/spec.ts";
 import { VolumeRole } from "../../proto/gen/godwit/v1/volume.ts";
@@ -13,6 +15,8 @@ import { askForSnapshots, type Round, VolumeSender } from "./volume-sender.ts";
 /** Another round would take about as long for itself as it takes to send this. */
 const SMALL_ROUND_BYTES = 2 ** 20;
 const MOST_ROUNDS = 8;
+const FOLLOWS_WITHIN_MS = 5_000;
+const LOOK_MS = 50;
 
 export const volumesOf = (
   host: Pick<AgentContext, "volumes">,
@@ -72,8 +76,18 @@ export class OutgoingVolumes implements Disposable {
 
   /** Sends the bulk of the volumes while the container runs. */
   async sendAll(): Promise<void> {
-    const follows = this.#volumes.every(({ link }) => link.follows);
+    const follows = await this.#replicasFollow();
     await this.#converge(this.#volumes.filter((volume) => !(follows && this.#isOnTarget(volume))));
+  }
+
+  /** A replica that the move fills stands still while the memory is copied. So one that has just begun gets some time. */
+  async #replicasFollow(): Promise<boolean> {
+    const onTarget = this.#volumes.filter((volume) => this.#isOnTarget(volume));
+    const follow = (): boolean => onTarget.every(({ link }) => link.follows);
+    const mayFollow = onTarget.every(({ order }) => order.peerNode !== "");
+    for (let ms = 0; mayFollow && !follow() && ms < FOLLOWS_WITHIN_MS; ms += LOOK_MS)
+      await delay(LOOK_MS, undefined, { signal: this.#signal });
+    return follow();
   }
 
   /** Sends what has changed since. The freeze should follow soon. */
@@ -115,6 +129,7 @@ export class OutgoingVolumes implements Disposable {
       volumeId,
       session: "",
       group: [],
+      node: "",
     });
     const sender = new VolumeSender(volume, this.#stream, theirsOf(volumeId));
     this.#senders.set(volume, sender);

@@ -72,7 +72,12 @@ async function sendSession(
   for (const volume of group) await volume.change(() => undefined);
   const session = randomBytes(8).toString("hex");
   const { group: ids, id: volumeId, peerNode } = first.order;
-  const theirsOf = await askForSnapshots(connection, peerNode, { volumeId, session, group: ids });
+  const theirsOf = await askForSnapshots(connection, peerNode, {
+    volumeId,
+    session,
+    group: ids,
+    node: config.node,
+  });
   await using stream = await openSender({
     connection,
     ends: endsOf(host, group, "source", session),

@@ -110,9 +110,11 @@ export class Replication implements Disposable {
   }
 
   /** Resolves when the stream is open. Only the node that the orders name has the key for it. */
-  async #receive({ group: ids, session: name, volumeId: id }: SnapshotQuestion): Promise<Group> {
+  async #receive({ group: ids, node, session: name, volumeId: id }: SnapshotQuestion): Promise<Group> {
     const group = this.#groupLedBy(this.#host.volumes.find({ id }, VolumeRole.REPLICA, VolumeRole.ARRIVING));
-    if (!isId(name) || group?.[0].order.group.join() !== ids.join())
+    // After a move, the new node may ask before this host has heard of it. It would wait for a stream in vain.
+    const isPeer = node === "" || node === group?.[0].order.peerNode;
+    if (!isId(name) || !isPeer || group?.[0].order.group.join() !== ids.join())
       throw new GodwitError("refused", "no such replication is ordered");
     void this.#endThoseOf(group);
     const session = this.#begin(group);

@@ -32,13 +32,21 @@ export async function tidyVolume(volume: LocalVolume, keepMs: number): Promise<v
     const [snapshots, nowMs] = [files.snapshots(), Date.now()];
     const holdsData = (mark: string): boolean =>
       files.changedIn(files.pathOf(mark)) !== files.changedIn(files.live);
+    // A move to the replica's node that was called off has left the replica at one of its marks.
+    const ofLastMove = ofKind(snapshots, "move")
+      .filter((mark) => mark > (link.mark ?? ""))
+      .slice(-2);
     const isInTheWay =
-      isNearlyFull && link.silentMs > BEHIND_MS && ofKind(snapshots, "replica").some(holdsData);
+      isNearlyFull &&
+      link.silentMs > BEHIND_MS &&
+      [...ofKind(snapshots, "replica"), ...ofLastMove].some(holdsData);
     const expired = replacedAmong(snapshots)
       .filter(({ followedAtMs = Infinity }) => keepMs > 0 && nowMs - followedAtMs > keepMs)
       .map((one) => one.name);
     const terms = { isNearlyFull, forReplica: copies > 1 && !isInTheWay, nowMs };
-    for (const snapshot of [...outdatedMarks(snapshots, terms), ...expired]) await files.drop(snapshot);
+    const needed = terms.forReplica ? ofLastMove : [];
+    const outdated = outdatedMarks(snapshots, terms).filter((mark) => !needed.includes(mark));
+    for (const snapshot of [...outdated, ...expired]) await files.drop(snapshot);
     await volume.enforce();
   });
 }

@@ -3,7 +3,8 @@
 import { GodwitError } from "../../proto/contract/error.ts";
 import { ConcurrencyLimit } from "../migration/concurrency-limit.ts";
 
-const LANES = ["replica", "move"] as const;
+/** Lanes are taken in this order, so that work which waits for a move does not hold up the replica. */
+const LANES = ["move", "replica"] as const;
 /** A volume can be sent to its replica and to the target of a move at the same time. All other work needs both lanes. */
 export type Lane = (typeof LANES)[number];
 

@@ -91,7 +91,12 @@ export async function restoreSnapshot(
 }
 
 export async function dropSnapshot(volume: LocalVolume, label: string, signal: AbortSignal): Promise<void> {
+  if (!volume.isReady) await volume.change(() => undefined);
+  // A restore that gets its turn first would give the label BEFORE_RESTORE to other files.
+  const name = findSnapshot(volume, label);
   // The kernel refuses to delete a snapshot that is being sent.
   using _ = await volume.beginTransfer(signal);
-  await volume.change(() => volume.files.drop(findSnapshot(volume, label)));
+  await volume.change(async () => {
+    if (volume.files.snapshots().includes(name)) await volume.files.drop(name);
+  });
 }

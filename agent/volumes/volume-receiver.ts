@@ -7,7 +7,7 @@
 
 import { GodwitError } from "../../proto/contract/error.ts";
 import { RecordKind } from "../../proto/gen/godwit/v1/stream.ts";
-import { VolumeRole, VolumeRound } from "../../proto/gen/godwit/v1/volume.ts";
+import { VolumeRound } from "../../proto/gen/godwit/v1/volume.ts";
 import { collect, joinedBodies } from "../migration/files/record-bodies.ts";
 import { whileRoom } from "../native/disk-room.ts";
 import type { StreamRecord } from "../stream/records.ts";
@@ -66,7 +66,7 @@ export class VolumeReceiver implements Disposable {
     this.#signal = AbortSignal.any([this.#signal, signal]);
     signal.throwIfAborted();
     if (this.#kind === "move") volume.noteArrival();
-    else if (volume.order.role === VolumeRole.ARRIVING && files.hasLive)
+    else if (volume.hasArrived)
       throw new GodwitError("refused", `a move has brought ${order.name} to this host`);
     else volume.note({ group: order.group });
     await files.recover();
@@ -113,9 +113,7 @@ export class VolumeReceiver implements Disposable {
     const rounds = group.map((one) => this.#rounds.get(one)?.snapshots ?? []);
     const momentMs = atMs === 0 ? undefined : commonMoment(rounds.map((names) => names.slice(-1)));
     if (momentMs === undefined) {
-      const state = volume.isReplica
-        ? snapshotAt(present, commonMoment(group.map(({ files }) => files.snapshots())))
-        : undefined;
+      const state = volume.isReplica ? presentState(volume, group) : undefined;
       if (state !== undefined && !snapshots.includes(state)) this.#unrelated.add(volume);
       return await keepOnly(volume, [...snapshots, ...(state === undefined ? [] : [state])]);
     }
@@ -140,6 +138,12 @@ export class VolumeReceiver implements Disposable {
   [Symbol.dispose](): void {
     this.#transfers.dispose();
   }
+}
+
+/** Returns the snapshot from which the volume would continue if its replica took over now. */
+function presentState(volume: LocalVolume, group: readonly LocalVolume[]): string | undefined {
+  const snapshots = volume.files.snapshots();
+  return snapshotAt(snapshots, commonMoment(group.map(({ files }) => files.snapshots()))) ?? snapshots.at(-1);
 }
 
 async function keepOnly(volume: LocalVolume, snapshots: readonly string[]): Promise<void> {

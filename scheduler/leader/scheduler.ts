@@ -346,8 +346,8 @@ export class RunningScheduler implements Scheduler {
     const stranded = strandedWarning(this.#cluster);
     if (stranded !== undefined) warnings.push(stranded);
     warnings.push(...nodeWarnings(this.#cluster, this.#leader));
-    if (this.#leader !== undefined)
-      warnings.push(...volumeWarnings(this.#cluster, this.#seen, this.#options.machine.nowMs()));
+    // Replicas' times come from the hosts' system clocks. `machine.nowMs` does not follow when this one is corrected.
+    if (this.#leader !== undefined) warnings.push(...volumeWarnings(this.#cluster, this.#seen, Date.now()));
     warnings.push(...storageWarnings(this.#cluster, this.#seen));
     warnings.push(...backupWarnings(this.#cluster), ...definitionsWarnings(this.#cluster));
     warnings.push(

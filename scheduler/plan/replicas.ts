@@ -6,7 +6,7 @@ import type { Volume } from "../../proto/gen/godwit/v1/volume.ts";
 import { newReplicaCheck, takeOverCheck } from "../state/apply-volume.ts";
 import { unpromisedDisk } from "../state/capacity.ts";
 import { type Cluster, nextEpoch } from "../state/cluster.ts";
-import { isGivenUp, unfencedStorage } from "../state/failover.ts";
+import { isFenced, isGivenUp, unfencedStorage } from "../state/failover.ts";
 import { targetCheck } from "../state/move-check.ts";
 import { groupOf, userOf, volumesOf } from "../state/volumes.ts";
 import { command } from "./command.ts";
@@ -26,10 +26,13 @@ const planTakeOver = (cluster: Cluster, observed: ObservedCluster, volume: Volum
   if (container?.migrationId !== "" || !cluster.index.unplaced.has(container.id)) return undefined;
   if (unfencedStorage(cluster.state.nodes, container) !== undefined) return undefined;
   if (volumesOf(cluster, container)[0] !== volume) return undefined;
+  // A container that was removed while its node was lost may still write there.
+  const home = cluster.state.nodes[volume.node];
+  if (home !== undefined && !isFenced(home)) return undefined;
   const replicaAtMs = allCopiedAtMs(cluster, observed, container);
   const node = volume.replicaNode;
   // Removing the node and `start --anew` are an operator's word that a larger loss is accepted.
-  const isAccepted = cluster.state.nodes[volume.node] === undefined || isGivenUp(container);
+  const isAccepted = home === undefined || isGivenUp(container);
   const isRecent = observed.leaseUntilMs(volume.node) - replicaAtMs <= MOST_LOST_MS;
   return replicaAtMs === 0 ||
     !(isAccepted || isRecent) ||

@@ -37,12 +37,14 @@ export function whyOutOfReach({ state }: Cluster, seen: ObservedNodes, volume: V
 
 /** Answers a node that wants to delete its copies of these volumes. */
 export function fatesOf(cluster: Cluster, seen: ObservedNodes, ids: readonly string[]): VolumeFates {
-  const fates: VolumeFates = { whole: [], removed: [] };
+  const fates: VolumeFates = { whole: [], removed: [], generations: {} };
   const open = new Set(ids);
   for (const volume of Object.values(cluster.state.volumes)) {
     if (!open.delete(volume.id)) continue;
     const hasReported = seen.nodes.get(volume.node)?.current === true;
-    if (hasReported && whyOutOfReach(cluster, seen, volume) === undefined) fates.whole.push(volume.id);
+    if (!hasReported || whyOutOfReach(cluster, seen, volume) !== undefined) continue;
+    fates.whole.push(volume.id);
+    fates.generations[volume.id] = volume.generation;
   }
   return { ...fates, removed: [...open] };
 }

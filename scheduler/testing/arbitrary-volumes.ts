@@ -1,6 +1,7 @@
 /** Random commands about volumes, snapshots and backups, for property tests. */
 
 import * as fc from "fast-check";
+import { DEFAULT_PROJECT } from "../../proto/contract/rights.ts";
 import { BackupSeries } from "../../proto/gen/godwit/v1/backup.ts";
 import type { Command } from "../../proto/gen/godwit/v1/log.ts";
 import { VolumeMount } from "../../proto/gen/godwit/v1/spec.ts";
@@ -12,13 +13,15 @@ import { digestOf, MIB, sampleSpec } from "./sample.ts";
 const node = fc.constantFrom("n1", "n2", "n3");
 const name = fc.constantFrom("v", "w");
 const containerId = fc.integer({ min: 1, max: 7 }).map(idOf);
+const volumeId = fc.integer({ min: 301, max: 309 }).map(idOf);
+const epoch = fc.integer({ min: 1, max: 4 });
 const moveId = fc.constantFrom(401, 402).map(idOf);
 const sizeBytes = fc.constantFrom(64 * MIB, 128 * MIB);
 const copies = fc.constantFrom(1, 2);
 
 export const volumeCommands: fc.Arbitrary<Command>[] = [
   fc
-    .record({ id: fc.integer({ min: 301, max: 309 }).map(idOf), name, node, sizeBytes, copies })
+    .record({ id: volumeId, name, node, sizeBytes, copies })
     .map((volume) => command("volumeCreated", { volume: Volume.fromPartial(volume) })),
   fc
     .record({ name, sizeBytes, copies, imported: fc.constant(false), rewound: fc.boolean() })
@@ -29,6 +32,18 @@ export const volumeCommands: fc.Arbitrary<Command>[] = [
   fc
     .record({ name, id: moveId, error: fc.constantFrom("", "full") })
     .map((value) => command("volumeMoveEnded", value)),
+  fc
+    .record({
+      volume: fc
+        .record({ id: volumeId, name, node, sizeBytes, copies })
+        .map((volume) => Volume.fromPartial({ ...volume, project: DEFAULT_PROJECT, keptCopy: "k" })),
+      replaces: fc.oneof(fc.constant(""), volumeId),
+      epoch,
+    })
+    .map((value) => command("volumeRestored", value)),
+  fc
+    .record({ name, epoch, generation: fc.constantFrom(0, 1), replicaAtMs: fc.constant(1) })
+    .map((value) => command("volumeTakenOver", value)),
   fc.tuple(containerId, fc.record({ name, sizeBytes, copies })).map(([id, mount]) => {
     const volumes = [VolumeMount.fromPartial({ ...mount, path: "/data" })];
     return command("containerCreated", {
@@ -37,7 +52,7 @@ export const volumeCommands: fc.Arbitrary<Command>[] = [
     });
   }),
   fc
-    .record({ containerId, image: fc.constantFrom("redis", "web"), epoch: fc.integer({ min: 1, max: 4 }) })
+    .record({ containerId, image: fc.constantFrom("redis", "web"), epoch })
     .map((value) => command("containerReverted", value)),
   fc
     .record({ containerId, backupId: fc.constant("b"), error: fc.constantFrom("", "full") })

@@ -120,7 +120,17 @@ export class MemoryDigester {
     const isShared = access.endsWith("s") && !isRing;
     if (isShared && !this.#segments.has(object)) this.#segments.set(object, this.#segments.size + 1);
     const segment = isShared ? (this.#segments.get(object) ?? 0) : 0;
-    return { start, end, access, name, content, own, guardPages, segment, offset: object === "" ? 0 : offset };
+    return {
+      start,
+      end,
+      access,
+      name,
+      content,
+      own,
+      guardPages,
+      segment,
+      offset: object === "" ? 0 : offset,
+    };
   }
 
   async #pagesIn(pagemap: number, region: Region): Promise<{ ownRuns: ByteRange[]; guardPages: number[] }> {

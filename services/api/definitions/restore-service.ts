@@ -46,10 +46,7 @@ interface Work extends Restoring {
 }
 
 /** An image may have come back under another name. */
-export function isSameService(
-  present: ServiceSpec,
-  saved: SavedService,
-): boolean {
+export function isSameService(present: ServiceSpec, saved: SavedService): boolean {
   const plain = (spec: ServiceSpec | undefined) =>
     ServiceSpec.fromPartial({ ...spec, template: { ...spec?.template, image: "" } });
   return sameValue(plain(present), plain(saved.spec));

@@ -54,7 +54,10 @@ export function describeVolume(
   // A replica that has taken over may have been older than a spare copy.
   if (kept.kind === KeptVolumeKind.SPARE && kept.generation === owner.generation) return undefined;
   if (!isSpare) return { copy, node, reason: `the volume continued on ${owner.node}` };
-  const leftSeconds = Math.min(copy.leftSeconds, kept.spareLeftSeconds);
+  const leftSeconds = Math.min(
+    copy.leftSeconds,
+    kept.kind === KeptVolumeKind.SPARE ? Infinity : kept.spareLeftSeconds,
+  );
   return { copy: { ...copy, leftSeconds }, node, reason: `an earlier state; the volume is on ${owner.node}` };
 }
 

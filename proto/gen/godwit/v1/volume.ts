@@ -243,6 +243,13 @@ export interface VolumeFates {
   /** A node that is ready has their files. */
   whole: string[];
   removed: string[];
+  /** The present generation of each in `whole`. */
+  generations: { [key: string]: number };
+}
+
+export interface VolumeFates_GenerationsEntry {
+  key: string;
+  value: number;
 }
 
 /** Without an error, the target has all of the volume on its disk. */
@@ -270,6 +277,8 @@ export interface SnapshotQuestion {
   volumeId: string;
   session: string;
   group: string[];
+  /** the one that asks for a session; empty from version 0.2 */
+  node: string;
 }
 
 /** `others`: the snapshots of the group's other volumes, as "<volume id>:<snapshot>". */
@@ -2224,7 +2233,7 @@ export const VolumeFault: MessageFns<VolumeFault> = {
 };
 
 function createBaseVolumeFates(): VolumeFates {
-  return { whole: [], removed: [] };
+  return { whole: [], removed: [], generations: {} };
 }
 
 export const VolumeFates: MessageFns<VolumeFates> = {
@@ -2235,6 +2244,9 @@ export const VolumeFates: MessageFns<VolumeFates> = {
     for (const v of message.removed) {
       writer.uint32(18).string(v!);
     }
+    globalThis.Object.entries(message.generations).forEach(([key, value]: [string, number]) => {
+      VolumeFates_GenerationsEntry.encode({ key: key as any, value }, writer.uint32(26).fork()).join();
+    });
     return writer;
   },
 
@@ -2267,6 +2279,17 @@ export const VolumeFates: MessageFns<VolumeFates> = {
             message.removed.push(reader.string());
             continue;
           }
+          case 3: {
+            if (tag !== 26) {
+              break;
+            }
+
+            const entry3 = VolumeFates_GenerationsEntry.decode(reader, reader.uint32());
+            if (entry3.value !== undefined) {
+              message.generations[entry3.key] = entry3.value;
+            }
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -2283,6 +2306,20 @@ export const VolumeFates: MessageFns<VolumeFates> = {
     return {
       whole: globalThis.Array.isArray(object?.whole) ? object.whole.map((e: any) => globalThis.String(e)) : [],
       removed: globalThis.Array.isArray(object?.removed) ? object.removed.map((e: any) => globalThis.String(e)) : [],
+      generations: isObject(object.generations)
+        ? (globalThis.Object.entries(object.generations) as [string, any][]).reduce(
+          (acc: { [key: string]: number }, [key, value]: [string, any]) => {
+            globalThis.Object.defineProperty(acc, key, {
+              value: globalThis.Number(value),
+              enumerable: true,
+              configurable: true,
+              writable: true,
+            });
+            return acc;
+          },
+          {},
+        )
+        : {},
     };
   },
 
@@ -2294,6 +2331,15 @@ export const VolumeFates: MessageFns<VolumeFates> = {
     if (message.removed?.length) {
       obj.removed = message.removed;
     }
+    if (message.generations) {
+      const entries = globalThis.Object.entries(message.generations) as [string, number][];
+      if (entries.length > 0) {
+        obj.generations = {};
+        entries.forEach(([k, v]) => {
+          obj.generations[k] = Math.round(v);
+        });
+      }
+    }
     return obj;
   },
 
@@ -2304,6 +2350,100 @@ export const VolumeFates: MessageFns<VolumeFates> = {
     const message = createBaseVolumeFates();
     message.whole = object.whole?.map((e) => e) || [];
     message.removed = object.removed?.map((e) => e) || [];
+    message.generations = (globalThis.Object.entries(object.generations ?? {}) as [string, number][]).reduce(
+      (acc: { [key: string]: number }, [key, value]: [string, number]) => {
+        if (value !== undefined) {
+          acc[key] = globalThis.Number(value);
+        }
+        return acc;
+      },
+      {},
+    );
+    return message;
+  },
+};
+
+function createBaseVolumeFates_GenerationsEntry(): VolumeFates_GenerationsEntry {
+  return { key: "", value: 0 };
+}
+
+export const VolumeFates_GenerationsEntry: MessageFns<VolumeFates_GenerationsEntry> = {
+  encode(message: VolumeFates_GenerationsEntry, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.key !== "") {
+      writer.uint32(10).string(message.key);
+    }
+    if (message.value !== 0) {
+      writer.uint32(16).uint32(message.value);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): VolumeFates_GenerationsEntry {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseVolumeFates_GenerationsEntry();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.key = reader.string();
+            continue;
+          }
+          case 2: {
+            if (tag !== 16) {
+              break;
+            }
+
+            message.value = reader.uint32();
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  fromJSON(object: any): VolumeFates_GenerationsEntry {
+    return {
+      key: isSet(object.key) ? globalThis.String(object.key) : "",
+      value: isSet(object.value) ? globalThis.Number(object.value) : 0,
+    };
+  },
+
+  toJSON(message: VolumeFates_GenerationsEntry): unknown {
+    const obj: any = {};
+    if (message.key !== "") {
+      obj.key = message.key;
+    }
+    if (message.value !== 0) {
+      obj.value = Math.round(message.value);
+    }
+    return obj;
+  },
+
+  create(base?: DeepPartial<VolumeFates_GenerationsEntry>): VolumeFates_GenerationsEntry {
+    return VolumeFates_GenerationsEntry.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<VolumeFates_GenerationsEntry>): VolumeFates_GenerationsEntry {
+    const message = createBaseVolumeFates_GenerationsEntry();
+    message.key = object.key ?? "";
+    message.value = object.value ?? 0;
     return message;
   },
 };
@@ -2523,7 +2663,7 @@ export const ReplicaReport: MessageFns<ReplicaReport> = {
 };
 
 function createBaseSnapshotQuestion(): SnapshotQuestion {
-  return { volumeId: "", session: "", group: [] };
+  return { volumeId: "", session: "", group: [], node: "" };
 }
 
 export const SnapshotQuestion: MessageFns<SnapshotQuestion> = {
@@ -2536,6 +2676,9 @@ export const SnapshotQuestion: MessageFns<SnapshotQuestion> = {
     }
     for (const v of message.group) {
       writer.uint32(26).string(v!);
+    }
+    if (message.node !== "") {
+      writer.uint32(34).string(message.node);
     }
     return writer;
   },
@@ -2577,6 +2720,14 @@ export const SnapshotQuestion: MessageFns<SnapshotQuestion> = {
             message.group.push(reader.string());
             continue;
           }
+          case 4: {
+            if (tag !== 34) {
+              break;
+            }
+
+            message.node = reader.string();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -2598,6 +2749,7 @@ export const SnapshotQuestion: MessageFns<SnapshotQuestion> = {
         : "",
       session: isSet(object.session) ? globalThis.String(object.session) : "",
       group: globalThis.Array.isArray(object?.group) ? object.group.map((e: any) => globalThis.String(e)) : [],
+      node: isSet(object.node) ? globalThis.String(object.node) : "",
     };
   },
 
@@ -2612,6 +2764,9 @@ export const SnapshotQuestion: MessageFns<SnapshotQuestion> = {
     if (message.group?.length) {
       obj.group = message.group;
     }
+    if (message.node !== "") {
+      obj.node = message.node;
+    }
     return obj;
   },
 
@@ -2623,6 +2778,7 @@ export const SnapshotQuestion: MessageFns<SnapshotQuestion> = {
     message.volumeId = object.volumeId ?? "";
     message.session = object.session ?? "";
     message.group = object.group?.map((e) => e) || [];
+    message.node = object.node ?? "";
     return message;
   },
 };
@@ -4680,6 +4836,10 @@ function longToNumber(int64: { toString(): string }): number {
     throw new globalThis.Error("Value is smaller than Number.MIN_SAFE_INTEGER");
   }
   return num;
+}
+
+function isObject(value: any): boolean {
+  return typeof value === "object" && value !== null;
 }
 
 function isSet(value: any): boolean {
