@@ -75,7 +75,10 @@ export const infoOf = (machine: Machine): NodeInfo =>
     streamKey: keyOf(machine),
     ...(context().data === undefined
       ? {}
-      : { diskBytes: 2 ** 30, features: [Feature.volumes, Feature.keptVolumes] }),
+      : {
+          diskBytes: 2 ** 30,
+          features: [Feature.stoppedMoves, Feature.sandbox, Feature.volumes, Feature.keptVolumes],
+        }),
   });
 
 const hostOf = (

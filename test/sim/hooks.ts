@@ -5,8 +5,7 @@
  */
 
 import { registerHooks } from "node:module";
-import { plant } from "./plant.ts";
-import type { Planted } from "./planted-bugs.ts";
+import { plant, type Planted } from "./plant.ts";
 
 const here = (name: string): string => new URL(`./replaced/${name}.ts`, import.meta.url).href;
 

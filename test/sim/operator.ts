@@ -45,7 +45,7 @@ export class Operator {
         draw,
       ],
     );
-    this.#everyMs = this.random.pick([200, 600, 2_000]);
+    this.#everyMs = this.random.pick(cluster.storage === undefined ? [200, 600, 2_000] : [600, 2_000]);
   }
 
   /** Sends requests at random intervals until the given time. */

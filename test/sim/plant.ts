@@ -1,5 +1,7 @@
 /** Plants a bug into the source of a file. Pure. */
 
+import type { SeedKind } from "./seed-kind.ts";
+
 interface Rewrite {
   readonly file: string;
   /** Text that must occur exactly once in the file. */
@@ -11,6 +13,11 @@ export interface Rewritten {
   readonly name: string;
   readonly what: string;
   readonly rewrites: readonly Rewrite[];
+}
+
+export interface Planted extends Rewritten {
+  /** The only kind of seeds in which the bug can show, or is likely to. */
+  readonly seeds?: SeedKind;
 }
 
 /** Returns the file's source with the bug in it. */

@@ -3,13 +3,8 @@
  * it.
  */
 
-import type { Rewritten } from "./plant.ts";
-import type { SeedKind } from "./seed-kind.ts";
-
-export interface Planted extends Rewritten {
-  /** The only kind of seeds in which the bug can show, or is likely to. */
-  readonly seeds?: SeedKind;
-}
+import type { Planted } from "./plant.ts";
+import { PLANTED_IN_STORAGE } from "./storage/planted-bugs.ts";
 
 export const PLANTED: readonly Planted[] = [
   {
@@ -555,4 +550,5 @@ export const PLANTED: readonly Planted[] = [
       },
     ],
   },
+  ...PLANTED_IN_STORAGE,
 ];

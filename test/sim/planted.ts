@@ -5,9 +5,11 @@
 
 import { readFile, writeFile } from "node:fs/promises";
 import { parseArgs } from "node:util";
-import { PLANTED, type Planted } from "./planted-bugs.ts";
+import type { Planted } from "./plant.ts";
+import { PLANTED } from "./planted-bugs.ts";
 import { runSeeds } from "./pool.ts";
-import { kindOf } from "./seed-kind.ts";
+import { FIRST_STORAGE_SEED, kindOf } from "./seed-kind.ts";
+import { PLANTED_IN_STORAGE } from "./storage/planted-bugs.ts";
 
 const SEEDS = 10_000;
 /** Largest number of seeds to run for a bug. Only seeds in which it can show are counted. */
@@ -25,9 +27,9 @@ interface Found {
   readonly violation: string;
 }
 
-const seedsOf = ({ seeds }: Planted): number[] =>
-  Array.from({ length: SEEDS }, (_, at) => at + 1)
-    .filter((seed) => seeds === undefined || kindOf(seed) === seeds)
+const seedsOf = (bug: Planted): number[] =>
+  Array.from({ length: SEEDS }, (_, at) => at + (PLANTED_IN_STORAGE.includes(bug) ? FIRST_STORAGE_SEED : 1))
+    .filter((seed) => bug.seeds === undefined || kindOf(seed) === bug.seeds)
     .slice(0, TRIED);
 
 const failsWithoutBug = async (seed: number): Promise<boolean> => {

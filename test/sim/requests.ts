@@ -64,6 +64,8 @@ export interface Promised {
 export interface Drawing {
   readonly cluster: SimCluster;
   readonly random: Random;
+  /** Makes a further request. */
+  ask(name: string, draw: Draw): void;
 }
 
 /** One request, which may be repeated if its answer was lost. */

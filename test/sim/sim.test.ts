@@ -5,9 +5,11 @@ import { FATES, type Fate } from "./conditions.ts";
 import { plant } from "./plant.ts";
 import { PLANTED } from "./planted-bugs.ts";
 import { runSeeds } from "./pool.ts";
+import { FIRST_STORAGE_SEED } from "./seed-kind.ts";
 import type { Outcome } from "./simulation.ts";
 
 const SEEDS = 150;
+const WITH_STORAGE = 30;
 /** The seeds are arbitrary but fixed, so that a failure is caused by the change under test. */
 const FIRST_SEED = 50_001;
 
@@ -20,6 +22,11 @@ const run = async (seeds: readonly number[], threads: number): Promise<Outcome[]
   return outcomes.toSorted((a, b) => a.seed - b.seed);
 };
 
+const faultsOf = (outcomes: readonly Outcome[]): string[] =>
+  outcomes
+    .filter(({ violation }) => violation !== undefined)
+    .map(({ seed, violation }) => `npm run sim -- --seed ${seed} --trace: ${violation}`);
+
 describe("simulation", () => {
   const seeds = Array.from({ length: SEEDS }, (_, at) => FIRST_SEED + at);
   let outcomes: Outcome[] = [];
@@ -28,10 +35,7 @@ describe("simulation", () => {
   }, 600_000);
 
   test(`${SEEDS} seeds break no rule`, () => {
-    const broken = outcomes
-      .filter(({ violation }) => violation !== undefined)
-      .map(({ seed, violation }) => `npm run sim -- --seed ${seed} --trace: ${violation}`);
-    expect(broken).toEqual([]);
+    expect(faultsOf(outcomes)).toEqual([]);
     expect(outcomes).toHaveLength(SEEDS);
   });
 
@@ -85,6 +89,26 @@ describe("simulation", () => {
     const first = outcomes.slice(-AGAIN);
     expect(again.map(({ traceHash }) => traceHash)).toEqual(first.map(({ traceHash }) => traceHash));
     expect(new Set(first.map(({ traceHash }) => traceHash)).size).toBe(AGAIN);
+  });
+
+  test(`${WITH_STORAGE} seeds with storage break no rule`, { timeout: 300_000 }, async () => {
+    const ran = await run(
+      Array.from({ length: WITH_STORAGE }, (_, at) => FIRST_STORAGE_SEED + at),
+      2,
+    );
+    expect(faultsOf(ran)).toEqual([]);
+    for (const kind of [
+      "replica called fresh",
+      "replica took over",
+      "volumes moved",
+      "volumeRemoved",
+      "volumeRestored",
+      "backup expired",
+    ])
+      expect(
+        ran.some(({ counts }) => kind in counts),
+        kind,
+      ).toBe(true);
   });
 
   test.each(PLANTED)("the planted bug $name matches existing lines, and can be loaded", async (bug) => {

@@ -5,6 +5,7 @@ import { scheduleFaults } from "./faults.ts";
 import { scheduleInterruptions } from "./interruptions.ts";
 import { Operator } from "./operator.ts";
 import { scheduleOutage } from "./outage.ts";
+import { checkNothingHidden } from "./storage/hidden-files.ts";
 import { scheduleTheft } from "./stolen.ts";
 import { scheduleSplits } from "./splits.ts";
 import { scheduleDeafLeaders } from "./deaf-leaders.ts";
@@ -45,11 +46,8 @@ export const simulate = async (
   const cluster = new SimCluster(world);
   const operator = new Operator(cluster);
   const length = world.random.fork("length");
-  const troubledMs = length.pick(
-    cluster.storage === undefined && ["outage", "deaf leaders"].includes(cluster.kind)
-      ? [80_000, 160_000]
-      : [20_000, 40_000, 80_000],
-  );
+  const isLong = cluster.storage !== undefined || ["outage", "deaf leaders"].includes(cluster.kind);
+  const troubledMs = length.pick(isLong ? [80_000, 160_000] : [20_000, 40_000, 80_000]);
   cluster.start();
   operator.begin(troubledMs);
   cluster.storage?.begin(troubledMs);
@@ -73,10 +71,7 @@ export const simulate = async (
   if (open !== undefined) world.violated(`not settled after ${SETTLES_WITHIN_MS / 1_000} s: ${open}`);
   for (const { id, replica } of cluster.schedulers.values())
     if (open === undefined && replica !== undefined) cluster.referee.compare(id, replica);
-  if (cluster.storage !== undefined && open === undefined) {
-    cluster.storage.checkNothingHidden();
-    await world.runUntil(world.nowMs + LOOK_MS);
-  }
+  if (cluster.storage !== undefined && open === undefined) await checkNothingHidden(cluster);
   const broken = operator.broken();
   if (broken !== undefined) world.violated(broken);
   process.off("unhandledRejection", thrown);

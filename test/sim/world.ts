@@ -273,5 +273,6 @@ export const install = (one: World): void => {
   };
   Date.now = () => Math.floor(one.clockMs);
   performance.now = () => one.nowMs;
+  Object.defineProperty(performance, "timeOrigin", { value: EPOCH_MS, configurable: true });
   Math.random = () => numbers.next();
 };

@@ -6,4 +6,4 @@ import { Load } from "../../../proto/gen/godwit/v1/agent.ts";
 type Real = typeof import("../../../agent/supervisor/node/host-info.ts");
 
 export const measureLoad: Real["measureLoad"] = (_host, cpuMillisUsed) =>
-  Load.fromPartial({ cpuMillisUsed, measuredAtMs: world().nowMs + 1 });
+  Load.fromPartial({ cpuMillisUsed, diskBytesFree: 2 ** 29, measuredAtMs: world().nowMs + 1 });

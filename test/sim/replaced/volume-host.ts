@@ -33,6 +33,7 @@ export function renameFolder(path: string, to: string): void {
   context().world.trace(`${machine.name} renames ${name} to ${target.name}`);
   machine.volumes.folders.delete(name);
   machine.volumes.folders.set(target.name, folder);
+  machine.volumes.renamedAtMs.set(name, context().world.nowMs);
 }
 
 export const bytesIn = (): number => 1;

@@ -26,7 +26,8 @@ export function scheduleBackups(cluster: SimCluster, untilMs: number): void {
     const isThere = cluster.kernel
       .runningOn(container.id)
       .some(({ name }) => name === container.allocation?.node);
-    if (contents.length < volumes.length || !isThere) return;
+    // The API refuses snapshots of a volume that the log does not know to have files.
+    if (contents.length < volumes.length || !isThere || volumes.some(({ made }) => !made)) return;
     const backup = {
       ...BackupInfo.fromPartial({
         ...{ id: random.bytes(6).toString("hex"), container: container.spec?.name ?? "", scheduled: true },

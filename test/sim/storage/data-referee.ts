@@ -76,8 +76,10 @@ export class DataReferee {
     const idsOf = (user: string): string[] =>
       Object.values(volumes).flatMap(({ id, name }) => (users.get(name) === user ? id : []));
     for (const { command } of commands) {
-      if (command?.$case === "allocationPlaced" && command.value.replicaAtMs !== undefined)
+      if (command?.$case === "allocationPlaced" && command.value.replicaAtMs !== undefined) {
+        this.#cluster.count("replica took over");
         for (const id of idsOf(command.value.containerId)) this.#promised.set(id, command.value.replicaAtMs);
+      }
       if (command?.$case !== "volumeTakenOver" && command?.$case !== "volumeRestored") continue;
       const name =
         command.$case === "volumeRestored" ? (command.value.volume?.name ?? "") : command.value.name;

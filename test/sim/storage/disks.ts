@@ -51,6 +51,8 @@ export class VolumeDisk {
   isLow = false;
   /** When it was last replaced by an empty one. */
   sinceMs = -Infinity;
+  /** When the folder of each name was last renamed. */
+  readonly renamedAtMs = new Map<string, number>();
 
   powerOff(): void {
     this.mounts.clear();

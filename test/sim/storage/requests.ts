@@ -2,9 +2,14 @@
 
 import { GodwitError } from "../../../proto/contract/error.ts";
 import { BEFORE_RESTORE } from "../../../proto/contract/snapshots.ts";
-import type { Container } from "../../../proto/gen/godwit/v1/log.ts";
+import { type Container, NodeState } from "../../../proto/gen/godwit/v1/log.ts";
 import { ServiceSpec, UpdateOrder } from "../../../proto/gen/godwit/v1/service.ts";
-import { ContainerSpec, RestartPolicy, VolumeMount } from "../../../proto/gen/godwit/v1/spec.ts";
+import {
+  ContainerSpec,
+  FailoverPolicy,
+  RestartPolicy,
+  VolumeMount,
+} from "../../../proto/gen/godwit/v1/spec.ts";
 import type { Volume } from "../../../proto/gen/godwit/v1/volume.ts";
 import type { Scheduler } from "../../../scheduler/mod.ts";
 import { KeptService } from "../../../services/api/service/kept.ts";
@@ -43,11 +48,41 @@ const viaApi = (call: (api: Api) => Promise<unknown>): Call =>
     });
   });
 
+type VolumeDraw = (volume: Volume, from: Drawing) => (api: Api) => Promise<unknown>;
+
+const pickVolume = (asked: Scheduler, random: Random): Volume | undefined => {
+  const all = Object.values(asked.state().volumes);
+  return structuredClone(random.maybe(all.filter(({ made }) => made || random.chance(0.2)))) as Volume;
+};
+
 const ofVolume =
-  (draw: (volume: Volume, from: Drawing) => (api: Api) => Promise<unknown>): Draw =>
+  (draw: VolumeDraw): Draw =>
   (asked, from) => {
-    const volume = from.random.maybe(Object.values(asked.state().volumes));
-    return volume && viaApi(draw(structuredClone(volume) as Volume, from));
+    const volume = pickVolume(asked, from.random);
+    return volume && viaApi(draw(volume, from));
+  };
+
+/** Like `ofVolume`, but mostly the volume's container is first stopped or removed, as the refusal would advise. */
+const ofFreedVolume =
+  (name: string, way: "stop" | "remove", draw: VolumeDraw): Draw =>
+  (asked, from) => {
+    const { cluster, random } = from;
+    const volume = pickVolume(asked, random);
+    if (volume === undefined) return undefined;
+    const call = viaApi(draw(volume, from));
+    const user = cluster.referee.replica.cluster.index.volumes.users.get(volume.name);
+    if (user === undefined || random.chance(0.3)) return call;
+    const later = (ms: number, what: string, next: Call): void =>
+      void cluster.world.after(ms, undefined, () => from.ask(what, () => next));
+    const afterMs = random.between(0, 12_000);
+    later(afterMs, `${name} after a ${way}`, call);
+    if (way === "remove") return silent((scheduler) => scheduler.removeContainer(user, true));
+    later(
+      afterMs + random.between(0, 2_000),
+      "desire",
+      silent((scheduler) => scheduler.setDesired(user, "start")),
+    );
+    return silent((scheduler) => scheduler.setDesired(user, "stop"));
   };
 
 const ofContainer =
@@ -64,9 +99,11 @@ function spec(name: string, names: readonly string[], random: Random): Container
   const copies = random.pick([1, 2, 2, 2]);
   return ContainerSpec.fromPartial({
     name,
+    hostname: name,
     image: "redis",
     limits: { memoryBytes: 100 * MIB },
     restart: RestartPolicy.ALWAYS,
+    failover: random.pick([FailoverPolicy.UNSPECIFIED, FailoverPolicy.AUTO, FailoverPolicy.NEVER]),
     ...(random.chance(0.5) ? { backupEverySeconds: 60, backupKeep: "1" } : {}),
     volumes: names.map((one) =>
       VolumeMount.fromPartial({ name: one, path: `/${one}`, sizeBytes: 64 * MIB, copies }),
@@ -84,7 +121,7 @@ const inherited = (weights: Readonly<Record<string, number>>) =>
 export const STORAGE_DRAWS: typeof DRAWS = {
   ...inherited({
     desire: 3,
-    remove: 1.5,
+    remove: 0.7,
     move: 5,
     cancelMove: 0.5,
     cordon: 0.5,
@@ -123,12 +160,15 @@ export const STORAGE_DRAWS: typeof DRAWS = {
     }),
   ],
   "start anew": [
-    2,
-    ofContainer(
-      ({ id }) =>
-        ({ scheduler }) =>
-          scheduler.giveUpFiles(id),
-    ),
+    3,
+    (asked, { random }) => {
+      const { containers, nodes } = asked.state();
+      const stranded = Object.values(containers).filter(
+        ({ allocation }) => nodes[allocation?.node ?? ""]?.state !== NodeState.READY || allocation?.message,
+      );
+      const container = random.maybe(random.chance(0.8) ? stranded : Object.values(containers));
+      return container && viaApi(({ scheduler }) => scheduler.giveUpFiles(container.id));
+    },
   ],
   resize: [
     0.5,
@@ -145,15 +185,15 @@ export const STORAGE_DRAWS: typeof DRAWS = {
     }),
   ],
   "volume move": [
-    2,
-    ofVolume(({ name, replicaNode }, { cluster, random }) => {
+    1,
+    ofFreedVolume("volume move", "remove", ({ name, replicaNode }, { cluster, random }) => {
       const node = random.pick([random.pick(cluster.machines).name, replicaNode]);
       return ({ volumes }) => volumes.move({ name, node });
     }),
   ],
   "volume rm": [
-    2,
-    ofVolume((volume, { random }) => {
+    1,
+    ofFreedVolume("volume rm", "remove", (volume, { random }) => {
       const now = random.chance(0.2);
       return (api) => {
         if (now) dataReferee().named.add(`all of ${idNow(api, volume)}`);
@@ -162,14 +202,23 @@ export const STORAGE_DRAWS: typeof DRAWS = {
     }),
   ],
   snapshot: [
-    5,
+    4,
     ofVolume((volume, { random }) => {
-      const what = random.pick(["take", "take", "restore", "restore", "drop"] as const);
-      const snapshot = random.pick(what === "take" ? LABELS : [...LABELS, ...LABELS, BEFORE_RESTORE]);
+      const what = random.pick(["take", "take", "take", "drop"] as const);
+      const snapshot = random.pick(what === "take" ? LABELS : [...LABELS, BEFORE_RESTORE]);
       return (api) => {
         if (what === "drop") dataReferee().named.add(`${idNow(api, volume)} ${snapshot}`);
-        if (what === "restore") dataReferee().rewound.add(idNow(api, volume));
         return api.volumes.changeSnapshot(what, { name: volume.name, snapshot });
+      };
+    }),
+  ],
+  "snapshot restore": [
+    3,
+    ofFreedVolume("snapshot restore", "stop", (volume, { random }) => {
+      const snapshot = random.pick([...LABELS, ...LABELS, BEFORE_RESTORE]);
+      return (api) => {
+        dataReferee().rewound.add(idNow(api, volume));
+        return api.volumes.changeSnapshot("restore", { name: volume.name, snapshot });
       };
     }),
   ],

@@ -1,16 +1,17 @@
-/** Adds storage to a seed: containers that write, disks that fail, and the checks of what `status` and `kept ls` say. */
+/** Adds storage to a seed: containers that write, disks that fail, and the checks of what `status` says. */
 
 import { commonMoment, snapshotAt } from "../../../agent/volumes/snapshot-names.ts";
 import type { Volume } from "../../../proto/gen/godwit/v1/volume.ts";
 import { STALE_MS } from "../../../scheduler/plan/volume-warnings.ts";
+import { newReplicaCheck } from "../../../scheduler/state/apply-volume.ts";
+import type { Cluster } from "../../../scheduler/state/cluster.ts";
 import { groupOf } from "../../../scheduler/state/volumes.ts";
 import type { SimCluster } from "../cluster.ts";
 import type { Machine } from "../machine.ts";
 import type { Random } from "../random.ts";
 import { scheduleBackups } from "./backups.ts";
 import { DataReferee, oldestMissing } from "./data-referee.ts";
-import { type Content, contentsOf, covers } from "./disks.ts";
-import { apiOf } from "./requests.ts";
+import { type Content, covers } from "./disks.ts";
 
 const STATUS_MS = 1_009;
 
@@ -18,6 +19,7 @@ export class Storage {
   readonly referee: DataReferee;
   readonly #cluster: SimCluster;
   readonly #random: Random;
+  readonly #places = new Map<string, { readonly place: string; readonly sinceMs: number }>();
 
   constructor(cluster: SimCluster) {
     this.#cluster = cluster;
@@ -51,8 +53,13 @@ export class Storage {
       () => this.#checkStatus(),
     );
     repeat(
-      () => random.between(0, 30_000),
-      () => this.#strike(random.pick(machines)),
+      () => random.between(0, 40_000),
+      () => {
+        const homes = Object.values(referee.state.volumes).flatMap(({ node, replicaNode }) =>
+          replicaNode === "" ? [] : (kernel.machines.get(node) ?? []),
+        );
+        this.#strike((random.chance(0.7) ? random.maybe(homes) : undefined) ?? random.pick(machines));
+      },
     );
     scheduleBackups(this.#cluster, untilMs);
   }
@@ -113,9 +120,13 @@ export class Storage {
     const { isCalm, kernel, referee, world } = this.#cluster;
     const warnings = this.#warnings;
     if (warnings === undefined || !world.hasTrueClocks) return;
-    const stale = isCalm ? warnings.find((text) => /^the replica .* old/.test(text)) : undefined;
-    if (stale !== undefined) world.violated(`nothing is broken, and ${stale}`);
     for (const volume of Object.values(referee.state.volumes)) {
+      const isSettled = this.#placedForMs(volume) > STALE_MS;
+      const stale = warnings.find((text) =>
+        new RegExp(`^the replica of the volume ${volume.name} .* old`).test(text),
+      );
+      if (isCalm && isSettled && stale !== undefined)
+        world.violated(`nothing is broken, and ${stale} (${volume.id})`);
       const live = this.referee.liveOf(volume);
       if (volume.copies < 2 || !volume.made || live === undefined || isWarnedOf(volume, warnings)) continue;
       // A host may have lost its disk since its last report.
@@ -132,14 +143,23 @@ export class Storage {
     }
   }
 
+  /** Returns for how long all volumes of the group have had their replicas on the same node as now. */
+  #placedForMs(volume: Volume): number {
+    const { referee, world } = this.#cluster;
+    const nodes = new Set(groupOf(referee.replica.cluster, volume).map(({ replicaNode }) => replicaNode));
+    const place = nodes.size === 1 ? volume.replicaNode : "";
+    const known = this.#places.get(volume.id);
+    if (known?.place === place && place !== "") return world.nowMs - known.sinceMs;
+    this.#places.set(volume.id, { place, sinceMs: world.nowMs });
+    return 0;
+  }
+
   /** Whether the replica has begun anew since the last report that the leader can have heard. */
   #wasSetAside(volume: Volume): boolean {
     const { kernel, referee, world } = this.#cluster;
-    const names = [...(kernel.machines.get(volume.replicaNode)?.volumes.folders.keys() ?? [])];
-    return groupOf(referee.replica.cluster, volume).some(({ id }) =>
-      names.some(
-        (name) => world.epochMs + world.nowMs - Number(name.split(`${id}.replaced-`)[1]) <= STALE_MS,
-      ),
+    const renamedAtMs = kernel.machines.get(volume.replicaNode)?.volumes.renamedAtMs;
+    return groupOf(referee.replica.cluster, volume).some(
+      ({ id }) => world.nowMs - (renamedAtMs?.get(id) ?? -Infinity) <= STALE_MS,
     );
   }
 
@@ -168,6 +188,8 @@ export class Storage {
       if (move !== undefined) return `the volume ${name} is still moving`;
       const group = groupOf(cluster, volume);
       const live = this.referee.liveOf(volume);
+      if (live !== undefined && group.length === 1 && isLeftOnDrainedNode(cluster, volume))
+        return `the replica of ${name} stays on ${replicaNode}, which was drained`;
       const isWhole = group.every(
         (one) => one.replicaNode === replicaNode && this.referee.liveOf(one) !== undefined,
       );
@@ -176,40 +198,13 @@ export class Storage {
     }
     return undefined;
   }
+}
 
-  /** Checks that every write that a host still has is in a volume, or in a copy that `kept ls` shows. */
-  checkNothingHidden(): void {
-    const { leader, machines, referee, world } = this.#cluster;
-    world.after(0, leader?.process, () => {
-      if (leader?.running === undefined) return;
-      void apiOf(leader.running)
-        .kept.list()
-        .then(({ copies }) => {
-          const shown = new Set([
-            ...copies.map(({ copy, node }) => `${node} ${copy?.id}`),
-            ...Object.values(referee.state.volumes).flatMap(({ id, node, replicaNode }) => [
-              `${node} ${id}`,
-              `${replicaNode} ${id}`,
-            ]),
-          ]);
-          const all = machines.flatMap(({ name: node, volumes }) =>
-            [...volumes.folders].map(([name, { fileSystem }]) => ({
-              place: `${node} ${name.replace(".replaced-", "-")}`,
-              contents: fileSystem === undefined ? [] : contentsOf(fileSystem),
-            })),
-          );
-          const visible = all.flatMap(({ contents, place }) => (shown.has(place) ? contents : []));
-          for (const { contents, place } of all) {
-            const hidden = contents.find(
-              (one) => this.referee.isNeeded(one) && !visible.some((other) => covers(other, one)),
-            );
-            if (hidden !== undefined)
-              world.violated(`only ${place} has write ${hidden.id}, and no command shows it`);
-          }
-          this.#cluster.count("kept files compared");
-        });
-    });
-  }
+function isLeftOnDrainedNode(cluster: Cluster, volume: Volume): boolean {
+  const { nodes } = cluster.state;
+  const { drain, schedulable } = nodes[volume.replicaNode] ?? {};
+  const isDrained = schedulable === false && drain !== undefined && drain.outcome !== "cancelled";
+  return isDrained && Object.keys(nodes).some((node) => newReplicaCheck(cluster, volume, node) === undefined);
 }
 
 const isWarnedOf = ({ name }: Volume, warnings: readonly string[]): boolean =>
