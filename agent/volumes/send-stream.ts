@@ -23,7 +23,7 @@ const ZEROS = Buffer.alloc(2 ** 16);
 const LONGEST_GAP_BYTES = 2 ** 30;
 
 const [MAJOR = 0, MINOR = 0] = release().split(".").map(Number);
-const SENDS_HOLES = MAJOR > 6 || (MAJOR === 6 && MINOR >= 17);
+export const SENDS_HOLES = MAJOR > 6 || (MAJOR === 6 && MINOR >= 17);
 
 /** @param parent without it, the snapshot is sent whole, and has no zeros for holes */
 export function sendSnapshot(
