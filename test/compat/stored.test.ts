@@ -12,7 +12,14 @@ import { unmountBelow } from "../../agent/native/remove-tree.ts";
 import { missing } from "./spoken/missing.ts";
 import { storedFolder, unpack } from "./stored/archive.ts";
 import { hostOf, stateOf } from "./stored/host.ts";
-import { backupsOf, restoreCluster, secretsOf, settingsOf, usesOf } from "./stored/outside.ts";
+import {
+  backupsOf,
+  outliveRetention,
+  restoreCluster,
+  secretsOf,
+  settingsOf,
+  usesOf,
+} from "./stored/outside.ts";
 import { answersOf, type Answers } from "./stored/questions.ts";
 import { volumesOf } from "./stored/volumes.ts";
 import { RELEASES, REPOSITORY, type Release } from "./tree.ts";
@@ -114,6 +121,15 @@ describe.for(SINCE_V2)("$name", (release) => {
       replicas: await volumesOf(REPOSITORY, await unpacked(release, "replicas"), "n2", state),
     };
     expect(missing(await recorded(release, "volumes.yaml"), asJson(found))).toEqual([]);
+  });
+
+  test("a scheduled backup outlives the retention of a namesake, with all its data", SLOW, async () => {
+    const outside = await unpacked(release, "outside");
+    const { backups } = await recorded<{ backups: object }>(release, "outside.yaml");
+    expect(await outliveRetention(outside)).toMatchObject(
+      [...Object.keys(backups), "second"].map((id) => ({ id, scheduled: true, damage: "" })),
+    );
+    expect(missing(backups, asJson(await backupsOf(REPOSITORY, outside)))).toEqual([]);
   });
 
   test("secrets, backups of containers and the backup of the cluster open", SLOW, async () => {

@@ -3,17 +3,20 @@
  * restic repository, a backup of the cluster, an export of the audit trail, a token, and the keys to all of these.
  */
 
+import { execFileSync } from "node:child_process";
 import { createHash } from "node:crypto";
 import { cp, mkdtempDisposable, readFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { Readable } from "node:stream";
 import { buffer, json } from "node:stream/consumers";
-import { BackupManifest } from "../../../proto/gen/godwit/v1/backup.ts";
+import { expiredBy } from "../../../proto/contract/backups.ts";
+import { BackupInfo, BackupManifest } from "../../../proto/gen/godwit/v1/backup.ts";
 import type { Cluster } from "../../../scheduler/state/cluster.ts";
 import { NatsServer } from "../../../scheduler/testing/nats-server.ts";
 import { type Catalog, FILES, IMAGE, MANIFEST, volumePart } from "../../../services/api/backup/catalog.ts";
 import { documentsOf, speak } from "../spoken/conversation.ts";
-import { importFrom } from "../tree.ts";
+import { importFrom, REPOSITORY } from "../tree.ts";
 import type { Answers } from "./questions.ts";
 
 const signal = new AbortController().signal;
@@ -80,6 +83,35 @@ export async function backupsOf(tree: string, folder: string): Promise<object> {
     found[id] = { spec, parts };
   }
   return found;
+}
+
+/**
+ * Marks the recorded backups as scheduled, the way version 0.2 does. A year later, a container of the same name stores
+ * the scheduled backups "first" and "second", and keeps one. Returns the backups that stay.
+ */
+export async function outliveRetention(folder: string): Promise<BackupInfo[]> {
+  await using cache = await scratchFolder();
+  const { backupPasswordFile, backupRepository } = await settingsOf(folder);
+  const flags = ["--no-cache", "--repo", backupRepository, "--password-file", backupPasswordFile];
+  execFileSync("restic", [...flags, "tag", "--add", "scheduled", "--path", `/${MANIFEST}`]);
+  const repository = await repositoryOf(REPOSITORY, folder, cache.path);
+  const [old] = (await repository.list(signal)).backups;
+  const nowMs = (old?.takenAtMs ?? 0) + 365 * 86_400_000;
+  const namesake = (id: string, takenAtMs: number) =>
+    BackupInfo.fromPartial({
+      id,
+      takenAtMs,
+      container: old?.container ?? "",
+      identity: "a",
+      scheduled: true,
+    });
+  const newest = namesake("second", nowMs);
+  for (const backup of [namesake("first", nowMs - 1), newest])
+    for (const part of [FILES, IMAGE, MANIFEST])
+      await repository.write(backup, part, Readable.from([Buffer.from("{}")]), signal);
+  const expired = ({ backups }: Catalog): string[] => expiredBy(newest, backups, "1").map(({ id }) => id);
+  await repository.remove(expired, nowMs, signal);
+  return (await repository.list(signal)).backups;
 }
 
 /**
