@@ -18,9 +18,11 @@ export class Page {
   readonly #tried = new Set<string>();
 
   constructor(name: string) {
-    const blocks = [...readFileSync(`${REPOSITORY}/docs/${name}`, "utf8").matchAll(/^```\n(.*?)\n```/gms)];
+    const text = readFileSync(`${REPOSITORY}/docs/${name}`, "utf8");
+    // A block with a language has a file's content, and no commands.
+    const blocks = [...text.matchAll(/^```(\w*)\n(.*?)\n```/gms)].filter(([, language]) => language === "");
     this.#lines = new Set(
-      blocks.flatMap(([, block = ""]) => block.split("\n")).map((line) => line.replace(/ {2,}.*/, "")),
+      blocks.flatMap(([, , block = ""]) => block.split("\n")).map((line) => line.replace(/ {2,}.*/, "")),
     );
   }
 
