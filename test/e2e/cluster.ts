@@ -2,7 +2,7 @@
  * Starts a cluster for one test file, and drives it as a user does: with the command line and the public API.
  */
 
-import { readFileSync, statSync } from "node:fs";
+import { readdirSync, readFileSync, statSync } from "node:fs";
 import { setTimeout as delay } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
 
@@ -107,6 +107,11 @@ export class TestCluster extends ClusterUser implements AsyncDisposable {
     return [`${stateDir}/containers/${containerId}`, `${dataDir}/containers/${containerId}`].some(
       (path) => statSync(path, { throwIfNoEntry: false }) !== undefined,
     );
+  }
+
+  /** Lists the folders of the host's volumes, replicas and kept copies of volumes. */
+  volumeFoldersOn(node: string): string[] {
+    return readdirSync(`${this.dev.node(node).dataDir}/volumes`);
   }
 
   async [Symbol.asyncDispose](): Promise<void> {

@@ -5,9 +5,8 @@ import { linkSync, mkdirSync, readFileSync, readdirSync, unlinkSync, writeFileSy
 
 import { afterAll, afterEach, beforeAll, expect, test } from "vitest";
 
-import { CONTROL_ADDRESS } from "../../services/dev/plan.ts";
-import { cutOff } from "../faults/partition.ts";
 import { type MoveRow, TestCluster, until } from "./cluster.ts";
+import { groupFollowsDuringMove, replicaHasHolesAndAllOfFullVolume, replicaTakesOver } from "./replicas.ts";
 import { PYTHON_IMAGE, workloadCommand } from "./workload-program.ts";
 
 interface VolumeRow {
@@ -32,7 +31,7 @@ afterEach(async () => {
   for (const [list, remove] of [
     ["service ls", "service rm"],
     ["ps", "rm -f"],
-    ["volume ls", "volume rm"],
+    ["volume ls", "volume rm --now"],
   ] as const) {
     const names = (await cluster.json<{ name: string }[]>(...list.split(" "))).map(({ name }) => name);
     if (names.length > 0) await godwit(`${remove} ${names.join(" ")}`);
@@ -45,7 +44,8 @@ const run = (name: string, flags: string): Promise<string> =>
   godwit(`run --stop-signal KILL ${flags} ${name} redis -- sleep 9999`);
 const volume = (name: string): Promise<VolumeRow> => cluster.json("volume", "inspect", name);
 const move = (line: string): Promise<MoveRow> => cluster.json("move", ...line.split(" "));
-const copiesOn = (node: string): string[] => readdirSync(`${cluster.dev.node(node).dataDir}/volumes`);
+const copies = (): string[] => ["n1", "n2", "n3"].flatMap((node) => cluster.volumeFoldersOn(node));
+const kept = (): Promise<{ id: string }[]> => cluster.json("kept", "ls");
 
 test("a volume moves with its container, sends only differences on the way back, and outlives it", async () => {
   await godwit("volume create data --size 200m");
@@ -76,8 +76,19 @@ test("a volume moves with its container, sends only differences on the way back,
   const { id } = await volume("data");
   await godwit("rm -f second");
   await godwit("volume rm data");
-  expect(["n1", "n2", "n3"].flatMap(copiesOn)).toEqual([]);
+  expect([copies(), await cluster.json("volume", "ls")]).toEqual([[id], []]);
+  expect(await godwit("kept ls")).toMatch(new RegExp(`^${id} +volume/data +n1 .*was removed`, "m"));
   await until("its loop devices to go", () => !execFileSync("losetup").toString().includes(id));
+
+  await godwit(`kept restore ${id}`);
+  await run("third", "--volume data:/data");
+  expect(await cluster.sh("third", "md5sum /data/big")).toBe(sum);
+  await move("third n2");
+  const restored = await volume("data");
+  await godwit("rm -f third");
+  await godwit("volume rm --now data");
+  expect([copies(), await kept()]).toEqual([[], []]);
+  await until("its loop devices to go", () => !execFileSync("losetup").toString().includes(restored.id));
 });
 
 test("a full volume without a container moves with its snapshots, and back", async () => {
@@ -197,7 +208,19 @@ test("snapshots move with a volume, are restored and exported, and a tar or a fo
     "one\n33:44 640\n",
   );
   await godwit("volume snapshot rm data one");
-  expect((await volume("data")).snapshots.map(({ name }) => name)).toEqual(["before-restore"]);
+  expect((await volume("data")).snapshots.map(({ name }) => name)).toEqual([
+    expect.stringMatching(/^before-restore-\d+$/),
+    "before-restore",
+  ]);
+
+  // The second restore has kept what the first one replaced.
+  const replaced = await kept();
+  expect(replaced).toMatchObject([{ volume: "data" }, { volume: "data", stays: true }]);
+  await cluster.sh("user", "echo three >/data/sub/file");
+  await godwit("stop user");
+  await godwit(`kept restore ${replaced[0]?.id}`);
+  await godwit("start user");
+  expect(await cluster.sh("user", "cat /data/sub/file")).toBe("two\n");
 
   writeFileSync(`${scratch}/broken.tar`, "x".repeat(2048));
   expect(await refusal(`volume create broken --size 100m --from ${scratch}/broken.tar`)).toContain(
@@ -342,39 +365,11 @@ test("a drain with --all takes stopped containers and unused volumes along, and 
   expect(await cluster.sh("user", "cat /data/file")).toBe("kept\n");
 });
 
-test("a replica changes places with its volume in a move, and takes over when the host is lost", async () => {
-  await run("db", "--node n1 --volume db:/data:size=100m,copies=2");
-  const replicated = async (script: string): Promise<string> => {
-    await cluster.sh("db", script);
-    const writtenAtMs = Date.now();
-    return await until("the replica to catch up", async () => {
-      const { replica } = await volume("db");
-      return Date.parse(replica?.copiedAt ?? "") > writtenAtMs && replica?.node;
-    });
-  };
-  const second = await replicated("dd if=/dev/urandom of=/data/big bs=1M count=10");
-  const moved = await move("db");
-  expect(moved.to).toBe(second);
-  expect(moved.filesystemBytes).toBeLessThan(MIB);
-  expect(await replicated("md5sum /data/big >/data/sum")).toBe("n1");
+test("a replica changes places with its volume in a move, and takes over when the host is lost", () =>
+  replicaTakesOver(cluster));
 
-  const { id } = await volume("db");
-  {
-    const addresses = cluster.dev.nodes.map(({ underlayAddress }) => underlayAddress);
-    await using _ = await cutOff(cluster, second, [CONTROL_ADDRESS, ...addresses]);
-    await until("it to run on n1", async () => {
-      const { node, state } = await cluster.container("db");
-      return node === "n1" && state === "running";
-    });
-    expect(await cluster.sh("db", "md5sum -c /data/sum")).toContain("OK");
-    expect(await godwit("events")).toMatch(/container.failed-over.*with its volume as it was at/);
-    await replicated("touch /data/later");
-  }
-  await until("the host to be back", async () =>
-    (await cluster.nodes()).every(({ state }) => state === "ready"),
-  );
-  // The lost host's files may have writes that the replica lacks, so they must not be overwritten by a move there.
-  await until("a move back", () => move(`db ${second}`));
-  expect(await cluster.sh("db", "ls /data")).toBe("big\nlater\nsum\n");
-  expect(copiesOn(second).toSorted()).toEqual([id, expect.stringMatching(/\.replaced-/)]);
-});
+test("the replicas of two volumes follow during a slow move, and take over with files of one moment", () =>
+  groupFollowsDuringMove(cluster));
+
+test("a punched hole stays a hole in the replica, and a full volume is replicated", () =>
+  replicaHasHolesAndAllOfFullVolume(cluster));
