@@ -19,6 +19,7 @@ import { RedisClient } from "../demo/client-process.ts";
 import { ClusterUser, type ContainerRow, type MoveRow } from "../e2e/cluster-user.ts";
 import { REDIS_COMMAND, REDIS_IMAGE, until } from "../e2e/cluster.ts";
 import { Parts } from "./parts.ts";
+import { checkStoredData, storeData } from "./stored-data.ts";
 
 const run = promisify(execFile);
 /** The path must be short, because it will contain sockets. */
@@ -75,6 +76,7 @@ const user = new ClusterUser(api);
 const parts = new Parts(dev);
 
 await released("image", "import", "redis", REDIS_IMAGE);
+const backupId = isFirst ? undefined : await storeData(released);
 const EXTRAS = isFirst
   ? []
   : ["--volume", "data:/volume", "--secret", "word", "--network", "back", "--network", "default"];
@@ -317,3 +319,8 @@ await check();
 await checkBeginnings();
 strictEqual(await client.wrongKeys(), 0);
 say("the cluster is today's, and nobody has noticed");
+
+if (backupId !== undefined) {
+  await checkStoredData(user, backupId);
+  say("the release's volume, snapshots and backup are restored, and no retention has deleted them");
+}
