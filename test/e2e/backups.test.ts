@@ -75,15 +75,17 @@ test("a snapshot has the files and volumes of one moment, for a clone and for go
   await godwit("move db n1");
   expect(await cluster.sh("db", SUMS)).toBe(sums);
 
-  const [kept] = await until("the replaced files to be kept", async () => {
-    const copies = await cluster.json<{ id: string }[]>("kept", "ls");
-    return copies.length > 0 && copies;
-  });
+  const copies = (): Promise<{ id: string; container: string; volume: string | null }[]> =>
+    cluster.json("kept", "ls");
+  const kept = await until("the replaced files to be kept", async () =>
+    (await copies()).find(({ container }) => container === "db"),
+  );
+  expect((await copies()).flatMap(({ volume }) => volume ?? [])).toEqual(["data"]);
   await godwit("move db n2");
   await godwit("stop db");
   await godwit("snapshot create db stopped");
   await godwit("volume snapshot restore data before-restore");
-  await godwit(`kept restore ${kept?.id}`);
+  await godwit(`kept restore ${kept.id}`);
   expect(await until("it to run", () => cluster.sh("db", "ls /etc/later /data/count"))).toContain("later");
 });
 
@@ -150,12 +152,18 @@ test("a backup outlives its cluster, and one that fails says so and leaves nothi
   });
   await godwit(`backup rm ${byHand?.id}`);
   expect(await backups()).toMatchObject([{ scheduled: true }]);
+  expect(await godwit("backup verify")).toContain("intact");
 
   const packs = `${cluster.dev.dataDir}/backups/data`;
   for (const pack of readdirSync(packs, { recursive: true, withFileTypes: true }))
     if (pack.isFile() && statSync(`${pack.parentPath}/${pack.name}`).size > 2 * 2 ** 20)
       writeFileSync(`${pack.parentPath}/${pack.name}`, "damaged");
   expect(await refusal("backup restore db --name other")).toContain("restic");
+  expect(await godwit("status")).toMatch(/backups are damaged: \w+ of db/);
+  expect(await cluster.cli(["backup", "verify", "db"])).toMatchObject({
+    code: 1,
+    stdout: expect.stringContaining("damaged"),
+  });
   expect([await names("ps"), await names("volume ls")]).toEqual([["db"], ["data"]]);
   expect(await names("image ls")).toEqual(["restored/db"]);
 });
