@@ -63,7 +63,7 @@ async function failOver(
   );
 }
 
-export async function replicaTakesOver(cluster: TestCluster): Promise<void> {
+export async function expectTakeOver(cluster: TestCluster): Promise<void> {
   const { godwit, replicated, run, volume } = commandsOf(cluster);
   await run("--volume db:/data:size=100m,copies=2");
   const second = await replicated("dd if=/dev/urandom of=/data/big bs=1M count=10");
@@ -87,7 +87,7 @@ export async function replicaTakesOver(cluster: TestCluster): Promise<void> {
   );
 }
 
-export async function groupFollowsDuringMove(cluster: TestCluster): Promise<void> {
+export async function expectGroupToFollowInMove(cluster: TestCluster): Promise<void> {
   const { caughtUp, replicated, root, run } = commandsOf(cluster);
   await run("--volume db:/data:size=100m,copies=2 --volume log:/log:size=64m,copies=2");
   const second = await replicated("dd if=/dev/urandom of=/data/big bs=1M count=20");
@@ -111,7 +111,7 @@ export async function groupFollowsDuringMove(cluster: TestCluster): Promise<void
   });
 }
 
-export async function replicaHasHolesAndAllOfFullVolume(cluster: TestCluster): Promise<void> {
+export async function expectHolesAndFullVolume(cluster: TestCluster): Promise<void> {
   const { godwit, replicated, root, run } = commandsOf(cluster);
   await run("--volume db:/data:size=64m,copies=2");
   await replicated(

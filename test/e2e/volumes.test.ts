@@ -6,7 +6,7 @@ import { linkSync, mkdirSync, readFileSync, readdirSync, unlinkSync, writeFileSy
 import { afterAll, afterEach, beforeAll, expect, test } from "vitest";
 
 import { type MoveRow, TestCluster, until } from "./cluster.ts";
-import { groupFollowsDuringMove, replicaHasHolesAndAllOfFullVolume, replicaTakesOver } from "./replicas.ts";
+import { expectGroupToFollowInMove, expectHolesAndFullVolume, expectTakeOver } from "./replicas.ts";
 import { PYTHON_IMAGE, workloadCommand } from "./workload-program.ts";
 
 interface VolumeRow {
@@ -366,10 +366,10 @@ test("a drain with --all takes stopped containers and unused volumes along, and 
 });
 
 test("a replica changes places with its volume in a move, and takes over when the host is lost", () =>
-  replicaTakesOver(cluster));
+  expectTakeOver(cluster));
 
 test("the replicas of two volumes follow during a slow move, and take over with files of one moment", () =>
-  groupFollowsDuringMove(cluster));
+  expectGroupToFollowInMove(cluster));
 
 test("a punched hole stays a hole in the replica, and a full volume is replicated", () =>
-  replicaHasHolesAndAllOfFullVolume(cluster));
+  expectHolesAndFullVolume(cluster));
