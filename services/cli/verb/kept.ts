@@ -22,7 +22,7 @@ export async function listKept(options: Options): Promise<void> {
   for (const why of silent) remark(why);
   if (options.output === "json" || copies.length === 0) return;
   say(
-    `Only files are kept, not memory. They are deleted after ${formatDuration(keepSeconds * 1_000)}, or earlier (the oldest first) when a disk is nearly full.`,
+    `Only files are kept, not memory. They are deleted after ${formatDuration(keepSeconds * 1_000)}, or earlier (the oldest first) when a disk is nearly full; those without a time stay for now.`,
   );
 }
 

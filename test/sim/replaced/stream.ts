@@ -114,4 +114,4 @@ export class StreamEnd implements AsyncDisposable {
 }
 
 export const openSender = (options: Options): Promise<StreamEnd> => Promise.resolve(new StreamEnd(options));
-export const openReceiver = openSender;
+export const openReceiver = (options: Options): Promise<StreamEnd> => openSender(options);

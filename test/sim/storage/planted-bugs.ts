@@ -119,6 +119,7 @@ export const PLANTED_IN_STORAGE: readonly Planted[] = [
   {
     name: "group-of-two-moments",
     what: "The volumes of a container are replicated as they were at different moments",
+    seeds: "outage",
     rewrites: [
       {
         file: "agent/volumes/replica-marks.ts",

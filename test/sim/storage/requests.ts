@@ -133,7 +133,9 @@ export const STORAGE_DRAWS: typeof DRAWS = {
     5,
     (_, { random }) => {
       const names = new Set(Array.from({ length: random.pick([1, 1, 2]) }, () => random.pick(VOLUMES)));
-      const wanted = spec(random.pick(CONTAINERS), [...names], random);
+      const name = random.pick(CONTAINERS);
+      // Two volumes that were drawn are mostly taken, or on different nodes.
+      const wanted = spec(name, random.chance(0.3) ? [`${name}-data`, `${name}-log`] : [...names], random);
       return silent((scheduler) => scheduler.createContainer(wanted));
     },
   ],

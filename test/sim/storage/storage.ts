@@ -90,10 +90,42 @@ export class Storage {
     else if (fault === "low") volumes.isLow = true;
     else cluster.powerOff(machine);
     if (fault === "unmounted") volumes.replace(world.nowMs);
+    // Spare copies would give way now, when they may be all that is left.
+    if (fault === "away" && forMs > 60_000) world.after(60_000, undefined, () => this.#runLow(5_000));
     world.after(fault === "unmounted" ? 1_000 : forMs, undefined, () => {
       if (fault === "full") setFull(false);
       else if (fault !== "low") cluster.powerOn(machine, false);
     });
+  }
+
+  #runLow(forMs: number): void {
+    const { machines, world } = this.#cluster;
+    for (const { volumes } of machines.filter((one) => !one.volumes.isLow)) {
+      volumes.isLow = true;
+      world.after(forMs, undefined, () => (volumes.isLow = false));
+    }
+  }
+
+  /** Checks that the replicas of a container's volumes have no write without those that came before it. */
+  #checkOneMoment(volume: Volume): void {
+    const { referee, world } = this.#cluster;
+    const group = groupOf(referee.replica.cluster, volume);
+    const before = this.#replicaOf(volume)?.after;
+    if (
+      group.some(({ id, replicaNode }) => this.referee.rewound.has(id) || replicaNode !== volume.replicaNode)
+    )
+      return;
+    for (const other of group) {
+      const write = before?.get(other.id);
+      if (
+        write !== undefined &&
+        covers(this.referee.liveOf(other), write) &&
+        !covers(this.#replicaOf(other), write)
+      )
+        world.violated(
+          `the replica of ${volume.name} has a write that followed one which that of ${other.name} lacks`,
+        );
+    }
   }
 
   /** Returns the files with which the volume would continue if its replica took over now. */
@@ -135,6 +167,7 @@ export class Storage {
         ? undefined
         : oldestMissing(live, this.#replicaOf(volume));
       this.#cluster.count("replica called fresh");
+      this.#checkOneMoment(volume);
       if (missing === undefined || world.nowMs - Math.max(missing.atMs, sinceMs) <= STALE_MS + 1) continue;
       if (this.#wasSetAside(volume)) continue;
       world.violated(
