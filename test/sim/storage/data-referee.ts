@@ -227,7 +227,10 @@ export class DataReferee {
     if (!isNamed && isAway && contents.length > 0)
       world.violated(`${machine.name} deletes ${name} while the volume's own files are out of reach`);
     // The manual says that kept copies expire, and give way to a full disk if they are spare or were removed.
-    const isSpare = fileSystem.live === undefined || this.#volume(id) === undefined;
+    // A copy was spare until the volume's node lost its disk, and nobody can know of that at once.
+    const home = this.#cluster.kernel.machines.get(this.#volume(id)?.node ?? "");
+    const wasSpare = world.nowMs - (home?.volumes.sinceMs ?? -Infinity) < LATE_MS;
+    const isSpare = fileSystem.live === undefined || this.#volume(id) === undefined || wasSpare;
     const isOver = world.nowMs - fileSystem.changedAtMs >= this.#keepMs || (machine.volumes.isLow && isSpare);
     for (const content of contents)
       if ((isNamed || isOver) && this.#isGone(content)) this.#release(content);
