@@ -120,15 +120,15 @@ export class DataReferee {
 
   /** Returns why the container should not have found these files. */
   #startFault(
-    { generation, id, name }: Volume,
+    { generation, id, made, name }: Volume,
     writer: string,
     mounts: ReadonlyMap<string, Subvolume>,
   ): string | undefined {
     const [last, found] = [this.#written.get(id), mounts.get(id)?.content];
     if (last === undefined || found === undefined || found === last.content || this.rewound.has(id))
       return undefined;
-    // Nobody knows yet that the container has run, so its volume counts as empty.
-    if (found.parent === undefined && this.#isGone(last.content)) return undefined;
+    // Nobody knows yet that a container has run, so its volume counts as empty. If the writes still exist, they are kept.
+    if (found.parent === undefined && (!made || this.#isGone(last.content))) return undefined;
     if (generation === last.generation)
       return `${writer} finds ${name} at ${found.id}, and its last write was ${last.content.id}`;
     const promisedMs = (this.#promised.get(id) ?? Infinity) - this.#cluster.world.epochMs;
