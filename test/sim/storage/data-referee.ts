@@ -227,11 +227,14 @@ export class DataReferee {
     if (!isNamed && isAway && contents.length > 0)
       world.violated(`${machine.name} deletes ${name} while the volume's own files are out of reach`);
     // The manual says that kept copies expire, and give way to a full disk if they are spare or were removed.
-    // A copy was spare until the volume's node lost its disk, and nobody can know of that at once.
-    const home = this.#cluster.kernel.machines.get(this.#volume(id)?.node ?? "");
-    const wasSpare = world.nowMs - (home?.volumes.sinceMs ?? -Infinity) < LATE_MS;
-    const isSpare = fileSystem.live === undefined || this.#volume(id) === undefined || wasSpare;
-    const isOver = world.nowMs - fileSystem.changedAtMs >= this.#keepMs || (machine.volumes.isLow && isSpare);
+    const volume = this.#volume(id);
+    const isReplica = fileSystem.live === undefined;
+    // A copy was spare until another host lost its disk, and nobody can know of that at once.
+    const justLost = this.#cluster.machines.filter(({ volumes }) => world.nowMs - volumes.sinceMs < LATE_MS);
+    const isSpare = isReplica || volume === undefined || justLost.some((one) => one.name === volume.node);
+    const wasErasedAsSpare = isReplica && volume === undefined && justLost.length > 0;
+    const isExpired = world.nowMs - fileSystem.changedAtMs >= this.#keepMs;
+    const isOver = isExpired || wasErasedAsSpare || (machine.volumes.isLow && isSpare);
     for (const content of contents)
       if ((isNamed || isOver) && this.#isGone(content)) this.#release(content);
       else this.#checkLast(`the folder ${name} of ${machine.name}`, content);
