@@ -9,7 +9,7 @@ import type { VolumeSnapshot } from "../../proto/gen/godwit/v1/volume.ts";
 import type { LocalVolume } from "./local-volume.ts";
 import { describe, ofKind, replacedAmong } from "./snapshot-names.ts";
 
-/** A restore deletes the oldest replaced files beyond this number, and says so. */
+/** Beyond this number, a restore deletes the second oldest replaced files, and says so. The oldest are the original. */
 const MOST_REPLACED = 16;
 
 /** Lists the snapshots that users see, oldest first. */
@@ -84,7 +84,7 @@ export async function restoreSnapshot(
     checkUnused();
     await volume.makeRoom();
     await volume.files.revertTo(wanted);
-    const surplus = replacedAmong(volume.files.snapshots()).slice(0, -MOST_REPLACED);
+    const surplus = replacedAmong(volume.files.snapshots()).slice(1, 1 - MOST_REPLACED);
     for (const { name } of surplus) await volume.files.drop(name);
     return surplus.map((one) => one.label);
   });

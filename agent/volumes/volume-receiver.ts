@@ -117,6 +117,8 @@ export class VolumeReceiver implements Disposable {
       if (state !== undefined && !snapshots.includes(state)) this.#unrelated.add(volume);
       return await keepOnly(volume, [...snapshots, ...(state === undefined ? [] : [state])]);
     }
+    // A report in between must find the new moment in all of them.
+    for (const one of group) one.copied = one.files.snapshots();
     for (const [at, one] of group.entries()) {
       await keepOnly(one, rounds[at] ?? []);
       one.unchanged = { momentMs, atMs };

@@ -316,7 +316,9 @@ export class VolumeService {
       await this.#scheduler.volumes.change({ name: volume.name, imported: false, rewound: true });
     }
     const { dropped } = await this.#ask(volume, { $case: what, value: snapshot });
-    const notices = dropped.filter(isName).map((one) => `the oldest replaced files, ${one}, were deleted`);
+    const notices = dropped
+      .filter(isName)
+      .map((one) => `${one} was deleted, because too many earlier restores are kept`);
     return { ...(await this.#info(volume)), notices };
   }
 }

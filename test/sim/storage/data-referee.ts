@@ -14,6 +14,9 @@ import { type Content, contentsOf, covers, type Folder, placeOf, type Subvolume 
 /** Longest time between the moment in which the leader knows of something, and a host's act on an earlier answer. */
 const LATE_MS = 40_000;
 
+/** The manual says that a volume keeps this many replaced states, and always the oldest. */
+const MOST_REPLACED = 16;
+
 interface Written {
   readonly content: Content;
   readonly generation: number;
@@ -199,7 +202,10 @@ export class DataReferee {
     const isNamed = [`${id} ${label}`, `${id} ${label}-${number}`, `${id}-${number}`].some((key) =>
       this.named.has(key),
     );
-    if (isNamed || isExpired || label === DURING_BACKUP) return this.#release(content);
+    const replaced = left.filter((other) => describe(other).label === BEFORE_RESTORE);
+    const isSurplus =
+      label === BEFORE_RESTORE && replaced.length >= MOST_REPLACED && replaced.some((one) => one < name);
+    if (isNamed || isExpired || isSurplus || label === DURING_BACKUP) return this.#release(content);
     if (
       this.#volume(id)?.node === machine.name &&
       folder?.fileSystem?.live !== undefined &&

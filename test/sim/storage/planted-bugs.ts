@@ -31,8 +31,8 @@ export const PLANTED_IN_STORAGE: readonly Planted[] = [
     rewrites: [
       {
         file: "agent/volumes/user-snapshots.ts",
-        line: "const MOST_REPLACED = 16;",
-        instead: "const MOST_REPLACED = 1;",
+        line: ".slice(1, 1 - MOST_REPLACED);",
+        instead: ".slice(0, -1);",
       },
     ],
   },
