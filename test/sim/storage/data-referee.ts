@@ -241,8 +241,10 @@ export class DataReferee {
     const wasErasedAsSpare = isReplica && volume === undefined && justLost.length > 0;
     const isExpired = world.nowMs - fileSystem.changedAtMs >= this.#keepMs;
     const isOver = isExpired || wasErasedAsSpare || (machine.volumes.isLow && isSpare);
+    // When the time of a removed volume is over, the copies that other hosts still have may follow.
+    const endsAll = isExpired && volume === undefined;
     for (const content of contents)
-      if ((isNamed || isOver) && this.#isGone(content)) this.#release(content);
+      if (endsAll || ((isNamed || isOver) && this.#isGone(content))) this.#release(content);
       else this.#checkLast(`the folder ${name} of ${machine.name}`, content);
   }
 }
