@@ -59,6 +59,16 @@ test("a container that writes nothing according to a sample is frozen after the 
   });
 });
 
+test("with a budget, a container that begins to write during the first round is not frozen by the sample's word", () => {
+  const terms = {
+    curve: new DirtyCurve([{ windowMs: 900, pages: 0 }], 100_000),
+    budgetMs: 300,
+    canThrottle: false,
+  };
+  expect(kind([round(100_000)], terms)).toBe("copy");
+  expect(kind([round(100_000), round(50_000), round(50_000)], terms)).toBe("refuse");
+});
+
 test("a container that exceeds its budget is throttled, then refused if that does not help", () => {
   const rounds = [round(100_000), round(20_000), round(20_000)];
   const paces: number[] = [];

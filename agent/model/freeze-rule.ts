@@ -63,6 +63,8 @@ export function decideAfterRound(view: CopyView): CopyDecision {
   // The blackout would exceed the budget even if no page had changed, so copying cannot help.
   if (budgetMs > 0 && standstillMs > budgetMs) return { kind: "refuse", expectedMs: standstillMs };
   if (last === undefined) return { kind: "copy" };
+  // Only a second round measures what the container writes now. The sample is from before the move.
+  if (budgetMs > 0 && rounds.length === 1) return { kind: "copy" };
   const left = remainingPages(view);
   const expectedMs = standstillMs + left * pageMs;
   const goalMs =
