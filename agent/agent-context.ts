@@ -36,6 +36,8 @@ export interface AgentContext {
   readonly criuNamespaces: string | undefined;
   /** Path of the program built from deploy/sockets/sockets.c; undefined if it is not built. */
   readonly socketsProgram: string | undefined;
+  /** The same for deploy/segments/segments.c. */
+  readonly segmentsProgram: string | undefined;
   /** Path of the program built from deploy/platform/bind.c; undefined if it is not built. */
   readonly bindProgram: string | undefined;
   readonly platform: Platform;

@@ -109,6 +109,7 @@ export async function runAgent({
     criuCorrections: findCriuLibrary("corrections"),
     criuNamespaces: findCriuLibrary("namespaces"),
     socketsProgram: findOwnProgram("sockets"),
+    segmentsProgram: findOwnProgram("segments"),
     bindProgram: findOwnProgram("bind"),
     platform: await measurePlatform(findOwnProgram("xsave")),
     writeTracking: detectWriteTracking(
@@ -163,6 +164,10 @@ export async function runAgent({
   if (host.criuCorrections === undefined)
     logger.warn(
       "deploy/criu/corrections.c is not built here: run deploy/setup.sh, or some programs cannot move",
+    );
+  if (host.segmentsProgram === undefined)
+    logger.warn(
+      "deploy/segments/segments.c is not built here: run deploy/setup.sh, or shared memory is sent in the freeze",
     );
   if (host.socketsProgram === undefined)
     logger.warn(

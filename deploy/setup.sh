@@ -221,7 +221,7 @@ build() { # NAME OUTPUT WHY SOURCE...
   printf '%s' "$recipe" >"$stamp"
 }
 build tracking lib/libgodwit-tracking.so "lets CRIU leave out the memory that was sent before" "$repo/deploy/criu/tracking.c"
-build corrections lib/libgodwit-corrections.so "lets CRIU dump what it otherwise refuses" "$repo"/deploy/criu/{corrections,guarded-code,inherited-pages}.c \
+build corrections lib/libgodwit-corrections.so "lets CRIU dump what it otherwise refuses" "$repo"/deploy/criu/{corrections,filled-segments,guarded-code,inherited-pages}.c \
   "$repo"/deploy/criu/{terminal-queues,unix-sockets}.[ch] "$repo"/deploy/criu/shortcuts/*.[ch]
 build namespaces lib/libgodwit-namespaces.so "restores user and cgroup namespaces" "$repo/deploy/criu/namespaces.c"
 # Version 0.2 built this library. A package is made from the whole folder, and must not contain it.
@@ -229,6 +229,7 @@ rm -f "$tools"/lib/{libgodwit-guardian.so,guardian.recipe}
 build fence bin/godwit-fence "freezes the containers of a host that has lost the cluster" "$repo/deploy/fence/fence.c"
 build sockets bin/godwit-sockets "preserves socket settings during moves" "$repo/deploy/sockets/sockets.c" \
   "$repo"/deploy/criu/terminal-queues.[ch]
+build segments bin/godwit-segments "copies shared memory while its container runs" "$repo/deploy/segments/segments.c"
 build xsave bin/godwit-xsave "tells which CPUs a running container can move to" "$repo/deploy/platform/xsave.c"
 build bind bin/godwit-bind "gives each container its own boot id" "$repo/deploy/platform/bind.c"
 

@@ -191,6 +191,7 @@ const isSame = (one: InitProcess, other: InitProcess): boolean =>
 class FileSink implements ImageSender {
   readonly #file: SealedFileWriter;
   readonly offersPages = false;
+  readonly takesSegments = false;
 
   constructor(file: SealedFileWriter) {
     this.#file = file;

@@ -15,16 +15,19 @@ export const planFile = (imagesDir: string): string => `${imagesDir}/godwit-plan
  * @param personalities By pid inside the container; other processes have none.
  * @param exitCodes Exit codes of processes that have ended, by pid inside the container.
  * @param isLazy Some memory is left to the pager.
+ * @param segments This process's descriptors of shared memory that is filled already.
  */
 export function writePlan(
   imagesDir: string,
   personalities: Iterable<readonly [number, number]>,
   exitCodes: Iterable<readonly [number, number]>,
   isLazy: boolean,
+  segments: readonly number[] = [],
 ): void {
   const lines = [
     ...(isLazy ? ["lazy 0 0\n"] : []),
     ...[...prepareTerminals(imagesDir)].map(([session, terminal]) => `terminal ${session} ${terminal}\n`),
+    ...segments.map((descriptor) => `segment ${process.pid} ${descriptor}\n`),
     ...preparePeerUsers(imagesDir),
     ...[...personalities].map(([pid, personality]) => `personality ${pid} ${personality}\n`),
     ...[...exitCodes].map(([pid, code]) => `exit ${pid} ${code}\n`),

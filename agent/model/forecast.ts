@@ -19,6 +19,8 @@ export interface MoveSubject {
   readonly descriptors?: number;
   readonly files?: number;
   readonly comparedBytes?: number;
+  /** The part of `memoryPages` that is shared memory. */
+  readonly sharedPages?: number;
   readonly filesystemBytes: number;
   readonly dirty: readonly DirtySample[];
   /** Compressed size of the memory as a share of its size, from 0 to 1. */
@@ -68,7 +70,8 @@ export interface FreezeCosts {
 export const sizeOf = (
   subject: Omit<MoveSubject, "dirty" | "filesystemBytes" | "compressedShare">,
 ): MoveSize => ({
-  memoryBytes: subject.memoryPages * PAGE_BYTES,
+  memoryBytes: Math.max(0, subject.memoryPages - (subject.sharedPages ?? 0)) * PAGE_BYTES,
+  sharedBytes: (subject.sharedPages ?? 0) * PAGE_BYTES,
   processes: subject.processes,
   threads: subject.threads ?? 0,
   connections: subject.connections ?? 0,

@@ -25,6 +25,8 @@ export interface MoveSize {
   readonly files?: number;
   /** Memory that the freeze has to read and compare because the kernel does not tell whether it was written. */
   readonly comparedBytes?: number;
+  /** Shared memory that is copied ahead, and hashed in the freeze. It is not a part of `memoryBytes`. */
+  readonly sharedBytes?: number;
 }
 
 const MEGABYTE = 1e6;
@@ -51,10 +53,13 @@ export const sharesLittle = (memoryBytes: number, ownMemoryBytes: number): boole
 
 export type FilledLater = "everything" | "nothing" | "unshared";
 
-/** Says which memory may be put in place while a restored container already runs. */
-export function filledLater(memoryBytes: number, ownMemoryBytes = 0): FilledLater {
+/**
+ * Says which memory may be put in place while a restored container already runs.
+ * @param sharedBytes shared memory that is in place already, and is a part of `ownMemoryBytes`
+ */
+export function filledLater(memoryBytes: number, ownMemoryBytes = 0, sharedBytes = 0): FilledLater {
   if (memoryBytes < FILL_LATER_FROM_BYTES) return "nothing";
-  return sharesLittle(memoryBytes, ownMemoryBytes) ? "everything" : "unshared";
+  return sharesLittle(memoryBytes + sharedBytes, ownMemoryBytes) ? "everything" : "unshared";
 }
 
 const isFilledLater = ({ memoryBytes }: MoveSize): boolean => filledLater(memoryBytes) !== "nothing";
@@ -74,6 +79,7 @@ const DEPARTURE_PRIOR: Prior = [
   { weight: 30, deviation: 15 }, // the agent's first time
   { weight: 0.008, deviation: 0.005 }, // each file
   { weight: 0.4, deviation: 0.2 }, // each MB that is compared
+  { weight: 0.08, deviation: 0.08 }, // each MB of shared memory
 ];
 /** Milliseconds from the last byte to the first instruction, including the switch. */
 const ARRIVAL_PRIOR: Prior = [
@@ -87,7 +93,7 @@ const ARRIVAL_PRIOR: Prior = [
   { weight: 30, deviation: 15 }, // the agent's first time
 ];
 /** Numbers of measures in costs that earlier versions have stored. Later measures were added at the end. */
-const EARLIER_MEASURES = [4, 7, 8, 9];
+const EARLIER_MEASURES = [4, 7, 8, 9, 10];
 /** Milliseconds for a round over memory that has not changed. */
 const SCAN_PRIOR: Prior = [
   { weight: 5, deviation: 20 },
@@ -144,6 +150,7 @@ const departureMeasures = (costs: MoveCosts, size: MoveSize, changedBytes: numbe
   costs.hasSent ? 0 : 1,
   size.files ?? 0,
   (size.comparedBytes ?? 0) / MEGABYTE,
+  (size.sharedBytes ?? 0) / MEGABYTE,
 ];
 const arrivalMeasures = (costs: MoveCosts, size: MoveSize): number[] => {
   const megabytes = size.memoryBytes / MEGABYTE;
@@ -172,9 +179,10 @@ export const departureMs = (
  * learnt. It depends most on whether the files are in the page cache.
  */
 export const verificationMs = (
-  { memoryBytes, processes, files = 0 }: MoveSize,
+  { memoryBytes, processes, files = 0, sharedBytes = 0 }: MoveSize,
   filesystemBytes: number,
-): number => 50 + (3 * (memoryBytes + filesystemBytes)) / MEGABYTE + 30 * processes + 0.3 * files;
+): number =>
+  50 + (3 * (memoryBytes + sharedBytes + filesystemBytes)) / MEGABYTE + 30 * processes + 0.3 * files;
 
 export const arrivalMs = (costs: MoveCosts, size: MoveSize): number =>
   expectedCost(costs.arrival, arrivalMeasures(costs, size));

@@ -26,6 +26,8 @@ export interface ReceiverOptions {
   readonly clock?: Clock;
   /** Tells the sender that this host already holds pages of the container. */
   readonly offersPages?: boolean;
+  /** Tells the sender that shared memory may come ahead of the dump. */
+  readonly takesSegments?: boolean;
 }
 
 export interface ImageReceiver extends AsyncDisposable {
@@ -75,7 +77,7 @@ class NatsImageReceiver implements ImageReceiver {
   readonly #clock: Clock;
   readonly #idleTimeoutMs: number;
   readonly #signal: AbortSignal;
-  readonly #offersPages: boolean;
+  readonly #offers: Pick<Credit, "offersPages" | "takesSegments">;
   readonly #garbage = new GarbageMeter();
   readonly #queue: StoredChunk[] = [];
   /** Slots are reused, because buffers that wait in a queue outlive the young generation and would pile up. */
@@ -98,7 +100,7 @@ class NatsImageReceiver implements ImageReceiver {
     this.#clock = options.clock ?? systemClock;
     this.#idleTimeoutMs = options.idleTimeoutMs ?? DEFAULT_IDLE_TIMEOUT_MS;
     this.#signal = options.signal;
-    this.#offersPages = options.offersPages ?? false;
+    this.#offers = { offersPages: options.offersPages ?? false, takesSegments: options.takesSegments };
     this.#heardAtMs = this.#clock.nowMs();
   }
 
@@ -235,7 +237,7 @@ class NatsImageReceiver implements ImageReceiver {
   }
 
   #publishCredit(): void {
-    const figures = { ...this.#window.credit(), offersPages: this.#offersPages };
+    const figures = { ...this.#window.credit(), ...this.#offers };
     this.#link?.publishSmall(SealedKind.credit, Credit.encode(Credit.fromPartial(figures)).finish());
   }
 

@@ -76,6 +76,8 @@ export interface ImageSender extends AsyncDisposable {
   readonly rawBytes: number;
   /** True when the receiver has said that it already holds pages. Reliable only after `drain`. */
   readonly offersPages: boolean;
+  /** True when the receiver has said that it takes shared memory ahead of the dump. Reliable only after `drain`. */
+  readonly takesSegments: boolean;
 }
 
 /** A chunk that is being compressed and is not yet in the window. */
@@ -126,7 +128,12 @@ class NatsImageSender implements ImageSender {
   readonly #mostComing: number;
   readonly #pending = Buffer.allocUnsafeSlow(CHUNK_BYTES);
   readonly #onAbort = (): void => {
-    this.#giveUp(GodwitError.from(this.#signal.reason, "cancelled"), "the source was told to stop");
+    const error = GodwitError.from(this.#signal.reason, "cancelled");
+    // The target may report the failure first, and the user must read why the move was refused.
+    this.#giveUp(
+      error,
+      error.code === "refused" ? `refused: ${error.message}` : "the source was told to stop",
+    );
   };
   readonly #rate: LinkRate;
   #urgent = false;
@@ -151,6 +158,7 @@ class NatsImageSender implements ImageSender {
   #progress = Promise.withResolvers<void>();
   rawBytes = 0;
   offersPages = false;
+  takesSegments = false;
 
   constructor(options: SenderOptions, checksum: (bytes: Uint8Array) => bigint) {
     this.#checksum = checksum;
@@ -404,6 +412,7 @@ class NatsImageSender implements ImageSender {
       return;
     }
     if (credit.offersPages) this.offersPages = true;
+    if (credit.takesSegments === true) this.takesSegments = true;
     const released = this.#window.credit(this.#onceForEachLoss(credit));
     const bytes = released.reduce((sum, { message }) => sum + message.byteLength, 0);
     this.#rate.acknowledged(released.length, bytes, this.#heardAtMs);

@@ -27,6 +27,10 @@ export class VolumeReceiver implements Disposable {
   readonly #rounds = new Map<LocalVolume, VolumeRound>();
   /** Replicas whose present state the sender cannot go on from, and has said so. */
   readonly #unrelated = new Set<LocalVolume>();
+  /** The snapshot that each volume's live files were made of. */
+  readonly #live = new Map<LocalVolume, string>();
+  /** Set this when the container is frozen. Each round then becomes the live files at once, while the source still dumps. */
+  isFrozen = false;
 
   private constructor(volumes: readonly LocalVolume[], kind: "move" | "replica", signal: AbortSignal) {
     this.#volumes = volumes;
@@ -83,8 +87,11 @@ export class VolumeReceiver implements Disposable {
       throw new GodwitError("corrupt", `unexpected record of a volume ('${header.name}')`);
     if (!this.#opened.has(volume)) await this.#open(volume);
     this.signal.throwIfAborted();
-    if (header.kind === RecordKind.VOLUME_ROUND)
-      return await this.#endRound(volume, VolumeRound.decode(await collect(body)));
+    if (header.kind === RecordKind.VOLUME_ROUND) {
+      await this.#endRound(volume, VolumeRound.decode(await collect(body)));
+      if (this.isFrozen && this.#rounds.has(volume)) await this.#makeLive(volume);
+      return;
+    }
     if (!isSnapshotName(snapshot))
       throw new GodwitError("corrupt", `invalid name of a snapshot ('${header.name}')`);
     if (this.#kind === "replica" && volume.order.isSwitched) volume.note({ filledBy: volume.order.peerNode });
@@ -128,13 +135,16 @@ export class VolumeReceiver implements Disposable {
 
   /** Makes the last round's files the live ones. Resolves when they are on the disk. */
   async complete(): Promise<void> {
-    for (const volume of this.#volumes) {
-      const state = this.#rounds.get(volume)?.snapshots.at(-1);
-      if (state === undefined)
-        throw new GodwitError("corrupt", `the volume ${volume.order.name} did not arrive`);
-      this.signal.throwIfAborted();
-      await volume.files.revertTo(state);
-    }
+    for (const volume of this.#volumes) await this.#makeLive(volume);
+  }
+
+  async #makeLive(volume: LocalVolume): Promise<void> {
+    const state = this.#rounds.get(volume)?.snapshots.at(-1);
+    if (state === undefined)
+      throw new GodwitError("corrupt", `the volume ${volume.order.name} did not arrive`);
+    this.signal.throwIfAborted();
+    if (this.#live.get(volume) !== state) await volume.files.revertTo(state);
+    this.#live.set(volume, state);
   }
 
   [Symbol.dispose](): void {

@@ -276,6 +276,8 @@ static struct plan {
 static int (*keep)(int descriptor);
 static int (*get)(int number);
 
+void inherit_segment(pid_t agent, int descriptor); /* see filled-segments.c */
+
 static void read_plan(void)
 {
 	const char *path = getenv("GODWIT_PLAN");
@@ -293,6 +295,8 @@ static void read_plan(void)
 		note_users(line);
 		if (strcmp(what, "lazy") == 0 && prctl(PR_SET_THP_DISABLE, 1, 0, 0, 0) != 0)
 			abort();
+		if (strcmp(what, "segment") == 0)
+			inherit_segment((pid_t)number, (int)value);
 		if (strcmp(what, "terminal") == 0 && keep != NULL && get != NULL && value < MOST_TERMINALS &&
 		    plan->sessions < MOST_TERMINALS) {
 			plan->of[plan->sessions].session = (int)number;

@@ -6,6 +6,8 @@
  * With PAGEMAP_SCAN it sees only the first page of each mapping there. The agent has looked at the rest
  * itself, and listing thousands of parts to it took longer than everything else in a dump.
  *
+ * Where the agent answers that it has sent a segment of shared memory, CRIU finds no data in that segment.
+ *
  * The library also keeps CRIU from asking for the connections that the kernel's firewall tracks in the
  * container's network namespace. There are none, because the namespace has no firewall. On a kernel without
  * such tracking, the question would make it look for a module, twice, while the container is frozen.
@@ -118,6 +120,9 @@ ssize_t write(int descriptor, const void *buffer, size_t bytes)
 
 /* Whether the agent has said that there is a parent for the address space that is being dumped. */
 static int has_parent;
+/* Whether it has said instead that it has sent the segment. Only this library knows that answer. */
+static int is_sent;
+#define SENT 2
 
 /* Only one answer of a page server is one byte long: whether there is a parent. */
 ssize_t recv(int descriptor, void *buffer, size_t bytes, int flags)
@@ -126,9 +131,26 @@ ssize_t recv(int descriptor, void *buffer, size_t bytes, int flags)
 	if (next == NULL)
 		next = dlsym(RTLD_NEXT, "recv");
 	ssize_t result = next(descriptor, buffer, bytes, flags);
-	if (bytes == 1 && result == 1)
-		has_parent = *(const char *)buffer != 0;
+	if (bytes == 1 && result == 1) {
+		is_sent = *(char *)buffer == SENT;
+		if (is_sent)
+			*(char *)buffer = 0;
+		has_parent = *(char *)buffer != 0;
+	}
 	return result;
+}
+
+/* CRIU looks for a segment's first page right after that answer, and not again if there is none. */
+off64_t lseek64(int descriptor, off64_t offset, int whence)
+{
+	static off64_t (*next)(int, off64_t, int);
+	if (next == NULL)
+		next = dlsym(RTLD_NEXT, "lseek64");
+	if (!is_sent || whence != SEEK_DATA)
+		return next(descriptor, offset, whence);
+	is_sent = 0;
+	errno = ENXIO;
+	return -1;
 }
 
 int ioctl(int descriptor, unsigned long request, ...)

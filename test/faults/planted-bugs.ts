@@ -92,8 +92,8 @@ export const PLANTED: readonly (Rewritten & { readonly row: string })[] = [
     rewrites: [
       {
         file: "agent/migration/pages/last-round.ts",
-        line: "seized.then(() => this.#sendWritten(written, signal));",
-        instead: `Promise.resolve(); ${A_WHILE}.then(() => this.#sendWritten(written, signal)).catch(() => {});`,
+        line: "await this.#sendWritten(written, signal);",
+        instead: `${A_WHILE}.then(() => this.#sendWritten(written, signal)).catch(() => {});`,
       },
     ],
   },

@@ -119,6 +119,7 @@ const hostOf = (
     criuCorrections: undefined,
     criuNamespaces: undefined,
     socketsProgram: undefined,
+    segmentsProgram: undefined,
     bindProgram: undefined,
     platform: undefined,
     shim,

@@ -6,6 +6,7 @@
 import { setImmediate } from "node:timers/promises";
 
 import { ProcessMemory } from "../../memory/process-memory.ts";
+import { Segment, segmentPaths } from "../../memory/segments.ts";
 import type { DirtySample } from "../../model/dirty-curve.ts";
 import { fairTurns } from "../../native/fair-turns.ts";
 import { PAGE_BYTES } from "../../model/page-size.ts";
@@ -24,7 +25,8 @@ const PAGES_PER_TURN = 256;
 const COMPRESSED_PAGES = 256;
 
 interface SampledPage {
-  readonly pid: number;
+  /** A pid, or the inode of a segment of shared memory and a path to it. */
+  readonly owner: number | readonly [inode: number, path: string];
   readonly address: number;
   hash: bigint;
   isChanged: boolean;
@@ -38,6 +40,8 @@ export class MemorySample {
   readonly processes: number;
   /** All pages of the container, not only the sampled ones. */
   readonly memoryPages: number;
+  /** Those of them that are shared memory. */
+  readonly sharedPages: number;
   readonly #pages: readonly SampledPage[];
   readonly #buffer = Buffer.allocUnsafeSlow(PAGE_BYTES);
   readonly #hasher = new PageHasher(this.#buffer);
@@ -45,29 +49,33 @@ export class MemorySample {
   #takenAtMs = 0;
   compressedShare = 1;
 
-  private constructor(processes: number, memoryPages: number, pages: readonly SampledPage[]) {
+  private constructor(
+    { memoryPages, processes, sharedPages }: Pick<MemorySample, "memoryPages" | "processes" | "sharedPages">,
+    pages: readonly SampledPage[],
+  ) {
     this.processes = processes;
     this.memoryPages = memoryPages;
+    this.sharedPages = sharedPages;
     this.#pages = pages;
   }
 
   static async take(pids: readonly number[], signal: AbortSignal): Promise<MemorySample> {
     let pages: SampledPage[] = [];
-    let memoryPages = 0;
-    let processes = 0;
+    const counts = { memoryPages: 0, processes: 0, sharedPages: 0 };
     let share = 1;
     const turn = fairTurns(signal);
-    for (const pid of pids) {
-      using memory = ProcessMemory.open(pid);
+    for (const owner of [...pids, ...segmentPaths(pids)]) {
+      using memory = open(owner);
       if (memory === undefined) continue;
-      processes += 1;
+      if (typeof owner === "number") counts.processes += 1;
       for (const run of memory.runs()) {
         await turn();
-        memoryPages += run.pages;
+        counts.memoryPages += run.pages;
+        if (typeof owner !== "number") counts.sharedPages += run.pages;
         // These random gaps pick each page with probability `share`. A fixed step could coincide with a
         // pattern in the memory.
         for (let index = gap(share) - 1; index < run.pages; index += gap(share)) {
-          pages.push({ pid, address: run.address + index * PAGE_BYTES, hash: 0n, isChanged: false });
+          pages.push({ owner, address: run.address + index * PAGE_BYTES, hash: 0n, isChanged: false });
           if (pages.length < 2 * SAMPLE_PAGES) continue;
           pages = pages.filter(() => Math.random() < 0.5);
           share /= 2;
@@ -76,7 +84,7 @@ export class MemorySample {
       await setImmediate();
       signal.throwIfAborted();
     }
-    const sample = new MemorySample(processes, memoryPages, pages);
+    const sample = new MemorySample(counts, pages);
     await sample.#read(signal);
     return sample;
   }
@@ -115,14 +123,14 @@ export class MemorySample {
   }
 
   async #eachPage(signal: AbortSignal, see: (page: SampledPage, isRead: boolean) => void): Promise<void> {
-    let memory: ProcessMemory | undefined;
-    let pid = 0;
+    let memory: ReturnType<typeof open>;
+    let owner: SampledPage["owner"] = 0;
     try {
       for (const [index, page] of this.#pages.entries()) {
-        if (page.pid !== pid) {
+        if (page.owner !== owner) {
           memory?.[Symbol.dispose]();
-          memory = ProcessMemory.open(page.pid);
-          ({ pid } = page);
+          memory = open(page.owner);
+          ({ owner } = page);
         }
         // Pages of a process that has ended, and pages that were given back to the kernel, count as written.
         see(page, memory?.readPages(this.#buffer, 0, page.address, 1) === 1);
@@ -136,6 +144,9 @@ export class MemorySample {
     }
   }
 }
+
+const open = (owner: SampledPage["owner"]): ProcessMemory | Segment | undefined =>
+  typeof owner === "number" ? ProcessMemory.open(owner) : Segment.open(...owner);
 
 /** Returns a random distance to the next picked page, at least 1. */
 const gap = (share: number): number =>

@@ -71,15 +71,17 @@ export class SubjectSampler implements Disposable {
   /** Returns the measurements so far; undefined before the sample has been taken. */
   subject(): MoveSubject | undefined {
     if (this.#sample === undefined) return undefined;
-    const { memoryPages, processes, dirty, compressedShare } = this.#sample;
+    const { memoryPages, sharedPages, processes, dirty, compressedShare } = this.#sample;
     return {
       memoryPages,
+      sharedPages,
       processes,
       dirty,
       compressedShare,
       filesystemBytes: this.#filesystemBytes,
       files: this.#files,
-      comparedBytes: (this.#tracking === "compare" ? memoryPages : this.#markedPages) * PAGE_BYTES,
+      comparedBytes:
+        (this.#tracking === "compare" ? memoryPages - sharedPages : this.#markedPages) * PAGE_BYTES,
       ...this.#contents,
     };
   }

@@ -2,15 +2,17 @@
 
 import { GodwitError } from "../../../proto/contract/error.ts";
 import { type PageSegment, type PageServerHeader, PageStreamParser } from "../../criu/page-server.ts";
+import { segmentOf } from "../../model/address-space.ts";
 import { PAGE_BYTES } from "../../model/page-size.ts";
 import { receiveInto, sendPacket } from "../../native/sockets.ts";
+import type { OutgoingSegments } from "../segments/outgoing-segments.ts";
 import { BUFFER_BYTES, PageBuffer } from "./page-copier.ts";
 
+/** Answers to CRIU, as deploy/criu/tracking.c knows them: which content of an address space it leaves out. */
+const LeftOut = { nothing: 0, privatePages: 1, segment: 2 } as const;
+
 export interface DumpListener {
-  /**
-   * Called when CRIU begins with an address space. Returns whether CRIU may leave out pages that were not
-   * written since an earlier round.
-   */
+  /** Called when CRIU begins with an address space. Returns whether it is a process whose pages the agent reads itself. */
   opened(space: string): boolean;
   take(segment: PageSegment, buffer: PageBuffer): void;
   /** Called before the buffer is used again. */
@@ -20,9 +22,17 @@ export interface DumpListener {
 /** Two buffers: one is filled while the pages of the other are processed. They are made before the freeze. */
 export type DumpBuffers = readonly [PageBuffer, PageBuffer];
 
+export interface DumpSocket {
+  /** The socket that CRIU writes to. */
+  readonly descriptor: number;
+  readonly header: PageServerHeader;
+  /** Shared memory that was sent ahead. */
+  readonly segments?: Pick<OutgoingSegments, "beginLast" | "leavesOut"> | undefined;
+}
+
 /** Reads from CRIU's page socket until CRIU has finished. */
 export async function hearDump(
-  { descriptor, header }: { readonly descriptor: number; readonly header: PageServerHeader },
+  { descriptor, header, segments: sent }: DumpSocket,
   buffers: DumpBuffers,
   listener: DumpListener,
 ): Promise<void> {
@@ -33,8 +43,11 @@ export async function hearDump(
     [filling, hashing] = [hashing, filling];
     const { opened, segments, consumed, finished } = parser.parse(hashing.bytes, filled);
     for (const space of opened) {
+      const inode = segmentOf(space);
+      const ofProcess = listener.opened(space) ? LeftOut.privatePages : LeftOut.nothing;
+      const isSent = inode !== undefined && sent?.leavesOut(inode) === true;
       // CRIU waits for this byte.
-      sendPacket(descriptor, Uint8Array.of(listener.opened(space) ? 1 : 0));
+      sendPacket(descriptor, Uint8Array.of(isSent ? LeftOut.segment : ofProcess));
     }
     const rest = filled - consumed;
     hashing.bytes.copy(filling.bytes, 0, consumed, filled);

@@ -3,31 +3,28 @@
  * files. The round sends the pages written since the previous one, and lists pages sent earlier that no
  * longer exist. So its duration grows with what was written, and not with how fragmented the memory is.
  *
- * Only the content of shared memory is taken from CRIU. It passes pages on by reference, and writes its own
+ * Only shared memory that no round has sent is taken from CRIU. It passes pages on by reference, and writes its own
  * instructions into a process's code meanwhile, so private memory is read from the process itself.
  */
 
 import { GodwitError } from "../../../proto/contract/error.ts";
 import { RecordKind } from "../../../proto/gen/godwit/v1/stream.ts";
 import { joined, type Pages, pagesOf, union, without } from "../../memory/page-runs.ts";
-import type { PageSegment, PageServerHeader } from "../../criu/page-server.ts";
+import type { PageSegment } from "../../criu/page-server.ts";
 import { ProcessMemory } from "../../memory/process-memory.ts";
 import { fairTurns } from "../../native/fair-turns.ts";
 import { shutdownSocket } from "../../native/sockets.ts";
 import { encodeRecordHeader } from "../../stream/records.ts";
 import { changeablePages, type FoundMapping, lookAtMappings } from "../../memory/tracking/look.ts";
 import type { WriteTracker } from "../../memory/tracking/write-tracker.ts";
-import { hearDump } from "./dump-listener.ts";
+import { type DumpSocket, hearDump } from "./dump-listener.ts";
 import { dumpedPages } from "./dumped-pages.ts";
 import type { RoundFigures } from "./round-figures.ts";
 import { PageBuffer, type PageCopier, spaceOf } from "./page-copier.ts";
 import { LAST_ROUND } from "./page-run.ts";
 import { PageWriter } from "./page-writer.ts";
 
-export interface DumpToServe {
-  /** The socket that CRIU writes to. */
-  readonly descriptor: number;
-  readonly header: PageServerHeader;
+export interface DumpToServe extends DumpSocket {
   /** CRIU may be told that a process has a parent dump, and then sends none of its content. */
   readonly hasParent: boolean;
   readonly pids: Iterable<number>;
@@ -37,6 +34,8 @@ export interface DumpToServe {
    * served before that, since a CRIU that gives up early waits for an answer there.
    */
   readonly seized: Promise<void>;
+  /** Writes further records while CRIU dumps. It is called when the written pages are sent, and has the stream to itself. */
+  readonly sendBeside?: () => Promise<void>;
   readonly signal: AbortSignal;
 }
 
@@ -76,7 +75,8 @@ export class LastRound {
   }
 
   /** Serves CRIU's page-server protocol until CRIU closes the socket. */
-  async serve({ descriptor, hasParent, header, pids, seized, signal }: DumpToServe): Promise<RoundFigures> {
+  async serve(dump: DumpToServe): Promise<RoundFigures> {
+    const { descriptor, hasParent, pids, segments, seized, signal } = dump;
     const startedAt = performance.now();
     const { sender } = this.#copier;
     using opened = new DisposableStack();
@@ -86,8 +86,16 @@ export class LastRound {
     }
     const [written, writer] = [new PageWriter(sender), new PageWriter(sender)];
     // CRIU goes on meanwhile. It waits only if it has content to send, which belongs to the round after this one.
-    const writtenSent = seized.then(() => this.#sendWritten(written, signal));
-    const heard = hearDump({ descriptor, header }, this.#buffers, {
+    const writtenSent = seized.then(async () => {
+      const sendSegments = segments?.beginLast();
+      await this.#sendWritten(written, signal);
+      const segmentPages = (await sendSegments?.()) ?? 0;
+      // This lets the target process these pages while CRIU dumps the rest.
+      await sender.flush();
+      await dump.sendBeside?.();
+      return segmentPages;
+    });
+    const heard = hearDump(dump, this.#buffers, {
       opened: (space) => {
         this.#named.set(space, []);
         return hasParent && this.#processes.has(space);
@@ -101,7 +109,7 @@ export class LastRound {
     });
     // Both use descriptors that are closed afterwards, so neither may be left running when the other fails.
     await Promise.allSettled([writtenSent.catch(() => shutdownSocket(descriptor)), heard]);
-    await writtenSent;
+    const segmentPages = await writtenSent;
     await heard;
     let pages = 0;
     for (const [space, named] of this.#named) pages += await this.#complete(space, named, writer, signal);
@@ -109,7 +117,7 @@ export class LastRound {
     await sender.flush();
     return {
       pages,
-      changedPages: written.contentPages + writer.contentPages,
+      changedPages: written.contentPages + writer.contentPages + segmentPages,
       cachedPages: written.cachedPages + writer.cachedPages,
       tookMs: performance.now() - startedAt,
     };
@@ -126,10 +134,7 @@ export class LastRound {
       const runs = changeablePages(process.mappings.filter(({ executable }) => !executable));
       await sendWhole(this.#copier, memory, runs, writer, signal);
     }
-    if (!writer.hasAny) return;
-    await sender.write(encodeRecordHeader({ kind: RecordKind.ROUND_END }));
-    // This lets the target process these pages while CRIU dumps the rest.
-    await sender.flush();
+    if (writer.hasAny) await sender.write(encodeRecordHeader({ kind: RecordKind.ROUND_END }));
   }
 
   #take({ space, address, pages, offset }: PageSegment, buffer: PageBuffer, writer: PageWriter): void {

@@ -14,6 +14,7 @@ import type { PageSegment } from "../../criu/page-server.ts";
 import { ProcessMemory } from "../../memory/process-memory.ts";
 import { splitByRanges } from "../../memory/split-ranges.ts";
 import { fairTurns } from "../../native/fair-turns.ts";
+import { shutdownSocket } from "../../native/sockets.ts";
 import { encodeRecordHeader } from "../../stream/records.ts";
 import type { ImageSender } from "../../stream/sender.ts";
 import { lookAtMappings } from "../../memory/tracking/look.ts";
@@ -40,7 +41,8 @@ export class PostcopyRound {
   }
 
   /** Serves CRIU's page-server protocol until CRIU has finished. */
-  async serve({ descriptor, hasParent, header, pids, seized, signal }: DumpToServe): Promise<RoundFigures> {
+  async serve(dump: DumpToServe): Promise<RoundFigures> {
+    const { descriptor, hasParent, pids, segments, seized, signal } = dump;
     const startedAt = performance.now();
     using opened = new DisposableStack();
     for (const pid of new Set(pids)) {
@@ -48,22 +50,30 @@ export class PostcopyRound {
       if (memory !== undefined) this.#spaces.set(spaceOf(memory), { memory, mappings: [] });
     }
     const looked = seized.then(async () => {
+      const sendSegments = segments?.beginLast();
       const turn = fairTurns(signal);
       for (const process of this.#spaces.values())
         process.mappings = await lookAtMappings(process.memory, turn);
+      const segmentPages = (await sendSegments?.()) ?? 0;
+      await dump.sendBeside?.();
+      return segmentPages;
     });
     const writer = new PageWriter(this.#copier.sender);
-    const heard = hearDump({ descriptor, header }, this.#buffers, {
+    const heard = hearDump(dump, this.#buffers, {
       opened: (space) => {
         this.#named.set(space, []);
         return hasParent && this.#spaces.has(space);
       },
       take: (segment, buffer) => this.#take(segment, buffer, writer),
-      flush: (buffer) => writer.flush(buffer.bytes),
+      flush: async (buffer) => {
+        if (!writer.hasAny) return;
+        await looked;
+        await writer.flush(buffer.bytes);
+      },
     });
     // Both use descriptors that are closed afterwards, so neither may be left running when the other fails.
-    await Promise.allSettled([looked, heard]);
-    await looked;
+    await Promise.allSettled([looked.catch(() => shutdownSocket(descriptor)), heard]);
+    const segmentPages = await looked;
     await heard;
     let pages = 0;
     for (const [space, named] of this.#named) {
@@ -72,7 +82,8 @@ export class PostcopyRound {
       await this.#sendNames(space, there, writer, signal);
     }
     await this.#copier.sender.write(encodeRecordHeader({ kind: RecordKind.ROUND_END, name: LAST_ROUND }));
-    const { contentPages: changedPages, cachedPages } = writer;
+    const { contentPages, cachedPages } = writer;
+    const changedPages = contentPages + segmentPages;
     return { pages, changedPages, cachedPages, tookMs: performance.now() - startedAt };
   }
 

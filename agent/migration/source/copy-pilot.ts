@@ -194,7 +194,8 @@ export class CopyPilot implements Disposable {
     this.#rounds.push({ pages, changedPages, forkedPages, tookMs, cpuPercent: this.#cpuPercent });
     const { host, order } = this.#inputs;
     const changedBytes = changedPages * PAGE_BYTES;
-    const { memoryBytes } = this.#size();
+    const size = this.#size();
+    const memoryBytes = size.memoryBytes + (size.sharedBytes ?? 0);
     const looking = scanMs(host.costs.costs, memoryBytes);
     if (cachedPages > 0) {
       // A round that refers to cached pages measures neither the link nor the scan.

@@ -15,11 +15,8 @@ import { RecordWriter } from "../files/record-writer.ts";
 import { OutgoingVolumes } from "../../volumes/moving-volumes.ts";
 import { FrozenCopy } from "./frozen-copy.ts";
 import { PreparedDump } from "./prepared-dump.ts";
-
-/** Limits the extra rounds for processes that were forked during a round: some programs fork all the time. */
-const LATE_ROUNDS = 2;
-/** The extra round after a wait is skipped if the wait was shorter than this: it would cost more than it saves. */
-const WORTH_A_ROUND_MS = 20;
+import { RunningRounds, WORTH_A_ROUND_MS } from "./running-rounds.ts";
+import { OutgoingSegments } from "../segments/outgoing-segments.ts";
 
 /**
  * Copies all of a container to the other end: first while it runs, then, while it is frozen, what has changed
@@ -72,11 +69,12 @@ export async function copyThrough(
     recording,
     base: chain?.base?.ledger,
   });
+  const segments = opened.use(segmentsOf(job, inputs, writer));
   const sentSoFar = (): { sentBytes: number; reusedBytes: number } => ({
     sentBytes: sender.sentBytes + (offer?.bytes ?? 0),
     reusedBytes: memory.cachedPages * PAGE_BYTES,
   });
-  const rounds = new RunningRounds(memory, job, inputs, sentSoFar);
+  const rounds = new RunningRounds({ memory, segments }, job, inputs, sentSoFar);
   await rounds.copy();
   // Files and volumes catch up with what was written meanwhile, and the memory then does the same.
   const memoryCopiedAt = performance.now();
@@ -94,6 +92,8 @@ export async function copyThrough(
   await host.shim.reads(runtime.id, signal);
   await volumes.pauseReplicas();
   await rounds.once(performance.now() - caughtUpAt);
+  // The last rounds may have found that the container writes more by now.
+  if (order.blackoutBudgetMs > 0) await rounds.copy();
   signal.throwIfAborted();
 
   const link = { plug, stragglers };
@@ -107,6 +107,7 @@ export async function copyThrough(
     files,
     volumes,
     memory,
+    segments,
     sockets,
     sentSoFar,
   });
@@ -133,64 +134,14 @@ async function refuseObstacles(
   if (obstacle !== undefined) throw new GodwitError("refused", obstacle.reason);
 }
 
-/** Copies the container's memory round by round while it runs. */
-class RunningRounds {
-  readonly #memory: MemoryRounds;
-  readonly #job: CopyJob;
-  readonly #inputs: Pick<OutgoingMove, "host" | "order" | "progress" | "runtime">;
-  readonly #sentSoFar: () => { sentBytes: number; reusedBytes: number };
-  /**
-   * Number of extra rounds so far. They copy processes that began after a round had listed the others.
-   * Otherwise all memory of these processes would be sent while the container is frozen.
-   */
-  #late = 0;
-
-  constructor(
-    memory: MemoryRounds,
-    job: CopyJob,
-    inputs: Pick<OutgoingMove, "host" | "order" | "progress" | "runtime">,
-    sentSoFar: () => { sentBytes: number; reusedBytes: number },
-  ) {
-    this.#memory = memory;
-    this.#job = job;
-    this.#inputs = inputs;
-    this.#sentSoFar = sentSoFar;
-  }
-
-  /** Copies rounds until another one would gain little. */
-  async copy(): Promise<void> {
-    while (this.#job.pilot.wantsAnotherRound() || this.#hasMissed()) await this.#round();
-    await this.#job.sender.drain();
-  }
-
-  /** Copies what the container has written while this copy waited for other containers that were frozen. */
-  async catchUp(waitedMs: number): Promise<void> {
-    const { host, order } = this.#inputs;
-    host.logger.info({ migration: order.id, waitedMs }, "waited while other containers were frozen");
-    if (this.#memory.rounds === 0) return;
-    await this.#round();
-    await this.copy();
-  }
-
-  /** Copies one more round if the last one is long enough ago. */
-  async once(sinceMs: number): Promise<void> {
-    if (this.#memory.rounds > 0 && sinceMs > WORTH_A_ROUND_MS) await this.#round();
-  }
-
-  async #round(): Promise<void> {
-    const { pilot, sender } = this.#job;
-    const { progress, runtime } = this.#inputs;
-    const beganAt = performance.now();
-    const round = await this.#memory.copyRunning(runtime.cgroup.processes(), pilot.signal);
-    // Anything still queued here would delay what is sent during the freeze.
-    await sender.drain();
-    pilot.add({ ...round, tookMs: performance.now() - beganAt });
-    progress.figures({ rounds: this.#memory.rounds, ...this.#sentSoFar() });
-  }
-
-  #hasMissed(): boolean {
-    if (!this.#memory.hasMissed([...this.#inputs.runtime.cgroup.processes()])) return false;
-    this.#late += 1;
-    return this.#late <= LATE_ROUNDS;
-  }
+/** Returns undefined if CRIU is to send all shared memory in the freeze. */
+function segmentsOf(
+  { pilot, sender }: CopyJob,
+  { host, order }: Pick<OutgoingMove, "host" | "order">,
+  writer: RecordWriter,
+): OutgoingSegments | undefined {
+  const canLeaveOut = host.writeTracking.criuLibrary !== undefined && order.mode !== MigrationMode.CHECKPOINT;
+  return host.segmentsProgram !== undefined && canLeaveOut && sender.takesSegments
+    ? new OutgoingSegments(host.segmentsProgram, writer, pilot.signal)
+    : undefined;
 }

@@ -51,6 +51,7 @@ import { PostcopyRound } from "../pages/postcopy-round.ts";
 import { messageForPeer, reasonOf } from "../reason.ts";
 import type { RecordWriter } from "../files/record-writer.ts";
 import type { RoundFigures } from "../pages/round-figures.ts";
+import type { OutgoingSegments } from "../segments/outgoing-segments.ts";
 import { droppedPages, takeDigests } from "../verify/verification.ts";
 import { type AtRest, freezeAtRest, settleConnections, unplug } from "./freeze-processes.ts";
 import type { PreparedDump } from "./prepared-dump.ts";
@@ -66,6 +67,7 @@ export interface FrozenCopyOptions {
   readonly files: FilesCopy;
   readonly volumes: OutgoingVolumes;
   readonly memory: MemoryRounds;
+  readonly segments: OutgoingSegments | undefined;
   readonly sockets: SocketSettings | undefined;
   readonly sentSoFar: () => { readonly sentBytes: number; readonly reusedBytes: number };
 }
@@ -182,16 +184,22 @@ export class FrozenCopy {
   #beginBeside(withSqlite: SqliteUsers): UnderWay {
     const { inputs, job, memory, waitingDump } = this.#options;
     const { host, record, runtime } = inputs;
+    // This lets CRIU get its answer first.
+    const begun = setImmediate();
+    const volumes = begun.then(() => this.#leaveVolumes());
     const toServe = {
       descriptor: waitingDump.pageSocket,
       header: pageServerHeader(host.criuVersion),
       hasParent: waitingDump.hasParent,
+      segments: this.#options.segments,
       pids: runtime.cgroup.processes(),
       seized: this.#seized.promise,
+      sendBeside: async () => {
+        await (await volumes).send();
+        await job.sender.flush();
+      },
       signal: job.pilot.signal,
     };
-    // This lets CRIU get its answer first.
-    const begun = setImmediate();
     const { cpuset } = record.spec.limits ?? {};
     const underWay = {
       lastRound: this.#postcopyRound?.serve(toServe) ?? memory.copyFrozen(this.#lastMemory, toServe),
@@ -199,7 +207,7 @@ export class FrozenCopy {
       output: host.shim.detach(runtime.id),
       settings: begun.then(() => keepSettings(runtime.paths.images, toServe.pids, this.#exitCodes, cpuset)),
       remembered: toServe.seized.then(() => this.#findRemembered(withSqlite)),
-      volumes: begun.then(() => this.#leaveVolumes()),
+      volumes,
       otherNames: begun
         .then(() => findOtherNames(this.#options.running.init.pid, toServe.pids, record.spec.volumes))
         .then((found) => noteOtherNames(runtime.paths.images, found)),
@@ -272,10 +280,10 @@ export class FrozenCopy {
     return await this.#options.volumes.beginLast();
   }
 
-  async #sendVolumes(last: Promise<LastVolumeRound>): Promise<void> {
+  /** The last round of the volumes was sent beside the dump. */
+  async #finishVolumes(): Promise<void> {
     const { inputs, job, volumes } = this.#options;
     const { record, runtime } = inputs;
-    await (await last).send();
     // CRIU may have given an open file a new name since, and notes that in this file.
     if (volumes.bytes > 0 && existsSync(`${runtime.paths.images}/remap-fpath.img`)) {
       await using again = await volumes.beginLast();
@@ -285,7 +293,7 @@ export class FrozenCopy {
   }
 
   /** Sends everything except the memory, which is already on its way. */
-  async #sendRest({ lastRound, output, remembered, settings, volumes }: UnderWay): Promise<void> {
+  async #sendRest({ lastRound, output, remembered, settings }: UnderWay): Promise<void> {
     const { files, inputs, link, job, memory, sentSoFar, writer } = this.#options;
     const { progress, runtime } = inputs;
     const { chain, pilot, sender } = job;
@@ -293,7 +301,9 @@ export class FrozenCopy {
     const round = await lastRound;
     const memoryBytes = round.pages * PAGE_BYTES;
     const ownMemoryBytes = runtime.cgroup.ownMemoryBytes() ?? 0;
-    if (this.#isPostcopy && !sharesLittle(memoryBytes, ownMemoryBytes))
+    const segments = this.#options.segments?.describe();
+    const allMemoryBytes = memoryBytes + (segments?.contentBytes ?? 0);
+    if (this.#isPostcopy && !sharesLittle(allMemoryBytes, ownMemoryBytes))
       throw new GodwitError(
         "refused",
         "its processes share much of their memory, and a post-copy would send it once for each process; use --mode precopy",
@@ -301,13 +311,13 @@ export class FrozenCopy {
     const dumpedAt = performance.now();
     progress.stepDone("send the last pages", dumpedAt);
     progress.figures({
-      memoryBytes,
+      memoryBytes: allMemoryBytes,
       rounds: memory.rounds + (this.#isPostcopy ? 1 : 0),
       freezeMs: this.#frozenAt - this.#freezeBeganAt,
       dumpMs: dumpedAt - this.#frozenAt,
     });
     const { partial } = await output;
-    await this.#sendVolumes(volumes);
+    await this.#finishVolumes();
     await files.sendChange(signal);
     progress.stepDone("send changed files and volumes");
     const log = await files.sendLog();
@@ -322,6 +332,7 @@ export class FrozenCopy {
     await writer.writeFiles(runtime.paths.images, listDumpFiles(runtime.paths.images));
     const description = this.#describe({ memoryBytes, ownMemoryBytes, log, partial });
     description.rememberedFiles = await remembered;
+    description.segments = segments;
     progress.stepDone("correct and send the dump");
     const verifyMs = inputs.order.verify ? await this.#sendDigests() : 0;
     const sent = (state: "maybe" | "yes"): void => {

@@ -19,9 +19,10 @@ import type { ContainerRuntime } from "../../runtime/container/runtime.ts";
 export function refuseGrowthOverLimit(
   cgroup: ContainerRuntime["cgroup"],
   pids: readonly number[],
-  { memoryBytes: dumpBytes, ownMemoryBytes: beforeBytes }: CheckpointDescription,
+  { memoryBytes, ownMemoryBytes: beforeBytes, segments }: CheckpointDescription,
   { memoryBytes: limitBytes = 0, swapBytes = Infinity }: Partial<Resources> = {},
 ): void {
+  const dumpBytes = memoryBytes + (segments?.contentBytes ?? 0);
   // The dump has a shared page once for each process, so its size is the worst case.
   if (limitBytes === 0 || dumpBytes <= limitBytes || sharesLittle(dumpBytes, beforeBytes)) return;
   let placedBytes = cgroup.sharedMemoryBytes();

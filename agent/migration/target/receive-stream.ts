@@ -20,6 +20,7 @@ import { LAST_ROUND } from "../pages/page-run.ts";
 import { PageStore } from "./page-store.ts";
 import { collect, joinedBodies } from "../files/record-bodies.ts";
 import type { VolumeReceiver } from "../../volumes/volume-receiver.ts";
+import type { IncomingSegments } from "../segments/incoming-segments.ts";
 import { treesOf } from "../files/trees.ts";
 
 interface ReceiveOptions {
@@ -29,6 +30,7 @@ interface ReceiveOptions {
   readonly cached: CachedMemory | undefined;
   readonly isPostcopy: boolean;
   readonly volumes?: VolumeReceiver;
+  readonly segments?: IncomingSegments | undefined;
 }
 
 export interface ReceiveEvents {
@@ -56,7 +58,7 @@ export interface Received {
 
 /** Writes the received records to the writable layer, the log and the dump folder. */
 export async function receiveStream(
-  { record, runtime, lazyPages, cached, isPostcopy, volumes }: ReceiveOptions,
+  { record, runtime, lazyPages, cached, isPostcopy, volumes, segments }: ReceiveOptions,
   records: AsyncIterable<StreamRecord>,
   signal: AbortSignal,
   events: ReceiveEvents = {},
@@ -107,6 +109,11 @@ export async function receiveStream(
           if (volumes === undefined) throw new GodwitError("corrupt", "unexpected record of a volume");
           await volumes.take(next.value, iterator);
           break;
+        case RecordKind.SEGMENT:
+        case RecordKind.SEGMENT_PAGES:
+          if (segments === undefined) throw new GodwitError("corrupt", "unexpected record of shared memory");
+          await segments.take(next.value);
+          break;
         case RecordKind.LOG:
           log.append(Number(header.name), await collect(body));
           break;
@@ -138,6 +145,7 @@ export async function receiveStream(
         case RecordKind.STANDSTILL:
           if (!isStill) events.frozen?.();
           isStill = true;
+          if (volumes !== undefined) volumes.isFrozen = true;
           break;
         case RecordKind.PACKET: {
           const packet = await collect(body);
@@ -167,7 +175,10 @@ export async function receiveStream(
               "corrupt",
               "the source leaves pages for later, but this is not a post-copy",
             );
-          const later = isPostcopy ? "everything" : filledLater(memoryBytes, description?.ownMemoryBytes);
+          const { ownMemoryBytes, segments: sent } = description ?? {};
+          const later = isPostcopy
+            ? "everything"
+            : filledLater(memoryBytes, ownMemoryBytes, sent?.contentBytes);
           const finished = await pages.finish(later);
           lazy = finished.lazy;
           // A page that got lost on its way would be restored as zeros.
@@ -189,7 +200,7 @@ export async function receiveStream(
   if (description === undefined) throw new GodwitError("corrupt", "the dump arrived without its description");
   if (description.containerId !== runtime.id)
     throw new GodwitError("corrupt", "the dump belongs to another container");
-  await volumes?.complete();
+  await Promise.all([volumes?.complete(), segments?.complete()]);
   // The last changes go to the disk while CRIU restores the container.
   const synced = unsynced.sync();
   synced.catch(() => undefined); // awaited by the restore, unless something else fails first

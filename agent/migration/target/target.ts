@@ -24,7 +24,7 @@ import { restoreCgroups } from "../../runtime/guest/cgroups.ts";
 import { checkInside } from "../../runtime/guest/namespaces.ts";
 import { fitMemoryMounts } from "../../runtime/container/memory-mounts.ts";
 import { reachablePath, shareDump } from "../../runtime/guest/staging.ts";
-import { isGuest } from "../../model/guest.ts";
+import { isGuest, rootIdOf } from "../../model/guest.ts";
 import { type ContainerRuntime, userOf } from "../../runtime/container/runtime.ts";
 import type { AgentContext } from "../../agent-context.ts";
 import { learnArrival } from "../../model/move-costs.ts";
@@ -51,6 +51,7 @@ import { refuseGrowthOverLimit } from "./memory-growth.ts";
 import { raiseOomScores } from "./oom-scores.ts";
 import type { PageFetcher } from "../postcopy/page-fetcher.ts";
 import type { MigrationProgress } from "../progress.ts";
+import { IncomingSegments } from "../segments/incoming-segments.ts";
 import { STREAM_IDLE_MS, streamEnds } from "../stream-ends.ts";
 import { type Received, receiveStream } from "./receive-stream.ts";
 
@@ -101,6 +102,7 @@ export async function receiveFromSource(inputs: TargetInputs, order: MigrationOr
   using volumes = await receiveVolumes(host, record.spec, signal);
   using lazyPages = new LazyPages(runtime.paths.images);
   if (inputs.following !== undefined) lazyPages.begin();
+  using segments = segmentsOf(inputs);
   await using loan = host.pageCache.lend(runtime.id);
   await using receiver = await openReceiver({
     connection: host.connection,
@@ -108,6 +110,7 @@ export async function receiveFromSource(inputs: TargetInputs, order: MigrationOr
     signal,
     idleTimeoutMs: STREAM_IDLE_MS,
     offersPages: loan !== undefined && !isPostcopy,
+    takesSegments: segments !== undefined,
   });
   using offer = loan === undefined || isPostcopy ? undefined : new Offer(host, order, loan.memory, signal);
   // A volume's files are in place only when the stream has ended.
@@ -118,7 +121,7 @@ export async function receiveFromSource(inputs: TargetInputs, order: MigrationOr
   progress.enter(MigrationPhase.READY);
 
   const taken = await receiveStream(
-    { record, runtime, lazyPages, cached: loan?.memory, isPostcopy, volumes },
+    { record, runtime, lazyPages, cached: loan?.memory, isPostcopy, volumes, segments },
     readRecords(receiver.chunks()),
     signal,
     {
@@ -144,6 +147,18 @@ export async function receiveFromSource(inputs: TargetInputs, order: MigrationOr
     ...(isPostcopy ? { following: { migrationId, from: order.peerNode } } : {}),
     hold,
     isMounted,
+    segments,
+  });
+}
+
+function segmentsOf({ host, record, runtime, signal }: TargetInputs): IncomingSegments | undefined {
+  const { criuCorrections, segmentsProgram: path } = host;
+  if (path === undefined || criuCorrections === undefined) return undefined;
+  return new IncomingSegments({
+    path,
+    cgroupProcs: runtime.cgroup.procsFiles,
+    rootId: rootIdOf(record.spec),
+    signal,
   });
 }
 
@@ -153,7 +168,7 @@ export async function restoreReceived(
   place: RestorePlace,
   lazyPages: LazyPages,
   { description, digests, lazy, processes, receivedAt, synced }: Received,
-  options: Pick<RestoreOptions, "closesConnections" | "hold" | "isMounted"> & {
+  options: Pick<RestoreOptions, "closesConnections" | "hold" | "isMounted" | "segments"> & {
     /** Where the rest of the memory is, if most of it is still on the source. */
     readonly following?: FollowingMemory;
   },
@@ -161,7 +176,7 @@ export async function restoreReceived(
   const { host, migrationId, progress, record, runtime, signal } = inputs;
   const { following, ...rest } = options;
   const { memoryBytes, ownMemoryBytes } = description;
-  progress.figures({ memoryBytes });
+  progress.figures({ memoryBytes: memoryBytes + (description.segments?.contentBytes ?? 0) });
   host.logger.info(
     { migration: migrationId, memoryBytes, ownMemoryBytes, lazy },
     "received the complete dump",
@@ -236,6 +251,7 @@ interface RestoreOptions {
   readonly receivedAt: number;
   readonly lazy: boolean;
   readonly check?: ArrivalCheck | undefined;
+  readonly segments?: IncomingSegments | undefined;
   /** Whether the root file system has been mounted. */
   readonly isMounted?: boolean;
   /** Packets that were sent to the container while it was frozen. */
@@ -338,8 +354,9 @@ export class RestorePlace implements AsyncDisposable {
     await filling;
     progress.stepDone("restore translated connections, and wait for the pager");
     const settings = settingsIn(runtime.paths.images);
+    const segments = handOverSegments(runtime.paths.images, description, options);
     if (host.criuCorrections !== undefined)
-      writePlan(runtime.paths.images, personalitiesOf(settings), exitCodesOf(settings), lazy);
+      writePlan(runtime.paths.images, personalitiesOf(settings), exitCodesOf(settings), lazy, segments);
     if (isGuest(record.spec)) shareDump(runtime.paths.images);
     let init: InitProcess | undefined;
     let attached: Promise<void> | undefined;
@@ -438,6 +455,17 @@ export class RestorePlace implements AsyncDisposable {
     await this.#session[Symbol.asyncDispose]();
     this.#pipes[Symbol.dispose]();
   }
+}
+
+function handOverSegments(
+  imagesDir: string,
+  { segments: sent }: CheckpointDescription,
+  { segments }: RestoreOptions,
+): number[] {
+  if (sent === undefined) return [];
+  if (segments === undefined)
+    throw new GodwitError("refused", "its shared memory was lost here when the restore was interrupted");
+  return segments.handOver(imagesDir, sent.inodes);
 }
 
 /** Restores the settings of sockets that CRIU leaves out. */

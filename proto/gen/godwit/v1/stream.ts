@@ -122,6 +122,10 @@ export const RecordKind = {
   VOLUME_ROUND: "RECORD_KIND_VOLUME_ROUND",
   /** DIGESTS - A part of the Digests of a verified copy; an empty one ends them. */
   DIGESTS: "RECORD_KIND_DIGESTS",
+  /** SEGMENT - A SharedSegment: it makes the segment or gives it another size. `name` is the segment's inode on the source. */
+  SEGMENT: "RECORD_KIND_SEGMENT",
+  /** SEGMENT_PAGES - Runs of pages and holes of that segment, each like the body of a PAGES record. They replace what it has there. */
+  SEGMENT_PAGES: "RECORD_KIND_SEGMENT_PAGES",
 } as const;
 
 export type RecordKind = typeof RecordKind[keyof typeof RecordKind];
@@ -144,6 +148,8 @@ export namespace RecordKind {
   export type VOLUME_SNAPSHOT = typeof RecordKind.VOLUME_SNAPSHOT;
   export type VOLUME_ROUND = typeof RecordKind.VOLUME_ROUND;
   export type DIGESTS = typeof RecordKind.DIGESTS;
+  export type SEGMENT = typeof RecordKind.SEGMENT;
+  export type SEGMENT_PAGES = typeof RecordKind.SEGMENT_PAGES;
 }
 
 export function recordKindFromJSON(object: any): RecordKind {
@@ -199,6 +205,12 @@ export function recordKindFromJSON(object: any): RecordKind {
     case 480:
     case "RECORD_KIND_DIGESTS":
       return RecordKind.DIGESTS;
+    case 481:
+    case "RECORD_KIND_SEGMENT":
+      return RecordKind.SEGMENT;
+    case 482:
+    case "RECORD_KIND_SEGMENT_PAGES":
+      return RecordKind.SEGMENT_PAGES;
     default:
       throw new globalThis.Error("Unrecognized enum value " + object + " for enum RecordKind");
   }
@@ -240,6 +252,10 @@ export function recordKindToJSON(object: RecordKind): string {
       return "RECORD_KIND_VOLUME_ROUND";
     case RecordKind.DIGESTS:
       return "RECORD_KIND_DIGESTS";
+    case RecordKind.SEGMENT:
+      return "RECORD_KIND_SEGMENT";
+    case RecordKind.SEGMENT_PAGES:
+      return "RECORD_KIND_SEGMENT_PAGES";
     default:
       throw new globalThis.Error("Unrecognized enum value " + object + " for enum RecordKind");
   }
@@ -281,6 +297,10 @@ export function recordKindToNumber(object: RecordKind): number {
       return 361;
     case RecordKind.DIGESTS:
       return 480;
+    case RecordKind.SEGMENT:
+      return 481;
+    case RecordKind.SEGMENT_PAGES:
+      return 482;
     default:
       throw new globalThis.Error("Unrecognized enum value " + object + " for enum RecordKind");
   }
@@ -328,7 +348,11 @@ export interface Credit {
    * Number of acknowledged chunks that the receiver has begun to process. The content of all chunks before
    * the last of these has been processed.
    */
-  consumed?: number | undefined;
+  consumed?:
+    | number
+    | undefined;
+  /** The target takes SEGMENT records. */
+  takesSegments?: boolean | undefined;
 }
 
 /**
@@ -340,6 +364,15 @@ export interface RecordHeader {
   length: number;
   /** for IMAGE_FILE: plain file name, no slashes; for LOG: an offset; for PAGES: an address space; for LAYER: a tree (empty, "dev", "shm") */
   name: string;
+}
+
+/** Anonymous shared memory or a memfd, which the target fills while the container still runs. */
+export interface SharedSegment {
+  /** as for memfd_create */
+  name: Buffer;
+  /** 0: it is no longer needed */
+  sizeBytes: number;
+  isSealable: boolean;
 }
 
 /** Everything that the target needs to know besides the dump. */
@@ -371,7 +404,17 @@ export interface CheckpointDescription {
     | Platform
     | undefined;
   /** The container's own boot id. Absent: it sees its host's. */
-  bootId?: string | undefined;
+  bootId?:
+    | string
+    | undefined;
+  /** Absent: the dump has all shared memory. */
+  segments?: SentSegments | undefined;
+}
+
+/** The segments whose content has come in SEGMENT_PAGES records, and is neither in the dump nor in its memory_bytes. */
+export interface SentSegments {
+  inodes: number[];
+  contentBytes: number;
 }
 
 /** A place in a process's memory that holds a file's device and inode numbers. Pids are those inside the container. */
@@ -677,6 +720,7 @@ function createBaseCredit(): Credit {
     complete: false,
     offersPages: false,
     consumed: undefined,
+    takesSegments: undefined,
   };
 }
 
@@ -702,6 +746,9 @@ export const Credit: MessageFns<Credit> = {
     }
     if (message.consumed !== undefined) {
       writer.uint32(56).uint64(message.consumed);
+    }
+    if (message.takesSegments !== undefined) {
+      writer.uint32(64).bool(message.takesSegments);
     }
     return writer;
   },
@@ -775,6 +822,14 @@ export const Credit: MessageFns<Credit> = {
             message.consumed = longToNumber(reader.uint64());
             continue;
           }
+          case 8: {
+            if (tag !== 64) {
+              break;
+            }
+
+            message.takesSegments = reader.bool();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -800,6 +855,11 @@ export const Credit: MessageFns<Credit> = {
         ? globalThis.Boolean(object.offers_pages)
         : false,
       consumed: isSet(object.consumed) ? globalThis.Number(object.consumed) : undefined,
+      takesSegments: isSet(object.takesSegments)
+        ? globalThis.Boolean(object.takesSegments)
+        : isSet(object.takes_segments)
+        ? globalThis.Boolean(object.takes_segments)
+        : undefined,
     };
   },
 
@@ -826,6 +886,9 @@ export const Credit: MessageFns<Credit> = {
     if (message.consumed !== undefined) {
       obj.consumed = Math.round(message.consumed);
     }
+    if (message.takesSegments !== undefined) {
+      obj.takesSegments = message.takesSegments;
+    }
     return obj;
   },
 
@@ -841,6 +904,7 @@ export const Credit: MessageFns<Credit> = {
     message.complete = object.complete ?? false;
     message.offersPages = object.offersPages ?? false;
     message.consumed = object.consumed ?? undefined;
+    message.takesSegments = object.takesSegments ?? undefined;
     return message;
   },
 };
@@ -946,6 +1010,115 @@ export const RecordHeader: MessageFns<RecordHeader> = {
   },
 };
 
+function createBaseSharedSegment(): SharedSegment {
+  return { name: Buffer.alloc(0), sizeBytes: 0, isSealable: false };
+}
+
+export const SharedSegment: MessageFns<SharedSegment> = {
+  encode(message: SharedSegment, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.name.length !== 0) {
+      writer.uint32(10).bytes(message.name);
+    }
+    if (message.sizeBytes !== 0) {
+      writer.uint32(16).uint64(message.sizeBytes);
+    }
+    if (message.isSealable !== false) {
+      writer.uint32(24).bool(message.isSealable);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): SharedSegment {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseSharedSegment();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.name = Buffer.from(reader.bytes());
+            continue;
+          }
+          case 2: {
+            if (tag !== 16) {
+              break;
+            }
+
+            message.sizeBytes = longToNumber(reader.uint64());
+            continue;
+          }
+          case 3: {
+            if (tag !== 24) {
+              break;
+            }
+
+            message.isSealable = reader.bool();
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  fromJSON(object: any): SharedSegment {
+    return {
+      name: isSet(object.name) ? Buffer.from(bytesFromBase64(object.name)) : Buffer.alloc(0),
+      sizeBytes: isSet(object.sizeBytes)
+        ? globalThis.Number(object.sizeBytes)
+        : isSet(object.size_bytes)
+        ? globalThis.Number(object.size_bytes)
+        : 0,
+      isSealable: isSet(object.isSealable)
+        ? globalThis.Boolean(object.isSealable)
+        : isSet(object.is_sealable)
+        ? globalThis.Boolean(object.is_sealable)
+        : false,
+    };
+  },
+
+  toJSON(message: SharedSegment): unknown {
+    const obj: any = {};
+    if (message.name.length !== 0) {
+      obj.name = base64FromBytes(message.name);
+    }
+    if (message.sizeBytes !== 0) {
+      obj.sizeBytes = Math.round(message.sizeBytes);
+    }
+    if (message.isSealable !== false) {
+      obj.isSealable = message.isSealable;
+    }
+    return obj;
+  },
+
+  create(base?: DeepPartial<SharedSegment>): SharedSegment {
+    return SharedSegment.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<SharedSegment>): SharedSegment {
+    const message = createBaseSharedSegment();
+    message.name = object.name ?? Buffer.alloc(0);
+    message.sizeBytes = object.sizeBytes ?? 0;
+    message.isSealable = object.isSealable ?? false;
+    return message;
+  },
+};
+
 function createBaseCheckpointDescription(): CheckpointDescription {
   return {
     containerId: "",
@@ -965,6 +1138,7 @@ function createBaseCheckpointDescription(): CheckpointDescription {
     rememberedFiles: [],
     platform: undefined,
     bootId: undefined,
+    segments: undefined,
   };
 }
 
@@ -1020,6 +1194,9 @@ export const CheckpointDescription: MessageFns<CheckpointDescription> = {
     }
     if (message.bootId !== undefined) {
       writer.uint32(2010).string(message.bootId);
+    }
+    if (message.segments !== undefined) {
+      SentSegments.encode(message.segments, writer.uint32(2018).fork()).join();
     }
     return writer;
   },
@@ -1173,6 +1350,14 @@ export const CheckpointDescription: MessageFns<CheckpointDescription> = {
             message.bootId = reader.string();
             continue;
           }
+          case 252: {
+            if (tag !== 2018) {
+              break;
+            }
+
+            message.segments = SentSegments.decode(reader, reader.uint32());
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -1264,6 +1449,7 @@ export const CheckpointDescription: MessageFns<CheckpointDescription> = {
         : isSet(object.boot_id)
         ? globalThis.String(object.boot_id)
         : undefined,
+      segments: isSet(object.segments) ? SentSegments.fromJSON(object.segments) : undefined,
     };
   },
 
@@ -1320,6 +1506,9 @@ export const CheckpointDescription: MessageFns<CheckpointDescription> = {
     if (message.bootId !== undefined) {
       obj.bootId = message.bootId;
     }
+    if (message.segments !== undefined) {
+      obj.segments = SentSegments.toJSON(message.segments);
+    }
     return obj;
   },
 
@@ -1347,6 +1536,112 @@ export const CheckpointDescription: MessageFns<CheckpointDescription> = {
       ? Platform.fromPartial(object.platform)
       : undefined;
     message.bootId = object.bootId ?? undefined;
+    message.segments = (object.segments !== undefined && object.segments !== null)
+      ? SentSegments.fromPartial(object.segments)
+      : undefined;
+    return message;
+  },
+};
+
+function createBaseSentSegments(): SentSegments {
+  return { inodes: [], contentBytes: 0 };
+}
+
+export const SentSegments: MessageFns<SentSegments> = {
+  encode(message: SentSegments, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.inodes.length !== 0) {
+      writer.uint32(10).fork();
+      for (const v of message.inodes) {
+        writer.uint64(v);
+      }
+      writer.join();
+    }
+    if (message.contentBytes !== 0) {
+      writer.uint32(16).uint64(message.contentBytes);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): SentSegments {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseSentSegments();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag === 8) {
+              message.inodes.push(longToNumber(reader.uint64()));
+
+              continue;
+            }
+
+            if (tag === 10) {
+              const end2 = reader.uint32() + reader.pos;
+              while (reader.pos < end2) {
+                message.inodes.push(longToNumber(reader.uint64()));
+              }
+
+              continue;
+            }
+
+            break;
+          }
+          case 2: {
+            if (tag !== 16) {
+              break;
+            }
+
+            message.contentBytes = longToNumber(reader.uint64());
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  fromJSON(object: any): SentSegments {
+    return {
+      inodes: globalThis.Array.isArray(object?.inodes) ? object.inodes.map((e: any) => globalThis.Number(e)) : [],
+      contentBytes: isSet(object.contentBytes)
+        ? globalThis.Number(object.contentBytes)
+        : isSet(object.content_bytes)
+        ? globalThis.Number(object.content_bytes)
+        : 0,
+    };
+  },
+
+  toJSON(message: SentSegments): unknown {
+    const obj: any = {};
+    if (message.inodes?.length) {
+      obj.inodes = message.inodes.map((e) => Math.round(e));
+    }
+    if (message.contentBytes !== 0) {
+      obj.contentBytes = Math.round(message.contentBytes);
+    }
+    return obj;
+  },
+
+  create(base?: DeepPartial<SentSegments>): SentSegments {
+    return SentSegments.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<SentSegments>): SentSegments {
+    const message = createBaseSentSegments();
+    message.inodes = object.inodes?.map((e) => e) || [];
+    message.contentBytes = object.contentBytes ?? 0;
     return message;
   },
 };
