@@ -18,6 +18,7 @@ import {
   renameSync,
   rmSync,
   writeFileSync,
+  statSync,
 } from "node:fs";
 
 import { GodwitError } from "../../proto/contract/error.ts";
@@ -30,7 +31,7 @@ import {
 } from "../native/btrfs.ts";
 import { mustRun } from "../native/command.ts";
 import { isFull } from "../native/disk-room.ts";
-import { syncFileSystem } from "../native/files.ts";
+import { setModified, syncFileSystem } from "../native/files.ts";
 import { type Output, runWithInput } from "../../proto/contract/piped-command.ts";
 import { unmountAndRemove } from "../native/remove-tree.ts";
 import { sendSnapshot } from "./send-stream.ts";
@@ -144,6 +145,15 @@ export class VolumeFiles {
     renameSync(`${this.live}.new`, this.live);
     await remove(`${this.live}.old`);
     await this.sync();
+  }
+
+  /** Returns the modification time of a snapshot's top folder, in decimal nanoseconds. */
+  topModifiedNs(snapshot: string): string {
+    return String(statSync(this.pathOf(snapshot), { bigint: true }).mtimeNs);
+  }
+
+  setTopModified(mtimeNs: bigint): void {
+    setModified(Buffer.from(this.live), mtimeNs);
   }
 
   async dropLive(): Promise<void> {

@@ -139,11 +139,13 @@ export class VolumeReceiver implements Disposable {
   }
 
   async #makeLive(volume: LocalVolume): Promise<void> {
-    const state = this.#rounds.get(volume)?.snapshots.at(-1);
+    const { snapshots, topModifiedNs = "" } = this.#rounds.get(volume) ?? {};
+    const state = snapshots?.at(-1);
     if (state === undefined)
       throw new GodwitError("corrupt", `the volume ${volume.order.name} did not arrive`);
     this.signal.throwIfAborted();
     if (this.#live.get(volume) !== state) await volume.files.revertTo(state);
+    if (/^\d{1,19}$/.test(topModifiedNs)) volume.files.setTopModified(BigInt(topModifiedNs));
     this.#live.set(volume, state);
   }
 

@@ -111,7 +111,9 @@ export class VolumeSender {
   /** Ends a round; see VolumeRound. */
   async end(snapshots: readonly string[], atMs: number): Promise<void> {
     this.theirs = new Set(snapshots);
-    await this.#tell((this.#told = { snapshots: [...snapshots], atMs }));
+    const state = atMs === 0 ? undefined : snapshots.at(-1);
+    const topModifiedNs = state === undefined ? "" : this.volume.files.topModifiedNs(state);
+    await this.#tell((this.#told = { snapshots: [...snapshots], atMs, topModifiedNs }));
   }
 
   /** Waits until everything that was sent on the stream is on the other host's disk. Call it after `end`. */

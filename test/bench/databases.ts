@@ -76,6 +76,7 @@ async function postgres(buffersMb: number, { hasVolume = true, flags = "" } = {}
   return {
     during: async (move) => {
       const load = client(`rm -f pgbench_log.*; pgbench -n -c 8 -R 200 -T 390 --log ${flags}`);
+      load.catch(() => undefined); // awaited below, unless the move fails
       await delay(SETTLE_MS);
       await move();
       await delay(SETTLE_MS);

@@ -50,7 +50,10 @@ const kept = (): Promise<{ id: string }[]> => cluster.json("kept", "ls");
 test("a volume moves with its container, sends only differences on the way back, and outlives it", async () => {
   await godwit("volume create data --size 200m");
   await run("first", "--node n1 --volume data:/data");
-  await cluster.sh("first", "dd if=/dev/urandom of=/data/big bs=1M count=20; sync -f /data");
+  await cluster.sh(
+    "first",
+    "mkdir /data/below; dd if=/dev/urandom of=/data/big bs=1M count=20; sync -f /data",
+  );
   expect(await refusal("run --volume data:/data second redis -- true")).toContain("is used by first");
   expect(await refusal("volume rm data")).toContain("is used by first");
   expect(await refusal("checkpoint create first")).toContain("cannot have checkpoints");
@@ -59,6 +62,8 @@ test("a volume moves with its container, sends only differences on the way back,
   expect((await move("first n2")).filesystemBytes).toBeGreaterThan(20 * MIB);
 
   await cluster.sh("first", "dd if=/dev/urandom of=/data/big bs=1M count=4 seek=5 conv=notrunc");
+  // `btrfs receive` makes this file in the top folder, whose time the verification compares.
+  await cluster.sh("first", "touch /data/below/new");
   const sum = await cluster.sh("first", "md5sum /data/big");
   const { filesystemBytes } = await move("first n1");
   expect(filesystemBytes / (4 * MIB)).toBeGreaterThan(1);

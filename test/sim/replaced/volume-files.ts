@@ -72,6 +72,9 @@ export class VolumeFiles {
     await commit();
     this.#setLive(this.subvolumeAt(snapshot).content);
   }
+  topModifiedNs(): string {
+    return "";
+  }
   async dropLive(): Promise<void> {
     if (!this.hasLive) return;
     await commit();

@@ -293,6 +293,11 @@ export interface VolumeRound {
   /** The snapshots that the receiver keeps, oldest first. The last one is the volume's present state. */
   snapshots: string[];
   atMs: number;
+  /**
+   * The modification time of the top folder in that state, in decimal nanoseconds; empty from version 0.2. `btrfs receive`
+   * changes it, because it makes new files there and then moves them to their places.
+   */
+  topModifiedNs: string;
 }
 
 /**
@@ -2887,7 +2892,7 @@ export const SnapshotAnswer: MessageFns<SnapshotAnswer> = {
 };
 
 function createBaseVolumeRound(): VolumeRound {
-  return { snapshots: [], atMs: 0 };
+  return { snapshots: [], atMs: 0, topModifiedNs: "" };
 }
 
 export const VolumeRound: MessageFns<VolumeRound> = {
@@ -2897,6 +2902,9 @@ export const VolumeRound: MessageFns<VolumeRound> = {
     }
     if (message.atMs !== 0) {
       writer.uint32(16).int64(message.atMs);
+    }
+    if (message.topModifiedNs !== "") {
+      writer.uint32(26).string(message.topModifiedNs);
     }
     return writer;
   },
@@ -2930,6 +2938,14 @@ export const VolumeRound: MessageFns<VolumeRound> = {
             message.atMs = longToNumber(reader.int64());
             continue;
           }
+          case 3: {
+            if (tag !== 26) {
+              break;
+            }
+
+            message.topModifiedNs = reader.string();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -2952,6 +2968,11 @@ export const VolumeRound: MessageFns<VolumeRound> = {
         : isSet(object.at_ms)
         ? globalThis.Number(object.at_ms)
         : 0,
+      topModifiedNs: isSet(object.topModifiedNs)
+        ? globalThis.String(object.topModifiedNs)
+        : isSet(object.top_modified_ns)
+        ? globalThis.String(object.top_modified_ns)
+        : "",
     };
   },
 
@@ -2963,6 +2984,9 @@ export const VolumeRound: MessageFns<VolumeRound> = {
     if (message.atMs !== 0) {
       obj.atMs = Math.round(message.atMs);
     }
+    if (message.topModifiedNs !== "") {
+      obj.topModifiedNs = message.topModifiedNs;
+    }
     return obj;
   },
 
@@ -2973,6 +2997,7 @@ export const VolumeRound: MessageFns<VolumeRound> = {
     const message = createBaseVolumeRound();
     message.snapshots = object.snapshots?.map((e) => e) || [];
     message.atMs = object.atMs ?? 0;
+    message.topModifiedNs = object.topModifiedNs ?? "";
     return message;
   },
 };
