@@ -61,6 +61,7 @@ export const PLANTED_IN_STORAGE: readonly Planted[] = [
   {
     name: "replaced-files-hidden",
     what: "`kept ls` does not show the files that a failover has replaced",
+    seeds: "all",
     rewrites: [
       {
         file: "agent/volumes/kept-volumes.ts",
