@@ -4,11 +4,11 @@ import { closeSync, fstatSync, openSync, readlinkSync, readSync } from "node:fs"
 
 import { PAGE_BYTES } from "../model/page-size.ts";
 import { nextData } from "../native/files.ts";
+import { O_PATH } from "../native/kernel-constants.ts";
 import { makeMemfd, sealsOf } from "../native/memfd.ts";
 import { linesOf } from "../native/proc.ts";
 import type { Pages } from "./page-runs.ts";
 
-const O_PATH = 0o10_000_000;
 /** A line of /proc/PID/maps, for a shared mapping on a device without a disk. */
 const SHARED = /^0*([0-9a-f]+)-0*([0-9a-f]+) ...s \S+ 00:([0-9a-f]{2}) (\d+) /;
 /** System V segments lie on the same device, and have other names. */

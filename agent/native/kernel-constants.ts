@@ -32,3 +32,6 @@ export const IPPROTO_TCP = 6;
 export const IPPROTO_UDP = 17;
 /** Flag in a TCP header. */
 export const TCP_ACK = 0x10;
+
+/** With this flag, open(2) only names a file, and does not call its file system or driver. */
+export const O_PATH = 0o10_000_000;

@@ -21,10 +21,10 @@ import {
 import { statOf } from "./cached-status.ts";
 import { readText } from "./proc.ts";
 import { syscall } from "./system-call.ts";
+import { O_PATH } from "./kernel-constants.ts";
 
 /** The number of this system call is the same on every architecture. */
 const SYS_OPENAT2 = 437;
-const O_PATH = 0o10000000;
 const RESOLVE_NO_XDEV = 0x01n;
 const RESOLVE_NO_MAGICLINKS = 0x02n;
 const RESOLVE_NO_SYMLINKS = 0x04n;

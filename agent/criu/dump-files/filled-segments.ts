@@ -2,9 +2,8 @@
 
 import { GodwitError } from "../../../proto/contract/error.ts";
 import { edited } from "./edited-message.ts";
-import { fieldsOf, imageEntries, imageOf, readMessages } from "./image-entries.ts";
+import { fieldsOf, imageEntries, imageOf, MEMFD_MAGIC, readMessages } from "./image-entries.ts";
 
-const MEMFD_MAGIC = 0x4845_3499;
 /** Field numbers of CRIU's memfd_inode_entry. */
 const Field = { name: 1, size: 4, inode: 5 } as const;
 const NAME_LENGTH = 250;

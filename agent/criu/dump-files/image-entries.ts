@@ -10,6 +10,7 @@ import { GodwitError } from "../../../proto/contract/error.ts";
 export const COMMON_MAGIC = 0x54564319;
 /** Second magic number of the file that lists all open files. */
 export const FILES_MAGIC = 0x56303138;
+export const MEMFD_MAGIC = 0x4845_3499;
 /** First magic number of files that CRIU keeps for itself and that are not part of a dump. */
 export const SERVICE_MAGIC = 0x55105940;
 const HEAD_BYTES = 8;

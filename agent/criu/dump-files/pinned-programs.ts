@@ -3,13 +3,13 @@
  * with its executor. CRIU writes one entry for both, and the kernel then refuses that file as a program. Pure.
  */
 
+import { O_PATH } from "../../native/kernel-constants.ts";
 import { edited } from "./edited-message.ts";
 import { fieldsOf, FILES_MAGIC, imageEntries, imageOf, readMessages } from "./image-entries.ts";
 
 /** Field numbers of CRIU's messages (fdinfo.proto, regfile.proto). */
 const REGULAR_FILE = 3;
 const RegularFile = { flags: 2, mode: 10 } as const;
-const O_PATH = 0o10_000_000;
 /** A regular file that everybody may read and execute, so that opening it gives no process a new right. */
 const isPublicProgram = (mode: number): boolean => (mode & 0o170_555) === 0o100_555;
 

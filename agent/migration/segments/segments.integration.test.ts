@@ -22,7 +22,7 @@ import { expect, test } from "vitest";
 import { RecordKind, SharedSegment } from "../../../proto/gen/godwit/v1/stream.ts";
 import { findOwnProgram } from "../../config.ts";
 import { edited } from "../../criu/dump-files/edited-message.ts";
-import { imageOf } from "../../criu/dump-files/image-entries.ts";
+import { imageOf, MEMFD_MAGIC } from "../../criu/dump-files/image-entries.ts";
 import { PAGE_BYTES } from "../../model/page-size.ts";
 import { punchHole } from "../../native/files.ts";
 import { makeMemfd } from "../../native/memfd.ts";
@@ -75,7 +75,7 @@ async function setUp() {
 function handOver(target: IncomingSegments, inode: number, sizeBytes: number): number {
   using dump = mkdtempDisposableSync(`${tmpdir()}/godwit-segments-`);
   const entry = edited(edited(new Uint8Array(0), [4], sizeBytes), [5], inode);
-  writeFileSync(`${dump.path}/memfd.img`, imageOf(0x4845_3499, [entry]));
+  writeFileSync(`${dump.path}/memfd.img`, imageOf(MEMFD_MAGIC, [entry]));
   return target.handOver(dump.path, [inode])[0] ?? -1;
 }
 
