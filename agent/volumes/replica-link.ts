@@ -1,4 +1,4 @@
-/** What a volume's node knows about the stream to its replica. A move of the volume must fit in with that. */
+/** A volume's node keeps the state of the stream to its replica here, because a move of the volume must fit in with it. */
 
 /** A replica that has not confirmed a round for this long does not count as following. */
 const FOLLOWS_MS = 10_000;

@@ -1,4 +1,4 @@
-/** What a host must know about its copy of a volume without mounting it. Pure. */
+/** These notes tell a host about its copy of a volume without mounting it. Pure. */
 
 export interface VolumeNotes {
   readonly name: string;

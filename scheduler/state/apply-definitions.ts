@@ -1,4 +1,4 @@
-/** What the log knows about backups of the cluster's definitions. */
+/** The log keeps this record of the backups of the cluster's definitions. */
 
 import { LONGEST_WORDS, shorten } from "../../proto/contract/shorten.ts";
 import type { DefinitionsNoted } from "../../proto/gen/godwit/v1/log.ts";

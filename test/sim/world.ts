@@ -43,7 +43,7 @@ export class World {
   readonly seed: number;
   readonly random: Random;
   nowMs = 0;
-  /** What a true clock shows when `nowMs` is 0. */
+  /** A true clock shows this time when `nowMs` is 0. */
   readonly epochMs = EPOCH_MS;
   /** True if all clocks agree and none has ever jumped. */
   hasTrueClocks = true;

@@ -71,7 +71,7 @@ export const countsOf = ({ networks, projects, secrets, services }: Definitions)
 
 /**
  * Groups the backups by cluster, each with the newest first. An earlier group wins where two have the same name.
- * What was made in a hurry after a disaster must not hide the lost cluster. So clusters that this one has not taken over
+ * Definitions made in a hurry after a disaster must not hide the lost cluster's. So clusters that this one has not taken over
  * come first, and what it has stored before it took one over comes last. Otherwise the newer one comes first.
  */
 export function byPrecedence<T extends Pick<DefinitionsInfo, "series" | "own" | "takenAtMs">>(

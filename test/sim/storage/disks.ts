@@ -9,7 +9,7 @@ export interface Content {
   /** Undefined for an empty volume. */
   readonly parent: Content | undefined;
   readonly atMs: number;
-  /** What the writer's other volumes had at that time, by their ids. */
+  /** The writer's other volumes had these files at that time. The keys are their ids. */
   readonly after: ReadonlyMap<string, Content>;
 }
 
