@@ -6,6 +6,7 @@ import { isIP, isIPv4 } from "node:net";
 import { GodwitError } from "../proto/contract/error.ts";
 import { isName } from "../proto/contract/ids.ts";
 import { MAX_PORT } from "../proto/contract/limits.ts";
+import { TOOLS } from "./native/own-tools.ts";
 
 /** The agent's configuration file (JSON). Paths are absolute. */
 const WRITE_TRACKING = ["write-protect", "soft-dirty", "compare"] as const;
@@ -187,8 +188,6 @@ export function readSecret(path: string): string {
   return readFileSync(path, "utf8").trim();
 }
 
-/** Folder in which setup.sh installs programs that the distribution has only in too old a version. */
-const TOOLS = `${process.env["GODWIT_PREFIX"] ?? "/opt/godwit"}/tools`;
 const PRIVATE_TOOLS = `${TOOLS}/bin`;
 export const CRIU_TRACKING_LIBRARY = `${TOOLS}/lib/libgodwit-tracking.so`;
 

@@ -200,21 +200,21 @@ fi
 say_unreachable
 
 # --- Godwit's own C code -----------------------------------------------------------------------------
-# Compiles a program (bin/…) or a library that is preloaded into CRIU (lib/….so), unless it is up to date.
-build() { # NAME OUTPUT WHY SOURCE...
-  local stamp=$tools/lib/$1.recipe output=$2 why=$3 built=$scratch/${2##*/} recipe source flags=()
+# Compiles a program (bin/…) or a library (lib/….so), unless it is up to date. All libraries but one are preloaded into CRIU.
+build() { # NAME OUTPUT WHY SOURCE_OR_FLAG...
+  local name=$1 stamp=$tools/lib/$1.recipe output=$2 why=$3 built=$scratch/${2##*/} recipe source flags=()
   shift 3
-  recipe=$(cat "$@" | sha256sum | cut -d' ' -f1)
+  recipe=$(for source; do if [[ $source = -* ]]; then printf '%s\n' "$source"; else cat "$source"; fi; done | sha256sum | cut -d' ' -f1)
   [ "$(cat "$stamp" 2>/dev/null)" != "$recipe" ] || [ ! -e "$tools/$output" ] || return 0
   need gcc g++ "compiles Godwit's C code"
   say "building ${output##*/}: $why"
   [[ $output != *.so ]] || flags=(-shared -fPIC)
-  for source; do [[ $source != *.c ]] || flags+=("$source"); done
+  for source; do [[ $source = *.h ]] || flags+=("$source"); done
   gcc -O2 -o "$built" "${flags[@]}" >"$scratch/gcc.log" 2>&1 ||
-    die "$1 does not compile: $(grep -m1 error "$scratch/gcc.log" || tail -n 1 "$scratch/gcc.log")"
-  [[ $output != *.so ]] ||
+    die "$name does not compile: $(grep -m1 error "$scratch/gcc.log" || tail -n 1 "$scratch/gcc.log")"
+  [[ $output != *.so || $name = bulk ]] ||
     PATH=$tools/bin:$PATH timeout 20 env LD_PRELOAD="$built" criu --version >/dev/null ||
-    die "CRIU does not start with $1"
+    die "CRIU does not start with $name"
   mkdir -p "$tools/lib"
   # Replace the file instead of writing into it: a running program keeps the old one.
   mv "$built" "$tools/$output"
@@ -230,6 +230,8 @@ build fence bin/godwit-fence "freezes the containers of a host that has lost the
 build sockets bin/godwit-sockets "preserves socket settings during moves" "$repo/deploy/sockets/sockets.c" \
   "$repo"/deploy/criu/terminal-queues.[ch]
 build segments bin/godwit-segments "copies shared memory while its container runs" "$repo/deploy/segments/segments.c"
+build bulk lib/libgodwit-bulk.so "hashes, compresses and encrypts for the agent" "$repo"/deploy/bulk/*.[ch] \
+  -Wall -Wextra -Werror -Wl,--no-as-needed -l:libxxhash.so.0 -l:libzstd.so.1
 build xsave bin/godwit-xsave "tells which CPUs a running container can move to" "$repo/deploy/platform/xsave.c"
 build bind bin/godwit-bind "gives each container its own boot id" "$repo/deploy/platform/bind.c"
 

@@ -1,0 +1,46 @@
+/** Calls the library that is built from deploy/bulk, on this thread or on one of libuv's pool. */
+
+import koffi from "koffi";
+
+import { GodwitError } from "../../proto/contract/error.ts";
+import { TOOLS } from "./own-tools.ts";
+
+const PATH = `${TOOLS}/lib/libgodwit-bulk.so`;
+
+type Library = ReturnType<typeof koffi.load>;
+let library: Library | undefined;
+
+function load(): Library {
+  try {
+    return koffi.load(PATH);
+  } catch (cause) {
+    throw new GodwitError("unavailable", `${PATH} cannot be loaded: run deploy/setup.sh`, { cause });
+  }
+}
+
+/** An array is passed as a pointer to its first element. */
+type Argument = number | ArrayBufferView | null;
+
+export interface BulkFunction {
+  now(...values: Argument[]): number;
+  /** The arrays must not be touched before this settles. */
+  onThread(...values: Argument[]): Promise<number>;
+}
+
+/** Declares a function of the library, which is loaded when one of them is first called. */
+export function bulkFunction(prototype: string): BulkFunction {
+  let declared: ReturnType<Library["func"]> | undefined;
+  const find = () => (declared ??= (library ??= load()).func(prototype));
+  return {
+    now: (...values) => Number(find()(...values)),
+    onThread: (...values) =>
+      new Promise((resolve, reject) => {
+        find().async(...values, (error: Error | null, result: number | bigint) => {
+          // This reference keeps the arrays from being collected while the thread uses them.
+          values.length = 0;
+          if (error === null) resolve(Number(result));
+          else reject(error);
+        });
+      }),
+  };
+}
