@@ -2,10 +2,13 @@
  * Copies a container's files and its log: all of them while it runs, and what has changed since while it is frozen.
  */
 
+import { existsSync } from "node:fs";
+
 import type { ContainerRecord } from "../../model/record.ts";
 import type { ContainerRuntime } from "../../runtime/container/runtime.ts";
 import { findSharedWritableFiles } from "../../runtime/layer/mappings.ts";
 import type { Copied } from "./copied.ts";
+import { HeldRecords } from "./held-records.ts";
 import { sendLog } from "./log-copy.ts";
 import type { RecordWriter } from "./record-writer.ts";
 import { TreeCopy, type TreeState } from "./tree-copy.ts";
@@ -17,12 +20,15 @@ const MOST_PASSES = 4;
 /** A pass that has sent less than this is the last: the next would find next to nothing. */
 const LITTLE_BYTES = 1024 * 1024;
 
-export class FilesCopy {
+/** Dispose of it after the freeze, because that can take time. */
+export class FilesCopy implements Disposable {
   /** Bytes of files sent so far, before compression. */
   bytes = 0;
   readonly #runtime: ContainerRuntime;
   readonly #writer: RecordWriter;
   readonly #trees: readonly TreeCopy[];
+  readonly #records: HeldRecords;
+  #last: Promise<void> | undefined;
   #logSent: number;
   #firstPassAt = 0;
 
@@ -38,9 +44,10 @@ export class FilesCopy {
   ) {
     this.#runtime = runtime;
     this.#writer = writer;
+    this.#records = new HeldRecords(writer);
     this.#logSent = base?.logOffset ?? 0;
     this.#trees = treesOf(record.spec, runtime.paths).map(
-      (tree) => new TreeCopy(tree, writer, base?.trees.get(tree.name), isBuiltUpon),
+      (tree) => new TreeCopy(tree, this.#records, base?.trees.get(tree.name), isBuiltUpon),
     );
   }
 
@@ -71,8 +78,30 @@ export class FilesCopy {
     return true;
   }
 
-  /** Sends changed files, but not the log. */
+  /**
+   * Begins to find and read the last changes, without touching the stream. All threads of the container must have
+   * stopped. Returns the function that sends the changes; nothing else may write to the stream while it runs.
+   */
+  beginLast(signal: AbortSignal): () => Promise<void> {
+    this.#records.hold();
+    const last = (this.#last = this.#sendFrozen(signal));
+    last.catch(() => undefined); // awaited below, unless something else fails first
+    return async () => {
+      await this.#records.release();
+      await last;
+    };
+  }
+
+  /** Sends the files that have changed when CRIU has ended, but not the log. After `beginLast`, only CRIU changes any. */
   async sendChange(signal: AbortSignal): Promise<void> {
+    await this.#records.release();
+    await this.#last;
+    // CRIU notes in this file that it has given an open file a new name.
+    if (this.#last === undefined || existsSync(`${this.#runtime.paths.images}/remap-fpath.img`))
+      await this.#sendFrozen(signal);
+  }
+
+  async #sendFrozen(signal: AbortSignal): Promise<void> {
     const mapped = await findSharedWritableFiles(this.#pids());
     for (const tree of this.#trees) this.bytes += await tree.sendChange(mapped, signal);
   }
@@ -92,6 +121,10 @@ export class FilesCopy {
   /** Total size of the files in the container. */
   get sizeBytes(): number {
     return this.#trees.reduce((sum, tree) => sum + tree.sizeBytes, 0);
+  }
+
+  [Symbol.dispose](): void {
+    this.#records[Symbol.dispose]();
   }
 
   #pids(): number[] {

@@ -9,6 +9,25 @@ import type { ImageSender } from "../../stream/sender.ts";
 /** The target stores one piece while the next is read, so a small one lets it begin early. */
 const PIECE_BYTES = 128 * 1024;
 
+type Body = AsyncIterable<Uint8Array> | Iterable<Uint8Array>;
+
+/** Writes a body of unknown length in pieces, ended by an empty record. Returns the size of the body in bytes. */
+export async function writePieces(
+  writer: Pick<RecordWriter, "write">,
+  kind: RecordKind,
+  pieces: Body,
+  name = "",
+): Promise<number> {
+  let bytes = 0;
+  for await (const piece of pieces) {
+    if (piece.byteLength === 0) continue;
+    bytes += piece.byteLength;
+    await writer.write(kind, piece, name);
+  }
+  await writer.write(kind, new Uint8Array(0), name);
+  return bytes;
+}
+
 export class RecordWriter {
   readonly #sender: ImageSender;
 
@@ -21,20 +40,8 @@ export class RecordWriter {
     if (body.byteLength > 0) await this.#sender.write(body);
   }
 
-  /** Writes a body of unknown length in pieces, ended by an empty record. Returns the size of the body in bytes. */
-  async writePieces(
-    kind: RecordKind,
-    pieces: AsyncIterable<Uint8Array> | Iterable<Uint8Array>,
-    name = "",
-  ): Promise<number> {
-    let bytes = 0;
-    for await (const piece of pieces) {
-      if (piece.byteLength === 0) continue;
-      bytes += piece.byteLength;
-      await this.write(kind, piece, name);
-    }
-    await this.write(kind, new Uint8Array(0), name);
-    return bytes;
+  writePieces(kind: RecordKind, pieces: Body, name = ""): Promise<number> {
+    return writePieces(this, kind, pieces, name);
   }
 
   /**

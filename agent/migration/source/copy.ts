@@ -56,7 +56,7 @@ export async function copyThrough(
         );
   const volumes = undo.use(await OutgoingVolumes.open(inputs, sender, signal));
   await volumes.sendAll();
-  const files = new FilesCopy(inputs, writer, chain?.base, chain !== undefined);
+  const files = opened.use(new FilesCopy(inputs, writer, chain?.base, chain !== undefined));
   await files.sendAll(signal);
   await sender.drain();
   const isOffered = sender.offersPages && order.mode !== MigrationMode.POSTCOPY;

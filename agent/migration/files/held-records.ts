@@ -1,0 +1,52 @@
+/** Keeps records back while another part of a copy uses the stream, so that they can be made meanwhile. */
+
+import type { RecordKind } from "../../../proto/gen/godwit/v1/stream.ts";
+import { writePieces } from "./record-writer.ts";
+import type { TreeSink } from "./tree-copy.ts";
+
+/** The maker of the records waits when this much is held. */
+const MOST_BYTES = 32 * 1024 * 1024;
+
+export class HeldRecords implements TreeSink, Disposable {
+  readonly #writer: Pick<TreeSink, "write">;
+  readonly #mostBytes: number;
+  /** Undefined while records pass through. */
+  #held: Parameters<TreeSink["write"]>[] | undefined;
+  #bytes = 0;
+  #released = Promise.withResolvers<void>();
+
+  constructor(writer: Pick<TreeSink, "write">, mostBytes = MOST_BYTES) {
+    this.#writer = writer;
+    this.#mostBytes = mostBytes;
+  }
+
+  hold(): void {
+    [this.#held, this.#bytes, this.#released] = [[], 0, Promise.withResolvers()];
+    this.#released.promise.catch(() => undefined); // awaited only if much is held
+  }
+
+  /** Writes what was held. Later records pass through. */
+  async release(): Promise<void> {
+    // The list may grow meanwhile.
+    for (const record of this.#held ?? []) await this.#writer.write(...record);
+    this.#held = undefined;
+    this.#released.resolve();
+  }
+
+  /** The body must not be changed afterwards. */
+  async write(kind: RecordKind, body: Uint8Array, name = ""): Promise<void> {
+    if (this.#held === undefined) return await this.#writer.write(kind, body, name);
+    this.#held.push([kind, body, name]);
+    if ((this.#bytes += body.byteLength) > this.#mostBytes) await this.#released.promise;
+  }
+
+  writePieces(...piecewise: Parameters<TreeSink["writePieces"]>): Promise<number> {
+    return writePieces(this, ...piecewise);
+  }
+
+  /** Fails the maker of records that were never released, so that it closes its files. */
+  [Symbol.dispose](): void {
+    this.#released.promise.catch(() => undefined);
+    this.#released.reject(new Error("the copy has ended"));
+  }
+}
