@@ -4,12 +4,8 @@ import { GodwitError } from "../../proto/contract/error.ts";
 import type { RestoreOrder } from "../../proto/gen/godwit/v1/checkpoint.ts";
 import { LazyPages } from "../pager/lazy-pages.ts";
 import { receiveStream } from "../migration/target/receive-stream.ts";
-import {
-  beginReceiving,
-  restoreReceived,
-  RestorePlace,
-  type TargetInputs,
-} from "../migration/target/target.ts";
+import { beginReceiving, restoreReceived, type TargetInputs } from "../migration/target/target.ts";
+import { RestorePlace } from "../migration/target/restore-place.ts";
 import type { InitProcess } from "../model/record.ts";
 import { readChain } from "./chain.ts";
 

@@ -14,8 +14,8 @@ import { diskError } from "../runtime/layer/apply.ts";
 import { makeDumpFolder } from "../migration/files/dump-folder.ts";
 import { MigrationProgress } from "../migration/progress.ts";
 import type { Copied } from "../migration/files/copied.ts";
-import { copyThrough } from "../migration/source/copy.ts";
-import type { CopiedWhole, Steering } from "../migration/source/copy-job.ts";
+import { type CompleteCopy, copyContainer } from "../migration/source/copy.ts";
+import type { Steering } from "../migration/source/copy-job.ts";
 import { thaw } from "../migration/source/thaw.ts";
 import type { TreeState } from "../migration/files/tree-copy.ts";
 import type { ContainerRecord, InitProcess, RecordStatus } from "../model/record.ts";
@@ -99,7 +99,7 @@ export async function takeCheckpoint(
   undo.defer(() => unmountAndRemove(runtime.paths.images));
   const base = inputs.base !== undefined && isSame(inputs.base.init, running.init) ? inputs.base : undefined;
   using file = new SealedFileWriter(path, order.key, base?.salt);
-  let copied: CopiedWhole | undefined;
+  let copy: CompleteCopy | undefined;
   let rounds = 0;
   let frozenAtMs = 0;
   let blackoutMs = 0;
@@ -124,20 +124,21 @@ export async function takeCheckpoint(
     () => undefined,
   );
   try {
-    const chain = { base, copied: (whole: CopiedWhole) => void (copied = whole) };
-    const job = { sender: new FileSink(file), pilot: steering, recording: undefined, chain };
-    const tracking = await copyThrough(job, running, {
+    copy = await copyContainer({
+      purpose: { kind: "checkpoint", base },
+      sender: new FileSink(file),
+      pilot: steering,
+      running,
       host,
       runtime,
       record: before,
-      signal,
       progress,
       farewell: "a checkpoint of the container is being taken",
       order: MigrationOrder.fromPartial({ id: order.id, mode: MigrationMode.PRECOPY, verify: order.verify }),
       // No other host runs this copy, so an agent that finds the container frozen may thaw it.
       setStatus: (status) => inputs.setStatus(status.kind === "frozen" ? { ...status, sent: "no" } : status),
     });
-    undo.use(tracking);
+    undo.use(copy);
   } catch (error) {
     host.checkpoints.emptySpool(order.id);
     throw diskError(error);
@@ -151,7 +152,7 @@ export async function takeCheckpoint(
         kind: "running",
         init,
         startedAtMs,
-        ...(copied === undefined ? {} : { dumped: true }),
+        ...(copy === undefined ? {} : { dumped: true }),
       });
     }
   }
@@ -162,18 +163,17 @@ export async function takeCheckpoint(
     host.checkpoints.emptySpool(order.id);
     throw diskError(error);
   }
-  if (copied === undefined) throw new GodwitError("internal", "a copy that does not say what it has copied");
-  const { ledger, logOffset, trees, wholeBytes } = copied;
+  const copied = await copy.copied();
   return {
     figures: {
       baseId: base?.id ?? "",
       sizeBytes: file.sizeBytes,
       memoryBytes: progress.report().figures?.memoryBytes ?? 0,
-      wholeBytes,
+      wholeBytes: copy.wholeBytes,
       blackoutMs,
     },
-    remembered: isRemembered(trees)
-      ? { id: order.id, salt: file.salt, init: running.init, ledger, logOffset, trees }
+    remembered: isRemembered(copied.trees)
+      ? { ...copied, id: order.id, salt: file.salt, init: running.init }
       : undefined,
   };
 }

@@ -9,6 +9,7 @@ import {
   type MigrationForecast,
   MigrationFigures,
 } from "../../proto/gen/godwit/v1/spec.ts";
+import type { Step } from "./steps.ts";
 
 /** Phase, figures and error of one migration on this host. Changes of phase or progress wake the reporter. */
 export class MigrationProgress {
@@ -69,8 +70,15 @@ export class MigrationProgress {
     this.#stepBeganAt = at;
   }
 
-  /** Gives a name to the time since the step before, so that no wait can be missing from the trace. */
-  stepDone(name: string, at = performance.now()): void {
+  /** Takes a step. It gets all the time since the step before, so that no wait can be missing from the trace. */
+  readonly step = async <T>(name: Step, work: () => Promise<T> | T): Promise<T> => {
+    const result = await work();
+    this.stepDone(name);
+    return result;
+  };
+
+  stepDone(name: Step): void {
+    const at = performance.now();
     this.#steps.push({ name, ms: at - this.#stepBeganAt });
     this.#stepBeganAt = at;
   }

@@ -18,13 +18,25 @@ export interface MoveSubject {
   readonly connections?: number;
   readonly descriptors?: number;
   readonly files?: number;
+  readonly volumes?: number;
   readonly comparedBytes?: number;
   /** The part of `memoryPages` that is shared memory. */
   readonly sharedPages?: number;
   readonly filesystemBytes: number;
+  readonly logBytes?: number;
   readonly dirty: readonly DirtySample[];
   /** Compressed size of the memory as a share of its size, from 0 to 1. */
   readonly compressedShare: number;
+}
+
+/** The measurements that each part of a container adds to. */
+export type Amounts = Partial<Omit<MoveSubject, "dirty" | "compressedShare">>;
+
+export function sumOf(parts: readonly Amounts[]): Omit<MoveSubject, "dirty" | "compressedShare"> {
+  const sum: Record<string, number> = {};
+  for (const [name, amount] of parts.flatMap((part) => Object.entries(part)))
+    sum[name] = (sum[name] ?? 0) + amount;
+  return { memoryPages: 0, processes: 0, filesystemBytes: 0, ...sum };
 }
 
 export interface MoveToForecast {
@@ -77,6 +89,7 @@ export const sizeOf = (
   connections: subject.connections ?? 0,
   descriptors: subject.descriptors ?? 0,
   files: subject.files ?? 0,
+  volumes: subject.volumes ?? 0,
   comparedBytes: subject.comparedBytes ?? 0,
 });
 
@@ -100,6 +113,7 @@ export function forecastMove(terms: MoveToForecast): Forecast {
   const { subject, costs, bytesPerSecond, budgetMs } = terms;
   const { memoryPages, dirty } = subject;
   const memoryBytes = memoryPages * PAGE_BYTES;
+  const storedBytes = subject.filesystemBytes + (subject.logBytes ?? 0);
   const curve = new DirtyCurve(dirty, memoryPages);
   const freeze = freezeCosts(sizeOf(subject), terms);
   const rounds: CopiedRound[] = [];
@@ -136,11 +150,11 @@ export function forecastMove(terms: MoveToForecast): Forecast {
     blackoutMs,
     totalMs:
       overheadMs(costs) +
-      ((subject.filesystemBytes + followingPages * PAGE_BYTES) / bytesPerSecond) * 1000 +
+      ((storedBytes + followingPages * PAGE_BYTES) / bytesPerSecond) * 1000 +
       rounds.reduce((sum, round) => sum + round.tookMs, blackoutMs),
     memoryBytes,
-    copiedBytes: Math.round(copiedPages * PAGE_BYTES + subject.filesystemBytes),
-    sentBytes: Math.round(copiedPages * PAGE_BYTES * subject.compressedShare + subject.filesystemBytes),
+    copiedBytes: Math.round(copiedPages * PAGE_BYTES + storedBytes),
+    sentBytes: Math.round(copiedPages * PAGE_BYTES * subject.compressedShare + storedBytes),
     dirtyBytesPerSecond: curve.pagesAfter(1_000) * PAGE_BYTES,
     cpuPercent,
     isRefused: decision.kind === "refuse" || (budgetMs > 0 && blackoutMs > budgetMs),

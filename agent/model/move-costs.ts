@@ -23,6 +23,7 @@ export interface MoveSize {
   readonly descriptors?: number;
   /** Files and folders in the writable layer. */
   readonly files?: number;
+  readonly volumes?: number;
   /** Memory that the freeze has to read and compare because the kernel does not tell whether it was written. */
   readonly comparedBytes?: number;
   /** Shared memory that is copied ahead, and hashed in the freeze. It is not a part of `memoryBytes`. */
@@ -80,6 +81,7 @@ const DEPARTURE_PRIOR: Prior = [
   { weight: 0.008, deviation: 0.005 }, // each file
   { weight: 0.4, deviation: 0.2 }, // each MB that is compared
   { weight: 0.08, deviation: 0.08 }, // each MB of shared memory
+  { weight: 25, deviation: 25 }, // each volume
 ];
 /** Milliseconds from the last byte to the first instruction, including the switch. */
 const ARRIVAL_PRIOR: Prior = [
@@ -91,9 +93,10 @@ const ARRIVAL_PRIOR: Prior = [
   { weight: 0.1, deviation: 0.2 }, // each TCP socket
   { weight: 0.02, deviation: 0.05 }, // each descriptor
   { weight: 30, deviation: 15 }, // the agent's first time
+  { weight: 15, deviation: 15 }, // each volume
 ];
 /** Numbers of measures in costs that earlier versions have stored. Later measures were added at the end. */
-const EARLIER_MEASURES = [4, 7, 8, 9, 10];
+const EARLIER_MEASURES = [4, 7, 8, 9, 10, 11];
 /** Milliseconds for a round over memory that has not changed. */
 const SCAN_PRIOR: Prior = [
   { weight: 5, deviation: 20 },
@@ -151,6 +154,7 @@ const departureMeasures = (costs: MoveCosts, size: MoveSize, changedBytes: numbe
   size.files ?? 0,
   (size.comparedBytes ?? 0) / MEGABYTE,
   (size.sharedBytes ?? 0) / MEGABYTE,
+  size.volumes ?? 0,
 ];
 const arrivalMeasures = (costs: MoveCosts, size: MoveSize): number[] => {
   const megabytes = size.memoryBytes / MEGABYTE;
@@ -161,6 +165,7 @@ const arrivalMeasures = (costs: MoveCosts, size: MoveSize): number[] => {
     isFilledLater(size) ? 0 : megabytes,
     ...contents(size),
     costs.hasReceived ? 0 : 1,
+    size.volumes ?? 0,
   ];
 };
 

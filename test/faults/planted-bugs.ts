@@ -19,7 +19,7 @@ export const PLANTED: readonly (Rewritten & { readonly row: string })[] = [
     rewrites: [
       {
         file: "agent/migration/source/frozen-copy.ts",
-        line: 'inputs.setStatus(this.#frozen("no"));',
+        line: 'this.#record("no");',
         instead: "",
       },
     ],
@@ -43,8 +43,8 @@ export const PLANTED: readonly (Rewritten & { readonly row: string })[] = [
     rewrites: [
       {
         file: "agent/migration/source/frozen-copy.ts",
-        line: 'inputs.setStatus(this.#frozen("no"));',
-        instead: 'link.plug.holdConnections(); inputs.setStatus(this.#frozen("no"));',
+        line: 'this.#record("no");',
+        instead: 'this.#parts.sockets.plug.holdConnections(); this.#record("no");',
       },
     ],
   },
@@ -53,7 +53,11 @@ export const PLANTED: readonly (Rewritten & { readonly row: string })[] = [
     what: "Files catch up before the freeze, and are not looked at in it",
     row: "container forks",
     rewrites: [
-      { file: "agent/migration/source/frozen-copy.ts", line: "await files.sendChange(signal);", instead: "" },
+      {
+        file: "agent/migration/source/frozen-copy.ts",
+        line: "this.#parts[name].finish(freeze)",
+        instead: 'name === "files" ? Promise.resolve({}) : this.#parts[name].finish(freeze)',
+      },
     ],
   },
   {
@@ -74,14 +78,19 @@ export const PLANTED: readonly (Rewritten & { readonly row: string })[] = [
     row: "duplicate credits",
     rewrites: [
       {
-        file: "agent/migration/source/frozen-copy.ts",
-        line: "underWay = this.#beginBeside(withSqlite);",
-        instead: "",
+        file: "agent/migration/source/copy.ts",
+        line: "() => frozen.beginParts()",
+        instead: "() => undefined",
       },
       {
-        file: "agent/migration/source/frozen-copy.ts",
-        line: "await this.#freeze();",
-        instead: `underWay = this.#beginBeside(withSqlite); await ${A_WHILE}; await this.#freeze();`,
+        file: "agent/migration/source/freeze.ts",
+        line: "this.#moments.seized.promise",
+        instead: "Promise.resolve()",
+      },
+      {
+        file: "agent/migration/source/copy.ts",
+        line: "() => frozen.freeze()",
+        instead: `() => (frozen.beginParts(), ${A_WHILE}).then(() => frozen.freeze())`,
       },
     ],
   },
@@ -92,8 +101,8 @@ export const PLANTED: readonly (Rewritten & { readonly row: string })[] = [
     rewrites: [
       {
         file: "agent/migration/pages/last-round.ts",
-        line: "await this.#sendWritten(written, signal);",
-        instead: `${A_WHILE}.then(() => this.#sendWritten(written, signal)).catch(() => {});`,
+        line: "() => this.#sendWritten(written, dump)",
+        instead: `() => void ${A_WHILE}.then(() => this.#sendWritten(written, dump)).catch(() => {})`,
       },
     ],
   },
@@ -101,7 +110,13 @@ export const PLANTED: readonly (Rewritten & { readonly row: string })[] = [
     name: "switch-not-awaited",
     what: "The target lets the container run before the log has given it over",
     row: "target, before phase RESTORED: cut target|scheduler",
-    rewrites: [{ file: "agent/migration/target/target.ts", line: "await inputs.switched();", instead: "" }],
+    rewrites: [
+      {
+        file: "agent/migration/target/target.ts",
+        line: "() => dump.awaitSwitch()",
+        instead: "() => inputs.progress.enter(MigrationPhase.RESTORED)",
+      },
+    ],
   },
   {
     name: "dead-pager-unnoticed",
@@ -109,8 +124,8 @@ export const PLANTED: readonly (Rewritten & { readonly row: string })[] = [
     row: "pause filler, and kill it in the restore",
     rewrites: [
       {
-        file: "agent/migration/target/target.ts",
-        line: 'pagerDied?.addEventListener("abort", abort, { once: true });',
+        file: "agent/migration/target/restoration.ts",
+        line: 'pagerDied?.addEventListener("abort", this.#abort, { once: true });',
         instead: "",
       },
     ],

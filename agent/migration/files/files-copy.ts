@@ -1,5 +1,5 @@
 /**
- * Copies a container's files and its log: all of them while it runs, and what has changed since while it is frozen.
+ * Copies a container's files: all of them while it runs, and what has changed since while it is frozen.
  */
 
 import { existsSync } from "node:fs";
@@ -9,7 +9,6 @@ import type { ContainerRuntime } from "../../runtime/container/runtime.ts";
 import { findSharedWritableFiles } from "../../runtime/layer/mappings.ts";
 import type { Copied } from "./copied.ts";
 import { HeldRecords } from "./held-records.ts";
-import { sendLog } from "./log-copy.ts";
 import type { RecordWriter } from "./record-writer.ts";
 import { TreeCopy, type TreeState } from "./tree-copy.ts";
 import { treesOf } from "./trees.ts";
@@ -25,11 +24,9 @@ export class FilesCopy implements Disposable {
   /** Bytes of files sent so far, before compression. */
   bytes = 0;
   readonly #runtime: ContainerRuntime;
-  readonly #writer: RecordWriter;
   readonly #trees: readonly TreeCopy[];
   readonly #records: HeldRecords;
   #last: Promise<void> | undefined;
-  #logSent: number;
   #firstPassAt = 0;
 
   /**
@@ -39,13 +36,11 @@ export class FilesCopy implements Disposable {
   constructor(
     { record, runtime }: { readonly record: ContainerRecord; readonly runtime: ContainerRuntime },
     writer: RecordWriter,
-    base: Pick<Copied, "trees" | "logOffset"> | undefined,
+    base: Pick<Copied, "trees"> | undefined,
     isBuiltUpon: boolean,
   ) {
     this.#runtime = runtime;
-    this.#writer = writer;
     this.#records = new HeldRecords(writer);
-    this.#logSent = base?.logOffset ?? 0;
     this.#trees = treesOf(record.spec, runtime.paths).map(
       (tree) => new TreeCopy(tree, this.#records, base?.trees.get(tree.name), isBuiltUpon),
     );
@@ -54,7 +49,6 @@ export class FilesCopy implements Disposable {
   async sendAll(signal: AbortSignal): Promise<void> {
     this.#firstPassAt = performance.now();
     for (const tree of this.#trees) this.bytes += await tree.sendAll(() => this.#pids(), signal);
-    await this.sendLog();
   }
 
   /**
@@ -70,7 +64,6 @@ export class FilesCopy implements Disposable {
       let bytes = 0;
       for (const tree of this.#trees) bytes += await tree.catchUp(() => this.#pids(), signal);
       this.bytes += bytes;
-      await this.sendLog();
       await arrived();
       if (bytes < LITTLE_BYTES || bytes > before / 2) break;
       before = bytes;
@@ -92,7 +85,7 @@ export class FilesCopy implements Disposable {
     };
   }
 
-  /** Sends the files that have changed when CRIU has ended, but not the log. After `beginLast`, only CRIU changes any. */
+  /** Sends the files that have changed when CRIU has ended. After `beginLast`, only CRIU changes any. */
   async sendChange(signal: AbortSignal): Promise<void> {
     await this.#records.release();
     await this.#last;
@@ -104,13 +97,6 @@ export class FilesCopy implements Disposable {
   async #sendFrozen(signal: AbortSignal): Promise<void> {
     const mapped = await findSharedWritableFiles(this.#pids());
     for (const tree of this.#trees) this.bytes += await tree.sendChange(mapped, signal);
-  }
-
-  /** Sends what was written to the log since it was last sent. Returns which part of the log is kept. */
-  async sendLog(): Promise<{ readonly startOffset: number; readonly endOffset: number }> {
-    const range = await sendLog(this.#writer, this.#runtime.paths.log, this.#logSent);
-    this.#logSent = range.endOffset;
-    return range;
   }
 
   /** Returns the trees' states at the other end once everything has been sent, by the name of the tree. */

@@ -12,17 +12,23 @@ export type Contents = Required<Pick<MoveSize, "threads" | "connections" | "desc
  *
  * @param watchedFiles files watched with inotify; each takes CRIU as long as a descriptor
  */
-export function contentsOf(pids: Iterable<number>, watchedFiles: number): Contents {
+export function contentsOf(pids: readonly number[], watchedFiles: number): Contents {
   let threads = 0;
   let descriptors = watchedFiles;
-  let connections: number | undefined;
   for (const pid of new Set(pids)) {
     threads += Number(/^Threads:\s*(\d+)$/m.exec(readText(`/proc/${pid}/status`))?.[1] ?? 0);
     descriptors += descriptorsOf(pid);
-    // The kernel counts sockets per network namespace, and all of the processes share one.
-    connections ??= socketsOf(pid);
   }
-  return { threads, connections: connections ?? 0, descriptors };
+  return { threads, connections: connectionsOf(pids), descriptors };
+}
+
+/** The kernel counts sockets per network namespace, and all of the processes share one. */
+export function connectionsOf(pids: readonly number[]): number {
+  for (const pid of pids) {
+    const sockets = socketsOf(pid);
+    if (sockets !== undefined) return sockets;
+  }
+  return 0;
 }
 
 /** Since Linux 6.2 the size of the folder is the number of descriptors. */

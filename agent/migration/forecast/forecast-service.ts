@@ -112,12 +112,7 @@ async function forecast(
   ).blockers;
   if (obstacle !== undefined) throw new GodwitError("refused", obstacle.reason);
   const rehearsal = request.rehearse ? toldOf(await container.rehearse(request.blackoutBudgetMs)) : undefined;
-  using sampler = new SubjectSampler(
-    runtime,
-    host.writeTracking,
-    host.volumes.bytesToMove(spec, request.to),
-    signal,
-  );
+  using sampler = new SubjectSampler({ host, runtime, spec, to: request.to }, signal);
   await sampler.done;
   const subject = sampler.subject();
   if (subject === undefined || subject.processes === 0)

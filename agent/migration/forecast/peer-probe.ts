@@ -46,6 +46,7 @@ export async function askPeer(
       threads: size.threads ?? 0,
       connections: size.connections ?? 0,
       descriptors: size.descriptors ?? 0,
+      volumes: size.volumes ?? 0,
     });
     const answer = await connection.request(probeSubject(peer), probe.finish(), {
       timeout: ANSWER_WITHIN_MS,

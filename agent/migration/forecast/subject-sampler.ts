@@ -2,15 +2,13 @@
 
 import { setTimeout as delay } from "node:timers/promises";
 
-import type { ContainerRuntime } from "../../runtime/container/runtime.ts";
-import { walkLayer } from "../../runtime/layer/scan.ts";
 import { GodwitError } from "../../../proto/contract/error.ts";
 import { clearBits, markedPages } from "../../memory/tracking/soft-dirty.ts";
-import type { WriteTracking } from "../../memory/tracking/support.ts";
-import type { MoveSubject } from "../../model/forecast.ts";
+import { type Amounts, type MoveSubject, sumOf } from "../../model/forecast.ts";
 import { PAGE_BYTES } from "../../model/page-size.ts";
 import { fairTurns } from "../../native/fair-turns.ts";
-import { type Contents, contentsOf } from "./contents.ts";
+import { PARTS } from "../parts/all.ts";
+import type { Subject } from "../parts/part.ts";
 import { MemorySample } from "./memory-sample.ts";
 
 /** Milliseconds after which the sampled pages are read again, counted from when the sample was taken. */
@@ -19,11 +17,8 @@ const LOOKS_MS = [100, 300, 900];
 export class SubjectSampler implements Disposable {
   readonly #abort = new AbortController();
   #sample: MemorySample | undefined;
-  #filesystemBytes: number;
-  #files = 0;
-  readonly #tracking: WriteTracking["kind"];
+  readonly #amounts: Amounts[] = [];
   #markedPages = 0;
-  #contents: Contents | undefined;
   /** Resolves after the first look, when there is enough to make a forecast from. */
   readonly first: Promise<void>;
   /**
@@ -32,14 +27,11 @@ export class SubjectSampler implements Disposable {
    */
   readonly done: Promise<void>;
 
-  /** @param volumeBytes what has to be sent of the container's volumes */
-  constructor(runtime: ContainerRuntime, { kind }: WriteTracking, volumeBytes: number, signal?: AbortSignal) {
-    this.#tracking = kind;
-    this.#filesystemBytes = volumeBytes;
+  constructor(subject: Omit<Subject, "sample" | "signal">, signal?: AbortSignal) {
     const first = Promise.withResolvers<void>();
     this.first = first.promise;
     this.done = this.#run(
-      runtime,
+      subject,
       AbortSignal.any([...(signal === undefined ? [] : [signal]), this.#abort.signal]),
       first.resolve,
     );
@@ -48,18 +40,20 @@ export class SubjectSampler implements Disposable {
     this.first.catch(() => undefined);
   }
 
-  async #run(runtime: ContainerRuntime, signal: AbortSignal, looked: () => void): Promise<void> {
-    this.#contents = contentsOf(runtime.cgroup.processes(), runtime.watchedPaths.count);
+  async #run(
+    subject: Omit<Subject, "sample" | "signal">,
+    signal: AbortSignal,
+    looked: () => void,
+  ): Promise<void> {
+    const { host, runtime } = subject;
     const sample = await MemorySample.take(runtime.cgroup.processes(), signal);
-    this.#sample = sample;
-    const marked = this.#tracking === "soft-dirty" ? runtime.cgroup.processes() : [];
+    const marked = host.writeTracking.kind === "soft-dirty" ? runtime.cgroup.processes() : [];
     signal.throwIfAborted();
     for (const pid of marked) clearBits(pid);
     const takenAtMs = performance.now();
-    for await (const { heldBytes } of walkLayer(Buffer.from(runtime.paths.upper), signal)) {
-      this.#filesystemBytes += heldBytes;
-      this.#files += 1;
-    }
+    for (const part of Object.values(PARTS))
+      this.#amounts.push(await part.estimate({ ...subject, sample, signal }));
+    this.#sample = sample;
     for (const lookMs of LOOKS_MS) {
       await delay(Math.max(0, takenAtMs + lookMs - performance.now()), undefined, { signal });
       await sample.look(signal);
@@ -71,18 +65,11 @@ export class SubjectSampler implements Disposable {
   /** Returns the measurements so far; undefined before the sample has been taken. */
   subject(): MoveSubject | undefined {
     if (this.#sample === undefined) return undefined;
-    const { memoryPages, sharedPages, processes, dirty, compressedShare } = this.#sample;
+    const { dirty, compressedShare } = this.#sample;
     return {
-      memoryPages,
-      sharedPages,
-      processes,
+      ...sumOf([...this.#amounts, { comparedBytes: this.#markedPages * PAGE_BYTES }]),
       dirty,
       compressedShare,
-      filesystemBytes: this.#filesystemBytes,
-      files: this.#files,
-      comparedBytes:
-        (this.#tracking === "compare" ? memoryPages - sharedPages : this.#markedPages) * PAGE_BYTES,
-      ...this.#contents,
     };
   }
 

@@ -5,7 +5,6 @@ import { type PageSegment, type PageServerHeader, PageStreamParser } from "../..
 import { segmentOf } from "../../model/address-space.ts";
 import { PAGE_BYTES } from "../../model/page-size.ts";
 import { receiveInto, sendPacket } from "../../native/sockets.ts";
-import type { OutgoingSegments } from "../segments/outgoing-segments.ts";
 import { BUFFER_BYTES, PageBuffer } from "./page-copier.ts";
 
 /** Answers to CRIU, as deploy/criu/tracking.c knows them: which content of an address space it leaves out. */
@@ -26,26 +25,34 @@ export interface DumpSocket {
   /** The socket that CRIU writes to. */
   readonly descriptor: number;
   readonly header: PageServerHeader;
-  /** Shared memory that was sent ahead. */
-  readonly segments?: Pick<OutgoingSegments, "beginLast" | "leavesOut"> | undefined;
+  /** Tells whether CRIU may leave out the content of a segment of shared memory. */
+  readonly isSentAhead: (inode: number) => boolean;
 }
 
 /** Reads from CRIU's page socket until CRIU has finished. */
 export async function hearDump(
-  { descriptor, header, segments: sent }: DumpSocket,
+  { descriptor, header, isSentAhead }: DumpSocket,
   buffers: DumpBuffers,
   listener: DumpListener,
 ): Promise<void> {
   const parser = new PageStreamParser(header, PAGE_BYTES);
+  const seen = new Set<string>();
   let [filling, hashing] = buffers;
   let filled = await receive(descriptor, filling, 0);
   for (;;) {
     [filling, hashing] = [hashing, filling];
     const { opened, segments, consumed, finished } = parser.parse(hashing.bytes, filled);
     for (const space of opened) {
+      // CRIU would mix up their pages.
+      if (seen.has(space))
+        throw new GodwitError(
+          "refused",
+          "a System V segment has the same number as other shared memory, and CRIU cannot tell them apart; restart the container",
+        );
+      seen.add(space);
       const inode = segmentOf(space);
       const ofProcess = listener.opened(space) ? LeftOut.privatePages : LeftOut.nothing;
-      const isSent = inode !== undefined && sent?.leavesOut(inode) === true;
+      const isSent = inode !== undefined && isSentAhead(inode);
       // CRIU waits for this byte.
       sendPacket(descriptor, Uint8Array.of(isSent ? LeftOut.segment : ofProcess));
     }

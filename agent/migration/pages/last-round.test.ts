@@ -41,6 +41,8 @@ async function serve(owned: DisposableStack, seized = Promise.resolve()) {
     hasParent: true,
     pids: [pid],
     seized,
+    inTurn: (work) => work(),
+    isSentAhead: () => false,
     signal: new AbortController().signal,
   });
   const say = (operation: number, about: number, pages = 0): void =>

@@ -22,20 +22,16 @@ import { dumpedPages } from "./dumped-pages.ts";
 import type { RoundFigures } from "./round-figures.ts";
 import { PageBuffer, type PageCopier, spaceOf } from "./page-copier.ts";
 import { LAST_ROUND } from "./page-run.ts";
+import type { InTurn } from "../source/freeze.ts";
 import { PageWriter } from "./page-writer.ts";
 
 export interface DumpToServe extends DumpSocket {
   /** CRIU may be told that a process has a parent dump, and then sends none of its content. */
   readonly hasParent: boolean;
   readonly pids: Iterable<number>;
-  /**
-   * Resolves when CRIU has stopped all threads. Until then the kernel may still write to their memory: cgroup v1
-   * freezes a thread in the middle of some system calls, and these end when CRIU takes it over. The socket is
-   * served before that, since a CRIU that gives up early waits for an answer there.
-   */
+  /** See Freeze. The socket is served before that moment, since a CRIU that gives up early waits for an answer there. */
   readonly seized: Promise<void>;
-  /** Writes further records while CRIU dumps. It is called when the written pages are sent, and has the stream to itself. */
-  readonly sendBeside?: () => Promise<void>;
+  readonly inTurn: InTurn;
   readonly signal: AbortSignal;
 }
 
@@ -76,7 +72,7 @@ export class LastRound {
 
   /** Serves CRIU's page-server protocol until CRIU closes the socket. */
   async serve(dump: DumpToServe): Promise<RoundFigures> {
-    const { descriptor, hasParent, pids, segments, seized, signal } = dump;
+    const { descriptor, hasParent, inTurn, pids, seized, signal } = dump;
     const startedAt = performance.now();
     const { sender } = this.#copier;
     using opened = new DisposableStack();
@@ -86,15 +82,7 @@ export class LastRound {
     }
     const [written, writer] = [new PageWriter(sender), new PageWriter(sender)];
     // CRIU goes on meanwhile. It waits only if it has content to send, which belongs to the round after this one.
-    const writtenSent = seized.then(async () => {
-      const sendSegments = segments?.beginLast();
-      await this.#sendWritten(written, signal);
-      const segmentPages = (await sendSegments?.()) ?? 0;
-      // This lets the target process these pages while CRIU dumps the rest.
-      await sender.flush();
-      await dump.sendBeside?.();
-      return segmentPages;
-    });
+    const writtenSent = seized.then(() => this.#sendWritten(written, dump));
     const heard = hearDump(dump, this.#buffers, {
       opened: (space) => {
         this.#named.set(space, []);
@@ -104,37 +92,41 @@ export class LastRound {
       flush: async (buffer) => {
         if (!writer.hasAny) return;
         await writtenSent;
-        await writer.flush(buffer.bytes);
+        await inTurn(() => writer.flush(buffer.bytes));
       },
     });
     // Both use descriptors that are closed afterwards, so neither may be left running when the other fails.
     await Promise.allSettled([writtenSent.catch(() => shutdownSocket(descriptor)), heard]);
-    const segmentPages = await writtenSent;
+    await writtenSent;
     await heard;
     let pages = 0;
-    for (const [space, named] of this.#named) pages += await this.#complete(space, named, writer, signal);
-    await sender.write(encodeRecordHeader({ kind: RecordKind.ROUND_END, name: LAST_ROUND }));
-    await sender.flush();
+    await inTurn(async () => {
+      for (const [space, named] of this.#named) pages += await this.#complete(space, named, writer, signal);
+      await sender.write(encodeRecordHeader({ kind: RecordKind.ROUND_END, name: LAST_ROUND }));
+    });
     return {
       pages,
-      changedPages: written.contentPages + writer.contentPages + segmentPages,
+      changedPages: written.contentPages + writer.contentPages,
       cachedPages: written.cachedPages + writer.cachedPages,
       tookMs: performance.now() - startedAt,
     };
   }
 
   /** Sends the pages that were written since the last round, as a round of their own. */
-  async #sendWritten(writer: PageWriter, signal: AbortSignal): Promise<void> {
-    const { sender } = this.#copier;
+  async #sendWritten(writer: PageWriter, { inTurn, signal }: DumpToServe): Promise<void> {
     const turn = fairTurns(signal);
     for (const process of this.#processes.values()) {
       const { memory } = process;
       process.mappings = await (this.#tracker.find(memory)?.look(memory, turn) ??
         lookAtMappings(memory, turn));
-      const runs = changeablePages(process.mappings.filter(({ executable }) => !executable));
-      await sendWhole(this.#copier, memory, runs, writer, signal);
     }
-    if (writer.hasAny) await sender.write(encodeRecordHeader({ kind: RecordKind.ROUND_END }));
+    await inTurn(async () => {
+      for (const { mappings, memory } of this.#processes.values()) {
+        const runs = changeablePages(mappings.filter(({ executable }) => !executable));
+        await sendWhole(this.#copier, memory, runs, writer, signal);
+      }
+      if (writer.hasAny) await this.#copier.sender.write(encodeRecordHeader({ kind: RecordKind.ROUND_END }));
+    });
   }
 
   #take({ space, address, pages, offset }: PageSegment, buffer: PageBuffer, writer: PageWriter): void {

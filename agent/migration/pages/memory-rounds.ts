@@ -118,8 +118,8 @@ export class MemoryRounds {
   }
 
   /** Copies the last round, while the container is frozen; see LastRound. */
-  async copyFrozen(last: LastRound, dump: DumpToServe): Promise<RoundFigures> {
-    const figures = await last.serve(dump);
+  async copyFrozen(dump: DumpToServe): Promise<RoundFigures> {
+    const figures = await (this.#last ?? this.prepareLast()).serve(dump);
     this.rounds += 1;
     this.cachedPages += figures.cachedPages;
     return figures;

@@ -42,7 +42,7 @@ export class PostcopyRound {
 
   /** Serves CRIU's page-server protocol until CRIU has finished. */
   async serve(dump: DumpToServe): Promise<RoundFigures> {
-    const { descriptor, hasParent, pids, segments, seized, signal } = dump;
+    const { descriptor, hasParent, inTurn, pids, seized, signal } = dump;
     const startedAt = performance.now();
     using opened = new DisposableStack();
     for (const pid of new Set(pids)) {
@@ -50,13 +50,9 @@ export class PostcopyRound {
       if (memory !== undefined) this.#spaces.set(spaceOf(memory), { memory, mappings: [] });
     }
     const looked = seized.then(async () => {
-      const sendSegments = segments?.beginLast();
       const turn = fairTurns(signal);
       for (const process of this.#spaces.values())
         process.mappings = await lookAtMappings(process.memory, turn);
-      const segmentPages = (await sendSegments?.()) ?? 0;
-      await dump.sendBeside?.();
-      return segmentPages;
     });
     const writer = new PageWriter(this.#copier.sender);
     const heard = hearDump(dump, this.#buffers, {
@@ -66,24 +62,23 @@ export class PostcopyRound {
       },
       take: (segment, buffer) => this.#take(segment, buffer, writer),
       flush: async (buffer) => {
-        if (!writer.hasAny) return;
-        await looked;
-        await writer.flush(buffer.bytes);
+        if (writer.hasAny) await inTurn(() => writer.flush(buffer.bytes));
       },
     });
     // Both use descriptors that are closed afterwards, so neither may be left running when the other fails.
     await Promise.allSettled([looked.catch(() => shutdownSocket(descriptor)), heard]);
-    const segmentPages = await looked;
+    await looked;
     await heard;
     let pages = 0;
-    for (const [space, named] of this.#named) {
-      const { there } = dumpedPages(this.#spaces.get(space)?.mappings ?? [], named);
-      pages += pagesOf(there);
-      await this.#sendNames(space, there, writer, signal);
-    }
-    await this.#copier.sender.write(encodeRecordHeader({ kind: RecordKind.ROUND_END, name: LAST_ROUND }));
-    const { contentPages, cachedPages } = writer;
-    const changedPages = contentPages + segmentPages;
+    await inTurn(async () => {
+      for (const [space, named] of this.#named) {
+        const { there } = dumpedPages(this.#spaces.get(space)?.mappings ?? [], named);
+        pages += pagesOf(there);
+        await this.#sendNames(space, there, writer, signal);
+      }
+      await this.#copier.sender.write(encodeRecordHeader({ kind: RecordKind.ROUND_END, name: LAST_ROUND }));
+    });
+    const { contentPages: changedPages, cachedPages } = writer;
     return { pages, changedPages, cachedPages, tookMs: performance.now() - startedAt };
   }
 

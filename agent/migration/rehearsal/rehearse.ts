@@ -201,7 +201,7 @@ async function dumpWithoutMemory(
  */
 function dropPages(descriptor: number, criuVersion: string, hasParent: boolean): Promise<void> {
   const buffers = [new PageBuffer(), new PageBuffer()] as const;
-  return hearDump({ descriptor, header: pageServerHeader(criuVersion) }, buffers, {
+  return hearDump({ descriptor, header: pageServerHeader(criuVersion), isSentAhead: () => false }, buffers, {
     opened: (space) => hasParent && processOf(space) !== undefined,
     take: () => undefined,
     flush: () => Promise.resolve(),

@@ -10,6 +10,7 @@ import { RecordKind, type SentSegments, SharedSegment } from "../../../proto/gen
 import { Segment, segmentPaths } from "../../memory/segments.ts";
 import { PAGE_BYTES } from "../../model/page-size.ts";
 import type { RecordWriter } from "../files/record-writer.ts";
+import type { InTurn } from "../source/freeze.ts";
 import { MOST_SEGMENTS, SegmentsProgram } from "./segments-program.ts";
 
 /** In the freeze, up to this many batches of 512 KiB wait while the stream carries other pages. */
@@ -69,15 +70,10 @@ export class OutgoingSegments implements Disposable {
     return await this.#send(this.#changes(1, (inode) => paths.has(inode)));
   }
 
-  /**
-   * Begins to look for changes. No process may write any more. Returns a function that sends the changes, and resolves
-   * with their number of pages.
-   */
-  beginLast(): () => Promise<number> {
+  /** Sends the last changes, and returns their number of pages. No process may write any more. */
+  copyFrozen(inTurn: InTurn): Promise<number> {
     const changes = this.#changes(availableParallelism(), () => true);
-    const waiting = Readable.from(changes, { highWaterMark: WAITING_BATCHES });
-    waiting.on("error", () => undefined).read(0); // the sending reports an error
-    return () => this.#send(waiting);
+    return this.#send(Readable.from(changes, { highWaterMark: WAITING_BATCHES }), inTurn);
   }
 
   /** Tells whether CRIU may leave out the content of this segment. The container must be frozen. */
@@ -93,10 +89,10 @@ export class OutgoingSegments implements Disposable {
     return inodes.length === 0 ? undefined : { inodes, contentBytes: pages * PAGE_BYTES };
   }
 
-  async #send(pieces: AsyncIterable<Piece>): Promise<number> {
+  async #send(pieces: AsyncIterable<Piece>, inTurn: InTurn = (work) => work()): Promise<number> {
     let sent = 0;
     for await (const { body, inode, kind, pages } of pieces) {
-      await this.#writer.write(kind, body, String(inode));
+      await inTurn(() => this.#writer.write(kind, body, String(inode)));
       sent += pages;
     }
     return sent;

@@ -106,7 +106,7 @@ test("a segment arrives with its bytes, its holes and its name, whatever happens
       else if (what === "resize") ftruncateSync(descriptor, offset);
       else await copy.round();
     }
-    await source.beginLast()();
+    await source.copyFrozen((work) => work());
     await target.complete();
     const { blocks, size } = fstatSync(descriptor);
     expect(source.leavesOut(inode)).toBe(true);
@@ -134,7 +134,7 @@ test("a segment that gets a seal or an odd size during the copy is left to CRIU"
   await sealed.seal();
   ftruncateSync(odd.descriptor, PAGE_BYTES + 1);
   for (const { inode, source, target } of [sealed, odd]) {
-    await source.beginLast()();
+    await source.copyFrozen((work) => work());
     expect(source.leavesOut(inode)).toBe(false);
     expect(() => handOver(target, inode, 0)).toThrow("did not arrive");
   }

@@ -8,6 +8,8 @@ import type { Recording } from "../page-cache/cache-writer.ts";
 import type { ContainerRecord, RecordStatus } from "../../model/record.ts";
 import type { ImageSender } from "../../stream/sender.ts";
 import type { Copied } from "../files/copied.ts";
+import type { RecordWriter } from "../files/record-writer.ts";
+import type { PreparedDump } from "./prepared-dump.ts";
 import type { CopyPilot } from "./copy-pilot.ts";
 import type { MigrationProgress } from "../progress.ts";
 
@@ -33,17 +35,26 @@ export type Steering = Pick<
   "signal" | "follow" | "wantsAnotherRound" | "add" | "freezes" | "committed" | "sent"
 >;
 
-export interface CopyJob {
+export type Purpose =
+  | { readonly kind: "move"; readonly recording: Recording | undefined }
+  /** The container runs on here afterwards. `base` is the earlier checkpoint that this one builds upon. */
+  | { readonly kind: "checkpoint"; readonly base: Copied | undefined };
+
+export interface CopyJob extends Omit<OutgoingMove, "sampler" | "signal"> {
+  readonly running: RunningStatus;
+  readonly purpose: Purpose;
   readonly sender: ImageSender;
   readonly pilot: Steering;
-  readonly recording: Recording | undefined;
-  /**
-   * Present if a later copy will build upon this one. `base` is the earlier copy that this one builds upon, if any.
-   */
-  readonly chain?: { readonly base: Copied | undefined; readonly copied: (copied: CopiedWhole) => void };
 }
 
-export interface CopiedWhole extends Copied {
-  /** Full size of the container's memory and files, however much of it was sent. */
-  readonly wholeBytes: number;
+/** A copy that is under way. */
+export interface Copy extends CopyJob {
+  readonly signal: AbortSignal;
+  readonly writer: RecordWriter;
+  readonly waitingDump: PreparedDump;
+  /** Holds what takes long to release. That is done when the container runs again, here or on its target. */
+  readonly afterwards: DisposableStack;
 }
+
+export const baseOf = ({ purpose }: CopyJob): Copied | undefined =>
+  purpose.kind === "checkpoint" ? purpose.base : undefined;

@@ -243,9 +243,10 @@ export class CopyPilot implements Disposable {
   /**
    * The target has acknowledged everything.
    *
+   * @param changedPages pages that were sent in the freeze
    * @param frozenMs time since the freeze began
    */
-  sent({ changedPages }: RoundFigures, frozenMs: number): void {
+  sent(changedPages: number, frozenMs: number): void {
     const size = this.#size();
     if (size.memoryBytes === 0) return;
     this.#inputs.host.costs.learn((costs) =>

@@ -8,7 +8,7 @@ import type { Recording } from "../page-cache/cache-writer.ts";
 import { unmountAndRemove } from "../../native/remove-tree.ts";
 import { openSender } from "../../stream/sender.ts";
 import { bandwidthOf, CopyPilot } from "./copy-pilot.ts";
-import { copyThrough } from "./copy.ts";
+import { copyContainer } from "./copy.ts";
 import type { OutgoingMove } from "./copy-job.ts";
 import { makeDumpFolder } from "../files/dump-folder.ts";
 import { messageForPeer, reasonOf } from "../reason.ts";
@@ -28,7 +28,7 @@ export interface CopyOutcome {
   readonly forecastMs: number;
   /** Pages for this host's page cache, to be kept once the container has left. Undefined if none were recorded. */
   readonly recording: Recording | undefined;
-  /** The write tracking of the container's memory; see copyThrough. */
+  /** The write tracking of the container's memory; see copyContainer. */
   readonly tracking: Disposable;
 }
 
@@ -72,7 +72,13 @@ export async function copyToTarget(inputs: OutgoingMove): Promise<CopyOutcome> {
   const recording = isWorthRecording ? host.pageCache.record(runtime.id) : undefined;
   let tracking: Disposable;
   try {
-    tracking = await copyThrough({ sender, pilot, recording }, running, inputs);
+    tracking = await copyContainer({
+      ...inputs,
+      running,
+      sender,
+      pilot,
+      purpose: { kind: "move", recording },
+    });
   } catch (error) {
     const reason = reasonOf(error, signal, runtime, running.init);
     // Tell the target the cause. Otherwise, if the target reports the failure first, the operator only reads

@@ -12,7 +12,7 @@ export interface ArrivalToCheck extends Verified {
   readonly fill: () => Promise<void>;
 }
 
-/** Both checks throw GodwitError `corrupt` when they find a difference. */
+/** The checks throw GodwitError `corrupt` when they find a difference. */
 export class ArrivalCheck {
   /** Milliseconds by which it has lengthened the blackout. */
   tookMs = 0;
@@ -22,21 +22,22 @@ export class ArrivalCheck {
     this.#arrival = arrival;
   }
 
-  async files(): Promise<void> {
-    await this.#step("verify the files", () => verifyFiles(this.#arrival, this.#arrival.digests));
+  files(): Promise<void> {
+    return this.#timed(() => verifyFiles(this.#arrival, this.#arrival.digests));
+  }
+
+  fill(): Promise<void> {
+    return this.#timed(() => untilAborted(this.#arrival.fill(), this.#arrival.signal));
   }
 
   async memory(pids: readonly number[]): Promise<void> {
-    const { digests, fill, progress, signal } = this.#arrival;
-    await this.#step("put all memory in place for the verification", () => untilAborted(fill(), signal));
-    await this.#step("verify the memory", () => verifyMemory(this.#arrival, digests, pids));
-    progress.figures({ verified: true, verifyMs: this.tookMs });
+    await this.#timed(() => verifyMemory(this.#arrival, this.#arrival.digests, pids));
+    this.#arrival.progress.figures({ verified: true, verifyMs: this.tookMs });
   }
 
-  async #step(name: string, work: () => Promise<void>): Promise<void> {
+  async #timed(work: () => Promise<void>): Promise<void> {
     const beganAt = performance.now();
     await work();
     this.tookMs += performance.now() - beganAt;
-    this.#arrival.progress.stepDone(name);
   }
 }

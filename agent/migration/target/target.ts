@@ -1,58 +1,38 @@
 /** The target's part of a migration: receives the container, restores it, and runs it after the switch. */
 
-import { closeSync, openSync } from "node:fs";
 import { rm } from "node:fs/promises";
 
 import { GodwitError } from "../../../proto/contract/error.ts";
 import { platformDifference } from "../../../proto/contract/platform.ts";
-import { diskQuotaOf } from "../../../proto/contract/rates.ts";
-import { hasRootVolume } from "../../../proto/contract/volumes.ts";
+import { hasRootVolume, isVolume } from "../../../proto/contract/volumes.ts";
 import { MigrationPhase, type MigrationOrder } from "../../../proto/gen/godwit/v1/agent.ts";
 import { MigrationMode } from "../../../proto/gen/godwit/v1/spec.ts";
 import { CheckpointDescription } from "../../../proto/gen/godwit/v1/stream.ts";
-import { Admission } from "../admission/admission.ts";
-import { EXTERNAL_NETNS, restore } from "../../criu/criu.ts";
-import { CriuSession } from "../../criu/criu-session.ts";
-import { completeVdsos } from "../../criu/vdso.ts";
 import { endFilling, filled, forgetFilling, isUnfinished, LazyPages } from "../../pager/lazy-pages.ts";
-import { planFile, writePlan } from "../../criu/restore-plan.ts";
 import { contentsOf } from "../forecast/contents.ts";
-import { keepBootId } from "../../runtime/container/boot-id.ts";
 import { dropMemoryMounts } from "../../runtime/container/memory-mounts.ts";
-import { OutputPipes } from "../../runtime/container/output-pipes.ts";
-import { restoreCgroups } from "../../runtime/guest/cgroups.ts";
-import { checkInside } from "../../runtime/guest/namespaces.ts";
-import { fitMemoryMounts } from "../../runtime/container/memory-mounts.ts";
-import { reachablePath, shareDump } from "../../runtime/guest/staging.ts";
-import { isGuest, rootIdOf } from "../../model/guest.ts";
-import { type ContainerRuntime, userOf } from "../../runtime/container/runtime.ts";
+import { rootIdOf } from "../../model/guest.ts";
+import { type ContainerRuntime } from "../../runtime/container/runtime.ts";
 import type { AgentContext } from "../../agent-context.ts";
 import { learnArrival } from "../../model/move-costs.ts";
 import type { ContainerRecord, FollowingMemory, InitProcess, RecordStatus } from "../../model/record.ts";
 import { unmountAndRemove } from "../../native/remove-tree.ts";
-import { limitNetwork } from "../../runtime/limits/net-rate.ts";
-import { holdClosings, releaseClosings } from "../../runtime/network/closings.ts";
+import { releaseClosings } from "../../runtime/network/closings.ts";
 import { resetCutOff } from "../../runtime/network/cut-off.ts";
-import { restoreFlows } from "../../runtime/network/moving-flows.ts";
-import type { PacketHold } from "../../runtime/network/packet-hold.ts";
-import { applySettings, settingsIn } from "../../criu/settings/apply-settings.ts";
-import { exitCodesOf, personalitiesOf } from "../../criu/settings/settings.ts";
-import { restoreSocketSettings } from "../../criu/settings/socket-settings.ts";
 import { openReceiver } from "../../stream/receiver.ts";
 import { readRecords } from "../../stream/records.ts";
 import { receiveVolumes } from "../../volumes/moving-volumes.ts";
 import { makeDumpFolder } from "../files/dump-folder.ts";
-import { correctRememberedFiles } from "../inodes/remembered-files.ts";
 import { ArrivalCheck } from "./arrival-check.ts";
 import { tellOfImages } from "./preparation.ts";
 import { Offer } from "../offer.ts";
 import { makeWhole } from "./criu-lists.ts";
-import { refuseGrowthOverLimit } from "./memory-growth.ts";
-import { raiseOomScores } from "./oom-scores.ts";
 import type { PageFetcher } from "../postcopy/page-fetcher.ts";
 import type { MigrationProgress } from "../progress.ts";
 import { IncomingSegments } from "../segments/incoming-segments.ts";
 import { STREAM_IDLE_MS, streamEnds } from "../stream-ends.ts";
+import { Restoration, type RestoreOptions } from "./restoration.ts";
+import { RestorePlace } from "./restore-place.ts";
 import { type Received, receiveStream } from "./receive-stream.ts";
 
 export interface TargetInputs {
@@ -118,6 +98,7 @@ export async function receiveFromSource(inputs: TargetInputs, order: MigrationOr
   let isMounted = false;
   using blackout = new DisposableStack();
   preparation[Symbol.dispose]();
+  progress.stepDone("prepare the place");
   progress.enter(MigrationPhase.READY);
 
   const taken = await receiveStream(
@@ -137,6 +118,7 @@ export async function receiveFromSource(inputs: TargetInputs, order: MigrationOr
       },
     },
   );
+  progress.stepDone("receive");
   if (order.verify && taken.digests === undefined)
     throw new GodwitError("corrupt", "the move is to be verified, but the source has sent no digests");
   hold.begin();
@@ -209,7 +191,7 @@ export async function restoreReceived(
   };
   const check =
     digests && new ArrivalCheck({ spec: record.spec, paths: runtime.paths, signal, digests, progress, fill });
-  return await place.restore(inputs, description, {
+  return await restoreDump(inputs, place, description, {
     check,
     receivedAt,
     lazy,
@@ -223,7 +205,7 @@ export async function restoreReceived(
       : {
           took: (ms) => {
             const contents = contentsOf(runtime.cgroup.processes(), description.watchedFiles);
-            const whole = { ...size, ...contents };
+            const whole = { ...size, ...contents, volumes: record.spec.volumes.filter(isVolume).length };
             host.costs.learn((costs) => learnArrival(costs, whole, ms - (check?.tookMs ?? 0)));
           },
         }),
@@ -242,247 +224,37 @@ export async function restoreAgain(inputs: TargetInputs, encodedDescription: str
   makeWhole(inputs.runtime.paths.images);
   await using place = await RestorePlace.prepare(inputs.host, inputs.runtime, inputs.record, inputs.signal);
   // All memory is restored at once this time: the simplest way is the safest.
-  return await place.restore(inputs, description, { receivedAt: performance.now(), lazy: false });
+  return await restoreDump(inputs, place, description, { receivedAt: performance.now(), lazy: false });
 }
 
-interface RestoreOptions {
-  /** Closes TCP connections instead of restoring them. */
-  readonly closesConnections?: boolean;
-  readonly receivedAt: number;
-  readonly lazy: boolean;
-  readonly check?: ArrivalCheck | undefined;
-  readonly segments?: IncomingSegments | undefined;
-  /** Whether the root file system has been mounted. */
-  readonly isMounted?: boolean;
-  /** Packets that were sent to the container while it was frozen. */
-  readonly hold?: PacketHold;
-  /** Resolves when the pager is ready. */
-  readonly filling?: Promise<void>;
-  /** Aborts when the pager has died. */
-  readonly pagerDied?: AbortSignal;
-  /** Resolves when the container's files are on the disk. The switch waits for that. */
-  readonly synced?: Promise<void>;
-  /** Called with the milliseconds from `receivedAt` until the container ran. */
-  readonly took?: (ms: number) => void;
-}
-
-/** Everything that a restore needs and that can be prepared without the dump: cgroups, network and a waiting CRIU. */
-export class RestorePlace implements AsyncDisposable {
-  readonly #session: CriuSession;
-  readonly #pipes: OutputPipes;
-  readonly #placeholderPid: number;
-  readonly #admission: Admission;
-  #closed = false;
-
-  private constructor(
-    session: CriuSession,
-    pipes: OutputPipes,
-    placeholderPid: number,
-    admission: Admission,
-  ) {
-    this.#session = session;
-    this.#pipes = pipes;
-    this.#placeholderPid = placeholderPid;
-    this.#admission = admission;
-  }
-
-  static async prepare(
-    host: AgentContext,
-    runtime: ContainerRuntime,
-    record: ContainerRecord,
-    signal: AbortSignal,
-  ): Promise<RestorePlace> {
-    using opened = new DisposableStack();
-    const pipes = opened.use(new OutputPipes());
-    const placeholderPid = await runtime.createPlaceholder(record, pipes, signal);
-    const admission = Admission.prepare(runtime.paths, placeholderPid, host.criuVersion, record.spec);
-    await runtime.plug(record);
-    await holdClosings(runtime.attachment);
-    // CRIU's own processes start in the container's cgroups, where its limits would slow them down.
-    runtime.cgroup.liftLimits();
-    // If this host cannot set these, the move must fail before the switch.
-    const { cpuset, netRate } = record.spec.limits ?? {};
-    if (cpuset) runtime.cgroup.pinTo(cpuset);
-    if (netRate) await limitNetwork(runtime.attachment, netRate);
-    using lent = new DisposableStack();
-    const lend = (path: string): number => lent.adopt(openSync(path, "r"), closeSync);
-    const inherit = [lend(runtime.attachment.namespacePath), pipes.writeStdout, pipes.writeStderr];
-    const guest = isGuest(record.spec)
-      ? { userNamespace: runtime.paths.userNamespace, faultDeviceIndex: inherit.length }
-      : undefined;
-    if (guest !== undefined) inherit.push(lend("/dev/userfaultfd"));
-    const session = await CriuSession.start({
-      criuPath: host.criuPath,
-      inherit,
-      correctionsLibrary: host.criuCorrections,
-      namespacesLibrary: record.spec.sandbox === undefined ? undefined : host.criuNamespaces,
-      guest,
-      planFile: planFile(runtime.paths.images),
-      cgroupProcs: runtime.cgroup.procsFiles,
-      // When the lease ends, these processes are frozen too. By the time it is renewed, the cluster may
-      // have gone on without this host, so they must be killed then.
-      killedIn: host.cgroups.ownFreezerProcs,
-    });
-    opened.move();
-    return new RestorePlace(session, pipes, placeholderPid, admission);
-  }
-
-  async restore(
-    inputs: TargetInputs,
-    description: CheckpointDescription,
-    options: RestoreOptions,
-  ): Promise<InitProcess> {
-    const { closesConnections = false, receivedAt, lazy, hold, isMounted, filling, synced, took } = options;
-    const { check, pagerDied } = options;
-    const { host, runtime, record, migrationId, progress } = inputs;
-    progress.beginTrace(receivedAt);
-    if (isMounted !== true) await runtime.mountRootfs(record, inputs.signal);
-    if (hasRootVolume(record.spec) && !isGuest(record.spec))
-      this.#pipes.giveTo(userOf(record, runtime.paths.rootfs).uid);
-    await runtime.mountVolumes(record);
-    fitMemoryMounts(record.spec, runtime.paths);
-    progress.stepDone("list the pages, record the arrival, and mount");
-    await this.#admission.admit(description, EXTERNAL_NETNS);
-    keepBootId(runtime.paths, description.bootId);
-    progress.stepDone("check the dump");
-    await check?.files();
-    const enterCgroups = isGuest(record.spec)
-      ? restoreCgroups(runtime.cgroup.v2Folder, runtime.paths.images)
-      : undefined;
-    const plug = await runtime.plug(record);
-    restoreFlows(runtime.paths.images, runtime.attachment.namespacePath);
-    await filling;
-    progress.stepDone("restore translated connections, and wait for the pager");
-    const settings = settingsIn(runtime.paths.images);
-    const segments = handOverSegments(runtime.paths.images, description, options);
-    if (host.criuCorrections !== undefined)
-      writePlan(runtime.paths.images, personalitiesOf(settings), exitCodesOf(settings), lazy, segments);
-    if (isGuest(record.spec)) shareDump(runtime.paths.images);
-    let init: InitProcess | undefined;
-    let attached: Promise<void> | undefined;
-    let switchedAt = 0;
-    let heldPackets = 0;
-    // CRIU has no way to abort a restore, but killing it also ends the processes that it has built.
-    const abort = (): void => void this.#session[Symbol.asyncDispose]();
-    // Check this before CRIU may have to wait for a page that nobody sends any more.
-    inputs.signal.throwIfAborted();
-    inputs.signal.addEventListener("abort", abort, { once: true });
-    using _ = { [Symbol.dispose]: () => inputs.signal.removeEventListener("abort", abort) };
-    // The tasks that CRIU builds would wait for ever for the pages of a dead pager.
+/** Lists the steps in which a complete dump becomes a running container. */
+async function restoreDump(
+  inputs: TargetInputs,
+  place: RestorePlace,
+  description: CheckpointDescription,
+  options: RestoreOptions,
+): Promise<InitProcess> {
+  const { check, pagerDied, receivedAt } = options;
+  const { step } = inputs.progress;
+  inputs.progress.beginTrace(receivedAt);
+  await using dump = new Restoration(inputs, place, description, options);
+  try {
+    await step("list the pages, record the arrival, and mount", () => dump.mount());
+    await step("check the dump", () => dump.admit());
+    if (check) await step("verify the files", () => check.files());
+    await step("restore translated connections, and wait for the pager", () => dump.prepareSurroundings());
+    await step("CRIU restores", () => dump.restore());
+    if (check) await step("put all memory in place for the verification", () => check.fill());
+    if (check) await step("verify the memory", () => check.memory(dump.pids));
+    await step("apply the settings of processes and sockets", () => dump.applySettings());
+    await step("wait for the files to reach the disk", () => dump.awaitDisk());
+    await step("wait for the switch in the log", () => dump.awaitSwitch());
+    await step("CRIU resumes", () => dump.resume());
+  } catch (error) {
     pagerDied?.throwIfAborted();
-    pagerDied?.addEventListener("abort", abort, { once: true });
-    await restore({
-      rootfs: reachablePath(record.spec, runtime.paths, runtime.paths.rootfs),
-      imagesDir: runtime.paths.images,
-      externalMounts: this.#admission.provided,
-      inheritedPipes: [
-        { key: description.stdoutPipe, index: 1 },
-        { key: description.stderrPipe, index: 2 },
-      ].filter(({ key }) => key !== ""),
-      netnsIndex: 0,
-      closesConnections,
-      lazy,
-      session: this.#session,
-      onInit: (pid) => {
-        if (isGuest(record.spec)) checkInside(runtime.paths.userNamespace, pid);
-        init = runtime.initProcess(pid);
-        attached = runtime.attachOutput(record, this.#pipes, init, {
-          o: description.partialStdout,
-          e: description.partialStderr,
-        });
-        attached.catch(() => undefined); // awaited below, unless CRIU fails first
-      },
-      onRestored: async () => {
-        progress.stepDone("CRIU restores");
-        if (init === undefined)
-          throw new GodwitError("internal", "CRIU never named the container's first process");
-        process.kill(this.#placeholderPid, "SIGKILL");
-        raiseOomScores(runtime.cgroup.processes());
-        const restored = runtime.cgroup.processes().filter((pid) => pid !== this.#placeholderPid);
-        // A checkpoint has no source on which the container could run on instead.
-        if (!closesConnections)
-          refuseGrowthOverLimit(runtime.cgroup, restored, description, record.spec.limits);
-        enterCgroups?.(restored);
-        await check?.memory(restored);
-        completeVdsos(init.pid, restored, description.platform?.vdsoOutline === host.platform.vdsoOutline);
-        await correctRememberedFiles(description.rememberedFiles, restored);
-        await attached;
-        const differences = applySettings(settings, runtime.cgroup.processes());
-        if (differences.length > 0)
-          host.logger.warn(
-            { migration: migrationId, differences },
-            "could not restore some settings of the processes",
-          );
-        await restoreSockets(inputs, init);
-        progress.stepDone("apply the settings of processes and sockets");
-        await Promise.all([synced, runtime.disk.enforce(diskQuotaOf(record.spec.limits))]);
-        progress.stepDone("wait for the files to reach the disk");
-        pagerDied?.throwIfAborted();
-        pagerDied?.removeEventListener("abort", abort);
-        const restoreMs = performance.now() - receivedAt;
-        progress.figures({ restoreMs });
-        progress.enter(MigrationPhase.RESTORED);
-        await inputs.switched();
-        switchedAt = performance.now();
-        progress.stepDone("wait for the switch in the log", switchedAt);
-        // From here on CRIU completes the restore even if this process dies.
-        inputs.setStatus({ kind: "restoring", migrationId, stage: "ran", init });
-      },
-      // The network must not be connected earlier. If the container were resumed on its source host, the
-      // sockets there would never get what these ones had acknowledged.
-      onResumes: () => {
-        heldPackets = plug.plugIn(hold);
-      },
-    }).catch((error: unknown) => {
-      pagerDied?.throwIfAborted();
-      throw error;
-    });
-    if (init === undefined)
-      throw new GodwitError("internal", "CRIU never said that it had restored the container");
-    const runningAt = performance.now();
-    progress.stepDone("CRIU resumes", runningAt);
-    progress.figures({ resumeMs: runningAt - switchedAt, blackoutMs: runningAt - receivedAt });
-    took?.(runningAt - receivedAt);
-    host.logger.info({ migration: migrationId, heldPackets }, "the container is running here");
-    await host.runc.adoptInit(runtime.id, init.pid, init.startTicks, runtime.paths.rootfs);
-    await runtime.applyLimits(record.spec);
-    return init;
+    throw error;
   }
-
-  async [Symbol.asyncDispose](): Promise<void> {
-    if (this.#closed) return;
-    this.#closed = true;
-    await this.#session[Symbol.asyncDispose]();
-    this.#pipes[Symbol.dispose]();
-  }
-}
-
-function handOverSegments(
-  imagesDir: string,
-  { segments: sent }: CheckpointDescription,
-  { segments }: RestoreOptions,
-): number[] {
-  if (sent === undefined) return [];
-  if (segments === undefined)
-    throw new GodwitError("refused", "its shared memory was lost here when the restore was interrupted");
-  return segments.handOver(imagesDir, sent.inodes);
-}
-
-/** Restores the settings of sockets that CRIU leaves out. */
-async function restoreSockets(
-  { host, migrationId, runtime }: TargetInputs,
-  init: InitProcess,
-): Promise<void> {
-  if (host.socketsProgram === undefined) return;
-  const refused = await restoreSocketSettings(host.socketsProgram, runtime.paths.images, {
-    initPid: init.pid,
-    pids: () => runtime.cgroup.processes(),
-  });
-  if (refused.length > 0)
-    host.logger.warn(
-      { migration: migrationId, count: refused.length, refused: refused.slice(0, 8) },
-      "could not restore some settings of the sockets",
-    );
+  return await dump.adopt();
 }
 
 /**

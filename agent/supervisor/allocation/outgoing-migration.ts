@@ -120,7 +120,7 @@ export class OutgoingMigration implements Disposable {
 
   #sample({ peerNode }: MigrationOrder): SubjectSampler {
     const { host, record, runtime } = this.#container;
-    return new SubjectSampler(runtime, host.writeTracking, host.volumes.bytesToMove(record?.spec, peerNode));
+    return new SubjectSampler({ host, runtime, spec: record?.spec, to: peerNode });
   }
 
   /**

@@ -774,6 +774,7 @@ export interface PeerProbe {
   /** TCP sockets */
   connections: number;
   descriptors: number;
+  volumes: number;
 }
 
 export interface PeerProbeReply {
@@ -5303,7 +5304,15 @@ export const ForecastReply: MessageFns<ForecastReply> = {
 };
 
 function createBasePeerProbe(): PeerProbe {
-  return { filler: Buffer.alloc(0), processes: 0, memoryBytes: 0, threads: 0, connections: 0, descriptors: 0 };
+  return {
+    filler: Buffer.alloc(0),
+    processes: 0,
+    memoryBytes: 0,
+    threads: 0,
+    connections: 0,
+    descriptors: 0,
+    volumes: 0,
+  };
 }
 
 export const PeerProbe: MessageFns<PeerProbe> = {
@@ -5325,6 +5334,9 @@ export const PeerProbe: MessageFns<PeerProbe> = {
     }
     if (message.descriptors !== 0) {
       writer.uint32(336).uint32(message.descriptors);
+    }
+    if (message.volumes !== 0) {
+      writer.uint32(5280).uint32(message.volumes);
     }
     return writer;
   },
@@ -5390,6 +5402,14 @@ export const PeerProbe: MessageFns<PeerProbe> = {
             message.descriptors = reader.uint32();
             continue;
           }
+          case 660: {
+            if (tag !== 5280) {
+              break;
+            }
+
+            message.volumes = reader.uint32();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -5414,6 +5434,7 @@ export const PeerProbe: MessageFns<PeerProbe> = {
       threads: isSet(object.threads) ? globalThis.Number(object.threads) : 0,
       connections: isSet(object.connections) ? globalThis.Number(object.connections) : 0,
       descriptors: isSet(object.descriptors) ? globalThis.Number(object.descriptors) : 0,
+      volumes: isSet(object.volumes) ? globalThis.Number(object.volumes) : 0,
     };
   },
 
@@ -5437,6 +5458,9 @@ export const PeerProbe: MessageFns<PeerProbe> = {
     if (message.descriptors !== 0) {
       obj.descriptors = Math.round(message.descriptors);
     }
+    if (message.volumes !== 0) {
+      obj.volumes = Math.round(message.volumes);
+    }
     return obj;
   },
 
@@ -5451,6 +5475,7 @@ export const PeerProbe: MessageFns<PeerProbe> = {
     message.threads = object.threads ?? 0;
     message.connections = object.connections ?? 0;
     message.descriptors = object.descriptors ?? 0;
+    message.volumes = object.volumes ?? 0;
     return message;
   },
 };

@@ -1,0 +1,51 @@
+/** Turns the moments at which CRIU waits into calls, so that what happens between them can be written in its order. */
+
+import { GodwitError } from "../../proto/contract/error.ts";
+
+export class Paused<Moment extends string> implements AsyncDisposable {
+  readonly #ended: Promise<void>;
+  #reached = Promise.withResolvers<Moment>();
+  /** Present while CRIU waits. */
+  #answer: PromiseWithResolvers<void> | undefined;
+  #isGivenUp = false;
+
+  /** @param run a dump or a restore, which awaits `pause` at each of its moments */
+  constructor(run: (pause: (moment: Moment) => Promise<void>) => Promise<void>) {
+    this.#ended = run((moment) => {
+      if (this.#isGivenUp) return Promise.reject(givenUp());
+      this.#answer = Promise.withResolvers();
+      this.#reached.resolve(moment);
+      return this.#answer.promise;
+    });
+    this.#ended.catch(() => undefined); // `until` or `end` reports it
+  }
+
+  /** Lets CRIU go on, and resolves when it waits again. Rejects if it fails. */
+  async until(moment: Moment): Promise<void> {
+    this.#goOn();
+    if ((await Promise.race([this.#reached.promise, this.#ended])) !== moment)
+      throw new GodwitError("internal", `CRIU never said that it had ${moment}`);
+  }
+
+  /** Lets CRIU go on to its end. */
+  async end(): Promise<void> {
+    this.#goOn();
+    await this.#ended;
+  }
+
+  #goOn(): void {
+    if (this.#answer === undefined) return;
+    this.#reached = Promise.withResolvers();
+    this.#answer.resolve();
+    this.#answer = undefined;
+  }
+
+  /** A CRIU that has not ended is told to undo its work. Resolves when it has. */
+  async [Symbol.asyncDispose](): Promise<void> {
+    this.#isGivenUp = true;
+    this.#answer?.reject(givenUp());
+    await this.#ended.catch(() => undefined);
+  }
+}
+
+const givenUp = (): GodwitError => new GodwitError("cancelled", "CRIU's work was given up");

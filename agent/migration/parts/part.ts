@@ -1,0 +1,40 @@
+/** The contract of a part: one kind of a container's state, as the source of a move or a checkpoint copies it. */
+
+import type { CheckpointDescription } from "../../../proto/gen/godwit/v1/stream.ts";
+import type { AgentContext } from "../../agent-context.ts";
+import type { Amounts } from "../../model/forecast.ts";
+import type { ContainerSpec } from "../../../proto/gen/godwit/v1/spec.ts";
+import type { ContainerRuntime } from "../../runtime/container/runtime.ts";
+import type { MemorySample } from "../forecast/memory-sample.ts";
+import type { Copy } from "../source/copy-job.ts";
+import type { Freeze } from "../source/freeze.ts";
+
+export interface PartKind<P extends Part = Part> {
+  /** Measures what there is to copy, and leaves the container undisturbed. The forecast adds up what all parts say. */
+  estimate(subject: Subject): Amounts | Promise<Amounts>;
+  open(copy: Copy): P | Promise<P>;
+}
+
+export interface Part {
+  /** Sends what the other end lacks, while the container runs. */
+  copy?(): Promise<unknown>;
+  /** Does whatever can be done before the freeze, which follows soon. */
+  settle?(): Promise<void>;
+  /** Sends the rest while the container is frozen. All parts do so beside CRIU and each other. */
+  finish(freeze: Freeze): Promise<Described>;
+  /** Ends what `open` has begun, whether or not the copy has succeeded. */
+  undo?(): Promise<void> | void;
+}
+
+/** A part's fields of the description that ends the stream. */
+export type Described = Partial<CheckpointDescription>;
+
+/** A running container whose move is to be forecast. */
+export interface Subject {
+  readonly host: Pick<AgentContext, "volumes" | "writeTracking">;
+  readonly runtime: ContainerRuntime;
+  readonly spec: ContainerSpec | undefined;
+  readonly to: string;
+  readonly sample: MemorySample;
+  readonly signal: AbortSignal;
+}

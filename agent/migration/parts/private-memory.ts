@@ -1,0 +1,85 @@
+/** The memory that processes have for themselves. */
+
+import { MigrationMode } from "../../../proto/gen/godwit/v1/spec.ts";
+import { pageServerHeader } from "../../criu/page-server.ts";
+import { WriteTracker } from "../../memory/tracking/write-tracker.ts";
+import type { Amounts } from "../../model/forecast.ts";
+import { PAGE_BYTES } from "../../model/page-size.ts";
+import { shutdownSocket } from "../../native/sockets.ts";
+import { takeOffer } from "../offer.ts";
+import { MemoryRounds } from "../pages/memory-rounds.ts";
+import { PostcopyRound } from "../pages/postcopy-round.ts";
+import type { RoundFigures } from "../pages/round-figures.ts";
+import { baseOf, type Copy } from "../source/copy-job.ts";
+import type { Freeze } from "../source/freeze.ts";
+import type { Described, Part, Subject } from "./part.ts";
+
+export class PrivateMemory implements Part {
+  readonly rounds: MemoryRounds;
+  /** The size of the target's list of cached pages. */
+  readonly offerBytes: number;
+  /** The figures of the round in the freeze. */
+  last: RoundFigures | undefined;
+  readonly #copy: Copy;
+  readonly #postcopy: PostcopyRound | undefined;
+
+  private constructor(copy: Copy, rounds: MemoryRounds, offerBytes: number) {
+    this.#copy = copy;
+    this.rounds = rounds;
+    this.offerBytes = offerBytes;
+    const isPostcopy = copy.order.mode === MigrationMode.POSTCOPY;
+    this.#postcopy = isPostcopy ? new PostcopyRound(copy.sender, copy.runtime.paths.images) : undefined;
+  }
+
+  static estimate({ host, sample }: Subject): Amounts {
+    const memoryPages = sample.memoryPages - sample.sharedPages;
+    return {
+      memoryPages,
+      comparedBytes: host.writeTracking.kind === "compare" ? memoryPages * PAGE_BYTES : 0,
+    };
+  }
+
+  static async open(copy: Copy): Promise<PrivateMemory> {
+    const { afterwards, host, order, purpose, sender, signal } = copy;
+    const tracker = afterwards.use(new WriteTracker(host.writeTracking, host.logger));
+    const isOffered = sender.offersPages && order.mode !== MigrationMode.POSTCOPY;
+    const offer = isOffered ? await takeOffer(host, order, signal) : undefined;
+    const recording = purpose.kind === "move" ? purpose.recording : undefined;
+    const rounds = new MemoryRounds({
+      sender,
+      tracker,
+      cached: offer?.index,
+      recording,
+      base: baseOf(copy)?.ledger,
+    });
+    return new PrivateMemory(copy, rounds, offer?.bytes ?? 0);
+  }
+
+  copy(): Promise<RoundFigures> {
+    return this.rounds.copyRunning(this.#copy.runtime.cgroup.processes(), this.#copy.signal);
+  }
+
+  async settle(): Promise<void> {
+    const { purpose } = this.#copy;
+    if (purpose.kind === "move") await purpose.recording?.close();
+  }
+
+  async finish(freeze: Freeze): Promise<Described> {
+    const { host, runtime, signal, waitingDump } = this.#copy;
+    const { hasParent, pageSocket: descriptor } = waitingDump;
+    const { inTurn, isSentAhead, pids, seized } = freeze;
+    const header = pageServerHeader(host.criuVersion);
+    const dump = { descriptor, header, hasParent, inTurn, isSentAhead, pids, seized, signal };
+    try {
+      this.last = await (this.#postcopy?.serve(dump) ?? this.rounds.copyFrozen(dump));
+    } catch (error) {
+      // CRIU would otherwise go on writing to a socket that nobody reads.
+      shutdownSocket(descriptor);
+      throw error;
+    }
+    return {
+      memoryBytes: this.last.pages * PAGE_BYTES,
+      ownMemoryBytes: runtime.cgroup.ownMemoryBytes() ?? 0,
+    };
+  }
+}

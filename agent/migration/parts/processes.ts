@@ -1,0 +1,94 @@
+/** Processes, threads and their open files. CRIU dumps them; this part adds what it leaves out. */
+
+import type { RememberedFile } from "../../../proto/gen/godwit/v1/stream.ts";
+import { noteWatchedFiles } from "../../criu/dump-files/watched-files.ts";
+import { keepSettings } from "../../criu/settings/read-settings.ts";
+import { watchesOf } from "../../criu/watches.ts";
+import type { Amounts } from "../../model/forecast.ts";
+import { isGuest } from "../../model/guest.ts";
+import { bootIdOf } from "../../runtime/container/boot-id.ts";
+import { saveCgroups } from "../../runtime/guest/cgroups.ts";
+import { contentsOf } from "../forecast/contents.ts";
+import { findRememberedFiles, programsWithSqlite, type SqliteUsers } from "../inodes/remembered-files.ts";
+import type { Copy } from "../source/copy-job.ts";
+import { providedIn } from "../source/dump-options.ts";
+import { endExecSessions } from "../source/exec-sessions.ts";
+import type { Freeze } from "../source/freeze.ts";
+import type { Described, Part, Subject } from "./part.ts";
+
+export class Processes implements Part {
+  readonly #copy: Copy;
+  #barredSessions: Disposable | undefined;
+  #withSqlite: SqliteUsers = { programs: new Set(), isComplete: false };
+
+  private constructor(copy: Copy) {
+    this.#copy = copy;
+  }
+
+  static estimate({ runtime, sample }: Subject): Amounts {
+    const { descriptors, threads } = contentsOf(runtime.cgroup.processes(), runtime.watchedPaths.count);
+    return { processes: sample.processes, threads, descriptors };
+  }
+
+  static open(copy: Copy): Processes {
+    return new Processes(copy);
+  }
+
+  async settle(): Promise<void> {
+    this.#barredSessions = await endExecSessions(this.#copy);
+  }
+
+  /** Call this right before the freeze, because programs may open files at any time. */
+  async lookAhead(): Promise<void> {
+    const { record, running, runtime } = this.#copy;
+    this.#withSqlite = await programsWithSqlite(this.#curable(), record.spec.volumes);
+    const { files } = await runtime.watchedPaths.find(
+      running.init.pid,
+      watchesOf(runtime.cgroup.processes()),
+    );
+    noteWatchedFiles(runtime.paths.images, files);
+  }
+
+  async finish({ atRest, begun, dumped, pids, seized }: Freeze): Promise<Described> {
+    const { host, record, running, runtime } = this.#copy;
+    const { spec } = record;
+    const [rememberedFiles] = await Promise.all([
+      seized.then(() => this.#findRemembered()),
+      begun.then(() => keepSettings(runtime.paths.images, pids, atRest.exitCodes, spec.limits?.cpuset)),
+    ]);
+    await dumped;
+    if (isGuest(spec)) saveCgroups(runtime.cgroup.v2Folder, runtime.paths.images);
+    return {
+      containerId: runtime.id,
+      criuVersion: host.criuVersion,
+      platform: host.platform,
+      bootId: bootIdOf(runtime.paths),
+      externalMounts: providedIn(runtime, spec, running.init.pid),
+      watchedFiles: runtime.watchedPaths.count,
+      restarts: record.restarts,
+      rememberedFiles,
+    };
+  }
+
+  /** Returns the processes whose memory may be corrected. */
+  #curable(): readonly number[] {
+    const { record, runtime } = this.#copy;
+    return record.spec.noCures ? [] : runtime.cgroup.processes();
+  }
+
+  async #findRemembered(): Promise<RememberedFile[]> {
+    const { host, order, record } = this.#copy;
+    const { files, isComplete } = await findRememberedFiles(
+      this.#curable(),
+      this.#withSqlite,
+      record.spec.volumes,
+    );
+    if (!isComplete)
+      host.logger.warn({ migration: order.id }, "too many open files; some processes keep old inode numbers");
+    return files;
+  }
+
+  undo(): void {
+    this.#barredSessions?.[Symbol.dispose]();
+  }
+}

@@ -1,0 +1,78 @@
+/**
+ * A container's sockets and its link to the network. CRIU dumps the sockets; this part adds the settings that it leaves out,
+ * and the packets that arrive meanwhile. After a checkpoint the container runs on here and gets those itself.
+ */
+
+import { RecordKind } from "../../../proto/gen/godwit/v1/stream.ts";
+import { SocketSettings } from "../../criu/settings/socket-settings.ts";
+import type { Amounts } from "../../model/forecast.ts";
+import { noteCutOff } from "../../runtime/network/cut-off.ts";
+import { saveFlows } from "../../runtime/network/moving-flows.ts";
+import type { NetworkPlug } from "../../runtime/network/plug.ts";
+import type { Stragglers } from "../../runtime/network/stragglers.ts";
+import { connectionsOf } from "../forecast/contents.ts";
+import type { Copy } from "../source/copy-job.ts";
+import { settleConnections } from "../source/freeze-processes.ts";
+import type { Freeze } from "../source/freeze.ts";
+import type { Described, Part, Subject } from "./part.ts";
+
+export class Sockets implements Part {
+  readonly plug: NetworkPlug;
+  readonly stragglers: Stragglers;
+  readonly #copy: Copy;
+  readonly #settings: SocketSettings | undefined;
+  /** Once it is set, only a thaw lets the container have its network again. */
+  #isHeld = false;
+
+  private constructor(copy: Copy, plug: NetworkPlug, stragglers: Stragglers) {
+    const { host, running, runtime } = copy;
+    this.#copy = copy;
+    this.plug = plug;
+    this.stragglers = stragglers;
+    const processes = { initPid: running.init.pid, pids: () => runtime.cgroup.processes() };
+    if (host.socketsProgram !== undefined)
+      this.#settings = SocketSettings.begin(host.socketsProgram, runtime.paths.images, processes);
+  }
+
+  static estimate({ runtime }: Subject): Amounts {
+    return { connections: connectionsOf(runtime.cgroup.processes()) };
+  }
+
+  static async open(copy: Copy): Promise<Sockets> {
+    const plug = await copy.runtime.plug(copy.record);
+    return new Sockets(copy, plug, await plug.openStragglers(copy.purpose.kind === "checkpoint"));
+  }
+
+  async settle(): Promise<void> {
+    await this.#settings?.ready();
+  }
+
+  /** New connections wait from now on, and then reach the target. */
+  async hold(): Promise<void> {
+    this.#isHeld = true;
+    await settleConnections(this.plug, this.#copy.running.init.pid, this.#copy.signal);
+  }
+
+  async finish(freeze: Freeze): Promise<Described> {
+    const { purpose, record, runtime } = this.#copy;
+    // CRIU changes some settings of sockets while it reads them.
+    if (this.#settings !== undefined) freeze.holdCriuFor(this.#settings.save());
+    if (purpose.kind === "checkpoint") return {};
+    noteCutOff(runtime.paths.images, freeze.atRest.cutOff);
+    await freeze.dumped;
+    if (record.spec.networking !== undefined)
+      saveFlows(runtime.paths.images, runtime.attachment.namespacePath);
+    return {};
+  }
+
+  /** Call this as late as possible. */
+  async sendPackets(): Promise<void> {
+    if (this.#copy.purpose.kind === "checkpoint") return;
+    for (const packet of this.stragglers.take()) await this.#copy.writer.write(RecordKind.PACKET, packet);
+  }
+
+  async undo(): Promise<void> {
+    if (!this.#isHeld) this.plug.dropStragglers();
+    await this.#settings?.[Symbol.asyncDispose]();
+  }
+}

@@ -1,0 +1,78 @@
+/** A container's volumes, which travel as differences between snapshots, and its shared storage, which stays where it is. */
+
+import { existsSync } from "node:fs";
+
+import { GodwitError } from "../../../proto/contract/error.ts";
+import { isVolume } from "../../../proto/contract/volumes.ts";
+import { noteOtherNames } from "../../criu/dump-files/other-names.ts";
+import type { Amounts } from "../../model/forecast.ts";
+import { OutgoingVolumes } from "../../volumes/moving-volumes.ts";
+import { findOtherNames } from "../../volumes/other-names.ts";
+import { lockOnStorage } from "../../volumes/shared-storage.ts";
+import type { Copy } from "../source/copy-job.ts";
+import type { Freeze } from "../source/freeze.ts";
+import type { Described, Part, Subject } from "./part.ts";
+
+export class Volumes implements Part {
+  readonly #copy: Copy;
+  readonly #volumes: OutgoingVolumes;
+  #hasBegun = false;
+
+  private constructor(copy: Copy, volumes: OutgoingVolumes) {
+    this.#copy = copy;
+    this.#volumes = volumes;
+  }
+
+  static estimate({ host, spec, to }: Subject): Amounts {
+    return {
+      volumes: spec?.volumes.filter(isVolume).length ?? 0,
+      filesystemBytes: host.volumes.bytesToMove(spec, to),
+    };
+  }
+
+  static async open(copy: Copy): Promise<Volumes> {
+    return new Volumes(copy, await OutgoingVolumes.open(copy, copy.sender, copy.signal));
+  }
+
+  /** Bytes sent so far, before compression. */
+  get bytes(): number {
+    return this.#volumes.bytes;
+  }
+
+  async copy(): Promise<void> {
+    await (this.#hasBegun ? this.#volumes.catchUp() : this.#volumes.sendAll());
+    this.#hasBegun = true;
+  }
+
+  settle(): Promise<void> {
+    return this.#volumes.pauseReplicas();
+  }
+
+  async finish(freeze: Freeze): Promise<Described> {
+    const { record, running, runtime, signal } = this.#copy;
+    const { volumes } = record.spec;
+    freeze.holdCriuFor(
+      freeze.begun
+        .then(() => findOtherNames(running.init.pid, freeze.pids, volumes))
+        .then((found) => noteOtherNames(runtime.paths.images, found)),
+    );
+    await freeze.begun;
+    const lock = await lockOnStorage(freeze.pids, volumes);
+    if (lock !== undefined) throw new GodwitError("refused", lock);
+    await this.#sendLast(freeze);
+    await freeze.dumped;
+    // CRIU may have given an open file a new name since, and notes that in this file.
+    if (this.bytes > 0 && existsSync(`${runtime.paths.images}/remap-fpath.img`)) await this.#sendLast(freeze);
+    await runtime.storage.flush(record.spec, signal);
+    return {};
+  }
+
+  async #sendLast({ inTurn }: Freeze): Promise<void> {
+    await using round = await this.#volumes.beginLast();
+    await inTurn(() => round.send());
+  }
+
+  undo(): void {
+    this.#volumes[Symbol.dispose]();
+  }
+}

@@ -1,0 +1,78 @@
+/** Tells the parts of a frozen container how far CRIU has come, and lets them write to the stream one at a time. */
+
+import { setImmediate } from "node:timers/promises";
+
+import { GodwitError } from "../../../proto/contract/error.ts";
+import type { ImageSender } from "../../stream/sender.ts";
+import type { AtRest } from "./freeze-processes.ts";
+
+/** Gives `work` the stream to itself. It must not wait for CRIU. */
+export type InTurn = <T>(work: () => Promise<T>) => Promise<T>;
+
+export class Freeze implements Disposable {
+  readonly pids: readonly number[];
+  readonly atRest: AtRest;
+  /** Tells whether CRIU may leave out the content of a segment of shared memory. */
+  sentAhead: (inode: number) => boolean = () => false;
+  readonly #sender: Pick<ImageSender, "flush">;
+  readonly #moments = { begun: moment(), seized: moment(), dumped: moment() };
+  readonly #holding: Promise<void>[] = [];
+  #turns: Promise<unknown> = Promise.resolve();
+
+  /** Resolves when CRIU is at work on the frozen container. */
+  readonly begun = this.#moments.begun.promise;
+  /**
+   * Resolves when CRIU has stopped all threads. Until then the kernel may still write to their memory and files: cgroup v1
+   * freezes a thread in the middle of some system calls, and these end when CRIU takes it over.
+   */
+  readonly seized = this.#moments.seized.promise;
+  /** Resolves when the dump is complete. The names that CRIU has given to deleted files are still there. */
+  readonly dumped = this.#moments.dumped.promise;
+
+  constructor(pids: readonly number[], atRest: AtRest, sender: Pick<ImageSender, "flush">) {
+    this.pids = pids;
+    this.atRest = atRest;
+    this.#sender = sender;
+  }
+
+  /** The other end gets the records at once, so that it works on them while CRIU dumps. */
+  readonly inTurn: InTurn = (work) => {
+    const done = this.#turns.then(async () => {
+      const result = await work();
+      await this.#sender.flush();
+      return result;
+    });
+    // A failure may have left half a record in the stream, so it fails all later turns.
+    this.#turns = done;
+    return done;
+  };
+
+  readonly isSentAhead = (inode: number): boolean => this.sentAhead(inode);
+
+  /** CRIU will not look at sockets and open files before this work is done. */
+  holdCriuFor(work: Promise<void>): void {
+    work.catch(() => undefined); // `held` reports it
+    this.#holding.push(work);
+  }
+
+  async held(): Promise<void> {
+    await Promise.all(this.#holding);
+  }
+
+  /** Wakes the parts a moment later, so that CRIU gets its answer first and then works on another core. */
+  announce(name: "begun" | "seized" | "dumped"): void {
+    void setImmediate().then(this.#moments[name].resolve);
+  }
+
+  /** Fails the parts that still wait. */
+  [Symbol.dispose](): void {
+    for (const { reject } of Object.values(this.#moments))
+      reject(new GodwitError("cancelled", "the dump has failed"));
+  }
+}
+
+function moment(): PromiseWithResolvers<void> {
+  const made = Promise.withResolvers<void>();
+  made.promise.catch(() => undefined); // there may be no part that waits for it
+  return made;
+}

@@ -1,0 +1,48 @@
+/**
+ * Names the steps of a move in their order. source/copy.ts and target/target.ts take them, `migrations --trace` shows those
+ * in the blackout, and the fault matrix kills the agent after each.
+ */
+
+export const SOURCE_STEPS = [
+  "prepare the copy",
+  "copy files and volumes",
+  "copy memory",
+  "catch up",
+  "wait for the turn to freeze",
+  "settle",
+  "let CRIU set itself up, and hold off new connections",
+  "freeze",
+  "begin the work beside the dump",
+  "CRIU seizes the processes",
+  "save the sockets' settings, and unplug",
+  "CRIU dumps",
+  "freeze again",
+  "finish private memory",
+  "finish shared memory",
+  "finish volumes",
+  "finish files",
+  "finish output",
+  "finish sockets",
+  "finish processes",
+  "correct and send the dump",
+  "read all memory and files for the verification",
+  "wait for the target to have everything",
+] as const;
+
+export const TARGET_STEPS = [
+  "prepare the place",
+  "receive",
+  "list the pages, record the arrival, and mount",
+  "check the dump",
+  "verify the files",
+  "restore translated connections, and wait for the pager",
+  "CRIU restores",
+  "put all memory in place for the verification",
+  "verify the memory",
+  "apply the settings of processes and sockets",
+  "wait for the files to reach the disk",
+  "wait for the switch in the log",
+  "CRIU resumes",
+] as const;
+
+export type Step = (typeof SOURCE_STEPS)[number] | (typeof TARGET_STEPS)[number];

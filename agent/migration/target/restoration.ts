@@ -1,0 +1,272 @@
+/** The steps in which a dump becomes a running container. target.ts has their order. */
+
+import { GodwitError } from "../../../proto/contract/error.ts";
+import { diskQuotaOf } from "../../../proto/contract/rates.ts";
+import { hasRootVolume } from "../../../proto/contract/volumes.ts";
+import { MigrationPhase } from "../../../proto/gen/godwit/v1/agent.ts";
+import { CheckpointDescription } from "../../../proto/gen/godwit/v1/stream.ts";
+import { EXTERNAL_NETNS, restore } from "../../criu/criu.ts";
+import { completeVdsos } from "../../criu/vdso.ts";
+import { writePlan } from "../../criu/restore-plan.ts";
+import { keepBootId } from "../../runtime/container/boot-id.ts";
+import { restoreCgroups } from "../../runtime/guest/cgroups.ts";
+import { checkInside } from "../../runtime/guest/namespaces.ts";
+import { fitMemoryMounts } from "../../runtime/container/memory-mounts.ts";
+import { reachablePath, shareDump } from "../../runtime/guest/staging.ts";
+import { isGuest } from "../../model/guest.ts";
+import { userOf } from "../../runtime/container/runtime.ts";
+import type { InitProcess } from "../../model/record.ts";
+import { restoreFlows } from "../../runtime/network/moving-flows.ts";
+import type { PacketHold } from "../../runtime/network/packet-hold.ts";
+import { applySettings, settingsIn } from "../../criu/settings/apply-settings.ts";
+import { exitCodesOf, personalitiesOf } from "../../criu/settings/settings.ts";
+import { restoreSocketSettings } from "../../criu/settings/socket-settings.ts";
+import { correctRememberedFiles } from "../inodes/remembered-files.ts";
+import { ArrivalCheck } from "./arrival-check.ts";
+import { refuseGrowthOverLimit } from "./memory-growth.ts";
+import { raiseOomScores } from "./oom-scores.ts";
+import { IncomingSegments } from "../segments/incoming-segments.ts";
+
+import { Paused } from "../../criu/paused.ts";
+import type { NetworkPlug } from "../../runtime/network/plug.ts";
+import type { RestorePlace } from "./restore-place.ts";
+import type { TargetInputs } from "./target.ts";
+
+export interface RestoreOptions {
+  /** Closes TCP connections instead of restoring them. */
+  readonly closesConnections?: boolean;
+  readonly receivedAt: number;
+  readonly lazy: boolean;
+  readonly check?: ArrivalCheck | undefined;
+  readonly segments?: IncomingSegments | undefined;
+  /** Whether the root file system has been mounted. */
+  readonly isMounted?: boolean;
+  /** Packets that were sent to the container while it was frozen. */
+  readonly hold?: PacketHold;
+  /** Resolves when the pager is ready. */
+  readonly filling?: Promise<void>;
+  /** Aborts when the pager has died. */
+  readonly pagerDied?: AbortSignal;
+  /** Resolves when the container's files are on the disk. The switch waits for that. */
+  readonly synced?: Promise<void>;
+  /** Called with the milliseconds from `receivedAt` until the container ran. */
+  readonly took?: (ms: number) => void;
+}
+
+export class Restoration implements AsyncDisposable {
+  readonly #inputs: TargetInputs;
+  readonly #place: RestorePlace;
+  readonly #description: CheckpointDescription;
+  readonly #options: RestoreOptions;
+  #criu: Paused<"restored"> | undefined;
+  #plug: NetworkPlug | undefined;
+  #settings: ReturnType<typeof settingsIn> = [];
+  #enterCgroups: ((pids: readonly number[]) => void) | undefined;
+  #init: InitProcess | undefined;
+  #attached: Promise<void> | undefined;
+  #heldPackets = 0;
+  #switchedAt = 0;
+  /** The restored processes. */
+  pids: readonly number[] = [];
+
+  constructor(
+    inputs: TargetInputs,
+    place: RestorePlace,
+    description: CheckpointDescription,
+    options: RestoreOptions,
+  ) {
+    this.#inputs = inputs;
+    this.#place = place;
+    this.#description = description;
+    this.#options = options;
+  }
+
+  get init(): InitProcess {
+    if (this.#init === undefined)
+      throw new GodwitError("internal", "CRIU never named the container's first process");
+    return this.#init;
+  }
+
+  async mount(): Promise<void> {
+    const { record, runtime, signal } = this.#inputs;
+    if (this.#options.isMounted !== true) await runtime.mountRootfs(record, signal);
+    if (hasRootVolume(record.spec) && !isGuest(record.spec))
+      this.#place.pipes.giveTo(userOf(record, runtime.paths.rootfs).uid);
+    await runtime.mountVolumes(record);
+    fitMemoryMounts(record.spec, runtime.paths);
+  }
+
+  async admit(): Promise<void> {
+    await this.#place.admission.admit(this.#description, EXTERNAL_NETNS);
+    keepBootId(this.#inputs.runtime.paths, this.#description.bootId);
+  }
+
+  async prepareSurroundings(): Promise<void> {
+    const { record, runtime } = this.#inputs;
+    if (isGuest(record.spec))
+      this.#enterCgroups = restoreCgroups(runtime.cgroup.v2Folder, runtime.paths.images);
+    this.#plug = await runtime.plug(record);
+    restoreFlows(runtime.paths.images, runtime.attachment.namespacePath);
+    await this.#options.filling;
+  }
+
+  /** Resolves when everything is restored and nothing runs yet. */
+  async restore(): Promise<void> {
+    const { record, runtime, signal } = this.#inputs;
+    const { closesConnections = false, hold, lazy, pagerDied } = this.#options;
+    const { partialStderr, partialStdout, stderrPipe, stdoutPipe } = this.#description;
+    const { admission, pipes, session } = this.#place;
+    this.#writePlan();
+    if (isGuest(record.spec)) shareDump(runtime.paths.images);
+    // Check this before CRIU may have to wait for a page that nobody sends any more.
+    signal.throwIfAborted();
+    signal.addEventListener("abort", this.#abort, { once: true });
+    // The tasks that CRIU builds would wait for ever for the pages of a dead pager.
+    pagerDied?.throwIfAborted();
+    pagerDied?.addEventListener("abort", this.#abort, { once: true });
+    this.#criu = new Paused((pause) =>
+      restore({
+        rootfs: reachablePath(record.spec, runtime.paths, runtime.paths.rootfs),
+        imagesDir: runtime.paths.images,
+        externalMounts: admission.provided,
+        inheritedPipes: [
+          { key: stdoutPipe, index: 1 },
+          { key: stderrPipe, index: 2 },
+        ].filter(({ key }) => key !== ""),
+        netnsIndex: 0,
+        closesConnections,
+        lazy,
+        session,
+        onInit: (pid) => {
+          if (isGuest(record.spec)) checkInside(runtime.paths.userNamespace, pid);
+          this.#init = runtime.initProcess(pid);
+          this.#attached = runtime.attachOutput(record, pipes, this.#init, {
+            o: partialStdout,
+            e: partialStderr,
+          });
+          this.#attached.catch(() => undefined); // awaited with the settings, unless CRIU fails first
+        },
+        onRestored: () => pause("restored"),
+        // The network must not be connected earlier. If the container were resumed on its source host, the
+        // sockets there would never get what these ones had acknowledged.
+        onResumes: () => {
+          this.#heldPackets = this.#plug?.plugIn(hold) ?? 0;
+        },
+      }),
+    );
+    await this.#criu.until("restored");
+    this.#takeOver();
+  }
+
+  /** CRIU has no way to abort a restore, but killing it also ends the processes that it has built. */
+  readonly #abort = (): void => void this.#place.session[Symbol.asyncDispose]();
+
+  #writePlan(): void {
+    const { host, runtime } = this.#inputs;
+    const { images } = runtime.paths;
+    const settings = (this.#settings = settingsIn(images));
+    const segments = handOverSegments(images, this.#description, this.#options);
+    if (host.criuCorrections !== undefined)
+      writePlan(images, personalitiesOf(settings), exitCodesOf(settings), this.#options.lazy, segments);
+  }
+
+  #takeOver(): void {
+    const { record, runtime } = this.#inputs;
+    const { placeholderPid } = this.#place;
+    process.kill(placeholderPid, "SIGKILL");
+    raiseOomScores(runtime.cgroup.processes());
+    this.pids = runtime.cgroup.processes().filter((pid) => pid !== placeholderPid);
+    // A checkpoint has no source on which the container could run on instead.
+    if (this.#options.closesConnections !== true)
+      refuseGrowthOverLimit(runtime.cgroup, this.pids, this.#description, record.spec.limits);
+    this.#enterCgroups?.(this.pids);
+  }
+
+  async applySettings(): Promise<void> {
+    const { host, migrationId, runtime } = this.#inputs;
+    const { platform, rememberedFiles } = this.#description;
+    completeVdsos(this.init.pid, this.pids, platform?.vdsoOutline === host.platform.vdsoOutline);
+    await correctRememberedFiles(rememberedFiles, this.pids);
+    await this.#attached;
+    const differences = applySettings(this.#settings, runtime.cgroup.processes());
+    if (differences.length > 0)
+      host.logger.warn(
+        { migration: migrationId, differences },
+        "could not restore some settings of the processes",
+      );
+    await restoreSockets(this.#inputs, this.init);
+  }
+
+  async awaitDisk(): Promise<void> {
+    const { record, runtime } = this.#inputs;
+    await Promise.all([this.#options.synced, runtime.disk.enforce(diskQuotaOf(record.spec.limits))]);
+  }
+
+  async awaitSwitch(): Promise<void> {
+    const { progress, switched } = this.#inputs;
+    const { pagerDied, receivedAt } = this.#options;
+    pagerDied?.throwIfAborted();
+    pagerDied?.removeEventListener("abort", this.#abort);
+    progress.figures({ restoreMs: performance.now() - receivedAt });
+    progress.enter(MigrationPhase.RESTORED);
+    await switched();
+    this.#switchedAt = performance.now();
+  }
+
+  async resume(): Promise<void> {
+    const { migrationId, setStatus } = this.#inputs;
+    // From here on CRIU completes the restore even if this process dies.
+    setStatus({ kind: "restoring", migrationId, stage: "ran", init: this.init });
+    await this.#criu?.end();
+  }
+
+  /** Reports the figures, and makes the running container one like any other. */
+  async adopt(): Promise<InitProcess> {
+    const { host, migrationId, progress, record, runtime } = this.#inputs;
+    const { receivedAt, took } = this.#options;
+    const runningAt = performance.now();
+    progress.figures({ resumeMs: runningAt - this.#switchedAt, blackoutMs: runningAt - receivedAt });
+    took?.(runningAt - receivedAt);
+    host.logger.info(
+      { migration: migrationId, heldPackets: this.#heldPackets },
+      "the container is running here",
+    );
+    await host.runc.adoptInit(runtime.id, this.init.pid, this.init.startTicks, runtime.paths.rootfs);
+    await runtime.applyLimits(record.spec);
+    return this.init;
+  }
+
+  /** If the container does not run yet, CRIU destroys what it has restored. */
+  async [Symbol.asyncDispose](): Promise<void> {
+    await this.#criu?.[Symbol.asyncDispose]();
+    this.#inputs.signal.removeEventListener("abort", this.#abort);
+  }
+}
+
+function handOverSegments(
+  imagesDir: string,
+  { segments: sent }: CheckpointDescription,
+  { segments }: RestoreOptions,
+): number[] {
+  if (sent === undefined) return [];
+  if (segments === undefined)
+    throw new GodwitError("refused", "its shared memory was lost here when the restore was interrupted");
+  return segments.handOver(imagesDir, sent.inodes);
+}
+
+/** Restores the settings of sockets that CRIU leaves out. */
+async function restoreSockets(
+  { host, migrationId, runtime }: TargetInputs,
+  init: InitProcess,
+): Promise<void> {
+  if (host.socketsProgram === undefined) return;
+  const refused = await restoreSocketSettings(host.socketsProgram, runtime.paths.images, {
+    initPid: init.pid,
+    pids: () => runtime.cgroup.processes(),
+  });
+  if (refused.length > 0)
+    host.logger.warn(
+      { migration: migrationId, count: refused.length, refused: refused.slice(0, 8) },
+      "could not restore some settings of the sockets",
+    );
+}
