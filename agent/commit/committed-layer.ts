@@ -1,5 +1,7 @@
 /** Makes a layer for an image of what a container has written. */
 
+import type { Logger } from "pino";
+
 import type { LayerAnswer } from "../../proto/gen/godwit/v1/commit.ts";
 import type { Errand } from "../model/errand.ts";
 import { rootIdOf } from "../model/guest.ts";
@@ -24,14 +26,14 @@ export type LayerPieces = AsyncGenerator<Pick<LayerAnswer, "blackoutMs" | "data"
  * @param folder holds the snapshot meanwhile
  */
 export async function* committedLayer(
-  { record, run, upper }: Committable,
+  { logger, record, run, upper }: Committable & { readonly logger: Logger },
   folder: string,
   signal: AbortSignal,
   whileFrozen = (): Promise<void> => Promise.resolve(),
 ): LayerPieces {
   try {
     const blackoutMs = await run(async (context) => {
-      await snapshotErrand(upper, folder)(context);
+      await snapshotErrand(upper, folder, logger)(context);
       await whileFrozen();
     }, signal);
     removeUnchangedEtc(folder, record);

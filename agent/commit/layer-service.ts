@@ -46,7 +46,7 @@ export function serveLayers(
       // With a snapshot, a layer that is in a volume is saved as that volume, and the image gets an empty one.
       await using lent = snapshot === "" ? await lendLayer(host, container.record.spec) : undefined;
       const { upper } = lent ?? container;
-      yield* committedLayer({ ...container, upper }, `${folder}/${session}`, signal, whileFrozen);
+      yield* committedLayer({ ...container, upper, logger }, `${folder}/${session}`, signal, whileFrozen);
     }, warn),
   );
   const serve = async (message: Msg): Promise<void> => {

@@ -2,12 +2,14 @@
 
 import { mkdirSync } from "node:fs";
 
+import type { Logger } from "pino";
+
 import { TreeCopy, type TreeSink } from "../migration/files/tree-copy.ts";
 import type { Errand } from "../model/errand.ts";
 import { whileRoom } from "../native/disk-room.ts";
 import { applyDeletions, applyLayer } from "../runtime/layer/apply.ts";
 import { decodePaths } from "../runtime/layer/paths.ts";
-import { findSharedWritableFiles } from "../runtime/layer/mappings.ts";
+import { findWriters } from "../runtime/layer/writers.ts";
 
 const NO_ROOM = "its host has no room for a copy of its files; free some, or move it first";
 
@@ -16,7 +18,7 @@ const NO_ROOM = "its host has no room for a copy of its files; free some, or mov
  * frozen only while the changes since a first pass are copied.
  */
 export const snapshotErrand =
-  (upper: string, folder: string): Errand =>
+  (upper: string, folder: string, logger: Logger): Errand =>
   async ({ freeze, processes, signal }) => {
     mkdirSync(folder, { recursive: true });
     const sink: TreeSink = {
@@ -24,8 +26,8 @@ export const snapshotErrand =
       writePieces: async (_kind, tar) =>
         (await applyLayer(folder, whileRoom(tar, folder, NO_ROOM), { signal })).bytes,
     };
-    const copy = new TreeCopy({ name: "", folder: upper, place: "" }, sink);
-    await copy.sendAll(processes, signal);
+    using copy = new TreeCopy({ name: "", folder: upper, place: "" }, sink, { logger });
+    await copy.sendAll(await findWriters(processes()), signal);
     await freeze();
-    await copy.sendChange(await findSharedWritableFiles(processes()), signal);
+    await copy.sendChange(await findWriters(processes()), signal);
   };

@@ -35,3 +35,5 @@ export const TCP_ACK = 0x10;
 
 /** With this flag, open(2) only names a file, and does not call its file system or driver. */
 export const O_PATH = 0o10_000_000;
+/** With the path of a folder, this opens a new file without a name. */
+export const O_TMPFILE = 0o20_200_000;

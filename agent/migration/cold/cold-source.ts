@@ -12,6 +12,7 @@ import { RecordWriter } from "../files/record-writer.ts";
 import type { OutgoingMove } from "../source/copy-job.ts";
 import { messageForPeer } from "../reason.ts";
 import { STREAM_IDLE_MS, streamEnds } from "../stream-ends.ts";
+import { findWriters } from "../../runtime/layer/writers.ts";
 import { TreeCopy } from "../files/tree-copy.ts";
 import { OutgoingVolumes } from "../../volumes/moving-volumes.ts";
 
@@ -49,7 +50,9 @@ export async function copyStopped(inputs: Omit<OutgoingMove, "sampler">): Promis
   );
   try {
     const writer = new RecordWriter(sender);
-    const files = new TreeCopy({ name: "", folder: runtime.paths.upper, place: "" }, writer);
+    const files = undo.use(
+      new TreeCopy({ name: "", folder: runtime.paths.upper, place: "" }, writer, { logger: host.logger }),
+    );
     const volumes = undo.use(await OutgoingVolumes.open(inputs, sender, signal));
     let layerBytes = 0;
     const tell = (): void => {
@@ -59,7 +62,7 @@ export async function copyStopped(inputs: Omit<OutgoingMove, "sampler">): Promis
     // The leader calls a move off that shows no progress, and a large volume takes long.
     undo.use(setInterval(tell, TELL_EVERY_MS));
     await volumes.sendAll();
-    layerBytes = await files.sendAll(() => runtime.cgroup.processes(), signal);
+    layerBytes = await files.sendAll(await findWriters(runtime.cgroup.processes()), signal);
     const { endOffset: logSent } = await sendLog(writer, runtime.paths.log, 0);
     await volumes.catchUp();
     await sender.drain();
@@ -85,7 +88,7 @@ export async function copyStopped(inputs: Omit<OutgoingMove, "sampler">): Promis
     if (running !== undefined) progress.figures({ freezeMs: stoppedAt - haltedAt });
     sender.hurry();
     await undo.use(await volumes.beginLast()).send();
-    layerBytes += await files.sendChange([], signal);
+    layerBytes += await files.sendChange(await findWriters([]), signal);
     const log = await sendLog(writer, runtime.paths.log, logSent);
     const description = CheckpointDescription.fromPartial({
       containerId: runtime.id,

@@ -4,17 +4,17 @@
 
 import { existsSync } from "node:fs";
 
+import type { Logger } from "pino";
+
 import type { ContainerRecord } from "../../model/record.ts";
 import type { ContainerRuntime } from "../../runtime/container/runtime.ts";
-import { findSharedWritableFiles } from "../../runtime/layer/mappings.ts";
+import { findWriters, type Writers } from "../../runtime/layer/writers.ts";
 import type { Copied } from "./copied.ts";
 import { HeldRecords } from "./held-records.ts";
 import type { RecordWriter } from "./record-writer.ts";
 import { TreeCopy, type TreeState } from "./tree-copy.ts";
 import { treesOf } from "./trees.ts";
 
-/** Changes of a shorter time than this are left for the freeze. */
-const WORTH_A_PASS_MS = 1_000;
 const MOST_PASSES = 4;
 /** A pass that has sent less than this is the last: the next would find next to nothing. */
 const LITTLE_BYTES = 1024 * 1024;
@@ -27,28 +27,31 @@ export class FilesCopy implements Disposable {
   readonly #trees: readonly TreeCopy[];
   readonly #records: HeldRecords;
   #last: Promise<void> | undefined;
-  #firstPassAt = 0;
 
-  /**
-   * @param base what the other end has already
-   * @param isBuiltUpon whether a later copy will build upon this one, and so need `states`
-   */
+  /** @param base what the other end has already */
   constructor(
-    { record, runtime }: { readonly record: ContainerRecord; readonly runtime: ContainerRuntime },
+    {
+      host,
+      record,
+      runtime,
+    }: {
+      readonly host: { readonly logger: Logger };
+      readonly record: ContainerRecord;
+      readonly runtime: ContainerRuntime;
+    },
     writer: RecordWriter,
     base: Pick<Copied, "trees"> | undefined,
-    isBuiltUpon: boolean,
   ) {
     this.#runtime = runtime;
     this.#records = new HeldRecords(writer);
     this.#trees = treesOf(record.spec, runtime.paths).map(
-      (tree) => new TreeCopy(tree, this.#records, base?.trees.get(tree.name), isBuiltUpon),
+      (tree) => new TreeCopy(tree, this.#records, { base: base?.trees.get(tree.name), logger: host.logger }),
     );
   }
 
   async sendAll(signal: AbortSignal): Promise<void> {
-    this.#firstPassAt = performance.now();
-    for (const tree of this.#trees) this.bytes += await tree.sendAll(() => this.#pids(), signal);
+    const writers = await this.#writers();
+    for (const tree of this.#trees) this.bytes += await tree.sendAll(writers, signal);
   }
 
   /**
@@ -56,19 +59,17 @@ export class FilesCopy implements Disposable {
    * its memory can take minutes, and all that would otherwise be sent during the freeze.
    *
    * @param arrived resolves when the other end has stored what was sent
-   * @returns whether it has made a pass
    */
-  async catchUp(arrived: () => Promise<void>, signal: AbortSignal): Promise<boolean> {
-    if (performance.now() - this.#firstPassAt < WORTH_A_PASS_MS) return false;
+  async catchUp(arrived: () => Promise<void>, signal: AbortSignal): Promise<void> {
     for (let pass = 0, before = Infinity; pass < MOST_PASSES; pass += 1) {
       let bytes = 0;
-      for (const tree of this.#trees) bytes += await tree.catchUp(() => this.#pids(), signal);
+      const writers = await this.#writers();
+      for (const tree of this.#trees) bytes += await tree.catchUp(writers, signal);
       this.bytes += bytes;
       await arrived();
       if (bytes < LITTLE_BYTES || bytes > before / 2) break;
       before = bytes;
     }
-    return true;
   }
 
   /**
@@ -88,15 +89,16 @@ export class FilesCopy implements Disposable {
   /** Sends the files that have changed when CRIU has ended. After `beginLast`, only CRIU changes any. */
   async sendChange(signal: AbortSignal): Promise<void> {
     await this.#records.release();
+    if (this.#last === undefined) return await this.#sendFrozen(signal);
     await this.#last;
     // CRIU notes in this file that it has given an open file a new name.
-    if (this.#last === undefined || existsSync(`${this.#runtime.paths.images}/remap-fpath.img`))
-      await this.#sendFrozen(signal);
+    const hasLinked = existsSync(`${this.#runtime.paths.images}/remap-fpath.img`);
+    for (const tree of this.#trees) this.bytes += await tree.sendRest(hasLinked, signal);
   }
 
   async #sendFrozen(signal: AbortSignal): Promise<void> {
-    const mapped = await findSharedWritableFiles(this.#pids());
-    for (const tree of this.#trees) this.bytes += await tree.sendChange(mapped, signal);
+    const writers = await this.#writers();
+    for (const tree of this.#trees) this.bytes += await tree.sendChange(writers, signal);
   }
 
   /** Returns the trees' states at the other end once everything has been sent, by the name of the tree. */
@@ -110,10 +112,10 @@ export class FilesCopy implements Disposable {
   }
 
   [Symbol.dispose](): void {
-    this.#records[Symbol.dispose]();
+    for (const part of [this.#records, ...this.#trees]) part[Symbol.dispose]();
   }
 
-  #pids(): number[] {
-    return [...this.#runtime.cgroup.processes()];
+  #writers(): Promise<Writers> {
+    return findWriters(this.#runtime.cgroup.processes());
   }
 }

@@ -24,6 +24,7 @@ import { applyDeletions, applyLayer } from "../../runtime/layer/apply.ts";
 import { decodePaths } from "../../runtime/layer/paths.ts";
 import { scanLayer } from "../../runtime/layer/scan.ts";
 import { portrait, temporaryFolder } from "../../runtime/layer/testing/tree.ts";
+import type { Writers } from "../../runtime/layer/writers.ts";
 import { readRecords } from "../../stream/records.ts";
 import { senderInto } from "../../stream/testing/kept-sender.ts";
 import { RecordWriter } from "./record-writer.ts";
@@ -31,7 +32,8 @@ import { collect, joinedBodies } from "./record-bodies.ts";
 import { TreeCopy, type TreeState } from "./tree-copy.ts";
 
 const signal = new AbortController().signal;
-const nobody = (): number[] => [];
+const nobody = (): Writers => ({ lookedAtMs: Date.now(), files: [], isComplete: true });
+const logger = { info: () => undefined };
 
 interface Copy {
   readonly pieces: Uint8Array[];
@@ -48,10 +50,10 @@ async function copy(
 ): Promise<Copy> {
   const pieces: Uint8Array[] = [];
   const writer = new RecordWriter(senderInto(pieces));
-  const tree = new TreeCopy({ name: "", folder, place: "" }, writer, base, true);
-  await tree.sendAll(nobody, signal);
+  using tree = new TreeCopy({ name: "", folder, place: "" }, writer, { base, logger });
+  await tree.sendAll(nobody(), signal);
   await meanwhile(tree);
-  const frozenBytes = await tree.sendChange([], signal);
+  const frozenBytes = await tree.sendChange(nobody(), signal);
   await writer.end();
   return {
     frozenBytes,
@@ -164,7 +166,7 @@ test("what a pass has caught up with is not sent during the freeze, and later ch
     writeFileSync(at("new"), randomBytes(4 * MIB));
     writeFileSync(at("passing"), "comes and goes");
     rmSync(at("early"));
-    expect(await tree.catchUp(nobody, signal)).toBeGreaterThan(12 * MIB);
+    expect(await tree.catchUp(nobody(), signal)).toBeGreaterThan(12 * MIB);
     appendFileSync(at("log"), "the last line");
     writeFileSync(at("early"), "is back");
     rmSync(at("passing"));

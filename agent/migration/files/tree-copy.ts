@@ -3,14 +3,23 @@
  * earlier copy. While the container is frozen, it sends what has changed in the meantime.
  */
 
+import { statSync } from "node:fs";
+
+import type { Logger } from "pino";
+
 import { RecordKind } from "../../../proto/gen/godwit/v1/stream.ts";
 import { compareLayers, withOtherNames } from "../../runtime/layer/compare.ts";
 import { SentBlocks } from "../../runtime/layer/file-blocks.ts";
-import { findFilesBeingWritten, findSharedWritableFiles } from "../../runtime/layer/mappings.ts";
+import { type Changes, Journal } from "../../runtime/layer/journal.ts";
 import { packLayer } from "../../runtime/layer/pack.ts";
 import { encodePaths } from "../../runtime/layer/paths.ts";
+import { type Rescanned, rescanLayer } from "../../runtime/layer/rescan.ts";
 import { scanLayer } from "../../runtime/layer/scan.ts";
-import type { EntryStamp } from "../../runtime/layer/stamp.ts";
+import { SentEntries } from "../../runtime/layer/sent-entries.ts";
+import type { EntryStamp, LayerManifest } from "../../runtime/layer/stamp.ts";
+import type { Writers } from "../../runtime/layer/writers.ts";
+import { WrittenBlocks } from "../../runtime/layer/written-blocks.ts";
+import { OpenInTree } from "./open-in-tree.ts";
 import type { RecordWriter } from "./record-writer.ts";
 
 /** A tree of files that moves with a container: its writable layer, or one of its file systems in memory. */
@@ -27,37 +36,54 @@ export interface Tree {
 
 /** The entries and blocks that a copy of a tree has sent. */
 export interface TreeState {
-  readonly sent: ReadonlyMap<string, EntryStamp>;
+  readonly sent: LayerManifest;
   readonly blocks: SentBlocks;
-  /** Files that could change without their times then. */
-  readonly mapped: ReadonlySet<string>;
+  /** The files that were open then, some of which could change without their times. */
+  readonly open: OpenInTree | undefined;
 }
 
 /** Takes the paths that were deleted with `write`, and tars with `writePieces`. */
 export type TreeSink = Pick<RecordWriter, "write" | "writePieces">;
 
-export class TreeCopy {
+export interface TreeCopyOptions {
+  /** What the other end has of the tree already. */
+  readonly base?: TreeState | undefined;
+  /** Is told when changes are found in a slower way. */
+  readonly logger: Pick<Logger, "info">;
+}
+
+interface Pass {
+  readonly isRunning: boolean;
+  /** Undefined if the container has been frozen since the pass before. */
+  readonly writers: Writers | undefined;
+  readonly signal: AbortSignal;
+}
+
+/** Each pass takes the container's `Writers`, which must have been found just before it. */
+export class TreeCopy implements Disposable {
   readonly #tree: Tree;
   readonly #writer: TreeSink;
-  readonly #sent: Map<string, EntryStamp>;
+  readonly #sent: SentEntries;
   readonly #blocks: SentBlocks;
-  /** Files that could change without their times when a pass began. */
-  readonly #mapped = new Set<string>();
-  #lookedAtMs: number | undefined;
-  readonly #base: TreeState | undefined;
-  readonly #isBuiltUpon: boolean;
+  readonly #written: WrittenBlocks | undefined;
+  readonly #logger: TreeCopyOptions["logger"];
+  readonly #hasBase: boolean;
+  #journal: Journal | undefined;
+  /** The files that were open when the last pass began. */
+  #open: OpenInTree | undefined;
 
-  /**
-   * @param base what the other end has of the tree already
-   * @param isBuiltUpon whether a later copy will build upon this one, and so need `state`
-   */
-  constructor(tree: Tree, writer: TreeSink, base?: TreeState, isBuiltUpon = false) {
+  constructor(tree: Tree, writer: TreeSink, { base, logger }: TreeCopyOptions) {
     this.#tree = tree;
     this.#writer = writer;
-    this.#base = base;
-    this.#sent = new Map(base?.sent);
+    this.#logger = logger;
+    this.#hasBase = base !== undefined;
+    this.#sent = new SentEntries(base?.sent);
     this.#blocks = base?.blocks.fork() ?? new SentBlocks();
-    this.#isBuiltUpon = isBuiltUpon;
+    this.#open = base?.open;
+    if (tree.isInMemory !== true)
+      this.#written = new WrittenBlocks(tree.folder, (reason) =>
+        this.#log("large files that change are hashed whole", reason),
+      );
   }
 
   get name(): string {
@@ -66,92 +92,139 @@ export class TreeCopy {
 
   /** Returns the tree's state at the other end once everything has been sent. */
   get state(): TreeState {
-    return { sent: this.#sent, blocks: this.#blocks, mapped: this.#mapped };
+    return { sent: this.#sent, blocks: this.#blocks, open: this.#open };
   }
 
   /** Total length of the files in the tree. */
   get sizeBytes(): number {
-    return this.#sent
-      .values()
-      .reduce((sum, { kind, sizeBytes }) => sum + (kind === "file" ? sizeBytes : 0), 0);
+    return this.#sent.sizeBytes;
   }
 
-  /** Sends the files while the container runs. Returns the number of bytes sent. */
-  async sendAll(pids: () => Iterable<number>, signal: AbortSignal): Promise<number> {
-    if (this.#base !== undefined) return await this.catchUp(pids, signal);
-    await this.#noteMapped(pids());
-    const { folder, name } = this.#tree;
-    const pack = packLayer(folder, "all", {
-      signal,
-      tolerateVanished: true,
-      sent: this.#sent,
-      blocks: this.#blocks,
-      lookedAtMs: this.#lookedAtMs,
-    });
-    return await this.#writer.writePieces(RecordKind.LAYER, pack, name);
+  /** Sends the files while the container runs. Returns the number of bytes sent, as the other passes do. */
+  async sendAll(writers: Writers, signal: AbortSignal): Promise<number> {
+    try {
+      this.#journal = await Journal.start(this.#tree.folder, this.#tree.isInMemory !== true);
+    } catch (reason) {
+      this.#log("no journal of changed files; each pass and the freeze scan all files", reason);
+    }
+    const pass = { isRunning: true, writers, signal };
+    if (this.#hasBase) return await this.#sendChanged(pass, undefined);
+    this.#open = this.#openNow(writers);
+    return await this.#send("all", pass);
   }
 
-  /** Sends what has changed while the container runs. Returns the number of bytes sent. */
-  async catchUp(pids: () => Iterable<number>, signal: AbortSignal): Promise<number> {
-    await this.#noteMapped(pids());
-    return await this.#sendChanged(new Set([...(this.#base?.mapped ?? []), ...this.#mapped]), true, signal);
+  /** Sends what has changed while the container runs. */
+  async catchUp(writers: Writers, signal: AbortSignal): Promise<number> {
+    return await this.#sendChanged({ isRunning: true, writers, signal }, this.#changes());
+  }
+
+  /** Sends what has changed since the last pass, while the container is frozen. */
+  async sendChange(writers: Writers, signal: AbortSignal): Promise<number> {
+    return await this.#sendChanged({ isRunning: false, writers, signal }, this.#changes());
   }
 
   /**
-   * Sends what has changed since the last pass, while the container is frozen. Returns the number of bytes sent.
-   *
-   * Files that were mapped shared and writable are always sent again, because their time stamps cannot be
-   * trusted: when a page of such a mapping is dirty already, another write to it does not change the time
-   * stamp. This holds while the file is mapped, and also if it was mapped when it was first sent and no
-   * longer is.
-   *
-   * @param mapped the files that are mapped so now, from findSharedWritableFiles
+   * Sends what others have changed since `sendChange`, while the container is still frozen.
+   * @param isExpected whether it is worth a scan if there is no journal
    */
-  async sendChange(mapped: readonly string[], signal: AbortSignal): Promise<number> {
-    this.#lookedAtMs = undefined;
-    this.#note(mapped);
-    return await this.#sendChanged(this.#mapped, false, signal);
+  async sendRest(isExpected: boolean, signal: AbortSignal): Promise<number> {
+    const changes = this.#changes();
+    if (changes === undefined && !isExpected) return 0;
+    return await this.#sendChanged({ isRunning: false, writers: undefined, signal }, changes);
   }
 
-  async #sendChanged(mapped: ReadonlySet<string>, isRunning: boolean, signal: AbortSignal): Promise<number> {
-    const { folder, name } = this.#tree;
-    const after = await scanLayer(folder, signal, this.#sent);
-    const change = compareLayers(this.#sent, after);
-    const written =
-      this.#tree.isInMemory === true && !isRunning
-        ? [...after].flatMap(([path, { kind, sizeBytes }]) => (kind === "file" && sizeBytes > 0 ? path : []))
-        : [...mapped].filter((path) => after.has(path));
-    const changed = withOtherNames([...change.changed, ...written], after);
-    if (change.deleted.length > 0)
-      await this.#writer.write(RecordKind.LAYER_DELETIONS, encodePaths(change.deleted), name);
-    // Forget deleted files: a file that later gets the same name is another one, even if it has the same
-    // inode.
-    for (const path of this.#sent.keys())
-      if (!after.has(path)) {
-        this.#sent.delete(path);
+  #changes(): Changes | undefined {
+    const changes = this.#journal?.take();
+    if (changes?.isComplete !== false) return changes;
+    this.#log("scanning all files", "the journal of changed files has overflowed");
+    return undefined;
+  }
+
+  async #sendChanged(pass: Pass, changes: Changes | undefined): Promise<number> {
+    const { before, after, compared } = await this.#scan(pass, changes);
+    const { changed, deleted } = compareLayers(before, after);
+    // The content of a folder goes now, because the entry that replaces it may vanish before it is sent.
+    const replaced = changed.filter(
+      (path) => before.get(path)?.kind === "directory" && after.get(path)?.kind !== "directory",
+    );
+    const gone = [...deleted, ...replaced];
+    if (gone.length > 0) await this.#writer.write(RecordKind.LAYER_DELETIONS, encodePaths(gone), this.name);
+    // Forget deleted files: a file that later gets the same name is another one, even if it has the same inode.
+    for (const path of gone.flatMap((top) => this.#sent.treeAt(top))) {
+      this.#sent.delete(path);
+      this.#blocks.delete(path);
+    }
+    const paths = withOtherNames([...changed, ...compared.filter((path) => after.has(path))], after);
+    if (paths.size === 0) return 0;
+    // Of several names of one file, the first is sent with the content, so it should be one that can be patched.
+    const { first = [], later = [] } = Object.groupBy(paths, (path) => {
+      const { inode, kind } = after.get(path) as EntryStamp;
+      return kind === "directory" || this.#sent.get(path)?.inode === inode ? "first" : "later";
+    });
+    return await this.#send([...first, ...later], pass);
+  }
+
+  /**
+   * Returns the part of the tree that may have changed, and the files in it that must be compared whatever their stamps
+   * say: those that were unsteady when they were last read, or are now.
+   */
+  async #scan(
+    { isRunning, signal, writers }: Pass,
+    changes: Changes | undefined,
+  ): Promise<Rescanned & { compared: string[] }> {
+    const { folder, isInMemory } = this.#tree;
+    const sent = this.#sent;
+    const [earlier, open] = writers === undefined ? [] : [this.#open, (this.#open = this.#openNow(writers))];
+    const compared = [earlier, open].flatMap((files) => files?.unsteadyIn(sent) ?? []);
+    const hidden = isRunning ? undefined : open?.hiddenIn(sent);
+    if (hidden !== undefined) this.#log("scanning all files", "a file is open whose name is not known");
+    else if (changes !== undefined) {
+      const suspects = open === undefined ? [] : [...sent.restless, ...open.allIn(sent), ...compared];
+      const { missed, ...part } = await rescanLayer(folder, sent, { changes, suspects }, signal);
+      for (const path of missed) {
+        sent.unsettle(path);
         this.#blocks.delete(path);
       }
-    if (changed.size === 0) return 0;
-    const pack = packLayer(folder, changed, {
+      if (isRunning || missed.size === 0) return { ...part, compared };
+      this.#log("scanning all files", "a file has gone without an entry in the journal");
+    }
+    const after = await scanLayer(folder, signal, sent);
+    const doubted =
+      isInMemory === true && open !== undefined
+        ? [...sent.keys()].filter((path) => sent.get(path)?.kind === "file")
+        : (hidden ?? []);
+    const touched = [...(changes?.inodes ?? [])].flatMap((inode) => sent.namesOf(inode));
+    return { before: sent, after, compared: [...compared, ...doubted, ...touched] };
+  }
+
+  async #send(paths: readonly string[] | "all", { isRunning, signal, writers }: Pass): Promise<number> {
+    const { folder, isInMemory, name } = this.#tree;
+    const isAlwaysCompared = isInMemory === true && this.#journal === undefined;
+    const pack = packLayer(folder, paths, {
       signal,
       tolerateVanished: isRunning,
       sent: this.#sent,
       blocks: this.#blocks,
-      lookedAtMs: this.#lookedAtMs,
-      isBuiltUpon: this.#isBuiltUpon,
+      written: this.#written,
+      isCompared: (path, { inode }) => isAlwaysCompared || this.#open?.isUnsteady(path, inode) === true,
+      lookedAtMs: writers?.lookedAtMs,
     });
     return await this.#writer.writePieces(RecordKind.LAYER, pack, name);
   }
 
-  async #noteMapped(given: Iterable<number>): Promise<void> {
-    const pids = [...given];
-    this.#lookedAtMs = Date.now();
-    this.#note(await findSharedWritableFiles(pids));
-    if (this.#tree.isInMemory !== true) this.#note(await findFilesBeingWritten(pids));
+  #openNow(writers: Writers): OpenInTree {
+    return new OpenInTree(this.#tree, statSync(this.#tree.folder).dev, writers);
   }
 
-  #note(mapped: readonly string[]): void {
-    const prefix = this.#tree.place === "" ? "" : `${this.#tree.place}/`;
-    for (const path of mapped) if (path.startsWith(prefix)) this.#mapped.add(path.slice(prefix.length));
+  #log(message: string, reason: unknown): void {
+    this.#logger.info(
+      { folder: this.#tree.folder, reason: reason instanceof Error ? reason.message : reason },
+      message,
+    );
+  }
+
+  [Symbol.dispose](): void {
+    this.#journal?.[Symbol.dispose]();
+    this.#written?.[Symbol.dispose]();
   }
 }

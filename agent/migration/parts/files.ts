@@ -14,9 +14,7 @@ export class Files implements Part {
 
   private constructor(copy: Copy) {
     this.#copy = copy;
-    this.trees = copy.afterwards.use(
-      new FilesCopy(copy, copy.writer, baseOf(copy), copy.purpose.kind === "checkpoint"),
-    );
+    this.trees = copy.afterwards.use(new FilesCopy(copy, copy.writer, baseOf(copy)));
   }
 
   static async estimate({ runtime, signal }: Subject): Promise<Amounts> {

@@ -1,10 +1,11 @@
 /** Reads large files of a layer and hashes their blocks. */
 
-import { read } from "node:fs";
+import { read, readSync } from "node:fs";
+import { availableParallelism } from "node:os";
 import { promisify } from "node:util";
 
 import { GodwitError } from "../../../proto/contract/error.ts";
-import { PageHasher } from "../../native/page-hash.ts";
+import { hashBlocksNow, hashFileBlocks } from "../../native/block-hash.ts";
 import {
   BLOCK_BYTES,
   blockLength,
@@ -17,6 +18,12 @@ import type { Segment } from "./sparse.ts";
 
 const readAsync = promisify(read);
 const WINDOW_BLOCKS = 16;
+/** A thread hashes this many blocks at a time. */
+const RUN_BLOCKS = 128;
+/** The other threads of libuv's pool must stay free for CRIU's answers and for the stream. */
+const THREADS = Math.min(4, availableParallelism());
+/** So few blocks are read on this thread: a trip to the pool would take longer. */
+const FEW_BLOCKS = 4;
 
 /** An open file of a layer. */
 export interface OpenFile {
@@ -27,28 +34,75 @@ export interface OpenFile {
   /** Whether the file may shrink while it is read, because its container runs. */
   readonly mayShrink: boolean;
   readonly signal: AbortSignal;
+  /** The reader sets this when a read was short. */
+  hasShrunk?: boolean;
 }
 
 /** Content of a window from the start of its first block. Holes are zeros. */
 interface ReadWindow extends BlockWindow {
   readonly bytes: Buffer;
-  readonly hasher: PageHasher;
 }
 
-class WindowBuffer {
-  readonly bytes = Buffer.allocUnsafeSlow(WINDOW_BLOCKS * BLOCK_BYTES);
-  readonly hasher = new PageHasher(this.bytes);
+const windowBuffer = (): Buffer => Buffer.allocUnsafeSlow(WINDOW_BLOCKS * BLOCK_BYTES);
+
+/** Consecutive blocks. `index` is the place of the first among all blocks that have data. */
+interface Run {
+  readonly index: number;
+  readonly block: number;
+  count: number;
 }
 
 /** Reads parts of files in blocks. The next window is read while the current one is processed. */
 export class BlockReader {
-  #buffers: readonly [WindowBuffer, WindowBuffer] | undefined;
+  #buffers: readonly [Buffer, Buffer] | undefined;
 
-  /** Returns the hashes of all blocks that the segments touch. */
-  async digests(file: OpenFile, segments: readonly Segment[]): Promise<FileBlocks> {
-    const blocks = new FileBlocks();
-    for await (const window of this.#windows(file, segments)) noteBlocks(file, window, blocks);
+  /**
+   * Returns the hashes of all blocks that the segments touch.
+   * @param unchanged has a 1 for each block whose hash in `before` still holds; these are not read
+   */
+  async digests(
+    file: OpenFile,
+    segments: readonly Segment[],
+    before: FileBlocks,
+    unchanged: Uint8Array = new Uint8Array(),
+  ): Promise<FileBlocks> {
+    const numbers = blocksOf(segments);
+    const blocks = new FileBlocks(numbers);
+    const unknown = blocks.takeFrom(before, unchanged);
+    const runs: Run[] = [];
+    for (const index of unknown) {
+      const [block, last] = [numbers[index] as number, runs.at(-1)];
+      if (last !== undefined && last.block + last.count === block && last.count < RUN_BLOCKS) last.count += 1;
+      else runs.push({ index, block, count: 1 });
+    }
+    const waiting = runs.values();
+    const work = async (): Promise<void> => {
+      for (const run of waiting)
+        blocks.setAt(run.index, await this.#hash(file, run, unknown.length <= FEW_BLOCKS));
+    };
+    // All reads must end before the caller closes the file.
+    for (const result of await Promise.allSettled(Array.from({ length: THREADS }, work)))
+      if (result.status === "rejected") throw result.reason;
     return blocks;
+  }
+
+  async #hash(file: OpenFile, { block, count }: Run, isHere: boolean): Promise<Uint32Array> {
+    file.signal.throwIfAborted();
+    const { descriptor } = file;
+    const position = block * BLOCK_BYTES;
+    const length = Math.min(count * BLOCK_BYTES, file.sizeBytes - position);
+    if (isHere) {
+      const [bytes] = this.#bothBuffers();
+      if (readSync(descriptor, bytes, 0, length, position) === length)
+        return hashBlocksNow(bytes.subarray(0, length), BLOCK_BYTES);
+    }
+    const { bytesRead, digests } = await hashFileBlocks({ descriptor, position, length }, BLOCK_BYTES);
+    if (bytesRead < length) noteShrinking(file);
+    return digests;
+  }
+
+  #bothBuffers(): readonly [Buffer, Buffer] {
+    return (this.#buffers ??= [windowBuffer(), windowBuffer()]);
   }
 
   /**
@@ -70,7 +124,7 @@ export class BlockReader {
   }
 
   async *#windows(file: OpenFile, segments: readonly Segment[]): AsyncGenerator<ReadWindow, void, undefined> {
-    let [filling, spare] = (this.#buffers ??= [new WindowBuffer(), new WindowBuffer()]);
+    let [filling, spare] = this.#bothBuffers();
     let coming: Promise<ReadWindow> | undefined;
     try {
       for (const window of windowsOf(segments, WINDOW_BLOCKS)) {
@@ -89,22 +143,19 @@ export class BlockReader {
   }
 }
 
-async function fill(file: OpenFile, window: BlockWindow, buffer: WindowBuffer): Promise<ReadWindow> {
+async function fill(file: OpenFile, window: BlockWindow, bytes: Buffer): Promise<ReadWindow> {
   const base = window.firstBlock * BLOCK_BYTES;
-  const { bytes, hasher } = buffer;
   let end = 0;
   for (const { offset, length } of window.parts) {
     bytes.fill(0, end, offset - base);
     end = offset - base + length;
     for (let at = offset - base; at < end;) {
-      const { bytesRead } = await readAsync(file.descriptor, bytes, at, end - at, base + at);
+      const bytesRead =
+        length <= BLOCK_BYTES
+          ? readSync(file.descriptor, bytes, at, end - at, base + at)
+          : (await readAsync(file.descriptor, bytes, at, end - at, base + at)).bytesRead;
       if (bytesRead === 0) {
-        if (!file.mayShrink) {
-          throw new GodwitError(
-            "internal",
-            `'${file.path}' shrank in the layer although its container is frozen`,
-          );
-        }
+        noteShrinking(file);
         bytes.fill(0, at, end);
         break;
       }
@@ -112,10 +163,21 @@ async function fill(file: OpenFile, window: BlockWindow, buffer: WindowBuffer): 
     }
   }
   bytes.fill(0, end, Math.ceil(end / BLOCK_BYTES) * BLOCK_BYTES);
-  return { ...window, bytes, hasher };
+  return { ...window, bytes };
 }
 
-function noteBlocks(file: OpenFile, { firstBlock, parts, hasher }: ReadWindow, blocks: FileBlocks): void {
-  for (const block of blocksOf(parts))
-    blocks.push(block, hasher.digest((block - firstBlock) * BLOCK_BYTES, blockLength(block, file.sizeBytes)));
+function noteShrinking(file: OpenFile): void {
+  if (!file.mayShrink)
+    throw new GodwitError("internal", `'${file.path}' shrank in the layer although its container is frozen`);
+  file.hasShrunk = true;
+}
+
+function noteBlocks(file: OpenFile, { bytes, firstBlock, parts }: ReadWindow, blocks: FileBlocks): void {
+  for (const block of blocksOf(parts)) {
+    const at = (block - firstBlock) * BLOCK_BYTES;
+    blocks.push(
+      block,
+      hashBlocksNow(bytes.subarray(at, at + blockLength(block, file.sizeBytes)), BLOCK_BYTES),
+    );
+  }
 }

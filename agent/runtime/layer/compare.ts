@@ -10,7 +10,8 @@ export interface LayerChange {
   readonly deleted: string[];
 }
 
-function same(before: EntryStamp, after: EntryStamp): boolean {
+/** Returns whether the stamps prove that an entry has not changed. */
+export function isSame(before: EntryStamp, after: EntryStamp): boolean {
   return (
     before.settled &&
     before.kind === after.kind &&
@@ -46,7 +47,7 @@ export function compareLayers(before: LayerManifest, after: LayerManifest): Laye
   const changed: string[] = [];
   for (const [path, stamp] of after) {
     const earlier = before.get(path);
-    if (earlier === undefined || !same(earlier, stamp)) changed.push(path);
+    if (earlier === undefined || !isSame(earlier, stamp)) changed.push(path);
   }
   const deleted: string[] = [];
   for (const path of before.keys()) {

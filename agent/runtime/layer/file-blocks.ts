@@ -1,13 +1,12 @@
 /** Remembers large files by the hashes of their blocks, so that only changed blocks are sent again. */
 
-import type { PageDigest } from "../../native/page-hash.ts";
+import { DIGEST_WORDS } from "../../native/block-hash.ts";
 import type { Segment } from "./sparse.ts";
 
 /** Size of the blocks in which large files are compared. */
 export const BLOCK_BYTES = 64 * 1024;
 /** Size from which a file counts as large. Smaller files are sent whole. */
 export const LARGE_FILE_BYTES = 1024 * 1024;
-const DIGEST_WORDS = 4;
 
 /** Consecutive blocks that are read at once, and the parts of them that have data. */
 export interface BlockWindow {
@@ -36,16 +35,19 @@ export function* windowsOf(segments: Iterable<Segment>, blocks: number): Generat
   if (parts.length > 0) yield { firstBlock, parts };
 }
 
-/** Yields the numbers of the blocks that the parts touch, in order and each once. Pure. */
-export function* blocksOf(parts: Iterable<Segment>): Generator<number> {
-  let last = -1;
+/** Returns the numbers of the blocks that the parts touch, in order and each once. Pure. */
+export function blocksOf(parts: Iterable<Segment>): number[] {
+  const blocks: number[] = [];
   for (const { offset, length } of parts) {
     const end = Math.ceil((offset + length) / BLOCK_BYTES);
-    for (let block = Math.max(last + 1, Math.floor(offset / BLOCK_BYTES)); block < end; block += 1) {
-      yield block;
-      last = block;
-    }
+    for (
+      let block = Math.max((blocks.at(-1) ?? -1) + 1, Math.floor(offset / BLOCK_BYTES));
+      block < end;
+      block += 1
+    )
+      blocks.push(block);
   }
+  return blocks;
 }
 
 /** Returns how many bytes of a block lie within the file. */
@@ -54,44 +56,52 @@ export const blockLength = (block: number, sizeBytes: number): number =>
 
 /** Hashes of the blocks of a file that have data. All other blocks are holes. Pure. */
 export class FileBlocks {
-  readonly #numbers: number[] = [];
-  #words = new Uint32Array(16 * DIGEST_WORDS);
+  readonly #numbers: number[];
+  #words: Uint32Array;
+
+  /** Makes room for the hashes of these blocks, which are in ascending order. A hash of zeros equals no content. */
+  constructor(numbers: number[] = []) {
+    this.#numbers = numbers;
+    this.#words = new Uint32Array(numbers.length * DIGEST_WORDS);
+  }
 
   get count(): number {
     return this.#numbers.length;
   }
 
+  /** Sets the hashes of consecutive blocks, from the block with this index among all that have data. */
+  setAt(index: number, digests: Uint32Array): void {
+    this.#words.set(digests, index * DIGEST_WORDS);
+  }
+
   /** Adds the hash of a block. Blocks must be added in ascending order. */
-  push(block: number, { a, b, c, d }: PageDigest): void {
+  push(block: number, digest: ArrayLike<number>): void {
     const at = this.#numbers.length * DIGEST_WORDS;
     if (at === this.#words.length) {
-      const larger = new Uint32Array(2 * at);
+      const larger = new Uint32Array(2 * at || DIGEST_WORDS);
       larger.set(this.#words);
       this.#words = larger;
     }
-    this.#words.set([a, b, c, d], at);
+    this.#words.set(digest, at);
     this.#numbers.push(block);
   }
 
-  /** Returns these hashes, replaced by those of `newer` where it has any. */
-  with(newer: FileBlocks): FileBlocks {
-    const merged = new FileBlocks();
-    let at = 0;
-    for (const [index, block] of this.#numbers.entries()) {
-      for (; (newer.#numbers[at] ?? Infinity) < block; at += 1) merged.#copy(newer, at);
-      if (newer.#numbers[at] === block) merged.#copy(newer, at++);
-      else merged.#copy(this, index);
+  /**
+   * Takes over the hashes that `other` has of its own blocks, or of those with a 1 in `chosen`. Returns the indexes of
+   * its remaining blocks.
+   */
+  takeFrom(other: FileBlocks, chosen?: Uint8Array): number[] {
+    const remaining: number[] = [];
+    for (let index = 0, from = 0; index < this.#numbers.length; index += 1) {
+      const block = this.#numbers[index] as number;
+      while ((other.#numbers[from] ?? Infinity) < block) from += 1;
+      if (other.#numbers[from] !== block || (chosen !== undefined && chosen[block] !== 1))
+        remaining.push(index);
+      else
+        for (let word = 0; word < DIGEST_WORDS; word += 1)
+          this.#words[index * DIGEST_WORDS + word] = other.#words[from * DIGEST_WORDS + word] as number;
     }
-    for (; at < newer.#numbers.length; at += 1) merged.#copy(newer, at);
-    return merged;
-  }
-
-  #copy(from: FileBlocks, index: number): void {
-    const [a = 0, b = 0, c = 0, d = 0] = from.#words.subarray(
-      index * DIGEST_WORDS,
-      (index + 1) * DIGEST_WORDS,
-    );
-    this.push(from.#numbers[index] as number, { a, b, c, d });
+    return remaining;
   }
 
   /** Returns what must be sent to bring a copy from this state of the file to the state `after`. */

@@ -17,9 +17,10 @@ import { GodwitError } from "../../../proto/contract/error.ts";
 import { nextData, splitDeviceNumber } from "../../native/files.ts";
 import { readAttributes } from "./attributes.ts";
 import { BlockReader, type OpenFile } from "./block-reader.ts";
+import { isSame } from "./compare.ts";
 import { type SentBlocks, FileBlocks, LARGE_FILE_BYTES } from "./file-blocks.ts";
 import { patchOf } from "./patch.ts";
-import { atPath, joinPath, splitPath } from "./paths.ts";
+import { atPath, joinPath, parentPath, ROOT_PATH, splitPath } from "./paths.ts";
 import {
   SPARSE_MAP,
   SPARSE_SIZE,
@@ -31,6 +32,7 @@ import { isAt, statEntry, walkLayer } from "./scan.ts";
 import { boundSegments, encodeSegments, type Segment } from "./sparse.ts";
 import { checkSize, stampOf, type EntryStamp } from "./stamp.ts";
 import { TAR_END, encodeTarHeader, paddingOf, type TarMember } from "./tar-header.ts";
+import type { WrittenBlocks } from "./written-blocks.ts";
 
 const readAsync = promisify(read);
 /** Size of the pieces that are yielded, whatever the files' sizes are. */
@@ -56,8 +58,10 @@ export interface PackOptions {
    * inode (`sent`), only blocks with other content are sent.
    */
   readonly blocks?: SentBlocks;
-  /** Set when a later copy will build upon this one. The files of a frozen container are then remembered as well. */
-  readonly isBuiltUpon?: boolean;
+  /** Chooses smaller files to be remembered too, because they will be compared whatever their stamps say. */
+  readonly isCompared?: (path: string, stamp: EntryStamp) => boolean;
+  /** Spares reading the blocks that have not changed. */
+  readonly written?: WrittenBlocks | undefined;
   /**
    * Wall clock at which the caller looked for files that change without their times. A file that has changed
    * since may have become one of them, so its stamp is not settled. Default: when the file is read.
@@ -81,14 +85,20 @@ export async function* packLayer(
   const reader = new BlockReader();
   for await (const path of paths === "all" ? everyPath(root, options.signal) : paths) {
     options.signal.throwIfAborted();
-    using source = openSource(root, path, links, options.lookedAtMs ?? Date.now());
+    using source = hasParent(path, options)
+      ? openSource(root, path, links, options.lookedAtMs ?? Date.now())
+      : undefined;
     if (source === undefined) {
+      // It may come back with the same stamp, after its copy was changed under another name.
+      const old = options.sent?.get(path);
+      if (old !== undefined) options.sent?.set(path, { ...old, settled: false });
+      options.blocks?.delete(path);
       if (options.tolerateVanished) continue;
       throw new GodwitError("internal", `'${path}' vanished from the layer although its container is frozen`);
     }
     const { descriptor, stamp } = source;
-    const isLarge = descriptor !== undefined && stamp.sizeBytes >= LARGE_FILE_BYTES;
-    if (isLarge && options.blocks !== undefined) {
+    const isLarge = stamp.sizeBytes >= LARGE_FILE_BYTES || options.isCompared?.(path, stamp) === true;
+    if (descriptor !== undefined && isLarge && options.blocks !== undefined) {
       const file = { descriptor, path, sizeBytes: stamp.sizeBytes, mayShrink: options.tolerateVanished };
       yield* packLarge({ ...file, signal: options.signal }, source, { ...options, blocks: options.blocks }, [
         reader,
@@ -110,37 +120,46 @@ export async function* packLayer(
   yield* pieces.end();
 }
 
+/** A folder of a running container may have been left out, or sent as something else, and be back now. */
+const hasParent = (path: string, { sent, tolerateVanished }: PackOptions): boolean =>
+  !tolerateVanished ||
+  sent === undefined ||
+  path === ROOT_PATH ||
+  sent.get(parentPath(path))?.kind === "directory";
+
 async function* everyPath(root: Buffer, signal: AbortSignal): AsyncGenerator<string, void, undefined> {
   for await (const { path } of walkLayer(root, signal)) yield path;
 }
 
-/** Sends a large file and remembers its blocks. If the file was sent before, only its changes are sent. */
+/** Sends a file and remembers its blocks. If the file was sent before, only its changes are sent. */
 async function* packLarge(
   file: OpenFile,
   { member, segments, stamp }: Source,
-  { sent, blocks: remembered, isBuiltUpon = false }: PackOptions & { readonly blocks: SentBlocks },
+  { sent, blocks: remembered, written }: PackOptions & { readonly blocks: SentBlocks },
   [reader, pieces]: [BlockReader, Pieces],
 ): AsyncGenerator<Uint8Array, void, undefined> {
-  const before = sent?.get(file.path)?.inode === stamp.inode ? remembered.get(file.path) : undefined;
-  const now = before === undefined ? undefined : await reader.digests(file, segments);
-  const patch = before === undefined || now === undefined ? undefined : patchOf(before, now, segments, stamp);
-  const body = patch?.segments ?? segments;
+  const old = sent?.get(file.path);
+  const before = old?.inode === stamp.inode ? remembered.get(file.path) : undefined;
+  const look = await written?.look({ ...file, inode: stamp.inode, segments }, before, file.mayShrink);
+  const now = before && (await reader.digests(file, segments, before, look?.unchanged));
+  const patch = before && now && patchOf(before, now, segments, stamp);
   const sentBlocks = new FileBlocks();
-  yield* pieces.add(
-    encodeTarHeader(
+  if (patch?.isEmpty !== true || old === undefined || !isSame(old, stamp)) {
+    const header =
       patch === undefined
         ? member
-        : { ...member, bodyBytes: patch.bodyBytes, pax: { ...member.pax, ...patch.pax } },
-    ),
-  );
-  for await (const content of reader.content(file, body, sentBlocks)) yield* pieces.add(content);
-  yield* pieces.add(ZEROS.subarray(0, paddingOf(patch?.bodyBytes ?? member.bodyBytes)));
-  // A frozen container waits for this, and its files are usually sent for the last time. So nothing is
-  // remembered, unless a later copy builds upon this one. A running container may have changed the file
-  // between the two reads, so remember the hashes of what was sent, not of what was read first.
-  if (!file.mayShrink && !isBuiltUpon) remembered.delete(file.path);
-  else
-    remembered.set(file.path, patch === undefined || now === undefined ? sentBlocks : now.with(sentBlocks));
+        : { ...member, bodyBytes: patch.bodyBytes, pax: { ...member.pax, ...patch.pax } };
+    yield* pieces.add(encodeTarHeader(header));
+    for await (const content of reader.content(file, patch?.segments ?? segments, sentBlocks))
+      yield* pieces.add(content);
+    yield* pieces.add(ZEROS.subarray(0, paddingOf(header.bodyBytes)));
+  }
+  // A running container may have changed the file between the two reads, so remember the hashes of what was
+  // sent, not of what was read first.
+  now?.takeFrom(sentBlocks);
+  remembered.set(file.path, now ?? sentBlocks);
+  // Blocks that could not be read are not in the page cache, so a direct write to them would cause no event.
+  if (file.hasShrunk !== true) look?.hashed(now ?? sentBlocks);
 }
 
 /** Remembers a further name of a file as having the same blocks, if these are known. */

@@ -203,10 +203,10 @@ test("a patch is applied only to an existing regular file below the root", async
 test("a file with more changes than fit a header is sent whole", () => {
   const before = new FileBlocks();
   const now = new FileBlocks();
-  const digest = { a: 1, b: 2, c: 3, d: 4 };
+  const digest = [1, 2, 3, 4];
   for (let block = 0; block < 80_000; block += 1) {
     before.push(block, digest);
-    now.push(block, block % 2 === 0 ? digest : { ...digest, d: 5 });
+    now.push(block, block % 2 === 0 ? digest : [1, 2, 3, 5]);
   }
   const sizeBytes = 80_000 * 64 * 1024;
   expect(patchOf(before, now, [{ offset: 0, length: sizeBytes }], { sizeBytes })).toBeUndefined();

@@ -10,6 +10,8 @@ export interface Patch {
   readonly segments: readonly Segment[];
   readonly bodyBytes: number;
   readonly pax: PaxRecords;
+  /** Whether all blocks are as they were. */
+  readonly isEmpty: boolean;
 }
 
 /**
@@ -35,6 +37,7 @@ export function patchOf(
   if (cleared === undefined || encodeRanges(segments) === undefined) return undefined;
   return {
     segments,
+    isEmpty: changed.length + emptied.length === 0,
     bodyBytes: segments.reduce((sum, { length }) => sum + length, 0),
     pax: { [PATCH]: cleared, [SPARSE_MAP]: encodeSegments(segments), [SPARSE_SIZE]: String(sizeBytes) },
   };

@@ -121,13 +121,15 @@ async function listLong(path: string): Promise<string[]> {
  * out. `heldBytes` is the size of a file's data without its holes.
  *
  * @param isSkipped leaves out an entry, and all below it; it gets the entry's open folder and its name too
+ * @param start the path at which to begin instead of the root; its parents must be folders
  */
 export async function* walkLayer(
   root: Buffer,
   signal: AbortSignal,
   isSkipped?: (path: string, folder: number, name: string) => boolean,
+  start = ROOT_PATH,
 ): AsyncGenerator<{ path: string; stamp: EntryStamp; heldBytes: number }, void, undefined> {
-  const pending = [ROOT_PATH];
+  const pending = [start];
   for (let path = pending.pop(), visited = 0; path !== undefined; path = pending.pop()) {
     if (++visited >= FILES_PER_TURN) {
       visited = 0;
@@ -166,8 +168,20 @@ export async function scanLayer(
   signal: AbortSignal,
   known?: LayerManifest,
 ): Promise<LayerManifest> {
-  signal.throwIfAborted();
   const manifest = new Map<string, EntryStamp>();
+  await scanInto(manifest, realpathSync(upperDir, "buffer"), ROOT_PATH, signal, known);
+  return manifest;
+}
+
+/** Adds the entry at `start`, and all below it, to a manifest. */
+export async function scanInto(
+  manifest: Map<string, EntryStamp>,
+  root: Buffer,
+  start: string,
+  signal: AbortSignal,
+  known?: LayerManifest,
+): Promise<void> {
+  signal.throwIfAborted();
   const note = (path: string, stamp: EntryStamp): void => checkSize(manifest.set(path, stamp).size);
   const confirm = (path: string, folder: number, name: string): boolean => {
     const stamp = known?.get(path);
@@ -177,7 +191,5 @@ export async function scanLayer(
     note(path, stamp);
     return true;
   };
-  for await (const { path, stamp } of walkLayer(realpathSync(upperDir, "buffer"), signal, confirm))
-    note(path, stamp);
-  return manifest;
+  for await (const { path, stamp } of walkLayer(root, signal, confirm, start)) note(path, stamp);
 }

@@ -30,8 +30,8 @@ export interface EntryStamp {
 /** Stamps by path (see paths.ts), parents before children. */
 export type LayerManifest = ReadonlyMap<string, EntryStamp>;
 
-/** Memory for each file. Copying a layer compares two manifests, in which a file takes 475 bytes (measured). */
-const BYTES_A_FILE = 500;
+/** Memory for each file. Copying a layer keeps an indexed manifest, and may compare it with another. */
+const BYTES_A_FILE = 600;
 /**
  * Largest number of files in a layer. Their manifests may take half of the agent's heap: if it were full, the
  * agent would end, and the moves of other containers with it.

@@ -1,0 +1,122 @@
+/** Finds the files that processes have open or mapped for writing. These can change without an event, and without new times. */
+
+import { constants, lstatSync, readlinkSync } from "node:fs";
+import { readFile } from "node:fs/promises";
+
+import { type CachedStatus, statOf } from "../../native/cached-status.ts";
+import { longTurns } from "../../native/fair-turns.ts";
+import { deviceNumber } from "../../native/files.ts";
+import { parseMountinfo } from "../../native/mountinfo.ts";
+import { listFolder, readText } from "../../native/proc.ts";
+
+/** A write sets the file's times when it begins. One that a slow disk has held up for longer than this is missed. */
+const LONGEST_WRITE_MS = 60_000;
+
+/** A regular file that has a name. CRIU dumps the others. */
+export interface WritableFile extends Pick<CachedStatus, "dev" | "ino" | "size" | "ctimeMs"> {
+  /** The name by which it was opened, in the process's mount namespace: relative, and a byte string. */
+  readonly path: string;
+  /** Its inode number may then be that of the image's file. */
+  readonly isInOverlay: boolean;
+  /**
+   * Its times prove nothing, even on a disk. It is mapped, and a write to a page that is dirty already does not change
+   * them; or a write may be under way, whose data can arrive after the file was read.
+   */
+  readonly isUnsteady: boolean;
+}
+
+export interface Writers {
+  /** Wall clock before the look. A file that has changed since may be missing. */
+  readonly lookedAtMs: number;
+  readonly files: readonly WritableFile[];
+  /** False if descriptors are on their way through a unix socket, where nothing shows their files. */
+  readonly isComplete: boolean;
+}
+
+/** Returns the shared mappings of files in the text of /proc/PID/maps, by their names in /proc/PID/map_files. Pure. */
+export const sharedMappings = (maps: string): string[] =>
+  [...maps.matchAll(/^0*(\w+)-0*(\w+) \S{3}s \S+ \S+ [1-9]\d* +\//gm)].map(
+    ([, start, end]) => `${start}-${end}`,
+  );
+
+export async function findWriters(given: Iterable<number>): Promise<Writers> {
+  const pids = [...given];
+  const lookedAtMs = Date.now();
+  const files = new Map<string, WritableFile>();
+  const turn = longTurns();
+  const overlays = new Set(
+    parseMountinfo(firstText(pids, "mountinfo")).flatMap(({ device, fileSystem }) => {
+      const [major = 0, minor = 0] = device.split(":").map(Number);
+      return fileSystem === "overlay" ? Number(deviceNumber(major, minor)) : [];
+    }),
+  );
+  const note = (link: string, status: CachedStatus | undefined, isMapped: boolean): void => {
+    if (status?.kind !== "file" || status.nlink === 0) return;
+    const { ctimeMs, dev, ino, size } = status;
+    // A mapping that cannot be written now can be made writable, if its file was opened so.
+    if (files.has(`${dev} ${ino}`) || !isOpenForWriting(link)) return;
+    const path = unlessGone(() => readlinkSync(link, "latin1").slice(1));
+    const isUnsteady = isMapped || lookedAtMs - ctimeMs < LONGEST_WRITE_MS;
+    if (path !== undefined)
+      files.set(`${dev} ${ino}`, {
+        ctimeMs,
+        dev,
+        ino,
+        size,
+        path,
+        isUnsteady,
+        isInOverlay: overlays.has(dev),
+      });
+  };
+
+  for (const pid of pids) {
+    const maps = (await readFile(`/proc/${pid}/maps`, "latin1").catch(ifGone)) ?? "";
+    for (const name of sharedMappings(maps)) {
+      await turn();
+      const link = `/proc/${pid}/map_files/${name}`;
+      note(link, statOf(link), true);
+    }
+  }
+  const unixSockets = new Set(
+    firstText(pids, "net/unix")
+      .matchAll(/^\S+: (?:\S+ +){5}(\d+)/gm)
+      .map(([, inode = ""]) => BigInt(inode)),
+  );
+  let isComplete = true;
+  for (const pid of pids)
+    for (const descriptor of listFolder(`/proc/${pid}/fd`)) {
+      await turn();
+      const link = `/proc/${pid}/fd/${descriptor}`;
+      const status = statOf(link);
+      note(link, status, false);
+      if (status?.kind === "other" && unixSockets.has(status.ino))
+        isComplete &&= !/^scm_fds: [1-9]/m.test(readText(`/proc/${pid}/fdinfo/${descriptor}`));
+    }
+  return { lookedAtMs, files: [...files.values()], isComplete };
+}
+
+/** Reads a file in /proc/PID that is the same for all of a container's processes, some of which may have ended. */
+const firstText = (pids: readonly number[], name: string): string =>
+  pids
+    .values()
+    .map((pid) => readText(`/proc/${pid}/${name}`))
+    .find((text) => text !== "") ?? "";
+
+/** The mode of a link in /proc shows how its file was opened. */
+const isOpenForWriting = (link: string): boolean =>
+  unlessGone(() => (lstatSync(link).mode & constants.S_IWUSR) !== 0) ?? false;
+
+function unlessGone<T>(look: () => T): T | undefined {
+  try {
+    return look();
+  } catch (error) {
+    return ifGone(error);
+  }
+}
+
+/** A process or a descriptor that has gone meanwhile has no file. Other errors are thrown again. */
+function ifGone(error: unknown): undefined {
+  const { code } = error as NodeJS.ErrnoException;
+  if (code !== "ENOENT" && code !== "ESRCH" && code !== "EACCES") throw error;
+  return undefined;
+}
