@@ -66,7 +66,7 @@ export class LocalVolume {
     this.#host = host;
     this.#isKnownCopy = order.role === VolumeRole.LEAVING;
     this.logger = host.logger.child({ volume: order.name });
-    this.#disk = new QuotaDisk(folder, this.logger, MOUNT_OPTIONS);
+    this.#disk = new QuotaDisk(folder, this.logger, { mountOptions: MOUNT_OPTIONS, keepsFreedRoom: true });
     this.files = new VolumeFiles(this.#disk.mountPoint, folder);
   }
 
@@ -243,6 +243,12 @@ export class LocalVolume {
     this.logger.info({ snapshot: state }, "the replica has become the volume");
   }
 
+  /** A copy that is only kept has no use for freed room. */
+  async #unmount(): Promise<void> {
+    await this.#disk.trimAll();
+    await unmountBelow(this.folder);
+  }
+
   /** Makes this copy a kept one, and begins an empty one. Call it in a change. */
   async beginAnew(): Promise<void> {
     this.transfers.end(`the replica of ${this.#order.name} begins anew`);
@@ -253,7 +259,7 @@ export class LocalVolume {
     using _transfers = await this.#excludeTransfers();
     using _mounts = await this.#mounts.take(NEVER);
     this.#readyFor = this.#mountedBytes = undefined;
-    await unmountBelow(this.folder);
+    await this.#unmount();
     const aside = `${this.folder}.replaced-${Date.now()}`;
     renameFolder(this.folder, aside);
     this.logger.warn({ folder: aside }, "the volume continues without its files here, which are kept");
@@ -321,6 +327,11 @@ export class LocalVolume {
     );
   }
 
+  /** Begins to give freed room back to the host, if that is due. No change waits for it. */
+  trim(): void {
+    if (this.#mountedBytes !== undefined) void this.#disk.trim();
+  }
+
   async enforce(): Promise<void> {
     if (!this.#isEnforced) await this.#disk.enforce(this.#order.sizeBytes);
     this.#isEnforced = true;
@@ -334,7 +345,7 @@ export class LocalVolume {
     const wasFilled = this.#readyFor !== undefined && sideOf(this.#readyFor) === VolumeRole.REPLICA;
     if (wasFilled && !this.files.hasLive && this.files.snapshots().length === 0)
       return await unmountAndRemove(this.folder);
-    await unmountBelow(this.folder);
+    await this.#unmount();
     if (this.#isKnownCopy && this.notes !== undefined) this.note({ isCopy: true, arrival: undefined });
   }
 

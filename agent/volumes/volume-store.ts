@@ -170,6 +170,7 @@ export class VolumeStore implements Disposable {
 
   #tidy(): void {
     for (const volume of this.all) {
+      volume.trim();
       if (this.#tidying.has(volume)) continue;
       this.#tidying.add(volume);
       void tidyVolume(volume, this.kept.keepMs)

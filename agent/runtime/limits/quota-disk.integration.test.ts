@@ -53,3 +53,42 @@ test("after the host's disk was full, a restart makes the files writable again",
   await disk.prepare(QUOTA, signal);
   expect(await sh("cd disk/mounted/upper; echo more >>file; sync file; cat file")).toBe("kept\nmore\n");
 });
+
+test("a disk that keeps freed room gives it back when the host is short of it, and when it shrinks", async () => {
+  const { data, sh } = await smallHost();
+  await sh("mount -o remount,size=800m .");
+  const options = { mountOptions: ["noatime", "nodev"] };
+  const diskOf = (keepsFreedRoom: boolean): QuotaDisk =>
+    new QuotaDisk(data, pino({ enabled: false }), { ...options, keepsFreedRoom });
+  const mounted = async (): Promise<string> => await sh("findmnt -no OPTIONS --mountpoint disk/mounted");
+  const fileMib = async (): Promise<number> => parseInt(await sh("du -m disk/image"));
+  const writeAndFree = (mib: number): Promise<string> =>
+    sh(`cd disk/mounted; head -c ${mib}M /dev/zero >freed; sync -f .; rm freed; sync -f .`);
+  await diskOf(false).prepare(10 * QUOTA, signal);
+  const before = await mounted();
+  const disk = diskOf(true);
+  await disk.prepare(10 * QUOTA, signal);
+  expect(before).toContain(",discard,");
+  expect(await mounted()).toBe(before.replace(",discard,", ","));
+
+  await writeAndFree(30);
+  await disk.trim();
+  expect(await fileMib()).toBeGreaterThanOrEqual(30);
+  await sh("mount -o remount,size=200m .");
+  await disk.trim();
+  expect(await fileMib()).toBeLessThan(4);
+
+  await sh("mount -o remount,size=800m .");
+  await writeAndFree(30);
+  await disk.trimAll();
+  expect(await fileMib()).toBeLessThan(4);
+
+  // The last file lies where the smaller file system ends.
+  await sh("cd disk/mounted; fallocate -l 400M first; head -c 20M /dev/zero >last; sync -f .; rm first");
+  await writeAndFree(30);
+  await disk.change(QUOTA);
+  await disk.trimAll();
+  expect(await fileMib()).toBeLessThan(30);
+  expect(await mounted()).not.toContain("discard");
+  expect(await sh("cat disk/mounted/upper/file")).toBe("kept\n");
+});

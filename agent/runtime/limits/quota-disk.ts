@@ -12,9 +12,11 @@ import { appendFile, rename, rm, truncate, writeFile } from "node:fs/promises";
 import type { Logger } from "pino";
 
 import { mustRun, runCommand } from "../../native/command.ts";
+import { roomIn } from "../../native/disk-room.ts";
 import { isReadOnly } from "../../native/read-only.ts";
 import { hasOwnFileSystem } from "../../native/mountinfo.ts";
 import { unmountAndRemove, unmountBelow } from "../../native/remove-tree.ts";
+import { FreedRoom, keptBytesFor, type Room } from "./freed-room.ts";
 
 const MIB = 2 ** 20;
 const LONG = { timeoutMs: 3_600_000 };
@@ -25,8 +27,9 @@ const SMALLEST_BYTES = 32 * MIB;
 const SMALLEST_RESIZE_BYTES = 256 * MIB;
 const LEAST_BALLAST_BYTES = 4 * MIB;
 const BALLAST_STEP = Buffer.alloc(MIB / 16);
-/** Databases overwrite in place, and freed blocks go back to the host. */
-const OPTIONS = "loop,nodatacow,discard=sync";
+/** Databases overwrite in place. */
+const OPTIONS = "loop,nodatacow";
+const Discard = { atOnce: "discard=sync", byTrim: "nodiscard" } as const;
 
 const ballastFor = (quotaBytes: number): number => 4 * MIB + quotaBytes / 200;
 const sizeFor = (quotaBytes: number): number =>
@@ -39,19 +42,27 @@ export const DISK_FOLDER = "disk";
 export const layerParentIn = (data: string): string =>
   existsSync(`${data}/${DISK_FOLDER}`) ? `${data}/${DISK_FOLDER}/mounted` : data;
 
+interface DiskOptions {
+  /** Further options of the mount. */
+  readonly mountOptions?: readonly string[];
+  /** Freed room goes back to the host only through `trim`, which makes fsync and snapshots faster; see freed-room.ts. */
+  readonly keepsFreedRoom?: boolean;
+}
+
 export class QuotaDisk {
   readonly #data: string;
   readonly #folder: string;
   readonly #mounted: string;
   readonly #logger: Logger;
   readonly #options: string;
+  readonly #keepsFreedRoom: boolean;
+  readonly #freed = new FreedRoom();
+  #trimming: Promise<void> | undefined;
 
-  /**
-   * @param data the data folder of the container or volume
-   * @param options further options of the mount
-   */
-  constructor(data: string, logger: Logger, options: readonly string[] = []) {
-    this.#options = [OPTIONS, ...options].join();
+  /** @param data the data folder of the container or volume */
+  constructor(data: string, logger: Logger, { keepsFreedRoom = false, mountOptions = [] }: DiskOptions = {}) {
+    this.#options = [OPTIONS, keepsFreedRoom ? Discard.byTrim : Discard.atOnce, ...mountOptions].join();
+    this.#keepsFreedRoom = keepsFreedRoom;
     this.#data = data;
     this.#folder = `${data}/${DISK_FOLDER}`;
     this.#mounted = `${this.#folder}/mounted`;
@@ -101,7 +112,10 @@ export class QuotaDisk {
       if (quotaBytes === 0) return;
       await this.#make(quotaBytes, signal);
     }
+    await this.#trimming;
     if (this.isReadOnly) await unmountBelow(this.#folder);
+    // An earlier version may have mounted it, or an agent that died while it shrank.
+    if (this.isMounted) await this.#discard(Discard.byTrim);
     await this.mount();
     for (const name of ["upper", "work"]) await unmountAndRemove(`${this.#data}/${name}`);
     await this.#resize(quotaBytes);
@@ -149,6 +163,40 @@ export class QuotaDisk {
     if (this.#ballastBytes === 0) return;
     await rm(`${this.#mounted}/ballast`);
     await this.#commit();
+  }
+
+  /** Gives freed room back to the host if there is more than the host can spare. Call it often. It never rejects. */
+  async trim(): Promise<void> {
+    await (this.#trimming ??= this.#trimBeyond(() => keptBytesFor(roomIn(this.#data).freeBytes)));
+  }
+
+  /** Gives all freed room back. Call it before an unmount, and `trim` no more. It never rejects. */
+  async trimAll(): Promise<void> {
+    while (this.#trimming !== undefined) await this.#trimming;
+    await (this.#trimming = this.#trimBeyond(() => 0));
+  }
+
+  #trimBeyond(keptBytes: () => number): Promise<void> {
+    const trim = async (): Promise<void> => {
+      if (!this.isMounted || this.isReadOnly || !this.#freed.exceeds(keptBytes(), this.#room)) return;
+      const { code, stderr } = await runCommand("fstrim", [this.#mounted], LONG);
+      this.#freed.trimmed(this.#room);
+      if (code !== 0) throw new Error(stderr);
+    };
+    return trim()
+      .catch((err: unknown) => this.#logger.warn({ err }, "could not give freed room back to the host"))
+      .finally(() => (this.#trimming = undefined));
+  }
+
+  get #room(): Room {
+    return { fileBytes: 512 * statSync(`${this.#folder}/image`).blocks, usedBytes: this.usedBytes() ?? 0 };
+  }
+
+  /** Changes how a file system that keeps freed room gives it back. Both ways are safe, so a failure is only logged. */
+  async #discard(how: (typeof Discard)[keyof typeof Discard]): Promise<void> {
+    if (!this.#keepsFreedRoom) return;
+    const { code, stderr } = await runCommand("mount", ["-o", `remount,${how}`, this.#mounted], LONG);
+    if (code !== 0) this.#logger.warn({ stderr }, `could not set the mount option ${how}`);
   }
 
   /** btrfs updates its count of free space only with a commit. */
@@ -201,7 +249,11 @@ export class QuotaDisk {
       return;
     }
     await this.dropBallast();
+    // No later trim reaches what then lies behind the file system.
+    await this.#discard(Discard.atOnce);
+    if (this.#keepsFreedRoom) await this.trimAll();
     const { code, stderr } = await runCommand("btrfs", resize, LONG);
+    await this.#discard(Discard.byTrim);
     if (code !== 0)
       this.#logger.warn({ stderr }, "could not shrink a file system; its ballast takes up the difference");
   }

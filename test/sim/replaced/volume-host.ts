@@ -107,6 +107,12 @@ export class QuotaDisk {
   async change(): Promise<void> {
     await moment();
   }
+  async trim(): Promise<void> {
+    await Promise.resolve();
+  }
+  async trimAll(): Promise<void> {
+    await moment();
+  }
   async enforce(): Promise<void> {
     await this.#setBallast(true);
   }
