@@ -9,6 +9,7 @@ import { VolumeRole } from "../../proto/gen/godwit/v1/volume.ts";
 import type { AgentContext } from "../agent-context.ts";
 import { isGuest } from "../model/guest.ts";
 import { mustRun } from "../native/command.ts";
+import { hasOwnFileSystem } from "../native/mountinfo.ts";
 import { unmountBelow } from "../native/remove-tree.ts";
 import { type ContainerPaths, volumeFolder } from "../runtime/container/paths.ts";
 import { reachablePath, stage } from "../runtime/guest/staging.ts";
@@ -23,12 +24,20 @@ interface Container {
   readonly paths: ContainerPaths;
 }
 
-/** Makes empty places, which are enough for the placeholder of a container that is still on its way. */
-export function prepareVolumeFolders({ paths, spec }: Container): void {
+/**
+ * Makes empty places, which are enough for the placeholder of a container that is still on its way. The volumes that
+ * move here are claimed already, because that waits for the disk, which must not happen while the container is frozen.
+ */
+export async function prepareVolumeFolders(host: AgentContext, { paths, spec }: Container): Promise<void> {
   for (const [index, wanted] of spec.volumes.entries()) {
     if (!isVolume(wanted)) continue;
-    mkdirSync(volumeFolder(paths, index), { recursive: true });
-    if (isGuest(spec)) stage(paths, volumeFolder(paths, index));
+    const target = volumeFolder(paths, index);
+    mkdirSync(target, { recursive: true });
+    if (isGuest(spec)) stage(paths, target);
+    const volume = host.volumes.all.find(
+      ({ order }) => order.name === wanted.name && order.role === VolumeRole.ARRIVING,
+    );
+    await volume?.change(() => volume.isInUse(target) || claim(volume, target));
   }
 }
 
@@ -47,7 +56,8 @@ export async function mountVolumes(host: AgentContext, container: Container): Pr
   for (const [index, wanted] of container.spec.volumes.entries()) {
     if (!isVolume(wanted) || isRootVolume(wanted)) continue;
     const target = volumeFolder(container.paths, index);
-    await unmountBelow(target);
+    // Reading the table of mounts would add to a move's blackout.
+    if (hasOwnFileSystem(target)) await unmountBelow(target);
     mkdirSync(target, { recursive: true });
     const volume = host.volumes.find(wanted, VolumeRole.HOME, VolumeRole.ARRIVING);
     await volume.change(async () => {

@@ -95,10 +95,11 @@ export class OutgoingVolumes implements Disposable {
     await this.#converge(this.#volumes);
   }
 
-  /** Call this right before the freeze, so that no mark for a replica is in its way. */
+  /** Call this right before the freeze, so that neither a mark for a replica nor the start of a process is in its way. */
   async pauseReplicas(): Promise<void> {
     for (const { link } of this.#volumes) link.isPaused = true;
     for (const volume of this.#volumes) await volume.change(() => undefined);
+    for (const { files } of this.#volumes) this.#transfers.use(files.prepareSend());
   }
 
   #isOnTarget({ order }: LocalVolume): boolean {

@@ -8,7 +8,7 @@
 import { closeSync, lstatSync, openSync } from "node:fs";
 import { release } from "node:os";
 
-import { type Output, outputOf } from "../../proto/contract/piped-command.ts";
+import { type Output, outputOf, type OutputRun } from "../../proto/contract/piped-command.ts";
 import { nextData } from "../native/files.ts";
 
 /** Sizes, commands and attributes of the stream (fs/btrfs/send.h). */
@@ -25,16 +25,20 @@ const LONGEST_GAP_BYTES = 2 ** 30;
 const [MAJOR = 0, MINOR = 0] = release().split(".").map(Number);
 export const SENDS_HOLES = MAJOR > 6 || (MAJOR === 6 && MINOR >= 17);
 
-/** @param parent without it, the snapshot is sent whole, and has no zeros for holes */
+/**
+ * @param parent without it, the snapshot is sent whole, and has no zeros for holes
+ * @param btrfs runs that program
+ */
 export function sendSnapshot(
   path: string,
   parent: string | undefined,
   signal: AbortSignal,
   kernelSendsHoles = SENDS_HOLES,
+  btrfs: OutputRun = (args) => outputOf("btrfs", args, signal),
 ): Output {
-  if (parent === undefined) return outputOf("btrfs", ["-q", "send", path], signal);
-  if (kernelSendsHoles) return outputOf("btrfs", ["-q", "send", "--proto", "2", "-p", parent, path], signal);
-  const output = outputOf("btrfs", ["-q", "send", "-p", parent, path], signal);
+  if (parent === undefined) return btrfs(["-q", "send", path], signal);
+  if (kernelSendsHoles) return btrfs(["-q", "send", "--proto", "2", "-p", parent, path], signal);
+  const output = btrfs(["-q", "send", "-p", parent, path], signal);
   return {
     [Symbol.asyncIterator]: () => withHoles(output, path),
     [Symbol.asyncDispose]: () => output[Symbol.asyncDispose](),

@@ -32,9 +32,17 @@ import {
 import { mustRun } from "../native/command.ts";
 import { isFull } from "../native/disk-room.ts";
 import { setModified, syncFileSystem } from "../native/files.ts";
-import { type Output, runWithInput } from "../../proto/contract/piped-command.ts";
+import {
+  type InputRun,
+  type Output,
+  type OutputRun,
+  runWithInput,
+  type Standby,
+  standbyForInput,
+  standbyForOutput,
+} from "../../proto/contract/piped-command.ts";
 import { unmountAndRemove } from "../native/remove-tree.ts";
-import { sendSnapshot } from "./send-stream.ts";
+import { sendSnapshot, SENDS_HOLES } from "./send-stream.ts";
 import { isSnapshotName, nextName, type SnapshotKind } from "./snapshot-names.ts";
 
 /** The top folder of every subvolume has this inode number. */
@@ -63,6 +71,8 @@ export class VolumeFiles {
   readonly #onHost: string;
   /** Paths of the snapshots that are deleted once the host has room. */
   readonly #postponed = new Set<string>();
+  #sender: Standby<OutputRun> | undefined;
+  #receiver: Standby<InputRun> | undefined;
 
   /** @param onHost a folder on the host's disk that holds the file system */
   constructor(top: string, onHost: string) {
@@ -202,11 +212,27 @@ export class VolumeFiles {
     return subvolumeAt(path).changedIn;
   }
 
+  /** Starts the process of the next `send` now, so that a freeze need not wait for that. */
+  prepareSend(): Disposable {
+    return (this.#sender = standbyForOutput("btrfs"));
+  }
+
+  /** Does the same for the next `receive`. */
+  prepareReceive(): Disposable {
+    return (this.#receiver = standbyForInput("btrfs", this.#receiveArgs));
+  }
+
+  get #receiveArgs(): string[] {
+    return ["-q", "receive", "--chroot", this.#snapshots];
+  }
+
   send(snapshot: string, parent: string | undefined, signal: AbortSignal): Output {
     return sendSnapshot(
       this.pathOf(snapshot),
       parent === undefined ? undefined : this.pathOf(parent),
       signal,
+      SENDS_HOLES,
+      this.#sender?.take(),
     );
   }
 
@@ -217,7 +243,7 @@ export class VolumeFiles {
     await this.prepareChange();
     writeFileSync(note, "");
     await this.#namingFullDisk(
-      runWithInput("btrfs", ["-q", "receive", "--chroot", this.#snapshots], stream, signal),
+      this.#receiver?.take()?.(stream, signal) ?? runWithInput("btrfs", this.#receiveArgs, stream, signal),
     );
     await this.sync();
     rmSync(note);

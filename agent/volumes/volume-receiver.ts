@@ -5,6 +5,9 @@
  * those of the next one have arrived for its whole group.
  */
 
+import { once } from "node:events";
+import { PassThrough } from "node:stream";
+
 import { GodwitError } from "../../proto/contract/error.ts";
 import { RecordKind } from "../../proto/gen/godwit/v1/stream.ts";
 import { VolumeRound } from "../../proto/gen/godwit/v1/volume.ts";
@@ -15,6 +18,8 @@ import type { LocalVolume } from "./local-volume.ts";
 import { commonMoment, isSnapshotName, snapshotAt } from "./snapshot-names.ts";
 
 const NO_ROOM = "the receiving host's disk has no room for the volume";
+/** In the freeze, the stream may be this far ahead of `btrfs receive`. */
+const AHEAD_BYTES = 32 * 2 ** 20;
 
 export class VolumeReceiver implements Disposable {
   readonly #volumes: readonly LocalVolume[];
@@ -22,6 +27,10 @@ export class VolumeReceiver implements Disposable {
   readonly #transfers = new DisposableStack();
   readonly #opened = new Set<LocalVolume>();
   readonly #given: AbortSignal;
+  readonly #ended = new AbortController();
+  /** The work that goes on behind the stream, and how many of its steps have not ended. */
+  #behind = Promise.resolve();
+  #stepsBehind = 0;
   #signal: AbortSignal;
   /** How each volume's last round has ended. */
   readonly #rounds = new Map<LocalVolume, VolumeRound>();
@@ -29,13 +38,16 @@ export class VolumeReceiver implements Disposable {
   readonly #unrelated = new Set<LocalVolume>();
   /** The snapshot that each volume's live files were made of. */
   readonly #live = new Map<LocalVolume, string>();
-  /** Set this when the container is frozen. Each round then becomes the live files at once, while the source still dumps. */
+  /**
+   * Set this when the container is frozen. Each round then becomes the live files at once, while the source still dumps.
+   * `take` no longer waits for the disk, so that the dump's records need not; `complete` does.
+   */
   isFrozen = false;
 
   private constructor(volumes: readonly LocalVolume[], kind: "move" | "replica", signal: AbortSignal) {
     this.#volumes = volumes;
     this.#kind = kind;
-    this.#given = this.#signal = signal;
+    this.#given = this.#signal = AbortSignal.any([signal, this.#ended.signal]);
   }
 
   /** A replica on this host is left to its own stream until the move's first record for it arrives. */
@@ -86,16 +98,58 @@ export class VolumeReceiver implements Disposable {
     if (volume === undefined)
       throw new GodwitError("corrupt", `unexpected record of a volume ('${header.name}')`);
     if (!this.#opened.has(volume)) await this.#open(volume);
+    // A round has two steps for each volume. This bounds the memory that another host can take.
+    if (this.#stepsBehind >= 2 * this.#volumes.length) await this.#behind;
     this.signal.throwIfAborted();
     if (header.kind === RecordKind.VOLUME_ROUND) {
-      await this.#endRound(volume, VolumeRound.decode(await collect(body)));
-      if (this.isFrozen && this.#rounds.has(volume)) await this.#makeLive(volume);
-      return;
+      const round = VolumeRound.decode(await collect(body));
+      if (!this.isFrozen) return await this.#endRound(volume, round);
+      return this.#later(async () => {
+        await this.#endRound(volume, round);
+        if (this.#rounds.has(volume)) await this.#makeLive(volume);
+      });
     }
     if (!isSnapshotName(snapshot))
       throw new GodwitError("corrupt", `invalid name of a snapshot ('${header.name}')`);
     if (this.#kind === "replica" && volume.order.isSwitched) volume.note({ filledBy: volume.order.peerNode });
     const stream = whileRoom(joinedBodies({ body, header }, rest), volume.folder, NO_ROOM);
+    if (!this.isFrozen) {
+      await this.#receive(volume, snapshot, stream);
+      // The next snapshot may be that of the freeze.
+      if (this.#kind === "move") this.#transfers.use(volume.files.prepareReceive());
+      return;
+    }
+    const ahead = new PassThrough({ highWaterMark: AHEAD_BYTES });
+    this.#later(() => this.#receive(volume, snapshot, ahead));
+    await this.#fill(ahead, stream);
+  }
+
+  /** Runs a step after the earlier ones. If it fails, `signal` aborts with its error, and no further step runs. */
+  #later(step: () => Promise<void>): void {
+    this.#stepsBehind += 1;
+    this.#behind = this.#behind
+      .then(() => (this.signal.aborted ? undefined : step()))
+      .catch((error: unknown) => this.#ended.abort(error))
+      .finally(() => (this.#stepsBehind -= 1));
+  }
+
+  async #fill(ahead: PassThrough, stream: AsyncIterable<Uint8Array>): Promise<void> {
+    try {
+      for await (const piece of stream) {
+        if (ahead.write(piece)) continue;
+        await Promise.race([once(ahead, "drain"), this.#behind]).catch(() => this.#behind);
+        this.signal.throwIfAborted();
+        if (ahead.writableNeedDrain) throw new GodwitError("corrupt", "a snapshot goes on after its end");
+      }
+      ahead.end();
+    } catch (error) {
+      this.#ended.abort(error);
+      ahead.destroy();
+      throw error;
+    }
+  }
+
+  async #receive(volume: LocalVolume, snapshot: string, stream: AsyncIterable<Uint8Array>): Promise<void> {
     await volume.files.receive(snapshot, stream, this.signal).catch((error: unknown) => {
       const { code, message } = GodwitError.from(error);
       if (code === "exhausted" && message !== NO_ROOM && this.#unrelated.has(volume)) this.#beginAnew(volume);
@@ -135,6 +189,8 @@ export class VolumeReceiver implements Disposable {
 
   /** Makes the last round's files the live ones. Resolves when they are on the disk. */
   async complete(): Promise<void> {
+    if (this.#stepsBehind > 0) await this.#behind;
+    this.signal.throwIfAborted();
     for (const volume of this.#volumes) await this.#makeLive(volume);
   }
 
@@ -150,7 +206,10 @@ export class VolumeReceiver implements Disposable {
   }
 
   [Symbol.dispose](): void {
-    this.#transfers.dispose();
+    if (this.#stepsBehind === 0) return this.#transfers.dispose();
+    // Nothing else may work on the volumes before the last step has ended.
+    this.#ended.abort(new GodwitError("cancelled", "the move has ended"));
+    void this.#behind.then(() => this.#transfers.dispose());
   }
 }
 

@@ -163,7 +163,7 @@ export class ContainerRuntime {
     await keepMemoryMounts(record.spec, this.paths);
     await prepareProvidedMounts(record.spec, this);
     expectBootId(record.spec, this.paths);
-    prepareVolumeFolders({ spec: record.spec, paths: this.paths });
+    await prepareVolumeFolders(this.#host, { spec: record.spec, paths: this.paths });
     await this.prepareNetwork(record);
     await this.storage.mount(record.spec, signal);
     const { placeholderRootfs: target, placeholderUpper: upper, placeholderWork: work } = this.paths;

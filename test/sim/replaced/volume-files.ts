@@ -121,6 +121,13 @@ export class VolumeFiles {
     for (const name of this.snapshots()) if (!snapshots.includes(name)) await this.drop(name);
   }
 
+  prepareSend(): Disposable {
+    return new DisposableStack();
+  }
+  prepareReceive(): Disposable {
+    return new DisposableStack();
+  }
+
   send(snapshot: string, parent: string | undefined, signal: AbortSignal): Output {
     const names = [snapshot, parent];
     this.#sending.add(names);

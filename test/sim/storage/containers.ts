@@ -74,6 +74,7 @@ export async function sendVolumes(
   const opened = undo.move();
   return {
     sendLast: async () => {
+      await new RecordWriter(stream).write(RecordKind.STANDSTILL, new Uint8Array(0));
       await using last = await volumes.beginLast();
       await last.send();
       await new RecordWriter(stream).write(RecordKind.DESCRIPTION, new Uint8Array(0));
@@ -99,7 +100,8 @@ export async function expectVolumes(
       const records = readRecords(stream.chunks());
       for (let next = await records.next(); next.done !== true; next = await records.next()) {
         if (next.value.header.kind === RecordKind.DESCRIPTION) break;
-        await receiver.take(next.value, records);
+        if (next.value.header.kind === RecordKind.STANDSTILL) receiver.isFrozen = true;
+        else await receiver.take(next.value, records);
       }
       await receiver.complete();
       receiver[Symbol.dispose]();
