@@ -19,6 +19,7 @@ import type { ShimClient } from "./shim/client.ts";
 import type { Blackouts } from "./migration/blackouts.ts";
 import type { ConcurrencyLimit } from "./migration/concurrency-limit.ts";
 import type { StreamIdentity } from "./stream/identity.ts";
+import type { StreamHost } from "./stream/stream-host.ts";
 import type { VolumeStore } from "./volumes/volume-store.ts";
 import type { WriteTracking } from "./memory/tracking/support.ts";
 
@@ -26,6 +27,8 @@ import type { WriteTracking } from "./memory/tracking/support.ts";
 export interface AgentContext {
   readonly config: AgentConfig;
   readonly connection: NatsConnection;
+  /** Streams to other hosts do not use `connection`, so that orders and reports never wait behind them. */
+  readonly streams: StreamHost;
   readonly logger: Logger;
   readonly runc: Runc;
   readonly criuPath: string;

@@ -4,6 +4,7 @@ import { flushCompileCache } from "node:module";
 
 import type { Logger } from "pino";
 
+import { DIRECT_PORT } from "../proto/contract/direct-link.ts";
 import { GodwitError } from "../proto/contract/error.ts";
 import { criuVersion } from "./criu/criu.ts";
 import {
@@ -34,7 +35,7 @@ import { ConcurrencyLimit } from "./migration/concurrency-limit.ts";
 import { serveLogs } from "./sessions/logs/logs-service.ts";
 import { hardLimit } from "./native/process.ts";
 import { describeNode } from "./supervisor/node/host-info.ts";
-import { connectToNats } from "./supervisor/node/nats-connection.ts";
+import { connectToNats, natsAccessFor } from "./supervisor/node/nats-connection.ts";
 import { Node } from "./supervisor/node/node.ts";
 import { hostPressure } from "./supervisor/pressure.ts";
 import { returnMemoryAfterMoves } from "./supervisor/memory-return.ts";
@@ -43,6 +44,7 @@ import { measurePlatform } from "./runtime/platform.ts";
 import { HostNetwork } from "./runtime/network/host-network.ts";
 import { ShimClient } from "./shim/client.ts";
 import type { StreamIdentity } from "./stream/identity.ts";
+import { StreamHost } from "./stream/stream-host.ts";
 import { keptCopiesOf } from "./volumes/kept-copies.ts";
 import { Replication } from "./volumes/replication.ts";
 import { serveVolumes } from "./volumes/volume-service.ts";
@@ -91,6 +93,10 @@ export async function runAgent({
     process.exitCode = 1;
     stop.abort();
   });
+  const nats = natsAccessFor(connection, config, logger);
+  const streams = stack.use(
+    new StreamHost({ nats, address: config.underlayAddress, directPort: DIRECT_PORT, logger }),
+  );
   const shim = stack.use(await ShimClient.connect(`${config.stateDir}/shim.sock`, stop.signal));
   const criuPath = config.criuPath ?? findProgram("criu");
   const runc = new Runc(config.runcPath ?? findProgram("runc"), `${config.stateDir}/runc`);
@@ -102,6 +108,7 @@ export async function runAgent({
   const host: AgentContext = {
     config,
     connection,
+    streams,
     logger,
     runc,
     criuPath,
@@ -132,7 +139,7 @@ export async function runAgent({
         folder: `${config.dataDir}/checkpoints`,
         node: config.node,
         identity,
-        connection,
+        streams,
         logger,
         changed: () => wakeReporter(),
       }),
@@ -143,6 +150,7 @@ export async function runAgent({
       new HostNetwork({
         config,
         connection,
+        streams,
         fence,
         identity,
         logger,

@@ -277,6 +277,8 @@ export interface Scheduler extends AsyncDisposable, FailoverOperations, Checkpoi
   cancelMigration(id: string): Promise<void>;
   /** Sets whether live moves and checkpoints are verified, for containers without a setting of their own. */
   setVerifyMoves(enabled: boolean): Promise<void>;
+  /** Sets whether the hosts of a move send to each other directly instead of through NATS. */
+  setDirectMoves(enabled: boolean): Promise<void>;
 
   /** Trusts this stream key for the node from now on, and replaces any earlier one. */
   trustNodeKey(node: string, key: Uint8Array): Promise<void>;

@@ -2,12 +2,12 @@ import { existsSync, mkdtempSync, readdirSync, rmSync, statSync, writeFileSync }
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 
-import type { NatsConnection } from "@nats-io/transport-node";
 import { pino } from "pino";
 import { afterAll, expect, test } from "vitest";
 
 import type { StreamIdentity } from "../stream/identity.ts";
 import { CheckpointStore } from "./store.ts";
+import type { StreamHost } from "../stream/stream-host.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "gw-store-"));
 afterAll(() => rmSync(folder, { recursive: true }));
@@ -18,7 +18,7 @@ const open = (): Promise<CheckpointStore> =>
     folder,
     node: "n1",
     identity: {} as StreamIdentity,
-    connection: {} as NatsConnection,
+    streams: {} as StreamHost,
     logger: pino({ level: "silent" }),
     changed: () => undefined,
   });

@@ -14,7 +14,6 @@ import {
 import { mkdir } from "node:fs/promises";
 import { setTimeout as delay } from "node:timers/promises";
 
-import type { NatsConnection } from "@nats-io/transport-node";
 import type { Logger } from "pino";
 
 import { GodwitError } from "../../proto/contract/error.ts";
@@ -27,6 +26,7 @@ import {
 import { diskError } from "../runtime/layer/apply.ts";
 import type { StreamIdentity } from "../stream/identity.ts";
 import { openReceiver } from "../stream/receiver.ts";
+import type { StreamHost } from "../stream/stream-host.ts";
 
 /** The source opens its end of the stream only when it has taken the checkpoint, which may take minutes. */
 const SOURCE_SILENT_MS = 300_000;
@@ -45,7 +45,7 @@ export interface CheckpointStoreOptions {
   readonly folder: string;
   readonly node: string;
   readonly identity: StreamIdentity;
-  readonly connection: NatsConnection;
+  readonly streams: StreamHost;
   readonly logger: Logger;
   readonly changed: () => void;
 }
@@ -206,7 +206,7 @@ export class CheckpointStore implements AsyncDisposable {
     idleTimeoutMs: number,
     signal: AbortSignal,
   ): Promise<void> {
-    const { connection, folder, identity, node } = this.#options;
+    const { streams, folder, identity, node } = this.#options;
     if (source === undefined) throw new GodwitError("internal", "a checkpoint without a source");
     const part = `${folder}/${id}.part`;
     const descriptor = openSync(part, "w", 0o600);
@@ -214,7 +214,7 @@ export class CheckpointStore implements AsyncDisposable {
       let sizeBytes = 0;
       {
         await using receiver = await openReceiver({
-          connection,
+          streams,
           ends: {
             role: "target",
             migration: checkpointStream(id, node),

@@ -260,9 +260,9 @@ async function send(
   keeper: CheckpointPeer,
   signal: AbortSignal,
 ): Promise<void> {
-  const { config, connection, identity } = host;
+  const { config, streams, identity } = host;
   await using sender = await openSender({
-    connection,
+    streams,
     ends: {
       role: "source",
       migration: checkpointStream(id, keeper.node),

@@ -83,6 +83,11 @@ export class ProcessMemory implements Disposable {
     return (resident - shared) * PAGE_BYTES;
   }
 
+  /** An open /proc/PID/mem. */
+  get descriptor(): number {
+    return this.#memory;
+  }
+
   /** An open /proc/PID/pagemap. */
   get pagemap(): number {
     return this.#pagemap;

@@ -9,7 +9,17 @@ import { readOffer, sendOffer } from "./page-cache/cache-offer.ts";
 import { openReceiver } from "../stream/receiver.ts";
 import { readRecords } from "../stream/records.ts";
 import { openSender } from "../stream/sender.ts";
+import { bandwidthOf } from "./source/copy-pilot.ts";
 import { offerEnds, STREAM_IDLE_MS } from "./stream-ends.ts";
+
+/** Returns the rate with which the page cache competes. 0 means that nothing is known of the link. */
+export function linkRateOf(host: AgentContext, order: MigrationOrder): number {
+  const rate = Math.min(
+    host.costs.linkRate(order.peerNode) ?? Infinity,
+    bandwidthOf({ host, order }) || Infinity,
+  );
+  return rate === Infinity ? 0 : rate;
+}
 
 /** The target's end: sends the list of its cached pages as soon as the source asks for it. */
 export class Offer implements Disposable {
@@ -20,7 +30,7 @@ export class Offer implements Disposable {
     void (async () => {
       try {
         await using sender = await openSender({
-          connection: host.connection,
+          streams: host.streams,
           ends: offerEnds(host, "target", order),
           signal,
           idleTimeoutMs: STREAM_IDLE_MS,
@@ -60,7 +70,7 @@ export async function takeOffer(
   try {
     const signal = AbortSignal.any([moves, AbortSignal.timeout(OFFER_MS)]);
     await using receiver = await openReceiver({
-      connection: host.connection,
+      streams: host.streams,
       ends: offerEnds(host, "source", order),
       signal,
     });

@@ -4,6 +4,7 @@ import type { MigrationOrder } from "../../proto/gen/godwit/v1/agent.ts";
 import { followingPagesStream, heldPagesStream, wantedPagesStream } from "../../proto/contract/subjects.ts";
 import type { AgentContext } from "../agent-context.ts";
 import type { StreamEnds } from "../stream/handshake.ts";
+import type { LinkedSender } from "../stream/sender.ts";
 
 /** Silence after which a stream is given up. The leader aborts a migration without progress sooner than this. */
 export const STREAM_IDLE_MS = 300_000;
@@ -17,8 +18,13 @@ export function streamEnds(host: AgentContext, role: StreamEnds["role"], order: 
     identity: host.identity,
     peerNode: order.peerNode,
     peerKey: order.peerKey,
+    peerAddress: order.peerAddress,
   };
 }
+
+/** Returns the figure of a move that says which way its stream went. */
+export const figuresOfWay = ({ way }: Pick<LinkedSender, "way">): { direct?: boolean } =>
+  way === "nats" ? {} : { direct: way === "direct" };
 
 /** The ends of the stream that lists the target's cached pages. Here the target sends, so the roles are swapped. */
 export function offerEnds(host: AgentContext, role: "source" | "target", order: MigrationOrder): StreamEnds {

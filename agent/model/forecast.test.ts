@@ -93,3 +93,12 @@ test("a container that writes faster than the link is throttled, or refused if i
     cpuPercent: 100,
   });
 });
+
+test("a limit on bandwidth lengthens the whole move, but not what is sent in the freeze", () => {
+  const capped = { bytesPerSecond: 10e6, frozenBytesPerSecond: 200e6 };
+  const [free, limited] = [{}, capped].map((more) =>
+    forecastMove(terms(200, 0, { mode: "checkpoint", ...more })),
+  );
+  expect(limited?.blackoutMs).toBe(free?.blackoutMs);
+  expect(forecastMove(terms(200, 0, capped)).totalMs).toBeGreaterThan(forecastMove(terms(200, 0)).totalMs);
+});

@@ -47,6 +47,8 @@ export interface MoveToForecast {
   readonly arrivalMs: number;
   /** Rate at which the source gets memory to the target, in bytes before compression. */
   readonly bytesPerSecond: number;
+  /** That rate in the freeze, where no limit on bandwidth holds. Absent: the same. */
+  readonly frozenBytesPerSecond?: number;
   /**
    * "precopy" copies in rounds while the container runs, "checkpoint" only while it is frozen. With
    * "postcopy", memory follows when the container runs on the target.
@@ -115,7 +117,10 @@ export function forecastMove(terms: MoveToForecast): Forecast {
   const memoryBytes = memoryPages * PAGE_BYTES;
   const storedBytes = subject.filesystemBytes + (subject.logBytes ?? 0);
   const curve = new DirtyCurve(dirty, memoryPages);
-  const freeze = freezeCosts(sizeOf(subject), terms);
+  const freeze = freezeCosts(sizeOf(subject), {
+    ...terms,
+    bytesPerSecond: terms.frozenBytesPerSecond ?? bytesPerSecond,
+  });
   const rounds: CopiedRound[] = [];
   let cpuPercent = 100;
   const isPostcopy = terms.mode === "postcopy";

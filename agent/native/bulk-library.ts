@@ -19,12 +19,12 @@ function load(): Library {
 }
 
 /** An array is passed as a pointer to its first element. */
-type Argument = number | ArrayBufferView | null;
+export type BulkArgument = number | ArrayBufferView | null;
 
 export interface BulkFunction {
-  now(...values: Argument[]): number;
+  now(...values: BulkArgument[]): number;
   /** The arrays must not be touched before this settles. */
-  onThread(...values: Argument[]): Promise<number>;
+  onThread(...values: BulkArgument[]): Promise<number>;
 }
 
 /** Declares a function of the library, which is loaded when one of them is first called. */

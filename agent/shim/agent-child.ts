@@ -12,7 +12,7 @@ import { isAlive, processStat, signalExactly } from "../native/process.ts";
 const ALLOCATION = { MALLOC_ARENA_MAX: "2" };
 /**
  * Size of libuv's thread pool, which reads files, waits for sockets, and also compresses
- * (native/zstd-threads.ts).
+ * (native/bulk-threads.ts).
  */
 const THREADS = { UV_THREADPOOL_SIZE: "8" };
 const FIRST_BACKOFF_MS = 500;

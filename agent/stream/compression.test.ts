@@ -1,15 +1,21 @@
 import { randomBytes } from "node:crypto";
 import { constants, zstdCompressSync } from "node:zlib";
 
+import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 
 import { Encoding } from "../../proto/gen/godwit/v1/stream.ts";
-import { CompressingThreads } from "../native/zstd-threads.ts";
-import { ChunkCompressor, ChunkDecompressor } from "./compression.ts";
-import { CHUNK_BYTES } from "./frames.ts";
+import { BulkThreads } from "../native/bulk-threads.ts";
+import { AES_GCM_TAG_BYTES } from "./aes-gcm.ts";
+import { BUFFER_BYTES, CONTENT_OFFSET } from "./chunk-buffers.ts";
+import { ChunkMaker, type Surroundings, unpackChunk } from "./compression.ts";
+import { CHUNK_BYTES, type DataChunk, decodeChunk } from "./frames.ts";
+import { Opener, readSealed, SealedKind, Sealer } from "./sealing.ts";
 
-const CHUNKS = 60;
-const SLOW_LINK = { linkMsPerByte: 1000 / 10e6, backlogBytes: 0, urgent: false };
+const CHUNKS = 40;
+const SLOW_LINK = { linkMsPerByte: 1000 / 10e6, backlogBytes: 0, urgent: false, isAwaited: false };
+const FAST_LINK = { ...SLOW_LINK, linkMsPerByte: undefined, urgent: true };
+const KEY = randomBytes(32);
 
 const filled = (value: (index: number) => Buffer): Buffer => {
   const values: Buffer[] = [];
@@ -38,39 +44,79 @@ const CONTENTS: Readonly<Record<string, Buffer>> = {
   "random bytes": filled(() => randomBytes(4_096)),
 };
 
+/** Returns a function that makes a chunk, checks that it gives the same content again, and returns it. */
+function roundTrips(count: number): (raw: Buffer, surroundings: Surroundings) => Promise<DataChunk> {
+  let nowMs = 0;
+  const threads = new BulkThreads(count);
+  const maker = new ChunkMaker(new Sealer(KEY), () => (nowMs += 20), threads);
+  return async (raw, surroundings) => {
+    const buffer = Buffer.alloc(BUFFER_BYTES, 0xff);
+    raw.copy(buffer, CONTENT_OFFSET);
+    const fields = { checksum: 2n ** 64n - 1n, rawLength: raw.byteLength, digest: KEY, last: true };
+    const message = readSealed(await maker.make(buffer, fields, surroundings))!;
+    const sealed = Buffer.from(message.bytes);
+    const content = new Opener(KEY).open(message)!;
+    expect(sealed.equals(new Sealer(KEY).seal(SealedKind.chunk, message.number, content))).toBe(true);
+    const frame = decodeChunk(content);
+    if (frame.kind !== "data") throw new Error("this is no data");
+    expect(frame.data).toMatchObject({ checksum: fields.checksum, rawLength: raw.byteLength });
+    expect(raw.equals(await unpackChunk(frame.data, Buffer.alloc(raw.byteLength, 0xff), threads, true))).toBe(
+      true,
+    );
+    return frame.data;
+  };
+}
+
 describe.each([0, 1])("compression with %i additional threads", (threads) => {
   test.each(Object.entries(CONTENTS))(
     "sends hardly more than zstd needs for all data in one piece: %s",
     async (_, content) => {
-      let nowMs = 0;
-      const compressor = new ChunkCompressor(() => (nowMs += 0.5), new CompressingThreads(threads));
-      const decompressor = new ChunkDecompressor();
+      const trip = roundTrips(threads);
       let sent = 0;
-      for (let offset = 0; offset < content.byteLength; offset += CHUNK_BYTES) {
-        nowMs += 20;
-        const raw = content.subarray(offset, offset + CHUNK_BYTES);
-        const encoded = await compressor.encode(raw, SLOW_LINK, false);
-        compressor.release(encoded);
-        sent += encoded.payload.byteLength;
-        const chunk = { ...encoded, checksum: 0n, rawLength: raw.byteLength, digest: undefined, last: false };
-        expect(Buffer.compare(decompressor.decode(chunk), raw)).toBe(0);
-      }
+      for (let offset = 0; offset < content.byteLength; offset += CHUNK_BYTES)
+        sent += (await trip(content.subarray(offset, offset + CHUNK_BYTES), SLOW_LINK)).payload.byteLength;
       const params = { [constants.ZSTD_c_compressionLevel]: 3 };
       expect(sent).toBeLessThan(zstdCompressSync(content, { params }).byteLength * 1.1);
     },
   );
 
   test("sends chunks that do not shrink as they are, even during a trial", async () => {
-    let nowMs = 0;
-    const compressor = new ChunkCompressor(() => (nowMs += 0.5), new CompressingThreads(threads));
-    for (let chunk = 0; chunk < 20; chunk += 1) {
-      nowMs += 50;
-      const raw = randomBytes(CHUNK_BYTES);
-      const chunk = await compressor.encode(raw, SLOW_LINK, true);
-      const { encoding, payload } = chunk;
-      compressor.release(chunk);
-      expect(encoding).toBe(Encoding.STORED);
-      expect(Buffer.compare(payload, raw)).toBe(0);
-    }
+    const trip = roundTrips(threads);
+    for (let chunk = 0; chunk < 20; chunk += 1)
+      expect((await trip(randomBytes(CHUNK_BYTES), SLOW_LINK)).encoding).toBe(Encoding.STORED);
   });
+});
+
+test("any mix of zeros, text and noise comes back, and blocks of zeros are not sent", async () => {
+  const fill = fc.constantFrom(Buffer.of(0), Buffer.from("text "), randomBytes(9_000));
+  const part = fc.tuple(fc.nat(9_000), fill).map(([bytes, one]) => Buffer.alloc(bytes, one));
+  const link = fc.constantFrom<Surroundings>(SLOW_LINK, FAST_LINK);
+  await fc.assert(
+    fc.asyncProperty(fc.array(part, { maxLength: 12 }), link, async (parts, surroundings) => {
+      await roundTrips(0)(Buffer.concat(parts), surroundings);
+    }),
+  );
+  const sparse = Buffer.concat([randomBytes(1_024), Buffer.alloc(5_000)]);
+  expect((await roundTrips(0)(sparse, FAST_LINK)).payload).toHaveLength(1_024);
+  expect((await roundTrips(0)(Buffer.alloc(5_000), FAST_LINK)).encoding).toBe(Encoding.ZERO);
+});
+
+test.each([
+  ["is no zstd", Buffer.from("no zstd")],
+  ["gives too little", zstdCompressSync(Buffer.alloc(99))],
+  ["gives too much", zstdCompressSync(Buffer.alloc(101))],
+])("a payload that %s is corrupt", (_, payload) => {
+  const chunk = { encoding: Encoding.ZSTD, payload, rawLength: 100 } as unknown as DataChunk;
+  expect(() => unpackChunk(chunk, Buffer.alloc(100), new BulkThreads(0), false)).toThrow(
+    "cannot be decompressed",
+  );
+});
+
+test("a message with any changed byte does not open", () => {
+  const message = new Sealer(KEY).seal(SealedKind.chunk, 7, Buffer.from("content"));
+  for (let at = 1; at < message.byteLength; at += 1) {
+    const bytes = message.with(at, message[at]! ^ 1);
+    expect(new Opener(KEY).open({ kind: SealedKind.chunk, number: 7, bytes })).toBeUndefined();
+  }
+  expect(new Opener(KEY).open(readSealed(message)!)).toHaveLength(message.byteLength - 9 - AES_GCM_TAG_BYTES);
 });

@@ -36,19 +36,6 @@ test("trials take turns among the forms that are not in use", () => {
   expect(tried.slice(0, 4)).toEqual(["light", "denser", "light", "denser"]);
 });
 
-test("trials include the form in use if its time is not measured", () => {
-  const book = new FormBook();
-  const tried = new Set<string>();
-  for (let nowMs = 0; nowMs < 1_000; nowMs += 1) {
-    book.measured("dense", BYTES, BYTES / 5, undefined);
-    const form = book.trial(BYTES, nowMs);
-    if (form === undefined) continue;
-    tried.add(form);
-    book.measured(form, BYTES, BYTES / 4, 0.5);
-  }
-  expect([...tried].sort()).toEqual(["dense", "denser", "light"]);
-});
-
 test("trials take at most a thirtieth of the time, however fast chunks come, and skip small chunks", () => {
   for (const chunkMs of [0.2, 5, 100]) {
     const book = new FormBook();

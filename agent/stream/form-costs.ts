@@ -31,9 +31,8 @@ const TRIAL_SHARE = 1 / 32;
 const MIN_TRIAL_BYTES = 32 * 1024;
 
 interface Known extends FormCost {
-  /** When the form's ratio and its time were last measured, as a count of measurements; 0 means never. */
+  /** When the form was last measured, as a count of measurements; 0 means never. */
   readonly seen: number;
-  readonly timed: number;
 }
 
 /** Tracks the recent costs of the forms on this host with this data. Has no clock of its own. */
@@ -43,7 +42,7 @@ export class FormBook {
   #triedAtMs = -Infinity;
 
   constructor() {
-    const unseen = (form: CompressedForm): Known => ({ ...ASSUMED[form], seen: 0, timed: 0 });
+    const unseen = (form: CompressedForm): Known => ({ ...ASSUMED[form], seen: 0 });
     this.#known = { light: unseen("light"), dense: unseen("dense"), denser: unseen("denser") };
   }
 
@@ -51,31 +50,28 @@ export class FormBook {
     return this.#known;
   }
 
-  /** @param ms time taken; undefined when another thread compressed, as the wait then includes other work */
-  measured(form: CompressedForm, bytes: number, length: number, ms: number | undefined): void {
+  measured(form: CompressedForm, bytes: number, length: number, ms: number): void {
     const known = this.#known[form];
     this.#seen += 1;
     const part = Math.min(1, bytes / WHOLE_BYTES);
     const weight = 1 - (1 - WEIGHT) ** (Math.min(this.#seen - known.seen, MAX_TIMES) * part);
-    const msPerByte =
-      ms === undefined ? known.msPerByte : Math.min(ms / bytes, known.msPerByte * MOST_GROWTH);
+    const msPerByte = Math.min(ms / bytes, known.msPerByte * MOST_GROWTH);
     const ratio = Math.min(1, length / bytes);
     this.#known[form] = {
       msPerByte: known.msPerByte + (msPerByte - known.msPerByte) * weight,
       ratio: known.ratio + (ratio - known.ratio) * (known.seen === 0 ? part : weight),
       seen: this.#seen,
-      timed: ms === undefined ? known.timed : this.#seen,
     };
   }
 
   /**
-   * Returns the form that was timed longest ago if a trial is due, else undefined. The time since the last
+   * Returns the form that was measured longest ago if a trial is due, else undefined. The time since the last
    * trial must be long enough to keep trials within TRIAL_SHARE.
    */
   trial(bytes: number, nowMs: number): CompressedForm | undefined {
     if (bytes < MIN_TRIAL_BYTES) return undefined;
     const form = COMPRESSED_FORMS.reduce((oldest, one) =>
-      this.#known[one].timed < this.#known[oldest].timed ? one : oldest,
+      this.#known[one].seen < this.#known[oldest].seen ? one : oldest,
     );
     if (nowMs - this.#triedAtMs < (bytes * this.#known[form].msPerByte) / TRIAL_SHARE) return undefined;
     this.#triedAtMs = nowMs;

@@ -4,25 +4,21 @@ import { expect, test } from "vitest";
 import { GodwitError } from "../../proto/contract/error.ts";
 import { Chunk, Encoding } from "../../proto/gen/godwit/v1/stream.ts";
 import {
-  type DataChunkHead,
-  FRAME_HEAD_BYTES,
+  type DataChunk,
   MAX_CHUNK_BYTES,
   decodeChunk,
   encodeAbort,
-  encodeChunkHead,
   encodeFarewell,
   encodeProbe,
 } from "./frames.ts";
+import { encodeChunk } from "./testing/chunks.ts";
 
-const frameOf = (head: DataChunkHead, payload: Uint8Array): Uint8Array => {
-  const fields = encodeChunkHead(head, payload.byteLength);
-  expect(fields.byteLength).toBeLessThanOrEqual(FRAME_HEAD_BYTES);
-  return Uint8Array.of(...fields, ...payload);
-};
+const frameOf = (head: Omit<DataChunk, "payload">, payload: Uint8Array): Uint8Array =>
+  encodeChunk({ ...head, payload });
 
 const chunk = fc
   .record({
-    checksum: fc.bigInt({ min: 0n, max: 2n ** 64n - 1n }),
+    checksum: fc.option(fc.bigInt({ min: 0n, max: 2n ** 64n - 1n }), { nil: undefined }),
     payload: fc.uint8Array({ maxLength: 300 }),
     last: fc.boolean(),
   })
@@ -68,8 +64,11 @@ test("a data chunk is encoded as a Chunk of stream.proto", () => {
 });
 
 test("a probe, an abort and a farewell are decoded as they were encoded", () => {
-  expect(decodeChunk(encodeProbe(0))).toEqual({ kind: "probe", sequence: 0 });
-  expect(decodeChunk(encodeProbe(2 ** 40))).toEqual({ kind: "probe", sequence: 2 ** 40 });
+  for (const probe of [
+    { sequence: 0, urgent: false },
+    { sequence: 2 ** 40, urgent: true, offer: { port: 4223, ticket: new Uint8Array(32).fill(5) } },
+  ])
+    expect(decodeChunk(encodeProbe(probe))).toEqual({ kind: "probe", ...probe });
   expect(decodeChunk(encodeAbort("no room"))).toEqual({ kind: "abort", reason: "no room" });
   expect(decodeChunk(encodeAbort("x".repeat(5000)))).toMatchObject({ kind: "abort" });
   expect(decodeChunk(encodeFarewell())).toEqual({ kind: "farewell" });
@@ -90,6 +89,8 @@ test.each([
       zeroBlocks: Buffer.alloc(1, 1),
     },
   ],
+  ["an offer without a ticket", { directPort: 4223 }],
+  ["an offer of no port", { directPort: 65_536, directTicket: Buffer.alloc(32) }],
   ["zeros with a payload", { encoding: Encoding.ZERO, rawLength: 1, payload: Buffer.alloc(1) }],
   ["zeros beyond 1 MiB", { encoding: Encoding.ZERO, rawLength: MAX_CHUNK_BYTES + 1 }],
   ["a digest before the end", { encoding: Encoding.ZERO, rawLength: 1, digest: Buffer.alloc(32) }],

@@ -6,7 +6,7 @@
 import { BinaryReader, BinaryWriter, WireType } from "@bufbuild/protobuf/wire";
 
 import { GodwitError } from "../../proto/contract/error.ts";
-import { Encoding, encodingFromJSON, encodingToNumber } from "../../proto/gen/godwit/v1/stream.ts";
+import { Encoding, encodingFromJSON } from "../../proto/gen/godwit/v1/stream.ts";
 import { restLength, zeroMapBytes } from "./zero-blocks.ts";
 
 /**
@@ -22,13 +22,27 @@ import { restLength, zeroMapBytes } from "./zero-blocks.ts";
  */
 export type Frame =
   | { readonly kind: "data"; readonly data: DataChunk }
-  | { readonly kind: "probe"; readonly sequence: number }
+  | ({ readonly kind: "probe" } & Probe)
   | { readonly kind: "abort"; readonly reason: string }
   | { readonly kind: "farewell" };
 
+export interface Probe {
+  readonly sequence: number;
+  /** The stream carries a blackout's bytes. */
+  readonly urgent?: boolean;
+  readonly offer?: DirectOffer | undefined;
+}
+
+/** Tells the receiver how it can connect to the sender's host. */
+export interface DirectOffer {
+  readonly port: number;
+  readonly ticket: Uint8Array;
+}
+export const TICKET_BYTES = 32;
+
 export interface DataChunk {
-  /** xxHash64 of the decoded payload. */
-  readonly checksum: bigint;
+  /** xxHash64 of the decoded payload; see checksums.ts. */
+  readonly checksum: bigint | undefined;
   readonly encoding: Encoding;
   readonly rawLength: number;
   /** Shares memory with the frame that it was decoded from. */
@@ -41,44 +55,42 @@ export interface DataChunk {
 }
 
 /** Largest amount of raw data that this version's sender puts into one chunk. */
-export const CHUNK_BYTES = 256 * 1024;
+export const CHUNK_BYTES = 512 * 1024;
 /** Largest chunk that a receiver accepts, per stream.proto. */
 export const MAX_CHUNK_BYTES = 1024 * 1024;
-/** Upper limit for the result of `encodeChunkHead`. */
-export const FRAME_HEAD_BYTES = 128;
+/** Upper limit for all fields of a chunk but its payload. */
+export const FRAME_HEAD_BYTES = 192;
 const MAX_REASON_BYTES = 1024;
 const DIGEST_BYTES = 32;
 const EMPTY = new Uint8Array(0);
+/** A new writer for each frame would cost more than the encoding. */
+const writer = new BinaryWriter();
 
-export type DataChunkHead = Omit<DataChunk, "payload">;
+export type ChunkFields = Pick<DataChunk, "checksum" | "digest" | "last" | "rawLength">;
 
-/**
- * Encodes everything before the payload. The payload is written as the last field (protobuf allows any
- * order), so that it need not be copied.
- */
-export function encodeChunkHead(head: DataChunkHead, payloadLength: number): Uint8Array {
-  const writer = new BinaryWriter();
-  writer.uint32(17).fixed64(head.checksum);
-  writer.uint32(24).int32(encodingToNumber(head.encoding));
-  writer.uint32(32).uint32(head.rawLength);
-  if (head.digest !== undefined) writer.uint32(50).bytes(head.digest);
-  if (head.last) writer.uint32(56).bool(true);
-  if (head.zeroMap !== undefined) writer.uint32(66).bytes(head.zeroMap);
-  writer.uint32(42).uint32(payloadLength);
+/** Encodes the fields that do not depend on the encoding. deploy/bulk/chunk.c adds the others. */
+export function encodeChunkFields({ checksum, digest, last, rawLength }: ChunkFields): Uint8Array {
+  if (checksum !== undefined) writer.uint32(17).fixed64(checksum);
+  writer.uint32(32).uint32(rawLength);
+  if (digest !== undefined) writer.uint32(50).bytes(digest);
+  if (last) writer.uint32(56).bool(true);
   return writer.finish();
 }
 
-export function encodeProbe(sequence: number): Uint8Array {
-  return new BinaryWriter().uint32(8).uint64(sequence).finish();
+export function encodeProbe({ offer, sequence, urgent = false }: Probe): Uint8Array {
+  writer.uint32(8).uint64(sequence);
+  if (urgent) writer.uint32(80).bool(true);
+  if (offer !== undefined) writer.uint32(88).uint32(offer.port).uint32(98).bytes(offer.ticket);
+  return writer.finish();
 }
 
 export function encodeAbort(reason: string): Uint8Array {
   const text = new TextEncoder().encode(reason).subarray(0, MAX_REASON_BYTES);
-  return new BinaryWriter().uint32(56).bool(true).uint32(42).bytes(text).finish();
+  return writer.uint32(56).bool(true).uint32(42).bytes(text).finish();
 }
 
 export function encodeFarewell(): Uint8Array {
-  return new BinaryWriter().uint32(72).bool(true).finish();
+  return writer.uint32(72).bool(true).finish();
 }
 
 const corrupt = (what: string, cause?: unknown): GodwitError =>
@@ -87,13 +99,16 @@ const corrupt = (what: string, cause?: unknown): GodwitError =>
 /** @throws GodwitError `corrupt` for anything that is not a well-formed frame within bounds */
 export function decodeChunk(bytes: Uint8Array): Frame {
   let sequence = 0;
-  let checksum = 0n;
+  let checksum: bigint | undefined;
   let encoding: Encoding = Encoding.UNSPECIFIED;
   let rawLength = 0;
   let payload: Uint8Array = EMPTY;
   let digest: Uint8Array | undefined;
   let last = false;
   let farewell = false;
+  let urgent = false;
+  let port = 0;
+  let ticket: Uint8Array = EMPTY;
   let zeroMap: Uint8Array | undefined;
   try {
     const reader = new BinaryReader(bytes);
@@ -108,6 +123,9 @@ export function decodeChunk(bytes: Uint8Array): Frame {
       else if (field === 7 && wireType === WireType.Varint) last = reader.bool();
       else if (field === 8 && wireType === WireType.LengthDelimited) zeroMap = reader.bytes();
       else if (field === 9 && wireType === WireType.Varint) farewell = reader.bool();
+      else if (field === 10 && wireType === WireType.Varint) urgent = reader.bool();
+      else if (field === 11 && wireType === WireType.Varint) port = reader.uint32();
+      else if (field === 12 && wireType === WireType.LengthDelimited) ticket = reader.bytes();
       else reader.skip(wireType);
     }
   } catch (error) {
@@ -118,7 +136,10 @@ export function decodeChunk(bytes: Uint8Array): Frame {
   if (encoding === Encoding.UNSPECIFIED) {
     if (last)
       return { kind: "abort", reason: new TextDecoder().decode(payload.subarray(0, MAX_REASON_BYTES)) };
-    return farewell ? { kind: "farewell" } : { kind: "probe", sequence };
+    if (farewell) return { kind: "farewell" };
+    if (port > 0xffff || ticket.byteLength !== (port === 0 ? 0 : TICKET_BYTES))
+      throw corrupt("the offer of a direct link is malformed");
+    return { kind: "probe", sequence, urgent, offer: port === 0 ? undefined : { port, ticket } };
   }
   if (rawLength > MAX_CHUNK_BYTES) throw corrupt("a chunk is larger than 1 MiB");
   if (zeroMap !== undefined && zeroMap.byteLength !== zeroMapBytes(rawLength))

@@ -1,13 +1,12 @@
-/** Frees the short-lived buffers of migration streams by calling V8's garbage collector. */
+/** Frees the short-lived buffers of bulk work by calling V8's garbage collector. */
 
 import { setFlagsFromString } from "node:v8";
 import { runInNewContext } from "node:vm";
 
 /**
- * Number of bytes moved between two collections. Moving a gigabyte through NATS leaves about three gigabytes of
- * short-lived receive and send buffers. V8 sees only their small handles and lets 64 MB and more of them pile up:
- * an agent that receives was measured to peak at 204 MB. Collecting the young generation every 4 MiB (about 1 ms
- * each) lowers the peak to 143 MB. It is no slower, as the reused memory is still in the processor's cache.
+ * Number of bytes moved between two collections. V8 sees only the small handles of buffers, and lets 64 MB and
+ * more of them pile up. Collecting the young generation this often takes about 1 ms each time. It is no slower in
+ * all, as the reused memory is still in the processor's cache.
  */
 const EACH_BYTES = 4 * 1024 * 1024;
 

@@ -37,6 +37,8 @@ export interface StreamEnds {
   readonly identity: StreamIdentity;
   readonly peerNode: string;
   readonly peerKey: Uint8Array;
+  /** The peer's address on the hosts' network, if the stream may go there directly. */
+  readonly peerAddress?: string | undefined;
 }
 
 /** AES-256 keys, one for each direction. */

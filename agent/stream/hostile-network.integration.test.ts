@@ -1,18 +1,18 @@
 import { createHash, randomBytes } from "node:crypto";
 
-import { connect, type NatsConnection } from "@nats-io/transport-node";
 import { afterAll, beforeAll, expect, test } from "vitest";
 
 import { Credit } from "../../proto/gen/godwit/v1/stream.ts";
 import { type Clock, systemClock } from "./clock.ts";
 import { encodeAbort, encodeProbe } from "./frames.ts";
 import type { StreamEnds } from "./handshake.ts";
-import { CompressingThreads } from "../native/zstd-threads.ts";
+import { BulkThreads } from "../native/bulk-threads.ts";
 import { generateIdentity } from "./identity.ts";
 import { openReceiver } from "./receiver.ts";
 import { readSealed, SealedKind, Sealer } from "./sealing.ts";
 import { openSender } from "./sender.ts";
 import { pairOfEnds } from "./testing/ends.ts";
+import { TestHost } from "./testing/host.ts";
 import { startNatsServer, type TestNatsServer } from "./testing/nats-server.ts";
 import { type Fate, relay } from "./testing/relay.ts";
 
@@ -25,17 +25,17 @@ const askingClock: Clock = {
 };
 const never = new AbortController().signal;
 let servers: { source: TestNatsServer; target: TestNatsServer };
-let source: NatsConnection;
-let target: NatsConnection;
+let source: TestHost;
+let target: TestHost;
 let migrations = 0;
 
 beforeAll(async () => {
   const [one, other] = await Promise.all([startNatsServer(), startNatsServer()]);
   servers = { source: one, target: other };
-  [source, target] = await Promise.all([connect({ port: one.port }), connect({ port: other.port })]);
+  [source, target] = [new TestHost(one.port), new TestHost(other.port)];
 });
 afterAll(async () => {
-  await Promise.all([source.close(), target.close()]);
+  for (const host of [source, target]) host[Symbol.dispose]();
   await Promise.all([servers.source[Symbol.asyncDispose](), servers.target[Symbol.asyncDispose]()]);
 });
 
@@ -57,20 +57,21 @@ async function cross(
   const ports = { source: servers.source.port, target: servers.target.port };
   await using _relay = await relay(ports, ends.source.migration, fate);
   await using receiver = await openReceiver({
-    connection: target,
+    streams: target,
     ends: ends.target,
     signal: never,
     idleTimeoutMs: IDLE_MS,
     clock: askingClock,
+    threads: new BulkThreads(2),
   });
   const sending = (async () => {
     await using sender = await openSender({
-      connection: source,
+      streams: source,
       ends: ends.source,
       signal: never,
       idleTimeoutMs: IDLE_MS,
       clock: askingClock,
-      threads: new CompressingThreads(2),
+      threads: new BulkThreads(2),
     });
     for (const [index, part] of content.entries()) {
       if (index > 0) await sender.drain();
@@ -97,8 +98,8 @@ const forged = (to: "target" | "source", number: number): Uint8Array => {
   const [kind, content] =
     to === "source"
       ? [SealedKind.credit, Credit.encode(Credit.fromPartial({ error: "give up, all is lost" })).finish()]
-      : [SealedKind.control, number % 2 === 0 ? encodeAbort("give up") : encodeProbe(1000)];
-  return new Sealer(randomBytes(32)).seal(kind, 2 ** 40 + number, [content], new Uint8Array(200));
+      : [SealedKind.control, number % 2 === 0 ? encodeAbort("give up") : encodeProbe({ sequence: 1000 })];
+  return new Sealer(randomBytes(32)).seal(kind, 2 ** 40 + number, content);
 };
 
 let before: Uint8Array | undefined;
@@ -216,12 +217,12 @@ test.each<[string, (ends: ReturnType<typeof pairOfEnds>) => void]>([
   const ends = pairOfEnds(`hostile-${++migrations}`);
   bend(ends);
   await using receiver = await openReceiver({
-    connection: source,
+    streams: source,
     ends: ends.target,
     signal: never,
     clock: fastClock,
   });
-  const opening = openSender({ connection: source, ends: ends.source, signal: never, clock: fastClock });
+  const opening = openSender({ streams: source, ends: ends.source, signal: never, clock: fastClock });
   opening.catch(() => undefined);
   const chunks = receiver.chunks()[Symbol.asyncIterator]();
   await expect(chunks.next()).rejects.toMatchObject({
@@ -235,7 +236,7 @@ test("a node whose key is missing or of low order gets no stream", async () => {
   for (const peerKey of [new Uint8Array(0), new Uint8Array(32)]) {
     const { source: ends } = pairOfEnds(`hostile-${++migrations}`);
     await expect(
-      openSender({ connection: source, ends: { ...ends, peerKey }, signal: never }),
+      openSender({ streams: source, ends: { ...ends, peerKey }, signal: never }),
     ).rejects.toMatchObject({ code: "refused", message: expect.stringContaining("n2") });
   }
 });
@@ -250,7 +251,7 @@ test("a sender that missed the completion gets it again, even after the receiver
   );
   const sending = (async () => {
     await using sender = await openSender({
-      connection: source,
+      streams: source,
       ends: ends.source,
       signal: never,
       idleTimeoutMs: IDLE_MS,
@@ -261,7 +262,7 @@ test("a sender that missed the completion gets it again, even after the receiver
     await sender.finish();
   })();
   {
-    await using receiver = await openReceiver({ connection: target, ends: ends.target, signal: never });
+    await using receiver = await openReceiver({ streams: target, ends: ends.target, signal: never });
     for await (const chunk of receiver.chunks()) expect(Buffer.from(chunk).toString()).toBe("all there is");
   }
   await sending;

@@ -21,12 +21,13 @@ const LEAST_MS_PER_BYTE = 1000 / 1e9;
  */
 export class LinkRate {
   readonly #capacity: number;
-  readonly #least: number;
+  readonly #capMsPerByte: number;
   #sinceMs = 0;
   #chunks = 0;
   #bytes = 0;
   /** Undefined until something has been acknowledged. */
-  msPerByte: number | undefined;
+  #msPerByte: number | undefined;
+  #isCapped = true;
 
   /**
    * @param capacity number of chunks that may be in flight
@@ -34,8 +35,21 @@ export class LinkRate {
    */
   constructor(capacity: number, capBytesPerSecond = 0) {
     this.#capacity = capacity;
-    this.#least =
-      capBytesPerSecond === 0 ? LEAST_MS_PER_BYTE : Math.max(LEAST_MS_PER_BYTE, 1000 / capBytesPerSecond);
+    this.#capMsPerByte = capBytesPerSecond === 0 ? 0 : 1000 / capBytesPerSecond;
+  }
+
+  get msPerByte(): number | undefined {
+    return this.#msPerByte;
+  }
+
+  /** What was measured under a rate limit says nothing about the link without it, and the other way round. */
+  set isCapped(isCapped: boolean) {
+    if (isCapped !== this.#isCapped && this.#capMsPerByte > 0) this.#msPerByte = undefined;
+    this.#isCapped = isCapped;
+  }
+
+  get #least(): number {
+    return Math.max(LEAST_MS_PER_BYTE, this.#isCapped ? this.#capMsPerByte : 0);
   }
 
   /** Bytes handed to the link and not yet acknowledged. */
@@ -53,10 +67,10 @@ export class LinkRate {
     if (chunks === 0 || bytes === 0) return;
     const isFull = this.#chunks >= this.#capacity * 0.75;
     const sample = Math.max(this.#least, (nowMs - this.#sinceMs) / bytes);
-    const known = this.msPerByte;
-    if (known === undefined) this.msPerByte = sample;
-    else if (isFull) this.msPerByte = known + (sample - known) * WEIGHT;
-    else this.msPerByte = Math.max(this.#least, Math.min(known, sample) * PROBE);
+    const known = this.#msPerByte;
+    if (known === undefined) this.#msPerByte = sample;
+    else if (isFull) this.#msPerByte = known + (sample - known) * WEIGHT;
+    else this.#msPerByte = Math.max(this.#least, Math.min(known, sample) * PROBE);
     this.#sinceMs = nowMs;
     this.#chunks = Math.max(0, this.#chunks - chunks);
     this.#bytes = this.#chunks === 0 ? 0 : Math.max(0, this.#bytes - bytes);

@@ -1,102 +1,165 @@
 /**
- * Connects one end of a migration stream to NATS. It publishes on one subject and receives on another, and
- * reports when the connection returns or is closed.
+ * Carries the messages of one end of a stream. It begins on NATS, changes to a direct line where the cluster
+ * allows that and one can be made, and goes back to NATS for good when that breaks.
  */
 
-import type { NatsConnection, QueuedIterator, Status } from "@nats-io/transport-node";
+import { type GodwitError, messageOf } from "../../proto/contract/error.ts";
+import { migrationCreditSubject, migrationDataSubject } from "../../proto/contract/subjects.ts";
+import type { Clock } from "./clock.ts";
+import { CONNECT_WITHIN_MS, DirectLine, type DirectLineUser } from "./direct-line.ts";
+import type { DirectOffer } from "./frames.ts";
+import type { StreamEnds } from "./handshake.ts";
+import type { LentLine, StreamHost } from "./stream-host.ts";
 
-import { GodwitError } from "../../proto/contract/error.ts";
+/** A sender asks for a sign of life when a direct line has been silent for this long. */
+const WATCH_EVERY_MS = 250;
+/** After this many of those periods in a row, the line counts as broken. Packets that are dropped cause no error. */
+const SILENT_PERIODS = 6;
+const NOT_CONNECTED = "the other host has not connected";
 
-type CloseListener = (error: Error | void) => void;
-const closeListeners = new WeakMap<NatsConnection, Set<CloseListener>>();
+export type Line = "nats" | "direct";
+/** "fallback": the direct link was allowed, but could not be made or has broken. */
+export type Way = Line | "fallback";
 
-/**
- * Returns the callbacks to run when the connection closes, hooked up once per connection. The connection
- * lives as long as its agent: if each stream waited for `closed()` itself, that promise would keep every past
- * stream and its buffers in memory.
- */
-function closeListenersOf(connection: NatsConnection): Set<CloseListener> {
-  const known = closeListeners.get(connection);
-  if (known !== undefined) return known;
-  const listeners = new Set<CloseListener>();
-  closeListeners.set(connection, listeners);
-  void connection.closed().then((error) => {
-    for (const onClose of listeners) onClose(error);
-  });
-  return listeners;
+export interface LinkListener {
+  room(bytes: number): Buffer;
+  message(bytes: Buffer, line: Line): void;
+  /** Messages may have been lost, or there is an offer to make: the ends must tell each other where they stand. */
+  interrupted(): void;
+  closed(error: GodwitError): void;
 }
 
-/**
- * Connects either end of a stream to NATS: it publishes on one subject, receives from the other, and
- * learns when the connection came back or closed for good. `closed` is called at most once, `reconnected`
- * after each reconnect.
- */
 export class Link implements Disposable {
-  readonly #connection: NatsConnection;
-  readonly #publishSubject: string;
-  readonly #statuses: Partial<QueuedIterator<Status>>;
-  readonly #subscription: { unsubscribe(): void };
-  readonly #stopListening: () => void;
-  #open = true;
+  readonly #host: StreamHost;
+  readonly #ends: StreamEnds;
+  readonly #clock: Clock;
+  readonly #listener: LinkListener;
+  readonly #nats: LentLine;
+  /** Timers and the open port of the present stage of the direct link. */
+  #stage = new DisposableStack();
+  #direct: DirectLine | undefined;
+  #state: "untried" | "trying" | "direct" | "over" = "untried";
+  #silentPeriods = 0;
+  /** The sender tells the receiver this while it waits for the direct line. */
+  offer: DirectOffer | undefined;
 
-  private constructor(
-    connection: NatsConnection,
-    publishSubject: string,
-    hearSubject: string,
-    on: { message(bytes: Uint8Array): void; reconnected(): void; closed(error: GodwitError): void },
-  ) {
-    this.#connection = connection;
-    this.#publishSubject = publishSubject;
-    this.#subscription = connection.subscribe(hearSubject, {
-      callback: (error, message) => {
-        if (!this.#open) return;
-        if (error !== null)
-          on.closed(new GodwitError("unavailable", `NATS: ${error.message}`, { cause: error }));
-        else on.message(message.data);
-      },
+  constructor(host: StreamHost, ends: StreamEnds, clock: Clock, listener: LinkListener) {
+    this.#host = host;
+    this.#ends = ends;
+    this.#clock = clock;
+    this.#listener = listener;
+    const [data, credit] = [migrationDataSubject(ends.migration), migrationCreditSubject(ends.migration)];
+    this.#nats = host.lendLine({
+      publishSubject: ends.role === "source" ? data : credit,
+      hearSubject: ends.role === "source" ? credit : data,
+      room: (bytes) => listener.room(bytes),
+      message: (bytes) => listener.message(bytes, "nats"),
+      connected: () => listener.interrupted(),
+      closed: (error) => listener.closed(error),
     });
-    const statuses = connection.status();
-    this.#statuses = statuses as Partial<QueuedIterator<Status>>;
-    void (async () => {
-      for await (const status of statuses) if (this.#open && status.type === "reconnect") on.reconnected();
-    })();
-    const onClose: CloseListener = (error) => {
-      if (!this.#open) return;
-      const options = error instanceof Error ? { cause: error } : {};
-      on.closed(new GodwitError("unavailable", "the connection to NATS is closed", options));
-    };
-    const listeners = closeListenersOf(connection).add(onClose);
-    this.#stopListening = () => listeners.delete(onClose);
   }
 
-  /** Resolves once the server has processed the subscription. */
-  static async open(
-    connection: NatsConnection,
-    publishSubject: string,
-    hearSubject: string,
-    on: { message(bytes: Uint8Array): void; reconnected(): void; closed(error: GodwitError): void },
-  ): Promise<Link> {
-    if (connection.isClosed()) throw new GodwitError("unavailable", "the connection to NATS is closed");
-    const link = new Link(connection, publishSubject, hearSubject, on);
-    try {
-      await connection.flush();
-    } catch (error) {
-      link[Symbol.dispose]();
-      throw GodwitError.from(error, "unavailable");
-    }
-    return link;
+  get way(): Way {
+    if (this.#ends.peerAddress === undefined) return "nats";
+    return this.#state === "direct" ? "direct" : "fallback";
   }
 
-  /** Does not wait. The message is lost when there is no connection; the protocol above recovers from that. */
   publish(bytes: Uint8Array): void {
-    if (this.#open && !this.#connection.isClosed()) this.#connection.publish(this.#publishSubject, bytes);
+    (this.#state === "direct" ? (this.#direct ?? this.#nats) : this.#nats).publish(bytes);
+  }
+
+  /** Sends a stream's last message on both lines, because it is not repeated. */
+  publishLast(bytes: Uint8Array): void {
+    if (this.#state === "direct") this.#direct?.publish(bytes);
+    this.#nats.publish(bytes);
+  }
+
+  /** Call this for each message that is proved to be the peer's, and new. A receiver answers on the same line. */
+  heard(line: Line): void {
+    if (line === "direct") this.#silentPeriods = 0;
+    if (this.#ends.role === "target" && this.#direct !== undefined)
+      this.#state = line === "direct" ? "direct" : "trying";
+  }
+
+  /** Makes the sender's host wait for a direct line, if one is allowed. */
+  inviteReceiver(): void {
+    const { peerAddress } = this.#ends;
+    if (peerAddress === undefined || this.#state !== "untried") return;
+    this.#state = "trying";
+    const { offer } = this.#stage.use(
+      this.#host.directPort.expect(peerAddress, (socket) =>
+        this.#changeTo(DirectLine.accept(socket, this.#directUser)),
+      ),
+    );
+    this.#stage.use(this.#clock.after(CONNECT_WITHIN_MS, () => this.#fallBack(NOT_CONNECTED)));
+    offer.then(
+      (made) => {
+        if (this.#state !== "trying") return;
+        this.offer = made;
+        this.#listener.interrupted();
+      },
+      (error: unknown) => this.#fallBack(messageOf(error)),
+    );
+  }
+
+  /** Makes the receiver connect, if its own orders allow that too. They, and not the peer, name the address. */
+  takeOffer(offer: DirectOffer): void {
+    const { peerAddress } = this.#ends;
+    if (peerAddress === undefined || this.#state !== "untried") return;
+    this.#state = "trying";
+    this.#direct = DirectLine.dial(this.#host.address, peerAddress, offer, this.#directUser);
+  }
+
+  get #directUser(): DirectLineUser {
+    return {
+      room: (bytes) => this.#listener.room(bytes),
+      message: (bytes) => this.#listener.message(bytes, "direct"),
+      broken: (why) => this.#fallBack(why),
+    };
+  }
+
+  #changeTo(line: DirectLine): void {
+    this.#endStage("direct");
+    this.#direct = line;
+    this.#stage.use(
+      this.#clock.every(WATCH_EVERY_MS, () => {
+        this.#silentPeriods += 1;
+        if (this.#silentPeriods > SILENT_PERIODS)
+          this.#fallBack("the other host has stopped answering on it");
+        else if (this.#silentPeriods > 1) this.#listener.interrupted();
+      }),
+    );
+    this.#listener.interrupted();
+  }
+
+  #fallBack(why: string): void {
+    if (this.#state === "over") return;
+    // A receiver cannot tell a line that breaks from one that its sender closes at the end.
+    if (this.#ends.role === "source" || this.#state === "trying") this.#warn(why);
+    this.#endStage("over");
+    this.#direct?.cut();
+    this.#direct = undefined;
+    this.#listener.interrupted();
+  }
+
+  #warn(why: string): void {
+    const { migration: stream, peerNode: peer } = this.#ends;
+    this.#host.logger.warn({ stream, peer, why }, "no direct link; the stream goes through NATS");
+  }
+
+  #endStage(next: "direct" | "over"): void {
+    this.#state = next;
+    this.offer = undefined;
+    this.#stage.dispose();
+    this.#stage = new DisposableStack();
   }
 
   [Symbol.dispose](): void {
-    if (!this.#open) return;
-    this.#open = false;
-    this.#stopListening();
-    this.#statuses.stop?.();
-    if (!this.#connection.isClosed()) this.#subscription.unsubscribe();
+    if (this.#ends.role === "source" && this.#state === "trying") this.#warn(NOT_CONNECTED);
+    this.#stage.dispose();
+    if (this.#state !== "direct") this.#state = "over";
+    this.#direct?.[Symbol.dispose]();
+    this.#direct = undefined;
+    this.#nats[Symbol.dispose]();
   }
 }

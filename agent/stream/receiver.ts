@@ -1,29 +1,30 @@
 /** The receiving end of a migration stream, on the target host. */
 
-import { createHash } from "node:crypto";
-
-import type { NatsConnection } from "@nats-io/transport-node";
-
 import { GodwitError } from "../../proto/contract/error.ts";
-import { Credit } from "../../proto/gen/godwit/v1/stream.ts";
+import { Credit, Encoding } from "../../proto/gen/godwit/v1/stream.ts";
+import { BULK_THREADS, type BulkThreads, WORTH_A_THREAD_BYTES } from "../native/bulk-threads.ts";
+import { Checksums } from "./checksums.ts";
 import { systemClock, tickPeriodMs, type Clock } from "./clock.ts";
-import { checksumBytes, ChunkDecompressor, loadChecksum } from "./compression.ts";
-import { CHUNK_BYTES, decodeChunk, FRAME_HEAD_BYTES, type DataChunk, type Frame } from "./frames.ts";
-import { GarbageMeter } from "./garbage.ts";
+import { isPlain, unpackChunk } from "./compression.ts";
+import { CHUNK_BYTES, decodeChunk, type DataChunk, type Frame, type Probe } from "./frames.ts";
 import type { StreamEnds } from "./handshake.ts";
+import { InOrder } from "./in-order.ts";
 import { ReceiverWindow } from "./receiver-window.ts";
-import { SealedKind, type SealedMessage } from "./sealing.ts";
+import { type Opener, SealedKind, type SealedMessage } from "./sealing.ts";
 import { SecureLink } from "./secure-link.ts";
 import { DEFAULT_IDLE_TIMEOUT_MS, DEFAULT_WINDOW_BYTES } from "./sender.ts";
+import type { StreamHost } from "./stream-host.ts";
 
 export interface ReceiverOptions {
-  readonly connection: NatsConnection;
+  readonly streams: StreamHost;
   readonly ends: StreamEnds;
   readonly signal: AbortSignal;
   readonly windowBytes?: number;
   /** How long the sender may be silent, also at the start. */
   readonly idleTimeoutMs?: number;
   readonly clock?: Clock;
+  /** Threads that decrypt and decompress besides this one. */
+  readonly threads?: BulkThreads;
   /** Tells the sender that this host already holds pages of the container. */
   readonly offersPages?: boolean;
   /** Tells the sender that shared memory may come ahead of the dump. */
@@ -32,9 +33,9 @@ export interface ReceiverOptions {
 
 export interface ImageReceiver extends AsyncDisposable {
   /**
-   * Yields the decoded data in order; each piece belongs to the caller. Ends after the last chunk if the
-   * digest over everything was right. The sender gets credit as pieces are taken, so a slow caller slows it
-   * down. Call this only once.
+   * Yields the decoded data in order, and ends after the last chunk. The memory of a piece is used again when the
+   * next one is requested. The sender gets credit as pieces are taken, so a slow caller slows it down. Call this
+   * only once.
    */
   chunks(): AsyncIterable<Uint8Array>;
   /** Bytes received on the wire, including duplicates. */
@@ -44,7 +45,7 @@ export interface ImageReceiver extends AsyncDisposable {
 }
 
 /**
- * Opens the target's end of the stream; it is subscribed when this resolves.
+ * Opens the target's end of the stream. The sender may be there already, or come later.
  *
  * `chunks` throws GodwitError: `unavailable` if the sender stays silent or NATS goes away for good, `refused` if
  * only others speak in the sender's name, `cancelled` if the signal fires or the sender gives up, `corrupt` if the
@@ -54,87 +55,88 @@ export interface ImageReceiver extends AsyncDisposable {
  * has missed the completion, until that sender says farewell or has been silent for the idle timeout.
  */
 export async function openReceiver(options: ReceiverOptions): Promise<ImageReceiver> {
+  const checksums = await Checksums.begin();
   options.signal.throwIfAborted();
-  const receiver = new NatsImageReceiver(options, await loadChecksum());
-  await receiver.open(options.connection, options.ends);
-  return receiver;
+  return new StreamReceiver(options, checksums);
 }
 
-/** Memory that an opened chunk from this version's sender takes. */
-const SLOT_BYTES = FRAME_HEAD_BYTES + CHUNK_BYTES;
-
-/** An authenticated chunk whose payload lies in a slot of the pool. */
-interface StoredChunk {
+interface AcceptedChunk {
   readonly chunk: DataChunk;
-  readonly slot: Uint8Array;
+  /** Present if a thread has begun to decompress the chunk while it waited. */
+  readonly unpacked: Uint8Array | Promise<Uint8Array> | undefined;
 }
 
-class NatsImageReceiver implements ImageReceiver {
-  readonly #checksum: (bytes: Uint8Array) => bigint;
+class StreamReceiver implements ImageReceiver {
+  readonly #host: StreamHost;
+  readonly #link: SecureLink;
+  readonly #checksums: Checksums;
   readonly #window: ReceiverWindow;
-  readonly #decompressor = new ChunkDecompressor();
-  readonly #digest = createHash("sha256");
+  readonly #threads: BulkThreads;
   readonly #clock: Clock;
   readonly #idleTimeoutMs: number;
   readonly #signal: AbortSignal;
   readonly #offers: Pick<Credit, "offersPages" | "takesSegments">;
-  readonly #garbage = new GarbageMeter();
-  readonly #queue: StoredChunk[] = [];
-  /** Slots are reused, because buffers that wait in a queue outlive the young generation and would pile up. */
-  readonly #pool: Uint8Array[] = [];
+  /** A probe says which chunks were sent before it, so it waits for those that are being decrypted. */
+  readonly #arrivals = new InOrder((error) => this.#fail(error));
+  readonly #queue: AcceptedChunk[] = [];
+  readonly #held = new DisposableStack();
   readonly #onAbort = (): void => {
     this.#giveUp(GodwitError.from(this.#signal.reason, "cancelled"), "the target was told to stop");
   };
-  #link: SecureLink | undefined;
-  #ticker: Disposable | undefined;
+  #blackout: Disposable | undefined;
+  #isUrgent = false;
   #failure: GodwitError | undefined;
   #closed = false;
   #heardAtMs: number;
   #arrival = Promise.withResolvers<void>();
 
-  constructor(options: ReceiverOptions, checksum: (bytes: Uint8Array) => bigint) {
-    this.#checksum = checksum;
+  constructor(options: ReceiverOptions, checksums: Checksums) {
+    this.#host = options.streams;
+    this.#checksums = checksums;
     this.#window = new ReceiverWindow(
       Math.max(2, Math.floor((options.windowBytes ?? DEFAULT_WINDOW_BYTES) / CHUNK_BYTES)),
     );
+    this.#threads = options.threads ?? BULK_THREADS;
     this.#clock = options.clock ?? systemClock;
     this.#idleTimeoutMs = options.idleTimeoutMs ?? DEFAULT_IDLE_TIMEOUT_MS;
     this.#signal = options.signal;
     this.#offers = { offersPages: options.offersPages ?? false, takesSegments: options.takesSegments };
     this.#heardAtMs = this.#clock.nowMs();
-  }
-
-  get receivedBytes(): number {
-    return this.#link?.receivedBytes ?? 0;
-  }
-
-  async open(connection: NatsConnection, ends: StreamEnds): Promise<void> {
-    this.#link = await SecureLink.open(connection, ends, this.#clock, {
+    this.#link = new SecureLink(this.#host, options.ends, this.#clock, {
       established: () => {
         this.#heardAtMs = this.#clock.nowMs();
         this.#publishCredit();
       },
-      chunk: (message) => this.#hearChunk(message),
+      chunk: (message, opener) => this.#hearChunk(message, opener),
       small: (kind, content) => {
-        if (kind === SealedKind.control) this.#hearControl(content);
+        if (kind === SealedKind.control) this.#arrivals.add(content, () => this.#hearControl(content));
       },
-      reconnected: () => this.#publishCredit(),
+      interrupted: () => this.#publishCredit(),
       closed: (error) => this.#giveUp(error),
     });
-    this.#ticker = this.#clock.every(tickPeriodMs(this.#idleTimeoutMs), () => this.#tick());
+    this.#held.use(this.#clock.every(tickPeriodMs(this.#idleTimeoutMs), () => this.#tick()));
+    this.#held.use(
+      this.#host.watchBlackouts(() => {
+        if (!this.#isUrgent && !this.#window.complete) this.#publishCredit();
+      }),
+    );
     this.#signal.addEventListener("abort", this.#onAbort, { once: true });
-    if (this.#signal.aborted) this.#onAbort();
+  }
+
+  get receivedBytes(): number {
+    return this.#link.receivedBytes;
   }
 
   async *chunks(): AsyncGenerator<Uint8Array, void, undefined> {
     for (;;) {
       if (this.#failure !== undefined) throw this.#failure;
-      const stored = this.#queue.shift();
-      if (stored !== undefined) {
-        // A small chunk may decode to a large buffer.
-        this.#garbage.moved(Math.max(0, stored.chunk.rawLength - stored.chunk.payload.byteLength));
-        const raw = this.#decode(stored);
-        if (raw.byteLength > 0) yield raw;
+      const accepted = this.#queue.shift();
+      if (accepted !== undefined) {
+        const content = await this.#contentOf(accepted);
+        if (content.byteLength > 0) yield content;
+        // The receiver may wait minutes for a farewell.
+        if (this.#window.complete) this.#link.buffers.clear();
+        else this.#link.buffers.giveBack(content);
         continue;
       }
       if (this.#window.complete) return;
@@ -156,36 +158,56 @@ class NatsImageReceiver implements ImageReceiver {
     const frame = this.#read(content);
     if (frame === undefined) return;
     this.#heardAtMs = this.#clock.nowMs();
-    if (frame.kind === "probe") {
-      this.#window.probe(frame.sequence);
-      this.#publishCredit();
-    } else if (this.#window.complete) {
+    if (frame.kind === "probe") this.#hearProbe(frame);
+    else if (this.#window.complete) {
       if (frame.kind === "farewell") this.#close();
     } else if (frame.kind === "abort") this.#giveUp(abortError(frame.reason));
   }
 
-  #hearChunk(message: SealedMessage): void {
-    this.#garbage.moved(message.bytes.byteLength);
-    if (this.#window.isOld(message.number)) return;
-    const pooled = this.#pool.pop();
-    const fits = pooled !== undefined && pooled.byteLength >= message.bytes.byteLength;
-    const slot = fits ? pooled : Buffer.allocUnsafeSlow(Math.max(SLOT_BYTES, message.bytes.byteLength));
-    if (!this.#takeChunk(message, slot)) this.#pool.push(slot);
+  #hearProbe({ offer, sequence, urgent = false }: Probe): void {
+    if (this.#closed) return;
+    if (offer !== undefined) this.#link.link.takeOffer(offer);
+    this.#setUrgent(urgent && !this.#window.complete);
+    this.#window.probe(sequence);
+    this.#publishCredit();
   }
 
-  /** Returns whether the slot is now in use. */
-  #takeChunk(message: SealedMessage, slot: Uint8Array): boolean {
+  #setUrgent(isUrgent: boolean): void {
+    if (isUrgent === this.#isUrgent) return;
+    this.#isUrgent = isUrgent;
+    this.#blackout?.[Symbol.dispose]();
+    this.#blackout = isUrgent ? this.#host.beginBlackout() : undefined;
+  }
+
+  #hearChunk(message: SealedMessage, opener: Opener): void {
+    const { buffers } = this.#link;
+    if (this.#window.isOld(message.number)) return buffers.giveBack(message.bytes);
+    // Decryption takes less time than a hand-over to a thread and back.
+    const wantsThread = !this.#isUrgent && message.bytes.byteLength >= WORTH_A_THREAD_BYTES;
+    const opened = wantsThread ? opener.openBeside(message, this.#threads) : opener.open(message);
+    this.#arrivals.add(opened, (content) => {
+      if (!this.#takeChunk(message.number, content)) buffers.giveBack(message.bytes);
+    });
+  }
+
+  /** Returns whether the chunk's memory is now in use. */
+  #takeChunk(sequence: number, content: Uint8Array | undefined): boolean {
     // A chunk that fails authentication counts as lost. If it was a damaged one of the sender's, the next
     // chunk or probe shows the gap.
-    const content = this.#link?.openChunk(message, slot);
-    if (content === undefined) return false;
-    const verdict = this.#window.offer(message.number);
+    if (content === undefined || this.#closed) return false;
+    const verdict = this.#window.offer(sequence);
     if (verdict === "ask") this.#publishCredit();
     if (verdict !== "next") return false;
     const frame = this.#read(content);
     if (frame?.kind !== "data") return false;
     this.#heardAtMs = this.#clock.nowMs();
-    this.#queue.push({ slot, chunk: frame.data });
+    const chunk = frame.data;
+    const isWorthAThread = chunk.encoding === Encoding.ZSTD && chunk.rawLength >= WORTH_A_THREAD_BYTES;
+    const hasTime = !this.#isUrgent || this.#queue.length > 0;
+    const unpacked =
+      isWorthAThread && hasTime && this.#threads.isFree ? this.#unpack(chunk, true) : undefined;
+    if (unpacked instanceof Promise) unpacked.catch(() => undefined); // awaited when the chunk has its turn
+    this.#queue.push({ chunk, unpacked });
     this.#window.accept(frame.data.last);
     if (this.#window.creditDue) this.#publishCredit();
     this.#wake();
@@ -200,24 +222,31 @@ class NatsImageReceiver implements ImageReceiver {
     try {
       return decodeChunk(content);
     } catch (error) {
-      const failure = GodwitError.from(error, "corrupt");
-      this.#giveUp(failure, failure.message);
+      this.#fail(error);
       return undefined;
     }
   }
 
-  #decode({ chunk, slot }: StoredChunk): Uint8Array {
-    let raw: Uint8Array;
+  #fail(error: unknown): GodwitError {
+    const failure = GodwitError.from(error, "corrupt");
+    this.#giveUp(failure, failure.message);
+    return failure;
+  }
+
+  #unpack(chunk: DataChunk, wantsThread: boolean): Uint8Array | Promise<Uint8Array> {
+    return unpackChunk(chunk, this.#link.buffers.take(chunk.rawLength), this.#threads, wantsThread);
+  }
+
+  async #contentOf({ chunk, unpacked }: AcceptedChunk): Promise<Uint8Array> {
+    let content: Uint8Array;
     try {
-      raw = this.#decompressor.decode(chunk);
-      const checksum = this.#checksum(raw);
-      if (checksum !== chunk.checksum)
+      content = isPlain(chunk) ? chunk.payload : await (unpacked ?? this.#unpack(chunk, false));
+      if (chunk.checksum !== undefined && this.#checksums.add(content) !== chunk.checksum)
         throw new GodwitError(
           "corrupt",
           "a chunk of the migration stream has a wrong checksum; try the move again",
         );
-      this.#digest.update(checksumBytes(checksum));
-      if (chunk.digest !== undefined && !this.#digest.digest().equals(chunk.digest)) {
+      if (chunk.digest !== undefined && !this.#checksums.digest().equals(chunk.digest)) {
         throw new GodwitError(
           "corrupt",
           "the migration stream arrived with a wrong digest; try the move again",
@@ -225,25 +254,25 @@ class NatsImageReceiver implements ImageReceiver {
       }
     } catch (error) {
       // The chunk is what the sender sent, so a resend would not help.
-      const failure = GodwitError.from(error, "corrupt");
-      this.#giveUp(failure, failure.message);
-      throw failure;
+      throw this.#fail(error);
     }
-    this.#pool.push(slot);
+    if (this.#failure !== undefined) throw this.#failure;
+    if (!isPlain(chunk)) this.#link.buffers.giveBack(chunk.payload);
     this.#window.consume();
-    if (this.#window.complete) this.#pool.length = 0; // the receiver may wait minutes for a farewell
     if (this.#window.creditDue) this.#publishCredit();
-    return raw;
+    if (this.#window.complete) this.#setUrgent(false);
+    return content;
   }
 
   #publishCredit(): void {
-    const figures = { ...this.#window.credit(), ...this.#offers };
-    this.#link?.publishSmall(SealedKind.credit, Credit.encode(Credit.fromPartial(figures)).finish());
+    const giveWay = this.#host.hasBlackout && !this.#isUrgent;
+    const figures = { ...this.#window.credit(), ...this.#offers, needsNoChecksums: true, giveWay };
+    this.#link.publishSmall(SealedKind.credit, Credit.encode(Credit.fromPartial(figures)).finish());
   }
 
   #tick(): void {
     try {
-      this.#link?.tick();
+      this.#link.tick();
     } catch (error) {
       this.#giveUp(GodwitError.from(error));
       return;
@@ -272,7 +301,7 @@ class NatsImageReceiver implements ImageReceiver {
       this.#failure = error;
       if (reason !== undefined) {
         const credit = Credit.encode(Credit.fromPartial({ error: reason })).finish();
-        this.#link?.publishSmall(SealedKind.credit, credit);
+        this.#link.publishSmall(SealedKind.credit, credit, { isLast: true });
       }
     }
     this.#close();
@@ -280,11 +309,11 @@ class NatsImageReceiver implements ImageReceiver {
 
   #close(): void {
     this.#closed = true;
-    this.#ticker?.[Symbol.dispose]();
+    this.#held.dispose();
+    this.#setUrgent(false);
     this.#signal.removeEventListener("abort", this.#onAbort);
-    this.#link?.[Symbol.dispose]();
+    this.#link[Symbol.dispose]();
     this.#queue.length = 0;
-    this.#pool.length = 0;
     this.#wake();
   }
 }

@@ -7,16 +7,20 @@ import { BinaryWriter } from "@bufbuild/protobuf/wire";
 import { GodwitError } from "../../proto/contract/error.ts";
 import { RecordHeader, RecordKind } from "../../proto/gen/godwit/v1/stream.ts";
 import { NAME_MAX } from "../native/kernel-constants.ts";
+import { GarbageMeter } from "./garbage.ts";
 
 const MAX_HEADER_BYTES = 1024;
 /** Longest varint that a valid header length may take. */
 const MAX_LENGTH_BYTES = 2;
 
+/** Most bytes are in these records, so their pieces are not copied. Each is valid until the next one is requested. */
+const LENT: ReadonlySet<RecordKind> = new Set([RecordKind.PAGES, RecordKind.SEGMENT_PAGES]);
+
 export interface StreamRecord {
   readonly header: RecordHeader;
   /**
    * The `header.length` bytes of the body. Bytes that the caller does not read are skipped when it asks for
-   * the next record.
+   * the next record. The pieces belong to the caller, except for the kinds in LENT.
    */
   readonly body: AsyncIterable<Uint8Array>;
 }
@@ -115,16 +119,19 @@ export async function* readRecords(
   chunks: AsyncIterable<Uint8Array>,
 ): AsyncGenerator<StreamRecord, void, undefined> {
   const source = new ByteSource(chunks);
+  const garbage = new GarbageMeter();
   try {
     for (;;) {
       const header = await readHeader(source);
+      const isLent = LENT.has(header.kind);
       let left = header.length;
       const body = async function* (): AsyncGenerator<Uint8Array, void, undefined> {
         while (left > 0) {
           const part = await source.take(left);
           if (part === undefined) throw corrupt("it ended within a record");
           left -= part.byteLength;
-          yield part;
+          if (!isLent) garbage.moved(part.byteLength);
+          yield isLent ? part : Buffer.from(part);
         }
       };
       if (header.kind === RecordKind.END) {

@@ -1,17 +1,15 @@
 /** Encrypts and authenticates the messages of a migration stream with AES-256-GCM. */
 
-import { createCipheriv, createDecipheriv } from "node:crypto";
+import { createCipheriv } from "node:crypto";
 
+import { bulkFunction } from "../native/bulk-library.ts";
+import type { BulkThreads } from "../native/bulk-threads.ts";
 import { AES_GCM, AES_GCM_NONCE_BYTES, AES_GCM_TAG_BYTES } from "./aes-gcm.ts";
 
 /** Length of the header before a ciphertext: kind (1 byte) and number (8 bytes, big-endian). */
 export const SEAL_HEAD_BYTES = 9;
-/**
- * Size of the pieces that are encrypted or decrypted at a time. Node's ciphers put each result into fresh
- * memory; pieces of this size stay in the processor's cache until they are copied to their destination.
- * Measured with 256 KiB chunks: 3.8 GB/s, against 3.1 GB/s in one piece and 2.8 GB/s in pieces of 16 KiB.
- */
-const PIECE_BYTES = 64 * 1024;
+
+const openMessage = bulkFunction("int godwit_open_message(const void *key, void *message, size_t length)");
 
 export const SealedKind = { chunk: 1, control: 2, credit: 3 } as const;
 export type SealedKind = (typeof SealedKind)[keyof typeof SealedKind];
@@ -50,32 +48,31 @@ export class Sealer {
     this.#key = key;
   }
 
-  /**
-   * Seals the parts as one message into `room`, which must not overlap them, and returns the part of `room`
-   * that the message takes.
-   * @throws RangeError if `number` is not above all earlier ones of this kind
-   */
-  seal(kind: SealedKind, number: number, parts: readonly Uint8Array[], room: Uint8Array): Uint8Array {
+  /** @throws RangeError if `number` is not above all earlier ones of this kind */
+  #use(kind: SealedKind, number: number): void {
     if (!Number.isSafeInteger(number) || number < (this.#next.get(kind) ?? 0))
       throw new RangeError(`number ${number} of kind ${kind} was used already`);
     this.#next.set(kind, number + 1);
-    const view = new DataView(room.buffer, room.byteOffset, room.byteLength);
-    view.setUint8(0, kind);
-    view.setUint32(1, Math.floor(number / 2 ** 32));
-    view.setUint32(5, number % 2 ** 32);
-    const cipher = createCipheriv(AES_GCM, this.#key, nonceOf(room.subarray(0, SEAL_HEAD_BYTES)));
-    let end = SEAL_HEAD_BYTES;
-    for (const piece of pieces(parts)) {
-      room.set(cipher.update(piece), end);
-      end += piece.byteLength;
-    }
-    cipher.final();
-    room.set(cipher.getAuthTag(), end);
-    return room.subarray(0, end + AES_GCM_TAG_BYTES);
+  }
+
+  /** Returns what the next chunk must be sealed with; compression.ts does that together with its other work. */
+  nextChunk(): { readonly key: Uint8Array; readonly number: number } {
+    const number = this.#next.get(SealedKind.chunk) ?? 0;
+    this.#use(SealedKind.chunk, number);
+    return { key: this.#key, number };
+  }
+
+  /** @throws RangeError if `number` is not above all earlier ones of this kind */
+  seal(kind: SealedKind, number: number, content: Uint8Array): Uint8Array {
+    this.#use(kind, number);
+    const head = Buffer.alloc(SEAL_HEAD_BYTES, kind);
+    head.writeBigUInt64BE(BigInt(number), 1);
+    const cipher = createCipheriv(AES_GCM, this.#key, nonceOf(head));
+    return Buffer.concat([head, cipher.update(content), cipher.final(), cipher.getAuthTag()]);
   }
 }
 
-/** Opens messages that the peer's Sealer made. */
+/** Opens messages that the peer has sealed. */
 export class Opener {
   readonly #key: Uint8Array;
 
@@ -84,31 +81,22 @@ export class Opener {
   }
 
   /**
-   * Returns the part of `room` that holds the content, or undefined when the message is not the peer's:
-   * forged, damaged, or from another stream. The content of `room` must then not be used.
+   * Decrypts the message in place and returns its content, or undefined when it is not the peer's: forged,
+   * damaged, or from another stream.
    */
-  open({ bytes }: SealedMessage, room: Uint8Array): Uint8Array | undefined {
-    const ciphertext = bytes.subarray(SEAL_HEAD_BYTES, bytes.byteLength - AES_GCM_TAG_BYTES);
-    if (ciphertext.byteLength > room.byteLength) return undefined;
-    const nonce = nonceOf(bytes.subarray(0, SEAL_HEAD_BYTES));
-    const decipher = createDecipheriv(AES_GCM, this.#key, nonce, { authTagLength: AES_GCM_TAG_BYTES });
-    decipher.setAuthTag(bytes.subarray(bytes.byteLength - AES_GCM_TAG_BYTES));
-    let end = 0;
-    for (const piece of pieces([ciphertext])) {
-      room.set(decipher.update(piece), end);
-      end += piece.byteLength;
-    }
-    try {
-      decipher.final();
-    } catch {
-      return undefined;
-    }
-    return room.subarray(0, end);
+  open({ bytes }: SealedMessage): Uint8Array | undefined {
+    return contentOf(bytes, openMessage.now(this.#key, bytes, bytes.byteLength));
+  }
+
+  /** Does the same on one of these threads, if one is free. */
+  openBeside(
+    { bytes }: SealedMessage,
+    threads: BulkThreads,
+  ): Uint8Array | undefined | Promise<Uint8Array | undefined> {
+    const values = [this.#key, bytes, bytes.byteLength];
+    return threads.run(true, openMessage, values, (isAuthentic) => contentOf(bytes, isAuthentic));
   }
 }
 
-function* pieces(parts: readonly Uint8Array[]): Generator<Uint8Array> {
-  for (const part of parts)
-    for (let offset = 0; offset < part.byteLength; offset += PIECE_BYTES)
-      yield part.subarray(offset, offset + PIECE_BYTES);
-}
+const contentOf = (bytes: Uint8Array, isAuthentic: number): Uint8Array | undefined =>
+  isAuthentic === 1 ? bytes.subarray(SEAL_HEAD_BYTES, bytes.byteLength - AES_GCM_TAG_BYTES) : undefined;

@@ -3,15 +3,13 @@
  * forged ones.
  */
 
-import type { NatsConnection } from "@nats-io/transport-node";
-
 import { GodwitError } from "../../proto/contract/error.ts";
-import { migrationCreditSubject, migrationDataSubject } from "../../proto/contract/subjects.ts";
-import { AES_GCM_TAG_BYTES } from "./aes-gcm.ts";
+import { ChunkBuffers } from "./chunk-buffers.ts";
 import type { Clock } from "./clock.ts";
 import { Handshake, HELLO_KIND, type StreamEnds } from "./handshake.ts";
-import { Link } from "./link.ts";
-import { Opener, readSealed, SEAL_HEAD_BYTES, SealedKind, Sealer, type SealedMessage } from "./sealing.ts";
+import { type Line, Link } from "./link.ts";
+import { Opener, readSealed, SealedKind, Sealer, type SealedMessage } from "./sealing.ts";
+import type { StreamHost } from "./stream-host.ts";
 
 /** How long to wait for the real peer while somebody without its key answers in its name. */
 const IMPOSTOR_PATIENCE_MS = 10_000;
@@ -19,12 +17,13 @@ const SMALL_BYTES = 8 * 1024;
 
 interface SecureLinkListener {
   /** Called once; from then on messages can be sealed and opened. */
-  established(): void;
-  /** Receives a chunk that is still sealed: the listener opens it into memory of its choice. */
-  chunk(message: SealedMessage): void;
+  established(sealer: Sealer): void;
+  /** Receives a chunk that is still sealed, in memory of `buffers`. */
+  chunk(message: SealedMessage, opener: Opener): void;
   /** Receives a credit or control message that is authentic and newer than all earlier ones of its kind. */
   small(kind: SealedKind, content: Uint8Array): void;
-  reconnected(): void;
+  /** See LinkListener. */
+  interrupted(): void;
   closed(error: GodwitError): void;
 }
 
@@ -38,43 +37,31 @@ export class SecureLink implements Disposable {
   readonly #handshake: Handshake;
   readonly #clock: Clock;
   readonly #listener: SecureLinkListener;
-  #link: Link | undefined;
+  readonly link: Link;
+  readonly buffers = new ChunkBuffers();
   #sealer: Sealer | undefined;
   #opener: Opener | undefined;
   #impostorSinceMs: number | undefined;
   #nextNumber = 0;
+  #isClosed = false;
   readonly #heardNumber = new Map<SealedKind, number>();
   /** Bytes on the wire, including hellos; those received also include messages from strangers. */
   sentBytes = 0;
   receivedBytes = 0;
 
-  private constructor(ends: StreamEnds, clock: Clock, listener: SecureLinkListener) {
+  /** The peer need not be there yet. */
+  constructor(host: StreamHost, ends: StreamEnds, clock: Clock, listener: SecureLinkListener) {
     this.#ends = ends;
     this.#handshake = new Handshake(ends);
     this.#clock = clock;
     this.#listener = listener;
-  }
-
-  /** Resolves once the server has processed the subscription; the peer need not be there yet. */
-  static async open(
-    connection: NatsConnection,
-    ends: StreamEnds,
-    clock: Clock,
-    listener: SecureLinkListener,
-  ): Promise<SecureLink> {
-    const secure = new SecureLink(ends, clock, listener);
-    const [data, credit] = [migrationDataSubject(ends.migration), migrationCreditSubject(ends.migration)];
-    const subjects: [string, string] = ends.role === "source" ? [data, credit] : [credit, data];
-    secure.#link = await Link.open(connection, ...subjects, {
-      message: (bytes) => secure.#hear(bytes),
-      reconnected: () => {
-        if (secure.established) listener.reconnected();
-        else secure.#greet();
-      },
+    this.link = new Link(host, ends, clock, {
+      room: (bytes) => this.buffers.take(bytes),
+      message: (bytes, line) => this.#hear(bytes, line),
+      interrupted: () => (this.established ? listener.interrupted() : this.#greet()),
       closed: (error) => listener.closed(error),
     });
-    secure.#greet();
-    return secure;
+    this.#greet();
   }
 
   get established(): boolean {
@@ -98,34 +85,26 @@ export class SecureLink implements Disposable {
     this.#greet();
   }
 
-  /** @param room at least as long as all parts, SEAL_HEAD_BYTES and AES_GCM_TAG_BYTES together */
-  seal(kind: SealedKind, number: number, parts: readonly Uint8Array[], room: Uint8Array): Uint8Array {
-    if (this.#sealer === undefined) throw new GodwitError("internal", "the migration stream has no keys yet");
-    return this.#sealer.seal(kind, number, parts, room);
-  }
-
-  /** Returns undefined when the message is not from the peer. */
-  openChunk(message: SealedMessage, room: Uint8Array): Uint8Array | undefined {
-    return this.#opener?.open(message, room);
-  }
-
   publish(message: Uint8Array): void {
     this.sentBytes += message.byteLength;
-    this.#link?.publish(message);
+    this.link.publish(message);
   }
 
   /** Sends nothing before the handshake is done: there is no peer yet that needs the message. */
-  publishSmall(kind: SealedKind, content: Uint8Array): void {
-    if (!this.established) return;
-    const room = new Uint8Array(SEAL_HEAD_BYTES + content.byteLength + AES_GCM_TAG_BYTES);
-    this.publish(this.seal(kind, this.#nextNumber++, [content], room));
+  publishSmall(kind: SealedKind, content: Uint8Array, { isLast = false } = {}): void {
+    const message = this.#sealer?.seal(kind, this.#nextNumber++, content);
+    if (message === undefined) return;
+    this.sentBytes += message.byteLength;
+    if (isLast) this.link.publishLast(message);
+    else this.link.publish(message);
   }
 
   #greet(): void {
     this.publish(this.#handshake.hello(this.established));
   }
 
-  #hear(bytes: Uint8Array): void {
+  #hear(bytes: Uint8Array, line: Line): void {
+    if (this.#isClosed) return;
     this.receivedBytes += bytes.byteLength;
     if (bytes[0] === HELLO_KIND) {
       this.#hearHello(bytes);
@@ -135,13 +114,14 @@ export class SecureLink implements Disposable {
     if (message === undefined || this.#opener === undefined) return;
     const { kind, number } = message;
     if (kind === SealedKind.chunk) {
-      this.#listener.chunk(message);
+      this.#listener.chunk(message, this.#opener);
       return;
     }
     if (number <= (this.#heardNumber.get(kind) ?? -1) || bytes.byteLength > SMALL_BYTES) return;
-    const content = this.#opener.open(message, new Uint8Array(bytes.byteLength));
+    const content = this.#opener.open(message);
     if (content === undefined) return;
     this.#heardNumber.set(kind, number);
+    this.link.heard(line);
     this.#listener.small(kind, content);
   }
 
@@ -151,17 +131,17 @@ export class SecureLink implements Disposable {
       this.#impostorSinceMs ??= this.#clock.nowMs();
       return;
     }
-    const first = !this.established;
-    if (first) {
-      const source = this.#ends.role === "source";
-      this.#sealer = new Sealer(source ? hello.keys.chunks : hello.keys.credits);
-      this.#opener = new Opener(source ? hello.keys.credits : hello.keys.chunks);
-    }
+    const source = this.#ends.role === "source";
+    const isFirst = !this.established;
+    const sealer = (this.#sealer ??= new Sealer(source ? hello.keys.chunks : hello.keys.credits));
+    this.#opener ??= new Opener(source ? hello.keys.credits : hello.keys.chunks);
     if (!hello.confirmed) this.#greet();
-    if (first) this.#listener.established();
+    if (isFirst) this.#listener.established(sealer);
   }
 
   [Symbol.dispose](): void {
-    this.#link?.[Symbol.dispose]();
+    this.#isClosed = true;
+    this.link[Symbol.dispose]();
+    this.buffers.clear();
   }
 }

@@ -1,55 +1,47 @@
 /** The sending end of a migration stream, on the source host. */
 
-import { createHash } from "node:crypto";
 import { setImmediate } from "node:timers/promises";
-
-import type { NatsConnection } from "@nats-io/transport-node";
 
 import { GodwitError } from "../../proto/contract/error.ts";
 import { Credit } from "../../proto/gen/godwit/v1/stream.ts";
-import { AES_GCM_TAG_BYTES } from "./aes-gcm.ts";
+import { BULK_THREADS, type BulkThreads } from "../native/bulk-threads.ts";
+import { Checksums } from "./checksums.ts";
+import { BUFFER_BYTES, CONTENT_OFFSET, OVERHEAD_BYTES } from "./chunk-buffers.ts";
 import { systemClock, tickPeriodMs, type Clock } from "./clock.ts";
-import { COMPRESSING_THREADS, type CompressingThreads } from "../native/zstd-threads.ts";
-import { checksumBytes, ChunkCompressor, type EncodedChunk, loadChecksum } from "./compression.ts";
-import {
-  CHUNK_BYTES,
-  FRAME_HEAD_BYTES,
-  encodeAbort,
-  encodeChunkHead,
-  encodeFarewell,
-  encodeProbe,
-} from "./frames.ts";
-import { GarbageMeter } from "./garbage.ts";
+import { ChunkMaker } from "./compression.ts";
+import { CHUNK_BYTES, encodeAbort, encodeFarewell, encodeProbe } from "./frames.ts";
 import type { StreamEnds } from "./handshake.ts";
+import { InOrder } from "./in-order.ts";
+import type { Way } from "./link.ts";
 import { LinkRate } from "./link-rate.ts";
-import { SEAL_HEAD_BYTES, SealedKind } from "./sealing.ts";
+import { Pace } from "./pace.ts";
+import { SealedKind } from "./sealing.ts";
 import { SecureLink } from "./secure-link.ts";
 import { SenderWindow } from "./sender-window.ts";
-import { TokenBucket } from "./token-bucket.ts";
+import type { StreamHost } from "./stream-host.ts";
 
 export const DEFAULT_WINDOW_BYTES = 8 * 1024 * 1024;
 export const DEFAULT_IDLE_TIMEOUT_MS = 30_000;
 /** Shortest time between two resends that begin with the same chunk. */
 const BACK_AGAIN_MS = 50;
 /** Compressing blocks the event loop, so it gets a turn to serve sockets after this many chunks. */
-const CHUNKS_PER_TURN = 8;
-/** Largest burst of a stream with a rate limit, as the time that it takes at that rate. */
-const BURST_MS = 50;
-/** Most bytes that a message has beyond the payload of its chunk. */
-const OVERHEAD_BYTES = SEAL_HEAD_BYTES + FRAME_HEAD_BYTES + AES_GCM_TAG_BYTES;
+const CHUNKS_PER_TURN = 4;
+/** Under a rate limit, a chunk has at most this much time's worth, so that progress stays visible. */
+const LIMITED_CHUNK_MS = 250;
+const LEAST_LIMITED_CHUNK_BYTES = 128 * 1024;
 
 export interface SenderOptions {
-  readonly connection: NatsConnection;
+  readonly streams: StreamHost;
   readonly ends: StreamEnds;
   readonly signal: AbortSignal;
   readonly windowBytes?: number;
   /** How long the receiver may be silent, also at the start. */
   readonly idleTimeoutMs?: number;
-  /** Rate limit of the stream; 0 or absent means no limit. */
+  /** Rate limit of the stream outside blackouts; 0 or absent means no limit. */
   readonly bytesPerSecond?: number;
   readonly clock?: Clock;
-  /** Threads that compress besides this one. */
-  readonly threads?: CompressingThreads;
+  /** Threads that compress and encrypt besides this one. */
+  readonly threads?: BulkThreads;
 }
 
 export interface ImageSender extends AsyncDisposable {
@@ -67,34 +59,33 @@ export interface ImageSender extends AsyncDisposable {
   drain(): Promise<void>;
   /** Sends the digest, and resolves when the receiver has taken everything in and confirmed the digest. */
   finish(): Promise<void>;
-  /** Call this when the container is frozen: from then on chunks are sent to arrive early, not to be small. */
+  /**
+   * Call this when the container is frozen. From then on chunks are sent to arrive early, not to be small. No rate
+   * limit holds, and the other streams of both hosts give way.
+   */
   hurry(): void;
   /** Gives up; the receiver fails with the reason. Has no effect after the end. */
   abort(reason: string): void;
   /** Bytes sent on the wire, including resends. */
   readonly sentBytes: number;
   readonly rawBytes: number;
-  /** True when the receiver has said that it already holds pages. Reliable only after `drain`. */
+  /** True when the receiver has said that it already holds pages. */
   readonly offersPages: boolean;
-  /** True when the receiver has said that it takes shared memory ahead of the dump. Reliable only after `drain`. */
+  /** True when the receiver has said that it takes shared memory ahead of the dump. */
   readonly takesSegments: boolean;
 }
 
-/** A chunk that is being compressed and is not yet in the window. */
-interface ComingChunk {
-  readonly checksum: bigint;
-  readonly rawLength: number;
-  readonly digest: Uint8Array | undefined;
-  readonly last: boolean;
-  /** Undefined while a thread compresses it. */
-  encoded: EncodedChunk | undefined;
+/** A sender whose other end is another host. */
+export interface LinkedSender extends ImageSender {
+  readonly way: Way;
+  /** Undoes `hurry`, for a stream that goes on when the container runs again. */
+  relax(): void;
 }
 
 interface HeldFrame {
-  readonly buffer: Uint8Array;
   readonly message: Uint8Array;
   /**
-   * True when the message was transmitted more than once: NATS may then still refer to the buffer after the
+   * True when the message was transmitted more than once: a socket may then still refer to the buffer after the
    * acknowledgement, so it is not reused.
    */
   shared: boolean;
@@ -106,27 +97,28 @@ interface HeldFrame {
  * This and later calls throw GodwitError: `unavailable` if the receiver stays silent or NATS goes away for good,
  * `refused` if only others answer in its name, `cancelled` if the signal fires or the receiver gives up.
  */
-export async function openSender(options: SenderOptions): Promise<ImageSender> {
+export async function openSender(options: SenderOptions): Promise<LinkedSender> {
+  const checksums = await Checksums.begin();
   options.signal.throwIfAborted();
-  const sender = new NatsImageSender(options, await loadChecksum());
-  await sender.open(options.connection, options.ends);
+  const sender = new StreamSender(options, checksums);
+  await sender.open();
   return sender;
 }
 
-class NatsImageSender implements ImageSender {
-  readonly #checksum: (bytes: Uint8Array) => bigint;
+class StreamSender implements LinkedSender {
+  readonly #host: StreamHost;
+  readonly #link: SecureLink;
+  readonly #checksums: Checksums;
   readonly #window: SenderWindow<HeldFrame>;
-  readonly #compressor: ChunkCompressor;
-  readonly #digest = createHash("sha256");
   readonly #clock: Clock;
   readonly #idleTimeoutMs: number;
   readonly #signal: AbortSignal;
-  readonly #garbage = new GarbageMeter();
-  readonly #pool: Uint8Array[] = [];
-  /** Chunks in the order in which they are sent. */
-  readonly #coming: ComingChunk[] = [];
+  /** Chunks that are being made and are not yet in the window. */
+  readonly #coming = new InOrder((error) =>
+    this.#giveUp(GodwitError.from(error), "the source could not compress a chunk"),
+  );
   readonly #mostComing: number;
-  readonly #pending = Buffer.allocUnsafeSlow(CHUNK_BYTES);
+  readonly #chunkBytes: number;
   readonly #onAbort = (): void => {
     const error = GodwitError.from(this.#signal.reason, "cancelled");
     // The target may report the failure first, and the user must read why the move was refused.
@@ -136,16 +128,19 @@ class NatsImageSender implements ImageSender {
     );
   };
   readonly #rate: LinkRate;
-  #urgent = false;
-  readonly #bucket: TokenBucket | undefined;
+  readonly #pace: Pace;
+  readonly #held = new DisposableStack();
+  #maker: ChunkMaker | undefined;
+  #blackout: Disposable | undefined;
   #later: Disposable | undefined;
   /** The last resend: the chunk that it began with, and when. */
   #wentBack = { to: -1, atMs: 0 };
   #backAgain: Disposable | undefined;
-  #chunkBytes = CHUNK_BYTES;
+  /** The buffer of the next chunk, and how much content it has. */
+  #pending: Buffer | undefined;
   #pendingBytes = 0;
-  #link: SecureLink | undefined;
-  #ticker: Disposable | undefined;
+  /** The receiver's last credit. */
+  #said: Credit | undefined;
   #failure: GodwitError | undefined;
   #settled = false;
   #draining = false;
@@ -157,33 +152,38 @@ class NatsImageSender implements ImageSender {
   #chunksThisTurn = 0;
   #progress = Promise.withResolvers<void>();
   rawBytes = 0;
-  offersPages = false;
-  takesSegments = false;
 
-  constructor(options: SenderOptions, checksum: (bytes: Uint8Array) => bigint) {
-    this.#checksum = checksum;
+  constructor(options: SenderOptions, checksums: Checksums) {
+    const { bytesPerSecond = 0, streams, threads = BULK_THREADS } = options;
+    // The server refuses messages above max_payload; its default of 1 MiB leaves room.
+    const maxPayloadBytes = streams.maxPayloadBytes ?? BUFFER_BYTES;
+    const limitedBytes = Math.max(
+      LEAST_LIMITED_CHUNK_BYTES,
+      Math.floor((bytesPerSecond * LIMITED_CHUNK_MS) / 1000) || Infinity,
+    );
+    this.#chunkBytes = Math.min(CHUNK_BYTES, maxPayloadBytes - OVERHEAD_BYTES, limitedBytes);
+    if (this.#chunkBytes < 1024)
+      throw new GodwitError(
+        "refused",
+        `nats-server accepts messages of at most ${maxPayloadBytes} bytes: raise max_payload in its configuration`,
+      );
+    this.#host = streams;
+    this.#checksums = checksums;
     const capacity = Math.max(2, Math.floor((options.windowBytes ?? DEFAULT_WINDOW_BYTES) / CHUNK_BYTES));
     this.#window = new SenderWindow(capacity);
-    const rate = options.bytesPerSecond ?? 0;
-    this.#rate = new LinkRate(capacity, rate);
-    if (rate > 0) this.#bucket = new TokenBucket(rate, Math.max(1, (rate * BURST_MS) / 1000));
+    this.#rate = new LinkRate(capacity, bytesPerSecond);
+    this.#pace = new Pace(bytesPerSecond);
     this.#clock = options.clock ?? systemClock;
-    const threads = options.threads ?? COMPRESSING_THREADS;
-    this.#compressor = new ChunkCompressor(() => this.#clock.nowMs(), threads);
-    this.#mostComing = 1 + threads.count;
+    // Chunks that are made on this thread wait behind those that other threads are still making.
+    this.#mostComing = 4 * (1 + threads.count);
     this.#idleTimeoutMs = options.idleTimeoutMs ?? DEFAULT_IDLE_TIMEOUT_MS;
     this.#signal = options.signal;
     this.#heardAtMs = this.#clock.nowMs();
-  }
-
-  get sentBytes(): number {
-    return this.#link?.sentBytes ?? 0;
-  }
-
-  async open(connection: NatsConnection, ends: StreamEnds): Promise<void> {
-    this.#link = await SecureLink.open(connection, ends, this.#clock, {
-      established: () => {
+    this.#link = new SecureLink(streams, options.ends, this.#clock, {
+      established: (sealer) => {
+        this.#maker = new ChunkMaker(sealer, () => this.#clock.nowMs(), threads);
         this.#heardAtMs = this.#clock.nowMs();
+        this.#link.link.inviteReceiver();
         this.#probe();
         this.#wake();
       },
@@ -191,47 +191,50 @@ class NatsImageSender implements ImageSender {
       small: (kind, content) => {
         if (kind === SealedKind.credit) this.#hear(content);
       },
-      reconnected: () => this.#probe(),
+      interrupted: () => this.#probe(),
       closed: (error) => this.#giveUp(error),
     });
-    // The server refuses messages above max_payload; its default of 1 MiB leaves room.
-    const maxPayloadBytes = connection.info?.max_payload ?? CHUNK_BYTES * 2;
-    this.#chunkBytes = Math.min(CHUNK_BYTES, maxPayloadBytes - OVERHEAD_BYTES);
-    if (this.#chunkBytes < 1024) {
-      this.#link[Symbol.dispose]();
-      throw new GodwitError(
-        "refused",
-        `nats-server accepts messages of at most ${maxPayloadBytes} bytes: raise max_payload in its configuration`,
-      );
-    }
-    this.#ticker = this.#clock.every(tickPeriodMs(this.#idleTimeoutMs), () => this.#tick());
+  }
+
+  get sentBytes(): number {
+    return this.#link.sentBytes;
+  }
+
+  get offersPages(): boolean {
+    return this.#said?.offersPages === true;
+  }
+
+  get takesSegments(): boolean {
+    return this.#said?.takesSegments === true;
+  }
+
+  get way(): Way {
+    return this.#link.link.way;
+  }
+
+  async open(): Promise<void> {
+    this.#held.use(this.#clock.every(tickPeriodMs(this.#idleTimeoutMs), () => this.#tick()));
+    this.#held.use(this.#host.watchBlackouts(() => this.#setPace()));
+    this.#setPace();
     this.#signal.addEventListener("abort", this.#onAbort, { once: true });
-    if (this.#signal.aborted) this.#onAbort();
-    while (!this.#link.established) {
-      this.#throwIfFailed();
-      await this.#progress.promise;
-    }
-    this.#throwIfFailed();
+    // The first credit says what the receiver can do.
+    await this.#until(() => this.#said !== undefined);
   }
 
   async write(bytes: Uint8Array): Promise<void> {
     for (let offset = 0; offset < bytes.byteLength;) {
-      const wanted = this.#chunkBytes - this.#pendingBytes;
-      const part = bytes.subarray(offset, offset + wanted);
+      const part = bytes.subarray(offset, offset + this.#chunkBytes - this.#pendingBytes);
       offset += part.byteLength;
-      if (part.byteLength === this.#chunkBytes) {
-        await this.#prepare(part, false);
-        continue;
-      }
-      this.#pending.set(part, this.#pendingBytes);
+      this.#pending ??= this.#link.buffers.take(BUFFER_BYTES);
+      this.#pending.set(part, CONTENT_OFFSET + this.#pendingBytes);
       this.#pendingBytes += part.byteLength;
-      if (this.#pendingBytes === this.#chunkBytes) await this.#preparePending(false);
+      if (this.#pendingBytes === this.#chunkBytes) await this.#makeChunk("full");
     }
     this.#throwIfFailed();
   }
 
   async flush(): Promise<void> {
-    if (this.#pendingBytes > 0) await this.#preparePending(false);
+    if (this.#pendingBytes > 0) await this.#makeChunk("flushed");
     await this.#until(() => this.#coming.length === 0);
   }
 
@@ -250,14 +253,41 @@ class NatsImageSender implements ImageSender {
   }
 
   async finish(): Promise<void> {
-    await this.#preparePending(true);
+    await this.#makeChunk("last");
     await this.#until(() => this.#window.complete);
-    this.#link?.publishSmall(SealedKind.control, encodeFarewell());
+    this.#link.publishSmall(SealedKind.control, encodeFarewell(), { isLast: true });
     this.#settle();
   }
 
   hurry(): void {
-    this.#urgent = true;
+    if (this.#settled || this.#blackout !== undefined) return;
+    this.#blackout = this.#host.beginBlackout();
+    this.#changedUrgency();
+  }
+
+  relax(): void {
+    const blackout = this.#blackout;
+    this.#blackout = undefined;
+    blackout?.[Symbol.dispose]();
+    if (blackout !== undefined) this.#changedUrgency();
+  }
+
+  #changedUrgency(): void {
+    this.#rate.isCapped = this.#blackout === undefined;
+    this.#probe();
+    this.#setPace();
+  }
+
+  /** Follows the blackouts of both hosts, and sends what may be sent then. */
+  #setPace(): void {
+    const givesWay = this.#host.hasBlackout || this.#said?.giveWay === true;
+    this.#pace.set(
+      this.#blackout !== undefined ? "urgent" : givesWay ? "giving way" : "usual",
+      this.#rate.msPerByte,
+    );
+    this.#later?.[Symbol.dispose]();
+    this.#later = undefined;
+    this.#transmit();
   }
 
   abort(reason: string): void {
@@ -276,13 +306,8 @@ class NatsImageSender implements ImageSender {
     }
   }
 
-  async #preparePending(last: boolean): Promise<void> {
-    await this.#prepare(this.#pending.subarray(0, this.#pendingBytes), last);
-    this.#pendingBytes = 0;
-  }
-
-  /** Compresses `raw` and queues it as a chunk. Resolves when the caller may reuse `raw`. */
-  async #prepare(raw: Uint8Array, last: boolean): Promise<void> {
+  /** Compresses and seals what has been written, and sends it after the chunks before it. */
+  async #makeChunk(why: "full" | "flushed" | "last"): Promise<void> {
     await this.#until(
       () => this.#coming.length < this.#mostComing && this.#window.room > this.#coming.length,
     );
@@ -291,66 +316,37 @@ class NatsImageSender implements ImageSender {
       await setImmediate();
       this.#throwIfFailed();
     }
-    const checksum = this.#checksum(raw);
-    this.#digest.update(checksumBytes(checksum));
-    const digest = last ? this.#digest.digest() : undefined;
-    const coming: ComingChunk = { checksum, rawLength: raw.byteLength, digest, last, encoded: undefined };
-    this.#coming.push(coming);
-    const surroundings = {
+    if (this.#maker === undefined) throw new GodwitError("internal", "the migration stream is not open");
+    const [buffer, rawLength] = [
+      this.#pending ?? this.#link.buffers.take(OVERHEAD_BYTES),
+      this.#pendingBytes,
+    ];
+    [this.#pending, this.#pendingBytes] = [undefined, 0];
+    const content = buffer.subarray(CONTENT_OFFSET, CONTENT_OFFSET + rawLength);
+    const checksum = this.#said?.needsNoChecksums === true ? undefined : this.#checksums.add(content);
+    const last = why === "last";
+    const fields = { checksum, rawLength, last, digest: last ? this.#checksums.digest() : undefined };
+    const made = this.#maker.make(buffer, fields, {
       linkMsPerByte: this.#rate.msPerByte,
       backlogBytes: this.#rate.backlogBytes,
-      urgent: this.#urgent,
-    };
-    const encoded = this.#compressor.encode(raw, surroundings, this.#coming.length > 1);
-    if (encoded instanceof Promise)
-      encoded.then(
-        (made) => {
-          coming.encoded = made;
-          this.#advance();
-          this.#wake();
-        },
-        (error: unknown) => this.#giveUp(GodwitError.from(error), "the source could not compress a chunk"),
-      );
-    else {
-      coming.encoded = encoded;
-      this.#advance();
-    }
-  }
-
-  /** Sends the chunks that are compressed and have no unfinished one before them. */
-  #advance(): void {
-    for (let first = this.#coming[0]; first?.encoded !== undefined; first = this.#coming[0]) {
+      urgent: this.#blackout !== undefined,
+      isAwaited: why !== "full",
+    });
+    this.#coming.add(made, (message) => {
       if (this.#settled) return;
-      this.#coming.shift();
-      this.#seal(first, first.encoded);
-    }
-  }
-
-  #seal({ checksum, digest, last, rawLength }: ComingChunk, encoded: EncodedChunk): void {
-    const { encoding, payload, zeroMap } = encoded;
-    const buffer = this.#pool.pop() ?? Buffer.allocUnsafeSlow(CHUNK_BYTES + OVERHEAD_BYTES);
-    const head = encodeChunkHead(
-      { checksum, encoding, rawLength, digest, last, zeroMap },
-      payload.byteLength,
-    );
-    // Each chunk is sealed once; a resend repeats the same bytes.
-    const message = this.#sealed(head, payload, buffer);
-    this.#compressor.release(encoded);
-    this.#window.add({ buffer, message, shared: false }, last);
-    this.#rate.entered(message.byteLength, this.#clock.nowMs());
-    this.rawBytes += rawLength;
-    this.#transmit();
-  }
-
-  #sealed(head: Uint8Array, payload: Uint8Array, room: Uint8Array): Uint8Array {
-    if (this.#link === undefined) throw new GodwitError("internal", "the migration stream is not open");
-    return this.#link.seal(SealedKind.chunk, this.#window.next, [head, payload], room);
+      // Each chunk is sealed once; a resend repeats the same bytes.
+      this.#window.add({ message, shared: false }, last);
+      this.#rate.entered(message.byteLength, this.#clock.nowMs());
+      this.rawBytes += rawLength;
+      this.#transmit();
+      this.#wake();
+    });
   }
 
   #transmit(): void {
-    if (this.#later !== undefined) return;
+    if (this.#later !== undefined || this.#settled) return;
     for (;;) {
-      const waitMs = this.#bucket?.waitMs(this.#clock.nowMs()) ?? 0;
+      const waitMs = this.#pace.waitMs(this.#clock.nowMs());
       if (waitMs > 0) {
         this.#later = this.#clock.after(waitMs, () => {
           this.#later = undefined;
@@ -366,7 +362,7 @@ class NatsImageSender implements ImageSender {
         return;
       }
       taken.chunk.shared ||= taken.again;
-      this.#bucket?.spend(taken.chunk.message.byteLength, this.#clock.nowMs());
+      this.#pace.spend(taken.chunk.message.byteLength, this.#clock.nowMs());
       this.#publish(taken.chunk.message);
     }
   }
@@ -380,15 +376,15 @@ class NatsImageSender implements ImageSender {
     if (this.#settled) return;
     this.#sentSinceTick = true;
     this.#hasNews = false;
-    this.#link?.publishSmall(SealedKind.control, encodeProbe(this.#window.cursor));
+    const probe = { sequence: this.#window.cursor, urgent: this.#blackout !== undefined };
+    this.#link.publishSmall(SealedKind.control, encodeProbe({ ...probe, offer: this.#link.link.offer }));
   }
 
   #publish(message: Uint8Array): void {
     if (this.#settled) return;
     this.#sentSinceTick = true;
     this.#hasNews = true;
-    this.#garbage.moved(message.byteLength);
-    this.#link?.publish(message);
+    this.#link.publish(message);
   }
 
   #hear(content: Uint8Array): void {
@@ -411,13 +407,12 @@ class NatsImageSender implements ImageSender {
       this.#giveUp(new GodwitError("cancelled", `the target gave up: ${credit.error}`));
       return;
     }
-    if (credit.offersPages) this.offersPages = true;
-    if (credit.takesSegments === true) this.takesSegments = true;
+    this.#said = credit;
     const released = this.#window.credit(this.#onceForEachLoss(credit));
     const bytes = released.reduce((sum, { message }) => sum + message.byteLength, 0);
     this.#rate.acknowledged(released.length, bytes, this.#heardAtMs);
-    for (const frame of released) if (!frame.shared) this.#pool.push(frame.buffer);
-    this.#transmit();
+    for (const frame of released) if (!frame.shared) this.#link.buffers.giveBack(frame.message);
+    this.#setPace();
     this.#wake();
   }
 
@@ -453,7 +448,7 @@ class NatsImageSender implements ImageSender {
       return;
     }
     try {
-      this.#link?.tick();
+      this.#link.tick();
     } catch (error) {
       this.#giveUp(GodwitError.from(error));
       return;
@@ -477,19 +472,20 @@ class NatsImageSender implements ImageSender {
   #giveUp(error: GodwitError, reason?: string): void {
     if (this.#settled) return;
     this.#failure = error;
-    if (reason !== undefined) this.#link?.publishSmall(SealedKind.control, encodeAbort(reason));
+    if (reason !== undefined)
+      this.#link.publishSmall(SealedKind.control, encodeAbort(reason), { isLast: true });
     this.#settle();
   }
 
   #settle(): void {
     if (this.#settled) return;
     this.#settled = true;
-    this.#ticker?.[Symbol.dispose]();
+    this.#held.dispose();
+    this.#blackout?.[Symbol.dispose]();
     this.#later?.[Symbol.dispose]();
     this.#backAgain?.[Symbol.dispose]();
     this.#signal.removeEventListener("abort", this.#onAbort);
-    this.#link?.[Symbol.dispose]();
-    this.#pool.length = 0;
+    this.#link[Symbol.dispose]();
     this.#wake();
   }
 }

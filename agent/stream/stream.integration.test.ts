@@ -1,33 +1,35 @@
 import { createHash, randomBytes } from "node:crypto";
+import { setTimeout as delay } from "node:timers/promises";
 
-import { connect, type NatsConnection } from "@nats-io/transport-node";
 import { afterAll, beforeAll, expect, test } from "vitest";
 
-import { CompressingThreads } from "../native/zstd-threads.ts";
+import { BulkThreads } from "../native/bulk-threads.ts";
+import { CHUNK_BYTES } from "./frames.ts";
 import { findCollect } from "./garbage.ts";
 import type { StreamEnds } from "./handshake.ts";
+import type { NatsLineUser } from "./nats-line.ts";
 import { openReceiver, type ImageReceiver } from "./receiver.ts";
 import { type ImageSender, openSender } from "./sender.ts";
+import type { LentLine } from "./stream-host.ts";
 import { pairOfEnds } from "./testing/ends.ts";
+import { accessTo, TestHost } from "./testing/host.ts";
 import { startNatsServer, type TestNatsServer } from "./testing/nats-server.ts";
 
 let server: TestNatsServer;
-let source: NatsConnection;
-let target: NatsConnection;
+let source: TestHost;
+let target: TestHost;
 let migrations = 0;
 /** With two threads, chunks may be compressed in another order than they were begun in. */
-const threads = new CompressingThreads(2);
+const threads = new BulkThreads(2);
 const never = new AbortController().signal;
 const nextEnds = (): { source: StreamEnds; target: StreamEnds } => pairOfEnds(`test-${++migrations}`);
-const open = (): Promise<NatsConnection> =>
-  connect({ port: server.port, reconnectTimeWait: 50, maxReconnectAttempts: -1 });
 
 beforeAll(async () => {
   server = await startNatsServer();
-  [source, target] = await Promise.all([open(), open()]);
+  [source, target] = [new TestHost(server.port), new TestHost(server.port)];
 });
 afterAll(async () => {
-  await Promise.all([source.close(), target.close()]);
+  for (const host of [source, target]) host[Symbol.dispose]();
   await server[Symbol.asyncDispose]();
 });
 
@@ -43,25 +45,20 @@ function* pieces(count: number): Generator<Buffer> {
 }
 
 /** Loses one in every `every` published messages. */
-class LossyConnection {
-  readonly connection: NatsConnection;
+class LossyHost extends TestHost {
   /** Bytes of all messages, including the lost ones. */
   bytes = 0;
+  every = Infinity;
   #messages = 0;
 
-  constructor(connection: NatsConnection, every: number) {
-    const publish: NatsConnection["publish"] = (subject, payload, options) => {
-      this.bytes += payload?.length ?? 0;
+  override lendLine(user: NatsLineUser): LentLine {
+    const line = super.lendLine(user);
+    const publish = (bytes: Uint8Array): void => {
+      this.bytes += bytes.byteLength;
       this.#messages += 1;
-      if (this.#messages % every !== 0) connection.publish(subject, payload, options);
+      if (this.#messages % this.every !== 0) line.publish(bytes);
     };
-    this.connection = new Proxy(connection, {
-      get: (target, name) => {
-        if (name === "publish") return publish;
-        const value: unknown = Reflect.get(target, name);
-        return typeof value === "function" ? (value.bind(target) as unknown) : value;
-      },
-    });
+    return { ...line, publish };
   }
 }
 
@@ -99,9 +96,9 @@ test.each([0, 4_000_000])(
   "drain returns once everything has arrived, with a limit of %d bytes a second",
   async (bytesPerSecond) => {
     const ends = nextEnds();
-    await using receiver = await openReceiver({ connection: target, ends: ends.target, signal: never });
+    await using receiver = await openReceiver({ streams: target, ends: ends.target, signal: never });
     await using sender = await openSender({
-      connection: source,
+      streams: source,
       ends: ends.source,
       signal: never,
       bytesPerSecond,
@@ -122,12 +119,14 @@ test.each([0, 1, 3])(
   "a stream arrives complete and is compressed, with %i additional threads",
   async (count) => {
     const ends = nextEnds();
-    await using receiver = await openReceiver({ connection: target, ends: ends.target, signal: never });
+    await using receiver = await openReceiver({
+      streams: target,
+      ends: ends.target,
+      signal: never,
+      threads: new BulkThreads(count),
+    });
     const [sent, received] = await Promise.all([
-      sendAll(
-        { connection: source, ends: ends.source, signal: never, threads: new CompressingThreads(count) },
-        40,
-      ),
+      sendAll({ streams: source, ends: ends.source, signal: never, threads: new BulkThreads(count) }, 40),
       digestOf(receiver),
     ]);
     expect(received).toBe(sent.digest);
@@ -140,16 +139,9 @@ test.each([0, 1, 3])(
 
 test("a stream uses small chunks if the server accepts only small messages", async () => {
   const ends = nextEnds();
-  const info = { ...source.info, max_payload: 100_000 };
-  const connection = new Proxy(source, {
-    get: (connection, name) => {
-      if (name === "info") return info;
-      const value: unknown = Reflect.get(connection, name);
-      return typeof value === "function" ? (value.bind(connection) as unknown) : value;
-    },
-  });
-  await using receiver = await openReceiver({ connection: target, ends: ends.target, signal: never });
-  await using sender = await openSender({ connection, ends: ends.source, signal: never, threads });
+  using streams = new TestHost(server.port, { nats: accessTo(server.port, { max_payload: 100_000 }) });
+  await using receiver = await openReceiver({ streams: target, ends: ends.target, signal: never });
+  await using sender = await openSender({ streams, ends: ends.source, signal: never, threads });
   const received = digestOf(receiver);
   const hash = createHash("sha256");
   for (let piece = 0; piece < 50; piece += 1) {
@@ -168,9 +160,9 @@ test.each([
   [4, 15],
 ])("a network that loses one message of %i is not flooded with repeated messages", async (every, most) => {
   const ends = nextEnds();
-  await using receiver = await openReceiver({ connection: target, ends: ends.target, signal: never });
-  const lossy = new LossyConnection(source, every);
-  await using sender = await openSender({ connection: lossy.connection, ends: ends.source, signal: never });
+  await using receiver = await openReceiver({ streams: target, ends: ends.target, signal: never });
+  using lossy = Object.assign(new LossyHost(server.port), { every });
+  await using sender = await openSender({ streams: lossy, ends: ends.source, signal: never });
   const received = digestOf(receiver);
   const hash = createHash("sha256");
   for (let round = 0; round < 2; round += 1) {
@@ -188,9 +180,9 @@ test.each([
 
 test("an empty stream arrives as an empty one", async () => {
   const ends = nextEnds();
-  await using receiver = await openReceiver({ connection: target, ends: ends.target, signal: never });
+  await using receiver = await openReceiver({ streams: target, ends: ends.target, signal: never });
   const [sent, received] = await Promise.all([
-    sendAll({ connection: source, ends: ends.source, signal: never }, 0),
+    sendAll({ streams: source, ends: ends.source, signal: never }, 0),
     digestOf(receiver),
   ]);
   expect(received).toBe(sent.digest);
@@ -198,19 +190,19 @@ test("an empty stream arrives as an empty one", async () => {
 
 test("the sender waits for a receiver that opens later, but no longer than its idle timeout", async () => {
   const ends = nextEnds();
-  const sending = sendAll({ connection: source, ends: ends.source, signal: never }, 10);
-  await source.flush();
-  await using receiver = await openReceiver({ connection: target, ends: ends.target, signal: never });
+  const sending = sendAll({ streams: source, ends: ends.source, signal: never }, 10);
+  await delay(50);
+  await using receiver = await openReceiver({ streams: target, ends: ends.target, signal: never });
   expect(await digestOf(receiver)).toBe((await sending).digest);
 
   await expect(
-    sendAll({ connection: source, ends: nextEnds().source, signal: never, idleTimeoutMs: 200 }, 40),
+    sendAll({ streams: source, ends: nextEnds().source, signal: never, idleTimeoutMs: 200 }, 40),
   ).rejects.toMatchObject({ code: "unavailable", retryable: true });
 });
 
 test("the receiver waits no longer than its idle timeout, unless the sender merely has nothing to send", async () => {
   await using lonely = await openReceiver({
-    connection: target,
+    streams: target,
     ends: nextEnds().source,
     signal: never,
     idleTimeoutMs: 200,
@@ -219,14 +211,14 @@ test("the receiver waits no longer than its idle timeout, unless the sender mere
 
   const ends = nextEnds();
   await using receiver = await openReceiver({
-    connection: target,
+    streams: target,
     ends: ends.target,
     signal: never,
     idleTimeoutMs: 400,
   });
   const received = digestOf(receiver);
   await using sender = await openSender({
-    connection: source,
+    streams: source,
     ends: ends.source,
     signal: never,
     idleTimeoutMs: 400,
@@ -243,13 +235,13 @@ test("a slow consumer slows the sender down: it never holds more than the window
   const ends = nextEnds();
   const windowBytes = 2 * 1024 * 1024;
   await using receiver = await openReceiver({
-    connection: target,
+    streams: target,
     ends: ends.target,
     signal: never,
     windowBytes,
   });
   await using sender = await openSender({
-    connection: source,
+    streams: source,
     ends: ends.source,
     signal: never,
     windowBytes,
@@ -261,9 +253,9 @@ test("a slow consumer slows the sender down: it never holds more than the window
   let taken = 0;
   for await (const chunk of receiver.chunks()) {
     taken += chunk.byteLength;
-    await source.flush();
+    await delay(1);
     // The data in between is in the sender's window, the receiver's window, and the chunk being filled.
-    expect(sender.rawBytes - taken).toBeLessThanOrEqual(2 * windowBytes + 256 * 1024);
+    expect(sender.rawBytes - taken).toBeLessThanOrEqual(2 * windowBytes + CHUNK_BYTES);
   }
   await sending;
   expect(taken).toBe(40 * 256 * 1024);
@@ -271,8 +263,8 @@ test("a slow consumer slows the sender down: it never holds more than the window
 
 test("a flushed part arrives before the rest is written", async () => {
   const ends = nextEnds();
-  await using receiver = await openReceiver({ connection: target, ends: ends.target, signal: never });
-  await using sender = await openSender({ connection: source, ends: ends.source, signal: never, threads });
+  await using receiver = await openReceiver({ streams: target, ends: ends.target, signal: never });
+  await using sender = await openSender({ streams: source, ends: ends.source, signal: never, threads });
   await sender.write(Buffer.from("first"));
   await sender.flush();
   const chunks = receiver.chunks()[Symbol.asyncIterator]();
@@ -282,9 +274,9 @@ test("a flushed part arrives before the rest is written", async () => {
 
 test("a stream continues after nats-server was restarted", async () => {
   const ends = nextEnds();
-  await using receiver = await openReceiver({ connection: target, ends: ends.target, signal: never });
+  await using receiver = await openReceiver({ streams: target, ends: ends.target, signal: never });
   const [sent, received] = await Promise.all([
-    sendAll({ connection: source, ends: ends.source, signal: never, threads }, 60, async (pieces) => {
+    sendAll({ streams: source, ends: ends.source, signal: never, threads }, 60, async (pieces) => {
       if (pieces === 20) await server.restart();
     }),
     digestOf(receiver, async (pieces) => {
@@ -296,8 +288,8 @@ test("a stream continues after nats-server was restarted", async () => {
 
 test("a stream that is aborted at one end ends at the other at once, with the reason", async () => {
   const first = nextEnds();
-  await using receiver = await openReceiver({ connection: target, ends: first.target, signal: never });
-  await using sender = await openSender({ connection: source, ends: first.source, signal: never });
+  await using receiver = await openReceiver({ streams: target, ends: first.target, signal: never });
+  await using sender = await openSender({ streams: source, ends: first.source, signal: never });
   await sender.write(Buffer.from("x"));
   sender.abort("dump failed: no such process");
   await expect(digestOf(receiver)).rejects.toMatchObject({
@@ -307,9 +299,9 @@ test("a stream that is aborted at one end ends at the other at once, with the re
   await expect(sender.write(Buffer.from("y"))).rejects.toMatchObject({ code: "cancelled" });
 
   const second = nextEnds();
-  const sending = sendAll({ connection: source, ends: second.source, signal: never }, 100);
+  const sending = sendAll({ streams: source, ends: second.source, signal: never }, 100);
   {
-    await using leaving = await openReceiver({ connection: target, ends: second.target, signal: never });
+    await using leaving = await openReceiver({ streams: target, ends: second.target, signal: never });
     for await (const _ of leaving.chunks()) break;
   }
   await expect(sending).rejects.toMatchObject({
@@ -320,8 +312,8 @@ test("a stream that is aborted at one end ends at the other at once, with the re
 
 test("a stream that is aborted while threads compress it ends at once", async () => {
   const ends = nextEnds();
-  await using _receiver = await openReceiver({ connection: target, ends: ends.target, signal: never });
-  const sender = await openSender({ connection: source, ends: ends.source, signal: never, threads });
+  await using _receiver = await openReceiver({ streams: target, ends: ends.target, signal: never });
+  const sender = await openSender({ streams: source, ends: ends.source, signal: never, threads });
   const text = Buffer.from("a text that takes a while ".repeat(40_000));
   const sending = sender.write(text);
   sender.abort("enough");
@@ -333,10 +325,10 @@ test("a stream that is aborted while threads compress it ends at once", async ()
 test("a stream ends at both ends when their signal aborts", async () => {
   const stop = new AbortController();
   const ends = nextEnds();
-  await using receiver = await openReceiver({ connection: target, ends: ends.target, signal: stop.signal });
+  await using receiver = await openReceiver({ streams: target, ends: ends.target, signal: stop.signal });
   const received = digestOf(receiver);
   const sending = sendAll(
-    { connection: source, ends: ends.source, signal: stop.signal },
+    { streams: source, ends: ends.source, signal: stop.signal },
     100,
     async (pieces) => {
       if (pieces === 3) stop.abort();
@@ -344,19 +336,19 @@ test("a stream ends at both ends when their signal aborts", async () => {
   );
   await expect(sending).rejects.toMatchObject({ code: "cancelled" });
   await expect(received).rejects.toMatchObject({ code: "cancelled" });
-  await expect(openSender({ connection: source, ends: ends.source, signal: stop.signal })).rejects.toThrow(
+  await expect(openSender({ streams: source, ends: ends.source, signal: stop.signal })).rejects.toThrow(
     /abort/i,
   );
 });
 
-test("a closed connection is `unavailable`", async () => {
-  const connection = await open();
+test("a closed host is `unavailable`", async () => {
+  const streams = new TestHost(server.port);
   const ends = nextEnds();
-  await using receiver = await openReceiver({ connection, ends: ends.target, signal: never });
+  await using receiver = await openReceiver({ streams, ends: ends.target, signal: never });
   const received = digestOf(receiver);
-  await connection.close();
+  streams[Symbol.dispose]();
   await expect(received).rejects.toMatchObject({ code: "unavailable" });
-  await expect(openReceiver({ connection, ends: ends.target, signal: never })).rejects.toMatchObject({
+  await expect(openReceiver({ streams, ends: ends.target, signal: never })).rejects.toMatchObject({
     code: "unavailable",
   });
 });
@@ -370,11 +362,11 @@ test.each([
   ],
 ])("a stream that was %s is garbage-collected while its connection lives on", async (_, end) => {
   const ends = nextEnds();
-  const connection = await open();
+  using streams = new TestHost(server.port);
   const collect = findCollect();
   const held = await (async () => {
-    const receiver = await openReceiver({ connection, ends: ends.target, signal: never });
-    const sender = await openSender({ connection, ends: ends.source, signal: never, threads });
+    const receiver = await openReceiver({ streams, ends: ends.target, signal: never });
+    const sender = await openSender({ streams, ends: ends.source, signal: never, threads });
     const received = digestOf(receiver).catch(() => undefined);
     await sender.write(Buffer.from("a text ".repeat(100_000)));
     await end(sender, receiver);
@@ -390,5 +382,4 @@ test.each([
       { timeout: 10_000 },
     )
     .toEqual([true, true]);
-  await connection.close();
 });

@@ -79,7 +79,7 @@ async function sendSession(
     node: config.node,
   });
   await using stream = await openSender({
-    connection,
+    streams: host.streams,
     ends: endsOf(host, group, "source", session),
     signal,
     idleTimeoutMs: IDLE_MS,

@@ -130,7 +130,7 @@ export class Replication implements Disposable {
   async #takeIn({ end, group }: Session, name: string, onOpen: () => void): Promise<void> {
     using receiver = await VolumeReceiver.forReplica(group, end.signal);
     await using stream = await openReceiver({
-      connection: this.#host.connection,
+      streams: this.#host.streams,
       ends: endsOf(this.#host, group, "target", name),
       signal: receiver.signal,
       idleTimeoutMs: 4 * IDLE_MS,

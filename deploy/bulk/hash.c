@@ -8,6 +8,7 @@
 #include <stdlib.h>
 #include <unistd.h>
 
+#define PAGE_BYTES 4096
 /* A piece of this size is still in the processor's cache when it is hashed. */
 #define PIECE_BYTES (128 * 1024)
 
@@ -80,4 +81,29 @@ ssize_t godwit_hash_file(int descriptor, off_t position, size_t length, size_t b
 	}
 	free(scratch);
 	return got < 0 ? got : (ssize_t)done;
+}
+
+/*
+ * Reads runs of pages from a /proc/PID/mem into one buffer, one after the other, and hashes each page. A run is an address and a
+ * number of pages. A page that cannot be read gets a digest of zeros: it was unmapped meanwhile, and later ones may still exist.
+ */
+void godwit_read_pages(int memory, const double (*runs)[2], size_t count, uint8_t *into, struct digest *digests)
+{
+	for (size_t run = 0; run < count; run++)
+		for (size_t address = runs[run][0], left = runs[run][1]; left > 0;) {
+			ssize_t got = pread(memory, into, least(left * PAGE_BYTES, PIECE_BYTES), address);
+			size_t pages = got > 0 ? got / PAGE_BYTES : 0;
+
+			if (got < 0 && errno == EINTR)
+				continue;
+			godwit_hash_blocks(into, pages * PAGE_BYTES, PAGE_BYTES, digests);
+			if (!pages) {
+				*digests = (struct digest){ 0, 0 };
+				pages = 1;
+			}
+			address += pages * PAGE_BYTES;
+			into += pages * PAGE_BYTES;
+			digests += pages;
+			left -= pages;
+		}
 }

@@ -42,6 +42,7 @@ export const SINCE = {
   platforms: 14,
   rootVolumes: 14,
   verification: 14,
+  directMoves: 14,
   storageFences: 14,
   stoppedMoves: 14,
   keptImages: 14,

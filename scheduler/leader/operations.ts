@@ -302,4 +302,9 @@ export class Operations {
     checkUpgraded(this.#logVersion(), SINCE.verification);
     await this.#propose(command("verifyMovesSet", { enabled }));
   }
+
+  async setDirectMoves(enabled: boolean): Promise<void> {
+    checkUpgraded(this.#logVersion(), SINCE.directMoves);
+    await this.#propose(command("directMovesSet", { enabled }));
+  }
 }

@@ -420,6 +420,10 @@ export class RunningScheduler implements Scheduler {
   setVerifyMoves(enabled: boolean): Promise<void> {
     return this.#operations.setVerifyMoves(enabled);
   }
+
+  setDirectMoves(enabled: boolean): Promise<void> {
+    return this.#operations.setDirectMoves(enabled);
+  }
   trustNodeKey(node: string, key: Uint8Array): Promise<void> {
     return this.#nodes.trustNodeKey(node, key);
   }

@@ -48,6 +48,7 @@ const orderOf = (
   pageSession = 0,
 ): MigrationOrder => {
   const peerNode = role === Role.SOURCE || role === Role.RELEASED ? migration.to : migration.from;
+  const peerAddress = state.nodes[peerNode]?.info?.underlayAddress ?? "";
   return {
     id: migration.id,
     peerNode,
@@ -59,6 +60,7 @@ const orderOf = (
     bandwidthBytesPerSecond: migration.bandwidthBytesPerSecond,
     pageSession: role === Role.SOURCE ? pageSession : 0,
     verify: migration.verify === true,
+    ...(migration.direct === true && peerAddress !== "" && { peerAddress }),
     ...(migration.stoppedWith === undefined ? {} : { stoppedWith: migration.stoppedWith }),
   };
 };

@@ -289,6 +289,8 @@ export const happeningsOf = (cluster: Cluster, { command }: Command): Happening[
       return [happening(command.value.enabled ? "failover.on" : "failover.off", "cluster")];
     case "verifyMovesSet":
       return [happening(command.value.enabled ? "verify-moves.on" : "verify-moves.off", "cluster")];
+    case "directMovesSet":
+      return [happening(command.value.enabled ? "direct-moves.on" : "direct-moves.off", "cluster")];
     case "drainStarted": {
       const { evacuate, node } = command.value;
       const arriving = [...(cluster.index.arriving.get(node) ?? [])].flatMap(

@@ -3,6 +3,7 @@
 import {
   AllocationState,
   MigrationState,
+  type DirectMovesSet,
   type Migration,
   type MigrationAborted,
   type MigrationCancelRequested,
@@ -100,6 +101,11 @@ const tooLate = (migration: Migration): Outcome =>
     `migration ${migration.id} ${ENDED_AS[migration.state] ?? "is not in a state that allows this"}`,
   );
 
+export const directMovesSet = ({ state }: Cluster, { enabled }: DirectMovesSet): Outcome => {
+  state.directMoves = enabled;
+  return undefined;
+};
+
 export const migrationStarted = (
   cluster: Cluster,
   start: MigrationStarted,
@@ -162,6 +168,7 @@ export const migrationStarted = (
       ...(start.returnId === undefined ? {} : { returnId: start.returnId }),
       ...(start.stopped ? { stoppedWith: allocation.exitCode } : {}),
       ...verificationOf(state, container.spec, terms),
+      ...(state.directMoves === true && { direct: true }),
     };
     container.migrationId = start.id;
   });

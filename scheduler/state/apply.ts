@@ -38,6 +38,7 @@ import { backupEnded, backupHealthNoted, containerReverted } from "./apply-backu
 import { definitionsNoted } from "./apply-definitions.ts";
 import { imageAdded, imageRemoved } from "./apply-image.ts";
 import {
+  directMovesSet,
   migrationAborted,
   migrationCancelRequested,
   migrationFinished,
@@ -238,6 +239,8 @@ const applyOne = (
       return containerPreempted(cluster, command.value, context);
     case "verifyMovesSet":
       return verifyMovesSet(cluster, command.value);
+    case "directMovesSet":
+      return directMovesSet(cluster, command.value);
     case "keepSet":
       return keepSet(cluster, command.value);
     case "keptCopyRestored":

@@ -103,6 +103,7 @@ const plainCommand = fc.oneof(
   { weight: 2, arbitrary: fc.record({ node, holdsWriters: fc.boolean() }).map(make("nodeFenced")) },
   fc.record({ enabled: fc.boolean() }).map(make("failoverSet")),
   fc.record({ enabled: fc.boolean() }).map(make("verifyMovesSet")),
+  fc.record({ enabled: fc.boolean() }).map(make("directMovesSet")),
   fc
     .record({
       version: fc.integer({ min: 0, max: 3 }),

@@ -266,6 +266,7 @@ function handlers(
     restoreCheckpoint: calls.change((request) => checkpoints.restore(request)),
     removeCheckpoint: calls.change((request) => checkpoints.remove(request)),
     setVerifyMoves: calls.change((request) => migrations.setVerifyMoves(request)),
+    setDirectMoves: calls.change((request) => migrations.setDirectMoves(request)),
     setFailover: calls.change((request) => setFailover(scheduler, request)),
     removeNode: calls.change((request) => nodes.remove(request)),
     drain: calls.leaderStream((request, signal) => maintenance.drain(request, signal)),

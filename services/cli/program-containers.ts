@@ -195,7 +195,7 @@ export function addContainerVerbs(program: Command): void {
     )
     .option(
       "--bandwidth <rate>",
-      "network bandwidth that the move may use, such as 20m or 100mbit; 0: the limit configured on the agents",
+      "network bandwidth that the move may use outside its blackout, such as 20m or 100mbit; 0: the limit configured on the agents",
       parseRate,
       0,
     )

@@ -32,4 +32,16 @@ export function addSwitchVerbs(program: Command): void {
       const { verifyMoves } = await import("./verb/verify-moves.ts");
       await verifyMoves(enabled, self.optsWithGlobals<{ api?: string; output: OutputFormat }>());
     });
+  program
+    .command("direct-moves")
+    .description(
+      "show or set whether the hosts of a move send to each other directly instead of through NATS",
+    )
+    .argument("[on|off]", "if left out, show the present setting", parseSwitch)
+    .addOption(outputOption())
+    .addOption(apiOption())
+    .action(async (enabled: boolean | undefined, _: unknown, self: Command) => {
+      const { directMoves } = await import("./verb/direct-moves.ts");
+      await directMoves(enabled, self.optsWithGlobals<{ api?: string; output: OutputFormat }>());
+    });
 }

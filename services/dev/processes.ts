@@ -105,7 +105,10 @@ export function launchNats(
   { configPath, name }: ServerPlan,
 ): Launched & { isReady(): boolean } {
   const argv = [findProgram("nats-server"), "--config", configPath];
-  const launched = launch(name, join(plan.logsDir, `${name}.log`), { ...control(plan, record), argv });
+  const order = control(plan, record);
+  // deploy/systemd/nats-server.service says why.
+  const environment = { ...order.environment, GOGC: "250" };
+  const launched = launch(name, join(plan.logsDir, `${name}.log`), { ...order, environment, argv });
   return { ...launched, isReady: () => launched.log().includes(NATS_READY) };
 }
 

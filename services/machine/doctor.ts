@@ -169,7 +169,7 @@ async function firewall(): Promise<Verdict> {
   if (closed.length === 0) return ok("no chain drops incoming packets by default");
   return warning(
     `${closed.map(({ name, table }) => `${table} ${name}`).join(", ")} drops what no rule accepts`,
-    "accept UDP 4223, 4224 and 4789 and TCP 7445 from the other hosts, and on control machines TCP 4222, 6222, 7443 and 7444",
+    "accept UDP 4223, 4224 and 4789 and TCP 7445 from the other hosts (and TCP 4223 for direct moves), and on control machines TCP 4222, 6222, 7443 and 7444",
   );
 }
 

@@ -13,14 +13,14 @@ import { once } from "node:events";
 import { parseArgs } from "node:util";
 import { isMainThread, parentPort, Worker, workerData } from "node:worker_threads";
 
-import { connect } from "@nats-io/transport-node";
 import Table from "cli-table3";
 
 import type { StreamEnds } from "../../agent/stream/handshake.ts";
-import { CompressingThreads } from "../../agent/native/zstd-threads.ts";
+import { BulkThreads } from "../../agent/native/bulk-threads.ts";
 import { openReceiver } from "../../agent/stream/receiver.ts";
 import { openSender } from "../../agent/stream/sender.ts";
 import { pairOfEnds } from "../../agent/stream/testing/ends.ts";
+import { TestHost } from "../../agent/stream/testing/host.ts";
 import { startNatsServer } from "../../agent/stream/testing/nats-server.ts";
 import { median } from "./statistics.ts";
 
@@ -49,13 +49,12 @@ const CONTENTS: Readonly<Record<string, (index: number) => Buffer>> = {
 };
 
 async function receive({ port, ends }: ReceiverData): Promise<void> {
-  const connection = await connect({ port });
-  await using receiver = await openReceiver({ connection, ends, signal: never });
+  using streams = new TestHost(port);
+  await using receiver = await openReceiver({ streams, ends, signal: never });
   parentPort?.postMessage("ready");
   let bytes = 0;
   for await (const piece of receiver.chunks()) bytes += piece.byteLength;
   parentPort?.postMessage(bytes);
-  await connection.close();
 }
 
 interface Stream {
@@ -73,13 +72,13 @@ interface Stream {
 async function measure({ port, name, buffers, megabytes, threads }: Stream): Promise<readonly number[]> {
   const ends = pairOfEnds(`bench-${name.replaceAll(" ", "-")}-${Math.random()}`);
   const worker = new Worker(new URL(import.meta.url), { workerData: { port, ends: ends.target } });
-  const connection = await connect({ port });
+  using streams = new TestHost(port);
   await once(worker, "message");
   await using sender = await openSender({
-    connection,
+    streams,
     ends: ends.source,
     signal: never,
-    threads: new CompressingThreads(threads),
+    threads: new BulkThreads(threads),
   });
   const cpuBefore = process.threadCpuUsage();
   const beganAt = performance.now();
@@ -95,7 +94,6 @@ async function measure({ port, name, buffers, megabytes, threads }: Stream): Pro
     sender.sentBytes / sender.rawBytes,
     megabytesSent / ((user + system) / 1e6),
   ];
-  await connection.close();
   return figures;
 }
 

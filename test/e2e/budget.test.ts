@@ -5,10 +5,11 @@
 
 import { readFileSync } from "node:fs";
 
-import { afterAll, afterEach, beforeAll, beforeEach, expect, test } from "vitest";
+import { afterAll, afterEach, beforeAll, beforeEach, expect, onTestFinished, test } from "vitest";
 
 import type { MigrationInfo } from "../../proto/gen/godwit/v1/api.ts";
 import { TestCluster, until } from "./cluster.ts";
+import { slowLinkTo } from "./slow-link.ts";
 
 const PYTHON_IMAGE = `${process.env["GODWIT_PREFIX"] ?? "/opt/godwit"}/images/python.tar`;
 /**
@@ -102,6 +103,12 @@ function cpuMillis(node: string): number {
   throw new Error(`no cpu limit of ${id} is found on ${node}`);
 }
 
+/** The link to n2 is slower than the container writes, until the test ends. */
+async function slowDownLink(): Promise<void> {
+  const link = await slowLinkTo(cluster, "n2", "140mbit");
+  onTestFinished(async () => await link[Symbol.asyncDispose]());
+}
+
 const isSlowed = (info: MigrationInfo): boolean => (info.copy?.cpuPercent ?? 100) < 100;
 
 test("a dry run says what a move would cost, and moves nothing", async () => {
@@ -141,17 +148,8 @@ test("a move records its forecast beside the actual figures", async () => {
 });
 
 test("a container that writes faster than the link sends is slowed down until it has moved", async () => {
-  const moving = cluster.cli([
-    "move",
-    "writer",
-    "n2",
-    "--bandwidth",
-    "12m",
-    "--blackout-budget",
-    "1800ms",
-    "-o",
-    "json",
-  ]);
+  await slowDownLink();
+  const moving = cluster.cli(["move", "writer", "n2", "--blackout-budget", "1800ms", "-o", "json"]);
   const { id: migration } = await running();
   const slowed = await cluster.watchMigration(migration, isSlowed);
   expect(isSlowed(slowed)).toBe(true);
@@ -194,9 +192,10 @@ test("a move that is cancelled while it copies leaves the container as it was", 
   await written(2_000);
 });
 
-/** Starts a move with a blackout of about two seconds, and waits until the container is frozen. */
+/** Starts a move with a blackout of about three seconds, and waits until the container is frozen. */
 async function frozenMove(): Promise<string> {
-  const flags = ["--mode", "checkpoint", "--bandwidth", "20m", "--blackout-budget", "4s", "--detach"];
+  await slowDownLink();
+  const flags = ["--mode", "checkpoint", "--blackout-budget", "4s", "--detach"];
   await cluster.must("move", "writer", "n2", ...flags);
   const { id: migration } = await running();
   const frozen = await cluster.watchMigration(migration, ({ phase }) => phase === "frozen");
@@ -236,7 +235,8 @@ test("a move whose freeze far exceeds its blackout budget is aborted", async () 
 
 /** Starts a move whose rounds take seconds. */
 async function slowMove(): Promise<{ id: string }> {
-  await cluster.must("move", "writer", "n2", "--bandwidth", "10m", "--detach");
+  await slowDownLink();
+  await cluster.must("move", "writer", "n2", "--detach");
   return await running();
 }
 

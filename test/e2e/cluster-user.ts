@@ -50,6 +50,7 @@ export interface MoveRow {
   readonly filesystemBytes: number;
   readonly verified: boolean;
   readonly verifyMs: number;
+  readonly way: "nats" | "direct" | "fallback" | null;
   readonly error: string;
 }
 

@@ -26,7 +26,9 @@ describe("a container that is moved back to a host that it left a minute ago", (
   const inside = async (...command: string[]): Promise<string> =>
     (await cluster.must("exec", "there", "--", ...command)).trim();
   const digestNow = (): Promise<string> => inside("redis-cli", "eval", DIGEST, "0");
-  const move = (to: string): Promise<MoveRow> => cluster.json<MoveRow>("move", "there", to);
+  /** The cache is used only where it is faster than the link. */
+  const move = (to: string): Promise<MoveRow> =>
+    cluster.json<MoveRow>("move", "there", to, "--bandwidth", "30m");
   const heldOn = (node: string): string[] => {
     const folder = `${cluster.dev.node(node).dataDir}/held-memory`;
     return readdirSync(folder).map((file) => `${folder}/${file}`);

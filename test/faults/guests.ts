@@ -1,13 +1,11 @@
 /** Moves containers that do something unusual during the move. */
 
-import { execFile } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { dirname } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
-import { promisify } from "node:util";
 
-import { netnsPrefix } from "../../services/dev/plan.ts";
 import { type MoveRow, REDIS_IMAGE, until } from "../e2e/cluster.ts";
+import { slowLinkTo } from "../e2e/slow-link.ts";
 import { signal } from "./faults.ts";
 import { leftovers } from "./host-view.ts";
 import type { Laboratory } from "./laboratory.ts";
@@ -15,7 +13,6 @@ import type { WholeMoveFault } from "./rows.ts";
 import { heldAt, type Outcome } from "./held-at.ts";
 
 const GUEST = "guest";
-const run = promisify(execFile);
 
 /** Counts into a file forever; signals make it do other things as well. */
 const SHELL = `
@@ -98,25 +95,10 @@ async function forkOn(guest: Guest, migration: string, init: number): Promise<Ou
 
 async function overSlowLink(guest: Guest): Promise<Outcome> {
   const { cluster } = guest.laboratory;
-  const { netns } = cluster.dev.node("n2");
-  const tc = async (...argv: string[]): Promise<void> => {
-    await run("ip", [
-      "netns",
-      "exec",
-      `${netns.slice(0, netnsPrefix("").length + 6)}ctl`,
-      "tc",
-      "qdisc",
-      ...argv,
-    ]);
-  };
-  await tc("add", "dev", "to-n2", "root", "tbf", "rate", LINK_RATE, "burst", "1mb", "latency", "200ms");
-  try {
-    const { id } = await cluster.startMove(GUEST, "n2");
-    const { state, error } = await guest.laboratory.ended(id);
-    return await guest.goesOn(state, error);
-  } finally {
-    await tc("del", "dev", "to-n2", "root");
-  }
+  await using _ = await slowLinkTo(cluster, "n2", LINK_RATE);
+  const { id } = await cluster.startMove(GUEST, "n2");
+  const { state, error } = await guest.laboratory.ended(id);
+  return await guest.goesOn(state, error);
 }
 
 class Guest {

@@ -26,6 +26,7 @@ const CHOSEN = [
   "target, after status starting: kill agent",
   "scheduler, after entry migrationSwitched: kill scheduler",
   "reorder chunks",
+  "direct link: no fault",
   "target's disk is full",
   "pause filler, and kill it in the restore",
   "kill filler after the switch",

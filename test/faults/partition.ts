@@ -15,8 +15,18 @@ export async function cutOff(
   node: string,
   addresses: readonly string[],
 ): Promise<AsyncDisposable> {
-  const { netns } = cluster.dev.node(node);
   const set = `{ ${addresses.join(", ")} }`;
+  return await filterPackets(cluster, node, `ip saddr ${set} drop`, `ip daddr ${set} drop`);
+}
+
+/** Applies one rule to the packets that reach the host and one to those that it sends, until it is disposed of. */
+export async function filterPackets(
+  cluster: TestCluster,
+  node: string,
+  incoming: string,
+  outgoing: string,
+): Promise<AsyncDisposable> {
+  const { netns } = cluster.dev.node(node);
   const nft = async (...commands: string[]): Promise<void> => {
     await run("ip", ["netns", "exec", netns, "nft", commands.join("; ")], { timeout: 10_000 });
   };
@@ -24,8 +34,8 @@ export async function cutOff(
     `add table ip ${TABLE}`,
     `add chain ip ${TABLE} in { type filter hook input priority -300; }`,
     `add chain ip ${TABLE} out { type filter hook output priority -300; }`,
-    `add rule ip ${TABLE} in ip saddr ${set} drop`,
-    `add rule ip ${TABLE} out ip daddr ${set} drop`,
+    `add rule ip ${TABLE} in ${incoming}`,
+    `add rule ip ${TABLE} out ${outgoing}`,
   );
   return { [Symbol.asyncDispose]: () => nft(`delete table ip ${TABLE}`) };
 }

@@ -22,6 +22,21 @@ export const POINT_FAULTS = [
 ] as const;
 export type PointFault = (typeof POINT_FAULTS)[number];
 
+/** A link that is cut loses its packets. One that is refused or reset says so. */
+export const DIRECT_FAULTS = [
+  "direct link: no fault",
+  "direct link: refused",
+  "direct link: cut from the start",
+  "direct link: cut during the copy",
+  "direct link: reset during the copy",
+  "direct link: cut in the freeze",
+  "direct link: kill source's agent during the copy",
+  "direct link: kill target's agent during the copy",
+  "direct link: kill source's agent in the freeze",
+  "direct link: kill target's agent in the freeze",
+] as const;
+export type DirectFault = (typeof DIRECT_FAULTS)[number];
+
 export const WHOLE_MOVE_FAULTS = [
   ...DAMAGES.flatMap((damage) => [`${damage} chunks`, `${damage} credits`] as const),
   "kill runc",
@@ -43,6 +58,7 @@ export const WHOLE_MOVE_FAULTS = [
   "source is gone for good after the switch",
   "target is gone for good before the switch",
   "target is gone for good after the switch",
+  ...DIRECT_FAULTS,
 ] as const;
 export type WholeMoveFault = (typeof WHOLE_MOVE_FAULTS)[number];
 

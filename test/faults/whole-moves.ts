@@ -9,6 +9,7 @@ import { processStat } from "../../agent/native/process.ts";
 import { MigrationMode } from "../../proto/gen/godwit/v1/spec.ts";
 import { until } from "../e2e/cluster.ts";
 import { UNVERIFIED } from "../e2e/cluster-user.ts";
+import { directMoveUnder, isDirectFault } from "./direct-link.ts";
 import { EarlyEnd, isEarlyEnd } from "./early-end.ts";
 import { criuOf, PAUSE_MS, signal, whole } from "./faults.ts";
 import { guestUnder } from "./guests.ts";
@@ -32,6 +33,7 @@ const DAMAGED_EVERY = 5;
 export async function moveUnder(laboratory: Laboratory, fault: WholeMoveFault): Promise<Outcome> {
   await whole(laboratory);
   await laboratory.refreshShims();
+  if (isDirectFault(fault)) return await directMoveUnder(laboratory, fault);
   if (fault.startsWith("container ")) return await guestUnder(laboratory, fault);
   if (fault === "kill filler after the switch") return await killFiller(laboratory);
   if (fault.includes(" filler")) return await killFillerEarly(laboratory, fault.startsWith("pause"));

@@ -111,6 +111,7 @@ const hostOf = (
   const host: Record<keyof AgentContext, unknown> = {
     config: { node: machine.name, stateDir: "/simulated", dataDir: "/simulated" } as AgentConfig,
     connection: bus.connect(owner).asNats(),
+    streams: undefined,
     logger: loggerOf(owner.name),
     fence,
     cgroups: { container: () => fence },

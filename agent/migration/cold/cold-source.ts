@@ -11,8 +11,8 @@ import { sendLog } from "../files/log-copy.ts";
 import { RecordWriter } from "../files/record-writer.ts";
 import type { OutgoingMove } from "../source/copy-job.ts";
 import { messageForPeer } from "../reason.ts";
-import { STREAM_IDLE_MS, streamEnds } from "../stream-ends.ts";
 import { findWriters } from "../../runtime/layer/writers.ts";
+import { figuresOfWay, STREAM_IDLE_MS, streamEnds } from "../stream-ends.ts";
 import { TreeCopy } from "../files/tree-copy.ts";
 import { OutgoingVolumes } from "../../volumes/moving-volumes.ts";
 
@@ -41,7 +41,7 @@ export async function copyStopped(inputs: Omit<OutgoingMove, "sampler">): Promis
   await using undo = new AsyncDisposableStack();
   const sender = undo.use(
     await openSender({
-      connection: host.connection,
+      streams: host.streams,
       ends: streamEnds(host, "source", order),
       signal,
       idleTimeoutMs: STREAM_IDLE_MS,
@@ -86,7 +86,8 @@ export async function copyStopped(inputs: Omit<OutgoingMove, "sampler">): Promis
     signal.throwIfAborted();
     const stoppedAt = performance.now();
     if (running !== undefined) progress.figures({ freezeMs: stoppedAt - haltedAt });
-    sender.hurry();
+    // Nobody waits for a container that was stopped before.
+    if (running !== undefined) sender.hurry();
     await undo.use(await volumes.beginLast()).send();
     layerBytes += await files.sendChange(await findWriters([]), signal);
     const log = await sendLog(writer, runtime.paths.log, logSent);
@@ -101,6 +102,7 @@ export async function copyStopped(inputs: Omit<OutgoingMove, "sampler">): Promis
       signal,
       sent: halted,
     });
+    progress.figures(figuresOfWay(sender));
     tell();
     const nowMs = performance.now();
     if (running !== undefined)

@@ -37,7 +37,7 @@ export async function receiveStopped(
   }
   using volumes = await receiveVolumes(host, record.spec, signal);
   await using receiver = await openReceiver({
-    connection: host.connection,
+    streams: host.streams,
     ends: streamEnds(host, "target", order),
     signal,
     idleTimeoutMs: STREAM_IDLE_MS,

@@ -8,6 +8,7 @@ import { readFileSync } from "node:fs";
 import type { Logger } from "pino";
 
 import {
+  bytesPerSecondTo,
   decodeCosts,
   encodeCosts,
   type MoveCosts,
@@ -17,6 +18,8 @@ import {
 import { replaceFile } from "../../native/replace-file.ts";
 
 const PROBE_HOLDS_MS = 600_000;
+/** A probe is short and runs cold code, so a stream may be this many times as fast. */
+const PROBE_SHORTFALL = 3;
 /**
  * For this long, forecasts follow the latest moves even if those were unusually slow. It must end by itself: a
  * host learns only from moves, and a high forecast gets those with a budget refused.
@@ -62,6 +65,14 @@ export class CostBook {
       return before.bytesPerSecond;
     this.#probes.set(peer, { bytesPerSecond, atMs: nowMs });
     return bytesPerSecond;
+  }
+
+  /** Returns the rate of the link to a peer, from earlier moves or else the most that a probe leaves possible. */
+  linkRate(peer: string): number | undefined {
+    const probed = this.#probes.get(peer)?.bytesPerSecond;
+    return (
+      bytesPerSecondTo(this.#costs, peer) ?? (probed === undefined ? undefined : probed * PROBE_SHORTFALL)
+    );
   }
 
   get costs(): MoveCosts {

@@ -55,15 +55,13 @@ export async function moveToForecast(
   const measured = bytesPerSecondTo(book.costs, to);
   const peer = await askPeer(connection, to, size, measured === undefined);
   const probed = peer?.bytesPerSecond === undefined ? undefined : book.probed(to, peer.bytesPerSecond);
+  const uncapped = measured ?? unmeasuredRate(probed, subject.compressedShare);
   return {
     subject,
     costs: book.costs,
     arrivalMs: peer?.arrivalMs ?? arrivalMs(book.costs, size),
-    bytesPerSecond: cappedRate(
-      measured ?? unmeasuredRate(probed, subject.compressedShare),
-      bandwidthBytesPerSecond,
-      subject.compressedShare,
-    ),
+    bytesPerSecond: cappedRate(uncapped, bandwidthBytesPerSecond, subject.compressedShare),
+    frozenBytesPerSecond: uncapped,
     mode,
     verifyMs: question.verify ? verificationMs(size, subject.filesystemBytes) : 0,
     budgetMs,

@@ -4,12 +4,6 @@ import { expect, test } from "vitest";
 import { CacheIndex } from "./cache-index.ts";
 
 const digestOf = (seed: number): Uint32Array => Uint32Array.of(seed, seed >>> 1, seed ^ 0x5a5a5a5a, seed | 1);
-const asDigest = (words: Uint32Array) => ({
-  a: words[0] ?? 0,
-  b: words[1] ?? 0,
-  c: words[2] ?? 0,
-  d: words[3] ?? 0,
-});
 
 test("a page index that one host sends is decoded by the other without loss", () => {
   const page = fc.record({
@@ -34,9 +28,9 @@ test("a page index that one host sends is decoded by the other without loss", ()
       expect(count).toBe(model.size);
       for (const [key, seed] of model) {
         const [space = "", page] = key.split(" ");
-        const digest = asDigest(digestOf(seed));
-        expect(told.holds(space, Number(page), digest)).toBe(true);
-        expect(told.holds(space, Number(page), { ...digest, c: digest.c ^ 1 })).toBe(false);
+        const digest = digestOf(seed);
+        expect(told.holds(space, Number(page), digest, 0)).toBe(true);
+        expect(told.holds(space, Number(page), digest.with(2, digest[2]! ^ 1), 0)).toBe(false);
         expect(index.slot(space, Number(page))).toBe(
           pages.findLastIndex((one) => one.space === space && one.page === Number(page)),
         );

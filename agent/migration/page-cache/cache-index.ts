@@ -3,12 +3,11 @@
  * the hash of the content and its place in the cache file. Pure.
  */
 
-import type { PageDigest } from "../../native/page-hash.ts";
 import { PAGE_BYTES } from "../../model/page-size.ts";
+import { DIGEST_WORDS, isDigest } from "../../native/block-hash.ts";
 
 /** The pages of each 2 MiB block share their arrays. */
 const BLOCK_PAGES = 512;
-export const DIGEST_WORDS = 4;
 const DIGEST_BYTES = 4 * DIGEST_WORDS;
 const HEAD_BYTES = 8;
 /** Limits an index to about 160 MB of memory. It gets that large only if hardly any two pages are neighbours. */
@@ -69,11 +68,14 @@ export class CacheIndex {
     return made;
   }
 
-  holds(space: string, page: number, { a, b, c, d }: PageDigest): boolean {
-    const digests = this.#spaces.get(space)?.get(Math.floor(page / BLOCK_PAGES))?.digests;
-    if (digests === undefined) return false;
-    const at = (page % BLOCK_PAGES) * DIGEST_WORDS;
-    return digests[at] === a && digests[at + 1] === b && digests[at + 2] === c && digests[at + 3] === d;
+  /** @param at index in `digests` of the first word of the page's digest */
+  holds(space: string, page: number, digests: Uint32Array, at: number): boolean {
+    const held = this.#spaces.get(space)?.get(Math.floor(page / BLOCK_PAGES))?.digests;
+    if (held === undefined) return false;
+    const from = (page % BLOCK_PAGES) * DIGEST_WORDS;
+    for (let word = 0; word < DIGEST_WORDS; word += 1)
+      if (held[from + word] !== digests[at + word]) return false;
+    return true;
   }
 
   /** Returns the number of the page in the cache file, or undefined if the page is not cached. */
@@ -122,10 +124,4 @@ export class CacheIndex {
   }
 }
 
-/** Relies on no hash being all zeros. */
-function isHeld({ digests }: Block, index: number): boolean {
-  const at = index * DIGEST_WORDS;
-  return (
-    ((digests[at] ?? 0) | (digests[at + 1] ?? 0) | (digests[at + 2] ?? 0) | (digests[at + 3] ?? 0)) !== 0
-  );
-}
+const isHeld = ({ digests }: Block, index: number): boolean => isDigest(digests, index * DIGEST_WORDS);

@@ -17,5 +17,5 @@ export type ToCacheWriter =
   { readonly kind: "record"; readonly slab: ArrayBuffer; readonly pages: number } | { readonly kind: "end" };
 
 export type FromCacheWriter =
-  | { readonly kind: "recorded"; readonly slab: ArrayBuffer; readonly digests: Uint32Array<ArrayBuffer> }
+  | { readonly kind: "recorded"; readonly slab: ArrayBuffer; readonly pages: number; readonly ms: number }
   | { readonly kind: "failed"; readonly reason: string };

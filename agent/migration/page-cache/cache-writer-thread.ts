@@ -1,5 +1,5 @@
 /**
- * The thread that hashes pages, encrypts them and writes them to the disk; see cache-writer.ts. Nothing on
+ * The thread that encrypts pages and writes them to the disk; see cache-writer.ts. Nothing on
  * the disk reveals a container's memory: the key exists only in the agent's memory.
  */
 
@@ -9,8 +9,6 @@ import { parentPort, workerData } from "node:worker_threads";
 
 import { messageOf } from "../../../proto/contract/error.ts";
 import { PAGE_BYTES } from "../../model/page-size.ts";
-import { PageHasher } from "../../native/page-hash.ts";
-import { DIGEST_WORDS } from "./cache-index.ts";
 import {
   type FromCacheWriter,
   CACHE_CIPHER,
@@ -49,18 +47,13 @@ function record(slab: ArrayBuffer, pages: number): void {
   if (slabs % LOOK_AT_DISK_EVERY === 0 && !hasRoom()) throw new Error("the disk is nearly full");
   slabs += 1;
   const bytes = Buffer.from(slab, 0, pages * PAGE_BYTES);
-  const hasher = new PageHasher(bytes);
-  const digests = new Uint32Array(pages * DIGEST_WORDS);
-  for (let page = 0; page < pages; page += 1) {
-    const { a, b, c, d } = hasher.digest(page * PAGE_BYTES);
-    digests.set([a, b, c, d], page * DIGEST_WORDS);
-  }
+  const beganAt = performance.now();
   for (let offset = 0; offset < bytes.byteLength; offset += PIECE_BYTES) {
     const piece = cipher.update(bytes.subarray(offset, offset + PIECE_BYTES));
     for (let written = 0; written < piece.byteLength;) written += writeSync(file, piece, written);
   }
   if (slabs % SYNC_EVERY === 0) fdatasyncSync(file);
-  say({ kind: "recorded", slab, digests }, [slab, digests.buffer]);
+  say({ kind: "recorded", slab, pages, ms: performance.now() - beganAt }, [slab]);
 }
 
 parentPort?.on("message", (message: ToCacheWriter) => {

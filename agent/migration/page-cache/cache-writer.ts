@@ -1,6 +1,6 @@
 /**
  * Records the pages that a move sends while the container runs, so that they need not be sent back if it
- * returns. A thread of its own hashes, encrypts and writes them. A failure here never affects the move: fewer
+ * returns. A thread of its own encrypts and writes them. A failure here never affects the move: fewer
  * pages are cached then, or none.
  */
 
@@ -14,6 +14,7 @@ import type { Logger } from "pino";
 
 import { GodwitError } from "../../../proto/contract/error.ts";
 import { PAGE_BYTES } from "../../model/page-size.ts";
+import { DIGEST_WORDS } from "../../native/block-hash.ts";
 import type { CachedRun } from "./cache-index.ts";
 import { CachedMemory } from "./cached-memory.ts";
 import {
@@ -62,6 +63,8 @@ export class Recording implements AsyncDisposable {
   #failed = false;
   #answered = Promise.withResolvers<void>();
   #memory: CachedMemory | undefined;
+  /** How much the thread has encrypted and written, and in what time. */
+  readonly writing = { bytes: 0, ms: 0 };
 
   constructor(options: CacheWriterOptions) {
     this.#options = options;
@@ -81,7 +84,8 @@ export class Recording implements AsyncDisposable {
       this.#fail(message.reason);
       return;
     }
-    this.#digests.push(message.digests);
+    this.writing.bytes += message.pages * PAGE_BYTES;
+    this.writing.ms += message.ms;
     this.#free.push(message.slab);
     this.#wake();
   }
@@ -101,8 +105,8 @@ export class Recording implements AsyncDisposable {
     this.#answered = Promise.withResolvers();
   }
 
-  /** Records consecutive pages. `bytes` may be reused when this resolves. */
-  async add(space: string, address: number, bytes: Uint8Array): Promise<void> {
+  /** Records consecutive pages, with whose digests `digests` begins. `bytes` may be reused when this resolves. */
+  async add(space: string, address: number, bytes: Uint8Array, digests: Uint32Array): Promise<void> {
     for (let offset = 0; offset < bytes.byteLength;) {
       this.#slab ??= await this.#freeSlab();
       if (this.#slab === undefined) return;
@@ -110,6 +114,8 @@ export class Recording implements AsyncDisposable {
       const part = bytes.subarray(offset, offset + pages * PAGE_BYTES);
       new Uint8Array(this.#slab).set(part, this.#slabPages * PAGE_BYTES);
       this.#runs.push({ space, first: (address + offset) / PAGE_BYTES, pages });
+      const at = (offset / PAGE_BYTES) * DIGEST_WORDS;
+      this.#digests.push(digests.slice(at, at + pages * DIGEST_WORDS));
       this.#slabPages += pages;
       offset += part.byteLength;
       if (this.#slabPages === SLAB_PAGES) this.#send();

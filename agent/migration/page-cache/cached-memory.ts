@@ -6,9 +6,9 @@ import { setTimeout as delay } from "node:timers/promises";
 
 import { GodwitError } from "../../../proto/contract/error.ts";
 import { PAGE_BYTES } from "../../model/page-size.ts";
-import { PageHasher } from "../../native/page-hash.ts";
+import { DIGEST_WORDS, hashBlocksNow } from "../../native/block-hash.ts";
 import { GarbageMeter } from "../../stream/garbage.ts";
-import { DIGEST_WORDS, CacheIndex, type CachedRun } from "./cache-index.ts";
+import { CacheIndex, type CachedRun } from "./cache-index.ts";
 import { CACHE_CIPHER } from "./cache-writer-messages.ts";
 
 /** Largest number of pages in one read. */
@@ -29,7 +29,7 @@ export interface RecordedPages {
 interface Window {
   readonly firstSlot: number;
   readonly content: Buffer;
-  readonly hasher: PageHasher;
+  readonly digests: Uint32Array;
 }
 
 export class CachedMemory {
@@ -44,6 +44,8 @@ export class CachedMemory {
   #window: Window | undefined;
   /** Whether a page was found to differ from what was recorded. */
   isDamaged = false;
+  /** How much has been read, decrypted and hashed, and in what time. */
+  readonly reading = { bytes: 0, ms: 0 };
 
   constructor(
     containerId: string,
@@ -93,11 +95,14 @@ export class CachedMemory {
   async *read({ space, first, pages }: CachedRun): AsyncGenerator<Buffer, void, undefined> {
     for (let done = 0; done < pages;) {
       const slot = this.#slot(space, first + done);
-      const { content, firstSlot, hasher } = await this.#windowAt(slot, pages - done);
+      const { content, digests, firstSlot } = await this.#windowAt(slot, pages - done);
       const from = (slot - firstSlot) * PAGE_BYTES;
       let to = from;
       do {
-        if (to >= content.byteLength || !this.index.holds(space, first + done, hasher.digest(to))) {
+        if (
+          to >= content.byteLength ||
+          !this.index.holds(space, first + done, digests, (to / PAGE_BYTES) * DIGEST_WORDS)
+        ) {
           this.isDamaged = true;
           throw new GodwitError(
             "corrupt",
@@ -126,12 +131,15 @@ export class CachedMemory {
     if (last !== undefined && slot >= last.firstSlot && beyond < 0) return last;
     const isInOrder = beyond >= 0 && beyond < NEAR_PAGES;
     const bytes = (isInOrder ? READ_PAGES : Math.min(READ_PAGES, pages)) * PAGE_BYTES;
+    const beganAt = performance.now();
     this.#garbage.moved(bytes);
     const sealed = Buffer.allocUnsafeSlow(bytes);
     await using file = await open(this.#path, "r");
     const { bytesRead } = await file.read(sealed, 0, sealed.byteLength, slot * PAGE_BYTES);
     const content = this.#open(sealed.subarray(0, bytesRead - (bytesRead % PAGE_BYTES)), slot);
-    this.#window = { content, firstSlot: slot, hasher: new PageHasher(content) };
+    this.#window = { content, firstSlot: slot, digests: hashBlocksNow(content, PAGE_BYTES) };
+    this.reading.bytes += content.byteLength;
+    this.reading.ms += performance.now() - beganAt;
     return this.#window;
   }
 

@@ -15,7 +15,7 @@ import { tmpdir } from "node:os";
 import { pino } from "pino";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 
-import { PageHasher } from "../../native/page-hash.ts";
+import { hashBlocksNow } from "../../native/block-hash.ts";
 import { PageCache, type Loan } from "./page-cache.ts";
 
 const PAGE = 4096;
@@ -35,7 +35,8 @@ async function leave(
   pieces: { address: number; bytes: Buffer }[],
 ): Promise<void> {
   const recording = store.record(id);
-  for (const { address, bytes } of pieces) await recording.add("1-1", address, bytes);
+  for (const { address, bytes } of pieces)
+    await recording.add("1-1", address, bytes, hashBlocksNow(bytes, PAGE));
   await recording.close();
   store.keep(recording);
   await vi.waitFor(async () => {
@@ -63,9 +64,9 @@ test("the page cache returns the latest content of each page, and encrypts its f
   if (loan === undefined) throw new Error("nothing is held");
   const content = await contentOf(loan, 10, 700);
   expect(content.equals(expected)).toBe(true);
-  const hasher = new PageHasher(content);
-  expect(loan.memory.index.holds("1-1", 10, hasher.digest(0))).toBe(true);
-  expect(loan.memory.index.holds("1-1", 11, hasher.digest(0))).toBe(false);
+  const digests = hashBlocksNow(content, PAGE);
+  expect(loan.memory.index.holds("1-1", 10, digests, 0)).toBe(true);
+  expect(loan.memory.index.holds("1-1", 11, digests, 0)).toBe(false);
   await expect(contentOf(loan, 709, 2)).rejects.toMatchObject({ code: "corrupt" });
 
   const held = join(folder, "held");
@@ -75,6 +76,13 @@ test("the page cache returns the latest content of each page, and encrypts its f
   const onDisk = readFileSync(join(held, file));
   expect(onDisk.byteLength).toBe(703 * PAGE);
   expect(onDisk.includes(early.subarray(0, 32))).toBe(false);
+});
+
+test("the page cache gives its pages up where the link is faster", async () => {
+  await using store = await open();
+  await leave(store, "a", [{ address: 0, bytes: randomBytes(PAGE) }]);
+  expect(store.lend("a", 100e9)).toBeUndefined();
+  await vi.waitFor(() => expect(readdirSync(join(folder, "held"))).toEqual([]));
 });
 
 test("the page cache detects a damaged file and deletes it", async () => {
@@ -124,7 +132,7 @@ test("the page cache deletes what an earlier agent left, and its own files when 
   expect(readdirSync(join(folder, "held"))).toEqual([]);
   for (const isClosed of [true, false]) {
     await using recording = store.record("b");
-    await recording.add("1-1", 0, randomBytes(PAGE));
+    await recording.add("1-1", 0, randomBytes(PAGE), Uint32Array.of(1, 2, 3, 4));
     if (isClosed) await recording.close();
   }
   // The thread of this recording has not even started.

@@ -10,6 +10,7 @@ import type { Logger } from "pino";
 
 import { unmountAndRemove } from "../../native/remove-tree.ts";
 import type { CachedMemory } from "./cached-memory.ts";
+import { ASSUMED_RATES, isWorthReading, isWorthRecording, learnt } from "./cache-rates.ts";
 import { Recording } from "./cache-writer.ts";
 
 /** Disk space that the cache may take in all. */
@@ -46,6 +47,7 @@ export class PageCache implements AsyncDisposable {
   readonly #ageMs: number;
   /** Entries by the container's id, the oldest first. */
   readonly #entries = new Map<string, Entry>();
+  #rates = ASSUMED_RATES;
   #recordings = 0;
   #closed = false;
 
@@ -60,6 +62,11 @@ export class PageCache implements AsyncDisposable {
     await unmountAndRemove(options.folder);
     await mkdir(options.folder, { recursive: true, mode: 0o700 });
     return new PageCache(options);
+  }
+
+  /** Whether a move back over a link of this rate would gain from a recording. */
+  isWorthRecording(linkBytesPerSecond: number): boolean {
+    return isWorthRecording(this.#rates, linkBytesPerSecond);
   }
 
   /** Begins to record the pages of a container that is about to move away. */
@@ -79,6 +86,7 @@ export class PageCache implements AsyncDisposable {
       try {
         await using _ = recording;
         const memory = await recording.memory();
+        this.#rates = { ...this.#rates, writing: learnt(this.#rates.writing, recording.writing) };
         if (memory !== undefined && !this.#closed) await this.#add(memory);
       } catch (error) {
         this.#logger.error({ err: error }, "could not cache the memory of a container that moved away");
@@ -101,14 +109,7 @@ export class PageCache implements AsyncDisposable {
       if (this.#bytes + memory.sizeBytes <= this.#limitBytes) break;
       await this.forget(older);
     }
-    const expiry = setTimeout(() => {
-      this.forget(id).catch((error: unknown) => {
-        this.#logger.error(
-          { err: error, container: id },
-          "could not delete the cached memory of a container",
-        );
-      });
-    }, this.#ageMs);
+    const expiry = setTimeout(() => this.#forgetLater(id), this.#ageMs);
     expiry.unref();
     this.#entries.set(id, { memory, expiry, lent: false, over: false });
     this.#logger.info(
@@ -121,10 +122,17 @@ export class PageCache implements AsyncDisposable {
     return this.#entries.values().reduce((sum, { memory }) => sum + memory.sizeBytes, 0);
   }
 
-  /** Returns the cached pages for a move that brings the container back, or undefined if there are none. */
-  lend(containerId: string): Loan | undefined {
+  /**
+   * Returns the cached pages for a move that brings the container back, or undefined if there are none. Where the
+   * link is faster than they could be read, they are removed instead.
+   */
+  lend(containerId: string, linkBytesPerSecond = 0): Loan | undefined {
     const entry = this.#entries.get(containerId);
     if (entry === undefined || entry.lent) return undefined;
+    if (!isWorthReading(this.#rates, linkBytesPerSecond)) {
+      this.#forgetLater(containerId);
+      return undefined;
+    }
     entry.lent = true;
     return {
       memory: entry.memory,
@@ -133,6 +141,7 @@ export class PageCache implements AsyncDisposable {
       },
       [Symbol.asyncDispose]: async () => {
         entry.lent = false;
+        this.#rates = { ...this.#rates, reading: learnt(this.#rates.reading, entry.memory.reading) };
         if (entry.over || entry.memory.isDamaged) await this.#remove(containerId, entry);
       },
     };
@@ -144,6 +153,12 @@ export class PageCache implements AsyncDisposable {
     if (entry === undefined) return;
     entry.over = true;
     if (!entry.lent) await this.#remove(containerId, entry);
+  }
+
+  #forgetLater(container: string): void {
+    this.forget(container).catch((error: unknown) => {
+      this.#logger.error({ err: error, container }, "could not delete the cached memory of a container");
+    });
   }
 
   async #remove(containerId: string, entry: Entry): Promise<void> {

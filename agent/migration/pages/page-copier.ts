@@ -4,7 +4,8 @@ import { append } from "../../memory/page-runs.ts";
 import type { MemoryRun, ProcessMemory } from "../../memory/process-memory.ts";
 import { fairTurns } from "../../native/fair-turns.ts";
 import { PAGE_BYTES } from "../../model/page-size.ts";
-import { PageHasher } from "../../native/page-hash.ts";
+import { DIGEST_WORDS, hashBlocksNow, isDigest, readAndHashPages } from "../../native/block-hash.ts";
+import { BULK_THREADS, type BulkThreads } from "../../native/bulk-threads.ts";
 import { addressOf } from "../../native/sockets.ts";
 import type { CacheIndex } from "../page-cache/cache-index.ts";
 import type { ImageSender } from "../../stream/sender.ts";
@@ -13,13 +14,21 @@ import { PageWriter } from "./page-writer.ts";
 import { spaceOfProcess } from "../../model/address-space.ts";
 
 export const BUFFER_BYTES = 4 * 1024 * 1024;
-const BUFFER_PAGES = BUFFER_BYTES / PAGE_BYTES;
+/** Pages are read in batches of this size, each into a part of the buffer, so that several can be under way. */
+const BATCH_BYTES = 1024 * 1024;
+const BATCH_PAGES = BATCH_BYTES / PAGE_BYTES;
+const BATCHES = BUFFER_BYTES / BATCH_BYTES;
 
-/** A buffer whose pages can be hashed in place. */
+interface Batch {
+  readonly runs: readonly MemoryRun[];
+  readonly bytes: Uint8Array;
+  readonly digests: Uint32Array | Promise<Uint32Array>;
+}
+
+/** A buffer for pages, which stays in place. */
 export class PageBuffer {
   readonly bytes = Buffer.allocUnsafeSlow(BUFFER_BYTES);
   readonly address = addressOf(this.bytes);
-  readonly hasher = new PageHasher(this.bytes);
 }
 
 /** Returns the name of a process's address space; see SPACE_NAME in page-run.ts. */
@@ -31,6 +40,7 @@ export class PageCopier {
   readonly sender: ImageSender;
   readonly ledger: PageLedger;
   readonly #cached: CacheIndex | undefined;
+  readonly #threads: BulkThreads;
   /** Allocated when it is first needed, and then reused. */
   #buffer: PageBuffer | undefined;
 
@@ -38,7 +48,13 @@ export class PageCopier {
    * @param cached pages in the target's cache since the container's last stay there
    * @param ledger pages that the target has received already
    */
-  constructor(sender: ImageSender, cached: CacheIndex | undefined, ledger = new PageLedger()) {
+  constructor(
+    sender: ImageSender,
+    cached: CacheIndex | undefined,
+    ledger = new PageLedger(),
+    threads = BULK_THREADS,
+  ) {
+    this.#threads = threads;
     this.sender = sender;
     this.#cached = cached;
     this.ledger = ledger;
@@ -54,15 +70,18 @@ export class PageCopier {
     { space, address, pages }: MemoryRun & { readonly space: string },
     writer: PageWriter,
   ): void {
-    const first = address / PAGE_BYTES;
+    const digests = hashBlocksNow(buffer.bytes.subarray(offset, offset + pages * PAGE_BYTES), PAGE_BYTES);
     for (let index = 0; index < pages; index += 1) {
-      const at = offset + index * PAGE_BYTES;
-      const hash = buffer.hasher.hash(at);
-      if (this.ledger.get(space, first + index) === hash) continue;
-      this.ledger.set(space, first + index, hash);
-      const isCached = this.#cached?.holds(space, first + index, buffer.hasher.digest(at)) === true;
-      writer.add(space, address + index * PAGE_BYTES, isCached ? "cached" : "content", at);
+      const kind = this.#kindOf(space, address / PAGE_BYTES + index, digests, index * DIGEST_WORDS);
+      if (kind !== undefined)
+        writer.add(space, address + index * PAGE_BYTES, kind, offset + index * PAGE_BYTES);
     }
+  }
+
+  /** Returns how a page is sent, or undefined if the target has it. */
+  #kindOf(space: string, page: number, digests: Uint32Array, at: number): "content" | "cached" | undefined {
+    if (!this.ledger.note(space, page, digests, at)) return undefined;
+    return this.#cached?.holds(space, page, digests, at) === true ? "cached" : "content";
   }
 
   /**
@@ -76,33 +95,64 @@ export class PageCopier {
     signal: AbortSignal,
   ): Promise<MemoryRun[]> {
     const unread: MemoryRun[] = [];
-    const buffer = (this.#buffer ??= new PageBuffer());
     const space = spaceOf(memory);
-    const turn = fairTurns(signal);
-    let used = 0;
-    for (const run of runs) {
-      for (let done = 0; done < run.pages;) {
-        await turn();
-        const address = run.address + done * PAGE_BYTES;
-        const wanted = Math.min(BUFFER_PAGES - used, run.pages - done);
-        const pages = memory.readPages(buffer.bytes, used * PAGE_BYTES, address, wanted);
-        if (pages === 0) {
-          // This page was unmapped meanwhile. Those after it may still exist.
-          append(unread, { address, pages: 1 });
-          done += 1;
-          continue;
-        }
-        this.compare(buffer, used * PAGE_BYTES, { space, address, pages }, writer);
-        done += pages;
-        used += pages;
-        if (used === BUFFER_PAGES) {
-          await writer.flush(buffer.bytes);
-          used = 0;
-        }
+    const threads = this.#threads;
+    const begun: Batch[] = [];
+    let count = 0;
+    try {
+      for await (const batch of batchesOf(runs, fairTurns(signal))) {
+        const offset = (count++ % BATCHES) * BATCH_BYTES;
+        const bytes = (this.#buffer ??= new PageBuffer()).bytes.subarray(offset, offset + BATCH_BYTES);
+        // A thread pays only if this one has an earlier batch to send meanwhile. Most freezes have a single one.
+        const wantsThread = begun.length > 0;
+        const digests = readAndHashPages(memory.descriptor, batch, bytes, { threads, wantsThread });
+        begun.push({ runs: batch, bytes, digests });
+        const first = begun.length > Math.min(BATCHES - 1, threads.count) ? begun.shift() : undefined;
+        if (first !== undefined) await this.#sendBatch(space, first, writer, unread);
       }
+      for (const batch of begun) await this.#sendBatch(space, batch, writer, unread);
+    } finally {
+      // The threads must end first: the caller closes the descriptor, and the buffer is used again.
+      await Promise.allSettled(begun.map(async ({ digests }) => await digests));
     }
-    await writer.flush(buffer.bytes);
     signal.throwIfAborted();
     return unread;
   }
+
+  async #sendBatch(space: string, batch: Batch, writer: PageWriter, unread: MemoryRun[]): Promise<void> {
+    const digests = await batch.digests;
+    let index = 0;
+    for (const run of batch.runs)
+      for (let done = 0; done < run.pages; done += 1, index += 1) {
+        const address = run.address + done * PAGE_BYTES;
+        if (!isDigest(digests, index * DIGEST_WORDS)) {
+          append(unread, { address, pages: 1 });
+          continue;
+        }
+        const kind = this.#kindOf(space, address / PAGE_BYTES, digests, index * DIGEST_WORDS);
+        if (kind !== undefined) writer.add(space, address, kind, index * PAGE_BYTES);
+      }
+    await writer.flush(batch.bytes, digests);
+  }
+}
+
+/** Cuts long runs and joins short ones into lists of at most BATCH_PAGES pages. */
+async function* batchesOf(
+  runs: Iterable<MemoryRun>,
+  turn: () => Promise<void>,
+): AsyncGenerator<MemoryRun[], void, undefined> {
+  let batch: MemoryRun[] = [];
+  let room = BATCH_PAGES;
+  for (const run of runs)
+    for (let done = 0; done < run.pages;) {
+      const pages = Math.min(room, run.pages - done);
+      batch.push({ address: run.address + done * PAGE_BYTES, pages });
+      done += pages;
+      room -= pages;
+      if (room > 0) continue;
+      yield batch;
+      [batch, room] = [[], BATCH_PAGES];
+      await turn();
+    }
+  if (batch.length > 0) yield batch;
 }

@@ -1,17 +1,17 @@
 /**
- * Keeps track of the pages that the target has of a container's memory: one 64-bit hash for each page, by
+ * Keeps track of the pages that the target has of a container's memory: 63 bits of each page's digest, by
  * address space and page number. Two different contents of one page in one move have equal hashes with a
- * probability of 2^-64. Pure.
+ * probability of 2^-63. Pure.
  */
 
 import { joined, type Pages, union } from "../../memory/page-runs.ts";
 import { PAGE_BYTES } from "../../model/page-size.ts";
 
-/** Pages of one 2 MiB block share an array of hashes. */
+/** Pages of one 2 MiB block share an array, with two words for each. The first is 0 if the target lacks the page. */
 const BLOCK_PAGES = 512;
 
 interface Space {
-  readonly blocks: Map<number, BigUint64Array>;
+  readonly blocks: Map<number, Int32Array>;
   /** Blocks that another ledger uses too, so they have to be copied before they are changed. */
   readonly shared: Set<number>;
   /** The last result of `runs`, and the pages added since then. Undefined until `runs` is called. */
@@ -44,17 +44,12 @@ export class PageLedger {
   }
 
   /**
-   * Returns the hash of a page, or 0n if the target does not have the page.
+   * Notes that the target gets a page. Returns false if it has that content already.
    *
    * @param page virtual address / 4096
+   * @param at index in `digests` of the first word of the page's digest
    */
-  get(space: string, page: number): bigint {
-    const block = this.#spaces.get(space)?.blocks.get(Math.floor(page / BLOCK_PAGES));
-    return block?.[page % BLOCK_PAGES] ?? 0n;
-  }
-
-  /** @param hash must not be 0n */
-  set(name: string, page: number, hash: bigint): void {
+  note(name: string, page: number, digests: Uint32Array, at: number): boolean {
     let space = this.#spaces.get(name);
     if (space === undefined) {
       space = { blocks: new Map(), shared: new Set(), runs: undefined, fresh: [] };
@@ -62,13 +57,19 @@ export class PageLedger {
     }
     const number = Math.floor(page / BLOCK_PAGES);
     let block = space.blocks.get(number);
-    if (block === undefined) space.blocks.set(number, (block = new BigUint64Array(BLOCK_PAGES)));
+    const place = 2 * (page % BLOCK_PAGES);
+    const first = (digests[at] ?? 0) | 1;
+    const second = (digests[at + 1] ?? 0) | 0;
+    if (block?.[place] === first && block[place + 1] === second) return false;
+    if (block === undefined) space.blocks.set(number, (block = new Int32Array(2 * BLOCK_PAGES)));
     else if (space.shared.delete(number)) space.blocks.set(number, (block = block.slice()));
-    if (block[page % BLOCK_PAGES] === 0n) {
+    if (block[place] === 0) {
       this.#pages += 1;
       if (space.runs !== undefined) space.fresh.push({ address: page * PAGE_BYTES, pages: 1 });
     }
-    block[page % BLOCK_PAGES] = hash;
+    block[place] = first;
+    block[place + 1] = second;
+    return true;
   }
 
   /** Computes all runs in advance, so that the next call of `runs` only has to add the pages that came later. */
@@ -86,12 +87,12 @@ export class PageLedger {
   }
 }
 
-function allRuns(blocks: ReadonlyMap<number, BigUint64Array>): Pages[] {
+function allRuns(blocks: ReadonlyMap<number, Int32Array>): Pages[] {
   const runs: { address: number; pages: number }[] = [];
   let next = -1;
   for (const [number, hashes] of [...blocks].sort(([a], [b]) => a - b)) {
     for (let index = 0; index < BLOCK_PAGES; index += 1) {
-      if (hashes[index] === 0n) continue;
+      if (hashes[2 * index] === 0) continue;
       const page = number * BLOCK_PAGES + index;
       const last = runs.at(-1);
       if (last !== undefined && page === next) last.pages += 1;

@@ -1,6 +1,5 @@
 import { describe, expect, test } from "vitest";
 
-import { PageLedger } from "./page-ledger.ts";
 import { decodePageRun, encodePageRun, pagemapFileOf, type PageRun } from "./page-run.ts";
 
 describe("an encoded run of pages", () => {
@@ -29,18 +28,4 @@ describe("an encoded run of pages", () => {
   ])("of the address space %j belongs to the file %j", (space, file) => {
     expect(pagemapFileOf(space)).toBe(file);
   });
-});
-
-test("the ledger returns the latest hash of each page, and 0 for pages that were never set", () => {
-  const ledger = new PageLedger();
-  ledger.set("1-1", 511, 5n);
-  ledger.set("1-1", 512, 6n);
-  ledger.set("1-1", 512, 7n);
-  expect([
-    ledger.get("1-1", 511),
-    ledger.get("1-1", 512),
-    ledger.get("1-1", 513),
-    ledger.get("1-2", 511),
-  ]).toEqual([5n, 7n, 0n, 0n]);
-  expect(ledger.pages).toBe(2);
 });

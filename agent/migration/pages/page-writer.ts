@@ -3,6 +3,7 @@
 import { RecordKind } from "../../../proto/gen/godwit/v1/stream.ts";
 import type { Pages } from "../../memory/page-runs.ts";
 import { PAGE_BYTES } from "../../model/page-size.ts";
+import { DIGEST_WORDS } from "../../native/block-hash.ts";
 import { encodeRecordHeader } from "../../stream/records.ts";
 import type { ImageSender } from "../../stream/sender.ts";
 import type { Recording } from "../page-cache/cache-writer.ts";
@@ -63,12 +64,16 @@ export class PageWriter {
    * Writes the pages that were added.
    *
    * @param buffer holds the pages; it may be used again afterwards
+   * @param digests those of the buffer's pages, without which they are not recorded
    */
-  async flush(buffer: Uint8Array): Promise<void> {
+  async flush(buffer: Uint8Array, digests?: Uint32Array): Promise<void> {
     this.#open = undefined;
     for (const run of this.#ready) {
       const bytes = buffer.subarray(run.offset, run.offset + run.pages * PAGE_BYTES);
-      await this.#recording?.add(run.space, run.address, bytes);
+      if (this.#recording !== undefined && digests !== undefined) {
+        const at = (run.offset / PAGE_BYTES) * DIGEST_WORDS;
+        await this.#recording.add(run.space, run.address, bytes, digests.subarray(at));
+      }
       const isSent = run.kind === "content";
       await this.#writeHead(run.space, run, isSent ? bytes.byteLength : 0);
       if (isSent) await this.#sender.write(bytes);

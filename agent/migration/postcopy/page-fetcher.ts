@@ -16,7 +16,7 @@ import type { AgentContext } from "../../agent-context.ts";
 import { PAGE_BYTES } from "../../model/page-size.ts";
 import { openReceiver } from "../../stream/receiver.ts";
 import { encodeRecordHeader, readRecords, type StreamRecord } from "../../stream/records.ts";
-import { type ImageSender, openSender } from "../../stream/sender.ts";
+import { type ImageSender, type LinkedSender, openSender } from "../../stream/sender.ts";
 import { PagerConnection } from "./pager-connection.ts";
 import { ArrivingPages } from "./arriving-pages.ts";
 import { decodePageRun, MAX_RUN_PAGES, PAGE_RUN_HEAD_BYTES } from "../pages/page-run.ts";
@@ -102,9 +102,11 @@ export class PageFetcher implements AsyncDisposable {
       const lacking = await pager.lacking();
       if (lacking.length === 0) return;
       const ends = sessionEnds(host, "target", order, this.#session);
-      const common = { connection: host.connection, signal, idleTimeoutMs: SESSION_IDLE_MS };
+      const common = { streams: host.streams, signal, idleTimeoutMs: SESSION_IDLE_MS };
       await using receiver = await openReceiver({ ...common, ends: ends.pages });
       await using sender = await openSender({ ...common, ends: ends.wanted });
+      // The restore waits for pages, so requests are part of the blackout until the container runs.
+      sender.hurry();
       await sendRequest(sender, RecordKind.MISSING_PAGES, lacking);
       const arrival = takePages(readRecords(receiver.chunks()), { files, pager, lacking });
       const requesting = this.#requestPages(pager, sender, arrival);
@@ -118,7 +120,7 @@ export class PageFetcher implements AsyncDisposable {
   /**
    * Requests pages until all have arrived: those that a process waits for, and all of them once the container runs.
    */
-  async #requestPages(pager: PagerConnection, sender: ImageSender, arrival: Promise<void>): Promise<void> {
+  async #requestPages(pager: PagerConnection, sender: LinkedSender, arrival: Promise<void>): Promise<void> {
     const all = arrival.then(() => "all" as const);
     let runs: Promise<"runs"> | undefined = this.#runs.promise.then(() => "runs" as const);
     const listen = (): Promise<readonly PageMessage[]> => {
@@ -136,6 +138,7 @@ export class PageFetcher implements AsyncDisposable {
       }
       if (next === "runs") {
         runs = undefined;
+        sender.relax();
         await sender.write(encodeRecordHeader({ kind: RecordKind.ROUND_END }));
       } else {
         awaited = listen();

@@ -55,7 +55,7 @@ export async function servePages(options: PageServiceOptions): Promise<void> {
   const over = new AbortController();
   const signal = AbortSignal.any([options.signal, over.signal]);
   const ends = sessionEnds(host, "source", order, session);
-  const common = { connection: host.connection, signal, idleTimeoutMs: SESSION_IDLE_MS };
+  const common = { streams: host.streams, signal, idleTimeoutMs: SESSION_IDLE_MS };
   await using receiver = await openReceiver({ ...common, ends: ends.wanted });
   await using sender = await openSender({
     ...common,
@@ -63,7 +63,9 @@ export async function servePages(options: PageServiceOptions): Promise<void> {
     windowBytes: WINDOW_BYTES,
     bytesPerSecond: bandwidthOf(options),
   });
-  const requests = new PageRequests();
+  // The pages that the restore waits for are part of the blackout.
+  sender.hurry();
+  const requests = new PageRequests(() => sender.relax());
   const heard = requests.hear(readRecords(receiver.chunks()));
   heard.catch(() => undefined); // a failure also ends sendRequested
   const timer = setInterval(() => options.told(sender.sentBytes, sender.rawBytes), TELL_EVERY_MS);
@@ -124,11 +126,17 @@ async function sendRequested(
 class PageRequests {
   readonly #awaited: PageRequest[] = [];
   readonly #lacking: PageRequest[] = [];
+  readonly #runs: () => void;
   /** Whether the container runs on the target. Only then are pages sent that no process waits for. */
   #isRunning = false;
   #isOver = false;
   #failure: unknown;
   #news = Promise.withResolvers<void>();
+
+  /** @param runs is called when the container runs on the target */
+  constructor(runs: () => void) {
+    this.#runs = runs;
+  }
 
   get isAnyAwaited(): boolean {
     return this.#awaited.length > 0;
@@ -147,6 +155,7 @@ class PageRequests {
             break;
           case RecordKind.ROUND_END:
             this.#isRunning = true;
+            this.#runs();
             break;
           case RecordKind.END:
             this.#isOver = true;

@@ -64,7 +64,7 @@ export interface PilotInputs {
   readonly signal: AbortSignal;
 }
 
-/** Cap on the rate of the compressed stream. 0 means no cap. */
+/** Cap on the rate of the compressed stream outside the blackout. 0 means no cap. */
 export const bandwidthOf = ({ order, host }: Pick<PilotInputs, "order" | "host">): number =>
   order.bandwidthBytesPerSecond || (host.config.moveBytesPerSecond ?? 0);
 
@@ -250,7 +250,7 @@ export class CopyPilot implements Disposable {
     const size = this.#size();
     if (size.memoryBytes === 0) return;
     this.#inputs.host.costs.learn((costs) =>
-      learnDeparture(costs, size, changedPages * PAGE_BYTES, this.#rate(), frozenMs),
+      learnDeparture(costs, size, changedPages * PAGE_BYTES, this.#frozenRate(), frozenMs),
     );
   }
 
@@ -279,7 +279,14 @@ export class CopyPilot implements Disposable {
 
   #freezeCosts(): { standstillMs: number; pageMs: number } {
     if (this.#move === undefined) return { standstillMs: 0, pageMs: (PAGE_BYTES / this.#rate()) * 1000 };
-    return freezeCosts(this.#size(), { ...this.#move, bytesPerSecond: this.#rate() });
+    return freezeCosts(this.#size(), { ...this.#move, bytesPerSecond: this.#frozenRate() });
+  }
+
+  /** No limit on bandwidth holds in the freeze. But rounds that stay far below the limit have measured the link. */
+  #frozenRate(): number {
+    const { bytesPerSecond: capped = 0, frozenBytesPerSecond: uncapped = 0 } = this.#move ?? {};
+    const rate = this.#rate();
+    return capped < uncapped && rate >= capped / 2 ? Math.max(rate, uncapped) : rate;
   }
 
   #rate(): number {

@@ -11,8 +11,9 @@ import { bandwidthOf, CopyPilot } from "./copy-pilot.ts";
 import { copyContainer } from "./copy.ts";
 import type { OutgoingMove } from "./copy-job.ts";
 import { makeDumpFolder } from "../files/dump-folder.ts";
+import { linkRateOf } from "../offer.ts";
 import { messageForPeer, reasonOf } from "../reason.ts";
-import { STREAM_IDLE_MS, streamEnds } from "../stream-ends.ts";
+import { figuresOfWay, STREAM_IDLE_MS, streamEnds } from "../stream-ends.ts";
 
 /**
  * Smallest container whose pages are recorded for the page cache. A smaller one is sent again in less time
@@ -53,7 +54,7 @@ export async function copyToTarget(inputs: OutgoingMove): Promise<CopyOutcome> {
   const pilot = undo.use(await CopyPilot.begin(inputs));
   const { signal } = pilot;
   const sender = await openSender({
-    connection: host.connection,
+    streams: host.streams,
     ends: streamEnds(host, "source", inputs.order),
     signal,
     idleTimeoutMs: STREAM_IDLE_MS,
@@ -68,7 +69,9 @@ export async function copyToTarget(inputs: OutgoingMove): Promise<CopyOutcome> {
       "waited while other containers were copied",
     );
   const isWorthRecording =
-    inputs.order.mode === MigrationMode.PRECOPY && runtime.cgroup.memoryBytes() >= RECORD_FROM_BYTES;
+    inputs.order.mode === MigrationMode.PRECOPY &&
+    runtime.cgroup.memoryBytes() >= RECORD_FROM_BYTES &&
+    host.pageCache.isWorthRecording(linkRateOf(host, inputs.order));
   const recording = isWorthRecording ? host.pageCache.record(runtime.id) : undefined;
   let tracking: Disposable;
   try {
@@ -88,6 +91,7 @@ export async function copyToTarget(inputs: OutgoingMove): Promise<CopyOutcome> {
     throw reason;
   }
   progress.sent(sender.rawBytes);
+  progress.figures(figuresOfWay(sender));
   progress.enter(MigrationPhase.DUMPED);
   failed.move();
   return { forecastMs: pilot.elapsedMs + pilot.arrivalMs, recording, tracking };

@@ -25,7 +25,7 @@ import { receiveVolumes } from "../../volumes/moving-volumes.ts";
 import { makeDumpFolder } from "../files/dump-folder.ts";
 import { ArrivalCheck } from "./arrival-check.ts";
 import { tellOfImages } from "./preparation.ts";
-import { Offer } from "../offer.ts";
+import { linkRateOf, Offer } from "../offer.ts";
 import { makeWhole } from "./criu-lists.ts";
 import type { PageFetcher } from "../postcopy/page-fetcher.ts";
 import type { MigrationProgress } from "../progress.ts";
@@ -83,9 +83,9 @@ export async function receiveFromSource(inputs: TargetInputs, order: MigrationOr
   using lazyPages = new LazyPages(runtime.paths.images);
   if (inputs.following !== undefined) lazyPages.begin();
   using segments = segmentsOf(inputs);
-  await using loan = host.pageCache.lend(runtime.id);
+  await using loan = host.pageCache.lend(runtime.id, linkRateOf(host, order));
   await using receiver = await openReceiver({
-    connection: host.connection,
+    streams: host.streams,
     ends: streamEnds(host, "target", order),
     signal,
     idleTimeoutMs: STREAM_IDLE_MS,

@@ -9,7 +9,6 @@
 import { readFileSync } from "node:fs";
 import { setTimeout as delay } from "node:timers/promises";
 
-import type { NatsConnection } from "@nats-io/transport-node";
 import type { Logger } from "pino";
 
 import { GodwitError } from "../../../proto/contract/error.ts";
@@ -27,6 +26,7 @@ import { PacketFilter } from "./packet-filter.ts";
 import { NetworkPlug } from "./plug.ts";
 import { type Forward, forwardRules } from "./rules/ports.ts";
 import type { Table } from "./rules/table.ts";
+import type { StreamHost } from "../../stream/stream-host.ts";
 
 const ATTACHMENT = attachmentOf("entry");
 const MAC = macOfAddress(ENTRY_GATEWAY);
@@ -59,7 +59,7 @@ const tableOf = (address: string, forwards: readonly Forward[]): Table => ({
 interface EntryMeans {
   readonly node: string;
   readonly identity: StreamIdentity;
-  readonly connection: NatsConnection;
+  readonly streams: StreamHost;
   readonly logger: Logger;
   /** Called when this host has begun or ceased to hold the address. */
   readonly changed: () => void;
@@ -165,9 +165,9 @@ export class EntryGateway implements Disposable {
 
   /** Connections that begin after this are picked up too: the next holder chooses the same container for them. */
   async #send(ends: StreamEnds): Promise<void> {
-    const { connection } = this.#means;
+    const { streams } = this.#means;
     await using stream = await openSender({
-      connection,
+      streams,
       ends,
       signal: this.#end.signal,
       idleTimeoutMs: SENDER_PATIENCE_MS,
@@ -177,9 +177,9 @@ export class EntryGateway implements Disposable {
   }
 
   async #receive(ends: StreamEnds): Promise<void> {
-    const { connection } = this.#means;
+    const { streams } = this.#means;
     await using stream = await openReceiver({
-      connection,
+      streams,
       ends,
       signal: this.#end.signal,
       idleTimeoutMs: RECEIVER_PATIENCE_MS,
@@ -190,7 +190,7 @@ export class EntryGateway implements Disposable {
       bytes += chunk.byteLength;
       if (bytes > MOST_FLOW_BYTES)
         throw new GodwitError("corrupt", "the list of tracked connections is too long");
-      chunks.push(chunk);
+      chunks.push(Buffer.from(chunk));
     }
     importFlows(ATTACHMENT.namespacePath, Buffer.concat(chunks));
   }

@@ -52,6 +52,7 @@ import { base64Of } from "./tunnel-keys.ts";
 import { type Paths, TunnelPaths } from "./tunnel-paths.ts";
 import { Upkeep } from "./upkeep.ts";
 import { WireGuard } from "./wireguard.ts";
+import type { StreamHost } from "../../stream/stream-host.ts";
 
 const FORWARDING = settingFact("net/ipv4/ip_forward", "1");
 const TICK_MS = 1_000;
@@ -65,6 +66,7 @@ interface Means {
   readonly shouldChoresWait: () => boolean;
   readonly config: AgentConfig;
   readonly connection: NatsConnection;
+  readonly streams: StreamHost;
   readonly fence: { readonly isClosed: boolean };
   readonly identity: StreamIdentity;
   readonly logger: Logger;
@@ -114,7 +116,7 @@ export class HostNetwork implements Disposable {
   #wasFenced = false;
 
   constructor(means: Means) {
-    const { changed, config, connection, identity, logger } = (this.#means = means);
+    const { changed, config, connection, identity, logger, streams } = (this.#means = means);
     this.#overlay = new OverlayNetwork(config.underlayAddress);
     this.#wireGuard = new WireGuard({ node: config.node, stateDir: config.stateDir, identity, logger });
     this.#paths = new TunnelPaths(config.underlayAddress, logger);
@@ -124,7 +126,7 @@ export class HostNetwork implements Disposable {
     this.#resolver = this.#owned.use(new Resolver(() => this.#reader.directory, upstream, logger));
     const onEntry = (): void => void this.#upkeep.routes.run().then(changed);
     this.#entry = this.#owned.use(
-      new EntryGateway({ node: config.node, identity, connection, logger, changed: onEntry }),
+      new EntryGateway({ node: config.node, identity, streams, logger, changed: onEntry }),
     );
     this.#firewalls = this.#owned.use(new HostFirewalls(logger, () => this.#restoreRules()));
     this.#repair = this.#owned.use(

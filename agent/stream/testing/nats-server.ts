@@ -2,7 +2,7 @@
 
 import { spawn } from "node:child_process";
 import { existsSync } from "node:fs";
-import { mkdtemp, readFile, rm } from "node:fs/promises";
+import { mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout } from "node:timers/promises";
@@ -19,8 +19,10 @@ export interface TestNatsServer extends AsyncDisposable {
 const PRIVATE_BINARY = "/opt/godwit/tools/bin/nats-server";
 const START_DEADLINE_MS = 10_000;
 
-export async function startNatsServer(): Promise<TestNatsServer> {
+/** @param configuration content of its configuration file */
+export async function startNatsServer(configuration = ""): Promise<TestNatsServer> {
   const folder = await mkdtemp(join(tmpdir(), "godwit-nats-"));
+  await writeFile(join(folder, "nats.conf"), `max_payload: 1MB\n${configuration}\n`);
   const binary = existsSync(PRIVATE_BINARY) ? PRIVATE_BINARY : "nats-server";
   let stop = async (): Promise<void> => {};
   let port = -1;
@@ -31,7 +33,19 @@ export async function startNatsServer(): Promise<TestNatsServer> {
     if (disposed) throw new Error("this nats-server has been disposed of");
     const child = spawn(
       binary,
-      ["-a", "127.0.0.1", "-p", String(port), "-js", "-sd", join(folder, "data"), "--ports_file_dir", folder],
+      [
+        "-c",
+        join(folder, "nats.conf"),
+        "-a",
+        "127.0.0.1",
+        "-p",
+        String(port),
+        "-js",
+        "-sd",
+        join(folder, "data"),
+        "--ports_file_dir",
+        folder,
+      ],
       { stdio: "ignore" },
     );
     const exited = new Promise<void>((resolve) => {

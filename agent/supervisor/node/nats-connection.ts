@@ -1,10 +1,13 @@
 /** Connects the agent to NATS and keeps it connected. */
 
+import { isIP } from "node:net";
+
 import { connect, type NatsConnection, usernamePasswordAuthenticator } from "@nats-io/transport-node";
 import type { Logger } from "pino";
 
 import { nodeInbox } from "../../../proto/contract/subjects.ts";
 import { type AgentConfig, readSecret } from "../../config.ts";
+import type { NatsAccess } from "../../stream/nats-line.ts";
 
 /** If a server does not accept the connection in this time, the next server is tried. */
 const CONNECT_WITHIN_MS = 5_000;
@@ -20,16 +23,8 @@ export async function connectToNats(
   name: string,
   logger: Pick<Logger, "info" | "warn">,
 ): Promise<NatsConnection> {
-  const { natsPasswordFile, natsTls, natsUrl, natsUser } = config;
-  let password = natsPasswordFile === undefined ? "" : readSecret(natsPasswordFile);
-  const currentPassword = (): string => {
-    try {
-      if (natsPasswordFile !== undefined) password = readSecret(natsPasswordFile);
-    } catch (error) {
-      logger.warn({ err: error }, "cannot read the password for NATS; using the previous one");
-    }
-    return password;
-  };
+  const { natsTls, natsUrl, natsUser } = config;
+  const currentPassword = passwordOf(config, logger);
   const connection = await connect({
     servers: natsUrl.split(","),
     name: `godwit-${name}-${config.node}`,
@@ -50,6 +45,38 @@ export async function connectToNats(
   });
   void tellOfChanges(connection, natsUrl, logger);
   return connection;
+}
+
+/** Returns how the streams of a host log in at the server to which `connection` goes. */
+export const natsAccessFor = (
+  connection: NatsConnection,
+  config: NatsOptions,
+  logger: Pick<Logger, "warn">,
+): NatsAccess => ({
+  connection,
+  name: `godwit-stream-${config.node}`,
+  login:
+    config.natsUser === undefined
+      ? undefined
+      : { user: config.natsUser, password: passwordOf(config, logger) },
+  tls: config.natsTls,
+  serverNames: config.natsUrl
+    .split(",")
+    .map((url) => url.trim().replace(/^\w+:\/\/|:\d+\/?$/g, ""))
+    .filter((host) => isIP(host) === 0),
+});
+
+/** The file is read for each login, because the password may have been replaced. */
+function passwordOf({ natsPasswordFile }: NatsOptions, logger: Pick<Logger, "warn">): () => string {
+  let password = natsPasswordFile === undefined ? "" : readSecret(natsPasswordFile);
+  return () => {
+    try {
+      if (natsPasswordFile !== undefined) password = readSecret(natsPasswordFile);
+    } catch (error) {
+      logger.warn({ err: error }, "cannot read the password for NATS; using the previous one");
+    }
+    return password;
+  };
 }
 
 async function tellOfChanges(

@@ -132,6 +132,7 @@ const NEEDS: Readonly<Record<CallName, Need>> = {
   initBackups: inCluster("admin"),
   setFailover: inCluster("admin"),
   setVerifyMoves: inCluster("admin"),
+  setDirectMoves: inCluster("admin"),
   setProject: inCluster("admin"),
   removeProject: inCluster("admin"),
   setPlacementDefault: inCluster("admin"),

@@ -164,6 +164,7 @@ const REQUESTS: Record<CallName, object | (() => object | Promise<object>)> = {
     setConnectivity: {},
     setFailover: { enabled: true },
     setVerifyMoves: {},
+    setDirectMoves: {},
   },
   createNetwork: () => ({ name: fresh(), project: "shop" }),
   inspectNetwork: { name: "shop-net" },

@@ -6,6 +6,8 @@ import type {
   MigrationInfo,
   MigrationRef,
   MoveRequest,
+  SetDirectMovesRequest,
+  SetDirectMovesResponse,
   SetVerifyMovesRequest,
   SetVerifyMovesResponse,
 } from "../../../proto/gen/godwit/v1/api.ts";
@@ -167,6 +169,11 @@ export class MigrationService {
     const info = this.#view(id);
     if (info === undefined) throw new GodwitError("not-found", `migration ${id} is no longer in the history`);
     return info;
+  }
+
+  async setDirectMoves({ enabled }: SetDirectMovesRequest): Promise<SetDirectMovesResponse> {
+    await this.#scheduler.setDirectMoves(enabled);
+    return {};
   }
 
   async setVerifyMoves({ enabled }: SetVerifyMovesRequest): Promise<SetVerifyMovesResponse> {

@@ -120,6 +120,7 @@ export class NodeService {
       answeredBy: this.#scheduler.id,
       failoverOff: state.failoverOff,
       verifyMoves: state.verifyMoves,
+      directMoves: state.directMoves,
       logStuckMs: Math.round(status.logStuckMs),
     };
   }

@@ -26,6 +26,7 @@ export function statusDocument(status: ClusterStatus): Record<string, unknown> {
     answeredBy: status.answeredBy ?? "",
     failover: !status.failoverOff,
     verifyMoves: status.verifyMoves ?? false,
+    directMoves: status.directMoves ?? false,
     warnings: status.warnings,
   };
 }
@@ -48,6 +49,7 @@ export function statusFields(status: ClusterStatus): (readonly [string, string])
     ["Migrations", `${status.migrationsRunning} running`],
     ["Failover", status.failoverOff ? "off" : "on"],
     ["Verify moves", status.verifyMoves ? "on" : "off"],
+    ["Direct moves", status.directMoves ? "on" : "off"],
     ...status.warnings.map((warning) => ["Warning", warning] as const),
   ];
 }

@@ -30,6 +30,7 @@ export function migrationRow(info: MigrationInfo): Record<string, unknown> {
     filesystemBytes: figures?.filesystemBytes ?? 0,
     verified: figures?.verified ?? false,
     verifyMs: rounded(figures?.verifyMs),
+    way: wayOf(info),
     error: textOrNull(info.error),
     errorCode: textOrNull(info.errorCode ?? ""),
     predicted: predictedDocument(info.predicted),
@@ -141,7 +142,15 @@ export function migrationColumns(nowMs: number): Column<MigrationInfo>[] {
     { title: "REASON", cell: (info) => info.reason, wide: true },
     { title: "ERROR", cell: (info) => info.error, wide: true },
     { title: "VERIFIED", cell: (info) => (info.figures?.verified ? "yes" : "no"), wide: true },
+    { title: "WAY", cell: (info) => wayOf(info) ?? "-", wide: true },
   ];
+}
+
+/** "fallback": a direct link was allowed, but NATS had to take over. Null for a move without figures. */
+function wayOf({ figures }: MigrationInfo): "nats" | "direct" | "fallback" | null {
+  if (figures === undefined) return null;
+  if (figures.direct === undefined) return "nats";
+  return figures.direct ? "direct" : "fallback";
 }
 
 /** Compares the forecast blackout with the actual one: "+12%" means that the forecast was too long. */
@@ -186,6 +195,7 @@ export function migrationFields(info: MigrationInfo, nowMs: number): [string, st
     ["files", known(figures?.filesystemBytes, formatBytes)],
     ["sent", known(figures?.sentBytes, formatBytes)],
     ["reused", known(figures?.reusedBytes, formatBytes)],
+    ["way", wayOf(info) ?? "-"],
   );
   const verification = verificationWords(info);
   if (verification !== undefined) fields.push(["verification", verification]);
@@ -236,8 +246,10 @@ function verificationWords({ figures, state, verify, whyUnverified }: MigrationI
 
 /** Returns the line that `move` prints at the end. */
 export function migrationSummary(info: MigrationInfo): string {
-  const verification = verificationWords(info);
-  return verification === undefined ? moveWords(info) : `${moveWords(info)}; ${verification}`;
+  const fallback = wayOf(info) === "fallback" ? "the direct link failed, so NATS took over" : undefined;
+  return [moveWords(info), fallback, verificationWords(info)]
+    .filter((words) => words !== undefined)
+    .join("; ");
 }
 
 function moveWords(info: MigrationInfo): string {

@@ -2,65 +2,59 @@
 
 import { zstdCompressSync } from "node:zlib";
 
-import { ChunkDecompressor } from "../../../agent/stream/compression.ts";
+import { BulkThreads } from "../../../agent/native/bulk-threads.ts";
+import { unpackChunk } from "../../../agent/stream/compression.ts";
 import {
+  type DataChunk,
   decodeChunk,
   encodeAbort,
-  encodeChunkHead,
   encodeFarewell,
   encodeProbe,
   MAX_CHUNK_BYTES,
 } from "../../../agent/stream/frames.ts";
-import { squeezeZeros } from "../../../agent/stream/zero-blocks.ts";
+import { encodeChunk } from "../../../agent/stream/testing/chunks.ts";
 import { Encoding } from "../../../proto/gen/godwit/v1/stream.ts";
 import { holds, readOrRefuse, sameText, type Target } from "../target.ts";
 
-const decompressor = new ChunkDecompressor();
+const NO_THREADS = new BulkThreads(0);
 
-const chunk = (fields: Partial<Parameters<typeof encodeChunkHead>[0]>, payload: Uint8Array): Buffer =>
-  Buffer.concat([
-    encodeChunkHead(
-      {
-        checksum: 0xfedc_ba98_7654_3210n,
-        encoding: Encoding.STORED,
-        rawLength: payload.byteLength,
-        digest: undefined,
-        last: false,
-        zeroMap: undefined,
-        ...fields,
-      },
-      payload.byteLength,
-    ),
+const chunk = (fields: Partial<DataChunk>, payload: Uint8Array): Uint8Array =>
+  encodeChunk({
+    checksum: 0xfedc_ba98_7654_3210n,
+    encoding: Encoding.STORED,
+    rawLength: payload.byteLength,
+    digest: undefined,
+    last: false,
+    zeroMap: undefined,
     payload,
-  ]);
+    ...fields,
+  });
 
 export const target: Target = {
   check: (input) => {
     const frame = readOrRefuse(() => decodeChunk(input));
     if (frame?.kind !== "data") return;
-    const { payload, ...head } = frame.data;
-    const again = decodeChunk(Buffer.concat([encodeChunkHead(head, payload.byteLength), payload]));
-    sameText(again, frame, "what is written of a frame is the same frame");
-    const raw = readOrRefuse(() => decompressor.decode(frame.data));
-    if (raw === undefined) return;
-    holds(raw.byteLength === head.rawLength, "a chunk has the length that it announces");
-    holds(raw.byteLength <= MAX_CHUNK_BYTES, "a chunk takes no more than 1 MiB");
+    const { data } = frame;
+    sameText(
+      decodeChunk(Buffer.from(encodeChunk(data))),
+      decodeChunk(Buffer.from(input)),
+      "what is written of a frame is the same frame",
+    );
+    holds(data.rawLength <= MAX_CHUNK_BYTES, "a chunk takes no more than 1 MiB");
+    const room = Buffer.alloc(data.rawLength + 2, 0xa5);
+    void readOrRefuse(() => unpackChunk(data, room.subarray(1, -1), NO_THREADS, false));
+    holds(room[0] === 0xa5 && room.at(-1) === 0xa5, "a chunk stays within the length that it announces");
   },
   seeds: () => {
     const text = Buffer.from("what a container has in its memory ".repeat(20));
-    const sparse = Buffer.concat([text, Buffer.alloc(4_096), text]);
-    const { rest, zeroMap } = squeezeZeros(sparse, Buffer.alloc(sparse.byteLength)) ?? {
-      rest: sparse,
-      zeroMap: undefined,
-    };
     return [
-      encodeProbe(77),
+      encodeProbe({ sequence: 77, urgent: true, offer: { port: 4_223, ticket: Buffer.alloc(32, 1) } }),
       encodeAbort("refused: the budget"),
       encodeFarewell(),
       chunk({}, text),
       chunk({ last: true, digest: Buffer.alloc(32, 7) }, text),
       chunk({ encoding: Encoding.ZERO, rawLength: 65_536 }, Buffer.alloc(0)),
-      chunk({ rawLength: sparse.byteLength, zeroMap }, Buffer.from(rest)),
+      chunk({ rawLength: 2_048 + text.byteLength, zeroMap: Uint8Array.of(3) }, text),
       chunk({ encoding: Encoding.ZSTD, rawLength: text.byteLength }, zstdCompressSync(text)),
     ];
   },

@@ -19,17 +19,15 @@ export const target: Target = {
     holds(destination.hear(input) === undefined, "only the peer says hello");
     const sealed = readSealed(input);
     if (sealed !== undefined)
-      holds(opener.open(sealed, Buffer.alloc(input.byteLength)) === undefined, "only the peer's words open");
+      holds(
+        opener.open({ ...sealed, bytes: Buffer.from(input) }) === undefined,
+        "only the peer's words open",
+      );
     senderOf(input);
     holds(seal.open(input) === undefined, "only the other host asks and answers");
   },
   seeds: () => {
-    const message = new Sealer(Buffer.alloc(32, 2)).seal(
-      SealedKind.control,
-      3,
-      [Buffer.from("text")],
-      Buffer.alloc(64),
-    );
+    const message = new Sealer(Buffer.alloc(32, 2)).seal(SealedKind.control, 3, Buffer.from("text"));
     const question = new PairSeal(ends.target.identity, ends.source.identity.publicKey).seal({
       kind: "question",
       number: "00".repeat(16),

@@ -1,5 +1,6 @@
 /** The rules for what a host routes and translates, and for what containers may ask of it. Pure. */
 
+import { DIRECT_PORT } from "../../../../proto/contract/direct-link.ts";
 import { withoutPrefix } from "../../../../proto/contract/ipv4.ts";
 import {
   CONTAINER_CIDR,
@@ -108,7 +109,9 @@ const ENTERING = [
 ];
 
 function toHosts({ directory }: HostView): string[] {
-  if (!directory.connectivity.isolation) return [];
+  // No rule of a container opens the port of direct moves to it.
+  const direct = `tcp dport ${DIRECT_PORT} reject`;
+  if (!directory.connectivity.isolation) return [direct];
   const allowed = directory.notable
     .values()
     .flatMap(({ address, addresses, networking }) =>
@@ -120,6 +123,7 @@ function toHosts({ directory }: HostView): string[] {
         ),
     );
   return [
+    direct,
     `ip saddr ${oneOf([NODE_CIDR, ENTRY_GATEWAY])} accept`,
     "ip saddr @without_gateway accept",
     "icmp type echo-request accept",

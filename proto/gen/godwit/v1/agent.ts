@@ -702,7 +702,11 @@ export interface MigrationOrder {
   /** For SOURCE and TARGET: compare digests of the frozen container's memory and files before the switch. */
   verify: boolean;
   /** Present for a cold move of a stopped container, which does not start on the target either: its exit code. */
-  stoppedWith?: number | undefined;
+  stoppedWith?:
+    | number
+    | undefined;
+  /** The peer's address on the hosts' network. Present only if the streams may go there directly. */
+  peerAddress?: string | undefined;
 }
 
 export interface MigrationReport {
@@ -4440,6 +4444,7 @@ function createBaseMigrationOrder(): MigrationOrder {
     pageSession: 0,
     verify: false,
     stoppedWith: undefined,
+    peerAddress: undefined,
   };
 }
 
@@ -4477,6 +4482,9 @@ export const MigrationOrder: MessageFns<MigrationOrder> = {
     }
     if (message.stoppedWith !== undefined) {
       writer.uint32(4160).int32(message.stoppedWith);
+    }
+    if (message.peerAddress !== undefined) {
+      writer.uint32(4962).string(message.peerAddress);
     }
     return writer;
   },
@@ -4582,6 +4590,14 @@ export const MigrationOrder: MessageFns<MigrationOrder> = {
             message.stoppedWith = reader.int32();
             continue;
           }
+          case 620: {
+            if (tag !== 4962) {
+              break;
+            }
+
+            message.peerAddress = reader.string();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -4631,6 +4647,11 @@ export const MigrationOrder: MessageFns<MigrationOrder> = {
         : isSet(object.stopped_with)
         ? globalThis.Number(object.stopped_with)
         : undefined,
+      peerAddress: isSet(object.peerAddress)
+        ? globalThis.String(object.peerAddress)
+        : isSet(object.peer_address)
+        ? globalThis.String(object.peer_address)
+        : undefined,
     };
   },
 
@@ -4669,6 +4690,9 @@ export const MigrationOrder: MessageFns<MigrationOrder> = {
     if (message.stoppedWith !== undefined) {
       obj.stoppedWith = Math.round(message.stoppedWith);
     }
+    if (message.peerAddress !== undefined) {
+      obj.peerAddress = message.peerAddress;
+    }
     return obj;
   },
 
@@ -4688,6 +4712,7 @@ export const MigrationOrder: MessageFns<MigrationOrder> = {
     message.pageSession = object.pageSession ?? 0;
     message.verify = object.verify ?? false;
     message.stoppedWith = object.stoppedWith ?? undefined;
+    message.peerAddress = object.peerAddress ?? undefined;
     return message;
   },
 };

@@ -186,7 +186,11 @@ export interface ClusterStatus {
     | number
     | undefined;
   /** See SetVerifyMoves. Absent: off. */
-  verifyMoves?: boolean | undefined;
+  verifyMoves?:
+    | boolean
+    | undefined;
+  /** See SetDirectMoves. Absent: off. */
+  directMoves?: boolean | undefined;
 }
 
 export interface LeaderRequest {
@@ -673,6 +677,13 @@ export interface SetVerifyMovesRequest {
 }
 
 export interface SetVerifyMovesResponse {
+}
+
+export interface SetDirectMovesRequest {
+  enabled: boolean;
+}
+
+export interface SetDirectMovesResponse {
 }
 
 export interface SetNodeLabelsRequest {
@@ -1238,6 +1249,7 @@ function createBaseClusterStatus(): ClusterStatus {
     failoverOff: false,
     logStuckMs: undefined,
     verifyMoves: undefined,
+    directMoves: undefined,
   };
 }
 
@@ -1299,6 +1311,9 @@ export const ClusterStatus: MessageFns<ClusterStatus> = {
     }
     if (message.verifyMoves !== undefined) {
       writer.uint32(3840).bool(message.verifyMoves);
+    }
+    if (message.directMoves !== undefined) {
+      writer.uint32(4960).bool(message.directMoves);
     }
     return writer;
   },
@@ -1468,6 +1483,14 @@ export const ClusterStatus: MessageFns<ClusterStatus> = {
             message.verifyMoves = reader.bool();
             continue;
           }
+          case 620: {
+            if (tag !== 4960) {
+              break;
+            }
+
+            message.directMoves = reader.bool();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -1559,6 +1582,11 @@ export const ClusterStatus: MessageFns<ClusterStatus> = {
         : isSet(object.verify_moves)
         ? globalThis.Boolean(object.verify_moves)
         : undefined,
+      directMoves: isSet(object.directMoves)
+        ? globalThis.Boolean(object.directMoves)
+        : isSet(object.direct_moves)
+        ? globalThis.Boolean(object.direct_moves)
+        : undefined,
     };
   },
 
@@ -1621,6 +1649,9 @@ export const ClusterStatus: MessageFns<ClusterStatus> = {
     if (message.verifyMoves !== undefined) {
       obj.verifyMoves = message.verifyMoves;
     }
+    if (message.directMoves !== undefined) {
+      obj.directMoves = message.directMoves;
+    }
     return obj;
   },
 
@@ -1648,6 +1679,7 @@ export const ClusterStatus: MessageFns<ClusterStatus> = {
     message.failoverOff = object.failoverOff ?? false;
     message.logStuckMs = object.logStuckMs ?? undefined;
     message.verifyMoves = object.verifyMoves ?? undefined;
+    message.directMoves = object.directMoves ?? undefined;
     return message;
   },
 };
@@ -8025,6 +8057,125 @@ export const SetVerifyMovesResponse: MessageFns<SetVerifyMovesResponse> = {
   },
   fromPartial(_: DeepPartial<SetVerifyMovesResponse>): SetVerifyMovesResponse {
     const message = createBaseSetVerifyMovesResponse();
+    return message;
+  },
+};
+
+function createBaseSetDirectMovesRequest(): SetDirectMovesRequest {
+  return { enabled: false };
+}
+
+export const SetDirectMovesRequest: MessageFns<SetDirectMovesRequest> = {
+  encode(message: SetDirectMovesRequest, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.enabled !== false) {
+      writer.uint32(8).bool(message.enabled);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): SetDirectMovesRequest {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseSetDirectMovesRequest();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 8) {
+              break;
+            }
+
+            message.enabled = reader.bool();
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  fromJSON(object: any): SetDirectMovesRequest {
+    return { enabled: isSet(object.enabled) ? globalThis.Boolean(object.enabled) : false };
+  },
+
+  toJSON(message: SetDirectMovesRequest): unknown {
+    const obj: any = {};
+    if (message.enabled !== false) {
+      obj.enabled = message.enabled;
+    }
+    return obj;
+  },
+
+  create(base?: DeepPartial<SetDirectMovesRequest>): SetDirectMovesRequest {
+    return SetDirectMovesRequest.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<SetDirectMovesRequest>): SetDirectMovesRequest {
+    const message = createBaseSetDirectMovesRequest();
+    message.enabled = object.enabled ?? false;
+    return message;
+  },
+};
+
+function createBaseSetDirectMovesResponse(): SetDirectMovesResponse {
+  return {};
+}
+
+export const SetDirectMovesResponse: MessageFns<SetDirectMovesResponse> = {
+  encode(_: SetDirectMovesResponse, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): SetDirectMovesResponse {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseSetDirectMovesResponse();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  fromJSON(_: any): SetDirectMovesResponse {
+    return {};
+  },
+
+  toJSON(_: SetDirectMovesResponse): unknown {
+    const obj: any = {};
+    return obj;
+  },
+
+  create(base?: DeepPartial<SetDirectMovesResponse>): SetDirectMovesResponse {
+    return SetDirectMovesResponse.fromPartial(base ?? {});
+  },
+  fromPartial(_: DeepPartial<SetDirectMovesResponse>): SetDirectMovesResponse {
+    const message = createBaseSetDirectMovesResponse();
     return message;
   },
 };
@@ -15511,6 +15662,18 @@ export const GodwitService = {
       Buffer.from(SetVerifyMovesResponse.encode(value).finish()),
     responseDeserialize: (value: Buffer): SetVerifyMovesResponse => SetVerifyMovesResponse.decode(value),
   },
+  /** Sets whether the hosts of a move send to each other directly instead of through NATS. */
+  setDirectMoves: {
+    path: "/godwit.v1.Godwit/SetDirectMoves" as const,
+    requestStream: false as const,
+    responseStream: false as const,
+    requestSerialize: (value: SetDirectMovesRequest): Buffer =>
+      Buffer.from(SetDirectMovesRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): SetDirectMovesRequest => SetDirectMovesRequest.decode(value),
+    responseSerialize: (value: SetDirectMovesResponse): Buffer =>
+      Buffer.from(SetDirectMovesResponse.encode(value).finish()),
+    responseDeserialize: (value: Buffer): SetDirectMovesResponse => SetDirectMovesResponse.decode(value),
+  },
   /** Forgets a lost node. Its containers resume on another host or are started elsewhere. */
   removeNode: {
     path: "/godwit.v1.Godwit/RemoveNode" as const,
@@ -15965,6 +16128,8 @@ export interface GodwitServer extends UntypedServiceImplementation {
   setFailover: handleUnaryCall<SetFailoverRequest, SetFailoverResponse>;
   /** Sets whether live moves and checkpoints are verified, for containers without a setting of their own. */
   setVerifyMoves: handleUnaryCall<SetVerifyMovesRequest, SetVerifyMovesResponse>;
+  /** Sets whether the hosts of a move send to each other directly instead of through NATS. */
+  setDirectMoves: handleUnaryCall<SetDirectMovesRequest, SetDirectMovesResponse>;
   /** Forgets a lost node. Its containers resume on another host or are started elsewhere. */
   removeNode: handleUnaryCall<RemoveNodeRequest, RemoveNodeResponse>;
   /** Starts a drain and follows it until it ends. The drain continues if the client goes away. */
@@ -16972,6 +17137,22 @@ export interface GodwitClient extends Client {
     metadata: Metadata,
     options: Partial<CallOptions>,
     callback: (error: ServiceError | null, response: SetVerifyMovesResponse) => void,
+  ): ClientUnaryCall;
+  /** Sets whether the hosts of a move send to each other directly instead of through NATS. */
+  setDirectMoves(
+    request: SetDirectMovesRequest,
+    callback: (error: ServiceError | null, response: SetDirectMovesResponse) => void,
+  ): ClientUnaryCall;
+  setDirectMoves(
+    request: SetDirectMovesRequest,
+    metadata: Metadata,
+    callback: (error: ServiceError | null, response: SetDirectMovesResponse) => void,
+  ): ClientUnaryCall;
+  setDirectMoves(
+    request: SetDirectMovesRequest,
+    metadata: Metadata,
+    options: Partial<CallOptions>,
+    callback: (error: ServiceError | null, response: SetDirectMovesResponse) => void,
   ): ClientUnaryCall;
   /** Forgets a lost node. Its containers resume on another host or are started elsewhere. */
   removeNode(

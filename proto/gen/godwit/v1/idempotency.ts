@@ -76,6 +76,7 @@ export const REPEATABLE_CALLS = [
   "setConnectivity",
   "setDefaultLimits",
   "setDesired",
+  "setDirectMoves",
   "setFailover",
   "setKeep",
   "setNodeLabels",

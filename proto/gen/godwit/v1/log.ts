@@ -558,6 +558,7 @@ export interface Command {
     | { $case: "secretSet"; value: SecretSet }
     | { $case: "secretRemoved"; value: SecretRemoved }
     | { $case: "verifyMovesSet"; value: VerifyMovesSet }
+    | { $case: "directMovesSet"; value: DirectMovesSet }
     | { $case: "backupHealthNoted"; value: BackupHealthNoted }
     | undefined;
   /**
@@ -694,6 +695,11 @@ export interface FailoverSet {
 
 /** Sets whether live moves and checkpoints are verified, for containers without a setting of their own. */
 export interface VerifyMovesSet {
+  enabled: boolean;
+}
+
+/** Sets whether the hosts of later moves send to each other directly instead of through NATS. */
+export interface DirectMovesSet {
   enabled: boolean;
 }
 
@@ -1243,6 +1249,10 @@ export interface State {
   verifyMoves?:
     | boolean
     | undefined;
+  /** See DirectMovesSet. Absent: never set, which means off. */
+  directMoves?:
+    | boolean
+    | undefined;
   /**
    * An image that has lost its name stays under its digest until an ImageRemoved, because the log does not know which
    * kept files need it. The first command with this field turns that on.
@@ -1702,6 +1712,10 @@ export interface Migration {
   whyUnverified?:
     | string
     | undefined;
+  /** Direct links were allowed when the move began. */
+  direct?:
+    | boolean
+    | undefined;
   /** Present if the container is stopped and only its files move: its exit code. */
   stoppedWith?: number | undefined;
 }
@@ -2131,6 +2145,9 @@ export const Command: MessageFns<Command> = {
         break;
       case "verifyMovesSet":
         VerifyMovesSet.encode(message.command.value, writer.uint32(3842).fork()).join();
+        break;
+      case "directMovesSet":
+        DirectMovesSet.encode(message.command.value, writer.uint32(4962).fork()).join();
         break;
       case "backupHealthNoted":
         BackupHealthNoted.encode(message.command.value, writer.uint32(4002).fork()).join();
@@ -2920,6 +2937,14 @@ export const Command: MessageFns<Command> = {
             message.command = { $case: "verifyMovesSet", value: VerifyMovesSet.decode(reader, reader.uint32()) };
             continue;
           }
+          case 620: {
+            if (tag !== 4962) {
+              break;
+            }
+
+            message.command = { $case: "directMovesSet", value: DirectMovesSet.decode(reader, reader.uint32()) };
+            continue;
+          }
           case 500: {
             if (tag !== 4002) {
               break;
@@ -3339,6 +3364,10 @@ export const Command: MessageFns<Command> = {
         ? { $case: "verifyMovesSet", value: VerifyMovesSet.fromJSON(object.verifyMovesSet) }
         : isSet(object.verify_moves_set)
         ? { $case: "verifyMovesSet", value: VerifyMovesSet.fromJSON(object.verify_moves_set) }
+        : isSet(object.directMovesSet)
+        ? { $case: "directMovesSet", value: DirectMovesSet.fromJSON(object.directMovesSet) }
+        : isSet(object.direct_moves_set)
+        ? { $case: "directMovesSet", value: DirectMovesSet.fromJSON(object.direct_moves_set) }
         : isSet(object.backupHealthNoted)
         ? { $case: "backupHealthNoted", value: BackupHealthNoted.fromJSON(object.backupHealthNoted) }
         : isSet(object.backup_health_noted)
@@ -3535,6 +3564,8 @@ export const Command: MessageFns<Command> = {
       obj.secretRemoved = SecretRemoved.toJSON(message.command.value);
     } else if (message.command?.$case === "verifyMovesSet") {
       obj.verifyMovesSet = VerifyMovesSet.toJSON(message.command.value);
+    } else if (message.command?.$case === "directMovesSet") {
+      obj.directMovesSet = DirectMovesSet.toJSON(message.command.value);
     } else if (message.command?.$case === "backupHealthNoted") {
       obj.backupHealthNoted = BackupHealthNoted.toJSON(message.command.value);
     }
@@ -4132,6 +4163,12 @@ export const Command: MessageFns<Command> = {
       case "verifyMovesSet": {
         if (object.command?.value !== undefined && object.command?.value !== null) {
           message.command = { $case: "verifyMovesSet", value: VerifyMovesSet.fromPartial(object.command.value) };
+        }
+        break;
+      }
+      case "directMovesSet": {
+        if (object.command?.value !== undefined && object.command?.value !== null) {
+          message.command = { $case: "directMovesSet", value: DirectMovesSet.fromPartial(object.command.value) };
         }
         break;
       }
@@ -5662,6 +5699,73 @@ export const VerifyMovesSet: MessageFns<VerifyMovesSet> = {
   },
   fromPartial(object: DeepPartial<VerifyMovesSet>): VerifyMovesSet {
     const message = createBaseVerifyMovesSet();
+    message.enabled = object.enabled ?? false;
+    return message;
+  },
+};
+
+function createBaseDirectMovesSet(): DirectMovesSet {
+  return { enabled: false };
+}
+
+export const DirectMovesSet: MessageFns<DirectMovesSet> = {
+  encode(message: DirectMovesSet, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.enabled !== false) {
+      writer.uint32(8).bool(message.enabled);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): DirectMovesSet {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseDirectMovesSet();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 8) {
+              break;
+            }
+
+            message.enabled = reader.bool();
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  fromJSON(object: any): DirectMovesSet {
+    return { enabled: isSet(object.enabled) ? globalThis.Boolean(object.enabled) : false };
+  },
+
+  toJSON(message: DirectMovesSet): unknown {
+    const obj: any = {};
+    if (message.enabled !== false) {
+      obj.enabled = message.enabled;
+    }
+    return obj;
+  },
+
+  create(base?: DeepPartial<DirectMovesSet>): DirectMovesSet {
+    return DirectMovesSet.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<DirectMovesSet>): DirectMovesSet {
+    const message = createBaseDirectMovesSet();
     message.enabled = object.enabled ?? false;
     return message;
   },
@@ -11883,6 +11987,7 @@ function createBaseState(): State {
     hooks: {},
     secrets: {},
     verifyMoves: undefined,
+    directMoves: undefined,
     backupHealth: undefined,
     keepsImages: undefined,
     definitions: undefined,
@@ -11996,6 +12101,9 @@ export const State: MessageFns<State> = {
     });
     if (message.verifyMoves !== undefined) {
       writer.uint32(3840).bool(message.verifyMoves);
+    }
+    if (message.directMoves !== undefined) {
+      writer.uint32(4960).bool(message.directMoves);
     }
     if (message.backupHealth !== undefined) {
       BackupHealth.encode(message.backupHealth, writer.uint32(4002).fork()).join();
@@ -12350,6 +12458,14 @@ export const State: MessageFns<State> = {
             }
 
             message.verifyMoves = reader.bool();
+            continue;
+          }
+          case 620: {
+            if (tag !== 4960) {
+              break;
+            }
+
+            message.directMoves = reader.bool();
             continue;
           }
           case 500: {
@@ -12719,6 +12835,11 @@ export const State: MessageFns<State> = {
         : isSet(object.verify_moves)
         ? globalThis.Boolean(object.verify_moves)
         : undefined,
+      directMoves: isSet(object.directMoves)
+        ? globalThis.Boolean(object.directMoves)
+        : isSet(object.direct_moves)
+        ? globalThis.Boolean(object.direct_moves)
+        : undefined,
       backupHealth: isSet(object.backupHealth)
         ? BackupHealth.fromJSON(object.backupHealth)
         : isSet(object.backup_health)
@@ -12933,6 +13054,9 @@ export const State: MessageFns<State> = {
     if (message.verifyMoves !== undefined) {
       obj.verifyMoves = message.verifyMoves;
     }
+    if (message.directMoves !== undefined) {
+      obj.directMoves = message.directMoves;
+    }
     if (message.backupHealth !== undefined) {
       obj.backupHealth = BackupHealth.toJSON(message.backupHealth);
     }
@@ -13122,6 +13246,7 @@ export const State: MessageFns<State> = {
       {},
     );
     message.verifyMoves = object.verifyMoves ?? undefined;
+    message.directMoves = object.directMoves ?? undefined;
     message.backupHealth = (object.backupHealth !== undefined && object.backupHealth !== null)
       ? BackupHealth.fromPartial(object.backupHealth)
       : undefined;
@@ -18730,6 +18855,7 @@ function createBaseMigration(): Migration {
     trace: undefined,
     verify: undefined,
     whyUnverified: undefined,
+    direct: undefined,
     stoppedWith: undefined,
   };
 }
@@ -18816,6 +18942,9 @@ export const Migration: MessageFns<Migration> = {
     }
     if (message.whyUnverified !== undefined) {
       writer.uint32(3850).string(message.whyUnverified);
+    }
+    if (message.direct !== undefined) {
+      writer.uint32(4960).bool(message.direct);
     }
     if (message.stoppedWith !== undefined) {
       writer.uint32(4160).int32(message.stoppedWith);
@@ -19052,6 +19181,14 @@ export const Migration: MessageFns<Migration> = {
             message.whyUnverified = reader.string();
             continue;
           }
+          case 620: {
+            if (tag !== 4960) {
+              break;
+            }
+
+            message.direct = reader.bool();
+            continue;
+          }
           case 520: {
             if (tag !== 4160) {
               break;
@@ -19157,6 +19294,7 @@ export const Migration: MessageFns<Migration> = {
         : isSet(object.why_unverified)
         ? globalThis.String(object.why_unverified)
         : undefined,
+      direct: isSet(object.direct) ? globalThis.Boolean(object.direct) : undefined,
       stoppedWith: isSet(object.stoppedWith)
         ? globalThis.Number(object.stoppedWith)
         : isSet(object.stopped_with)
@@ -19248,6 +19386,9 @@ export const Migration: MessageFns<Migration> = {
     if (message.whyUnverified !== undefined) {
       obj.whyUnverified = message.whyUnverified;
     }
+    if (message.direct !== undefined) {
+      obj.direct = message.direct;
+    }
     if (message.stoppedWith !== undefined) {
       obj.stoppedWith = Math.round(message.stoppedWith);
     }
@@ -19296,6 +19437,7 @@ export const Migration: MessageFns<Migration> = {
       : undefined;
     message.verify = object.verify ?? undefined;
     message.whyUnverified = object.whyUnverified ?? undefined;
+    message.direct = object.direct ?? undefined;
     message.stoppedWith = object.stoppedWith ?? undefined;
     return message;
   },

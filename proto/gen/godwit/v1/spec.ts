@@ -992,6 +992,11 @@ export interface MigrationFigures {
   verifyMs: number;
   /** The target has compared all memory and files with the source's digests, and found no difference. */
   verified: boolean;
+  /**
+   * True: the stream went straight from host to host. False: that was allowed, but the link could not be made or
+   * broke, and NATS took over. Absent: it was not allowed.
+   */
+  direct?: boolean | undefined;
 }
 
 /** The steps of a blackout in their order, without gaps: the source's, and then the target's. */
@@ -5640,6 +5645,7 @@ function createBaseMigrationFigures(): MigrationFigures {
     reusedBytes: 0,
     verifyMs: 0,
     verified: false,
+    direct: undefined,
   };
 }
 
@@ -5686,6 +5692,9 @@ export const MigrationFigures: MessageFns<MigrationFigures> = {
     }
     if (message.verified !== false) {
       writer.uint32(3848).bool(message.verified);
+    }
+    if (message.direct !== undefined) {
+      writer.uint32(4960).bool(message.direct);
     }
     return writer;
   },
@@ -5815,6 +5824,14 @@ export const MigrationFigures: MessageFns<MigrationFigures> = {
             message.verified = reader.bool();
             continue;
           }
+          case 620: {
+            if (tag !== 4960) {
+              break;
+            }
+
+            message.direct = reader.bool();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -5891,6 +5908,7 @@ export const MigrationFigures: MessageFns<MigrationFigures> = {
         ? globalThis.Number(object.verify_ms)
         : 0,
       verified: isSet(object.verified) ? globalThis.Boolean(object.verified) : false,
+      direct: isSet(object.direct) ? globalThis.Boolean(object.direct) : undefined,
     };
   },
 
@@ -5938,6 +5956,9 @@ export const MigrationFigures: MessageFns<MigrationFigures> = {
     if (message.verified !== false) {
       obj.verified = message.verified;
     }
+    if (message.direct !== undefined) {
+      obj.direct = message.direct;
+    }
     return obj;
   },
 
@@ -5960,6 +5981,7 @@ export const MigrationFigures: MessageFns<MigrationFigures> = {
     message.reusedBytes = object.reusedBytes ?? 0;
     message.verifyMs = object.verifyMs ?? 0;
     message.verified = object.verified ?? false;
+    message.direct = object.direct ?? undefined;
     return message;
   },
 };

@@ -309,7 +309,7 @@ export function recordKindToNumber(object: RecordKind): number {
 export interface Chunk {
   /** in a probe: the chunk that would be transmitted next */
   sequence: number;
-  /** xxHash64 of the decoded payload. */
+  /** xxHash64 of the decoded payload. Absent once the target has said `needs_no_checksums`. */
   checksum: number;
   encoding: Encoding;
   /** length of the decoded payload */
@@ -326,6 +326,13 @@ export interface Chunk {
   zeroBlocks: Buffer;
   /** The source knows that the target has everything, so the target need not answer any more. */
   farewell: boolean;
+  /** In a probe: the stream carries a blackout's bytes, so the other streams to the target's host are to give way. */
+  urgent?:
+    | boolean
+    | undefined;
+  /** In a probe: the offer of a direct link. The ticket has 32 bytes. */
+  directPort?: number | undefined;
+  directTicket?: Buffer | undefined;
 }
 
 export interface Credit {
@@ -352,7 +359,15 @@ export interface Credit {
     | number
     | undefined;
   /** The target takes SEGMENT records. */
-  takesSegments?: boolean | undefined;
+  takesSegments?:
+    | boolean
+    | undefined;
+  /** The target takes chunks without a checksum. The digest then covers those that have one. */
+  needsNoChecksums?:
+    | boolean
+    | undefined;
+  /** Another stream of the target's host carries a blackout's bytes, so the sender is to send little for now. */
+  giveWay?: boolean | undefined;
 }
 
 /**
@@ -507,6 +522,9 @@ function createBaseChunk(): Chunk {
     last: false,
     zeroBlocks: Buffer.alloc(0),
     farewell: false,
+    urgent: undefined,
+    directPort: undefined,
+    directTicket: undefined,
   };
 }
 
@@ -538,6 +556,15 @@ export const Chunk: MessageFns<Chunk> = {
     }
     if (message.farewell !== false) {
       writer.uint32(72).bool(message.farewell);
+    }
+    if (message.urgent !== undefined) {
+      writer.uint32(80).bool(message.urgent);
+    }
+    if (message.directPort !== undefined) {
+      writer.uint32(88).uint32(message.directPort);
+    }
+    if (message.directTicket !== undefined) {
+      writer.uint32(98).bytes(message.directTicket);
     }
     return writer;
   },
@@ -627,6 +654,30 @@ export const Chunk: MessageFns<Chunk> = {
             message.farewell = reader.bool();
             continue;
           }
+          case 10: {
+            if (tag !== 80) {
+              break;
+            }
+
+            message.urgent = reader.bool();
+            continue;
+          }
+          case 11: {
+            if (tag !== 88) {
+              break;
+            }
+
+            message.directPort = reader.uint32();
+            continue;
+          }
+          case 12: {
+            if (tag !== 98) {
+              break;
+            }
+
+            message.directTicket = Buffer.from(reader.bytes());
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -658,6 +709,17 @@ export const Chunk: MessageFns<Chunk> = {
         ? Buffer.from(bytesFromBase64(object.zero_blocks))
         : Buffer.alloc(0),
       farewell: isSet(object.farewell) ? globalThis.Boolean(object.farewell) : false,
+      urgent: isSet(object.urgent) ? globalThis.Boolean(object.urgent) : undefined,
+      directPort: isSet(object.directPort)
+        ? globalThis.Number(object.directPort)
+        : isSet(object.direct_port)
+        ? globalThis.Number(object.direct_port)
+        : undefined,
+      directTicket: isSet(object.directTicket)
+        ? Buffer.from(bytesFromBase64(object.directTicket))
+        : isSet(object.direct_ticket)
+        ? Buffer.from(bytesFromBase64(object.direct_ticket))
+        : undefined,
     };
   },
 
@@ -690,6 +752,15 @@ export const Chunk: MessageFns<Chunk> = {
     if (message.farewell !== false) {
       obj.farewell = message.farewell;
     }
+    if (message.urgent !== undefined) {
+      obj.urgent = message.urgent;
+    }
+    if (message.directPort !== undefined) {
+      obj.directPort = Math.round(message.directPort);
+    }
+    if (message.directTicket !== undefined) {
+      obj.directTicket = base64FromBytes(message.directTicket);
+    }
     return obj;
   },
 
@@ -707,6 +778,9 @@ export const Chunk: MessageFns<Chunk> = {
     message.last = object.last ?? false;
     message.zeroBlocks = object.zeroBlocks ?? Buffer.alloc(0);
     message.farewell = object.farewell ?? false;
+    message.urgent = object.urgent ?? undefined;
+    message.directPort = object.directPort ?? undefined;
+    message.directTicket = object.directTicket ?? undefined;
     return message;
   },
 };
@@ -721,6 +795,8 @@ function createBaseCredit(): Credit {
     offersPages: false,
     consumed: undefined,
     takesSegments: undefined,
+    needsNoChecksums: undefined,
+    giveWay: undefined,
   };
 }
 
@@ -749,6 +825,12 @@ export const Credit: MessageFns<Credit> = {
     }
     if (message.takesSegments !== undefined) {
       writer.uint32(64).bool(message.takesSegments);
+    }
+    if (message.needsNoChecksums !== undefined) {
+      writer.uint32(4960).bool(message.needsNoChecksums);
+    }
+    if (message.giveWay !== undefined) {
+      writer.uint32(4968).bool(message.giveWay);
     }
     return writer;
   },
@@ -830,6 +912,22 @@ export const Credit: MessageFns<Credit> = {
             message.takesSegments = reader.bool();
             continue;
           }
+          case 620: {
+            if (tag !== 4960) {
+              break;
+            }
+
+            message.needsNoChecksums = reader.bool();
+            continue;
+          }
+          case 621: {
+            if (tag !== 4968) {
+              break;
+            }
+
+            message.giveWay = reader.bool();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -860,6 +958,16 @@ export const Credit: MessageFns<Credit> = {
         : isSet(object.takes_segments)
         ? globalThis.Boolean(object.takes_segments)
         : undefined,
+      needsNoChecksums: isSet(object.needsNoChecksums)
+        ? globalThis.Boolean(object.needsNoChecksums)
+        : isSet(object.needs_no_checksums)
+        ? globalThis.Boolean(object.needs_no_checksums)
+        : undefined,
+      giveWay: isSet(object.giveWay)
+        ? globalThis.Boolean(object.giveWay)
+        : isSet(object.give_way)
+        ? globalThis.Boolean(object.give_way)
+        : undefined,
     };
   },
 
@@ -889,6 +997,12 @@ export const Credit: MessageFns<Credit> = {
     if (message.takesSegments !== undefined) {
       obj.takesSegments = message.takesSegments;
     }
+    if (message.needsNoChecksums !== undefined) {
+      obj.needsNoChecksums = message.needsNoChecksums;
+    }
+    if (message.giveWay !== undefined) {
+      obj.giveWay = message.giveWay;
+    }
     return obj;
   },
 
@@ -905,6 +1019,8 @@ export const Credit: MessageFns<Credit> = {
     message.offersPages = object.offersPages ?? false;
     message.consumed = object.consumed ?? undefined;
     message.takesSegments = object.takesSegments ?? undefined;
+    message.needsNoChecksums = object.needsNoChecksums ?? undefined;
+    message.giveWay = object.giveWay ?? undefined;
     return message;
   },
 };

@@ -1,0 +1,31 @@
+/** Decides by measured rates whether the page cache is faster than a link. Pure. */
+
+/** Work that the cache has done. */
+export interface CacheWork {
+  readonly bytes: number;
+  readonly ms: number;
+}
+
+/** In bytes per second, including the cipher. */
+export interface CacheRates {
+  readonly writing: number;
+  readonly reading: number;
+}
+
+/** These hold until a host has measured its own. The cache then serves links of 1 Gbit/s, but no faster ones. */
+export const ASSUMED_RATES: CacheRates = { writing: 250e6, reading: 400e6 };
+
+/** Less work than this says little about a rate. */
+const LEAST_BYTES = 16 * 1024 * 1024;
+/** Weight of the newest measurement. */
+const NEWEST = 0.5;
+
+export const learnt = (rate: number, { bytes, ms }: CacheWork): number =>
+  bytes < LEAST_BYTES || ms <= 0 ? rate : rate + NEWEST * ((bytes / ms) * 1000 - rate);
+
+/** Recording pays if writing the pages now and reading them later takes less time than sending them back. */
+export const isWorthRecording = ({ reading, writing }: CacheRates, linkBytesPerSecond: number): boolean =>
+  1 / writing + 1 / reading < 1 / linkBytesPerSecond;
+
+export const isWorthReading = ({ reading }: CacheRates, linkBytesPerSecond: number): boolean =>
+  reading > linkBytesPerSecond;

@@ -1,0 +1,33 @@
+/** Reuses the memory of chunks. New buffers would cost page faults, and keep V8's garbage collector busy. */
+
+import { AES_GCM_TAG_BYTES } from "./aes-gcm.ts";
+import { CHUNK_BYTES, FRAME_HEAD_BYTES } from "./frames.ts";
+import { SEAL_HEAD_BYTES } from "./sealing.ts";
+
+/** A sender puts a chunk's content here, so that the heads fit before it. */
+export const CONTENT_OFFSET = SEAL_HEAD_BYTES + FRAME_HEAD_BYTES;
+/** Most bytes that a message has beyond the payload of its chunk. */
+export const OVERHEAD_BYTES = CONTENT_OFFSET + AES_GCM_TAG_BYTES;
+export const BUFFER_BYTES = CHUNK_BYTES + OVERHEAD_BYTES;
+/** Smaller messages get memory of their own. */
+const LEAST_BYTES = 8 * 1024;
+
+/** The buffers of one stream. It has no more of them than were in use at a time. */
+export class ChunkBuffers {
+  readonly #idle: ArrayBufferLike[] = [];
+
+  /** Returns memory with any content. */
+  take(bytes: number): Buffer {
+    if (bytes < LEAST_BYTES || bytes > BUFFER_BYTES) return Buffer.allocUnsafeSlow(bytes);
+    return Buffer.from(this.#idle.pop() ?? Buffer.allocUnsafeSlow(BUFFER_BYTES).buffer, 0, bytes);
+  }
+
+  /** Takes back the buffer of which this is a part. Nothing may refer to it any more. */
+  giveBack({ buffer }: Uint8Array): void {
+    if (buffer.byteLength === BUFFER_BYTES) this.#idle.push(buffer);
+  }
+
+  clear(): void {
+    this.#idle.length = 0;
+  }
+}

@@ -1,0 +1,103 @@
+/** What the streams of one host share: connections to NATS, the port for direct links, and precedence for blackouts. */
+
+import type { Logger } from "pino";
+
+import { GodwitError } from "../../proto/contract/error.ts";
+import { DirectPort } from "./direct-line.ts";
+import { type NatsAccess, NatsLine, type NatsLineUser } from "./nats-line.ts";
+
+/** Number of connections that stay open for later streams. A post-copy has three streams. */
+const IDLE_LINES = 3;
+
+export interface StreamHostOptions {
+  readonly nats: NatsAccess;
+  /** This host's address on the hosts' network, and its TCP port for direct links. */
+  readonly address: string;
+  readonly directPort: number;
+  readonly logger: Pick<Logger, "warn">;
+}
+
+export interface LentLine extends Disposable {
+  publish(bytes: Uint8Array): void;
+}
+
+export class StreamHost implements Disposable {
+  readonly address: string;
+  readonly logger: Pick<Logger, "warn">;
+  readonly directPort: DirectPort;
+  readonly #nats: NatsAccess;
+  readonly #idle: NatsLine[] = [];
+  readonly #users = new Set<NatsLineUser>();
+  readonly #blackouts = new Set<Disposable>();
+  readonly #watchers = new Set<() => void>();
+  #isClosed = false;
+
+  constructor({ address, directPort, logger, nats }: StreamHostOptions) {
+    this.address = address;
+    this.logger = logger;
+    this.directPort = new DirectPort(address, directPort);
+    this.#nats = nats;
+  }
+
+  /** Size of the largest message that the server accepts, if it is known. */
+  get maxPayloadBytes(): number | undefined {
+    return this.#nats.connection.info?.max_payload;
+  }
+
+  /** Gives a stream a connection to NATS of its own. It need not be connected yet. */
+  lendLine(user: NatsLineUser): LentLine {
+    if (this.#isClosed) throw closedError();
+    const line = this.#takeIdle() ?? new NatsLine(this.#nats, this.logger);
+    line.serve(user);
+    this.#users.add(user);
+    return {
+      publish: (bytes) => {
+        if (this.#users.has(user)) line.publish(bytes);
+      },
+      [Symbol.dispose]: () => {
+        if (!this.#users.delete(user)) return;
+        line.serve(undefined);
+        if (line.isReusable && !this.#isClosed && this.#idle.length < IDLE_LINES) this.#idle.push(line);
+        else line[Symbol.dispose]();
+      },
+    };
+  }
+
+  #takeIdle(): NatsLine | undefined {
+    for (let line = this.#idle.pop(); line !== undefined; line = this.#idle.pop()) {
+      if (line.isReusable) return line;
+      line[Symbol.dispose]();
+    }
+    return undefined;
+  }
+
+  /** Whether a stream from or to this host carries a blackout's bytes. All other streams then give way. */
+  get hasBlackout(): boolean {
+    return this.#blackouts.size > 0;
+  }
+
+  beginBlackout(): Disposable {
+    const change = (changeSet: () => void): void => {
+      const before = this.hasBlackout;
+      changeSet();
+      if (this.hasBlackout !== before) for (const watcher of this.#watchers) watcher();
+    };
+    const blackout: Disposable = { [Symbol.dispose]: () => change(() => this.#blackouts.delete(blackout)) };
+    change(() => this.#blackouts.add(blackout));
+    return blackout;
+  }
+
+  /** Calls `changed` whenever `hasBlackout` changes, until the result is disposed. */
+  watchBlackouts(changed: () => void): Disposable {
+    this.#watchers.add(changed);
+    return { [Symbol.dispose]: () => void this.#watchers.delete(changed) };
+  }
+
+  [Symbol.dispose](): void {
+    this.#isClosed = true;
+    for (const user of this.#users) user.closed(closedError());
+    for (const line of this.#idle.splice(0)) line[Symbol.dispose]();
+  }
+}
+
+const closedError = (): GodwitError => new GodwitError("unavailable", "the connection to NATS is closed");

@@ -1,0 +1,22 @@
+/** `direct-moves`: shows or sets whether the hosts of a move send to each other directly. */
+
+import { DIRECT_PORT } from "../../../proto/contract/direct-link.ts";
+import { printJson, type OutputFormat } from "../output.ts";
+import { say } from "../say.ts";
+import { connectApi } from "../session.ts";
+
+export async function directMoves(
+  enabled: boolean | undefined,
+  options: { readonly api?: string; readonly output: OutputFormat },
+): Promise<void> {
+  using api = await connectApi(options.api);
+  if (enabled !== undefined) await api.call("setDirectMoves", { enabled });
+  const { directMoves: isOn = false } = await api.call("status", {});
+  if (options.output === "json") printJson({ directMoves: isOn });
+  else
+    say(
+      isOn
+        ? `direct moves are on: hosts send to each other over TCP port ${DIRECT_PORT}, and through NATS where that fails`
+        : "direct moves are off: all moves go through NATS",
+    );
+}
