@@ -3,7 +3,7 @@
 import type { ObservedAllocation } from "../proto/gen/godwit/v1/agent.ts";
 import type { BalanceNode } from "../proto/gen/godwit/v1/api.ts";
 import type { Migration } from "../proto/gen/godwit/v1/log.ts";
-import type { BalanceAdvice, BalanceSettings } from "../proto/gen/godwit/v1/spec.ts";
+import type { BalanceAdvice, BalanceSettings, MigrationForecast } from "../proto/gen/godwit/v1/spec.ts";
 import type { ContainerLoad, NodeUsage } from "./plan/balance/load.ts";
 
 export interface BalanceView {
@@ -31,10 +31,23 @@ export interface BalanceProposal {
   readonly idleBecause: readonly string[];
 }
 
+/** Asks a container's host what its move would cost. Resolves with undefined if it does not say. */
+export type AskForecast = (move: {
+  readonly containerId: string;
+  readonly from: string;
+  readonly to: string;
+  readonly blackoutBudgetMs: number;
+}) => Promise<MigrationForecast | undefined>;
+
 export interface Balancing {
   status(): BalanceView;
   /** Sets the named fields and keeps the others. Ends a pause. */
   set(settings: BalanceSettings, fields: readonly string[]): Promise<void>;
+  /**
+   * Fetches the forecasts that the next round waits for, or those that `plan` and `run` would lack now. After a first
+   * call for a round, the leader's rounds rely on further ones.
+   */
+  fetchForecasts(ask: AskForecast, of: "round" | "plan"): Promise<void>;
   /** Returns the moves that the balancer would start now, without waiting for an imbalance to last. */
   plan(): BalanceProposal;
   /** Starts the moves that `plan` returns; `migrationIds` are in the same order. */

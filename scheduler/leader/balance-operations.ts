@@ -9,6 +9,7 @@ import type { BalanceNode } from "../../proto/gen/godwit/v1/api.ts";
 import type { Command, Migration, Node } from "../../proto/gen/godwit/v1/log.ts";
 import type { BalanceSettings } from "../../proto/gen/godwit/v1/spec.ts";
 import { balanceFault, mergedSettings } from "../model/balance-settings.ts";
+import { checkedForecast } from "../model/forecast-check.ts";
 import { adviceOf, frozenBecause } from "../plan/balance/balancer.ts";
 import type { ContainerLoad, NodeUsage } from "../plan/balance/load.ts";
 import { nodeLoadOf, strainOf } from "../plan/balance/load.ts";
@@ -16,7 +17,7 @@ import { missesInARow, settlingNodes } from "../plan/balance/measure.ts";
 import { exclusionOf } from "../plan/balance/simulate.ts";
 import { command } from "../plan/command.ts";
 import { observedOn } from "../plan/observed-cluster.ts";
-import type { Balancing, BalanceProposal, BalanceView } from "../public-balance.ts";
+import type { AskForecast, Balancing, BalanceProposal, BalanceView } from "../public-balance.ts";
 import { balanceSettingsOf } from "../state/apply-balance.ts";
 import type { Cluster } from "../state/cluster.ts";
 import type { Outcome } from "../state/rejection.ts";
@@ -27,6 +28,7 @@ import { asRequested, idWithin, takeRequestId } from "./request.ts";
 const MOVES_SHOWN = 20;
 /** Largest number of moves in one run; the settings allow no more. */
 const MOST_AT_ONCE = 1_000;
+const FORECAST_PASSES = 2;
 const NOT_LEADING = "this scheduler is not the leader, and only the leader balances";
 
 export interface BalanceOperationsOptions {
@@ -118,6 +120,23 @@ export class BalanceOperations implements Balancing {
       merged === undefined ? `unknown balancer setting: ${fields.join(", ")}` : balanceFault(merged);
     if (fault !== undefined) throw new GodwitError("invalid", fault);
     allow(await propose(asRequested(command("balanceSet", { settings: merged }))));
+  }
+
+  async fetchForecasts(ask: AskForecast, of: "round" | "plan"): Promise<void> {
+    const { nowMs, reports } = this.#options;
+    const balancer = reports()?.balancer;
+    // A forecast may change the plan.
+    for (let pass = 0; balancer !== undefined && pass < FORECAST_PASSES; pass += 1) {
+      const moves = of === "plan" ? this.#choice().moves : balancer.takeQuestions();
+      const unknown = moves.filter((move) => balancer.lacksForecast(move, nowMs()));
+      if (unknown.length === 0) return;
+      await Promise.all(
+        unknown.map(async ({ blackoutBudgetMs, container: { id }, from, to }) => {
+          const forecast = await ask({ containerId: id, from, to, blackoutBudgetMs });
+          balancer.forecasts.note(id, from, forecast && checkedForecast(forecast), nowMs());
+        }),
+      );
+    }
   }
 
   plan(): BalanceProposal {

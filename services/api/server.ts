@@ -84,6 +84,8 @@ const DRAIN_MS = 2_000;
 const LAST_ANSWER_MS = 100;
 /** How often open calls are checked for tokens that have expired, or that another scheduler has revoked. */
 const REVIEW_MS = 1_000;
+/** The balancer is asked this often whether it needs forecasts. */
+const FORECASTS_MS = 500;
 const SERVICE = "godwit.v1.Godwit";
 const SERVER_OPTIONS = {
   "grpc.max_receive_message_length": MAX_REQUEST_BYTES,
@@ -131,6 +133,12 @@ export async function startApi(options: ApiOptions): Promise<Api> {
   const samples = stack.use(new UsageSamples(scheduler, nowMs));
   const overview = new OverviewService(scheduler);
   stack.use(setInterval(() => callers.review(), REVIEW_MS));
+  const balance = new BalanceService(scheduler, connection, nowMs);
+  const fetchForecasts = (): void =>
+    void balance
+      .fetchForecasts("round")
+      .catch((err: unknown) => logger.warn({ err }, "could not fetch forecasts for the balancer"));
+  stack.use(setInterval(fetchForecasts, FORECASTS_MS));
   stack.use(serveSecrets(connection, scheduler, sealKey, logger));
   const copying = { connection, scheduler, settings, volumes, layers: options.layers };
   const repository = options.backup && new Repository(options.backup, `${options.dataDir}/backup-cache`);
@@ -153,7 +161,7 @@ export async function startApi(options: ApiOptions): Promise<Api> {
     ...handlers(calls, scheduler, connection, { images, kept, nodes, volumes }),
     ...volumeHandlers(calls, volumes),
     ...networkHandlers(calls, new NetworkService(scheduler)),
-    ...balanceHandlers(calls, new BalanceService(scheduler, nowMs)),
+    ...balanceHandlers(calls, balance),
   };
   const health = new HealthImplementation({ "": "SERVING", [SERVICE]: "SERVING" });
   const servers = new Map<Door, Server>();

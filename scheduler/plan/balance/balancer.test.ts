@@ -46,6 +46,26 @@ describe("a hog appears among twelve containers", () => {
     ]);
   });
 
+  test("a move waits for its host's forecast, and is not made if that exceeds the budget", () => {
+    const world = withHog(twelve());
+    const { balancer } = world;
+    const isSlow = (id: string): boolean => id === world.guests.get("c0")?.id;
+    balancer.takeQuestions();
+    world.go(60);
+    expect(world.moves).toEqual([]);
+    expect(balancer.remarks[0]).toMatch(/^c\d+ waits for the forecast of n1$/);
+    for (let second = 0; second < 120; second += 1) {
+      for (const { container, from } of balancer.takeQuestions()) {
+        const cost = { blackoutMs: isSlow(container.id) ? 5_000 : 77, totalMs: 1_000, sentBytes: 1e6 };
+        balancer.forecasts.note(container.id, from, cost, world.drive.atMs);
+      }
+      world.go(1);
+    }
+    expect(world.migrations.length).toBeGreaterThan(1);
+    for (const { balance, containerName } of world.migrations)
+      expect([containerName === "c0", balance?.blackoutMs]).toEqual([false, 77]);
+  });
+
   test("each move is recorded with its predicted and its actual gain, which agree", () => {
     const world = withHog(twelve());
     world.go(120);

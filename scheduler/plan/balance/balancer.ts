@@ -18,6 +18,7 @@ import { command } from "../command.ts";
 import type { ObservedMoves } from "../observed-cluster.ts";
 import { ApartPlanner } from "./apart.ts";
 import { budgetOf, chooseMoves, type BalanceMove, type Choice } from "./choose.ts";
+import { HostForecasts } from "./forecasts.ts";
 import { strainOf, type LoadBook } from "./load.ts";
 import { measureMoves, missesInARow, settlingNodes } from "./measure.ts";
 import { Simulation } from "./simulate.ts";
@@ -77,6 +78,9 @@ export const adviceOf = ({ container, forecast, from, to }: BalanceMove): Balanc
 
 export class Balancer {
   readonly book: LoadBook;
+  readonly forecasts = new HostForecasts();
+  /** Moves that wait for a forecast. While it is undefined, nobody fetches forecasts, and no move waits. */
+  #questions: readonly BalanceMove[] | undefined;
   readonly #hot = new Map<string, HotNode>();
   readonly #cold = new Map<string, HotNode>();
   #nextRoundMs: number;
@@ -94,6 +98,17 @@ export class Balancer {
   /** Why the last round did not move more. */
   get remarks(): readonly string[] {
     return this.#remarks;
+  }
+
+  /** Returns the moves whose hosts should be asked for a forecast. */
+  takeQuestions(): readonly BalanceMove[] {
+    const questions = this.#questions ?? [];
+    this.#questions = [];
+    return questions;
+  }
+
+  lacksForecast({ container, from }: BalanceMove, nowMs: number): boolean {
+    return this.forecasts.of(container.id, from, nowMs) === undefined;
   }
 
   /** Returns the commands to record now; none until the next round is due. */
@@ -118,7 +133,7 @@ export class Balancer {
     if (apart.length > 0) return [...measured, ...apart];
     const simulation = this.#simulate(options);
     this.#judge(simulation, settings, nowMs);
-    const choice = this.#choose(options, simulation, settings, false);
+    const choice = this.#forecastOnly(options, this.#choose(options, simulation, settings, false));
     if (settings.policy === BalancePolicy.RECOMMEND) {
       this.#remarks = ["the policy is recommend", ...choice.remarks];
       return [...measured, ...this.#advise(cluster, choice, nowMs)];
@@ -148,6 +163,20 @@ export class Balancer {
       const id = newId();
       return { id, command: startOf(cluster, move, id) };
     });
+  }
+
+  /** Puts off the moves that have no forecast yet. Hosts are asked as soon as they are hot, so that few have to wait. */
+  #forecastOnly(options: RoundOptions, choice: Choice): Choice {
+    if (this.#questions === undefined) return choice;
+    const lacks = (move: BalanceMove): boolean => this.lacksForecast(move, options.nowMs);
+    const { moves } = choice.moves.length === 0 && this.#hot.size > 0 ? this.plan(options) : choice;
+    this.#questions = moves.filter(lacks);
+    // Each move of a choice counts on those before it.
+    const first = choice.moves.findIndex(lacks);
+    const waiting = choice.moves[first];
+    if (waiting === undefined) return choice;
+    const remark = `${nameOf(waiting.container)} waits for the forecast of ${waiting.from}`;
+    return { moves: choice.moves.slice(0, first), remarks: [remark, ...choice.remarks] };
   }
 
   #simulate({ cluster, nowMs }: RoundOptions): Simulation {
@@ -230,6 +259,7 @@ export class Balancer {
       cluster,
       seen,
       book: this.book,
+      forecasts: this.forecasts,
       simulation,
       settings,
       nowMs,

@@ -13,6 +13,7 @@ import { stayCheck, targetRefusals } from "../movable.ts";
 import type { ObservedMoves } from "../observed-cluster.ts";
 import { PlannedUse } from "../placement.ts";
 import { coreSecondsOf, MoveHistory, type MoveCost } from "./cost.ts";
+import type { HostForecasts } from "./forecasts.ts";
 import { loadOf, strainOf, type ContainerLoad, type LoadBook, type NodeLoad } from "./load.ts";
 import type { Effect, Simulation } from "./simulate.ts";
 
@@ -49,6 +50,7 @@ export interface ChooseInputs {
   readonly cluster: Cluster;
   readonly seen: ObservedMoves;
   readonly book: LoadBook;
+  readonly forecasts: HostForecasts;
   readonly simulation: Simulation;
   readonly settings: Readonly<BalanceSettings>;
   readonly nowMs: number;
@@ -221,7 +223,7 @@ class Chooser {
     targets: readonly NodeLoad[],
     hotMs: number,
   ): Option[] | string {
-    const { book, nowMs, settings, simulation } = this.#inputs;
+    const { book, forecasts, nowMs, settings, simulation } = this.#inputs;
     const load = book.container(container.id);
     const policy = container.spec?.migration;
     if (container.migrationId !== "") return "already moving";
@@ -230,7 +232,9 @@ class Chooser {
     if (load === undefined || load.watchedMs < settings.smoothingMs) return "not measured for long enough";
     if (this.#restsUntilMs(container) > nowMs)
       return `moved (or tried) within the last ${formatSeconds(settings.coolDownMs)}`;
-    const cost = this.#history.expect(container.id, load.memoryBytes);
+    const cost =
+      forecasts.of(container.id, source.node, nowMs)?.cost ??
+      this.#history.expect(container.id, load.memoryBytes);
     const budgetMs = budgetOf(container, settings);
     if (budgetMs > 0 && cost.blackoutMs > budgetMs) return "over the blackout budget";
     const stayMs = Math.min(

@@ -1,4 +1,4 @@
-/** Estimates what a move will cost from what earlier moves have cost. Does no I/O. */
+/** Estimates what a move will cost from what earlier moves have cost, until its host has made a forecast. Does no I/O. */
 
 import { MigrationState, type Migration } from "../../../proto/gen/godwit/v1/log.ts";
 import type { Cluster } from "../../state/cluster.ts";

@@ -1,5 +1,6 @@
 /** Handles the API's calls about the balancer, and about what containers and nodes use. */
 
+import type { NatsConnection } from "@nats-io/transport-node";
 import type {
   BalancePlan,
   BalanceReport,
@@ -10,17 +11,21 @@ import type {
 } from "../../../proto/gen/godwit/v1/api.ts";
 import { GodwitError } from "../../../proto/contract/error.ts";
 import { projectOfSpec } from "../../../proto/contract/rights.ts";
-import type { Scheduler } from "../../../scheduler/mod.ts";
+import { MigrationMode } from "../../../proto/gen/godwit/v1/spec.ts";
+import { type Scheduler, verificationOf } from "../../../scheduler/mod.ts";
 import { sight } from "../access/scope.ts";
 import { findContainer } from "../find.ts";
+import { askForecast, NO_FORECAST } from "../session/forecast.ts";
 import { migrationInfo } from "../view/migration.ts";
 import { containerStats, nodeStats } from "../view/stats.ts";
 
 export class BalanceService {
   readonly #scheduler: Scheduler;
+  readonly #connection: NatsConnection;
   readonly #nowMs: () => number;
 
-  constructor(scheduler: Scheduler, nowMs: () => number) {
+  constructor(scheduler: Scheduler, connection: NatsConnection, nowMs: () => number) {
+    this.#connection = connection;
     this.#scheduler = scheduler;
     this.#nowMs = nowMs;
   }
@@ -43,12 +48,28 @@ export class BalanceService {
     return this.status();
   }
 
+  /** Gives the balancer the forecasts that `move --dry-run` and the plan of a drain show. */
+  fetchForecasts(of: "round" | "plan"): Promise<void> {
+    return this.#scheduler.balancing.fetchForecasts(async ({ containerId, ...move }) => {
+      const [state, mode] = [this.#scheduler.state(), MigrationMode.AUTO];
+      const verification = verificationOf(state, state.containers[containerId]?.spec, {
+        nodes: [move.from, move.to],
+        mode,
+      });
+      const plan = { ...move, ...verification, mode, bandwidthBytesPerSecond: 0 };
+      // A host that refuses the move reports its obstacle anyway.
+      return (await askForecast(this.#connection, containerId, plan).catch(() => NO_FORECAST)).forecast;
+    }, of);
+  }
+
   async plan(): Promise<BalancePlan> {
+    await this.fetchForecasts("plan");
     const { idleBecause, moves } = this.#scheduler.balancing.plan();
     return { moves: [...moves], idleBecause: [...idleBecause], migrationIds: [] };
   }
 
   async run(): Promise<BalancePlan> {
+    await this.fetchForecasts("plan");
     const { idleBecause, migrationIds, moves } = await this.#scheduler.balancing.run();
     return { moves: [...moves], idleBecause: [...idleBecause], migrationIds: [...migrationIds] };
   }
