@@ -1,6 +1,7 @@
 /** Controls the load on a redis while it moves. */
 
 import { LineProcess } from "./line-process.ts";
+import type { Request } from "./requests.ts";
 
 /** The client's observations between two marks. */
 export interface LoadWindow {
@@ -45,6 +46,10 @@ export class LoadClient implements AsyncDisposable {
 
   async mark(): Promise<LoadWindow> {
     return (await this.#ask("mark")) as LoadWindow;
+  }
+
+  async requests(): Promise<Request[]> {
+    return (await this.#ask("requests")) as Request[];
   }
 
   async [Symbol.asyncDispose](): Promise<void> {

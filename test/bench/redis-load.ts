@@ -7,6 +7,7 @@
  *   idle COUNT       opens this many more connections, and asks once on each that it has opened so far
  *   rate MB/S        overwrites keys at this rate from now on; 0 stops
  *   mark             waits until requests are answered again, and reports the time since the last mark (LoadWindow)
+ *   requests         reports a sample of the requests since it was last asked
  *   end              stops
  *
  * Run as: redis-load.ts ADDRESS
@@ -21,6 +22,7 @@ import { setTimeout as delay } from "node:timers/promises";
 import { Redis } from "ioredis";
 
 import type { LoadWindow } from "./load-client.ts";
+import { RequestSample } from "./requests.ts";
 
 const VALUE_BYTES = 64 * 1024;
 const MEGABYTE = 1024 * 1024;
@@ -55,6 +57,7 @@ class BenchLoad {
    * Source of the values, which are parts of it, so that making them costs no time during the measurement.
    */
   readonly #noise = randomBytes(16 * MEGABYTE);
+  readonly sample = new RequestSample();
   #keys = 0;
   #expected = 0;
   #window = { requests: 0, longestMs: 0, wrong: 0, lost: 0, writtenBytes: 0, error: "" };
@@ -121,6 +124,7 @@ class BenchLoad {
         this.#oldest = undefined;
       }
       this.#window.requests += 1;
+      this.sample.add(performance.now() - sentAt);
       this.#window.longestMs = Math.max(this.#window.longestMs, performance.now() - sentAt);
     }
   }
@@ -207,6 +211,7 @@ for await (const line of createInterface({ input: process.stdin })) {
     else if (verb === "idle") await askIdle(Number(argument));
     else if (verb === "rate") load.rate(Number(argument));
     else if (verb === "mark") answer = await load.mark();
+    else if (verb === "requests") answer = load.sample.take();
     else await load.end();
   } catch (error) {
     answer = { failure: error instanceof Error ? error.message : String(error) };

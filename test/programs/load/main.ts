@@ -4,14 +4,16 @@
  *
  *   mark    reports what happened since the last mark: see Window
  *   check   reads back everything that was stored, and counts the values that have changed
+ *   sample  reports a sample of the requests since it was last asked
  *   end     stops
  *
- * Run as: load/main.ts http|mariadb|memcached ADDRESS PORT CONNECTIONS
+ * Run as: load/main.ts http|mariadb|memcached ADDRESS PORT CONNECTIONS [PAUSE_MS]
  */
 
 import { setTimeout as delay } from "node:timers/promises";
 import { createInterface } from "node:readline";
 
+import { RequestSample } from "../../bench/requests.ts";
 import { untilListening } from "../../demo/listening.ts";
 import type { Window as ClientWindow } from "../../demo/redis-client.ts";
 import { Connection } from "./connection.ts";
@@ -19,10 +21,9 @@ import { HttpConversation } from "./http.ts";
 import { MariadbConversation } from "./mariadb.ts";
 import { MemcachedConversation } from "./memcached.ts";
 
-/** Pause between two requests of one connection, so that the machine has time for the moves. */
-const PAUSE_MS = 2;
-
-const [protocol = "", host = "", port = "", count = ""] = process.argv.slice(2);
+/** The pause between two requests of one connection leaves the machine time for the moves. */
+const [protocol = "", host = "", port = "", count = "", pauseMs = "2"] = process.argv.slice(2);
+const sample = new RequestSample();
 const fresh = { requests: 0, longestMs: 0, wrong: 0, lost: 0, error: "" };
 let window = { ...fresh };
 /** The clients here have no counter, unlike redis-client.ts. Their requests are counted instead. */
@@ -48,7 +49,8 @@ async function converse(index: number, conversation: { exchange(): Promise<strin
     }
     window.requests += 1;
     window.longestMs = Math.max(window.longestMs, performance.now() - startedAt);
-    await delay(PAUSE_MS);
+    sample.add(performance.now() - startedAt);
+    await delay(Number(pauseMs));
   }
 }
 
@@ -88,7 +90,7 @@ for await (const line of createInterface({ input: process.stdin })) {
   if (line === "end") break;
   let answer: unknown;
   try {
-    answer = line === "mark" ? mark() : await check();
+    answer = line === "mark" ? mark() : line === "sample" ? sample.take() : await check();
   } catch (error) {
     answer = { error: error instanceof Error ? error.message : String(error) };
   }
