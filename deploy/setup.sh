@@ -229,7 +229,8 @@ rm -f "$tools"/lib/{libgodwit-guardian.so,guardian.recipe}
 build fence bin/godwit-fence "freezes the containers of a host that has lost the cluster" "$repo/deploy/fence/fence.c"
 build sockets bin/godwit-sockets "preserves socket settings during moves" "$repo/deploy/sockets/sockets.c" \
   "$repo"/deploy/criu/terminal-queues.[ch]
-build segments bin/godwit-segments "copies shared memory while its container runs" "$repo/deploy/segments/segments.c"
+build segments bin/godwit-segments "copies shared memory while its container runs" "$repo"/deploy/segments/*.[ch] \
+  -Wall -Wextra -Werror
 build bulk lib/libgodwit-bulk.so "hashes, compresses and encrypts for the agent" "$repo"/deploy/bulk/*.[ch] \
   -Wall -Wextra -Werror -Wl,--no-as-needed -l:libxxhash.so.0 -l:libzstd.so.1
 build xsave bin/godwit-xsave "tells which CPUs a running container can move to" "$repo/deploy/platform/xsave.c"

@@ -37,6 +37,8 @@ async function* roundsOf(
       case RecordKind.LAYER:
       case RecordKind.LAYER_DELETIONS:
       case RecordKind.LOG:
+      case RecordKind.SEGMENT:
+      case RecordKind.SEGMENT_PAGES:
         yield record;
         break;
       case RecordKind.PAGES:

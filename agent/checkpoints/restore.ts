@@ -4,7 +4,12 @@ import { GodwitError } from "../../proto/contract/error.ts";
 import type { RestoreOrder } from "../../proto/gen/godwit/v1/checkpoint.ts";
 import { LazyPages } from "../pager/lazy-pages.ts";
 import { receiveStream } from "../migration/target/receive-stream.ts";
-import { beginReceiving, restoreReceived, type TargetInputs } from "../migration/target/target.ts";
+import {
+  beginReceiving,
+  restoreReceived,
+  segmentsOf,
+  type TargetInputs,
+} from "../migration/target/target.ts";
 import { RestorePlace } from "../migration/target/restore-place.ts";
 import type { InitProcess } from "../model/record.ts";
 import { readChain } from "./chain.ts";
@@ -24,10 +29,11 @@ export async function restoreFromCheckpoint(inputs: TargetInputs, order: Restore
   await beginReceiving(inputs);
   await using place = await RestorePlace.prepare(host, runtime, record, signal);
   using lazyPages = new LazyPages(runtime.paths.images);
+  using segments = segmentsOf(inputs, place);
   const taken = await receiveStream(
-    { record, runtime, lazyPages, cached: undefined, isPostcopy: false },
+    { record, runtime, lazyPages, cached: undefined, isPostcopy: false, segments },
     readChain(files),
     signal,
   );
-  return await restoreReceived(inputs, place, lazyPages, taken, { closesConnections: true });
+  return await restoreReceived(inputs, place, lazyPages, taken, { closesConnections: true, segments });
 }

@@ -97,7 +97,8 @@ export async function takeCheckpoint(
   await makeDumpFolder(runtime.paths.images);
   await using undo = new AsyncDisposableStack();
   undo.defer(() => unmountAndRemove(runtime.paths.images));
-  const base = inputs.base !== undefined && isSame(inputs.base.init, running.init) ? inputs.base : undefined;
+  const base =
+    inputs.base !== undefined && canBuildUpon(inputs.base, running.init, order) ? inputs.base : undefined;
   using file = new SealedFileWriter(path, order.key, base?.salt);
   let copy: CompleteCopy | undefined;
   let rounds = 0;
@@ -126,7 +127,7 @@ export async function takeCheckpoint(
   try {
     copy = await copyContainer({
       purpose: { kind: "checkpoint", base },
-      sender: new FileSink(file),
+      sender: new FileSink(file, order.takesSegments),
       pilot: steering,
       running,
       host,
@@ -184,16 +185,19 @@ function isRemembered(trees: Copied["trees"]): boolean {
   return sum(({ sent }) => sent.size) <= MOST_FILES && sum(({ blocks }) => blocks.count) <= MOST_BLOCKS;
 }
 
-const isSame = (one: InitProcess, other: InitProcess): boolean =>
-  one.pid === other.pid && one.startTicks === other.startTicks;
+const canBuildUpon = (base: RememberedCheckpoint, init: InitProcess, order: CheckpointOrder): boolean =>
+  base.init.pid === init.pid &&
+  base.init.startTicks === init.startTicks &&
+  (base.segments === undefined || order.takesSegments);
 
 /** Takes the place of the stream to a target, and writes to the file. */
 class FileSink implements ImageSender {
   readonly #file: SealedFileWriter;
   readonly offersPages = false;
-  readonly takesSegments = false;
+  readonly takesSegments: boolean;
 
-  constructor(file: SealedFileWriter) {
+  constructor(file: SealedFileWriter, takesSegments: boolean) {
+    this.takesSegments = takesSegments;
     this.#file = file;
   }
 

@@ -9,25 +9,32 @@ import { savedSockets } from "./settings/socket-settings.ts";
 /** File that deploy/criu/corrections.c reads. The environment variable GODWIT_PLAN names it. */
 export const planFile = (imagesDir: string): string => `${imagesDir}/godwit-plan`;
 
+/** This process's descriptors of shared memory that is filled already. */
+export interface FilledSegments {
+  readonly memfds: readonly number[];
+  /** It has the System V segments. */
+  readonly ipcNamespace?: number;
+}
+
 /**
  * Tells the corrections what restored processes have to do for themselves before CRIU continues with them.
  *
  * @param personalities By pid inside the container; other processes have none.
  * @param exitCodes Exit codes of processes that have ended, by pid inside the container.
  * @param isLazy Some memory is left to the pager.
- * @param segments This process's descriptors of shared memory that is filled already.
  */
 export function writePlan(
   imagesDir: string,
   personalities: Iterable<readonly [number, number]>,
   exitCodes: Iterable<readonly [number, number]>,
   isLazy: boolean,
-  segments: readonly number[] = [],
+  { ipcNamespace, memfds }: FilledSegments = { memfds: [] },
 ): void {
   const lines = [
     ...(isLazy ? ["lazy 0 0\n"] : []),
     ...[...prepareTerminals(imagesDir)].map(([session, terminal]) => `terminal ${session} ${terminal}\n`),
-    ...segments.map((descriptor) => `segment ${process.pid} ${descriptor}\n`),
+    ...(ipcNamespace === undefined ? [] : [`ipc ${process.pid} ${ipcNamespace}\n`]),
+    ...memfds.map((descriptor) => `segment ${process.pid} ${descriptor}\n`),
     ...preparePeerUsers(imagesDir),
     ...[...personalities].map(([pid, personality]) => `personality ${pid} ${personality}\n`),
     ...[...exitCodes].map(([pid, code]) => `exit ${pid} ${code}\n`),

@@ -1,18 +1,23 @@
-/** Finds and opens the segments that processes have mapped shared: anonymous shared memory, and memfds. */
+/** Finds and opens the segments of shared memory of processes: anonymous ones, mapped memfds, and those of System V. */
 
 import { closeSync, fstatSync, openSync, readlinkSync, readSync } from "node:fs";
 
 import { PAGE_BYTES } from "../model/page-size.ts";
-import { nextData } from "../native/files.ts";
+import { BLOCK_BYTES, nextData } from "../native/files.ts";
 import { O_PATH } from "../native/kernel-constants.ts";
-import { makeMemfd, sealsOf } from "../native/memfd.ts";
+import { makeMemfd, needsSealing } from "../native/memfd.ts";
 import { linesOf } from "../native/proc.ts";
+import { listSystemV, openSystemV, type SystemVSegment } from "../native/system-v.ts";
+import { withinIpc } from "../native/within-namespace.ts";
 import type { Pages } from "./page-runs.ts";
 
-/** A line of /proc/PID/maps, for a shared mapping on a device without a disk. */
-const SHARED = /^0*([0-9a-f]+)-0*([0-9a-f]+) ...s \S+ 00:([0-9a-f]{2}) (\d+) /;
-/** System V segments lie on the same device, and have other names. */
+/** A line of /proc/PID/maps, for a shared mapping on a device without a disk. System V segments have other names. */
+const SHARED = /^0*([0-9a-f]+)-0*([0-9a-f]+) ...s (\S+) 00:([0-9a-f]{2}) (\d+) +\/(?:memfd:|dev\/zero )/;
 const NAME = /^(?:\/memfd:(.*)|(\/dev\/zero)) \(deleted\)$/s;
+/** An anonymous segment has this name, also when CRIU has restored it as a memfd. */
+const ANONYMOUS = "/dev/zero";
+/** Smaller System V segments are left to CRIU. PostgreSQL has one of 56 bytes, and counts who has attached it. */
+const LEAST_SYSTEM_V_BYTES = 64 * 1024;
 
 let device: number | undefined;
 
@@ -25,62 +30,124 @@ function segmentsDevice(): number {
   return device;
 }
 
-/** Returns a path to each segment, by its inode. */
-export function segmentPaths(pids: Iterable<number>): Map<number, string> {
-  const paths = new Map<number, string>();
+export interface SegmentMapping {
+  readonly inode: number;
+  readonly start: number;
+  readonly end: number;
+  /** The place of `start` in the segment. */
+  readonly offset: number;
+}
+
+/** Returns undefined if the process has no mappings at all, because its main thread has ended. */
+export function segmentMappings(pid: number): SegmentMapping[] | undefined {
+  let found: SegmentMapping[] | undefined;
+  for (const lines of linesOf(`/proc/${pid}/maps`))
+    for (const line of lines) {
+      if (line !== "") found ??= [];
+      const [start = 0, end = 0, offset = 0, minor] =
+        SHARED.exec(line)
+          ?.slice(1, 5)
+          .map((hex) => parseInt(hex, 16)) ?? [];
+      if (minor === segmentsDevice()) found?.push({ inode: Number(line.split(" ")[4]), start, end, offset });
+    }
+  return found;
+}
+
+export interface FoundSegment {
+  /** The number of mappings that the processes have of it. It is 0 for a System V segment. */
+  mappings: number;
+  readonly systemV?: SystemVSegment;
+  /** Returns undefined if it is gone. */
+  open(): Segment | undefined;
+}
+
+/** Returns the segments by their inodes. That of a System V segment is its id. */
+export function findSegments(pids: readonly number[]): Map<number, FoundSegment> {
+  const found = findSystemV(pids);
   for (const pid of new Set(pids))
-    for (const lines of linesOf(`/proc/${pid}/maps`))
-      for (const line of lines) {
-        const [, start, end, minor = "", inode] = SHARED.exec(line) ?? [];
-        if (parseInt(minor, 16) === segmentsDevice() && !paths.has(Number(inode)))
-          paths.set(Number(inode), `/proc/${pid}/map_files/${start}-${end}`);
-      }
-  return paths;
+    for (const { end, inode, start } of segmentMappings(pid) ?? []) {
+      const path = `/proc/${pid}/map_files/${start.toString(16)}-${end.toString(16)}`;
+      const segment = found.get(inode) ?? { mappings: 0, open: () => openMapped(inode, path) };
+      segment.mappings += 1;
+      found.set(inode, segment);
+    }
+  return found;
+}
+
+/** The processes of a container share one IPC namespace. */
+export function findSystemV(pids: readonly number[]): Map<number, FoundSegment> {
+  for (const pid of pids) {
+    const namespace = `/proc/${pid}/ns/ipc`;
+    const all = unlessGone(() => withinIpc(namespace, listSystemV));
+    if (all === undefined) continue;
+    const open = (one: SystemVSegment): Segment | undefined =>
+      unlessGone(() =>
+        checked(
+          withinIpc(namespace, () => openSystemV(one, "r")),
+          one.id,
+          Buffer.alloc(0),
+        ),
+      );
+    const large = all.filter(({ sizeBytes }) => sizeBytes >= LEAST_SYSTEM_V_BYTES);
+    return new Map(large.map((one) => [one.id, { mappings: 0, systemV: one, open: () => open(one) }]));
+  }
+  return new Map();
+}
+
+function openMapped(inode: number, path: string): Segment | undefined {
+  return unlessGone(() => {
+    using opened = new DisposableStack();
+    // The process may have mapped a device or a file on shared storage there by now, and opening those can hang.
+    const link = `/proc/self/fd/${opened.adopt(openSync(path, O_PATH), closeSync)}`;
+    const [, ofMemfd, anonymous] = NAME.exec(readlinkSync(link, "latin1")) ?? [];
+    const name = ofMemfd ?? anonymous;
+    return name === undefined ? undefined : checked(openSync(link, "r"), inode, Buffer.from(name, "latin1"));
+  });
+}
+
+/** Segments of huge pages lie on another device. */
+function checked(descriptor: number, inode: number, name: Buffer): Segment | undefined {
+  const { dev, ino } = fstatSync(descriptor);
+  if (dev === segmentsDevice() && ino === inode) return new Segment(descriptor, name);
+  closeSync(descriptor);
+  return undefined;
+}
+
+function unlessGone<T>(work: () => T): T | undefined {
+  try {
+    return work();
+  } catch {
+    return undefined; // the process has ended, or has given up the segment
+  }
 }
 
 export class Segment implements Disposable {
   readonly descriptor: number;
   /** The name for memfd_create. */
   readonly name: Buffer;
-  readonly #seals: ReturnType<typeof sealsOf>;
 
-  private constructor(descriptor: number, name: Buffer) {
+  constructor(descriptor: number, name: Buffer) {
     this.descriptor = descriptor;
     this.name = name;
-    this.#seals = sealsOf(descriptor);
   }
 
-  /** Returns undefined if the path no longer leads to that segment, or if it is one of System V. */
-  static open(inode: number, path: string): Segment | undefined {
-    using opened = new DisposableStack();
-    try {
-      // The process may have mapped a device or a file on shared storage there by now, and opening those can hang.
-      const link = `/proc/self/fd/${opened.adopt(openSync(path, O_PATH), closeSync)}`;
-      const [, ofMemfd, anonymous] = NAME.exec(readlinkSync(link, "latin1")) ?? [];
-      const name = ofMemfd ?? anonymous;
-      if (name === undefined) return undefined;
-      const segment = new Segment(openSync(link, "r"), Buffer.from(name, "latin1"));
-      const { dev, ino } = fstatSync(segment.descriptor);
-      if (dev === segmentsDevice() && ino === inode) return segment;
-      opened.use(segment);
-    } catch {
-      // The process has ended, or has unmapped it.
-    }
-    return undefined;
-  }
-
+  /** CRIU puts the seals themselves back. */
   get isSealable(): boolean {
-    return this.#seals === "sealable";
+    return needsSealing(this.descriptor);
   }
 
-  /**
-   * The size, if the segment can be copied ahead of the dump, and otherwise 0. Only CRIU can put seals back, and the
-   * bytes behind the end of a last page.
-   */
-  get copyableBytes(): number {
-    const { size } = fstatSync(this.descriptor);
-    const isPlain = this.#seals !== "sealed" && sealsOf(this.descriptor) === this.#seals;
-    return isPlain && size % PAGE_BYTES === 0 ? size : 0;
+  /** No process has a descriptor of such a segment, so only those that inherit a mapping can write to it. */
+  get isAnonymous(): boolean {
+    return this.name.toString() === ANONYMOUS;
+  }
+
+  get sizeBytes(): number {
+    return fstatSync(this.descriptor).size;
+  }
+
+  /** The size without holes. */
+  get heldBytes(): number {
+    return fstatSync(this.descriptor).blocks * BLOCK_BYTES;
   }
 
   /** Yields the pages that exist. Their addresses are offsets. */

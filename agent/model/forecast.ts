@@ -20,6 +20,7 @@ export interface MoveSubject {
   readonly files?: number;
   readonly volumes?: number;
   readonly comparedBytes?: number;
+  readonly hashedBytes?: number;
   /** The part of `memoryPages` that is shared memory. */
   readonly sharedPages?: number;
   readonly filesystemBytes: number;
@@ -93,6 +94,7 @@ export const sizeOf = (
   files: subject.files ?? 0,
   volumes: subject.volumes ?? 0,
   comparedBytes: subject.comparedBytes ?? 0,
+  hashedBytes: subject.hashedBytes ?? 0,
 });
 
 export function freezeCosts(

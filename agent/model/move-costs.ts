@@ -26,8 +26,10 @@ export interface MoveSize {
   readonly volumes?: number;
   /** Memory that the freeze has to read and compare because the kernel does not tell whether it was written. */
   readonly comparedBytes?: number;
-  /** Shared memory that is copied ahead, and hashed in the freeze. It is not a part of `memoryBytes`. */
+  /** Shared memory that is copied ahead. It is not a part of `memoryBytes`. */
   readonly sharedBytes?: number;
+  /** The freeze takes as long to find its changes as it would to hash this much. */
+  readonly hashedBytes?: number;
 }
 
 const MEGABYTE = 1e6;
@@ -80,7 +82,7 @@ const DEPARTURE_PRIOR: Prior = [
   { weight: 30, deviation: 15 }, // the agent's first time
   { weight: 0.008, deviation: 0.005 }, // each file
   { weight: 0.4, deviation: 0.2 }, // each MB that is compared
-  { weight: 0.08, deviation: 0.08 }, // each MB of shared memory
+  { weight: 0.08, deviation: 0.08 }, // each MB of shared memory that is hashed
   { weight: 25, deviation: 25 }, // each volume
 ];
 /** Milliseconds from the last byte to the first instruction, including the switch. */
@@ -153,7 +155,7 @@ const departureMeasures = (costs: MoveCosts, size: MoveSize, changedBytes: numbe
   costs.hasSent ? 0 : 1,
   size.files ?? 0,
   (size.comparedBytes ?? 0) / MEGABYTE,
-  (size.sharedBytes ?? 0) / MEGABYTE,
+  (size.hashedBytes ?? 0) / MEGABYTE,
   size.volumes ?? 0,
 ];
 const arrivalMeasures = (costs: MoveCosts, size: MoveSize): number[] => {

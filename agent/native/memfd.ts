@@ -21,9 +21,5 @@ export function makeMemfd(name: Uint8Array, isSealable: boolean): number {
   return descriptor;
 }
 
-/** Anonymous shared memory is "unsealable", like a memfd that was made without MFD_ALLOW_SEALING. */
-export function sealsOf(descriptor: number): "sealable" | "unsealable" | "sealed" {
-  const seals = fcntl(descriptor, F_GET_SEALS);
-  if (seals === 0) return "sealable";
-  return seals === F_SEAL_SEAL ? "unsealable" : "sealed";
-}
+/** Tells whether it takes MFD_ALLOW_SEALING to make a file with these seals. Anonymous shared memory does not. */
+export const needsSealing = (descriptor: number): boolean => fcntl(descriptor, F_GET_SEALS) !== F_SEAL_SEAL;

@@ -6,7 +6,7 @@ import koffi from "koffi";
 
 import { GodwitError } from "../../proto/contract/error.ts";
 import { MSG_DONTWAIT, SOCK_CLOEXEC, SOCK_RAW } from "./kernel-constants.ts";
-import { withinNetwork } from "./network-namespace.ts";
+import { withinNetwork } from "./within-namespace.ts";
 
 const libc = koffi.load("libc.so.6");
 const socket = libc.func("int socket(int domain, int type, int protocol)");

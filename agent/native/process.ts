@@ -43,6 +43,7 @@ export const Namespace = {
   mount: 0x00020000,
   cgroup: 0x02000000,
   uts: 0x04000000,
+  ipc: 0x08000000,
   network: 0x40000000,
   /**
    * Not a namespace, but the root, the working folder and the umask. They must be unshared before

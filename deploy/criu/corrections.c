@@ -276,7 +276,10 @@ static struct plan {
 static int (*keep)(int descriptor);
 static int (*get)(int number);
 
-void inherit_segment(pid_t agent, int descriptor); /* see filled-segments.c */
+/* These are in filled-segments.c. */
+void inherit_segment(pid_t agent, int descriptor);
+void inherit_ipc(pid_t agent, int descriptor);
+void join_ipc(void);
 
 static void read_plan(void)
 {
@@ -297,6 +300,8 @@ static void read_plan(void)
 			abort();
 		if (strcmp(what, "segment") == 0)
 			inherit_segment((pid_t)number, (int)value);
+		if (strcmp(what, "ipc") == 0)
+			inherit_ipc((pid_t)number, (int)value);
 		if (strcmp(what, "terminal") == 0 && keep != NULL && get != NULL && value < MOST_TERMINALS &&
 		    plan->sessions < MOST_TERMINALS) {
 			plan->of[plan->sessions].session = (int)number;
@@ -432,6 +437,8 @@ int openat64(int folder, const char *path, int flags, ...)
 		int lines = open_short_smaps(folder);
 		return hide_guarded_code(folder, lines >= 0 ? lines : next(folder, path, flags, mode));
 	}
+	if (plan != NULL && strncmp(path, "ipcns-var-", 10) == 0)
+		join_ipc();
 	int matched = 0;
 	if (sscanf(path, "task/%*d/cgroup%n", &matched) == 0 && matched > 0 && path[matched] == '\0' &&
 	    getenv("GODWIT_ROOT") != NULL)

@@ -6,7 +6,8 @@
  * With PAGEMAP_SCAN it sees only the first page of each mapping there. The agent has looked at the rest
  * itself, and listing thousands of parts to it took longer than everything else in a dump.
  *
- * Where the agent answers that it has sent a segment of shared memory, CRIU finds no data in that segment.
+ * Where the agent answers that it has sent a segment of shared memory, CRIU finds no data in that segment but a
+ * last page that is incomplete.
  *
  * The library also keeps CRIU from asking for the connections that the kernel's firewall tracks in the
  * container's network namespace. There are none, because the namespace has no firewall. On a kernel without
@@ -17,7 +18,6 @@
  */
 #define _GNU_SOURCE
 #include <dlfcn.h>
-#include <errno.h>
 #include <fcntl.h>
 #include <linux/netfilter/nfnetlink.h>
 #include <linux/netlink.h>
@@ -140,17 +140,17 @@ ssize_t recv(int descriptor, void *buffer, size_t bytes, int flags)
 	return result;
 }
 
-/* CRIU looks for a segment's first page right after that answer, and not again if there is none. */
+/* CRIU looks for a segment's first page right after that answer. */
 off64_t lseek64(int descriptor, off64_t offset, int whence)
 {
 	static off64_t (*next)(int, off64_t, int);
 	if (next == NULL)
 		next = dlsym(RTLD_NEXT, "lseek64");
-	if (!is_sent || whence != SEEK_DATA)
-		return next(descriptor, offset, whence);
-	is_sent = 0;
-	errno = ENXIO;
-	return -1;
+	if (is_sent && whence == SEEK_DATA) {
+		is_sent = 0;
+		offset = next(descriptor, 0, SEEK_END) & ~4095L;
+	}
+	return next(descriptor, offset, whence);
 }
 
 int ioctl(int descriptor, unsigned long request, ...)

@@ -36,6 +36,8 @@ export const Feature = {
   netRate: "net-rate",
   cpuShares: "cpu-shares",
   swap: "swap-limit",
+  /** The agent restores checkpoints whose shared memory was copied while the container ran. */
+  segments: "segments",
   /** The version of cgroups in which containers find their limits. */
   cgroupV1: "cgroup-v1",
   cgroupV2: "cgroup-v2",

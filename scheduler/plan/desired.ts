@@ -87,6 +87,9 @@ const checkpointOrders = (
         keepers: keepers.map((node) => peerOf(cluster, node)),
         baseId,
         verify: checkpoint.verify === true,
+        takesSegments: keepers.every((node) =>
+          cluster.state.nodes[node]?.info?.features.includes(Feature.segments),
+        ),
       };
     if (checkpointId === allocation?.restoreFrom) {
       const base = chainOf(cluster, baseId).map((link) => ({ id: link.id, key: link.key }));

@@ -11,6 +11,7 @@ import { cutOff } from "../faults/partition.ts";
 import { signal } from "../faults/faults.ts";
 import { CONTROL_ADDRESS, netnsPrefix } from "../../services/dev/plan.ts";
 import { type ContainerRow, REDIS_COMMAND, TestCluster, until } from "./cluster.ts";
+import { PYTHON_IMAGE, SHARER } from "./workload-program.ts";
 
 const run = promisify(execFile);
 const LEASE_MS = 3_000;
@@ -198,6 +199,39 @@ describe("lost hosts", () => {
     );
     await cluster.must("rm", "--force", "store");
     await until("nothing to be kept", () => ["n1", "n2", "n3"].every((node) => kept(node).length === 0));
+  });
+
+  test("shared memory is stored once, and later checkpoints add what has changed in it", async () => {
+    await cluster.must("image", "import", "python", PYTHON_IMAGE);
+    await cluster.must(
+      "run",
+      "--node",
+      "n1",
+      "--restart",
+      "never",
+      "--stop-grace",
+      "0s",
+      "sharer",
+      "python",
+      "--",
+      "python3",
+      "-c",
+      SHARER,
+    );
+    const counted = async (): Promise<number> => Number(await cluster.sh("sharer", "wc -l </numbers"));
+    await until("it to count", async () => (await counted()) > 0);
+    const first = await cluster.json<CheckpointRow>("checkpoint", "create", "sharer");
+    const second = await cluster.json<CheckpointRow>("checkpoint", "create", "sharer");
+    expect(second).toMatchObject({ state: "stored", base: first.id });
+    expect(second.wholeBytes).toBeGreaterThan(40e6);
+    await cluster.must("stop", "sharer");
+    await cluster.must("checkpoint", "restore", second.id, "--node", "n2");
+    await until("it to run", async () => (await row("sharer")).state === "running");
+    const before = await counted();
+    await until("it to count on", async () => (await counted()) > before + 3);
+    // A program that was started afresh would have begun with 1 again.
+    expect((await cluster.sh("sharer", "grep -cx 1 /numbers")).trim()).toBe("1");
+    await cluster.must("rm", "--force", "sharer");
   });
 
   test("a container that is stopped during its restore resumes from the checkpoint at its next start", async () => {

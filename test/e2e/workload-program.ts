@@ -52,3 +52,6 @@ export function writtenBy(
   }
   return found;
 }
+
+/** The text of a Python program that counts in shared memory. */
+export const SHARER = readFileSync(new URL("workload/sharer.py", import.meta.url), "utf8");

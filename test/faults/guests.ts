@@ -12,7 +12,7 @@ import type { Laboratory } from "./laboratory.ts";
 import type { WholeMoveFault } from "./rows.ts";
 import { heldAt, type Outcome } from "./held-at.ts";
 
-const GUEST = "guest";
+export const GUEST = "guest";
 
 /** Counts into a file forever; signals make it do other things as well. */
 const SHELL = `
@@ -101,7 +101,7 @@ async function overSlowLink(guest: Guest): Promise<Outcome> {
   return await guest.goesOn(state, error);
 }
 
-class Guest {
+export class Guest {
   readonly laboratory: Laboratory;
   readonly #id: string;
 

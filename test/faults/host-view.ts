@@ -23,7 +23,7 @@ const DATA_ENTRIES = new Set(["upper", "work"]);
  * Matches programs that run for one move only. CRIU changes its process name, so this looks at the path of
  * the program.
  */
-const MOVERS = /\/(criu|runc)(-[\w.]+)?$/;
+const MOVERS = /\/(criu|runc|godwit-segments)(-[\w.]+)?$/;
 export const PAGER_PROGRAM = "pager/main.ts";
 
 export interface Process {

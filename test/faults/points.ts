@@ -1,11 +1,12 @@
 /**
  * Lists the moments of a move at which a fault can be caused. At each of them, one side has just reported a
- * phase, written a status into its record or received a callback from CRIU, or the scheduler writes an entry
+ * phase, finished a step, written a status into its record or received a callback from CRIU, or the scheduler writes an entry
  * into the log. Pure.
  */
 
 import { MigrationPhase } from "../../proto/gen/godwit/v1/agent.ts";
 import { type Command, MigrationState } from "../../proto/gen/godwit/v1/log.ts";
+import { SOURCE_STEPS, TARGET_STEPS } from "../../agent/migration/steps.ts";
 import type { RecordStatus } from "../../agent/model/record.ts";
 
 export type Side = "source" | "target" | "scheduler";
@@ -31,6 +32,8 @@ export interface Point {
   readonly postcopy?: true;
   /** Only a post-copy whose source dies while memory follows reaches this point. */
   readonly onLoss?: true;
+  /** The container has shared memory of each kind, and its move is verified. */
+  readonly shared?: true;
 }
 
 export const POINTS: readonly Point[] = [
@@ -73,6 +76,8 @@ export const POINTS: readonly Point[] = [
   { side: "scheduler", name: "entry migrationSwitched" },
   { side: "scheduler", name: "entry migrationFinished", switched: true },
   { side: "scheduler", name: "entry migrationAborted", onAbort: true },
+  ...SOURCE_STEPS.map((step): Point => ({ side: "source", name: `step ${step}`, shared: true })),
+  ...TARGET_STEPS.map((step): Point => ({ side: "target", name: `step ${step}`, shared: true })),
 ];
 
 /** The points that test each state of the protocol. A new state does not compile until it is listed here. */

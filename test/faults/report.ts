@@ -53,7 +53,8 @@ function tables(results: Results): string {
         const result = results[rowName(row)];
         return result === undefined ? "·" : CELLS[result.outcome];
       });
-      lines.push(`| ${point.side}: ${pointName(point)} | ${when} | ${cells.join(" | ")} |`);
+      if (cells.join("") !== "")
+        lines.push(`| ${point.side}: ${pointName(point)} | ${when} | ${cells.join(" | ")} |`);
     }
   }
   lines.push("", "| during the whole move | outcome | in its words |", "| --- | --- | --- |");

@@ -49,6 +49,8 @@ export const WHOLE_MOVE_FAULTS = [
   "pause filler, and kill it in the restore",
   "kill filler after the switch",
   "target's CRIU can never restore",
+  "kill the scanner of shared memory",
+  "kill the writer of shared memory",
   "container exits",
   "container forks",
   "container execs",
@@ -69,6 +71,8 @@ export type Row =
 /** Returns false for faults that test nothing new at this point. */
 function applies(point: Point, when: When, fault: PointFault): boolean {
   if (point.side === "scheduler") return fault === "kill scheduler" || fault === "pause scheduler";
+  // The other points test the protocol. For a step, it matters that all of its work can be abandoned.
+  if (point.shared === true) return when === "after" && fault === "kill agent";
   if (fault === "kill criu" || fault === "pause criu") return point.criu === true;
   // Live moves test the effects of the other faults. For a cold move, it matters that the stopped container
   // is started exactly once.

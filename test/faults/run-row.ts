@@ -11,6 +11,7 @@ import { heldProcess, orderHold, withdrawHold } from "./hold.ts";
 import { endFrozen } from "./host-faults.ts";
 import type { Laboratory } from "./laboratory.ts";
 import { FROZEN, PHASES, type Point, type When } from "./points.ts";
+import { killAgentAfter } from "./shared-memory.ts";
 import { orderSpoil, spoilRestore } from "./spoil.ts";
 import { type Row, rowName } from "./rows.ts";
 import { moveUnder } from "./whole-moves.ts";
@@ -61,6 +62,7 @@ async function faultAt(
 ): Promise<Outcome> {
   await whole(laboratory);
   await laboratory.refreshShims();
+  if (point.shared === true) return await killAgentAfter(laboratory, point);
   const { source, target } = await laboratory.ready();
   const check = async (home: string): Promise<void> =>
     await (point.cold === true ? laboratory.checkStartedAgain(home) : laboratory.checkUnharmed(home));

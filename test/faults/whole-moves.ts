@@ -19,6 +19,7 @@ import { heldAt, type Outcome } from "./held-at.ts";
 import { heldProcess, orderHold } from "./hold.ts";
 import type { Laboratory } from "./laboratory.ts";
 import type { WholeMoveFault } from "./rows.ts";
+import { killCopier } from "./shared-memory.ts";
 import { orderSpoil, spoilRestore } from "./spoil.ts";
 import { DAMAGES, orderDamage, withdrawDamage } from "./stream-damage.ts";
 
@@ -35,6 +36,8 @@ export async function moveUnder(laboratory: Laboratory, fault: WholeMoveFault): 
   await laboratory.refreshShims();
   if (isDirectFault(fault)) return await directMoveUnder(laboratory, fault);
   if (fault.startsWith("container ")) return await guestUnder(laboratory, fault);
+  if (fault.endsWith("of shared memory"))
+    return await killCopier(laboratory, fault.includes("scanner") ? "n1" : "n2");
   if (fault === "kill filler after the switch") return await killFiller(laboratory);
   if (fault.includes(" filler")) return await killFillerEarly(laboratory, fault.startsWith("pause"));
   const { source, target } = await laboratory.ready();

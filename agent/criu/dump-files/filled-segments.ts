@@ -7,9 +7,13 @@ import { fieldsOf, imageEntries, imageOf, MEMFD_MAGIC, readMessages } from "./im
 /** Field numbers of CRIU's memfd_inode_entry. */
 const Field = { name: 1, size: 4, inode: 5 } as const;
 const NAME_LENGTH = 250;
+/** Field numbers of ipc_shm_entry, and of the ipc_desc_entry in it. */
+const SystemV = { identity: 1, size: 2, hugePages: 4, key: 1, id: 7 } as const;
+const SYSTEM_V_MAGIC = 0x4628_3044;
+const FILLED = 0o4000 | (31 << 26);
 
 /** @param filled by their inodes on the source */
-export function withFilledSegments(
+export function withFilledMemfds(
   image: Uint8Array,
   filled: ReadonlyMap<number, { readonly descriptor: number; readonly sizeBytes: number }>,
 ): Buffer {
@@ -22,9 +26,37 @@ export function withFilledSegments(
     unnamed.delete(inode);
     return edited(entry, [Field.name], String(segment.descriptor).padStart(NAME_LENGTH, "0"));
   };
-  const renamed = readMessages(() => imageOf(MEMFD_MAGIC, imageEntries(image, MEMFD_MAGIC).map(rename)));
+  return withEntries(image, MEMFD_MAGIC, rename, unnamed);
+}
+
+/** @param filled by their ids */
+export function withFilledSystemV(
+  image: Uint8Array,
+  filled: ReadonlyMap<number, { readonly key: number; readonly sizeBytes: number }>,
+): Buffer {
+  const unnamed = new Set(filled.keys());
+  const mark = (entry: Uint8Array): Uint8Array => {
+    const { bytes, numbers } = fieldsOf(entry);
+    const identity = fieldsOf(bytes.get(SystemV.identity) ?? new Uint8Array(0)).numbers;
+    const id = identity.get(SystemV.id) ?? -1;
+    const segment = filled.get(id);
+    if (segment === undefined || segment.sizeBytes !== numbers.get(SystemV.size)) return entry;
+    if (segment.key >>> 0 !== identity.get(SystemV.key)) return entry;
+    unnamed.delete(id);
+    return edited(edited(entry, [SystemV.identity, SystemV.key], id), [SystemV.hugePages], FILLED);
+  };
+  return withEntries(image, SYSTEM_V_MAGIC, mark, unnamed);
+}
+
+function withEntries(
+  image: Uint8Array,
+  magic: number,
+  edit: (entry: Uint8Array) => Uint8Array,
+  unnamed: ReadonlySet<number>,
+): Buffer {
+  const changed = readMessages(() => imageOf(magic, imageEntries(image, magic).map(edit)));
   // CRIU would make an empty segment instead.
   if (unnamed.size > 0)
     throw new GodwitError("corrupt", "the dump does not fit the shared memory that was sent");
-  return renamed;
+  return changed;
 }

@@ -29,11 +29,12 @@ const VDSO_BYTES = 64 * 1024;
 
 /**
  * Creates a userfaultfd inside a process.
+ * @param whileStopped is called before the process goes on, when none of its threads is inside a system call
  * @returns The descriptor in this process; the tracked process keeps none.
  * @throws GodwitError when the process cannot be stopped in time, is gone, or is not a 64-bit one. With code
  * "unavailable" threads of it remain stopped, and only the end of this process releases them.
  */
-export function makeUserfaultfdIn(pid: number): number {
+export function makeUserfaultfdIn(pid: number, whileStopped?: (userfaultfd: number) => void): number {
   const deadlineMs = performance.now() + PATIENCE_MS;
   const instruction = findSyscallInstruction(pid);
   const threads = new Map<number, TracedThread>();
@@ -60,7 +61,7 @@ export function makeUserfaultfdIn(pid: number): number {
     }
     const leader = threads.get(pid);
     if (leader === undefined) throw refused("has no main thread");
-    return callsIn(leader, instruction, (call) => {
+    const userfaultfd = callsIn(leader, instruction, (call) => {
       const theirs = call(SYS_USERFAULTFD, USERFAULTFD_FLAGS);
       if (theirs < 0) throw refused(`cannot create a userfaultfd: errno ${-theirs}`);
       try {
@@ -69,6 +70,13 @@ export function makeUserfaultfdIn(pid: number): number {
         call(SYS_CLOSE, theirs);
       }
     });
+    try {
+      whileStopped?.(userfaultfd);
+    } catch (error) {
+      closeSync(userfaultfd);
+      throw error;
+    }
+    return userfaultfd;
   } finally {
     for (const thread of stopped) thread.detach();
     letGo([...threads.values()].filter((thread) => !stopped.has(thread)));

@@ -6,13 +6,18 @@ import { fileURLToPath } from "node:url";
 
 import { GodwitError } from "../../../proto/contract/error.ts";
 import { takeDescriptor } from "../../native/descriptors.ts";
+import type { SegmentMapping } from "../segments.ts";
 
 const PROGRAM = fileURLToPath(new URL("main.ts", import.meta.url));
 const ANSWER_DEADLINE_MS = 10_000;
 
-export type TracerAnswer = { readonly pid: number } & (
-  { readonly descriptor: number } | { readonly error: string }
-);
+export interface Tracked {
+  readonly descriptor: number;
+  /** The mappings of segments that are registered with it. */
+  readonly mappings: readonly SegmentMapping[];
+}
+
+export type TracerAnswer = { readonly pid: number } & (Tracked | { readonly error: string });
 
 /** Starts that process and passes requests to it. */
 export class Tracer implements Disposable {
@@ -43,24 +48,32 @@ export class Tracer implements Disposable {
   }
 
   /**
-   * Returns a userfaultfd for the process's memory, which the caller has to close.
+   * Returns a userfaultfd for the process's memory, which the caller has to close. Ask for one at a time.
+   * @param inodes segments of shared memory to register; see deploy/segments/marks.c
    * @throws GodwitError with the reason why there is none.
    */
-  async userfaultfdOf(pid: number): Promise<number> {
+  async userfaultfdOf(pid: number, inodes: readonly number[] = []): Promise<Tracked> {
     if (this.#ended) throw new GodwitError("unavailable", "the tracer has ended");
     let patience: NodeJS.Timeout | undefined;
     const answer = await new Promise<TracerAnswer>((resolve) => {
       this.#waiting.set(pid, resolve);
       patience = setTimeout(() => resolve({ pid, error: "the tracer does not answer" }), ANSWER_DEADLINE_MS);
-      this.#child.stdin?.write(`${pid}\n`);
+      this.#child.stdin?.write(`${[pid, ...inodes].join(" ")}\n`);
     });
     clearTimeout(patience);
     this.#waiting.delete(pid);
     if ("error" in answer) throw new GodwitError("unavailable", answer.error);
-    return takeDescriptor(this.#child.pid ?? 0, answer.descriptor);
+    try {
+      return {
+        descriptor: takeDescriptor(this.#child.pid ?? 0, answer.descriptor),
+        mappings: answer.mappings,
+      };
+    } finally {
+      this.#child.stdin?.write("\n");
+    }
   }
 
-  /** Ends the process, and with it its copies of the descriptors. */
+  /** Ends the process. */
   [Symbol.dispose](): void {
     this.#child.stdin?.end();
   }

@@ -84,7 +84,7 @@ function open(pid: number): ProcessMemory {
 }
 
 const mustTrack = async (memory: ProcessMemory, tracer: Tracer): Promise<TrackedProcess> =>
-  new TrackedProcess(memory, new WriteProtection(await tracer.userfaultfdOf(memory.pid)));
+  new TrackedProcess(memory, new WriteProtection((await tracer.userfaultfdOf(memory.pid)).descriptor));
 
 const atOnce = (): Promise<void> => Promise.resolve();
 

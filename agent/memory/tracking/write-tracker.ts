@@ -14,13 +14,14 @@ import { WriteProtection } from "./write-protection.ts";
 export class WriteTracker implements Disposable {
   readonly #tracking: WriteTracking;
   readonly #logger: Logger;
-  readonly #tracer: Tracer | undefined;
+  /** Undefined if the kernel has no write protection. */
+  readonly tracer: Tracer | undefined;
   readonly #processes = new Map<number, TrackedProcess>();
 
   constructor(tracking: WriteTracking, logger: Logger) {
     this.#tracking = tracking;
     this.#logger = logger;
-    this.#tracer = tracking.kind === "write-protect" ? new Tracer() : undefined;
+    this.tracer = tracking.kind === "write-protect" ? new Tracer() : undefined;
   }
 
   /** Starts tracking a process, unless it is tracked already. */
@@ -36,7 +37,7 @@ export class WriteTracker implements Disposable {
   async #marksOf(pid: number): Promise<WriteMarks | undefined> {
     if (this.#tracking.kind === "soft-dirty") return new SoftDirtyBits();
     try {
-      return this.#tracer && new WriteProtection(await this.#tracer.userfaultfdOf(pid));
+      return this.tracer && new WriteProtection((await this.tracer.userfaultfdOf(pid)).descriptor);
     } catch (error) {
       this.#logger.warn(
         { pid, reason: (error as Error).message },
@@ -55,6 +56,6 @@ export class WriteTracker implements Disposable {
   [Symbol.dispose](): void {
     for (const process of this.#processes.values()) process[Symbol.dispose]();
     this.#processes.clear();
-    this.#tracer?.[Symbol.dispose]();
+    this.tracer?.[Symbol.dispose]();
   }
 }

@@ -6,7 +6,7 @@
 import { setImmediate } from "node:timers/promises";
 
 import { ProcessMemory } from "../../memory/process-memory.ts";
-import { Segment, segmentPaths } from "../../memory/segments.ts";
+import { findSegments, type FoundSegment, type Segment } from "../../memory/segments.ts";
 import type { DirtySample } from "../../model/dirty-curve.ts";
 import { fairTurns } from "../../native/fair-turns.ts";
 import { PAGE_BYTES } from "../../model/page-size.ts";
@@ -25,8 +25,8 @@ const PAGES_PER_TURN = 256;
 const COMPRESSED_PAGES = 256;
 
 interface SampledPage {
-  /** A pid, or the inode of a segment of shared memory and a path to it. */
-  readonly owner: number | readonly [inode: number, path: string];
+  /** A pid, or a segment of shared memory. */
+  readonly owner: number | FoundSegment;
   readonly address: number;
   hash: bigint;
   isChanged: boolean;
@@ -37,6 +37,8 @@ interface SampledPage {
  * how fast the whole memory is being written. The container is not slowed down by this.
  */
 export class MemorySample {
+  readonly pids: readonly number[];
+  readonly segments: readonly FoundSegment[];
   readonly processes: number;
   /** All pages of the container, not only the sampled ones. */
   readonly memoryPages: number;
@@ -50,9 +52,17 @@ export class MemorySample {
   compressedShare = 1;
 
   private constructor(
-    { memoryPages, processes, sharedPages }: Pick<MemorySample, "memoryPages" | "processes" | "sharedPages">,
+    {
+      memoryPages,
+      pids,
+      processes,
+      segments,
+      sharedPages,
+    }: Pick<MemorySample, "memoryPages" | "pids" | "processes" | "segments" | "sharedPages">,
     pages: readonly SampledPage[],
   ) {
+    this.pids = pids;
+    this.segments = segments;
     this.processes = processes;
     this.memoryPages = memoryPages;
     this.sharedPages = sharedPages;
@@ -62,9 +72,10 @@ export class MemorySample {
   static async take(pids: readonly number[], signal: AbortSignal): Promise<MemorySample> {
     let pages: SampledPage[] = [];
     const counts = { memoryPages: 0, processes: 0, sharedPages: 0 };
+    const segments = [...findSegments(pids).values()];
     let share = 1;
     const turn = fairTurns(signal);
-    for (const owner of [...pids, ...segmentPaths(pids)]) {
+    for (const owner of [...pids, ...segments]) {
       using memory = open(owner);
       if (memory === undefined) continue;
       if (typeof owner === "number") counts.processes += 1;
@@ -84,7 +95,7 @@ export class MemorySample {
       await setImmediate();
       signal.throwIfAborted();
     }
-    const sample = new MemorySample(counts, pages);
+    const sample = new MemorySample({ ...counts, pids, segments }, pages);
     await sample.#read(signal);
     return sample;
   }
@@ -146,7 +157,7 @@ export class MemorySample {
 }
 
 const open = (owner: SampledPage["owner"]): ProcessMemory | Segment | undefined =>
-  typeof owner === "number" ? ProcessMemory.open(owner) : Segment.open(...owner);
+  typeof owner === "number" ? ProcessMemory.open(owner) : owner.open();
 
 /** Returns a random distance to the next picked page, at least 1. */
 const gap = (share: number): number =>

@@ -9,6 +9,8 @@ export interface RoundFigures {
   readonly forkedPages?: number;
   /** Pages that a freeze after this round would have to read and compare, changed or not. */
   readonly comparedPages?: number;
+  /** The same for shared memory; see MoveSize. */
+  readonly hashedPages?: number;
   /** The part of `tookMs` in which the round waited for such processes to be tracked, and for direct I/O. */
   readonly trackingMs?: number;
   readonly tookMs: number;

@@ -2,7 +2,6 @@
 
 import { MigrationMode } from "../../../proto/gen/godwit/v1/spec.ts";
 import { pageServerHeader } from "../../criu/page-server.ts";
-import { WriteTracker } from "../../memory/tracking/write-tracker.ts";
 import type { Amounts } from "../../model/forecast.ts";
 import { PAGE_BYTES } from "../../model/page-size.ts";
 import { shutdownSocket } from "../../native/sockets.ts";
@@ -40,8 +39,7 @@ export class PrivateMemory implements Part {
   }
 
   static async open(copy: Copy): Promise<PrivateMemory> {
-    const { afterwards, host, order, purpose, sender, signal } = copy;
-    const tracker = afterwards.use(new WriteTracker(host.writeTracking, host.logger));
+    const { host, order, purpose, sender, signal, tracker } = copy;
     const isOffered = sender.offersPages && order.mode !== MigrationMode.POSTCOPY;
     const offer = isOffered ? await takeOffer(host, order, signal) : undefined;
     const recording = purpose.kind === "move" ? purpose.recording : undefined;

@@ -2,39 +2,71 @@
 
 import { MigrationMode } from "../../../proto/gen/godwit/v1/spec.ts";
 import type { Amounts } from "../../model/forecast.ts";
+import { isGuest } from "../../model/guest.ts";
+import { PAGE_BYTES } from "../../model/page-size.ts";
+import { capabilitiesOf } from "../../runtime/container/confinement.ts";
 import { OutgoingSegments } from "../segments/outgoing-segments.ts";
-import type { Copy } from "../source/copy-job.ts";
+import { isWorthWatching, MAPPINGS_FOR_A_HASH } from "../segments/segment-watch.ts";
+import { baseOf, type Copy } from "../source/copy-job.ts";
 import type { Freeze } from "../source/freeze.ts";
 import type { Described, Part, Subject } from "./part.ts";
 
+/** With these, a process can open an anonymous segment in /proc, and write to it without leaving a mark. */
+const OPENERS = new Set(["CAP_SYS_ADMIN", "CAP_CHECKPOINT_RESTORE"]);
+
+const canWatch = ({ writeTracking }: Subject["host"], spec: Subject["spec"]): boolean =>
+  writeTracking.kind === "write-protect" &&
+  spec !== undefined &&
+  (isGuest(spec) || !capabilitiesOf(spec).some((name) => OPENERS.has(name)));
+
 export class SharedMemory implements Part {
-  /** Undefined if one of the two hosts cannot copy shared memory ahead. */
+  /** Undefined if one of the two ends cannot copy shared memory ahead. */
   readonly segments: OutgoingSegments | undefined;
   /** The number of pages that were sent in the freeze. */
   lastPages = 0;
-  readonly #copy: Copy;
 
-  private constructor(copy: Copy, segments: OutgoingSegments | undefined) {
-    this.#copy = copy;
+  private constructor(segments: OutgoingSegments | undefined) {
     this.segments = segments;
   }
 
-  static estimate({ sample: { sharedPages } }: Subject): Amounts {
-    return { memoryPages: sharedPages, sharedPages };
+  static estimate({ host, runtime, sample, spec }: Subject): Amounts {
+    const { pids, segments, sharedPages } = sample;
+    // A process that has begun or ended since the sample was begun stands for others that will end every watch.
+    const isSteady = new Set(runtime.cgroup.processes()).symmetricDifference(new Set(pids)).size === 0;
+    let hashedBytes = sharedPages * PAGE_BYTES;
+    for (const found of isSteady && canWatch(host, spec) ? segments : []) {
+      using segment = found.open();
+      if (segment !== undefined && isWorthWatching(segment, found.mappings))
+        hashedBytes -= segment.heldBytes * (1 - found.mappings / MAPPINGS_FOR_A_HASH);
+    }
+    return { memoryPages: sharedPages, sharedPages, hashedBytes: Math.max(0, hashedBytes) };
   }
 
   static open(copy: Copy): SharedMemory {
-    const { afterwards, host, order, sender, signal, writer } = copy;
+    const { afterwards, host, order, runtime, sender, signal, tracker, writer } = copy;
+    const { logger, segmentsProgram: path } = host;
     const canLeaveOut =
       host.writeTracking.criuLibrary !== undefined && order.mode !== MigrationMode.CHECKPOINT;
-    if (host.segmentsProgram === undefined || !canLeaveOut || !sender.takesSegments)
-      return new SharedMemory(copy, undefined);
-    return new SharedMemory(copy, afterwards.use(new OutgoingSegments(host.segmentsProgram, writer, signal)));
+    if (path === undefined || !canLeaveOut || !sender.takesSegments) return new SharedMemory(undefined);
+    const watch =
+      canWatch(host, copy.record.spec) && tracker.tracer
+        ? { tracer: tracker.tracer, logger: logger.child({ migration: order.id }) }
+        : undefined;
+    const pids = (): readonly number[] => runtime.cgroup.processes();
+    return new SharedMemory(
+      afterwards.use(
+        new OutgoingSegments({ path, writer, pids, signal, watch, base: baseOf(copy)?.segments }),
+      ),
+    );
   }
 
-  async copy(): Promise<{ readonly pages: number; readonly changedPages: number }> {
-    const changedPages = (await this.segments?.copyRunning(this.#copy.runtime.cgroup.processes())) ?? 0;
-    return { pages: this.segments?.pages ?? 0, changedPages };
+  async copy(): Promise<{
+    readonly pages: number;
+    readonly changedPages: number;
+    readonly hashedPages: number;
+  }> {
+    const changedPages = (await this.segments?.copyRunning()) ?? 0;
+    return { pages: this.segments?.pages ?? 0, changedPages, hashedPages: this.segments?.hashedPages ?? 0 };
   }
 
   async finish(freeze: Freeze): Promise<Described> {

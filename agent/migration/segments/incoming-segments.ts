@@ -3,23 +3,37 @@
  * with this agent. If it dies before the container runs here, the container goes back to its source.
  */
 
-import { close, fchownSync, fstatSync, readFileSync, writeFileSync } from "node:fs";
+import {
+  close,
+  fchownSync,
+  fstatSync,
+  openSync,
+  readdirSync,
+  readFileSync,
+  readlinkSync,
+  writeFileSync,
+} from "node:fs";
 
 import { GodwitError } from "../../../proto/contract/error.ts";
 import { RecordKind, SharedSegment } from "../../../proto/gen/godwit/v1/stream.ts";
-import { withFilledSegments } from "../../criu/dump-files/filled-segments.ts";
+import { withFilledMemfds, withFilledSystemV } from "../../criu/dump-files/filled-segments.ts";
+import type { FilledSegments } from "../../criu/restore-plan.ts";
 import { makeMemfd } from "../../native/memfd.ts";
+import { makeSystemV, openSystemV, removeSystemV, type SystemVSegment } from "../../native/system-v.ts";
+import { withinIpc } from "../../native/within-namespace.ts";
 import type { StreamRecord } from "../../stream/records.ts";
 import { collect } from "../files/record-bodies.ts";
 import { MOST_SEGMENTS, SegmentsProgram } from "./segments-program.ts";
 
 interface Means {
-  /** The program of deploy/segments/segments.c. */
+  /** The program of deploy/segments. */
   readonly path: string;
   /** The files by which a process joins the container's cgroups. */
   readonly cgroupProcs: readonly string[];
   /** The host's id of the container's root, who must be able to give the segments their owners. */
   readonly rootId: number;
+  /** The path of an empty IPC namespace, which the container gets if it has System V segments. */
+  readonly ipcNamespace: string;
   readonly signal: AbortSignal;
 }
 
@@ -30,6 +44,7 @@ export class IncomingSegments implements Disposable {
   readonly #means: Means;
   /** Descriptors of the segments that are in use, by their inodes on the source. */
   readonly #segments = new Map<number, number>();
+  readonly #systemV = new Map<number, SystemVSegment>();
   /** All descriptors stay open until the end, because the program may not have come to them yet. */
   readonly #opened: number[] = [];
   #program: SegmentsProgram | undefined;
@@ -41,10 +56,13 @@ export class IncomingSegments implements Disposable {
   /** Takes a SEGMENT or a SEGMENT_PAGES record. */
   async take({ body, header }: StreamRecord): Promise<void> {
     const inode = Number(header.name);
+    if (!/^\d{1,15}$/.test(header.name)) throw corrupt("a segment has a wrong name");
     if (header.kind === RecordKind.SEGMENT) {
       const segment = SharedSegment.decode(await collect(body));
+      if (segment.sizeBytes > 0 && (this.#systemV.get(inode) ?? segment).sizeBytes !== segment.sizeBytes)
+        throw corrupt("a System V segment changes its size");
       await this.#order(this.#segments.get(inode) ?? this.#make(inode, segment), 0, segment.sizeBytes);
-      if (segment.sizeBytes === 0) this.#segments.delete(inode);
+      if (segment.sizeBytes === 0) this.#drop(inode);
       return;
     }
     if (header.length === 0 || header.length > MOST_BATCH_BYTES) throw corrupt("a record has a wrong length");
@@ -58,13 +76,32 @@ export class IncomingSegments implements Disposable {
     return descriptor;
   }
 
-  #make(inode: number, { isSealable, name }: SharedSegment): number {
+  #make(inode: number, { isSealable, name, sizeBytes, systemVKey }: SharedSegment): number {
     if (this.#opened.length === MOST_SEGMENTS) throw corrupt("there are too many segments");
-    const descriptor = makeMemfd(name, isSealable);
+    const descriptor =
+      systemVKey === undefined
+        ? makeMemfd(name, isSealable)
+        : this.#makeSystemV({ id: inode, key: systemVKey, sizeBytes });
     this.#opened.push(descriptor);
     this.#segments.set(inode, descriptor);
     fchownSync(descriptor, this.#means.rootId, this.#means.rootId);
     return descriptor;
+  }
+
+  #makeSystemV(segment: SystemVSegment): number {
+    const { ipcNamespace } = this.#means;
+    if (readlinkSync(ipcNamespace) === readlinkSync("/proc/self/ns/ipc"))
+      throw new GodwitError("internal", "the container has no IPC namespace of its own");
+    this.#systemV.set(segment.id, segment);
+    return withinIpc(ipcNamespace, () => {
+      makeSystemV(segment);
+      return openSystemV(segment, "r+");
+    });
+  }
+
+  #drop(inode: number): void {
+    this.#segments.delete(inode);
+    if (this.#systemV.delete(inode)) withinIpc(this.#means.ipcNamespace, () => removeSystemV(inode));
   }
 
   async #order(descriptor: number, length: number, sizeBytes: number): Promise<SegmentsProgram> {
@@ -86,17 +123,25 @@ export class IncomingSegments implements Disposable {
     await this.#program?.finish();
   }
 
-  /** Makes the dump name these segments. Returns their descriptors, which must stay open until CRIU has begun. */
-  handOver(imagesDir: string, inodes: readonly number[]): number[] {
-    const filled = new Map(
-      inodes.map((inode) => {
-        const descriptor = this.#descriptorOf(inode);
-        return [inode, { descriptor, sizeBytes: fstatSync(descriptor).size }];
-      }),
-    );
-    const path = `${imagesDir}/memfd.img`;
-    writeFileSync(path, withFilledSegments(readFileSync(path), filled));
-    return Array.from(filled.values(), ({ descriptor }) => descriptor);
+  /** Makes the dump name these segments. The descriptors stay open until this is disposed, which must be after CRIU has begun. */
+  handOver(imagesDir: string, inodes: readonly number[]): FilledSegments {
+    for (const inode of this.#systemV.keys()) if (!inodes.includes(inode)) this.#drop(inode);
+    const memfds = new Map<number, { descriptor: number; sizeBytes: number }>();
+    for (const inode of inodes.filter((one) => !this.#systemV.has(one))) {
+      const descriptor = this.#descriptorOf(inode);
+      memfds.set(inode, { descriptor, sizeBytes: fstatSync(descriptor).size });
+    }
+    const edit = (name: string, how: (image: Buffer) => Buffer): void =>
+      writeFileSync(`${imagesDir}/${name}`, how(readFileSync(`${imagesDir}/${name}`)));
+    if (memfds.size > 0) edit("memfd.img", (image) => withFilledMemfds(image, memfds));
+    const filled = { memfds: Array.from(memfds.values(), ({ descriptor }) => descriptor) };
+    if (this.#systemV.size === 0) return filled;
+    const name = readdirSync(imagesDir).find((one) => one.startsWith("ipcns-shm-"));
+    if (name === undefined) throw corrupt("the dump has no System V segments");
+    edit(name, (image) => withFilledSystemV(image, this.#systemV));
+    const ipcNamespace = openSync(this.#means.ipcNamespace, "r");
+    this.#opened.push(ipcNamespace);
+    return { ...filled, ipcNamespace };
   }
 
   [Symbol.dispose](): void {

@@ -1,25 +1,45 @@
 /**
  * Sends a container's shared memory in rounds while it runs, and what has changed since while it is frozen. A segment that
- * no round has met is left to CRIU, which sends all of it in the freeze.
+ * no round has met is left to CRIU, which sends all of it in the freeze. So is a last page that is incomplete.
  */
 
 import { availableParallelism } from "node:os";
 import { Readable } from "node:stream";
 
 import { RecordKind, type SentSegments, SharedSegment } from "../../../proto/gen/godwit/v1/stream.ts";
-import { Segment, segmentPaths } from "../../memory/segments.ts";
+import { pinnedWritesEnded } from "../../memory/io/pinned-pages.ts";
+import { findSegments, findSystemV, type FoundSegment, type Segment } from "../../memory/segments.ts";
 import { PAGE_BYTES } from "../../model/page-size.ts";
 import type { RecordWriter } from "../files/record-writer.ts";
 import type { InTurn } from "../source/freeze.ts";
+import { isWorthWatching, MAPPINGS_FOR_A_HASH, SegmentWatch, type WatchMeans } from "./segment-watch.ts";
 import { MOST_SEGMENTS, SegmentsProgram } from "./segments-program.ts";
 
 /** In the freeze, up to this many batches of 512 KiB wait while the stream carries other pages. */
 const WAITING_BATCHES = 256;
 
+/** The segments that a checkpoint has stored, for the next one to build upon. */
+export interface StoredSegments {
+  /** How many segments a restore has to make. */
+  readonly made: number;
+  readonly segments: ReadonlyMap<number, { readonly sent: SharedSegment; readonly hashes: Uint8Array }>;
+}
+
+export interface SegmentsMeans {
+  /** The program of deploy/segments. */
+  readonly path: string;
+  readonly writer: Pick<RecordWriter, "write">;
+  readonly pids: () => readonly number[];
+  readonly signal: AbortSignal;
+  /** Undefined if the kernel cannot track writes. */
+  readonly watch?: WatchMeans | undefined;
+  readonly base?: StoredSegments | undefined;
+}
+
 interface Followed {
   readonly segment: Segment;
-  /** Its size on the target. */
-  sizeBytes: number;
+  /** The segment as the target has it. */
+  sent: SharedSegment;
   /** Pages that exist. */
   pages: number;
 }
@@ -32,21 +52,20 @@ interface Piece {
 }
 
 export class OutgoingSegments implements Disposable {
-  readonly #path: string;
-  readonly #writer: Pick<RecordWriter, "write">;
-  readonly #signal: AbortSignal;
+  readonly #means: SegmentsMeans;
   readonly #followed = new Map<number, Followed>();
   /** Inodes of the segments whose content CRIU has left out. */
   readonly #leftOut = new Set<number>();
+  #base: StoredSegments["segments"];
   /** How many segments the target has had to make. */
-  #made = 0;
-  #program: SegmentsProgram | undefined;
+  #made: number;
+  #started: SegmentsProgram | undefined;
+  #watch: SegmentWatch | undefined;
 
-  /** @param path the program of deploy/segments/segments.c */
-  constructor(path: string, writer: Pick<RecordWriter, "write">, signal: AbortSignal) {
-    this.#path = path;
-    this.#writer = writer;
-    this.#signal = signal;
+  constructor(means: SegmentsMeans) {
+    this.#means = means;
+    this.#base = means.base?.segments ?? new Map();
+    this.#made = means.base?.made ?? 0;
   }
 
   /** The number of pages that the last round has found. */
@@ -54,31 +73,45 @@ export class OutgoingSegments implements Disposable {
     return this.#followed.values().reduce((sum, { pages }) => sum + pages, 0);
   }
 
+  /** Finding the changes now would take as long as hashing this many pages. */
+  get hashedPages(): number {
+    const shareOf = (inode: number): number =>
+      (this.#watch?.mappings.get(inode) ?? MAPPINGS_FOR_A_HASH) / MAPPINGS_FOR_A_HASH;
+    return this.#followed.entries().reduce((sum, [inode, { pages }]) => sum + pages * shareOf(inode), 0);
+  }
+
+  get #program(): SegmentsProgram {
+    return (this.#started ??= new SegmentsProgram(this.#means.path, "scan", this.#means.signal));
+  }
+
   /** Returns the number of pages that it has sent. It leaves the other cores to the container. */
-  async copyRunning(pids: Iterable<number>): Promise<number> {
-    const paths = segmentPaths(pids);
-    for (const [inode, path] of paths) {
-      const isWanted = !this.#followed.has(inode) && this.#made < MOST_SEGMENTS;
-      const segment = isWanted ? Segment.open(inode, path) : undefined;
-      if (segment === undefined || segment.copyableBytes === 0) {
-        segment?.[Symbol.dispose]();
-        continue;
-      }
-      this.#followed.set(inode, { segment, sizeBytes: 0, pages: 0 });
-      this.#made += 1;
+  async copyRunning(): Promise<number> {
+    const { pids, signal, watch } = this.#means;
+    const found = findSegments(pids());
+    await this.#follow(found);
+    if (watch !== undefined && this.#followed.size > 0) {
+      const isWanted = ([inode, { segment }]: [number, Followed]): boolean =>
+        isWorthWatching(segment, found.get(inode)?.mappings ?? Infinity);
+      const wanted = this.#followed.entries().filter(isWanted);
+      this.#watch ??= new SegmentWatch(this.#program, watch);
+      await this.#watch.collect(1, true);
+      await this.#watch.begin(new Map(wanted.map(([inode, { segment }]) => [inode, segment])), pids);
     }
-    return await this.#send(this.#changes(1, (inode) => paths.has(inode)));
+    const isSettled = (this.#watch?.mappings.size ?? 0) > 0 && (await pinnedWritesEnded(pids(), signal));
+    return await this.#send(this.#changes(1, isSettled, (inode, one) => isSame(one, found.get(inode))));
   }
 
   /** Sends the last changes, and returns their number of pages. No process may write any more. */
-  copyFrozen(inTurn: InTurn): Promise<number> {
-    const changes = this.#changes(availableParallelism(), () => true);
-    return this.#send(Readable.from(changes, { highWaterMark: WAITING_BATCHES }), inTurn);
+  async copyFrozen(inTurn: InTurn): Promise<number> {
+    const threads = availableParallelism();
+    await this.#watch?.collect(threads, false);
+    const changes = this.#changes(threads, false, (inode) => this.#isUsable(inode));
+    return await this.#send(Readable.from(changes, { highWaterMark: WAITING_BATCHES }), inTurn);
   }
 
   /** Tells whether CRIU may leave out the content of this segment. The container must be frozen. */
   leavesOut(inode: number): boolean {
-    if ((this.#followed.get(inode)?.segment.copyableBytes ?? 0) > 0) this.#leftOut.add(inode);
+    if (this.#isUsable(inode)) this.#leftOut.add(inode);
     return this.#leftOut.has(inode);
   }
 
@@ -89,33 +122,77 @@ export class OutgoingSegments implements Disposable {
     return inodes.length === 0 ? undefined : { inodes, contentBytes: pages * PAGE_BYTES };
   }
 
+  async stored(): Promise<StoredSegments> {
+    const segments = new Map<number, { sent: SharedSegment; hashes: Uint8Array }>();
+    for (const [inode, { segment, sent }] of this.#followed) {
+      const pieces = await Array.fromAsync(
+        this.#program.batches(`save ${segment.descriptor}`),
+        ({ body }) => body,
+      );
+      segments.set(inode, { sent, hashes: Buffer.concat(pieces) });
+    }
+    return { made: this.#made, segments };
+  }
+
+  /** Tells whether the target's segment can stand for that of the frozen container. */
+  #isUsable(inode: number): boolean {
+    const one = this.#followed.get(inode);
+    if (one === undefined || one.segment.sizeBytes < PAGE_BYTES) return false;
+    return isSame(one, one.sent.systemVKey === undefined ? {} : findSystemV(this.#means.pids()).get(inode));
+  }
+
+  async #follow(found: ReadonlyMap<number, FoundSegment>): Promise<void> {
+    const base = new Map(this.#base);
+    this.#base = new Map();
+    for (const [inode, one] of found) {
+      const isWanted = !this.#followed.has(inode) && (base.has(inode) || this.#made < MOST_SEGMENTS);
+      const segment = isWanted ? one.open() : undefined;
+      if (segment === undefined) continue;
+      const { isSealable, name } = segment;
+      const sent = SharedSegment.fromPartial({ name, isSealable, systemVKey: one.systemV?.key });
+      const stored = base.get(inode);
+      const isStored = stored !== undefined && isSame({ segment, sent: stored.sent }, one);
+      if (isStored) {
+        this.#followed.set(inode, { segment, sent: stored.sent, pages: 0 });
+        base.delete(inode);
+        await this.#program.ask(`load ${segment.descriptor} ${stored.sent.sizeBytes}`, stored.hashes);
+      } else if (segment.sizeBytes >= PAGE_BYTES && this.#made < MOST_SEGMENTS) {
+        this.#followed.set(inode, { segment, sent, pages: 0 });
+        this.#made += 1;
+      } else segment[Symbol.dispose]();
+    }
+    for (const inode of base.keys())
+      await this.#means.writer.write(RecordKind.SEGMENT, new Uint8Array(0), String(inode));
+  }
+
   async #send(pieces: AsyncIterable<Piece>, inTurn: InTurn = (work) => work()): Promise<number> {
     let sent = 0;
     for await (const { body, inode, kind, pages } of pieces) {
-      await inTurn(() => this.#writer.write(kind, body, String(inode)));
+      await inTurn(() => this.#means.writer.write(kind, body, String(inode)));
       sent += pages;
     }
     return sent;
   }
 
-  async *#changes(threads: number, isMapped: (inode: number) => boolean): AsyncGenerator<Piece> {
+  async *#changes(
+    threads: number,
+    isSettled: boolean,
+    isKept: (inode: number, one: Followed) => boolean,
+  ): AsyncGenerator<Piece> {
     for (const [inode, one] of this.#followed) {
-      const program = (this.#program ??= new SegmentsProgram(this.#path, "scan", this.#signal));
-      const { copyableBytes, descriptor, isSealable, name } = one.segment;
-      const sizeBytes = isMapped(inode) ? copyableBytes : 0;
-      await program.write(`${descriptor} ${sizeBytes} ${threads}\n`);
-      if (sizeBytes !== one.sizeBytes) {
-        const body = SharedSegment.encode({ name, sizeBytes, isSealable }).finish();
-        yield { kind: RecordKind.SEGMENT, inode, body, pages: 0 };
-        one.sizeBytes = sizeBytes;
+      const { descriptor, sizeBytes: size } = one.segment;
+      const sizeBytes = size >= PAGE_BYTES && isKept(inode, one) ? size : 0;
+      if (sizeBytes !== one.sent.sizeBytes) {
+        one.sent = { ...one.sent, sizeBytes };
+        yield { kind: RecordKind.SEGMENT, inode, body: SharedSegment.encode(one.sent).finish(), pages: 0 };
       }
-      for (let length = 1; length > 0;) {
-        const head = await program.read(8);
-        const pages = head.readUInt32LE(4);
-        length = head.readUInt32LE(0);
-        if (length === 0) one.pages = pages;
-        else yield { kind: RecordKind.SEGMENT_PAGES, inode, body: await program.read(length), pages };
-      }
+      const batches = this.#program.batches(
+        `scan ${descriptor} ${sizeBytes} ${threads} ${Number(isSettled)}`,
+      );
+      let next = await batches.next();
+      for (; next.done !== true; next = await batches.next())
+        yield { kind: RecordKind.SEGMENT_PAGES, inode, ...next.value };
+      one.pages = next.value;
       if (sizeBytes > 0) continue;
       this.#followed.delete(inode);
       one.segment[Symbol.dispose]();
@@ -126,6 +203,16 @@ export class OutgoingSegments implements Disposable {
   [Symbol.dispose](): void {
     for (const { segment } of this.#followed.values()) segment[Symbol.dispose]();
     this.#followed.clear();
-    this.#program?.[Symbol.dispose]();
+    this.#started?.[Symbol.dispose]();
   }
 }
+
+/** Tells whether a segment still exists, and has kept what the target could choose only when it made it. */
+const isSame = (
+  { segment, sent }: Omit<Followed, "pages">,
+  found: Pick<FoundSegment, "systemV"> | undefined,
+): boolean =>
+  found !== undefined &&
+  found.systemV?.key === sent.systemVKey &&
+  segment.isSealable === sent.isSealable &&
+  segment.name.equals(sent.name);

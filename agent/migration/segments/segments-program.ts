@@ -37,7 +37,27 @@ export class SegmentsProgram implements Disposable {
     if (await new Promise((resolve) => this.#child.stdin.write(bytes, resolve))) throw await this.#failure();
   }
 
-  async read(length: number): Promise<Buffer> {
+  /** Gives the scanner an order, and yields the batches of its answer. Returns the number at the answer's end. */
+  async *batches(line: string, bytes?: Uint8Array): AsyncGenerator<{ body: Buffer; pages: number }, number> {
+    await this.write(`${line}\n`);
+    if (bytes !== undefined) await this.write(bytes);
+    for (;;) {
+      const head = await this.#read(8);
+      const [length, pages] = [head.readUInt32LE(0), head.readUInt32LE(4)];
+      if (length === 0) return pages;
+      yield { body: await this.#read(length), pages };
+    }
+  }
+
+  /** Gives an order whose answer is only a number. */
+  async ask(line: string, bytes?: Uint8Array): Promise<number> {
+    const answer = await this.batches(line, bytes).next();
+    if (answer.done !== true)
+      throw new GodwitError("internal", `unexpected pages in the answer to '${line}'`);
+    return answer.value;
+  }
+
+  async #read(length: number): Promise<Buffer> {
     const pieces = [this.#unread];
     for (let bytes = this.#unread.length; bytes < length;) {
       const next = await this.#output.next();

@@ -2,86 +2,51 @@
 
 import { spawn } from "node:child_process";
 import { once } from "node:events";
-import {
-  fstatSync,
-  ftruncateSync,
-  mkdtempDisposableSync,
-  openSync,
-  closeSync,
-  readFileSync,
-  readlinkSync,
-  writeFileSync,
-  writeSync,
-} from "node:fs";
-import { tmpdir } from "node:os";
+import { fstatSync, ftruncateSync, closeSync, readlinkSync, writeSync } from "node:fs";
 import { createInterface } from "node:readline";
 
 import * as fc from "fast-check";
 import { expect, test } from "vitest";
 
 import { RecordKind, SharedSegment } from "../../../proto/gen/godwit/v1/stream.ts";
-import { findOwnProgram } from "../../config.ts";
-import { edited } from "../../criu/dump-files/edited-message.ts";
-import { imageOf, MEMFD_MAGIC } from "../../criu/dump-files/image-entries.ts";
 import { PAGE_BYTES } from "../../model/page-size.ts";
 import { punchHole } from "../../native/files.ts";
 import { makeMemfd } from "../../native/memfd.ts";
 import { encodePageRun } from "../pages/page-run.ts";
-import { IncomingSegments } from "./incoming-segments.ts";
-import { OutgoingSegments } from "./outgoing-segments.ts";
+import { contentOf, copyFrozen, give, handOver, newSource, newTarget } from "./testing/both-ends.ts";
 
-const path = findOwnProgram("segments") ?? "";
-const signal = new AbortController().signal;
 /** This is more than two of the program's chunks. */
 const PAGES = 5_000;
-/** Maps its descriptor 3. On a line of input, it seals it against growing. */
+/** Maps its descriptor 3. On a line of input, it forbids further seals. */
 const MAPPER = `import fcntl, mmap, sys
 area = mmap.mmap(3, 4096)
 print(flush=True)
-for _ in sys.stdin: print(fcntl.fcntl(3, 1033, 4), flush=True)`;
-
-const newTarget = (): IncomingSegments => new IncomingSegments({ path, cgroupProcs: [], rootId: 0, signal });
-
-async function give(target: IncomingSegments, kind: RecordKind, body: Uint8Array, name = ""): Promise<void> {
-  await target.take({ header: { kind, length: body.length, name }, body: ReadableStream.from([body]) });
-}
+for _ in sys.stdin: print(fcntl.fcntl(3, 1033, 1), flush=True)`;
 
 /** A segment that a process has mapped, and both ends of its copy. */
 async function setUp() {
   await using stack = new AsyncDisposableStack();
   const descriptor = stack.adopt(makeMemfd(Buffer.from("buffers"), true), closeSync);
   ftruncateSync(descriptor, PAGES * PAGE_BYTES);
-  const mapper = spawn("python3", ["-c", MAPPER], { stdio: ["pipe", "pipe", "inherit", descriptor] });
+  const mapper = spawn("unshare", ["--ipc", "python3", "-c", MAPPER], {
+    stdio: ["pipe", "pipe", "inherit", descriptor],
+  });
   stack.defer(() => void mapper.kill());
   const lines = createInterface(mapper.stdout as NodeJS.ReadableStream);
   await once(lines, "line");
   const target = stack.use(newTarget());
-  const source = stack.use(
-    new OutgoingSegments(path, { write: (...record) => give(target, ...record) }, signal),
-  );
+  const pids = (): number[] => [mapper.pid ?? 0];
+  const source = stack.use(newSource(target, { pids }));
   const opened = stack.move();
   return {
-    ...{ descriptor, source, target, inode: fstatSync(descriptor).ino },
-    round: () => source.copyRunning([mapper.pid ?? 0]),
+    ...{ descriptor, pids, source, target, inode: fstatSync(descriptor).ino },
+    round: () => source.copyRunning(),
     seal: async () => {
       mapper.stdin?.write("\n");
       await once(lines, "line");
     },
     [Symbol.asyncDispose]: () => opened.disposeAsync(),
   };
-}
-
-/** Returns the target's descriptor, as CRIU would get it with a dump that has a segment of this size. */
-function handOver(target: IncomingSegments, inode: number, sizeBytes: number): number {
-  using dump = mkdtempDisposableSync(`${tmpdir()}/godwit-segments-`);
-  const entry = edited(edited(new Uint8Array(0), [4], sizeBytes), [5], inode);
-  writeFileSync(`${dump.path}/memfd.img`, imageOf(MEMFD_MAGIC, [entry]));
-  return target.handOver(dump.path, [inode])[0] ?? -1;
-}
-
-function contentOf(descriptor: number): Buffer {
-  using stack = new DisposableStack();
-  return readFileSync(stack.adopt(openSync(`/proc/self/fd/${descriptor}`, "r"), closeSync));
 }
 
 const steps = fc.array(
@@ -106,7 +71,7 @@ test("a segment arrives with its bytes, its holes and its name, whatever happens
       else if (what === "resize") ftruncateSync(descriptor, offset);
       else await copy.round();
     }
-    await source.copyFrozen((work) => work());
+    await copyFrozen(source);
     await target.complete();
     const { blocks, size } = fstatSync(descriptor);
     expect(source.leavesOut(inode)).toBe(true);
@@ -127,17 +92,49 @@ test("a round sends only what has changed", async () => {
   expect([await copy.round(), await copy.round()]).toEqual([1, 0]);
 });
 
-test("a segment that gets a seal or an odd size during the copy is left to CRIU", async () => {
-  await using sealed = await setUp();
-  await using odd = await setUp();
-  for (const { round } of [sealed, odd]) await round();
-  await sealed.seal();
-  ftruncateSync(odd.descriptor, PAGE_BYTES + 1);
-  for (const { inode, source, target } of [sealed, odd]) {
-    await source.copyFrozen((work) => work());
-    expect(source.leavesOut(inode)).toBe(false);
-    expect(() => handOver(target, inode, 0)).toThrow("did not arrive");
-  }
+test("a segment that the target would have had to make otherwise is left to CRIU", async () => {
+  await using copy = await setUp();
+  await copy.round();
+  await copy.seal();
+  await copyFrozen(copy.source);
+  expect(copy.source.leavesOut(copy.inode)).toBe(false);
+  expect(() => handOver(copy.target, copy.inode, 0)).toThrow("did not arrive");
+});
+
+test("a last page that has become incomplete is left empty for CRIU", async () => {
+  await using copy = await setUp();
+  const { descriptor, inode, source, target } = copy;
+  writeSync(descriptor, Buffer.alloc(2 * PAGE_BYTES, 1), 0, 2 * PAGE_BYTES, 0);
+  await copy.round();
+  ftruncateSync(descriptor, PAGE_BYTES + 1);
+  await copyFrozen(source);
+  await target.complete();
+  expect(source.leavesOut(inode)).toBe(true);
+  expect(contentOf(handOver(target, inode, PAGE_BYTES + 1))).toEqual(
+    Buffer.alloc(PAGE_BYTES + 1).fill(1, 0, PAGE_BYTES),
+  );
+});
+
+test("a checkpoint stores only what has changed since the one that it builds upon", async () => {
+  await using copy = await setUp();
+  const { descriptor, inode, pids, target } = copy;
+  writeSync(descriptor, Buffer.alloc(PAGES * PAGE_BYTES, 1), 0, PAGES * PAGE_BYTES, 0);
+  await copy.round();
+  const base = await copy.source.stored();
+  writeSync(descriptor, "x", 4_321 * PAGE_BYTES);
+  punchHole(descriptor, PAGE_BYTES, PAGE_BYTES);
+  using next = newSource(target, { pids, base });
+  expect(await next.copyRunning()).toBe(1);
+  await target.complete();
+  expect(contentOf(handOver(target, inode, PAGES * PAGE_BYTES)).equals(contentOf(descriptor))).toBe(true);
+});
+
+test("a checkpoint drops the segments of the one before that no longer exist", async () => {
+  await using copy = await setUp();
+  await copy.round();
+  using next = newSource(copy.target, { pids: () => [], base: await copy.source.stored() });
+  await next.copyRunning();
+  expect(() => handOver(copy.target, copy.inode, PAGES * PAGE_BYTES)).toThrow("did not arrive");
 });
 
 test("pages outside of their segment, and a dump of another size, are refused", async () => {

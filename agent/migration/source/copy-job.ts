@@ -4,6 +4,7 @@ import type { MigrationOrder } from "../../../proto/gen/godwit/v1/agent.ts";
 import type { ContainerRuntime } from "../../runtime/container/runtime.ts";
 import type { SubjectSampler } from "../forecast/subject-sampler.ts";
 import type { AgentContext } from "../../agent-context.ts";
+import type { WriteTracker } from "../../memory/tracking/write-tracker.ts";
 import type { Recording } from "../page-cache/cache-writer.ts";
 import type { ContainerRecord, RecordStatus } from "../../model/record.ts";
 import type { ImageSender } from "../../stream/sender.ts";
@@ -51,6 +52,7 @@ export interface CopyJob extends Omit<OutgoingMove, "sampler" | "signal"> {
 export interface Copy extends CopyJob {
   readonly signal: AbortSignal;
   readonly writer: RecordWriter;
+  readonly tracker: WriteTracker;
   readonly waitingDump: PreparedDump;
   /** Holds what takes long to release. That is done when the container runs again, here or on its target. */
   readonly afterwards: DisposableStack;

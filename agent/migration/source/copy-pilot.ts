@@ -18,6 +18,7 @@ import {
   type Forecast,
   forecastMove,
   freezeCosts,
+  type MoveSubject,
   type MoveToForecast,
   sizeOf,
 } from "../../model/forecast.ts";
@@ -82,8 +83,8 @@ export class CopyPilot implements Disposable {
   readonly #cpuAtBegin: number;
   #bytesPerSecond: number | undefined;
   #cpuPercent = 100;
-  /** The last round has measured this; until then the sample counts. */
-  #comparedBytes: number | undefined;
+  /** The last round has measured these; until then the sample counts. */
+  #measured: Pick<MoveSubject, "comparedBytes" | "hashedBytes"> = {};
   #usedCpuMillis: number | undefined;
   #ticker: NodeJS.Timeout | undefined;
   #overrunTimer: NodeJS.Timeout | undefined;
@@ -187,10 +188,11 @@ export class CopyPilot implements Disposable {
       cachedPages,
       comparedPages = 0,
       forkedPages = 0,
+      hashedPages = 0,
       trackingMs = 0,
       tookMs,
     } = round;
-    this.#comparedBytes = comparedPages * PAGE_BYTES;
+    this.#measured = { comparedBytes: comparedPages * PAGE_BYTES, hashedBytes: hashedPages * PAGE_BYTES };
     this.#rounds.push({ pages, changedPages, forkedPages, tookMs, cpuPercent: this.#cpuPercent });
     const { host, order } = this.#inputs;
     const changedBytes = changedPages * PAGE_BYTES;
@@ -243,11 +245,10 @@ export class CopyPilot implements Disposable {
   /**
    * The target has acknowledged everything.
    *
-   * @param changedPages pages that were sent in the freeze
    * @param frozenMs time since the freeze began
    */
-  sent(changedPages: number, frozenMs: number): void {
-    const size = this.#size();
+  sent({ changedPages, hashedPages }: { changedPages: number; hashedPages: number }, frozenMs: number): void {
+    const size = { ...this.#size(), hashedBytes: hashedPages * PAGE_BYTES };
     if (size.memoryBytes === 0) return;
     this.#inputs.host.costs.learn((costs) =>
       learnDeparture(costs, size, changedPages * PAGE_BYTES, this.#frozenRate(), frozenMs),
@@ -297,7 +298,7 @@ export class CopyPilot implements Disposable {
     const subject = this.#move?.subject;
     return subject === undefined
       ? { memoryBytes: (this.#rounds[0]?.pages ?? 0) * PAGE_BYTES, processes: 1 }
-      : sizeOf({ ...subject, comparedBytes: this.#comparedBytes ?? subject.comparedBytes ?? 0 });
+      : sizeOf({ ...subject, ...this.#measured });
   }
 
   #slowDown(cpuPercent: number): void {

@@ -1,6 +1,7 @@
 /** Lists the steps in which the source copies a container to the other end of a stream. */
 
 import { GodwitError } from "../../../proto/contract/error.ts";
+import { WriteTracker } from "../../memory/tracking/write-tracker.ts";
 import type { Copied } from "../files/copied.ts";
 import { RecordWriter } from "../files/record-writer.ts";
 import { openParts, PART_NAMES } from "../parts/all.ts";
@@ -32,6 +33,7 @@ export async function copyContainer(job: CopyJob): Promise<CompleteCopy> {
     ...job,
     signal: pilot.signal,
     writer: new RecordWriter(sender),
+    tracker: afterwards.use(new WriteTracker(host.writeTracking, host.logger)),
     waitingDump,
     afterwards,
   };
@@ -77,6 +79,7 @@ export async function copyContainer(job: CopyJob): Promise<CompleteCopy> {
       ledger: parts["private memory"].rounds.ledger,
       trees: parts.files.trees.states,
       logOffset: parts.output.offset,
+      segments: await parts["shared memory"].segments?.stored(),
     }),
     [Symbol.dispose]: () => kept.dispose(),
   };

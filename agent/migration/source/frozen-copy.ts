@@ -173,7 +173,10 @@ export class FrozenCopy implements AsyncDisposable {
     const blackoutMs = nowMs - this.#at.freezeBegan;
     const changedPages =
       (this.#parts["private memory"].last?.changedPages ?? 0) + this.#parts["shared memory"].lastPages;
-    pilot.sent(changedPages, blackoutMs - verifyMs);
+    pilot.sent(
+      { changedPages, hashedPages: this.#parts["shared memory"].segments?.hashedPages ?? 0 },
+      blackoutMs - verifyMs,
+    );
     progress.figures({ ...figures, transferMs: nowMs - this.#at.dumped - verifyMs, verifyMs, blackoutMs });
     await this.#criu.end();
   }

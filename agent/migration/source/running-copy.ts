@@ -97,6 +97,7 @@ export class RunningCopy {
       ...round,
       pages: round.pages + shared.pages,
       changedPages: round.changedPages + shared.changedPages,
+      hashedPages: shared.hashedPages,
       tookMs: this.#memoryCopiedAt - beganAt,
     });
     progress.figures({ rounds: memory.rounds.rounds, ...this.figures() });

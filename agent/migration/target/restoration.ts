@@ -7,7 +7,7 @@ import { MigrationPhase } from "../../../proto/gen/godwit/v1/agent.ts";
 import { CheckpointDescription } from "../../../proto/gen/godwit/v1/stream.ts";
 import { EXTERNAL_NETNS, restore } from "../../criu/criu.ts";
 import { completeVdsos } from "../../criu/vdso.ts";
-import { writePlan } from "../../criu/restore-plan.ts";
+import { type FilledSegments, writePlan } from "../../criu/restore-plan.ts";
 import { keepBootId } from "../../runtime/container/boot-id.ts";
 import { restoreCgroups } from "../../runtime/guest/cgroups.ts";
 import { checkInside } from "../../runtime/guest/namespaces.ts";
@@ -247,8 +247,8 @@ function handOverSegments(
   imagesDir: string,
   { segments: sent }: CheckpointDescription,
   { segments }: RestoreOptions,
-): number[] {
-  if (sent === undefined) return [];
+): FilledSegments | undefined {
+  if (sent === undefined) return undefined;
   if (segments === undefined)
     throw new GodwitError("refused", "its shared memory was lost here when the restore was interrupted");
   return segments.handOver(imagesDir, sent.inodes);

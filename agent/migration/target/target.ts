@@ -82,7 +82,7 @@ export async function receiveFromSource(inputs: TargetInputs, order: MigrationOr
   using volumes = await receiveVolumes(host, record.spec, signal);
   using lazyPages = new LazyPages(runtime.paths.images);
   if (inputs.following !== undefined) lazyPages.begin();
-  using segments = segmentsOf(inputs);
+  using segments = segmentsOf(inputs, place);
   await using loan = host.pageCache.lend(runtime.id, linkRateOf(host, order));
   await using receiver = await openReceiver({
     streams: host.streams,
@@ -133,13 +133,18 @@ export async function receiveFromSource(inputs: TargetInputs, order: MigrationOr
   });
 }
 
-function segmentsOf({ host, record, runtime, signal }: TargetInputs): IncomingSegments | undefined {
+/** Returns undefined if this host cannot take shared memory ahead of a dump. */
+export function segmentsOf(
+  { host, record, runtime, signal }: TargetInputs,
+  place: RestorePlace,
+): IncomingSegments | undefined {
   const { criuCorrections, segmentsProgram: path } = host;
   if (path === undefined || criuCorrections === undefined) return undefined;
   return new IncomingSegments({
     path,
     cgroupProcs: runtime.cgroup.procsFiles,
     rootId: rootIdOf(record.spec),
+    ipcNamespace: `/proc/${place.placeholderPid}/ns/ipc`,
     signal,
   });
 }

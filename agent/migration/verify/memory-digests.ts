@@ -110,14 +110,15 @@ export class MemoryDigester {
       own.pages.push(page);
       own.sums.push(sum);
     };
-    for (const run of ownRuns)
+    const isShared = access.endsWith("s") && !isRing;
+    // A shared mapping has no pages of its own, though its write protection passes for pages that are swapped out.
+    for (const run of isShared ? [] : ownRuns)
       await this.#summer.each(
         memory,
         run,
         note,
         isRing ? [{ start, end: start + RING_NUMBER_BYTES }] : blanked,
       );
-    const isShared = access.endsWith("s") && !isRing;
     if (isShared && !this.#segments.has(object)) this.#segments.set(object, this.#segments.size + 1);
     const segment = isShared ? (this.#segments.get(object) ?? 0) : 0;
     return {

@@ -12,7 +12,7 @@ import {
   type Tuple,
 } from "../../native/conntrack.ts";
 import { IPPROTO_TCP, IPPROTO_UDP } from "../../native/kernel-constants.ts";
-import { withinNetwork } from "../../native/network-namespace.ts";
+import { withinNetwork } from "../../native/within-namespace.ts";
 
 /** File with a container's flows in the folder of its dump. */
 export const FLOWS_FILE = "godwit-flows.img";

@@ -8,7 +8,7 @@ import { setTimeout as delay } from "node:timers/promises";
 import { afterEach, beforeEach, expect, onTestFinished, test } from "vitest";
 
 import { RouteSocket } from "../../native/netlink.ts";
-import { withinNetwork } from "../../native/network-namespace.ts";
+import { withinNetwork } from "../../native/within-namespace.ts";
 import { SocketQueues } from "../../native/socket-queues.ts";
 import { noteCutOff, resetCutOff } from "./cut-off.ts";
 import { NEWCOMERS_WAIT, prepareNewcomersRule, STANDSTILL } from "./newcomers.ts";

@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, expect, test } from "vitest";
 
 import { mustRun } from "../../native/command.ts";
-import { withinNetwork } from "../../native/network-namespace.ts";
+import { withinNetwork } from "../../native/within-namespace.ts";
 import { PacketHold } from "./packet-hold.ts";
 import { ADDRESS, MAC, TestWire } from "./testing/wire.ts";
 

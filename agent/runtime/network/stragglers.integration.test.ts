@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 
 import { macBytes } from "../../model/addresses.ts";
-import { withinNetwork } from "../../native/network-namespace.ts";
+import { withinNetwork } from "../../native/within-namespace.ts";
 import { PacketHold } from "./packet-hold.ts";
 import { Stragglers } from "./stragglers.ts";
 import { ADDRESS, MAC, TestWire } from "./testing/wire.ts";

@@ -53,7 +53,8 @@ export async function describeNode(host: AgentContext): Promise<NodeInfo> {
 }
 
 /** Lists the features of this host that containers may rely on, and that other hosts may lack. */
-async function featuresOf({ cgroups, config, criuNamespaces }: AgentContext): Promise<string[]> {
+async function featuresOf(host: AgentContext): Promise<string[]> {
+  const { cgroups, config, criuCorrections, criuNamespaces, segmentsProgram } = host;
   const limits = await supportedLimits(cgroups, config.dataDir);
   const has = {
     ipv6: HAS_IPV6,
@@ -70,6 +71,7 @@ async function featuresOf({ cgroups, config, criuNamespaces }: AgentContext): Pr
     [Feature.ownNames]: true,
     [Feature.verify]: true,
     [Feature.bootId]: true,
+    [Feature.segments]: criuCorrections !== undefined && segmentsProgram !== undefined,
     [Feature.stoppedMoves]: true,
     [Feature.encryption]: await hasWireGuard(),
     ...Object.fromEntries(lanInterfaces().map((name) => [interfaceFeature(name), true])),

@@ -187,6 +187,44 @@ def shared_anonymous():
 
 
 @kind
+def shared_and_watched():
+    """The writes to a segment of this size are tracked, unless another kind starts processes."""
+    area = mmap.mmap(-1, 40 * MIB)
+    area.write(b"w" * (40 * MIB))
+    area[-4096:] = bytes(4096)
+    yield from counting(area, 40 * MIB - 4096)
+    assert area[:-4096] == b"w" * (40 * MIB - 4096)
+
+
+@kind
+def system_v_segments():
+    """These have an incomplete last page, a key above 2^31, no key any more, or nobody who has attached them."""
+    libc = ctypes.CDLL(None)
+    libc.shmat.restype = ctypes.c_void_p
+    size = MIB + 100
+    keys = (ctypes.c_int(0xF00D0001).value, 0xF00D2, 0xF00D3)
+    ids = [libc.shmget(key, size, 0o1640) for key in keys]
+    places = [libc.shmat(one, None, 0) for one in ids]
+    for place in places:
+        ctypes.memset(place, 7, size)
+    assert libc.shmctl(ids[1], 0, None) == 0  # IPC_RMID
+    assert libc.shmdt(ctypes.c_void_p(places[2])) == 0
+    cells = [ctypes.c_int.from_address(place + at) for place in places[:2] for at in (0, size - 4)]
+    count = cells[0].value
+    while (yield):
+        assert all(cell.value == count for cell in cells)
+        count += 1
+        for cell in cells:
+            cell.value = count
+    assert [libc.shmget(key, size, 0) for key in keys] == [ids[0], -1, ids[2]]
+    assert ctypes.string_at(libc.shmat(ids[2], None, 0), size) == b"\7" * size
+    with open("/proc/sysvipc/shm") as listed:
+        rows = {int(row[1]): (row[2][-3:], int(row[3]), row[6]) for row in map(str.split, list(listed)[1:])}
+    assert [rows[one] for one in ids] == [("640", size, "1")] * 3, rows
+    assert libc.shmget(0, 4096, 0o600) not in (-1, *ids)
+
+
+@kind
 def posix_shm():
     descriptor = os.open("/dev/shm/godwit", os.O_RDWR | os.O_CREAT)
     os.ftruncate(descriptor, 4 * MIB)

@@ -261,6 +261,7 @@ export interface CheckpointPeer {
 /**
  * base_id: the source sends only the differences from this checkpoint, if it still has the data to compare
  * with. verify: see MigrationOrder.
+ * takes_segments: all keepers can restore SEGMENT records.
  */
 export interface CheckpointOrder {
   id: string;
@@ -268,6 +269,7 @@ export interface CheckpointOrder {
   keepers: CheckpointPeer[];
   baseId: string;
   verify: boolean;
+  takesSegments: boolean;
 }
 
 /** A checkpoint that the node keeps. Checkpoints that are not listed are deleted from the node. */
@@ -1588,7 +1590,7 @@ export const CheckpointPeer: MessageFns<CheckpointPeer> = {
 };
 
 function createBaseCheckpointOrder(): CheckpointOrder {
-  return { id: "", key: Buffer.alloc(0), keepers: [], baseId: "", verify: false };
+  return { id: "", key: Buffer.alloc(0), keepers: [], baseId: "", verify: false, takesSegments: false };
 }
 
 export const CheckpointOrder: MessageFns<CheckpointOrder> = {
@@ -1607,6 +1609,9 @@ export const CheckpointOrder: MessageFns<CheckpointOrder> = {
     }
     if (message.verify !== false) {
       writer.uint32(3840).bool(message.verify);
+    }
+    if (message.takesSegments !== false) {
+      writer.uint32(5280).bool(message.takesSegments);
     }
     return writer;
   },
@@ -1664,6 +1669,14 @@ export const CheckpointOrder: MessageFns<CheckpointOrder> = {
             message.verify = reader.bool();
             continue;
           }
+          case 660: {
+            if (tag !== 5280) {
+              break;
+            }
+
+            message.takesSegments = reader.bool();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -1689,6 +1702,11 @@ export const CheckpointOrder: MessageFns<CheckpointOrder> = {
         ? globalThis.String(object.base_id)
         : "",
       verify: isSet(object.verify) ? globalThis.Boolean(object.verify) : false,
+      takesSegments: isSet(object.takesSegments)
+        ? globalThis.Boolean(object.takesSegments)
+        : isSet(object.takes_segments)
+        ? globalThis.Boolean(object.takes_segments)
+        : false,
     };
   },
 
@@ -1709,6 +1727,9 @@ export const CheckpointOrder: MessageFns<CheckpointOrder> = {
     if (message.verify !== false) {
       obj.verify = message.verify;
     }
+    if (message.takesSegments !== false) {
+      obj.takesSegments = message.takesSegments;
+    }
     return obj;
   },
 
@@ -1722,6 +1743,7 @@ export const CheckpointOrder: MessageFns<CheckpointOrder> = {
     message.keepers = object.keepers?.map((e) => CheckpointPeer.fromPartial(e)) || [];
     message.baseId = object.baseId ?? "";
     message.verify = object.verify ?? false;
+    message.takesSegments = object.takesSegments ?? false;
     return message;
   },
 };

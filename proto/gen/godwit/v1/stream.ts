@@ -381,13 +381,15 @@ export interface RecordHeader {
   name: string;
 }
 
-/** Anonymous shared memory or a memfd, which the target fills while the container still runs. */
+/** Anonymous shared memory, a memfd or a System V segment, which the target fills while the container still runs. */
 export interface SharedSegment {
   /** as for memfd_create */
   name: Buffer;
   /** 0: it is no longer needed */
   sizeBytes: number;
   isSealable: boolean;
+  /** present for a System V segment, whose inode is its id */
+  systemVKey?: number | undefined;
 }
 
 /** Everything that the target needs to know besides the dump. */
@@ -1127,7 +1129,7 @@ export const RecordHeader: MessageFns<RecordHeader> = {
 };
 
 function createBaseSharedSegment(): SharedSegment {
-  return { name: Buffer.alloc(0), sizeBytes: 0, isSealable: false };
+  return { name: Buffer.alloc(0), sizeBytes: 0, isSealable: false, systemVKey: undefined };
 }
 
 export const SharedSegment: MessageFns<SharedSegment> = {
@@ -1140,6 +1142,9 @@ export const SharedSegment: MessageFns<SharedSegment> = {
     }
     if (message.isSealable !== false) {
       writer.uint32(24).bool(message.isSealable);
+    }
+    if (message.systemVKey !== undefined) {
+      writer.uint32(32).int32(message.systemVKey);
     }
     return writer;
   },
@@ -1181,6 +1186,14 @@ export const SharedSegment: MessageFns<SharedSegment> = {
             message.isSealable = reader.bool();
             continue;
           }
+          case 4: {
+            if (tag !== 32) {
+              break;
+            }
+
+            message.systemVKey = reader.int32();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -1206,6 +1219,11 @@ export const SharedSegment: MessageFns<SharedSegment> = {
         : isSet(object.is_sealable)
         ? globalThis.Boolean(object.is_sealable)
         : false,
+      systemVKey: isSet(object.systemVKey)
+        ? globalThis.Number(object.systemVKey)
+        : isSet(object.system_v_key)
+        ? globalThis.Number(object.system_v_key)
+        : undefined,
     };
   },
 
@@ -1220,6 +1238,9 @@ export const SharedSegment: MessageFns<SharedSegment> = {
     if (message.isSealable !== false) {
       obj.isSealable = message.isSealable;
     }
+    if (message.systemVKey !== undefined) {
+      obj.systemVKey = Math.round(message.systemVKey);
+    }
     return obj;
   },
 
@@ -1231,6 +1252,7 @@ export const SharedSegment: MessageFns<SharedSegment> = {
     message.name = object.name ?? Buffer.alloc(0);
     message.sizeBytes = object.sizeBytes ?? 0;
     message.isSealable = object.isSealable ?? false;
+    message.systemVKey = object.systemVKey ?? undefined;
     return message;
   },
 };
