@@ -45,7 +45,7 @@ export class BulkThreads {
   }
 }
 
-/** Shared by all streams of this process. One core is left to the event loop. */
+/** Shared by all streams of this process. One core is left to the event loop, and one to the containers and the network. */
 export const BULK_THREADS = new BulkThreads(
-  Math.min(availableParallelism() - 1, POOL_THREADS - OTHERS_THREADS),
+  Math.min(availableParallelism() - 2, POOL_THREADS - OTHERS_THREADS),
 );

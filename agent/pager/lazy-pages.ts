@@ -150,7 +150,7 @@ function recorded(pidFile: string): RecordedProcess[] {
 export async function filled(pidFile: string, signal: AbortSignal): Promise<void> {
   const [pager] = recorded(pidFile);
   if (pager === undefined) return;
-  while (isAlive(pager.pid, pager.startTicks)) await delay(20, undefined, { signal });
+  while (isAlive(pager.pid, pager.startTicks)) await delay(5, undefined, { signal });
 }
 
 /** Tells whether a pager has begun to fill memory from this dump and has not finished. */

@@ -20,10 +20,10 @@ const unpack = bulkFunction(
   "int godwit_unpack_chunk(const void *payload, size_t size, int is_compressed, const void *map, void *raw, size_t length)",
 );
 /** Places in `struct job`. */
-const JOB = { levels: 0, samplesFirst: 2, restBytes: 3, sizes: 4, ms: 6, isCompressed: 8, start: 9, end: 10 };
+const JOB = { levels: 0, samplesFirst: 2, restBytes: 3, sizes: 4, ms: 6, start: 8, end: 9 };
 
-/** After this many chunks in a row that did not shrink, only a sample of each chunk is tried first. */
-const SAMPLE_AFTER = 4;
+/** While a form leaves more than this share of recent chunks, only a sample of each chunk is tried first. */
+const SAMPLE_ABOVE = 0.85;
 
 /** Compression levels of zstd. */
 const LEVELS: Readonly<Record<CompressedForm, number>> = { light: -5, dense: 1, denser: 3 };
@@ -50,7 +50,6 @@ export class ChunkMaker {
   readonly #threads: BulkThreads;
   readonly #book = new FormBook();
   #form: Form = "dense";
-  #incompressibleRun = 0;
 
   constructor(sealer: Sealer, nowMs: () => number, threads: BulkThreads) {
     this.#sealer = sealer;
@@ -77,7 +76,7 @@ export class ChunkMaker {
     const forms = [...new Set([form, trial])].filter((one) => one !== undefined && one !== "stored");
     const job = new Float64Array(JOB.end);
     for (const [at, one] of forms.entries()) job[JOB.levels + at] = LEVELS[one];
-    job[JOB.samplesFirst] = Number(this.#incompressibleRun >= SAMPLE_AFTER);
+    job[JOB.samplesFirst] = Number(forms.every((one) => this.#book.costs[one].ratio > SAMPLE_ABOVE));
     const { isAwaited, urgent } = surroundings;
     // Encryption alone takes less time than a hand-over to a thread and back.
     const wantsThread = bytes >= WORTH_A_THREAD_BYTES && !isAwaited && (!urgent || forms.length > 0);
@@ -96,7 +95,6 @@ export class ChunkMaker {
     if (job[JOB.sizes] === 0) return;
     for (const [at, form] of forms.entries())
       this.#book.measured(form, job[JOB.restBytes] ?? 0, job[JOB.sizes + at] ?? 0, job[JOB.ms + at] ?? 0);
-    this.#incompressibleRun = job[JOB.isCompressed] === 0 ? this.#incompressibleRun + 1 : 0;
   }
 }
 

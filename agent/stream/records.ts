@@ -12,6 +12,7 @@ import { GarbageMeter } from "./garbage.ts";
 const MAX_HEADER_BYTES = 1024;
 /** Longest varint that a valid header length may take. */
 const MAX_LENGTH_BYTES = 2;
+const RECENT_HEADERS = 4;
 
 /** Most bytes are in these records, so their pieces are not copied. Each is valid until the next one is requested. */
 const LENT: ReadonlySet<RecordKind> = new Set([RecordKind.PAGES, RecordKind.SEGMENT_PAGES]);
@@ -69,6 +70,12 @@ class ByteSource {
       if (next.done === true) return undefined;
       this.#rest = next.value;
     }
+    return this.takeNow(maximum);
+  }
+
+  /** Does the same without waiting. Returns undefined if the current chunk is used up. */
+  takeNow(maximum: number): Uint8Array | undefined {
+    if (this.#rest.byteLength === 0) return undefined;
     const taken = this.#rest.subarray(0, maximum);
     this.#rest = this.#rest.subarray(taken.byteLength);
     return taken;
@@ -120,27 +127,18 @@ export async function* readRecords(
 ): AsyncGenerator<StreamRecord, void, undefined> {
   const source = new ByteSource(chunks);
   const garbage = new GarbageMeter();
+  const headers = new HeaderDecoder();
   try {
     for (;;) {
-      const header = await readHeader(source);
-      const isLent = LENT.has(header.kind);
-      let left = header.length;
-      const body = async function* (): AsyncGenerator<Uint8Array, void, undefined> {
-        while (left > 0) {
-          const part = await source.take(left);
-          if (part === undefined) throw corrupt("it ended within a record");
-          left -= part.byteLength;
-          if (!isLent) garbage.moved(part.byteLength);
-          yield isLent ? part : Buffer.from(part);
-        }
-      };
+      const header = headers.decode(source.takeWhole() ?? (await readHeaderBytes(source)));
+      const body = new Body(source, header.length, LENT.has(header.kind) ? undefined : garbage);
       if (header.kind === RecordKind.END) {
         if ((await source.take(1)) !== undefined) throw corrupt("there are bytes after the end record");
-        yield { header, body: body() };
+        yield { header, body };
         return;
       }
-      yield { header, body: body() };
-      if (left > 0) for await (const skipped of body()) void skipped;
+      yield { header, body };
+      while (body.left > 0) await body.next();
     }
   } finally {
     await source.close();
@@ -160,8 +158,47 @@ async function readHeaderBytes(source: ByteSource): Promise<Uint8Array> {
   return await source.takeExactly(length);
 }
 
-async function readHeader(source: ByteSource): Promise<RecordHeader> {
-  const bytes = source.takeWhole() ?? (await readHeaderBytes(source));
+/** The body of one record. A generator would cost more than a short run of pages does. */
+class Body implements AsyncIterableIterator<Uint8Array> {
+  readonly #source: ByteSource;
+  readonly #copies: GarbageMeter | undefined;
+  left: number;
+
+  /** @param copies if given, the pieces are copies, which it counts */
+  constructor(source: ByteSource, length: number, copies: GarbageMeter | undefined) {
+    this.#source = source;
+    this.left = length;
+    this.#copies = copies;
+  }
+
+  [Symbol.asyncIterator](): this {
+    return this;
+  }
+
+  async next(): Promise<IteratorResult<Uint8Array, undefined>> {
+    if (this.left === 0) return { done: true, value: undefined };
+    const part = this.#source.takeNow(this.left) ?? (await this.#source.take(this.left));
+    if (part === undefined) throw corrupt("it ended within a record");
+    this.left -= part.byteLength;
+    this.#copies?.moved(part.byteLength);
+    return { done: false, value: this.#copies === undefined ? part : Buffer.from(part) };
+  }
+}
+
+/** Remembers recent headers, because those of runs of pages repeat. */
+class HeaderDecoder {
+  readonly #recent: { readonly bytes: Buffer; readonly header: RecordHeader }[] = [];
+
+  decode(bytes: Uint8Array): RecordHeader {
+    for (const one of this.#recent) if (one.bytes.equals(bytes)) return one.header;
+    const header = decodeHeader(bytes);
+    if (header.kind !== RecordKind.PAGES) return header;
+    if (this.#recent.unshift({ bytes: Buffer.from(bytes), header }) > RECENT_HEADERS) this.#recent.pop();
+    return header;
+  }
+}
+
+function decodeHeader(bytes: Uint8Array): RecordHeader {
   let header: RecordHeader;
   try {
     header = RecordHeader.decode(bytes);

@@ -58,7 +58,6 @@ struct job {
 	double rest_bytes;
 	/* The result of each level and its time; 0 bytes if it was not tried. */
 	double sizes[2], ms[2];
-	double is_compressed;
 	/* Position of the sealed message in the buffer. */
 	double start;
 };
@@ -178,7 +177,6 @@ static ssize_t compress(struct workspace *space, uint8_t *bytes, size_t length, 
 	}
 	if (smallest >= length - length / LEAST_SAVING)
 		return length;
-	job->is_compressed = true;
 	memcpy(bytes, space->rooms[best], smallest);
 	return smallest;
 }
@@ -233,7 +231,7 @@ ssize_t godwit_seal_chunk(const uint8_t *key, uint64_t number, uint8_t *buffer, 
 		if (size < 0)
 			return -1;
 	}
-	end = put_field(end, TAG_ENCODING, length && !rest ? ZERO : job->is_compressed ? ZSTD : STORED);
+	end = put_field(end, TAG_ENCODING, length && !rest ? ZERO : (size_t)size < rest ? ZSTD : STORED);
 	if (rest && rest < length) {
 		size_t map_bytes = (blocks_of(length) + 7) / 8;
 

@@ -54,6 +54,9 @@ type Way = "nats" | "direct";
 
 /** Prints the medians of `times` measurements for each way. The cluster needs the nodes n1 to n3 and the image "redis". */
 export async function printWholeMoves(cluster: TestCluster, times = 3): Promise<void> {
+  // A host's first container would wait for the image.
+  await cluster.must(..."run --node n2 --stop-signal KILL whole redis -- sleep 999".split(" "));
+  await cluster.must("rm", "-f", "whole");
   const found = new Map<Way, (readonly number[])[]>();
   for (const way of ["direct", "nats"] as const) {
     await cluster.must("direct-moves", way === "direct" ? "on" : "off");

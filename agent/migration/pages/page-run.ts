@@ -26,21 +26,30 @@ export const PAGE_RUN_HEAD_BYTES = 16;
 /** Largest number of pages in one record, unless it only lists them. */
 export const MAX_RUN_PAGES = 256;
 
-export function encodePageRun(run: PageRun): Buffer {
-  const head = Buffer.alloc(PAGE_RUN_HEAD_BYTES);
-  head.writeBigUInt64LE(BigInt(run.address), 0);
+const WORD = 2 ** 32;
+
+/** Returns `head`, into which it has written. */
+export function encodePageRun(run: PageRun, head: Buffer = Buffer.alloc(PAGE_RUN_HEAD_BYTES)): Buffer {
+  head.writeUInt32LE(run.address % WORD, 0);
+  head.writeUInt32LE(Math.floor(run.address / WORD), 4);
   head.writeUInt32LE(run.pages, 8);
   head.writeUInt32LE(KINDS.indexOf(run.kind), 12);
   return head;
 }
 
+const wordAt = (bytes: Uint8Array, at: number): number =>
+  ((bytes[at] ?? 0) |
+    ((bytes[at + 1] ?? 0) << 8) |
+    ((bytes[at + 2] ?? 0) << 16) |
+    ((bytes[at + 3] ?? 0) << 24)) >>>
+  0;
+
 /** Returns undefined if the record is malformed. */
 export function decodePageRun(head: Uint8Array, bodyBytes: number): PageRun | undefined {
   if (head.byteLength !== PAGE_RUN_HEAD_BYTES) return undefined;
-  const view = new DataView(head.buffer, head.byteOffset, head.byteLength);
-  const address = Number(view.getBigUint64(0, true));
-  const pages = view.getUint32(8, true);
-  const kind = KINDS[view.getUint32(12, true)];
+  const address = wordAt(head, 0) + wordAt(head, 4) * WORD;
+  const pages = wordAt(head, 8);
+  const kind = KINDS[wordAt(head, 12)];
   if (kind === undefined) return undefined;
   if (!Number.isSafeInteger(address) || address % PAGE_BYTES !== 0) return undefined;
   // A run without pages says that the address space exists.

@@ -7,7 +7,7 @@ import { DIGEST_WORDS } from "../../native/block-hash.ts";
 import { encodeRecordHeader } from "../../stream/records.ts";
 import type { ImageSender } from "../../stream/sender.ts";
 import type { Recording } from "../page-cache/cache-writer.ts";
-import { encodePageRun, MAX_RUN_PAGES, type PageRun } from "./page-run.ts";
+import { encodePageRun, MAX_RUN_PAGES, PAGE_RUN_HEAD_BYTES, type PageRun } from "./page-run.ts";
 
 interface OpenRun {
   readonly space: string;
@@ -22,6 +22,12 @@ export class PageWriter {
   readonly #sender: ImageSender;
   readonly #recording: Recording | undefined;
   readonly #ready: OpenRun[] = [];
+  /**
+   * The record's header and the run's head, by the length of the content, for one address space. A gigabyte may have
+   * tens of thousands of runs, and encoding a header takes longer than encrypting a short run.
+   */
+  readonly #heads = new Map<number, { readonly both: Buffer; readonly ofRun: Buffer }>();
+  #headsSpace = "";
   #open: OpenRun | undefined;
   contentPages = 0;
   cachedPages = 0;
@@ -96,10 +102,17 @@ export class PageWriter {
       await this.#writeHead(space, { address, pages, kind: "following" }, 0);
   }
 
-  async #writeHead(space: string, run: PageRun, contentBytes: number): Promise<void> {
-    const head = encodePageRun(run);
-    const length = head.byteLength + contentBytes;
-    const header = encodeRecordHeader({ kind: RecordKind.PAGES, length, name: space });
-    await this.#sender.write(Buffer.concat([header, head]));
+  #writeHead(space: string, run: PageRun, contentBytes: number): Promise<void> {
+    if (space !== this.#headsSpace) this.#heads.clear();
+    this.#headsSpace = space;
+    let heads = this.#heads.get(contentBytes);
+    if (heads === undefined) {
+      const length = PAGE_RUN_HEAD_BYTES + contentBytes;
+      const header = encodeRecordHeader({ kind: RecordKind.PAGES, length, name: space });
+      const both = Buffer.concat([header], header.byteLength + PAGE_RUN_HEAD_BYTES);
+      this.#heads.set(contentBytes, (heads = { both, ofRun: both.subarray(header.byteLength) }));
+    }
+    encodePageRun(run, heads.ofRun);
+    return this.#sender.write(heads.both);
   }
 }

@@ -82,15 +82,20 @@ export class PageStore implements Disposable {
 
   /** Stores one PAGES record. */
   async add(space: string, body: AsyncIterable<Uint8Array>, length: number): Promise<void> {
-    const name = pagemapFileOf(space);
-    if (name === undefined) throw new GodwitError("corrupt", `invalid address space '${space}'`);
-    let head: Buffer = Buffer.alloc(0);
+    if (!this.#spaces.has(space) && pagemapFileOf(space) === undefined)
+      throw new GodwitError("corrupt", `invalid address space '${space}'`);
+    let head: Uint8Array | undefined;
     let target: Space | undefined;
     for await (const piece of body) {
       let content = piece;
       if (target === undefined) {
-        const missing = PAGE_RUN_HEAD_BYTES - head.byteLength;
-        head = Buffer.concat([head, piece.subarray(0, missing)]);
+        const missing = PAGE_RUN_HEAD_BYTES - (head?.byteLength ?? 0);
+        const part = piece.subarray(0, missing);
+        // A piece is valid only until the next one, so the beginning of a head is copied.
+        head =
+          part.byteLength === PAGE_RUN_HEAD_BYTES
+            ? part
+            : Buffer.concat(head === undefined ? [part] : [head, part]);
         content = piece.subarray(missing);
         if (head.byteLength < PAGE_RUN_HEAD_BYTES) continue;
         const run = decodePageRun(head, length - PAGE_RUN_HEAD_BYTES);
