@@ -18,6 +18,7 @@ export interface MoveSubject {
   readonly connections?: number;
   readonly descriptors?: number;
   readonly files?: number;
+  readonly scannedFiles?: number;
   readonly volumes?: number;
   readonly comparedBytes?: number;
   readonly hashedBytes?: number;
@@ -92,6 +93,7 @@ export const sizeOf = (
   connections: subject.connections ?? 0,
   descriptors: subject.descriptors ?? 0,
   files: subject.files ?? 0,
+  scannedFiles: subject.scannedFiles ?? 0,
   volumes: subject.volumes ?? 0,
   comparedBytes: subject.comparedBytes ?? 0,
   hashedBytes: subject.hashedBytes ?? 0,

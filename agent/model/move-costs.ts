@@ -21,8 +21,10 @@ export interface MoveSize {
   readonly connections?: number;
   /** Open descriptors of all processes together. */
   readonly descriptors?: number;
-  /** Files and folders in the writable layer. */
+  /** Files and folders in the writable layer and the tmpfs mounts. */
   readonly files?: number;
+  /** The freeze looks at this many of them, because no journal tells which have changed. */
+  readonly scannedFiles?: number;
   readonly volumes?: number;
   /** Memory that the freeze has to read and compare because the kernel does not tell whether it was written. */
   readonly comparedBytes?: number;
@@ -80,9 +82,9 @@ const DEPARTURE_PRIOR: Prior = [
   { weight: 0.1, deviation: 0.2 }, // each TCP socket
   { weight: 0.02, deviation: 0.05 }, // each descriptor
   { weight: 30, deviation: 15 }, // the agent's first time
-  { weight: 0.008, deviation: 0.005 }, // each file
+  { weight: 0.008, deviation: 0.005 }, // each file that is scanned
   { weight: 0.4, deviation: 0.2 }, // each MB that is compared
-  { weight: 0.08, deviation: 0.08 }, // each MB of shared memory that is hashed
+  { weight: 0.08, deviation: 0.08 }, // each MB that is hashed
   { weight: 25, deviation: 25 }, // each volume
 ];
 /** Milliseconds from the last byte to the first instruction, including the switch. */
@@ -153,7 +155,7 @@ const departureMeasures = (costs: MoveCosts, size: MoveSize, changedBytes: numbe
   changedBytes / MEGABYTE,
   ...contents(size),
   costs.hasSent ? 0 : 1,
-  size.files ?? 0,
+  size.scannedFiles ?? 0,
   (size.comparedBytes ?? 0) / MEGABYTE,
   (size.hashedBytes ?? 0) / MEGABYTE,
   size.volumes ?? 0,

@@ -6,16 +6,18 @@ import { release } from "node:os";
 import { setImmediate, setTimeout as delay } from "node:timers/promises";
 
 import fc from "fast-check";
-import { describe, expect, test } from "vitest";
+import { describe, expect, test, vi } from "vitest";
 
 import { testIf } from "../../../test/ci/test-if.ts";
 import { mount } from "../../native/process.ts";
 import { unmountBelow } from "../../native/remove-tree.ts";
 import { applyDeletions, applyLayer } from "../../runtime/layer/apply.ts";
 import { isPortable } from "../../runtime/layer/attributes.ts";
+import { Journal } from "../../runtime/layer/journal.ts";
 import { decodePaths } from "../../runtime/layer/paths.ts";
 import { portrait, temporaryFolder } from "../../runtime/layer/testing/tree.ts";
 import { findWriters, type Writers } from "../../runtime/layer/writers.ts";
+import { estimateTree } from "./estimate.ts";
 import { anyOperation, LARGE_BYTES, type Operation, Program } from "./testing/file-operations.ts";
 import { TreeCopy, type TreeSink } from "./tree-copy.ts";
 
@@ -63,7 +65,7 @@ async function scene(kind: Kind) {
   const run = (kind: Operation["kind"], path = "", number = 1, other = ""): void =>
     program.run({ kind, path, number, other });
   const portraits = { copy: () => lines(at("copy")), tree: () => lines(folder) };
-  return Object.assign(undo.move(), { at, portraits, copy, program, reasons, run });
+  return Object.assign(undo.move(), { at, portraits, copy, tree, program, reasons, run });
 }
 
 /** Lets all stamps settle, so that only the journal tells of later changes. A tick of the kernel's clock is enough for that. */
@@ -83,7 +85,10 @@ describe.each<Kind>(["overlay", "tmpfs"])("%s", (kind) => {
       const operations = fc.array(anyOperation, { maxLength: 16, size: "max" });
       const round = fc.record({ between: operations, during: fc.oneof(fc.constant([]), operations) });
       const rounds = fc.array(round, { minLength: 2, maxLength: 4 });
-      const property = fc.asyncProperty(rounds, operations, async (passes, last) => {
+      const property = fc.asyncProperty(rounds, operations, fc.nat(3), async (passes, last, host) => {
+        using start = vi.spyOn(Journal, "start");
+        // One run in four is that of a host without a journal.
+        if (host === 3) start.mockRejectedValue(new Error("an older kernel"));
         await using now = await scene(kind);
         for (const [index, { between, during }] of passes.entries()) {
           for (const operation of between) now.program.run(operation);
@@ -95,6 +100,7 @@ describe.each<Kind>(["overlay", "tmpfs"])("%s", (kind) => {
         for (const operation of last) now.program.run(operation);
         await now.copy.sendChange(await settled(), signal);
         expect(now.portraits.copy()).toEqual(now.portraits.tree());
+        expect(now.reasons.includes("an older kernel")).toBe(host === 3);
         expect(now.reasons).not.toContain("a file has gone without an entry in the journal");
       });
       await fc.assert(property, { numRuns: Number(process.env["GODWIT_FILE_RUNS"] ?? 12) });
@@ -155,6 +161,31 @@ a, b = socket.socketpair(); socket.send_fds(a, [b"x"], [0]); print(flush=True); 
       await once(child.stdout, "data");
       await now.copy.sendChange(await findWriters([child.pid ?? 0]), signal);
       expect(now.reasons).toEqual([UNKNOWN_NAME]);
+    },
+  );
+
+  test.each<[string, Operation["kind"][], Operation["kind"][]]>([
+    ["a mapping that has come and gone", [], ["open", "mapBriefly", "closeAll"]],
+    ["a mapping that has gone, of a file that stays open", ["open"], ["mapBriefly"]],
+    ["a page that was dirty when it was sent", ["map"], ["writeMapped"]],
+    ["AIO", [], ["open", "writeByAio"]],
+  ])("a write without an event of its own is found: %s", async (_name, before, after) => {
+    await using now = await scene(kind);
+    for (const operation of before) now.run(operation, "large", 3);
+    await now.copy.sendAll(await settled(), signal);
+    for (const operation of after) now.run(operation, "large", 6);
+    await now.copy.sendChange(await settled(), signal);
+    expect(now.portraits.copy()).toEqual(now.portraits.tree());
+  });
+
+  testIf(hasJournal, NO_JOURNAL)(
+    "the forecast counts no scan, and hashes only for what is open in a tmpfs",
+    async () => {
+      await using now = await scene(kind);
+      const estimate = async () => await estimateTree(now.tree, await settled(), signal);
+      expect(await estimate()).toMatchObject({ scannedFiles: 0, hashedBytes: 0 });
+      now.run("map", "large");
+      expect((await estimate()).hashedBytes).toBe(kind === "tmpfs" ? 2 * LARGE_BYTES : 0);
     },
   );
 });

@@ -1,8 +1,11 @@
 /** A container's writable layer, and its file systems in memory. */
 
-import type { Amounts } from "../../model/forecast.ts";
-import { walkLayer } from "../../runtime/layer/scan.ts";
+import { ContainerSpec } from "../../../proto/gen/godwit/v1/spec.ts";
+import { type Amounts, sumOf } from "../../model/forecast.ts";
+import { findWriters } from "../../runtime/layer/writers.ts";
+import { estimateTree } from "../files/estimate.ts";
 import { FilesCopy } from "../files/files-copy.ts";
+import { treesOf } from "../files/trees.ts";
 import { baseOf, type Copy } from "../source/copy-job.ts";
 import type { Freeze } from "../source/freeze.ts";
 import type { Described, Part, Subject } from "./part.ts";
@@ -17,13 +20,12 @@ export class Files implements Part {
     this.trees = copy.afterwards.use(new FilesCopy(copy, copy.writer, baseOf(copy)));
   }
 
-  static async estimate({ runtime, signal }: Subject): Promise<Amounts> {
-    const found = { files: 0, filesystemBytes: 0 };
-    for await (const { heldBytes } of walkLayer(Buffer.from(runtime.paths.upper), signal)) {
-      found.files += 1;
-      found.filesystemBytes += heldBytes;
-    }
-    return found;
+  static async estimate({ runtime, signal, spec }: Subject): Promise<Amounts> {
+    const writers = await findWriters(runtime.cgroup.processes());
+    const found: Amounts[] = [];
+    for (const tree of treesOf(spec ?? ContainerSpec.create(), runtime.paths))
+      found.push(await estimateTree(tree, writers, signal));
+    return sumOf(found);
   }
 
   static open(copy: Copy): Files {

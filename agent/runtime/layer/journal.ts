@@ -86,6 +86,11 @@ export class Journal implements Disposable {
     return journal;
   }
 
+  static async isAvailable(folder: string, isUpper: boolean): Promise<boolean> {
+    using journal = await Journal.start(folder, isUpper).catch(() => undefined);
+    return journal !== undefined;
+  }
+
   private constructor(folder: string) {
     this.#watch = new FileSystemWatch(folder);
     this.#timer = setInterval(() => this.#read(), READ_EVERY_MS).unref();

@@ -2,7 +2,6 @@
 
 import { constants, fdatasync } from "node:fs";
 import { open, statfs } from "node:fs/promises";
-import { promisify } from "node:util";
 
 import { PAGE_BYTES } from "../../model/page-size.ts";
 import { O_TMPFILE } from "../../native/kernel-constants.ts";
@@ -11,7 +10,9 @@ import { BLOCK_BYTES, type FileBlocks } from "./file-blocks.ts";
 import type { Segment } from "./sparse.ts";
 
 /** A smaller file is hashed in less time than it takes to sync it. */
-const WATCHED_FROM_BYTES = 4 * 1024 * 1024;
+export const WATCHED_FROM_BYTES = 4 * 1024 * 1024;
+/** A container's limit on writes can hold a sync up for minutes, and the stream would time out. */
+const LONGEST_SYNC_MS = 5_000;
 /** All data of these file systems goes through the page cache, or evicts it: ext4, XFS and btrfs. */
 const FILE_SYSTEMS = new Set([0xef53, 0x5846_5342, 0x9123_683e]);
 
@@ -42,11 +43,17 @@ export class WrittenBlocks implements Disposable {
   readonly #unavailable: (reason: unknown) => void;
   readonly #marks = new WeakMap<FileBlocks, Mark>();
   #events: Promise<PageCacheEvents | undefined> | undefined;
+  #isSyncing = false;
 
   /** @param unavailable is told why, if this host cannot watch the folder's files */
   constructor(folder: string, unavailable: (reason: unknown) => void) {
     this.#folder = folder;
     this.#unavailable = unavailable;
+  }
+
+  static async isAvailable(folder: string): Promise<boolean> {
+    using events = await new WrittenBlocks(folder, () => undefined).#start();
+    return events !== undefined;
   }
 
   /**
@@ -71,11 +78,27 @@ export class WrittenBlocks implements Disposable {
       for (let block = 0; block < unchanged.length; block += 1)
         if (old.full[block] === 1 && now.full[block] === 1 && changed[block] === 0) unchanged[block] = 1;
     }
-    if (isRunning && Buffer.compare(unchanged, now.full) !== 0) {
-      events.settle();
-      await promisify(fdatasync)(file.descriptor);
-    }
-    return { unchanged, hashed: (blocks) => this.#marks.set(blocks, isRunning ? now : (old as Mark)) };
+    const isClean =
+      isRunning && (Buffer.compare(unchanged, now.full) === 0 || (await this.#sync(events, file)));
+    // The old mark stays true, but blames more and more blocks.
+    const mark = isClean ? now : old;
+    return { unchanged, hashed: (blocks) => mark && this.#marks.set(blocks, mark) };
+  }
+
+  /** Returns whether the file was synced in time. Only one sync is under way, because each takes a thread. */
+  async #sync(events: PageCacheEvents, { descriptor }: WatchedFile): Promise<boolean> {
+    if (this.#isSyncing) return false;
+    this.#isSyncing = true;
+    events.settle();
+    const { promise, resolve } = Promise.withResolvers<Error | null>();
+    using _ = setTimeout(() => resolve(new Error("the disk takes too long to sync a file")), LONGEST_SYNC_MS);
+    fdatasync(descriptor, (error) => {
+      this.#isSyncing = false;
+      resolve(error);
+    });
+    const error = await promise;
+    if (error !== null) this.#unavailable(error);
+    return error === null;
   }
 
   async #start(): Promise<PageCacheEvents | undefined> {
