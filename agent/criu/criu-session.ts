@@ -171,6 +171,8 @@ function environmentOf(options: CriuSessionOptions): NodeJS.ProcessEnv {
     ...process.env,
     // CRIU runs tar on each tmpfs that a container has mounted itself.
     TAR_OPTIONS: "--acls --xattrs --xattrs-include=* --numeric-owner",
+    // This makes CRIU stop threads without hardware breakpoints, which take longer to set than they save.
+    CRIU_FAULT: "130",
     ...(libraries.length === 0 ? {} : { LD_PRELOAD: libraries.join(":") }),
     // This turns off CRIU's cache of pagemaps, so that CRIU asks about one mapping at a time.
     ...(trackingLibrary === undefined ? {} : { CRIU_PMC_OFF: "1" }),

@@ -27,6 +27,7 @@
 #include <string.h>
 #include <stdlib.h>
 #include <sys/ioctl.h>
+#include <sys/mman.h>
 #include <sys/socket.h>
 #include <unistd.h>
 
@@ -124,14 +125,48 @@ static int has_parent;
 static int is_sent;
 #define SENT 2
 
+/*
+ * The agent reads the memory of every process itself, so CRIU need not wait for that answer while the agent is busy.
+ * Such answers are owed, and are checked before any other one is read.
+ */
+static int page_socket = -1, has_asked_about_process;
+/* The count is in shared memory, because a child of CRIU asks about System V segments. */
+static int *owed;
+#define MOST_OWED 64
+#define OPEN 4
+#define OF_PROCESS 1
+
+/* The command is the first field of the request, and the address space its last. */
+ssize_t send(int descriptor, const void *buffer, size_t bytes, int flags)
+{
+	static ssize_t (*next)(int, const void *, size_t, int);
+	if (next == NULL)
+		next = dlsym(RTLD_NEXT, "send");
+	has_asked_about_process = descriptor == page_socket && (bytes == 24 || bytes == 32) &&
+				  *(const uint32_t *)buffer == OPEN && ((const char *)buffer)[bytes - 8] == OF_PROCESS;
+	return next(descriptor, buffer, bytes, flags);
+}
+
 /* Only one answer of a page server is one byte long: whether there is a parent. */
 ssize_t recv(int descriptor, void *buffer, size_t bytes, int flags)
 {
 	static ssize_t (*next)(int, void *, size_t, int);
 	if (next == NULL)
 		next = dlsym(RTLD_NEXT, "recv");
+	int is_known = descriptor == page_socket && bytes == 1 && has_asked_about_process;
+	for (char answer; descriptor == page_socket && *owed > (is_known ? MOST_OWED : 0); *owed -= 1)
+		if (next(descriptor, &answer, 1, 0) != 1 || answer != 1)
+			return -1;
+	if (is_known) {
+		*owed += 1;
+		is_sent = 0;
+		return has_parent = *(char *)buffer = 1;
+	}
 	ssize_t result = next(descriptor, buffer, bytes, flags);
 	if (bytes == 1 && result == 1) {
+		if (owed == NULL)
+			owed = mmap(NULL, sizeof(*owed), PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
+		page_socket = owed == MAP_FAILED ? -1 : descriptor;
 		is_sent = *(char *)buffer == SENT;
 		if (is_sent)
 			*(char *)buffer = 0;
@@ -153,6 +188,15 @@ off64_t lseek64(int descriptor, off64_t offset, int whence)
 	return next(descriptor, offset, whence);
 }
 
+/* CRIU's search for guard pages walks through all page tables, also those of gigabytes of shared memory. */
+static int lacks_guards(int pagemap)
+{
+	pid_t (*unguarded)(void) = dlsym(RTLD_DEFAULT, "process_without_guards");
+	char name[32];
+	snprintf(name, sizeof(name), "/%d/pagemap", unguarded == NULL ? 0 : unguarded());
+	return is_file_of_proc(pagemap, name);
+}
+
 int ioctl(int descriptor, unsigned long request, ...)
 {
 	static int (*next)(int, unsigned long, ...);
@@ -163,7 +207,10 @@ int ioctl(int descriptor, unsigned long request, ...)
 	if (next == NULL)
 		next = dlsym(RTLD_NEXT, "ioctl");
 	struct scan *scan = argument;
-	/* CRIU's search for guard pages is left as it is. */
+	if (request == SCAN_PAGEMAP && scan->category_mask == PAGE_IS_GUARD && lacks_guards(descriptor)) {
+		scan->walk_end = scan->end;
+		return 0;
+	}
 	if (request != SCAN_PAGEMAP || !has_parent || scan->category_mask == PAGE_IS_GUARD)
 		return next(descriptor, request, argument);
 	/* A guard page passes for one that is swapped out. CRIU would skip it, and with it the whole mapping. */

@@ -19,16 +19,20 @@
 #define DROPPABLE 0x08
 /* These bits are a number, which smaps shows in another line. */
 #define PROTECTION_KEY (0xfULL << 32)
+/* From Linux 6.19 on, a mapping that has ever had guard pages has this flag. */
+#define MAY_HAVE_GUARDS (1ULL << 11)
+#define INSTALL_GUARD 102
 #define FLAGS_LINE "VmFlags: "
 
 /* Names of the flags by bit (fs/proc/task_mmu.c). */
-static const char *const names[64] = { "rd", "wr", "ex", "sh", "mr", "mw", "me", "ms", "gd", "um", "pf", NULL, "uw",
+static const char *const names[64] = { "rd", "wr", "ex", "sh", "mr", "mw", "me", "ms", "gd", "um", "pf", "gu", "uw",
 				       "lo", "io", "sr", "rr", "dc", "de", "lf", "ac", "nr", "ht", "sf", "ar", "wf",
 				       "dd", "sd", "mm", "hg", "nh", "mg", [40] = "dp", [42] = "sl", [63] = "sl" };
 
 static int program = -1;
-/* The lower bits have kept their meaning for many years. A higher one counts only if the test has met it. */
-static uint64_t trusted = UINT32_MAX;
+/* Most lower bits have kept their meaning for many years. Another one counts only if the test has met it. */
+static uint64_t trusted = UINT32_MAX & ~MAY_HAVE_GUARDS;
+static pid_t unguarded;
 
 static FILE *read_from(int descriptor)
 {
@@ -108,10 +112,17 @@ int open_short_smaps(int folder)
 	if (pid == 0)
 		return -1;
 	int lines = open_lines(folder, pid, &met);
+	unguarded = lines >= 0 && (trusted & ~met & MAY_HAVE_GUARDS) != 0 ? pid : 0;
 	if (lines < 0 || (met & ~trusted) == 0)
 		return lines;
 	close(lines);
 	return -1;
+}
+
+/* Returns the process whose mappings CRIU has read last if it has no guard pages for certain, and otherwise 0. */
+pid_t process_without_guards(void)
+{
+	return unguarded;
 }
 
 static int next_flags(FILE *file, char *line, int room)
@@ -140,7 +151,8 @@ static int is_right_for_self(uint64_t *met)
 __attribute__((constructor)) static void prepare(void)
 {
 	static const int advice[] = { MADV_SEQUENTIAL, MADV_RANDOM,   MADV_DONTFORK,   MADV_DONTDUMP,
-				      MADV_WIPEONFORK, MADV_HUGEPAGE, MADV_NOHUGEPAGE, MADV_MERGEABLE };
+				      MADV_WIPEONFORK, MADV_HUGEPAGE, MADV_NOHUGEPAGE, MADV_MERGEABLE,
+				      INSTALL_GUARD };
 	const size_t count = sizeof(advice) / sizeof(*advice), bytes = (count + 2) * PAGE;
 	uint64_t met = 0;
 	if (getenv("GODWIT_SHORT_SMAPS") == NULL)
