@@ -23,7 +23,7 @@ import { makeSystemV, openSystemV, removeSystemV, type SystemVSegment } from "..
 import { withinIpc } from "../../native/within-namespace.ts";
 import type { StreamRecord } from "../../stream/records.ts";
 import { collect } from "../files/record-bodies.ts";
-import { MOST_SEGMENTS, SegmentsProgram } from "./segments-program.ts";
+import { MOST_BATCH_BYTES, MOST_SEGMENTS, SegmentsProgram } from "./segments-program.ts";
 
 interface Means {
   /** The program of deploy/segments. */
@@ -37,7 +37,6 @@ interface Means {
   readonly signal: AbortSignal;
 }
 
-const MOST_BATCH_BYTES = 512 * 1024;
 const corrupt = (what: string): GodwitError => new GodwitError("corrupt", `shared memory: ${what}`);
 
 export class IncomingSegments implements Disposable {

@@ -4,7 +4,6 @@
  */
 
 import { availableParallelism } from "node:os";
-import { Readable } from "node:stream";
 
 import { RecordKind, type SentSegments, SharedSegment } from "../../../proto/gen/godwit/v1/stream.ts";
 import { pinnedWritesEnded } from "../../memory/io/pinned-pages.ts";
@@ -14,9 +13,6 @@ import type { RecordWriter } from "../files/record-writer.ts";
 import type { InTurn } from "../source/freeze.ts";
 import { isWorthWatching, MAPPINGS_FOR_A_HASH, SegmentWatch, type WatchMeans } from "./segment-watch.ts";
 import { MOST_SEGMENTS, SegmentsProgram } from "./segments-program.ts";
-
-/** In the freeze, up to this many batches of 512 KiB wait while the stream carries other pages. */
-const WAITING_BATCHES = 256;
 
 /** The segments that a checkpoint has stored, for the next one to build upon. */
 export interface StoredSegments {
@@ -106,7 +102,7 @@ export class OutgoingSegments implements Disposable {
     const threads = availableParallelism();
     await this.#watch?.collect(threads, false);
     const changes = this.#changes(threads, false, (inode) => this.#isUsable(inode));
-    return await this.#send(Readable.from(changes, { highWaterMark: WAITING_BATCHES }), inTurn);
+    return await this.#send(changes, inTurn);
   }
 
   /** Tells whether CRIU may leave out the content of this segment. The container must be frozen. */
@@ -127,7 +123,7 @@ export class OutgoingSegments implements Disposable {
     for (const [inode, { segment, sent }] of this.#followed) {
       const pieces = await Array.fromAsync(
         this.#program.batches(`save ${segment.descriptor}`),
-        ({ body }) => body,
+        ({ body }) => Buffer.from(body),
       );
       segments.set(inode, { sent, hashes: Buffer.concat(pieces) });
     }

@@ -1,31 +1,41 @@
 /** Runs the program of deploy/segments/segments.c, which describes what is said to it. */
 
-import { type ChildProcessWithoutNullStreams, spawn } from "node:child_process";
+import { type ChildProcess, spawn } from "node:child_process";
+import { closeSync } from "node:fs";
 
 import { GodwitError } from "../../../proto/contract/error.ts";
+import { addressOf, openStreamPair, receiveInto, shutdownSocket } from "../../native/sockets.ts";
 
-/** The program's limit. */
+/** These are the program's limits. */
 export const MOST_SEGMENTS = 256;
+export const MOST_BATCH_BYTES = 512 * 1024;
+/** The scanner can be this far ahead of the stream, which carries other pages too. */
+const SOCKET_BYTES = 32 * 1024 * 1024;
 
 export class SegmentsProgram implements Disposable {
-  readonly #child: ChildProcessWithoutNullStreams;
+  readonly #child: ChildProcess;
   readonly #ended: Promise<number | null>;
-  readonly #output: AsyncIterator<Buffer>;
-  #unread: Buffer = Buffer.alloc(0);
+  readonly #output: number;
+  /** A new buffer for each batch would keep the garbage collector busy, also in the freeze. */
+  readonly #buffer = Buffer.allocUnsafeSlow(MOST_BATCH_BYTES);
+  #reading: Promise<unknown> = Promise.resolve();
+  #isDisposed = false;
   #complaint = "";
 
   /** @param signal ends the program */
   constructor(path: string, mode: "scan" | "fill", signal: AbortSignal) {
-    const child = (this.#child = spawn(path, [mode], { cwd: "/", signal, killSignal: "SIGKILL" }));
+    const [ours, theirs] = openStreamPair(SOCKET_BYTES);
+    this.#output = ours;
+    const child = (this.#child = spawn(path, [mode], { cwd: "/", signal, killSignal: "SIGKILL", stdio: ["pipe", theirs, "pipe"] }));
+    closeSync(theirs);
     this.#ended = new Promise((resolve) => {
       child.once("close", resolve).on("error", ({ message }) => {
         this.#complaint = message;
         resolve(null);
       });
     });
-    child.stdin.on("error", () => undefined); // the write that has failed reports it
-    child.stderr.on("data", (text: Buffer) => (this.#complaint = String(text).trim()));
-    this.#output = child.stdout[Symbol.asyncIterator]() as AsyncIterator<Buffer>;
+    child.stdin?.on("error", () => undefined); // the write that has failed reports it
+    child.stderr?.on("data", (text: Buffer) => (this.#complaint = String(text).trim()));
   }
 
   get pid(): number | undefined {
@@ -34,10 +44,10 @@ export class SegmentsProgram implements Disposable {
 
   /** Resolves when the bytes may be changed again. */
   async write(bytes: Uint8Array | string): Promise<void> {
-    if (await new Promise((resolve) => this.#child.stdin.write(bytes, resolve))) throw await this.#failure();
+    if (await new Promise((resolve) => this.#child.stdin?.write(bytes, resolve))) throw await this.#failure();
   }
 
-  /** Gives the scanner an order, and yields the batches of its answer. Returns the number at the answer's end. */
+  /** Gives the scanner an order, and yields the batches of its answer, each valid until the next. Returns the number at its end. */
   async *batches(line: string, bytes?: Uint8Array): AsyncGenerator<{ body: Buffer; pages: number }, number> {
     await this.write(`${line}\n`);
     if (bytes !== undefined) await this.write(bytes);
@@ -58,21 +68,21 @@ export class SegmentsProgram implements Disposable {
   }
 
   async #read(length: number): Promise<Buffer> {
-    const pieces = [this.#unread];
-    for (let bytes = this.#unread.length; bytes < length;) {
-      const next = await this.#output.next();
-      if (next.done === true) throw await this.#failure();
-      pieces.push(next.value);
-      bytes += next.value.length;
+    const bytes = this.#buffer.subarray(0, length);
+    for (let filled = 0; filled < bytes.length; ) {
+      if (this.#isDisposed) throw await this.#failure();
+      const reading = receiveInto(this.#output, addressOf(this.#buffer) + filled, bytes.length - filled);
+      this.#reading = reading.catch(() => undefined);
+      const received = await reading;
+      if (received === 0) throw await this.#failure();
+      filled += received;
     }
-    const all = pieces.length === 1 ? this.#unread : Buffer.concat(pieces);
-    this.#unread = all.subarray(length);
-    return all.subarray(0, length);
+    return bytes;
   }
 
   /** Resolves when it has done all that it was told, and has ended. */
   async finish(): Promise<void> {
-    this.#child.stdin.end();
+    this.#child.stdin?.end();
     if ((await this.#ended) !== 0) throw await this.#failure();
   }
 
@@ -85,7 +95,10 @@ export class SegmentsProgram implements Disposable {
   }
 
   [Symbol.dispose](): void {
+    if (this.#isDisposed) return;
+    this.#isDisposed = true;
     this.#child.kill("SIGKILL");
-    this.#child.stdout.destroy();
+    shutdownSocket(this.#output);
+    void this.#reading.then(() => closeSync(this.#output));
   }
 }
