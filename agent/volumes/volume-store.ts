@@ -32,10 +32,12 @@ export class VolumeStore implements Disposable {
   readonly #leaving = new Map<string, Promise<void>>();
   readonly #tidying = new Set<LocalVolume>();
   readonly #faults = new WeakMap<object, string>();
+  readonly #shouldChoresWait: () => boolean;
   readonly #timer: NodeJS.Timeout;
   #orders: VolumeOrders | undefined;
 
-  constructor(folder: string, node: string, logger: Logger) {
+  constructor(folder: string, node: string, logger: Logger, shouldChoresWait = (): boolean => false) {
+    this.#shouldChoresWait = shouldChoresWait;
     this.#folder = folder;
     this.kept = new KeptVolumes({
       folder,
@@ -169,6 +171,7 @@ export class VolumeStore implements Disposable {
   }
 
   #tidy(): void {
+    if (this.#shouldChoresWait()) return;
     for (const volume of this.all) {
       volume.trim();
       if (this.#tidying.has(volume)) continue;

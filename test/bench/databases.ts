@@ -10,9 +10,11 @@ import { parseArgs } from "node:util";
 import Table from "cli-table3";
 
 import { type MoveRow, REDIS_IMAGE, TestCluster } from "../e2e/cluster.ts";
+import { measureCommits } from "./commits.ts";
 import { mariadb, postgres, redis, type Subject } from "./database-subjects.ts";
 import { type Felt, feltIn } from "./requests.ts";
 import { median } from "./statistics.ts";
+import { measureWholeMove } from "./whole-move.ts";
 
 const { values } = parseArgs({
   options: {
@@ -115,3 +117,6 @@ for (const [name, start] of Object.entries(ROWS)) {
   await cluster.cli(["volume", "rm", "--now", "db"]);
 }
 process.stdout.write(`${table.toString()}\n`);
+// These two compare with baselines of their own, and do not verify.
+if (!values.verify && wanted.test("whole move")) await measureWholeMove(cluster);
+if (!values.verify && wanted.test("commits")) await measureCommits(cluster);

@@ -1,6 +1,6 @@
 /** Finds the pages of a process, and which of them were written. */
 
-import type { Pages } from "../page-runs.ts";
+import { clipped, type Pages } from "../page-runs.ts";
 import { PAGE_BYTES } from "../../model/page-size.ts";
 import type { AddressRange, RangeFound } from "../../native/pagemap-scan.ts";
 import type { Mapping } from "../mappings.ts";
@@ -49,19 +49,42 @@ export async function allPagesIn(
   return { there, written: undefined };
 }
 
-/** Looks at each private mapping of a process. The result is sorted by address, and has no overlaps. */
+/**
+ * Looks at each private mapping of a process. The result is sorted by address, and has no overlaps.
+ * @param look returns undefined for a mapping of which nobody knows what was written
+ */
 export async function lookAtMappings(
   memory: ProcessMemory,
   turn: Turn,
-  look = (mapping: Mapping): Promise<FoundPages> => allPagesIn(memory, mapping, turn),
+  look: (mapping: Mapping) => Promise<FoundPages> | undefined = () => undefined,
 ): Promise<FoundMapping[]> {
   const found: FoundMapping[] = [];
+  // A program's libraries are hundreds of such mappings side by side, so one search covers all that adjoin.
+  let adjoining: Mapping[] = [];
+  const search = async (): Promise<void> => {
+    const [first, last] = [adjoining[0], adjoining.at(-1)];
+    if (first === undefined || last === undefined) return;
+    const { there } = await allPagesIn(memory, { start: first.start, end: last.end }, turn);
+    for (const one of adjoining) found.push({ ...one, there: clipped(there, one.start, one.end), written: undefined });
+    adjoining = [];
+  };
+  let reached = 0;
   for (const mapping of await memory.mappingsInTurns(turn)) {
     // The kernel lists a range twice if mappings merge while the list is read. CRIU makes that happen even in a
     // frozen process, when it makes all memory readable.
-    const rest = { ...mapping, start: Math.max(mapping.start, found.at(-1)?.end ?? 0) };
-    if (rest.start < rest.end) found.push({ ...rest, ...(await look(rest)) });
+    const rest = { ...mapping, start: Math.max(mapping.start, reached) };
+    if (rest.start >= rest.end) continue;
+    if (rest.start > reached) await search();
+    reached = rest.end;
+    const looking = look(rest);
+    if (looking === undefined) adjoining.push(rest);
+    else {
+      const pages = await looking;
+      await search();
+      found.push({ ...rest, ...pages });
+    }
   }
+  await search();
   return found;
 }
 

@@ -12,14 +12,7 @@ import { type Pages, pagesOf } from "../page-runs.ts";
 import { checkReserved, isSoftDirty, readSteps } from "../pagemap-read.ts";
 import { ProcessMemory } from "../process-memory.ts";
 import { vdsoIn } from "./inject.ts";
-import {
-  allPagesIn,
-  changeablePages,
-  collectPages,
-  type FoundMapping,
-  lookAtMappings,
-  type Turn,
-} from "./look.ts";
+import { changeablePages, collectPages, type FoundMapping, lookAtMappings, type Turn } from "./look.ts";
 import { isMarkable, type WriteMarks } from "./marks.ts";
 
 const ELF_MAGIC = Buffer.from("\x7fELF", "latin1");
@@ -47,7 +40,7 @@ const readBits = (memory: ProcessMemory, turn: Turn): Promise<FoundMapping[]> =>
   lookAtMappings(memory, turn, (mapping) =>
     isMarkable(mapping)
       ? collectPages((tell) => readSteps(memory.pagemap, mapping, tell), turn)
-      : allPagesIn(memory, mapping, turn),
+      : undefined,
   );
 
 /** Counts the pages that a freeze would have to read, if it came as long after a round as this after `clearBits`. */

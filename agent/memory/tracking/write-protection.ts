@@ -51,7 +51,7 @@ export class WriteProtection implements WriteMarks {
     const found = await lookAtMappings(memory, turn, (mapping) =>
       this.#counts(mapping)
         ? scan(memory, mapping, "written-reset", turn)
-        : allPagesIn(memory, mapping, turn),
+        : undefined,
     );
     // The first round reads everything: the protection of an earlier copy may not have ended yet.
     return (isFirst ? await lookAtMappings(memory, turn) : found).flatMap(({ there }) => there);
@@ -61,7 +61,7 @@ export class WriteProtection implements WriteMarks {
     return lookAtMappings(memory, turn, (mapping) =>
       this.#counts(mapping) && scanner.isTracked(memory.pagemap, mapping)
         ? scan(memory, mapping, "all-tracked", turn)
-        : allPagesIn(memory, mapping, turn),
+        : undefined,
     );
   }
 

@@ -45,13 +45,16 @@ export function writeList(
  *
  * @param rounds rounds that brought pages of this address space, the first one first
  * @param last number of the last of the earlier rounds
+ * @param written number of the last round for which this was done before
  */
 export function writeParentLists(
   folder: string,
   space: string,
   rounds: readonly RoundIndex[],
   last: number,
+  written = 0,
 ): void {
+  if (written === last) return;
   const byFolder = new Map(rounds.map((round) => [round.folder, round]));
   let known: readonly Pages[] = [];
   let pagesId: number | undefined;
@@ -61,10 +64,11 @@ export function writeParentLists(
     pagesId = round?.pagesId ?? pagesId;
     // In this round the address space did not exist yet.
     if (pagesId === undefined) continue;
+    known = union(known, round?.runs ?? []);
+    if (number <= written) continue;
     // A round that brought nothing needs an empty file.
     const content = round ?? { folder: place, pagesId, runs: [] };
     if (round === undefined) writeFileSync(`${folder}/${pagesFileOf(content)}`, "", { mode: 0o600 });
-    known = union(known, content.runs);
     writeList(`${folder}/${place}`, space, content, known);
   }
 }

@@ -16,7 +16,7 @@ import type { CachedMemory } from "../page-cache/cached-memory.ts";
 import { PAGE_BYTES } from "../../model/page-size.ts";
 import type { AddressRange } from "../../native/pagemap-scan.ts";
 import { linkParents, roundFolderOf, writeList, writeParentLists } from "./criu-lists.ts";
-import type { FilledLater } from "../../model/move-costs.ts";
+import { FILL_LATER_FROM_BYTES, type FilledLater } from "../../model/move-costs.ts";
 import { chooseLazyRanges, lazyRangesIn } from "./lazy-ranges.ts";
 import { writeFollowingList, writeLazyList } from "./lazy-image.ts";
 import { decodePageRun, type PageRun, PAGE_RUN_HEAD_BYTES, pagemapFileOf } from "../pages/page-run.ts";
@@ -63,6 +63,8 @@ export class PageStore implements Disposable {
   readonly #ended: Map<string, RoundIndex>[] = [];
   /** Number of completed rounds whose index was written for the pager. */
   #written = 0;
+  /** By address space, the number of rounds whose pagemaps were written for CRIU. */
+  readonly #listed = new Map<string, number>();
   readonly #superseded: Superseded;
   /** Bytes of page content received in all rounds. */
   contentBytes = 0;
@@ -147,7 +149,7 @@ export class PageStore implements Disposable {
   }
 
   /** Completes a round. Later rounds build upon it unless it is the last. */
-  async endRound(isLast: boolean): Promise<void> {
+  async endRound(isLast: boolean, isFrozen = false): Promise<void> {
     if (this.#isComplete) throw new GodwitError("corrupt", "a round arrived after the last one");
     const folder = this.#roundFolder();
     for (const { descriptor } of this.#spaces.values()) closeSync(descriptor);
@@ -168,7 +170,16 @@ export class PageStore implements Disposable {
     this.#ended.push(ended);
     this.#spaces = new Map();
     this.#round += 1;
-    this.#superseded.giveBackAbove(this.#knownPages * PAGE_BYTES * SUPERSEDED_SHARE);
+    const knownBytes = this.#knownPages * PAGE_BYTES;
+    if (!isFrozen) this.#superseded.giveBackAbove(knownBytes * SUPERSEDED_SHARE);
+    // CRIU will restore so little memory by itself. A file for each process and round would lengthen the blackout.
+    if (knownBytes < FILL_LATER_FROM_BYTES) for (const space of this.#image.spaces.keys()) this.#listRounds(space);
+  }
+
+  #listRounds(space: string): void {
+    const rounds = this.#image.spaces.get(space)?.rounds ?? [];
+    writeParentLists(this.#folder, space, rounds, this.#round - 1, this.#listed.get(space));
+    this.#listed.set(space, this.#round - 1);
   }
 
   get #knownPages(): number {
@@ -245,7 +256,7 @@ export class PageStore implements Disposable {
     }
     writeList(this.#folder, space, last, there, ranges);
     const rounds = known?.rounds ?? [];
-    if (rounds.length > 0) writeParentLists(this.#folder, space, rounds, this.#round - 1);
+    if (rounds.length > 0) this.#listRounds(space);
     return rounds.length > 0;
   }
 

@@ -206,9 +206,10 @@ export class HostNetwork implements Disposable {
     return this.#wireGuard.offeredKey;
   }
 
-  report(): Pick<Report, "directory" | "entryId" | "translated"> {
+  /** @param isHurried leaves out what takes milliseconds to find out anew */
+  report(isHurried = false): Pick<Report, "directory" | "entryId" | "translated"> {
     const { directory, position } = this.#reader;
-    const translated = this.#isInformed ? this.#translations.count(directory) : undefined;
+    const translated = this.#isInformed ? this.#translations.count(directory, isHurried) : undefined;
     return { directory: position, entryId: this.#entry.heldId, translated };
   }
 

@@ -38,10 +38,10 @@ export class TranslationCounter {
   #nextAtMs = 0;
 
   /** Returns undefined when there are none. */
-  count(directory: Directory): TranslatedConnections | undefined {
+  count(directory: Directory, isHurried = false): TranslatedConnections | undefined {
     if (directory.containers.size === 0) return undefined;
     const beganMs = performance.now();
-    if (beganMs < this.#nextAtMs) return this.#last;
+    if (isHurried || beganMs < this.#nextAtMs) return this.#last;
     try {
       const all = [...flowsOf().take(MOST_FLOWS)].flatMap((flow) => describe(flow, directory) ?? []);
       const examples = [...new Set(all)].sort().slice(0, EXAMPLES);

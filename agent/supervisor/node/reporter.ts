@@ -157,7 +157,7 @@ export class Reporter implements AsyncDisposable {
       lease: this.#host.fence.known,
       standstills: this.#host.fence.standstills,
       networkFault: [this.#host.network.fault, ...this.#labelFaults].filter(Boolean).join("; "),
-      ...this.#host.network.report(),
+      ...this.#host.network.report(this.#host.blackouts.shouldChoresWait()),
       ...this.#host.volumes.report(),
       silentStorages: node.silentStorages(),
       oldNatsRights: this.#rights.areOld(),
