@@ -133,7 +133,9 @@ export async function runAgent({
     }),
     pageCache: stack.use(await PageCache.open({ folder: `${config.dataDir}/held-memory`, logger })),
     kept: stack.use(KeptStore.open(`${config.dataDir}/kept`, logger)),
-    volumes: stack.use(new VolumeStore(`${config.dataDir}/volumes`, config.node, logger, () => blackouts.shouldChoresWait())),
+    volumes: stack.use(
+      new VolumeStore(`${config.dataDir}/volumes`, config.node, logger, () => blackouts.shouldChoresWait()),
+    ),
     checkpoints: stack.use(
       await CheckpointStore.open({
         folder: `${config.dataDir}/checkpoints`,

@@ -14,7 +14,7 @@ import { measureCommits } from "./commits.ts";
 import { mariadb, postgres, redis, type Subject } from "./database-subjects.ts";
 import { type Felt, feltIn } from "./requests.ts";
 import { median } from "./statistics.ts";
-import { measureWholeMove } from "./whole-move.ts";
+import { printWholeMoves } from "./whole-move.ts";
 
 const { values } = parseArgs({
   options: {
@@ -118,5 +118,5 @@ for (const [name, start] of Object.entries(ROWS)) {
 }
 process.stdout.write(`${table.toString()}\n`);
 // These two compare with baselines of their own, and do not verify.
-if (!values.verify && wanted.test("whole move")) await measureWholeMove(cluster);
+if (!values.verify && wanted.test("whole move")) await printWholeMoves(cluster);
 if (!values.verify && wanted.test("commits")) await measureCommits(cluster);

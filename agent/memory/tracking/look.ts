@@ -65,7 +65,8 @@ export async function lookAtMappings(
     const [first, last] = [adjoining[0], adjoining.at(-1)];
     if (first === undefined || last === undefined) return;
     const { there } = await allPagesIn(memory, { start: first.start, end: last.end }, turn);
-    for (const one of adjoining) found.push({ ...one, there: clipped(there, one.start, one.end), written: undefined });
+    for (const one of adjoining)
+      found.push({ ...one, there: clipped(there, one.start, one.end), written: undefined });
     adjoining = [];
   };
   let reached = 0;

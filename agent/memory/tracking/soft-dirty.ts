@@ -38,9 +38,7 @@ export class SoftDirtyBits implements WriteMarks {
 
 const readBits = (memory: ProcessMemory, turn: Turn): Promise<FoundMapping[]> =>
   lookAtMappings(memory, turn, (mapping) =>
-    isMarkable(mapping)
-      ? collectPages((tell) => readSteps(memory.pagemap, mapping, tell), turn)
-      : undefined,
+    isMarkable(mapping) ? collectPages((tell) => readSteps(memory.pagemap, mapping, tell), turn) : undefined,
   );
 
 /** Counts the pages that a freeze would have to read, if it came as long after a round as this after `clearBits`. */

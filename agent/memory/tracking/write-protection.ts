@@ -49,9 +49,7 @@ export class WriteProtection implements WriteMarks {
     const isFirst = !this.#hasRegistered;
     await this.#registerMore(memory, turn);
     const found = await lookAtMappings(memory, turn, (mapping) =>
-      this.#counts(mapping)
-        ? scan(memory, mapping, "written-reset", turn)
-        : undefined,
+      this.#counts(mapping) ? scan(memory, mapping, "written-reset", turn) : undefined,
     );
     // The first round reads everything: the protection of an earlier copy may not have ended yet.
     return (isFirst ? await lookAtMappings(memory, turn) : found).flatMap(({ there }) => there);

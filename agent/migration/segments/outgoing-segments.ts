@@ -121,9 +121,8 @@ export class OutgoingSegments implements Disposable {
   async stored(): Promise<StoredSegments> {
     const segments = new Map<number, { sent: SharedSegment; hashes: Uint8Array }>();
     for (const [inode, { segment, sent }] of this.#followed) {
-      const pieces = await Array.fromAsync(
-        this.#program.batches(`save ${segment.descriptor}`),
-        ({ body }) => Buffer.from(body),
+      const pieces = await Array.fromAsync(this.#program.batches(`save ${segment.descriptor}`), ({ body }) =>
+        Buffer.from(body),
       );
       segments.set(inode, { sent, hashes: Buffer.concat(pieces) });
     }

@@ -26,7 +26,12 @@ export class SegmentsProgram implements Disposable {
   constructor(path: string, mode: "scan" | "fill", signal: AbortSignal) {
     const [ours, theirs] = openStreamPair(SOCKET_BYTES);
     this.#output = ours;
-    const child = (this.#child = spawn(path, [mode], { cwd: "/", signal, killSignal: "SIGKILL", stdio: ["pipe", theirs, "pipe"] }));
+    const child = (this.#child = spawn(path, [mode], {
+      cwd: "/",
+      signal,
+      killSignal: "SIGKILL",
+      stdio: ["pipe", theirs, "pipe"],
+    }));
     closeSync(theirs);
     this.#ended = new Promise((resolve) => {
       child.once("close", resolve).on("error", ({ message }) => {
@@ -69,7 +74,7 @@ export class SegmentsProgram implements Disposable {
 
   async #read(length: number): Promise<Buffer> {
     const bytes = this.#buffer.subarray(0, length);
-    for (let filled = 0; filled < bytes.length; ) {
+    for (let filled = 0; filled < bytes.length;) {
       if (this.#isDisposed) throw await this.#failure();
       const reading = receiveInto(this.#output, addressOf(this.#buffer) + filled, bytes.length - filled);
       this.#reading = reading.catch(() => undefined);

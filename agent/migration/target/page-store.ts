@@ -173,7 +173,8 @@ export class PageStore implements Disposable {
     const knownBytes = this.#knownPages * PAGE_BYTES;
     if (!isFrozen) this.#superseded.giveBackAbove(knownBytes * SUPERSEDED_SHARE);
     // CRIU will restore so little memory by itself. A file for each process and round would lengthen the blackout.
-    if (knownBytes < FILL_LATER_FROM_BYTES) for (const space of this.#image.spaces.keys()) this.#listRounds(space);
+    if (knownBytes < FILL_LATER_FROM_BYTES)
+      for (const space of this.#image.spaces.keys()) this.#listRounds(space);
   }
 
   #listRounds(space: string): void {
