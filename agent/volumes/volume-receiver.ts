@@ -5,9 +5,6 @@
  * those of the next one have arrived for its whole group.
  */
 
-import { once } from "node:events";
-import { PassThrough } from "node:stream";
-
 import { GodwitError } from "../../proto/contract/error.ts";
 import { RecordKind } from "../../proto/gen/godwit/v1/stream.ts";
 import { VolumeRound } from "../../proto/gen/godwit/v1/volume.ts";
@@ -119,9 +116,11 @@ export class VolumeReceiver implements Disposable {
       if (this.#kind === "move") this.#transfers.use(volume.files.prepareReceive());
       return;
     }
-    const ahead = new PassThrough({ highWaterMark: AHEAD_BYTES });
-    this.#later(() => this.#receive(volume, snapshot, ahead));
-    await this.#fill(ahead, stream);
+    const { isWhole, pieces } = await readAhead(stream);
+    this.#later(() => this.#receive(volume, snapshot, pieces));
+    if (isWhole) return;
+    await this.#behind;
+    this.signal.throwIfAborted();
   }
 
   /** Runs a step after the earlier ones. If it fails, `signal` aborts with its error, and no further step runs. */
@@ -131,22 +130,6 @@ export class VolumeReceiver implements Disposable {
       .then(() => (this.signal.aborted ? undefined : step()))
       .catch((error: unknown) => this.#ended.abort(error))
       .finally(() => (this.#stepsBehind -= 1));
-  }
-
-  async #fill(ahead: PassThrough, stream: AsyncIterable<Uint8Array>): Promise<void> {
-    try {
-      for await (const piece of stream) {
-        if (ahead.write(piece)) continue;
-        await Promise.race([once(ahead, "drain"), this.#behind]).catch(() => this.#behind);
-        this.signal.throwIfAborted();
-        if (ahead.writableNeedDrain) throw new GodwitError("corrupt", "a snapshot goes on after its end");
-      }
-      ahead.end();
-    } catch (error) {
-      this.#ended.abort(error);
-      ahead.destroy();
-      throw error;
-    }
   }
 
   async #receive(volume: LocalVolume, snapshot: string, stream: AsyncIterable<Uint8Array>): Promise<void> {
@@ -222,4 +205,27 @@ function presentState(volume: LocalVolume, group: readonly LocalVolume[]): strin
 async function keepOnly(volume: LocalVolume, snapshots: readonly string[]): Promise<void> {
   await volume.files.keepOnly(snapshots);
   volume.copied = volume.files.snapshots();
+}
+
+/** Reads up to AHEAD_BYTES. `pieces` yields those, and then reads the rest, if there is any. */
+async function readAhead(
+  stream: AsyncIterable<Uint8Array>,
+): Promise<{ isWhole: boolean; pieces: AsyncIterable<Uint8Array> }> {
+  const rest = stream[Symbol.asyncIterator]();
+  const read: Uint8Array[] = [];
+  let isWhole = false;
+  for (let bytes = 0; bytes < AHEAD_BYTES;) {
+    const next = await rest.next();
+    if (next.done === true) {
+      isWhole = true;
+      break;
+    }
+    read.push(next.value);
+    bytes += next.value.byteLength;
+  }
+  async function* all(): AsyncGenerator<Uint8Array> {
+    yield* read;
+    yield* { [Symbol.asyncIterator]: () => rest };
+  }
+  return { isWhole, pieces: all() };
 }
