@@ -6,7 +6,7 @@ import { isIP, isIPv4 } from "node:net";
 import { GodwitError } from "../proto/contract/error.ts";
 import { isName } from "../proto/contract/ids.ts";
 import { MAX_PORT } from "../proto/contract/limits.ts";
-import { TOOLS } from "./native/own-tools.ts";
+import { toolsFolder } from "./native/own-tools.ts";
 
 /** The agent's configuration file (JSON). Paths are absolute. */
 const WRITE_TRACKING = ["write-protect", "soft-dirty", "compare"] as const;
@@ -188,6 +188,7 @@ export function readSecret(path: string): string {
   return readFileSync(path, "utf8").trim();
 }
 
+const TOOLS = toolsFolder();
 const PRIVATE_TOOLS = `${TOOLS}/bin`;
 export const CRIU_TRACKING_LIBRARY = `${TOOLS}/lib/libgodwit-tracking.so`;
 

@@ -3,9 +3,9 @@
 import koffi from "koffi";
 
 import { GodwitError } from "../../proto/contract/error.ts";
-import { TOOLS } from "./own-tools.ts";
+import { toolsFolder } from "./own-tools.ts";
 
-const PATH = `${TOOLS}/lib/libgodwit-bulk.so`;
+const PATH = `${toolsFolder()}/lib/libgodwit-bulk.so`;
 
 type Library = ReturnType<typeof koffi.load>;
 let library: Library | undefined;

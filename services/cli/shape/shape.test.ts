@@ -53,6 +53,7 @@ test("JSON output has the documented fields", () => {
   expect(migrationRow(move)).toEqual({
     verified: false,
     verifyMs: 0,
+    way: "nats",
     id: "m",
     container: "web",
     from: "n1",
