@@ -11,6 +11,8 @@ export interface RoundFigures {
   readonly comparedPages?: number;
   /** The same for shared memory; see MoveSize. */
   readonly hashedPages?: number;
+  /** A freeze after this round is expected to send this much of files and volumes. */
+  readonly unsentFileBytes?: number;
   /** The part of `tookMs` in which the round waited for such processes to be tracked, and for direct I/O. */
   readonly trackingMs?: number;
   readonly tookMs: number;

@@ -85,6 +85,7 @@ export class CopyPilot implements Disposable {
   #cpuPercent = 100;
   /** The last round has measured these; until then the sample counts. */
   #measured: Pick<MoveSubject, "comparedBytes" | "hashedBytes"> = {};
+  #unsentFileBytes = 0;
   #usedCpuMillis: number | undefined;
   #ticker: NodeJS.Timeout | undefined;
   #overrunTimer: NodeJS.Timeout | undefined;
@@ -193,6 +194,7 @@ export class CopyPilot implements Disposable {
       tookMs,
     } = round;
     this.#measured = { comparedBytes: comparedPages * PAGE_BYTES, hashedBytes: hashedPages * PAGE_BYTES };
+    this.#unsentFileBytes = round.unsentFileBytes ?? 0;
     this.#rounds.push({ pages, changedPages, forkedPages, tookMs, cpuPercent: this.#cpuPercent });
     const { host, order } = this.#inputs;
     const changedBytes = changedPages * PAGE_BYTES;
@@ -269,10 +271,12 @@ export class CopyPilot implements Disposable {
       const expectedMs = this.#forecast?.blackoutMs ?? 0;
       return { kind: budgetMs > 0 && expectedMs > budgetMs ? "refuse" : "freeze", expectedMs };
     }
+    const { pageMs, standstillMs } = this.#freezeCosts();
     return decideAfterRound({
       rounds: this.#rounds,
       ...(this.#curve === undefined ? {} : { curve: this.#curve }),
-      ...this.#freezeCosts(),
+      pageMs,
+      standstillMs: standstillMs + (this.#unsentFileBytes / PAGE_BYTES) * pageMs,
       budgetMs,
       canThrottle: runtime.cgroup.canLimitCpu,
     });

@@ -11,6 +11,8 @@ import type { Copy } from "./copy-job.ts";
 const LATE_ROUNDS = 2;
 /** The extra round after a wait is skipped if the wait was shorter than this: it would cost more than it saves. */
 const WORTH_A_ROUND_MS = 20;
+/** A round begins with files and volumes if they are expected to be this far behind. */
+const WORTH_A_PASS_BYTES = 4 * 1024 * 1024;
 
 export class RunningCopy {
   readonly #copy: Copy;
@@ -21,6 +23,9 @@ export class RunningCopy {
    */
   #late = 0;
   #memoryCopiedAt = 0;
+  #filesCopiedAt: number | undefined;
+  /** The rate at which files and volumes changed between their last two copies. */
+  #fileBytesPerMs = 0;
 
   constructor(copy: Copy, parts: Parts) {
     this.#copy = copy;
@@ -29,8 +34,12 @@ export class RunningCopy {
 
   async copyFiles(): Promise<void> {
     const { files, output, volumes } = this.#parts;
+    const bytesBefore = files.trees.bytes + volumes.bytes;
     for (const part of [volumes, files, output]) await part.copy();
     await this.#copy.sender.drain();
+    const [bytes, nowMs] = [files.trees.bytes + volumes.bytes - bytesBefore, performance.now()];
+    if (this.#filesCopiedAt !== undefined) this.#fileBytesPerMs = bytes / (nowMs - this.#filesCopiedAt);
+    this.#filesCopiedAt = nowMs;
     this.#copy.progress.figures(this.figures());
   }
 
@@ -87,6 +96,7 @@ export class RunningCopy {
   async #round(): Promise<void> {
     const { pilot, progress, sender } = this.#copy;
     const memory = this.#parts["private memory"];
+    if (this.#unsentFileBytes() > WORTH_A_PASS_BYTES) await this.copyFiles();
     const beganAt = performance.now();
     const shared = await this.#parts["shared memory"].copy();
     const round = await memory.copy();
@@ -98,6 +108,7 @@ export class RunningCopy {
       pages: round.pages + shared.pages,
       changedPages: round.changedPages + shared.changedPages,
       hashedPages: shared.hashedPages,
+      unsentFileBytes: this.#unsentFileBytes(),
       tookMs: this.#memoryCopiedAt - beganAt,
     });
     progress.figures({ rounds: memory.rounds.rounds, ...this.figures() });
@@ -113,6 +124,10 @@ export class RunningCopy {
       if (changedPages === 0 || changedPages > before / 2) return;
       before = changedPages;
     }
+  }
+
+  #unsentFileBytes(): number {
+    return this.#fileBytesPerMs * (performance.now() - (this.#filesCopiedAt ?? 0));
   }
 
   #hasMissed(): boolean {
