@@ -225,7 +225,7 @@ describe("lost hosts", () => {
     expect(second).toMatchObject({ state: "stored", base: first.id });
     expect(second.wholeBytes).toBeGreaterThan(40e6);
     await cluster.must("stop", "sharer");
-    await cluster.must("checkpoint", "restore", second.id, "--node", "n2");
+    await cluster.must("checkpoint", "restore", second.id, "--node", "n3");
     await until("it to run", async () => (await row("sharer")).state === "running");
     const before = await counted();
     await until("it to count on", async () => (await counted()) > before + 3);

@@ -10,7 +10,7 @@ import type { Logger } from "pino";
 import { RecordKind } from "../../../proto/gen/godwit/v1/stream.ts";
 import { compareLayers, withOtherNames } from "../../runtime/layer/compare.ts";
 import { SentBlocks } from "../../runtime/layer/file-blocks.ts";
-import { type Changes, Journal } from "../../runtime/layer/journal.ts";
+import { Changes, Journal } from "../../runtime/layer/journal.ts";
 import { packLayer } from "../../runtime/layer/pack.ts";
 import { encodePaths } from "../../runtime/layer/paths.ts";
 import { type Rescanned, rescanLayer } from "../../runtime/layer/rescan.ts";
@@ -128,8 +128,7 @@ export class TreeCopy implements Disposable {
    * @param isExpected whether it is worth a scan if there is no journal
    */
   async sendRest(isExpected: boolean, signal: AbortSignal): Promise<number> {
-    const changes = this.#changes();
-    if (changes === undefined && !isExpected) return 0;
+    const changes = this.#changes() ?? (isExpected ? undefined : new Changes());
     return await this.#sendChanged({ isRunning: false, writers: undefined, signal }, changes);
   }
 
@@ -179,7 +178,9 @@ export class TreeCopy implements Disposable {
     const hidden = isRunning ? undefined : open?.hiddenIn(sent);
     if (hidden !== undefined) this.#log("scanning all files", "a file is open whose name is not known");
     else if (changes !== undefined) {
-      const suspects = open === undefined ? [] : [...sent.restless, ...open.allIn(sent), ...compared];
+      // CRIU changes the times of terminals when it reads and refills their queues.
+      const suspects =
+        open === undefined ? sent.specials : [...sent.restless, ...open.allIn(sent), ...compared];
       const { missed, ...part } = await rescanLayer(folder, sent, { changes, suspects }, signal);
       for (const path of missed) {
         sent.unsettle(path);

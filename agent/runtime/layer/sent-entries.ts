@@ -52,6 +52,10 @@ export class SentEntries extends Map<string, EntryStamp> {
     return super.delete(path);
   }
 
+  get specials(): string[] {
+    return [...this.restless].filter((path) => isSpecial(this.get(path) as EntryStamp));
+  }
+
   #forget(path: string, stamp: EntryStamp): void {
     this.sizeBytes -= bytesOf(stamp);
     this.restless.delete(path);
