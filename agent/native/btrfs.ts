@@ -17,13 +17,15 @@ const SUBVOL_CREATE_V2 = 0x5000_9418;
 const SNAP_DESTROY_V2 = 0x5000_943f;
 const GET_SUBVOL_INFO = 0x81f8_943c;
 const GET_SUBVOL_ROOTREF = 0xd000_943d;
+const SET_RECEIVED_SUBVOL = 0xc0c8_9425;
 const FIDEDUPERANGE = 0xc018_9436;
 const ARGUMENT_BYTES = 4096;
 /** Offsets in btrfs_ioctl_vol_args_v2, btrfs_ioctl_get_subvol_info_args and btrfs_ioctl_get_subvol_rootref_args. */
 const Args = { source: 0, flags: 16, name: 56 } as const;
-const Info = { id: 0, flags: 288, changedIn: 344 } as const;
+const Info = { id: 0, flags: 288, uuid: 296, changedIn: 344 } as const;
 /** Offsets in file_dedupe_range with one file_dedupe_range_info (linux/fs.h). */
 const Range = { from: 0, length: 8, count: 16, target: 24, to: 32, status: 48, end: 56 } as const;
+const UUID_BYTES = 16;
 const CHILD_COUNT = 4088;
 const CREATE_READ_ONLY = 2n;
 const IS_READ_ONLY = 1n;
@@ -64,6 +66,15 @@ export const createSnapshot = (
   access: "read-only" | "writable",
 ): Promise<void> => change(SNAP_CREATE_V2, path, source, access === "read-only" ? CREATE_READ_ONLY : 0n);
 
+/** Makes a writable subvolume pass for the copy of another one that `btrfs receive` has made. */
+export async function markReceived(path: string, { changedIn, uuid }: Subvolume): Promise<void> {
+  using opened = new DisposableStack();
+  const args = Buffer.alloc(ARGUMENT_BYTES);
+  args.writeBigUInt64LE(changedIn, uuid.copy(args));
+  const errno = await call(opened.adopt(openFolder(path), closeSync), SET_RECEIVED_SUBVOL, args);
+  if (errno !== 0) throw new GodwitError("internal", `btrfs subvolume ${path}: ${errorName(errno)}`);
+}
+
 /** The kernel frees its room in the background. */
 export const deleteSubvolume = (path: string): Promise<void> => change(SNAP_DESTROY_V2, path);
 
@@ -99,6 +110,7 @@ function ask(request: number, path: string): Buffer {
 
 export interface Subvolume {
   readonly id: bigint;
+  readonly uuid: Buffer;
   readonly isReadOnly: boolean;
   /** Number of the last committed transaction that changed its files. A snapshot begins with that of its source. */
   readonly changedIn: bigint;
@@ -109,6 +121,7 @@ export function subvolumeAt(path: string): Subvolume {
   const info = ask(GET_SUBVOL_INFO, path);
   return {
     id: info.readBigUInt64LE(Info.id),
+    uuid: info.subarray(Info.uuid, Info.uuid + UUID_BYTES),
     isReadOnly: (info.readBigUInt64LE(Info.flags) & IS_READ_ONLY) !== 0n,
     changedIn: info.readBigUInt64LE(Info.changedIn),
   };

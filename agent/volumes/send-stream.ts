@@ -13,10 +13,12 @@ import { nextData } from "../native/files.ts";
 
 /** Sizes, commands and attributes of the stream (fs/btrfs/send.h). */
 const [STREAM_HEAD_BYTES, COMMAND_HEAD_BYTES, ATTRIBUTE_HEAD_BYTES] = [17, 10, 4];
-const Command = { write: 15, fallocate: 23 } as const;
-const Attribute = { size: 4, path: 15, offset: 18, data: 19, mode: 25 } as const;
+const Command = { snapshot: 2, write: 15, fallocate: 23 } as const;
+const Attribute = { size: 4, path: 15, offset: 18, data: 19, parent: 20, mode: 25 } as const;
 /** FALLOC_FL_PUNCH_HOLE with FALLOC_FL_KEEP_SIZE. */
 const PUNCH_HOLE = 3;
+/** The first command has only a name and some numbers. */
+const LONGEST_HEAD_BYTES = 4096;
 const SLASH = 0x2f;
 const ZEROS = Buffer.alloc(2 ** 16);
 /** A longer gap is sent in parts, because the receiver gives up on a stream that is silent. */
@@ -97,15 +99,40 @@ async function* commandsOf(stream: AsyncIterable<Buffer>): AsyncGenerator<Buffer
   }
 }
 
-/** Returns where the command writes, if it writes nothing but zeros. */
-function zerosIn(command: Buffer): Range | undefined {
-  if (command.readUInt16LE(4) !== Command.write || command.at(-1) !== 0) return undefined;
+function attributesOf(command: Buffer): Map<number, Buffer> {
   const values = new Map<number, Buffer>();
-  for (let at = COMMAND_HEAD_BYTES; at < command.length;) {
+  for (let at = COMMAND_HEAD_BYTES; at + ATTRIBUTE_HEAD_BYTES <= command.length;) {
     const end = at + ATTRIBUTE_HEAD_BYTES + command.readUInt16LE(at + 2);
     values.set(command.readUInt16LE(at), command.subarray(at + ATTRIBUTE_HEAD_BYTES, end));
     at = end;
   }
+  return values;
+}
+
+/** Passes a stream on. If it is a difference, `tell` gets the UUID of its parent before any change has been passed on. */
+export async function* tellingParent(
+  stream: AsyncIterable<Uint8Array>,
+  tell: (uuid: Buffer) => Promise<void>,
+): AsyncGenerator<Uint8Array> {
+  let head: Buffer | undefined = Buffer.alloc(0);
+  for await (const piece of stream) {
+    head &&= Buffer.concat([head, piece.subarray(0, LONGEST_HEAD_BYTES - head.length)]);
+    const first = head?.subarray(STREAM_HEAD_BYTES);
+    const bytes =
+      first && first.length >= COMMAND_HEAD_BYTES ? COMMAND_HEAD_BYTES + first.readUInt32LE(0) : Infinity;
+    if (first !== undefined && first.length >= bytes) {
+      head = undefined;
+      const parent = attributesOf(first.subarray(0, bytes)).get(Attribute.parent);
+      if (first.readUInt16LE(4) === Command.snapshot && parent !== undefined) await tell(parent);
+    }
+    yield piece;
+  }
+}
+
+/** Returns where the command writes, if it writes nothing but zeros. */
+function zerosIn(command: Buffer): Range | undefined {
+  if (command.readUInt16LE(4) !== Command.write || command.at(-1) !== 0) return undefined;
+  const values = attributesOf(command);
   const [path, offset, data] = [Attribute.path, Attribute.offset, Attribute.data].map((key) =>
     values.get(key),
   );

@@ -27,6 +27,7 @@ import {
   createSubvolume,
   deleteSubvolume,
   hasNestedSubvolumes,
+  markReceived,
   subvolumeAt,
 } from "../native/btrfs.ts";
 import { mustRun } from "../native/command.ts";
@@ -42,13 +43,15 @@ import {
   standbyForOutput,
 } from "../../proto/contract/piped-command.ts";
 import { unmountAndRemove } from "../native/remove-tree.ts";
-import { sendSnapshot, SENDS_HOLES } from "./send-stream.ts";
+import { sendSnapshot, SENDS_HOLES, tellingParent } from "./send-stream.ts";
 import { isSnapshotName, nextName, type SnapshotKind } from "./snapshot-names.ts";
 
 /** The top folder of every subvolume has this inode number. */
 const SUBVOLUME_INODE = 256;
 /** A file with this prefix says that a received snapshot's data may not be on the disk. */
 const UNSYNCED = "unsynced.";
+/** See #twinOf. This is no name of a snapshot, so `recover` removes it. */
+const TWIN = "twin";
 const LENT = "lent.";
 
 /** Another host's stream may have put anything here, such as a symbolic link. */
@@ -242,11 +245,28 @@ export class VolumeFiles {
     await this.drop(snapshot);
     await this.prepareChange();
     writeFileSync(note, "");
-    await this.#namingFullDisk(
-      this.#receiver?.take()?.(stream, signal) ?? runWithInput("btrfs", this.#receiveArgs, stream, signal),
-    );
+    const told = tellingParent(stream, (parent) => this.#twinOf(parent));
+    try {
+      await this.#namingFullDisk(
+        this.#receiver?.take()?.(told, signal) ?? runWithInput("btrfs", this.#receiveArgs, told, signal),
+      );
+    } finally {
+      if (isSubvolume(this.pathOf(TWIN))) await this.drop(TWIN);
+    }
     await this.sync();
     rmSync(note);
+  }
+
+  /**
+   * A difference may share blocks with its parent. Debian 12's `btrfs receive` then looks for that only among snapshots
+   * that it has received. A parent that was taken here, before the volume left, gets a twin that passes for one.
+   */
+  async #twinOf(uuid: Buffer): Promise<void> {
+    const parent = this.snapshots().find((name) => subvolumeAt(this.pathOf(name)).uuid.equals(uuid));
+    if (parent === undefined) return;
+    await this.drop(TWIN);
+    await createSnapshot(this.pathOf(parent), this.pathOf(TWIN), "writable");
+    await markReceived(this.pathOf(TWIN), subvolumeAt(this.pathOf(parent)));
   }
 
   async sync(): Promise<void> {

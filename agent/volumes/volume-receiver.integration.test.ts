@@ -1,5 +1,13 @@
 import { randomBytes } from "node:crypto";
-import { mkdtempSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
+import {
+  constants,
+  copyFileSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  writeFileSync,
+} from "node:fs";
 import { tmpdir } from "node:os";
 import { Readable } from "node:stream";
 import { buffer } from "node:stream/consumers";
@@ -98,3 +106,22 @@ test.for([false, true])(
     expect(target.files.hasLive).toBe(false);
   },
 );
+
+test("a volume comes back with blocks that it shares with the snapshot which it left with", async () => {
+  const { signal } = new AbortController();
+  const [{ files: here }, { files: there }] = [
+    await newVolume(VolumeRole.HOME),
+    await newVolume(VolumeRole.HOME),
+  ];
+  const content = randomBytes(MIB);
+  writeFileSync(`${here.live}/old`, content);
+  const left = await here.take("move");
+  await there.receive(left, here.send(left, undefined, signal), signal);
+  await there.revertTo(left);
+  copyFileSync(`${there.live}/old`, `${there.live}/new`, constants.COPYFILE_FICLONE_FORCE);
+  rmSync(`${there.live}/old`);
+  const back = await there.take("move");
+  await here.receive(back, there.send(back, left, signal), signal);
+  expect(readFileSync(`${here.pathOf(back)}/new`).equals(content)).toBe(true);
+  expect(readdirSync(here.pathOf("")).toSorted()).toEqual([left, back]);
+});
