@@ -32,7 +32,7 @@ export async function applyLayer(
   tar: AsyncIterable<Uint8Array>,
   options: { readonly signal: AbortSignal; readonly unsynced?: UnsyncedFiles | undefined },
 ): Promise<{ entries: number; bytes: number }> {
-  const writer = new TreeWriter(Buffer.from(upperDir));
+  const writer = new TreeWriter(Buffer.from(upperDir), options.unsynced);
   let turnMs = performance.now();
   try {
     for await (const { header, body } of readTar(tar, options.signal)) {

@@ -28,6 +28,7 @@ import {
   setModified,
 } from "../../native/files.ts";
 import { writeAttributes, type Attributes } from "./attributes.ts";
+import type { UnsyncedFiles } from "./unsynced.ts";
 import { ROOT_PATH, atPath, joinPath, splitPath } from "./paths.ts";
 import { removeUnlessMounted } from "./remove.ts";
 import { statEntry } from "./scan.ts";
@@ -71,6 +72,7 @@ export type NewEntry =
  * keep the times they had.
  */
 export class TreeWriter {
+  readonly #unsynced: UnsyncedFiles | undefined;
   readonly #root: Buffer;
   /** Parents that are known to be real folders, with the modification time that each gets at the end. */
   readonly #folders = new Map<string, bigint>();
@@ -78,7 +80,8 @@ export class TreeWriter {
   entries = 0;
   bytes = 0;
 
-  constructor(root: Buffer) {
+  constructor(root: Buffer, unsynced?: UnsyncedFiles) {
+    this.#unsynced = unsynced;
     this.#root = root;
   }
 
@@ -305,6 +308,7 @@ export class TreeWriter {
         offset += length;
       }
       this.bytes += piece.byteLength;
+      await this.#unsynced?.wrote(descriptor, piece.byteLength);
     }
     if (!cursor.done) throw new GodwitError("corrupt", "a file in the tar stream is shorter than announced");
     ftruncateSync(descriptor, entry.sizeBytes);

@@ -16,7 +16,8 @@ test.each([3, 600])("a layer of %i files outlasts a power cut once it is synced"
     (await mustRun("sh", ["-ec", `cd "$0"; ${script}`, folder])).stdout;
   await sh(`mkdir -p source/a target after; ln -s a source/link
     for n in $(seq ${files}); do echo $n >source/a/$n; done
-    mkfs.ext4 -q disk 8m; mount -o loop,commit=600 disk target; mkdir target/upper`);
+    head -c 40M /dev/urandom >source/a/large
+    mkfs.ext4 -q disk 64m; mount -o loop,commit=600 disk target; mkdir target/upper`);
   const { signal } = new AbortController();
   using unsynced = new UnsyncedFiles(`${folder}/target/upper`);
   const tar = packLayer(`${folder}/source`, "all", { signal, tolerateVanished: false });

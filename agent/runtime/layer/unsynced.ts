@@ -13,10 +13,15 @@ import { atPath, joinPath, splitPath } from "./paths.ts";
 const MOST_FILES = 512;
 /** The other threads of libuv's pool must stay free for CRIU's answers. */
 const THREADS = 2;
+/** Syncing gigabytes at once would hold up the commits of every database on the disk for a second or more. */
+const PORTION_BYTES = 16 * 1024 * 1024;
 
 export class UnsyncedFiles implements Disposable {
   readonly #root: Buffer;
   readonly #descriptors: number[] = [];
+  #portionBytes = 0;
+  /** The sync of the portion before this one. */
+  #portion: Promise<void> = Promise.resolve();
 
   constructor(layer: string) {
     this.#root = Buffer.from(layer);
@@ -29,9 +34,23 @@ export class UnsyncedFiles implements Disposable {
     this.#descriptors.push(openSync(place, constants.O_RDONLY | constants.O_NOFOLLOW));
   }
 
+  /** Notes bytes of a file that is being written. Waits if the disk is more than a portion behind. */
+  async wrote(descriptor: number, bytes: number): Promise<void> {
+    if ((this.#portionBytes += bytes) < PORTION_BYTES) return;
+    this.#portionBytes = 0;
+    await this.#portion;
+    // Many small files are left for one sync of the whole file system.
+    const others = this.#descriptors.length < MOST_FILES ? this.#descriptors.splice(0) : [];
+    this.#portion = this.#sync([openSync(`/proc/self/fd/${descriptor}`, constants.O_RDONLY), ...others]);
+    this.#portion.catch(() => undefined); // the next portion or `sync` reports it
+  }
+
   /** Resolves when everything that was noted so far is on the disk. */
   async sync(): Promise<void> {
-    const descriptors = this.#descriptors.splice(0);
+    await Promise.all([this.#portion, this.#sync(this.#descriptors.splice(0))]);
+  }
+
+  async #sync(descriptors: readonly number[]): Promise<void> {
     const waiting = descriptors.values();
     const work = async (): Promise<void> => {
       for (const descriptor of waiting) await promisify(fsync)(descriptor);
