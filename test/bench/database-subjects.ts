@@ -71,7 +71,7 @@ export async function postgres(
   const volume = hasVolume ? ` --volume db:${home}:size=20g` : "";
   await run(
     cluster,
-    `--memory ${2 * buffersMb + 1024}m -u postgres -e PGDATA=${home}/data${volume}`,
+    `--memory ${buffersMb + 3072}m -u postgres -e PGDATA=${home}/data${volume}`,
     "postgres",
     `initdb -A trust && echo 'host all all all trust' >>$PGDATA/pg_hba.conf &&
      exec postgres -c listen_addresses='*' -c shared_buffers=${buffersMb}MB`,

@@ -56,10 +56,16 @@ async function measure(subject: Subject): Promise<(Move & Felt)[]> {
     for (const move of done) {
       const felt = feltIn(requests, move.askedAtMs);
       moves.push({ ...move, ...felt });
-      const figures = [felt.waitMs, move.blackoutMs, move.predicted?.blackoutMs ?? NaN, move.totalMs].map(
-        Math.round,
+      const figures = [
+        felt.waitMs,
+        move.blackoutMs,
+        move.predicted?.blackoutMs ?? NaN,
+        move.totalMs,
+        felt.waitEndedMs,
+      ].map(Math.round);
+      process.stdout.write(
+        `  wait, blackout, forecast, whole move, end of the wait: ${figures.join(", ")} ms\n`,
       );
-      process.stdout.write(`  wait, blackout, forecast, whole move: ${figures.join(", ")} ms\n`);
     }
   }
   return moves;

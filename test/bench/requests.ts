@@ -27,6 +27,8 @@ export class RequestSample {
 
 export interface Felt {
   readonly waitMs: number;
+  /** When the longest wait ended, counted from the order to move. A busy disk can cause one outside of the blackout. */
+  readonly waitEndedMs: number;
   /** How many times as long the median request took while the container was copied. */
   readonly slowdown: number;
   /** The time from the end of the longest wait until the load was at full speed. Infinity if it never was. */
@@ -45,5 +47,10 @@ export function feltIn(requests: readonly Request[], movedAtMs: number): Felt {
   let atMs = resumedAtMs;
   while (atMs < lastMs && !(typical(atMs, atMs + WINDOW_MS) <= FULL_SPEED * before)) atMs += WINDOW_MS / 5;
   const recoveryMs = atMs < lastMs ? atMs - resumedAtMs : Infinity;
-  return { waitMs, slowdown: typical(movedAtMs, resumedAtMs - waitMs) / before, recoveryMs };
+  return {
+    waitMs,
+    waitEndedMs: resumedAtMs - movedAtMs,
+    slowdown: typical(movedAtMs, resumedAtMs - waitMs) / before,
+    recoveryMs,
+  };
 }
