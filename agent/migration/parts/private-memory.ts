@@ -65,7 +65,9 @@ export class PrivateMemory implements Part {
   async finish(freeze: Freeze): Promise<Described> {
     const { host, runtime, signal, waitingDump } = this.#copy;
     const { hasParent, pageSocket: descriptor } = waitingDump;
-    const { inTurn, isSentAhead, pids, seized } = freeze;
+    const { inTurn, pids, seized } = freeze;
+    // The part for shared memory sets this only after this one has begun.
+    const isSentAhead = (inode: number): boolean => freeze.isSentAhead(inode);
     const header = pageServerHeader(host.criuVersion);
     const dump = { descriptor, header, hasParent, inTurn, isSentAhead, pids, seized, signal };
     try {

@@ -72,7 +72,7 @@ export class SharedMemory implements Part {
   async finish(freeze: Freeze): Promise<Described> {
     const { segments } = this;
     if (segments === undefined) return {};
-    freeze.sentAhead = (inode) => segments.leavesOut(inode);
+    freeze.isSentAhead = (inode) => segments.leavesOut(inode);
     await freeze.seized;
     this.lastPages = await segments.copyFrozen(freeze.inTurn);
     await freeze.dumped;

@@ -13,7 +13,7 @@ export class Freeze implements Disposable {
   readonly pids: readonly number[];
   readonly atRest: AtRest;
   /** Tells whether CRIU may leave out the content of a segment of shared memory. */
-  sentAhead: (inode: number) => boolean = () => false;
+  isSentAhead: (inode: number) => boolean = () => false;
   readonly #sender: Pick<ImageSender, "flush">;
   readonly #moments = { begun: moment(), seized: moment(), dumped: moment() };
   readonly #holding: Promise<void>[] = [];
@@ -46,8 +46,6 @@ export class Freeze implements Disposable {
     this.#turns = done;
     return done;
   };
-
-  readonly isSentAhead = (inode: number): boolean => this.sentAhead(inode);
 
   /** CRIU will not look at sockets and open files before this work is done. */
   holdCriuFor(work: Promise<void>): void {
