@@ -42,7 +42,7 @@ export class LinkRate {
     return this.#msPerByte;
   }
 
-  /** What was measured under a rate limit says nothing about the link without it, and the other way round. */
+  /** A measurement under a rate limit says nothing about the link without it, and the other way round. */
   set isCapped(isCapped: boolean) {
     if (isCapped !== this.#isCapped && this.#capMsPerByte > 0) this.#msPerByte = undefined;
     this.#isCapped = isCapped;

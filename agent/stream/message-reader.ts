@@ -1,6 +1,6 @@
 /** Splits the bytes of a socket into messages. Does no I/O. */
 
-/** What stands before a message, or between two. */
+/** Describes the bytes that stand before a message, or between two. */
 export interface Head {
   readonly headBytes: number;
   /** Receives the message that follows the head, and has its length. Absent: none follows. */

@@ -1,4 +1,4 @@
-/** What the streams of one host share: connections to NATS, the port for direct links, and precedence for blackouts. */
+/** The streams of one host share its connections to NATS, the port for direct links, and precedence for blackouts. */
 
 import type { Logger } from "pino";
 

@@ -46,7 +46,7 @@ export interface TreeState {
 export type TreeSink = Pick<RecordWriter, "write" | "writePieces">;
 
 export interface TreeCopyOptions {
-  /** What the other end has of the tree already. */
+  /** The other end has this state of the tree already. */
   readonly base?: TreeState | undefined;
   /** Is told when changes are found in a slower way. */
   readonly logger: Pick<Logger, "info">;
@@ -155,7 +155,7 @@ export class TreeCopy implements Disposable {
     }
     const paths = withOtherNames([...changed, ...compared.filter((path) => after.has(path))], after);
     if (paths.size === 0) return 0;
-    // Of several names of one file, the first is sent with the content, so it should be one that can be patched.
+    // A file's first name is sent with its content, so it should be one that can be patched.
     const { first = [], later = [] } = Object.groupBy(paths, (path) => {
       const { inode, kind } = after.get(path) as EntryStamp;
       return kind === "directory" || this.#sent.get(path)?.inode === inode ? "first" : "later";

@@ -30,7 +30,7 @@ const READ_EVERY_MS = 20;
 /** A scan takes less than looking at more changes than this. */
 const MOST_CHANGES = 500_000;
 
-/** What has changed on the whole file system, also outside of the tree. */
+/** Collects the changes on the whole file system, also those outside of the tree. */
 export class Changes implements FileEvents {
   readonly inodes = new Set<bigint>();
   /** Names that have appeared or gone, by the inode of their folder. */
