@@ -18,7 +18,7 @@ interface Measurement {
   readonly measured: number;
 }
 
-/** Assumption before the first measurement: each weight and its standard deviation. */
+/** Assumption before the first measurement: each weight, and its standard deviation on a host of known speed. */
 export type Prior = readonly { readonly weight: number; readonly deviation: number }[];
 
 /** Expected scatter of a measurement: this share of the expected cost, plus the floor below. */
@@ -31,12 +31,21 @@ const SCATTER_FLOOR_MS = 3;
 const OUTLIER_DEVIATIONS = 2.5;
 /** Variance that a weight regains between two measurements, as a share of its initial variance. */
 const DRIFT = 0.05;
+/**
+ * A slow host is slow at everything, so all weights deviate together by this share. Without it, a surprise would be blamed
+ * on the largest measure of one program, and spoil the forecast for the next.
+ */
+const SPEED_DEVIATION = 0.4;
+/** A large surprise shows that this host differs from the prior. Its weights then regain up to this many times their variance. */
+const MOST_DOUBT = 8;
 const KEPT_MEASUREMENTS = 15;
 
 export const firstGuess = (prior: Prior): LearnedCost => ({
   weights: prior.map(({ weight }) => weight),
-  covariance: prior.map(({ deviation }, row) =>
-    prior.map((_, column) => (row === column ? deviation ** 2 : 0)),
+  covariance: prior.map(({ deviation, weight }, row) =>
+    prior.map(
+      (other, column) => (row === column ? deviation ** 2 : 0) + SPEED_DEVIATION ** 2 * weight * other.weight,
+    ),
   ),
 });
 
@@ -54,7 +63,8 @@ export function learn(
   const drifted = cost.covariance.map((line, row) =>
     line.map((value, column) => {
       const limit = (prior[row]?.deviation ?? 0) ** 2;
-      return row === column && value < limit ? Math.min(limit, value + DRIFT * limit) : value;
+      const ofSpeed = DRIFT * SPEED_DEVIATION ** 2 * (cost.weights[row] ?? 0) * (cost.weights[column] ?? 0);
+      return ofSpeed + (row === column && value < limit ? Math.min(limit, value + DRIFT * limit) : value);
     }),
   );
   const spread = drifted.map((line) =>
@@ -67,10 +77,16 @@ export function learn(
   const most = OUTLIER_DEVIATIONS * Math.sqrt(total);
   const surprise = Math.max(-most, Math.min(most, measured - expected));
   const gain = spread.map((value) => value / total);
+  const doubt = Math.min(MOST_DOUBT, Math.max(0, (measured - expected) ** 2 / total - 1));
   return {
     weights: cost.weights.map((weight, index) => Math.max(0, weight + (gain[index] ?? 0) * surprise)),
     covariance: drifted.map((line, row) =>
-      line.map((value, column) => value - (gain[row] ?? 0) * (spread[column] ?? 0)),
+      line.map(
+        (value, column) =>
+          value -
+          (gain[row] ?? 0) * (spread[column] ?? 0) +
+          (row === column && measures[row] !== 0 ? doubt * (prior[row]?.deviation ?? 0) ** 2 : 0),
+      ),
     ),
     latest: [...(cost.latest ?? []), { measures, measured }].slice(-KEPT_MEASUREMENTS),
   };
@@ -97,8 +113,8 @@ export const withNewMeasures = (cost: LearnedCost, prior: Prior): LearnedCost =>
   const guess = firstGuess(prior);
   return {
     weights: guess.weights.map((weight, index) => cost.weights[index] ?? weight),
-    covariance: guess.covariance.map((line, row) =>
-      line.map((value, column) => cost.covariance[row]?.[column] ?? value),
+    covariance: prior.map(({ deviation }, row) =>
+      prior.map((_, column) => cost.covariance[row]?.[column] ?? (row === column ? deviation ** 2 : 0)),
     ),
     ...(cost.latest && {
       latest: cost.latest.map((one) => ({

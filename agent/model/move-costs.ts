@@ -74,13 +74,13 @@ const isFilledLater = ({ memoryBytes }: MoveSize): boolean => filledLater(memory
  * take on the link.
  */
 const DEPARTURE_PRIOR: Prior = [
-  { weight: 60, deviation: 60 },
-  { weight: 2, deviation: 5 }, // each further process
-  { weight: 0.05, deviation: 0.4 }, // each MB
+  { weight: 50, deviation: 55 },
+  { weight: 6, deviation: 4 }, // each further process
+  { weight: 0.02, deviation: 0.06 }, // each MB
   { weight: 1, deviation: 1 }, // each MB that has changed
-  { weight: 0.2, deviation: 0.3 }, // each further thread of a process
-  { weight: 0.1, deviation: 0.2 }, // each TCP socket
-  { weight: 0.02, deviation: 0.05 }, // each descriptor
+  { weight: 0.5, deviation: 0.3 }, // each further thread of a process
+  { weight: 0.12, deviation: 0.1 }, // each TCP socket
+  { weight: 0.04, deviation: 0.05 }, // each descriptor
   { weight: 30, deviation: 15 }, // the agent's first time
   { weight: 0.008, deviation: 0.005 }, // each file that is scanned
   { weight: 0.4, deviation: 0.2 }, // each MB that is compared
@@ -89,13 +89,13 @@ const DEPARTURE_PRIOR: Prior = [
 ];
 /** Milliseconds from the last byte to the first instruction, including the switch. */
 const ARRIVAL_PRIOR: Prior = [
-  { weight: 55, deviation: 60 },
-  { weight: 2, deviation: 6 },
-  { weight: 0.02, deviation: 0.05 }, // each MB that is filled in later
+  { weight: 50, deviation: 55 },
+  { weight: 5, deviation: 4 },
+  { weight: 0.015, deviation: 0.04 }, // each MB that is filled in later
   { weight: 0.9, deviation: 0.6 }, // each MB that is put in place first
-  { weight: 0.2, deviation: 0.3 }, // each further thread of a process
-  { weight: 0.1, deviation: 0.2 }, // each TCP socket
-  { weight: 0.02, deviation: 0.05 }, // each descriptor
+  { weight: 0.4, deviation: 0.3 }, // each further thread of a process
+  { weight: 0.06, deviation: 0.1 }, // each TCP socket
+  { weight: 0.03, deviation: 0.05 }, // each descriptor
   { weight: 30, deviation: 15 }, // the agent's first time
   { weight: 15, deviation: 15 }, // each volume
 ];
