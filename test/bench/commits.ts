@@ -1,6 +1,6 @@
 /**
- * Compares the commits of one pgbench client on a volume with those in a folder of the same disk. PostgreSQL has its
- * default settings. The two take turns, because a disk's speed drifts. Asserts nothing about time.
+ * Compares the commits of one pgbench client on a volume of each file system with those in a folder of the same disk. PostgreSQL has its
+ * default settings. They take turns, because a disk's speed drifts. Asserts nothing about time.
  */
 
 import assert from "node:assert/strict";
@@ -8,17 +8,17 @@ import { chownSync, mkdirSync } from "node:fs";
 
 import Table from "cli-table3";
 
+import { FILE_SYSTEMS } from "../../proto/contract/volumes.ts";
 import { type TestCluster, until } from "../e2e/cluster.ts";
 import { median } from "./statistics.ts";
 
 const HOME = "/var/lib/postgresql";
 const POSTGRES_ID = 999;
-const [ON_VOLUME, IN_FOLDER] = ["commits-volume", "commits-folder"];
+const IN_FOLDER = "commits-folder";
+const ON_VOLUMES = FILE_SYSTEMS.map((fileSystem) => `commits-${fileSystem}`);
 const RUNS = 5;
 /** A replica is updated every two seconds, so each run has at least one round. */
 const RUN_SECONDS = 3;
-/** After this many, the volume's file has the blocks that btrfs's log goes through. */
-const WARMING_COMMITS = 100_000;
 
 /** Prints the table. The cluster needs the nodes n1 and n2, and the image "postgres". */
 export async function measureCommits(cluster: TestCluster): Promise<void> {
@@ -31,7 +31,7 @@ export async function measureCommits(cluster: TestCluster): Promise<void> {
       "initdb -A trust && exec postgres",
     );
     await until("PostgreSQL to answer", () => cluster.sh(name, "psql -c 'select 1'"));
-    await cluster.sh(name, "pgbench -iq -s 4 && psql -c checkpoint -c 'create table warming (n int)'");
+    await cluster.sh(name, "pgbench -iq -s 4 && psql -c checkpoint");
   }
 
   async function commitsPerSecond(name: string): Promise<number> {
@@ -41,45 +41,45 @@ export async function measureCommits(cluster: TestCluster): Promise<void> {
     return Number(found[1]);
   }
 
-  const table = new Table({ head: ["one client's commits a second", "folder", "volume", "share"] });
-  async function measure(state: string): Promise<void> {
+  const table = new Table({
+    head: ["one client's commits a second", "folder", ...FILE_SYSTEMS.flatMap((name) => [name, "share"])],
+  });
+  /** @param change brings a volume into the state */
+  async function measure(state: string, change?: (volume: string) => Promise<unknown>): Promise<void> {
     process.stdout.write(`commits, ${state} …\n`);
-    const [folder, volume]: [number[], number[]] = [[], []];
-    for (let run = 0; run < RUNS; run += 1) {
-      folder.push(await commitsPerSecond(IN_FOLDER));
-      volume.push(await commitsPerSecond(ON_VOLUME));
-    }
-    const share = `${Math.round((100 * median(volume)) / median(folder))} %`;
-    table.push([state, Math.round(median(folder)), Math.round(median(volume)), share]);
+    for (const volume of ON_VOLUMES) await change?.(volume);
+    const rates = new Map([IN_FOLDER, ...ON_VOLUMES].map((name): [string, number[]] => [name, []]));
+    for (let run = 0; run < RUNS; run += 1)
+      for (const [name, found] of rates) found.push(await commitsPerSecond(name));
+    const [folder = NaN, ...volumes] = [...rates.values()].map((found) => Math.round(median(found)));
+    table.push([
+      state,
+      folder,
+      ...volumes.flatMap((rate) => [rate, `${Math.round((100 * rate) / folder)} %`]),
+    ]);
   }
 
   const folder = `${cluster.dev.dataDir}/shared/${IN_FOLDER}`;
   mkdirSync(folder);
   chownSync(folder, POSTGRES_ID, POSTGRES_ID);
   await start(IN_FOLDER, `shared:/${IN_FOLDER}:${HOME}`);
-  await start(ON_VOLUME, `${ON_VOLUME}:${HOME}:size=20g`);
+  for (const fileSystem of FILE_SYSTEMS)
+    await start(`commits-${fileSystem}`, `commits-${fileSystem}:${HOME}:size=20g,fs=${fileSystem}`);
 
   await measure("new");
-  await cluster.sh(
-    ON_VOLUME,
-    `echo 'insert into warming values (1)' | pgbench -n -f - -t ${WARMING_COMMITS}`,
-  );
-  await measure(`after ${WARMING_COMMITS.toLocaleString("en")} commits`);
-  await godwit(`volume snapshot create ${ON_VOLUME} first`);
-  await measure("after a snapshot");
-  await godwit(`volume copies ${ON_VOLUME} 2`);
-  await until("the replica", async () => {
-    const { replica } = await cluster.json<{ replica: { copiedAt: string | null } | null }>(
-      ...["volume", "inspect", ON_VOLUME],
-    );
-    return replica?.copiedAt ?? undefined;
+  await measure("after a snapshot", (volume) => godwit(`volume snapshot create ${volume} first`));
+  await measure("after a move", (volume) => godwit(`move ${volume} n2`));
+  await measure("with a replica on the same disk", async (volume) => {
+    await godwit(`volume copies ${volume} 2`);
+    await until("the replica", async () => {
+      const { replica } = await cluster.json<{ replica: { copiedAt: string | null } | null }>(
+        ...["volume", "inspect", volume],
+      );
+      return replica?.copiedAt ?? undefined;
+    });
   });
-  await measure("with a replica on the same disk");
-  await godwit(`volume copies ${ON_VOLUME} 1`);
-  await godwit(`move ${ON_VOLUME} n2`);
-  await measure("after a move");
 
-  await godwit(`rm -f ${IN_FOLDER} ${ON_VOLUME}`);
-  await godwit(`volume rm --now ${ON_VOLUME}`);
+  await godwit(`rm -f ${IN_FOLDER}`, ...ON_VOLUMES);
+  await godwit("volume rm --now", ...ON_VOLUMES);
   process.stdout.write(`${table.toString()}\n`);
 }

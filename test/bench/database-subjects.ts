@@ -65,10 +65,10 @@ export async function redis(
 export async function postgres(
   cluster: TestCluster,
   buffersMb: number,
-  { hasVolume = true, flags = "" } = {},
+  { hasVolume = true, fileSystem = "btrfs", flags = "" } = {},
 ): Promise<Subject> {
   const home = "/var/lib/postgresql";
-  const volume = hasVolume ? ` --volume db:${home}:size=20g` : "";
+  const volume = hasVolume ? ` --volume db:${home}:size=20g,fs=${fileSystem}` : "";
   await run(
     cluster,
     `--memory ${buffersMb + 3072}m -u postgres -e PGDATA=${home}/data${volume}`,

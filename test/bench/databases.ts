@@ -35,6 +35,7 @@ const ROWS: Readonly<Record<string, () => Promise<Subject>>> = {
   [UNIT]: () => redis(cluster, {}),
   "PostgreSQL, 128 MB, on a volume": () => postgres(cluster, 128),
   "PostgreSQL, 1 GB, on a volume": () => postgres(cluster, 1024),
+  "PostgreSQL, 1 GB, on a volume with XFS": () => postgres(cluster, 1024, { fileSystem: "xfs" }),
   "PostgreSQL, 1 GB, without a volume": () => postgres(cluster, 1024, { hasVolume: false }),
   "PostgreSQL, 4 GB, on a volume": () => postgres(cluster, 4096),
   "PostgreSQL, 128 MB, a process for each transaction": () => postgres(cluster, 128, { flags: "-C" }),
@@ -97,6 +98,10 @@ const table = new Table({
   ],
 });
 const wanted = new RegExp(values.only);
+// An agent's first moves are slow, which would make U longer and all other rows look better.
+await cluster.must(..."run --node n1 --stop-signal KILL warming redis -- sleep 99999".split(" "));
+for (const node of ["n2", "n1", "n2", "n1"]) await cluster.must("move", "warming", node);
+await cluster.must("rm", "-f", "warming");
 let unitMs = 0;
 for (const [name, start] of Object.entries(ROWS)) {
   if (name !== UNIT && !wanted.test(name)) continue;
