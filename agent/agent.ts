@@ -256,7 +256,8 @@ export async function runAgent({
   );
   stack.use(serveKept({ connection, node: config.node, kept: keptCopiesOf(host), logger }));
   stack.use(returnMemoryAfterMoves(() => blackouts.isAnyUnderWay || node.migrationReports().length > 0));
-  stack.use(new Replication(host, (volume, work) => node.whileStill(volume, work)));
+  host.volumes.whileStill = (volume, work) => node.whileStill(volume, work);
+  stack.use(new Replication(host));
   stack.use(serveVolumes(host));
   stack.use(
     serveLayers(host, (id) => {

@@ -109,6 +109,7 @@ need runc runc "creates the containers"
 need mount mount "overlayfs for containers, bind mounts for hosts on one machine"
 need losetup mount "loop devices that a crash left behind are taken down with it"
 need mkfs.btrfs btrfs-progs "makes and resizes the file systems that enforce --disk"
+need mkfs.xfs xfsprogs "makes and grows volumes with XFS"
 need restic restic "stores backups: deduplicated, encrypted, in folders, over sftp and in object stores"
 need mkfs.ext4 e2fsprogs "makes the small disks on which tests simulate power cuts"
 need tar tar "CRIU packs a container's tmpfs with it"
@@ -231,6 +232,7 @@ build sockets bin/godwit-sockets "preserves socket settings during moves" "$repo
   "$repo"/deploy/criu/terminal-queues.[ch]
 build segments bin/godwit-segments "copies shared memory while its container runs" "$repo"/deploy/segments/*.[ch] \
   -Wall -Wextra -Werror
+build trees bin/godwit-trees "takes and sends snapshots of volumes with XFS" "$repo"/deploy/trees/*.[ch] -Wall -Wextra -Werror
 build bulk lib/libgodwit-bulk.so "hashes, compresses and encrypts for the agent" "$repo"/deploy/bulk/*.[ch] \
   -Wall -Wextra -Werror -Wl,--no-as-needed -l:libxxhash.so.0 -l:libzstd.so.1
 build xsave bin/godwit-xsave "tells which CPUs a running container can move to" "$repo/deploy/platform/xsave.c"

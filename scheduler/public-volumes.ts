@@ -5,6 +5,8 @@ import type { CreateVolumeRequest, Volume, VolumeChanged } from "../proto/gen/go
 export interface Volumes {
   /** A volume that is to be imported gets a node at once, and cannot be used until a change says `imported`. */
   create(request: CreateVolumeRequest, importing: boolean): Promise<void>;
+  /** Throws unless the schedulers and the volume's nodes know this file system. */
+  checkConversion(volume: Volume, fileSystem: string): void;
   change(change: VolumeChanged): Promise<void>;
   /** Creates a volume from a kept copy, and returns its id; see VolumeRestored. */
   restore(volume: Volume, replaces: string): Promise<string>;

@@ -12,6 +12,7 @@ import type { AgentContext } from "../agent-context.ts";
 import { unmountAndRemove } from "../native/remove-tree.ts";
 import { volumesOf } from "../volumes/moving-volumes.ts";
 import { lendLayer } from "../volumes/root-volume.ts";
+import { type PreparedSnapshot, prepareSnapshot } from "../volumes/taking.ts";
 import { checkNewSnapshot } from "../volumes/user-snapshots.ts";
 import { tarOfVolume } from "../volumes/volume-tar.ts";
 import { type Committable, committedLayer } from "./committed-layer.ts";
@@ -38,11 +39,16 @@ export function serveLayers(
       mkdirSync(folder, { recursive: true, mode: 0o700 });
       const volumes = snapshot === "" ? [] : volumesOf(host, container.record.spec, VolumeRole.HOME);
       for (const volume of volumes) await volume.change(() => checkNewSnapshot(volume, snapshot));
+      await using prepared = new AsyncDisposableStack();
+      const snapshots: PreparedSnapshot[] = [];
+      for (const volume of volumes) {
+        // Writing out what is cached takes longer than the snapshot itself, and needs no freeze.
+        await volume.files.sync();
+        snapshots.push(prepared.use(await prepareSnapshot(volume)));
+      }
       const whileFrozen = async (): Promise<void> => {
-        for (const volume of volumes) await volume.takeSnapshot("user", snapshot);
+        for (const one of snapshots) await one.take("user", snapshot);
       };
-      // Writing out what is cached takes longer than the snapshot itself, and needs no freeze.
-      for (const { files } of volumes) await files.sync();
       // With a snapshot, a layer that is in a volume is saved as that volume, and the image gets an empty one.
       await using lent = snapshot === "" ? await lendLayer(host, container.record.spec) : undefined;
       const { upper } = lent ?? container;

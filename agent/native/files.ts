@@ -7,7 +7,7 @@
  * `path`), so that callers can treat both alike.
  */
 
-import { lstatSync } from "node:fs";
+import { closeSync, lstatSync, openSync } from "node:fs";
 
 import koffi from "koffi";
 
@@ -74,7 +74,9 @@ export function listAttributes(path: Buffer): string[] {
     throw error;
   }
   if (length === 0) return [];
-  return xattrScratch.toString("latin1", 0, length - 1).split("\0");
+  const names = xattrScratch.toString("latin1", 0, length - 1).split("\0");
+  // XFS shows root each ACL a second time, under such a name.
+  return names.filter((name) => !name.startsWith("trusted.SGI_ACL_"));
 }
 
 /** Returns a copy of the value, or undefined if the attribute does not exist. */
@@ -201,4 +203,14 @@ export function punchHole(descriptor: number, offset: number, length: number): b
   const error = failed("fallocate", undefined);
   if (error.code === "EOPNOTSUPP" || error.code === "ENOTSUP") return false;
   throw error;
+}
+
+/** Does the same as `syncFileSystem` for the one that has this folder. */
+export async function syncFileSystemAt(path: string): Promise<void> {
+  const folder = openSync(path, "r");
+  try {
+    await syncFileSystem(folder);
+  } finally {
+    closeSync(folder);
+  }
 }

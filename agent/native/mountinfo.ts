@@ -4,6 +4,8 @@ import { statSync } from "node:fs";
 import { readFile } from "node:fs/promises";
 import { dirname } from "node:path";
 
+import { isShutDown } from "./read-only.ts";
+
 export interface Mount {
   /** "major:minor", which all mounts of one file system share. */
   readonly device: string;
@@ -43,6 +45,7 @@ export async function mountPointsBelow(folder: string): Promise<string[]> {
 
 /** Returns whether another file system is mounted on a folder, which is cheaper than reading the list. */
 export function hasOwnFileSystem(folder: string): boolean {
+  if (isShutDown(folder)) return true;
   const own = statSync(folder, { throwIfNoEntry: false });
   return own !== undefined && own.dev !== statSync(dirname(folder)).dev;
 }

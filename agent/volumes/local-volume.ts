@@ -3,14 +3,16 @@
 import type { Logger } from "pino";
 
 import { GodwitError, messageOf } from "../../proto/contract/error.ts";
+import { type FileSystem, fileSystemOf } from "../../proto/contract/volumes.ts";
 import { type VolumeMoveReport, type VolumeOrder, VolumeRole } from "../../proto/gen/godwit/v1/volume.ts";
 import { ConcurrencyLimit } from "../migration/concurrency-limit.ts";
 import { isFull, roomIn } from "../native/disk-room.ts";
 import { hasOwnFileSystem } from "../native/mountinfo.ts";
 import { unmountAndRemove, unmountBelow } from "../native/remove-tree.ts";
 import { QuotaDisk } from "../runtime/limits/quota-disk.ts";
+import { convertCopy } from "./conversion.ts";
 import { ReplicaLink } from "./replica-link.ts";
-import { commonMoment, snapshotAt, type SnapshotKind } from "./snapshot-names.ts";
+import { commonMoment, snapshotAt } from "./snapshot-names.ts";
 import { type Lane, type Transfer, Transfers } from "./transfers.ts";
 import { VolumeFiles } from "./volume-files.ts";
 import { makeFolder, readNotes, renameFolder, writeNotes } from "./volume-folders.ts";
@@ -28,6 +30,8 @@ export interface VolumeHost {
   readonly byId: (id: string) => LocalVolume | undefined;
   /** Renames the folder of a kept copy to this one, if there is such a copy. */
   readonly giveBack: (keptCopy: string, folder: string) => Promise<void>;
+  /** Runs the work while the container that uses the volume of this name writes nothing. */
+  readonly whileStill: (volume: string, work: () => Promise<void>) => Promise<void>;
 }
 
 export class LocalVolume {
@@ -114,6 +118,11 @@ export class LocalVolume {
     return this.#disk.isReadOnly;
   }
 
+  /** Undefined means that this host has no files of it yet. */
+  get fileSystem(): FileSystem | undefined {
+    return this.#disk.fileSystem;
+  }
+
   /** Whether a container has the volume mounted, in another place than `own`. */
   isInUse(own = ""): boolean {
     const { mountedAt = own } = this.notes ?? {};
@@ -166,7 +175,7 @@ export class LocalVolume {
     const isArriving = role === VolumeRole.ARRIVING && this.notes?.arrival === order.migrationId;
     await (isHome ? this.#becomeHome(order) : this.#becomeCopy(order, isArriving));
     this.note({
-      ...{ name, generation, isCopy: !isHome },
+      ...{ name, generation, isCopy: !isHome, fileSystem: this.fileSystem === "xfs" ? "xfs" : undefined },
       ...{ unlistedAtMs: undefined, unlistedForMs: undefined, isRemoved: undefined },
       ...(isArriving ? {} : { arrival: undefined }),
       ...(order.isSwitched && !isHome ? {} : { filledBy: undefined }),
@@ -191,7 +200,8 @@ export class LocalVolume {
     await this.files.makeEmpty();
   }
 
-  async #becomeCopy({ generation, peerNode, role }: VolumeOrder, isArriving: boolean): Promise<void> {
+  async #becomeCopy(order: VolumeOrder, isArriving: boolean): Promise<void> {
+    const { generation, peerNode, role } = order;
     const { notes } = this;
     const hasOtherHistory =
       (notes?.generation ?? generation) < generation || (notes?.filledBy ?? peerNode) !== peerNode;
@@ -201,17 +211,58 @@ export class LocalVolume {
       await this.#mount();
       if (this.files.hasLive) await this.#setAside();
     }
+    const isOutdated = (this.fileSystem ?? fileSystemOf(order)) !== fileSystemOf(order);
+    // The volume was converted after it left this host. A move does not wait for a second conversion.
+    if (isOutdated && role === VolumeRole.ARRIVING && !this.isReplica && !isArriving) await this.#setAside();
     if (!this.#disk.exists && role === VolumeRole.LEAVING) throw this.#missing();
     makeFolder(this.folder);
     if (this.notes === undefined) this.note({ isUnused: false, isCopy: true });
     await this.#mount();
+    if (isOutdated && role === VolumeRole.REPLICA && order.migrationId === "")
+      await this.#convert(fileSystemOf(order), NEVER).catch((err: unknown) =>
+        this.logger.warn({ err }, "the replica could not be converted, and keeps its file system"),
+      );
+  }
+
+  /** Gives the files of a volume that no container uses another file system. */
+  async convert(fileSystem: FileSystem, signal: AbortSignal): Promise<void> {
+    await this.change(async () => {
+      if (this.isInUse())
+        throw new GodwitError(
+          "refused",
+          `the volume ${this.#order.name} is in use; stop its container first`,
+        );
+      if (this.fileSystem !== fileSystem) await this.#convert(fileSystem, signal);
+      this.#readyFor = undefined;
+    });
+  }
+
+  async #convert(fileSystem: FileSystem, signal: AbortSignal): Promise<void> {
+    const { files, folder } = this;
+    const { name, sizeBytes } = this.#order;
+    this.transfers.end(`${name} is being converted`);
+    using _ = await this.#excludeTransfers();
+    try {
+      await this.makeRoom();
+      await convertCopy({ disk: this.#disk, files, folder, sizeBytes }, fileSystem, signal);
+      this.logger.info({ fileSystem }, "the volume has been converted");
+    } catch (error) {
+      const { code, message } = GodwitError.from(error);
+      const hint = message.includes("No space left") ? "; its files need more room there, so resize it" : "";
+      throw new GodwitError(code, `${name} was not converted to ${fileSystem}: ${message}${hint}`, {
+        cause: error,
+      });
+    } finally {
+      this.#mountedBytes = undefined;
+      await this.#mount();
+    }
   }
 
   async #mount(): Promise<void> {
     using _ = await this.#mounts.take(NEVER);
     const { sizeBytes } = this.#order;
     if (this.#mountedBytes === undefined) {
-      await this.#disk.prepare(sizeBytes, NEVER);
+      await this.#disk.prepare(sizeBytes, NEVER, fileSystemOf(this.#order));
       await this.files.recover();
     } else if (this.#mountedBytes !== sizeBytes) await this.#disk.change(sizeBytes);
     this.#mountedBytes = sizeBytes;
@@ -279,39 +330,16 @@ export class LocalVolume {
     return role === VolumeRole.ARRIVING && this.notes?.arrival === migrationId && this.files.hasLive;
   }
 
-  /** Takes a snapshot, also of a full volume. The container can use the room made for that until the next `enforce`. */
-  async takeSnapshot(kind: SnapshotKind, label?: string, atMs?: number): Promise<string> {
-    return await this.change(async () => {
-      await this.files.prepareChange();
-      const take = (): Promise<string> => this.files.take(kind, label, atMs);
-      try {
-        return await take();
-      } catch (error) {
-        if (GodwitError.from(error).code !== "exhausted") throw error;
-      }
-      await this.makeRoom();
-      return await take().catch((error: unknown) => {
-        if (GodwitError.from(error).code !== "exhausted") throw error;
-        throw new GodwitError(
-          "exhausted",
-          `the volume ${this.#order.name} is full; resize it or delete files`,
-        );
-      });
-    });
+  /** Runs the work while the volume's container, if it has one, writes nothing. */
+  whileStill(work: () => Promise<void>): Promise<void> {
+    return this.#host.whileStill(this.#order.name, work);
   }
 
   async makeRoom(): Promise<void> {
     await this.files.prepareChange();
     this.#isEnforced = false;
+    await this.files.freeRoom();
     await this.#disk.dropBallast();
-  }
-
-  /** Returns a read-only copy of the live files or of a snapshot, which stays whatever happens to those. */
-  async lendCopy(source: () => string): Promise<{ readonly path: string } & AsyncDisposable> {
-    return await this.change(async () => {
-      await this.makeRoom();
-      return await this.files.lend(source());
-    });
   }
 
   /**
@@ -362,10 +390,8 @@ export const sideOf = ({ role }: VolumeOrder): VolumeRole =>
   role === VolumeRole.ARRIVING ? VolumeRole.REPLICA : role;
 
 /** Returns the parts of an order for which a copy has to be made ready. */
-const stateOf = ({ generation, isSwitched, migrationId, peerNode, role, sizeBytes }: VolumeOrder): string =>
-  [
-    role,
-    generation,
-    sizeBytes,
-    ...(role === VolumeRole.HOME ? [] : [migrationId, isSwitched, peerNode]),
-  ].join();
+function stateOf(order: VolumeOrder): string {
+  const { fileSystem, generation, isSwitched, migrationId, peerNode, role, sizeBytes } = order;
+  const ofCopy = role === VolumeRole.HOME ? [] : [migrationId, isSwitched, peerNode, fileSystem];
+  return [role, generation, sizeBytes, ...ofCopy].join();
+}

@@ -9,6 +9,7 @@ import type { AgentContext } from "../agent-context.ts";
 import type { ImageSender } from "../stream/sender.ts";
 import type { LocalVolume } from "./local-volume.ts";
 import { ofKind } from "./snapshot-names.ts";
+import { type PreparedSnapshot, prepareSnapshot, takeSnapshot } from "./taking.ts";
 import { VolumeReceiver } from "./volume-receiver.ts";
 import { askForSnapshots, type Round, VolumeSender } from "./volume-sender.ts";
 
@@ -30,6 +31,14 @@ export async function receiveVolumes(
   signal: AbortSignal,
 ): Promise<VolumeReceiver> {
   return await VolumeReceiver.forMove(volumesOf(host, spec, VolumeRole.ARRIVING), signal);
+}
+
+async function giveUp({ logger }: LocalVolume, prepared: PreparedSnapshot): Promise<void> {
+  try {
+    await prepared[Symbol.asyncDispose]();
+  } catch (error) {
+    logger.warn({ err: error }, "could not delete the draft of a snapshot");
+  }
 }
 
 /** The last round of all volumes, whose snapshots were taken while the container was frozen. */
@@ -54,6 +63,7 @@ export class OutgoingVolumes implements Disposable {
   readonly #stream: ImageSender;
   readonly #volumes: readonly LocalVolume[];
   readonly #senders = new Map<LocalVolume, VolumeSender>();
+  readonly #lastMarks = new Map<LocalVolume, PreparedSnapshot>();
   readonly #transfers: DisposableStack;
   readonly #signal: AbortSignal;
   #isSent = false;
@@ -95,11 +105,18 @@ export class OutgoingVolumes implements Disposable {
     await this.#converge(this.#volumes);
   }
 
-  /** Call this right before the freeze, so that neither a mark for a replica nor the start of a process is in its way. */
-  async pauseReplicas(): Promise<void> {
+  /** Call this right before the freeze, so that neither a mark for a replica nor work that can be done now is in its way. */
+  async prepareLast(): Promise<void> {
     for (const { link } of this.#volumes) link.isPaused = true;
-    for (const volume of this.#volumes) await volume.change(() => undefined);
+    for (const volume of this.#volumes) await this.#lastMarkOf(volume);
     for (const { files } of this.#volumes) this.#transfers.use(files.prepareSend());
+  }
+
+  async #lastMarkOf(volume: LocalVolume): Promise<PreparedSnapshot> {
+    const prepared = this.#lastMarks.get(volume) ?? (await prepareSnapshot(volume));
+    if (!this.#lastMarks.has(volume)) this.#transfers.defer(() => void giveUp(volume, prepared));
+    this.#lastMarks.set(volume, prepared);
+    return prepared;
   }
 
   #isOnTarget({ order }: LocalVolume): boolean {
@@ -142,7 +159,7 @@ export class OutgoingVolumes implements Disposable {
     const { files, link } = volume;
     const before = ofKind(sender.theirs, "move");
     const atMs = Date.now();
-    const mark = await volume.takeSnapshot("move");
+    const mark = await takeSnapshot(volume, "move");
     // With the replica's mark, the target can go on to update the replica without copying it again.
     const marks = ofKind(files.snapshots(), "replica").filter((name) => name < mark);
     const anchors = this.#isOnTarget(volume) ? [] : marks.filter((name) => (link.mark ?? name) === name);
@@ -171,7 +188,7 @@ export class OutgoingVolumes implements Disposable {
     for (const volume of this.#volumes) {
       volume.link.isPaused = true;
       const sender = await this.#senderOf(volume);
-      const mark = await volume.takeSnapshot("move", "", atMs);
+      const mark = await (await this.#lastMarkOf(volume)).take("move", "", atMs);
       rounds.push([sender, undo.use(sender.begin(mark, ofKind(sender.theirs, "replica"), this.#signal))]);
     }
     const opened = undo.move();

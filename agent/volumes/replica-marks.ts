@@ -6,9 +6,7 @@
 import { GodwitError } from "../../proto/contract/error.ts";
 import type { LocalVolume } from "./local-volume.ts";
 import { describe } from "./snapshot-names.ts";
-
-/** Runs the work while the container that uses the volume of this name writes nothing. */
-export type WhileStill = (volume: string, work: () => Promise<void>) => Promise<void>;
+import { type PreparedSnapshot, prepareSnapshot } from "./taking.ts";
 
 interface Mark {
   readonly name: string;
@@ -16,17 +14,17 @@ interface Mark {
   readonly version: string;
 }
 
-const versionOf = ({ files }: LocalVolume, path: string): string =>
-  `${files.liveId}.${files.changedIn(path)}`;
+const versionOf = async ({ files }: LocalVolume, path: string): Promise<string> =>
+  `${files.liveId}.${await files.versionOf(path)}`;
+
+type TakeOne = (volume: LocalVolume, prepared?: PreparedSnapshot) => Promise<Mark>;
 
 export class ReplicaMarks {
   readonly #volumes: readonly LocalVolume[];
-  readonly #whileStill: WhileStill;
   #marks = new Map<LocalVolume, Mark>();
 
-  constructor(volumes: readonly LocalVolume[], whileStill: WhileStill) {
+  constructor(volumes: readonly LocalVolume[]) {
     this.#volumes = volumes;
-    this.#whileStill = whileStill;
   }
 
   of(volume: LocalVolume): string {
@@ -39,16 +37,20 @@ export class ReplicaMarks {
     // This also writes out what is cached, for which the container need not stand still.
     for (const volume of this.#volumes) {
       await volume.files.sync();
-      if (!this.#isPresent(volume)) changed.push(volume);
+      if (!(await this.#isPresent(volume))) changed.push(volume);
     }
     const [first] = changed;
     if (first === undefined) return;
-    if (changed.length === 1 && (await this.#takeRunning(first))) return;
+    const areAtomic = this.#volumes.every(({ files }) => files.isAtomic);
+    if (areAtomic && changed.length === 1 && (await this.#takeRunning(first))) return;
+    await using stack = new AsyncDisposableStack();
+    const prepared = new Map<LocalVolume, PreparedSnapshot>();
+    for (const volume of this.#volumes) prepared.set(volume, stack.use(await prepareSnapshot(volume)));
     await this.#take(async (takeOne) => {
-      await this.#whileStill(first.order.name, async () => {
+      await first.whileStill(async () => {
         await allSettled(
           this.#volumes.map(async (volume) => {
-            await takeOne(volume, true);
+            await takeOne(volume, prepared.get(volume));
             // A full volume has got room for its mark, which its container must not take.
             await volume.change(() => volume.enforce());
           }),
@@ -58,10 +60,12 @@ export class ReplicaMarks {
     });
   }
 
-  #isPresent(volume: LocalVolume): boolean {
+  async #isPresent(volume: LocalVolume): Promise<boolean> {
     const [mark, { files }] = [this.#marks.get(volume), volume];
     const newest = files.snapshots().findLast((name) => describe(name).kind !== "move");
-    return mark !== undefined && newest === mark.name && versionOf(volume, files.live) === mark.version;
+    return (
+      mark !== undefined && newest === mark.name && (await versionOf(volume, files.live)) === mark.version
+    );
   }
 
   /** Returns whether the marks are of one moment without a freeze. They are if only the first volume has changed. */
@@ -69,9 +73,9 @@ export class ReplicaMarks {
     const others = this.#volumes.filter((volume) => volume !== first);
     return await this.#take(async (takeOne) => {
       try {
-        await takeOne(first, false);
+        await takeOne(first);
         for (const other of others)
-          if ((await takeOne(other, false)).version !== this.#marks.get(other)?.version) return false;
+          if ((await takeOne(other)).version !== this.#marks.get(other)?.version) return false;
         return true;
       } catch (error) {
         if (GodwitError.from(error).code === "exhausted") return false;
@@ -80,19 +84,16 @@ export class ReplicaMarks {
     });
   }
 
-  /** @param attempt takes a mark of each volume, and returns whether they can be used */
-  async #take(
-    attempt: (takeOne: (volume: LocalVolume, mayMakeRoom: boolean) => Promise<Mark>) => Promise<boolean>,
-  ): Promise<boolean> {
+  /** @param attempt takes a mark of each volume, and returns whether they can be used. Only a prepared one may make room. */
+  async #take(attempt: (takeOne: TakeOne) => Promise<boolean>): Promise<boolean> {
     const taken = new Map<LocalVolume, Mark>();
     const atMs = Date.now();
     try {
-      const isGood = await attempt(async (volume, mayMakeRoom) => {
+      const isGood = await attempt(async (volume, prepared) => {
         const { files } = volume;
-        const name = await (mayMakeRoom
-          ? volume.takeSnapshot("replica", "", atMs)
-          : volume.change(() => files.prepareChange().then(() => files.take("replica", "", atMs))));
-        const mark = { name, version: versionOf(volume, files.pathOf(name)) };
+        const name = await (prepared?.take("replica", "", atMs) ??
+          volume.change(() => files.prepareChange().then(() => files.take("replica", "", atMs))));
+        const mark = { name, version: await versionOf(volume, files.pathOf(name)) };
         taken.set(volume, mark);
         return mark;
       });

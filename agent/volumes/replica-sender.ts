@@ -9,7 +9,7 @@ import { messageForPeer } from "../migration/reason.ts";
 import type { StreamEnds } from "../stream/handshake.ts";
 import { openSender } from "../stream/sender.ts";
 import type { LocalVolume } from "./local-volume.ts";
-import { ReplicaMarks, type WhileStill } from "./replica-marks.ts";
+import { ReplicaMarks } from "./replica-marks.ts";
 import { ofKind } from "./snapshot-names.ts";
 import { askForSnapshots, VolumeSender } from "./volume-sender.ts";
 
@@ -35,16 +35,11 @@ export function endsOf(
 const isPaused = (group: Group): boolean => group.some(({ link }) => link.isPaused);
 
 /** Sends rounds until the signal aborts, and begins again after each failure. */
-export async function keepSending(
-  host: AgentContext,
-  group: Group,
-  whileStill: WhileStill,
-  signal: AbortSignal,
-): Promise<void> {
+export async function keepSending(host: AgentContext, group: Group, signal: AbortSignal): Promise<void> {
   const [first] = group;
   const { moveId } = first.order;
   // A mark that could not be sent serves the next attempt, too.
-  const marks = new ReplicaMarks(group, whileStill);
+  const marks = new ReplicaMarks(group);
   for (let failures = 0; !signal.aborted; await delay(PAUSE_MS, undefined, { ref: false })) {
     try {
       if (!isPaused(group)) await sendSession(host, group, marks, signal);

@@ -11,7 +11,6 @@ import { messageForPeer } from "../migration/reason.ts";
 import { openReceiver } from "../stream/receiver.ts";
 import { readRecords } from "../stream/records.ts";
 import { type LocalVolume, sideOf } from "./local-volume.ts";
-import type { WhileStill } from "./replica-marks.ts";
 import { endsOf, type Group, IDLE_MS, keepSending } from "./replica-sender.ts";
 import { VolumeReceiver } from "./volume-receiver.ts";
 
@@ -34,13 +33,11 @@ const keyOf = (group: Group): string =>
 
 export class Replication implements Disposable {
   readonly #host: AgentContext;
-  readonly #whileStill: WhileStill;
   readonly #sessions = new Set<Session>();
   readonly #subscription: { unsubscribe(): void };
 
-  constructor(host: AgentContext, whileStill: WhileStill) {
+  constructor(host: AgentContext) {
     this.#host = host;
-    this.#whileStill = whileStill;
     const warn = (error: unknown): void =>
       host.logger.warn({ err: error }, "could not answer a request for snapshots");
     this.#subscription = host.connection.subscribe(snapshotsSubject(host.config.node), {
@@ -61,7 +58,7 @@ export class Replication implements Disposable {
     for (const volume of this.#host.volumes.all) {
       const group = volume.order.role === VolumeRole.HOME ? this.#groupLedBy(volume) : undefined;
       if (group !== undefined && !running.has(volume))
-        void keepSending(this.#host, group, this.#whileStill, this.#begin(group).end.signal);
+        void keepSending(this.#host, group, this.#begin(group).end.signal);
     }
   }
 

@@ -18,6 +18,7 @@ import { mount, MountFlag } from "../native/process.ts";
 import { unmountBelow } from "../native/remove-tree.ts";
 import { type ContainerPaths, volumeFolder } from "../runtime/container/paths.ts";
 import { claim } from "./container-mounts.ts";
+import { lendCopy } from "./taking.ts";
 
 const NEARLY_FULL_BYTES = 8 * 2 ** 20;
 
@@ -112,7 +113,7 @@ export async function lendLayer(
   if (wanted === undefined) return undefined;
   const volume = host.volumes.find(wanted, VolumeRole.HOME);
   await using undo = new AsyncDisposableStack();
-  const { path } = undo.use(await volume.lendCopy(() => volume.files.live));
+  const { path } = undo.use(await lendCopy(volume));
   checkContent(path, wanted.name, spec);
   const { upper } = foldersIn(path, spec);
   return existsSync(upper) ? Object.assign(undo.move(), { upper }) : undefined;

@@ -8,6 +8,8 @@ import { ofKind, outdatedMarks, replacedAmong } from "./snapshot-names.ts";
 const NEARLY_FULL_SHARE = 0.1;
 /** A replica that is further behind than this may cost a nearly full volume its last room. */
 const BEHIND_MS = 60_000;
+/** The next round of the replication may reuse a mark that was dropped. */
+const REUSED_WITHIN_MS = 5_000;
 
 /**
  * Enforces the volume's size, and keeps marks from taking the room that its container needs. Call it often.
@@ -19,6 +21,7 @@ export async function tidyVolume(volume: LocalVolume, keepMs: number): Promise<v
     const { copies, moveId, name, project, role, sizeBytes } = order;
     await files.prepareChange();
     if (!isFull(volume.folder)) volume.note({ sizeBytes, copies, project });
+    if (transfers.isIdle) await files.freeRoom(REUSED_WITHIN_MS);
     if (role !== VolumeRole.HOME) return;
     const freeBytes = volume.freeBytes();
     const isNearlyFull = freeBytes < NEARLY_FULL_SHARE * sizeBytes;
@@ -30,8 +33,11 @@ export async function tidyVolume(volume: LocalVolume, keepMs: number): Promise<v
     // The target of a move would delete a mark that is gone here, although that is what it takes over.
     if (!transfers.isIdle || moveId !== "") return;
     const [snapshots, nowMs] = [files.snapshots(), Date.now()];
-    const holdsData = (mark: string): boolean =>
-      files.changedIn(files.pathOf(mark)) !== files.changedIn(files.live);
+    const holdData = async (marks: readonly string[]): Promise<boolean> => {
+      if (marks.length === 0) return false;
+      const paths = [files.live, ...marks.map((mark) => files.pathOf(mark))];
+      return new Set(await Promise.all(paths.map((path) => files.versionOf(path)))).size > 1;
+    };
     // A move to the replica's node that was called off has left the replica at one of its marks.
     const ofLastMove = ofKind(snapshots, "move")
       .filter((mark) => mark > (link.mark ?? ""))
@@ -39,7 +45,7 @@ export async function tidyVolume(volume: LocalVolume, keepMs: number): Promise<v
     const isInTheWay =
       isNearlyFull &&
       link.silentMs > BEHIND_MS &&
-      [...ofKind(snapshots, "replica"), ...ofLastMove].some(holdsData);
+      (await holdData([...ofKind(snapshots, "replica"), ...ofLastMove]));
     const expired = replacedAmong(snapshots)
       .filter(({ followedAtMs = Infinity }) => keepMs > 0 && nowMs - followedAtMs > keepMs)
       .map((one) => one.name);
@@ -47,6 +53,7 @@ export async function tidyVolume(volume: LocalVolume, keepMs: number): Promise<v
     const needed = terms.forReplica ? ofLastMove : [];
     const outdated = outdatedMarks(snapshots, terms).filter((mark) => !needed.includes(mark));
     for (const snapshot of [...outdated, ...expired]) await files.drop(snapshot);
+    if (isNearlyFull) await files.freeRoom();
     await volume.enforce();
   });
 }

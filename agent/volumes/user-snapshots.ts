@@ -8,6 +8,7 @@ import { KeptCopy, KeptVolumeKind } from "../../proto/gen/godwit/v1/kept.ts";
 import type { VolumeSnapshot } from "../../proto/gen/godwit/v1/volume.ts";
 import type { LocalVolume } from "./local-volume.ts";
 import { describe, ofKind, replacedAmong } from "./snapshot-names.ts";
+import { takeSnapshot } from "./taking.ts";
 
 /** Beyond this number, a restore deletes the second oldest replaced files, and says so. The oldest are the original. */
 const MOST_REPLACED = 16;
@@ -61,9 +62,9 @@ export function checkNewSnapshot(volume: LocalVolume, label: string): void {
     );
 }
 
-export async function takeSnapshot(volume: LocalVolume, label: string): Promise<void> {
+export async function takeUserSnapshot(volume: LocalVolume, label: string): Promise<void> {
   await volume.change(() => checkNewSnapshot(volume, label));
-  await volume.takeSnapshot("user", label);
+  await takeSnapshot(volume, "user", label);
 }
 
 /** Returns the labels of the earlier replaced files that it has deleted. */
@@ -79,7 +80,7 @@ export async function restoreSnapshot(
   using _ = await volume.beginTransfer(signal);
   const wanted = findSnapshot(volume, label);
   checkUnused();
-  await volume.takeSnapshot("user", BEFORE_RESTORE);
+  await takeSnapshot(volume, "user", BEFORE_RESTORE);
   return await volume.change(async () => {
     checkUnused();
     await volume.makeRoom();

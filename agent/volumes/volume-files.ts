@@ -1,71 +1,26 @@
 /**
- * The subvolumes in one volume's btrfs. "live" has the files that its container sees, and "snapshots" their
- * read-only snapshots. A copy that another host is filling has snapshots only.
+ * The trees in one volume's file system. "live" has the files that its container sees, and "snapshots" their copies, which
+ * never change. A copy that another host is filling has snapshots only.
  *
- * If btrfs cannot write its own records to the host's disk, it turns read-only for the container, too. So while that
- * disk is full, no snapshot is made, and deletions wait.
+ * If the file system cannot write its own records to the host's disk, it ends all writing, for the container too. So while
+ * that disk is full, no snapshot is made, and deletions wait.
  */
 
 import { randomUUID } from "node:crypto";
-import {
-  chmodSync,
-  closeSync,
-  existsSync,
-  lstatSync,
-  mkdirSync,
-  openSync,
-  readdirSync,
-  renameSync,
-  rmSync,
-  writeFileSync,
-  statSync,
-} from "node:fs";
+import { chmodSync, existsSync, mkdirSync, readdirSync, renameSync, statfsSync, statSync } from "node:fs";
 
 import { GodwitError } from "../../proto/contract/error.ts";
-import {
-  createSnapshot,
-  createSubvolume,
-  deleteSubvolume,
-  hasNestedSubvolumes,
-  markReceived,
-  subvolumeAt,
-} from "../native/btrfs.ts";
-import { mustRun } from "../native/command.ts";
+import type { Output } from "../../proto/contract/piped-command.ts";
 import { isFull } from "../native/disk-room.ts";
-import { setModified, syncFileSystem } from "../native/files.ts";
-import {
-  type InputRun,
-  type Output,
-  type OutputRun,
-  runWithInput,
-  type Standby,
-  standbyForInput,
-  standbyForOutput,
-} from "../../proto/contract/piped-command.ts";
-import { unmountAndRemove } from "../native/remove-tree.ts";
-import { sendSnapshot, SENDS_HOLES, tellingParent } from "./send-stream.ts";
-import { isSnapshotName, nextName, type SnapshotKind } from "./snapshot-names.ts";
+import { setModified, syncFileSystemAt } from "../native/files.ts";
+import { describe, isSnapshotName, nextName, type SnapshotKind } from "./snapshot-names.ts";
+import { BtrfsTrees } from "./trees/btrfs-trees.ts";
+import { isOutOfRoom, liveIn, type PreparedCopy, snapshotsIn, type Trees } from "./trees/trees.ts";
+import { XfsTrees } from "./trees/xfs-trees.ts";
 
-/** The top folder of every subvolume has this inode number. */
-const SUBVOLUME_INODE = 256;
-/** A file with this prefix says that a received snapshot's data may not be on the disk. */
-const UNSYNCED = "unsynced.";
-/** See #twinOf. This is no name of a snapshot, so `recover` removes it. */
-const TWIN = "twin";
 const LENT = "lent.";
-
-/** Another host's stream may have put anything here, such as a symbolic link. */
-function isSubvolume(path: string): boolean {
-  const found = lstatSync(path, { throwIfNoEntry: false });
-  return found?.isDirectory() === true && found.ino === SUBVOLUME_INODE;
-}
-
-async function remove(path: string): Promise<void> {
-  // rm also deletes subvolumes that a container has made inside this one.
-  if (isSubvolume(path) && !hasNestedSubvolumes(path)) await deleteSubvolume(path);
-  else if (isSubvolume(path)) await mustRun("rm", ["-rf", "--", path], { timeoutMs: 3_600_000 });
-  else await unmountAndRemove(path);
-}
+/** statfs(2) gives this type for XFS. */
+const XFS = 0x5846_5342;
 
 export class VolumeFiles {
   readonly live: string;
@@ -74,19 +29,25 @@ export class VolumeFiles {
   readonly #onHost: string;
   /** Paths of the snapshots that are deleted once the host has room. */
   readonly #postponed = new Set<string>();
-  #sender: Standby<OutputRun> | undefined;
-  #receiver: Standby<InputRun> | undefined;
+  /** `recover` chooses the one for the file system that is mounted. */
+  #trees: Trees;
 
   /** @param onHost a folder on the host's disk that holds the file system */
   constructor(top: string, onHost: string) {
     this.#top = top;
     this.#onHost = onHost;
-    this.live = `${top}/live`;
-    this.#snapshots = `${top}/snapshots`;
+    this.live = liveIn(top);
+    this.#snapshots = snapshotsIn(top);
+    this.#trees = new BtrfsTrees(top);
   }
 
   get hasLive(): boolean {
     return existsSync(this.live);
+  }
+
+  /** Whether `take` and `lend` give the files of one moment although the container writes meanwhile. */
+  get isAtomic(): boolean {
+    return this.#trees.isAtomic;
   }
 
   pathOf(snapshot: string): string {
@@ -95,11 +56,9 @@ export class VolumeFiles {
 
   /** Lists the complete snapshots, oldest first. */
   snapshots(): string[] {
-    const unsynced = new Set(readdirSync(this.#top));
-    return readdirSync(this.#snapshots)
-      .filter((name) => isSnapshotName(name) && !unsynced.has(UNSYNCED + name))
-      .filter((name) => !this.#postponed.has(this.pathOf(name)))
-      .filter((name) => isSubvolume(this.pathOf(name)) && subvolumeAt(this.pathOf(name)).isReadOnly)
+    const names = readdirSync(this.#snapshots);
+    return this.#trees
+      .complete(names.filter((name) => isSnapshotName(name) && !this.#postponed.has(this.pathOf(name))))
       .sort();
   }
 
@@ -107,7 +66,7 @@ export class VolumeFiles {
   async prepareChange(): Promise<void> {
     this.#checkRoom();
     for (const path of this.#postponed) {
-      await remove(path);
+      await this.#trees.remove(path);
       this.#postponed.delete(path);
     }
   }
@@ -116,33 +75,37 @@ export class VolumeFiles {
     if (isFull(this.#onHost)) throw new GodwitError("exhausted", "the host's disk is full");
   }
 
-  /** btrfs reports a full disk of the host as an I/O error. */
-  async #namingFullDisk(work: Promise<unknown>): Promise<void> {
+  /** The file system reports a full disk of the host as an I/O error. */
+  async #namingFullDisk<T>(work: Promise<T>): Promise<T> {
     try {
-      await work;
+      return await work;
     } catch (error) {
       this.#checkRoom();
-      throw error;
+      if (error instanceof GodwitError || !isOutOfRoom(error)) throw error;
+      throw new GodwitError("exhausted", "No space left on device", { cause: error });
     }
   }
 
-  async #removeOrPostpone(path: string): Promise<void> {
+  async #removeOrPostpone(path: string, mayLinger = false): Promise<void> {
     if (isFull(this.#onHost)) this.#postponed.add(path);
-    else await remove(path);
+    else await this.#trees.remove(path, mayLinger);
   }
 
-  /** Finishes or undoes what was interrupted. Nothing else may be using the file system. */
+  /** Call this after a mount. It finishes or undoes what was interrupted. Nothing else may be using the file system. */
   async recover(): Promise<void> {
+    const Kind = statfsSync(this.#top).type === XFS ? XfsTrees : BtrfsTrees;
+    if (!(this.#trees instanceof Kind)) this.#trees = new Kind(this.#top);
     mkdirSync(this.#snapshots, { recursive: true, mode: 0o700 });
     if (!this.hasLive && existsSync(`${this.live}.old`)) renameSync(`${this.live}.old`, this.live);
-    for (const path of [`${this.live}.new`, `${this.live}.old`]) await remove(path);
+    for (const path of [`${this.live}.new`, `${this.live}.old`]) await this.#trees.remove(path);
     await this.keepOnly(this.snapshots());
     for (const name of readdirSync(this.#top))
-      if (name.startsWith(UNSYNCED) || name.startsWith(LENT)) await remove(`${this.#top}/${name}`);
+      if (name.startsWith(LENT)) await this.#trees.remove(`${this.#top}/${name}`);
+    await this.#trees.recover();
   }
 
   async makeEmpty(): Promise<void> {
-    await createSubvolume(this.live);
+    await this.#trees.makeEmpty(this.live);
     chmodSync(this.live, 0o755);
     await this.sync();
   }
@@ -151,12 +114,12 @@ export class VolumeFiles {
   async revertTo(snapshot: string): Promise<void> {
     await this.prepareChange();
     const copyTo = (path: string): Promise<void> =>
-      this.#namingFullDisk(createSnapshot(this.pathOf(snapshot), path, "writable"));
+      this.#namingFullDisk(this.#trees.copyWritable(this.pathOf(snapshot), path));
     if (!this.hasLive) return await copyTo(this.live);
     await copyTo(`${this.live}.new`);
     renameSync(this.live, `${this.live}.old`);
     renameSync(`${this.live}.new`, this.live);
-    await remove(`${this.live}.old`);
+    await this.#trees.remove(`${this.live}.old`);
     await this.sync();
   }
 
@@ -170,112 +133,85 @@ export class VolumeFiles {
   }
 
   async dropLive(): Promise<void> {
-    await remove(this.live);
+    await this.#trees.remove(this.live);
+  }
+
+  /** Does the part of `take` or `lend` for which the container need not stand still. */
+  async prepareCopy(source = this.live): Promise<PreparedCopy> {
+    return await this.#namingFullDisk(this.#trees.prepareCopy(source));
   }
 
   /** Returns the name of a new snapshot of the live files. */
-  async take(kind: SnapshotKind, label?: string, atMs = Date.now()): Promise<string> {
+  async take(
+    kind: SnapshotKind,
+    label?: string,
+    atMs = Date.now(),
+    prepared?: PreparedCopy,
+  ): Promise<string> {
     const name = nextName(this.snapshots().at(-1), atMs, kind, label);
-    await this.#copy(this.live, this.pathOf(name));
+    await using own = new AsyncDisposableStack();
+    await this.#namingFullDisk((prepared ?? own.use(await this.prepareCopy())).finish(this.pathOf(name)));
     return name;
   }
 
   /** Makes a snapshot that is no part of the volume's history, and is deleted when it is disposed of. */
-  async lend(source: string): Promise<{ readonly path: string } & AsyncDisposable> {
+  async lend(prepared: PreparedCopy): Promise<{ readonly path: string } & AsyncDisposable> {
     const path = `${this.#top}/${LENT}${randomUUID()}`;
-    await this.#copy(source, path);
+    await this.#namingFullDisk(prepared.finish(path));
     return { path, [Symbol.asyncDispose]: () => this.#removeOrPostpone(path) };
   }
 
-  async #copy(source: string, path: string): Promise<void> {
-    await this.#namingFullDisk(createSnapshot(source, path, "read-only"));
-    if (!hasNestedSubvolumes(source)) return;
-    await remove(path);
-    throw new GodwitError(
-      "refused",
-      "a program has made a btrfs subvolume inside the volume, and its files would be left out; replace it by a folder",
-    );
-  }
-
+  /** The room of a user's snapshot is freed at once. That of a mark may wait for `freeRoom`. */
   async drop(snapshot: string): Promise<void> {
-    await this.#removeOrPostpone(this.pathOf(snapshot));
+    await this.#removeOrPostpone(this.pathOf(snapshot), describe(snapshot).kind !== "user");
   }
 
   async keepOnly(snapshots: readonly string[]): Promise<void> {
     for (const name of readdirSync(this.#snapshots)) if (!snapshots.includes(name)) await this.drop(name);
   }
 
-  /** Changes when the live files are replaced by those of a snapshot. */
-  get liveId(): bigint {
-    return subvolumeAt(this.live).id;
+  /** Frees the room of the marks that were dropped at least this long ago. */
+  async freeRoom(droppedMs = 0): Promise<void> {
+    await this.#trees.deleteLingering(droppedMs);
   }
 
-  /** Returns a number that rises with every change that is synced. A snapshot keeps that of its source. */
-  changedIn(path: string): bigint {
-    return subvolumeAt(path).changedIn;
+  /** Changes when the live files are replaced by those of a snapshot. */
+  get liveId(): bigint {
+    return this.#trees.idOf(this.live);
+  }
+
+  /** Returns a word that changes with every change that is synced. If a snapshot has that of the live files, they are equal. */
+  versionOf(path: string): Promise<string> {
+    return this.#trees.versionOf(path);
   }
 
   /** Starts the process of the next `send` now, so that a freeze need not wait for that. */
   prepareSend(): Disposable {
-    return (this.#sender = standbyForOutput("btrfs"));
+    return this.#trees.prepareSend();
   }
 
-  /** Does the same for the next `receive`. */
-  prepareReceive(): Disposable {
-    return (this.#receiver = standbyForInput("btrfs", this.#receiveArgs));
-  }
-
-  get #receiveArgs(): string[] {
-    return ["-q", "receive", "--chroot", this.#snapshots];
+  /** Does the same for receiving a difference from this snapshot, and for `revertTo` afterwards. */
+  prepareReceive(parent: string): Promise<Disposable> {
+    return this.#namingFullDisk(this.#trees.prepareReceive(this.pathOf(parent)));
   }
 
   send(snapshot: string, parent: string | undefined, signal: AbortSignal): Output {
-    return sendSnapshot(
+    return this.#trees.send(
       this.pathOf(snapshot),
       parent === undefined ? undefined : this.pathOf(parent),
       signal,
-      SENDS_HOLES,
-      this.#sender?.take(),
     );
   }
 
   /** Resolves when the snapshot is on the disk. The stream can touch nothing outside this volume's snapshots. */
   async receive(snapshot: string, stream: AsyncIterable<Uint8Array>, signal: AbortSignal): Promise<void> {
-    const note = `${this.#top}/${UNSYNCED}${snapshot}`;
     await this.drop(snapshot);
     await this.prepareChange();
-    writeFileSync(note, "");
-    const told = tellingParent(stream, (parent) => this.#twinOf(parent));
-    try {
-      await this.#namingFullDisk(
-        this.#receiver?.take()?.(told, signal) ?? runWithInput("btrfs", this.#receiveArgs, told, signal),
-      );
-    } finally {
-      if (isSubvolume(this.pathOf(TWIN))) await this.drop(TWIN);
-    }
-    await this.sync();
-    rmSync(note);
-  }
-
-  /**
-   * A difference may share blocks with its parent. Debian 12's `btrfs receive` then looks for that only among snapshots
-   * that it has received. A parent that was taken here, before the volume left, gets a twin that passes for one.
-   */
-  async #twinOf(uuid: Buffer): Promise<void> {
-    const parent = this.snapshots().find((name) => subvolumeAt(this.pathOf(name)).uuid.equals(uuid));
-    if (parent === undefined) return;
-    await this.drop(TWIN);
-    await createSnapshot(this.pathOf(parent), this.pathOf(TWIN), "writable");
-    await markReceived(this.pathOf(TWIN), subvolumeAt(this.pathOf(parent)));
+    await this.#namingFullDisk(this.#trees.receive(snapshot, stream, signal));
   }
 
   async sync(): Promise<void> {
     this.#checkRoom();
-    const folder = openSync(this.#top, "r");
-    try {
-      await this.#namingFullDisk(syncFileSystem(folder));
-    } finally {
-      closeSync(folder);
-    }
+    await this.#namingFullDisk(syncFileSystemAt(this.#top));
   }
 }

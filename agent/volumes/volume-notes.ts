@@ -7,6 +7,8 @@ export interface VolumeNotes {
   readonly sizeBytes?: number;
   readonly copies?: number;
   readonly project?: string;
+  /** Absent: btrfs. */
+  readonly fileSystem?: "xfs" | undefined;
   /** Another host had the valid files when this one last heard of the volume. */
   readonly isCopy: boolean;
   /** Id of the move that brings the volume here. The container may have run here before `isCopy` says so. */

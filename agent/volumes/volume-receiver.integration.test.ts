@@ -34,6 +34,7 @@ async function newVolume(role: VolumeRole): Promise<LocalVolume> {
     logger: pino({ level: "silent" }),
     byId: () => undefined,
     giveBack: () => Promise.resolve(),
+    whileStill: (_name, work) => work(),
   });
   await volume.change(() => undefined);
   return volume;

@@ -15,7 +15,7 @@ import type { LocalVolume } from "./local-volume.ts";
 import { commonMoment, isSnapshotName, snapshotAt } from "./snapshot-names.ts";
 
 const NO_ROOM = "the receiving host's disk has no room for the volume";
-/** In the freeze, the stream may be this far ahead of `btrfs receive`. */
+/** In the freeze, the stream may be this far ahead of the program that receives it. */
 const AHEAD_BYTES = 32 * 2 ** 20;
 
 export class VolumeReceiver implements Disposable {
@@ -113,7 +113,7 @@ export class VolumeReceiver implements Disposable {
     if (!this.isFrozen) {
       await this.#receive(volume, snapshot, stream);
       // The next snapshot may be that of the freeze.
-      if (this.#kind === "move") this.#transfers.use(volume.files.prepareReceive());
+      if (this.#kind === "move") this.#transfers.use(await volume.files.prepareReceive(snapshot));
       return;
     }
     const { isWhole, pieces } = await readAhead(stream);

@@ -4,11 +4,12 @@ import type { Msg } from "@nats-io/transport-node";
 
 import { GodwitError } from "../../proto/contract/error.ts";
 import { volumeSubject } from "../../proto/contract/subjects.ts";
+import { fileSystemOf } from "../../proto/contract/volumes.ts";
 import { VolumeAnswer, VolumeQuestion, VolumeRole } from "../../proto/gen/godwit/v1/volume.ts";
 import type { AgentContext } from "../agent-context.ts";
 import { withDeadline } from "../native/deadline.ts";
 import type { LocalVolume } from "./local-volume.ts";
-import { dropSnapshot, listSnapshots, restoreSnapshot, takeSnapshot } from "./user-snapshots.ts";
+import { dropSnapshot, listSnapshots, restoreSnapshot, takeUserSnapshot } from "./user-snapshots.ts";
 import { TarImport } from "./volume-tar.ts";
 
 /** After this time, a question is answered with "not yet", so that the API knows that the agent is there. */
@@ -42,10 +43,13 @@ export function serveVolumes({ config, connection, logger, volumes }: AgentConte
         return {};
       }
       case "take":
-        await takeSnapshot(volume, action.value);
+        await takeUserSnapshot(volume, action.value);
         break;
       case "restore":
         dropped = await restoreSnapshot(volume, action.value, stop.signal);
+        break;
+      case "convert":
+        await volume.convert(fileSystemOf({ fileSystem: action.value }), stop.signal);
         break;
       case "drop":
         await dropSnapshot(volume, action.value, stop.signal);
@@ -54,6 +58,7 @@ export function serveVolumes({ config, connection, logger, volumes }: AgentConte
       usedBytes: volume.usedBytes(),
       snapshots: listSnapshots(volume),
       dropped,
+      fileSystem: volume.fileSystem,
     }));
   }
 

@@ -25,6 +25,9 @@ export class VolumeStore implements Disposable {
   readonly kept: KeptVolumes;
   /** Called after new orders. */
   changed = (): void => undefined;
+  /** The agent sets this once it knows its containers. */
+  whileStill: VolumeHost["whileStill"] = () =>
+    Promise.reject(new GodwitError("unavailable", "the agent is starting"));
   readonly #folder: string;
   readonly #host: VolumeHost;
   readonly #volumes = new Map<string, LocalVolume>();
@@ -50,6 +53,7 @@ export class VolumeStore implements Disposable {
       logger,
       byId: (id) => this.#volumes.get(id),
       giveBack: (keptCopy, to) => this.kept.giveBack(keptCopy, to),
+      whileStill: (name, work) => this.whileStill(name, work),
     };
     makeFolder(folder);
     this.#timer = setInterval(() => this.#tidy(), TIDY_MS);

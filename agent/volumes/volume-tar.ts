@@ -11,9 +11,12 @@ import { outputOf, runWithInput } from "../../proto/contract/piped-command.ts";
 import { Pieces } from "../runtime/layer/pack.ts";
 import type { LocalVolume } from "./local-volume.ts";
 import { SharedBlocks } from "./shared-blocks.ts";
+import { lendCopy } from "./taking.ts";
 import { findSnapshot } from "./user-snapshots.ts";
 
 const KEEP_ALL = ["--numeric-owner", "--acls", "--xattrs", "--xattrs-include=*"];
+/** XFS shows root each ACL a second time. */
+const NO_ACL_ALIASES = "--xattrs-exclude=trusted.SGI_ACL_*";
 /** Without access and change times, the same files make the same bytes, which backups store only once. */
 const REPEATABLE = [
   "--format=posix",
@@ -27,14 +30,13 @@ const SHORT_OF_ROOM_BYTES = 2 ** 30;
 
 /** @param label names a snapshot; empty means the files as they are now */
 export async function* tarOfVolume(volume: LocalVolume, label: string, signal: AbortSignal): LayerPieces {
-  await using copy = await volume.lendCopy(() =>
-    label === "" ? volume.files.live : volume.files.pathOf(findSnapshot(volume, label)),
-  );
+  await using copy = await lendCopy(volume, label === "" ? undefined : () => findSnapshot(volume, label));
   const args = [
     "-c",
     "--sparse",
     "--warning=no-file-ignored",
     ...KEEP_ALL,
+    NO_ACL_ALIASES,
     ...REPEATABLE,
     "-C",
     copy.path,

@@ -14,6 +14,8 @@ export const Feature = {
   keptVolumes: "kept-volumes",
   /** The host has volumes, and the agent keeps a container's writable layer in one that is mounted at "/". */
   rootVolumes: "root-volumes",
+  /** The host has volumes, also with XFS. */
+  xfsVolumes: "xfs-volumes",
   secrets: "secrets",
   /** The agent resolves names that are a project's own; see full-names.ts. */
   ownNames: "project-names",

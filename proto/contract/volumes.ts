@@ -7,6 +7,21 @@ import { Feature } from "./sandbox.ts";
 /** Each snapshot is sent on its own in a move, and listed in a message. */
 export const MOST_SNAPSHOTS = 64;
 
+/** The first one is the default. */
+export const FILE_SYSTEMS = ["btrfs", "xfs"] as const;
+export type FileSystem = (typeof FILE_SYSTEMS)[number];
+
+interface HasFileSystem {
+  readonly fileSystem?: string | undefined;
+}
+
+export const fileSystemOf = ({ fileSystem }: HasFileSystem): FileSystem =>
+  fileSystem === "xfs" ? "xfs" : "btrfs";
+
+/** Returns the entry of NodeInfo.features that a host needs for a copy of this volume. */
+export const featureOfVolume = (volume: HasFileSystem): string =>
+  fileSystemOf(volume) === "xfs" ? Feature.xfsVolumes : Feature.volumes;
+
 export const isVolume = ({ folder }: Pick<VolumeMount, "folder">): boolean => folder === "";
 
 /** A volume at "/" holds the container's writable layer. */

@@ -41,6 +41,7 @@ export const SINCE = {
   checkedRoom: 13,
   platforms: 14,
   rootVolumes: 14,
+  xfsVolumes: 14,
   verification: 14,
   directMoves: 14,
   storageFences: 14,
@@ -66,6 +67,13 @@ export const checkUpgraded = (logVersion: number, since: number, instead = UPGRA
 /** Earlier schedulers reject a name that is a project's own. */
 export const checkKnownName = (name: string, logVersion: number): void => {
   if (name.includes(".")) checkUpgraded(logVersion, SINCE.ownNames);
+};
+
+export const checkKnownFileSystem = (
+  { fileSystem }: { readonly fileSystem?: string | undefined },
+  logVersion: number,
+): void => {
+  if (fileSystem !== undefined) checkUpgraded(logVersion, SINCE.xfsVolumes);
 };
 
 /** Whether every scheduler and every agent knows sandboxes, so that all new containers can have one. */
@@ -106,6 +114,7 @@ export const checkKnownToAll = (
   if (hostname !== "") checkUpgraded(logVersion, SINCE.hostNames);
   if (volumes.length > 0) checkUpgraded(logVersion, SINCE.volumes);
   if (hasRootVolume({ volumes })) checkUpgraded(logVersion, SINCE.rootVolumes);
+  for (const mount of volumes) checkKnownFileSystem(mount, logVersion);
   if (rest.networking !== undefined || rest.ports?.some(isNewerPort))
     checkUpgraded(logVersion, SINCE.networks);
   const { allow = [], networks = [] } = rest.networking ?? {};

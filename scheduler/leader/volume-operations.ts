@@ -1,11 +1,12 @@
 /** Carries out the API's calls that change volumes. */
 
 import { GodwitError } from "../../proto/contract/error.ts";
+import { featureOfVolume } from "../../proto/contract/volumes.ts";
 import type { Command } from "../../proto/gen/godwit/v1/log.ts";
 import { type CreateVolumeRequest, Volume, type VolumeChanged } from "../../proto/gen/godwit/v1/volume.ts";
 import { idFrom, type Machine } from "../log/machine.ts";
 import { formatBytes } from "../model/quantity.ts";
-import { checkVolumeName } from "../model/volume-check.ts";
+import { checkVolumeName, checkVolumeSettings } from "../model/volume-check.ts";
 import { command } from "../plan/command.ts";
 import type { ObservedNodes } from "../plan/observed-cluster.ts";
 import { copiedAtMs, whyOutOfReach } from "../plan/volume-health.ts";
@@ -14,10 +15,11 @@ import type { Volumes } from "../public-volumes.ts";
 import { holderCheck } from "../state/apply-volume.ts";
 import { unpromisedDisk } from "../state/capacity.ts";
 import { type Cluster, nextEpoch } from "../state/cluster.ts";
+import { missingFeatures } from "../state/host-match.ts";
 import type { Outcome } from "../state/rejection.ts";
 import { userOf } from "../state/volumes.ts";
 import { allow } from "./allow.ts";
-import { checkKnownName, checkUpgraded, SINCE } from "./log-version-check.ts";
+import { checkKnownFileSystem, checkKnownName, checkUpgraded, SINCE } from "./log-version-check.ts";
 import { asRequested, isRequestDone, requestId } from "./request.ts";
 
 interface VolumeOperationsOptions {
@@ -43,19 +45,20 @@ export class VolumeOperations implements Volumes {
   async create(request: CreateVolumeRequest, importing: boolean): Promise<void> {
     checkVolumeName(request.name);
     checkKnownName(request.name, this.#options.logVersion());
-    const node = request.node || (importing ? this.#roomiest(request.sizeBytes) : "");
+    checkKnownFileSystem(request, this.#options.logVersion());
+    const node = request.node || (importing ? this.#roomiest(request) : "");
     const id = idFrom(this.#options.machine);
     const volume = Volume.fromPartial({ ...request, copies: request.copies || 1, id, node, importing });
     await this.#propose(command("volumeCreated", { volume }));
   }
 
-  #roomiest(sizeBytes: number): string {
+  #roomiest(request: CreateVolumeRequest): string {
     const { cluster } = this.#options;
     const [node] = Object.keys(cluster.state.nodes)
-      .filter((name) => holderCheck(cluster, name, sizeBytes) === undefined)
+      .filter((name) => holderCheck(cluster, name, request) === undefined)
       .sort((a, b) => unpromisedDisk(cluster, b) - unpromisedDisk(cluster, a));
     if (node === undefined)
-      throw new GodwitError("exhausted", `no node can take a volume of ${formatBytes(sizeBytes)}`);
+      throw new GodwitError("exhausted", `no node can take a volume of ${formatBytes(request.sizeBytes)}`);
     return node;
   }
 
@@ -69,7 +72,19 @@ export class VolumeOperations implements Volumes {
     return volume.id;
   }
 
+  checkConversion(given: Volume, fileSystem: string): void {
+    const volume = { ...given, fileSystem };
+    checkVolumeSettings(volume);
+    checkKnownFileSystem(volume, this.#options.logVersion());
+    for (const node of [volume.node, volume.replicaNode]) {
+      const info = this.#options.cluster.state.nodes[node]?.info;
+      const [lack] = info === undefined ? [] : missingFeatures([featureOfVolume(volume)], info);
+      if (lack !== undefined) throw new GodwitError("refused", lack);
+    }
+  }
+
   async change(change: VolumeChanged): Promise<void> {
+    checkKnownFileSystem(change, this.#options.logVersion());
     const why = this.whyOutOfReach(change.name);
     if (
       change.copies === 1 &&

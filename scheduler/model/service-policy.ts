@@ -85,8 +85,8 @@ export const templateChange = (before: ContainerSpec, after: ContainerSpec): Tem
   const changed = changedFields(before, after).filter((key) => !OWN.has(key));
   if (changed.length === 0) return "none";
   const mounts = ({ volumes }: ContainerSpec) =>
-    volumes.map((mount) => ({ ...mount, sizeBytes: 0, copies: 0 }));
-  // The size and the copies belong to the volume, and change beneath its container.
+    volumes.map((mount) => ({ ...mount, sizeBytes: 0, copies: 0, fileSystem: "" }));
+  // These settings belong to the volume, and change beneath its container.
   const isInPlace = (key: string): boolean =>
     IN_PLACE.has(key) || (key === "volumes" && sameValue(mounts(before), mounts(after)));
   return changed.every(isInPlace) ? "in-place" : "rolling";

@@ -1,7 +1,7 @@
 /** Checks the settings of volumes, and how a container mounts them. */
 
 import { isFullName } from "../../proto/contract/full-names.ts";
-import { isRootVolume, isVolume } from "../../proto/contract/volumes.ts";
+import { FILE_SYSTEMS, isRootVolume, isVolume } from "../../proto/contract/volumes.ts";
 import type { ContainerSpec, VolumeMount } from "../../proto/gen/godwit/v1/spec.ts";
 import type { Volume } from "../../proto/gen/godwit/v1/volume.ts";
 import { invalid, quoted } from "./invalid.ts";
@@ -23,7 +23,15 @@ export const checkVolumeName = (name: string): void => {
     );
 };
 
-export const checkVolumeSettings = ({ copies, sizeBytes }: Pick<Volume, "copies" | "sizeBytes">): void => {
+export const checkVolumeSettings = ({
+  copies,
+  fileSystem,
+  sizeBytes,
+}: Pick<Volume, "copies" | "fileSystem" | "sizeBytes">): void => {
+  if (fileSystem !== undefined && !FILE_SYSTEMS.some((known) => known === fileSystem))
+    throw invalid(
+      `a volume cannot have the file system ${quoted(fileSystem)}: use ${FILE_SYSTEMS.join(" or ")}`,
+    );
   if (sizeBytes < SMALLEST_BYTES || sizeBytes > LARGEST_BYTES)
     throw invalid(
       `a volume needs a size from ${formatBytes(SMALLEST_BYTES)} to ${formatBytes(LARGEST_BYTES)}`,
@@ -32,16 +40,17 @@ export const checkVolumeSettings = ({ copies, sizeBytes }: Pick<Volume, "copies"
 };
 
 const checkMount = (mount: VolumeMount): void => {
-  const { copies, folder, name, path, sizeBytes } = mount;
+  const { copies, fileSystem, folder, name, path, sizeBytes } = mount;
   checkVolumeName(name);
   if (path !== "/") checkMountPoint(path, name, "/data");
   else if (!isVolume(mount))
     throw invalid(`cannot mount the storage ${name} at /: only a volume can hold a container's own files`);
-  if (sizeBytes === 0 && copies === 0 && (isVolume(mount) || folder === "/" || isPlainPath(folder))) return;
-  if (isVolume(mount)) return checkVolumeSettings({ sizeBytes, copies: copies || 1 });
+  const hasSettings = sizeBytes + copies > 0 || fileSystem !== undefined;
+  if (!hasSettings && (isVolume(mount) || folder === "/" || isPlainPath(folder))) return;
+  if (isVolume(mount)) return checkVolumeSettings({ sizeBytes, copies: copies || 1, fileSystem });
   throw invalid(
-    sizeBytes + copies > 0
-      ? `a folder of the storage ${name} has no size or copies of its own`
+    hasSettings
+      ? `a folder of the storage ${name} has no size or copies of its own, nor a file system`
       : `${quoted(folder)} is not a valid folder of ${name}: use an absolute path of letters, digits and . _ - + @`,
   );
 };

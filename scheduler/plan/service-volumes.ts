@@ -2,7 +2,7 @@
 
 import { derivedName } from "../../proto/contract/full-names.ts";
 import { DEFAULT_PROJECT } from "../../proto/contract/rights.ts";
-import { isVolume } from "../../proto/contract/volumes.ts";
+import { fileSystemOf, isVolume } from "../../proto/contract/volumes.ts";
 import type { ServiceSpec } from "../../proto/gen/godwit/v1/service.ts";
 import type { Volume, VolumeChanged } from "../../proto/gen/godwit/v1/volume.ts";
 import { formatBytes } from "../model/quantity.ts";
@@ -40,7 +40,12 @@ export function planVolumes(
   const plan: VolumePlan = { volumes: [], notices: [] };
   for (const mount of after.template?.volumes.filter(isVolume) ?? []) {
     const earlier = before?.template?.volumes.find((one) => isVolume(one) && one.name === mount.name);
-    for (const { copies, name, sizeBytes } of volumesFor(cluster, after, mount.name)) {
+    for (const volume of volumesFor(cluster, after, mount.name)) {
+      const { copies, name, sizeBytes } = volume;
+      if (mount.fileSystem !== undefined && mount.fileSystem !== fileSystemOf(volume))
+        plan.notices.push(
+          `the volume ${name} keeps ${fileSystemOf(volume)}: "godwit volume convert ${name} ${mount.fileSystem}" changes that`,
+        );
       const isResized =
         sizeBytes < mount.sizeBytes || (sizeBytes > mount.sizeBytes && sizeBytes === earlier?.sizeBytes);
       const change = {

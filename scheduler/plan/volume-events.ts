@@ -11,10 +11,11 @@ export const volumeHappenings = (command: Command["command"]): Happening[] => {
       return [happening("volume.created", name, formatBytes(sizeBytes))];
     }
     case "volumeChanged": {
-      const { copies, imported, name, sizeBytes } = command.value;
+      const { copies, fileSystem, imported, name, sizeBytes } = command.value;
       const changes = [
         sizeBytes === undefined ? "" : `size ${formatBytes(sizeBytes)}`,
         copies === undefined ? "" : `copies ${copies}`,
+        fileSystem === undefined ? "" : `converted to ${fileSystem}`,
         imported ? "imported" : "",
       ];
       return [happening("volume.changed", name, changes.filter(Boolean).join(", "))];

@@ -39,6 +39,7 @@ const orderFor = (cluster: Cluster, volume: Volume, node: string): VolumeOrder =
     peerNode,
     peerKey,
     project,
+    fileSystem: volume.fileSystem,
     keptCopy: isHome ? (volume.keptCopy ?? "") : "",
     migrationId: migration?.id ?? "",
     isSwitched: migration?.state === MigrationState.SWITCHED,

@@ -11,7 +11,11 @@ import { zoneOf } from "./zones.ts";
 
 /** Returns why the node cannot take the volume; undefined means that it can. */
 export function volumeTargetCheck(cluster: Cluster, volume: Volume, node: string): Outcome {
-  const refused = holderCheck(cluster, node, volume.replicaNode === node ? 0 : volume.sizeBytes);
+  const refused = holderCheck(
+    cluster,
+    node,
+    volume.replicaNode === node ? { ...volume, sizeBytes: 0 } : volume,
+  );
   if (refused === undefined && zoneOf(cluster, node) !== zoneOf(cluster, volume.node))
     return reject("refused", `node ${node} is in another zone than ${volume.name}`);
   return refused;

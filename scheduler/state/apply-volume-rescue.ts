@@ -42,9 +42,9 @@ export function volumeRestored(
   { epoch, replaces, volume: given = Volume.create() }: VolumeRestored,
   { atMs }: ApplyContext,
 ): Outcome {
-  const { copies, id, keptCopy = "", name, node, project, sizeBytes } = given;
+  const { copies, fileSystem, id, keptCopy = "", name, node, project, sizeBytes } = given;
   const volume = Volume.fromPartial({
-    ...{ id, name, project, sizeBytes, copies, node, keptCopy },
+    ...{ id, name, project, sizeBytes, copies, fileSystem, node, keptCopy },
     ...{ made: true, createdAtMs: atMs },
   });
   const present = cluster.state.volumes[name];

@@ -3,7 +3,7 @@
 import { foreignName, isFullName } from "../../proto/contract/full-names.ts";
 import { DEFAULT_PROJECT } from "../../proto/contract/rights.ts";
 import { isId, isName } from "../../proto/contract/ids.ts";
-import { Feature } from "../../proto/contract/sandbox.ts";
+import { featureOfVolume } from "../../proto/contract/volumes.ts";
 import { type Container, NodeState } from "../../proto/gen/godwit/v1/log.ts";
 import { MigrationMode } from "../../proto/gen/godwit/v1/spec.ts";
 import {
@@ -38,13 +38,17 @@ export const diskCheck = (cluster: Cluster, node: string, moreBytes: number): Ou
 };
 
 /** Returns why the node cannot take a new volume or replica; undefined means that it can. */
-export const holderCheck = (cluster: Cluster, name: string, sizeBytes: number): Outcome => {
+export const holderCheck = (
+  cluster: Cluster,
+  name: string,
+  volume: Pick<Volume, "fileSystem" | "sizeBytes">,
+): Outcome => {
   const node = cluster.state.nodes[name];
   if (node?.info === undefined) return noSuchNode(name);
   if (node.state !== NodeState.READY) return reject("refused", `node ${name} is lost`);
   if (!node.schedulable) return reject("refused", `node ${name} is cordoned`);
-  const [lack] = missingFeatures([Feature.volumes], node.info);
-  return lack === undefined ? diskCheck(cluster, name, sizeBytes) : reject("refused", lack);
+  const [lack] = missingFeatures([featureOfVolume(volume)], node.info);
+  return lack === undefined ? diskCheck(cluster, name, volume.sizeBytes) : reject("refused", lack);
 };
 
 export const volumeCreated = (
@@ -52,7 +56,7 @@ export const volumeCreated = (
   { volume: given = Volume.create() }: VolumeCreated,
   { atMs }: ApplyContext,
 ): Outcome => {
-  const { copies, id, importing, name, node, sizeBytes } = given;
+  const { copies, fileSystem, id, importing, name, node, sizeBytes } = given;
   const project = given.project || DEFAULT_PROJECT;
   if (!isId(id)) return reject("invalid", `${id} is not a valid volume id`);
   if (!isName(project)) return reject("invalid", "invalid project name");
@@ -64,7 +68,7 @@ export const volumeCreated = (
     outcomeOf(() => checkVolumeName(name)) ??
     outcomeOf(() => checkVolumeSettings(given)) ??
     volumeQuotaCheck(cluster, project, sizeBytes) ??
-    (node === "" && !importing ? undefined : holderCheck(cluster, node, sizeBytes));
+    (node === "" && !importing ? undefined : holderCheck(cluster, node, given));
   if (refused !== undefined) return refused;
   const volume = Volume.fromPartial({
     id,
@@ -72,6 +76,7 @@ export const volumeCreated = (
     project,
     sizeBytes,
     copies,
+    fileSystem,
     node,
     importing,
     createdAtMs: atMs,
@@ -83,7 +88,7 @@ export const volumeCreated = (
 export const volumeChanged = (cluster: Cluster, change: VolumeChanged, { atMs }: ApplyContext): Outcome => {
   const volume = cluster.state.volumes[change.name];
   if (volume === undefined) return noSuchVolume(change.name);
-  const { copies = volume.copies, imported, sizeBytes = volume.sizeBytes } = change;
+  const { copies = volume.copies, fileSystem, imported, sizeBytes = volume.sizeBytes } = change;
   const user = userOf(cluster, volume);
   if (user !== undefined && user.migrationId !== "")
     return reject("refused", `${nameOf(user)} is being moved: try again after the move`);
@@ -92,7 +97,7 @@ export const volumeChanged = (cluster: Cluster, change: VolumeChanged, { atMs }:
   const others = user === undefined ? [] : volumesOf(cluster, user).filter((one) => one !== volume);
   const refused =
     movingCheck(volume) ??
-    outcomeOf(() => checkVolumeSettings({ copies, sizeBytes })) ??
+    outcomeOf(() => checkVolumeSettings({ copies, fileSystem, sizeBytes })) ??
     replicaCheck(cluster, [{ ...volume, copies }, ...others]) ??
     volumeQuotaCheck(cluster, volume.project, moreBytes) ??
     diskCheck(cluster, volume.node, moreBytes) ??
@@ -103,6 +108,7 @@ export const volumeChanged = (cluster: Cluster, change: VolumeChanged, { atMs }:
     sizeBytes,
     replicaNode,
     ...(imported ? { importing: false, made: true } : {}),
+    ...(fileSystem === undefined ? {} : { fileSystem }),
     ...(change.rewound ? { rewoundAtMs: atMs } : {}),
   });
   return undefined;
@@ -132,7 +138,7 @@ export const newReplicaCheck = (cluster: Cluster, volume: Volume, node: string):
     return reject("refused", `${volume.name} cannot be copied now`);
   if (zoneOf(cluster, node) !== zoneOf(cluster, volume.node))
     return reject("refused", `node ${node} is in another zone than ${volume.name}`);
-  return holderCheck(cluster, node, volume.sizeBytes);
+  return holderCheck(cluster, node, volume);
 };
 
 export const volumeReplicaSet = (cluster: Cluster, { name, node }: VolumeReplicaSet): Outcome => {

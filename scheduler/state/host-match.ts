@@ -130,6 +130,7 @@ const LACKS: ReadonlyMap<string, string> = new Map([
   [Feature.encryption, `cannot encrypt the container network, which needs ${UPGRADED} and WireGuard`],
   [Feature.lan6, `cannot give IPv6 addresses of a LAN, which need ${UPGRADED} and IPv6`],
   [Feature.volumes, `cannot have volumes, which need ${UPGRADED}, btrfs-progs and loop devices`],
+  [Feature.xfsVolumes, `cannot have volumes with XFS, which need ${UPGRADED}, xfsprogs and loop devices`],
   [Feature.rootVolumes, `cannot mount a volume at /, which needs ${UPGRADED}, btrfs-progs and loop devices`],
   [Feature.diskQuota, `cannot enforce --disk, which needs ${UPGRADED}, btrfs-progs and loop devices`],
   [Feature.ioRates, `cannot limit I/O, which needs ${UPGRADED} and a data folder on a block device`],

@@ -64,7 +64,8 @@ export const volumesToCreate = ({ state }: Cluster, user: User): Volume[] =>
     const name = volumeNameOf(user, mount);
     if (mount.sizeBytes === 0 || state.volumes[name] !== undefined) return [];
     const project = user.spec?.project || DEFAULT_PROJECT;
-    return Volume.fromPartial({ name, project, sizeBytes: mount.sizeBytes, copies: mount.copies || 1 });
+    const { copies, fileSystem, sizeBytes } = mount;
+    return Volume.fromPartial({ name, project, sizeBytes, copies: copies || 1, fileSystem });
   });
 
 /** Whether the node's agent knows kept volumes and groups. The log says so only once all schedulers know them. */

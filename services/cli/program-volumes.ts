@@ -14,6 +14,7 @@ interface Common {
 interface CreateFlags extends Common {
   readonly size: number;
   readonly copies: number;
+  readonly fs?: string;
   readonly project: string;
   readonly node: string;
   readonly from?: string;
@@ -28,7 +29,7 @@ export function addVolumeVerbs(program: Command): void {
   const volume = program
     .command("volume")
     .description(
-      "manage files that outlive containers and move with them: create, ls, inspect, resize, copies, move, export, snapshot, rm",
+      "manage files that outlive containers and move with them: create, ls, inspect, resize, copies, convert, move, export, snapshot, rm",
     );
   verb(volume, "create", "create a volume")
     .argument("<name>")
@@ -39,13 +40,14 @@ export function addVolumeVerbs(program: Command): void {
       parseCopies,
       1,
     )
+    .option("--fs <name>", "btrfs (the default), or xfs, on which a database commits faster")
     .option("--project <name>", "the project whose containers may use it", "")
     .option("--node <name>", "where to make it (default: where its first container runs)", "")
     .option("--from <path>", "fill it from a folder, a tar (also compressed), or - for standard input")
     .action(async (name: string, _: unknown, self: Command) => {
       const flags = self.optsWithGlobals<CreateFlags>();
-      const { copies, node, project, size: sizeBytes } = flags;
-      await (await verbs()).createVolume({ name, project, sizeBytes, copies, node }, flags);
+      const { copies, fs: fileSystem, node, project, size: sizeBytes } = flags;
+      await (await verbs()).createVolume({ name, project, sizeBytes, copies, fileSystem, node }, flags);
     });
   verb(volume, "ls", "list volumes").action(async (_: unknown, self: Command) => {
     await (await verbs()).listVolumes(self.optsWithGlobals());
@@ -66,6 +68,16 @@ export function addVolumeVerbs(program: Command): void {
     .argument("<count>", "1 or 2", parseCopies)
     .action(async (name: string, copies: number, _: unknown, self: Command) => {
       await (await verbs()).updateVolume({ name, copies }, self.optsWithGlobals());
+    });
+  verb(
+    volume,
+    "convert",
+    "give a volume whose container is stopped another file system, with all its snapshots",
+  )
+    .argument("<name>")
+    .argument("<fs>", "btrfs or xfs")
+    .action(async (name: string, fileSystem: string, _: unknown, self: Command) => {
+      await (await verbs()).updateVolume({ name, fileSystem }, self.optsWithGlobals());
     });
   verb(
     volume,

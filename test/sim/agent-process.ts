@@ -160,7 +160,8 @@ const hostOf = (
 const serveStorage = (host: AgentContext, node: CheckedNode): void => {
   const { config, connection, logger } = host;
   const services = new DisposableStack();
-  services.use(new Replication(host, (volume, work) => node.whileStill(volume, work)));
+  host.volumes.whileStill = (volume, work) => node.whileStill(volume, work);
+  services.use(new Replication(host));
   services.use(serveVolumes(host));
   services.use(serveKept({ connection, logger, node: config.node, kept: keptCopiesOf(host) }));
 };

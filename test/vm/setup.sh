@@ -70,7 +70,7 @@ fetch_kernel() { # SUITE: unpacked below $scratch/SUITE
 }
 # Kernel modules that the hosts of a cluster and their containers use, and those that are needed to find the
 # disks.
-modules=(kernel/{arch,crypto,lib,net} kernel/fs/{overlayfs,ext4,jbd2,fuse,btrfs} kernel/fs/{mbcache,fscrypto}.ko
+modules=(kernel/{arch,crypto,lib,net} kernel/fs/{overlayfs,ext4,jbd2,fuse,btrfs,xfs} kernel/fs/{mbcache,fscrypto}.ko
   kernel/drivers/{virtio,net/virtio_net.ko,net/net_failover.ko,net/veth.ko,net/macvlan.ko,net/vxlan,net/tun.ko,net/wireguard,block/virtio_blk.ko,block/loop.ko})
 take_modules() { # SUITE: into $scratch/modules
   local suite=$1 release from to path found

@@ -45,7 +45,7 @@ export class Volumes implements Part {
   }
 
   settle(): Promise<void> {
-    return this.#volumes.pauseReplicas();
+    return this.#volumes.prepareLast();
   }
 
   async finish(freeze: Freeze): Promise<Described> {

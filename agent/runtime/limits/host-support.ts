@@ -3,6 +3,8 @@
 import { existsSync } from "node:fs";
 
 import { Feature } from "../../../proto/contract/sandbox.ts";
+import type { FileSystem } from "../../../proto/contract/volumes.ts";
+import { findOwnProgram } from "../../config.ts";
 import { runCommand } from "../../native/command.ts";
 import type { CgroupTree } from "../container/cgroup.ts";
 import { diskOf, sharingOf } from "./data-disk.ts";
@@ -13,11 +15,17 @@ export async function supportedLimits(
 ): Promise<Record<string, boolean>> {
   const succeeds = async (script: string): Promise<boolean> =>
     (await runCommand("sh", ["-c", script])).code === 0;
-  const hasBtrfs = "command -v mkfs.btrfs && { grep -qw btrfs /proc/filesystems || modprobe -n btrfs; }";
+  const has = async (name: FileSystem): Promise<boolean> =>
+    existsSync("/dev/loop-control") &&
+    (await succeeds(
+      `command -v mkfs.${name} && { grep -qw ${name} /proc/filesystems || modprobe -n ${name}; }`,
+    ));
+  const hasBtrfs = await has("btrfs");
   const disk = await diskOf(dataDir);
   const canLimitIo = disk !== undefined && cgroups.has("blkio", "blkio.throttle.read_bps_device", "io.max");
   return {
-    [Feature.diskQuota]: existsSync("/dev/loop-control") && (await succeeds(hasBtrfs)),
+    [Feature.diskQuota]: hasBtrfs,
+    [Feature.xfsVolumes]: hasBtrfs && findOwnProgram("trees") !== undefined && (await has("xfs")),
     [Feature.ioRates]: canLimitIo,
     [Feature.ioWeight]: canLimitIo && sharingOf(disk) !== undefined,
     [Feature.netRate]: await succeeds("command -v tc"),

@@ -1,39 +1,32 @@
 /**
  * Enforces a container's disk quota with a file system of that size in a sparse file. That works on any file system
  * of the host, and `df` inside shows it. It is btrfs, because no other can grow and shrink while it is mounted.
+ * Only volumes may have XFS.
  *
  * A ballast file takes up what the container may not use. It is removed while the container starts or arrives, so
  * both work with a full quota.
  */
 
-import { existsSync, mkdirSync, statfsSync, statSync } from "node:fs";
+import { closeSync, existsSync, mkdirSync, openSync, readSync, statfsSync, statSync } from "node:fs";
 import { appendFile, rename, rm, truncate, writeFile } from "node:fs/promises";
 
 import type { Logger } from "pino";
 
+import type { FileSystem } from "../../../proto/contract/volumes.ts";
 import { mustRun, runCommand } from "../../native/command.ts";
 import { roomIn } from "../../native/disk-room.ts";
-import { isReadOnly } from "../../native/read-only.ts";
+import { isReadOnly, isShutDown } from "../../native/read-only.ts";
 import { hasOwnFileSystem } from "../../native/mountinfo.ts";
 import { unmountAndRemove, unmountBelow } from "../../native/remove-tree.ts";
+import { ballastFor, DISK_FORMATS, type DiskFormat, sizeFor } from "./disk-formats.ts";
 import { FreedRoom, keptBytesFor, type Room } from "./freed-room.ts";
 
 const MIB = 2 ** 20;
 const LONG = { timeoutMs: 3_600_000 };
-/** btrfs keeps this much of a device for itself (measured). */
-const OVERHEAD_BYTES = 7 * MIB;
-const SMALLEST_BYTES = 32 * MIB;
-/** The kernel resizes to no less than this. */
-const SMALLEST_RESIZE_BYTES = 256 * MIB;
 const LEAST_BALLAST_BYTES = 4 * MIB;
 const BALLAST_STEP = Buffer.alloc(MIB / 16);
-/** Databases overwrite in place. */
-const OPTIONS = "loop,nodatacow";
+const XFS_MAGIC = "XFSB";
 const Discard = { atOnce: "discard=sync", byTrim: "nodiscard" } as const;
-
-const ballastFor = (quotaBytes: number): number => 4 * MIB + quotaBytes / 200;
-const sizeFor = (quotaBytes: number): number =>
-  Math.max(SMALLEST_BYTES, Math.ceil((quotaBytes + OVERHEAD_BYTES + ballastFor(quotaBytes)) / MIB) * MIB);
 
 /** Name of the folder, in a container's data folder, that holds the file and its mount point. */
 export const DISK_FOLDER = "disk";
@@ -41,6 +34,9 @@ export const DISK_FOLDER = "disk";
 /** Returns the folder that holds the container's writable layer. */
 export const layerParentIn = (data: string): string =>
   existsSync(`${data}/${DISK_FOLDER}`) ? `${data}/${DISK_FOLDER}/mounted` : data;
+
+/** Puts files into a new file system, which is mounted at `top`. */
+type Fill = (top: string) => Promise<void>;
 
 interface DiskOptions {
   /** Further options of the mount. */
@@ -54,14 +50,15 @@ export class QuotaDisk {
   readonly #folder: string;
   readonly #mounted: string;
   readonly #logger: Logger;
-  readonly #options: string;
+  readonly #options: readonly string[];
   readonly #keepsFreedRoom: boolean;
   readonly #freed = new FreedRoom();
+  #quotaBytes = 0;
   #trimming: Promise<void> | undefined;
 
   /** @param data the data folder of the container or volume */
   constructor(data: string, logger: Logger, { keepsFreedRoom = false, mountOptions = [] }: DiskOptions = {}) {
-    this.#options = [OPTIONS, keepsFreedRoom ? Discard.byTrim : Discard.atOnce, ...mountOptions].join();
+    this.#options = [keepsFreedRoom ? Discard.byTrim : Discard.atOnce, ...mountOptions];
     this.#keepsFreedRoom = keepsFreedRoom;
     this.#data = data;
     this.#folder = `${data}/${DISK_FOLDER}`;
@@ -73,6 +70,15 @@ export class QuotaDisk {
     return existsSync(this.#folder);
   }
 
+  /** Undefined means that there is none yet. */
+  get fileSystem(): FileSystem | undefined {
+    return this.exists ? fileSystemIn(this.#folder) : undefined;
+  }
+
+  get #format(): DiskFormat {
+    return DISK_FORMATS[fileSystemIn(this.#folder)];
+  }
+
   get mountPoint(): string {
     return this.#mounted;
   }
@@ -81,16 +87,19 @@ export class QuotaDisk {
     return hasOwnFileSystem(this.#mounted);
   }
 
-  /** After an I/O error, such as a full disk of the host, btrfs stays read-only until it is mounted again. */
+  /** After an I/O error, such as a full disk of the host, btrfs stays read-only until it is mounted again. XFS cannot even be read. */
   get isReadOnly(): boolean {
     return isReadOnly(this.#mounted);
   }
 
   /** Returns how much the container has stored; undefined if it has no quota. */
   usedBytes(): number | undefined {
-    if (!this.isMounted) return undefined;
+    if (!this.isMounted || isShutDown(this.#mounted)) return undefined;
     const { bfree, blocks, bsize } = statfsSync(this.#mounted);
-    return Math.max(0, (blocks - bfree) * bsize - this.#ballastBytes);
+    return Math.max(
+      0,
+      (blocks - bfree) * bsize - this.#ballastBytes - this.#format.reservedOf(blocks * bsize),
+    );
   }
 
   get #ballastBytes(): number {
@@ -106,12 +115,16 @@ export class QuotaDisk {
       this.#logger.warn({ stderr }, "no direct I/O for a disk quota; its files are cached twice");
   }
 
-  /** Makes room for a container that does not run yet. Call `enforce` before it does. */
-  async prepare(quotaBytes: number, signal: AbortSignal): Promise<void> {
+  /**
+   * Makes room for a container that does not run yet. Call `enforce` before it does.
+   * @param fileSystem counts only if there is none yet
+   */
+  async prepare(quotaBytes: number, signal: AbortSignal, fileSystem: FileSystem = "btrfs"): Promise<void> {
     if (!this.exists) {
       if (quotaBytes === 0) return;
-      await this.#make(quotaBytes, signal);
+      await this.#make(quotaBytes, fileSystem, signal);
     }
+    await unmountAndRemove(this.#draft);
     await this.#trimming;
     if (this.isReadOnly) await unmountBelow(this.#folder);
     // An earlier version may have mounted it, or an agent that died while it shrank.
@@ -133,9 +146,8 @@ export class QuotaDisk {
 
   async enforce(quotaBytes: number): Promise<void> {
     if (!this.isMounted || quotaBytes === 0) return;
-    const { bavail, blocks, bsize } = statfsSync(this.#mounted);
-    const present = this.#ballastBytes;
-    const wanted = blocks * bsize - OVERHEAD_BYTES - quotaBytes;
+    const { bavail, bsize } = statfsSync(this.#mounted);
+    const [present, wanted] = [this.#ballastBytes, this.#roomBeyond(quotaBytes)];
     if (wanted < present) return await truncate(`${this.#mounted}/ballast`, Math.max(0, wanted));
     // The last two megabytes cannot be allocated.
     const more = Math.min(wanted - present, bavail * bsize - 2 * MIB);
@@ -146,6 +158,11 @@ export class QuotaDisk {
         this.#logger.warn({ stderr }, "a nearly full container has some room beyond its disk quota");
     }
     await this.#writeBallast(Math.min(wanted, LEAST_BALLAST_BYTES));
+  }
+
+  #roomBeyond(quotaBytes: number): number {
+    const { blocks, bsize } = statfsSync(this.#mounted);
+    return blocks * bsize - this.#format.overheadOf(blocks * bsize) - quotaBytes;
   }
 
   /** Writes get some of the last two megabytes. If a full container got those at each restart, no ballast would be left. */
@@ -161,7 +178,13 @@ export class QuotaDisk {
   /** Makes a little room in a full file system, until `enforce` is called. */
   async dropBallast(): Promise<void> {
     if (this.#ballastBytes === 0) return;
-    await rm(`${this.#mounted}/ballast`);
+    const [format, ballast] = [this.#format, `${this.#mounted}/ballast`];
+    // If it cannot shrink, most of its ballast may stand in for that.
+    const keptBytes = format.canShrink
+      ? 0
+      : this.#roomBeyond(this.#quotaBytes) - ballastFor(format, this.#quotaBytes);
+    if (this.#ballastBytes <= keptBytes) return;
+    await (format.canShrink ? rm(ballast) : truncate(ballast, Math.max(0, keptBytes)));
     await this.#commit();
   }
 
@@ -194,7 +217,7 @@ export class QuotaDisk {
 
   /** Changes how a file system that keeps freed room gives it back. Both ways are safe, so a failure is only logged. */
   async #discard(how: (typeof Discard)[keyof typeof Discard]): Promise<void> {
-    if (!this.#keepsFreedRoom) return;
+    if (!this.#keepsFreedRoom || !this.#format.canShrink) return;
     const { code, stderr } = await runCommand("mount", ["-o", `remount,${how}`, this.#mounted], LONG);
     if (code !== 0) this.#logger.warn({ stderr }, `could not set the mount option ${how}`);
   }
@@ -204,55 +227,86 @@ export class QuotaDisk {
     await mustRun("sync", ["-f", this.#mounted], LONG);
   }
 
+  get #draft(): string {
+    return `${this.#folder}.new`;
+  }
+
   /** Builds the file system, with the files that the container has so far. One rename makes it the valid copy. */
-  async #make(quotaBytes: number, signal: AbortSignal): Promise<void> {
-    const [draft, upper] = [`${this.#folder}.new`, `${this.#data}/upper`];
+  async #make(quotaBytes: number, fileSystem: FileSystem, signal: AbortSignal): Promise<void> {
+    const upper = `${this.#data}/upper`;
     const options = { ...LONG, signal };
     const hasFiles = existsSync(upper);
     const heldBytes = hasFiles ? parseInt((await mustRun("du", ["-sxB1", upper], options)).stdout) : 0;
-    await unmountAndRemove(draft);
+    const fill = async (top: string): Promise<void> =>
+      void (await mustRun("cp", ["-a", "--preserve=xattr", upper, `${top}/`], options));
     try {
-      mkdirSync(`${draft}/mounted`, { recursive: true, mode: 0o700 });
-      await writeFile(`${draft}/image`, "", { mode: 0o600 });
-      await truncate(`${draft}/image`, sizeFor(Math.max(quotaBytes, 1.25 * heldBytes)));
-      // With mixed block groups, all room can be used for either data or inodes.
-      await mustRun(
-        "mkfs.btrfs",
-        ["-q", "--mixed", "-m", "single", "-d", "single", `${draft}/image`],
-        options,
+      await this.#makeDraft(
+        Math.max(quotaBytes, 1.25 * heldBytes),
+        fileSystem,
+        signal,
+        hasFiles ? fill : undefined,
       );
-      if (hasFiles) {
-        await mountIn(draft, this.#options);
-        await mustRun("cp", ["-a", "--preserve=xattr", upper, `${draft}/mounted/`], options);
-        await mustRun("sync", ["-f", `${draft}/mounted`], options);
-        await unmountBelow(draft);
-      }
-      await rename(draft, this.#folder);
+      await rename(this.#draft, this.#folder);
       await mustRun("sync", [this.#data], options);
     } finally {
-      await unmountAndRemove(draft);
+      await unmountAndRemove(this.#draft);
     }
   }
 
+  /** Builds another file system, and lets one rename put it in the place of the present one, which is unmounted for that. */
+  async replace(quotaBytes: number, fileSystem: FileSystem, signal: AbortSignal, fill: Fill): Promise<void> {
+    try {
+      await this.#makeDraft(quotaBytes, fileSystem, signal, fill);
+      while (this.#trimming !== undefined) await this.#trimming;
+      await unmountBelow(this.#folder);
+      await rename(`${this.#draft}/image`, `${this.#folder}/image`);
+      await mustRun("sync", [this.#folder], LONG);
+    } finally {
+      await unmountAndRemove(this.#draft);
+    }
+  }
+
+  async #makeDraft(
+    quotaBytes: number,
+    fileSystem: FileSystem,
+    signal: AbortSignal,
+    fill?: Fill,
+  ): Promise<void> {
+    const [draft, format, options] = [this.#draft, DISK_FORMATS[fileSystem], { ...LONG, signal }];
+    await unmountAndRemove(draft);
+    mkdirSync(`${draft}/mounted`, { recursive: true, mode: 0o700 });
+    await writeFile(`${draft}/image`, "", { mode: 0o600 });
+    await truncate(`${draft}/image`, sizeFor(format, quotaBytes) + format.hiddenBytes);
+    await mustRun(`mkfs.${fileSystem}`, ["-q", ...format.make, `${draft}/image`], options);
+    if (fill === undefined) return;
+    await mountIn(draft, this.#options);
+    await fill(`${draft}/mounted`);
+    await mustRun("sync", ["-f", `${draft}/mounted`], options);
+    await unmountBelow(draft);
+  }
+
   async #resize(quotaBytes: number): Promise<void> {
+    const format = this.#format;
+    this.#quotaBytes = quotaBytes;
     const sizeOf = (path: string): number => statfsSync(path).blocks * statfsSync(path).bsize;
-    const [present, needed] = [sizeOf(this.#mounted), sizeFor(quotaBytes || sizeOf(this.#data))];
-    const wanted = Math.max(needed, SMALLEST_RESIZE_BYTES);
-    if (present >= needed && present <= wanted) return;
-    const resize = ["filesystem", "resize", String(wanted), this.#mounted];
+    const [present, needed] = [sizeOf(this.#mounted), sizeFor(format, quotaBytes || sizeOf(this.#data))];
+    const wanted = Math.max(needed, format.smallestResizeBytes);
+    // If it cannot shrink, its ballast takes up the difference.
+    if (present >= needed && (present <= wanted || !format.canShrink)) return;
+    const resize = format.resize(wanted, this.#mounted);
     if (wanted > present) {
       // The file never shrinks: what lies behind the file system has been discarded, and takes no room.
       const image = `${this.#folder}/image`;
-      await truncate(image, Math.max(wanted, statSync(image).size));
+      await truncate(image, Math.max(wanted + format.hiddenBytes, statSync(image).size));
       await mustRun("losetup", ["--set-capacity", await this.#device()]);
-      await mustRun("btrfs", resize, LONG);
+      await mustRun(...resize, LONG);
       return;
     }
     await this.dropBallast();
     // No later trim reaches what then lies behind the file system.
     await this.#discard(Discard.atOnce);
     if (this.#keepsFreedRoom) await this.trimAll();
-    const { code, stderr } = await runCommand("btrfs", resize, LONG);
+    const { code, stderr } = await runCommand(...resize, LONG);
     await this.#discard(Discard.byTrim);
     if (code !== 0)
       this.#logger.warn({ stderr }, "could not shrink a file system; its ballast takes up the difference");
@@ -263,7 +317,16 @@ export class QuotaDisk {
   }
 }
 
+function fileSystemIn(folder: string): FileSystem {
+  using opened = new DisposableStack();
+  const head = Buffer.alloc(XFS_MAGIC.length);
+  readSync(opened.adopt(openSync(`${folder}/image`, "r"), closeSync), head);
+  return head.toString("latin1") === XFS_MAGIC ? "xfs" : "btrfs";
+}
+
 /** mount(8) reuses a loop device that still has the file, and the kernel frees the device with its last mount. */
-async function mountIn(folder: string, options: string): Promise<void> {
-  await mustRun("mount", ["-t", "btrfs", "-o", options, `${folder}/image`, `${folder}/mounted`], LONG);
+async function mountIn(folder: string, given: readonly string[]): Promise<void> {
+  const fileSystem = fileSystemIn(folder);
+  const options = ["loop", ...DISK_FORMATS[fileSystem].mountOptions, ...given].join();
+  await mustRun("mount", ["-t", fileSystem, "-o", options, `${folder}/image`, `${folder}/mounted`], LONG);
 }

@@ -10,7 +10,7 @@ import {
 } from "../../../proto/contract/network.ts";
 import { featuresFor } from "../../../proto/contract/rates.ts";
 import { Feature, featuresOfSandbox } from "../../../proto/contract/sandbox.ts";
-import { featuresOfMounts } from "../../../proto/contract/volumes.ts";
+import { featureOfVolume, featuresOfMounts } from "../../../proto/contract/volumes.ts";
 import type { Container, Node, NodeInfo } from "../../../proto/gen/godwit/v1/log.ts";
 import {
   MigrationMode,
@@ -136,6 +136,11 @@ export const demandOf = (cluster: Cluster, container: Container, context: Demand
       const nodes = repelling.get(label);
       if (nodes !== undefined) shunned.push({ label, nodes });
     }
+  // A container that is only planned has not created its volumes yet.
+  const volumes =
+    spec?.volumes[0] === undefined
+      ? NO_VOLUMES
+      : [...volumesOf(cluster, container), ...volumesToCreate(cluster, container)];
   return {
     container,
     limits: limitsOf(container),
@@ -160,17 +165,14 @@ export const demandOf = (cluster: Cluster, container: Container, context: Demand
       ...featuresOfSandbox(spec?.sandbox),
       ...featuresFor(spec?.limits),
       ...featuresOfMounts(spec?.volumes),
+      ...volumes.map(featureOfVolume).filter((feature) => feature !== Feature.volumes),
       ...(spec?.secrets[0] === undefined ? [] : [Feature.secrets]),
       ...(spec?.name.includes(".") === true ? [Feature.ownNames] : []),
       ...featuresOfNetworking(spec),
       ...featuresOfAddresses(container.addresses),
       ...featuresOfConnectivity(cluster.state.connectivity),
     ],
-    // A container that is only planned has not created its volumes yet.
-    volumes:
-      spec?.volumes[0] === undefined
-        ? NO_VOLUMES
-        : [...volumesOf(cluster, container), ...volumesToCreate(cluster, container)],
+    volumes,
     zone: ownZone(cluster, container),
   };
 };

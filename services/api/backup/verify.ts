@@ -72,6 +72,7 @@ export async function verifyBackup(
       name: `verify-${reader.id}`,
       sizeBytes: mount.sizeBytes,
       copies: 1,
+      fileSystem: mount.fileSystem,
       node: "",
       project: "",
     };

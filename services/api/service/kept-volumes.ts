@@ -81,6 +81,7 @@ export async function restoreVolume(
     project: kept.project || (present?.project ?? projectInName(kept.name) ?? DEFAULT_PROJECT),
     sizeBytes: kept.sizeBytes || (present?.sizeBytes ?? Math.ceil((2 * copy.sizeBytes) / MIB + 64) * MIB),
     copies: present?.copies ?? (kept.copies || 1),
+    fileSystem: kept.fileSystem,
   });
   const volumeId = await scheduler.volumes.restore(volume, present?.id ?? "");
   if (present !== undefined) await keepOneCopy(means, present);
@@ -98,7 +99,7 @@ async function restoreSnapshot(
   signal: AbortSignal,
 ): Promise<RestoreKeptResponse> {
   const { volumes } = means;
-  const { copies, project, sizeBytes, snapshot } = kept;
+  const { copies, fileSystem, project, sizeBytes, snapshot } = kept;
   if (ownerOf(means, kept) === undefined)
     throw new GodwitError("not-found", `the volume ${kept.name} was removed in the meantime`);
   async function* tar(): AsyncGenerator<Buffer> {
@@ -106,6 +107,6 @@ async function restoreSnapshot(
   }
   const { volume } = await (name === ""
     ? volumes.changeSnapshot("restore", { name: kept.name, snapshot })
-    : volumes.fill({ name, project, sizeBytes, copies, node: "" }, tar(), signal));
+    : volumes.fill({ name, project, sizeBytes, copies, fileSystem, node: "" }, tar(), signal));
   return RestoreKeptResponse.create({ node: volume?.node ?? node, volume: volume?.name ?? "" });
 }

@@ -6,7 +6,7 @@ import { GodwitError, messageOf } from "../../../proto/contract/error.ts";
 import { isName } from "../../../proto/contract/ids.ts";
 import type { LookUpOptions } from "../../../proto/contract/lookup.ts";
 import { checkSnapshotName } from "../../../proto/contract/snapshots.ts";
-import { isVolume, MOST_SNAPSHOTS, volumeNameOf } from "../../../proto/contract/volumes.ts";
+import { fileSystemOf, isVolume, MOST_SNAPSHOTS, volumeNameOf } from "../../../proto/contract/volumes.ts";
 import { DesiredState, NodeState } from "../../../proto/gen/godwit/v1/log.ts";
 import type { ContainerSpec, VolumeMount } from "../../../proto/gen/godwit/v1/spec.ts";
 import {
@@ -87,11 +87,16 @@ export class VolumeService {
     });
     if (volume.node === "") return info;
     try {
-      const { snapshots, usedBytes } = await this.#ask(volume, undefined, LOOK_MS);
+      const { snapshots, usedBytes, ...answer } = await this.#ask(volume, undefined, LOOK_MS);
       const valid = snapshots.filter(
         ({ name, takenAtMs }) => isName(name) && !Number.isNaN(new Date(takenAtMs).getTime()),
       );
-      return { ...info, usedBytes, snapshots: valid.slice(0, 2 * MOST_SNAPSHOTS) };
+      return {
+        ...info,
+        usedBytes,
+        fileSystem: fileSystemOf(answer),
+        snapshots: valid.slice(0, 2 * MOST_SNAPSHOTS),
+      };
     } catch (error) {
       return { ...info, fault: messageOf(error) };
     }
@@ -173,8 +178,12 @@ export class VolumeService {
       for (const [at, mount] of spec.volumes.entries()) {
         if (!isVolume(mount)) continue;
         if (node === undefined) throw new GodwitError("exhausted", `no node can take ${spec.name}: ${why}`);
-        const { copies, name, sizeBytes } = mount;
-        await this.fill({ name, sizeBytes, copies, node, project: spec.project }, tarOf(at), signal);
+        const { copies, fileSystem, name, sizeBytes } = mount;
+        await this.fill(
+          { name, sizeBytes, copies, fileSystem, node, project: spec.project },
+          tarOf(at),
+          signal,
+        );
         made.push(name);
       }
       await finish();
@@ -189,8 +198,8 @@ export class VolumeService {
     const container = this.#scheduler.state().containers[containerId];
     return (container?.spec?.volumes ?? []).map((mount) => {
       if (container === undefined || !isVolume(mount)) return { ...mount };
-      const { copies, name, sizeBytes } = this.find(volumeNameOf(container, mount));
-      return { ...mount, name, sizeBytes, copies };
+      const { copies, fileSystem, name, sizeBytes } = this.find(volumeNameOf(container, mount));
+      return { ...mount, name, sizeBytes, copies, fileSystem };
     });
   }
 
@@ -261,11 +270,30 @@ export class VolumeService {
     }
   }
 
-  async update({ copies, name, sizeBytes }: UpdateVolumeRequest): Promise<VolumeInfo> {
+  async update({ copies, fileSystem, name, sizeBytes }: UpdateVolumeRequest): Promise<VolumeInfo> {
     const volume = this.find(name);
     await this.checkSize(volume.name, sizeBytes);
-    await this.#scheduler.volumes.change({ name: volume.name, sizeBytes, copies, imported: false });
+    if (fileSystem !== undefined) await this.#convert(this.#settled(name), fileSystem);
+    const change = { name: volume.name, sizeBytes, copies, fileSystem, imported: false };
+    await this.#scheduler.volumes.change(change);
     return await this.#info(this.find(volume.name));
+  }
+
+  /** The log hears of it afterwards. Until then the volume's other copies keep their file system, which does no harm. */
+  async #convert(volume: Volume, fileSystem: string): Promise<void> {
+    this.#scheduler.volumes.checkConversion(volume, fileSystem);
+    if (volume.node === "" || fileSystemOf(await this.#ask(volume)) === fileSystem) return;
+    this.#checkStopped(volume);
+    await this.#ask(volume, { $case: "convert", value: fileSystem });
+  }
+
+  #checkStopped(volume: Volume): void {
+    const user = this.#userOf(volume);
+    if (user?.desired === DesiredState.RUNNING)
+      throw new GodwitError(
+        "refused",
+        `${user.spec?.name} is not stopped: run "godwit stop ${user.spec?.name}" first`,
+      );
   }
 
   async move({ name, node }: MoveVolumeRequest): Promise<VolumeInfo> {
@@ -304,14 +332,9 @@ export class VolumeService {
     { name, snapshot }: VolumeSnapshotRequest,
   ): Promise<VolumeInfo> {
     const volume = this.#settled(name);
-    const user = this.#userOf(volume);
     if (what === "take") checkSnapshotName(snapshot);
-    if (what === "restore" && user?.desired === DesiredState.RUNNING)
-      throw new GodwitError(
-        "refused",
-        `${user.spec?.name} is not stopped: run "godwit stop ${user.spec?.name}" first`,
-      );
     if (what === "restore") {
+      this.#checkStopped(volume);
       await this.checkSnapshots([volume], snapshot, true);
       await this.#scheduler.volumes.change({ name: volume.name, imported: false, rewound: true });
     }

@@ -1,5 +1,6 @@
 /** Shows volumes and their snapshots as JSON and as tables. Pure. */
 
+import { fileSystemOf } from "../../../proto/contract/volumes.ts";
 import { Volume, type VolumeInfo, type VolumeSnapshot } from "../../../proto/gen/godwit/v1/volume.ts";
 import type { Column } from "../output.ts";
 import { formatAge, formatBytes } from "../quantity.ts";
@@ -21,6 +22,7 @@ export const volumeRow = ({
   container,
   copiedAtMs,
   fault,
+  fileSystem,
   snapshots,
   usedBytes,
   volume = NONE,
@@ -42,6 +44,7 @@ export const volumeRow = ({
   importing: volume.importing,
   createdAt: timeOrNull(volume.createdAtMs),
   fault: textOrNull(fault),
+  fileSystem: fileSystem ?? fileSystemOf(volume),
 });
 
 function replicaText({ copiedAtMs, volume = NONE }: VolumeInfo, nowMs: number): string {
@@ -64,6 +67,7 @@ export const volumeColumns = (nowMs: number): Column<VolumeInfo>[] => [
   { title: "SNAPSHOTS", cell: ({ snapshots }) => String(snapshots.length), right: true, wide: true },
   { title: "PROJECT", cell: ({ volume = NONE }) => volume.project, wide: true },
   { title: "ID", cell: ({ volume = NONE }) => volume.id, wide: true },
+  { title: "FS", cell: ({ fileSystem, volume = NONE }) => fileSystem ?? fileSystemOf(volume), wide: true },
 ];
 
 export function volumeFields(info: VolumeInfo, nowMs: number): (readonly [string, string])[] {
@@ -76,6 +80,7 @@ export function volumeFields(info: VolumeInfo, nowMs: number): (readonly [string
     ["Container", dash(container)],
     ["Size", formatBytes(volume.sizeBytes)],
     ["Used", usedText(info)],
+    ["File system", info.fileSystem ?? fileSystemOf(volume)],
     ["Replica", replicaText(info, nowMs)],
     ["Snapshots", dash(snapshots.map(({ name }) => name).join(", "))],
     ["Created", `${formatAge(nowMs - volume.createdAtMs)} ago`],

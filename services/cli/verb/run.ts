@@ -1,5 +1,6 @@
 /** `run`: records a container and waits until it runs. */
 
+import { fileSystemOf } from "../../../proto/contract/volumes.ts";
 import type { ContainerInfo } from "../../../proto/gen/godwit/v1/api.ts";
 import type { ContainerSpec, VolumeMount } from "../../../proto/gen/godwit/v1/spec.ts";
 import type { ApiClient } from "../api-client.ts";
@@ -45,14 +46,18 @@ export async function reportRun(api: ApiClient, recorded: ContainerInfo, options
   }
 }
 
-/** The size and the copies of a mount only count for a volume that does not exist yet. */
+/** The settings of a mount only count for a volume that does not exist yet. */
 async function remarkOnVolumes(api: ApiClient, mounts: readonly VolumeMount[]): Promise<void> {
-  for (const { copies, name, sizeBytes } of mounts) {
+  for (const { copies, fileSystem, name, sizeBytes } of mounts) {
     const { volume } = await api.call("inspectVolume", { name });
     if (volume === undefined) continue;
     if (volume.sizeBytes !== sizeBytes)
       remark(
         `notice: the volume ${name} exists, and keeps its ${formatBytes(volume.sizeBytes)}; 'godwit volume resize ${name} ${sizeText(sizeBytes)}' changes that`,
+      );
+    if (fileSystem !== undefined && fileSystem !== fileSystemOf(volume))
+      remark(
+        `notice: the volume ${name} exists, and keeps ${fileSystemOf(volume)}; 'godwit volume convert ${name} ${fileSystem}' changes that`,
       );
     if (copies > 0 && volume.copies !== copies)
       remark(

@@ -76,7 +76,8 @@ export async function updateVolume(request: UpdateVolumeRequest, options: Option
   using api = await connectApi(options.api);
   const info = await api.call("updateVolume", request);
   const { copies = 1, name = "", sizeBytes = 0 } = info.volume ?? {};
-  tell(info, options, `${name} has ${formatBytes(sizeBytes)}${copies > 1 ? " and a replica" : ""}`);
+  const of = request.fileSystem === undefined ? "" : ` of ${request.fileSystem}`;
+  tell(info, options, `${name} has ${formatBytes(sizeBytes)}${of}${copies > 1 ? " and a replica" : ""}`);
 }
 
 export async function moveVolume(request: MoveVolumeRequest, options: Options): Promise<void> {

@@ -101,6 +101,7 @@ function adoptVolumes(state: State, { copies, gone, hosts }: Findings, notes: st
       replicaNode,
       generation,
       sizeBytes: sizeBytes ?? volume.sizeBytes,
+      fileSystem: present.find((one) => one.node === node)?.fileSystem ?? volume.fileSystem,
       made: !volume.importing,
       move: undefined,
     };

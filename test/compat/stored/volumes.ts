@@ -29,7 +29,8 @@ export async function volumesOf(
     const generation = known.generation + (known.node === node ? 0 : 1);
     const order = VolumeOrder.create({ copies, generation, id, name, role: VolumeRole.HOME, sizeBytes });
     // Earlier trees take the logger in place of the host.
-    const host = { node, logger: silent, byId: () => undefined, giveBack: () => Promise.resolve() };
+    const done = (): Promise<void> => Promise.resolve();
+    const host = { node, logger: silent, byId: () => undefined, giveBack: done, whileStill: done };
     const volume = new LocalVolume(join(folder, id), order, Object.assign(silent.child({}), host));
     const { notes } = volume;
     try {

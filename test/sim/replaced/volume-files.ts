@@ -11,6 +11,7 @@ const commit = (signal?: AbortSignal): Promise<void> => sleep(context().random.b
 
 export class VolumeFiles {
   readonly live = "live";
+  readonly isAtomic = true;
   readonly #path: string;
   /** The kernel refuses to delete a snapshot that is being sent, or is the parent of one. */
   readonly #sending = new Set<readonly (string | undefined)[]>();
@@ -44,8 +45,8 @@ export class VolumeFiles {
   pathOf(snapshot: string): string {
     return snapshot;
   }
-  changedIn(path: string): bigint {
-    return BigInt(this.subvolumeAt(path).content.id);
+  versionOf(path: string): Promise<string> {
+    return Promise.resolve(String(this.subvolumeAt(path).content.id));
   }
   snapshots(): string[] {
     return [...this.#fileSystem.snapshots.keys()].sort();
@@ -94,6 +95,13 @@ export class VolumeFiles {
     world.trace(`${this.#path} ${what}`);
   }
 
+  prepareCopy(): Promise<AsyncDisposable> {
+    return Promise.resolve(new AsyncDisposableStack());
+  }
+  freeRoom(): Promise<void> {
+    return Promise.resolve();
+  }
+
   async take(kind: SnapshotKind, label?: string, atMs = Date.now()): Promise<string> {
     const name = nextName(this.snapshots().at(-1), atMs, kind, label);
     await commit();
@@ -124,8 +132,8 @@ export class VolumeFiles {
   prepareSend(): Disposable {
     return new DisposableStack();
   }
-  prepareReceive(): Disposable {
-    return new DisposableStack();
+  prepareReceive(): Promise<Disposable> {
+    return Promise.resolve(new DisposableStack());
   }
 
   send(snapshot: string, parent: string | undefined, signal: AbortSignal): Output {

@@ -70,7 +70,7 @@ export async function sendVolumes(
     onProgress();
   }
   await volumes.catchUp();
-  if (random.chance(0.7)) await volumes.pauseReplicas();
+  if (random.chance(0.7)) await volumes.prepareLast();
   const opened = undo.move();
   return {
     sendLast: async () => {

@@ -124,8 +124,8 @@ export const PLANTED_IN_STORAGE: readonly Planted[] = [
     rewrites: [
       {
         file: "agent/volumes/replica-marks.ts",
-        line: "if (changed.length === 1 && (await",
-        instead: "if ((await",
+        line: "&& changed.length === 1 && (await",
+        instead: "&& (await",
       },
       {
         file: "agent/volumes/replica-marks.ts",

@@ -132,6 +132,7 @@ export interface KeptVolume {
   generation: number;
   /** For SPARE and OLD_REPLICA: their time is up after this, if the volume still exists. */
   spareLeftSeconds: number;
+  fileSystem?: string | undefined;
 }
 
 /** The API requests "godwit.node.<name>.kept". With an empty `remove`, it only asks for the list. */
@@ -437,6 +438,7 @@ function createBaseKeptVolume(): KeptVolume {
     snapshot: "",
     generation: 0,
     spareLeftSeconds: 0,
+    fileSystem: undefined,
   };
 }
 
@@ -468,6 +470,9 @@ export const KeptVolume: MessageFns<KeptVolume> = {
     }
     if (message.spareLeftSeconds !== 0) {
       writer.uint32(72).uint64(message.spareLeftSeconds);
+    }
+    if (message.fileSystem !== undefined) {
+      writer.uint32(82).string(message.fileSystem);
     }
     return writer;
   },
@@ -557,6 +562,14 @@ export const KeptVolume: MessageFns<KeptVolume> = {
             message.spareLeftSeconds = longToNumber(reader.uint64());
             continue;
           }
+          case 10: {
+            if (tag !== 82) {
+              break;
+            }
+
+            message.fileSystem = reader.string();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -588,6 +601,11 @@ export const KeptVolume: MessageFns<KeptVolume> = {
         : isSet(object.spare_left_seconds)
         ? globalThis.Number(object.spare_left_seconds)
         : 0,
+      fileSystem: isSet(object.fileSystem)
+        ? globalThis.String(object.fileSystem)
+        : isSet(object.file_system)
+        ? globalThis.String(object.file_system)
+        : undefined,
     };
   },
 
@@ -620,6 +638,9 @@ export const KeptVolume: MessageFns<KeptVolume> = {
     if (message.spareLeftSeconds !== 0) {
       obj.spareLeftSeconds = Math.round(message.spareLeftSeconds);
     }
+    if (message.fileSystem !== undefined) {
+      obj.fileSystem = message.fileSystem;
+    }
     return obj;
   },
 
@@ -637,6 +658,7 @@ export const KeptVolume: MessageFns<KeptVolume> = {
     message.snapshot = object.snapshot ?? "";
     message.generation = object.generation ?? 0;
     message.spareLeftSeconds = object.spareLeftSeconds ?? 0;
+    message.fileSystem = object.fileSystem ?? undefined;
     return message;
   },
 };

@@ -760,6 +760,9 @@ export interface VolumeMount {
   /** If a size is given, a volume that does not exist yet is created with these. */
   sizeBytes: number;
   copies: number;
+  fileSystem?:
+    | string
+    | undefined;
   /** Absolute path of the folder within the storage. Empty: `name` is a volume. */
   folder: string;
 }
@@ -3112,7 +3115,7 @@ export const Allowance: MessageFns<Allowance> = {
 };
 
 function createBaseVolumeMount(): VolumeMount {
-  return { name: "", path: "", readOnly: false, sizeBytes: 0, copies: 0, folder: "" };
+  return { name: "", path: "", readOnly: false, sizeBytes: 0, copies: 0, fileSystem: undefined, folder: "" };
 }
 
 export const VolumeMount: MessageFns<VolumeMount> = {
@@ -3131,6 +3134,9 @@ export const VolumeMount: MessageFns<VolumeMount> = {
     }
     if (message.copies !== 0) {
       writer.uint32(40).uint32(message.copies);
+    }
+    if (message.fileSystem !== undefined) {
+      writer.uint32(58).string(message.fileSystem);
     }
     if (message.folder !== "") {
       writer.uint32(50).string(message.folder);
@@ -3191,6 +3197,14 @@ export const VolumeMount: MessageFns<VolumeMount> = {
             message.copies = reader.uint32();
             continue;
           }
+          case 7: {
+            if (tag !== 58) {
+              break;
+            }
+
+            message.fileSystem = reader.string();
+            continue;
+          }
           case 6: {
             if (tag !== 50) {
               break;
@@ -3226,6 +3240,11 @@ export const VolumeMount: MessageFns<VolumeMount> = {
         ? globalThis.Number(object.size_bytes)
         : 0,
       copies: isSet(object.copies) ? globalThis.Number(object.copies) : 0,
+      fileSystem: isSet(object.fileSystem)
+        ? globalThis.String(object.fileSystem)
+        : isSet(object.file_system)
+        ? globalThis.String(object.file_system)
+        : undefined,
       folder: isSet(object.folder) ? globalThis.String(object.folder) : "",
     };
   },
@@ -3247,6 +3266,9 @@ export const VolumeMount: MessageFns<VolumeMount> = {
     if (message.copies !== 0) {
       obj.copies = Math.round(message.copies);
     }
+    if (message.fileSystem !== undefined) {
+      obj.fileSystem = message.fileSystem;
+    }
     if (message.folder !== "") {
       obj.folder = message.folder;
     }
@@ -3263,6 +3285,7 @@ export const VolumeMount: MessageFns<VolumeMount> = {
     message.readOnly = object.readOnly ?? false;
     message.sizeBytes = object.sizeBytes ?? 0;
     message.copies = object.copies ?? 0;
+    message.fileSystem = object.fileSystem ?? undefined;
     message.folder = object.folder ?? "";
     return message;
   },

@@ -118,7 +118,11 @@ export interface Volume {
     | string
     | undefined;
   /** When its files were last replaced by earlier ones. Backups from before and after do not expire each other. */
-  rewoundAtMs?: number | undefined;
+  rewoundAtMs?:
+    | number
+    | undefined;
+  /** The file system that new copies get: "btrfs" or "xfs". Absent: btrfs. */
+  fileSystem?: string | undefined;
 }
 
 export interface VolumeMove {
@@ -129,7 +133,7 @@ export interface VolumeMove {
 
 /**
  * ---- commands of the log ----
- * Only id, name, project, size_bytes, copies, node and importing count.
+ * Only id, name, project, size_bytes, copies, file_system, node and importing count.
  */
 export interface VolumeCreated {
   volume: Volume | undefined;
@@ -142,14 +146,18 @@ export interface VolumeChanged {
   copies?: number | undefined;
   imported: boolean;
   /** Its files are about to be replaced by earlier ones. */
-  rewound?: boolean | undefined;
+  rewound?:
+    | boolean
+    | undefined;
+  /** Its node has converted it to this. */
+  fileSystem?: string | undefined;
 }
 
 export interface VolumeRemoved {
   name: string;
 }
 
-/** Creates a volume from a kept copy. Only id, name, project, size_bytes, copies, node and kept_copy count. */
+/** Creates a volume from a kept copy. Only id, name, project, size_bytes, copies, file_system, node and kept_copy count. */
 export interface VolumeRestored {
   volume:
     | Volume
@@ -223,6 +231,7 @@ export interface VolumeOrder {
   project: string;
   /** The move has been switched, and may still be taken back. */
   isSwitched: boolean;
+  fileSystem?: string | undefined;
 }
 
 /** Says what is wrong with a volume on its node. At least one of the two texts is set. */
@@ -323,6 +332,9 @@ export interface VolumeQuestion {
     | { $case: "eraseSpare"; value: boolean }
     | { $case: "keep"; value: boolean }
     | { $case: "unpack"; value: TarPiece }
+    | //
+    /** Names a file system. */
+    { $case: "convert"; value: string }
     | undefined;
 }
 
@@ -343,6 +355,8 @@ export interface VolumeAnswer {
   keptCopy: string;
   /** For `restore`: names of the snapshots that were deleted to make room for another one. */
   dropped: string[];
+  /** The one that the node's copy has. Absent from version 0.2, which has only btrfs. */
+  fileSystem?: string | undefined;
 }
 
 export interface VolumeSnapshot {
@@ -366,6 +380,8 @@ export interface VolumeInfo {
   fault: string;
   /** What the call has done besides what was asked for. */
   notices: string[];
+  /** The file system that its node has said that it has. Absent: see Volume.file_system. */
+  fileSystem?: string | undefined;
 }
 
 /** Without a node, an empty volume goes where its first container does. */
@@ -375,6 +391,7 @@ export interface CreateVolumeRequest {
   sizeBytes: number;
   copies: number;
   node: string;
+  fileSystem?: string | undefined;
 }
 
 /** The first message is the header. The data is a tar, which may be compressed. */
@@ -403,10 +420,12 @@ export interface InspectVolumeRequest {
   name: string;
 }
 
+/** With a file system, the call returns when the volume has been converted. Its container must be stopped for that. */
 export interface UpdateVolumeRequest {
   name: string;
   sizeBytes?: number | undefined;
   copies?: number | undefined;
+  fileSystem?: string | undefined;
 }
 
 /**
@@ -454,6 +473,7 @@ function createBaseVolume(): Volume {
     moveError: "",
     keptCopy: undefined,
     rewoundAtMs: undefined,
+    fileSystem: undefined,
   };
 }
 
@@ -506,6 +526,9 @@ export const Volume: MessageFns<Volume> = {
     }
     if (message.rewoundAtMs !== undefined) {
       writer.uint32(4000).int64(message.rewoundAtMs);
+    }
+    if (message.fileSystem !== undefined) {
+      writer.uint32(5122).string(message.fileSystem);
     }
     return writer;
   },
@@ -651,6 +674,14 @@ export const Volume: MessageFns<Volume> = {
             message.rewoundAtMs = longToNumber(reader.int64());
             continue;
           }
+          case 640: {
+            if (tag !== 5122) {
+              break;
+            }
+
+            message.fileSystem = reader.string();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -709,6 +740,11 @@ export const Volume: MessageFns<Volume> = {
         : isSet(object.rewound_at_ms)
         ? globalThis.Number(object.rewound_at_ms)
         : undefined,
+      fileSystem: isSet(object.fileSystem)
+        ? globalThis.String(object.fileSystem)
+        : isSet(object.file_system)
+        ? globalThis.String(object.file_system)
+        : undefined,
     };
   },
 
@@ -762,6 +798,9 @@ export const Volume: MessageFns<Volume> = {
     if (message.rewoundAtMs !== undefined) {
       obj.rewoundAtMs = Math.round(message.rewoundAtMs);
     }
+    if (message.fileSystem !== undefined) {
+      obj.fileSystem = message.fileSystem;
+    }
     return obj;
   },
 
@@ -788,6 +827,7 @@ export const Volume: MessageFns<Volume> = {
     message.moveError = object.moveError ?? "";
     message.keptCopy = object.keptCopy ?? undefined;
     message.rewoundAtMs = object.rewoundAtMs ?? undefined;
+    message.fileSystem = object.fileSystem ?? undefined;
     return message;
   },
 };
@@ -951,7 +991,14 @@ export const VolumeCreated: MessageFns<VolumeCreated> = {
 };
 
 function createBaseVolumeChanged(): VolumeChanged {
-  return { name: "", sizeBytes: undefined, copies: undefined, imported: false, rewound: undefined };
+  return {
+    name: "",
+    sizeBytes: undefined,
+    copies: undefined,
+    imported: false,
+    rewound: undefined,
+    fileSystem: undefined,
+  };
 }
 
 export const VolumeChanged: MessageFns<VolumeChanged> = {
@@ -970,6 +1017,9 @@ export const VolumeChanged: MessageFns<VolumeChanged> = {
     }
     if (message.rewound !== undefined) {
       writer.uint32(4000).bool(message.rewound);
+    }
+    if (message.fileSystem !== undefined) {
+      writer.uint32(5122).string(message.fileSystem);
     }
     return writer;
   },
@@ -1027,6 +1077,14 @@ export const VolumeChanged: MessageFns<VolumeChanged> = {
             message.rewound = reader.bool();
             continue;
           }
+          case 640: {
+            if (tag !== 5122) {
+              break;
+            }
+
+            message.fileSystem = reader.string();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -1050,6 +1108,11 @@ export const VolumeChanged: MessageFns<VolumeChanged> = {
       copies: isSet(object.copies) ? globalThis.Number(object.copies) : undefined,
       imported: isSet(object.imported) ? globalThis.Boolean(object.imported) : false,
       rewound: isSet(object.rewound) ? globalThis.Boolean(object.rewound) : undefined,
+      fileSystem: isSet(object.fileSystem)
+        ? globalThis.String(object.fileSystem)
+        : isSet(object.file_system)
+        ? globalThis.String(object.file_system)
+        : undefined,
     };
   },
 
@@ -1070,6 +1133,9 @@ export const VolumeChanged: MessageFns<VolumeChanged> = {
     if (message.rewound !== undefined) {
       obj.rewound = message.rewound;
     }
+    if (message.fileSystem !== undefined) {
+      obj.fileSystem = message.fileSystem;
+    }
     return obj;
   },
 
@@ -1083,6 +1149,7 @@ export const VolumeChanged: MessageFns<VolumeChanged> = {
     message.copies = object.copies ?? undefined;
     message.imported = object.imported ?? false;
     message.rewound = object.rewound ?? undefined;
+    message.fileSystem = object.fileSystem ?? undefined;
     return message;
   },
 };
@@ -1770,6 +1837,7 @@ function createBaseVolumeOrder(): VolumeOrder {
     group: [],
     project: "",
     isSwitched: false,
+    fileSystem: undefined,
   };
 }
 
@@ -1822,6 +1890,9 @@ export const VolumeOrder: MessageFns<VolumeOrder> = {
     }
     if (message.isSwitched !== false) {
       writer.uint32(128).bool(message.isSwitched);
+    }
+    if (message.fileSystem !== undefined) {
+      writer.uint32(138).string(message.fileSystem);
     }
     return writer;
   },
@@ -1967,6 +2038,14 @@ export const VolumeOrder: MessageFns<VolumeOrder> = {
             message.isSwitched = reader.bool();
             continue;
           }
+          case 17: {
+            if (tag !== 138) {
+              break;
+            }
+
+            message.fileSystem = reader.string();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -2035,6 +2114,11 @@ export const VolumeOrder: MessageFns<VolumeOrder> = {
         : isSet(object.is_switched)
         ? globalThis.Boolean(object.is_switched)
         : false,
+      fileSystem: isSet(object.fileSystem)
+        ? globalThis.String(object.fileSystem)
+        : isSet(object.file_system)
+        ? globalThis.String(object.file_system)
+        : undefined,
     };
   },
 
@@ -2088,6 +2172,9 @@ export const VolumeOrder: MessageFns<VolumeOrder> = {
     if (message.isSwitched !== false) {
       obj.isSwitched = message.isSwitched;
     }
+    if (message.fileSystem !== undefined) {
+      obj.fileSystem = message.fileSystem;
+    }
     return obj;
   },
 
@@ -2112,6 +2199,7 @@ export const VolumeOrder: MessageFns<VolumeOrder> = {
     message.group = object.group?.map((e) => e) || [];
     message.project = object.project ?? "";
     message.isSwitched = object.isSwitched ?? false;
+    message.fileSystem = object.fileSystem ?? undefined;
     return message;
   },
 };
@@ -3036,6 +3124,9 @@ export const VolumeQuestion: MessageFns<VolumeQuestion> = {
       case "unpack":
         TarPiece.encode(message.action.value, writer.uint32(50).fork()).join();
         break;
+      case "convert":
+        writer.uint32(5122).string(message.action.value);
+        break;
     }
     return writer;
   },
@@ -3125,6 +3216,14 @@ export const VolumeQuestion: MessageFns<VolumeQuestion> = {
             message.action = { $case: "unpack", value: TarPiece.decode(reader, reader.uint32()) };
             continue;
           }
+          case 640: {
+            if (tag !== 5122) {
+              break;
+            }
+
+            message.action = { $case: "convert", value: reader.string() };
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -3161,6 +3260,8 @@ export const VolumeQuestion: MessageFns<VolumeQuestion> = {
         ? { $case: "keep", value: globalThis.Boolean(object.keep) }
         : isSet(object.unpack)
         ? { $case: "unpack", value: TarPiece.fromJSON(object.unpack) }
+        : isSet(object.convert)
+        ? { $case: "convert", value: globalThis.String(object.convert) }
         : undefined,
     };
   },
@@ -3187,6 +3288,8 @@ export const VolumeQuestion: MessageFns<VolumeQuestion> = {
       obj.keep = message.action.value;
     } else if (message.action?.$case === "unpack") {
       obj.unpack = TarPiece.toJSON(message.action.value);
+    } else if (message.action?.$case === "convert") {
+      obj.convert = message.action.value;
     }
     return obj;
   },
@@ -3238,6 +3341,12 @@ export const VolumeQuestion: MessageFns<VolumeQuestion> = {
       case "unpack": {
         if (object.action?.value !== undefined && object.action?.value !== null) {
           message.action = { $case: "unpack", value: TarPiece.fromPartial(object.action.value) };
+        }
+        break;
+      }
+      case "convert": {
+        if (object.action?.value !== undefined && object.action?.value !== null) {
+          message.action = { $case: "convert", value: object.action.value };
         }
         break;
       }
@@ -3332,7 +3441,16 @@ export const TarPiece: MessageFns<TarPiece> = {
 };
 
 function createBaseVolumeAnswer(): VolumeAnswer {
-  return { usedBytes: undefined, snapshots: [], pending: false, error: "", errorCode: "", keptCopy: "", dropped: [] };
+  return {
+    usedBytes: undefined,
+    snapshots: [],
+    pending: false,
+    error: "",
+    errorCode: "",
+    keptCopy: "",
+    dropped: [],
+    fileSystem: undefined,
+  };
 }
 
 export const VolumeAnswer: MessageFns<VolumeAnswer> = {
@@ -3357,6 +3475,9 @@ export const VolumeAnswer: MessageFns<VolumeAnswer> = {
     }
     for (const v of message.dropped) {
       writer.uint32(4330).string(v!);
+    }
+    if (message.fileSystem !== undefined) {
+      writer.uint32(5122).string(message.fileSystem);
     }
     return writer;
   },
@@ -3430,6 +3551,14 @@ export const VolumeAnswer: MessageFns<VolumeAnswer> = {
             message.dropped.push(reader.string());
             continue;
           }
+          case 640: {
+            if (tag !== 5122) {
+              break;
+            }
+
+            message.fileSystem = reader.string();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -3467,6 +3596,11 @@ export const VolumeAnswer: MessageFns<VolumeAnswer> = {
       dropped: globalThis.Array.isArray(object?.dropped)
         ? object.dropped.map((e: any) => globalThis.String(e))
         : [],
+      fileSystem: isSet(object.fileSystem)
+        ? globalThis.String(object.fileSystem)
+        : isSet(object.file_system)
+        ? globalThis.String(object.file_system)
+        : undefined,
     };
   },
 
@@ -3493,6 +3627,9 @@ export const VolumeAnswer: MessageFns<VolumeAnswer> = {
     if (message.dropped?.length) {
       obj.dropped = message.dropped;
     }
+    if (message.fileSystem !== undefined) {
+      obj.fileSystem = message.fileSystem;
+    }
     return obj;
   },
 
@@ -3508,6 +3645,7 @@ export const VolumeAnswer: MessageFns<VolumeAnswer> = {
     message.errorCode = object.errorCode ?? "";
     message.keptCopy = object.keptCopy ?? "";
     message.dropped = object.dropped?.map((e) => e) || [];
+    message.fileSystem = object.fileSystem ?? undefined;
     return message;
   },
 };
@@ -3610,6 +3748,7 @@ function createBaseVolumeInfo(): VolumeInfo {
     copiedAtMs: 0,
     fault: "",
     notices: [],
+    fileSystem: undefined,
   };
 }
 
@@ -3635,6 +3774,9 @@ export const VolumeInfo: MessageFns<VolumeInfo> = {
     }
     for (const v of message.notices) {
       writer.uint32(4322).string(v!);
+    }
+    if (message.fileSystem !== undefined) {
+      writer.uint32(5122).string(message.fileSystem);
     }
     return writer;
   },
@@ -3708,6 +3850,14 @@ export const VolumeInfo: MessageFns<VolumeInfo> = {
             message.notices.push(reader.string());
             continue;
           }
+          case 640: {
+            if (tag !== 5122) {
+              break;
+            }
+
+            message.fileSystem = reader.string();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -3741,6 +3891,11 @@ export const VolumeInfo: MessageFns<VolumeInfo> = {
       notices: globalThis.Array.isArray(object?.notices)
         ? object.notices.map((e: any) => globalThis.String(e))
         : [],
+      fileSystem: isSet(object.fileSystem)
+        ? globalThis.String(object.fileSystem)
+        : isSet(object.file_system)
+        ? globalThis.String(object.file_system)
+        : undefined,
     };
   },
 
@@ -3767,6 +3922,9 @@ export const VolumeInfo: MessageFns<VolumeInfo> = {
     if (message.notices?.length) {
       obj.notices = message.notices;
     }
+    if (message.fileSystem !== undefined) {
+      obj.fileSystem = message.fileSystem;
+    }
     return obj;
   },
 
@@ -3784,12 +3942,13 @@ export const VolumeInfo: MessageFns<VolumeInfo> = {
     message.copiedAtMs = object.copiedAtMs ?? 0;
     message.fault = object.fault ?? "";
     message.notices = object.notices?.map((e) => e) || [];
+    message.fileSystem = object.fileSystem ?? undefined;
     return message;
   },
 };
 
 function createBaseCreateVolumeRequest(): CreateVolumeRequest {
-  return { name: "", project: "", sizeBytes: 0, copies: 0, node: "" };
+  return { name: "", project: "", sizeBytes: 0, copies: 0, node: "", fileSystem: undefined };
 }
 
 export const CreateVolumeRequest: MessageFns<CreateVolumeRequest> = {
@@ -3808,6 +3967,9 @@ export const CreateVolumeRequest: MessageFns<CreateVolumeRequest> = {
     }
     if (message.node !== "") {
       writer.uint32(42).string(message.node);
+    }
+    if (message.fileSystem !== undefined) {
+      writer.uint32(50).string(message.fileSystem);
     }
     return writer;
   },
@@ -3865,6 +4027,14 @@ export const CreateVolumeRequest: MessageFns<CreateVolumeRequest> = {
             message.node = reader.string();
             continue;
           }
+          case 6: {
+            if (tag !== 50) {
+              break;
+            }
+
+            message.fileSystem = reader.string();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -3888,6 +4058,11 @@ export const CreateVolumeRequest: MessageFns<CreateVolumeRequest> = {
         : 0,
       copies: isSet(object.copies) ? globalThis.Number(object.copies) : 0,
       node: isSet(object.node) ? globalThis.String(object.node) : "",
+      fileSystem: isSet(object.fileSystem)
+        ? globalThis.String(object.fileSystem)
+        : isSet(object.file_system)
+        ? globalThis.String(object.file_system)
+        : undefined,
     };
   },
 
@@ -3908,6 +4083,9 @@ export const CreateVolumeRequest: MessageFns<CreateVolumeRequest> = {
     if (message.node !== "") {
       obj.node = message.node;
     }
+    if (message.fileSystem !== undefined) {
+      obj.fileSystem = message.fileSystem;
+    }
     return obj;
   },
 
@@ -3921,6 +4099,7 @@ export const CreateVolumeRequest: MessageFns<CreateVolumeRequest> = {
     message.sizeBytes = object.sizeBytes ?? 0;
     message.copies = object.copies ?? 0;
     message.node = object.node ?? "";
+    message.fileSystem = object.fileSystem ?? undefined;
     return message;
   },
 };
@@ -4367,7 +4546,7 @@ export const InspectVolumeRequest: MessageFns<InspectVolumeRequest> = {
 };
 
 function createBaseUpdateVolumeRequest(): UpdateVolumeRequest {
-  return { name: "", sizeBytes: undefined, copies: undefined };
+  return { name: "", sizeBytes: undefined, copies: undefined, fileSystem: undefined };
 }
 
 export const UpdateVolumeRequest: MessageFns<UpdateVolumeRequest> = {
@@ -4380,6 +4559,9 @@ export const UpdateVolumeRequest: MessageFns<UpdateVolumeRequest> = {
     }
     if (message.copies !== undefined) {
       writer.uint32(24).uint32(message.copies);
+    }
+    if (message.fileSystem !== undefined) {
+      writer.uint32(34).string(message.fileSystem);
     }
     return writer;
   },
@@ -4421,6 +4603,14 @@ export const UpdateVolumeRequest: MessageFns<UpdateVolumeRequest> = {
             message.copies = reader.uint32();
             continue;
           }
+          case 4: {
+            if (tag !== 34) {
+              break;
+            }
+
+            message.fileSystem = reader.string();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -4442,6 +4632,11 @@ export const UpdateVolumeRequest: MessageFns<UpdateVolumeRequest> = {
         ? globalThis.Number(object.size_bytes)
         : undefined,
       copies: isSet(object.copies) ? globalThis.Number(object.copies) : undefined,
+      fileSystem: isSet(object.fileSystem)
+        ? globalThis.String(object.fileSystem)
+        : isSet(object.file_system)
+        ? globalThis.String(object.file_system)
+        : undefined,
     };
   },
 
@@ -4456,6 +4651,9 @@ export const UpdateVolumeRequest: MessageFns<UpdateVolumeRequest> = {
     if (message.copies !== undefined) {
       obj.copies = Math.round(message.copies);
     }
+    if (message.fileSystem !== undefined) {
+      obj.fileSystem = message.fileSystem;
+    }
     return obj;
   },
 
@@ -4467,6 +4665,7 @@ export const UpdateVolumeRequest: MessageFns<UpdateVolumeRequest> = {
     message.name = object.name ?? "";
     message.sizeBytes = object.sizeBytes ?? undefined;
     message.copies = object.copies ?? undefined;
+    message.fileSystem = object.fileSystem ?? undefined;
     return message;
   },
 };

@@ -1,5 +1,5 @@
 /**
- * Makes the stream of `btrfs send`, with holes as holes.
+ * Makes the stream of `btrfs send`, with holes as holes, and reads the head of one.
  *
  * Before Linux 6.17, the difference between two snapshots has zeros for the whole gap around a punched hole, which may be
  * far larger than the volume. These writes are replaced here by the command that later kernels send.
@@ -8,17 +8,28 @@
 import { closeSync, lstatSync, openSync } from "node:fs";
 import { release } from "node:os";
 
-import { type Output, outputOf, type OutputRun } from "../../proto/contract/piped-command.ts";
-import { nextData } from "../native/files.ts";
+import { GodwitError } from "../../../proto/contract/error.ts";
+import { type Output, outputOf, type OutputRun } from "../../../proto/contract/piped-command.ts";
+import { nextData } from "../../native/files.ts";
 
 /** Sizes, commands and attributes of the stream (fs/btrfs/send.h). */
 const [STREAM_HEAD_BYTES, COMMAND_HEAD_BYTES, ATTRIBUTE_HEAD_BYTES] = [17, 10, 4];
 const Command = { snapshot: 2, write: 15, fallocate: 23 } as const;
-const Attribute = { size: 4, path: 15, offset: 18, data: 19, parent: 20, mode: 25 } as const;
+const Attribute = {
+  uuid: 1,
+  transaction: 2,
+  size: 4,
+  path: 15,
+  offset: 18,
+  data: 19,
+  parent: 20,
+  mode: 25,
+} as const;
 /** FALLOC_FL_PUNCH_HOLE with FALLOC_FL_KEEP_SIZE. */
 const PUNCH_HOLE = 3;
 /** The first command has only a name and some numbers. */
 const LONGEST_HEAD_BYTES = 4096;
+const UUID_BYTES = 16;
 const SLASH = 0x2f;
 const ZEROS = Buffer.alloc(2 ** 16);
 /** A longer gap is sent in parts, because the receiver gives up on a stream that is silent. */
@@ -109,24 +120,47 @@ function attributesOf(command: Buffer): Map<number, Buffer> {
   return values;
 }
 
-/** Passes a stream on. If it is a difference, `tell` gets the UUID of its parent before any change has been passed on. */
-export async function* tellingParent(
-  stream: AsyncIterable<Uint8Array>,
-  tell: (uuid: Buffer) => Promise<void>,
-): AsyncGenerator<Uint8Array> {
-  let head: Buffer | undefined = Buffer.alloc(0);
-  for await (const piece of stream) {
-    head &&= Buffer.concat([head, piece.subarray(0, LONGEST_HEAD_BYTES - head.length)]);
-    const first = head?.subarray(STREAM_HEAD_BYTES);
-    const bytes =
-      first && first.length >= COMMAND_HEAD_BYTES ? COMMAND_HEAD_BYTES + first.readUInt32LE(0) : Infinity;
-    if (first !== undefined && first.length >= bytes) {
-      head = undefined;
-      const parent = attributesOf(first.subarray(0, bytes)).get(Attribute.parent);
-      if (first.readUInt16LE(4) === Command.snapshot && parent !== undefined) await tell(parent);
+/** The first command of a stream names its snapshot. The UUIDs are in hexadecimal. */
+export interface Head {
+  readonly uuid: string;
+  readonly transaction: string;
+  /** The UUID of the snapshot that the stream begins with; undefined if it begins with nothing. */
+  readonly parent: string | undefined;
+  /** The whole stream, head included. */
+  readonly stream: AsyncIterable<Uint8Array>;
+}
+
+export async function readHead(given: AsyncIterable<Uint8Array>): Promise<Head> {
+  const rest = given[Symbol.asyncIterator]();
+  const damaged = (): GodwitError => new GodwitError("corrupt", "the stream of a snapshot has no valid head");
+  let read: Buffer = Buffer.alloc(0);
+  const readUpTo = async (end: number): Promise<Buffer> => {
+    while (read.length < end) {
+      const next = await rest.next();
+      if (next.done === true || end > LONGEST_HEAD_BYTES) throw damaged();
+      read = Buffer.concat([read, next.value]);
     }
-    yield piece;
+    return read.subarray(STREAM_HEAD_BYTES, end);
+  };
+  const bodyAt = STREAM_HEAD_BYTES + COMMAND_HEAD_BYTES;
+  const command = await readUpTo(bodyAt + (await readUpTo(bodyAt)).readUInt32LE(0));
+  const values = attributesOf(command);
+  const [uuid, transaction] = [values.get(Attribute.uuid), values.get(Attribute.transaction)];
+  if (uuid?.length !== UUID_BYTES || transaction?.length !== BigUint64Array.BYTES_PER_ELEMENT)
+    throw damaged();
+  async function* whole(): AsyncGenerator<Uint8Array> {
+    yield read;
+    yield* { [Symbol.asyncIterator]: () => rest };
   }
+  return {
+    uuid: uuid.toString("hex"),
+    transaction: String(transaction.readBigUInt64LE()),
+    parent:
+      command.readUInt16LE(4) === Command.snapshot
+        ? values.get(Attribute.parent)?.toString("hex")
+        : undefined,
+    stream: whole(),
+  };
 }
 
 /** Returns where the command writes, if it writes nothing but zeros. */

@@ -7,10 +7,10 @@ import { buffer } from "node:stream/consumers";
 import { pino } from "pino";
 import { expect, onTestFinished, test } from "vitest";
 
-import { unmountAndRemove } from "../native/remove-tree.ts";
-import { QuotaDisk } from "../runtime/limits/quota-disk.ts";
+import { unmountAndRemove } from "../../native/remove-tree.ts";
+import { QuotaDisk } from "../../runtime/limits/quota-disk.ts";
 import { sendSnapshot, SENDS_HOLES } from "./send-stream.ts";
-import { VolumeFiles } from "./volume-files.ts";
+import { VolumeFiles } from "../volume-files.ts";
 
 const MIB = 2 ** 20;
 const FUNCTIONS = `put() { dd if=/dev/\${3:-urandom} of=$1 bs=64k seek=$(($2 * 16)) count=1 conv=notrunc,fsync status=none; }

@@ -1,0 +1,46 @@
+/** Gives a host's copy of a volume another file system. */
+
+import type { FileSystem } from "../../proto/contract/volumes.ts";
+import { whileRoom } from "../native/disk-room.ts";
+import type { QuotaDisk } from "../runtime/limits/quota-disk.ts";
+import { VolumeFiles } from "./volume-files.ts";
+
+interface Copy {
+  readonly disk: QuotaDisk;
+  readonly files: VolumeFiles;
+  readonly folder: string;
+  readonly sizeBytes: number;
+}
+
+const NO_ROOM = "the host's disk has no room for a second copy of the volume";
+
+/**
+ * Sends the snapshots and the live files to a second file system, as it would to another host. So the snapshots go on sharing
+ * their blocks, and other hosts' copies can still be updated from them. If it fails, nothing has changed. If not, the disk
+ * is unmounted. Nothing else may be using the files.
+ */
+export async function convertCopy(
+  { disk, files, folder, sizeBytes }: Copy,
+  fileSystem: FileSystem,
+  signal: AbortSignal,
+): Promise<void> {
+  await disk.replace(sizeBytes, fileSystem, signal, async (top) => {
+    const others = new VolumeFiles(top, folder);
+    await others.recover();
+    const present = files.hasLive ? await files.take("move") : undefined;
+    try {
+      let parent: string | undefined;
+      for (const snapshot of files.snapshots()) {
+        await using stream = files.send(snapshot, parent, signal);
+        await others.receive(snapshot, whileRoom(stream, folder, NO_ROOM), signal);
+        parent = snapshot;
+      }
+      if (present === undefined) return;
+      await others.revertTo(present);
+      others.setTopModified(BigInt(files.topModifiedNs(present)));
+      await others.drop(present);
+    } finally {
+      if (present !== undefined) await files.drop(present);
+    }
+  });
+}

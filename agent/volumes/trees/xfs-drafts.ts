@@ -1,0 +1,81 @@
+/**
+ * The trees of a volume with XFS that are neither live nor snapshots. A tree is built as a draft and then renamed, and it
+ * becomes a draft again before it is deleted. So no crash leaves half of one in its place.
+ *
+ * Making a tree costs a clone of each file, but bringing an old one up to date costs only what differs. So the last
+ * drafts that were given up linger for a while, and the next ones begin with them.
+ */
+
+import { randomUUID } from "node:crypto";
+import { existsSync, lstatSync, mkdirSync, readdirSync, renameSync, rmSync } from "node:fs";
+
+import { unmountAndRemove } from "../../native/remove-tree.ts";
+
+/** The target of a move needs this many at a time. */
+const MOST_LINGERING = 2;
+
+export class Drafts {
+  /** Has the files that describe a tree. Their names begin with the inode number of its top folder. */
+  readonly notes: string;
+  readonly #folder: string;
+  #lingering: { readonly path: string; readonly sinceMs: number }[] = [];
+
+  constructor(top: string) {
+    this.#folder = `${top}/drafts`;
+    this.notes = `${top}/notes`;
+  }
+
+  /** @param trees the paths of all other trees */
+  async recover(trees: readonly string[]): Promise<void> {
+    this.#lingering = [];
+    for (const folder of [this.#folder, this.notes]) mkdirSync(folder, { recursive: true, mode: 0o700 });
+    for (const name of readdirSync(this.#folder)) await unmountAndRemove(`${this.#folder}/${name}`);
+    const inodes = new Set(trees.map((tree) => String(lstatSync(tree, { bigint: true }).ino)));
+    for (const name of readdirSync(this.notes))
+      if (!inodes.has(name.split(".")[0] ?? "")) rmSync(`${this.notes}/${name}`);
+  }
+
+  noteOf(tree: string, kind: "identity" | "origins"): string {
+    return `${this.notes}/${lstatSync(tree, { bigint: true }).ino}.${kind}`;
+  }
+
+  makeEmpty(): string {
+    const path = `${this.#folder}/${randomUUID()}`;
+    mkdirSync(path, 0o755);
+    return path;
+  }
+
+  /** Returns a draft with any files. */
+  take(): string {
+    return this.#lingering.shift()?.path ?? this.makeEmpty();
+  }
+
+  /** Turns a tree into a draft, and returns its new path. */
+  takeBack(tree: string): string {
+    const path = `${this.#folder}/${randomUUID()}`;
+    renameSync(tree, path);
+    return path;
+  }
+
+  linger(path: string): void {
+    // `recover` deletes drafts whoever has them.
+    if (existsSync(path)) this.#lingering.push({ path, sinceMs: performance.now() });
+  }
+
+  async giveUp(path: string): Promise<void> {
+    if (this.#lingering.length < MOST_LINGERING) this.linger(path);
+    else await this.delete(path);
+  }
+
+  async deleteLingering(olderThanMs: number): Promise<void> {
+    const old = this.#lingering.filter(({ sinceMs }) => performance.now() - sinceMs >= olderThanMs);
+    this.#lingering = this.#lingering.filter((one) => !old.includes(one));
+    for (const { path } of old) await this.delete(path);
+  }
+
+  async delete(path: string): Promise<void> {
+    if (lstatSync(path, { throwIfNoEntry: false }) === undefined) return;
+    for (const kind of ["identity", "origins"] as const) rmSync(this.noteOf(path, kind), { force: true });
+    await unmountAndRemove(path);
+  }
+}

@@ -1,0 +1,434 @@
+/*
+ * Walks two trees side by side, and says how to change the old one into the new one. Entries are paired by their paths. A
+ * renamed file is therefore deleted and made again, which costs little, because its blocks are shared and not copied.
+ *
+ * The new tree may be that of a running container. So no step follows a symbolic link or opens anything but a regular
+ * file or a folder, and whatever vanishes or changes its kind is left for the next comparison.
+ */
+#include "trees.h"
+
+#include <dirent.h>
+#include <err.h>
+#include <errno.h>
+#include <fcntl.h>
+#include <linux/limits.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/param.h>
+#include <sys/xattr.h>
+#include <unistd.h>
+
+#define DEFAULT_ACL "system.posix_acl_default"
+/* XFS shows root each ACL a second time, under a name that begins like this. */
+#define ACL_ALIAS "trusted.SGI_ACL_"
+
+/* An entry of a tree. Its mode is 0 if the tree has none of this name. */
+struct entry {
+	int folder;
+	const char *name;
+	struct stat status;
+};
+
+/* The folder whose entries are being compared, as it is in the old tree. */
+struct parent {
+	bool has_default_acl, is_touched;
+};
+
+/* A new inode with several names has the row: its first path, and the old inode that was kept for it, or 0. */
+enum { FIRST_PATH, KEPT_INODE };
+
+static const struct tree *old_tree, *new_tree;
+static const struct changes *changes;
+static struct table linked, kept;
+static bool is_steady;
+/* The entry at hand, relative to the top of both trees. */
+static char path[PATH_MAX];
+
+#define SAY(what, ...) changes->command(what, ARGUMENTS(TEXT(PATH, path), ##__VA_ARGS__))
+#define TIME(key, value) {key, sizeof(struct time), &(struct time){(value).tv_sec, (value).tv_nsec}}
+#define KIND(entry) ((entry)->status.st_mode & S_IFMT)
+
+/* Call this after a failure. It returns only if a running container may have caused it. */
+static void note_change(const char *step)
+{
+	bool is_race = errno == ENOENT || errno == ELOOP || errno == ENOTDIR || errno == ENXIO || errno == EINVAL ||
+		       errno == ENODATA || errno == EACCES;
+	if (!is_race || !new_tree->is_live)
+		err(1, "cannot %s /%s", step, path);
+	is_steady = false;
+}
+
+/* Appends a name to the path, and returns the length that it had. */
+static size_t enter(const char *name)
+{
+	size_t length = strlen(path);
+	if ((size_t)snprintf(path + length, sizeof path - length, "%s%s", length > 0 ? "/" : "", name) >= sizeof path - length)
+		errx(1, "a path is longer than %d bytes: /%.200s", PATH_MAX - 1, path);
+	return length;
+}
+
+static struct entry look_at(int folder, const char *name)
+{
+	struct entry entry = {.folder = folder, .name = name};
+	if (fstatat(folder, name, &entry.status, AT_SYMLINK_NOFOLLOW) != 0) {
+		note_change("look at");
+		entry.status.st_mode = 0;
+	}
+	return entry;
+}
+
+/* Opens a regular file or a folder. Returns -1 if it is no longer the same. */
+static int open_entry(const struct entry *entry)
+{
+	struct stat now;
+	int opened = openat(entry->folder, entry->name, O_RDONLY | O_NOFOLLOW | O_NONBLOCK | O_NOCTTY);
+	if (opened >= 0 && fstat(opened, &now) == 0) {
+		if (now.st_ino == entry->status.st_ino && (now.st_mode & S_IFMT) == KIND(entry))
+			return opened;
+		errno = ENOENT;
+	}
+	note_change("open");
+	if (opened >= 0)
+		close(opened);
+	return -1;
+}
+
+struct listing {
+	int folder, count;
+	struct dirent **names;
+};
+
+static int is_child(const struct dirent *name)
+{
+	return strcmp(name->d_name, ".") != 0 && strcmp(name->d_name, "..") != 0;
+}
+
+static int by_bytes(const struct dirent **one, const struct dirent **other)
+{
+	return strcmp((*one)->d_name, (*other)->d_name);
+}
+
+static struct listing list(const struct entry *entry)
+{
+	struct listing listing = {.folder = KIND(entry) == S_IFDIR ? open_entry(entry) : -1};
+	if (listing.folder >= 0 && (listing.count = scandirat(listing.folder, ".", &listing.names, is_child, by_bytes)) < 0) {
+		note_change("list");
+		listing.count = 0;
+	}
+	return listing;
+}
+
+static void end_listing(struct listing *listing)
+{
+	for (int at = 0; at < listing->count; at++)
+		free(listing->names[at]);
+	free(listing->names);
+	if (listing->folder >= 0)
+		close(listing->folder);
+}
+
+typedef void visitor(int folder, const char *name, const char *path, const struct stat *status);
+
+/* A folder comes after its entries. */
+static void visit_entry(const struct entry *entry, visitor *each)
+{
+	struct listing listing = list(entry);
+	for (int at = 0; at < listing.count; at++) {
+		size_t length = enter(listing.names[at]->d_name);
+		struct entry child = look_at(listing.folder, listing.names[at]->d_name);
+		visit_entry(&child, each);
+		path[length] = '\0';
+	}
+	end_listing(&listing);
+	if (KIND(entry) != 0)
+		each(entry->folder, entry->name, path, &entry->status);
+}
+
+void visit(const struct tree *tree, visitor *each)
+{
+	/* A comparison may be under way. */
+	char outer_path[PATH_MAX];
+	const struct tree *outer_tree = new_tree;
+	strcpy(outer_path, path);
+	path[0] = '\0';
+	new_tree = tree;
+	struct entry top = look_at(tree->folder, ".");
+	visit_entry(&top, each);
+	new_tree = outer_tree;
+	strcpy(path, outer_path);
+}
+
+static void delete_one(int folder, const char *name, const char *own_path, const struct stat *status)
+{
+	(void)folder, (void)name, (void)own_path;
+	SAY(S_ISDIR(status->st_mode) ? RMDIR : UNLINK);
+}
+
+/* ---- extended attributes ---- */
+
+/* Each attribute is its name, a zero, the length of its value as a ssize_t, and the value. */
+struct attributes {
+	char *packed;
+	size_t bytes;
+};
+
+struct attribute {
+	const char *name, *value;
+	ssize_t bytes;
+};
+
+static struct attributes attributes_of(const struct entry *entry)
+{
+	static char names[XATTR_LIST_MAX], value[XATTR_SIZE_MAX], place[PATH_MAX];
+	struct attributes all = {0};
+	if (KIND(entry) == 0)
+		return all;
+	snprintf(place, sizeof place, "/proc/self/fd/%d/%s", entry->folder, entry->name);
+	ssize_t length = llistxattr(place, names, sizeof names);
+	if (length < 0)
+		note_change("list the attributes of");
+	if (length <= 0)
+		return all;
+	FILE *packed = checked(open_memstream(&all.packed, &all.bytes));
+	for (char *name = names; name < names + length; name += strlen(name) + 1) {
+		if (strncmp(name, ACL_ALIAS, strlen(ACL_ALIAS)) == 0)
+			continue;
+		ssize_t bytes = lgetxattr(place, name, value, sizeof value);
+		if (bytes < 0) {
+			note_change("read an attribute of");
+			continue;
+		}
+		fwrite(name, 1, strlen(name) + 1, packed);
+		fwrite(&bytes, sizeof bytes, 1, packed);
+		fwrite(value, 1, bytes, packed);
+	}
+	if (ferror(packed) || fclose(packed) != 0)
+		errx(1, "no memory");
+	return all;
+}
+
+static bool next_attribute(const struct attributes *all, size_t *at, struct attribute *one)
+{
+	if (*at == all->bytes)
+		return false;
+	one->name = all->packed + *at;
+	*at += strlen(one->name) + 1;
+	memcpy(&one->bytes, all->packed + *at, sizeof one->bytes);
+	one->value = all->packed + *at + sizeof one->bytes;
+	*at += sizeof one->bytes + one->bytes;
+	return true;
+}
+
+/* Without a value, only the name counts. */
+static bool has_attribute(const struct attributes *all, struct attribute wanted)
+{
+	struct attribute one;
+	for (size_t at = 0; next_attribute(all, &at, &one);)
+		if (strcmp(one.name, wanted.name) == 0)
+			return wanted.value == NULL || (one.bytes == wanted.bytes && memcmp(one.value, wanted.value, one.bytes) == 0);
+	return false;
+}
+
+/* Removes those that the new entry lacks. Returns whether the two lists differ at all. */
+static bool remove_attributes(const struct attributes *old, const struct attributes *new)
+{
+	bool differs = false;
+	struct attribute one;
+	for (size_t at = 0; next_attribute(old, &at, &one);)
+		if (!has_attribute(new, (struct attribute){.name = one.name})) {
+			SAY(REMOVE_XATTR, TEXT(XATTR_NAME, one.name));
+			differs = true;
+		}
+	for (size_t at = 0; next_attribute(new, &at, &one);)
+		differs |= !has_attribute(old, one);
+	return differs;
+}
+
+/* Writing and changing the owner take capabilities and set-id bits away, so all is set again, in this order. */
+static void set_status(const struct stat *status, const struct attributes *attributes)
+{
+	SAY(CHOWN, NUMBER(UID, status->st_uid), NUMBER(GID, status->st_gid));
+	struct attribute one;
+	for (size_t at = 0; next_attribute(attributes, &at, &one);)
+		SAY(SET_XATTR, TEXT(XATTR_NAME, one.name), {XATTR_DATA, one.bytes, one.value});
+	if (!S_ISLNK(status->st_mode))
+		SAY(CHMOD, NUMBER(MODE, status->st_mode & 07777));
+	/* No receiver can set the ctime, but btrfs wants one. */
+	SAY(UTIMES, TIME(ATIME, status->st_atim), TIME(MTIME, status->st_mtim), TIME(CTIME, status->st_mtim));
+}
+
+static bool has_same_status(const struct stat *old, const struct stat *new)
+{
+	return old->st_mode == new->st_mode && old->st_uid == new->st_uid && old->st_gid == new->st_gid &&
+	       memcmp(&old->st_mtim, &new->st_mtim, sizeof old->st_mtim) == 0 &&
+	       memcmp(&old->st_atim, &new->st_atim, sizeof old->st_atim) == 0;
+}
+
+/* ---- entries ---- */
+
+/* Call this before an entry of the folder is made or deleted. New ones would inherit its default ACL, which is set again later. */
+static void touch(struct parent *parent, size_t parent_length)
+{
+	if (parent->has_default_acl)
+		changes->command(REMOVE_XATTR, ARGUMENTS({PATH, parent_length, path}, TEXT(XATTR_NAME, DEFAULT_ACL)));
+	*parent = (struct parent){.is_touched = true};
+}
+
+static const char *target_of(const struct entry *link, char target[PATH_MAX])
+{
+	ssize_t length = readlinkat(link->folder, link->name, target, PATH_MAX - 1);
+	if (length < 0) {
+		note_change("read the link");
+		return ".";
+	}
+	target[length] = '\0';
+	return target;
+}
+
+static bool can_become(const struct entry *old, const struct entry *new)
+{
+	static char before[PATH_MAX], after[PATH_MAX];
+	if (KIND(old) != KIND(new) || old->status.st_rdev != new->status.st_rdev || find_row(&kept, old->status.st_ino) != NULL)
+		return false;
+	return KIND(new) != S_IFLNK || strcmp(target_of(old, before), target_of(new, after)) == 0;
+}
+
+static void make(const struct entry *new)
+{
+	static char target[PATH_MAX];
+	mode_t kind = KIND(new);
+	if (kind == S_IFLNK) {
+		const char *text = target_of(new, target);
+		SAY(SYMLINK, NUMBER(INO, 0), TEXT(PATH_LINK, text));
+	} else if (kind == S_IFREG || kind == S_IFDIR)
+		SAY(kind == S_IFREG ? MKFILE : MKDIR, NUMBER(INO, 0));
+	else
+		SAY(kind == S_IFIFO ? MKFIFO : kind == S_IFSOCK ? MKSOCK : MKNOD, NUMBER(INO, 0),
+		    NUMBER(RDEV, new->status.st_rdev), NUMBER(MODE, new->status.st_mode));
+}
+
+/* Returns whether it has changed anything. */
+static bool compare_content(const struct entry *old, const struct entry *new)
+{
+	uint64_t old_size = KIND(old) == 0 ? 0 : old->status.st_size, size = new->status.st_size;
+	/* A last block that is only partly used goes whole, so that no file system has to fill it up with zeros. */
+	uint64_t kept_size = old_size == size ? size : WHOLE_BLOCKS(MIN(old_size, size));
+	int source = size == 0 ? -1 : open_entry(new);
+	if (size > 0 && source < 0)
+		return false;
+	if (kept_size != old_size)
+		SAY(TRUNCATE, NUMBER(SIZE, kept_size));
+	if (kept_size != size)
+		SAY(TRUNCATE, NUMBER(SIZE, size));
+	if (size == 0)
+		return old_size > 0;
+	bool is_touched = changes->before_content != NULL && changes->before_content(path, source, &new->status);
+
+	struct extents before = {0}, after = extents_of(source, size);
+	if (kept_size > 0) {
+		int file = open_entry(old);
+		before = extents_of(file, kept_size);
+		close(file);
+	}
+	struct extents parts = differences(&before, &after);
+	if (parts.count > 0)
+		changes->content(path, source, &new->status, &parts);
+	close(source);
+	free(before.list);
+	free(after.list);
+	free(parts.list);
+	return is_touched || parts.count > 0 || old_size != size;
+}
+
+static void compare_names(struct entry *old, const struct entry *new, struct parent *parent, size_t parent_length);
+
+/* Returns whether it has made or deleted an entry. */
+static bool compare_children(const struct entry *old, const struct entry *new, bool has_default_acl)
+{
+	struct parent self = {.has_default_acl = has_default_acl};
+	struct listing before = list(old), after = list(new);
+	for (int at_old = 0, at_new = 0; at_old < before.count || at_new < after.count;) {
+		int order = at_old == before.count ? 1 :
+			    at_new == after.count  ? -1 : strcmp(before.names[at_old]->d_name, after.names[at_new]->d_name);
+		const char *name = order <= 0 ? before.names[at_old]->d_name : after.names[at_new]->d_name;
+		size_t length = enter(name);
+		struct entry old_child = order <= 0 ? look_at(before.folder, name) : (struct entry){0};
+		struct entry new_child = order >= 0 ? look_at(after.folder, name) : (struct entry){0};
+		compare_names(&old_child, &new_child, &self, length);
+		path[length] = '\0';
+		at_old += order <= 0;
+		at_new += order >= 0;
+	}
+	end_listing(&before);
+	end_listing(&after);
+	return self.is_touched;
+}
+
+/* The old entry is of the same kind as the new one, or has just been made and counts as missing. */
+static void compare_inodes(const struct entry *old, const struct entry *new)
+{
+	struct origin origin = origin_of(new_tree, &new->status);
+	struct origin old_origin = KIND(old) == 0 ? (struct origin){0} : origin_of(old_tree, &old->status);
+	bool is_touched = false;
+	if (KIND(new) == S_IFDIR || origin.inode == 0 || memcmp(&origin, &old_origin, sizeof origin) != 0) {
+		struct attributes before = attributes_of(old), after = attributes_of(new);
+		is_touched = remove_attributes(&before, &after) || KIND(old) == 0 || !has_same_status(&old->status, &new->status);
+		struct attribute acl = {.name = DEFAULT_ACL};
+		if (KIND(new) == S_IFDIR)
+			is_touched |= compare_children(old, new, has_attribute(&before, acl) && has_attribute(&after, acl));
+		else if (KIND(new) == S_IFREG)
+			is_touched |= compare_content(old, new);
+		if (is_touched)
+			set_status(&new->status, &after);
+		free(before.packed);
+		free(after.packed);
+	}
+	/* The copy of an entry that has slipped away is incomplete. */
+	if (!is_steady)
+		origin = (struct origin){0};
+	if (changes->done != NULL)
+		changes->done(path, &new->status, origin, is_touched ? NULL : &old->status);
+}
+
+static void compare_names(struct entry *old, const struct entry *new, struct parent *parent, size_t parent_length)
+{
+	bool has_links = KIND(new) != 0 && KIND(new) != S_IFDIR && new->status.st_nlink > 1;
+	const struct row *first = has_links ? find_row(&linked, new->status.st_ino) : NULL;
+	if (first != NULL && KIND(old) != 0 && first->values[KEPT_INODE] == old->status.st_ino)
+		return;
+	bool is_kept = first == NULL && KIND(new) != 0 && can_become(old, new);
+	if (!is_kept) {
+		touch(parent, parent_length);
+		visit_entry(old, delete_one);
+		*old = (struct entry){0};
+	}
+	if (KIND(new) == 0)
+		return;
+	if (first != NULL) {
+		const char *first_path = (const char *)(uintptr_t)first->values[FIRST_PATH];
+		SAY(LINK, TEXT(PATH_LINK, first_path));
+		return;
+	}
+	if (!is_kept)
+		make(new);
+	else if (KIND(old) != S_IFDIR && old->status.st_nlink > 1)
+		put_row(&kept, (struct row){.inode = old->status.st_ino});
+	if (has_links)
+		put_row(&linked, (struct row){new->status.st_ino, {(uintptr_t)checked(strdup(path)), old->status.st_ino}});
+	bool was_steady = is_steady;
+	is_steady = true;
+	compare_inodes(old, new);
+	is_steady &= was_steady;
+}
+
+bool compare(const struct tree *old, const struct tree *new, const struct changes *given)
+{
+	old_tree = old;
+	new_tree = new;
+	changes = given;
+	is_steady = true;
+	struct entry old_top = old->folder < 0 ? (struct entry){0} : look_at(old->folder, "."), new_top = look_at(new->folder, ".");
+	compare_inodes(&old_top, &new_top);
+	return is_steady;
+}
