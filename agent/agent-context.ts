@@ -33,15 +33,15 @@ export interface AgentContext {
   readonly runc: Runc;
   readonly criuPath: string;
   readonly criuVersion: string;
-  /** Path of the library built from deploy/criu/corrections.c; undefined if it is not built. */
+  /** Path of the library built from agent/c/criu/corrections.c; undefined if it is not built. */
   readonly criuCorrections: string | undefined;
-  /** Path of the library built from deploy/criu/namespaces.c; undefined if it is not built. */
+  /** Path of the library built from agent/c/criu/namespaces.c; undefined if it is not built. */
   readonly criuNamespaces: string | undefined;
-  /** Path of the program built from deploy/sockets/sockets.c; undefined if it is not built. */
+  /** Path of the program built from agent/c/sockets/sockets.c; undefined if it is not built. */
   readonly socketsProgram: string | undefined;
-  /** The same for deploy/segments/segments.c. */
+  /** The same for agent/c/segments/segments.c. */
   readonly segmentsProgram: string | undefined;
-  /** Path of the program built from deploy/platform/bind.c; undefined if it is not built. */
+  /** Path of the program built from agent/c/platform/bind.c; undefined if it is not built. */
   readonly bindProgram: string | undefined;
   readonly platform: Platform;
   /** How this host finds the memory that a container writes while it is copied. */

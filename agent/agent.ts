@@ -173,19 +173,19 @@ export async function runAgent({
   };
   if (host.criuCorrections === undefined)
     logger.warn(
-      "deploy/criu/corrections.c is not built here: run deploy/setup.sh, or some programs cannot move",
+      "agent/c/criu/corrections.c is not built here: run deploy/setup.sh, or some programs cannot move",
     );
   if (host.segmentsProgram === undefined)
     logger.warn(
-      "deploy/segments/segments.c is not built here: run deploy/setup.sh, or shared memory is sent in the freeze",
+      "agent/c/segments/segments.c is not built here: run deploy/setup.sh, or shared memory is sent in the freeze",
     );
   if (host.socketsProgram === undefined)
     logger.warn(
-      "deploy/sockets/sockets.c is not built here: run deploy/setup.sh, or sockets lose settings and multicast groups in moves",
+      "agent/c/sockets/sockets.c is not built here: run deploy/setup.sh, or sockets lose settings and multicast groups in moves",
     );
   if (host.bindProgram === undefined || host.platform.xsaveBytes === 0)
     logger.warn(
-      "deploy/platform is not built here: run deploy/setup.sh, or containers get no boot id of their own, and moves compare CPUs by their flags alone",
+      "agent/c/platform is not built here: run deploy/setup.sh, or containers get no boot id of their own, and moves compare CPUs by their flags alone",
     );
   if (hostPressure(host.cgroups.v2Root) === undefined)
     logger.warn(

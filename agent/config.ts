@@ -51,7 +51,7 @@ export interface AgentConfig {
   /** How written pages are found while a container is copied. Default: the first of these that the kernel has. */
   readonly writeTracking?: (typeof WRITE_TRACKING)[number];
   readonly criuPath?: string;
-  /** Path of the library that setup.sh built from deploy/criu/tracking.c. */
+  /** Path of the library that setup.sh built from agent/c/criu/tracking.c. */
   readonly criuTrackingLibrary?: string;
   readonly runcPath?: string;
   readonly logLevel?: string;
@@ -192,13 +192,13 @@ const TOOLS = toolsFolder();
 const PRIVATE_TOOLS = `${TOOLS}/bin`;
 export const CRIU_TRACKING_LIBRARY = `${TOOLS}/lib/libgodwit-tracking.so`;
 
-/** Finds a library built from deploy/criu; undefined if setup.sh has not built it. */
+/** Finds a library built from agent/c/criu; undefined if setup.sh has not built it. */
 export function findCriuLibrary(name: "corrections" | "namespaces"): string | undefined {
   const path = `${TOOLS}/lib/libgodwit-${name}.so`;
   return (statSync(path, { throwIfNoEntry: false })?.isFile() ?? false) ? path : undefined;
 }
 
-/** Finds the program built from deploy/fence/fence.c; undefined if setup.sh has not built it. */
+/** Finds the program built from agent/c/fence/fence.c; undefined if setup.sh has not built it. */
 export function findFence(): string | undefined {
   const path = `${PRIVATE_TOOLS}/godwit-fence`;
   return (statSync(path, { throwIfNoEntry: false })?.isFile() ?? false) ? path : undefined;

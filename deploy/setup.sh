@@ -161,23 +161,23 @@ may_renew() {
     "To change it, run 'GODWIT_CRIU=newest deploy/setup.sh' on all hosts: containers move only between hosts with the same release"
   return 1
 }
-# deploy/criu/limits.c explains what is different without this capability (CAP_SYS_RESOURCE).
+# agent/c/criu/limits.c explains what is different without this capability (CAP_SYS_RESOURCE).
 sees_limits() { (( 0x$(awk '/^CapEff:/{print $2}' /proc/self/status) >> 24 & 1 )); }
 complete() {
   local folder=$2 recipe
-  recipe=$(sha256sum "$repo/deploy/criu/limits.c" | cut -d' ' -f1)
+  recipe=$(sha256sum "$repo/agent/c/criu/limits.c" | cut -d' ' -f1)
   [ "$1" = criu ] && ! sees_limits && [ "$(cat "$folder/limits.recipe" 2>/dev/null)" != "$recipe" ] || return 0
   need gcc g++ "a small library, without which CRIU needs CAP_SYS_RESOURCE for containers of other users than root"
   need patchelf patchelf "binds CRIU to it"
   say "adding a workaround to CRIU for reading other users' process limits: CAP_SYS_RESOURCE is missing here"
-  gcc -shared -fPIC -O2 -o "$scratch/libgodwit-limits.so" "$repo/deploy/criu/limits.c" >"$scratch/gcc.log" 2>&1 ||
-    die "deploy/criu/limits.c does not compile: $(grep -m1 error "$scratch/gcc.log" || tail -n 1 "$scratch/gcc.log")"
+  gcc -shared -fPIC -O2 -o "$scratch/libgodwit-limits.so" "$repo/agent/c/criu/limits.c" >"$scratch/gcc.log" 2>&1 ||
+    die "agent/c/criu/limits.c does not compile: $(grep -m1 error "$scratch/gcc.log" || tail -n 1 "$scratch/gcc.log")"
   # Replace the files instead of writing into them: a running CRIU keeps the old ones.
   mv "$scratch/libgodwit-limits.so" "$folder/lib/"
   cp "$folder/criu" "$scratch/criu.new"
   patchelf --print-needed "$scratch/criu.new" | grep -qx libgodwit-limits.so || patchelf --add-needed libgodwit-limits.so "$scratch/criu.new"
   mv "$scratch/criu.new" "$folder/criu"
-  works criu "$folder/criu" || die "CRIU does not work with deploy/criu/limits.c"
+  works criu "$folder/criu" || die "CRIU does not work with agent/c/criu/limits.c"
   printf '%s' "$recipe" >"$folder/limits.recipe"
 }
 
@@ -221,22 +221,22 @@ build() { # NAME OUTPUT WHY SOURCE_OR_FLAG...
   mv "$built" "$tools/$output"
   printf '%s' "$recipe" >"$stamp"
 }
-build tracking lib/libgodwit-tracking.so "lets CRIU leave out the memory that was sent before" "$repo/deploy/criu/tracking.c"
-build corrections lib/libgodwit-corrections.so "lets CRIU dump what it otherwise refuses" "$repo"/deploy/criu/{corrections,filled-segments,guarded-code,inherited-pages}.c \
-  "$repo"/deploy/criu/{terminal-queues,unix-sockets}.[ch] "$repo"/deploy/criu/shortcuts/*.[ch]
-build namespaces lib/libgodwit-namespaces.so "restores user and cgroup namespaces" "$repo/deploy/criu/namespaces.c"
+build tracking lib/libgodwit-tracking.so "lets CRIU leave out the memory that was sent before" "$repo/agent/c/criu/tracking.c"
+build corrections lib/libgodwit-corrections.so "lets CRIU dump what it otherwise refuses" "$repo"/agent/c/criu/{corrections,filled-segments,guarded-code,inherited-pages}.c \
+  "$repo"/agent/c/criu/{terminal-queues,unix-sockets}.[ch] "$repo"/agent/c/criu/shortcuts/*.[ch]
+build namespaces lib/libgodwit-namespaces.so "restores user and cgroup namespaces" "$repo/agent/c/criu/namespaces.c"
 # Version 0.2 built this library. A package is made from the whole folder, and must not contain it.
 rm -f "$tools"/lib/{libgodwit-guardian.so,guardian.recipe}
-build fence bin/godwit-fence "freezes the containers of a host that has lost the cluster" "$repo/deploy/fence/fence.c"
-build sockets bin/godwit-sockets "preserves socket settings during moves" "$repo/deploy/sockets/sockets.c" \
-  "$repo"/deploy/criu/terminal-queues.[ch]
-build segments bin/godwit-segments "copies shared memory while its container runs" "$repo"/deploy/segments/*.[ch] \
+build fence bin/godwit-fence "freezes the containers of a host that has lost the cluster" "$repo/agent/c/fence/fence.c"
+build sockets bin/godwit-sockets "preserves socket settings during moves" "$repo/agent/c/sockets/sockets.c" \
+  "$repo"/agent/c/criu/terminal-queues.[ch]
+build segments bin/godwit-segments "copies shared memory while its container runs" "$repo"/agent/c/segments/*.[ch] \
   -Wall -Wextra -Werror
-build trees bin/godwit-trees "takes and sends snapshots of volumes with XFS" "$repo"/deploy/trees/*.[ch] -Wall -Wextra -Werror
-build bulk lib/libgodwit-bulk.so "hashes, compresses and encrypts for the agent" "$repo"/deploy/bulk/*.[ch] \
+build trees bin/godwit-trees "takes and sends snapshots of volumes with XFS" "$repo"/agent/c/trees/*.[ch] -Wall -Wextra -Werror
+build bulk lib/libgodwit-bulk.so "hashes, compresses and encrypts for the agent" "$repo"/agent/c/bulk/*.[ch] \
   -Wall -Wextra -Werror -Wl,--no-as-needed -l:libxxhash.so.0 -l:libzstd.so.1
-build xsave bin/godwit-xsave "tells which CPUs a running container can move to" "$repo/deploy/platform/xsave.c"
-build bind bin/godwit-bind "gives each container its own boot id" "$repo/deploy/platform/bind.c"
+build xsave bin/godwit-xsave "tells which CPUs a running container can move to" "$repo/agent/c/platform/xsave.c"
+build bind bin/godwit-bind "gives each container its own boot id" "$repo/agent/c/platform/bind.c"
 
 # --- the images of the demo and the tests ----------------------------------------------------------
 GODWIT_PREFIX=$prefix "$repo/deploy/images/build.sh" || die "could not build an image for the demo and the tests"

@@ -16,14 +16,14 @@ export interface CriuSessionOptions {
   /** Descriptors that CRIU inherits: the first becomes 4, the next 5, and so on (see `inheritedAs`). */
   readonly inherit?: readonly number[];
   /**
-   * The library built from deploy/criu/tracking.c. It is preloaded into CRIU before all others. When the
+   * The library built from agent/c/criu/tracking.c. It is preloaded into CRIU before all others. When the
    * agent has told CRIU that an address space has a parent dump, the library makes CRIU list only one page
    * for each of its mappings.
    */
   readonly trackingLibrary?: string | undefined;
-  /** The library built from deploy/criu/corrections.c, which is preloaded too. */
+  /** The library built from agent/c/criu/corrections.c, which is preloaded too. */
   readonly correctionsLibrary?: string | undefined;
-  /** The library built from deploy/criu/namespaces.c, for the restore of a container with a sandbox. */
+  /** The library built from agent/c/criu/namespaces.c, for the restore of a container with a sandbox. */
   readonly namespacesLibrary?: string | undefined;
   /**
    * For a system container, that library needs the file of its user namespace, and the index of

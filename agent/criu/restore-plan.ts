@@ -1,4 +1,4 @@
-/** Writes the file that tells deploy/criu/corrections.c what restored processes have to do for themselves. */
+/** Writes the file that tells agent/c/criu/corrections.c what restored processes have to do for themselves. */
 
 import { readFileSync, writeFileSync } from "node:fs";
 
@@ -6,7 +6,7 @@ import { markPeerUsers } from "./dump-files/peer-users.ts";
 import { prepareTerminals } from "./dump-files/terminals.ts";
 import { savedSockets } from "./settings/socket-settings.ts";
 
-/** File that deploy/criu/corrections.c reads. The environment variable GODWIT_PLAN names it. */
+/** File that agent/c/criu/corrections.c reads. The environment variable GODWIT_PLAN names it. */
 export const planFile = (imagesDir: string): string => `${imagesDir}/godwit-plan`;
 
 /** This process's descriptors of shared memory that is filled already. */

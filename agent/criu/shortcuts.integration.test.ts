@@ -1,4 +1,4 @@
-/** Compares the answers of deploy/criu/shortcuts with the kernel's. */
+/** Compares the answers of agent/c/criu/shortcuts with the kernel's. */
 
 import { execFileSync } from "node:child_process";
 import { existsSync, mkdtempSync, rmSync } from "node:fs";
@@ -14,7 +14,7 @@ const [major = 0, minor = 0] = release().split(".").map(Number);
 const canListMappings = existsSync("/sys/kernel/btf/vmlinux") && major * 100 + minor >= 601;
 
 beforeAll(() => {
-  const source = `${import.meta.dirname}/../../deploy/criu/shortcuts/test/asks.c`;
+  const source = `${import.meta.dirname}/../c/criu/shortcuts/test/asks.c`;
   execFileSync("gcc", ["-o", `${folder}/asks`, source], { timeout: 60_000 });
 });
 afterAll(() => rmSync(folder, { recursive: true }));

@@ -1,5 +1,5 @@
 /**
- * The agent's side of the host's fence (deploy/fence/fence.c): a small process that outlives the agent and
+ * The agent's side of the host's fence (agent/c/fence/fence.c): a small process that outlives the agent and
  * freezes all containers of the host when its lease ends.
  */
 

@@ -20,7 +20,7 @@ export interface ThreadOptions {
   readonly port: number;
   readonly privateKey: KeyObject;
   readonly publicKey: Uint8Array;
-  /** Path of the program built from deploy/fence/fence.c; undefined if this host has none. */
+  /** Path of the program built from agent/c/fence/fence.c; undefined if this host has none. */
   readonly fenceProgram: string | undefined;
   /** Memory that both threads share; see Shared. */
   readonly shared: SharedArrayBuffer;

@@ -1,4 +1,4 @@
-/** Encodes orders to the host's fence and decodes its answers; see deploy/fence/fence.c. No I/O. */
+/** Encodes orders to the host's fence and decodes its answers; see agent/c/fence/fence.c. No I/O. */
 
 export const Order = { extend: 1n, lift: 2n, query: 3n } as const;
 export type OrderWord = (typeof Order)[keyof typeof Order];

@@ -1,4 +1,4 @@
-/** Hashes pages of memory and blocks of files, many in one call (deploy/bulk/hash.c). */
+/** Hashes pages of memory and blocks of files, many in one call (agent/c/bulk/hash.c). */
 
 import { GodwitError } from "../../proto/contract/error.ts";
 import { PAGE_BYTES } from "../model/page-size.ts";

@@ -1,4 +1,4 @@
-/** Calls the library that is built from deploy/bulk, on this thread or on one of libuv's pool. */
+/** Calls the library that is built from agent/c/bulk, on this thread or on one of libuv's pool. */
 
 import koffi from "koffi";
 

@@ -6,7 +6,7 @@ import { describeVdso } from "../criu/vdso.ts";
 import { mustRun } from "../native/command.ts";
 import { readText } from "../native/proc.ts";
 
-/** @param xsaveProgram the program built from deploy/platform/xsave.c; without it, the XSAVE area is not known */
+/** @param xsaveProgram the program built from agent/c/platform/xsave.c; without it, the XSAVE area is not known */
 export async function measurePlatform(xsaveProgram: string | undefined): Promise<Platform> {
   const xsave = xsaveProgram === undefined ? "0" : (await mustRun(xsaveProgram, [])).stdout;
   const [bytes, ...components] = xsave.trim().split(" ");

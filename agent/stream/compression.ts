@@ -1,4 +1,4 @@
-/** Compresses and seals the chunks of a stream, and restores their content. deploy/bulk/chunk.c does the work. */
+/** Compresses and seals the chunks of a stream, and restores their content. agent/c/bulk/chunk.c does the work. */
 
 import zstd from "zstd-napi/binding.js";
 

@@ -68,7 +68,7 @@ const writer = new BinaryWriter();
 
 export type ChunkFields = Pick<DataChunk, "checksum" | "digest" | "last" | "rawLength">;
 
-/** Encodes the fields that do not depend on the encoding. deploy/bulk/chunk.c adds the others. */
+/** Encodes the fields that do not depend on the encoding. agent/c/bulk/chunk.c adds the others. */
 export function encodeChunkFields({ checksum, digest, last, rawLength }: ChunkFields): Uint8Array {
   if (checksum !== undefined) writer.uint32(17).fixed64(checksum);
   writer.uint32(32).uint32(rawLength);

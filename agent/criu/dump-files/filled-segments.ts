@@ -1,4 +1,4 @@
-/** Gives the segments that the agent has filled the names by which deploy/criu/filled-segments.c finds them. Pure. */
+/** Gives the segments that the agent has filled the names by which agent/c/criu/filled-segments.c finds them. Pure. */
 
 import { GodwitError } from "../../../proto/contract/error.ts";
 import { edited } from "./edited-message.ts";

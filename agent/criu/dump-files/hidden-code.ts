@@ -1,4 +1,4 @@
-/** Makes the mappings of a dump executable again that deploy/criu/guarded-code.c has shown to CRIU as plain data. */
+/** Makes the mappings of a dump executable again that agent/c/criu/guarded-code.c has shown to CRIU as plain data. */
 
 import { readFileSync, writeFileSync } from "node:fs";
 

@@ -1,4 +1,4 @@
-/** Tells deploy/criu/corrections.c under which names CRIU is to dump files whose own names were removed. */
+/** Tells agent/c/criu/corrections.c under which names CRIU is to dump files whose own names were removed. */
 
 import { writeFileSync } from "node:fs";
 

@@ -1,6 +1,6 @@
 /**
  * Marks the unix sockets of a dump whose peers saw another user or group than root's (SO_PEERCRED).
- * deploy/criu/unix-sockets.c reads the marks, and makes each such socket as that user. Pure.
+ * agent/c/criu/unix-sockets.c reads the marks, and makes each such socket as that user. Pure.
  */
 
 import { GodwitError } from "../../../proto/contract/error.ts";
@@ -26,7 +26,7 @@ interface Users {
 }
 
 /**
- * @param saved text that deploy/sockets/sockets.c has written on the source
+ * @param saved text that agent/c/sockets/sockets.c has written on the source
  * @returns the list of files with its marks, and the lines of the plan that explain them
  */
 export function markPeerUsers(files: Uint8Array, saved: string): { files: Uint8Array; lines: string[] } {

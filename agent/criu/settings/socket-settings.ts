@@ -1,4 +1,4 @@
-/** Saves and restores socket options that CRIU leaves out, with the program deploy/sockets/sockets.c. */
+/** Saves and restores socket options that CRIU leaves out, with the program agent/c/sockets/sockets.c. */
 
 import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
@@ -9,7 +9,7 @@ import { GodwitError } from "../../../proto/contract/error.ts";
 import { mustRun } from "../../native/command.ts";
 import { DumpRefused } from "../dump-refused.ts";
 
-/** File that holds the options. It travels with the dump; deploy/sockets/sockets.c describes its format. */
+/** File that holds the options. It travels with the dump; agent/c/sockets/sockets.c describes its format. */
 const fileIn = (imagesDir: string): string => `${imagesDir}/godwit-sockets.img`;
 
 /** Returns what was saved with a dump. It is empty if the source did not have the program. */

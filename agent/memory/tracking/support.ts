@@ -21,7 +21,7 @@ export interface WriteTracking {
   readonly kind: "write-protect" | "soft-dirty" | "compare";
   /** Why it is "compare". */
   readonly reason?: string;
-  /** The library built from deploy/criu/tracking.c. Without it CRIU reads all memory too, in vain. */
+  /** The library built from agent/c/criu/tracking.c. Without it CRIU reads all memory too, in vain. */
   readonly criuLibrary?: string;
 }
 
@@ -33,7 +33,7 @@ const munmap = libc.func("int munmap(uintptr_t address, size_t length)");
 const memset = libc.func("void *memset(uintptr_t address, int value, size_t length)");
 
 /**
- * @param criuLibrary The library built from deploy/criu/tracking.c on this host; it may be missing.
+ * @param criuLibrary The library built from agent/c/criu/tracking.c on this host; it may be missing.
  * @param wanted The operator's choice; undefined means the best way that works.
  * @throws GodwitError `invalid` when the kernel lacks the chosen way.
  */

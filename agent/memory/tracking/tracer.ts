@@ -49,7 +49,7 @@ export class Tracer implements Disposable {
 
   /**
    * Returns a userfaultfd for the process's memory, which the caller has to close. Ask for one at a time.
-   * @param inodes segments of shared memory to register; see deploy/segments/marks.c
+   * @param inodes segments of shared memory to register; see agent/c/segments/marks.c
    * @throws GodwitError with the reason why there is none.
    */
   async userfaultfdOf(pid: number, inodes: readonly number[] = []): Promise<Tracked> {

@@ -7,7 +7,7 @@ import { PAGE_BYTES } from "../../model/page-size.ts";
 import { receiveInto, sendPacket } from "../../native/sockets.ts";
 import { BUFFER_BYTES, PageBuffer } from "./page-copier.ts";
 
-/** Answers to CRIU, as deploy/criu/tracking.c knows them: which content of an address space it leaves out. */
+/** Answers to CRIU, as agent/c/criu/tracking.c knows them: which content of an address space it leaves out. */
 const LeftOut = { nothing: 0, privatePages: 1, segment: 2 } as const;
 
 export interface DumpListener {

@@ -13,7 +13,7 @@ export interface DumpedPages {
 
 /**
  * CRIU decides which mappings are dumped: it leaves out its own, and those that the kernel may drop. It need name
- * only one page of each (deploy/criu/tracking.c). Within a mapping the agent's own look counts, since CRIU takes
+ * only one page of each (agent/c/criu/tracking.c). Within a mapping the agent's own look counts, since CRIU takes
  * a huge page of zeros for content. The vDSO and the rings of AIO lie outside of the mappings that it looks at.
  *
  * @param mappings the private mappings of the frozen process

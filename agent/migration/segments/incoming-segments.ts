@@ -26,7 +26,7 @@ import { collect } from "../files/record-bodies.ts";
 import { MOST_BATCH_BYTES, MOST_SEGMENTS, SegmentsProgram } from "./segments-program.ts";
 
 interface Means {
-  /** The program of deploy/segments. */
+  /** The program of agent/c/segments. */
   readonly path: string;
   /** The files by which a process joins the container's cgroups. */
   readonly cgroupProcs: readonly string[];

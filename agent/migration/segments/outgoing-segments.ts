@@ -22,7 +22,7 @@ export interface StoredSegments {
 }
 
 export interface SegmentsMeans {
-  /** The program of deploy/segments. */
+  /** The program of agent/c/segments. */
   readonly path: string;
   readonly writer: Pick<RecordWriter, "write">;
   readonly pids: () => readonly number[];

@@ -1,6 +1,6 @@
 /**
  * Spares the freeze the hashing of large anonymous segments, such as PostgreSQL's buffers, by tracking the writes of every
- * process that maps them. deploy/segments/marks.c says when that ends. Other segments can be written without such a mapping.
+ * process that maps them. agent/c/segments/marks.c says when that ends. Other segments can be written without such a mapping.
  */
 
 import { closeSync } from "node:fs";

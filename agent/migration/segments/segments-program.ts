@@ -1,4 +1,4 @@
-/** Runs the program of deploy/segments/segments.c, which describes what is said to it. */
+/** Runs the program of agent/c/segments/segments.c, which describes what is said to it. */
 
 import { type ChildProcess, spawn } from "node:child_process";
 import { closeSync } from "node:fs";

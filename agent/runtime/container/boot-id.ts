@@ -27,7 +27,7 @@ function write(paths: ContainerPaths, text: string): void {
 /**
  * Gives a new boot id to a container that has been created and does not run yet.
  *
- * @param bindProgram the program built from deploy/platform/bind.c; without it, the container sees its host's
+ * @param bindProgram the program built from agent/c/platform/bind.c; without it, the container sees its host's
  */
 export async function renewBootId(
   paths: ContainerPaths,

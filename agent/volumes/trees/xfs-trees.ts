@@ -1,5 +1,5 @@
 /**
- * On XFS, a tree is a folder, and a copy shares the blocks of each file. deploy/trees does that file by file, and speaks
+ * On XFS, a tree is a folder, and a copy shares the blocks of each file. agent/c/trees does that file by file, and speaks
  * the stream of btrfs. So a copy is of one moment only if the container is frozen while it is brought up to date.
  */
 

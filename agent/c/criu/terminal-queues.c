@@ -1,6 +1,6 @@
 /*
  * Keeps the unread data of pseudo-terminals as it is. This file is a part of the library of corrections.c,
- * and of deploy/sockets/sockets.c.
+ * and of agent/c/sockets/sockets.c.
  *
  * CRIU reads both queues of a terminal at the end of a dump, and writes them to the other end again: into the same
  * terminal if the container goes on, and into the new one in a restore. The kernel then processes the data a second
