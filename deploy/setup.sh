@@ -201,42 +201,8 @@ fi
 say_unreachable
 
 # --- Godwit's own C code -----------------------------------------------------------------------------
-# Compiles a program (bin/…) or a library (lib/….so), unless it is up to date. All libraries but one are preloaded into CRIU.
-build() { # NAME OUTPUT WHY SOURCE_OR_FLAG...
-  local name=$1 stamp=$tools/lib/$1.recipe output=$2 why=$3 built=$scratch/${2##*/} recipe source flags=()
-  shift 3
-  recipe=$(for source; do if [[ $source = -* ]]; then printf '%s\n' "$source"; else cat "$source"; fi; done | sha256sum | cut -d' ' -f1)
-  [ "$(cat "$stamp" 2>/dev/null)" != "$recipe" ] || [ ! -e "$tools/$output" ] || return 0
-  need gcc g++ "compiles Godwit's C code"
-  say "building ${output##*/}: $why"
-  [[ $output != *.so ]] || flags=(-shared -fPIC)
-  for source; do [[ $source = *.h ]] || flags+=("$source"); done
-  gcc -O2 -o "$built" "${flags[@]}" >"$scratch/gcc.log" 2>&1 ||
-    die "$name does not compile: $(grep -m1 error "$scratch/gcc.log" || tail -n 1 "$scratch/gcc.log")"
-  [[ $output != *.so || $name = bulk ]] ||
-    PATH=$tools/bin:$PATH timeout 20 env LD_PRELOAD="$built" criu --version >/dev/null ||
-    die "CRIU does not start with $name"
-  mkdir -p "$tools/lib"
-  # Replace the file instead of writing into it: a running program keeps the old one.
-  mv "$built" "$tools/$output"
-  printf '%s' "$recipe" >"$stamp"
-}
-build tracking lib/libgodwit-tracking.so "lets CRIU leave out the memory that was sent before" "$repo/agent/c/criu/tracking.c"
-build corrections lib/libgodwit-corrections.so "lets CRIU dump what it otherwise refuses" "$repo"/agent/c/criu/{corrections,filled-segments,guarded-code,inherited-pages}.c \
-  "$repo"/agent/c/criu/{terminal-queues,unix-sockets}.[ch] "$repo"/agent/c/criu/shortcuts/*.[ch]
-build namespaces lib/libgodwit-namespaces.so "restores user and cgroup namespaces" "$repo/agent/c/criu/namespaces.c"
-# Version 0.2 built this library. A package is made from the whole folder, and must not contain it.
-rm -f "$tools"/lib/{libgodwit-guardian.so,guardian.recipe}
-build fence bin/godwit-fence "freezes the containers of a host that has lost the cluster" "$repo/agent/c/fence/fence.c"
-build sockets bin/godwit-sockets "preserves socket settings during moves" "$repo/agent/c/sockets/sockets.c" \
-  "$repo"/agent/c/criu/terminal-queues.[ch]
-build segments bin/godwit-segments "copies shared memory while its container runs" "$repo"/agent/c/segments/*.[ch] \
-  -Wall -Wextra -Werror
-build trees bin/godwit-trees "takes and sends snapshots of volumes with XFS" "$repo"/agent/c/trees/*.[ch] -Wall -Wextra -Werror
-build bulk lib/libgodwit-bulk.so "hashes, compresses and encrypts for the agent" "$repo"/agent/c/bulk/*.[ch] \
-  -Wall -Wextra -Werror -Wl,--no-as-needed -l:libxxhash.so.0 -l:libzstd.so.1
-build xsave bin/godwit-xsave "tells which CPUs a running container can move to" "$repo/agent/c/platform/xsave.c"
-build bind bin/godwit-bind "gives each container its own boot id" "$repo/agent/c/platform/bind.c"
+# shellcheck source=agent/c/build.sh
+. "$repo/agent/c/build.sh"
 
 # --- the images of the demo and the tests ----------------------------------------------------------
 GODWIT_PREFIX=$prefix "$repo/deploy/images/build.sh" || die "could not build an image for the demo and the tests"

@@ -61,6 +61,7 @@
 #include <sys/user.h>
 #include <unistd.h>
 
+#include "intercept.h"
 #include "shortcuts/shortcuts.h"
 #include "unix-sockets.h"
 
@@ -110,17 +111,14 @@ static void find_place(pid_t pid, uintptr_t address)
 
 long ptrace(enum __ptrace_request request, ...)
 {
-	static long (*next)(enum __ptrace_request, ...);
 	va_list arguments;
 	va_start(arguments, request);
 	pid_t pid = va_arg(arguments, pid_t);
 	uintptr_t address = va_arg(arguments, uintptr_t);
 	void *data = va_arg(arguments, void *);
 	va_end(arguments);
-	if (next == NULL)
-		next = dlsym(RTLD_NEXT, "ptrace");
 	if (request == PTRACE_DETACH && getenv("GODWIT_PLAN") != NULL)
-		return next(request, pid, address, data) == 0 || errno == ESRCH ? 0 : -1;
+		return NEXT(ptrace)(request, pid, address, data) == 0 || errno == ESRCH ? 0 : -1;
 	if (request == PTRACE_CONT || request == PTRACE_SYSCALL)
 		note_resumed(pid);
 	/* CRIU also reads a word of every thread. Looking for that one's mapping would take milliseconds each time. */
@@ -139,22 +137,19 @@ long ptrace(enum __ptrace_request request, ...)
 			struct user_regs_struct moved = *registers;
 			struct iovec vector = { &moved, sizeof(moved) };
 			moved.rip = place.instead;
-			return next(request, pid, address, &vector);
+			return NEXT(ptrace)(request, pid, address, &vector);
 		}
 	}
-	return next(request, pid, address, data);
+	return NEXT(ptrace)(request, pid, address, data);
 }
 
 /* --- reserved addresses --- */
 
 void *mmap64(void *address, size_t length, int access, int flags, int descriptor, off64_t offset)
 {
-	static void *(*next)(void *, size_t, int, int, int, off64_t);
-	if (next == NULL)
-		next = dlsym(RTLD_NEXT, "mmap64");
-	void *result = next(address, length, access, flags, descriptor, offset);
+	void *result = NEXT(mmap64)(address, length, access, flags, descriptor, offset);
 	if (result == MAP_FAILED && errno == ENOMEM && (flags & MAP_PRIVATE) && (flags & MAP_ANONYMOUS))
-		result = next(address, length, access, flags | MAP_NORESERVE, descriptor, offset);
+		result = NEXT(mmap64)(address, length, access, flags | MAP_NORESERVE, descriptor, offset);
 	return result;
 }
 
@@ -167,13 +162,9 @@ void *mmap(void *address, size_t length, int access, int flags, int descriptor, 
 
 #define IS_PTY(device) (major(device) >= 136 && major(device) <= 143)
 
-static int (*next_fstat)(int, struct stat64 *);
-
 static int plain_fstat(int descriptor, struct stat64 *found)
 {
-	if (next_fstat == NULL)
-		next_fstat = dlsym(RTLD_NEXT, "fstat64");
-	return next_fstat(descriptor, found);
+	return NEXT(fstat64)(descriptor, found);
 }
 
 /*
@@ -228,13 +219,10 @@ static ssize_t other_name(int descriptor, char *link, ssize_t length, size_t siz
 
 ssize_t readlink(const char *path, char *target, size_t size)
 {
-	static ssize_t (*next)(const char *, char *, size_t);
 	int descriptor, terminal;
 	struct stat64 found;
-	if (next == NULL)
-		next = dlsym(RTLD_NEXT, "readlink");
 	if (sscanf(path, "/proc/self/fd/%d", &descriptor) != 1 || getenv("GODWIT_ROOT") == NULL)
-		return next(path, target, size);
+		return NEXT(readlink)(path, target, size);
 	if (plain_fstat(descriptor, &found) == 0 && (terminal = behind_tty(descriptor, &found)) >= 0) {
 		char name[32];
 		int length = snprintf(name, sizeof(name), "/dev/pts/%d", terminal);
@@ -243,7 +231,7 @@ ssize_t readlink(const char *path, char *target, size_t size)
 		memcpy(target, name, length);
 		return length;
 	}
-	ssize_t length = next(path, target, size);
+	ssize_t length = NEXT(readlink)(path, target, size);
 	return length > 0 ? other_name(descriptor, target, length, size) : length;
 }
 
@@ -338,11 +326,11 @@ static void take_personality(void)
 
 void exit(int code)
 {
-	void (*next)(int) __attribute__((noreturn)) = dlsym(RTLD_NEXT, "exit");
 	for (int i = 0, self = getpid(); plan != NULL && i < plan->ended; i += 1)
 		if (plan->with[i].pid == self && (plan->with[i].code & 0x7f) == code)
 			code = plan->with[i].code;
-	next(code);
+	NEXT(exit)(code);
+	__builtin_unreachable();
 }
 
 /* CRIU's first process opens sockets before it forks. Only that process can see the file. */
@@ -411,10 +399,7 @@ static void take_terminal(int terminal)
 
 pid_t setsid(void)
 {
-	static pid_t (*next)(void);
-	if (next == NULL)
-		next = dlsym(RTLD_NEXT, "setsid");
-	pid_t session = next();
+	pid_t session = NEXT(setsid)();
 	/* Skip the container's first process, which begins its session before its file systems are there. */
 	for (int i = 0; plan != NULL && session > 1 && i < plan->sessions; i += 1)
 		if (plan->of[i].session == session)
@@ -426,16 +411,13 @@ extern int has_terminals; /* see terminal-queues.c */
 
 int openat64(int folder, const char *path, int flags, ...)
 {
-	static int (*next)(int, const char *, int, ...);
 	va_list arguments;
 	va_start(arguments, flags);
 	int mode = va_arg(arguments, int);
 	va_end(arguments);
-	if (next == NULL)
-		next = dlsym(RTLD_NEXT, "openat64");
 	if (strcmp(path, "smaps") == 0) {
 		int lines = open_short_smaps(folder);
-		return hide_guarded_code(folder, lines >= 0 ? lines : next(folder, path, flags, mode));
+		return hide_guarded_code(folder, lines >= 0 ? lines : NEXT(openat64)(folder, path, flags, mode));
 	}
 	if (plan != NULL && strncmp(path, "ipcns-var-", 10) == 0)
 		join_ipc();
@@ -447,10 +429,10 @@ int openat64(int folder, const char *path, int flags, ...)
 		has_terminals = 1;
 	const char *number = strstr(path, "ptmx:");
 	if (number == NULL || plan == NULL) {
-		int opened = next(folder, path, flags, mode);
+		int opened = NEXT(openat64)(folder, path, flags, mode);
 		/* In a user namespace, the files in /proc of a process are closed to others while it is not root. */
 		if (opened < 0 && (errno == EACCES || errno == EPERM) && hold_users()) {
-			opened = next(folder, path, flags, mode);
+			opened = NEXT(openat64)(folder, path, flags, mode);
 			release_users();
 		}
 		return opened;
@@ -464,5 +446,5 @@ int openat64(int folder, const char *path, int flags, ...)
 	}
 	char plain[4096];
 	snprintf(plain, sizeof(plain), "%.*s", (int)(number + 4 - path), path);
-	return next(folder, plain, flags, mode);
+	return NEXT(openat64)(folder, plain, flags, mode);
 }

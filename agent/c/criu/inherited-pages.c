@@ -7,13 +7,14 @@
  * of corrections.c.
  */
 #define _GNU_SOURCE
-#include <dlfcn.h>
 #include <fcntl.h>
 #include <stdint.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/syscall.h>
 #include <unistd.h>
+
+#include "intercept.h"
 
 #define PAGE 4096
 #define WINDOW_PAGES 512
@@ -47,10 +48,7 @@ static int is_own(uintptr_t page)
 
 int memcmp(const void *one, const void *other, size_t length)
 {
-	static int (*next)(const void *, const void *, size_t);
-	if (next == NULL)
-		next = dlsym(RTLD_NEXT, "memcmp");
-	int order = next(one, other, length);
+	int order = NEXT(memcmp)(one, other, length);
 	/* Only a restore has a plan. */
 	if (order != 0 || length != PAGE || (uintptr_t)one % PAGE != 0 || getenv("GODWIT_PLAN") == NULL)
 		return order;

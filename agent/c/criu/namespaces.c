@@ -37,7 +37,8 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-static long (*next_syscall)(long, ...);
+#include "intercept.h"
+
 /* Set in CRIU's own process once the container's first process is in the prepared user namespace. */
 static int has_joined;
 /* Set in the processes that are restored in that namespace. */
@@ -65,7 +66,7 @@ static long clone_into(const char *namespace, struct clone_args *wanted)
 		wanted->flags = (wanted->flags & ~CLONE_NEWUSER) | CLONE_PARENT;
 		wanted->exit_signal = 0;
 		if (descriptor < 0 || setns(descriptor, CLONE_NEWUSER) != 0 || close(descriptor) != 0 ||
-		    (result = next_syscall(SYS_clone3, wanted, sizeof(*wanted))) < 0)
+		    (result = NEXT(syscall)(SYS_clone3, wanted, sizeof(*wanted))) < 0)
 			result = -errno;
 		if (result != 0)
 			_exit(write(answer[1], &result, sizeof(result)) != sizeof(result));
@@ -94,6 +95,7 @@ static long clone_into(const char *namespace, struct clone_args *wanted)
 
 static int lend_fault_device(void *argument, int descriptor, pid_t caller)
 {
+	(void)argument, (void)descriptor, (void)caller;
 	const char *inherited = getenv("GODWIT_FAULT_DEVICE");
 	return inherited == NULL ? -1 : dup(atoi(inherited));
 }
@@ -113,10 +115,10 @@ static long userfaultfd_by_device(long flags)
 static long open_tree_without_links(long folder, long path, long flags)
 {
 	struct open_how how = { .flags = O_PATH | O_CLOEXEC, .resolve = RESOLVE_NO_SYMLINKS };
-	long source = next_syscall(SYS_openat2, folder, path, &how, sizeof(how));
+	long source = NEXT(syscall)(SYS_openat2, folder, path, &how, sizeof(how));
 	if (source < 0)
 		return -1;
-	long tree = next_syscall(SYS_open_tree, source, "", flags | AT_EMPTY_PATH);
+	long tree = NEXT(syscall)(SYS_open_tree, source, "", flags | AT_EMPTY_PATH);
 	close((int)source);
 	return tree;
 }
@@ -130,8 +132,6 @@ long syscall(long number, ...)
 	for (int i = 0; i < 6; i += 1)
 		given[i] = va_arg(arguments, long);
 	va_end(arguments);
-	if (next_syscall == NULL)
-		next_syscall = dlsym(RTLD_NEXT, "syscall");
 	if (number == SYS_userfaultfd && is_inside)
 		return userfaultfd_by_device(given[0]);
 	if (number == SYS_open_tree && is_inside)
@@ -140,11 +140,11 @@ long syscall(long number, ...)
 	if (number == SYS_clone3 && given[0] != 0 && (size_t)given[1] <= sizeof(wanted))
 		memcpy(&wanted, (void *)given[0], (size_t)given[1]);
 	if ((wanted.flags & of_first_process) != of_first_process)
-		return next_syscall(number, given[0], given[1], given[2], given[3], given[4], given[5]);
+		return NEXT(syscall)(number, given[0], given[1], given[2], given[3], given[4], given[5]);
 
 	const char *namespace = getenv("GODWIT_USERNS");
 	wanted.flags |= CLONE_NEWCGROUP;
-	return namespace == NULL ? next_syscall(number, &wanted, sizeof(wanted)) : clone_into(namespace, &wanted);
+	return namespace == NULL ? NEXT(syscall)(number, &wanted, sizeof(wanted)) : clone_into(namespace, &wanted);
 }
 
 /* It fires when tasks have waited for 0.2 of 2 seconds. */
@@ -158,17 +158,14 @@ static int is_pressure_file(const char *path)
 
 int openat64(int folder, const char *path, int flags, ...)
 {
-	static int (*next)(int, const char *, int, ...);
 	va_list arguments;
 	va_start(arguments, flags);
 	int mode = va_arg(arguments, int);
 	va_end(arguments);
-	if (next == NULL)
-		next = dlsym(RTLD_NEXT, "openat64");
 	/* The prepared namespace has its maps already, and they can be written only once. */
 	if (has_joined && (strcmp(path, "uid_map") == 0 || strcmp(path, "gid_map") == 0))
 		path = "/dev/null";
-	int opened = next(folder, path, flags, mode);
+	int opened = NEXT(openat64)(folder, path, flags, mode);
 	if (opened >= 0 && is_inside && (flags & O_ACCMODE) != O_RDONLY && is_pressure_file(path) &&
 	    write(opened, PRESSURE_TRIGGER, sizeof(PRESSURE_TRIGGER)) < 0) {
 		close(opened);

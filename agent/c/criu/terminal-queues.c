@@ -11,7 +11,6 @@
  * Here, read() gives CRIU the input as it would be typed, and write() turns the processing off while it puts data back.
  */
 #define _GNU_SOURCE
-#include <dlfcn.h>
 #include <errno.h>
 #include <fcntl.h>
 #include <poll.h>
@@ -23,6 +22,7 @@
 #include <termios.h>
 #include <unistd.h>
 
+#include "intercept.h"
 #include "terminal-queues.h"
 
 /* CRIU's first read of each queue asks for this much, and it keeps no more. A queue holds up to 22 KB. */
@@ -45,18 +45,12 @@ static struct rest {
 
 static ssize_t plain_read(int descriptor, void *buffer, size_t bytes)
 {
-	static ssize_t (*next)(int, void *, size_t);
-	if (next == NULL)
-		next = dlsym(RTLD_NEXT, "read");
-	return next(descriptor, buffer, bytes);
+	return NEXT(read)(descriptor, buffer, bytes);
 }
 
 static ssize_t plain_write(int descriptor, const void *buffer, size_t bytes)
 {
-	static ssize_t (*next)(int, const void *, size_t);
-	if (next == NULL)
-		next = dlsym(RTLD_NEXT, "write");
-	return next(descriptor, buffer, bytes);
+	return NEXT(write)(descriptor, buffer, bytes);
 }
 
 static int is_pty(int descriptor)

@@ -31,6 +31,8 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
+#include "intercept.h"
+
 #define CACHE "/run/criu.kdat"
 #define OWN_CACHE "/run/criu-godwit.kdat"
 #define SOFT_DIRTY (1ULL << 55)
@@ -54,33 +56,24 @@ static const char *own_cache(const char *path, char *room, size_t size)
 
 int open64(const char *path, int flags, ...)
 {
-	static int (*next)(const char *, int, ...);
 	char room[64];
 	va_list arguments;
 	va_start(arguments, flags);
 	int mode = va_arg(arguments, int);
 	va_end(arguments);
-	if (next == NULL)
-		next = dlsym(RTLD_NEXT, "open64");
-	return next(own_cache(path, room, sizeof(room)), flags, mode);
+	return NEXT(open64)(own_cache(path, room, sizeof(room)), flags, mode);
 }
 
 int rename(const char *from, const char *to)
 {
-	static int (*next)(const char *, const char *);
 	char from_room[64], to_room[64];
-	if (next == NULL)
-		next = dlsym(RTLD_NEXT, "rename");
-	return next(own_cache(from, from_room, sizeof(from_room)), own_cache(to, to_room, sizeof(to_room)));
+	return NEXT(rename)(own_cache(from, from_room, sizeof(from_room)), own_cache(to, to_room, sizeof(to_room)));
 }
 
 int unlink(const char *path)
 {
-	static int (*next)(const char *);
 	char room[64];
-	if (next == NULL)
-		next = dlsym(RTLD_NEXT, "unlink");
-	return next(own_cache(path, room, sizeof(room)));
+	return NEXT(unlink)(own_cache(path, room, sizeof(room)));
 }
 
 static int is_file_of_proc(int descriptor, const char *name)
@@ -99,10 +92,7 @@ static int is_file_of_proc(int descriptor, const char *name)
  */
 ssize_t read(int descriptor, void *buffer, size_t bytes)
 {
-	static ssize_t (*next)(int, void *, size_t);
-	if (next == NULL)
-		next = dlsym(RTLD_NEXT, "read");
-	ssize_t result = next(descriptor, buffer, bytes);
+	ssize_t result = NEXT(read)(descriptor, buffer, bytes);
 	if (bytes == sizeof(uint64_t) && result == (ssize_t)bytes && is_file_of_proc(descriptor, "/pagemap"))
 		*(uint64_t *)buffer |= SOFT_DIRTY;
 	return result;
@@ -111,12 +101,9 @@ ssize_t read(int descriptor, void *buffer, size_t bytes)
 /* CRIU must not clear the bits: the agent may still be reading them, and it takes time in a frozen container. */
 ssize_t write(int descriptor, const void *buffer, size_t bytes)
 {
-	static ssize_t (*next)(int, const void *, size_t);
-	if (next == NULL)
-		next = dlsym(RTLD_NEXT, "write");
 	if (bytes == 2 && memcmp(buffer, "4", 2) == 0 && is_file_of_proc(descriptor, "/clear_refs"))
 		return (ssize_t)bytes;
-	return next(descriptor, buffer, bytes);
+	return NEXT(write)(descriptor, buffer, bytes);
 }
 
 /* Whether the agent has said that there is a parent for the address space that is being dumped. */
@@ -139,30 +126,24 @@ static int *owed;
 /* The command is the first field of the request, and the address space its last. */
 ssize_t send(int descriptor, const void *buffer, size_t bytes, int flags)
 {
-	static ssize_t (*next)(int, const void *, size_t, int);
-	if (next == NULL)
-		next = dlsym(RTLD_NEXT, "send");
 	has_asked_about_process = descriptor == page_socket && (bytes == 24 || bytes == 32) &&
 				  *(const uint32_t *)buffer == OPEN && ((const char *)buffer)[bytes - 8] == OF_PROCESS;
-	return next(descriptor, buffer, bytes, flags);
+	return NEXT(send)(descriptor, buffer, bytes, flags);
 }
 
 /* Only one answer of a page server is one byte long: whether there is a parent. */
 ssize_t recv(int descriptor, void *buffer, size_t bytes, int flags)
 {
-	static ssize_t (*next)(int, void *, size_t, int);
-	if (next == NULL)
-		next = dlsym(RTLD_NEXT, "recv");
 	int is_known = descriptor == page_socket && bytes == 1 && has_asked_about_process;
 	for (char answer; descriptor == page_socket && *owed > (is_known ? MOST_OWED : 0); *owed -= 1)
-		if (next(descriptor, &answer, 1, 0) != 1 || answer != 1)
+		if (NEXT(recv)(descriptor, &answer, 1, 0) != 1 || answer != 1)
 			return -1;
 	if (is_known) {
 		*owed += 1;
 		is_sent = 0;
 		return has_parent = *(char *)buffer = 1;
 	}
-	ssize_t result = next(descriptor, buffer, bytes, flags);
+	ssize_t result = NEXT(recv)(descriptor, buffer, bytes, flags);
 	if (bytes == 1 && result == 1) {
 		if (owed == NULL)
 			owed = mmap(NULL, sizeof(*owed), PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
@@ -178,14 +159,11 @@ ssize_t recv(int descriptor, void *buffer, size_t bytes, int flags)
 /* CRIU looks for a segment's first page right after that answer. */
 off64_t lseek64(int descriptor, off64_t offset, int whence)
 {
-	static off64_t (*next)(int, off64_t, int);
-	if (next == NULL)
-		next = dlsym(RTLD_NEXT, "lseek64");
 	if (is_sent && whence == SEEK_DATA) {
 		is_sent = 0;
-		offset = next(descriptor, 0, SEEK_END) & ~4095L;
+		offset = NEXT(lseek64)(descriptor, 0, SEEK_END) & ~4095L;
 	}
-	return next(descriptor, offset, whence);
+	return NEXT(lseek64)(descriptor, offset, whence);
 }
 
 /* CRIU's search for guard pages walks through all page tables, also those of gigabytes of shared memory. */
@@ -199,26 +177,23 @@ static int lacks_guards(int pagemap)
 
 int ioctl(int descriptor, unsigned long request, ...)
 {
-	static int (*next)(int, unsigned long, ...);
 	va_list arguments;
 	va_start(arguments, request);
 	void *argument = va_arg(arguments, void *);
 	va_end(arguments);
-	if (next == NULL)
-		next = dlsym(RTLD_NEXT, "ioctl");
 	struct scan *scan = argument;
 	if (request == SCAN_PAGEMAP && scan->category_mask == PAGE_IS_GUARD && lacks_guards(descriptor)) {
 		scan->walk_end = scan->end;
 		return 0;
 	}
 	if (request != SCAN_PAGEMAP || !has_parent || scan->category_mask == PAGE_IS_GUARD)
-		return next(descriptor, request, argument);
+		return NEXT(ioctl)(descriptor, request, argument);
 	/* A guard page passes for one that is swapped out. CRIU would skip it, and with it the whole mapping. */
 	scan->category_inverted |= scan->return_mask & PAGE_IS_GUARD;
 	scan->category_mask |= scan->return_mask & PAGE_IS_GUARD;
 	scan->return_mask &= ~PAGE_IS_SOFT_DIRTY;
 	scan->max_pages = 1;
-	int result = next(descriptor, request, argument);
+	int result = NEXT(ioctl)(descriptor, request, argument);
 	if (result >= 0)
 		scan->walk_end = scan->end;
 	return result;
@@ -227,10 +202,7 @@ int ioctl(int descriptor, unsigned long request, ...)
 /* Without PAGEMAP_SCAN, CRIU reads the entries of a pagemap with this call. */
 ssize_t pread64(int descriptor, void *buffer, size_t bytes, off64_t offset)
 {
-	static ssize_t (*next)(int, void *, size_t, off64_t);
-	if (next == NULL)
-		next = dlsym(RTLD_NEXT, "pread64");
-	ssize_t result = next(descriptor, buffer, bytes, offset);
+	ssize_t result = NEXT(pread64)(descriptor, buffer, bytes, offset);
 	if (has_parent && result > 0 && is_file_of_proc(descriptor, "/pagemap"))
 		for (size_t i = 0; i < (size_t)result / sizeof(uint64_t); i += 1)
 			((uint64_t *)buffer)[i] &= ~SOFT_DIRTY;
@@ -254,7 +226,6 @@ static int asks_for_tracked_connections(const struct msghdr *message)
 
 ssize_t sendmsg(int descriptor, const struct msghdr *message, int flags)
 {
-	static ssize_t (*next)(int, const struct msghdr *, int);
 	int protocol;
 	socklen_t size = sizeof(protocol);
 	if (asks_for_tracked_connections(message) &&
@@ -262,19 +233,14 @@ ssize_t sendmsg(int descriptor, const struct msghdr *message, int flags)
 		unasked = descriptor;
 		return (ssize_t)message->msg_iov->iov_len;
 	}
-	if (next == NULL)
-		next = dlsym(RTLD_NEXT, "sendmsg");
-	return next(descriptor, message, flags);
+	return NEXT(sendmsg)(descriptor, message, flags);
 }
 
 ssize_t recvmsg(int descriptor, struct msghdr *message, int flags)
 {
-	static ssize_t (*next)(int, struct msghdr *, int);
 	if (descriptor == unasked) {
 		unasked = -1;
 		return 0;
 	}
-	if (next == NULL)
-		next = dlsym(RTLD_NEXT, "recvmsg");
-	return next(descriptor, message, flags);
+	return NEXT(recvmsg)(descriptor, message, flags);
 }

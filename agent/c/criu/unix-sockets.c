@@ -10,7 +10,6 @@
  * a socket reports that its peer was closed with unread data. Here it reads on in both cases.
  */
 #define _GNU_SOURCE
-#include <dlfcn.h>
 #include <errno.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -23,6 +22,7 @@
 #include <sys/un.h>
 #include <unistd.h>
 
+#include "intercept.h"
 #include "unix-sockets.h"
 
 /* agent/criu/dump-files/peer-users.ts has the same two numbers. */
@@ -198,17 +198,14 @@ static int keeps_messages(int descriptor)
 
 ssize_t recvmsg(int descriptor, struct msghdr *message, int flags)
 {
-	static ssize_t (*next)(int, struct msghdr *, int);
-	if (next == NULL)
-		next = dlsym(RTLD_NEXT, "recvmsg");
 	const struct msghdr asked = *message;
-	ssize_t length = next(descriptor, message, flags);
+	ssize_t length = NEXT(recvmsg)(descriptor, message, flags);
 	if (flags != (MSG_DONTWAIT | MSG_PEEK) || getenv("GODWIT_ROOT") == NULL)
 		return length;
 	/* A socket that is shut down answers 0 for ever. */
 	for (int tries = 0; tries < MOST_EMPTY && (length < 0 ? errno == ECONNRESET : length == 0 && keeps_messages(descriptor)); tries += 1) {
 		*message = asked;
-		length = next(descriptor, message, flags);
+		length = NEXT(recvmsg)(descriptor, message, flags);
 	}
 	return length;
 }

@@ -4,7 +4,6 @@
  * gives the same answer. The inodes of all watched files are in the instance's fdinfo, which is read once.
  */
 #define _GNU_SOURCE
-#include <dlfcn.h>
 #include <linux/kcmp.h>
 #include <stdarg.h>
 #include <stdio.h>
@@ -14,6 +13,7 @@
 #include <sys/syscall.h>
 #include <sys/sysmacros.h>
 
+#include "../intercept.h"
 #include "shortcuts.h"
 
 struct watched {
@@ -90,7 +90,6 @@ static int is_watched_socket(pid_t pid, unsigned int descriptor, pid_t watcher, 
 
 long syscall(long name, ...)
 {
-	static long (*next)(long, ...);
 	/* The caller's registers and stack hold six words in any case (System V ABI). */
 	long a[6];
 	va_list arguments;
@@ -98,10 +97,8 @@ long syscall(long name, ...)
 	for (int i = 0; i < 6; i += 1)
 		a[i] = va_arg(arguments, long);
 	va_end(arguments);
-	if (next == NULL)
-		next = dlsym(RTLD_NEXT, "syscall");
 	if (name == SYS_kcmp && (int)a[2] == KCMP_EPOLL_TFD &&
 	    is_watched_socket((pid_t)a[0], (unsigned int)a[3], (pid_t)a[1], (const void *)a[4]))
 		return 0;
-	return next(name, a[0], a[1], a[2], a[3], a[4], a[5]);
+	return NEXT(syscall)(name, a[0], a[1], a[2], a[3], a[4], a[5]);
 }

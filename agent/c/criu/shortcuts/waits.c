@@ -3,10 +3,10 @@
  * them each time. Here it is first asked about the one that has been running for the longest time.
  */
 #define _GNU_SOURCE
-#include <dlfcn.h>
 #include <sys/resource.h>
 #include <sys/wait.h>
 
+#include "../intercept.h"
 #include "shortcuts.h"
 
 #define MOST_RESUMED 65536
@@ -24,9 +24,6 @@ void note_resumed(pid_t pid)
 
 pid_t wait4(pid_t pid, int *status, int options, struct rusage *usage)
 {
-	static pid_t (*next)(pid_t, int *, int, struct rusage *);
-	if (next == NULL)
-		next = dlsym(RTLD_NEXT, "wait4");
 	if (pid > 0 && count > 0 && resumed[(first + count - 1) % MOST_RESUMED] == pid)
 		count -= 1;
 	/* Each thread is asked about once. If it has not stopped yet, the kernel's search finds it later. */
@@ -34,8 +31,8 @@ pid_t wait4(pid_t pid, int *status, int options, struct rusage *usage)
 		pid_t oldest = resumed[first];
 		first = (first + 1) % MOST_RESUMED;
 		count -= 1;
-		if (next(oldest, status, options | WNOHANG, usage) == oldest)
+		if (NEXT(wait4)(oldest, status, options | WNOHANG, usage) == oldest)
 			return oldest;
 	}
-	return next(pid, status, options, usage);
+	return NEXT(wait4)(pid, status, options, usage);
 }

@@ -1,0 +1,51 @@
+# shellcheck shell=bash
+# Builds Godwit's C code into $tools. deploy/setup.sh includes this file.
+#
+# With GODWIT_SANITIZE=1, all of it ends at undefined behaviour, and programs also at a wrong access to memory. The
+# address sanitizer cannot be loaded into CRIU or Node, and the fence could not lock its memory with it.
+
+c=$repo/agent/c
+warnings=(-Wall -Wextra -Werror)
+
+# Compiles a program (bin/…) or a library (lib/….so), unless it is up to date. All libraries but one are preloaded into CRIU.
+build() { # NAME OUTPUT WHY SOURCE_OR_FLAG...
+  local name=$1 stamp=$tools/lib/$1.recipe output=$2 why=$3 built=$scratch/${2##*/} recipe source flags=()
+  shift 3
+  set -- "$@" "${warnings[@]}"
+  if [ "${GODWIT_SANITIZE:-}" = 1 ]; then
+    set -- "$@" -g -fsanitize=undefined -fsanitize-undefined-trap-on-error
+    [[ $output = *.so || $name = fence ]] || set -- "$@" -fsanitize=address "$c/sanitizer-options.c"
+  fi
+  recipe=$(for source; do if [[ $source = -* ]]; then printf '%s\n' "$source"; else cat "$source"; fi; done | sha256sum | cut -d' ' -f1)
+  [ "$(cat "$stamp" 2>/dev/null)" != "$recipe" ] || [ ! -e "$tools/$output" ] || return 0
+  need gcc g++ "compiles Godwit's C code"
+  say "building ${output##*/}: $why"
+  [[ $output != *.so ]] || flags=(-shared -fPIC)
+  for source; do [[ $source = *.h ]] || flags+=("$source"); done
+  gcc -O2 -o "$built" "${flags[@]}" >"$scratch/gcc.log" 2>&1 ||
+    die "$name does not compile: $(grep -m1 error "$scratch/gcc.log" || tail -n 1 "$scratch/gcc.log")"
+  [[ $output != *.so || $name = bulk ]] ||
+    PATH=$tools/bin:$PATH timeout 20 env LD_PRELOAD="$built" criu --version >/dev/null ||
+    die "CRIU does not start with $name"
+  mkdir -p "$tools/lib"
+  # Replace the file instead of writing into it: a running program keeps the old one.
+  mv "$built" "$tools/$output"
+  printf '%s' "$recipe" >"$stamp"
+}
+
+build tracking lib/libgodwit-tracking.so "lets CRIU leave out the memory that was sent before" "$c"/criu/{tracking.c,intercept.h}
+build corrections lib/libgodwit-corrections.so "lets CRIU dump what it otherwise refuses" "$c/criu/intercept.h" \
+  "$c"/criu/{corrections,filled-segments,guarded-code,inherited-pages}.c "$c"/criu/{terminal-queues,unix-sockets}.[ch] \
+  "$c"/criu/shortcuts/*.[ch]
+build namespaces lib/libgodwit-namespaces.so "restores user and cgroup namespaces" "$c"/criu/{namespaces.c,intercept.h}
+build fence bin/godwit-fence "freezes the containers of a host that has lost the cluster" "$c/fence/fence.c"
+build sockets bin/godwit-sockets "preserves socket settings during moves" "$c/sockets/sockets.c" \
+  "$c"/criu/{terminal-queues.[ch],intercept.h}
+build segments bin/godwit-segments "copies shared memory while its container runs" "$c"/segments/*.[ch]
+build trees bin/godwit-trees "takes and sends snapshots of volumes with XFS" "$c"/trees/*.[ch]
+build bulk lib/libgodwit-bulk.so "hashes, compresses and encrypts for the agent" "$c"/bulk/*.[ch] \
+  -Wl,--no-as-needed -l:libxxhash.so.0 -l:libzstd.so.1
+build xsave bin/godwit-xsave "tells which CPUs a running container can move to" "$c/platform/xsave.c"
+build bind bin/godwit-bind "gives each container its own boot id" "$c/platform/bind.c"
+# Version 0.2 built this library. A package is made from the whole folder, and must not contain it.
+rm -f "$tools"/lib/{libgodwit-guardian.so,guardian.recipe}
