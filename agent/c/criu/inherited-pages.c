@@ -11,6 +11,7 @@
 #include <stdint.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/mman.h>
 #include <sys/syscall.h>
 #include <unistd.h>
 
@@ -22,35 +23,41 @@
 #define PRESENT_OR_SWAPPED (3ULL << 62)
 
 /* Entries of the pagemap. No descriptor stays open, because CRIU needs every number for the restored process. */
-static struct {
-	pid_t pid;
+static struct window {
 	uintptr_t first;
 	uint64_t entries[WINDOW_PAGES];
-} window;
+} *window;
+
+/* Only a restore has a plan. Each child begins with an empty window, and so need not ask for its pid at every page. */
+__attribute__((constructor)) static void prepare(void)
+{
+	if (getenv("GODWIT_PLAN") == NULL)
+		return;
+	window = mmap(NULL, sizeof(*window), PROT_READ | PROT_WRITE, MAP_PRIVATE | MAP_ANONYMOUS, -1, 0);
+	if (window == MAP_FAILED || madvise(window, sizeof(*window), MADV_WIPEONFORK) != 0)
+		abort();
+}
 
 /* CRIU compares each page once, so an entry is still right when its turn comes. In doubt, a page is not the process's own. */
 static int is_own(uintptr_t page)
 {
-	pid_t pid = getpid();
-	if (pid != window.pid || page - window.first >= WINDOW_PAGES) {
-		window.pid = pid;
-		window.first = page;
-		memset(window.entries, 0, sizeof(window.entries));
+	if (window->first == 0 || page - window->first >= WINDOW_PAGES) {
+		window->first = page;
+		memset(window->entries, 0, sizeof(window->entries));
 		int pagemap = syscall(SYS_openat, AT_FDCWD, "/proc/self/pagemap", O_RDONLY | O_CLOEXEC);
 		if (pagemap >= 0) {
-			syscall(SYS_pread64, pagemap, window.entries, sizeof(window.entries), page * sizeof(uint64_t));
+			syscall(SYS_pread64, pagemap, window->entries, sizeof(window->entries), page * sizeof(uint64_t));
 			syscall(SYS_close, pagemap);
 		}
 	}
-	uint64_t entry = window.entries[page - window.first];
+	uint64_t entry = window->entries[page - window->first];
 	return (entry & PRESENT_OR_SWAPPED) != 0 && (entry & FILE_PAGE) == 0;
 }
 
 int memcmp(const void *one, const void *other, size_t length)
 {
 	int order = NEXT(memcmp)(one, other, length);
-	/* Only a restore has a plan. */
-	if (order != 0 || length != PAGE || (uintptr_t)one % PAGE != 0 || getenv("GODWIT_PLAN") == NULL)
+	if (order != 0 || length != PAGE || (uintptr_t)one % PAGE != 0 || window == NULL)
 		return order;
 	return !is_own((uintptr_t)one / PAGE);
 }
