@@ -7,6 +7,7 @@ import { GodwitError } from "../proto/contract/error.ts";
 import { isName } from "../proto/contract/ids.ts";
 import { MAX_PORT } from "../proto/contract/limits.ts";
 import { toolsFolder } from "./native/own-tools.ts";
+import { type Shortcut, SHORTCUTS } from "./criu/shortcuts.ts";
 
 /** The agent's configuration file (JSON). Paths are absolute. */
 const WRITE_TRACKING = ["write-protect", "soft-dirty", "compare"] as const;
@@ -50,6 +51,8 @@ export interface AgentConfig {
   readonly metricsListen?: string;
   /** How written pages are found while a container is copied. Default: the first of these that the kernel has. */
   readonly writeTracking?: (typeof WRITE_TRACKING)[number];
+  /** Shortcuts of dumps and restores that this host does not take. Default: none. */
+  readonly withoutShortcuts?: readonly Shortcut[];
   readonly criuPath?: string;
   /** Path of the library that setup.sh built from agent/c/criu/tracking.c. */
   readonly criuTrackingLibrary?: string;
@@ -124,7 +127,15 @@ export function parseAgentConfig(parsed: Readonly<Record<string, unknown>>, path
   const storage = labels("storage");
   if (Object.entries(storage ?? {}).some(([name, root]) => !isName(name) || !root.startsWith("/")))
     throw wrong("storage", 'names with absolute paths, such as {"nas": "/mnt/nas"}');
-  const { fencedStorage, nameServers } = parsed;
+  const { fencedStorage, nameServers, withoutShortcuts } = parsed;
+  if (
+    withoutShortcuts !== undefined &&
+    !(
+      Array.isArray(withoutShortcuts) &&
+      withoutShortcuts.every((one) => SHORTCUTS.some((name) => name === one))
+    )
+  )
+    throw wrong("withoutShortcuts", `a list with some of ${SHORTCUTS.join(", ")}`);
   if (
     fencedStorage !== undefined &&
     !(Array.isArray(fencedStorage) && fencedStorage.every((one) => Object.keys(storage ?? {}).includes(one)))
@@ -166,6 +177,7 @@ export function parseAgentConfig(parsed: Readonly<Record<string, unknown>>, path
     ...defined("rehearsals", optionalSwitch("rehearsals")),
     ...defined("metricsListen", metricsListen),
     ...defined("writeTracking", writeTracking),
+    ...defined("withoutShortcuts", withoutShortcuts as Shortcut[] | undefined),
     ...defined("criuPath", optionalText("criuPath")),
     ...defined("criuTrackingLibrary", optionalText("criuTrackingLibrary")),
     ...defined("runcPath", optionalText("runcPath")),

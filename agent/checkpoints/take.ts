@@ -195,6 +195,8 @@ class FileSink implements ImageSender {
   readonly #file: SealedFileWriter;
   readonly offersPages = false;
   readonly takesSegments: boolean;
+  /** Any host may have to restore it. */
+  readonly takesArchive = false;
 
   constructor(file: SealedFileWriter, takesSegments: boolean) {
     this.takesSegments = takesSegments;

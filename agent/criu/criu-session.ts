@@ -7,12 +7,14 @@ import { once } from "node:events";
 import { GodwitError } from "../../proto/contract/error.ts";
 import { type Options, Request, RequestType, Response } from "../../proto/gen/criu/rpc.ts";
 import { openPacketPair, receivePacket, sendPacket, shutdownSocket } from "../native/sockets.ts";
+import { environmentWithout, type Shortcut } from "./shortcuts.ts";
 
 /** Largest packet that is read from CRIU. Its answers are far smaller; the longest is an error message. */
 const MAXIMUM_PACKET_BYTES = 64 * 1024;
 
 export interface CriuSessionOptions {
   readonly criuPath: string;
+  readonly without?: readonly Shortcut[] | undefined;
   /** Descriptors that CRIU inherits: the first becomes 4, the next 5, and so on (see `inheritedAs`). */
   readonly inherit?: readonly number[];
   /**
@@ -171,8 +173,7 @@ function environmentOf(options: CriuSessionOptions): NodeJS.ProcessEnv {
     ...process.env,
     // CRIU runs tar on each tmpfs that a container has mounted itself.
     TAR_OPTIONS: "--acls --xattrs --xattrs-include=* --numeric-owner",
-    // This makes CRIU stop threads without hardware breakpoints, which take longer to set than they save.
-    CRIU_FAULT: "130",
+    ...environmentWithout(options.without),
     ...(libraries.length === 0 ? {} : { LD_PRELOAD: libraries.join(":") }),
     // This turns off CRIU's cache of pagemaps, so that CRIU asks about one mapping at a time.
     ...(trackingLibrary === undefined ? {} : { CRIU_PMC_OFF: "1" }),

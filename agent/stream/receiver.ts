@@ -29,6 +29,8 @@ export interface ReceiverOptions {
   readonly offersPages?: boolean;
   /** Tells the sender that shared memory may come ahead of the dump. */
   readonly takesSegments?: boolean;
+  /** Tells the sender that the dump may have an archive. */
+  readonly takesArchive?: boolean;
 }
 
 export interface ImageReceiver extends AsyncDisposable {
@@ -75,7 +77,7 @@ class StreamReceiver implements ImageReceiver {
   readonly #clock: Clock;
   readonly #idleTimeoutMs: number;
   readonly #signal: AbortSignal;
-  readonly #offers: Pick<Credit, "offersPages" | "takesSegments">;
+  readonly #offers: Pick<Credit, "offersPages" | "takesArchive" | "takesSegments">;
   /** A probe says which chunks were sent before it, so it waits for those that are being decrypted. */
   readonly #arrivals = new InOrder((error) => this.#fail(error));
   readonly #queue: AcceptedChunk[] = [];
@@ -100,7 +102,8 @@ class StreamReceiver implements ImageReceiver {
     this.#clock = options.clock ?? systemClock;
     this.#idleTimeoutMs = options.idleTimeoutMs ?? DEFAULT_IDLE_TIMEOUT_MS;
     this.#signal = options.signal;
-    this.#offers = { offersPages: options.offersPages ?? false, takesSegments: options.takesSegments };
+    const { offersPages = false, takesArchive, takesSegments } = options;
+    this.#offers = { offersPages, takesArchive, takesSegments };
     this.#heardAtMs = this.#clock.nowMs();
     this.#link = new SecureLink(this.#host, options.ends, this.#clock, {
       established: () => {

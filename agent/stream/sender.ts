@@ -73,6 +73,8 @@ export interface ImageSender extends AsyncDisposable {
   readonly offersPages: boolean;
   /** True when the receiver has said that it takes shared memory ahead of the dump. */
   readonly takesSegments: boolean;
+  /** True when the receiver has said that the dump may have an archive. */
+  readonly takesArchive: boolean;
 }
 
 /** A sender whose other end is another host. */
@@ -202,6 +204,10 @@ class StreamSender implements LinkedSender {
 
   get offersPages(): boolean {
     return this.#said?.offersPages === true;
+  }
+
+  get takesArchive(): boolean {
+    return this.#said?.takesArchive === true;
   }
 
   get takesSegments(): boolean {

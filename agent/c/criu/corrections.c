@@ -415,6 +415,9 @@ int openat64(int folder, const char *path, int flags, ...)
 	va_start(arguments, flags);
 	int mode = va_arg(arguments, int);
 	va_end(arguments);
+	int archived = open_archived(folder, path, flags, mode);
+	if (archived != NOT_ARCHIVED)
+		return archived;
 	if (strcmp(path, "smaps") == 0) {
 		int lines = open_short_smaps(folder);
 		return hide_guarded_code(folder, lines >= 0 ? lines : NEXT(openat64)(folder, path, flags, mode));

@@ -13,7 +13,8 @@ import { tmpdir } from "node:os";
 import { afterEach, beforeEach, expect, test } from "vitest";
 
 import { CheckpointDescription } from "../../../proto/gen/godwit/v1/stream.ts";
-import { imageEntries } from "../../criu/dump-files/image-entries.ts";
+import { ARCHIVE } from "../../criu/dump-files/archive.ts";
+import { imageEntries, words } from "../../criu/dump-files/image-entries.ts";
 import { EXTERNAL_NETNS } from "../../criu/criu.ts";
 import type { AgentConfig } from "../../config.ts";
 import { containerPaths, type ContainerPaths } from "../../runtime/container/paths.ts";
@@ -64,6 +65,20 @@ test("a dump with additional privileges is refused by the target, and by the sou
   await expect(prepare().foresee(readdirSync(paths.images), EXTERNAL_NETNS)).rejects.toThrow(
     /^other hosts would reject its dump: thread 1 could get new privileges/,
   );
+});
+
+test("a part of the archive is checked like a file, and cannot stand beside one", async () => {
+  const [path, honest] = [`${paths.images}/core-1.img`, readFileSync(`${paths.images}/core-1.img`)];
+  const archive = (core: Buffer): void =>
+    writeFileSync(`${paths.images}/${ARCHIVE}`, Buffer.concat([words(1, 1, core.length, 0), core]));
+  edit("core-1.img", [5, 10, 18], 0);
+  archive(honest);
+  await expect(prepare().admit(description, EXTERNAL_NETNS)).rejects.toThrow("both a file and a part");
+  archive(readFileSync(path));
+  rmSync(path);
+  await expect(prepare().admit(description, EXTERNAL_NETNS)).rejects.toThrow("could get new privileges");
+  archive(honest);
+  await prepare().admit(description, EXTERNAL_NETNS);
 });
 
 test("a dump with an unexpected kind of file is refused by the source beforehand", async () => {

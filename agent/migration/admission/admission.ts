@@ -16,6 +16,7 @@ import { stagedPath } from "../../runtime/guest/staging.ts";
 import { type FileFacts, fileFactsAt } from "../../native/files.ts";
 import { readText } from "../../native/proc.ts";
 import { hardLimit } from "../../native/process.ts";
+import { dumpReader } from "../../criu/dump-files/archive.ts";
 import { separateFamilies } from "../../criu/dump-files/separate-families.ts";
 import { settingsIn } from "../../criu/settings/apply-settings.ts";
 import { storagePathsOf } from "../../volumes/shared-storage.ts";
@@ -126,11 +127,11 @@ export class Admission {
     const archive = names.find(isTmpfsArchive);
     if (archive !== undefined && !this.#rules.mayMount) refuse(`unexpected file '${archive}'`);
     checkSettings(settingsIn(images));
-    const image = readImage(
-      names.filter(isImageFile),
-      (name) => readFileSync(`${images}/${name}`),
-      this.#passesUnknown,
-    );
+    const { archived, read } = dumpReader(images);
+    const files = new Set(names);
+    const twice = archived.find((name) => files.has(name));
+    if (twice !== undefined) refuse(`'${twice}' is both a file and a part of the archive`);
+    const image = readImage([...names.filter(isImageFile), ...archived], read, this.#passesUnknown);
     const check = (lookOnStorage: LookAt): void =>
       checkImage(image, this.#rules, {
         networkKey,

@@ -1,5 +1,6 @@
 /** Decides which files another host may send as a part of a dump. */
 
+import { ARCHIVE } from "../../criu/dump-files/archive.ts";
 import { CGROUPS_FILE } from "../../runtime/guest/cgroups.ts";
 import { FLOWS_FILE } from "../../runtime/network/moving-flows.ts";
 import { isImageFile } from "./image.ts";
@@ -33,5 +34,11 @@ export const isTmpfsArchive = (name: string): boolean => /^tmpfs-dev-\d+\.tar\.g
  */
 export function belongsToImage(name: string): boolean {
   if (OF_NO_USE.has(name) || CRIU_FLOWS.test(name)) return false;
-  return isImageFile(name) || NOTES.has(name) || isTmpfsArchive(name) || refuse(`unexpected file '${name}'`);
+  return (
+    isImageFile(name) ||
+    name === ARCHIVE ||
+    NOTES.has(name) ||
+    isTmpfsArchive(name) ||
+    refuse(`unexpected file '${name}'`)
+  );
 }

@@ -5,9 +5,11 @@ import { MigrationPhase } from "../../../proto/gen/godwit/v1/agent.ts";
 import { type MigrationFigures, MigrationMode } from "../../../proto/gen/godwit/v1/spec.ts";
 import { CheckpointDescription, Digests, RecordKind } from "../../../proto/gen/godwit/v1/stream.ts";
 import { dump } from "../../criu/criu.ts";
+import { beginArchive } from "../../criu/dump-files/archive.ts";
 import { correctFiles } from "../../criu/dump-files/correct-files.ts";
 import { restoreHiddenCode } from "../../criu/dump-files/hidden-code.ts";
 import { Paused } from "../../criu/paused.ts";
+import { logMissed, logMissedIn } from "../../criu/shortcuts.ts";
 import { isGuest } from "../../model/guest.ts";
 import { sharesLittle } from "../../model/move-costs.ts";
 import { runFirst } from "../../native/scheduling.ts";
@@ -61,11 +63,19 @@ export class FrozenCopy implements AsyncDisposable {
 
   /** CRIU takes milliseconds to set itself up, and 60 more for a host's first dump. The container runs meanwhile. */
   async begin(): Promise<void> {
+    this.#chooseArchive();
     await this.#criu.until("begun");
     // From here on this host changes things that a thaw reverts, and an agent that finds this status thaws the container.
     this.#record("no");
     await this.#parts.sockets.hold();
     if (this.#copy.order.verify) this.#droppedPages = droppedPages();
+  }
+
+  #chooseArchive(): void {
+    const { host, purpose, runtime, sender } = this.#copy;
+    if (purpose.kind !== "move" || host.config.withoutShortcuts?.includes("archive") === true) return;
+    if (sender.takesArchive) beginArchive(runtime.paths.images);
+    else logMissed(host.logger, "archive", "the target does not take it");
   }
 
   async freeze(): Promise<void> {
@@ -179,6 +189,7 @@ export class FrozenCopy implements AsyncDisposable {
     );
     progress.figures({ ...figures, transferMs: nowMs - this.#at.dumped - verifyMs, verifyMs, blackoutMs });
     await this.#criu.end();
+    logMissedIn(this.#copy.host.logger, this.#copy.runtime.paths.images);
   }
 
   /** Tells the other end why, and ends the wait of parts that are writing to it. */

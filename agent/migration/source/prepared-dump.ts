@@ -28,10 +28,11 @@ export class PreparedDump implements AsyncDisposable {
 
   static async start(
     {
+      config,
       criuPath,
       criuCorrections,
       writeTracking,
-    }: Pick<AgentContext, "criuPath" | "criuCorrections" | "writeTracking">,
+    }: Pick<AgentContext, "config" | "criuPath" | "criuCorrections" | "writeTracking">,
     initPid: number,
     imagesDir: string,
   ): Promise<PreparedDump> {
@@ -43,6 +44,7 @@ export class PreparedDump implements AsyncDisposable {
     try {
       const session = await CriuSession.start({
         criuPath,
+        without: config.withoutShortcuts,
         inherit: [criusEnd],
         trackingLibrary,
         correctionsLibrary: criuCorrections,

@@ -60,6 +60,7 @@ export class RestorePlace implements AsyncDisposable {
     if (guest !== undefined) inherit.push(lend("/dev/userfaultfd"));
     const session = await CriuSession.start({
       criuPath: host.criuPath,
+      without: host.config.withoutShortcuts,
       inherit,
       correctionsLibrary: host.criuCorrections,
       namespacesLibrary: record.spec.sandbox === undefined ? undefined : host.criuNamespaces,

@@ -8,6 +8,7 @@ import { hasRootVolume, isVolume } from "../../../proto/contract/volumes.ts";
 import { MigrationPhase, type MigrationOrder } from "../../../proto/gen/godwit/v1/agent.ts";
 import { MigrationMode } from "../../../proto/gen/godwit/v1/spec.ts";
 import { CheckpointDescription } from "../../../proto/gen/godwit/v1/stream.ts";
+import { readsArchives } from "../../criu/shortcuts.ts";
 import { endFilling, filled, forgetFilling, isUnfinished, LazyPages } from "../../pager/lazy-pages.ts";
 import { contentsOf } from "../forecast/contents.ts";
 import { dropMemoryMounts } from "../../runtime/container/memory-mounts.ts";
@@ -91,6 +92,7 @@ export async function receiveFromSource(inputs: TargetInputs, order: MigrationOr
     idleTimeoutMs: STREAM_IDLE_MS,
     offersPages: loan !== undefined && !isPostcopy,
     takesSegments: segments !== undefined,
+    takesArchive: readsArchives(host.criuCorrections, host.config.withoutShortcuts),
   });
   using offer = loan === undefined || isPostcopy ? undefined : new Offer(host, order, loan.memory, signal);
   // A volume's files are in place only when the stream has ended.

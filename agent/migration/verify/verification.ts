@@ -10,6 +10,7 @@ import { VERIFICATION_FAILED } from "../../../proto/contract/verification.ts";
 import { isRootVolume, isVolume } from "../../../proto/contract/volumes.ts";
 import type { ContainerSpec } from "../../../proto/gen/godwit/v1/spec.ts";
 import type { Digests, FileDigest, ProcessDigest } from "../../../proto/gen/godwit/v1/stream.ts";
+import { dumpReader } from "../../criu/dump-files/archive.ts";
 import { fieldsOf, imageEntries } from "../../criu/dump-files/image-entries.ts";
 import { kernelRanges } from "../../criu/dump-files/pagemap-image.ts";
 import { innerId, readText } from "../../native/proc.ts";
@@ -82,8 +83,9 @@ async function memoryOf(
   like?: ReadonlyMap<number, ProcessDigest>,
 ): Promise<Pick<Digests, "contents" | "processes">> {
   const storage = spec.volumes.filter((mount) => !isVolume(mount));
+  const { read } = dumpReader(paths.images);
   const digester = new MemoryDigester({
-    volatileOf: (tid) => rseqAreaOf(paths.images, tid),
+    volatileOf: (tid) => rseqAreaOf(read(`core-${tid}.img`)),
     rewrittenOf: (pid) => kernelRanges(readFileSync(`${paths.images}/mm-${pid}.img`)),
     isForeign: (name) => storage.some(({ path }) => name.startsWith(`${path}/`)),
     signal,
@@ -102,8 +104,8 @@ const CORE_MAGIC = 0x5505_3847;
 const Field = { thread: 5, rseq: 15, address: 1, bytes: 2 } as const;
 
 /** Returns where the kernel tells a thread on which CPU it runs (rseq(2)). */
-function rseqAreaOf(imagesDir: string, tid: number): ByteRange | undefined {
-  const [core] = imageEntries(readFileSync(`${imagesDir}/core-${tid}.img`), CORE_MAGIC);
+function rseqAreaOf(coreFile: Buffer): ByteRange | undefined {
+  const [core] = imageEntries(coreFile, CORE_MAGIC);
   const thread = core && fieldsOf(core).bytes.get(Field.thread);
   const rseq = thread && fieldsOf(thread).bytes.get(Field.rseq);
   if (rseq === undefined) return undefined;

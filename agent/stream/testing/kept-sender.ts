@@ -14,6 +14,7 @@ export const senderInto = (pieces?: Uint8Array[]): ImageSender => ({
     rawBytes: 0,
     offersPages: false,
     takesSegments: false,
+    takesArchive: false,
   },
   write: (bytes) => {
     pieces?.push(Buffer.from(bytes));

@@ -73,8 +73,10 @@ static int is_watched_socket(pid_t pid, unsigned int descriptor, pid_t watcher, 
 	if (watcher != last.pid || slot->efd != last.descriptor) {
 		last.pid = watcher;
 		last.descriptor = slot->efd;
-		if (!read_watched(watcher, slot->efd))
+		if (!read_watched(watcher, slot->efd)) {
+			does_not_apply(EPOLL, "the list of an instance's files cannot be read");
 			last.count = 0;
+		}
 	}
 	struct watched wanted = { .descriptor = slot->tfd };
 	const struct watched *file = bsearch(&wanted, last.files, last.count, sizeof(wanted), by_descriptor);
@@ -97,7 +99,7 @@ long syscall(long name, ...)
 	for (int i = 0; i < 6; i += 1)
 		a[i] = va_arg(arguments, long);
 	va_end(arguments);
-	if (name == SYS_kcmp && (int)a[2] == KCMP_EPOLL_TFD &&
+	if (name == SYS_kcmp && (int)a[2] == KCMP_EPOLL_TFD && is_on(EPOLL) &&
 	    is_watched_socket((pid_t)a[0], (unsigned int)a[3], (pid_t)a[1], (const void *)a[4]))
 		return 0;
 	return NEXT(syscall)(name, a[0], a[1], a[2], a[3], a[4], a[5]);

@@ -11,6 +11,16 @@
 
 #pragma GCC visibility push(hidden)
 
+enum shortcut { SHORT_SMAPS, EPOLL, WAITS };
+
+int is_on(enum shortcut shortcut);
+/* Only the first reason for each shortcut is noted. */
+void does_not_apply(enum shortcut shortcut, const char *why);
+
+/* Opens a file of the dump that belongs in the archive. Returns NOT_ARCHIVED for any other. */
+int open_archived(int folder, const char *name, int flags, int mode);
+#define NOT_ARCHIVED (-2)
+
 struct mapping {
 	uint64_t start, end, flags;
 };

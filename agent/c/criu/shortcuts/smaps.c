@@ -108,14 +108,18 @@ pid_t process_of(int folder)
 int open_short_smaps(int folder)
 {
 	uint64_t met = 0;
+	if (program < 0 && is_on(SHORT_SMAPS))
+		does_not_apply(SHORT_SMAPS, "this kernel cannot list mappings with BPF, or numbers their flags otherwise");
 	pid_t pid = program < 0 ? 0 : process_of(folder);
 	if (pid == 0)
 		return -1;
 	int lines = open_lines(folder, pid, &met);
 	unguarded = lines >= 0 && (trusted & ~met & MAY_HAVE_GUARDS) != 0 ? pid : 0;
-	if (lines < 0 || (met & ~trusted) == 0)
+	if (lines >= 0 && (met & ~trusted) == 0)
 		return lines;
-	close(lines);
+	does_not_apply(SHORT_SMAPS, "a mapping has a flag that is not known");
+	if (lines >= 0)
+		close(lines);
 	return -1;
 }
 
@@ -155,7 +159,7 @@ __attribute__((constructor)) static void prepare(void)
 				      INSTALL_GUARD };
 	const size_t count = sizeof(advice) / sizeof(*advice), bytes = (count + 2) * PAGE;
 	uint64_t met = 0;
-	if (getenv("GODWIT_SHORT_SMAPS") == NULL)
+	if (getenv("GODWIT_SHORT_SMAPS") == NULL || !is_on(SHORT_SMAPS))
 		return;
 	/* Programs that CRIU starts dump nothing. */
 	unsetenv("GODWIT_SHORT_SMAPS");

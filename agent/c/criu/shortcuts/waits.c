@@ -18,7 +18,7 @@ static unsigned int first, count;
 
 void note_resumed(pid_t pid)
 {
-	if (count < MOST_RESUMED)
+	if (count < MOST_RESUMED && is_on(WAITS))
 		resumed[(first + count++) % MOST_RESUMED] = pid;
 }
 

@@ -362,6 +362,10 @@ export interface Credit {
   takesSegments?:
     | boolean
     | undefined;
+  /** The target takes a dump whose files of threads and connections are in one archive. */
+  takesArchive?:
+    | boolean
+    | undefined;
   /** The target takes chunks without a checksum. The digest then covers those that have one. */
   needsNoChecksums?:
     | boolean
@@ -797,6 +801,7 @@ function createBaseCredit(): Credit {
     offersPages: false,
     consumed: undefined,
     takesSegments: undefined,
+    takesArchive: undefined,
     needsNoChecksums: undefined,
     giveWay: undefined,
   };
@@ -827,6 +832,9 @@ export const Credit: MessageFns<Credit> = {
     }
     if (message.takesSegments !== undefined) {
       writer.uint32(64).bool(message.takesSegments);
+    }
+    if (message.takesArchive !== undefined) {
+      writer.uint32(72).bool(message.takesArchive);
     }
     if (message.needsNoChecksums !== undefined) {
       writer.uint32(4960).bool(message.needsNoChecksums);
@@ -914,6 +922,14 @@ export const Credit: MessageFns<Credit> = {
             message.takesSegments = reader.bool();
             continue;
           }
+          case 9: {
+            if (tag !== 72) {
+              break;
+            }
+
+            message.takesArchive = reader.bool();
+            continue;
+          }
           case 620: {
             if (tag !== 4960) {
               break;
@@ -960,6 +976,11 @@ export const Credit: MessageFns<Credit> = {
         : isSet(object.takes_segments)
         ? globalThis.Boolean(object.takes_segments)
         : undefined,
+      takesArchive: isSet(object.takesArchive)
+        ? globalThis.Boolean(object.takesArchive)
+        : isSet(object.takes_archive)
+        ? globalThis.Boolean(object.takes_archive)
+        : undefined,
       needsNoChecksums: isSet(object.needsNoChecksums)
         ? globalThis.Boolean(object.needsNoChecksums)
         : isSet(object.needs_no_checksums)
@@ -999,6 +1020,9 @@ export const Credit: MessageFns<Credit> = {
     if (message.takesSegments !== undefined) {
       obj.takesSegments = message.takesSegments;
     }
+    if (message.takesArchive !== undefined) {
+      obj.takesArchive = message.takesArchive;
+    }
     if (message.needsNoChecksums !== undefined) {
       obj.needsNoChecksums = message.needsNoChecksums;
     }
@@ -1021,6 +1045,7 @@ export const Credit: MessageFns<Credit> = {
     message.offersPages = object.offersPages ?? false;
     message.consumed = object.consumed ?? undefined;
     message.takesSegments = object.takesSegments ?? undefined;
+    message.takesArchive = object.takesArchive ?? undefined;
     message.needsNoChecksums = object.needsNoChecksums ?? undefined;
     message.giveWay = object.giveWay ?? undefined;
     return message;

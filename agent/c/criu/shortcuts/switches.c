@@ -1,0 +1,38 @@
+/*
+ * GODWIT_WITHOUT lists the shortcuts that an operator has turned off, each followed by a comma. If another one does not
+ * apply, a line in the dump's folder says so, which the agent logs. agent/criu/shortcuts.ts has the names.
+ */
+#define _GNU_SOURCE
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "shortcuts.h"
+
+/* CRIU works in the folder of the dump. */
+#define LOG "godwit-shortcuts.log"
+
+static const char *const names[] = { [SHORT_SMAPS] = "smaps,", [EPOLL] = "epoll,", [WAITS] = "waits," };
+
+int is_on(enum shortcut shortcut)
+{
+	static int off = -1;
+	if (off < 0) {
+		const char *list = getenv("GODWIT_WITHOUT");
+		off = 0;
+		for (size_t at = 0; list != NULL && at < sizeof(names) / sizeof(*names); at += 1)
+			off |= (strstr(list, names[at]) != NULL) << at;
+	}
+	return (off >> shortcut & 1) == 0;
+}
+
+void does_not_apply(enum shortcut shortcut, const char *why)
+{
+	static int said;
+	FILE *log = said >> shortcut & 1 || getenv("GODWIT_ROOT") == NULL ? NULL : fopen(LOG, "ae");
+	said |= 1 << shortcut;
+	if (log == NULL)
+		return;
+	fprintf(log, "%s%s\n", names[shortcut], why);
+	fclose(log);
+}

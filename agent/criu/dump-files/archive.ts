@@ -1,0 +1,53 @@
+/** Reads the one file in which agent/c/criu/shortcuts/archive.c keeps CRIU's files of threads and TCP connections. */
+
+import { existsSync, readFileSync, writeFileSync } from "node:fs";
+
+import { GodwitError } from "../../../proto/contract/error.ts";
+
+export const ARCHIVE = "godwit-archive.img";
+
+/** Offsets in the head of a part. Its content follows. */
+const Head = { kind: 0, number: 4, bytes: 8, end: 16 } as const;
+const Kind = { core: 1, tcpStream: 2 } as const;
+
+/** Makes the next dump into this folder use an archive. */
+export function beginArchive(imagesDir: string): void {
+  writeFileSync(`${imagesDir}/${ARCHIVE}`, "", { mode: 0o600 });
+}
+
+/**
+ * Returns the parts by the names that they would have as files. Pure.
+ * @throws GodwitError `refused` if CRIU could understand anything else
+ */
+export function partsOf(archive: Buffer): Map<string, Buffer> {
+  const parts = new Map<string, Buffer>();
+  const refusal = (what: string): GodwitError => new GodwitError("refused", `'${ARCHIVE}' has ${what}`);
+  for (let at = 0; at < archive.length;) {
+    const start = at + Head.end;
+    const end = start > archive.length ? Infinity : start + Number(archive.readBigUInt64LE(at + Head.bytes));
+    if (end > archive.length) throw refusal("a part that is cut short");
+    const [kind, number] = [archive.readUInt32LE(at + Head.kind), archive.readUInt32LE(at + Head.number)];
+    if (kind !== Kind.core && kind !== Kind.tcpStream) throw refusal("a part of an unknown kind");
+    const name = kind === Kind.core ? `core-${number}.img` : `tcp-stream-${number.toString(16)}.img`;
+    if (parts.has(name)) throw refusal(`'${name}' twice`);
+    parts.set(name, archive.subarray(start, end));
+    at = end;
+  }
+  return parts;
+}
+
+export interface DumpReader {
+  /** The names of the files that are in the archive. */
+  readonly archived: readonly string[];
+  readonly read: (name: string) => Buffer;
+}
+
+/** Reads the files of a dump, whether they are in its archive or not. */
+export function dumpReader(imagesDir: string): DumpReader {
+  const path = `${imagesDir}/${ARCHIVE}`;
+  const parts = partsOf(existsSync(path) ? readFileSync(path) : Buffer.alloc(0));
+  return {
+    archived: [...parts.keys()],
+    read: (name) => parts.get(name) ?? readFileSync(`${imagesDir}/${name}`),
+  };
+}

@@ -1,0 +1,34 @@
+/** The ways in which a dump or a restore is made faster than CRIU would be alone. An operator can turn each of them off. */
+
+import { readFileSync } from "node:fs";
+
+import type { Logger } from "pino";
+
+import { readText } from "../native/proc.ts";
+import { ARCHIVE } from "./dump-files/archive.ts";
+
+/** The first three are in agent/c/criu/shortcuts, under these names. */
+export const SHORTCUTS = ["smaps", "epoll", "waits", "archive", "no-breakpoints"] as const;
+export type Shortcut = (typeof SHORTCUTS)[number];
+
+export const environmentWithout = (without: readonly Shortcut[] = []): NodeJS.ProcessEnv => ({
+  GODWIT_WITHOUT: without.map((name) => `${name},`).join(""),
+  // This makes CRIU stop threads without hardware breakpoints, which take longer to set than they save.
+  ...(without.includes("no-breakpoints") ? {} : { CRIU_FAULT: "130" }),
+});
+
+/** The library may be older than the agent, if set-up has not run since an upgrade. */
+export const readsArchives = (corrections: string | undefined, without: readonly Shortcut[] = []): boolean =>
+  corrections !== undefined && !without.includes("archive") && readFileSync(corrections).includes(ARCHIVE);
+
+export function logMissed(logger: Logger, shortcut: string, why: string): void {
+  logger.info({ shortcut }, `a shortcut does not apply, so the dump takes longer: ${why}`);
+}
+
+/** Logs what agent/c/criu/shortcuts/switches.c has noted during a dump. */
+export function logMissedIn(logger: Logger, imagesDir: string): void {
+  for (const [, shortcut = "", why = ""] of readText(`${imagesDir}/godwit-shortcuts.log`).matchAll(
+    /^(\w+),(.*)$/gm,
+  ))
+    logMissed(logger, shortcut, why);
+}
