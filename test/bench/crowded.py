@@ -1,7 +1,7 @@
 """Serves a few redis commands, with many of something else: crowded.py MEGABYTES_EACH KIND COUNT.
 
 The first process answers; it gets its memory from the client. Further processes hold as much, and sleep. Threads sleep
-too. Files are small, and closed. Connections are made by the client.
+too. Files are small, and closed. Connections are made by the client, and pairs have both ends here.
 """
 
 import os
@@ -15,7 +15,10 @@ import time
 megabytes, kind, count = int(sys.argv[1]), sys.argv[2], int(sys.argv[3])
 resource.setrlimit(resource.RLIMIT_NOFILE, (resource.getrlimit(resource.RLIMIT_NOFILE)[1],) * 2)
 threading.stack_size(64 << 10)
+inner, pairs = socket.create_server(("127.0.0.1", 0)) if kind == "pairs" else None, []
 for number in range(1, count):
+    if kind == "pairs":
+        pairs.append((socket.create_connection(inner.getsockname()), inner.accept()))
     if kind == "processes" and os.fork() == 0:
         memory = [os.urandom(1 << 20) for _ in range(megabytes)]
         while True:

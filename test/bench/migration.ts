@@ -1,7 +1,7 @@
 /**
  * npm run bench:migration [-- --quick] [--sizes 4,128,566] [--rates 0,10] [--rounds N] [--baseline-rounds N]
  *                               [--processes 1,40] [--threads 1,2000] [--connections 1,10000] [--files 10,100000]
- *                               [--services 1,10] [--budget MS] [--only METHODS] [--modes MODES] [--json FILE]
+ *                               [--pairs 2500] [--services 1,10] [--budget MS] [--only METHODS] [--modes MODES] [--json FILE]
  *                               [--verify]
  *
  * Measures what a client notices while a redis of a given size moves between two hosts, with Godwit and with the
@@ -19,8 +19,9 @@
  *   --quick     sizes 4 and 64, rate 0 and 3 rounds, unless given
  *   --sizes     megabytes of keys
  *   --rates     megabytes a second that a second connection overwrites meanwhile
- *   --processes, --threads, --connections, --files
- *               measures a Python program in place of redis, with each of these numbers of one kind at a time
+ *   --processes, --threads, --connections, --pairs, --files
+ *               measures a Python program in place of redis, with each of these numbers of one kind at a time;
+ *               pairs are connections with both ends inside
  *   --services  measures a Debian guest with systemd and that many redis services; it has no baselines, and needs
  *               `deploy/images/build.sh inits`
  *   --rounds    counted moves for each method (10), after one that is not counted
@@ -80,6 +81,7 @@ function readArguments() {
       processes: { type: "string" },
       threads: { type: "string" },
       connections: { type: "string" },
+      pairs: { type: "string" },
       files: { type: "string" },
       services: { type: "string" },
       rounds: { type: "string" },

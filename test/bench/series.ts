@@ -29,7 +29,7 @@ export interface MoveSample {
 
 export type Method = "godwit-auto" | "godwit-checkpoint" | "runc" | "podman";
 
-export const KINDS = ["processes", "threads", "connections", "files", "services"] as const;
+export const KINDS = ["processes", "threads", "connections", "pairs", "files", "services"] as const;
 
 /** A container has many things of this kind. Processes divide its memory, and the client talks to one of them. */
 export interface Crowd {
