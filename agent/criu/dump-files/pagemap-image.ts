@@ -3,7 +3,7 @@
  * length before it. Pure.
  */
 
-import { BinaryReader } from "@bufbuild/protobuf/wire";
+import { WireType, BinaryReader } from "@bufbuild/protobuf/wire";
 
 import { MmEntry, PagemapHead } from "../../../proto/gen/criu/images.ts";
 import type { AddressRange } from "../../native/pagemap-scan.ts";
@@ -99,14 +99,19 @@ const mappingsIn = (mmImage: Uint8Array): ReturnType<typeof decodeMapping>[] =>
       .flatMap((mm) => MmEntry.decode(mm).vmas.map(decodeMapping)),
   );
 
+/** Reads a number without the way through a bigint, which is most of the time for thousands of mappings. */
+function addressFrom(reader: BinaryReader): number {
+  return reader.skip(WireType.Varint).reduceRight((sum, byte) => sum * 128 + (byte & 0x7f), 0);
+}
+
 /** Reads CRIU's vma_entry: 1 start, 2 end, 6 flags, 7 status, 9 madv. */
 function decodeMapping(bytes: Uint8Array): AddressRange & { flags: number; status: number; advice: bigint } {
   const mapping = { start: 0, end: 0, flags: 0, status: 0, advice: 0n };
   const reader = new BinaryReader(bytes);
   while (reader.pos < reader.len) {
     const [field, wireType] = reader.tag();
-    if (field === 1) mapping.start = Number(reader.uint64());
-    else if (field === 2) mapping.end = Number(reader.uint64());
+    if (field === 1) mapping.start = addressFrom(reader);
+    else if (field === 2) mapping.end = addressFrom(reader);
     else if (field === 6) mapping.flags = reader.uint32();
     else if (field === 7) mapping.status = reader.uint32();
     else if (field === 9) mapping.advice = BigInt(reader.uint64());

@@ -131,7 +131,9 @@ export class Admission {
     const files = new Set(names);
     const twice = archived.find((name) => files.has(name));
     if (twice !== undefined) refuse(`'${twice}' is both a file and a part of the archive`);
-    const image = readImage([...names.filter(isImageFile), ...archived], read, this.#passesUnknown);
+    // The data of connections goes only into the container's sockets.
+    const threads = archived.filter((name) => name.startsWith("core-"));
+    const image = readImage([...names.filter(isImageFile), ...threads], read, this.#passesUnknown);
     const check = (lookOnStorage: LookAt): void =>
       checkImage(image, this.#rules, {
         networkKey,

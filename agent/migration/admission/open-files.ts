@@ -25,6 +25,7 @@ const FOREIGN = {
   external: "something open that exists only on its source host",
   bpf: "a BPF map",
 } as const satisfies Partial<Record<keyof OpenFile, string>>;
+const FOREIGN_KINDS = Object.keys(FOREIGN) as (keyof typeof FOREIGN)[];
 /**
  * CRIU's flag for a unix socket whose other end was not dumped. With any other flag CRIU would ask its caller
  * for the socket.
@@ -76,8 +77,7 @@ export function checkFiles(image: Image, own: KernelIds, rules: HostRules, lookA
 const isDevice = (mode: number): boolean => [CHARACTER_DEVICE, BLOCK_DEVICE].includes(mode & FORMAT);
 
 function checkFile(file: OpenFile, own: KernelIds, { capabilities }: HostRules): void {
-  for (const [kind, name] of Object.entries(FOREIGN))
-    if (file[kind as keyof typeof FOREIGN] !== undefined) refuse(`it has ${name}`);
+  for (const kind of FOREIGN_KINDS) if (file[kind] !== undefined) refuse(`it has ${FOREIGN[kind]}`);
   if (!capabilities.has(NET_RAW)) {
     if (file.internet?.type === SOCK_RAW) refuse("it has a raw socket without CAP_NET_RAW");
     if (file.packet !== undefined) refuse("it has a packet socket without CAP_NET_RAW");

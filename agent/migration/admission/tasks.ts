@@ -37,6 +37,11 @@ export const isForbiddenPolicy = (policy: number, realtimeLimit: number): boolea
 export function checkTasks(image: Image, rules: HostRules): ReadonlySet<number> {
   const filters = image.seccomp.get("")?.[0]?.filters ?? [];
   const alive = new Set<number>();
+  // Thousands of threads usually have the same few filters and capabilities.
+  const isStrictAt = remembering((at: number) => isStrict(programOf(filters[at]), rules));
+  const surplusIn = remembering((set: string) =>
+    numbersIn(set.split(",").map(Number)).find((number) => !rules.capabilities.has(number)),
+  );
   for (const { pid = 0, threads } of image.pstree.get("") ?? []) {
     const leader = image.core.get(String(pid))?.[0];
     const state = leader?.task?.state;
@@ -47,16 +52,27 @@ export function checkTasks(image: Image, rules: HostRules): ReadonlySet<number> 
       (tid) => image.core.get(String(tid))?.[0] ?? refuse(`thread ${tid} is missing`),
     );
     if (threads[0] !== pid) refuse(`the main thread of process ${pid} is not listed first`);
-    for (const [index, core] of cores.entries()) checkThread(core, threads[index] ?? pid, rules);
+    for (const [index, core] of cores.entries()) checkThread(core, threads[index] ?? pid, rules, surplusIn);
     checkLimits(leader, pid, rules);
-    checkFilters(cores, pid, filters, rules);
+    checkFilters(cores, pid, filters, isStrictAt);
   }
   return alive;
 }
 
-function checkThread({ thread }: Core, tid: number, rules: HostRules): void {
+function remembering<K, V>(compute: (key: K) => V): (key: K) => V {
+  const known = new Map<K, V>();
+  return (key) => {
+    if (!known.has(key)) known.set(key, compute(key));
+    return known.get(key) as V;
+  };
+}
+
+/** Takes a set of capabilities as its words with commas, and returns one of them that containers do not have. */
+type SurplusIn = (set: string) => number | undefined;
+
+function checkThread({ thread }: Core, tid: number, rules: HostRules, surplusIn: SurplusIn): void {
   const credentials = thread?.credentials ?? refuse(`the credentials of thread ${tid} are missing`);
-  checkCredentials(credentials, tid, rules);
+  checkCredentials(credentials, tid, rules, surplusIn);
   if (isForbiddenPolicy(thread?.schedulingPolicy ?? 0, rules.limits.realtime))
     refuse(`thread ${tid} has realtime priority, which containers may not have`);
 }
@@ -64,13 +80,15 @@ function checkThread({ thread }: Core, tid: number, rules: HostRules): void {
 function checkCredentials(
   credentials: Credentials,
   tid: number,
-  { capabilities, label, noNewPrivileges }: HostRules,
+  { label, noNewPrivileges }: HostRules,
+  surplusIn: SurplusIn,
 ): void {
   const { ambient, bounding, effective, inheritable, permitted } = credentials;
-  for (const set of [bounding, permitted, effective, inheritable, ambient])
-    for (const number of numbersIn(set))
-      if (!capabilities.has(number))
-        refuse(`thread ${tid} has ${capabilityName(number)}, which containers do not have`);
+  for (const set of [bounding, permitted, effective, inheritable, ambient]) {
+    const surplus = surplusIn(set.join());
+    if (surplus !== undefined)
+      refuse(`thread ${tid} has ${capabilityName(surplus)}, which containers do not have`);
+  }
   if (noNewPrivileges && credentials.noNewPrivileges !== 1)
     refuse(`thread ${tid} could get new privileges (no_new_privs is not set)`);
   // On a host where containers have no label, any label is accepted, because it can only restrict a process
@@ -104,7 +122,7 @@ function checkFilters(
   cores: readonly Core[],
   pid: number,
   filters: readonly SeccompFilter[],
-  rules: HostRules,
+  isStrictAt: (at: number) => boolean,
 ): void {
   const chains = cores.map((core) => chainOf(core, filters));
   const [first = []] = chains;
@@ -114,7 +132,7 @@ function checkFilters(
       // If a thread had a filter of its own, the kernel would silently not set the common one.
       if (chain.length > 0)
         refuse(`threads of process ${pid} have seccomp filters besides the one they share`);
-    } else if (!chain.some((at) => isStrict(programOf(filters[at]), rules))) {
+    } else if (!chain.some(isStrictAt)) {
       refuse(`the seccomp filter of process ${pid} allows system calls that containers may not make`);
     } else if (!areShared && chain.some((at) => hasFlag(filters[at], FOR_ALL_THREADS))) {
       refuse(`process ${pid} has seccomp filters for all of its threads and others for a single one`);

@@ -144,7 +144,7 @@ export class PageStore implements Disposable {
   /** Returns the folder of the present round, and makes it when it is first needed. */
   #roundFolder(): string {
     const folder = `${this.#folder}/${roundFolderOf(this.#round)}`;
-    mkdirSync(folder, { recursive: true, mode: 0o700 });
+    if (this.#spaces.size === 0) mkdirSync(folder, { recursive: true, mode: 0o700 });
     return folder;
   }
 
@@ -172,9 +172,12 @@ export class PageStore implements Disposable {
     this.#round += 1;
     const knownBytes = this.#knownPages * PAGE_BYTES;
     if (!isFrozen) this.#superseded.giveBackAbove(knownBytes * SUPERSEDED_SHARE);
-    // CRIU will restore so little memory by itself. A file for each process and round would lengthen the blackout.
-    if (knownBytes < FILL_LATER_FROM_BYTES)
-      for (const space of this.#image.spaces.keys()) this.#listRounds(space);
+    // CRIU will restore so little memory by itself, and probably that of small processes, which share much of it. A file for
+    // each process and round would lengthen the blackout.
+    const isSmall = knownBytes < FILL_LATER_FROM_BYTES;
+    for (const [space, { known }] of this.#image.spaces)
+      if (isSmall || (!isFrozen && pagesOf(known) * PAGE_BYTES < FILL_LATER_FROM_BYTES))
+        this.#listRounds(space);
   }
 
   #listRounds(space: string): void {
