@@ -26,6 +26,8 @@ export async function convertCopy(
 ): Promise<void> {
   await disk.replace(sizeBytes, fileSystem, signal, async (top) => {
     const others = new VolumeFiles(top, folder);
+    using opened = new DisposableStack();
+    opened.defer(() => others.close());
     await others.recover();
     const present = files.hasLive ? await files.take("move") : undefined;
     try {

@@ -114,8 +114,9 @@ export class LocalVolume {
     return isExpected && !this.#disk.exists ? this.#missing().message : this.#failure;
   }
 
+  /** Whether the volume has failed, and has to be mounted again. */
   get isReadOnly(): boolean {
-    return this.#disk.isReadOnly;
+    return this.#disk.isReadOnly || this.files.hasLostWrites;
   }
 
   /** Undefined means that this host has no files of it yet. */
@@ -262,6 +263,9 @@ export class LocalVolume {
     using _ = await this.#mounts.take(NEVER);
     const { sizeBytes } = this.#order;
     if (this.#mountedBytes === undefined) {
+      const { hasLostWrites } = this.files;
+      this.files.close();
+      if (hasLostWrites) await unmountBelow(this.folder);
       await this.#disk.prepare(sizeBytes, NEVER, fileSystemOf(this.#order));
       await this.files.recover();
     } else if (this.#mountedBytes !== sizeBytes) await this.#disk.change(sizeBytes);
@@ -296,6 +300,7 @@ export class LocalVolume {
 
   /** A copy that is only kept has no use for freed room. */
   async #unmount(): Promise<void> {
+    this.files.close();
     await this.#disk.trimAll();
     await unmountBelow(this.folder);
   }
@@ -370,6 +375,7 @@ export class LocalVolume {
     this.follow({ ...this.#order, role: VolumeRole.UNSPECIFIED });
     using _transfers = await this.transfers.exclude(NEVER);
     using _changes = await this.#changes.take(NEVER);
+    this.files.close();
     const wasFilled = this.#readyFor !== undefined && sideOf(this.#readyFor) === VolumeRole.REPLICA;
     if (wasFilled && !this.files.hasLive && this.files.snapshots().length === 0)
       return await unmountAndRemove(this.folder);

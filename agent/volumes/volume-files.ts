@@ -12,7 +12,7 @@ import { chmodSync, existsSync, mkdirSync, readdirSync, renameSync, statfsSync, 
 import { GodwitError } from "../../proto/contract/error.ts";
 import type { Output } from "../../proto/contract/piped-command.ts";
 import { isFull } from "../native/disk-room.ts";
-import { setModified, syncFileSystemAt } from "../native/files.ts";
+import { setModified } from "../native/files.ts";
 import { describe, isSnapshotName, nextName, type SnapshotKind } from "./snapshot-names.ts";
 import { BtrfsTrees } from "./trees/btrfs-trees.ts";
 import { isOutOfRoom, liveIn, type PreparedCopy, snapshotsIn, type Trees } from "./trees/trees.ts";
@@ -31,6 +31,7 @@ export class VolumeFiles {
   readonly #postponed = new Set<string>();
   /** `recover` chooses the one for the file system that is mounted. */
   #trees: Trees;
+  #wasFull = false;
 
   /** @param onHost a folder on the host's disk that holds the file system */
   constructor(top: string, onHost: string) {
@@ -50,6 +51,16 @@ export class VolumeFiles {
     return this.#trees.isAtomic;
   }
 
+  /** Whether data has not reached the disk. Nothing is copied any more until the file system is mounted again. */
+  get hasLostWrites(): boolean {
+    return this.#trees.hasLostWrites;
+  }
+
+  /** Call this before an unmount. */
+  close(): void {
+    this.#trees.close();
+  }
+
   pathOf(snapshot: string): string {
     return `${this.#snapshots}/${snapshot}`;
   }
@@ -65,6 +76,9 @@ export class VolumeFiles {
   /** Call this before a change. Throws if the host's disk is full, and else catches up on deletions. */
   async prepareChange(): Promise<void> {
     this.#checkRoom();
+    // This finds out whether writes were lost meanwhile, which the next copy reports.
+    if (this.#wasFull) await this.#trees.sync().catch(() => undefined);
+    this.#wasFull = false;
     for (const path of this.#postponed) {
       await this.#trees.remove(path);
       this.#postponed.delete(path);
@@ -72,7 +86,9 @@ export class VolumeFiles {
   }
 
   #checkRoom(): void {
-    if (isFull(this.#onHost)) throw new GodwitError("exhausted", "the host's disk is full");
+    if (!isFull(this.#onHost)) return;
+    this.#wasFull = true;
+    throw new GodwitError("exhausted", "the host's disk is full");
   }
 
   /** The file system reports a full disk of the host as an I/O error. */
@@ -212,6 +228,6 @@ export class VolumeFiles {
 
   async sync(): Promise<void> {
     this.#checkRoom();
-    await this.#namingFullDisk(syncFileSystemAt(this.#top));
+    await this.#namingFullDisk(this.#trees.sync());
   }
 }

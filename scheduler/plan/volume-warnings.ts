@@ -30,7 +30,7 @@ function filesWarning(cluster: Cluster, seen: ObservedNodes, volume: Volume): st
   if (fault) return `${node} cannot open the volume ${name} (${fault}): ${wayOut(cluster, seen, volume)}`;
   const user = userOf(cluster, volume);
   return user !== undefined && seen.nodes.get(node)?.report.readOnlyVolumes?.includes(id) === true
-    ? `the volume ${name} is read-only, because the disk of ${node} was full or has failed: make room there, and run "godwit restart ${nameOf(user)}"`
+    ? `the volume ${name} is read-only or has lost writes, because the disk of ${node} was full or has failed: make room there, and run "godwit restart ${nameOf(user)}"`
     : undefined;
 }
 

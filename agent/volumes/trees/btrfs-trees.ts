@@ -43,6 +43,8 @@ function isSubvolume(path: string): boolean {
 
 export class BtrfsTrees implements Trees {
   readonly isAtomic = true;
+  /** btrfs turns read-only instead. */
+  readonly hasLostWrites = false;
   readonly #top: string;
   readonly #snapshots: string;
   #sender: Standby<OutputRun> | undefined;
@@ -64,6 +66,14 @@ export class BtrfsTrees implements Trees {
   async recover(): Promise<void> {
     for (const name of readdirSync(this.#top))
       if (name.startsWith(UNSYNCED)) await this.remove(`${this.#top}/${name}`);
+  }
+
+  close(): void {
+    // Nothing stays open.
+  }
+
+  sync(): Promise<void> {
+    return syncFileSystemAt(this.#top);
   }
 
   makeEmpty(path: string): Promise<void> {
@@ -138,7 +148,7 @@ export class BtrfsTrees implements Trees {
       // A twin that stays does no harm, and is deleted with the other leftovers.
       if (isSubvolume(twin) && !isFull(dirname(this.#top))) await this.remove(twin);
     }
-    await syncFileSystemAt(this.#top);
+    await this.sync();
     rmSync(note);
   }
 

@@ -18,6 +18,11 @@ export interface Trees {
   complete(names: readonly string[]): string[];
   /** Deletes what was interrupted. Nothing else may be using the file system. */
   recover(): Promise<void>;
+  /** Call this before an unmount. */
+  close(): void;
+  sync(): Promise<void>;
+  /** Whether the container may read data from the cache that never reached the disk. No copy can be made then. */
+  readonly hasLostWrites: boolean;
   makeEmpty(path: string): Promise<void>;
   prepareCopy(source: string): Promise<PreparedCopy>;
   /** Makes a copy of a snapshot that can be written to, and resolves when it is on the disk. */

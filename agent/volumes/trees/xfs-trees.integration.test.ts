@@ -26,7 +26,6 @@ const { signal } = new AbortController();
 
 async function newVolume(fileSystem: FileSystem, sizeBytes = 200 * MIB): Promise<LocalVolume> {
   const folder = fs.mkdtempSync(`${tmpdir()}/godwit-trees-`);
-  onTestFinished(() => unmountAndRemove(folder));
   const order = { id: "v", name: "data", sizeBytes, fileSystem, role: VolumeRole.HOME, mayMake: true };
   const volume = new LocalVolume(folder, VolumeOrder.fromPartial(order), {
     node: "n1",
@@ -34,6 +33,10 @@ async function newVolume(fileSystem: FileSystem, sizeBytes = 200 * MIB): Promise
     byId: () => undefined,
     giveBack: () => Promise.resolve(),
     whileStill: (_name, work) => work(),
+  });
+  onTestFinished(async () => {
+    volume.files.close();
+    await unmountAndRemove(folder);
   });
   await volume.change(() => undefined);
   return volume;

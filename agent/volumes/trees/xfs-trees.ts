@@ -4,7 +4,17 @@
  */
 
 import { randomBytes } from "node:crypto";
-import { existsSync, lstatSync, readdirSync, readlinkSync, renameSync, rmSync, symlinkSync } from "node:fs";
+import {
+  closeSync,
+  existsSync,
+  lstatSync,
+  openSync,
+  readdirSync,
+  readlinkSync,
+  renameSync,
+  rmSync,
+  symlinkSync,
+} from "node:fs";
 import { mkdir, open } from "node:fs/promises";
 import { basename, dirname } from "node:path";
 import { text } from "node:stream/consumers";
@@ -21,7 +31,7 @@ import {
   standbyForOutput,
 } from "../../../proto/contract/piped-command.ts";
 import { findOwnProgram } from "../../config.ts";
-import { syncFileSystemAt } from "../../native/files.ts";
+import { syncFileSystem } from "../../native/files.ts";
 import { readHead } from "./send-stream.ts";
 import { isOutOfRoom, liveIn, type PreparedCopy, snapshotsIn, type Trees } from "./trees.ts";
 import { Drafts } from "./xfs-drafts.ts";
@@ -61,11 +71,14 @@ async function answerTo(args: readonly string[], standby?: Standby<OutputRun>): 
 
 export class XfsTrees implements Trees {
   readonly isAtomic = false;
+  hasLostWrites = false;
   readonly #top: string;
   readonly #snapshots: string;
   readonly #drafts: Drafts;
   /** The snapshots that are being read. They must not become drafts meanwhile. */
   readonly #read = new Set<readonly (string | undefined)[]>();
+  /** syncfs(2) reports every failed write since its descriptor was opened, also one that the container has heard of. */
+  #opened: number | undefined;
   #sender: Standby<OutputRun> | undefined;
   #ahead: Ahead | undefined;
 
@@ -80,10 +93,29 @@ export class XfsTrees implements Trees {
   }
 
   async recover(): Promise<void> {
+    this.#opened ??= openSync(this.#top, "r");
     this.#giveUpAhead();
     await this.#drafts.recover(
       [liveIn(this.#top), ...this.#allSnapshots()].filter((path) => existsSync(path)),
     );
+  }
+
+  close(): void {
+    this.#giveUpAhead();
+    if (this.#opened !== undefined) closeSync(this.#opened);
+    this.#opened = undefined;
+    this.hasLostWrites = false;
+  }
+
+  /** XFS goes on after it could not write data. A copy would lack that data, and an fsync after a move would not say so. */
+  async sync(): Promise<void> {
+    if (this.#opened === undefined) throw new GodwitError("unavailable", "the volume is not mounted");
+    await syncFileSystem(this.#opened).catch(() => (this.hasLostWrites = true));
+    if (this.hasLostWrites)
+      throw new GodwitError(
+        "refused",
+        "writes to the volume have failed, as they do when the host's disk is full; restart its container",
+      );
   }
 
   #reading(...paths: (string | undefined)[]): Disposable {
@@ -105,7 +137,7 @@ export class XfsTrees implements Trees {
     using _ = this.#reading(isLive ? undefined : source);
     try {
       // The program would write out one file after the other.
-      if (isLive) await syncFileSystemAt(this.#top);
+      if (isLive) await this.sync();
       return await answerTo(
         ["mirror", this.#drafts.notes, isLive ? "live" : "still", source, draft],
         standby,

@@ -12,6 +12,7 @@ const commit = (signal?: AbortSignal): Promise<void> => sleep(context().random.b
 export class VolumeFiles {
   readonly live = "live";
   readonly isAtomic = true;
+  readonly hasLostWrites = false;
   readonly #path: string;
   /** The kernel refuses to delete a snapshot that is being sent, or is the parent of one. */
   readonly #sending = new Set<readonly (string | undefined)[]>();
@@ -95,6 +96,9 @@ export class VolumeFiles {
     world.trace(`${this.#path} ${what}`);
   }
 
+  close(): void {
+    // Nothing stays open.
+  }
   prepareCopy(): Promise<AsyncDisposable> {
     return Promise.resolve(new AsyncDisposableStack());
   }
