@@ -16,6 +16,7 @@ import { tmpdir } from "node:os";
 import { expect, onTestFinished, test } from "vitest";
 
 import { TestCluster, until } from "./cluster.ts";
+import { FS } from "./volume-kind.ts";
 
 interface Named {
   readonly name: string;
@@ -25,7 +26,7 @@ interface BackupRow {
   readonly scheduled: boolean;
 }
 
-const RUN = "run --stop-signal KILL --node n1 --volume data:/data:size=100m db redis -- sleep 9999";
+const RUN = `run --stop-signal KILL --node n1 --volume data:/data:size=100m${FS} db redis -- sleep 9999`;
 const FILL = `dd if=/dev/urandom of=/data/big bs=1M count=3; dd if=/data/big of=/data/sparse bs=1k seek=900 count=2
   ln /data/big /data/link; echo own > /data/owned; chown 7:8 /data/owned; echo one > /own; rm /etc/group`;
 const SUMS = "md5sum /data/* /own; stat -c '%n %u %g %a %h' /data/*; ls /etc";

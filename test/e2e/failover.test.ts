@@ -12,6 +12,7 @@ import { signal } from "../faults/faults.ts";
 import { CONTROL_ADDRESS, netnsPrefix } from "../../services/dev/plan.ts";
 import { type ContainerRow, REDIS_COMMAND, TestCluster, until } from "./cluster.ts";
 import { PYTHON_IMAGE, SHARER } from "./workload-program.ts";
+import { FS } from "./volume-kind.ts";
 
 const run = promisify(execFile);
 const LEASE_MS = 3_000;
@@ -310,8 +311,7 @@ describe("lost hosts", () => {
 
   test("a container's own files in a volume at / move, are committed, and outlive their host", async () => {
     const godwit = (line: string): Promise<string> => cluster.must(...line.split(" "));
-    const RUN =
-      "run --stop-signal KILL --node n2 --volume root:/:size=64m,copies=2 --volume own:/own:size=64m,copies=2";
+    const RUN = `run --stop-signal KILL --node n2 --volume root:/:size=64m${FS},copies=2 --volume own:/own:size=64m${FS},copies=2`;
     const LOOK = "cat /own/file /etc/issue; ls /etc /media; stat -c %u /nap";
     await godwit(`${RUN} first redis -- sleep 9999`);
     await cluster.sh(

@@ -9,6 +9,7 @@ import { MigrationMode } from "../../proto/gen/godwit/v1/spec.ts";
 import { CONTROL_ADDRESS } from "../../services/dev/plan.ts";
 import { cutOff } from "../faults/partition.ts";
 import { type MoveRow, type TestCluster, until } from "./cluster.ts";
+import { FS } from "./volume-kind.ts";
 
 interface VolumeRow {
   readonly id: string;
@@ -65,7 +66,7 @@ async function failOver(
 
 export async function expectTakeOver(cluster: TestCluster): Promise<void> {
   const { godwit, replicated, run, volume } = commandsOf(cluster);
-  await run("--volume db:/data:size=100m,copies=2");
+  await run(`--volume db:/data:size=100m${FS},copies=2`);
   const second = await replicated("dd if=/dev/urandom of=/data/big bs=1M count=10");
   const moved = await cluster.json<MoveRow>("move", "db");
   expect(moved.to).toBe(second);
@@ -89,7 +90,7 @@ export async function expectTakeOver(cluster: TestCluster): Promise<void> {
 
 export async function expectGroupToFollowInMove(cluster: TestCluster): Promise<void> {
   const { caughtUp, replicated, root, run } = commandsOf(cluster);
-  await run("--volume db:/data:size=100m,copies=2 --volume log:/log:size=64m,copies=2");
+  await run(`--volume db:/data:size=100m${FS},copies=2 --volume log:/log:size=64m${FS},copies=2`);
   const second = await replicated("dd if=/dev/urandom of=/data/big bs=1M count=20");
   // The log's number is written first, so it is never behind and at most one ahead.
   const count = "i=0; while :; do i=$((i+1)); echo $i >>/log/count; echo $i >>/data/count; usleep 2000; done";
@@ -113,7 +114,7 @@ export async function expectGroupToFollowInMove(cluster: TestCluster): Promise<v
 
 export async function expectHolesAndFullVolume(cluster: TestCluster): Promise<void> {
   const { godwit, replicated, root, run } = commandsOf(cluster);
-  await run("--volume db:/data:size=64m,copies=2");
+  await run(`--volume db:/data:size=64m${FS},copies=2`);
   await replicated(
     "truncate -s 4G /data/sparse; echo data | dd of=/data/sparse bs=1M seek=2048 conv=notrunc",
   );

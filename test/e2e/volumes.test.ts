@@ -8,6 +8,7 @@ import { afterAll, afterEach, beforeAll, expect, test } from "vitest";
 import { type MoveRow, TestCluster, until } from "./cluster.ts";
 import { expectGroupToFollowInMove, expectHolesAndFullVolume, expectTakeOver } from "./replicas.ts";
 import { PYTHON_IMAGE, workloadCommand } from "./workload-program.ts";
+import { FS } from "./volume-kind.ts";
 
 interface VolumeRow {
   readonly name: string;
@@ -97,7 +98,7 @@ test("a volume moves with its container, sends only differences on the way back,
 });
 
 test("a volume is converted to XFS, and is copied, moved and replicated while its container writes", async () => {
-  await run("first", "--node n1 --volume data:/data:size=200m,copies=2");
+  await run("first", `--node n1 --volume data:/data:size=200m,copies=2`);
   await cluster.sh("first", "dd if=/dev/urandom of=/data/big bs=1M count=20; echo old >/data/file");
   await godwit("volume snapshot create data old");
   const sum = await cluster.sh("first", "md5sum /data/big");
@@ -141,7 +142,7 @@ test("a volume is converted to XFS, and is copied, moved and replicated while it
 });
 
 test("a full volume without a container moves with its snapshots, and back", async () => {
-  await run("first", "--node n1 --volume data:/data:size=100m");
+  await run("first", `--node n1 --volume data:/data:size=100m${FS}`);
   await cluster.sh("first", "echo old >/data/file");
   await godwit("volume snapshot create data old");
   expect(await refusal("volume move data n2")).toContain("moves with first");
@@ -161,7 +162,7 @@ test("open, locked, mapped and watched files in a volume move", async () => {
     ["--system", "channels", "inotify", "unix_stream_named", "fifo"],
     ["--init", "memory", "mapped_file_shared", "mapped_in_passing"],
   ] as const) {
-    const words = `run --node n1 ${flags} --stop-signal KILL --volume ${group}:/data:size=100m ${group} python --`;
+    const words = `run --node n1 ${flags} --stop-signal KILL --volume ${group}:/data:size=100m${FS} ${group} python --`;
     await cluster.must(...words.split(" "), ...workloadCommand(group, kinds));
     const read = (folder: string): Promise<string[]> =>
       until(`its ${folder} files`, async () => [
@@ -175,7 +176,7 @@ test("open, locked, mapped and watched files in a volume move", async () => {
 });
 
 test("a new volume gets the image's files, holds its size, moves when it is full, and grows while it is used", async () => {
-  await run("full", "--node n1 --system --volume full:/etc:size=100m");
+  await run("full", `--node n1 --system --volume full:/etc:size=100m${FS}`);
   expect(await cluster.sh("full", "stat -c %u /etc/passwd")).toBe("0\n");
   const fill = async (): Promise<number> =>
     Number(
@@ -203,7 +204,7 @@ test("a host without room refuses a volume that is moved, imported or cloned to 
     if (code !== 0) throw new Error(stderr);
     return stdout;
   };
-  await run("large", "--node n1 --volume large:/data:size=200m");
+  await run("large", `--node n1 --volume large:/data:size=200m${FS}`);
   const sum = await cluster.sh("large", "dd if=/dev/urandom of=/data/big bs=1M count=60; md5sum /data/big");
   await godwit(`volume export large ${scratch}/large.tar`);
   // This leaves 24 MiB beside the agent's reserve.
@@ -391,10 +392,10 @@ test("file systems below a storage's root are mounted, and one that hangs holds 
 test("a drain with --all takes stopped containers and unused volumes along, and runs nothing", async () => {
   const script = "echo ran >>/runs; echo ran >>/data/runs; cat /runs /data/runs; exit 3";
   await cluster.cli([
-    ..."run --node n1 --restart never --volume job:/data:size=64m job redis -- sh -c".split(" "),
+    ...`run --node n1 --restart never --volume job:/data:size=64m${FS} job redis -- sh -c`.split(" "),
     script,
   ]);
-  await run("user", "--node n1 --volume spare:/data:size=64m");
+  await run("user", `--node n1 --volume spare:/data:size=64m${FS}`);
   await cluster.sh("user", "echo kept >/data/file");
   await godwit("rm -f user");
   await godwit("volume create empty --size 64m --node n1");

@@ -17,6 +17,7 @@ import { keepLogs } from "../faults/kept-logs.ts";
 import { FIXTURES } from "../faults/laboratory.ts";
 import { POINTS } from "../faults/points.ts";
 import { SmallDisk } from "./small-disk.ts";
+import { FS } from "../e2e/volume-kind.ts";
 
 const NODES = ["n1", "n2"];
 const FILL = `dd if=/dev/urandom of=/data/big bs=1M count=8; dd if=/dev/urandom of=/own bs=1M count=4
@@ -56,15 +57,15 @@ beforeEach(async ({ task }) => {
   for (const line of [
     "rm -f db",
     "rm -f copy",
-    "volume rm data",
-    "volume rm copy-data",
+    "volume rm --now data",
+    "volume rm --now copy-data",
     "snapshot rm db moment",
   ])
     await cluster.cli(line.split(" "));
   await removeBackups();
   await until("a container", async () => {
     await cluster.cli(
-      "run --stop-signal KILL --volume data:/data:size=100m db redis -- sleep 99999".split(" "),
+      `run --stop-signal KILL --volume data:/data:size=100m${FS} db redis -- sleep 99999`.split(" "),
     );
     return await cluster.sh("db", FILL);
   });
@@ -128,7 +129,9 @@ test("a volume that was written to on a full disk has a warning, and all synced 
       timeout: SETTLE_MS,
     });
   }
-  await expect(cluster.sh("db", WRITE)).rejects.toThrow(/Read-only|Input\/output error|I\/O error/);
+  // XFS may go on, but a copy would lack what the container still reads from its cache.
+  if (FS.endsWith("xfs")) await expect(godwit("volume snapshot create data")).rejects.toThrow(/restart|EIO/);
+  else await expect(cluster.sh("db", WRITE)).rejects.toThrow(/Read-only|Input\/output error|I\/O error/);
   await restartAsWarned("db");
   await expectWhole("db");
   expect(await godwit("status")).not.toContain("godwit restart");
@@ -167,7 +170,7 @@ interface Operation {
 
 async function checkCopy(): Promise<void> {
   await expectWhole("copy");
-  for (const line of ["rm -f copy", "volume rm copy-data"]) await godwit(line);
+  for (const line of ["rm -f copy", "volume rm --now copy-data"]) await godwit(line);
   for (const image of await names("image ls")) if (image.endsWith("/copy")) await godwit(`image rm ${image}`);
 }
 const backups = (): Promise<{ id: string }[]> => cluster.json("backup", "ls");

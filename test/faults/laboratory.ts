@@ -13,6 +13,7 @@ import type { Window } from "../demo/redis-client.ts";
 import { REDIS_COMMAND, redisClientArgv, TestCluster, until } from "../e2e/cluster.ts";
 import { UNVERIFIED } from "../e2e/cluster-user.ts";
 import { leftovers, switches } from "./host-view.ts";
+import { FS } from "../e2e/volume-kind.ts";
 
 const run = promisify(execFile);
 const fixture = (name: string): string => fileURLToPath(new URL(`fixture/${name}.ts`, import.meta.url));
@@ -89,7 +90,7 @@ export class Laboratory implements AsyncDisposable {
         "never",
         "--memory",
         "512m",
-        ...(this.#hasVolume ? ["--volume", `${CONTAINER}:${FOLDER}:size=500m`] : []),
+        ...(this.#hasVolume ? ["--volume", `${CONTAINER}:${FOLDER}:size=500m${FS}`] : []),
         CONTAINER,
         "redis",
         "--",
