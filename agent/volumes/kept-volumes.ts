@@ -83,7 +83,16 @@ export class KeptVolumes {
       void inTurn(name, () => unmountBelow(this.#pathOf(name)));
     }
     for (const [name, copy] of this.#copies)
-      if (ageOf(copy) - (copy.notes.unlistedForMs ?? -Infinity) > NOTE_AGE_MS) this.#note(name, copy);
+      if (ageOf(copy) - (copy.notes.unlistedForMs ?? -Infinity) > NOTE_AGE_MS) this.#noteAge(name, copy);
+  }
+
+  /** A full disk must not stand in the way of listing and deleting copies. An age that is lost only keeps one longer. */
+  #noteAge(name: string, copy: Copy): void {
+    try {
+      this.#note(name, copy);
+    } catch (error) {
+      if ((error as NodeJS.ErrnoException).code !== "ENOSPC") throw error;
+    }
   }
 
   /** Call this when the folder has orders again. */
