@@ -5,6 +5,7 @@ import { constants } from "node:fs";
 import { afterAll, beforeAll, expect, test } from "vitest";
 
 import { TestCluster, until } from "../e2e/cluster.ts";
+import { FS } from "../e2e/volume-kind.ts";
 import { ACCOUNTS_PER_CLIENT } from "./load/mariadb.ts";
 import { importImages, loadOn, logOf, moveUnderLoad, workload } from "./program.ts";
 
@@ -49,6 +50,7 @@ afterAll(async () => {
 test("MariaDB with O_DIRECT, native AIO and a slow disk loses nothing in ten verified moves", async () => {
   await cluster.must(
     ...["run", "--node", "n1", "--memory", "512m", "--iops-read", `${READS_PER_SECOND}`, "-u", "mysql"],
+    ...(FS === "" ? [] : ["--volume", `db:/var/lib/mysql:size=2g${FS},copies=2`]),
     ...["--restart", "never", "--stop-grace", "60s", "db", "mariadb", "--", "sh", "-c", SERVER],
   );
   await untilServing();

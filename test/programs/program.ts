@@ -54,7 +54,9 @@ export async function moveRound(cluster: TestCluster, name: string, round: Round
     const to = `n${(step % HOSTS) + 1}`;
     const move = await cluster.json<MoveRow>("move", name, to, ...(round.flags ?? []));
     expect(move).toMatchObject({ state: "finished", to });
-    expect(cluster.runningOn(id)).toEqual([to]);
+    // A container is frozen for a moment whenever the replica of a volume with XFS is updated.
+    const running = await until("it to run", () => cluster.runningOn(id).join() || undefined);
+    expect(running).toBe(to);
     expect(await cluster.container(name)).toMatchObject({ state: "running", node: to, address, restarts: 0 });
     moves.push(move);
     await round.afterEach?.(move);
