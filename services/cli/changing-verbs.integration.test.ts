@@ -209,6 +209,7 @@ describe("commands that change something refuse an incomplete name", () => {
     "volume export": READS,
     "volume resize": [volume, "2g"],
     "volume copies": [volume, "2"],
+    "volume convert": [volume, "xfs"],
     "volume move": [volume, "n1"],
     "volume rm": ["data", volume],
     "volume snapshot ls": READS,

@@ -90,8 +90,8 @@ export const PLANTED_IN_STORAGE: readonly Planted[] = [
     rewrites: [
       {
         file: "agent/volumes/replica-marks.ts",
-        line: "await takeOne(volume, true);",
-        instead: "await takeOne(volume, false);",
+        line: "await takeOne(volume, prepared.get(volume));",
+        instead: "await takeOne(volume);",
       },
     ],
   },
