@@ -49,14 +49,24 @@ async function expectConnections(): Promise<void> {
   expect(await outside.call(ENTRY, 8000)).toBe(`far ${Outside.ADDRESS}`);
 }
 
-/** @param damages commands, each with what the agent's log should name */
-async function expectRepair(damages: Readonly<Record<string, string>>): Promise<void> {
+type Damages = Readonly<Record<string, string>>;
+
+/** Waits for the repair, and returns the damages that the agent's log does not name. */
+async function damage(damages: Damages): Promise<Damages> {
   const logged = logOf().length;
   // Otherwise, the agent could repair the later ones without having seen them.
   const agent = await cluster.dev.node("n1").agentPid();
   await onHost(`trap 'kill -CONT ${agent}' EXIT; kill -STOP ${agent}\n${Object.keys(damages).join("\n")}`);
   await expect.poll(describeHost, { timeout: 40_000, interval: 500 }).toBe(whole);
-  for (const what of Object.values(damages)) expect(logOf().slice(logged)).toContain(`"what":"${what}"`);
+  const said = logOf().slice(logged);
+  return Object.fromEntries(Object.entries(damages).filter(([, what]) => !said.includes(`"what":"${what}"`)));
+}
+
+/** @param damages commands, each with what the agent's log should name */
+async function expectRepair(damages: Damages): Promise<void> {
+  // The agent may be stopped in the middle of a look. It then repairs what it has just seen whole, without naming it.
+  const unnamed = await damage(damages);
+  if (Object.keys(unnamed).length > 0) expect(await damage(unnamed)).toEqual({});
   await expectConnections();
 }
 
