@@ -1,44 +1,21 @@
 import { randomBytes } from "node:crypto";
-import {
-  constants,
-  copyFileSync,
-  mkdtempSync,
-  readdirSync,
-  readFileSync,
-  rmSync,
-  writeFileSync,
-} from "node:fs";
-import { tmpdir } from "node:os";
+import { constants, copyFileSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { Readable } from "node:stream";
 import { buffer } from "node:stream/consumers";
 
-import { pino } from "pino";
 import { expect, onTestFinished, test } from "vitest";
 
 import { RecordHeader, RecordKind } from "../../proto/gen/godwit/v1/stream.ts";
-import { VolumeOrder, VolumeRole, VolumeRound } from "../../proto/gen/godwit/v1/volume.ts";
+import { VolumeRole, VolumeRound } from "../../proto/gen/godwit/v1/volume.ts";
 import { readText } from "../native/proc.ts";
-import { unmountAndRemove } from "../native/remove-tree.ts";
 import type { StreamRecord } from "../stream/records.ts";
-import { LocalVolume } from "./local-volume.ts";
+import type { LocalVolume } from "./local-volume.ts";
+import { mountedVolume } from "./testing/local-volume.ts";
 import { VolumeReceiver } from "./volume-receiver.ts";
 
 const MIB = 2 ** 20;
 
-async function newVolume(role: VolumeRole): Promise<LocalVolume> {
-  const folder = mkdtempSync(`${tmpdir()}/godwit-receiver-`);
-  onTestFinished(() => unmountAndRemove(folder));
-  const order = { id: "v", name: "data", sizeBytes: 200 * MIB, role, mayMake: true, migrationId: "m" };
-  const volume = new LocalVolume(folder, VolumeOrder.fromPartial(order), {
-    node: "n1",
-    logger: pino({ level: "silent" }),
-    byId: () => undefined,
-    giveBack: () => Promise.resolve(),
-    whileStill: (_name, work) => work(),
-  });
-  await volume.change(() => undefined);
-  return volume;
-}
+const newVolume = (role: VolumeRole): Promise<LocalVolume> => mountedVolume({ role, migrationId: "m" });
 
 const recordOf = (kind: RecordKind, name: string, body: Uint8Array): StreamRecord => ({
   header: RecordHeader.fromPartial({ kind, name, length: body.length }),

@@ -2,19 +2,16 @@ import { execFileSync, spawn } from "node:child_process";
 import { randomBytes } from "node:crypto";
 import { once } from "node:events";
 import * as fs from "node:fs";
-import { tmpdir } from "node:os";
 import { Readable } from "node:stream";
 import { buffer } from "node:stream/consumers";
 import { setTimeout as delay, setImmediate as nextTurn } from "node:timers/promises";
 
-import { pino } from "pino";
 import { expect, onTestFinished, test } from "vitest";
 
 import type { FileSystem } from "../../../proto/contract/volumes.ts";
-import { VolumeOrder, VolumeRole } from "../../../proto/gen/godwit/v1/volume.ts";
-import { unmountAndRemove } from "../../native/remove-tree.ts";
-import { LocalVolume } from "../local-volume.ts";
+import type { LocalVolume } from "../local-volume.ts";
 import { takeSnapshot } from "../taking.ts";
+import { mountedVolume } from "../testing/local-volume.ts";
 import { describeTree, randomChanger } from "../testing/random-files.ts";
 import type { VolumeFiles } from "../volume-files.ts";
 
@@ -24,23 +21,8 @@ const SETTLES_MS = 1_100;
 const SEEDS = Array.from({ length: Number(process.env["GODWIT_FILE_RUNS"] ?? 2) }, (_, at) => at + 1);
 const { signal } = new AbortController();
 
-async function newVolume(fileSystem: FileSystem, sizeBytes = 200 * MIB): Promise<LocalVolume> {
-  const folder = fs.mkdtempSync(`${tmpdir()}/godwit-trees-`);
-  const order = { id: "v", name: "data", sizeBytes, fileSystem, role: VolumeRole.HOME, mayMake: true };
-  const volume = new LocalVolume(folder, VolumeOrder.fromPartial(order), {
-    node: "n1",
-    logger: pino({ level: "silent" }),
-    byId: () => undefined,
-    giveBack: () => Promise.resolve(),
-    whileStill: (_name, work) => work(),
-  });
-  onTestFinished(async () => {
-    volume.files.close();
-    await unmountAndRemove(folder);
-  });
-  await volume.change(() => undefined);
-  return volume;
-}
+const newVolume = (fileSystem: FileSystem, sizeBytes = 200 * MIB): Promise<LocalVolume> =>
+  mountedVolume({ fileSystem, sizeBytes });
 
 /** Returns the length of the stream. */
 async function send(from: VolumeFiles, to: VolumeFiles, name: string, parent?: string): Promise<number> {
