@@ -126,12 +126,7 @@ static long open_tree_without_links(long folder, long path, long flags)
 long syscall(long number, ...)
 {
 	const unsigned long of_first_process = CLONE_NEWPID | CLONE_NEWNS;
-	long given[6];
-	va_list arguments;
-	va_start(arguments, number);
-	for (int i = 0; i < 6; i += 1)
-		given[i] = va_arg(arguments, long);
-	va_end(arguments);
+	SYSCALL_ARGUMENTS(given, number);
 	if (number == SYS_userfaultfd && is_inside)
 		return userfaultfd_by_device(given[0]);
 	if (number == SYS_open_tree && is_inside)

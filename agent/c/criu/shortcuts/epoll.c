@@ -5,7 +5,6 @@
  */
 #define _GNU_SOURCE
 #include <linux/kcmp.h>
-#include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -92,13 +91,7 @@ static int is_watched_socket(pid_t pid, unsigned int descriptor, pid_t watcher, 
 
 long syscall(long name, ...)
 {
-	/* The caller's registers and stack hold six words in any case (System V ABI). */
-	long a[6];
-	va_list arguments;
-	va_start(arguments, name);
-	for (int i = 0; i < 6; i += 1)
-		a[i] = va_arg(arguments, long);
-	va_end(arguments);
+	SYSCALL_ARGUMENTS(a, name);
 	if (name == SYS_kcmp && (int)a[2] == KCMP_EPOLL_TFD && is_on(EPOLL) &&
 	    is_watched_socket((pid_t)a[0], (unsigned int)a[3], (pid_t)a[1], (const void *)a[4]))
 		return 0;
