@@ -113,8 +113,10 @@ export class OutgoingVolumes implements Disposable {
   }
 
   async #lastMarkOf(volume: LocalVolume): Promise<PreparedSnapshot> {
-    const prepared = this.#lastMarks.get(volume) ?? (await prepareSnapshot(volume));
-    if (!this.#lastMarks.has(volume)) this.#transfers.defer(() => void giveUp(volume, prepared));
+    const known = this.#lastMarks.get(volume);
+    if (known !== undefined) return known;
+    const prepared = await prepareSnapshot(volume);
+    this.#transfers.defer(() => void giveUp(volume, prepared));
     this.#lastMarks.set(volume, prepared);
     return prepared;
   }
