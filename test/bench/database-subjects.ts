@@ -2,7 +2,6 @@
 
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
-import { setTimeout as delay } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
 
 import { type TestCluster, until } from "../e2e/cluster.ts";
@@ -14,19 +13,12 @@ import type { Request } from "./requests.ts";
 
 /** A database and its clients. */
 export interface Subject extends AsyncDisposable {
-  /** Runs the move under load, with some seconds before and after it. Returns the requests of that time. */
+  /** Runs the move under load. Returns the requests of that time. */
   during(move: () => Promise<void>): Promise<Request[]>;
 }
 
-const SETTLE_MS = 3_000;
 /** One unit of pgbench's scale takes this much of the buffers. */
 const SCALE_MB = 15.5;
-
-async function settled(move: () => Promise<void>): Promise<void> {
-  await delay(SETTLE_MS);
-  await move();
-  await delay(SETTLE_MS);
-}
 
 const run = (cluster: TestCluster, flags: string, image: string, script: string): Promise<string> =>
   cluster.must("run", "--node", "n1", ...flags.split(" "), "db", image, "--", "sh", "-c", script);
@@ -46,13 +38,21 @@ export async function redis(
       "db",
       `for i in $(seq ${files / 100}); do mkdir -p /files/$i; for k in $(seq 100); do echo $i $k >/files/$i/$k; done; done`,
     );
+  return await underRedisLoad(cluster, megabytes, writtenPerSecond);
+}
+
+export async function underRedisLoad(
+  cluster: TestCluster,
+  megabytes = 0,
+  writtenPerSecond = 0,
+): Promise<Subject> {
   const client = new LoadClient(loadArgv(cluster.dev.dataDir, "n3", (await cluster.container("db")).address));
   await client.fill(megabytes);
   await client.rate(writtenPerSecond);
   return {
     during: async (move) => {
       await client.requests();
-      await settled(move);
+      await move();
       const { error, intact } = await client.mark();
       assert(intact, error);
       return await client.requests();
@@ -61,11 +61,11 @@ export async function redis(
   };
 }
 
-/** Eight clients make 200 transactions a second, on tables that fill the buffers. pgbench runs in the container `client`. */
+/** The clients together make 200 transactions a second, on tables that fill the buffers. pgbench runs in the container `client`. */
 export async function postgres(
   cluster: TestCluster,
   buffersMb: number,
-  { hasVolume = true, fileSystem = "btrfs", flags = "" } = {},
+  { hasVolume = true, fileSystem = "btrfs", flags = "", clients = 8, idleClients = 0 } = {},
 ): Promise<Subject> {
   const home = "/var/lib/postgresql";
   const volume = hasVolume ? ` --volume db:${home}:size=20g,fs=${fileSystem}` : "";
@@ -74,20 +74,30 @@ export async function postgres(
     `--memory ${buffersMb + 3072}m -u postgres -e PGDATA=${home}/data${volume}`,
     "postgres",
     `initdb -A trust && echo 'host all all all trust' >>$PGDATA/pg_hba.conf &&
-     exec postgres -c listen_addresses='*' -c shared_buffers=${buffersMb}MB`,
+     exec postgres -c listen_addresses='*' -c shared_buffers=${buffersMb}MB -c max_connections=${Math.max(100, clients + idleClients + 10)}`,
   );
   const place = `export PGHOST=${(await cluster.container("db")).address} PGUSER=postgres PGDATABASE=postgres`;
   const client = (script: string): Promise<string> => cluster.sh("client", `${place}; cd /tmp; ${script}`);
   await until("PostgreSQL to answer", () => client("psql -c 'select 1'"));
   await client(`pgbench -iq -I dtGvp -s ${Math.floor(buffersMb / SCALE_MB)} && psql -c checkpoint -c 'create extension pg_prewarm' \
     -c "select pg_prewarm('pgbench_accounts'), pg_prewarm('pgbench_accounts_pkey')"`);
+  if (idleClients > 0) {
+    // As in a pool of connections, each has done some work before.
+    await client(`(for _ in 1 2 3; do pgbench --show-script tpcb-like 2>&1; done; echo '\\sleep 9999 s') >idle.sql
+      setsid pgbench -n -s ${Math.floor(buffersMb / SCALE_MB)} -c ${idleClients} -t 1 -f idle.sql </dev/null >/dev/null 2>&1 &`);
+    const done = `psql -Atc 'select count(*) = ${3 * idleClients} from pgbench_history' | grep t`;
+    await until("the idle clients to do their work", () => client(done));
+  }
   return {
     during: async (move) => {
-      const load = client(`rm -f pgbench_log.*; pgbench -n -c 8 -R 200 -T 390 --log ${flags}`);
+      const load = client(
+        `rm -f pgbench_log.*; echo $$ >load.pid; exec pgbench -n -c ${clients} -R 200 -T 390 --log ${flags}`,
+      );
       load.catch(() => undefined); // awaited below, unless the move fails
-      await settled(move);
+      await until("pgbench to connect", () => client("find pgbench_log.*"));
+      await move();
       // This signal ends pgbench's own time limit.
-      await client("killall -ALRM pgbench");
+      await client("kill -ALRM $(cat load.pid)");
       assert.match(await load, /number of failed transactions: 0 /);
       // The last column is the time for which a transaction was overdue before it was sent.
       return (await client("cat pgbench_log.*"))
@@ -135,7 +145,7 @@ export async function mariadb(cluster: TestCluster, poolMb: number): Promise<Sub
   return {
     during: async (move) => {
       await client.ask("sample");
-      await settled(move);
+      await move();
       assert.partialDeepStrictEqual(await client.ask("mark"), { wrong: 0, lost: 0, error: "" });
       return (await client.ask("sample")) as Request[];
     },

@@ -3,6 +3,7 @@
  *                               [--processes 1,40] [--threads 1,2000] [--connections 1,10000] [--files 10,100000]
  *                               [--pairs 2500] [--services 1,10] [--budget MS] [--only METHODS] [--modes MODES] [--json FILE]
  *                               [--verify]
+ * npm run bench:migration -- --crowds [--rows REGEXP] [--rounds N] [--trace] [--verify]
  *
  * Measures what a client notices while a redis of a given size moves between two hosts, with Godwit and with the
  * tools that one would use without it, in one run on one machine. The stall is the longest time that one request
@@ -16,6 +17,8 @@
  * same CRIU. The baselines have advantages: their files cross no network, both hosts already have the root file
  * system, the route to their container does not use VXLAN, and their network is set up beforehand.
  *
+ *   --crowds    measures only Godwit, with the containers of crowds.ts, beside an empty redis; needs
+ *               `deploy/images/build.sh postgres guest`
  *   --quick     sizes 4 and 64, rate 0 and 3 rounds, unless given
  *   --sizes     megabytes of keys
  *   --rates     megabytes a second that a second connection overwrites meanwhile
@@ -49,6 +52,7 @@ import type { Baseline, BaselinePlace } from "./baseline.ts";
 import { measureBaseline, type BaselineHosts } from "./baseline-series.ts";
 import { BenchAddress } from "./bench-address.ts";
 import { BenchHost } from "./bench-host.ts";
+import { printCrowds } from "./crowds.ts";
 import { measureGodwit, MODES } from "./godwit-series.ts";
 import { loadArgv } from "./place.ts";
 import { PodmanBaseline } from "./podman-baseline.ts";
@@ -75,6 +79,9 @@ function readArguments() {
   const { values } = parseArgs({
     options: {
       quick: { type: "boolean", default: false },
+      crowds: { type: "boolean", default: false },
+      rows: { type: "string", default: "" },
+      trace: { type: "boolean", default: false },
       verify: { type: "boolean", default: false },
       sizes: { type: "string" },
       rates: { type: "string" },
@@ -105,6 +112,9 @@ function readArguments() {
   const [baselineRounds = 1] = numbers(values["baseline-rounds"] ?? `${rounds}`, "baseline-rounds", 1);
   return {
     verify: values.verify,
+    rows: values.crowds
+      ? { only: new RegExp(values.rows), moves: Number(values.rounds ?? 5), trace: values.trace }
+      : undefined,
     sizes: numbers(values.sizes ?? (values.quick ? "4,64" : "4,128,566"), "sizes", 1),
     rates: numbers(values.rates ?? (values.quick ? "0" : "0,10"), "rates", 0),
     crowds: KINDS.flatMap((kind) =>
@@ -266,6 +276,10 @@ function argumentsOrExit(): Arguments {
 }
 
 const options = argumentsOrExit();
+if (options.rows !== undefined) {
+  await printCrowds(options.rows, options.verify);
+  process.exit();
+}
 const all: Series[] = [];
 const startedAt = new Date();
 const controller = new AbortController();

@@ -10,8 +10,8 @@ import {
   logOf,
   moveRound,
   moveUnderLoad,
-  workload,
 } from "../programs/program.ts";
+import { workload } from "../programs/workload.ts";
 import { TestCluster, until } from "./cluster.ts";
 
 const CONNECTIONS = 8;

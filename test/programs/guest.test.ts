@@ -3,7 +3,8 @@
 import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
 
 import { type MoveRow, TestCluster, until } from "../e2e/cluster.ts";
-import { importImages, workload } from "./program.ts";
+import { bootServer, startClients } from "./debian-server.ts";
+import { importImages } from "./program.ts";
 
 const MOVES = 10;
 const SERVICES = ["ssh", "mariadb", "php", "mail"];
@@ -48,16 +49,8 @@ test.each([
   `a Debian server with %s units moves ${MOVES} times: none restarts, and no client loses anything`,
   async (kind, flags) => {
     onTestFinished(async () => void (await cluster.cli(["rm", "-f", "server", "clients"])));
-    await Promise.all([
-      cluster.must("run", "--node", "n1", "--memory", "2g", "--system", ...flags, "server", "guest"),
-      cluster.must("run", "--node", "n2", "--init", "clients", "guest", "--", "sleep", "infinity"),
-    ]);
-    await until("systemd to boot", () => server("systemctl is-system-running --wait"));
-    const key = await clients("ssh-keygen -q -t ed25519 -N '' -f /key; cat /key.pub");
-    await cluster.must("exec", "server", "--", "bash", "-c", workload("guest-server.sh"), "-", key);
-    const { address } = await cluster.container("server");
-    const detached = ["sh", "-c", 'setsid -f bash -c "$@" </dev/null >/errors 2>&1', "-"];
-    await cluster.must("exec", "clients", "--", ...detached, workload("guest-clients.sh"), "-", address);
+    await bootServer(cluster, "server", flags);
+    await startClients(cluster, "server", "n2");
     await untilAllAnswer();
     const units = await server(UNITS);
     expect(units.match(/SubState=running/g)).toHaveLength(11);

@@ -12,8 +12,8 @@ import {
   loadOn,
   moveRound,
   moveUnderLoad,
-  workload,
 } from "./program.ts";
+import { workload } from "./workload.ts";
 
 const CONNECTIONS = 8;
 

@@ -7,7 +7,8 @@ import { afterAll, beforeAll, expect, test } from "vitest";
 import { TestCluster, until } from "../e2e/cluster.ts";
 import { FS } from "../e2e/volume-kind.ts";
 import { ACCOUNTS_PER_CLIENT } from "./load/mariadb.ts";
-import { importImages, loadOn, logOf, moveUnderLoad, workload } from "./program.ts";
+import { importImages, loadOn, logOf, moveUnderLoad } from "./program.ts";
+import { workload } from "./workload.ts";
 
 const CONNECTIONS = 4;
 const ACCOUNTS = CONNECTIONS * ACCOUNTS_PER_CLIENT;

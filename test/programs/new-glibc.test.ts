@@ -5,7 +5,8 @@ import { open } from "node:fs/promises";
 import { afterAll, beforeAll, expect, test } from "vitest";
 
 import { TestCluster, until } from "../e2e/cluster.ts";
-import { importImages, loadOn, logOf, moveUnderLoad, workload } from "./program.ts";
+import { importImages, loadOn, logOf, moveUnderLoad } from "./program.ts";
+import { workload } from "./workload.ts";
 
 const CONNECTIONS = 4;
 const MOVES = 3;

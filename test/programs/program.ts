@@ -1,6 +1,5 @@
 /** Starts real programs in containers, puts them under load, moves them and checks them. */
 
-import { readFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 import { dirname } from "node:path";
 
@@ -25,10 +24,6 @@ interface Round {
 export async function importImages(cluster: TestCluster, ...names: string[]): Promise<void> {
   for (const name of names)
     await cluster.must("image", "import", name, `${dirname(REDIS_IMAGE)}/${name}.tar`);
-}
-
-export function workload(file: string): string {
-  return readFileSync(fileURLToPath(new URL(`workload/${file}`, import.meta.url)), "utf8");
 }
 
 /** Runs load/main.ts on the host n3. */

@@ -9,7 +9,8 @@ import { fileURLToPath } from "node:url";
 import { afterAll, beforeAll, expect, test } from "vitest";
 
 import { type MoveRow, TestCluster, until } from "../../e2e/cluster.ts";
-import { importImages, workload } from "../program.ts";
+import { importImages } from "../program.ts";
+import { workload } from "../workload.ts";
 import { type Program, PROGRAMS } from "./catalogue.ts";
 import { buildShaped, SHAPES } from "./popular-images.ts";
 
