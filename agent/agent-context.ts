@@ -4,7 +4,7 @@ import type { NatsConnection } from "@nats-io/transport-node";
 import type { Logger } from "pino";
 
 import type { Platform } from "../proto/gen/godwit/v1/spec.ts";
-import type { AgentConfig } from "./config.ts";
+import type { AgentConfig, CrowdTools } from "./config.ts";
 import type { CheckpointStore } from "./checkpoints/store.ts";
 import type { CgroupTree } from "./runtime/container/cgroup.ts";
 import type { Runc } from "./runtime/container/runc.ts";
@@ -41,6 +41,7 @@ export interface AgentContext {
   readonly socketsProgram: string | undefined;
   /** The same for agent/c/segments/segments.c. */
   readonly segmentsProgram: string | undefined;
+  readonly crowdTools: CrowdTools | undefined;
   /** Path of the program built from agent/c/platform/bind.c; undefined if it is not built. */
   readonly bindProgram: string | undefined;
   readonly platform: Platform;

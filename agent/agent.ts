@@ -11,6 +11,7 @@ import {
   type AgentConfig,
   CRIU_TRACKING_LIBRARY,
   findCriuLibrary,
+  findCrowdTools,
   findOwnProgram,
   findProgram,
 } from "./config.ts";
@@ -117,6 +118,7 @@ export async function runAgent({
     criuNamespaces: findCriuLibrary("namespaces"),
     socketsProgram: findOwnProgram("sockets"),
     segmentsProgram: findOwnProgram("segments"),
+    crowdTools: findCrowdTools(),
     bindProgram: findOwnProgram("bind"),
     platform: await measurePlatform(findOwnProgram("xsave")),
     writeTracking: detectWriteTracking(
@@ -178,6 +180,10 @@ export async function runAgent({
   if (host.segmentsProgram === undefined)
     logger.warn(
       "agent/c/segments/segments.c is not built here: run deploy/setup.sh, or shared memory is sent in the freeze",
+    );
+  if (host.crowdTools === undefined)
+    logger.warn(
+      "agent/c/crowd is not built here: run deploy/setup.sh, or many threads, processes and connections move slowly",
     );
   if (host.socketsProgram === undefined)
     logger.warn(

@@ -53,6 +53,8 @@ export interface AgentConfig {
   readonly writeTracking?: (typeof WRITE_TRACKING)[number];
   /** Shortcuts of dumps and restores that this host does not take. Default: none. */
   readonly withoutShortcuts?: readonly Shortcut[];
+  /** For tests: whether a crowd is taken aside however small it is. Default: only where that shortens the blackout. */
+  readonly takesAllCrowds?: boolean;
   readonly criuPath?: string;
   /** Path of the library that setup.sh built from agent/c/criu/tracking.c. */
   readonly criuTrackingLibrary?: string;
@@ -175,6 +177,7 @@ export function parseAgentConfig(parsed: Readonly<Record<string, unknown>>, path
     ...defined("nameServers", nameServers as string[] | undefined),
     ...defined("moveBytesPerSecond", optionalCount("moveBytesPerSecond")),
     ...defined("rehearsals", optionalSwitch("rehearsals")),
+    ...defined("takesAllCrowds", optionalSwitch("takesAllCrowds")),
     ...defined("metricsListen", metricsListen),
     ...defined("writeTracking", writeTracking),
     ...defined("withoutShortcuts", withoutShortcuts as Shortcut[] | undefined),
@@ -205,7 +208,7 @@ const PRIVATE_TOOLS = `${TOOLS}/bin`;
 export const CRIU_TRACKING_LIBRARY = `${TOOLS}/lib/libgodwit-tracking.so`;
 
 /** Finds a library built from agent/c/criu; undefined if setup.sh has not built it. */
-export function findCriuLibrary(name: "corrections" | "namespaces"): string | undefined {
+export function findCriuLibrary(name: "corrections" | "crowd" | "namespaces"): string | undefined {
   const path = `${TOOLS}/lib/libgodwit-${name}.so`;
   return (statSync(path, { throwIfNoEntry: false })?.isFile() ?? false) ? path : undefined;
 }
@@ -218,10 +221,21 @@ export function findFence(): string | undefined {
 
 /** Finds a program built from the C file of this name in deploy; undefined if setup.sh has not built it. */
 export function findOwnProgram(
-  name: "bind" | "segments" | "sockets" | "trees" | "xsave",
+  name: "bind" | "crowd" | "segments" | "sockets" | "trees" | "xsave",
 ): string | undefined {
   const path = `${PRIVATE_TOOLS}/godwit-${name}`;
   return (statSync(path, { throwIfNoEntry: false })?.isFile() ?? false) ? path : undefined;
+}
+
+export interface CrowdTools {
+  readonly program: string;
+  readonly library: string;
+}
+
+/** Finds what is built from agent/c/crowd; undefined if setup.sh has not built it. */
+export function findCrowdTools(): CrowdTools | undefined {
+  const [program, library] = [findOwnProgram("crowd"), findCriuLibrary("crowd")];
+  return program === undefined || library === undefined ? undefined : { program, library };
 }
 
 /**

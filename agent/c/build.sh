@@ -7,6 +7,13 @@
 c=$repo/agent/c
 warnings=(-Wall -Wextra -Werror)
 
+# Compiles the code that runs inside containers' tasks into plain bytes, which crowd/tracee.c includes.
+build_inside() { # SOURCE
+  gcc -Os "${warnings[@]}" -ffreestanding -nostdlib -static -fpie -mgeneral-regs-only -fno-jump-tables -fno-stack-protector \
+    -fcf-protection=none -fno-asynchronous-unwind-tables -Wl,--oformat=binary,--build-id=none,-e0 -T "${1%.c}.ld" \
+    -o "$scratch/inside.bin" "$1" >"$scratch/gcc.log" 2>&1 || die "$1 does not compile: $(tail -n 2 "$scratch/gcc.log")"
+}
+
 # Compiles a program (bin/…) or a library (lib/….so), unless it is up to date. All libraries but one are preloaded into CRIU.
 build() { # NAME OUTPUT WHY SOURCE_OR_FLAG...
   local name=$1 stamp=$tools/lib/$1.recipe output=$2 why=$3 built=$scratch/${2##*/} recipe source flags=()
@@ -21,7 +28,13 @@ build() { # NAME OUTPUT WHY SOURCE_OR_FLAG...
   need gcc g++ "compiles Godwit's C code"
   say "building ${output##*/}: $why"
   [[ $output != *.so ]] || flags=(-shared -fPIC)
-  for source; do [[ $source = *.h ]] || flags+=("$source"); done
+  for source; do
+    case $source in
+    *.h | *.ld) ;;
+    */inside.c) build_inside "$source" && flags+=("-Wa,-I$scratch") ;;
+    *) flags+=("$source") ;;
+    esac
+  done
   gcc -O2 -o "$built" "${flags[@]}" >"$scratch/gcc.log" 2>&1 ||
     die "$name does not compile: $(grep -m1 error "$scratch/gcc.log" || tail -n 1 "$scratch/gcc.log")"
   [[ $output != *.so || $name = bulk ]] ||
@@ -36,10 +49,15 @@ build() { # NAME OUTPUT WHY SOURCE_OR_FLAG...
 build tracking lib/libgodwit-tracking.so "lets CRIU leave out the memory that was sent before" "$c"/criu/{tracking.c,intercept.h}
 build corrections lib/libgodwit-corrections.so "lets CRIU dump what it otherwise refuses" "$c/criu/intercept.h" \
   "$c"/criu/{corrections,filled-segments,guarded-code,inherited-pages}.c "$c"/criu/{terminal-queues,unix-sockets}.[ch] \
-  "$c"/criu/shortcuts/*.[ch]
+  "$c"/criu/shortcuts/*.[ch] "$c"/kernel/listing.[ch] "$c/criu/proc-folder.h"
+crowd=("$c"/crowd/{tracee,registers,tcp,workers}.c "$c"/crowd/*.h "$c"/crowd/inside/* -pthread)
+build crowd-library lib/libgodwit-crowd.so "adds threads, processes and connections to what CRIU has restored" "${crowd[@]}" \
+  "$c"/crowd/{library,hide}.c "$c"/crowd/restore/*.c "$c"/criu/{intercept,proc-folder}.h
+build crowd bin/godwit-crowd "dumps many threads, processes and connections beside CRIU" "${crowd[@]}" "$c"/crowd/dump/* \
+  "$c"/kernel/listing.[ch]
 build namespaces lib/libgodwit-namespaces.so "restores user and cgroup namespaces" "$c"/criu/{namespaces.c,intercept.h}
 build fence bin/godwit-fence "freezes the containers of a host that has lost the cluster" "$c/fence/fence.c"
-build sockets bin/godwit-sockets "preserves socket settings during moves" "$c/sockets/sockets.c" \
+build sockets bin/godwit-sockets "preserves socket settings during moves" "$c/sockets/sockets.c" "$c/crowd/hidden.h" \
   "$c"/criu/{terminal-queues.[ch],intercept.h}
 build segments bin/godwit-segments "copies shared memory while its container runs" "$c"/segments/*.[ch]
 build trees bin/godwit-trees "takes and sends snapshots of volumes with XFS" "$c"/trees/*.[ch]

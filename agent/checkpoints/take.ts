@@ -197,6 +197,7 @@ class FileSink implements ImageSender {
   readonly takesSegments: boolean;
   /** Any host may have to restore it. */
   readonly takesArchive = false;
+  readonly takesCrowd = false;
 
   constructor(file: SealedFileWriter, takesSegments: boolean) {
     this.takesSegments = takesSegments;

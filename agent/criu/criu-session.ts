@@ -25,6 +25,10 @@ export interface CriuSessionOptions {
   readonly trackingLibrary?: string | undefined;
   /** The library built from agent/c/criu/corrections.c, which is preloaded too. */
   readonly correctionsLibrary?: string | undefined;
+  /** The library built from agent/c/crowd/library.c, which is preloaded too. */
+  readonly crowdLibrary?: string | undefined;
+  /** For a restore, it needs the file of the container's network namespace, and the host's id of the container's root. */
+  readonly place?: { readonly networkNamespace: string; readonly rootId: number };
   /** The library built from agent/c/criu/namespaces.c, for the restore of a container with a sandbox. */
   readonly namespacesLibrary?: string | undefined;
   /**
@@ -165,8 +169,8 @@ export class CriuSession implements AsyncDisposable {
 
 function environmentOf(options: CriuSessionOptions): NodeJS.ProcessEnv {
   const { containerRoot, correctionsLibrary, planFile, trackingLibrary } = options;
-  const { guest, hiddenCodeFile, namespacesLibrary } = options;
-  const libraries = [trackingLibrary, correctionsLibrary, namespacesLibrary].filter(
+  const { crowdLibrary, guest, hiddenCodeFile, namespacesLibrary, place } = options;
+  const libraries = [trackingLibrary, crowdLibrary, correctionsLibrary, namespacesLibrary].filter(
     (library) => library !== undefined,
   );
   return {
@@ -184,6 +188,9 @@ function environmentOf(options: CriuSessionOptions): NodeJS.ProcessEnv {
           GODWIT_USERNS: guest.userNamespace,
           GODWIT_FAULT_DEVICE: String(CriuSession.inheritedAs(guest.faultDeviceIndex)),
         }),
+    ...(place === undefined
+      ? {}
+      : { GODWIT_NETNS: place.networkNamespace, GODWIT_ROOT_ID: String(place.rootId) }),
     ...(hiddenCodeFile === undefined ? {} : { GODWIT_HIDDEN_CODE: hiddenCodeFile }),
     ...(planFile === undefined ? {} : { GODWIT_PLAN: planFile }),
   };

@@ -6,10 +6,9 @@ import { readFile } from "node:fs/promises";
 import { GodwitError } from "../../proto/contract/error.ts";
 import { CgroupMode, NetworkLock, Options, RequestType } from "../../proto/gen/criu/rpc.ts";
 import { mustRun, runCommand } from "../native/command.ts";
-import { CriuSession } from "./criu-session.ts";
+import { type CriuNotification, CriuSession } from "./criu-session.ts";
 import { DumpRefused } from "./dump-refused.ts";
 import { PARENT_FOLDER } from "./dump-files/parent-image.ts";
-import { markResumption } from "./resumption.ts";
 
 /** Largest deleted but still open file that CRIU copies into the dump. */
 export const GHOST_LIMIT_BYTES = 1024 * 1024 * 1024;
@@ -77,10 +76,10 @@ export interface RestoreInputs {
    */
   readonly onRestored: () => Promise<void>;
   /**
-   * Called just before the container runs, when the restore can no longer be undone. Its sockets are
-   * complete, so packets may arrive.
+   * Called when the tasks have their own rights, and only have to be released. The library of agent/c/crowd releases them only
+   * after `markResumption`. Without that library, they run whatever becomes of the promise.
    */
-  readonly onResumes: () => void;
+  readonly onReady: () => Promise<void>;
 }
 
 export async function criuVersion(criuPath: string): Promise<string> {
@@ -176,25 +175,30 @@ export async function restore(inputs: RestoreInputs): Promise<void> {
       logLevel: LOG_LEVEL,
       logFile: "restore.log",
     });
-    const response = await inputs.session.run(RequestType.RESTORE, options, async (script, pid) => {
+    const log = `${inputs.imagesDir}/restore.log`;
+    const notified: CriuNotification = async (script, pid) => {
       if (script === "setup-namespaces") inputs.onInit(pid);
       if (script === "post-restore") await inputs.onRestored();
-      if (script === "pre-resume") {
-        markResumption(inputs.imagesDir);
-        inputs.onResumes();
-      }
-    });
-    if (!response.success) {
+      if (script === "pre-resume") await inputs.onReady();
+    };
+    const response = await inputs.session
+      .run(RequestType.RESTORE, options, notified)
+      .catch(async (error: unknown) => {
+        // The library of the crowd ends CRIU at once when it fails.
+        if (!(await readFile(log, "utf8").catch(() => "")).includes(CROWD_FAILED)) throw error;
+        return { success: false, crErrmsg: "" };
+      });
+    if (!response.success)
       throw new GodwitError(
         "internal",
-        `CRIU cannot restore it: ${await reason(`${inputs.imagesDir}/restore.log`, response.crErrmsg ?? "")}`,
+        `CRIU cannot restore it: ${await reason(log, response.crErrmsg ?? "")}`,
       );
-    }
   } finally {
     closeSync(images);
   }
 }
 
+const CROWD_FAILED = "Error (crowd)";
 /** A harmless error in CRIU's log: without CAP_SYS_RESOURCE it cannot raise its own limit of open files. */
 const HARMLESS = "Can't setup RLIMIT_NOFILE for self";
 

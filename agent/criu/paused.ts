@@ -7,6 +7,7 @@ export class Paused<Moment extends string> implements AsyncDisposable {
   #reached = Promise.withResolvers<Moment>();
   /** Present while CRIU waits. */
   #answer: PromiseWithResolvers<void> | undefined;
+  #moment: Moment | undefined;
   #isGivenUp = false;
 
   /** @param run a dump or a restore, which awaits `pause` at each of its moments */
@@ -14,26 +15,29 @@ export class Paused<Moment extends string> implements AsyncDisposable {
     this.#ended = run((moment) => {
       if (this.#isGivenUp) return Promise.reject(givenUp());
       this.#answer = Promise.withResolvers();
+      this.#moment = moment;
       this.#reached.resolve(moment);
       return this.#answer.promise;
     });
     this.#ended.catch(() => undefined); // `until` or `end` reports it
   }
 
-  /** Lets CRIU go on, and resolves when it waits again. Rejects if it fails. */
+  /** Lets CRIU go on, and resolves when it waits at this moment, which it may do already. Rejects if it fails. */
   async until(moment: Moment): Promise<void> {
-    this.#goOn();
+    if (this.#moment === moment) return;
+    this.goOn();
     if ((await Promise.race([this.#reached.promise, this.#ended])) !== moment)
       throw new GodwitError("internal", `CRIU never said that it had ${moment}`);
   }
 
   /** Lets CRIU go on to its end. */
   async end(): Promise<void> {
-    this.#goOn();
+    this.goOn();
     await this.#ended;
   }
 
-  #goOn(): void {
+  /** Lets CRIU go on if it waits. */
+  goOn(): void {
     if (this.#answer === undefined) return;
     this.#reached = Promise.withResolvers();
     this.#answer.resolve();

@@ -9,8 +9,8 @@ import { GodwitError } from "../../proto/contract/error.ts";
  * File that the agent writes before it answers CRIU's "pre-resume" notification, the last one before a task
  * can execute its own code.
  *
- * After "post-restore" CRIU continues even when a notification fails (criu/cr-restore.c). So if a task has
- * run, either this file exists, or CRIU got no answer to "pre-resume" and logged that as an error.
+ * agent/c/crowd/library.c lets no task run without it. A CRIU that lacks this library continues after "post-restore" even when
+ * a notification fails (criu/cr-restore.c). If a task has run then, CRIU has logged that it got no answer.
  */
 const MARK = "resumes";
 const UNANSWERED = /Pre-resume script ret code/;

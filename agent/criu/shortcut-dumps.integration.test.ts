@@ -11,7 +11,7 @@ import { readText } from "../native/proc.ts";
 import { ARCHIVE, beginArchive, dumpReader } from "./dump-files/archive.ts";
 import { edited } from "./dump-files/edited-message.ts";
 import { imageEntries } from "./dump-files/image-entries.ts";
-import { environmentWithout, type Shortcut, SHORTCUTS } from "./shortcuts.ts";
+import { environmentWithout, type Shortcut, CRIU_SHORTCUTS } from "./shortcuts.ts";
 
 /** These describe the run of CRIU, or have memory in which the kernel notes a thread's CPU. */
 const OF_THE_RUN = /\.log$|^(inventory|stats|timens|pages)\b/;
@@ -60,10 +60,10 @@ test("no shortcut changes what a dump says", async () => {
   await expect.poll(() => readText(`/proc/${pid}/status`), { timeout: 30_000 }).toContain("T (stopped)");
   // The first dump interrupts the threads' system calls, which changes their registers.
   dumpWithout([], pid, `${folder}/first`);
-  const plain = dumpWithout(SHORTCUTS, pid, `${folder}/plain`);
+  const plain = dumpWithout(CRIU_SHORTCUTS, pid, `${folder}/plain`);
   expect(dumpWithout([], pid, `${folder}/all`)).toEqual(plain);
-  for (const shortcut of SHORTCUTS) {
-    const others = SHORTCUTS.filter((one) => one !== shortcut);
+  for (const shortcut of CRIU_SHORTCUTS) {
+    const others = CRIU_SHORTCUTS.filter((one) => one !== shortcut);
     expect(dumpWithout(others, pid, `${folder}/${shortcut}`), shortcut).toEqual(plain);
   }
 });

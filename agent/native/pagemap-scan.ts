@@ -119,7 +119,17 @@ export class PagemapScanner {
   );
 
   /** Tells whether writes to the whole mapping are tracked at this moment. */
-  isTracked(pagemap: number, { start, end }: AddressRange): boolean {
+  isTracked(pagemap: number, mapping: AddressRange): boolean {
+    return this.#reachesFirst(pagemap, mapping, Page.present);
+  }
+
+  /** Tells the same of several mappings. It walks through all their pages, in search of one that cannot exist. */
+  areAllTracked(pagemap: number, mappings: AddressRange): boolean {
+    return this.#reachesFirst(pagemap, mappings, Page.present | Page.swapped);
+  }
+
+  /** The search fails if it meets a mapping that is not tracked before a page that is of all these kinds. */
+  #reachesFirst(pagemap: number, { start, end }: AddressRange, kinds: bigint): boolean {
     const argument = this.#argument.fill(0);
     argument.writeBigUInt64LE(BigInt(ARGUMENT_BYTES), 0);
     argument.writeBigUInt64LE(CHECK_WPASYNC, 8);
@@ -128,7 +138,7 @@ export class PagemapScanner {
     argument.writeBigUInt64LE(BigInt(this.#regionsAddress), 40);
     argument.writeBigUInt64LE(1n, 48);
     argument.writeBigUInt64LE(1n, 56);
-    argument.writeBigUInt64LE(Page.present, 72);
+    argument.writeBigUInt64LE(kinds, 72);
     argument.writeBigUInt64LE(Page.present, 88);
     return ioctl(pagemap, PAGEMAP_SCAN, argument) >= 0;
   }

@@ -31,6 +31,7 @@ export interface ReceiverOptions {
   readonly takesSegments?: boolean;
   /** Tells the sender that the dump may have an archive. */
   readonly takesArchive?: boolean;
+  readonly takesCrowd?: boolean;
 }
 
 export interface ImageReceiver extends AsyncDisposable {
@@ -77,7 +78,7 @@ class StreamReceiver implements ImageReceiver {
   readonly #clock: Clock;
   readonly #idleTimeoutMs: number;
   readonly #signal: AbortSignal;
-  readonly #offers: Pick<Credit, "offersPages" | "takesArchive" | "takesSegments">;
+  readonly #offers: Pick<Credit, "offersPages" | "takesArchive" | "takesCrowd" | "takesSegments">;
   /** A probe says which chunks were sent before it, so it waits for those that are being decrypted. */
   readonly #arrivals = new InOrder((error) => this.#fail(error));
   readonly #queue: AcceptedChunk[] = [];
@@ -102,8 +103,8 @@ class StreamReceiver implements ImageReceiver {
     this.#clock = options.clock ?? systemClock;
     this.#idleTimeoutMs = options.idleTimeoutMs ?? DEFAULT_IDLE_TIMEOUT_MS;
     this.#signal = options.signal;
-    const { offersPages = false, takesArchive, takesSegments } = options;
-    this.#offers = { offersPages, takesArchive, takesSegments };
+    const { offersPages = false, takesArchive, takesCrowd, takesSegments } = options;
+    this.#offers = { offersPages, takesArchive, takesCrowd, takesSegments };
     this.#heardAtMs = this.#clock.nowMs();
     this.#link = new SecureLink(this.#host, options.ends, this.#clock, {
       established: () => {

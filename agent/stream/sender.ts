@@ -75,6 +75,7 @@ export interface ImageSender extends AsyncDisposable {
   readonly takesSegments: boolean;
   /** True when the receiver has said that the dump may have an archive. */
   readonly takesArchive: boolean;
+  readonly takesCrowd: boolean;
 }
 
 /** A sender whose other end is another host. */
@@ -204,6 +205,10 @@ class StreamSender implements LinkedSender {
 
   get offersPages(): boolean {
     return this.#said?.offersPages === true;
+  }
+
+  get takesCrowd(): boolean {
+    return this.#said?.takesCrowd === true;
   }
 
   get takesArchive(): boolean {

@@ -49,7 +49,11 @@ export class TestCluster extends ClusterUser implements AsyncDisposable {
     > & { readonly images?: Readonly<Record<string, string>> } = {},
   ): Promise<TestCluster> {
     const dataDir = `/var/lib/godwit-test-${process.pid}-${Math.random().toString(36).slice(2, 8)}`;
-    const dev = await devUp({ nodes, dataDir, announce: false, ...options });
+    const agentSettings = {
+      takesAllCrowds: process.env["GODWIT_CROWDS"] === "all",
+      ...options.agentSettings,
+    };
+    const dev = await devUp({ nodes, dataDir, announce: false, ...options, agentSettings });
     const cluster = new TestCluster(dev);
     try {
       for (const [name, path] of Object.entries(options.images ?? { redis: REDIS_IMAGE }))

@@ -121,6 +121,7 @@ const hostOf = (
     criuNamespaces: undefined,
     socketsProgram: undefined,
     segmentsProgram: undefined,
+    crowdTools: undefined,
     bindProgram: undefined,
     platform: undefined,
     shim,

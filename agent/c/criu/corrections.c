@@ -422,6 +422,15 @@ int openat64(int folder, const char *path, int flags, ...)
 		int lines = open_short_smaps(folder);
 		return hide_guarded_code(folder, lines >= 0 ? lines : NEXT(openat64)(folder, path, flags, mode));
 	}
+	if (strcmp(path, "map_files") == 0) {
+		int opened = NEXT(openat64)(folder, path, flags, mode);
+		note_map_files(opened);
+		return opened;
+	}
+	if (has_no_file(folder, path)) {
+		errno = ENOENT;
+		return -1;
+	}
 	if (plan != NULL && strncmp(path, "ipcns-var-", 10) == 0)
 		join_ipc();
 	int matched = 0;

@@ -15,6 +15,7 @@
 #include <sys/syscall.h>
 #include <unistd.h>
 
+#include "proc-folder.h"
 #include "shortcuts/shortcuts.h"
 
 #define PAGE 4096

@@ -30,6 +30,8 @@
 #include <dirent.h>
 #include <errno.h>
 #include <fcntl.h>
+#include <libgen.h>
+#include <limits.h>
 #include <linux/netlink.h>
 #include <net/if.h>
 #include <netinet/in.h>
@@ -47,6 +49,7 @@
 #include <unistd.h>
 
 #include "../criu/terminal-queues.h"
+#include "../crowd/hidden.h"
 
 enum { LONGEST_VALUE = 256, MOST_KINDS = 64, MOST_GROUPS = 4096, MOST_SOURCES = 64, MOST_TWICE = 128 };
 enum { LEVEL_SOCKET = 1, LEVEL_TCP = 6, LEVEL_UDP = 17, LEVEL_IPV6 = 41, LEVEL_PACKET = 263, LEVEL_NETLINK = 270 };
@@ -456,8 +459,12 @@ static void look_at(struct known *known, int socket, const struct kind *kind) {
   if (fclose(file) != 0) exit(1);
 }
 
-/* The host's ids of root in a process's user namespace, and the effective ids of the process. They are read when needed. */
-struct holder { int pid, is_read; unsigned root_uid, root_gid, uid, gid; };
+/* A process with a pidfd of it. Its inner pid, the host's ids of root in its user namespace, and its effective ids are read when needed. */
+struct holder { int pid, process, inner, is_read; unsigned root_uid, root_gid, uid, gid; };
+
+static int inner_pid_of(struct holder *holder) {
+  return holder->inner != 0 ? holder->inner : (holder->inner = pid_as_seen_inside(holder->pid));
+}
 
 static void write_users(FILE *file, int socket, ino_t inode, struct holder *holder) {
   struct ucred peer;
@@ -465,7 +472,7 @@ static void write_users(FILE *file, int socket, ino_t inode, struct holder *hold
   if (getsockopt(socket, SOL_SOCKET, SO_PEERCRED, &peer, &length) != 0 || peer.uid == (uid_t)-1) return;
   const int pid = holder->pid;
   if (!holder->is_read)
-    *holder = (struct holder){pid, 1, number_in(pid, "uid_map", " 0 %u"), number_in(pid, "gid_map", " 0 %u"),
+    *holder = (struct holder){pid, holder->process, holder->inner, 1, number_in(pid, "uid_map", " 0 %u"), number_in(pid, "gid_map", " 0 %u"),
                               number_in(pid, "status", "Uid: %*u %u"), number_in(pid, "status", "Gid: %*u %u")};
   if (peer.uid < holder->root_uid || peer.gid < holder->root_gid) return;
   fprintf(file, "P %lu %u %u %u %u\n", (unsigned long)inode, peer.uid - holder->root_uid, peer.gid - holder->root_gid,
@@ -517,41 +524,57 @@ static void save_terminal(FILE *file, int process, int inner, const char *descri
   close(master);
 }
 
+static void save_socket(FILE *file, int look, struct holder *holder, const char *descriptor, ino_t inode) {
+  static int again;
+  struct known *known = place_of(inode);
+  if (known->look == look) return;
+  const int is_new = known->look == 0;
+  known->look = look;
+  if (!is_new && !known->is_local && known->length == 0 && again >= MOST_TWICE) return;
+  const int socket = take(holder->process, atoi(descriptor));
+  const struct kind *kind = socket < 0 ? NULL : kind_of(socket);
+  if (kind != NULL) {
+    if (is_new || again++ < MOST_TWICE) look_at(known, socket, kind);
+    known->is_local = kind->domain == AF_UNIX;
+    const int is_passed_to = file != NULL && known->is_local && look_at_queue(socket, kind, holder->pid, descriptor);
+    if (file != NULL && (known->length > 0 || is_passed_to))
+      fprintf(file, "S %d %s %d %d %d\n%s%s", inner_pid_of(holder), descriptor, kind->domain, kind->type, kind->protocol, known->settings, is_passed_to ? "F\n" : "");
+    if (file != NULL && known->is_local && kind->type != SOCK_DGRAM) write_users(file, socket, inode, holder);
+  }
+  if (socket >= 0) close(socket);
+}
+
+/* These are known already, so that /proc need not be asked about each. A sibling's other sockets are also its model's. */
+static struct hidden_list crowd;
+
+static void save_folder(FILE *file, int look, struct holder *holder) {
+  char path[64];
+  snprintf(path, sizeof path, "/proc/%d/fd", holder->pid);
+  DIR *folder = is_hidden(&crowd, HIDDEN_TASK, (uint32_t)holder->pid, 0) ? NULL : opendir(path);
+  for (struct dirent *entry; folder != NULL && (entry = readdir(folder)) != NULL;) {
+    struct stat what;
+    if (entry->d_name[0] == '.' || is_hidden(&crowd, HIDDEN_DESCRIPTOR, (uint32_t)holder->pid, (uint32_t)atoi(entry->d_name)) ||
+        fstatat(dirfd(folder), entry->d_name, &what, 0) != 0) continue;
+    if (file != NULL && S_ISCHR(what.st_mode) && what.st_rdev == makedev(5, 2)) save_terminal(file, holder->process, inner_pid_of(holder), entry->d_name, what.st_dev);
+    if (S_ISSOCK(what.st_mode)) save_socket(file, look, holder, entry->d_name, what.st_ino);
+  }
+  if (folder != NULL) closedir(folder);
+}
+
 /* FILE is NULL at the first look. */
 static void save(FILE *file, int look, const int *pids, int count) {
-  int again = 0;
   find_groups(pids[0]);
   for (int at = 0; at < count; at++) {
-    char path[64];
-    snprintf(path, sizeof path, "/proc/%d/fd", pids[at]);
-    DIR *folder = opendir(path);
-    const int process = folder == NULL ? -1 : open_pid(pids[at]);
-    const int inner = pid_as_seen_inside(pids[at]);
-    struct holder holder = {.pid = pids[at]};
-    for (struct dirent *entry; process >= 0 && (entry = readdir(folder)) != NULL;) {
-      struct stat what;
-      if (entry->d_name[0] == '.' || fstatat(dirfd(folder), entry->d_name, &what, 0) != 0) continue;
-      if (file != NULL && S_ISCHR(what.st_mode) && what.st_rdev == makedev(5, 2)) save_terminal(file, process, inner, entry->d_name, what.st_dev);
-      if (!S_ISSOCK(what.st_mode)) continue;
-      struct known *known = place_of(what.st_ino);
-      if (known->look == look) continue;
-      const int is_new = known->look == 0;
-      known->look = look;
-      if (!is_new && !known->is_local && known->length == 0 && again >= MOST_TWICE) continue;
-      const int socket = take(process, atoi(entry->d_name));
-      const struct kind *kind = socket < 0 ? NULL : kind_of(socket);
-      if (kind != NULL) {
-        if (is_new || again++ < MOST_TWICE) look_at(known, socket, kind);
-        known->is_local = kind->domain == AF_UNIX;
-        const int is_passed_to = file != NULL && known->is_local && look_at_queue(socket, kind, pids[at], entry->d_name);
-        if (file != NULL && (known->length > 0 || is_passed_to))
-          fprintf(file, "S %d %s %d %d %d\n%s%s", inner, entry->d_name, kind->domain, kind->type, kind->protocol, known->settings, is_passed_to ? "F\n" : "");
-        if (file != NULL && known->is_local && kind->type != SOCK_DGRAM) write_users(file, socket, what.st_ino, &holder);
-      }
-      if (socket >= 0) close(socket);
+    struct holder holder = {.pid = pids[at], .process = open_pid(pids[at])};
+    if (holder.process < 0) continue;
+    save_folder(file, look, &holder);
+    for (size_t one = 0; one < crowd.count; one++) {
+      char descriptor[16];
+      if (crowd.all[one].kind != HIDDEN_DESCRIPTOR || crowd.all[one].first != (uint32_t)holder.pid) continue;
+      snprintf(descriptor, sizeof descriptor, "%u", crowd.all[one].second);
+      save_socket(file, look, &holder, descriptor, crowd.all[one].inode);
     }
-    if (process >= 0) close(process);
-    if (folder != NULL) closedir(folder);
+    close(holder.process);
   }
 }
 
@@ -723,6 +746,9 @@ int main(int argc, char **argv) {
     puts("ready");
     fflush(stdout);
     if ((count = read_pids(&pids)) == 0) return 0;
+    char list[PATH_MAX];
+    snprintf(list, sizeof list, "%s/" HIDDEN_FILE, dirname(strdupa(argv[2])));
+    crowd = read_hidden(list);
   }
   FILE *file = fopen(argv[2], is_saving ? "we" : "re");
   if (file == NULL) return failed(argv[2]);

@@ -19,40 +19,51 @@ const DEFAULT_SLACK_NS = 50_000;
  * @param pids Processes that have not ended, as the host numbers them.
  * @param exitCodes Exit codes of processes that have ended, by pid inside the container.
  * @param cpuset The container's own list of CPUs, if it has one.
+ * @param makers Tasks that are known to have the timer slack and the personality of another, by their ids.
  */
 export async function keepSettings(
   imagesDir: string,
   pids: Iterable<number>,
   exitCodes: ReadonlyMap<string, number>,
   cpuset: string | undefined,
+  makers: ReadonlyMap<number, number> = new Map(),
 ): Promise<void> {
   const ended = Array.from(exitCodes, ([pid, exitCode]) => ({ pid: Number(pid), exitCode, threads: [] }));
-  const settings = [...(await readSettings(pids, cpuset)), ...ended];
+  const settings = [...(await readSettings(pids, cpuset, makers)), ...ended];
   if (settings.length > 0) writeFileSync(settingsFile(imagesDir), JSON.stringify(settings), { mode: 0o600 });
 }
 
-async function readSettings(pids: Iterable<number>, cpuset: string | undefined): Promise<ProcessSettings[]> {
+async function readSettings(
+  pids: Iterable<number>,
+  cpuset: string | undefined,
+  makers: ReadonlyMap<number, number>,
+): Promise<ProcessSettings[]> {
   const usual = {
     cpus: cpuset ? maskOf(cpuset) : affinityOf(0),
     coreFilter: readText("/proc/self/coredump_filter").trim(),
+  };
+  const texts = new Map<string, string>();
+  const readInherited = (tid: number, name: string): string => {
+    const path = `/proc/${makers.get(tid) ?? tid}/${name}`;
+    if (!texts.has(path)) texts.set(path, readText(path));
+    return texts.get(path) ?? "";
   };
   const found: ProcessSettings[] = [];
   let seen = 0;
   const turn = longTurns();
   for (const pid of pids) {
     const threads: { tid: number; settings: ThreadSettings }[] = [];
-    for (const name of listFolder(`/proc/${pid}/task`)) {
+    for (const name of makers.has(pid) ? [pid] : listFolder(`/proc/${pid}/task`)) {
       seen += 1;
       if (seen > MAX_THREADS) break;
       const tid = Number(name);
-      threads.push({ tid, settings: settingsOf(tid, usual.cpus) });
+      threads.push({ tid, settings: settingsOf(tid, usual.cpus, readInherited(tid, "timerslack_ns")) });
       await turn();
     }
     const coreFilter = readText(`/proc/${pid}/coredump_filter`).trim();
-    const personality = parseInt(readText(`/proc/${pid}/personality`), 16);
+    const personality = parseInt(readInherited(pid, "personality"), 16);
     const groupNice = Number(/ nice (-?\d+)$/m.exec(readText(`/proc/${pid}/autogroup`))?.[1] ?? 0);
-    const settings: ProcessSettings = {
-      pid: innerId(pid, pid),
+    const settings: Omit<ProcessSettings, "pid"> = {
       ...(personality > 0 ? { personality } : {}),
       ...(coreFilter === "" || coreFilter === usual.coreFilter ? {} : { coreFilter }),
       ...(groupNice === 0 ? {} : { groupNice }),
@@ -62,15 +73,16 @@ async function readSettings(pids: Iterable<number>, cpuset: string | undefined):
           : { settings: same, tids: tids.map((tid) => innerId(pid, tid)) },
       ),
     };
-    if (Object.keys(settings).length > 2 || settings.threads.length > 0) found.push(settings);
+    if (Object.keys(settings).length > 1 || settings.threads.length > 0)
+      found.push({ pid: innerId(pid, pid), ...settings });
   }
   return found;
 }
 
-function settingsOf(tid: number, usualCpus: string | undefined): ThreadSettings {
+function settingsOf(tid: number, usualCpus: string | undefined, slack: string): ThreadSettings {
   const cpus = affinityOf(tid);
   const ioPriority = ioPriorityOf(tid);
-  const timerSlackNs = Number(readText(`/proc/${tid}/timerslack_ns`) || DEFAULT_SLACK_NS);
+  const timerSlackNs = Number(slack || DEFAULT_SLACK_NS);
   return {
     ...(cpus === undefined || cpus === usualCpus ? {} : { cpus }),
     ...(ioPriority === 0 ? {} : { ioPriority }),

@@ -118,6 +118,9 @@ let contexts: AioContexts | undefined;
 /** A ring has this name in /proc/PID/maps. */
 export const AIO_RING = "/[aio] (deleted)";
 
+/** Tells whether any process of the host has a ring. That is much faster than asking each. */
+export const isAioInUse = (): boolean => readText("/proc/sys/fs/aio-nr") !== "0\n";
+
 export const usesAio = (pid: number): boolean => readText(`/proc/${pid}/maps`).includes(` ${AIO_RING}\n`);
 
 /**

@@ -52,11 +52,13 @@ export async function allPagesIn(
 /**
  * Looks at each private mapping of a process. The result is sorted by address, and has no overlaps.
  * @param look returns undefined for a mapping of which nobody knows what was written
+ * @param lookAtRow does the same for several small mappings of plain memory at once
  */
 export async function lookAtMappings(
   memory: ProcessMemory,
   turn: Turn,
   look: (mapping: Mapping) => Promise<FoundPages> | undefined = () => undefined,
+  lookAtRow?: typeof look,
 ): Promise<FoundMapping[]> {
   const found: FoundMapping[] = [];
   // A program's libraries are hundreds of such mappings side by side, so one search covers all that adjoin.
@@ -70,23 +72,51 @@ export async function lookAtMappings(
     adjoining = [];
   };
   let reached = 0;
-  for (const mapping of await memory.mappingsInTurns(turn)) {
-    // The kernel lists a range twice if mappings merge while the list is read. CRIU makes that happen even in a
-    // frozen process, when it makes all memory readable.
-    const rest = { ...mapping, start: Math.max(mapping.start, reached) };
-    if (rest.start >= rest.end) continue;
-    if (rest.start > reached) await search();
-    reached = rest.end;
-    const looking = look(rest);
-    if (looking === undefined) adjoining.push(rest);
-    else {
-      const pages = await looking;
-      await search();
-      found.push({ ...rest, ...pages });
+  for (const row of rowsOf(await memory.mappingsInTurns(turn))) {
+    const [first, last] = [row[0], row.at(-1)];
+    if (first === undefined || last === undefined) continue;
+    if (first.start > reached) await search();
+    reached = last.end;
+    const whole = row.length > 1 ? await lookAtRow?.({ ...first, end: last.end }) : undefined;
+    for (const one of row) {
+      const looking = whole === undefined ? look(one) : undefined;
+      const pages = looking === undefined ? whole && partOf(whole, one) : await looking;
+      if (pages === undefined) adjoining.push(one);
+      else {
+        if (adjoining.length > 0) await search();
+        found.push({ ...one, ...pages });
+      }
     }
   }
   await search();
   return found;
+}
+
+const partOf = ({ there, written }: FoundPages, { start, end }: AddressRange): FoundPages => ({
+  there: clipped(there, start, end),
+  written: written && clipped(written, start, end),
+});
+
+/** A mapping of up to this size is searched twice in less time than a system call of its own takes. */
+const SMALL_BYTES = 16 * 1024 * 1024;
+const isSmallMemory = ({ anonymous, end, executable, start }: Mapping): boolean =>
+  anonymous && !executable && end - start <= SMALL_BYTES;
+
+/** Puts small mappings of plain memory that adjoin into one row, as the stacks of threads do, and each other one into its own. Pure. */
+function rowsOf(mappings: readonly Mapping[]): Mapping[][] {
+  const rows: Mapping[][] = [];
+  let last: Mapping | undefined;
+  for (const listed of mappings) {
+    // The kernel lists a range twice if mappings merge while the list is read. CRIU makes that happen even in a
+    // frozen process, when it makes all memory readable.
+    const mapping = last !== undefined && listed.start < last.end ? { ...listed, start: last.end } : listed;
+    if (mapping.start >= mapping.end) continue;
+    if (last?.end === mapping.start && isSmallMemory(last) && isSmallMemory(mapping))
+      rows.at(-1)?.push(mapping);
+    else rows.push([mapping]);
+    last = mapping;
+  }
+  return rows;
 }
 
 /** Returns the pages that have to be read and compared with what was sent. */

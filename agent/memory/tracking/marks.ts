@@ -14,6 +14,8 @@ export interface WriteMarks extends Disposable {
   reset(memory: ProcessMemory, turn: Turn): Promise<readonly Pages[]>;
   /** Finds the pages that exist, and those that were written since the last reset. Changes no mark. */
   look(memory: ProcessMemory, turn: Turn): Promise<FoundMapping[]>;
+  /** Tells whether the marks can be believed now, in the mappings where they count. */
+  areRight(memory: ProcessMemory): boolean;
 }
 
 /**

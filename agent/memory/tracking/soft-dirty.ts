@@ -27,8 +27,11 @@ export class SoftDirtyBits implements WriteMarks {
   }
 
   look(memory: ProcessMemory, turn: Turn): Promise<FoundMapping[]> {
-    const areRight = this.#isCleared && hasWitness(memory) && !isMerged(memory.pid);
-    return areRight ? readBits(memory, turn) : lookAtMappings(memory, turn);
+    return this.areRight(memory) ? readBits(memory, turn) : lookAtMappings(memory, turn);
+  }
+
+  areRight(memory: ProcessMemory): boolean {
+    return this.#isCleared && hasWitness(memory) && !isMerged(memory.pid);
   }
 
   [Symbol.dispose](): void {

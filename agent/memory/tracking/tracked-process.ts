@@ -5,7 +5,7 @@
  * and no write that bypasses the marks was under way then (../io/pinned-pages.ts). All others are read again.
  */
 
-import { clipped, inRanges, type Pages, pagesOf, union } from "../page-runs.ts";
+import { clipped, inRanges, type Pages, pagesOf, union, without } from "../page-runs.ts";
 import type { ProcessMemory } from "../process-memory.ts";
 import { PAGE_BYTES } from "../../model/page-size.ts";
 import { changeablePages, type FoundMapping, lookAtMappings, type Turn } from "./look.ts";
@@ -57,6 +57,11 @@ export class TrackedProcess implements Disposable {
       if (mapping.written === undefined || doubted.length === 0) return mapping;
       return { ...mapping, written: union(mapping.written, among(doubted, mapping.there)) };
     });
+  }
+
+  /** Takes the pages of a frozen process that another program has found without a mark, and returns those that are unchanged. */
+  unchangedAmong(memory: ProcessMemory, unmarked: readonly Pages[]): readonly Pages[] {
+    return this.#marks?.areRight(memory) === true ? without(unmarked, this.#doubted) : [];
   }
 
   /** Estimates how many pages a freeze would have to read now, although most of them have not changed. */

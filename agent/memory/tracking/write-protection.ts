@@ -56,11 +56,18 @@ export class WriteProtection implements WriteMarks {
   }
 
   look(memory: ProcessMemory, turn: Turn): Promise<FoundMapping[]> {
-    return lookAtMappings(memory, turn, (mapping) =>
-      this.#counts(mapping) && scanner.isTracked(memory.pagemap, mapping)
-        ? scan(memory, mapping, "all-tracked", turn)
-        : undefined,
+    const lookIf = (isTracked: (range: AddressRange) => boolean) => (mapping: Mapping) =>
+      this.#counts(mapping) && isTracked(mapping) ? scan(memory, mapping, "all-tracked", turn) : undefined;
+    return lookAtMappings(
+      memory,
+      turn,
+      lookIf((mapping) => scanner.isTracked(memory.pagemap, mapping)),
+      lookIf((row) => scanner.areAllTracked(memory.pagemap, row)),
     );
+  }
+
+  areRight(): boolean {
+    return this.#userfaultfd !== undefined;
   }
 
   #counts(mapping: Mapping): boolean {

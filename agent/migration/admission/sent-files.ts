@@ -3,12 +3,13 @@
 import { ARCHIVE } from "../../criu/dump-files/archive.ts";
 import { CGROUPS_FILE } from "../../runtime/guest/cgroups.ts";
 import { FLOWS_FILE } from "../../runtime/network/moving-flows.ts";
+import { CROWD_FILES } from "../crowd/crowd-note.ts";
 import { isImageFile } from "./image.ts";
 import { refuse } from "./refusal.ts";
 
 /**
  * Files written by the other host's agent: settings of processes and of sockets, connections that the move
- * has cut off, tracked connections, and the cgroups of a system container.
+ * has cut off, tracked connections, the cgroups of a system container, and the crowd.
  */
 const NOTES = new Set([
   "godwit-settings.json",
@@ -16,6 +17,7 @@ const NOTES = new Set([
   "godwit-cut-off.json",
   FLOWS_FILE,
   CGROUPS_FILE,
+  ...CROWD_FILES,
 ]);
 /**
  * Files that are not needed here: the cgroups of the other host, which CRIU is told to leave alone, and what

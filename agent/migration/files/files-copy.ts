@@ -8,7 +8,7 @@ import type { Logger } from "pino";
 
 import type { ContainerRecord } from "../../model/record.ts";
 import type { ContainerRuntime } from "../../runtime/container/runtime.ts";
-import { findWriters, type Writers } from "../../runtime/layer/writers.ts";
+import { findWriters, type KnownWriters, type Writers } from "../../runtime/layer/writers.ts";
 import type { Copied } from "./copied.ts";
 import { HeldRecords } from "./held-records.ts";
 import type { RecordWriter } from "./record-writer.ts";
@@ -23,6 +23,8 @@ const LITTLE_BYTES = 1024 * 1024;
 export class FilesCopy implements Disposable {
   /** Bytes of files sent so far, before compression. */
   bytes = 0;
+  /** This is set when the container is frozen. */
+  known: KnownWriters | undefined;
   readonly #runtime: ContainerRuntime;
   readonly #trees: readonly TreeCopy[];
   readonly #records: HeldRecords;
@@ -116,6 +118,6 @@ export class FilesCopy implements Disposable {
   }
 
   #writers(): Promise<Writers> {
-    return findWriters(this.#runtime.cgroup.processes());
+    return findWriters(this.#runtime.cgroup.processes(), this.known);
   }
 }

@@ -17,6 +17,8 @@ import { shutdownSocket } from "../../native/sockets.ts";
 import { encodeRecordHeader } from "../../stream/records.ts";
 import { changeablePages, type FoundMapping, lookAtMappings } from "../../memory/tracking/look.ts";
 import type { WriteTracker } from "../../memory/tracking/write-tracker.ts";
+import { pagesOfSiblings, type SiblingPages } from "../crowd/crowd-note.ts";
+import type { Sibling } from "../crowd/outgoing-crowd.ts";
 import { type DumpSocket, hearDump } from "./dump-listener.ts";
 import { dumpedPages } from "./dumped-pages.ts";
 import type { RoundFigures } from "./round-figures.ts";
@@ -29,6 +31,7 @@ export interface DumpToServe extends DumpSocket {
   /** CRIU may be told that a process has a parent dump, and then sends none of its content. */
   readonly hasParent: boolean;
   readonly pids: Iterable<number>;
+  readonly siblings?: readonly Sibling[];
   /** See Freeze. The socket is served before that moment, since a CRIU that gives up early waits for an answer there. */
   readonly seized: Promise<void>;
   readonly inTurn: InTurn;
@@ -41,6 +44,7 @@ export interface FrozenProcess {
 }
 
 export class LastRound {
+  readonly siblingPages: SiblingPages[] = [];
   readonly #copier: PageCopier;
   readonly #tracker: WriteTracker;
   readonly #buffers = [new PageBuffer(), new PageBuffer()] as const;
@@ -76,7 +80,7 @@ export class LastRound {
     const startedAt = performance.now();
     const { sender } = this.#copier;
     using opened = new DisposableStack();
-    for (const pid of new Set(pids)) {
+    for (const pid of new Set(pids).difference(new Set(dump.siblings?.map((sibling) => sibling.pid)))) {
       const memory = opened.use(ProcessMemory.open(pid));
       if (memory !== undefined) this.#processes.set(spaceOf(memory), { memory, mappings: [] });
     }
@@ -99,7 +103,7 @@ export class LastRound {
     await Promise.allSettled([writtenSent.catch(() => shutdownSocket(descriptor)), heard]);
     await writtenSent;
     await heard;
-    let pages = 0;
+    let pages = pagesOfSiblings(this.siblingPages);
     await inTurn(async () => {
       for (const [space, named] of this.#named) pages += await this.#complete(space, named, writer, signal);
       await sender.write(encodeRecordHeader({ kind: RecordKind.ROUND_END, name: LAST_ROUND }));
@@ -113,7 +117,7 @@ export class LastRound {
   }
 
   /** Sends the pages that were written since the last round, as a round of their own. */
-  async #sendWritten(writer: PageWriter, { inTurn, signal }: DumpToServe): Promise<void> {
+  async #sendWritten(writer: PageWriter, { inTurn, siblings = [], signal }: DumpToServe): Promise<void> {
     const turn = fairTurns(signal);
     for (const process of this.#processes.values()) {
       const { memory } = process;
@@ -125,8 +129,24 @@ export class LastRound {
         const runs = changeablePages(mappings.filter(({ executable }) => !executable));
         await sendWhole(this.#copier, memory, runs, writer, signal);
       }
+      for (const sibling of siblings) {
+        await this.#sendSibling(sibling, writer, signal);
+        await turn();
+      }
       if (writer.hasAny) await this.#copier.sender.write(encodeRecordHeader({ kind: RecordKind.ROUND_END }));
     });
+  }
+
+  /** CRIU does not touch a sibling, so all that it has of its own can be sent at once. */
+  async #sendSibling(sibling: Sibling, writer: PageWriter, signal: AbortSignal): Promise<void> {
+    const { innerPid, model, own, pid, unmarked } = sibling;
+    using memory = ProcessMemory.open(pid);
+    if (memory === undefined)
+      throw new GodwitError("internal", `process ${innerPid} has ended in the freeze`);
+    const unchanged = this.#tracker.find(memory)?.unchangedAmong(memory, unmarked) ?? [];
+    const lacking = without(own, this.#copier.ledger.runs(spaceOf(memory)));
+    await sendWhole(this.#copier, memory, union(without(own, unchanged), lacking), writer, signal);
+    this.siblingPages.push({ innerPid, model, there: own });
   }
 
   #take({ space, address, pages, offset }: PageSegment, buffer: PageBuffer, writer: PageWriter): void {

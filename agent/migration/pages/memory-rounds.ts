@@ -11,6 +11,7 @@ import { fairTurns } from "../../native/fair-turns.ts";
 import { borrowsMemory } from "../../native/process.ts";
 import { encodeRecordHeader } from "../../stream/records.ts";
 import type { ImageSender } from "../../stream/sender.ts";
+import type { SiblingPages } from "../crowd/crowd-note.ts";
 import type { CacheIndex } from "../page-cache/cache-index.ts";
 import type { Recording } from "../page-cache/cache-writer.ts";
 import type { WriteTracker } from "../../memory/tracking/write-tracker.ts";
@@ -55,6 +56,11 @@ export class MemoryRounds {
   /** Returns the pages that the other end has once everything has been sent. */
   get ledger(): PageLedger {
     return this.#copier.ledger;
+  }
+
+  /** This is known after the last round. */
+  get siblingPages(): readonly SiblingPages[] {
+    return this.#last?.siblingPages ?? [];
   }
 
   /** Copies one round while the container runs. */

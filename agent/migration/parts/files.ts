@@ -40,7 +40,8 @@ export class Files implements Part {
     this.#hasBegun = true;
   }
 
-  async finish({ dumped, inTurn, seized }: Freeze): Promise<Described> {
+  async finish({ crowd, dumped, inTurn, seized }: Freeze): Promise<Described> {
+    this.trees.known = crowd;
     await seized;
     await inTurn(this.trees.beginLast(this.#copy.signal));
     await dumped;

@@ -1,4 +1,4 @@
-/** Processes, threads and their open files. CRIU dumps them; this part adds what it leaves out. */
+/** Processes, threads and their open files. CRIU dumps them but for the crowd; this part adds what it leaves out. */
 
 import type { RememberedFile } from "../../../proto/gen/godwit/v1/stream.ts";
 import { noteWatchedFiles } from "../../criu/dump-files/watched-files.ts";
@@ -8,6 +8,7 @@ import type { Amounts } from "../../model/forecast.ts";
 import { isGuest } from "../../model/guest.ts";
 import { bootIdOf } from "../../runtime/container/boot-id.ts";
 import { saveCgroups } from "../../runtime/guest/cgroups.ts";
+import { OutgoingCrowd } from "../crowd/outgoing-crowd.ts";
 import { contentsOf } from "../forecast/contents.ts";
 import { findRememberedFiles, programsWithSqlite, type SqliteUsers } from "../inodes/remembered-files.ts";
 import type { Copy } from "../source/copy-job.ts";
@@ -17,6 +18,8 @@ import type { Freeze } from "../source/freeze.ts";
 import type { Described, Part, Subject } from "./part.ts";
 
 export class Processes implements Part {
+  /** Undefined if CRIU dumps all of the container. */
+  crowd: OutgoingCrowd | undefined;
   readonly #copy: Copy;
   #barredSessions: Disposable | undefined;
   #withSqlite: SqliteUsers = { programs: new Set(), isComplete: false };
@@ -36,6 +39,7 @@ export class Processes implements Part {
 
   async settle(): Promise<void> {
     this.#barredSessions = await endExecSessions(this.#copy);
+    this.crowd = await OutgoingCrowd.look(this.#copy);
   }
 
   /** Call this right before the freeze, because programs may open files at any time. */
@@ -49,14 +53,18 @@ export class Processes implements Part {
     noteWatchedFiles(runtime.paths.images, files);
   }
 
-  async finish({ atRest, begun, dumped, pids, seized }: Freeze): Promise<Described> {
+  async finish({ atRest, begun, crowd, dumped, pids, seized }: Freeze): Promise<Described> {
     const { host, record, running, runtime } = this.#copy;
     const { spec } = record;
+    const makers = new Map(crowd?.tasks.map(({ maker, tid }) => [tid, maker]));
     const [rememberedFiles] = await Promise.all([
       seized.then(() => this.#findRemembered()),
-      begun.then(() => keepSettings(runtime.paths.images, pids, atRest.exitCodes, spec.limits?.cpuset)),
+      begun.then(() =>
+        keepSettings(runtime.paths.images, pids, atRest.exitCodes, spec.limits?.cpuset, makers),
+      ),
     ]);
     await dumped;
+    await this.crowd?.complete();
     if (isGuest(spec)) saveCgroups(runtime.cgroup.v2Folder, runtime.paths.images);
     return {
       containerId: runtime.id,
@@ -88,7 +96,8 @@ export class Processes implements Part {
     return files;
   }
 
-  undo(): void {
+  async undo(): Promise<void> {
     this.#barredSessions?.[Symbol.dispose]();
+    await this.crowd?.[Symbol.asyncDispose]();
   }
 }

@@ -36,8 +36,14 @@ export type Steering = Pick<
   "signal" | "follow" | "wantsAnotherRound" | "add" | "freezes" | "committed" | "sent"
 >;
 
+/** If a move with a crowd fails, the crowd may be the reason. The next one then leaves everything to CRIU. */
+export interface CrowdHistory {
+  readonly isSuspected: boolean;
+  wasTaken: boolean;
+}
+
 export type Purpose =
-  | { readonly kind: "move"; readonly recording: Recording | undefined }
+  | { readonly kind: "move"; readonly recording: Recording | undefined; readonly crowd: CrowdHistory }
   /** The container runs on here afterwards. `base` is the earlier checkpoint that this one builds upon. */
   | { readonly kind: "checkpoint"; readonly base: Copied | undefined };
 

@@ -54,6 +54,7 @@ export async function copyContainer(job: CopyJob): Promise<CompleteCopy> {
   try {
     await step("let CRIU set itself up, and hold off new connections", () => frozen.begin());
     await step("freeze", () => frozen.freeze());
+    await step("take the crowd aside", () => frozen.takeCrowdAside());
     await step("begin the work beside the dump", () => frozen.beginParts());
     await step("CRIU seizes the processes", () => frozen.seize());
     await step("save the sockets' settings, and unplug", () => frozen.unplug());

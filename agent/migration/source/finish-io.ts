@@ -3,7 +3,7 @@
 import { setTimeout as delay } from "node:timers/promises";
 
 import { DumpRefused } from "../../criu/dump-refused.ts";
-import { aioStateOf, usesAio } from "../../memory/io/aio.ts";
+import { aioStateOf, isAioInUse, usesAio } from "../../memory/io/aio.ts";
 import type { ContainerCgroup } from "../../runtime/container/cgroup.ts";
 import { aioPollBlocker } from "../preflight/unsupported.ts";
 
@@ -14,7 +14,7 @@ const DEADLINE_MS = 5_000;
  * @throws DumpRefused when requests do not complete.
  */
 export async function finishAsyncIo(cgroup: ContainerCgroup, signal: AbortSignal): Promise<void> {
-  const users = cgroup.processes().filter(usesAio);
+  const users = isAioInUse() ? cgroup.processes().filter(usesAio) : [];
   if (users.length === 0) return;
   using _ = cgroup.liftIoRates();
   for (const deadlineMs = performance.now() + DEADLINE_MS; ;) {

@@ -4,6 +4,7 @@ import { setImmediate } from "node:timers/promises";
 
 import { GodwitError } from "../../../proto/contract/error.ts";
 import type { ImageSender } from "../../stream/sender.ts";
+import type { Crowd } from "../crowd/outgoing-crowd.ts";
 import type { AtRest } from "./freeze-processes.ts";
 
 /** Gives `work` the stream to itself. It must not wait for CRIU. */
@@ -12,6 +13,8 @@ export type InTurn = <T>(work: () => Promise<T>) => Promise<T>;
 export class Freeze implements Disposable {
   readonly pids: readonly number[];
   readonly atRest: AtRest;
+  /** CRIU does not see this part of the container. Its siblings are among `pids`. */
+  readonly crowd: Crowd | undefined;
   /** Tells whether CRIU may leave out the content of a segment of shared memory. */
   isSentAhead: (inode: number) => boolean = () => false;
   readonly #sender: Pick<ImageSender, "flush">;
@@ -29,7 +32,8 @@ export class Freeze implements Disposable {
   /** Resolves when the dump is complete. The names that CRIU has given to deleted files are still there. */
   readonly dumped = this.#moments.dumped.promise;
 
-  constructor(pids: readonly number[], atRest: AtRest, sender: Pick<ImageSender, "flush">) {
+  constructor(pids: readonly number[], atRest: AtRest, sender: Pick<ImageSender, "flush">, crowd?: Crowd) {
+    this.crowd = crowd;
     this.pids = pids;
     this.atRest = atRest;
     this.#sender = sender;

@@ -14,6 +14,8 @@ import { isGuest } from "../../model/guest.ts";
 import { sharesLittle } from "../../model/move-costs.ts";
 import { runFirst } from "../../native/scheduling.ts";
 import { shutdownSocket } from "../../native/sockets.ts";
+import { writeCrowdNote } from "../crowd/crowd-note.ts";
+import type { Crowd } from "../crowd/outgoing-crowd.ts";
 import { listDumpFiles } from "../files/dump-folder.ts";
 import { PART_NAMES, type PartName, type Parts } from "../parts/all.ts";
 import type { Described } from "../parts/part.ts";
@@ -32,6 +34,7 @@ export class FrozenCopy implements AsyncDisposable {
   readonly #finishing = new Map<PartName, Promise<Described>>();
   readonly #description = CheckpointDescription.fromPartial({});
   #atRest: AtRest = { cutOff: [], exitCodes: new Map() };
+  #crowd: Crowd | undefined;
   #freeze: Freeze | undefined;
   /** These are times by performance.now(). */
   readonly #at = { freezeBegan: 0, frozen: 0, dumped: 0 };
@@ -96,12 +99,16 @@ export class FrozenCopy implements AsyncDisposable {
     this.#at.frozen = performance.now();
   }
 
+  async takeCrowdAside(): Promise<void> {
+    this.#crowd = await this.#parts.processes.crowd?.takeAside(() => unplug(this.#parts.sockets));
+  }
+
   beginParts(): void {
     const { runtime, sender, waitingDump } = this.#copy;
     // CRIU stops each thread several times and executes code in it. On a busy host that takes seconds for a
     // thousand threads, so CRIU gets priority.
     runFirst(waitingDump.session.pid);
-    const freeze = (this.#freeze = new Freeze(runtime.cgroup.processes(), this.#atRest, sender));
+    const freeze = (this.#freeze = new Freeze(runtime.cgroup.processes(), this.#atRest, sender, this.#crowd));
     for (const name of PART_NAMES) {
       const finishing = this.#parts[name].finish(freeze);
       finishing.catch(() => undefined); // `finished` reports it, unless something else fails first
@@ -117,7 +124,7 @@ export class FrozenCopy implements AsyncDisposable {
   /** The container is unplugged only now: what the kernel has received and acknowledged until here need not be sent again. */
   async unplug(): Promise<void> {
     await this.#freeze?.held();
-    unplug(this.#parts.sockets);
+    if (this.#crowd === undefined) unplug(this.#parts.sockets);
   }
 
   async dump(): Promise<void> {
@@ -153,6 +160,11 @@ export class FrozenCopy implements AsyncDisposable {
     });
     correctFiles(images, { isGuest: isGuest(record.spec) });
     restoreHiddenCode(images);
+    if (this.#crowd !== undefined) {
+      const siblings = this.#parts["private memory"].rounds.siblingPages;
+      const rseq = order.verify ? this.#crowd.tasks.map((task) => task.rseq) : [];
+      writeCrowdNote(images, { siblings, rseq });
+    }
     await writer.writeFiles(images, listDumpFiles(images));
   }
 

@@ -31,8 +31,9 @@ export class PreparedDump implements AsyncDisposable {
       config,
       criuPath,
       criuCorrections,
+      crowdTools,
       writeTracking,
-    }: Pick<AgentContext, "config" | "criuPath" | "criuCorrections" | "writeTracking">,
+    }: Pick<AgentContext, "config" | "criuPath" | "criuCorrections" | "crowdTools" | "writeTracking">,
     initPid: number,
     imagesDir: string,
   ): Promise<PreparedDump> {
@@ -48,6 +49,7 @@ export class PreparedDump implements AsyncDisposable {
         inherit: [criusEnd],
         trackingLibrary,
         correctionsLibrary: criuCorrections,
+        crowdLibrary: crowdTools?.library,
         containerRoot: `/proc/${initPid}/root`,
         hiddenCodeFile: hiddenCodeFile(imagesDir),
       });

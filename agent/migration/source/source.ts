@@ -9,7 +9,7 @@ import { unmountAndRemove } from "../../native/remove-tree.ts";
 import { openSender } from "../../stream/sender.ts";
 import { bandwidthOf, CopyPilot } from "./copy-pilot.ts";
 import { copyContainer } from "./copy.ts";
-import type { OutgoingMove } from "./copy-job.ts";
+import type { CrowdHistory, OutgoingMove } from "./copy-job.ts";
 import { makeDumpFolder } from "../files/dump-folder.ts";
 import { linkRateOf } from "../offer.ts";
 import { messageForPeer, reasonOf } from "../reason.ts";
@@ -38,7 +38,7 @@ export interface CopyOutcome {
  * and sends what has changed. When it returns, the target has everything, and the container stays frozen here until
  * the log says which host has it. When it throws, the record says whether this host may thaw the container by itself.
  */
-export async function copyToTarget(inputs: OutgoingMove): Promise<CopyOutcome> {
+export async function copyToTarget(inputs: OutgoingMove, crowd: CrowdHistory): Promise<CopyOutcome> {
   const { host, runtime, record, progress } = inputs;
   const running = record.status;
   if (running.kind !== "running")
@@ -80,7 +80,7 @@ export async function copyToTarget(inputs: OutgoingMove): Promise<CopyOutcome> {
       running,
       sender,
       pilot,
-      purpose: { kind: "move", recording },
+      purpose: { kind: "move", recording, crowd },
     });
   } catch (error) {
     const reason = reasonOf(error, signal, runtime, running.init);

@@ -14,11 +14,15 @@ import { processOf, spaceOfProcess } from "../../model/address-space.ts";
 export const lazyRangesIn = (folder: string, space: string): AddressRange[] =>
   lazyRanges(readFileSync(`${folder}/mm-${space.slice(2)}.img`));
 
-/** Returns the mappings by address space, or undefined if CRIU is to restore all memory itself. */
+/**
+ * Returns the mappings by address space, or undefined if CRIU is to restore all memory itself.
+ * @param models these processes are forked, and must have all their pages by then
+ */
 export function chooseLazyRanges(
   folder: string,
   spaces: ReadonlyMap<string, { readonly there: readonly Pages[] }>,
   later: FilledLater,
+  models: ReadonlySet<number>,
 ): Map<string, AddressRange[]> | undefined {
   if (later === "nothing") return undefined;
   const all = new Map<number, AddressRange[]>();
@@ -28,7 +32,9 @@ export function chooseLazyRanges(
   }
   const byPid =
     later === "everything" ? all : unsharedRanges(all, parentsIn(readFileSync(`${folder}/pstree.img`)));
-  const chosen = new Map(byPid.entries().map(([pid, ranges]) => [spaceOfProcess(pid), ranges]));
+  const chosen = new Map(
+    byPid.entries().map(([pid, ranges]) => [spaceOfProcess(pid), models.has(pid) ? [] : ranges]),
+  );
   if (later === "everything") return chosen;
   let pages = 0;
   for (const [space, ranges] of chosen) {

@@ -22,7 +22,9 @@ import { writeFollowingList, writeLazyList } from "./lazy-image.ts";
 import { decodePageRun, type PageRun, PAGE_RUN_HEAD_BYTES, pagemapFileOf } from "../pages/page-run.ts";
 import { sortContent } from "./sort-content.ts";
 import { Superseded } from "./superseded.ts";
-import { processOf } from "../../model/address-space.ts";
+import { pagesOfSiblings, type SiblingPages } from "../crowd/crowd-note.ts";
+import { writePieces } from "../crowd/sibling-pages.ts";
+import { processOf, spaceOfProcess } from "../../model/address-space.ts";
 
 /** An address space in the present round. */
 interface Space {
@@ -204,12 +206,16 @@ export class PageStore implements Disposable {
    * @param later the mappings that are left to the pager
    * @returns the number of pages that the dump has, and whether the pager is needed
    */
-  async finish(later: FilledLater): Promise<{ readonly pages: number; readonly lazy: boolean }> {
+  async finish(
+    later: FilledLater,
+    siblings: readonly SiblingPages[] = [],
+  ): Promise<{ readonly pages: number; readonly lazy: boolean }> {
     if (!this.#isComplete) throw new GodwitError("corrupt", "the last round of memory did not arrive");
     const folder = this.#roundFolder();
     const last = new Map<string, LastIndex>();
     const whole = new Map<string, { readonly index: LastIndex; readonly there: readonly Pages[] }>();
-    let pages = 0;
+    writePieces(this.#folder, siblings, (pid) => this.#image.spaces.get(spaceOfProcess(pid))?.index);
+    let pages = pagesOfSiblings(siblings);
     for (const [space, { pagesId, runs: came, gone, following }] of this.#spaces) {
       const file = `${folder}/pages-${pagesId}.img`;
       const runs = rises(came) ? joined(came) : await sortContent(file, came);
@@ -226,7 +232,7 @@ export class PageStore implements Disposable {
       whole.set(space, { index, there });
       pages += pagesOf(there);
     }
-    const lazy = chooseLazyRanges(this.#folder, whole, later);
+    const lazy = chooseLazyRanges(this.#folder, whole, later, new Set(siblings.map(({ model }) => model)));
     let hasParent = false;
     for (const [space, { index, there }] of whole) {
       const ranges = lazy?.get(space);

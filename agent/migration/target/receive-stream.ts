@@ -16,6 +16,7 @@ import { filledLater } from "../../model/move-costs.ts";
 import { PAGE_BYTES } from "../../model/page-size.ts";
 import { LogImport } from "../../shim/log-store.ts";
 import type { StreamRecord } from "../../stream/records.ts";
+import { pagesOfSiblings, readCrowdNote } from "../crowd/crowd-note.ts";
 import { LAST_ROUND } from "../pages/page-run.ts";
 import { PageStore } from "./page-store.ts";
 import { collect, joinedBodies } from "../files/record-bodies.ts";
@@ -175,11 +176,15 @@ export async function receiveStream(
               "corrupt",
               "the source leaves pages for later, but this is not a post-copy",
             );
-          const { ownMemoryBytes, segments: sent } = description ?? {};
+          const { ownMemoryBytes = 0, segments: sent } = description ?? {};
+          // Siblings fill their memory themselves, so only the rest says whether the pager is worth it.
+          const { siblings } = readCrowdNote(runtime.paths.images);
+          const theirBytes = pagesOfSiblings(siblings) * PAGE_BYTES;
+          const ownBytes = ownMemoryBytes === 0 ? 0 : Math.max(1, ownMemoryBytes - theirBytes);
           const later = isPostcopy
             ? "everything"
-            : filledLater(memoryBytes, ownMemoryBytes, sent?.contentBytes);
-          const finished = await pages.finish(later);
+            : filledLater(memoryBytes - theirBytes, ownBytes, sent?.contentBytes);
+          const finished = await pages.finish(later, siblings);
           lazy = finished.lazy;
           // A page that got lost on its way would be restored as zeros.
           if (finished.pages * PAGE_BYTES !== memoryBytes)

@@ -6,6 +6,8 @@ import { hasRootVolume } from "../../../proto/contract/volumes.ts";
 import { MigrationPhase } from "../../../proto/gen/godwit/v1/agent.ts";
 import { CheckpointDescription } from "../../../proto/gen/godwit/v1/stream.ts";
 import { EXTERNAL_NETNS, restore } from "../../criu/criu.ts";
+import { markResumption } from "../../criu/resumption.ts";
+import { hasCrowd } from "../crowd/crowd-note.ts";
 import { completeVdsos } from "../../criu/vdso.ts";
 import { type FilledSegments, writePlan } from "../../criu/restore-plan.ts";
 import { keepBootId } from "../../runtime/container/boot-id.ts";
@@ -58,12 +60,13 @@ export class Restoration implements AsyncDisposable {
   readonly #place: RestorePlace;
   readonly #description: CheckpointDescription;
   readonly #options: RestoreOptions;
-  #criu: Paused<"restored"> | undefined;
+  #criu: Paused<"restored" | "ready"> | undefined;
   #plug: NetworkPlug | undefined;
   #settings: ReturnType<typeof settingsIn> = [];
   #enterCgroups: ((pids: readonly number[]) => void) | undefined;
   #init: InitProcess | undefined;
   #attached: Promise<void> | undefined;
+  #hasCrowd = false;
   #heldPackets = 0;
   #switchedAt = 0;
   /** The restored processes. */
@@ -113,7 +116,7 @@ export class Restoration implements AsyncDisposable {
   /** Resolves when everything is restored and nothing runs yet. */
   async restore(): Promise<void> {
     const { record, runtime, signal } = this.#inputs;
-    const { closesConnections = false, hold, lazy, pagerDied } = this.#options;
+    const { closesConnections = false, lazy, pagerDied } = this.#options;
     const { partialStderr, partialStdout, stderrPipe, stdoutPipe } = this.#description;
     const { admission, pipes, session } = this.#place;
     this.#writePlan();
@@ -147,14 +150,18 @@ export class Restoration implements AsyncDisposable {
           this.#attached.catch(() => undefined); // awaited with the settings, unless CRIU fails first
         },
         onRestored: () => pause("restored"),
-        // The network must not be connected earlier. If the container were resumed on its source host, the
-        // sockets there would never get what these ones had acknowledged.
-        onResumes: () => {
-          this.#heldPackets = this.#plug?.plugIn(hold) ?? 0;
-        },
+        onReady: () => pause("ready"),
       }),
     );
     await this.#criu.until("restored");
+  }
+
+  /** The tasks make their crowd when CRIU has given them their own rights. */
+  async makeCrowd(): Promise<void> {
+    this.#hasCrowd = hasCrowd(this.#inputs.runtime.paths.images);
+    if (this.#hasCrowd && this.#inputs.host.crowdTools === undefined)
+      throw new GodwitError("refused", "agent/c/crowd is not built here; run deploy/setup.sh");
+    if (this.#hasCrowd) await this.#criu?.until("ready");
     this.#takeOver();
   }
 
@@ -203,20 +210,27 @@ export class Restoration implements AsyncDisposable {
   }
 
   async awaitSwitch(): Promise<void> {
-    const { progress, switched } = this.#inputs;
+    const { host, progress, switched } = this.#inputs;
     const { pagerDied, receivedAt } = this.#options;
     pagerDied?.throwIfAborted();
     pagerDied?.removeEventListener("abort", this.#abort);
     progress.figures({ restoreMs: performance.now() - receivedAt });
     progress.enter(MigrationPhase.RESTORED);
+    // CRIU finishes its work while the log appends the switch. Only the library of the crowd can hold it after that.
+    if (!this.#hasCrowd && host.crowdTools !== undefined) this.#criu?.goOn();
     await switched();
     this.#switchedAt = performance.now();
   }
 
   async resume(): Promise<void> {
-    const { migrationId, setStatus } = this.#inputs;
-    // From here on CRIU completes the restore even if this process dies.
+    const { migrationId, runtime, setStatus } = this.#inputs;
     setStatus({ kind: "restoring", migrationId, stage: "ran", init: this.init });
+    await this.#criu?.until("ready");
+    // From here on CRIU completes the restore even if this process dies.
+    markResumption(runtime.paths.images);
+    // The network must not be connected earlier. If the container were resumed on its source host, the
+    // sockets there would never get what these ones had acknowledged.
+    this.#heldPackets = this.#plug?.plugIn(this.#options.hold) ?? 0;
     await this.#criu?.end();
   }
 

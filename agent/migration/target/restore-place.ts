@@ -6,7 +6,7 @@ import { Admission } from "../admission/admission.ts";
 import { CriuSession } from "../../criu/criu-session.ts";
 import { planFile } from "../../criu/restore-plan.ts";
 import { OutputPipes } from "../../runtime/container/output-pipes.ts";
-import { isGuest } from "../../model/guest.ts";
+import { isGuest, rootIdOf } from "../../model/guest.ts";
 import { type ContainerRuntime } from "../../runtime/container/runtime.ts";
 import type { AgentContext } from "../../agent-context.ts";
 import type { ContainerRecord } from "../../model/record.ts";
@@ -63,6 +63,8 @@ export class RestorePlace implements AsyncDisposable {
       without: host.config.withoutShortcuts,
       inherit,
       correctionsLibrary: host.criuCorrections,
+      crowdLibrary: host.crowdTools?.library,
+      place: { networkNamespace: runtime.attachment.namespacePath, rootId: rootIdOf(record.spec) },
       namespacesLibrary: record.spec.sandbox === undefined ? undefined : host.criuNamespaces,
       guest,
       planFile: planFile(runtime.paths.images),

@@ -8,7 +8,7 @@ import { hasRootVolume, isVolume } from "../../../proto/contract/volumes.ts";
 import { MigrationPhase, type MigrationOrder } from "../../../proto/gen/godwit/v1/agent.ts";
 import { MigrationMode } from "../../../proto/gen/godwit/v1/spec.ts";
 import { CheckpointDescription } from "../../../proto/gen/godwit/v1/stream.ts";
-import { readsArchives } from "../../criu/shortcuts.ts";
+import { CROWD_KINDS, readsArchives } from "../../criu/shortcuts.ts";
 import { endFilling, filled, forgetFilling, isUnfinished, LazyPages } from "../../pager/lazy-pages.ts";
 import { contentsOf } from "../forecast/contents.ts";
 import { dropMemoryMounts } from "../../runtime/container/memory-mounts.ts";
@@ -93,6 +93,9 @@ export async function receiveFromSource(inputs: TargetInputs, order: MigrationOr
     offersPages: loan !== undefined && !isPostcopy,
     takesSegments: segments !== undefined,
     takesArchive: readsArchives(host.criuCorrections, host.config.withoutShortcuts),
+    takesCrowd:
+      host.crowdTools !== undefined &&
+      !CROWD_KINDS.some((kind) => host.config.withoutShortcuts?.includes(kind)),
   });
   using offer = loan === undefined || isPostcopy ? undefined : new Offer(host, order, loan.memory, signal);
   // A volume's files are in place only when the stream has ended.
@@ -252,6 +255,7 @@ async function restoreDump(
     await step("restore translated connections, and wait for the pager", () => dump.prepareSurroundings());
     await step("CRIU restores", () => dump.restore());
     if (check) await step("put all memory in place for the verification", () => check.fill());
+    await step("make the crowd", () => dump.makeCrowd());
     if (check) await step("verify the memory", () => check.memory(dump.pids));
     await step("apply the settings of processes and sockets", () => dump.applySettings());
     await step("wait for the files to reach the disk", () => dump.awaitDisk());

@@ -17,6 +17,7 @@ import { innerId, readText } from "../../native/proc.ts";
 import { memoryMountsOf } from "../../runtime/container/memory-mounts.ts";
 import { type ContainerPaths, volumeFolder } from "../../runtime/container/paths.ts";
 import { layerInVolume } from "../../volumes/root-volume.ts";
+import { readCrowdNote } from "../crowd/crowd-note.ts";
 import { fileDifference, memoryDifference } from "./differences.ts";
 import { digestFiles } from "./file-digests.ts";
 import { MemoryDigester } from "./memory-digests.ts";
@@ -84,9 +85,12 @@ async function memoryOf(
 ): Promise<Pick<Digests, "contents" | "processes">> {
   const storage = spec.volumes.filter((mount) => !isVolume(mount));
   const { read } = dumpReader(paths.images);
+  const crowd = readCrowdNote(paths.images);
+  const ofCrowd = new Map(crowd.rseq.map(([tid, start, bytes]) => [tid, { start, end: start + bytes }]));
+  const models = new Map(crowd.siblings.map(({ innerPid, model }) => [innerPid, model]));
   const digester = new MemoryDigester({
-    volatileOf: (tid) => rseqAreaOf(read(`core-${tid}.img`)),
-    rewrittenOf: (pid) => kernelRanges(readFileSync(`${paths.images}/mm-${pid}.img`)),
+    volatileOf: (tid) => ofCrowd.get(tid) ?? rseqAreaOf(read(`core-${tid}.img`)),
+    rewrittenOf: (pid) => kernelRanges(readFileSync(`${paths.images}/mm-${models.get(pid) ?? pid}.img`)),
     isForeign: (name) => storage.some(({ path }) => name.startsWith(`${path}/`)),
     signal,
   });

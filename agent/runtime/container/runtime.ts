@@ -184,6 +184,9 @@ export class ContainerRuntime {
     await this.cgroup.killAll();
     endFilling(this.paths.lazyPages);
     await this.#detachOutput();
+    // Connections that had left the repair mode linger, and would be in the way of their second restore.
+    this.#dropPlug();
+    await this.#host.network.detach(this.id);
     await unmountBelow(this.paths.rootfs);
     await this.removePlaceholder();
     await this.#host.runc.forget(this.id);

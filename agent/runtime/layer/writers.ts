@@ -39,8 +39,18 @@ export const sharedMappings = (maps: string): string[] =>
     ([, start, end]) => `${start}-${end}`,
   );
 
-export async function findWriters(given: Iterable<number>): Promise<Writers> {
-  const pids = [...given];
+/** The crowd of a frozen container spares the look at most of its files. */
+export interface KnownWriters {
+  /** Apart from the two lists of links, these processes have only what another one has too. */
+  readonly siblings: readonly { readonly pid: number }[];
+  readonly openFiles: readonly string[];
+  readonly mappedFiles: readonly string[];
+  /** These are the descriptors that are no connections, by pid. */
+  readonly otherDescriptors: Readonly<Record<number, readonly string[]>>;
+}
+
+export async function findWriters(given: Iterable<number>, known?: KnownWriters): Promise<Writers> {
+  const pids = [...new Set(given).difference(new Set(known?.siblings.map(({ pid }) => pid)))];
   const lookedAtMs = Date.now();
   const files = new Map<string, WritableFile>();
   const turn = longTurns();
@@ -77,6 +87,8 @@ export async function findWriters(given: Iterable<number>): Promise<Writers> {
       note(link, statOf(link), true);
     }
   }
+  for (const link of known?.mappedFiles ?? []) note(link, statOf(link), true);
+  for (const link of known?.openFiles ?? []) note(link, statOf(link), false);
   const unixSockets = new Set(
     firstText(pids, "net/unix")
       .matchAll(/^\S+: (?:\S+ +){5}(\d+)/gm)
@@ -84,7 +96,7 @@ export async function findWriters(given: Iterable<number>): Promise<Writers> {
   );
   let isComplete = true;
   for (const pid of pids)
-    for (const descriptor of listFolder(`/proc/${pid}/fd`)) {
+    for (const descriptor of known?.otherDescriptors[pid] ?? listFolder(`/proc/${pid}/fd`)) {
       await turn();
       const link = `/proc/${pid}/fd/${descriptor}`;
       const status = statOf(link);

@@ -6,6 +6,7 @@ import { MigrationMode } from "../../../proto/gen/godwit/v1/spec.ts";
 import { SubjectSampler } from "../../migration/forecast/subject-sampler.ts";
 import { copyStopped } from "../../migration/cold/cold-source.ts";
 import { type CopyOutcome, copyToTarget } from "../../migration/source/source.ts";
+import type { CrowdHistory } from "../../migration/source/copy-job.ts";
 import { servePages } from "../../migration/postcopy/page-service.ts";
 import type { MigrationProgress } from "../../migration/progress.ts";
 import { untilAborted } from "../../migration/until-aborted.ts";
@@ -38,6 +39,7 @@ export class OutgoingMigration implements Disposable {
   #copied: (CopyOutcome & { readonly migrationId: string; readonly orderedAtMs: number }) | undefined;
 
   #service: Service | undefined;
+  #crowd: CrowdHistory | undefined;
 
   constructor(container: RecordedContainer) {
     this.#container = container;
@@ -148,10 +150,9 @@ export class OutgoingMigration implements Disposable {
       return;
     }
     const orderedAtMs = this.#measured?.orderedAtMs ?? performance.now();
-    const copied = await copyToTarget({
-      ...inputs,
-      sampler: this.#measured?.sampler ?? this.#sample(order),
-    });
+    this.#crowd = { isSuspected: this.#crowd?.wasTaken === true, wasTaken: false };
+    const sampler = this.#measured?.sampler ?? this.#sample(order);
+    const copied = await copyToTarget({ ...inputs, sampler }, this.#crowd);
     this.#copied = { ...copied, migrationId: order.id, orderedAtMs };
   }
 
@@ -166,7 +167,7 @@ export class OutgoingMigration implements Disposable {
       this.stayed();
       return;
     }
-    this.#copied = undefined;
+    this.#copied = this.#crowd = undefined;
     const { host } = this.#container;
     const overheadMs = performance.now() - copied.orderedAtMs - copied.forecastMs;
     host.costs.learn((costs) => learnOverhead(costs, overheadMs));

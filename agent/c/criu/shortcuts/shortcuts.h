@@ -21,20 +21,13 @@ void does_not_apply(enum shortcut shortcut, const char *why);
 int open_archived(int folder, const char *name, int flags, int mode);
 #define NOT_ARCHIVED (-2)
 
-struct mapping {
-	uint64_t start, end, flags;
-};
-
-/* Returns a program for list_mappings, or -1 if this kernel cannot run it. It takes some milliseconds. */
-int load_mapping_program(void);
-/* Returns a descriptor from which the mappings of a process can be read by rising address, or -1. */
-int list_mappings(int program, pid_t pid);
-
 /* Returns a descriptor with the lines of /proc/PID/smaps that CRIU reads, or -1. `folder` is /proc/PID. */
 int open_short_smaps(int folder);
+/* CRIU opens the same process's map_files next. */
+void note_map_files(int descriptor);
+/* Tells whether a name in that folder belongs to a mapping without a file, and so does not exist. */
+int has_no_file(int folder, const char *name);
 
-/* Returns the PID of a descriptor of /proc/PID, or 0 for another folder. */
-pid_t process_of(int folder);
 /* Takes a descriptor with the lines of smaps, and returns one with corrected lines, or -1 (../guarded-code.c). */
 int hide_guarded_code(int folder, int smaps);
 

@@ -1,18 +1,24 @@
 /*
  * CRIU reads /proc/PID/smaps only for the flags of the mappings, but the kernel counts every page for that file.
- * Here the same lines are made from /proc/PID/maps and from the flags as numbers (mapping-list.c).
+ * Here the same lines are made from /proc/PID/maps and from the flags as numbers.
+ * CRIU then asks map_files for each mapping whether it has a file, and how that was opened. The same list knows that too.
  *
  * These numbers are the kernel's internal ones. So the shortcut is taken only after it has given the right
  * lines for CRIU's own process, which gets a mapping with each flag for that test.
  */
 #define _GNU_SOURCE
+#include <errno.h>
 #include <fcntl.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/mman.h>
+#include <sys/stat.h>
 #include <unistd.h>
 
+#include "../../kernel/listing.h"
+#include "../intercept.h"
+#include "../proc-folder.h"
 #include "shortcuts.h"
 
 #define PAGE 4096
@@ -29,7 +35,18 @@ static const char *const names[64] = { "rd", "wr", "ex", "sh", "mr", "mw", "me",
 				       "lo", "io", "sr", "rr", "dc", "de", "lf", "ac", "nr", "ht", "sf", "ar", "wf",
 				       "dd", "sd", "mm", "hg", "nh", "mg", [40] = "dp", [42] = "sl", [63] = "sl" };
 
-static int program = -1;
+#define WORDS(WORD) WORD(start, "vm_start") WORD(end, "vm_end") WORD(flags, "vm_flags") WORD(file, "vm_file") WORD(mode, "vm_file.f_mode")
+static const char *const paths[] = { WORDS(WORD_PATH) };
+/* The lowest bits of a file's mode say whether it was opened for reading and for writing. */
+enum { FOR_READING = 1, FOR_WRITING = 2 };
+
+static struct listing listing = { .program = -1 };
+/* The mappings of the process whose lines were made last, how many CRIU has asked about, and its descriptor of their map_files. */
+static struct mapping {
+	WORDS(WORD_FIELD)
+} *mappings;
+static size_t mapping_count, asked;
+static int map_files = -1;
 /* Most lower bits have kept their meaning for many years. Another one counts only if the test has met it. */
 static uint64_t trusted = UINT32_MAX & ~MAY_HAVE_GUARDS;
 static pid_t unguarded;
@@ -48,10 +65,12 @@ static void end(FILE *file)
 /* Writes the lines of a process, and adds its flags to `met`. Returns 0 if any line might be wrong. */
 static int write_lines(FILE *to, int folder, pid_t pid, uint64_t *met)
 {
-	FILE *maps = read_from(openat(folder, "maps", O_RDONLY | O_CLOEXEC)), *list = read_from(list_mappings(program, pid));
+	FILE *maps = read_from(openat(folder, "maps", O_RDONLY | O_CLOEXEC));
 	char *line = NULL, *after;
-	size_t room = 0;
-	int is_right = maps != NULL && list != NULL;
+	size_t room = 0, next = 0;
+	free(mappings);
+	mappings = list(&listing, pid, &mapping_count);
+	int is_right = maps != NULL && mappings != NULL;
 	while (is_right && getline(&line, &room, maps) > 0) {
 		/* The kernel shows [vsyscall] in each process, but it is not one of its mappings. */
 		uint64_t start = strtoull(line, &after, 16);
@@ -59,7 +78,7 @@ static int write_lines(FILE *to, int folder, pid_t pid, uint64_t *met)
 		if (start >> 63)
 			one.flags = (after[18] == 'r' ? 1 : 0) | 4;
 		else
-			is_right = fread(&one, sizeof(one), 1, list) == 1 && one.start == start &&
+			is_right = next < mapping_count && (one = mappings[next++]).start == start &&
 				   one.end == strtoull(after + 1, NULL, 16);
 		if (!is_right)
 			break;
@@ -73,11 +92,11 @@ static int write_lines(FILE *to, int folder, pid_t pid, uint64_t *met)
 		}
 		fputc('\n', to);
 	}
-	/* The list is not read to its end: a long one begins again there. */
 	is_right = is_right && !ferror(maps) && fflush(to) == 0;
 	free(line);
 	end(maps);
-	end(list);
+	if (!is_right)
+		mapping_count = 0;
 	return is_right;
 }
 
@@ -95,22 +114,14 @@ static int open_lines(int folder, pid_t pid, uint64_t *met)
 	return -1;
 }
 
-pid_t process_of(int folder)
-{
-	char link[32], target[32] = "";
-	int pid, length = 0;
-	snprintf(link, sizeof(link), "/proc/self/fd/%d", folder);
-	if (readlink(link, target, sizeof(target) - 1) < 0 || sscanf(target, "/proc/%d%n", &pid, &length) != 1)
-		return 0;
-	return target[length] == 0 ? pid : 0;
-}
-
 int open_short_smaps(int folder)
 {
 	uint64_t met = 0;
-	if (program < 0 && is_on(SHORT_SMAPS))
+	mapping_count = asked = 0;
+	map_files = -1;
+	if (listing.program < 0 && is_on(SHORT_SMAPS))
 		does_not_apply(SHORT_SMAPS, "this kernel cannot list mappings with BPF, or numbers their flags otherwise");
-	pid_t pid = program < 0 ? 0 : process_of(folder);
+	pid_t pid = listing.program < 0 ? 0 : process_of(folder);
 	if (pid == 0)
 		return -1;
 	int lines = open_lines(folder, pid, &met);
@@ -121,6 +132,44 @@ int open_short_smaps(int folder)
 	if (lines >= 0)
 		close(lines);
 	return -1;
+}
+
+void note_map_files(int descriptor)
+{
+	map_files = descriptor;
+}
+
+/* CRIU goes through the mappings in their order. */
+static const struct mapping *mapping_named(int folder, const char *name)
+{
+	char *after;
+	if (folder != map_files || folder < 0)
+		return NULL;
+	const uint64_t start = strtoull(name, &after, 16);
+	if (*after != '-')
+		return NULL;
+	while (asked < mapping_count && mappings[asked].start < start)
+		asked += 1;
+	const struct mapping *found = asked < mapping_count ? &mappings[asked] : NULL;
+	return found != NULL && found->start == start && found->end == strtoull(after + 1, &after, 16) && *after == 0 ? found : NULL;
+}
+
+int has_no_file(int folder, const char *name)
+{
+	const struct mapping *mapping = mapping_named(folder, name);
+	return mapping != NULL && mapping->file == 0;
+}
+
+/* Of such a link, CRIU reads only the mode. */
+int fstatat64(int folder, const char *name, struct stat64 *found, int flags)
+{
+	const struct mapping *mapping = flags == AT_SYMLINK_NOFOLLOW ? mapping_named(folder, name) : NULL;
+	if (mapping == NULL)
+		return NEXT(fstatat64)(folder, name, found, flags);
+	*found = (struct stat64){ .st_mode = S_IFLNK | (mapping->mode & FOR_READING ? S_IRUSR : 0) | (mapping->mode & FOR_WRITING ? S_IWUSR : 0) };
+	if (mapping->file == 0)
+		errno = ENOENT;
+	return mapping->file == 0 ? -1 : 0;
 }
 
 /* Returns the process whose mappings CRIU has read last if it has no guard pages for certain, and otherwise 0. */
@@ -171,11 +220,12 @@ __attribute__((constructor)) static void prepare(void)
 		madvise(pages + i * PAGE, PAGE, advice[i]);
 	mlock(pages + count * PAGE, PAGE);
 	mmap(pages + bytes - PAGE, PAGE, PROT_READ | PROT_WRITE, DROPPABLE | MAP_ANONYMOUS | MAP_FIXED, -1, 0);
-	program = load_mapping_program();
-	if (program >= 0 && !is_right_for_self(&met)) {
-		close(program);
-		program = -1;
+	if (load_listing(&listing, LIST_MAPPINGS, paths, sizeof(paths) / sizeof(*paths)) && !is_right_for_self(&met)) {
+		close(listing.program);
+		listing.program = -1;
 	}
+	forget_types();
+	mapping_count = 0;
 	trusted |= met;
 	munmap(pages, bytes);
 }

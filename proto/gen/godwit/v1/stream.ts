@@ -366,6 +366,10 @@ export interface Credit {
   takesArchive?:
     | boolean
     | undefined;
+  /** The target takes a dump with a crowd, as agent/c/crowd/format.h describes it. */
+  takesCrowd?:
+    | boolean
+    | undefined;
   /** The target takes chunks without a checksum. The digest then covers those that have one. */
   needsNoChecksums?:
     | boolean
@@ -802,6 +806,7 @@ function createBaseCredit(): Credit {
     consumed: undefined,
     takesSegments: undefined,
     takesArchive: undefined,
+    takesCrowd: undefined,
     needsNoChecksums: undefined,
     giveWay: undefined,
   };
@@ -835,6 +840,9 @@ export const Credit: MessageFns<Credit> = {
     }
     if (message.takesArchive !== undefined) {
       writer.uint32(72).bool(message.takesArchive);
+    }
+    if (message.takesCrowd !== undefined) {
+      writer.uint32(80).bool(message.takesCrowd);
     }
     if (message.needsNoChecksums !== undefined) {
       writer.uint32(4960).bool(message.needsNoChecksums);
@@ -930,6 +938,14 @@ export const Credit: MessageFns<Credit> = {
             message.takesArchive = reader.bool();
             continue;
           }
+          case 10: {
+            if (tag !== 80) {
+              break;
+            }
+
+            message.takesCrowd = reader.bool();
+            continue;
+          }
           case 620: {
             if (tag !== 4960) {
               break;
@@ -981,6 +997,11 @@ export const Credit: MessageFns<Credit> = {
         : isSet(object.takes_archive)
         ? globalThis.Boolean(object.takes_archive)
         : undefined,
+      takesCrowd: isSet(object.takesCrowd)
+        ? globalThis.Boolean(object.takesCrowd)
+        : isSet(object.takes_crowd)
+        ? globalThis.Boolean(object.takes_crowd)
+        : undefined,
       needsNoChecksums: isSet(object.needsNoChecksums)
         ? globalThis.Boolean(object.needsNoChecksums)
         : isSet(object.needs_no_checksums)
@@ -1023,6 +1044,9 @@ export const Credit: MessageFns<Credit> = {
     if (message.takesArchive !== undefined) {
       obj.takesArchive = message.takesArchive;
     }
+    if (message.takesCrowd !== undefined) {
+      obj.takesCrowd = message.takesCrowd;
+    }
     if (message.needsNoChecksums !== undefined) {
       obj.needsNoChecksums = message.needsNoChecksums;
     }
@@ -1046,6 +1070,7 @@ export const Credit: MessageFns<Credit> = {
     message.consumed = object.consumed ?? undefined;
     message.takesSegments = object.takesSegments ?? undefined;
     message.takesArchive = object.takesArchive ?? undefined;
+    message.takesCrowd = object.takesCrowd ?? undefined;
     message.needsNoChecksums = object.needsNoChecksums ?? undefined;
     message.giveWay = object.giveWay ?? undefined;
     return message;

@@ -1,0 +1,33 @@
+/* A buffer that grows. */
+#pragma once
+#include <stdlib.h>
+#include <string.h>
+
+#include "format.h"
+
+struct bytes {
+	char *data;
+	size_t used, room;
+};
+
+/* Returns the place of the new bytes, which are zeros if there are no `data`. It is valid until the next call. */
+static inline void *append(struct bytes *bytes, const void *data, size_t length)
+{
+	if (bytes->used + length >= bytes->room && (bytes->data = realloc(bytes->data, bytes->room = 2 * (bytes->used + length) + 256)) == NULL)
+		abort();
+	void *place = bytes->data + bytes->used;
+	bytes->used += length;
+	return data == NULL ? memset(place, 0, length) : memcpy(place, data, length);
+}
+
+static inline void add_step_with(struct bytes *bytes, struct step step, const void *following, size_t length)
+{
+	step.bytes = (uint32_t)(sizeof(step) + PADDED(length));
+	append(bytes, &step, sizeof(step));
+	append(bytes, following, length);
+	append(bytes, NULL, PADDED(length) - length);
+}
+
+#define ADD_STEP(bytes, ...) add_step_with(bytes, (struct step){ .kind = __VA_ARGS__ }, NULL, 0)
+#define COUNT(bytes, type) ((bytes).used / sizeof(type))
+#define EACH(type, one, bytes) for (type *one = (type *)(bytes).data; (bytes).used > 0 && (char *)one < (bytes).data + (bytes).used; one += 1)

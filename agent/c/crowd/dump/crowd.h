@@ -1,0 +1,210 @@
+/* What godwit-crowd knows about a container. main.c has the order in which it finds that out. */
+#pragma once
+#include "../../kernel/listing.h"
+#include "../hidden.h"
+#include "../tracee.h"
+
+/* Words of the kernel's that are equal in two tasks say that the tasks have the same, whatever that is. */
+
+/* A thread must have these in common with its process's first. */
+#define THREAD_WORDS(WORD)                                                                                     \
+	WORD(uts, "nsproxy.uts_ns") WORD(ipc, "nsproxy.ipc_ns") WORD(mounts, "nsproxy.mnt_ns")                  \
+	WORD(pids, "nsproxy.pid_ns_for_children") WORD(network, "nsproxy.net_ns") WORD(cgroup, "nsproxy.cgroup_ns") \
+	WORD(time, "nsproxy.time_ns") WORD(later_time, "nsproxy.time_ns_for_children") WORD(users, "cred.user_ns") \
+	WORD(secure_bits, "cred.securebits") WORD(cgroups, "cgroups") WORD(personality, "personality")          \
+	WORD(login, "loginuid|") WORD(seccomp_mode, "seccomp.mode") WORD(timer_slack, "timer_slack_ns")
+/* A sibling must have these in common with its model too. */
+#define PROCESS_WORDS(WORD)                                                                                    \
+	WORD(parent, "real_parent.tgid") WORD(oom_score, "signal.oom_score_adj") WORD(umask, "fs.umask")        \
+	WORD(root, "fs.root.dentry") WORD(root_mount, "fs.root.mnt") WORD(folder, "fs.pwd.dentry")              \
+	WORD(folder_mount, "fs.pwd.mnt") WORD(program, "mm.exe_file.f_inode") WORD(code, "mm.start_code")       \
+	WORD(data, "mm.start_data") WORD(heap, "mm.start_brk") WORD(stack, "mm.start_stack")                    \
+	WORD(arguments, "mm.arg_start") WORD(arguments_end, "mm.arg_end") WORD(environment, "mm.env_start")     \
+	WORD(environment_end, "mm.env_end") WORD(barriers, "mm.membarrier_state|") WORD(new_flags, "mm.def_flags")
+#define OWN_WORDS(WORD)                                                                                        \
+	WORD(tid, "pid") WORD(threads, "signal.nr_threads") WORD(credentials, "cred") WORD(filter, "seccomp.filter") \
+	WORD(memory, "mm") WORD(descriptors, "files") WORD(folders, "fs") WORD(mappings, "mm.map_count")        \
+	WORD(pending, "pending.signal") WORD(shared_pending, "signal.shared_pending.signal")                    \
+	WORD(terminal, "signal.tty") WORD(exit_signal, "exit_signal") WORD(shadow_stack, "thread.features|")    \
+	WORD(rings, "mm.ioctx_table|") WORD(segments, "mm.context.ldt|") WORD(child, "children.next") \
+	WORD(next_child, "children.next.next")
+
+struct task_words {
+	OWN_WORDS(WORD_FIELD)
+	struct {
+		THREAD_WORDS(WORD_FIELD)
+	} thread;
+	struct {
+		PROCESS_WORDS(WORD_FIELD)
+	} process;
+};
+
+#define FILE_WORDS(WORD)                                                                                       \
+	WORD(descriptor, "fd") WORD(references, "f_count|f_ref") WORD(flags, "f_flags") \
+	WORD(position, "f_pos") WORD(name, "f_path.dentry") WORD(mount, "f_path.mnt") WORD(watchers, "f_ep")    \
+	WORD(owner, "f_owner.pid.numbers.nr") WORD(owner_signal, "f_owner.signum") WORD(inode, "f_inode.i_ino") \
+	WORD(type, "f_inode.i_mode") WORD(locks, "f_inode.i_flctx") WORD(device, "f_inode.i_sb.s_dev")          \
+	WORD(file_system, "f_inode.i_sb.s_magic")
+struct file_words {
+	FILE_WORDS(WORD_FIELD)
+};
+
+#define MAPPING_WORDS(WORD)                                                                                    \
+	WORD(start, "vm_start") WORD(end, "vm_end") WORD(flags, "vm_flags") WORD(first_page, "vm_pgoff")        \
+	WORD(own_pages, "anon_vma") WORD(name, "vm_file.f_path.dentry") WORD(mount, "vm_file.f_path.mnt")       \
+	WORD(file_system, "vm_file.f_inode.i_sb.s_magic")
+struct mapping {
+	MAPPING_WORDS(WORD_FIELD)
+};
+
+enum file_kind { OTHER_FILE, REGULAR_FILE, SOCKET, EPOLL, SIGNALFD };
+
+struct watch {
+	int descriptor;
+	uint32_t events, device;
+	uint64_t data, inode;
+};
+
+struct file {
+	const struct file_words *words;
+	struct process *process;
+	int descriptor, closes_at_exec;
+	enum file_kind kind;
+	/* Nothing else refers to this open file, and it has no locks and sends no signals. */
+	int is_own;
+	/* This is a connection of the crowd's, if its process has one. */
+	int is_plain;
+	uint64_t signals;
+	struct bytes watches, state;
+};
+
+struct task {
+	struct tracee tracee;
+	struct process *process;
+	struct task_words words;
+	int is_held, stop_signal;
+	/* Nothing has been found yet that would keep it from doing a job, or from being made anew. */
+	int is_usable;
+	int is_probed, is_hidden;
+	/* This is a digest of its users, groups, capabilities, security label and seccomp filters. */
+	uint64_t rights;
+	struct thread_settings settings;
+	struct inherited inherited;
+	/* A struct thread, and its extended registers. */
+	struct bytes state;
+};
+
+struct process {
+	pid_t pid, session, group;
+	/* The first is the one that leads the others. */
+	struct task *tasks;
+	size_t task_count;
+	struct file_words *file_words;
+	struct file *files;
+	size_t file_count;
+	struct mapping *mappings;
+	size_t mapping_count;
+	/* These tasks are named by its files and timers: as the host numbers them, and as the container does. */
+	struct bytes named, named_inside;
+	int has_timers, has_locks;
+
+	int gives_threads, gives_connections, may_be_sibling;
+	/* The memory that it has been lent. */
+	uint64_t code;
+	size_t lent_bytes;
+	struct process_probe *probe;
+
+	struct process *model;
+	/* A sibling takes these steps. Its paths are those that it has to open, as struct path *. */
+	struct bytes steps, paths;
+	/* These are the pages that it has of its own, and those among them that the kernel has not marked as written, as steps. */
+	struct bytes own_pages, unmarked_pages;
+	/* A model has these. */
+	struct bytes family_paths;
+	uint64_t **pagemaps;
+	int has_siblings;
+};
+
+extern struct crowd {
+	struct process *processes;
+	size_t process_count;
+	struct task *tasks;
+	size_t task_count;
+	/* The kinds that an operator has left on, and whether any gain is enough. */
+	int takes_threads, takes_siblings, takes_connections, takes_all;
+	/* The agent tracks writes with soft-dirty bits, and not by protecting pages. */
+	int has_soft_dirty_bits;
+} crowd;
+
+#define EACH_PROCESS(one) for (struct process *one = crowd.processes; one < crowd.processes + crowd.process_count; one += 1)
+#define EACH_FILE(one, process) for (struct file *one = (process)->files; one < (process)->files + (process)->file_count; one += 1)
+#define EACH_TASK(one, process) for (struct task *one = (process)->tasks; one < (process)->tasks + (process)->task_count; one += 1)
+
+static inline int is_first(const struct task *task)
+{
+	return task == task->process->tasks;
+}
+
+/* main.c: ends the program. The move fails, and the kernel lets go of the tasks. */
+__attribute__((noreturn, format(printf, 1, 2))) void fail(const char *format, ...);
+/* Notes why something stays with CRIU. Returns 0. */
+int leave_to_criu(const char *why);
+
+/* answer.c */
+void print_crowd(void);
+
+/* survey.c */
+int load_listings(void);
+int list_tasks(const pid_t *pids, size_t count);
+int survey(void);
+int list_mappings(struct process *process);
+/* Returns the text of a file in /proc/PID, or NULL. It is valid until the thread's next call. */
+__attribute__((format(printf, 2, 3))) char *read_proc(pid_t pid, const char *format, ...);
+int is_named(const struct task *task);
+
+/* choice.c */
+void choose_candidates(void);
+double expected_gain_ms(void);
+int is_alike(const struct process *one, const struct process *other);
+
+/* hold.c */
+int hold_all(const char *freezer);
+void release_the_rest(const char *freezer);
+
+/* probe.c */
+void probe_candidates(void);
+void try_family_paths(void);
+void end_probes(void);
+
+/* threads.c */
+void choose_threads(void);
+void add_thread(struct bytes *steps, enum step_kind kind, const struct task *task);
+
+/* connections.c */
+void choose_connections(void);
+size_t add_connections(struct bytes *steps, const struct process *process);
+void add_connection_states(struct bytes *steps);
+
+/* siblings.c */
+void choose_siblings(void);
+
+/* layout.c */
+void learn_zero_page(void);
+int can_fork(const struct process *process);
+int read_pagemaps(struct process *model);
+int add_memory(struct process *sibling);
+
+/* descriptors.c */
+int add_descriptors(struct process *sibling);
+int has_room_for_descriptors(const struct process *process);
+
+/* paths.c */
+struct path {
+	uint64_t name, mount;
+	int mode, is_mapped, may_open;
+	/* The link leads to the file from /proc. */
+	char *text, link[64];
+};
+int is_ordinary(uint64_t file_system);
+/* Returns the path of the file behind a link in /proc/PID, or NULL if no path leads there. */
+const char *path_for(struct process *sibling, struct path wanted, const char *link);

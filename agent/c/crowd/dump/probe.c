@@ -1,0 +1,205 @@
+/* Has the candidates tell what only they can ask the kernel. */
+#define _GNU_SOURCE
+#include <linux/filter.h>
+#include <sys/ptrace.h>
+
+#include "../registers.h"
+#include "../workers.h"
+#include "crowd.h"
+
+/* The lent memory has the code, the first thread's stack, a slot for each other thread, and the first thread's job. */
+#define STACK_BYTES (16 * PAGE)
+#define SLOT_BYTES 1024
+#define PATHS_BYTES (256 * PAGE)
+/* This is the place of `rseq_cs` in a thread's rseq area. */
+#define CRITICAL_SECTION_AT 8
+
+static uint64_t stack_top_of(const struct task *task)
+{
+	return task->process->code + CODE_BYTES + STACK_BYTES + (size_t)(task - task->process->tasks) * SLOT_BYTES;
+}
+
+static uint64_t job_of(const struct task *task)
+{
+	return is_first(task) ? stack_top_of(task + task->process->task_count - 1) : stack_top_of(task) - SLOT_BYTES;
+}
+
+static size_t probe_bytes(const struct process *process)
+{
+	return sizeof(struct process_probe) + process->file_count * sizeof(int32_t);
+}
+
+/* The kernel would forget that the thread is in a critical section (rseq(2)) as soon as it ran elsewhere. */
+static int can_leave_its_place(const struct task *task)
+{
+	uint64_t section = 0;
+	const uint64_t area = task->tracee.rseq.address;
+	return task->is_usable && (area == 0 || read_memory(task->tracee.pid, area + CRITICAL_SECTION_AT, &section, sizeof(section))) && section == 0;
+}
+
+/* This is FNV-1a. */
+static uint64_t digest(uint64_t so_far, const void *data, size_t bytes)
+{
+	for (size_t at = 0; at < bytes; at += 1)
+		so_far = (so_far ^ ((const unsigned char *)data)[at]) * 0x100000001b3;
+	return so_far;
+}
+
+/* Returns 0 if they cannot be read. */
+static uint64_t rights_of(const struct task *task)
+{
+	const pid_t pid = task->tracee.pid, tid = task->tracee.tid;
+	struct sock_filter filter[BPF_MAXINSNS];
+	uint64_t rights = 0xcbf29ce484222325;
+	const char *line = read_proc(pid, "task/%d/status", tid), *filters = line == NULL ? NULL : strstr(line, "\nSeccomp_filters:");
+	if (filters == NULL)
+		return 0;
+	for (long left = atol(strchr(filters, '\t')); left > 0; left -= 1) {
+		const long steps = ptrace(PTRACE_SECCOMP_GET_FILTER, tid, left - 1, filter);
+		if (steps <= 0)
+			return 0;
+		rights = digest(digest(rights, &steps, sizeof(steps)), filter, (size_t)steps * sizeof(*filter));
+	}
+	while ((line = strchr(line, '\n')) != NULL && *++line != 0)
+		if (!strncmp(line, "Uid:", 4) || !strncmp(line, "Gid:", 4) || !strncmp(line, "Groups:", 7) || !strncmp(line, "Cap", 3))
+			rights = digest(rights, line, strcspn(line, "\n"));
+	const char *label = read_proc(pid, "task/%d/attr/current", tid);
+	return label == NULL ? rights : digest(rights, label, strlen(label));
+}
+
+/* An empty list of the kernel's points to itself. This one also has the children that have ended. */
+static int has_children(const struct task *task)
+{
+	return task->words.child != task->words.next_child;
+}
+
+static void lend(size_t at)
+{
+	struct task *task = &crowd.tasks[at];
+	struct process *process = task->process;
+	if (!is_first(task))
+		return;
+	if (process->may_be_sibling)
+		process->may_be_sibling = !has_children(task) && list_mappings(process) && can_fork(process);
+	if ((!process->gives_threads && !process->gives_connections && !process->may_be_sibling) || !can_leave_its_place(task))
+		return;
+	task->rights = rights_of(task);
+	process->lent_bytes = (CODE_BYTES + STACK_BYTES + process->task_count * SLOT_BYTES + probe_bytes(process) + PATHS_BYTES) & ~(PAGE - 1);
+	process->code = task->rights == 0 ? 0 : lend_memory(&task->tracee, 0, process->lent_bytes);
+	if (process->code == 0)
+		leave_to_criu("a process cannot be given memory for code");
+}
+
+static int begin(struct task *task, const void *job, size_t bytes)
+{
+	if (!write_memory(task->tracee.pid, job_of(task), job, bytes))
+		return 0;
+	if (!begin_job(&task->tracee, task->process->code, job_of(task), stack_top_of(task)))
+		fail("task %d has ended", task->tracee.tid);
+	return 1;
+}
+
+static int end(struct task *task, void *job, size_t bytes)
+{
+	const int is_right = end_job(&task->tracee, task->process->code);
+	if (!put_state_back(&task->tracee))
+		fail("task %d has ended", task->tracee.tid);
+	return is_right && read_memory(task->tracee.pid, job_of(task), job, bytes);
+}
+
+static int is_like_the_first(struct task *task)
+{
+	const struct task *first = task->process->tasks;
+	const struct task_words *own = &task->words, *theirs = &first->words;
+	return own->pending == 0 && own->descriptors == theirs->descriptors && own->folders == theirs->folders &&
+	       memcmp(&own->thread, &theirs->thread, sizeof(own->thread)) == 0 &&
+	       ((own->credentials == theirs->credentials && own->filter == theirs->filter) || rights_of(task) == first->rights);
+}
+
+static void begin_probe(size_t at)
+{
+	struct task *task = &crowd.tasks[at];
+	struct process *process = task->process;
+	if (process->code == 0)
+		return;
+	if (is_first(task)) {
+		struct process_probe *probe = process->probe = calloc(1, probe_bytes(process));
+		probe->thread.job = job_for(&task->tracee, PROBE_PROCESS);
+		EACH_FILE(file, process)
+			probe->descriptors[probe->count++] = file->descriptor;
+		task->is_probed = begin(task, probe, probe_bytes(process));
+	} else if (process->gives_threads && can_leave_its_place(task) && is_like_the_first(task) && !has_children(task)) {
+		const struct thread_probe probe = { .job = job_for(&task->tracee, PROBE_THREAD) };
+		task->is_probed = begin(task, &probe, sizeof(probe));
+	}
+}
+
+static void end_probe(size_t at)
+{
+	struct task *task = &crowd.tasks[at];
+	struct process *process = task->process;
+	struct thread_probe own, *probe = is_first(task) ? (struct thread_probe *)process->probe : &own;
+	if (!task->is_probed)
+		return;
+	task->is_probed = end(task, probe, is_first(task) ? probe_bytes(process) : sizeof(own));
+	if (!task->is_probed)
+		return;
+	task->settings = probe->settings;
+	task->inherited = probe->inherited;
+	append(&task->state, &(struct thread){ task->settings, task->tracee.rseq, task->tracee.blocked, task->tracee.registers }, sizeof(struct thread));
+	task->is_probed = pack_registers(task->tracee.tid, &task->state);
+	if (is_first(task))
+		EACH_FILE(file, process)
+			file->closes_at_exec = process->probe->descriptors[file - process->files];
+}
+
+void probe_candidates(void)
+{
+	for_each(crowd.task_count, lend);
+	for_each(crowd.task_count, begin_probe);
+	for_each(crowd.task_count, end_probe);
+	EACH_PROCESS(process)
+		if (!process->tasks->is_probed || !has_room_for_descriptors(process))
+			process->gives_threads = process->gives_connections = process->may_be_sibling = 0;
+}
+
+static void try_paths(size_t at)
+{
+	struct task *task = &crowd.tasks[at];
+	struct bytes job = { 0 };
+	if (!is_first(task) || task->process->family_paths.used == 0)
+		return;
+	append(&job, &(struct path_trial){ .job = job_for(&task->tracee, TRY_PATHS) }, sizeof(struct path_trial));
+	EACH(struct path *, path, task->process->family_paths)
+		if (*path != NULL && (*path)->text != NULL)
+			add_step_with(&job, (struct step){ .kind = STEP_OPEN, .mode = (*path)->mode }, (*path)->text, strlen((*path)->text) + 1);
+	struct path_trial *trial = (void *)job.data;
+	trial->bytes = job.used - sizeof(*trial);
+	if (job.used < PATHS_BYTES && begin(task, trial, job.used) && end(task, trial, job.used)) {
+		const struct step *step = trial->steps;
+		EACH(struct path *, path, task->process->family_paths)
+			if (*path != NULL && (*path)->text != NULL) {
+				(*path)->may_open = step->value != 0;
+				step = after(step);
+			}
+	}
+	free(job.data);
+}
+
+/* A sibling opens its files by itself on the target. Its model has the same rights, and tells whether it may. */
+void try_family_paths(void)
+{
+	for_each(crowd.task_count, try_paths);
+}
+
+static void take_back(size_t at)
+{
+	struct task *task = &crowd.tasks[at];
+	if (is_first(task) && task->process->code != 0 && !take_memory_back(&task->tracee, task->process->code, task->process->lent_bytes))
+		fail("cannot take its code out of process %d", task->tracee.pid);
+}
+
+void end_probes(void)
+{
+	for_each(crowd.task_count, take_back);
+}

@@ -1,0 +1,108 @@
+/*
+ * Keeps CRIU from seeing the crowd while it dumps: its tasks are missing from the lists of threads and children, and its
+ * connections from those of descriptors and of watched files.
+ */
+#define _GNU_SOURCE
+#include <dirent.h>
+#include <fcntl.h>
+#include <string.h>
+#include <sys/mman.h>
+#include <unistd.h>
+
+#include "../criu/intercept.h"
+#include "../criu/proc-folder.h"
+#include "hidden.h"
+#include "library.h"
+
+static struct hidden_list hidden;
+
+int is_hidden_task(pid_t tid)
+{
+	static int is_read;
+	/* CRIU works in the folder of the dump, and begins by asking whether it traces a task already. */
+	if (!is_read && getenv("GODWIT_ROOT") != NULL)
+		hidden = read_hidden(HIDDEN_FILE);
+	is_read = 1;
+	return is_hidden(&hidden, HIDDEN_TASK, (uint32_t)tid, 0);
+}
+
+/* The folder that CRIU has opened last. The pid is 0 if it has threads. */
+static struct {
+	int descriptor;
+	pid_t pid;
+} listed = { -1, 0 };
+
+struct dirent64 *readdir64(DIR *folder)
+{
+	for (;;) {
+		struct dirent64 *entry = NEXT(readdir64)(folder);
+		if (dirfd(folder) != listed.descriptor)
+			return entry;
+		if (entry == NULL)
+			listed.descriptor = -1;
+		if (entry == NULL || entry->d_name[0] == '.')
+			return entry;
+		const uint32_t number = (uint32_t)atoi(entry->d_name);
+		if (!(listed.pid == 0 ? is_hidden_task((pid_t)number) : is_hidden(&hidden, HIDDEN_DESCRIPTOR, (uint32_t)listed.pid, number)))
+			return entry;
+	}
+}
+
+static int is_hidden_child(const char *word)
+{
+	return is_hidden_task(atoi(word));
+}
+
+static int is_hidden_watch(const char *line)
+{
+	const char *inode = strncmp(line, "tfd:", 4) == 0 ? strstr(line, "ino:") : NULL, *device = inode == NULL ? NULL : strstr(inode, "sdev:");
+	return device != NULL && is_hidden(&hidden, HIDDEN_WATCH, (uint32_t)strtoul(device + 5, NULL, 16), (uint32_t)strtoul(inode + 4, NULL, 16));
+}
+
+/* Takes an open file, and returns one without some of its parts, or -1. */
+static int without(int opened, int separator, int (*is_left_out)(const char *part))
+{
+	int copy = memfd_create("filtered", MFD_CLOEXEC);
+	FILE *from = fdopen(opened, "r"), *to = fdopen(dup(copy), "w");
+	char *part = NULL;
+	size_t room = 0;
+	if (from == NULL || to == NULL)
+		return -1;
+	while (getdelim(&part, &room, separator, from) > 0)
+		if (!is_left_out(part))
+			fputs(part, to);
+	free(part);
+	const int is_whole = !ferror(from) & (fclose(from) == 0) & (fclose(to) == 0);
+	return is_whole && lseek(copy, 0, SEEK_SET) == 0 ? copy : -1;
+}
+
+/* CRIU reads about its own copy of a descriptor. */
+static int is_about_epoll(const char *path)
+{
+	char link[48], target[32] = "";
+	if (strncmp(path, "fdinfo/", 7) != 0 || hidden.all[hidden.count - 1].kind != HIDDEN_WATCH)
+		return 0;
+	snprintf(link, sizeof(link), "/proc/self/fd/%d", atoi(path + 7));
+	return readlink(link, target, sizeof(target) - 1) > 0 && strcmp(target, "anon_inode:[eventpoll]") == 0;
+}
+
+int openat64(int folder, const char *path, int flags, ...)
+{
+	va_list arguments;
+	va_start(arguments, flags);
+	int mode = va_arg(arguments, int);
+	va_end(arguments);
+	const int opened = NEXT(openat64)(folder, path, flags, mode);
+	if (opened < 0 || hidden.count == 0)
+		return opened;
+	const int has_threads = strcmp(path, "task") == 0;
+	if (opened == listed.descriptor)
+		listed.descriptor = -1;
+	if ((has_threads || strcmp(path, "fd") == 0) && process_of(folder) != 0) {
+		listed.descriptor = opened;
+		listed.pid = has_threads ? 0 : process_of(folder);
+	}
+	if (strncmp(path, "task/", 5) == 0 && strstr(path, "/children") != NULL)
+		return without(opened, ' ', is_hidden_child);
+	return is_about_epoll(path) ? without(opened, '\n', is_hidden_watch) : opened;
+}

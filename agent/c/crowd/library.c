@@ -1,0 +1,98 @@
+/*
+ * The library that lets CRIU dump a container without its crowd, and adds the crowd to what CRIU has restored.
+ *
+ * It is also the gate of every restore. CRIU would let the container run even if the agent had died or had said no to its last
+ * notification. Here it does so only if the agent has left its mark (agent/criu/resumption.ts), and if CRIU dies, its tasks die too.
+ * So the agent can let CRIU finish all of its work while the log still decides who has the container.
+ */
+#define _GNU_SOURCE
+#include <poll.h>
+#include <stdio.h>
+#include <sys/ptrace.h>
+#include <unistd.h>
+
+#include "../criu/intercept.h"
+#include "library.h"
+
+/* CRIU works in the folder of the dump. */
+#define MARK "resumes"
+#define LOG "restore.log"
+
+/* This is CRIU's own process, if it restores. */
+static pid_t restorer;
+static struct bytes traced;
+static int has_crowd;
+
+__attribute__((constructor)) static void prepare(void)
+{
+	restorer = getenv("GODWIT_NETNS") == NULL ? 0 : getpid();
+}
+
+/* The end of the container's init ends all its other tasks. */
+__attribute__((noreturn)) static void end_all(void)
+{
+	if (traced.used > 0)
+		kill(*(pid_t *)traced.data, SIGKILL);
+	_exit(1);
+}
+
+void give_up(const char *format, ...)
+{
+	FILE *log = fopen(LOG, "ae");
+	va_list arguments;
+	va_start(arguments, format);
+	if (log != NULL) {
+		fputs("Error (crowd): ", log);
+		vfprintf(log, format, arguments);
+		fputc('\n', log);
+		fclose(log);
+	}
+	va_end(arguments);
+	end_all();
+}
+
+long ptrace(enum __ptrace_request request, ...)
+{
+	va_list arguments;
+	va_start(arguments, request);
+	pid_t pid = va_arg(arguments, pid_t);
+	void *address = va_arg(arguments, void *);
+	uintptr_t data = va_arg(arguments, uintptr_t);
+	va_end(arguments);
+	/* CRIU leaves a task alone that it seems to trace already. */
+	if (restorer == 0 && request == PTRACE_INTERRUPT && is_hidden_task(pid))
+		return 0;
+	if (restorer != 0 && request == PTRACE_SEIZE)
+		append(&traced, &pid, sizeof(pid));
+	if (restorer != 0 && (request == PTRACE_SEIZE || request == PTRACE_SETOPTIONS))
+		data |= PTRACE_O_EXITKILL;
+	return NEXT(ptrace)(request, pid, address, data);
+}
+
+/* A notification is a short message of protobuf, which begins with its first field. */
+static int notifies(const char *message, size_t bytes, const char *moment)
+{
+	return restorer != 0 && bytes > 0 && bytes < 64 && *message == 8 && memmem(message, bytes, moment, strlen(moment)) != NULL &&
+	       getpid() == restorer;
+}
+
+ssize_t write(int descriptor, const void *buffer, size_t bytes)
+{
+	const int resumes = notifies(buffer, bytes, "pre-resume");
+	if (notifies(buffer, bytes, "pre-restore") && (has_crowd = read_plan()))
+		start_porter();
+	else if (has_crowd && notifies(buffer, bytes, "post-restore"))
+		let_porter_open_connections();
+	else if (has_crowd && resumes)
+		make_crowd(&traced);
+	else if (has_crowd && notifies(buffer, bytes, "post-resume"))
+		release_crowd();
+	const ssize_t written = NEXT(write)(descriptor, buffer, bytes);
+	if (!resumes)
+		return written;
+	while (poll(&(struct pollfd){ descriptor, POLLIN, 0 }, 1, -1) < 0)
+		continue;
+	if (access(MARK, F_OK) != 0)
+		end_all();
+	return written;
+}

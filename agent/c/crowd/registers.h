@@ -1,0 +1,18 @@
+/*
+ * A thread's extended registers (XSAVE) travel as their first 576 bytes, followed by each further component that is in use.
+ * Processors put the components at different offsets, and most of their kilobytes are unused.
+ */
+#pragma once
+#include <sys/types.h>
+
+#include "bytes.h"
+
+#pragma GCC visibility push(hidden)
+
+/* Call this once, before any of the others. */
+void learn_registers(void);
+/* Returns 0 also for a thread that uses AMX, to which a new process has no right. */
+int pack_registers(pid_t tid, struct bytes *packed);
+int unpack_registers(pid_t tid, const char *packed, size_t bytes);
+
+#pragma GCC visibility pop

@@ -1,0 +1,223 @@
+/*
+ * Has each process make its crowd, when CRIU has given it its own rights and seccomp filters and holds it for the last time. New
+ * tasks inherit both, and are traced from their first instruction. They run side by side until they get their own registers.
+ */
+#define _GNU_SOURCE
+#include <errno.h>
+#include <stddef.h>
+#include <stdio.h>
+#include <sys/ptrace.h>
+#include <sys/syscall.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+#include "../library.h"
+#include "../registers.h"
+#include "../tracee.h"
+
+#define STACK_BYTES (4 * PAGE)
+/* Programs rarely have anything at these addresses. */
+#define FIRST_PLACE (1ULL << 40)
+#define PLACES 64
+#define SYSCALL_STOP (SIGTRAP | 0x80)
+#define RESTART_BLOCK 516
+
+/* These are the pids of the new tasks. */
+static struct bytes made;
+
+/* One process at its work. */
+struct maker {
+	struct tracee tracee;
+	const struct step *first, *end;
+	uint64_t code, job;
+	size_t lent_bytes;
+	/* Siblings that are giving the lent memory back, as struct leaver. */
+	struct bytes leavers;
+};
+
+struct leaver {
+	pid_t pid;
+	int stops;
+	const struct step *step;
+};
+
+#define EACH_STEP(one, maker) for (const struct step *one = (maker)->first; one < (maker)->end; one = after(one))
+
+static pid_t inner_pid_of(pid_t pid)
+{
+	char path[32], line[256];
+	pid_t inner = 0;
+	snprintf(path, sizeof(path), "/proc/%d/status", pid);
+	FILE *status = fopen(path, "re");
+	while (status != NULL && inner == 0 && fgets(line, sizeof(line), status) != NULL)
+		if (strncmp(line, "NStgid:", 7) == 0)
+			inner = atoi(strchr(line, '\t')) == pid ? atoi(strrchr(line, '\t')) : -1;
+	if (status != NULL)
+		fclose(status);
+	return inner;
+}
+
+static pid_t find_process(const struct bytes *pids, pid_t inner)
+{
+	static struct bytes known;
+	for (size_t at = 0; at < COUNT(*pids, pid_t); at += 1) {
+		const pid_t pid = ((const pid_t *)pids->data)[at];
+		if (at == COUNT(known, pid_t))
+			append(&known, &(pid_t){ inner_pid_of(pid) }, sizeof(pid_t));
+		if (inner > 0 && ((const pid_t *)known.data)[at] == inner)
+			return pid;
+	}
+	give_up("the dump has no process %d", inner);
+}
+
+static int overlaps(const struct maker *maker, uint64_t place, uint64_t start, uint64_t length)
+{
+	return start - place < maker->lent_bytes || place - start < length;
+}
+
+/* No step may write to the code, which runs without seccomp. */
+static int is_left_alone(const struct maker *maker, uint64_t place)
+{
+	EACH_STEP(step, maker) {
+		const struct thread *thread = step->kind == STEP_THREAD || step->kind == STEP_BECOME ? (const void *)(step + 1) : NULL;
+		if (overlaps(maker, place, step->start, step->length) || (thread != NULL && overlaps(maker, place, thread->rseq.address, thread->rseq.bytes)))
+			return 0;
+	}
+	return 1;
+}
+
+static void lend(struct maker *maker, size_t threads)
+{
+	const size_t step_bytes = (size_t)((const char *)maker->end - (const char *)maker->first);
+	maker->lent_bytes = (CODE_BYTES + STACK_BYTES + sizeof(struct making) + step_bytes + threads * THREAD_STACK_BYTES + 2 * PAGE) & ~(PAGE - 1);
+	for (uint64_t place = FIRST_PLACE; maker->code == 0 && place <= PLACES * FIRST_PLACE; place += FIRST_PLACE)
+		if (is_left_alone(maker, place))
+			maker->code = lend_memory(&maker->tracee, place, maker->lent_bytes);
+	maker->job = maker->code + CODE_BYTES + STACK_BYTES;
+	const struct making job = { job_for(&maker->tracee, OPEN_CHANNEL), maker->tracee.rseq, .bytes = step_bytes };
+	if (maker->code == 0 || !write_memory(maker->tracee.pid, maker->job, &job, sizeof(job)) ||
+	    !write_memory(maker->tracee.pid, maker->job + sizeof(job), maker->first, step_bytes))
+		give_up("process %d cannot be given memory for code", maker->first->number);
+}
+
+static void begin_making(struct maker *maker)
+{
+	const pid_t pid = maker->tracee.pid;
+	const uint64_t work = MAKE_CROWD;
+	int32_t ends[2];
+	if (!begin_job(&maker->tracee, maker->code, maker->job, maker->job) || !end_job(&maker->tracee, maker->code) ||
+	    !read_memory(pid, maker->job + offsetof(struct making, channel), ends, sizeof(ends)))
+		give_up("process %d cannot open a socket", maker->first->number);
+	const int process = (int)syscall(SYS_pidfd_open, pid, 0);
+	pass_channel_to_porter((int)syscall(SYS_pidfd_getfd, process, ends[1], 0));
+	close(process);
+	if (!write_memory(pid, maker->job + offsetof(struct job, work), &work, sizeof(work)) || !begin_job(&maker->tracee, maker->code, maker->job, maker->job))
+		give_up("process %d has ended", maker->first->number);
+}
+
+static void give_registers(pid_t tid, const struct step *step)
+{
+	const struct thread *thread = (const void *)(step + 1);
+	struct tracee tracee = { .tid = tid, .registers = thread->registers, .blocked = thread->blocked };
+	/* The kernel of the source knew how long this call still had to wait. Its caller gets EINTR, as from CRIU. */
+	if ((long)tracee.registers.orig_rax >= 0 && tracee.registers.rax == (uint64_t)-RESTART_BLOCK)
+		tracee.registers.rax = (uint64_t)-EINTR;
+	if (!put_state_back(&tracee) || !unpack_registers(tid, (const char *)(thread + 1), step->bytes - sizeof(*step) - sizeof(*thread)))
+		give_up("task %d cannot be given its registers", thread->settings.id);
+	append(&made, &tid, sizeof(tid));
+}
+
+/* Returns whether the task is complete. */
+static int has_finished(struct maker *maker, pid_t tid, const struct user_regs_struct *registers)
+{
+	if (registers->r8 != 0)
+		give_up("process %d or one of its crowd has failed at a step of kind %llu: %s", maker->first->number, registers->r8 >> 16, strerror(registers->r8 & 0xffff));
+	if (tid == maker->tracee.tid)
+		return 1;
+	const struct step *step = (const void *)((const char *)maker->first + (registers->r9 - maker->job - sizeof(struct making)));
+	if (step <= maker->first || step + 1 > maker->end || after(step) > maker->end || step->bytes < sizeof(*step) + sizeof(struct thread))
+		give_up("a new task of process %d is not known", maker->first->number);
+	if (step->kind == STEP_THREAD) {
+		give_registers(tid, step);
+		return 1;
+	}
+	append(&maker->leavers, &(struct leaver){ tid, 0, step }, sizeof(struct leaver));
+	if (!prepare_taking_back(&(struct tracee){ .tid = tid, .registers = *registers }, maker->code, maker->lent_bytes))
+		give_up("a sibling of process %d has ended", maker->first->number);
+	ptrace(PTRACE_SYSCALL, tid, NULL, 0);
+	return 0;
+}
+
+static int has_left(struct maker *maker, pid_t pid)
+{
+	EACH(struct leaver, leaver, maker->leavers)
+		if (leaver->pid == pid && ++leaver->stops == 2) {
+			give_registers(pid, leaver->step);
+			return 1;
+		}
+	ptrace(PTRACE_SYSCALL, pid, NULL, 0);
+	return 0;
+}
+
+static int handle_stop(struct maker *maker)
+{
+	struct user_regs_struct registers;
+	int status;
+	const pid_t tid = TEMP_FAILURE_RETRY(waitpid(-1, &status, __WALL));
+	if (tid < 0 || !WIFSTOPPED(status))
+		give_up("a task has ended while process %d made its crowd", maker->first->number);
+	if (WSTOPSIG(status) == SYSCALL_STOP)
+		return has_left(maker, tid);
+	if (is_done(tid, status, maker->code, &registers))
+		return has_finished(maker, tid, &registers);
+	/* A new task begins with a stop. Any thread can get a signal that was meant for the process. */
+	struct tracee stopped = { .tid = tid };
+	if (!hold_signal(&stopped, status))
+		give_up("a task has got signal %d while process %d made its crowd", WSTOPSIG(status), maker->first->number);
+	maker->tracee.held_for_thread |= stopped.held_for_thread;
+	maker->tracee.held_for_process |= stopped.held_for_process;
+	ptrace(PTRACE_CONT, tid, NULL, 0);
+	return 0;
+}
+
+static void make(struct maker *maker)
+{
+	size_t threads = 0, siblings = 0;
+	EACH_STEP(step, maker) {
+		threads += step->kind == STEP_THREAD;
+		siblings += step->kind == STEP_SIBLING;
+	}
+	if (ptrace(PTRACE_SETOPTIONS, maker->tracee.tid, NULL, PTRACE_O_TRACESYSGOOD | PTRACE_O_SUSPEND_SECCOMP) != 0 || !read_state(&maker->tracee))
+		give_up("process %d cannot be traced: %s", maker->first->number, strerror(errno));
+	lend(maker, threads);
+	begin_making(maker);
+	for (size_t left = 1 + threads + siblings; left > 0;)
+		left -= (size_t)handle_stop(maker);
+	if (!take_memory_back(&maker->tracee, maker->code, maker->lent_bytes))
+		give_up("process %d has ended", maker->first->number);
+	free(maker->leavers.data);
+}
+
+void make_crowd(const struct bytes *pids)
+{
+	const struct step *step = (const void *)plan.steps.data, *end = (const void *)(plan.steps.data + plan.steps.used);
+	learn_registers();
+	send_porter_inside(*(const pid_t *)pids->data);
+	while (step < end) {
+		const pid_t pid = find_process(pids, step->number);
+		struct maker maker = { .tracee = { .pid = pid, .tid = pid }, .first = step };
+		do
+			step = after(step);
+		while (step < end && step->kind != STEP_PROCESS);
+		maker.end = step;
+		make(&maker);
+	}
+	dismiss_porter();
+}
+
+/* A task may have ended with its process by now. */
+void release_crowd(void)
+{
+	EACH(const pid_t, tid, made)
+		ptrace(PTRACE_DETACH, *tid, NULL, 0);
+}

@@ -1,0 +1,19 @@
+/* Reads and makes established TCP connections, with the kernel's repair mode. */
+#pragma once
+#include "bytes.h"
+
+#pragma GCC visibility push(hidden)
+
+/* Notes the options of new sockets. Call it once in the container's network namespace, before reading connections. */
+void learn_usual_options(void);
+/* Adds a STEP_CONNECTION. Nothing may reach the socket any more. Returns 0 if it is no connection, or has more than that step can say. */
+int read_connection(int socket, int is_blocking, struct bytes *steps);
+
+/* Tells whether the parts of a STEP_CONNECTION from another host fit into it. */
+int is_whole_connection(const struct step *step);
+/* Returns a socket in repair mode, or -1. */
+int make_connection(const struct connection *connection);
+/* Call this when CRIU has bound its own sockets, and the other ends exist. Returns 0 if it fails. */
+int open_connection(int socket, const struct connection *connection);
+
+#pragma GCC visibility pop

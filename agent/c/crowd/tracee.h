@@ -1,0 +1,42 @@
+/* Has a stopped task make a system call, or do a job (inside/jobs.h). Only the thread that traces it can call these. */
+#pragma once
+#include <sys/types.h>
+
+#include "bytes.h"
+#include "inside/jobs.h"
+
+#pragma GCC visibility push(hidden)
+
+struct tracee {
+	pid_t pid, tid;
+	struct user_regs_struct registers;
+	uint64_t blocked;
+	struct rseq_place rseq;
+	/* These signals came meanwhile. They are sent again when it gets its registers back. */
+	uint64_t held_for_thread, held_for_process;
+};
+
+/* All of these return 0 if they fail. */
+int read_state(struct tracee *tracee);
+int put_state_back(struct tracee *tracee);
+
+int write_memory(pid_t pid, uint64_t address, const void *data, size_t bytes);
+int read_memory(pid_t pid, uint64_t address, void *data, size_t bytes);
+
+/* Maps memory with the code at its start, and returns its address. The kernel chooses one unless `wanted` is given. */
+uint64_t lend_memory(struct tracee *tracee, uint64_t wanted, size_t bytes);
+int take_memory_back(struct tracee *tracee, uint64_t code, size_t bytes);
+/* The same in two halves: each PTRACE_SYSCALL that follows leads to a stop, and the second is behind the call. */
+int prepare_taking_back(const struct tracee *tracee, uint64_t code, size_t bytes);
+
+/* Fills in the head of a job. */
+struct job job_for(const struct tracee *tracee, enum work work);
+int begin_job(const struct tracee *tracee, uint64_t code, uint64_t job, uint64_t stack_top);
+/* Waits for the job, and returns whether it has succeeded. The task keeps the job's registers. */
+int end_job(struct tracee *tracee, uint64_t code);
+/* Tells whether a task that has stopped with this status has finished its job, and reads its registers. */
+int is_done(pid_t tid, int status, uint64_t code, struct user_regs_struct *registers);
+/* Keeps the signal with which a task has stopped for later. Returns 0 if the job itself has caused it. */
+int hold_signal(struct tracee *tracee, int status);
+
+#pragma GCC visibility pop

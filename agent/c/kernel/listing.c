@@ -1,0 +1,313 @@
+#define _GNU_SOURCE
+#include <fcntl.h>
+#include <linux/bpf.h>
+#include <linux/btf.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/stat.h>
+#include <sys/syscall.h>
+#include <unistd.h>
+
+#include "listing.h"
+
+/* --- types --- */
+
+/* The kernel's description of its own types. */
+static struct {
+	char *description;
+	const char *names;
+	const struct btf_type **by_id;
+	uint32_t count;
+} types;
+
+/* Newer kernels use more bits for these two than the header knows. */
+static uint32_t kind_of(const struct btf_type *type)
+{
+	return type->info >> 24 & 0x7f;
+}
+
+static uint32_t parts_of(const struct btf_type *type)
+{
+	return type->info & 0xffffff;
+}
+
+/* Returns how many bytes follow the type, or -1 for a kind that is not known. */
+static long bytes_after(const struct btf_type *type)
+{
+	/* By kind: bytes for the type itself, and for each of its parts. */
+	static const uint8_t bytes[20][2] = { [1] = { 4, 0 },  [3] = { 12, 0 },  [4] = { 0, 12 }, [5] = { 0, 12 },
+					      [6] = { 0, 8 },  [13] = { 0, 8 },  [14] = { 4, 0 }, [15] = { 0, 12 },
+					      [17] = { 4, 0 }, [19] = { 0, 12 } };
+	uint32_t kind = kind_of(type);
+	return kind < 20 ? bytes[kind][0] + (long)bytes[kind][1] * parts_of(type) : -1;
+}
+
+static void index_types(void)
+{
+	const struct btf_header *header = (const void *)types.description;
+	const char *at = types.description + header->hdr_len + header->type_off, *end = at + header->type_len;
+	types.names = types.description + header->hdr_len + header->str_off;
+	types.by_id = malloc((header->type_len / sizeof(struct btf_type) + 1) * sizeof(*types.by_id));
+	types.count = 1;
+	for (long after; types.by_id != NULL && at < end && (after = bytes_after((const void *)at)) >= 0;) {
+		types.by_id[types.count++] = (const void *)at;
+		at += sizeof(struct btf_type) + (size_t)after;
+	}
+}
+
+static void read_types(void)
+{
+	struct stat found;
+	int file = open("/sys/kernel/btf/vmlinux", O_RDONLY | O_CLOEXEC);
+	if (file < 0)
+		return;
+	types.description = fstat(file, &found) == 0 ? malloc((size_t)found.st_size) : NULL;
+	ssize_t bytes = 0, more;
+	while (types.description != NULL && (more = read(file, types.description + bytes, (size_t)(found.st_size - bytes))) > 0)
+		bytes += more;
+	close(file);
+	if (bytes > 0 && bytes == found.st_size)
+		index_types();
+}
+
+void forget_types(void)
+{
+	free(types.by_id);
+	free(types.description);
+	memset(&types, 0, sizeof(types));
+}
+
+/* Returns 0 if there is no such type. */
+static uint32_t id_of(uint32_t kind, const char *name)
+{
+	for (uint32_t id = 1; id < types.count; id += 1)
+		if (kind_of(types.by_id[id]) == kind && strcmp(types.names + types.by_id[id]->name_off, name) == 0)
+			return id;
+	return 0;
+}
+
+/* Looks through other names and qualifiers, and takes an array for its first element. Returns NULL for void. */
+static const struct btf_type *plain(uint32_t id)
+{
+	const struct btf_type *type = id > 0 && id < types.count ? types.by_id[id] : NULL;
+	switch (type == NULL ? BTF_KIND_UNKN : kind_of(type)) {
+	case BTF_KIND_ARRAY:
+		return plain(((const struct btf_array *)(type + 1))->type);
+	case BTF_KIND_TYPEDEF:
+	case BTF_KIND_VOLATILE:
+	case BTF_KIND_CONST:
+	case BTF_KIND_RESTRICT:
+	case BTF_KIND_TYPE_TAG:
+		return plain(type->type);
+	default:
+		return type;
+	}
+}
+
+/* Returns a member's type, or NULL, and adds its offset. Also looks into members without a name. */
+static const struct btf_type *member_of(const struct btf_type *type, const char *name, size_t length, int *offset)
+{
+	if (type == NULL || (kind_of(type) != BTF_KIND_STRUCT && kind_of(type) != BTF_KIND_UNION))
+		return NULL;
+	const struct btf_member *members = (const void *)(type + 1);
+	for (uint32_t i = 0; i < parts_of(type); i += 1) {
+		const char *own = types.names + members[i].name_off;
+		const struct btf_type *found = plain(members[i].type);
+		if (*own == 0)
+			found = member_of(found, name, length, offset);
+		else if (strncmp(own, name, length) != 0 || own[length] != 0 || BTF_MEMBER_BITFIELD_SIZE(members[i].offset) != 0)
+			found = NULL;
+		if (found != NULL) {
+			*offset += (int)BTF_MEMBER_BIT_OFFSET(members[i].offset) / 8;
+			return found;
+		}
+	}
+	return NULL;
+}
+
+/* --- the program --- */
+
+/* Its stack has 512 bytes. */
+#define MOST_WORDS 60
+#define MOST_STEPS 2048
+/* These registers point to the iterator's arguments and to the listed object. */
+enum { ARGUMENTS = 6, OBJECT = 7, STACK = 10 };
+
+static const struct {
+	const char *iterator, *type;
+	int16_t argument;
+} of[] = { [LIST_THREADS] = { "bpf_iter_task", "task_struct", 8 },
+	   [LIST_FILES] = { "bpf_iter_task_file", "file", 24 },
+	   [LIST_MAPPINGS] = { "bpf_iter_task_vma", "vm_area_struct", 16 } };
+#define DESCRIPTOR_ARGUMENT 16
+
+struct program {
+	struct bpf_insn steps[MOST_STEPS];
+	int count;
+};
+
+static void add(struct program *program, uint8_t code, uint8_t to, uint8_t from, int offset, int value)
+{
+	if (program->count < MOST_STEPS)
+		program->steps[program->count++] = (struct bpf_insn){ code, to, from, (int16_t)offset, value };
+}
+
+#define LOAD(to, from, at) add(program, BPF_LDX | BPF_MEM | BPF_DW, to, from, at, 0)
+#define CLEAR(at) add(program, BPF_ST | BPF_MEM | BPF_DW, STACK, 0, at, 0)
+#define COPY(to, from) add(program, BPF_ALU64 | BPF_MOV | BPF_X, to, from, 0, 0)
+#define SET(to, value) add(program, BPF_ALU64 | BPF_MOV | BPF_K, to, 0, 0, value)
+#define INCREASE(to, value) add(program, BPF_ALU64 | BPF_ADD | BPF_K, to, 0, 0, value)
+#define CALL(helper) add(program, BPF_JMP | BPF_CALL, 0, 0, 0, helper)
+
+/* Reads from behind the address in register 3 into a word of the stack. */
+static void add_read(struct program *program, int offset, int bytes, int word)
+{
+	CLEAR(word);
+	COPY(1, STACK);
+	INCREASE(1, word);
+	SET(2, bytes);
+	INCREASE(3, offset);
+	CALL(BPF_FUNC_probe_read_kernel);
+}
+
+/* Returns 0 if the path, which ends at "|", leads nowhere. */
+static int add_path(struct program *program, const struct btf_type *type, const char *path, int word)
+{
+	COPY(3, OBJECT);
+	for (int offset = 0;; path += 1) {
+		size_t length = strcspn(path, ".|");
+		if ((type = member_of(type, path, length, &offset)) == NULL)
+			return 0;
+		const int is_pointer = kind_of(type) == BTF_KIND_PTR, is_last = *(path += length) != '.';
+		if (is_pointer || is_last)
+			add_read(program, offset, is_pointer || type->size > 8 ? 8 : (int)type->size, word);
+		if (is_last)
+			return 1;
+		if (is_pointer) {
+			LOAD(3, STACK, word);
+			type = plain(type->type);
+			offset = 0;
+		}
+	}
+}
+
+static int add_word(struct program *program, const struct btf_type *type, const char *paths, int word)
+{
+	if (strcmp(paths, "fd") == 0) {
+		add(program, BPF_LDX | BPF_MEM | BPF_W, 1, ARGUMENTS, DESCRIPTOR_ARGUMENT, 0);
+		add(program, BPF_STX | BPF_MEM | BPF_DW, STACK, 1, word, 0);
+		return 1;
+	}
+	for (const int before = program->count; *paths != 0; paths += 1, program->count = before) {
+		if (add_path(program, type, paths, word))
+			return 1;
+		if ((paths = strchr(paths, '|')) == NULL)
+			return 0;
+	}
+	CLEAR(word);
+	return 1;
+}
+
+static int write_program(struct program *program, enum listed listed, const char *const *paths, int words)
+{
+	const struct btf_type *type = plain(id_of(BTF_KIND_STRUCT, of[listed].type));
+	COPY(ARGUMENTS, 1);
+	LOAD(OBJECT, ARGUMENTS, of[listed].argument);
+	/* The last call has no object. */
+	const int jump = program->count;
+	add(program, BPF_JMP | BPF_JEQ | BPF_K, OBJECT, 0, 0, 0);
+	for (int at = 0; at < words; at += 1)
+		if (!add_word(program, type, paths[at], 8 * (at - words)))
+			return 0;
+	/* The first argument leads to the output. */
+	LOAD(1, ARGUMENTS, 0);
+	LOAD(1, 1, 0);
+	COPY(2, STACK);
+	INCREASE(2, -8 * words);
+	SET(3, 8 * words);
+	CALL(BPF_FUNC_seq_write);
+	program->steps[jump].off = (int16_t)(program->count - jump - 1);
+	SET(0, 0);
+	add(program, BPF_JMP | BPF_EXIT, 0, 0, 0, 0);
+	return program->count < MOST_STEPS;
+}
+
+int load_listing(struct listing *listing, enum listed listed, const char *const *paths, size_t words)
+{
+	struct program program = { .count = 0 };
+	union bpf_attr request;
+	*listing = (struct listing){ listed, -1, words };
+	if (types.description == NULL)
+		read_types();
+	if (words > MOST_WORDS || !write_program(&program, listed, paths, (int)words))
+		return 0;
+	memset(&request, 0, sizeof(request));
+	request.prog_type = BPF_PROG_TYPE_TRACING;
+	request.expected_attach_type = BPF_TRACE_ITER;
+	request.attach_btf_id = id_of(BTF_KIND_FUNC, of[listed].iterator);
+	request.insns = (uintptr_t)program.steps;
+	request.insn_cnt = (uint32_t)program.count;
+	/* The kernel shows its structures only to programs with such a licence. It covers the instructions above. */
+	request.license = (uintptr_t) "Dual MIT/GPL";
+	listing->program = (int)syscall(SYS_bpf, BPF_PROG_LOAD, &request, sizeof(request));
+	return listing->program >= 0;
+}
+
+/* --- lists --- */
+
+static int open_list(const struct listing *listing, pid_t pid)
+{
+	/* This is the part of union bpf_iter_link_info that selects one thread, or all of a process. Older headers lack it. */
+	uint32_t selection[4] = { 0 };
+	selection[listing->listed == LIST_THREADS] = (uint32_t)pid;
+	union bpf_attr request;
+	memset(&request, 0, sizeof(request));
+	request.link_create.prog_fd = (uint32_t)listing->program;
+	request.link_create.attach_type = BPF_TRACE_ITER;
+	request.link_create.iter_info = (uintptr_t)selection;
+	request.link_create.iter_info_len = sizeof(selection);
+	int link = (int)syscall(SYS_bpf, BPF_LINK_CREATE, &request, sizeof(request));
+	if (link < 0)
+		return -1;
+	memset(&request, 0, sizeof(request));
+	request.iter_create.link_fd = (uint32_t)link;
+	int opened = (int)syscall(SYS_bpf, BPF_ITER_CREATE, &request, sizeof(request));
+	close(link);
+	return opened;
+}
+
+/* The kernel yields up to this much in one call. */
+#define PIECE_BYTES 32768
+
+static int is_repeated(const uint64_t *words, size_t row, size_t row_words)
+{
+	for (size_t earlier = 0; earlier < row; earlier += 1)
+		if (words[earlier * row_words] == words[row * row_words])
+			return 1;
+	return 0;
+}
+
+void *list(const struct listing *listing, pid_t pid, size_t *rows)
+{
+	const int opened = open_list(listing, pid);
+	uint64_t *words = NULL;
+	size_t bytes = 0, room = 0;
+	ssize_t more = opened < 0 ? -1 : 1;
+	for (*rows = 0; more > 0;) {
+		if (bytes + PIECE_BYTES > room && (words = realloc(words, room = 2 * room + PIECE_BYTES)) == NULL)
+			abort();
+		if ((more = read(opened, (char *)words + bytes, PIECE_BYTES)) > 0)
+			bytes += (size_t)more;
+		/* Some kernels go back at the end of a long list, and yield its last piece again and again. */
+		if (more > 0 && bytes / 8 / listing->words > *rows && is_repeated(words, *rows, listing->words))
+			more = 0;
+		else
+			*rows = bytes / 8 / listing->words;
+	}
+	if (opened >= 0)
+		close(opened);
+	if (more == 0)
+		return realloc(words, *rows * listing->words * 8 + 1);
+	free(words);
+	return NULL;
+}

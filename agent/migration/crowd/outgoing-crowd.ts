@@ -1,0 +1,145 @@
+/**
+ * Takes a container's crowd aside with the program of agent/c/crowd: the many threads, sibling processes and connections for
+ * each of which CRIU would take long. CRIU dumps the rest.
+ */
+
+import { type ChildProcessWithoutNullStreams, spawn } from "node:child_process";
+import { once } from "node:events";
+import { createInterface } from "node:readline";
+
+import { GodwitError } from "../../../proto/contract/error.ts";
+import { CROWD_KINDS, logMissed } from "../../criu/shortcuts.ts";
+import type { Pages } from "../../memory/page-runs.ts";
+import { MigrationMode } from "../../../proto/gen/godwit/v1/spec.ts";
+import type { KnownWriters } from "../../runtime/layer/writers.ts";
+import { contentsOf } from "../forecast/contents.ts";
+import type { Copy } from "../source/copy-job.ts";
+import type { RseqArea } from "./crowd-note.ts";
+
+/** A process that the target makes by forking its model, another child of the same parent. */
+export interface Sibling {
+  readonly pid: number;
+  readonly innerPid: number;
+  /** This is a pid inside the container. */
+  readonly model: number;
+  /** It has these pages of its own. All others are missing, or the very same as its model's. */
+  readonly own: readonly Pages[];
+  /** The kernel has not marked these among them as written. */
+  readonly unmarked: readonly Pages[];
+}
+
+export interface Crowd extends KnownWriters {
+  readonly siblings: readonly Sibling[];
+  /** These are the threads and siblings. Each has the timer slack and the personality of the process that makes it. */
+  readonly tasks: readonly { readonly tid: number; readonly maker: number; readonly rseq: RseqArea }[];
+  readonly connections: number;
+}
+
+/** Below all of these, a crowd cannot gain enough, and the program is not even started. */
+const LEAST = { processes: 6, threads: 64, connections: 250 };
+
+export class OutgoingCrowd implements AsyncDisposable {
+  readonly #copy: Copy;
+  readonly #child: ChildProcessWithoutNullStreams;
+  readonly #lines: AsyncIterator<string>;
+  readonly #exited: Promise<unknown>;
+  #complaint = "";
+
+  private constructor(copy: Copy, program: string, kinds: readonly string[]) {
+    const { runtime, waitingDump } = copy;
+    const words = [
+      runtime.paths.images,
+      runtime.cgroup.freezerPath,
+      kinds.join(),
+      `${waitingDump.session.pid}`,
+    ];
+    this.#copy = copy;
+    this.#child = spawn(program, words, { cwd: "/" });
+    this.#exited = once(this.#child, "close").catch(() => undefined); // the missing answer reports it
+    this.#lines = createInterface(this.#child.stdout)[Symbol.asyncIterator]();
+    this.#child.stdin.on("error", () => undefined); // the same
+    this.#child.stderr.on("data", (text: Buffer) => (this.#complaint = String(text).trim()));
+  }
+
+  /** Looks at the running container. Returns undefined if CRIU is to dump all of it. */
+  static async look(copy: Copy): Promise<OutgoingCrowd | undefined> {
+    const { host, order, purpose, runtime, sender } = copy;
+    const { takesAllCrowds = false, withoutShortcuts = [] } = host.config;
+    // A post-copy leaves each process's memory to the pager, and a fork has none of its own yet.
+    const kinds = CROWD_KINDS.filter(
+      (kind) =>
+        !withoutShortcuts.includes(kind) && (kind !== "siblings" || order.mode !== MigrationMode.POSTCOPY),
+    );
+    if (purpose.kind !== "move" || host.crowdTools === undefined || kinds.length === 0) return undefined;
+    const pids = runtime.cgroup.processes();
+    const { connections, threads } = contentsOf(pids, 0);
+    if (
+      !takesAllCrowds &&
+      pids.length < LEAST.processes &&
+      threads < LEAST.threads &&
+      connections < LEAST.connections
+    )
+      return undefined;
+    if (!sender.takesCrowd || purpose.crowd.isSuspected) {
+      const why = sender.takesCrowd
+        ? "the container's last move had one, and failed"
+        : "the target does not take it";
+      logMissed(host.logger, "crowd", why);
+      return undefined;
+    }
+    await using started = new AsyncDisposableStack();
+    const words = [...kinds, host.writeTracking.kind, ...(takesAllCrowds ? ["all"] : [])];
+    const crowd = started.use(new OutgoingCrowd(copy, host.crowdTools.program, words));
+    if (!(await crowd.#ask<{ isWorthIt: boolean }>(crowd.#pidsLine())).isWorthIt) return undefined;
+    started.move();
+    return crowd;
+  }
+
+  /**
+   * Call this when the container is frozen. It is frozen again afterwards.
+   * @param unplug is called when no task is in the middle of a system call any more
+   */
+  async takeAside(unplug: () => void): Promise<Crowd> {
+    const { host, order, purpose } = this.#copy;
+    if (purpose.kind === "move") purpose.crowd.wasTaken = true;
+    await this.#ask(this.#pidsLine());
+    unplug();
+    const crowd = await this.#ask<Crowd>("");
+    const { connections, siblings, tasks } = crowd;
+    const threads = tasks.length - siblings.length;
+    host.logger.info(
+      { migration: order.id, threads, siblings: siblings.length, connections },
+      "took the crowd aside",
+    );
+    return crowd;
+  }
+
+  /** Call this when CRIU has dumped and the container is frozen again. Resolves when the crowd is in the dump's folder. */
+  async complete(): Promise<void> {
+    const { missed } = await this.#ask("");
+    if (missed !== "") logMissed(this.#copy.host.logger, "crowd", missed);
+  }
+
+  #pidsLine(): string {
+    const { running, runtime } = this.#copy;
+    return [...new Set([running.init.pid, ...runtime.cgroup.processes()])].join(" ");
+  }
+
+  async #ask<T>(line: string): Promise<T & { readonly missed: string }> {
+    this.#child.stdin.write(`${line}\n`);
+    const answer = await this.#lines.next();
+    if (answer.done !== true && answer.value.endsWith('"}'))
+      return JSON.parse(answer.value) as T & { missed: string };
+    await this.#exited;
+    const why =
+      this.#complaint || `the program has ended with ${this.#child.signalCode ?? this.#child.exitCode}`;
+    throw new GodwitError("internal", `cannot dump its threads, processes or connections: ${why}`);
+  }
+
+  /** Lets go of the crowd. The program is not killed, because a task may be running its code. */
+  async [Symbol.asyncDispose](): Promise<void> {
+    this.#child.stdin.end();
+    this.#child.stdout.resume();
+    await this.#exited;
+  }
+}
