@@ -198,6 +198,7 @@ class FileSink implements ImageSender {
   /** Any host may have to restore it. */
   readonly takesArchive = false;
   readonly takesCrowd = false;
+  readonly takesInherited = false;
 
   constructor(file: SealedFileWriter, takesSegments: boolean) {
     this.takesSegments = takesSegments;

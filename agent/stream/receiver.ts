@@ -32,6 +32,7 @@ export interface ReceiverOptions {
   /** Tells the sender that the dump may have an archive. */
   readonly takesArchive?: boolean;
   readonly takesCrowd?: boolean;
+  readonly takesInherited?: boolean;
 }
 
 export interface ImageReceiver extends AsyncDisposable {
@@ -78,7 +79,7 @@ class StreamReceiver implements ImageReceiver {
   readonly #clock: Clock;
   readonly #idleTimeoutMs: number;
   readonly #signal: AbortSignal;
-  readonly #offers: Pick<Credit, "offersPages" | "takesArchive" | "takesCrowd" | "takesSegments">;
+  readonly #offers: Pick<Credit, "offersPages" | "takesArchive" | "takesCrowd" | "takesInherited" | "takesSegments">;
   /** A probe says which chunks were sent before it, so it waits for those that are being decrypted. */
   readonly #arrivals = new InOrder((error) => this.#fail(error));
   readonly #queue: AcceptedChunk[] = [];
@@ -103,8 +104,8 @@ class StreamReceiver implements ImageReceiver {
     this.#clock = options.clock ?? systemClock;
     this.#idleTimeoutMs = options.idleTimeoutMs ?? DEFAULT_IDLE_TIMEOUT_MS;
     this.#signal = options.signal;
-    const { offersPages = false, takesArchive, takesCrowd, takesSegments } = options;
-    this.#offers = { offersPages, takesArchive, takesCrowd, takesSegments };
+    const { offersPages = false, takesArchive, takesCrowd, takesInherited, takesSegments } = options;
+    this.#offers = { offersPages, takesArchive, takesCrowd, takesInherited, takesSegments };
     this.#heardAtMs = this.#clock.nowMs();
     this.#link = new SecureLink(this.#host, options.ends, this.#clock, {
       established: () => {

@@ -76,6 +76,7 @@ export interface ImageSender extends AsyncDisposable {
   /** True when the receiver has said that the dump may have an archive. */
   readonly takesArchive: boolean;
   readonly takesCrowd: boolean;
+  readonly takesInherited: boolean;
 }
 
 /** A sender whose other end is another host. */
@@ -209,6 +210,10 @@ class StreamSender implements LinkedSender {
 
   get takesCrowd(): boolean {
     return this.#said?.takesCrowd === true;
+  }
+
+  get takesInherited(): boolean {
+    return this.#said?.takesInherited === true;
   }
 
   get takesArchive(): boolean {

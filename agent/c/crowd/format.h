@@ -60,7 +60,7 @@ struct step {
 	uint64_t start, length, value;
 };
 
-/* What a thread has for itself, and what only it can ask the kernel for. */
+/* A thread has to give itself these. */
 struct thread_settings {
 	int32_t id, death_signal;
 	uint64_t cleared_id, robust_list, robust_bytes;
@@ -90,7 +90,6 @@ union address {
 /* Its options follow, then the unread bytes, then those that are not acknowledged, of which the last were never sent. */
 struct connection {
 	union address own, peer;
-	/* The buffers are 0 where the kernel sizes them, and will do so again. */
 	uint32_t is_blocking, reuses_address, send_buffer, receive_buffer, buffer_locks;
 	uint32_t negotiated, send_scale, receive_scale, segment_bytes, timestamp, window[5];
 	uint32_t next_received, next_written;

@@ -7,13 +7,15 @@
 /* The name keeps it from being sent. */
 #define HIDDEN_FILE "godwit-hidden.log"
 
-enum hidden_kind { HIDDEN_TASK, HIDDEN_DESCRIPTOR, HIDDEN_WATCH };
+enum hidden_kind {
+	HIDDEN_TASK, /* its id */
+	HIDDEN_DESCRIPTOR, /* a pid and a descriptor, with its socket's inode */
+	HIDDEN_STACKS, /* a pid and the start of a row of stacks, with its end */
+	HIDDEN_WATCH, /* the device and the inode of a socket that an epoll instance watches */
+};
 
-/* This is a task's id and 0, a pid and a descriptor, or the device and inode of a socket that an epoll instance watches. */
 struct hidden {
-	uint32_t kind, first, second;
-	/* This is that of a descriptor's socket. */
-	uint32_t inode;
+	uint64_t kind, first, second, with;
 };
 
 /* They are sorted, so that those of the last kind are last. */
@@ -49,8 +51,9 @@ static inline struct hidden_list read_hidden(const char *path)
 	return list;
 }
 
-static inline int is_hidden(const struct hidden_list *list, enum hidden_kind kind, uint32_t first, uint32_t second)
+/* Returns NULL for what is not in the list. */
+static inline const struct hidden *find_hidden(const struct hidden_list *list, enum hidden_kind kind, uint64_t first, uint64_t second)
 {
 	const struct hidden wanted = { kind, first, second, 0 };
-	return list->count > 0 && bsearch(&wanted, list->all, list->count, sizeof(wanted), by_hidden) != NULL;
+	return list->count == 0 ? NULL : bsearch(&wanted, list->all, list->count, sizeof(wanted), by_hidden);
 }

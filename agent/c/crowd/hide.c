@@ -1,6 +1,6 @@
 /*
  * Keeps CRIU from seeing the crowd while it dumps: its tasks are missing from the lists of threads and children, and its
- * connections from those of descriptors and of watched files.
+ * connections from those of descriptors and of watched files. Rows of stacks look like one mapping (dump/stacks.c).
  */
 #define _GNU_SOURCE
 #include <dirent.h>
@@ -23,7 +23,7 @@ int is_hidden_task(pid_t tid)
 	if (!is_read && getenv("GODWIT_ROOT") != NULL)
 		hidden = read_hidden(HIDDEN_FILE);
 	is_read = 1;
-	return is_hidden(&hidden, HIDDEN_TASK, (uint32_t)tid, 0);
+	return find_hidden(&hidden, HIDDEN_TASK, (uint64_t)tid, 0) != NULL;
 }
 
 /* The folder that CRIU has opened last. The pid is 0 if it has threads. */
@@ -43,24 +43,49 @@ struct dirent64 *readdir64(DIR *folder)
 		if (entry == NULL || entry->d_name[0] == '.')
 			return entry;
 		const uint32_t number = (uint32_t)atoi(entry->d_name);
-		if (!(listed.pid == 0 ? is_hidden_task((pid_t)number) : is_hidden(&hidden, HIDDEN_DESCRIPTOR, (uint32_t)listed.pid, number)))
+		if (!(listed.pid == 0 ? is_hidden_task((pid_t)number) : find_hidden(&hidden, HIDDEN_DESCRIPTOR, (uint64_t)listed.pid, number) != NULL))
 			return entry;
 	}
 }
 
-static int is_hidden_child(const char *word)
+/* Each of these writes what CRIU may see of one part of a file. */
+
+static void show_child(const char *word, FILE *to)
 {
-	return is_hidden_task(atoi(word));
+	if (!is_hidden_task(atoi(word)))
+		fputs(word, to);
 }
 
-static int is_hidden_watch(const char *line)
+static void show_watch(const char *line, FILE *to)
 {
 	const char *inode = strncmp(line, "tfd:", 4) == 0 ? strstr(line, "ino:") : NULL, *device = inode == NULL ? NULL : strstr(inode, "sdev:");
-	return device != NULL && is_hidden(&hidden, HIDDEN_WATCH, (uint32_t)strtoul(device + 5, NULL, 16), (uint32_t)strtoul(inode + 4, NULL, 16));
+	if (device == NULL || find_hidden(&hidden, HIDDEN_WATCH, strtoul(device + 5, NULL, 16), strtoul(inode + 4, NULL, 16)) == NULL)
+		fputs(line, to);
 }
 
-/* Takes an open file, and returns one without some of its parts, or -1. */
-static int without(int opened, int separator, int (*is_left_out)(const char *part))
+/* This is the process whose smaps is being read, the end of its last row of stacks, and whether the present mapping lies in that. */
+static struct {
+	pid_t pid;
+	uint64_t row_end;
+	int is_in_row;
+} mapped;
+
+static void show_mapping(const char *line, FILE *to)
+{
+	char *after;
+	const uint64_t start = strtoull(line, &after, 16);
+	const int is_head = *after == '-';
+	const struct hidden *row = is_head ? find_hidden(&hidden, HIDDEN_STACKS, (uint64_t)mapped.pid, start) : NULL;
+	if (is_head)
+		mapped.is_in_row = start < mapped.row_end;
+	if (row != NULL)
+		fprintf(to, "%lx-%lx%s", start, mapped.row_end = row->with, strchr(line, ' '));
+	else if (!mapped.is_in_row)
+		fputs(line, to);
+}
+
+/* Takes an open file, and returns another, or -1. */
+static int filtered(int opened, int separator, void (*show)(const char *part, FILE *to))
 {
 	int copy = memfd_create("filtered", MFD_CLOEXEC);
 	FILE *from = fdopen(opened, "r"), *to = fdopen(dup(copy), "w");
@@ -69,8 +94,7 @@ static int without(int opened, int separator, int (*is_left_out)(const char *par
 	if (from == NULL || to == NULL)
 		return -1;
 	while (getdelim(&part, &room, separator, from) > 0)
-		if (!is_left_out(part))
-			fputs(part, to);
+		show(part, to);
 	free(part);
 	const int is_whole = !ferror(from) & (fclose(from) == 0) & (fclose(to) == 0);
 	return is_whole && lseek(copy, 0, SEEK_SET) == 0 ? copy : -1;
@@ -103,6 +127,11 @@ int openat64(int folder, const char *path, int flags, ...)
 		listed.pid = has_threads ? 0 : process_of(folder);
 	}
 	if (strncmp(path, "task/", 5) == 0 && strstr(path, "/children") != NULL)
-		return without(opened, ' ', is_hidden_child);
-	return is_about_epoll(path) ? without(opened, '\n', is_hidden_watch) : opened;
+		return filtered(opened, ' ', show_child);
+	if (strcmp(path, "smaps") == 0) {
+		mapped.pid = process_of(folder);
+		mapped.row_end = 0;
+		return filtered(opened, '\n', show_mapping);
+	}
+	return is_about_epoll(path) ? filtered(opened, '\n', show_watch) : opened;
 }

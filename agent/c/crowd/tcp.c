@@ -49,10 +49,7 @@ static int is(int socket, int name, int wanted)
 /* --- reading --- */
 
 /* A new socket has these. The first are those of IPv4, which lacks some. */
-static struct {
-	struct set_option options[OPTIONS];
-	uint32_t receive_buffer;
-} usual[2];
+static struct set_option usual[2][OPTIONS];
 
 static int read_option(int socket, const struct option *option, struct set_option *into)
 {
@@ -65,46 +62,51 @@ void learn_usual_options(void)
 	for (int is_six = 0; is_six < 2; is_six += 1) {
 		const int fresh = socket(is_six ? AF_INET6 : AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0);
 		for (int at = 0; at < OPTIONS; at += 1)
-			if (!read_option(fresh, &options[at], &usual[is_six].options[at]))
-				usual[is_six].options[at].name = 0;
-		get(fresh, SOL_SOCKET, SO_RCVBUF, &usual[is_six].receive_buffer, 4);
+			if (!read_option(fresh, &options[at], &usual[is_six][at]))
+				usual[is_six][at].name = 0;
 		close(fresh);
 	}
 }
 
-static int is_plain(int socket, struct tcp_info *about)
+static int is_plain(int socket)
 {
 	char layer[16];
 	socklen_t layer_bytes = sizeof(layer), filter_steps = 0;
 	struct pollfd events = { socket, POLLRDHUP | POLLPRI, 0 };
-	return is(socket, SO_PROTOCOL, IPPROTO_TCP) && get(socket, SOL_TCP, TCP_INFO, about, sizeof(*about)) &&
-	       about->tcpi_state == TCP_ESTABLISHED && poll(&events, 1, 0) == 0 && is(socket, SO_MARK, 0) && is(socket, SO_BINDTOIFINDEX, 0) &&
+	return is(socket, SO_PROTOCOL, IPPROTO_TCP) && poll(&events, 1, 0) == 0 && is(socket, SO_MARK, 0) && is(socket, SO_BINDTOIFINDEX, 0) &&
 	       getsockopt(socket, SOL_SOCKET, SO_GET_FILTER, NULL, &filter_steps) == 0 && filter_steps == 0 &&
 	       getsockopt(socket, SOL_TCP, TCP_ULP, layer, &layer_bytes) == 0 && layer_bytes == 0;
 }
 
-static int read_settings(int socket, struct connection *it, struct bytes *following)
+int read_traits(int socket, struct traits *traits)
 {
-	const int is_six = it->own.any.sa_family == AF_INET6;
-	uint32_t memory[SK_MEMINFO_VARS];
+	if (!is_plain(socket))
+		return 0;
+	const struct set_option *fresh = usual[is(socket, SO_DOMAIN, AF_INET6)];
+	traits->options.used = 0;
 	for (int at = 0; at < OPTIONS; at += 1) {
 		struct set_option found;
-		if (usual[is_six].options[at].name == 0)
+		if (fresh[at].name == 0)
 			continue;
 		if (!read_option(socket, &options[at], &found))
 			return 0;
-		if (memcmp(&found, &usual[is_six].options[at], sizeof(found)) != 0)
-			it->options += append(following, &found, sizeof(found)) != NULL;
+		if (memcmp(&found, &fresh[at], sizeof(found)) != 0)
+			append(&traits->options, &found, sizeof(found));
 	}
-	if (!get(socket, SOL_SOCKET, SO_REUSEADDR, &it->reuses_address, 4) || !get(socket, SOL_SOCKET, SO_MEMINFO, memory, sizeof(memory)) ||
-	    !get(socket, SOL_SOCKET, SO_BUF_LOCK, &it->buffer_locks, 4))
+	return get(socket, SOL_SOCKET, SO_REUSEADDR, &traits->reuses_address, 4) && get(socket, SOL_SOCKET, SO_BUF_LOCK, &traits->buffer_locks, 4);
+}
+
+static int read_sizes(int socket, struct connection *it)
+{
+	uint32_t memory[SK_MEMINFO_VARS];
+	if (!get(socket, SOL_SOCKET, SO_MEMINFO, memory, sizeof(memory)))
 		return 0;
-	if (it->buffer_locks != 0 || memory[SK_MEMINFO_RCVBUF] != usual[is_six].receive_buffer || memory[SK_MEMINFO_WMEM_QUEUED] != 0 ||
-	    it->unread_bytes != 0) {
-		it->send_buffer = memory[SK_MEMINFO_SNDBUF];
-		it->receive_buffer = memory[SK_MEMINFO_RCVBUF];
-	}
-	return it->send_buffer == 0 || (ioctl(socket, SIOCOUTQ, &it->unacknowledged_bytes) == 0 && ioctl(socket, SIOCOUTQNSD, &it->unsent_bytes) == 0);
+	it->send_buffer = memory[SK_MEMINFO_SNDBUF];
+	it->receive_buffer = memory[SK_MEMINFO_RCVBUF];
+	if (memory[SK_MEMINFO_RMEM_ALLOC] == 0 && memory[SK_MEMINFO_WMEM_QUEUED] == 0)
+		return 1;
+	return ioctl(socket, SIOCINQ, &it->unread_bytes) == 0 && ioctl(socket, SIOCOUTQ, &it->unacknowledged_bytes) == 0 &&
+	       ioctl(socket, SIOCOUTQNSD, &it->unsent_bytes) == 0;
 }
 
 static int read_queue(int socket, int queue, uint32_t *next, uint32_t bytes, struct bytes *following)
@@ -128,20 +130,23 @@ static int end_repair(int socket, const struct connection *it, int how)
 	return set(socket, SOL_TCP, TCP_REPAIR, how) && (!it->reuses_address || set(socket, SOL_SOCKET, SO_REUSEADDR, 1));
 }
 
-int read_connection(int socket, int is_blocking, struct bytes *steps)
+int read_connection(int socket, const struct traits *traits, int is_blocking, struct bytes *steps)
 {
-	struct connection it = { .is_blocking = (uint32_t)is_blocking };
+	struct connection it = { .is_blocking = (uint32_t)is_blocking, traits->reuses_address, .buffer_locks = traits->buffer_locks,
+				 .options = COUNT(traits->options, struct set_option) };
 	struct tcp_info about;
 	socklen_t own_bytes = sizeof(it.own), peer_bytes = sizeof(it.peer);
 	const size_t step_at = steps->used, own_at = step_at + sizeof(struct step);
-	if (!is_plain(socket, &about) || getsockname(socket, &it.own.any, &own_bytes) != 0 || getpeername(socket, &it.peer.any, &peer_bytes) != 0 ||
+	if (!get(socket, SOL_TCP, TCP_INFO, &about, sizeof(about)) || about.tcpi_state != TCP_ESTABLISHED ||
+	    getsockname(socket, &it.own.any, &own_bytes) != 0 || getpeername(socket, &it.peer.any, &peer_bytes) != 0 ||
 	    (it.own.any.sa_family == AF_INET6 && it.own.six.sin6_scope_id != 0))
 		return 0;
 	it.negotiated = about.tcpi_options;
 	it.send_scale = about.tcpi_snd_wscale;
 	it.receive_scale = about.tcpi_rcv_wscale;
 	append(steps, NULL, sizeof(struct step) + sizeof(it));
-	if (ioctl(socket, SIOCINQ, &it.unread_bytes) != 0 || !read_settings(socket, &it, steps) || !set(socket, SOL_TCP, TCP_REPAIR, 1))
+	append(steps, traits->options.data, traits->options.used);
+	if (!read_sizes(socket, &it) || !set(socket, SOL_TCP, TCP_REPAIR, 1))
 		return 0;
 	const int is_read = read_in_repair(socket, &it, steps);
 	append(steps, NULL, PADDED(steps->used) - steps->used);
@@ -186,6 +191,16 @@ static int set_buffers(int socket, uint32_t send_bytes, uint32_t receive_bytes)
 	return set(socket, SOL_SOCKET, SO_SNDBUFFORCE, (int)(send_bytes / 2)) && set(socket, SOL_SOCKET, SO_RCVBUFFORCE, (int)(receive_bytes / 2));
 }
 
+static int set_own_buffers(int socket, const struct connection *it)
+{
+	return set_buffers(socket, it->send_buffer, it->receive_buffer) && set(socket, SOL_SOCKET, SO_BUF_LOCK, (int)it->buffer_locks);
+}
+
+static int has_data(const struct connection *it)
+{
+	return it->unread_bytes > 0 || it->unacknowledged_bytes > 0;
+}
+
 static int send_all(int socket, const char *data, size_t bytes)
 {
 	for (ssize_t sent; bytes > 0; data += sent, bytes -= (size_t)sent)
@@ -221,15 +236,15 @@ static int set_negotiated(int socket, const struct connection *it)
 int make_connection(const struct connection *it)
 {
 	const int made = socket(it->own.any.sa_family, SOCK_STREAM | (it->is_blocking ? 0 : SOCK_NONBLOCK), IPPROTO_TCP);
-	const int has_data = it->unread_bytes > 0 || it->unacknowledged_bytes > 0;
 	const int is_made = made >= 0 && set_options(made, it) && set(made, SOL_TCP, TCP_REPAIR, 1) &&
-			    (!has_data || set_buffers(made, AMPLE_BUFFER, AMPLE_BUFFER)) &&
+			    (!has_data(it) || set_buffers(made, AMPLE_BUFFER, AMPLE_BUFFER)) &&
 			    begin_queue(made, TCP_RECV_QUEUE, it->next_received - it->unread_bytes) &&
 			    begin_queue(made, TCP_SEND_QUEUE, it->next_written - it->unacknowledged_bytes) &&
 			    bind(made, &it->own.any, sizeof(it->own)) == 0 && connect(made, &it->peer.any, sizeof(it->peer)) == 0 &&
 			    set_negotiated(made, it) && fill_queue(made, TCP_RECV_QUEUE, unread_of(it), it->unread_bytes) &&
 			    fill_queue(made, TCP_SEND_QUEUE, unread_of(it) + it->unread_bytes, it->unacknowledged_bytes - it->unsent_bytes) &&
-			    setsockopt(made, SOL_TCP, TCP_REPAIR_WINDOW, it->window, sizeof(it->window)) == 0;
+			    setsockopt(made, SOL_TCP, TCP_REPAIR_WINDOW, it->window, sizeof(it->window)) == 0 &&
+			    (has_data(it) || set_own_buffers(made, it));
 	return is_made ? made : -1;
 }
 
@@ -238,7 +253,5 @@ int open_connection(int socket, const struct connection *it)
 	const char *unsent = unread_of(it) + it->unread_bytes + it->unacknowledged_bytes - it->unsent_bytes;
 	/* A probe asks the peer for its window, which matters only if there is something to send. */
 	return end_repair(socket, it, it->unacknowledged_bytes > 0 ? 0 : REPAIR_OFF_WITHOUT_PROBE) &&
-	       send_all(socket, unsent, it->unsent_bytes) &&
-	       (it->send_buffer == 0 ||
-		(set_buffers(socket, it->send_buffer, it->receive_buffer) && set(socket, SOL_SOCKET, SO_BUF_LOCK, (int)it->buffer_locks)));
+	       send_all(socket, unsent, it->unsent_bytes) && (!has_data(it) || set_own_buffers(socket, it));
 }

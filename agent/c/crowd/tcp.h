@@ -6,8 +6,17 @@
 
 /* Notes the options of new sockets. Call it once in the container's network namespace, before reading connections. */
 void learn_usual_options(void);
-/* Adds a STEP_CONNECTION. Nothing may reach the socket any more. Returns 0 if it is no connection, or has more than that step can say. */
-int read_connection(int socket, int is_blocking, struct bytes *steps);
+/* Most connections of a process have the same of these. */
+struct traits {
+	uint32_t reuses_address, buffer_locks;
+	/* These are struct set_option. */
+	struct bytes options;
+};
+
+/* Returns 0 if the socket is not one of TCP, or has more than a STEP_CONNECTION can say. */
+int read_traits(int socket, struct traits *traits);
+/* Adds that step, or returns 0 if there is no established connection. Nothing may reach the socket any more. */
+int read_connection(int socket, const struct traits *traits, int is_blocking, struct bytes *steps);
 
 /* Tells whether the parts of a STEP_CONNECTION from another host fit into it. */
 int is_whole_connection(const struct step *step);

@@ -80,9 +80,13 @@ void forget_types(void)
 /* Returns 0 if there is no such type. */
 static uint32_t id_of(uint32_t kind, const char *name)
 {
-	for (uint32_t id = 1; id < types.count; id += 1)
-		if (kind_of(types.by_id[id]) == kind && strcmp(types.names + types.by_id[id]->name_off, name) == 0)
-			return id;
+	/* The paths of one program ask for the same few again and again. */
+	static uint32_t recent[4], next;
+	for (uint32_t at = 0; at < 4 + types.count; at += 1) {
+		const uint32_t id = at < 4 ? recent[at] : at - 4;
+		if (id > 0 && id < types.count && kind_of(types.by_id[id]) == kind && strcmp(types.names + types.by_id[id]->name_off, name) == 0)
+			return at < 4 ? id : (recent[next++ % 4] = id);
+	}
 	return 0;
 }
 
@@ -104,8 +108,13 @@ static const struct btf_type *plain(uint32_t id)
 	}
 }
 
-/* Returns a member's type, or NULL, and adds its offset. Also looks into members without a name. */
-static const struct btf_type *member_of(const struct btf_type *type, const char *name, size_t length, int *offset)
+/* A member begins so many bits into its structure. Only a bit field has a width. */
+struct place {
+	int bit, width;
+};
+
+/* Returns a member's type, or NULL, and adds its place. Also looks into members without a name. */
+static const struct btf_type *member_of(const struct btf_type *type, const char *name, size_t length, struct place *place)
 {
 	if (type == NULL || (kind_of(type) != BTF_KIND_STRUCT && kind_of(type) != BTF_KIND_UNION))
 		return NULL;
@@ -114,11 +123,12 @@ static const struct btf_type *member_of(const struct btf_type *type, const char 
 		const char *own = types.names + members[i].name_off;
 		const struct btf_type *found = plain(members[i].type);
 		if (*own == 0)
-			found = member_of(found, name, length, offset);
-		else if (strncmp(own, name, length) != 0 || own[length] != 0 || BTF_MEMBER_BITFIELD_SIZE(members[i].offset) != 0)
+			found = member_of(found, name, length, place);
+		else if (strncmp(own, name, length) != 0 || own[length] != 0)
 			found = NULL;
 		if (found != NULL) {
-			*offset += (int)BTF_MEMBER_BIT_OFFSET(members[i].offset) / 8;
+			place->bit += (int)BTF_MEMBER_BIT_OFFSET(members[i].offset);
+			place->width |= (int)BTF_MEMBER_BITFIELD_SIZE(members[i].offset);
 			return found;
 		}
 	}
@@ -170,24 +180,40 @@ static void add_read(struct program *program, int offset, int bytes, int word)
 	CALL(BPF_FUNC_probe_read_kernel);
 }
 
+static void add_last_read(struct program *program, struct place place, const struct btf_type *type, const char *rest, int word)
+{
+	const int is_whole_word = *rest == '@' || kind_of(type) == BTF_KIND_PTR || type->size > 8;
+	const int bytes = place.width != 0 ? (place.bit % 8 + place.width + 7) / 8 : is_whole_word ? 8 : (int)type->size;
+	add_read(program, place.bit / 8 + (*rest == '@' ? atoi(rest + 1) : 0), bytes, word);
+	if (place.width == 0)
+		return;
+	LOAD(1, STACK, word);
+	add(program, BPF_ALU64 | BPF_LSH | BPF_K, 1, 0, 0, 64 - place.bit % 8 - place.width);
+	add(program, BPF_ALU64 | BPF_RSH | BPF_K, 1, 0, 0, 64 - place.width);
+	add(program, BPF_STX | BPF_MEM | BPF_DW, STACK, 1, word, 0);
+}
+
 /* Returns 0 if the path, which ends at "|", leads nowhere. */
 static int add_path(struct program *program, const struct btf_type *type, const char *path, int word)
 {
 	COPY(3, OBJECT);
-	for (int offset = 0;; path += 1) {
-		size_t length = strcspn(path, ".|");
-		if ((type = member_of(type, path, length, &offset)) == NULL)
+	for (struct place place = { 0, 0 };; path += 1) {
+		const size_t length = strcspn(path, ".|:@");
+		if ((type = member_of(type, path, length, &place)) == NULL)
 			return 0;
-		const int is_pointer = kind_of(type) == BTF_KIND_PTR, is_last = *(path += length) != '.';
-		if (is_pointer || is_last)
-			add_read(program, offset, is_pointer || type->size > 8 ? 8 : (int)type->size, word);
-		if (is_last)
+		path += length;
+		if (*path != '.' && *path != ':') {
+			add_last_read(program, place, type, path, word);
 			return 1;
-		if (is_pointer) {
-			LOAD(3, STACK, word);
-			type = plain(type->type);
-			offset = 0;
 		}
+		if (kind_of(type) != BTF_KIND_PTR)
+			continue;
+		add_read(program, place.bit / 8, 8, word);
+		LOAD(3, STACK, word);
+		place.bit = 0;
+		const size_t cast = strcspn(path, ".");
+		type = plain(cast == 0 ? type->type : id_of(BTF_KIND_STRUCT, strndupa(path + 1, cast - 1)));
+		path += cast;
 	}
 }
 

@@ -550,10 +550,10 @@ static struct hidden_list crowd;
 static void save_folder(FILE *file, int look, struct holder *holder) {
   char path[64];
   snprintf(path, sizeof path, "/proc/%d/fd", holder->pid);
-  DIR *folder = is_hidden(&crowd, HIDDEN_TASK, (uint32_t)holder->pid, 0) ? NULL : opendir(path);
+  DIR *folder = find_hidden(&crowd, HIDDEN_TASK, (uint32_t)holder->pid, 0) ? NULL : opendir(path);
   for (struct dirent *entry; folder != NULL && (entry = readdir(folder)) != NULL;) {
     struct stat what;
-    if (entry->d_name[0] == '.' || is_hidden(&crowd, HIDDEN_DESCRIPTOR, (uint32_t)holder->pid, (uint32_t)atoi(entry->d_name)) ||
+    if (entry->d_name[0] == '.' || find_hidden(&crowd, HIDDEN_DESCRIPTOR, (uint32_t)holder->pid, (uint32_t)atoi(entry->d_name)) ||
         fstatat(dirfd(folder), entry->d_name, &what, 0) != 0) continue;
     if (file != NULL && S_ISCHR(what.st_mode) && what.st_rdev == makedev(5, 2)) save_terminal(file, holder->process, inner_pid_of(holder), entry->d_name, what.st_dev);
     if (S_ISSOCK(what.st_mode)) save_socket(file, look, holder, entry->d_name, what.st_ino);
@@ -571,8 +571,8 @@ static void save(FILE *file, int look, const int *pids, int count) {
     for (size_t one = 0; one < crowd.count; one++) {
       char descriptor[16];
       if (crowd.all[one].kind != HIDDEN_DESCRIPTOR || crowd.all[one].first != (uint32_t)holder.pid) continue;
-      snprintf(descriptor, sizeof descriptor, "%u", crowd.all[one].second);
-      save_socket(file, look, &holder, descriptor, crowd.all[one].inode);
+      snprintf(descriptor, sizeof descriptor, "%d", (int)crowd.all[one].second);
+      save_socket(file, look, &holder, descriptor, crowd.all[one].with);
     }
     close(holder.process);
   }

@@ -11,6 +11,7 @@ import { GodwitError } from "../../../proto/contract/error.ts";
 import { CROWD_KINDS, logMissed } from "../../criu/shortcuts.ts";
 import type { Pages } from "../../memory/page-runs.ts";
 import { MigrationMode } from "../../../proto/gen/godwit/v1/spec.ts";
+import type { AddressRange } from "../../native/pagemap-scan.ts";
 import type { KnownWriters } from "../../runtime/layer/writers.ts";
 import { contentsOf } from "../forecast/contents.ts";
 import type { Copy } from "../source/copy-job.ts";
@@ -24,6 +25,8 @@ export interface Sibling {
   readonly model: number;
   /** It has these pages of its own. All others are missing, or the very same as its model's. */
   readonly own: readonly Pages[];
+  /** Where it has these among them, a fork of the model has no page that could stand in. */
+  readonly fresh: readonly Pages[];
   /** The kernel has not marked these among them as written. */
   readonly unmarked: readonly Pages[];
 }
@@ -33,10 +36,16 @@ export interface Crowd extends KnownWriters {
   /** These are the threads and siblings. Each has the timer slack and the personality of the process that makes it. */
   readonly tasks: readonly { readonly tid: number; readonly maker: number; readonly rseq: RseqArea }[];
   readonly connections: number;
+  /** CRIU sees each of these rows of stacks as one mapping. */
+  readonly rows: readonly (AddressRange & { readonly pid: number })[];
 }
 
 /** Below all of these, a crowd cannot gain enough, and the program is not even started. */
 const LEAST = { processes: 6, threads: 64, connections: 250 };
+
+/** A post-copy leaves memory to the pager, by CRIU's own mappings. And a CRIU that reads pages itself cannot read a guard's. */
+const isPossible = (kind: (typeof CROWD_KINDS)[number], { order, waitingDump }: Copy): boolean =>
+  kind === "threads" || kind === "connections" || (order.mode !== MigrationMode.POSTCOPY && (kind === "siblings" || waitingDump.hasParent));
 
 export class OutgoingCrowd implements AsyncDisposable {
   readonly #copy: Copy;
@@ -63,13 +72,9 @@ export class OutgoingCrowd implements AsyncDisposable {
 
   /** Looks at the running container. Returns undefined if CRIU is to dump all of it. */
   static async look(copy: Copy): Promise<OutgoingCrowd | undefined> {
-    const { host, order, purpose, runtime, sender } = copy;
+    const { host, purpose, runtime, sender } = copy;
     const { takesAllCrowds = false, withoutShortcuts = [] } = host.config;
-    // A post-copy leaves each process's memory to the pager, and a fork has none of its own yet.
-    const kinds = CROWD_KINDS.filter(
-      (kind) =>
-        !withoutShortcuts.includes(kind) && (kind !== "siblings" || order.mode !== MigrationMode.POSTCOPY),
-    );
+    const kinds = CROWD_KINDS.filter((kind) => !withoutShortcuts.includes(kind) && isPossible(kind, copy));
     if (purpose.kind !== "move" || host.crowdTools === undefined || kinds.length === 0) return undefined;
     const pids = runtime.cgroup.processes();
     const { connections, threads } = contentsOf(pids, 0);
@@ -90,7 +95,11 @@ export class OutgoingCrowd implements AsyncDisposable {
     await using started = new AsyncDisposableStack();
     const words = [...kinds, host.writeTracking.kind, ...(takesAllCrowds ? ["all"] : [])];
     const crowd = started.use(new OutgoingCrowd(copy, host.crowdTools.program, words));
-    if (!(await crowd.#ask<{ isWorthIt: boolean }>(crowd.#pidsLine())).isWorthIt) return undefined;
+    const { isWorthIt, missed } = await crowd.#ask<{ isWorthIt: boolean }>(crowd.#pidsLine());
+    if (!isWorthIt) {
+      if (missed !== "") logMissed(host.logger, "crowd", missed);
+      return undefined;
+    }
     started.move();
     return crowd;
   }

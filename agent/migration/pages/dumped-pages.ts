@@ -2,7 +2,22 @@
 
 import { between, endOf, joined, type Pages, union, without } from "../../memory/page-runs.ts";
 import { within } from "../../memory/rising-ranges.ts";
-import type { FoundMapping } from "../../memory/tracking/look.ts";
+import { changeablePages, type FoundMapping } from "../../memory/tracking/look.ts";
+import type { AddressRange } from "../../native/pagemap-scan.ts";
+
+/** Joins the mappings that CRIU sees as one. Both lists are sorted by address. */
+export function withRows(mappings: readonly FoundMapping[], rows: readonly AddressRange[]): readonly FoundMapping[] {
+  if (rows.length === 0) return mappings;
+  const rowOf = ({ end, start }: AddressRange): AddressRange => within(rows, start, end).next().value ?? { start, end };
+  return Array.from(Map.groupBy(mappings, rowOf), ([{ end, start }, parts]) => ({
+    start,
+    end,
+    anonymous: parts.every(({ anonymous }) => anonymous),
+    executable: parts.some(({ executable }) => executable),
+    there: parts.flatMap(({ there }) => there),
+    written: changeablePages(parts),
+  }));
+}
 
 export interface DumpedPages {
   /** All of them, sorted by address. */

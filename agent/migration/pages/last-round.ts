@@ -12,15 +12,16 @@ import { RecordKind } from "../../../proto/gen/godwit/v1/stream.ts";
 import { joined, type Pages, pagesOf, union, without } from "../../memory/page-runs.ts";
 import type { PageSegment } from "../../criu/page-server.ts";
 import { ProcessMemory } from "../../memory/process-memory.ts";
+import { spaceOfProcess } from "../../model/address-space.ts";
 import { fairTurns } from "../../native/fair-turns.ts";
 import { shutdownSocket } from "../../native/sockets.ts";
 import { encodeRecordHeader } from "../../stream/records.ts";
 import { changeablePages, type FoundMapping, lookAtMappings } from "../../memory/tracking/look.ts";
 import type { WriteTracker } from "../../memory/tracking/write-tracker.ts";
 import { pagesOfSiblings, type SiblingPages } from "../crowd/crowd-note.ts";
-import type { Sibling } from "../crowd/outgoing-crowd.ts";
+import type { Crowd, Sibling } from "../crowd/outgoing-crowd.ts";
 import { type DumpSocket, hearDump } from "./dump-listener.ts";
-import { dumpedPages } from "./dumped-pages.ts";
+import { dumpedPages, withRows } from "./dumped-pages.ts";
 import type { RoundFigures } from "./round-figures.ts";
 import { PageBuffer, type PageCopier, spaceOf } from "./page-copier.ts";
 import { LAST_ROUND } from "./page-run.ts";
@@ -31,7 +32,7 @@ export interface DumpToServe extends DumpSocket {
   /** CRIU may be told that a process has a parent dump, and then sends none of its content. */
   readonly hasParent: boolean;
   readonly pids: Iterable<number>;
-  readonly siblings?: readonly Sibling[];
+  readonly crowd?: Pick<Crowd, "rows" | "siblings"> | undefined;
   /** See Freeze. The socket is served before that moment, since a CRIU that gives up early waits for an answer there. */
   readonly seized: Promise<void>;
   readonly inTurn: InTurn;
@@ -80,7 +81,7 @@ export class LastRound {
     const startedAt = performance.now();
     const { sender } = this.#copier;
     using opened = new DisposableStack();
-    for (const pid of new Set(pids).difference(new Set(dump.siblings?.map((sibling) => sibling.pid)))) {
+    for (const pid of new Set(pids).difference(new Set(dump.crowd?.siblings.map((sibling) => sibling.pid)))) {
       const memory = opened.use(ProcessMemory.open(pid));
       if (memory !== undefined) this.#processes.set(spaceOf(memory), { memory, mappings: [] });
     }
@@ -117,19 +118,19 @@ export class LastRound {
   }
 
   /** Sends the pages that were written since the last round, as a round of their own. */
-  async #sendWritten(writer: PageWriter, { inTurn, siblings = [], signal }: DumpToServe): Promise<void> {
+  async #sendWritten(writer: PageWriter, { crowd, inTurn, signal }: DumpToServe): Promise<void> {
     const turn = fairTurns(signal);
     for (const process of this.#processes.values()) {
       const { memory } = process;
-      process.mappings = await (this.#tracker.find(memory)?.look(memory, turn) ??
-        lookAtMappings(memory, turn));
+      const found = await (this.#tracker.find(memory)?.look(memory, turn) ?? lookAtMappings(memory, turn));
+      process.mappings = withRows(found, crowd?.rows.filter(({ pid }) => pid === memory.pid) ?? []);
     }
     await inTurn(async () => {
       for (const { mappings, memory } of this.#processes.values()) {
         const runs = changeablePages(mappings.filter(({ executable }) => !executable));
         await sendWhole(this.#copier, memory, runs, writer, signal);
       }
-      for (const sibling of siblings) {
+      for (const sibling of crowd?.siblings ?? []) {
         await this.#sendSibling(sibling, writer, signal);
         await turn();
       }
@@ -139,14 +140,16 @@ export class LastRound {
 
   /** CRIU does not touch a sibling, so all that it has of its own can be sent at once. */
   async #sendSibling(sibling: Sibling, writer: PageWriter, signal: AbortSignal): Promise<void> {
-    const { innerPid, model, own, pid, unmarked } = sibling;
+    const { fresh, innerPid, model, own, pid, unmarked } = sibling;
     using memory = ProcessMemory.open(pid);
     if (memory === undefined)
       throw new GodwitError("internal", `process ${innerPid} has ended in the freeze`);
     const unchanged = this.#tracker.find(memory)?.unchangedAmong(memory, unmarked) ?? [];
     const lacking = without(own, this.#copier.ledger.runs(spaceOf(memory)));
     await sendWhole(this.#copier, memory, union(without(own, unchanged), lacking), writer, signal);
-    this.siblingPages.push({ innerPid, model, there: own });
+    // Siblings that have done the same work have many equal pages, although they do not share them. They will from now on.
+    const equal = this.#copier.ledger.equalPages(spaceOf(memory), spaceOfProcess(model), without(own, fresh));
+    this.siblingPages.push({ innerPid, model, there: without(own, equal) });
   }
 
   #take({ space, address, pages, offset }: PageSegment, buffer: PageBuffer, writer: PageWriter): void {

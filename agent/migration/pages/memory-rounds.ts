@@ -85,6 +85,7 @@ export class MemoryRounds {
     const isSettled =
       begun.some(({ tracked }) => tracked.knowsWrites) && (await pinnedWritesEnded(all, signal));
     trackingMs += performance.now() - waitedFrom;
+    this.#copier.inherits = this.#copier.sender.takesInherited && this.ledger.pages === 0;
     let [forkedPages, comparedPages] = [0, 0];
     for (const { memory, tracked, isNew, runs } of begun) {
       const pagesBefore = writer.contentPages;
@@ -92,6 +93,7 @@ export class MemoryRounds {
       tracked.endRound(isSettled ? unread : runs);
       if (isNew && this.rounds > 0) forkedPages += writer.contentPages - pagesBefore;
     }
+    this.#copier.inherits = false;
     for (const { memory, tracked } of begun) comparedPages += await tracked.comparedPages(memory, turn);
     await this.#copier.sender.write(encodeRecordHeader({ kind: RecordKind.ROUND_END }));
     const tookMs = performance.now() - startedAt;

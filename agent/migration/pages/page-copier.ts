@@ -10,6 +10,7 @@ import { addressOf } from "../../native/sockets.ts";
 import type { CacheIndex } from "../page-cache/cache-index.ts";
 import type { ImageSender } from "../../stream/sender.ts";
 import { PageLedger } from "./page-ledger.ts";
+import type { SentAs } from "./page-run.ts";
 import { PageWriter } from "./page-writer.ts";
 import { spaceOfProcess } from "../../model/address-space.ts";
 
@@ -39,6 +40,11 @@ export function spaceOf(memory: ProcessMemory): string {
 export class PageCopier {
   readonly sender: ImageSender;
   readonly ledger: PageLedger;
+  /**
+   * Whether a process may get pages from the one before it, as forks can. That is right only while all pages in the ledger are of the
+   * present round.
+   */
+  inherits = false;
   readonly #cached: CacheIndex | undefined;
   readonly #threads: BulkThreads;
   /** Allocated when it is first needed, and then reused. */
@@ -79,8 +85,9 @@ export class PageCopier {
   }
 
   /** Returns how a page is sent, or undefined if the target has it. */
-  #kindOf(space: string, page: number, digests: Uint32Array, at: number): "content" | "cached" | undefined {
+  #kindOf(space: string, page: number, digests: Uint32Array, at: number, before = ""): SentAs | undefined {
     if (!this.ledger.note(space, page, digests, at)) return undefined;
+    if (before !== "" && this.ledger.has(before, page, digests, at)) return "inherited";
     return this.#cached?.holds(space, page, digests, at) === true ? "cached" : "content";
   }
 
@@ -121,6 +128,7 @@ export class PageCopier {
 
   async #sendBatch(space: string, batch: Batch, writer: PageWriter, unread: MemoryRun[]): Promise<void> {
     const digests = await batch.digests;
+    const before = this.inherits ? writer.spaceBefore(space) : "";
     let index = 0;
     for (const run of batch.runs)
       for (let done = 0; done < run.pages; done += 1, index += 1) {
@@ -129,7 +137,7 @@ export class PageCopier {
           append(unread, { address, pages: 1 });
           continue;
         }
-        const kind = this.#kindOf(space, address / PAGE_BYTES, digests, index * DIGEST_WORDS);
+        const kind = this.#kindOf(space, address / PAGE_BYTES, digests, index * DIGEST_WORDS, before);
         if (kind !== undefined) writer.add(space, address, kind, index * PAGE_BYTES);
       }
     await writer.flush(batch.bytes, digests);

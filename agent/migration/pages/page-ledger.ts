@@ -9,6 +9,7 @@ import { PAGE_BYTES } from "../../model/page-size.ts";
 
 /** Pages of one 2 MiB block share an array, with two words for each. The first is 0 if the target lacks the page. */
 const BLOCK_PAGES = 512;
+const NO_PAGES = new Int32Array(2 * BLOCK_PAGES);
 
 interface Space {
   readonly blocks: Map<number, Int32Array>;
@@ -70,6 +71,33 @@ export class PageLedger {
     block[place] = first;
     block[place + 1] = second;
     return true;
+  }
+
+  /** Tells whether the target has this content at this place. */
+  has(name: string, page: number, digests: Uint32Array, at: number): boolean {
+    const block = this.#spaces.get(name)?.blocks.get(Math.floor(page / BLOCK_PAGES));
+    const place = 2 * (page % BLOCK_PAGES);
+    return block?.[place] === ((digests[at] ?? 0) | 1) && block[place + 1] === ((digests[at + 1] ?? 0) | 0);
+  }
+
+  /** Returns those among the pages of which the target has the same content in both address spaces. */
+  equalPages(name: string, otherName: string, among: readonly Pages[]): Pages[] {
+    const [own, other] = [this.#spaces.get(name)?.blocks, this.#spaces.get(otherName)?.blocks];
+    const equal: { address: number; pages: number }[] = [];
+    let next = -1;
+    for (const { address, pages } of among)
+      for (let page = address / PAGE_BYTES, end = page + pages; page < end;) {
+        const number = Math.floor(page / BLOCK_PAGES);
+        const [a, b] = [own?.get(number) ?? NO_PAGES, other?.get(number) ?? NO_PAGES];
+        for (let at = 2 * (page % BLOCK_PAGES); page < end && at < 2 * BLOCK_PAGES; at += 2, page += 1) {
+          if (a[at] === 0 || a[at] !== b[at] || a[at + 1] !== b[at + 1]) continue;
+          const last = page === next ? equal.at(-1) : undefined;
+          if (last === undefined) equal.push({ address: page * PAGE_BYTES, pages: 1 });
+          else last.pages += 1;
+          next = page + 1;
+        }
+      }
+    return equal;
   }
 
   /** Computes all runs in advance, so that the next call of `runs` only has to add the pages that came later. */

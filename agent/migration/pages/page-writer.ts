@@ -7,13 +7,13 @@ import { DIGEST_WORDS } from "../../native/block-hash.ts";
 import { encodeRecordHeader } from "../../stream/records.ts";
 import type { ImageSender } from "../../stream/sender.ts";
 import type { Recording } from "../page-cache/cache-writer.ts";
-import { encodePageRun, MAX_RUN_PAGES, PAGE_RUN_HEAD_BYTES, type PageRun } from "./page-run.ts";
+import { encodePageRun, MAX_RUN_PAGES, PAGE_RUN_HEAD_BYTES, type PageRun, type SentAs } from "./page-run.ts";
 
 interface OpenRun {
   readonly space: string;
   readonly address: number;
   pages: number;
-  readonly kind: "content" | "cached";
+  readonly kind: SentAs;
   /** Position of the first page in the buffer. */
   readonly offset: number;
 }
@@ -29,6 +29,8 @@ export class PageWriter {
   readonly #heads = new Map<number, { readonly both: Buffer; readonly ofRun: Buffer }>();
   #headsSpace = "";
   #open: OpenRun | undefined;
+  #lastSpace = "";
+  #spaceBefore = "";
   contentPages = 0;
   cachedPages = 0;
 
@@ -36,6 +38,11 @@ export class PageWriter {
   constructor(sender: ImageSender, recording?: Recording) {
     this.#sender = sender;
     this.#recording = recording;
+  }
+
+  /** Returns the last other address space of which pages were added, or "". */
+  spaceBefore(space: string): string {
+    return space === this.#lastSpace ? this.#spaceBefore : this.#lastSpace;
   }
 
   /** Whether a page has ever been added. */
@@ -47,9 +54,10 @@ export class PageWriter {
    * Adds one page, which lies at `offset` of the buffer, to those to be written. Call `flush` before the
    * buffer is used again.
    */
-  add(space: string, address: number, kind: "content" | "cached", offset: number): void {
-    if (kind === "content") this.contentPages += 1;
-    else this.cachedPages += 1;
+  add(space: string, address: number, kind: SentAs, offset: number): void {
+    if (kind === "cached") this.cachedPages += 1;
+    else if (kind === "content") this.contentPages += 1;
+    if (space !== this.#lastSpace) [this.#spaceBefore, this.#lastSpace] = [this.#lastSpace, space];
     const run = this.#open;
     if (
       run !== undefined &&

@@ -65,12 +65,11 @@ export class PrivateMemory implements Part {
   async finish(freeze: Freeze): Promise<Described> {
     const { host, runtime, signal, waitingDump } = this.#copy;
     const { hasParent, pageSocket: descriptor } = waitingDump;
-    const { inTurn, pids, seized } = freeze;
-    const siblings = freeze.crowd?.siblings ?? [];
+    const { crowd, inTurn, pids, seized } = freeze;
     // The part for shared memory sets this only after this one has begun.
     const isSentAhead = (inode: number): boolean => freeze.isSentAhead(inode);
     const header = pageServerHeader(host.criuVersion);
-    const dump = { descriptor, header, hasParent, inTurn, isSentAhead, pids, seized, siblings, signal };
+    const dump = { descriptor, header, hasParent, inTurn, isSentAhead, pids, seized, crowd, signal };
     try {
       this.last = await (this.#postcopy?.serve(dump) ?? this.rounds.copyFrozen(dump));
     } catch (error) {

@@ -4,7 +4,7 @@
  * in the dump's own folder, and lists the pages that no longer exist.
  */
 
-import { closeSync, mkdirSync, openSync, renameSync, rmSync, writeSync } from "node:fs";
+import { closeSync, mkdirSync, openSync, readSync, renameSync, rmSync, writeSync } from "node:fs";
 
 import { GodwitError } from "../../../proto/contract/error.ts";
 import { splitLazy } from "../../criu/dump-files/lazy-list.ts";
@@ -19,7 +19,7 @@ import { linkParents, roundFolderOf, writeList, writeParentLists } from "./criu-
 import { FILL_LATER_FROM_BYTES, type FilledLater } from "../../model/move-costs.ts";
 import { chooseLazyRanges, lazyRangesIn } from "./lazy-ranges.ts";
 import { writeFollowingList, writeLazyList } from "./lazy-image.ts";
-import { decodePageRun, type PageRun, PAGE_RUN_HEAD_BYTES, pagemapFileOf } from "../pages/page-run.ts";
+import { decodePageRun, MAX_RUN_PAGES, type PageRun, PAGE_RUN_HEAD_BYTES, pagemapFileOf } from "../pages/page-run.ts";
 import { sortContent } from "./sort-content.ts";
 import { Superseded } from "./superseded.ts";
 import { pagesOfSiblings, type SiblingPages } from "../crowd/crowd-note.ts";
@@ -35,6 +35,9 @@ interface Space {
   /** Pages whose content is received after the container runs. */
   readonly following: Pages[];
   readonly descriptor: number;
+  /** This is the address space whose pages came before these, and where those are. */
+  readonly before: Space | undefined;
+  inherited?: PageIndex;
 }
 
 /**
@@ -72,6 +75,8 @@ export class PageStore implements Disposable {
   contentBytes = 0;
   /** Number of the next pages file. Each number is used once in a dump. */
   #nextPagesId = 1;
+  #newest: Space | undefined;
+  #buffer: Buffer | undefined;
   #copiesLeft = MAX_COPIED_PAGES;
 
   /**
@@ -110,6 +115,7 @@ export class PageStore implements Disposable {
         else if (run.kind === "following") target.following.push({ address, pages });
         else target.runs.push({ address, pages });
         if (run.kind === "cached") await this.#fetch(space, run, target);
+        if (run.kind === "inherited") this.#inherit(run, target);
       }
       this.#append(target, content);
     }
@@ -122,6 +128,25 @@ export class PageStore implements Disposable {
       throw new GodwitError("corrupt", "the source refers to cached pages, but this host has none");
     for await (const content of this.#cached.read({ space, first: address / PAGE_BYTES, pages }))
       this.#append(target, content);
+  }
+
+  /** Stores pages that the address space before this one has brought in this round. */
+  #inherit({ address, pages }: PageRun, target: Space): void {
+    const from = target.before;
+    if (from === undefined) throw new GodwitError("corrupt", "the first process of a round inherits pages");
+    if (target.inherited === undefined) {
+      target.inherited = new PageIndex();
+      target.inherited.add({ folder: "", pagesId: from.pagesId, runs: from.runs });
+    }
+    const content = (this.#buffer ??= Buffer.allocUnsafeSlow(MAX_RUN_PAGES * PAGE_BYTES));
+    for (let done = 0; done < pages;) {
+      const place = target.inherited.locate(address + done * PAGE_BYTES, pages - done);
+      const bytes = (place?.pages ?? 0) * PAGE_BYTES;
+      if (place === undefined || readSync(from.descriptor, content, 0, bytes, place.offset) !== bytes)
+        throw new GodwitError("corrupt", "a process inherits pages that have not arrived");
+      this.#append(target, content.subarray(0, bytes));
+      done += place.pages;
+    }
   }
 
   /** Writes synchronously: on a tmpfs this only copies memory, and the next piece has to wait for it anyway. */
@@ -137,8 +162,9 @@ export class PageStore implements Disposable {
     const folder = this.#roundFolder();
     const pagesId = this.#nextPagesId;
     this.#nextPagesId += 1;
-    const descriptor = openSync(`${folder}/pages-${pagesId}.img`, "wx", 0o600);
-    const made = { pagesId, runs: [], gone: [], following: [], descriptor };
+    const descriptor = openSync(`${folder}/pages-${pagesId}.img`, "wx+", 0o600);
+    const before = this.#spaces.size === 0 ? undefined : this.#newest;
+    const made = (this.#newest = { pagesId, runs: [], gone: [], following: [], descriptor, before });
     this.#spaces.set(space, made);
     return made;
   }

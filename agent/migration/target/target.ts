@@ -91,6 +91,7 @@ export async function receiveFromSource(inputs: TargetInputs, order: MigrationOr
     signal,
     idleTimeoutMs: STREAM_IDLE_MS,
     offersPages: loan !== undefined && !isPostcopy,
+    takesInherited: host.config.withoutShortcuts?.includes("inherited") !== true,
     takesSegments: segments !== undefined,
     takesArchive: readsArchives(host.criuCorrections, host.config.withoutShortcuts),
     takesCrowd:

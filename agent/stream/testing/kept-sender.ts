@@ -16,6 +16,7 @@ export const senderInto = (pieces?: Uint8Array[]): ImageSender => ({
     takesSegments: false,
     takesArchive: false,
     takesCrowd: false,
+    takesInherited: false,
   },
   write: (bytes) => {
     pieces?.push(Buffer.from(bytes));

@@ -27,6 +27,7 @@ static void print_siblings(void)
 			continue;
 		printf("%s{\"pid\":%d,\"innerPid\":%d,\"model\":%d", comma(&count), one->pid, one->tasks->settings.id, one->model->tasks->settings.id);
 		print_runs("own", one->own_pages);
+		print_runs("fresh", one->fresh_pages);
 		print_runs("unmarked", one->unmarked_pages);
 		printf("}");
 	}
@@ -64,6 +65,16 @@ static void print_connections(void)
 	printf("},\"connections\":%d,", connections);
 }
 
+static void print_rows(void)
+{
+	int count = 0;
+	printf("\"rows\":[");
+	EACH_PROCESS(process)
+		EACH(const struct step, row, process->merged)
+			printf("%s{\"pid\":%d,\"start\":%lu,\"end\":%lu}", comma(&count), process->pid, row->start, row->start + row->length);
+	printf("],");
+}
+
 static void print_links(const char *name, int is_mapped)
 {
 	int count = 0;
@@ -80,6 +91,7 @@ void print_crowd(void)
 	printf("{");
 	print_siblings();
 	print_tasks();
+	print_rows();
 	print_connections();
 	print_links("openFiles", 0);
 	print_links("mappedFiles", 1);

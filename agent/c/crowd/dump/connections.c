@@ -26,11 +26,31 @@ static int take(const struct file *file)
 	return (int)syscall(SYS_pidfd_getfd, process, file->descriptor, 0);
 }
 
+#define KINDS 8
+
+/* Asking a socket for its traits takes longer than all the rest, so only the first with the same words of the kernel's is asked. */
+static const struct traits *traits_of(const struct file *file, int socket)
+{
+	static __thread struct {
+		const struct trait_words *words;
+		struct traits traits;
+	} kinds[KINDS];
+	static __thread size_t next;
+	for (size_t at = 0; file->traits != NULL && at < KINDS; at += 1)
+		if (kinds[at].words != NULL && memcmp(&kinds[at].words->traits, &file->traits->traits, sizeof(file->traits->traits)) == 0)
+			return &kinds[at].traits;
+	const size_t at = next++ % KINDS;
+	const int is_read = read_traits(socket, &kinds[at].traits);
+	kinds[at].words = is_read ? file->traits : NULL;
+	return is_read ? &kinds[at].traits : NULL;
+}
+
 static void read_one(size_t at)
 {
 	struct file *file = SOCKETS[at];
 	const int socket = (file->words->flags & ~(uint64_t)O_NONBLOCK) == O_RDWR ? take(file) : -1;
-	file->is_plain = socket >= 0 && read_connection(socket, (file->words->flags & O_NONBLOCK) == 0, &file->state);
+	const struct traits *traits = socket < 0 ? NULL : traits_of(file, socket);
+	file->is_plain = traits != NULL && read_connection(socket, traits, (file->words->flags & O_NONBLOCK) == 0, &file->state);
 	close(socket);
 }
 
@@ -68,6 +88,9 @@ void choose_connections(void)
 				append(&sockets, &file, sizeof(file));
 	if (sockets.used == 0)
 		return;
+	EACH_PROCESS(process)
+		if (process->gives_connections)
+			list_traits(process);
 	for_each(COUNT(sockets, struct file *), read_one);
 	qsort(SOCKETS, COUNT(sockets, struct file *), sizeof(struct file *), by_inode);
 	EACH_PROCESS(process)

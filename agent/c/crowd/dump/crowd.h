@@ -12,7 +12,9 @@
 	WORD(pids, "nsproxy.pid_ns_for_children") WORD(network, "nsproxy.net_ns") WORD(cgroup, "nsproxy.cgroup_ns") \
 	WORD(time, "nsproxy.time_ns") WORD(later_time, "nsproxy.time_ns_for_children") WORD(users, "cred.user_ns") \
 	WORD(secure_bits, "cred.securebits") WORD(cgroups, "cgroups") WORD(personality, "personality")          \
-	WORD(login, "loginuid|") WORD(seccomp_mode, "seccomp.mode") WORD(timer_slack, "timer_slack_ns")
+	WORD(login, "loginuid|") WORD(seccomp_mode, "seccomp.mode") WORD(timer_slack, "timer_slack_ns") \
+	WORD(policy, "policy") WORD(priority, "static_prio") WORD(realtime_priority, "rt_priority") WORD(flags, "atomic_flags") \
+	WORD(resets_policy, "sched_reset_on_fork")
 /* A sibling must have these in common with its model too. */
 #define PROCESS_WORDS(WORD)                                                                                    \
 	WORD(parent, "real_parent.tgid") WORD(oom_score, "signal.oom_score_adj") WORD(umask, "fs.umask")        \
@@ -37,6 +39,37 @@ struct task_words {
 	struct {
 		PROCESS_WORDS(WORD_FIELD)
 	} process;
+};
+
+/* These make a struct thread_settings. A task has one id for each level of pid namespaces. */
+#define SETTING_WORDS(WORD)                                                                                    \
+	WORD(tid, "pid") WORD(level, "thread_pid.level") WORD(first_id, "thread_pid.numbers@16")                \
+	WORD(second_id, "thread_pid.numbers@32") WORD(third_id, "thread_pid.numbers@48") WORD(name, "comm@0")   \
+	WORD(name_end, "comm@8") WORD(death_signal, "pdeath_signal") WORD(cleared_id, "clear_child_tid")        \
+	WORD(robust_list, "robust_list|futex.robust_list") WORD(stack, "sas_ss_sp") WORD(stack_bytes, "sas_ss_size") WORD(stack_flags, "sas_ss_flags")
+struct setting_words {
+	SETTING_WORDS(WORD_FIELD)
+};
+
+/* The kernel keeps in these whatever tcp.c asks a socket for as its traits. */
+#define SOCK "private_data:socket.sk:sock."
+#define INET "private_data:socket.sk:inet_sock."
+#define TCP "private_data:socket.sk:tcp_sock."
+#define TRAIT_WORDS(WORD)                                                                                      \
+	WORD(protocol, SOCK "sk_protocol") WORD(family, SOCK "__sk_common.skc_family") WORD(flags, SOCK "__sk_common.skc_flags") \
+	WORD(reuse, SOCK "__sk_common.skc_reuse") WORD(reuse_port, SOCK "__sk_common.skc_reuseport")            \
+	WORD(only_six, SOCK "__sk_common.skc_ipv6only") WORD(device, SOCK "__sk_common.skc_bound_dev_if")       \
+	WORD(mark, SOCK "sk_mark") WORD(filter, SOCK "sk_filter") WORD(shutdown, SOCK "sk_shutdown") WORD(error, SOCK "sk_err") \
+	WORD(linger, SOCK "sk_lingertime") WORD(receive_time, SOCK "sk_rcvtimeo") WORD(send_time, SOCK "sk_sndtimeo") \
+	WORD(low_mark, SOCK "sk_rcvlowat") WORD(no_check, SOCK "sk_no_check_tx") WORD(locks, SOCK "sk_userlocks") \
+	WORD(service, INET "tos") WORD(hops, INET "uc_ttl") WORD(free_bind, INET "inet_flags|" INET "freebind")  \
+	WORD(packet_info, INET "pinet6.rxopt.all|") WORD(layer, TCP "inet_conn.icsk_ulp_ops") WORD(urgent, TCP "urg_data") \
+	WORD(nagle, TCP "nonagle") WORD(idle, TCP "keepalive_time") WORD(interval, TCP "keepalive_intvl") WORD(probes, TCP "keepalive_probes")
+struct trait_words {
+	uint64_t descriptor;
+	struct {
+		TRAIT_WORDS(WORD_FIELD)
+	} traits;
 };
 
 #define FILE_WORDS(WORD)                                                                                       \
@@ -75,6 +108,8 @@ struct file {
 	/* This is a connection of the crowd's, if its process has one. */
 	int is_plain;
 	uint64_t signals;
+	/* This is NULL if they are not known. */
+	const struct trait_words *traits;
 	struct bytes watches, state;
 };
 
@@ -85,11 +120,10 @@ struct task {
 	int is_held, stop_signal;
 	/* Nothing has been found yet that would keep it from doing a job, or from being made anew. */
 	int is_usable;
-	int is_probed, is_hidden;
+	int is_described, is_hidden;
 	/* This is a digest of its users, groups, capabilities, security label and seccomp filters. */
 	uint64_t rights;
 	struct thread_settings settings;
-	struct inherited inherited;
 	/* A struct thread, and its extended registers. */
 	struct bytes state;
 };
@@ -113,12 +147,15 @@ struct process {
 	uint64_t code;
 	size_t lent_bytes;
 	struct process_probe *probe;
+	struct setting_words *settings;
+	/* CRIU sees each of these ranges as one mapping, and these steps take it apart again. Both lists are of steps. */
+	struct bytes merged, guards;
 
 	struct process *model;
 	/* A sibling takes these steps. Its paths are those that it has to open, as struct path *. */
 	struct bytes steps, paths;
-	/* These are the pages that it has of its own, and those among them that the kernel has not marked as written, as steps. */
-	struct bytes own_pages, unmarked_pages;
+	/* These are steps. agent/migration/crowd/outgoing-crowd.ts says what they mean. */
+	struct bytes own_pages, fresh_pages, unmarked_pages;
 	/* A model has these. */
 	struct bytes family_paths;
 	uint64_t **pagemaps;
@@ -131,7 +168,7 @@ extern struct crowd {
 	struct task *tasks;
 	size_t task_count;
 	/* The kinds that an operator has left on, and whether any gain is enough. */
-	int takes_threads, takes_siblings, takes_connections, takes_all;
+	int takes_threads, takes_siblings, takes_connections, takes_all, merges_stacks;
 	/* The agent tracks writes with soft-dirty bits, and not by protecting pages. */
 	int has_soft_dirty_bits;
 } crowd;
@@ -158,6 +195,8 @@ int load_listings(void);
 int list_tasks(const pid_t *pids, size_t count);
 int survey(void);
 int list_mappings(struct process *process);
+int list_settings(struct process *process);
+void list_traits(struct process *process);
 /* Returns the text of a file in /proc/PID, or NULL. It is valid until the thread's next call. */
 __attribute__((format(printf, 2, 3))) char *read_proc(pid_t pid, const char *format, ...);
 int is_named(const struct task *task);
@@ -175,6 +214,12 @@ void release_the_rest(const char *freezer);
 void probe_candidates(void);
 void try_family_paths(void);
 void end_probes(void);
+int can_leave_its_place(const struct task *task);
+/* Returns 0 if they cannot be read. */
+uint64_t rights_of(const struct task *task);
+int has_children(const struct task *task);
+/* Adds the registers to its settings. */
+int describe_task(struct task *task);
 
 /* threads.c */
 void choose_threads(void);
@@ -193,6 +238,9 @@ void learn_zero_page(void);
 int can_fork(const struct process *process);
 int read_pagemaps(struct process *model);
 int add_memory(struct process *sibling);
+
+/* stacks.c */
+void merge_stacks(struct process *process);
 
 /* descriptors.c */
 int add_descriptors(struct process *sibling);

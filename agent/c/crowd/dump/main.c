@@ -2,7 +2,7 @@
  * godwit-crowd FOLDER FREEZER KINDS CRIU
  *
  * Takes the crowd (../format.h) of the container in the cgroup FREEZER aside, and writes it into the FOLDER of its dump. KINDS has
- * some of the words threads, siblings and connections, "all" if even a small gain is wanted, and how writes are tracked.
+ * some of the words threads, stacks, siblings and connections, "all" if even a small gain is wanted, and how writes are tracked.
  * CRIU is the pid that will dump the rest.
  *
  * Each line on standard input is answered with a line of JSON:
@@ -96,6 +96,7 @@ static void add_process(struct bytes *steps, const struct process *process)
 	const size_t before = steps->used;
 	ADD_STEP(steps, STEP_PROCESS, .number = process->tasks->settings.id, .value = (uint64_t)highest_in_family(process));
 	add_connections(steps, process);
+	append(steps, process->guards.data, process->guards.used);
 	EACH_TASK(task, process)
 		if (task->is_hidden)
 			add_thread(steps, STEP_THREAD, task);
@@ -114,12 +115,14 @@ static void write_hidden(void)
 		EACH_TASK(task, process)
 			if (task->is_hidden)
 				HIDE(HIDDEN_TASK, (uint32_t)task->tracee.tid, 0, 0);
+		EACH(const struct step, range, process->merged)
+			HIDE(HIDDEN_STACKS, (uint64_t)process->pid, range->start, range->start + range->length);
 		EACH_FILE(file, process) {
 			if (!file->is_plain)
 				continue;
-			HIDE(HIDDEN_DESCRIPTOR, (uint32_t)process->pid, (uint32_t)file->descriptor, (uint32_t)file->words->inode);
+			HIDE(HIDDEN_DESCRIPTOR, (uint32_t)process->pid, (uint32_t)file->descriptor, file->words->inode);
 			if (file->words->watchers != 0)
-				HIDE(HIDDEN_WATCH, (uint32_t)file->words->device, (uint32_t)file->words->inode, 0);
+				HIDE(HIDDEN_WATCH, file->words->device, file->words->inode, 0);
 		}
 	}
 	qsort(list.data, COUNT(list, struct hidden), sizeof(struct hidden), by_hidden);
@@ -165,7 +168,7 @@ static struct bytes take_aside(const char *freezer, struct bytes *pids)
 	end_probes();
 	release_the_rest(freezer);
 	EACH_PROCESS(process)
-		if (process->model == NULL && process->code != 0)
+		if (process->model == NULL && process->tasks->is_described)
 			add_process(&steps, process);
 	return steps;
 }
@@ -188,6 +191,7 @@ int main(int argc, char **argv)
 	crowd.takes_threads = strstr(argv[3], "threads") != NULL;
 	crowd.takes_siblings = strstr(argv[3], "siblings") != NULL;
 	crowd.takes_connections = strstr(argv[3], "connections") != NULL;
+	crowd.merges_stacks = strstr(argv[3], "stacks") != NULL;
 	crowd.takes_all = strstr(argv[3], "all") != NULL;
 	crowd.has_soft_dirty_bits = strstr(argv[3], "soft-dirty") != NULL;
 	if (!read_line(&pids) || pids.used == 0)

@@ -1,4 +1,4 @@
-/* Has the candidates tell what only they can ask the kernel. */
+/* Has the first thread of each candidate tell what only a process itself can ask the kernel. */
 #define _GNU_SOURCE
 #include <linux/filter.h>
 #include <sys/ptrace.h>
@@ -7,21 +7,15 @@
 #include "../workers.h"
 #include "crowd.h"
 
-/* The lent memory has the code, the first thread's stack, a slot for each other thread, and the first thread's job. */
+/* The lent memory has the code, a stack, and the job. */
 #define STACK_BYTES (16 * PAGE)
-#define SLOT_BYTES 1024
 #define PATHS_BYTES (256 * PAGE)
 /* This is the place of `rseq_cs` in a thread's rseq area. */
 #define CRITICAL_SECTION_AT 8
 
-static uint64_t stack_top_of(const struct task *task)
-{
-	return task->process->code + CODE_BYTES + STACK_BYTES + (size_t)(task - task->process->tasks) * SLOT_BYTES;
-}
-
 static uint64_t job_of(const struct task *task)
 {
-	return is_first(task) ? stack_top_of(task + task->process->task_count - 1) : stack_top_of(task) - SLOT_BYTES;
+	return task->process->code + CODE_BYTES + STACK_BYTES;
 }
 
 static size_t probe_bytes(const struct process *process)
@@ -30,7 +24,7 @@ static size_t probe_bytes(const struct process *process)
 }
 
 /* The kernel would forget that the thread is in a critical section (rseq(2)) as soon as it ran elsewhere. */
-static int can_leave_its_place(const struct task *task)
+int can_leave_its_place(const struct task *task)
 {
 	uint64_t section = 0;
 	const uint64_t area = task->tracee.rseq.address;
@@ -45,8 +39,7 @@ static uint64_t digest(uint64_t so_far, const void *data, size_t bytes)
 	return so_far;
 }
 
-/* Returns 0 if they cannot be read. */
-static uint64_t rights_of(const struct task *task)
+uint64_t rights_of(const struct task *task)
 {
 	const pid_t pid = task->tracee.pid, tid = task->tracee.tid;
 	struct sock_filter filter[BPF_MAXINSNS];
@@ -68,7 +61,7 @@ static uint64_t rights_of(const struct task *task)
 }
 
 /* An empty list of the kernel's points to itself. This one also has the children that have ended. */
-static int has_children(const struct task *task)
+int has_children(const struct task *task)
 {
 	return task->words.child != task->words.next_child;
 }
@@ -83,8 +76,10 @@ static void lend(size_t at)
 		process->may_be_sibling = !has_children(task) && list_mappings(process) && can_fork(process);
 	if ((!process->gives_threads && !process->gives_connections && !process->may_be_sibling) || !can_leave_its_place(task))
 		return;
+	if (process->gives_threads && crowd.merges_stacks && list_mappings(process))
+		merge_stacks(process);
 	task->rights = rights_of(task);
-	process->lent_bytes = (CODE_BYTES + STACK_BYTES + process->task_count * SLOT_BYTES + probe_bytes(process) + PATHS_BYTES) & ~(PAGE - 1);
+	process->lent_bytes = (CODE_BYTES + STACK_BYTES + probe_bytes(process) + PATHS_BYTES) & ~(PAGE - 1);
 	process->code = task->rights == 0 ? 0 : lend_memory(&task->tracee, 0, process->lent_bytes);
 	if (process->code == 0)
 		leave_to_criu("a process cannot be given memory for code");
@@ -94,7 +89,7 @@ static int begin(struct task *task, const void *job, size_t bytes)
 {
 	if (!write_memory(task->tracee.pid, job_of(task), job, bytes))
 		return 0;
-	if (!begin_job(&task->tracee, task->process->code, job_of(task), stack_top_of(task)))
+	if (!begin_job(&task->tracee, task->process->code, job_of(task), job_of(task)))
 		fail("task %d has ended", task->tracee.tid);
 	return 1;
 }
@@ -107,60 +102,45 @@ static int end(struct task *task, void *job, size_t bytes)
 	return is_right && read_memory(task->tracee.pid, job_of(task), job, bytes);
 }
 
-static int is_like_the_first(struct task *task)
+int describe_task(struct task *task)
 {
-	const struct task *first = task->process->tasks;
-	const struct task_words *own = &task->words, *theirs = &first->words;
-	return own->pending == 0 && own->descriptors == theirs->descriptors && own->folders == theirs->folders &&
-	       memcmp(&own->thread, &theirs->thread, sizeof(own->thread)) == 0 &&
-	       ((own->credentials == theirs->credentials && own->filter == theirs->filter) || rights_of(task) == first->rights);
+	append(&task->state, &(struct thread){ task->settings, task->tracee.rseq, task->tracee.blocked, task->tracee.registers }, sizeof(struct thread));
+	return task->is_described = pack_registers(task->tracee.tid, &task->state);
 }
 
 static void begin_probe(size_t at)
 {
 	struct task *task = &crowd.tasks[at];
 	struct process *process = task->process;
-	if (process->code == 0)
+	lend(at);
+	if (!is_first(task) || process->code == 0)
 		return;
-	if (is_first(task)) {
-		struct process_probe *probe = process->probe = calloc(1, probe_bytes(process));
-		probe->thread.job = job_for(&task->tracee, PROBE_PROCESS);
-		EACH_FILE(file, process)
-			probe->descriptors[probe->count++] = file->descriptor;
-		task->is_probed = begin(task, probe, probe_bytes(process));
-	} else if (process->gives_threads && can_leave_its_place(task) && is_like_the_first(task) && !has_children(task)) {
-		const struct thread_probe probe = { .job = job_for(&task->tracee, PROBE_THREAD) };
-		task->is_probed = begin(task, &probe, sizeof(probe));
-	}
+	struct process_probe *probe = calloc(1, probe_bytes(process));
+	probe->job = job_for(&task->tracee, PROBE);
+	EACH_FILE(file, process)
+		probe->descriptors[probe->count++] = file->descriptor;
+	process->probe = begin(task, probe, probe_bytes(process)) ? probe : NULL;
 }
 
 static void end_probe(size_t at)
 {
 	struct task *task = &crowd.tasks[at];
 	struct process *process = task->process;
-	struct thread_probe own, *probe = is_first(task) ? (struct thread_probe *)process->probe : &own;
-	if (!task->is_probed)
+	if (!is_first(task) || process->probe == NULL || !end(task, process->probe, probe_bytes(process)))
 		return;
-	task->is_probed = end(task, probe, is_first(task) ? probe_bytes(process) : sizeof(own));
-	if (!task->is_probed)
-		return;
-	task->settings = probe->settings;
-	task->inherited = probe->inherited;
-	append(&task->state, &(struct thread){ task->settings, task->tracee.rseq, task->tracee.blocked, task->tracee.registers }, sizeof(struct thread));
-	task->is_probed = pack_registers(task->tracee.tid, &task->state);
-	if (is_first(task))
-		EACH_FILE(file, process)
-			file->closes_at_exec = process->probe->descriptors[file - process->files];
+	task->settings = process->probe->thread;
+	describe_task(task);
+	EACH_FILE(file, process)
+		file->closes_at_exec = process->probe->descriptors[file - process->files];
 }
 
 void probe_candidates(void)
 {
-	for_each(crowd.task_count, lend);
 	for_each(crowd.task_count, begin_probe);
 	for_each(crowd.task_count, end_probe);
 	EACH_PROCESS(process)
-		if (!process->tasks->is_probed || !has_room_for_descriptors(process))
-			process->gives_threads = process->gives_connections = process->may_be_sibling = 0;
+		if (!process->tasks->is_described || !has_room_for_descriptors(process))
+			process->gives_threads = process->gives_connections = process->may_be_sibling = process->merged.used = process->guards.used = 0;
 }
 
 static void try_paths(size_t at)

@@ -1,20 +1,18 @@
 /* Chooses a model among children that are alike, and says for each of the others how a fork of the model becomes it. */
 #define _GNU_SOURCE
-#include <sched.h>
-
 #include "../workers.h"
 #include "crowd.h"
 
 static int is_candidate(const struct process *process)
 {
 	const struct task *task = process->tasks;
-	return process->may_be_sibling && !process->probe->is_subreaper && (task->inherited.policy & SCHED_RESET_ON_FORK) == 0;
+	return process->may_be_sibling && !process->probe->is_subreaper && !task->words.thread.resets_policy;
 }
 
 static int is_family(const struct process *one, const struct process *other)
 {
 	const struct task *a = one->tasks, *b = other->tasks;
-	return is_alike(one, other) && a->rights == b->rights && memcmp(&a->inherited, &b->inherited, sizeof(a->inherited)) == 0 &&
+	return is_alike(one, other) && a->rights == b->rights &&
 	       memcmp(&one->probe->settings, &other->probe->settings, sizeof(one->probe->settings)) == 0;
 }
 

@@ -15,9 +15,11 @@
 static const char *const task_paths[] = { OWN_WORDS(WORD_PATH) THREAD_WORDS(WORD_PATH) PROCESS_WORDS(WORD_PATH) };
 static const char *const file_paths[] = { FILE_WORDS(WORD_PATH) };
 static const char *const mapping_paths[] = { MAPPING_WORDS(WORD_PATH) };
+static const char *const setting_paths[] = { SETTING_WORDS(WORD_PATH) };
+static const char *const trait_paths[] = { "fd", TRAIT_WORDS(WORD_PATH) };
 #define PATHS(paths) paths, sizeof(paths) / sizeof(*paths)
 
-static struct listing of_tasks, of_files, of_mappings;
+static struct listing of_tasks, of_settings, of_files, of_traits, of_mappings;
 /* Kernels count references in different ways. This is the count of a file with one descriptor. */
 static uint64_t one_reference;
 static int has_failed;
@@ -26,8 +28,10 @@ int load_listings(void)
 {
 	size_t rows = 0;
 	const int are_loaded = load_listing(&of_tasks, LIST_THREADS, PATHS(task_paths)) &&
+			       load_listing(&of_settings, LIST_THREADS, PATHS(setting_paths)) &&
 			       load_listing(&of_files, LIST_FILES, PATHS(file_paths)) &&
 			       load_listing(&of_mappings, LIST_MAPPINGS, PATHS(mapping_paths));
+	load_listing(&of_traits, LIST_FILES, PATHS(trait_paths));
 	forget_types();
 	const int own = memfd_create("own", MFD_CLOEXEC);
 	struct file_words *files = are_loaded ? list(&of_files, getpid(), &rows) : NULL;
@@ -128,7 +132,23 @@ int list_mappings(struct process *process)
 	return process->mappings != NULL && process->mapping_count == process->tasks->words.mappings;
 }
 
+int list_settings(struct process *process)
+{
+	size_t rows;
+	process->settings = list(&of_settings, process->pid, &rows);
+	return process->settings != NULL && rows == process->task_count;
+}
+
 /* --- files --- */
+
+void list_traits(struct process *process)
+{
+	size_t rows = 0;
+	const struct trait_words *words = list(&of_traits, process->pid, &rows);
+	for (size_t at = 0; words != NULL && at < rows && at < process->file_count; at += 1)
+		if (words[at].descriptor == process->files[at].words->descriptor)
+			process->files[at].traits = &words[at];
+}
 
 static void note(struct bytes *ids, long id)
 {
@@ -267,7 +287,7 @@ int survey(void)
 	return !has_failed;
 }
 
-/* Tells whether CRIU would need this task to restore something else. The task must have been probed. */
+/* Tells whether CRIU would need this task to restore something else. Its settings must be known. */
 int is_named(const struct task *task)
 {
 	EACH(const pid_t, id, named)

@@ -60,19 +60,14 @@ __attribute__((noreturn)) static void finish(long result, const void *what)
 
 /* --- on the source --- */
 
-static long probe_thread(struct thread_probe *probe)
+static long probe_thread(struct thread_settings *own)
 {
-	struct thread_settings *own = &probe->settings;
 	own->id = (int32_t)SYS(gettid);
 	TRY(SYS(prctl, PR_GET_PDEATHSIG, &own->death_signal));
 	TRY(SYS(prctl, PR_GET_TID_ADDRESS, &own->cleared_id));
 	TRY(SYS(prctl, PR_GET_NAME, own->name));
 	TRY(SYS(get_robust_list, 0, &own->robust_list, &own->robust_bytes));
-	TRY(SYS(sigaltstack, NULL, &own->signal_stack));
-	probe->inherited.gains_no_privileges = TRY(SYS(prctl, PR_GET_NO_NEW_PRIVS));
-	probe->inherited.policy = TRY(SYS(sched_getscheduler));
-	probe->inherited.priority = TRY(SYS(getpriority, PRIO_PROCESS));
-	return probe->inherited.policy == SCHED_OTHER ? 0 : SYS(sched_getparam, 0, &probe->inherited.realtime_priority);
+	return SYS(sigaltstack, NULL, &own->signal_stack);
 }
 
 static long probe_process(struct process_probe *probe)
@@ -324,9 +319,7 @@ static long make_crowd(const struct making *job)
 __attribute__((used, noreturn)) static void enter(struct job *job)
 {
 	long result = -EINVAL;
-	if (job->work == PROBE_THREAD)
-		result = probe_thread((void *)job);
-	else if (job->work == PROBE_PROCESS)
+	if (job->work == PROBE)
 		result = probe_process((void *)job);
 	else if (job->work == TRY_PATHS)
 		result = try_paths((void *)job);

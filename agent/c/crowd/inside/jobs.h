@@ -12,7 +12,7 @@
 /* A new thread needs no more than this. */
 #define THREAD_STACK_BYTES 512
 
-enum work { PROBE_THREAD, PROBE_PROCESS, TRY_PATHS, OPEN_CHANNEL, MAKE_CROWD };
+enum work { PROBE, TRY_PATHS, OPEN_CHANNEL, MAKE_CROWD };
 
 struct job {
 	/* If the tracer has died, the task goes on with these. */
@@ -21,18 +21,7 @@ struct job {
 	uint64_t work;
 };
 
-/* A new thread or process inherits these. */
-struct inherited {
-	int64_t gains_no_privileges, policy, priority, realtime_priority;
-};
-
-struct thread_probe {
-	struct job job;
-	struct thread_settings settings;
-	struct inherited inherited;
-};
-
-/* A forked process inherits these too. */
+/* A forked process inherits these. */
 struct process_settings {
 	uint64_t signal_actions[64][4];
 	struct rlimit limits[RLIM_NLIMITS];
@@ -40,7 +29,8 @@ struct process_settings {
 };
 
 struct process_probe {
-	struct thread_probe thread;
+	struct job job;
+	struct thread_settings thread;
 	struct process_settings settings;
 	struct itimerval timers[3];
 	uint64_t heap_end;

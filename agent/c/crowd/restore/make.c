@@ -43,15 +43,15 @@ struct leaver {
 
 #define EACH_STEP(one, maker) for (const struct step *one = (maker)->first; one < (maker)->end; one = after(one))
 
-static pid_t inner_pid_of(pid_t pid)
+static pid_t inner_id_of(pid_t pid)
 {
 	char path[32], line[256];
 	pid_t inner = 0;
 	snprintf(path, sizeof(path), "/proc/%d/status", pid);
 	FILE *status = fopen(path, "re");
 	while (status != NULL && inner == 0 && fgets(line, sizeof(line), status) != NULL)
-		if (strncmp(line, "NStgid:", 7) == 0)
-			inner = atoi(strchr(line, '\t')) == pid ? atoi(strrchr(line, '\t')) : -1;
+		if (strncmp(line, "NSpid:", 6) == 0)
+			inner = atoi(strrchr(line, '\t'));
 	if (status != NULL)
 		fclose(status);
 	return inner;
@@ -63,7 +63,7 @@ static pid_t find_process(const struct bytes *pids, pid_t inner)
 	for (size_t at = 0; at < COUNT(*pids, pid_t); at += 1) {
 		const pid_t pid = ((const pid_t *)pids->data)[at];
 		if (at == COUNT(known, pid_t))
-			append(&known, &(pid_t){ inner_pid_of(pid) }, sizeof(pid_t));
+			append(&known, &(pid_t){ inner_id_of(pid) }, sizeof(pid_t));
 		if (inner > 0 && ((const pid_t *)known.data)[at] == inner)
 			return pid;
 	}
@@ -131,7 +131,7 @@ static void give_registers(pid_t tid, const struct step *step)
 static int has_finished(struct maker *maker, pid_t tid, const struct user_regs_struct *registers)
 {
 	if (registers->r8 != 0)
-		give_up("process %d or one of its crowd has failed at a step of kind %llu: %s", maker->first->number, registers->r8 >> 16, strerror(registers->r8 & 0xffff));
+		give_up("task %d has failed at a step of kind %llu: %s", inner_id_of(tid), registers->r8 >> 16, strerror(registers->r8 & 0xffff));
 	if (tid == maker->tracee.tid)
 		return 1;
 	const struct step *step = (const void *)((const char *)maker->first + (registers->r9 - maker->job - sizeof(struct making)));

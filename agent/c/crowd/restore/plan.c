@@ -76,7 +76,7 @@ static int is_whole(const struct step *step)
 /* Only a process begins something, and only a sibling is changed. */
 static int is_in_its_place(enum step_kind kind, int is_in_sibling)
 {
-	if (kind == STEP_PLACE || kind == STEP_WATCH)
+	if (kind == STEP_PLACE || kind == STEP_WATCH || kind == STEP_PROTECT)
 		return 1;
 	return (kind == STEP_PROCESS || kind == STEP_THREAD || kind == STEP_SIBLING || kind == STEP_CONNECTION) != is_in_sibling;
 }

@@ -370,6 +370,10 @@ export interface Credit {
   takesCrowd?:
     | boolean
     | undefined;
+  /** The target takes pages that a process has in common with the one before it, without their content. */
+  takesInherited?:
+    | boolean
+    | undefined;
   /** The target takes chunks without a checksum. The digest then covers those that have one. */
   needsNoChecksums?:
     | boolean
@@ -807,6 +811,7 @@ function createBaseCredit(): Credit {
     takesSegments: undefined,
     takesArchive: undefined,
     takesCrowd: undefined,
+    takesInherited: undefined,
     needsNoChecksums: undefined,
     giveWay: undefined,
   };
@@ -843,6 +848,9 @@ export const Credit: MessageFns<Credit> = {
     }
     if (message.takesCrowd !== undefined) {
       writer.uint32(80).bool(message.takesCrowd);
+    }
+    if (message.takesInherited !== undefined) {
+      writer.uint32(88).bool(message.takesInherited);
     }
     if (message.needsNoChecksums !== undefined) {
       writer.uint32(4960).bool(message.needsNoChecksums);
@@ -946,6 +954,14 @@ export const Credit: MessageFns<Credit> = {
             message.takesCrowd = reader.bool();
             continue;
           }
+          case 11: {
+            if (tag !== 88) {
+              break;
+            }
+
+            message.takesInherited = reader.bool();
+            continue;
+          }
           case 620: {
             if (tag !== 4960) {
               break;
@@ -1002,6 +1018,11 @@ export const Credit: MessageFns<Credit> = {
         : isSet(object.takes_crowd)
         ? globalThis.Boolean(object.takes_crowd)
         : undefined,
+      takesInherited: isSet(object.takesInherited)
+        ? globalThis.Boolean(object.takesInherited)
+        : isSet(object.takes_inherited)
+        ? globalThis.Boolean(object.takes_inherited)
+        : undefined,
       needsNoChecksums: isSet(object.needsNoChecksums)
         ? globalThis.Boolean(object.needsNoChecksums)
         : isSet(object.needs_no_checksums)
@@ -1047,6 +1068,9 @@ export const Credit: MessageFns<Credit> = {
     if (message.takesCrowd !== undefined) {
       obj.takesCrowd = message.takesCrowd;
     }
+    if (message.takesInherited !== undefined) {
+      obj.takesInherited = message.takesInherited;
+    }
     if (message.needsNoChecksums !== undefined) {
       obj.needsNoChecksums = message.needsNoChecksums;
     }
@@ -1071,6 +1095,7 @@ export const Credit: MessageFns<Credit> = {
     message.takesSegments = object.takesSegments ?? undefined;
     message.takesArchive = object.takesArchive ?? undefined;
     message.takesCrowd = object.takesCrowd ?? undefined;
+    message.takesInherited = object.takesInherited ?? undefined;
     message.needsNoChecksums = object.needsNoChecksums ?? undefined;
     message.giveWay = object.giveWay ?? undefined;
     return message;
