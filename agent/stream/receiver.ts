@@ -79,7 +79,10 @@ class StreamReceiver implements ImageReceiver {
   readonly #clock: Clock;
   readonly #idleTimeoutMs: number;
   readonly #signal: AbortSignal;
-  readonly #offers: Pick<Credit, "offersPages" | "takesArchive" | "takesCrowd" | "takesInherited" | "takesSegments">;
+  readonly #offers: Pick<
+    Credit,
+    "offersPages" | "takesArchive" | "takesCrowd" | "takesInherited" | "takesSegments"
+  >;
   /** A probe says which chunks were sent before it, so it waits for those that are being decrypted. */
   readonly #arrivals = new InOrder((error) => this.#fail(error));
   readonly #queue: AcceptedChunk[] = [];

@@ -113,6 +113,14 @@ export class TestCluster extends ClusterUser implements AsyncDisposable {
     );
   }
 
+  /** Returns how many threads, siblings and connections the source has taken aside, if any. */
+  crowdOf({ from, id }: MoveRow): Record<string, number> | undefined {
+    const line = readFileSync(this.dev.node(from).logPath, "utf8")
+      .split("\n")
+      .findLast((one) => one.includes(id) && one.includes("took the crowd aside"));
+    return line === undefined ? undefined : (JSON.parse(line) as Record<string, number>);
+  }
+
   /** Lists the folders of the host's volumes, replicas and kept copies of volumes. */
   volumeFoldersOn(node: string): string[] {
     return readdirSync(`${this.dev.node(node).dataDir}/volumes`);

@@ -20,6 +20,7 @@ const GROUPS = [
   "files",
   "network",
   "sockets",
+  "crowds",
   "many",
 ] as const;
 const ROUTES: Record<(typeof GROUPS)[number], readonly string[]> = {
@@ -31,6 +32,7 @@ const ROUTES: Record<(typeof GROUPS)[number], readonly string[]> = {
   files: ["n2", "n1"],
   network: ["n2", "n1", "n2"],
   sockets: ["n2", "n1"],
+  crowds: ["n2", "n1"],
   many: ["n2"],
 };
 
@@ -39,6 +41,8 @@ const ROUTES: Record<(typeof GROUPS)[number], readonly string[]> = {
  * exceed what the test allows.
  */
 const CHECKPOINTS = 4;
+
+const LEAST_IN_CROWD: Record<string, number> = { threads: 120, siblings: 20, connections: 400 };
 
 const only = process.env["GODWIT_KINDS"]?.split(",");
 const chosen = GROUPS.map((group) => ({
@@ -135,6 +139,11 @@ describe("what a container may hold while it moves", () => {
 
     test.each(kinds)("%s", (kind) => {
       expect(results[kind]?.trim(), results[kind]?.slice(0, 400)).toBe("ok");
+    });
+
+    test.each(kinds.filter((kind) => kind in LEAST_IN_CROWD))("most %s were not left to CRIU", (kind) => {
+      for (const move of moves)
+        expect(cluster.crowdOf(move)?.[kind]).toBeGreaterThan(LEAST_IN_CROWD[kind] ?? 0);
     });
 
     test.each(kinds.filter((kind) => kind === "tcp_outside"))("connections from another host", () => {

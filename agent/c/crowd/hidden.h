@@ -9,6 +9,7 @@
 
 enum hidden_kind {
 	HIDDEN_TASK, /* its id */
+	HIDDEN_INNER_ID, /* a sibling's id inside the container */
 	HIDDEN_DESCRIPTOR, /* a pid and a descriptor, with its socket's inode */
 	HIDDEN_STACKS, /* a pid and the start of a row of stacks, with its end */
 	HIDDEN_WATCH, /* the device and the inode of a socket that an epoll instance watches */

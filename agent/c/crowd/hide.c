@@ -7,6 +7,7 @@
 #include <fcntl.h>
 #include <string.h>
 #include <sys/mman.h>
+#include <sys/stat.h>
 #include <unistd.h>
 
 #include "../criu/intercept.h"
@@ -53,6 +54,13 @@ struct dirent64 *readdir64(DIR *folder)
 static void show_child(const char *word, FILE *to)
 {
 	if (!is_hidden_task(atoi(word)))
+		fputs(word, to);
+}
+
+/* CRIU finds the ids of zombies in the container's own /proc: they are those of the children that it has not dumped. */
+static void show_inner_child(const char *word, FILE *to)
+{
+	if (find_hidden(&hidden, HIDDEN_INNER_ID, (uint64_t)atoi(word), 0) == NULL)
 		fputs(word, to);
 }
 
@@ -110,6 +118,12 @@ static int is_about_epoll(const char *path)
 	return readlink(link, target, sizeof(target) - 1) > 0 && strcmp(target, "anon_inode:[eventpoll]") == 0;
 }
 
+static int is_of_container(int opened)
+{
+	struct stat own, found;
+	return stat("/proc/self", &own) == 0 && fstat(opened, &found) == 0 && own.st_dev != found.st_dev;
+}
+
 int openat64(int folder, const char *path, int flags, ...)
 {
 	va_list arguments;
@@ -122,12 +136,12 @@ int openat64(int folder, const char *path, int flags, ...)
 	const int has_threads = strcmp(path, "task") == 0;
 	if (opened == listed.descriptor)
 		listed.descriptor = -1;
-	if ((has_threads || strcmp(path, "fd") == 0) && process_of(folder) != 0) {
+	if ((has_threads || strcmp(path, "fd") == 0) && process_of(folder) != 0 && !is_of_container(opened)) {
 		listed.descriptor = opened;
 		listed.pid = has_threads ? 0 : process_of(folder);
 	}
 	if (strncmp(path, "task/", 5) == 0 && strstr(path, "/children") != NULL)
-		return filtered(opened, ' ', show_child);
+		return filtered(opened, ' ', is_of_container(opened) ? show_inner_child : show_child);
 	if (strcmp(path, "smaps") == 0) {
 		mapped.pid = process_of(folder);
 		mapped.row_end = 0;

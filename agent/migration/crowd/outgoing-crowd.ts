@@ -45,7 +45,9 @@ const LEAST = { processes: 6, threads: 64, connections: 250 };
 
 /** A post-copy leaves memory to the pager, by CRIU's own mappings. And a CRIU that reads pages itself cannot read a guard's. */
 const isPossible = (kind: (typeof CROWD_KINDS)[number], { order, waitingDump }: Copy): boolean =>
-  kind === "threads" || kind === "connections" || (order.mode !== MigrationMode.POSTCOPY && (kind === "siblings" || waitingDump.hasParent));
+  kind === "threads" ||
+  kind === "connections" ||
+  (order.mode !== MigrationMode.POSTCOPY && (kind === "siblings" || waitingDump.hasParent));
 
 export class OutgoingCrowd implements AsyncDisposable {
   readonly #copy: Copy;

@@ -6,9 +6,13 @@ import { changeablePages, type FoundMapping } from "../../memory/tracking/look.t
 import type { AddressRange } from "../../native/pagemap-scan.ts";
 
 /** Joins the mappings that CRIU sees as one. Both lists are sorted by address. */
-export function withRows(mappings: readonly FoundMapping[], rows: readonly AddressRange[]): readonly FoundMapping[] {
+export function withRows(
+  mappings: readonly FoundMapping[],
+  rows: readonly AddressRange[],
+): readonly FoundMapping[] {
   if (rows.length === 0) return mappings;
-  const rowOf = ({ end, start }: AddressRange): AddressRange => within(rows, start, end).next().value ?? { start, end };
+  const rowOf = ({ end, start }: AddressRange): AddressRange =>
+    within(rows, start, end).next().value ?? { start, end };
   return Array.from(Map.groupBy(mappings, rowOf), ([{ end, start }, parts]) => ({
     start,
     end,

@@ -19,7 +19,13 @@ import { linkParents, roundFolderOf, writeList, writeParentLists } from "./criu-
 import { FILL_LATER_FROM_BYTES, type FilledLater } from "../../model/move-costs.ts";
 import { chooseLazyRanges, lazyRangesIn } from "./lazy-ranges.ts";
 import { writeFollowingList, writeLazyList } from "./lazy-image.ts";
-import { decodePageRun, MAX_RUN_PAGES, type PageRun, PAGE_RUN_HEAD_BYTES, pagemapFileOf } from "../pages/page-run.ts";
+import {
+  decodePageRun,
+  MAX_RUN_PAGES,
+  type PageRun,
+  PAGE_RUN_HEAD_BYTES,
+  pagemapFileOf,
+} from "../pages/page-run.ts";
 import { sortContent } from "./sort-content.ts";
 import { Superseded } from "./superseded.ts";
 import { pagesOfSiblings, type SiblingPages } from "../crowd/crowd-note.ts";

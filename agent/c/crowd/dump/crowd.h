@@ -29,7 +29,8 @@
 	WORD(pending, "pending.signal") WORD(shared_pending, "signal.shared_pending.signal")                    \
 	WORD(terminal, "signal.tty") WORD(exit_signal, "exit_signal") WORD(shadow_stack, "thread.features|")    \
 	WORD(rings, "mm.ioctx_table|") WORD(segments, "mm.context.ldt|") WORD(child, "children.next") \
-	WORD(next_child, "children.next.next")
+	WORD(next_child, "children.next.next") WORD(own_link, "thread_pid.tasks@0") WORD(group_link, "thread_pid.tasks@16") \
+	WORD(session_link, "thread_pid.tasks@24") WORD(next_in_group, "pid_links@32") WORD(next_in_session, "pid_links@48")
 
 struct task_words {
 	OWN_WORDS(WORD_FIELD)

@@ -115,6 +115,8 @@ static void write_hidden(void)
 		EACH_TASK(task, process)
 			if (task->is_hidden)
 				HIDE(HIDDEN_TASK, (uint32_t)task->tracee.tid, 0, 0);
+		if (process->model != NULL)
+			HIDE(HIDDEN_INNER_ID, (uint32_t)process->tasks->settings.id, 0, 0);
 		EACH(const struct step, range, process->merged)
 			HIDE(HIDDEN_STACKS, (uint64_t)process->pid, range->start, range->start + range->length);
 		EACH_FILE(file, process) {

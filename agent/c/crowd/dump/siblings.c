@@ -16,7 +16,18 @@ static int is_family(const struct process *one, const struct process *other)
 	       memcmp(&one->probe->settings, &other->probe->settings, sizeof(one->probe->settings)) == 0;
 }
 
-/* The oldest and the youngest are the likeliest to differ from the others, so the model is the one in the middle. */
+/*
+ * The oldest and the youngest are the likeliest to differ from the others, so the search begins in the middle. A fork can leave its
+ * model's group, but not find back into its parent's.
+ */
+static struct process *model_among(struct process **family, size_t count)
+{
+	for (size_t at = count / 2; at < count / 2 + count; at += 1)
+		if (family[at % count]->group != family[at % count]->pid)
+			return family[at % count];
+	return family[count / 2];
+}
+
 static void find_families(void)
 {
 	struct bytes family = { 0 };
@@ -27,7 +38,7 @@ static void find_families(void)
 		for (struct process *other = oldest; other < crowd.processes + crowd.process_count; other += 1)
 			if (is_candidate(other) && is_family(oldest, other))
 				append(&family, &other, sizeof(other));
-		struct process *model = ((struct process **)family.data)[COUNT(family, model) / 2];
+		struct process *model = model_among((void *)family.data, COUNT(family, model));
 		const int is_read = COUNT(family, model) > 1 && read_pagemaps(model);
 		EACH(struct process *, member, family)
 			if (!is_read)

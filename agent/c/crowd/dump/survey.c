@@ -279,12 +279,15 @@ int survey(void)
 	EACH_PROCESS(process) {
 		append(&named, process->named.data, process->named.used);
 		append(&named_inside, process->named_inside.data, process->named_inside.used);
-		if (process->session != process->pid)
-			note(&named, process->session);
-		if (process->group != process->pid && process->group != process->session)
-			note(&named, process->group);
 	}
 	return !has_failed;
+}
+
+/* An id has a list of the tasks in its group, and one for its session, zombies included. A task's links are 16 bytes apart. */
+static int leads_others(const struct task_words *words)
+{
+	return (words->group_link != 0 && (words->group_link != words->own_link + 32 || words->next_in_group != 0)) ||
+	       (words->session_link != 0 && (words->session_link != words->own_link + 48 || words->next_in_session != 0));
 }
 
 /* Tells whether CRIU would need this task to restore something else. Its settings must be known. */
@@ -296,5 +299,5 @@ int is_named(const struct task *task)
 	EACH(const pid_t, id, named_inside)
 		if (*id == task->settings.id)
 			return 1;
-	return 0;
+	return leads_others(&task->words);
 }
