@@ -46,7 +46,8 @@ build() { # NAME OUTPUT WHY SOURCE_OR_FLAG...
   printf '%s' "$recipe" >"$stamp"
 }
 
-build tracking lib/libgodwit-tracking.so "lets CRIU leave out the memory that was sent before" "$c"/criu/{tracking.c,intercept.h}
+build tracking lib/libgodwit-tracking.so "lets CRIU leave out the memory that was sent before" "$c"/criu/{tracking.c,intercept.h} \
+  "$c"/criu/shortcuts/{switches.c,shortcuts.h}
 build corrections lib/libgodwit-corrections.so "lets CRIU dump what it otherwise refuses" "$c/criu/intercept.h" \
   "$c"/criu/{corrections,filled-segments,guarded-code,inherited-pages}.c "$c"/criu/{terminal-queues,unix-sockets}.[ch] \
   "$c"/criu/shortcuts/*.[ch] "$c"/kernel/listing.[ch] "$c/criu/proc-folder.h"

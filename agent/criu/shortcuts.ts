@@ -9,9 +9,11 @@ import { ARCHIVE } from "./dump-files/archive.ts";
 
 /** These change how CRIU works. The first three are in agent/c/criu/shortcuts, under these names. */
 export const CRIU_SHORTCUTS = ["smaps", "epoll", "waits", "archive", "no-breakpoints"] as const;
+/** These are in agent/c/criu/tracking.c. */
+const TRACKING_SHORTCUTS = ["answers", "scan", "conntrack"] as const;
 /** These take work away from it (agent/c/crowd). */
 export const CROWD_KINDS = ["threads", "stacks", "siblings", "connections"] as const;
-export const SHORTCUTS = [...CRIU_SHORTCUTS, ...CROWD_KINDS, "inherited"] as const;
+export const SHORTCUTS = [...CRIU_SHORTCUTS, ...TRACKING_SHORTCUTS, ...CROWD_KINDS, "inherited"] as const;
 export type Shortcut = (typeof SHORTCUTS)[number];
 
 export const environmentWithout = (without: readonly Shortcut[] = []): NodeJS.ProcessEnv => ({

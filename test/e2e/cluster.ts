@@ -7,7 +7,7 @@ import { setTimeout as delay } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
 
 import { type DevCluster, devUp, type DevUpOptions } from "../../services/dev/mod.ts";
-import { ClusterUser } from "./cluster-user.ts";
+import { ClusterUser, type MoveRow } from "./cluster-user.ts";
 
 export type { ContainerRow, MoveRow } from "./cluster-user.ts";
 

@@ -32,6 +32,7 @@
 #include <unistd.h>
 
 #include "intercept.h"
+#include "shortcuts/shortcuts.h"
 
 #define CACHE "/run/criu.kdat"
 #define OWN_CACHE "/run/criu-godwit.kdat"
@@ -134,7 +135,7 @@ ssize_t send(int descriptor, const void *buffer, size_t bytes, int flags)
 /* Only one answer of a page server is one byte long: whether there is a parent. */
 ssize_t recv(int descriptor, void *buffer, size_t bytes, int flags)
 {
-	int is_known = descriptor == page_socket && bytes == 1 && has_asked_about_process;
+	int is_known = descriptor == page_socket && bytes == 1 && has_asked_about_process && is_on(ANSWERS);
 	for (char answer; descriptor == page_socket && *owed > (is_known ? MOST_OWED : 0); *owed -= 1)
 		if (NEXT(recv)(descriptor, &answer, 1, 0) != 1 || answer != 1)
 			return -1;
@@ -192,6 +193,8 @@ int ioctl(int descriptor, unsigned long request, ...)
 	scan->category_inverted |= scan->return_mask & PAGE_IS_GUARD;
 	scan->category_mask |= scan->return_mask & PAGE_IS_GUARD;
 	scan->return_mask &= ~PAGE_IS_SOFT_DIRTY;
+	if (!is_on(SCAN))
+		return NEXT(ioctl)(descriptor, request, argument);
 	scan->max_pages = 1;
 	int result = NEXT(ioctl)(descriptor, request, argument);
 	if (result >= 0)
@@ -228,7 +231,7 @@ ssize_t sendmsg(int descriptor, const struct msghdr *message, int flags)
 {
 	int protocol;
 	socklen_t size = sizeof(protocol);
-	if (asks_for_tracked_connections(message) &&
+	if (asks_for_tracked_connections(message) && is_on(CONNTRACK) &&
 	    getsockopt(descriptor, SOL_SOCKET, SO_PROTOCOL, &protocol, &size) == 0 && protocol == NETLINK_NETFILTER) {
 		unasked = descriptor;
 		return (ssize_t)message->msg_iov->iov_len;

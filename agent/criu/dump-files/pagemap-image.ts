@@ -3,11 +3,9 @@
  * length before it. Pure.
  */
 
-import { WireType, BinaryReader } from "@bufbuild/protobuf/wire";
-
-import { MmEntry, PagemapHead } from "../../../proto/gen/criu/images.ts";
+import { PagemapHead } from "../../../proto/gen/criu/images.ts";
 import type { AddressRange } from "../../native/pagemap-scan.ts";
-import { COMMON_MAGIC, imageEntries, readMessages, words } from "./image-entries.ts";
+import { COMMON_MAGIC, eachField, imageEntries, readMessages, words } from "./image-entries.ts";
 import { splitByRanges } from "../../memory/split-ranges.ts";
 
 const PAGEMAP_MAGIC = 0x56084025;
@@ -68,7 +66,7 @@ const KERNEL_AREAS = (1 << 2) | (1 << 3) | (1 << 12);
  * Bits of MADV_DONTFORK and MADV_WIPEONFORK in a mapping's advice, numbered as in madvise(2). A forked child
  * does not get such memory, or gets it empty.
  */
-const NOT_FOR_CHILDREN = (1n << 10n) | (1n << 18n);
+const NOT_FOR_CHILDREN = (1 << 10) | (1 << 18);
 
 /**
  * Returns the mappings of an mm file that can be filled on demand, sorted by address. These are the ones that
@@ -82,7 +80,7 @@ export function lazyRanges(mmImage: Uint8Array): AddressRange[] {
         (flags & MAP_PRIVATE) !== 0 &&
         (flags & (MAP_LOCKED | MAP_HUGETLB)) === 0 &&
         (status & KERNEL_AREAS) === 0 &&
-        (advice & NOT_FOR_CHILDREN) === 0n,
+        (advice & NOT_FOR_CHILDREN) === 0,
     )
     .map(({ start, end }) => ({ start, end }))
     .toSorted((a, b) => a.start - b.start);
@@ -92,31 +90,31 @@ export function lazyRanges(mmImage: Uint8Array): AddressRange[] {
 export const kernelRanges = (mmImage: Uint8Array): AddressRange[] =>
   mappingsIn(mmImage).filter(({ status }) => (status & KERNEL_AREAS) !== 0);
 
-const mappingsIn = (mmImage: Uint8Array): ReturnType<typeof decodeMapping>[] =>
-  readMessages(() =>
-    [...imageEntries(mmImage, MM_MAGIC)]
-      .slice(0, 1)
-      .flatMap((mm) => MmEntry.decode(mm).vmas.map(decodeMapping)),
-  );
+type Mapping = AddressRange & { flags: number; status: number; advice: number };
+const MAPPINGS_FIELD = 14;
 
-/** Reads a number without the way through a bigint, which is most of the time for thousands of mappings. */
-function addressFrom(reader: BinaryReader): number {
-  return reader.skip(WireType.Varint).reduceRight((sum, byte) => sum * 128 + (byte & 0x7f), 0);
+function mappingsIn(mmImage: Uint8Array): Mapping[] {
+  const [mm = new Uint8Array(0)] = imageEntries(mmImage, MM_MAGIC);
+  const mappings: Mapping[] = [];
+  readMessages(() =>
+    eachField(mm, (field, value) => {
+      if (field === MAPPINGS_FIELD && typeof value !== "number") mappings.push(decodeMapping(value));
+    }),
+  );
+  return mappings;
 }
 
-/** Reads CRIU's vma_entry: 1 start, 2 end, 6 flags, 7 status, 9 madv. */
-function decodeMapping(bytes: Uint8Array): AddressRange & { flags: number; status: number; advice: bigint } {
-  const mapping = { start: 0, end: 0, flags: 0, status: 0, advice: 0n };
-  const reader = new BinaryReader(bytes);
-  while (reader.pos < reader.len) {
-    const [field, wireType] = reader.tag();
-    if (field === 1) mapping.start = addressFrom(reader);
-    else if (field === 2) mapping.end = addressFrom(reader);
-    else if (field === 6) mapping.flags = reader.uint32();
-    else if (field === 7) mapping.status = reader.uint32();
-    else if (field === 9) mapping.advice = BigInt(reader.uint64());
-    else reader.skip(wireType);
-  }
+/** Reads CRIU's vma_entry. */
+function decodeMapping(bytes: Uint8Array): Mapping {
+  const mapping = { start: 0, end: 0, flags: 0, status: 0, advice: 0 };
+  eachField(bytes, (field, value) => {
+    if (typeof value !== "number") return;
+    if (field === 1) mapping.start = value;
+    else if (field === 2) mapping.end = value;
+    else if (field === 6) mapping.flags = value;
+    else if (field === 7) mapping.status = value;
+    else if (field === 9) mapping.advice = value;
+  });
   return mapping;
 }
 

@@ -63,7 +63,8 @@ export class Restoration implements AsyncDisposable {
   #criu: Paused<"restored" | "ready"> | undefined;
   #plug: NetworkPlug | undefined;
   #settings: ReturnType<typeof settingsIn> = [];
-  #enterCgroups: ((pids: readonly number[]) => void) | undefined;
+  #enterCgroups: ((pids: readonly number[]) => Promise<void>) | undefined;
+  #cgroupsEntered: Promise<void> | undefined;
   #init: InitProcess | undefined;
   #attached: Promise<void> | undefined;
   #hasCrowd = false;
@@ -186,7 +187,8 @@ export class Restoration implements AsyncDisposable {
     // A checkpoint has no source on which the container could run on instead.
     if (this.#options.closesConnections !== true)
       refuseGrowthOverLimit(runtime.cgroup, this.pids, this.#description, record.spec.limits);
-    this.#enterCgroups?.(this.pids);
+    this.#cgroupsEntered = this.#enterCgroups?.(this.pids);
+    this.#cgroupsEntered?.catch(() => undefined); // awaited before the container runs
   }
 
   async applySettings(): Promise<void> {
@@ -225,6 +227,7 @@ export class Restoration implements AsyncDisposable {
   async resume(): Promise<void> {
     const { migrationId, runtime, setStatus } = this.#inputs;
     setStatus({ kind: "restoring", migrationId, stage: "ran", init: this.init });
+    await this.#cgroupsEntered;
     await this.#criu?.until("ready");
     // From here on CRIU completes the restore even if this process dies.
     markResumption(runtime.paths.images);
@@ -252,6 +255,7 @@ export class Restoration implements AsyncDisposable {
 
   /** If the container does not run yet, CRIU destroys what it has restored. */
   async [Symbol.asyncDispose](): Promise<void> {
+    await Promise.allSettled([this.#cgroupsEntered]);
     await this.#criu?.[Symbol.asyncDispose]();
     this.#inputs.signal.removeEventListener("abort", this.#abort);
   }

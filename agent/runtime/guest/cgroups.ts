@@ -5,6 +5,7 @@
  */
 
 import { chownSync, mkdirSync, readdirSync, readFileSync, rmdirSync, statSync, writeFileSync } from "node:fs";
+import { writeFile } from "node:fs/promises";
 
 import { GodwitError } from "../../../proto/contract/error.ts";
 import { GUEST_IDS, GUEST_ROOT } from "../../model/guest.ts";
@@ -69,7 +70,10 @@ function isCgroup(value: unknown): value is GuestCgroup {
  *
  * @throws GodwitError `refused` when the list names anything that is not the container's own
  */
-export function restoreCgroups(folder: string, imagesDir: string): (pids: readonly number[]) => void {
+export function restoreCgroups(
+  folder: string,
+  imagesDir: string,
+): (pids: readonly number[]) => Promise<void> {
   const cgroups: unknown = JSON.parse(readFileSync(`${imagesDir}/${CGROUPS_FILE}`, "utf8"));
   if (!Array.isArray(cgroups) || cgroups.length > MOST_CGROUPS || !cgroups.every(isCgroup))
     throw new GodwitError("refused", "this host rejects the dump: its list of cgroups is invalid");
@@ -81,10 +85,13 @@ export function restoreCgroups(folder: string, imagesDir: string): (pids: readon
       chownSync(`${folder}/${path}/${name}`, uid, gid);
   }
   const pathOf = new Map(cgroups.flatMap(({ path, pids }) => pids.map((pid) => [pid, path] as const)));
-  return (pids) => {
-    for (const pid of pids) {
+  return async (pids) => {
+    const moves = pids.flatMap((pid) => {
       const path = pathOf.get(innerId(pid, pid));
-      if (path !== undefined) writeFileSync(`${folder}/${path}/cgroup.procs`, String(pid));
-    }
+      return path === undefined ? [] : [[`${folder}/${path}/cgroup.procs`, String(pid)] as const];
+    });
+    // The kernel lets the first write wait for a grace period of RCU, some 15 ms. Those that follow at once do not wait.
+    if (moves[0] !== undefined) await writeFile(...moves[0]);
+    for (const move of moves.slice(1)) writeFileSync(...move);
   };
 }

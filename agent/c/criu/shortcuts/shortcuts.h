@@ -11,7 +11,7 @@
 
 #pragma GCC visibility push(hidden)
 
-enum shortcut { SHORT_SMAPS, EPOLL, WAITS };
+enum shortcut { SHORT_SMAPS, EPOLL, WAITS, ANSWERS, SCAN, CONNTRACK };
 
 int is_on(enum shortcut shortcut);
 /* Only the first reason for each shortcut is noted. */

@@ -12,7 +12,8 @@
 /* CRIU works in the folder of the dump. */
 #define LOG "godwit-shortcuts.log"
 
-static const char *const names[] = { [SHORT_SMAPS] = "smaps,", [EPOLL] = "epoll,", [WAITS] = "waits," };
+static const char *const names[] = { [SHORT_SMAPS] = "smaps,", [EPOLL] = "epoll,", [WAITS] = "waits,",
+				     [ANSWERS] = "answers,", [SCAN] = "scan,", [CONNTRACK] = "conntrack," };
 
 int is_on(enum shortcut shortcut)
 {
