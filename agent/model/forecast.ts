@@ -1,5 +1,6 @@
 /** Forecasts the cost of a move: it simulates each round with the same stop rule as the move itself. No I/O. */
 
+import { withCrowd } from "./crowd-size.ts";
 import { DirtyCurve, type DirtySample } from "./dirty-curve.ts";
 import { departureMs, type MoveCosts, type MoveSize, overheadMs, scanMs } from "./move-costs.ts";
 import { PAGE_BYTES } from "./page-size.ts";
@@ -13,6 +14,8 @@ export interface MoveSubject {
   /** Pages of the container's own memory, zero pages included. */
   readonly memoryPages: number;
   readonly processes: number;
+  /** About so many of them are siblings. Absent if the move will not take a crowd aside. */
+  readonly siblings?: number;
   /** See MoveSize. */
   readonly threads?: number;
   readonly connections?: number;
@@ -83,9 +86,12 @@ export interface FreezeCosts {
   readonly pageMs: number;
 }
 
-export const sizeOf = (
-  subject: Omit<MoveSubject, "dirty" | "filesystemBytes" | "compressedShare">,
-): MoveSize => ({
+type Measured = Omit<MoveSubject, "dirty" | "filesystemBytes" | "compressedShare">;
+
+export const sizeOf = (subject: Measured): MoveSize =>
+  subject.siblings === undefined ? wholeSizeOf(subject) : withCrowd(wholeSizeOf(subject), subject.siblings);
+
+const wholeSizeOf = (subject: Measured): MoveSize => ({
   memoryBytes: Math.max(0, subject.memoryPages - (subject.sharedPages ?? 0)) * PAGE_BYTES,
   sharedBytes: (subject.sharedPages ?? 0) * PAGE_BYTES,
   processes: subject.processes,

@@ -10,10 +10,11 @@ import { createInterface } from "node:readline";
 import { GodwitError } from "../../../proto/contract/error.ts";
 import { CROWD_KINDS, logMissed } from "../../criu/shortcuts.ts";
 import type { Pages } from "../../memory/page-runs.ts";
+import { LEAST_CROWD } from "../../model/crowd-size.ts";
 import { MigrationMode } from "../../../proto/gen/godwit/v1/spec.ts";
 import type { AddressRange } from "../../native/pagemap-scan.ts";
 import type { KnownWriters } from "../../runtime/layer/writers.ts";
-import { contentsOf } from "../forecast/contents.ts";
+import { contentsOf, siblingsAmong } from "../forecast/contents.ts";
 import type { Copy } from "../source/copy-job.ts";
 import type { RseqArea } from "./crowd-note.ts";
 
@@ -39,9 +40,6 @@ export interface Crowd extends KnownWriters {
   /** CRIU sees each of these rows of stacks as one mapping. */
   readonly rows: readonly (AddressRange & { readonly pid: number })[];
 }
-
-/** Below all of these, a crowd cannot gain enough, and the program is not even started. */
-const LEAST = { processes: 6, threads: 64, connections: 250 };
 
 /** A post-copy leaves memory to the pager, by CRIU's own mappings. And a CRIU that reads pages itself cannot read a guard's. */
 const isPossible = (kind: (typeof CROWD_KINDS)[number], { order, waitingDump }: Copy): boolean =>
@@ -82,9 +80,9 @@ export class OutgoingCrowd implements AsyncDisposable {
     const { connections, threads } = contentsOf(pids, 0);
     if (
       !takesAllCrowds &&
-      pids.length < LEAST.processes &&
-      threads < LEAST.threads &&
-      connections < LEAST.connections
+      siblingsAmong(pids) < LEAST_CROWD.siblings &&
+      threads < LEAST_CROWD.threads &&
+      connections < LEAST_CROWD.connections
     )
       return undefined;
     if (!sender.takesCrowd || purpose.crowd.isSuspected) {

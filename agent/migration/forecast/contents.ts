@@ -22,6 +22,18 @@ export function contentsOf(pids: readonly number[], watchedFiles: number): Conte
   return { threads, connections: connectionsOf(pids), descriptors };
 }
 
+/** Estimates how many are siblings: forks with one thread that have not started another program, but for one of each parent. */
+export function siblingsAmong(pids: readonly number[]): number {
+  const families = pids.flatMap((pid) => {
+    const stat = readText(`/proc/${pid}/stat`);
+    // These begin with the third field of proc_pid_stat(5).
+    const fields = stat.slice(stat.lastIndexOf(")") + 2).split(" ");
+    const [parent, threads, stack] = [4, 20, 28].map((number) => fields[number - 3]);
+    return threads === "1" ? [`${parent} ${stack}`] : [];
+  });
+  return families.length - new Set(families).size;
+}
+
 /** The kernel counts sockets per network namespace, and all of the processes share one. */
 export function connectionsOf(pids: readonly number[]): number {
   for (const pid of pids) {

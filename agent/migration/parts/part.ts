@@ -31,7 +31,7 @@ export type Described = Partial<CheckpointDescription>;
 
 /** A running container whose move is to be forecast. */
 export interface Subject {
-  readonly host: Pick<AgentContext, "volumes" | "writeTracking">;
+  readonly host: Pick<AgentContext, "config" | "crowdTools" | "volumes" | "writeTracking">;
   readonly runtime: ContainerRuntime;
   readonly spec: ContainerSpec | undefined;
   readonly to: string;

@@ -3,13 +3,14 @@
 import type { RememberedFile } from "../../../proto/gen/godwit/v1/stream.ts";
 import { noteWatchedFiles } from "../../criu/dump-files/watched-files.ts";
 import { keepSettings } from "../../criu/settings/read-settings.ts";
+import { CROWD_KINDS } from "../../criu/shortcuts.ts";
 import { watchesOf } from "../../criu/watches.ts";
 import type { Amounts } from "../../model/forecast.ts";
 import { isGuest } from "../../model/guest.ts";
 import { bootIdOf } from "../../runtime/container/boot-id.ts";
 import { saveCgroups } from "../../runtime/guest/cgroups.ts";
 import { OutgoingCrowd } from "../crowd/outgoing-crowd.ts";
-import { contentsOf } from "../forecast/contents.ts";
+import { contentsOf, siblingsAmong } from "../forecast/contents.ts";
 import { findRememberedFiles, programsWithSqlite, type SqliteUsers } from "../inodes/remembered-files.ts";
 import type { Copy } from "../source/copy-job.ts";
 import { providedIn } from "../source/dump-options.ts";
@@ -28,9 +29,12 @@ export class Processes implements Part {
     this.#copy = copy;
   }
 
-  static estimate({ runtime, sample }: Subject): Amounts {
-    const { descriptors, threads } = contentsOf(runtime.cgroup.processes(), runtime.watchedPaths.count);
-    return { processes: sample.processes, threads, descriptors };
+  static estimate({ host, runtime, sample }: Subject): Amounts {
+    const pids = runtime.cgroup.processes();
+    const { descriptors, threads } = contentsOf(pids, runtime.watchedPaths.count);
+    const isOff = CROWD_KINDS.some((kind) => host.config.withoutShortcuts?.includes(kind));
+    const crowd = host.crowdTools === undefined || isOff ? {} : { siblings: siblingsAmong(pids) };
+    return { processes: sample.processes, threads, descriptors, ...crowd };
   }
 
   static open(copy: Copy): Processes {

@@ -10,7 +10,9 @@ import { MigrationMode } from "../../../proto/gen/godwit/v1/spec.ts";
 import { CheckpointDescription } from "../../../proto/gen/godwit/v1/stream.ts";
 import { CROWD_KINDS, readsArchives } from "../../criu/shortcuts.ts";
 import { endFilling, filled, forgetFilling, isUnfinished, LazyPages } from "../../pager/lazy-pages.ts";
-import { contentsOf } from "../forecast/contents.ts";
+import { withCrowd } from "../../model/crowd-size.ts";
+import { hasCrowd } from "../crowd/crowd-note.ts";
+import { contentsOf, siblingsAmong } from "../forecast/contents.ts";
 import { dropMemoryMounts } from "../../runtime/container/memory-mounts.ts";
 import { rootIdOf } from "../../model/guest.ts";
 import { type ContainerRuntime } from "../../runtime/container/runtime.ts";
@@ -215,9 +217,13 @@ export async function restoreReceived(
       ? {}
       : {
           took: (ms) => {
-            const contents = contentsOf(runtime.cgroup.processes(), description.watchedFiles);
+            const pids = runtime.cgroup.processes();
+            const contents = contentsOf(pids, description.watchedFiles);
             const whole = { ...size, ...contents, volumes: record.spec.volumes.filter(isVolume).length };
-            host.costs.learn((costs) => learnArrival(costs, whole, ms - (check?.tookMs ?? 0)));
+            const counted = hasCrowd(runtime.paths.images)
+              ? withCrowd({ ...whole, processes: pids.length }, siblingsAmong(pids))
+              : whole;
+            host.costs.learn((costs) => learnArrival(costs, counted, ms - (check?.tookMs ?? 0)));
           },
         }),
   });

@@ -1,0 +1,26 @@
+/** Says how much of a container's size counts for a move that takes its crowd aside. Pure. */
+
+import type { MoveSize } from "./move-costs.ts";
+
+/** Below all of these, a crowd cannot gain enough. */
+export const LEAST_CROWD = { siblings: 4, threads: 64, connections: 250 };
+
+/** One of the crowd takes this share of the time that it would with CRIU. */
+const THREAD_SHARE = 0.25;
+const CONNECTION_SHARE = 0.12;
+
+const saved = (count: number, least: number, share: number): number =>
+  Math.round(Math.max(0, count - least) * (1 - share));
+
+/** Returns the size of a container that CRIU alone would move in the same time. A sibling takes as long as CRIU does for a thread. */
+export function withCrowd(size: MoveSize, siblings: number): MoveSize {
+  const { connections = 0, descriptors = 0, processes, threads = 0 } = size;
+  const fewerConnections = saved(connections, LEAST_CROWD.connections, CONNECTION_SHARE);
+  return {
+    ...size,
+    processes: siblings < LEAST_CROWD.siblings ? processes : Math.max(1, processes - siblings),
+    threads: threads - saved(threads - processes, LEAST_CROWD.threads, THREAD_SHARE),
+    connections: connections - fewerConnections,
+    descriptors: Math.max(0, descriptors - fewerConnections),
+  };
+}
