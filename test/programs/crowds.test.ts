@@ -46,7 +46,7 @@ test.each(SHORTCUTS.slice(CRIU_SHORTCUTS.length))(
     // A sibling has a connection, and cannot be taken aside without it.
     const left =
       shortcut === "connections" ? ["siblings", shortcut] : kinds.filter((kind) => kind === shortcut);
-    expect(kinds.filter((kind) => cluster.crowdOf(move)?.[kind] === 0)).toEqual(left);
+    expect(kinds.filter((kind) => (cluster.crowdOf(move)?.[kind] ?? 0) === 0)).toEqual(left);
     await cluster.sh("crowds", "touch /finish");
     await expect
       .poll(() => writtenBy(cluster, { node: "n2", id }, "result"), { timeout: 60_000 })

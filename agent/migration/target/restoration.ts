@@ -6,7 +6,7 @@ import { hasRootVolume } from "../../../proto/contract/volumes.ts";
 import { MigrationPhase } from "../../../proto/gen/godwit/v1/agent.ts";
 import { CheckpointDescription } from "../../../proto/gen/godwit/v1/stream.ts";
 import { EXTERNAL_NETNS, restore } from "../../criu/criu.ts";
-import { markResumption } from "../../criu/resumption.ts";
+import { isHeld, markResumption } from "../../criu/resumption.ts";
 import { hasCrowd } from "../crowd/crowd-note.ts";
 import { completeVdsos } from "../../criu/vdso.ts";
 import { type FilledSegments, writePlan } from "../../criu/restore-plan.ts";
@@ -225,10 +225,13 @@ export class Restoration implements AsyncDisposable {
   }
 
   async resume(): Promise<void> {
-    const { migrationId, runtime, setStatus } = this.#inputs;
+    const { host, migrationId, runtime, setStatus } = this.#inputs;
     setStatus({ kind: "restoring", migrationId, stage: "ran", init: this.init });
     await this.#cgroupsEntered;
     await this.#criu?.until("ready");
+    // CRIU may have been ready for long. The dead sockets of tasks that have died with it would reset their clients.
+    if (host.crowdTools !== undefined && !isHeld(this.init.pid))
+      throw new GodwitError("internal", "CRIU has died before the container could run");
     // From here on CRIU completes the restore even if this process dies.
     markResumption(runtime.paths.images);
     // The network must not be connected earlier. If the container were resumed on its source host, the

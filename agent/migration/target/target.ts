@@ -98,7 +98,7 @@ export async function receiveFromSource(inputs: TargetInputs, order: MigrationOr
     takesArchive: readsArchives(host.criuCorrections, host.config.withoutShortcuts),
     takesCrowd:
       host.crowdTools !== undefined &&
-      !CROWD_KINDS.some((kind) => host.config.withoutShortcuts?.includes(kind)),
+      !CROWD_KINDS.every((kind) => host.config.withoutShortcuts?.includes(kind)),
   });
   using offer = loan === undefined || isPostcopy ? undefined : new Offer(host, order, loan.memory, signal);
   // A volume's files are in place only when the stream has ended.
