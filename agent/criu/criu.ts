@@ -76,10 +76,12 @@ export interface RestoreInputs {
    */
   readonly onRestored: () => Promise<void>;
   /**
-   * Called when the tasks have their own rights, and only have to be released. The library of agent/c/crowd releases them only
-   * after `markResumption`. Without that library, they run whatever becomes of the promise.
+   * Called when the tasks have their own rights, and only have to be released. If the promise rejects, they are killed. This needs
+   * the library of agent/c/crowd.
    */
   readonly onReady: () => Promise<void>;
+  /** Called last. The tasks run whatever becomes of the promise. */
+  readonly onResuming: () => Promise<void>;
 }
 
 export async function criuVersion(criuPath: string): Promise<string> {
@@ -179,7 +181,8 @@ export async function restore(inputs: RestoreInputs): Promise<void> {
     const notified: CriuNotification = async (script, pid) => {
       if (script === "setup-namespaces") inputs.onInit(pid);
       if (script === "post-restore") await inputs.onRestored();
-      if (script === "pre-resume") await inputs.onReady();
+      if (script === "may-resume") await inputs.onReady();
+      if (script === "pre-resume") await inputs.onResuming();
     };
     const response = await inputs.session
       .run(RequestType.RESTORE, options, notified)

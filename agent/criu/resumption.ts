@@ -4,13 +4,12 @@ import { existsSync, readFileSync, readlinkSync, writeFileSync } from "node:fs";
 import { setTimeout as delay } from "node:timers/promises";
 
 import { GodwitError } from "../../proto/contract/error.ts";
-import { readText } from "../native/proc.ts";
 
 /**
  * File that the agent writes before it answers CRIU's "pre-resume" notification, the last one before a task
  * can execute its own code.
  *
- * agent/c/crowd/library.c lets no task run without it. A CRIU that lacks this library continues after "post-restore" even when
+ * Once it has passed the gate of agent/c/crowd/library.c, or "post-restore" if it lacks that, CRIU continues even when
  * a notification fails (criu/cr-restore.c). If a task has run then, CRIU has logged that it got no answer.
  */
 const MARK = "resumes";
@@ -20,15 +19,7 @@ const UNANSWERED = /Pre-resume script ret code/;
  * after that.
  */
 export const RESUMED_FILE = "stats-restore";
-const KILL_BIT = 1n << 8n;
 const PATIENCE_MS = 60_000;
-
-/** Tells whether CRIU still holds a task that it has restored. A killed CRIU takes milliseconds to end, and keeps the signal till then. */
-export function isHeld(pid: number): boolean {
-  const tracer = /^TracerPid:\t(\d+)/m.exec(readText(`/proc/${pid}/status`))?.[1] ?? "0";
-  const pending = /^ShdPnd:\t(\w+)/m.exec(readText(`/proc/${tracer}/status`))?.[1];
-  return pending !== undefined && (BigInt(`0x${pending}`) & KILL_BIT) === 0n;
-}
 
 /**
  * Must be called before CRIU is told that it may resume the tasks. The dump's folder is a tmpfs, so a

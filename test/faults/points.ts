@@ -52,6 +52,7 @@ export const POINTS: readonly Point[] = [
   { side: "target", name: "phase RESTORED", criu: true },
   { side: "target", name: "status restoring:ran", criu: true, switched: true },
   { side: "target", name: "criu network-unlock", criu: true, switched: true },
+  { side: "target", name: "criu may-resume", criu: true, switched: true },
   { side: "target", name: "criu pre-resume", criu: true, switched: true },
   { side: "target", name: "status running", switched: true },
   { side: "target", name: "phase RUNNING", switched: true },

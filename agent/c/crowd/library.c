@@ -1,21 +1,21 @@
 /*
  * The library that lets CRIU dump a container without its crowd, and adds the crowd to what CRIU has restored.
  *
- * It is also the gate of every restore. CRIU would let the container run even if the agent had died or had said no to its last
- * notification. Here it does so only if the agent has left its mark (agent/criu/resumption.ts), and if CRIU dies, its tasks die too.
- * So the agent can let CRIU finish all of its work while the log still decides who has the container.
+ * It is also the gate of every restore. After "post-restore", CRIU would let the container run even if it or the agent had died.
+ * Here it first asks "may-resume", and until the agent has said yes, its tasks die with it. So the agent can let CRIU finish all of
+ * its work while the log still decides who has the container.
  */
 #define _GNU_SOURCE
-#include <poll.h>
+#include <errno.h>
 #include <stdio.h>
 #include <sys/ptrace.h>
+#include <sys/syscall.h>
 #include <unistd.h>
 
 #include "../criu/intercept.h"
 #include "library.h"
 
 /* CRIU works in the folder of the dump. */
-#define MARK "resumes"
 #define LOG "restore.log"
 
 /* This is CRIU's own process, if it restores. */
@@ -76,6 +76,25 @@ static int notifies(const char *message, size_t bytes, const char *moment)
 	       getpid() == restorer;
 }
 
+/* From then on, a task runs if its tracer dies. */
+static void unbind(const struct bytes *tasks)
+{
+	EACH(const pid_t, tid, *tasks)
+		syscall(SYS_ptrace, PTRACE_SETOPTIONS, *tid, 0, 0);
+}
+
+/* Asks with CRIU's own next message under another name. In a yes, field 3 is true. */
+static void pass_gate(int agent, const char *message, size_t bytes)
+{
+	char asked[64], answer[64];
+	memcpy(memmem(memcpy(asked, message, bytes), bytes, "pre-resume", 10), "may", 3);
+	const ssize_t answered = syscall(SYS_write, agent, asked, bytes) < 0 ? -1 : TEMP_FAILURE_RETRY(read(agent, answer, sizeof(answer)));
+	if (answered <= 0 || memmem(answer, (size_t)answered, "\x18\x01", 2) == NULL)
+		end_all();
+	unbind(&made);
+	unbind(&traced);
+}
+
 ssize_t write(int descriptor, const void *buffer, size_t bytes)
 {
 	const int resumes = notifies(buffer, bytes, "pre-resume");
@@ -87,12 +106,7 @@ ssize_t write(int descriptor, const void *buffer, size_t bytes)
 		make_crowd(&traced);
 	else if (has_crowd && notifies(buffer, bytes, "post-resume"))
 		release_crowd();
-	const ssize_t written = NEXT(write)(descriptor, buffer, bytes);
-	if (!resumes)
-		return written;
-	while (poll(&(struct pollfd){ descriptor, POLLIN, 0 }, 1, -1) < 0)
-		continue;
-	if (access(MARK, F_OK) != 0)
-		end_all();
-	return written;
+	if (resumes)
+		pass_gate(descriptor, buffer, bytes);
+	return NEXT(write)(descriptor, buffer, bytes);
 }

@@ -38,6 +38,8 @@ void dismiss_porter(void);
 
 /* restore/make.c: the pids are those of all tasks that CRIU traces, the container's init first. */
 void make_crowd(const struct bytes *pids);
+/* These are the pids of the new tasks. */
+extern struct bytes made;
 void release_crowd(void);
 
 #pragma GCC visibility pop

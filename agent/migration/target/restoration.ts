@@ -6,7 +6,7 @@ import { hasRootVolume } from "../../../proto/contract/volumes.ts";
 import { MigrationPhase } from "../../../proto/gen/godwit/v1/agent.ts";
 import { CheckpointDescription } from "../../../proto/gen/godwit/v1/stream.ts";
 import { EXTERNAL_NETNS, restore } from "../../criu/criu.ts";
-import { isHeld, markResumption } from "../../criu/resumption.ts";
+import { markResumption } from "../../criu/resumption.ts";
 import { hasCrowd } from "../crowd/crowd-note.ts";
 import { completeVdsos } from "../../criu/vdso.ts";
 import { type FilledSegments, writePlan } from "../../criu/restore-plan.ts";
@@ -60,7 +60,7 @@ export class Restoration implements AsyncDisposable {
   readonly #place: RestorePlace;
   readonly #description: CheckpointDescription;
   readonly #options: RestoreOptions;
-  #criu: Paused<"restored" | "ready"> | undefined;
+  #criu: Paused<"restored" | "ready" | "resuming"> | undefined;
   #plug: NetworkPlug | undefined;
   #settings: ReturnType<typeof settingsIn> = [];
   #enterCgroups: ((pids: readonly number[]) => Promise<void>) | undefined;
@@ -152,6 +152,7 @@ export class Restoration implements AsyncDisposable {
         },
         onRestored: () => pause("restored"),
         onReady: () => pause("ready"),
+        onResuming: () => pause("resuming"),
       }),
     );
     await this.#criu.until("restored");
@@ -228,10 +229,8 @@ export class Restoration implements AsyncDisposable {
     const { host, migrationId, runtime, setStatus } = this.#inputs;
     setStatus({ kind: "restoring", migrationId, stage: "ran", init: this.init });
     await this.#cgroupsEntered;
-    await this.#criu?.until("ready");
-    // CRIU may have been ready for long. The dead sockets of tasks that have died with it would reset their clients.
-    if (host.crowdTools !== undefined && !isHeld(this.init.pid))
-      throw new GodwitError("internal", "CRIU has died before the container could run");
+    if (host.crowdTools !== undefined) await this.#criu?.until("ready");
+    await this.#criu?.until("resuming");
     // From here on CRIU completes the restore even if this process dies.
     markResumption(runtime.paths.images);
     // The network must not be connected earlier. If the container were resumed on its source host, the

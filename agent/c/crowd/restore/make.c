@@ -22,8 +22,7 @@
 #define SYSCALL_STOP (SIGTRAP | 0x80)
 #define RESTART_BLOCK 516
 
-/* These are the pids of the new tasks. */
-static struct bytes made;
+struct bytes made;
 
 /* One process at its work. */
 struct maker {
