@@ -118,13 +118,17 @@ test("forked processes go on sharing their memory, while the rest of it is fille
   expect(containerBytes(cluster, "n2", id)).toBeLessThan(before * MOST_TIMES);
 });
 
-/** Five children share 48 MB with their parent. Each splits the mapping, so that CRIU does not recognize it. */
+/**
+ * Five children share 48 MB with their parent. Each splits the mapping, so that CRIU does not recognize it, and has its own umask,
+ * so that they are no siblings.
+ */
 const SPLIT_FAMILY = `
 import mmap, os, time
 memory = mmap.mmap(-1, 48 << 20, mmap.MAP_PRIVATE)
 for _ in range(48): memory.write(os.urandom(1 << 20))
-for _ in range(5):
+for n in range(5):
     if os.fork() == 0:
+        os.umask(n)
         memory.madvise(mmap.MADV_RANDOM, 0, 24 << 20)
         os.write(1, b"ready\\n")
         break

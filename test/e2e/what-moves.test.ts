@@ -141,7 +141,7 @@ describe("what a container may hold while it moves", () => {
       expect(results[kind]?.trim(), results[kind]?.slice(0, 400)).toBe("ok");
     });
 
-    test.each(kinds.filter((kind) => kind in LEAST_IN_CROWD))("most %s were not left to CRIU", (kind) => {
+    test.each(group === "crowds" ? kinds : [])("most %s were not left to CRIU", (kind) => {
       for (const move of moves)
         expect(cluster.crowdOf(move)?.[kind]).toBeGreaterThan(LEAST_IN_CROWD[kind] ?? 0);
     });
