@@ -73,7 +73,7 @@ const FIXED_BYTES: Readonly<Record<number, number>> = { 1: 8, 5: 4 };
 
 /**
  * Visits the fields that are numbers or have a length. A blackout reads tens of thousands, for which the reader of the protobuf
- * library takes four times as long. Numbers above 2^53 are rounded.
+ * library is slow, because it makes bigints. Numbers above 2^53 are rounded.
  */
 export function eachField(
   message: Uint8Array,

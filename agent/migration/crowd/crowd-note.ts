@@ -1,4 +1,4 @@
-/** What the agents tell each other about a crowd, beside the file of agent/c/crowd/format.h, which they do not read. */
+/** The agents do not read the file of agent/c/crowd/format.h. The source puts what the target needs to know into a note beside it. */
 
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
 
