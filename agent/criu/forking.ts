@@ -1,6 +1,6 @@
 /** Finds short-lived states of a frozen container that CRIU cannot dump. */
 
-import { listFolder, readText } from "../native/proc.ts";
+import { fieldsOfStat, listFolder, readText } from "../native/proc.ts";
 import { procInside } from "../native/read-inside.ts";
 
 /** Numbers of the system calls vfork and clone on x86_64, and clone's flag that makes it wait like vfork. */
@@ -62,7 +62,7 @@ export function findUnsettled(initPid: number): Unsettled {
 /** Returns the fields of a task's stat file that follow its name. */
 function statFields(task: string): string[] {
   const stat = readText(`${task}/stat`).trim();
-  return stat.slice(stat.lastIndexOf(")") + 2).split(" ");
+  return fieldsOfStat(stat);
 }
 
 /** The flag stays set in a task that has ended completely. A task that was frozen first only has its signal. */

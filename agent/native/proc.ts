@@ -100,6 +100,9 @@ function readPiece(descriptor: number, piece: Buffer): number {
 /** Returns the random number that the kernel has given to this boot of the machine. */
 export const readBootId = (): string => readFileSync("/proc/sys/kernel/random/boot_id", "utf8").trim();
 
+/** Returns the fields of a stat file that follow the task's name, which may contain blanks and brackets. The state is the first. */
+export const fieldsOfStat = (text: string): string[] => text.slice(text.lastIndexOf(")") + 2).split(" ");
+
 /** Returns a thread's number inside its container, or 0 when it is in none. */
 export function innerId(pid: number, tid: number): number {
   const status = readText(`/proc/${pid}/task/${tid}/status`);

@@ -15,6 +15,7 @@ import { GodwitError } from "../../proto/contract/error.ts";
 import { failed } from "./errno.ts";
 import { WNOHANG } from "./kernel-constants.ts";
 import { syscall } from "./system-call.ts";
+import { fieldsOfStat } from "./proc.ts";
 
 const libc = koffi.load(null);
 const prctl = libc.func(
@@ -125,8 +126,7 @@ export function processStat(pid: number): ProcessStat | undefined {
   } catch {
     return undefined;
   }
-  // The process's name may contain blanks and brackets; the fields after its last bracket are plain.
-  const fields = text.slice(text.lastIndexOf(")") + 2).split(" ");
+  const fields = fieldsOfStat(text);
   const status = Number(fields[49]);
   const signal = status & 0x7f;
   return {

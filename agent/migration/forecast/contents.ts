@@ -2,7 +2,7 @@
 
 import type { MoveSize } from "../../model/move-costs.ts";
 import { statOf } from "../../native/cached-status.ts";
-import { listFolder, readText } from "../../native/proc.ts";
+import { fieldsOfStat, listFolder, readText } from "../../native/proc.ts";
 
 /** Parts of a container that each take CRIU some time. */
 export type Contents = Required<Pick<MoveSize, "threads" | "connections" | "descriptors">>;
@@ -27,7 +27,7 @@ export function siblingsAmong(pids: readonly number[]): number {
   const families = pids.flatMap((pid) => {
     const stat = readText(`/proc/${pid}/stat`);
     // These begin with the third field of proc_pid_stat(5).
-    const fields = stat.slice(stat.lastIndexOf(")") + 2).split(" ");
+    const fields = fieldsOfStat(stat);
     const [parent, threads, stack] = [4, 20, 28].map((number) => fields[number - 3]);
     return threads === "1" ? [`${parent} ${stack}`] : [];
   });

@@ -17,7 +17,7 @@ import { type Mount, parseMountinfo } from "../../native/mountinfo.ts";
 import { type AddressRange, canScanPagemap } from "../../native/pagemap-scan.ts";
 import { hardLimit, processStat } from "../../native/process.ts";
 import { type CachedStatus, statOf } from "../../native/cached-status.ts";
-import { linesOf, namesIn, readLink, readText } from "../../native/proc.ts";
+import { fieldsOfStat, linesOf, namesIn, readLink, readText } from "../../native/proc.ts";
 import { queuesInside } from "../../native/read-inside.ts";
 import { findOtherNames } from "../../volumes/other-names.ts";
 import { isForbiddenPolicy } from "../admission/tasks.ts";
@@ -273,7 +273,7 @@ class Look {
     const limit = hardLimit("realtime priority");
     for (const thread of namesIn(`/proc/${pid}/task`)) {
       const stat = readText(`/proc/${pid}/task/${thread}/stat`);
-      const policy = Number(stat.slice(stat.lastIndexOf(")") + 2).split(" ")[POLICY_FIELD] ?? 0);
+      const policy = Number(fieldsOfStat(stat)[POLICY_FIELD] ?? 0);
       if (isForbiddenPolicy(policy, limit))
         this.add(
           blocker(

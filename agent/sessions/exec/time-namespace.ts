@@ -5,7 +5,7 @@ import { join } from "node:path";
 
 import { GodwitError } from "../../../proto/contract/error.ts";
 import { mustRun } from "../../native/command.ts";
-import { readLink } from "../../native/proc.ts";
+import { fieldsOfStat, readLink } from "../../native/proc.ts";
 
 const STATE_FOLDER = "runc";
 
@@ -52,7 +52,7 @@ export async function inTimeNamespaceOf(
 
 function startOf(stat: string): number {
   // The process name may contain spaces and parentheses; the fields after the last parenthesis are unambiguous.
-  const ticks = Number(stat.slice(stat.lastIndexOf(")") + 2).split(" ")[19]);
+  const ticks = Number(fieldsOfStat(stat)[19]);
   if (!(ticks > 0)) throw new GodwitError("unavailable", "the container's first process has ended");
   return ticks;
 }

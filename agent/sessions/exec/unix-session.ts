@@ -3,7 +3,7 @@
 import { readdir, readFile, readlink } from "node:fs/promises";
 import { setTimeout as delay } from "node:timers/promises";
 
-import { readBootId } from "../../native/proc.ts";
+import { fieldsOfStat, readBootId } from "../../native/proc.ts";
 import { processStat } from "../../native/process.ts";
 
 /**
@@ -81,7 +81,7 @@ async function sessionProcesses(session: number): Promise<{ pid: number; pidName
     const pid = Number(name);
     if (!Number.isInteger(pid)) continue;
     const text = await readFile(`/proc/${pid}/stat`, "latin1").catch(() => "");
-    const [state, , , number] = text.slice(text.lastIndexOf(")") + 2).split(" ");
+    const [state, , , number] = fieldsOfStat(text);
     if (Number(number) !== session || state === "Z" || state === "X") continue;
     const pidNamespace = await pidNamespaceOf(pid);
     if (pidNamespace !== undefined) found.push({ pid, pidNamespace });
