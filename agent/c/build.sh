@@ -50,10 +50,10 @@ build tracking lib/libgodwit-tracking.so "lets CRIU leave out the memory that wa
   "$c"/criu/shortcuts/{switches.c,shortcuts.h}
 build corrections lib/libgodwit-corrections.so "lets CRIU dump what it otherwise refuses" "$c/criu/intercept.h" \
   "$c"/criu/{corrections,filled-segments,guarded-code,inherited-pages}.c "$c"/criu/{terminal-queues,unix-sockets}.[ch] \
-  "$c"/criu/shortcuts/*.[ch] "$c"/kernel/listing.[ch] "$c/criu/proc-folder.h"
+  "$c"/criu/shortcuts/*.[ch] "$c"/kernel/listing.[ch] "$c"/criu/{proc-folder,dump-file}.h
 crowd=("$c"/crowd/{tracee,registers,tcp,workers}.c "$c"/crowd/*.h "$c"/crowd/inside/* -pthread)
 build crowd-library lib/libgodwit-crowd.so "adds threads, processes and connections to what CRIU has restored" "${crowd[@]}" \
-  "$c"/crowd/{library,hide}.c "$c"/crowd/restore/*.c "$c"/criu/{intercept,proc-folder}.h
+  "$c"/crowd/{library,hide}.c "$c"/crowd/restore/*.c "$c"/criu/{intercept,proc-folder,dump-file}.h
 build crowd bin/godwit-crowd "dumps many threads, processes and connections beside CRIU" "${crowd[@]}" "$c"/crowd/dump/* \
   "$c"/kernel/listing.[ch]
 build namespaces lib/libgodwit-namespaces.so "restores user and cgroup namespaces" "$c"/criu/{namespaces.c,intercept.h}

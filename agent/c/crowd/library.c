@@ -98,6 +98,8 @@ static void pass_gate(int agent, const char *message, size_t bytes)
 ssize_t write(int descriptor, const void *buffer, size_t bytes)
 {
 	const int resumes = notifies(buffer, bytes, "pre-resume");
+	if (resumes)
+		take_locks_again(&traced);
 	if (notifies(buffer, bytes, "pre-restore") && (has_crowd = read_plan()))
 		start_porter();
 	else if (has_crowd && notifies(buffer, bytes, "post-restore"))

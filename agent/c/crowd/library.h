@@ -38,8 +38,13 @@ void dismiss_porter(void);
 
 /* restore/make.c: the pids are those of all tasks that CRIU traces, the container's init first. */
 void make_crowd(const struct bytes *pids);
+/* Returns the one among them that has this id inside the container. */
+pid_t find_process(const struct bytes *pids, pid_t inner);
 /* These are the pids of the new tasks. */
 extern struct bytes made;
 void release_crowd(void);
+
+/* restore/locks.c */
+void take_locks_again(const struct bytes *pids);
 
 #pragma GCC visibility pop

@@ -38,6 +38,11 @@ int read_state(struct tracee *tracee)
 	       ptrace(GET_RSEQ, tracee->tid, sizeof(tracee->rseq), &tracee->rseq) > 0;
 }
 
+int take_over(struct tracee *tracee)
+{
+	return ptrace(PTRACE_SETOPTIONS, tracee->tid, NULL, PTRACE_O_TRACESYSGOOD | PTRACE_O_SUSPEND_SECCOMP) == 0 && read_state(tracee);
+}
+
 int put_state_back(struct tracee *tracee)
 {
 	const int is_back = ptrace(PTRACE_SETREGS, tracee->tid, NULL, &tracee->registers) == 0 &&
@@ -144,13 +149,12 @@ uint64_t lend_memory(struct tracee *tracee, uint64_t wanted, size_t bytes)
 {
 	const uint64_t flags = MAP_PRIVATE | MAP_ANONYMOUS | MAP_NORESERVE | (wanted == 0 ? 0 : MAP_FIXED_NOREPLACE);
 	const uint64_t instruction = find_instruction(tracee), words[] = { wanted, bytes, PROT_READ | PROT_WRITE | PROT_EXEC, flags };
-	const long code = instruction != 0 && prepare_call(tracee, instruction, SYS_mmap, words) ? finish_call(tracee) : -1;
+	const long code = instruction == 0 ? -1 : call_inside(tracee, instruction, SYS_mmap, words);
 	if (code < 0)
 		return 0;
 	if (write_memory(tracee->pid, (uint64_t)code, inside_code, (size_t)(inside_code_end - inside_code)))
 		return (uint64_t)code;
-	if (prepare_call(tracee, instruction, SYS_munmap, (const uint64_t[4]){ (uint64_t)code, bytes }))
-		finish_call(tracee);
+	call_inside(tracee, instruction, SYS_munmap, (const uint64_t[4]){ (uint64_t)code, bytes });
 	return 0;
 }
 
@@ -162,6 +166,11 @@ int prepare_taking_back(const struct tracee *tracee, uint64_t code, size_t bytes
 int take_memory_back(struct tracee *tracee, uint64_t code, size_t bytes)
 {
 	return prepare_taking_back(tracee, code, bytes) && finish_call(tracee) == 0;
+}
+
+long call_inside(struct tracee *tracee, uint64_t code, long number, const uint64_t words[4])
+{
+	return prepare_call(tracee, code, number, words) ? finish_call(tracee) : -1;
 }
 
 /* --- jobs --- */

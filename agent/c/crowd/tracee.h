@@ -18,6 +18,8 @@ struct tracee {
 
 /* All of these return 0 if they fail. */
 int read_state(struct tracee *tracee);
+/* Reads the state of a task that CRIU has restored and traces, and keeps its seccomp filters off. */
+int take_over(struct tracee *tracee);
 int put_state_back(struct tracee *tracee);
 
 int write_memory(pid_t pid, uint64_t address, const void *data, size_t bytes);
@@ -28,6 +30,9 @@ uint64_t lend_memory(struct tracee *tracee, uint64_t wanted, size_t bytes);
 int take_memory_back(struct tracee *tracee, uint64_t code, size_t bytes);
 /* The same in two halves: each PTRACE_SYSCALL that follows leads to a stop, and the second is behind the call. */
 int prepare_taking_back(const struct tracee *tracee, uint64_t code, size_t bytes);
+
+/* Returns the result of a system call, which is negative if it has failed. Lent memory begins with the instruction for that. */
+long call_inside(struct tracee *tracee, uint64_t code, long number, const uint64_t words[4]);
 
 /* Fills in the head of a job. */
 struct job job_for(const struct tracee *tracee, enum work work);

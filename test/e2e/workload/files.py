@@ -1,4 +1,4 @@
-import ctypes, fcntl, hashlib, random, socket, stat, struct
+import ctypes, fcntl, hashlib, mmap, random, socket, stat, struct
 from harness import *
 
 MIB = 1 << 20
@@ -82,7 +82,7 @@ def positions():
 @kind
 def locks():
     """flock, fcntl and open-file-description locks that one process holds and others try in vain to take."""
-    names = ["flock", "posix", "ofd"]
+    names = ["flock", "posix", "ofd", "shared", "private"]
     files = [os.open(f"/data/lock-{name}", os.O_RDWR | os.O_CREAT) for name in names]
     for f in files:
         os.write(f, b"0123456789")
@@ -90,6 +90,10 @@ def locks():
     fcntl.flock(files[0], fcntl.LOCK_EX)
     fcntl.lockf(files[1], fcntl.LOCK_EX, 3, 2)
     fcntl.fcntl(files[2], 37, lock)  # F_OFD_SETLK
+    # A restore opens and closes mapped files, and closing any descriptor of a file gives up its POSIX locks.
+    mapped = [mmap.mmap(f, 10, flags, mmap.PROT_READ) for f, flags in zip(files[3:], (mmap.MAP_SHARED, mmap.MAP_PRIVATE))]
+    for f in files[3:]:
+        fcntl.lockf(f, fcntl.LOCK_EX, 3, 2)
     pid = os.fork()
     if pid == 0:
         for f in files:
@@ -98,7 +102,7 @@ def locks():
         while not os.path.exists("/data/locks-over"):
             for name, take in (
                 ("flock", lambda f: fcntl.flock(f, fcntl.LOCK_EX | fcntl.LOCK_NB)),
-                ("posix", lambda f: fcntl.lockf(f, fcntl.LOCK_EX | fcntl.LOCK_NB, 1, 4)),
+                *((name, lambda f: fcntl.lockf(f, fcntl.LOCK_EX | fcntl.LOCK_NB, 1, 4)) for name in ("posix", "shared", "private")),
                 ("ofd", lambda f: fcntl.fcntl(f, 37, lock)),
             ):
                 f = os.open(f"/data/lock-{name}", os.O_RDWR)

@@ -56,7 +56,7 @@ static pid_t inner_id_of(pid_t pid)
 	return inner;
 }
 
-static pid_t find_process(const struct bytes *pids, pid_t inner)
+pid_t find_process(const struct bytes *pids, pid_t inner)
 {
 	static struct bytes known;
 	for (size_t at = 0; at < COUNT(*pids, pid_t); at += 1) {
@@ -186,7 +186,7 @@ static void make(struct maker *maker)
 		threads += step->kind == STEP_THREAD;
 		siblings += step->kind == STEP_SIBLING;
 	}
-	if (ptrace(PTRACE_SETOPTIONS, maker->tracee.tid, NULL, PTRACE_O_TRACESYSGOOD | PTRACE_O_SUSPEND_SECCOMP) != 0 || !read_state(&maker->tracee))
+	if (!take_over(&maker->tracee))
 		give_up("process %d cannot be traced: %s", maker->first->number, strerror(errno));
 	lend(maker, threads);
 	begin_making(maker);
