@@ -1,4 +1,4 @@
-/** Dumps one stopped process with all shortcuts, and without each, and compares the dumps. */
+/** Dumps two stopped processes with all shortcuts, and without each, and compares the dumps. */
 
 import { execFileSync, spawn } from "node:child_process";
 import { mkdirSync, mkdtempSync, readdirSync, rmSync } from "node:fs";
@@ -53,7 +53,7 @@ test("no shortcut changes what a dump says", async () => {
     stdio: "ignore",
   });
   onTestFinished(() => {
-    child.kill("SIGKILL");
+    if (child.pid !== undefined) process.kill(-child.pid, "SIGKILL");
     rmSync(folder, { recursive: true });
   });
   const { pid = 0 } = child;
@@ -63,7 +63,8 @@ test("no shortcut changes what a dump says", async () => {
   const plain = dumpWithout(CRIU_SHORTCUTS, pid, `${folder}/plain`);
   expect(dumpWithout([], pid, `${folder}/all`)).toEqual(plain);
   for (const shortcut of CRIU_SHORTCUTS) {
-    const others = CRIU_SHORTCUTS.filter((one) => one !== shortcut);
+    const needed = shortcut === "mapped-files" ? [shortcut, "smaps"] : [shortcut];
+    const others = CRIU_SHORTCUTS.filter((one) => !needed.includes(one));
     expect(dumpWithout(others, pid, `${folder}/${shortcut}`), shortcut).toEqual(plain);
   }
 });

@@ -7,13 +7,28 @@ import type { Logger } from "pino";
 import { readText } from "../native/proc.ts";
 import { ARCHIVE } from "./dump-files/archive.ts";
 
-/** These change how CRIU works. The first three are in agent/c/criu/shortcuts, under these names. */
-export const CRIU_SHORTCUTS = ["smaps", "epoll", "waits", "archive", "no-breakpoints"] as const;
+/** These change how CRIU dumps. All but the last are in agent/c/criu/shortcuts. */
+export const CRIU_SHORTCUTS = [
+  "smaps",
+  "mapped-files",
+  "epoll",
+  "waits",
+  "archive",
+  "no-breakpoints",
+] as const;
+/** These change how it restores, and are in the same folder. */
+const RESTORE_SHORTCUTS = ["in-place", "own-maps", "forks"] as const;
 /** These are in agent/c/criu/tracking.c. */
 const TRACKING_SHORTCUTS = ["answers", "scan", "conntrack"] as const;
 /** These take work away from it (agent/c/crowd). */
 export const CROWD_KINDS = ["threads", "stacks", "siblings", "connections"] as const;
-export const SHORTCUTS = [...CRIU_SHORTCUTS, ...TRACKING_SHORTCUTS, ...CROWD_KINDS, "inherited"] as const;
+export const SHORTCUTS = [
+  ...CRIU_SHORTCUTS,
+  ...RESTORE_SHORTCUTS,
+  ...TRACKING_SHORTCUTS,
+  ...CROWD_KINDS,
+  "inherited",
+] as const;
 export type Shortcut = (typeof SHORTCUTS)[number];
 
 export const environmentWithout = (without: readonly Shortcut[] = []): NodeJS.ProcessEnv => ({
@@ -27,7 +42,7 @@ export const readsArchives = (corrections: string | undefined, without: readonly
   corrections !== undefined && !without.includes("archive") && readFileSync(corrections).includes(ARCHIVE);
 
 export function logMissed(logger: Logger, shortcut: string, why: string): void {
-  logger.info({ shortcut }, `a shortcut does not apply, so the dump takes longer: ${why}`);
+  logger.info({ shortcut }, `a shortcut does not apply, so the move takes longer: ${why}`);
 }
 
 /** Logs what agent/c/criu/shortcuts/switches.c has noted during a dump. */

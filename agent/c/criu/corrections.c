@@ -56,6 +56,7 @@
 #include <sys/ptrace.h>
 #include <sys/socket.h>
 #include <sys/stat.h>
+#include <sys/syscall.h>
 #include <sys/sysmacros.h>
 #include <sys/uio.h>
 #include <sys/user.h>
@@ -150,6 +151,8 @@ void *mmap64(void *address, size_t length, int access, int flags, int descriptor
 	void *result = NEXT(mmap64)(address, length, access, flags, descriptor, offset);
 	if (result == MAP_FAILED && errno == ENOMEM && (flags & MAP_PRIVATE) && (flags & MAP_ANONYMOUS))
 		result = NEXT(mmap64)(address, length, access, flags | MAP_NORESERVE, descriptor, offset);
+	if (result != MAP_FAILED && address == NULL && access == PROT_NONE)
+		note_reserved(result, length);
 	return result;
 }
 
@@ -407,6 +410,16 @@ pid_t setsid(void)
 	return session;
 }
 
+long syscall(long number, ...)
+{
+	SYSCALL_ARGUMENTS(given, number);
+	if (number == SYS_kcmp && is_known_equal(given))
+		return 0;
+	if (number == SYS_clone3 && given[0] != 0)
+		return fork_lightly((void *)given[0], (size_t)given[1]);
+	return NEXT(syscall)(number, given[0], given[1], given[2], given[3], given[4], given[5]);
+}
+
 extern int has_terminals; /* see terminal-queues.c */
 
 int openat64(int folder, const char *path, int flags, ...)
@@ -418,8 +431,14 @@ int openat64(int folder, const char *path, int flags, ...)
 	int archived = open_archived(folder, path, flags, mode);
 	if (archived != NOT_ARCHIVED)
 		return archived;
+	note_layout_file(folder, path);
+	note_pagemap_file(path);
+	if (strcmp(path, "maps") == 0 && getenv("GODWIT_PLAN") != NULL)
+		return shorten_own_maps(NEXT(openat64)(folder, path, flags, mode));
 	if (strcmp(path, "smaps") == 0) {
 		int lines = open_short_smaps(folder);
+		if (lines >= 0 && process_without_guards() != 0)
+			return lines;
 		return hide_guarded_code(folder, lines >= 0 ? lines : NEXT(openat64)(folder, path, flags, mode));
 	}
 	if (strcmp(path, "map_files") == 0) {
@@ -431,6 +450,9 @@ int openat64(int folder, const char *path, int flags, ...)
 		errno = ENOENT;
 		return -1;
 	}
+	int mapped = open_mapped_file(folder, path, flags);
+	if (mapped >= 0)
+		return mapped;
 	if (plan != NULL && strncmp(path, "ipcns-var-", 10) == 0)
 		join_ipc();
 	int matched = 0;

@@ -99,14 +99,6 @@ ssize_t read(int descriptor, void *buffer, size_t bytes)
 	return result;
 }
 
-/* CRIU must not clear the bits: the agent may still be reading them, and it takes time in a frozen container. */
-ssize_t write(int descriptor, const void *buffer, size_t bytes)
-{
-	if (bytes == 2 && memcmp(buffer, "4", 2) == 0 && is_file_of_proc(descriptor, "/clear_refs"))
-		return (ssize_t)bytes;
-	return NEXT(write)(descriptor, buffer, bytes);
-}
-
 /* Whether the agent has said that there is a parent for the address space that is being dumped. */
 static int has_parent;
 /* Whether it has said instead that it has sent the segment. Only this library knows that answer. */
@@ -124,12 +116,42 @@ static int *owed;
 #define OPEN 4
 #define OF_PROCESS 1
 
+/* Runs of pages that are in the parent have no content. They are sent together when CRIU is done with the process. */
+#define ADD_FROM_PARENT (6 | 1 << 16)
+static char runs[16 << 10];
+static size_t run_bytes;
+
+static int send_runs(void)
+{
+	const size_t bytes = run_bytes;
+	run_bytes = 0;
+	return bytes == 0 || NEXT(send)(page_socket, runs, bytes, 0) == (ssize_t)bytes;
+}
+
 /* The command is the first field of the request, and the address space its last. */
 ssize_t send(int descriptor, const void *buffer, size_t bytes, int flags)
 {
-	has_asked_about_process = descriptor == page_socket && (bytes == 24 || bytes == 32) &&
-				  *(const uint32_t *)buffer == OPEN && ((const char *)buffer)[bytes - 8] == OF_PROCESS;
-	return NEXT(send)(descriptor, buffer, bytes, flags);
+	const uint32_t command = descriptor == page_socket && (bytes == 24 || bytes == 32) ? *(const uint32_t *)buffer : 0;
+	const int can_wait = command == ADD_FROM_PARENT && is_on(ANSWERS);
+	has_asked_about_process = command == OPEN && ((const char *)buffer)[bytes - 8] == OF_PROCESS;
+	if (descriptor == page_socket && (!can_wait || run_bytes + bytes > sizeof(runs)) && !send_runs())
+		return -1;
+	if (!can_wait)
+		return NEXT(send)(descriptor, buffer, bytes, flags);
+	memcpy(runs + run_bytes, buffer, bytes);
+	run_bytes += bytes;
+	return (ssize_t)bytes;
+}
+
+/*
+ * CRIU ends its work on a process's memory by clearing the bits. It must not: the agent may still be reading them, and it takes
+ * time in a frozen container.
+ */
+ssize_t write(int descriptor, const void *buffer, size_t bytes)
+{
+	if (bytes == 2 && memcmp(buffer, "4", 2) == 0 && is_file_of_proc(descriptor, "/clear_refs"))
+		return send_runs() ? (ssize_t)bytes : -1;
+	return NEXT(write)(descriptor, buffer, bytes);
 }
 
 /* Only one answer of a page server is one byte long: whether there is a parent. */
@@ -195,7 +217,8 @@ int ioctl(int descriptor, unsigned long request, ...)
 	scan->return_mask &= ~PAGE_IS_SOFT_DIRTY;
 	if (!is_on(SCAN))
 		return NEXT(ioctl)(descriptor, request, argument);
-	scan->max_pages = 1;
+	/* The kernel would allocate room for as many answers as CRIU has. */
+	scan->max_pages = scan->vec_len = 1;
 	int result = NEXT(ioctl)(descriptor, request, argument);
 	if (result >= 0)
 		scan->walk_end = scan->end;
@@ -206,9 +229,12 @@ int ioctl(int descriptor, unsigned long request, ...)
 ssize_t pread64(int descriptor, void *buffer, size_t bytes, off64_t offset)
 {
 	ssize_t result = NEXT(pread64)(descriptor, buffer, bytes, offset);
-	if (has_parent && result > 0 && is_file_of_proc(descriptor, "/pagemap"))
-		for (size_t i = 0; i < (size_t)result / sizeof(uint64_t); i += 1)
-			((uint64_t *)buffer)[i] &= ~SOFT_DIRTY;
+	if (!has_parent || result <= 0 || !is_file_of_proc(descriptor, "/pagemap"))
+		return result;
+	if (is_on(SCAN) && (size_t)result > sizeof(uint64_t))
+		does_not_apply(SCAN, "this kernel cannot search a pagemap");
+	for (size_t i = 0; i < (size_t)result / sizeof(uint64_t); i += 1)
+		((uint64_t *)buffer)[i] &= ~SOFT_DIRTY;
 	return result;
 }
 

@@ -1,4 +1,4 @@
-"""Has enough threads, connections and watched files for every shortcut, says so, and stops itself."""
+"""Has enough processes, threads, connections and watched files for every shortcut, and stops itself."""
 
 import os
 import select
@@ -7,6 +7,9 @@ import socket
 import threading
 import time
 
+# The child maps the same files.
+if os.fork() == 0:
+    os.kill(os.getpid(), signal.SIGSTOP)
 listener = socket.create_server(("127.0.0.1", 7000))
 watcher = select.epoll()
 ends = []

@@ -2,6 +2,7 @@
 
 import { MigrationMode } from "../../../proto/gen/godwit/v1/spec.ts";
 import { pageServerHeader } from "../../criu/page-server.ts";
+import { logMissed } from "../../criu/shortcuts.ts";
 import type { Amounts } from "../../model/forecast.ts";
 import { PAGE_BYTES } from "../../model/page-size.ts";
 import { shutdownSocket } from "../../native/sockets.ts";
@@ -43,6 +44,8 @@ export class PrivateMemory implements Part {
     const isOffered = sender.offersPages && order.mode !== MigrationMode.POSTCOPY;
     const offer = isOffered ? await takeOffer(host, order, signal) : undefined;
     const recording = purpose.kind === "move" ? purpose.recording : undefined;
+    if (purpose.kind === "move" && !sender.takesInherited)
+      logMissed(host.logger, "inherited", "the target does not take inherited pages");
     const rounds = new MemoryRounds({
       sender,
       tracker,

@@ -141,14 +141,18 @@ static int open_part(int folder, struct head head, int flags)
 	return archive;
 }
 
+int is_dump_folder(int folder)
+{
+	static int (*service_descriptor)(int);
+	if (service_descriptor == NULL)
+		service_descriptor = dlsym(RTLD_DEFAULT, "get_service_fd");
+	return service_descriptor != NULL && folder == service_descriptor(IMAGES);
+}
+
 int open_archived(int folder, const char *name, int flags, int mode)
 {
 	struct head head = head_for(name);
-	/* A container's own file may have such a name. CRIU opens those relative to its root, and the dump's in this folder. */
-	static int (*service_descriptor)(int);
-	if (head.kind != 0 && service_descriptor == NULL)
-		service_descriptor = dlsym(RTLD_DEFAULT, "get_service_fd");
-	if (head.kind == 0 || service_descriptor == NULL || folder != service_descriptor(IMAGES))
+	if (head.kind == 0 || !is_dump_folder(folder))
 		return NOT_ARCHIVED;
 	return flags & O_CREAT ? begin_part(folder, name, head, flags, mode) : open_part(folder, head, flags);
 }

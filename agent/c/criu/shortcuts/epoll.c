@@ -89,11 +89,7 @@ static int is_watched_socket(pid_t pid, unsigned int descriptor, pid_t watcher, 
 	       (major(found.st_dev) << 20 | minor(found.st_dev)) == file->device;
 }
 
-long syscall(long name, ...)
+int is_known_equal(const long a[6])
 {
-	SYSCALL_ARGUMENTS(a, name);
-	if (name == SYS_kcmp && (int)a[2] == KCMP_EPOLL_TFD && is_on(EPOLL) &&
-	    is_watched_socket((pid_t)a[0], (unsigned int)a[3], (pid_t)a[1], (const void *)a[4]))
-		return 0;
-	return NEXT(syscall)(name, a[0], a[1], a[2], a[3], a[4], a[5]);
+	return (int)a[2] == KCMP_EPOLL_TFD && is_on(EPOLL) && is_watched_socket((pid_t)a[0], (unsigned int)a[3], (pid_t)a[1], (const void *)a[4]);
 }

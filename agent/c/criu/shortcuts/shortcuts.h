@@ -9,13 +9,19 @@
 #include <stdint.h>
 #include <sys/types.h>
 
+/* Returns the process whose mappings CRIU has read last if it has no guard pages for certain, and otherwise 0. ../tracking.c asks too. */
+pid_t process_without_guards(void);
+
 #pragma GCC visibility push(hidden)
 
-enum shortcut { SHORT_SMAPS, EPOLL, WAITS, ANSWERS, SCAN, CONNTRACK };
+enum shortcut { SHORT_SMAPS, EPOLL, WAITS, ANSWERS, SCAN, CONNTRACK, MAPPED_FILES, IN_PLACE, OWN_MAPS, FORKS };
 
 int is_on(enum shortcut shortcut);
 /* Only the first reason for each shortcut is noted. */
 void does_not_apply(enum shortcut shortcut, const char *why);
+
+/* A container's own file may have the name of one of the dump. CRIU opens those relative to its root, and the dump's in this folder. */
+int is_dump_folder(int folder);
 
 /* Opens a file of the dump that belongs in the archive. Returns NOT_ARCHIVED for any other. */
 int open_archived(int folder, const char *name, int flags, int mode);
@@ -28,8 +34,27 @@ void note_map_files(int descriptor);
 /* Tells whether a name in that folder belongs to a mapping without a file, and so does not exist. */
 int has_no_file(int folder, const char *name);
 
+/* Returns a descriptor for a name in that folder, or for its fdinfo, or -1 if CRIU has to open it as usual. */
+int open_mapped_file(int folder, const char *name, int flags);
+
 /* Takes a descriptor with the lines of smaps, and returns one with corrected lines, or -1 (../guarded-code.c). */
 int hide_guarded_code(int folder, int smaps);
+
+/* Tells whether kcmp(2) with these arguments is sure to answer "equal". */
+int is_known_equal(const long arguments[6]);
+
+/* layouts.c: CRIU is about to open this file. */
+void note_layout_file(int folder, const char *name);
+/* Takes a descriptor of /proc/self/maps, and returns it. */
+int shorten_own_maps(int maps);
+
+/* forks.c */
+struct clone_args;
+void note_program(pid_t pid, uint32_t program);
+void note_reserved(void *start, size_t bytes);
+void note_pagemap_file(const char *name);
+/* Works like clone3(2). */
+long fork_lightly(struct clone_args *child, size_t bytes);
 
 /* Notes that a traced thread was told to continue. */
 void note_resumed(pid_t pid);

@@ -16,9 +16,9 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "../../kernel/listing.h"
 #include "../intercept.h"
 #include "../proc-folder.h"
+#include "mappings.h"
 #include "shortcuts.h"
 
 #define PAGE 4096
@@ -35,16 +35,13 @@ static const char *const names[64] = { "rd", "wr", "ex", "sh", "mr", "mw", "me",
 				       "lo", "io", "sr", "rr", "dc", "de", "lf", "ac", "nr", "ht", "sf", "ar", "wf",
 				       "dd", "sd", "mm", "hg", "nh", "mg", [40] = "dp", [42] = "sl", [63] = "sl" };
 
-#define WORDS(WORD) WORD(start, "vm_start") WORD(end, "vm_end") WORD(flags, "vm_flags") WORD(file, "vm_file") WORD(mode, "vm_file.f_mode")
-static const char *const paths[] = { WORDS(WORD_PATH) };
+static const char *const paths[] = { MAPPING_WORDS(WORD_PATH) };
 /* The lowest bits of a file's mode say whether it was opened for reading and for writing. */
 enum { FOR_READING = 1, FOR_WRITING = 2 };
 
 static struct listing listing = { .program = -1 };
 /* The mappings of the process whose lines were made last, how many CRIU has asked about, and its descriptor of their map_files. */
-static struct mapping {
-	WORDS(WORD_FIELD)
-} *mappings;
+static struct mapping *mappings;
 static size_t mapping_count, asked;
 static int map_files = -1;
 /* Most lower bits have kept their meaning for many years. Another one counts only if the test has met it. */
@@ -140,7 +137,7 @@ void note_map_files(int descriptor)
 }
 
 /* CRIU goes through the mappings in their order. */
-static const struct mapping *mapping_named(int folder, const char *name)
+const struct mapping *mapping_named(int folder, const char *name)
 {
 	char *after;
 	if (folder != map_files || folder < 0)
@@ -172,7 +169,6 @@ int fstatat64(int folder, const char *name, struct stat64 *found, int flags)
 	return mapping->file == 0 ? -1 : 0;
 }
 
-/* Returns the process whose mappings CRIU has read last if it has no guard pages for certain, and otherwise 0. */
 pid_t process_without_guards(void)
 {
 	return unguarded;

@@ -13,7 +13,9 @@
 #define LOG "godwit-shortcuts.log"
 
 static const char *const names[] = { [SHORT_SMAPS] = "smaps,", [EPOLL] = "epoll,", [WAITS] = "waits,",
-				     [ANSWERS] = "answers,", [SCAN] = "scan,", [CONNTRACK] = "conntrack," };
+				     [ANSWERS] = "answers,", [SCAN] = "scan,", [CONNTRACK] = "conntrack,",
+				     [MAPPED_FILES] = "mapped-files,", [IN_PLACE] = "in-place,", [OWN_MAPS] = "own-maps,",
+				     [FORKS] = "forks," };
 
 int is_on(enum shortcut shortcut)
 {

@@ -1,0 +1,128 @@
+/*
+ * Looks at each process's mappings when a restoring CRIU reads them, which it does before it forks.
+ *
+ * If a dump has a parent or a pager, CRIU makes each private mapping in a provisional place. It is then copied into each child that
+ * is forked, and at last moved or removed. Only mappings with pages of their own need that, and most mappings of libraries have none.
+ * Here these get the status of shared mappings, which CRIU makes once and in their place. Their flags still say that they are private.
+ * If a page were meant for one of them, CRIU would refuse the dump.
+ *
+ * Each process also reads its own /proc/self/maps, only to find a gap for CRIU's code. If the lowest gap is sure to lie below all
+ * of CRIU's mappings, these are shown as one.
+ */
+#define _GNU_SOURCE
+#include <stdio.h>
+#include <sys/mman.h>
+
+#include "../dump-file.h"
+#include "../intercept.h"
+#include "shortcuts.h"
+
+#define PAGE 4096
+/* These are bits of a mapping's status (criu/include/image.h). */
+enum { REGULAR = 1, FILE_PRIVATE = 1 << 6, FILE_SHARED = 1 << 7, NO_PROT_WRITE = 1 << 29 };
+/* These are fields of a pagemap's messages. */
+enum { RUN_ADDRESS = 1, RUN_PAGES = 2 };
+/* A process needs a descriptor for each of their files at once. */
+#define MOST_IN_PLACE 512
+/* CRIU's code and its stacks need far less than this. */
+#define WIDE_GAP (1ULL << 36)
+
+/* This is how libprotobuf-c describes a field: where a message has its value, and for a list its length. */
+struct field {
+	const char *name;
+	uint32_t number;
+	int label, type;
+	unsigned int length_at, value_at;
+	const void *message;
+};
+
+#define AT(message, offset, type) (*(type *)((char *)(message) + (offset)))
+
+struct layout {
+	void **mappings;
+	size_t count;
+	unsigned int start_at, end_at, status_at;
+};
+
+#define START(layout, at) AT((layout)->mappings[at], (layout)->start_at, uint64_t)
+#define END(layout, at) AT((layout)->mappings[at], (layout)->end_at, uint64_t)
+#define STATUS(layout, at) AT((layout)->mappings[at], (layout)->status_at, uint32_t)
+
+/* CRIU is about to read the mappings of this process. */
+static pid_t coming;
+static int dump_folder;
+/* Every process has a wide gap that ends at this address or before. It is 0 in a dump. */
+static uint64_t gaps_end;
+
+void note_layout_file(int folder, const char *name)
+{
+	if (strncmp(name, "mm-", 3) != 0 || getenv("GODWIT_PLAN") == NULL || !is_dump_folder(folder))
+		return;
+	coming = atoi(name + 3);
+	dump_folder = folder;
+}
+
+static void spare_provisional_places(const struct layout *layout, pid_t pid)
+{
+	char name[32];
+	struct dump_file pagemap;
+	uint64_t run[MOST_FIELDS];
+	snprintf(name, sizeof(name), "pagemap-%d.img", pid);
+	if (!is_on(IN_PLACE) || !read_dump_file(&pagemap, dump_folder, name))
+		return;
+	/* The first message is the head. Mappings and runs of pages both rise. */
+	int has_run = next_message(&pagemap, run) && next_message(&pagemap, run);
+	for (size_t at = 0, spared = 0; at < layout->count && spared < MOST_IN_PLACE; at += 1) {
+		while (has_run && run[RUN_ADDRESS] + run[RUN_PAGES] * PAGE <= START(layout, at))
+			has_run = next_message(&pagemap, run);
+		if (STATUS(layout, at) != (REGULAR | FILE_PRIVATE) || (has_run && run[RUN_ADDRESS] < END(layout, at)))
+			continue;
+		STATUS(layout, at) = REGULAR | FILE_SHARED | NO_PROT_WRITE;
+		spared += 1;
+	}
+	free(pagemap.data);
+}
+
+static void note_gap(const struct layout *layout)
+{
+	uint64_t end = WIDE_GAP;
+	for (size_t at = 0; at < layout->count && START(layout, at) < end; at += 1)
+		if (END(layout, at) + WIDE_GAP > end)
+			end = END(layout, at) + WIDE_GAP;
+	gaps_end = end > gaps_end ? end : gaps_end;
+}
+
+void *protobuf_c_message_unpack(const void *kind, void *allocator, size_t bytes, const uint8_t *data)
+{
+	/* The messages within this one come here too. */
+	const pid_t pid = coming;
+	coming = 0;
+	void *message = NEXT(protobuf_c_message_unpack)(kind, allocator, bytes, data);
+	if (pid == 0 || message == NULL || kind != dlsym(RTLD_DEFAULT, "mm_entry__descriptor"))
+		return message;
+	const struct field *(*field_of)(const void *, const char *) = dlsym(RTLD_NEXT, "protobuf_c_message_descriptor_get_field_by_name");
+	const struct field *list = field_of(kind, "vmas");
+	const struct layout layout = { AT(message, list->value_at, void **), AT(message, list->length_at, size_t),
+				       field_of(list->message, "start")->value_at, field_of(list->message, "end")->value_at,
+				       field_of(list->message, "status")->value_at };
+	spare_provisional_places(&layout, pid);
+	note_gap(&layout);
+	note_program(pid, AT(message, field_of(kind, "exe_file_id")->value_at, uint32_t));
+	return message;
+}
+
+int shorten_own_maps(int maps)
+{
+	char lines[96] = "";
+	if (maps < 0 || gaps_end == 0 || !is_on(OWN_MAPS) || pread(maps, lines, 16, 0) != 16)
+		return maps;
+	const uint64_t first = strtoull(lines, NULL, 16);
+	const int shorter = first < gaps_end ? -1 : memfd_create("maps", MFD_CLOEXEC);
+	/* CRIU takes the last line for [vsyscall]. */
+	const int bytes = snprintf(lines, sizeof(lines), "%lx-7ffffffff000\nffffffffff600000-ffffffffff601000\n", first);
+	if (shorter >= 0 && pwrite(shorter, lines, (size_t)bytes, 0) == bytes)
+		dup2(shorter, maps);
+	if (shorter >= 0)
+		close(shorter);
+	return maps;
+}

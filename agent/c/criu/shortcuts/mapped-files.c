@@ -1,0 +1,75 @@
+/*
+ * CRIU opens each file that a process has mapped, and then asks /proc which mount that descriptor belongs to. A server's processes
+ * map the same few libraries hundreds of times. Here both are opened once for each path, and CRIU gets copies of these descriptors.
+ */
+#define _GNU_SOURCE
+#include <fcntl.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/syscall.h>
+#include <unistd.h>
+
+#include "mappings.h"
+#include "shortcuts.h"
+
+/* CRIU needs room for the descriptors of the container, too. */
+#define MOST_FILES 256
+#define MAY_SHARE 0x80
+
+/* An open descriptor keeps its path in the kernel, so no other one can get these addresses. */
+static struct opened {
+	struct mapping first;
+	int file, about;
+} known[MOST_FILES];
+static size_t count;
+
+/* CRIU has just got this descriptor for that file. */
+static int given = -1;
+static struct opened *given_for;
+
+static int has_same_path(const struct mapping *one, const struct mapping *other)
+{
+	return one->entry == other->entry && one->mount == other->mount && one->outer_entry == other->outer_entry &&
+	       one->outer_mount == other->outer_mount;
+}
+
+static struct opened *opened_for(const struct mapping *mapping, int folder, const char *name, int flags)
+{
+	for (size_t at = 0; at < count; at += 1)
+		if (has_same_path(&known[at].first, mapping))
+			return &known[at];
+	if (count == MOST_FILES) {
+		does_not_apply(MAPPED_FILES, "the container maps very many files");
+		return NULL;
+	}
+	const int file = (int)syscall(SYS_openat, folder, name, flags | O_CLOEXEC);
+	if (file < 0)
+		return NULL;
+	known[count] = (struct opened){ *mapping, file, -1 };
+	return &known[count++];
+}
+
+static int open_about(struct opened *opened, int self)
+{
+	char name[32];
+	if (opened->about < 0 && snprintf(name, sizeof(name), "fdinfo/%d", opened->file) > 0)
+		opened->about = (int)syscall(SYS_openat, self, name, O_RDONLY | O_CLOEXEC);
+	return opened->about >= 0 && lseek(opened->about, 0, SEEK_SET) == 0 ? dup(opened->about) : -1;
+}
+
+int open_mapped_file(int folder, const char *name, int flags)
+{
+	/* The question about the mount follows at once. In between, CRIU may only open its own folder in /proc. */
+	if (given >= 0 && strcmp(name, "self") == 0)
+		return -1;
+	const int asked = given;
+	given = -1;
+	if (asked >= 0 && strncmp(name, "fdinfo/", 7) == 0 && atoi(name + 7) == asked)
+		return open_about(given_for, folder);
+	const struct mapping *mapping = is_on(MAPPED_FILES) ? mapping_named(folder, name) : NULL;
+	if (mapping == NULL || mapping->file == 0 || (mapping->flags & MAY_SHARE) != 0)
+		return -1;
+	given_for = opened_for(mapping, folder, name, flags);
+	return given = given_for == NULL ? -1 : dup(given_for->file);
+}

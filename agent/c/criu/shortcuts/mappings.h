@@ -1,0 +1,16 @@
+/* The mappings of the process that CRIU is dumping, as smaps.c has listed them. */
+#pragma once
+#include "../../kernel/listing.h"
+
+/* A file in an overlay has two paths: that in its layer, and that by which it was opened. Any other has arbitrary words there. */
+#define MAPPING_WORDS(WORD)                                                                                                \
+	WORD(start, "vm_start") WORD(end, "vm_end") WORD(flags, "vm_flags") WORD(file, "vm_file") WORD(mode, "vm_file.f_mode") \
+	WORD(mount, "vm_file.f_path") WORD(entry, "vm_file.f_path@8")                                                          \
+	WORD(outer_mount, "vm_file:backing_file.user_path|") WORD(outer_entry, "vm_file:backing_file.user_path@8|")
+
+struct mapping {
+	MAPPING_WORDS(WORD_FIELD)
+};
+
+/* Returns the mapping if `folder` is the process's map_files, and otherwise NULL. */
+__attribute__((visibility("hidden"))) const struct mapping *mapping_named(int folder, const char *name);
