@@ -16,6 +16,7 @@
  */
 
 import { readFileSync, readSync, rmSync, statSync, writeSync } from "node:fs";
+import { setFlagsFromString } from "node:v8";
 
 import { inRanges } from "../memory/page-runs.ts";
 import { lazyRanges } from "../criu/dump-files/pagemap-image.ts";
@@ -338,6 +339,8 @@ try {
   isNeeded = isWanted(holder, pager);
   if (isNeeded) {
     pager.open();
+    // The optimizing compiler would take a core from CRIU, and gains little where most of the time is the kernel's.
+    setFlagsFromString("--no-turbofan");
     pager.run();
     rmSync(`${folder}/${FILLING_FILE}`, { force: true });
   }

@@ -1,5 +1,6 @@
 /** Finds the pages of a received dump in its files. */
 
+import { GodwitError } from "../../proto/contract/error.ts";
 import type { Pages } from "../memory/page-runs.ts";
 import { PAGE_BYTES } from "../model/page-size.ts";
 
@@ -90,7 +91,7 @@ export class PageIndex {
   /**
    * Yields where all of these pages are, piece by piece.
    * @param runs Sorted by address.
-   * @throws when no round has brought one of the pages.
+   * @throws GodwitError `corrupt` when no round has brought one of the pages.
    */
   *locateAll(runs: Iterable<Pages>): Generator<PageLocation> {
     const reached = new Uint32Array(this.#rounds.length);
@@ -98,7 +99,8 @@ export class PageIndex {
       for (let done = 0; done < pages;) {
         const at = address + done * PAGE_BYTES;
         const place = this.#find(at, pages - done, reached);
-        if (place === undefined) throw new Error(`the dump has no page for address ${at.toString(16)}`);
+        if (place === undefined)
+          throw new GodwitError("corrupt", `the dump has no page for address ${at.toString(16)}`);
         yield place;
         done += place.pages;
       }

@@ -2,7 +2,7 @@
 
 import { BinaryReader } from "@bufbuild/protobuf/wire";
 
-import { FILES_MAGIC, imageEntries, readMessages } from "./image-entries.ts";
+import { FILES_MAGIC, FileType, imageEntries, isOfType, readMessages } from "./image-entries.ts";
 
 /**
  * Field of FileEntry that holds a timerfd. In it, fields 7 and 8 are the time left in seconds and
@@ -21,6 +21,7 @@ export const keepTimersGoing = (image: Uint8Array): number => readMessages(() =>
 function correctTimers(image: Uint8Array): number {
   let corrected = 0;
   for (const entry of imageEntries(image, FILES_MAGIC)) {
+    if (!isOfType(entry, FileType.timer)) continue;
     const reader = new BinaryReader(entry);
     while (reader.pos < reader.len) {
       const [field, wireType] = reader.tag();

@@ -4,6 +4,7 @@
  */
 
 import { GodwitError } from "../../../proto/contract/error.ts";
+import { Cursor, type Reader, Wire } from "./cursor.ts";
 
 export const COMMON_MAGIC = 0x54564319;
 /** Second magic number of the file that lists all open files. */
@@ -59,40 +60,29 @@ export interface Fields {
   readonly bytes: ReadonlyMap<number, Uint8Array>;
 }
 
+const LENIENT: Reader = {
+  fail: (what) => {
+    throw new RangeError(`a message has ${what}`);
+  },
+  passesUnknown: true,
+};
+
+export const cursorIn = (message: Uint8Array): Cursor => new Cursor(message, LENIENT);
+
 export function fieldsOf(message: Uint8Array): Fields {
   const numbers = new Map<number, number>();
   const bytes = new Map<number, Uint8Array>();
-  eachField(message, (field, value) =>
-    typeof value === "number" ? numbers.set(field, value) : bytes.set(field, value),
-  );
+  for (const cursor = cursorIn(message); cursor.at < cursor.end;) {
+    const tag = cursor.varint();
+    if (tag % 8 === Wire.varint) numbers.set(tag >>> 3, cursor.varint());
+    else if (tag % 8 === Wire.bytes) bytes.set(tag >>> 3, cursor.part());
+    else cursor.skip(tag % 8);
+  }
   return { numbers, bytes };
 }
 
-/** Bytes of the wire types that have a fixed size. */
-const FIXED_BYTES: Readonly<Record<number, number>> = { 1: 8, 5: 4 };
+/** These are types of the entries in the list of open files (fdinfo.proto). */
+export const FileType = { regular: 1, unixSocket: 5, terminal: 11, timer: 17 } as const;
 
-/**
- * Visits the fields that are numbers or have a length. A blackout reads tens of thousands, for which the reader of the protobuf
- * library is slow, because it makes bigints. Numbers above 2^53 are rounded.
- */
-export function eachField(
-  message: Uint8Array,
-  visit: (field: number, value: number | Uint8Array) => unknown,
-): void {
-  let at = 0;
-  const varint = (): number => {
-    for (let value = 0, weight = 1; at < message.length && weight <= 2 ** 63; weight *= 128) {
-      const byte = message[at++] ?? 0;
-      value += (byte & 0x7f) * weight;
-      if (byte < 0x80) return value;
-    }
-    throw new RangeError("a number does not end");
-  };
-  while (at < message.length) {
-    const tag = varint();
-    const length = tag % 8 === 0 ? 0 : tag % 8 === 2 ? varint() : (FIXED_BYTES[tag % 8] ?? Infinity);
-    if ((at += length) > message.length) throw new RangeError("a field does not end");
-    if (tag % 8 === 0) visit(tag >>> 3, varint());
-    else if (tag % 8 === 2) visit(tag >>> 3, message.subarray(at - length, at));
-  }
-}
+/** Spares the decoding of other entries. CRIU writes the type first. */
+export const isOfType = (entry: Uint8Array, type: number): boolean => entry[1] === type;

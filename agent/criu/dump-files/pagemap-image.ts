@@ -5,7 +5,8 @@
 
 import { PagemapHead } from "../../../proto/gen/criu/images.ts";
 import type { AddressRange } from "../../native/pagemap-scan.ts";
-import { COMMON_MAGIC, eachField, imageEntries, readMessages, words } from "./image-entries.ts";
+import { type Cursor, Wire } from "./cursor.ts";
+import { COMMON_MAGIC, cursorIn, imageEntries, readMessages, words } from "./image-entries.ts";
 import { splitByRanges } from "../../memory/split-ranges.ts";
 
 const PAGEMAP_MAGIC = 0x56084025;
@@ -91,30 +92,33 @@ export const kernelRanges = (mmImage: Uint8Array): AddressRange[] =>
   mappingsIn(mmImage).filter(({ status }) => (status & KERNEL_AREAS) !== 0);
 
 type Mapping = AddressRange & { flags: number; status: number; advice: number };
-const MAPPINGS_FIELD = 14;
+const MAPPINGS_TAG = (14 << 3) | Wire.bytes;
 
 function mappingsIn(mmImage: Uint8Array): Mapping[] {
   const [mm = new Uint8Array(0)] = imageEntries(mmImage, MM_MAGIC);
   const mappings: Mapping[] = [];
-  readMessages(() =>
-    eachField(mm, (field, value) => {
-      if (field === MAPPINGS_FIELD && typeof value !== "number") mappings.push(decodeMapping(value));
-    }),
-  );
+  readMessages(() => {
+    for (const cursor = cursorIn(mm); cursor.at < cursor.end;) {
+      const tag = cursor.varint();
+      if (tag === MAPPINGS_TAG) mappings.push(decodeMapping(cursor.inner()));
+      else cursor.skip(tag % 8);
+    }
+  });
   return mappings;
 }
 
 /** Reads CRIU's vma_entry. */
-function decodeMapping(bytes: Uint8Array): Mapping {
+function decodeMapping(cursor: Cursor): Mapping {
   const mapping = { start: 0, end: 0, flags: 0, status: 0, advice: 0 };
-  eachField(bytes, (field, value) => {
-    if (typeof value !== "number") return;
-    if (field === 1) mapping.start = value;
-    else if (field === 2) mapping.end = value;
-    else if (field === 6) mapping.flags = value;
-    else if (field === 7) mapping.status = value;
-    else if (field === 9) mapping.advice = value;
-  });
+  while (cursor.at < cursor.end) {
+    const tag = cursor.varint();
+    if (tag === 1 << 3) mapping.start = cursor.varint();
+    else if (tag === 2 << 3) mapping.end = cursor.varint();
+    else if (tag === 6 << 3) mapping.flags = cursor.varint();
+    else if (tag === 7 << 3) mapping.status = cursor.varint();
+    else if (tag === 9 << 3) mapping.advice = cursor.varint();
+    else cursor.skip(tag % 8);
+  }
   return mapping;
 }
 

@@ -5,7 +5,15 @@
 
 import { GodwitError } from "../../../proto/contract/error.ts";
 import { edited } from "./edited-message.ts";
-import { fieldsOf, FILES_MAGIC, imageEntries, imageOf, readMessages } from "./image-entries.ts";
+import {
+  fieldsOf,
+  FILES_MAGIC,
+  FileType,
+  imageEntries,
+  imageOf,
+  isOfType,
+  readMessages,
+} from "./image-entries.ts";
 
 /** A mark is a number in the upper bits of a socket's type. */
 const MARK_SHIFT = 20;
@@ -40,7 +48,7 @@ export function markPeerUsers(files: Uint8Array, saved: string): { files: Uint8A
 
 function withMarks(files: Uint8Array, known: ReadonlyMap<number, Users>): { files: Buffer; lines: string[] } {
   const entries = Array.from(imageEntries(files, FILES_MAGIC), (entry) => {
-    const socket = fieldsOf(entry).bytes.get(UNIX_SOCKET);
+    const socket = isOfType(entry, FileType.unixSocket) ? fieldsOf(entry).bytes.get(UNIX_SOCKET) : undefined;
     const numbers = socket === undefined ? undefined : fieldsOf(socket).numbers;
     const [inode = 0, type = 0, state = 0, peer = 0] = Object.values(UnixSocket).map((at) =>
       numbers?.get(at),

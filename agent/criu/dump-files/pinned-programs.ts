@@ -5,7 +5,15 @@
 
 import { O_PATH } from "../../native/kernel-constants.ts";
 import { edited } from "./edited-message.ts";
-import { fieldsOf, FILES_MAGIC, imageEntries, imageOf, readMessages } from "./image-entries.ts";
+import {
+  fieldsOf,
+  FILES_MAGIC,
+  FileType,
+  imageEntries,
+  imageOf,
+  isOfType,
+  readMessages,
+} from "./image-entries.ts";
 
 /** Field numbers of CRIU's messages (fdinfo.proto, regfile.proto). */
 const REGULAR_FILE = 3;
@@ -14,7 +22,7 @@ const RegularFile = { flags: 2, mode: 10 } as const;
 const isPublicProgram = (mode: number): boolean => (mode & 0o170_555) === 0o100_555;
 
 function opened(entry: Uint8Array): Uint8Array {
-  const regular = fieldsOf(entry).bytes.get(REGULAR_FILE);
+  const regular = isOfType(entry, FileType.regular) ? fieldsOf(entry).bytes.get(REGULAR_FILE) : undefined;
   if (regular === undefined) return entry;
   const { numbers } = fieldsOf(regular);
   const flags = numbers.get(RegularFile.flags) ?? 0;

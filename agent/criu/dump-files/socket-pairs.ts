@@ -6,10 +6,8 @@
  * "BUG at criu/sk-unix.c". That cannot happen when the end with the lowest holder is listed last.
  */
 
-import { fieldsOf, FILES_MAGIC, imageEntries, imageOf } from "./image-entries.ts";
+import { fieldsOf, FILES_MAGIC, FileType, imageEntries, imageOf, isOfType } from "./image-entries.ts";
 
-/** A FileEntry begins with the tag and the value of its type, which is this for unix sockets (fdinfo.proto). */
-const UNIX_TYPE = 5;
 /** Field numbers of CRIU's messages (fdinfo.proto, sk-unix.proto). */
 const UNIX_SOCKET = 16;
 const UnixSocket = { id: 1, inode: 2, peer: 8 } as const;
@@ -26,7 +24,7 @@ export function orderSocketPairs(
   const earlier = new Map<number, { at: number; entry: Uint8Array; id: number; peer: number }>();
   let isChanged = false;
   for (const [at, entry] of entries.entries()) {
-    const socket = entry[1] === UNIX_TYPE ? fieldsOf(entry).bytes.get(UNIX_SOCKET) : undefined;
+    const socket = isOfType(entry, FileType.unixSocket) ? fieldsOf(entry).bytes.get(UNIX_SOCKET) : undefined;
     if (socket === undefined) continue;
     const { numbers } = fieldsOf(socket);
     const [id = 0, inode = 0, peer = 0] = Object.values(UnixSocket).map((field) => numbers.get(field));

@@ -6,7 +6,15 @@
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
 
 import { edited } from "./edited-message.ts";
-import { fieldsOf, FILES_MAGIC, imageEntries, imageOf, readMessages } from "./image-entries.ts";
+import {
+  fieldsOf,
+  FILES_MAGIC,
+  FileType,
+  imageEntries,
+  imageOf,
+  isOfType,
+  readMessages,
+} from "./image-entries.ts";
 
 const TTY_INFO_MAGIC = 0x59453036;
 const PTY = 1;
@@ -45,7 +53,7 @@ function withNamedMasters(files: Uint8Array, terminals: ReadonlySet<number>): Bu
   const entries = [...imageEntries(files, FILES_MAGIC)];
   const names = new Map<number, number>();
   for (const entry of entries) {
-    const tty = fieldsOf(entry).bytes.get(File.tty);
+    const tty = isOfType(entry, FileType.terminal) ? fieldsOf(entry).bytes.get(File.tty) : undefined;
     if (tty === undefined) continue;
     const { numbers } = fieldsOf(tty);
     const infoId = numbers.get(TtyFile.infoId) ?? 0;
@@ -55,6 +63,7 @@ function withNamedMasters(files: Uint8Array, terminals: ReadonlySet<number>): Bu
   return imageOf(
     FILES_MAGIC,
     entries.map((entry) => {
+      if (!isOfType(entry, FileType.regular)) return entry;
       const { numbers, bytes } = fieldsOf(entry);
       const terminal = names.get(numbers.get(File.id) ?? 0);
       const regular = bytes.get(File.reg);

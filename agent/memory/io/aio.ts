@@ -9,7 +9,8 @@ import { closeSync, openSync, readFileSync } from "node:fs";
 import { GodwitError } from "../../../proto/contract/error.ts";
 import { KernelTypes } from "../../native/btf.ts";
 import { KernelMemory } from "../../native/kernel-memory.ts";
-import { readText } from "../../native/proc.ts";
+import { readLink, readText } from "../../native/proc.ts";
+import { sharedMappingsOf } from "../../native/shared-mappings.ts";
 import { addressOf, openStreamPair } from "../../native/sockets.ts";
 import { syscall } from "../../native/system-call.ts";
 
@@ -121,7 +122,8 @@ export const AIO_RING = "/[aio] (deleted)";
 /** Tells whether any process of the host has a ring. That is much faster than asking each. */
 export const isAioInUse = (): boolean => readText("/proc/sys/fs/aio-nr") !== "0\n";
 
-export const usesAio = (pid: number): boolean => readText(`/proc/${pid}/maps`).includes(` ${AIO_RING}\n`);
+export const usesAio = (pid: number): boolean =>
+  sharedMappingsOf(pid).some((link) => readLink(link) === AIO_RING);
 
 /**
  * Looks at a process that uses AIO. The first call takes some 50 ms.

@@ -10,6 +10,7 @@ import {
   inside,
   many,
   message,
+  numbers,
   sint32,
   text,
   uint32,
@@ -120,18 +121,15 @@ export type SeccompFilter = ContentOf<typeof SeccompFilters>["filters"][number];
  * Fields 3 and 4: which part of which file is mapped; 8: not used; 9: advice to the kernel; 10: how the file
  * was opened.
  */
-const Mapping = message(
-  {
-    start: uint64(1),
-    end: uint64(2),
-    offset: uint64(3),
-    file: uint64(4),
-    access: uint32(5),
-    flags: uint32(6),
-    status: uint32(7),
-  },
-  [8, 9, 10],
-);
+const Mapping = numbers([64, 64, 64, 64, 32, 32, 32], [8, 9, 10], (field) => ({
+  start: field[1],
+  end: field[2],
+  offset: field[3],
+  file: field[4],
+  access: field[5],
+  flags: field[6],
+  status: field[7],
+}));
 export type Mapping = ContentOf<typeof Mapping>;
 
 /**

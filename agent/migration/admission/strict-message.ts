@@ -4,62 +4,13 @@
  * a repeated field, a number that is too large for its type, or a string with a zero byte. Pure.
  */
 
+import { Cursor, Wire } from "../../criu/dump-files/cursor.ts";
 import { refuse as refuseIt } from "./refusal.ts";
 
 const refuse = (what: string): never => refuseIt(`a message with ${what}`);
 
-const Wire = { varint: 0, fixed64: 1, bytes: 2, fixed32: 5 } as const;
 const TWO_32 = 2 ** 32;
-const MOST_VARINT_BYTES = 10;
 const NONE = Object.freeze([]);
-
-class Cursor {
-  readonly bytes: Uint8Array;
-  at: number;
-  readonly end: number;
-  /** Whether unknown fields are skipped. */
-  readonly passesUnknown: boolean;
-
-  constructor(bytes: Uint8Array, passesUnknown: boolean, at = 0, end = bytes.byteLength) {
-    this.bytes = bytes;
-    this.passesUnknown = passesUnknown;
-    this.at = at;
-    this.end = end;
-  }
-
-  /** Reads a number. It is exact up to 2^53 and rounded above, but the numbers compared here are smaller. */
-  varint(): number {
-    let value = 0;
-    let factor = 1;
-    for (let count = 1; this.at < this.end && count <= MOST_VARINT_BYTES; count += 1) {
-      const byte = this.bytes[this.at] ?? 0;
-      this.at += 1;
-      value += (byte & 0x7f) * factor;
-      if (byte < 0x80)
-        return count === MOST_VARINT_BYTES && byte > 1 ? refuse("a number beyond 64 bits") : value;
-      factor *= 128;
-    }
-    return refuse("a number that is cut short");
-  }
-
-  /** Reads a part that is preceded by its length. */
-  inner(): Cursor {
-    const length = this.varint();
-    const inner = new Cursor(this.bytes, this.passesUnknown, this.at, this.at + length);
-    if (inner.end > this.end) refuse("a part that is cut short");
-    this.at = inner.end;
-    return inner;
-  }
-
-  skip(wire: number): void {
-    if (wire === Wire.varint) this.varint();
-    else if (wire === Wire.bytes) this.inner();
-    else if (wire === Wire.fixed64) this.at += 8;
-    else if (wire === Wire.fixed32) this.at += 4;
-    else refuse(`a field of type ${wire}`);
-    if (this.at > this.end) refuse("a field that is cut short");
-  }
-}
 
 interface Field<T, Many extends boolean = false> {
   readonly number: number;
@@ -100,10 +51,7 @@ export const text = field(Wire.bytes, (cursor) => {
   const value = Buffer.from(bytes.buffer, bytes.byteOffset + at, end - at).toString("latin1");
   return value.includes("\0") ? refuse("a zero byte in a string") : value;
 });
-export const bytes = field(Wire.bytes, (cursor) => {
-  const inner = cursor.inner();
-  return inner.bytes.subarray(inner.at, inner.end);
-});
+export const bytes = field(Wire.bytes, (cursor) => cursor.part());
 export const inside = <T>(number: number, { read }: Message<T>): Field<T> => ({
   number,
   wire: Wire.bytes,
@@ -135,9 +83,7 @@ export function message<F extends Fields>(fields: F, harmless: readonly number[]
         const wire = tag % 8;
         const described = byNumber[number];
         if (described === undefined) {
-          if (!known.has(number) && !cursor.passesUnknown)
-            refuse(`the field ${number}, which this version of Godwit does not know`);
-          cursor.skip(wire);
+          skip(cursor, number, wire, known);
         } else if (described.isMany) {
           if (content[described.name] === NONE) content[described.name] = [];
           const list = content[described.name] as unknown[];
@@ -156,10 +102,45 @@ export function message<F extends Fields>(fields: F, harmless: readonly number[]
   };
 }
 
+function skip(cursor: Cursor, number: number, wire: number, harmless: ReadonlySet<number>): void {
+  if (!harmless.has(number) && !cursor.reader.passesUnknown)
+    refuse(`the field ${number}, which this version of Godwit does not know`);
+  cursor.skip(wire);
+}
+
+/**
+ * Works like `message` for one whose first fields are numbers of these widths, and is several times as fast.
+ * @param make gets the values by the numbers of their fields
+ */
+export function numbers<T>(
+  bits: readonly (32 | 64)[],
+  harmless: readonly number[],
+  make: (values: readonly (number | undefined)[]) => T,
+): Message<T> {
+  const known = new Set(harmless);
+  const values = Array.from<number | undefined>({ length: bits.length + 1 });
+  return {
+    read: (cursor) => {
+      values.fill(undefined);
+      while (cursor.at < cursor.end) {
+        const tag = cursor.varint();
+        const number = Math.floor(tag / 8);
+        const wire = tag % 8;
+        if (number < 1 || number > bits.length) skip(cursor, number, wire, known);
+        else if (wire !== Wire.varint) refuse(`the field ${number} as another type`);
+        else if (values[number] !== undefined) refuse(`the field ${number} twice`);
+        else if ((values[number] = cursor.varint()) >= TWO_32 && bits[number - 1] === 32)
+          refuse("a number beyond 32 bits");
+      }
+      return make(values);
+    },
+  };
+}
+
 function readPacked(packed: Cursor, { read }: Field<unknown, boolean>, list: unknown[]): void {
   while (packed.at < packed.end) list.push(read(packed));
 }
 
 /** Reads a message that takes up the whole of `content`. */
 export const readMessage = <T>({ read }: Message<T>, content: Uint8Array, passesUnknown = false): T =>
-  read(new Cursor(content, passesUnknown));
+  read(new Cursor(content, { fail: refuse, passesUnknown }));

@@ -129,6 +129,7 @@ export class LastRound {
       for (const { mappings, memory } of this.#processes.values()) {
         const runs = changeablePages(mappings.filter(({ executable }) => !executable));
         await sendWhole(this.#copier, memory, runs, writer, signal);
+        await turn();
       }
       for (const sibling of crowd?.siblings ?? []) {
         await this.#sendSibling(sibling, writer, signal);

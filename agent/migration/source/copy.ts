@@ -48,8 +48,9 @@ export async function copyContainer(job: CopyJob): Promise<CompleteCopy> {
   using _turn = await step("wait for the turn to freeze", () => live.takeTurn());
   await step("settle", () => live.settle());
 
-  // Clients wait for every millisecond from here on.
-  using _blackout = host.blackouts.begin();
+  // Clients wait for every millisecond from here on. In a move, they still do while the target restores.
+  const blackout = afterwards.use(host.blackouts.begin());
+  if (job.purpose.kind !== "move") undo.use(blackout);
   await using frozen = new FrozenCopy(copy, parts);
   try {
     await step("let CRIU set itself up, and hold off new connections", () => frozen.begin());

@@ -36,16 +36,11 @@ export function writeLazyList(
   };
   const target = openSync(`${folder}/pages-${pagesId}.img`, "wx", 0o600);
   files.adopt(target, closeSync);
-  for (const { address, pages } of rest) {
-    for (let done = 0; done < pages;) {
-      const place = index.locate(address + done * PAGE_BYTES, pages - done);
-      if (place === undefined) throw new GodwitError("corrupt", "the dump lacks pages that it lists");
-      const content = Buffer.allocUnsafe(place.pages * PAGE_BYTES);
-      const bytes = readSync(sourceOf(place.file), content, 0, content.byteLength, place.offset);
-      if (bytes !== content.byteLength) throw new GodwitError("internal", `${place.file} is too short`);
-      for (let written = 0; written < bytes;) written += writeSync(target, content, written);
-      done += place.pages;
-    }
+  for (const place of index.locateAll(rest)) {
+    const content = Buffer.allocUnsafe(place.pages * PAGE_BYTES);
+    const bytes = readSync(sourceOf(place.file), content, 0, content.byteLength, place.offset);
+    if (bytes !== content.byteLength) throw new GodwitError("internal", `${place.file} is too short`);
+    for (let written = 0; written < bytes;) written += writeSync(target, content, written);
   }
   const runs: PagemapRun[] = [
     ...lazy.map((run) => ({ ...run, flags: PageFlag.lazy })),

@@ -137,7 +137,7 @@ export class PageStore implements Disposable {
   }
 
   /** Stores pages that the address space before this one has brought in this round. */
-  #inherit({ address, pages }: PageRun, target: Space): void {
+  #inherit(run: PageRun, target: Space): void {
     const from = target.before;
     if (from === undefined) throw new GodwitError("corrupt", "the first process of a round inherits pages");
     if (target.inherited === undefined) {
@@ -145,13 +145,11 @@ export class PageStore implements Disposable {
       target.inherited.add({ folder: "", pagesId: from.pagesId, runs: from.runs });
     }
     const content = (this.#buffer ??= Buffer.allocUnsafeSlow(MAX_RUN_PAGES * PAGE_BYTES));
-    for (let done = 0; done < pages;) {
-      const place = target.inherited.locate(address + done * PAGE_BYTES, pages - done);
-      const bytes = (place?.pages ?? 0) * PAGE_BYTES;
-      if (place === undefined || readSync(from.descriptor, content, 0, bytes, place.offset) !== bytes)
+    for (const place of target.inherited.locateAll([run])) {
+      const bytes = place.pages * PAGE_BYTES;
+      if (readSync(from.descriptor, content, 0, bytes, place.offset) !== bytes)
         throw new GodwitError("corrupt", "a process inherits pages that have not arrived");
       this.#append(target, content.subarray(0, bytes));
-      done += place.pages;
     }
   }
 
@@ -288,7 +286,8 @@ export class PageStore implements Disposable {
     ranges: readonly AddressRange[] | undefined,
   ): boolean {
     const known = this.#image.spaces.get(space);
-    const split = ranges === undefined ? undefined : splitLazy(there, ranges);
+    // For a process whose earlier rounds are listed already, one more list takes less time than the copy.
+    const split = ranges === undefined || this.#listed.has(space) ? undefined : splitLazy(there, ranges);
     if (split !== undefined && pagesOf(split.rest) <= this.#copiesLeft) {
       this.#copiesLeft -= pagesOf(split.rest);
       const pagesId = this.#nextPagesId;

@@ -1,5 +1,7 @@
 /** The steps in which a dump becomes a running container. target.ts has their order. */
 
+import { setImmediate } from "node:timers/promises";
+
 import { GodwitError } from "../../../proto/contract/error.ts";
 import { diskQuotaOf } from "../../../proto/contract/rates.ts";
 import { hasRootVolume } from "../../../proto/contract/volumes.ts";
@@ -107,8 +109,6 @@ export class Restoration implements AsyncDisposable {
 
   async prepareSurroundings(): Promise<void> {
     const { record, runtime } = this.#inputs;
-    if (isGuest(record.spec))
-      this.#enterCgroups = restoreCgroups(runtime.cgroup.v2Folder, runtime.paths.images);
     this.#plug = await runtime.plug(record);
     restoreFlows(runtime.paths.images, runtime.attachment.namespacePath);
     await this.#options.filling;
@@ -155,6 +155,9 @@ export class Restoration implements AsyncDisposable {
         onResuming: () => pause("resuming"),
       }),
     );
+    // CRIU reads the dump meanwhile. It waits for this process before it opens any file of the container.
+    if (isGuest(record.spec))
+      this.#enterCgroups = restoreCgroups(runtime.cgroup.v2Folder, runtime.paths.images);
     await this.#criu.until("restored");
   }
 
@@ -165,6 +168,11 @@ export class Restoration implements AsyncDisposable {
       throw new GodwitError("refused", "agent/c/crowd is not built here; run deploy/setup.sh");
     if (this.#hasCrowd) await this.#criu?.until("ready");
     this.#takeOver();
+    // CRIU finishes its work beside the next steps. Only the library of the crowd can hold it after that.
+    if (this.#hasCrowd || this.#inputs.host.crowdTools === undefined) return;
+    if (this.#options.check !== undefined) return await this.#criu?.until("ready");
+    this.#criu?.goOn();
+    await setImmediate();
   }
 
   /** CRIU has no way to abort a restore, but killing it also ends the processes that it has built. */
@@ -213,14 +221,12 @@ export class Restoration implements AsyncDisposable {
   }
 
   async awaitSwitch(): Promise<void> {
-    const { host, progress, switched } = this.#inputs;
+    const { progress, switched } = this.#inputs;
     const { pagerDied, receivedAt } = this.#options;
     pagerDied?.throwIfAborted();
     pagerDied?.removeEventListener("abort", this.#abort);
     progress.figures({ restoreMs: performance.now() - receivedAt });
     progress.enter(MigrationPhase.RESTORED);
-    // CRIU finishes its work while the log appends the switch. Only the library of the crowd can hold it after that.
-    if (!this.#hasCrowd && host.crowdTools !== undefined) this.#criu?.goOn();
     await switched();
     this.#switchedAt = performance.now();
   }

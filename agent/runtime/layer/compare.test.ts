@@ -2,7 +2,6 @@ import * as fc from "fast-check";
 import { expect, test } from "vitest";
 
 import { compareLayers, withOtherNames } from "./compare.ts";
-import { sharedMappings } from "./writers.ts";
 import { decodePaths, encodePaths, parentPath, splitPath } from "./paths.ts";
 import { decodePax, encodePax, formatTime, parseTime } from "../../../proto/contract/pax.ts";
 import { boundSegments, decodeSegments, encodeSegments } from "./sparse.ts";
@@ -187,18 +186,6 @@ test.each(["x", "5 a=b\n", "7 a=b\n", "0 a=b\n", "6 abc\n", "99 a=b\n", "6 a=bc"
     expect(() => decodePax(Buffer.from(text))).toThrow(expect.objectContaining({ code: "corrupt" }));
   },
 );
-
-test("sharedMappings finds the shared mappings of files", () => {
-  const maps = [
-    "00400000-00401000 rw-s 00000000 00:2a 1234               /data/my db\\012x",
-    "7f01-7f02 r--s 00000000 00:2a 1235                       /data/read only",
-    "7f00-7f01 rw-p 00000000 00:2a 1236                       /usr/lib/libc.so",
-    "7f02-7f03 rw-s 00000000 00:2a 77                         /data/other name (deleted)",
-    "7f00-7f01 rw-p 00000000 00:00 0                          [heap]",
-    "",
-  ].join("\n");
-  expect(sharedMappings(maps)).toEqual(["400000-401000", "7f01-7f02", "7f02-7f03"]);
-});
 
 test("all names of a file are sent together, but not those of whiteouts and folders", () => {
   const layer = new Map([

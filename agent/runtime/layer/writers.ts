@@ -1,13 +1,13 @@
 /** Finds the files that processes have open or mapped for writing. These can change without an event, and without new times. */
 
 import { constants, lstatSync, readlinkSync } from "node:fs";
-import { readFile } from "node:fs/promises";
 
 import { type CachedStatus, statOf } from "../../native/cached-status.ts";
 import { longTurns } from "../../native/fair-turns.ts";
 import { deviceNumber } from "../../native/files.ts";
 import { parseMountinfo } from "../../native/mountinfo.ts";
 import { listFolder, readText } from "../../native/proc.ts";
+import { sharedMappingsOf } from "../../native/shared-mappings.ts";
 
 /** A write sets the file's times when it begins. One that a slow disk has held up for longer than this is missed. */
 const LONGEST_WRITE_MS = 60_000;
@@ -32,12 +32,6 @@ export interface Writers {
   /** False if descriptors are on their way through a unix socket, where nothing shows their files. */
   readonly isComplete: boolean;
 }
-
-/** Returns the shared mappings of files in the text of /proc/PID/maps, by their names in /proc/PID/map_files. Pure. */
-export const sharedMappings = (maps: string): string[] =>
-  [...maps.matchAll(/^0*(\w+)-0*(\w+) \S{3}s \S+ \S+ [1-9]\d* +\//gm)].map(
-    ([, start, end]) => `${start}-${end}`,
-  );
 
 /** The crowd of a frozen container spares the look at most of its files. */
 export interface KnownWriters {
@@ -80,10 +74,9 @@ export async function findWriters(given: Iterable<number>, known?: KnownWriters)
   };
 
   for (const pid of pids) {
-    const maps = (await readFile(`/proc/${pid}/maps`, "latin1").catch(ifGone)) ?? "";
-    for (const name of sharedMappings(maps)) {
+    await turn();
+    for (const link of sharedMappingsOf(pid)) {
       await turn();
-      const link = `/proc/${pid}/map_files/${name}`;
       note(link, statOf(link), true);
     }
   }

@@ -4,7 +4,7 @@
 
 import { parseMapping } from "../../../agent/memory/mappings.ts";
 import { parseMountinfo } from "../../../agent/native/mountinfo.ts";
-import { sharedMappings } from "../../../agent/runtime/layer/writers.ts";
+import { sharedMappingsIn } from "../../../agent/native/shared-mappings.ts";
 import { waitingIn } from "../../../agent/migration/preflight/backlog.ts";
 import {
   anonymousBlocker,
@@ -23,7 +23,8 @@ const LONGEST = 1_000;
 export const target: Target = {
   check: (input) => {
     const text = input.toString("latin1");
-    for (const name of sharedMappings(text)) holds(/^\w+-\w+$/.test(name), "a mapping is named by its range");
+    for (const name of sharedMappingsIn(text))
+      holds(/^\w+-\w+$/.test(name), "a mapping is named by its range");
     for (const { file } of parseWatches(text))
       holds(/^\d+:\d+$/.test(file), "a file has a device and a number");
     const blockers = [
