@@ -2,7 +2,7 @@
 
 import { basename, dirname } from "node:path";
 
-import { longTurns } from "../native/fair-turns.ts";
+import { fairTurns } from "../native/fair-turns.ts";
 import type { WatchedFile } from "./dump-files/watched-files.ts";
 import { statOf } from "../native/cached-status.ts";
 import { listFolder, namesIn, readLink, readText } from "../native/proc.ts";
@@ -101,7 +101,7 @@ async function search(
   wanted: ReadonlySet<string>,
   found: Map<string, string>,
 ): Promise<void> {
-  const turn = longTurns();
+  const turn = fairTurns();
   let seen = 0;
   const folders = ["/."]; // grows during the loop
   const top = fileAt(`${root}/.`);

@@ -8,7 +8,7 @@ import { basename, dirname } from "node:path";
 import type { VolumeMount } from "../../proto/gen/godwit/v1/spec.ts";
 import { readMappings } from "../memory/mappings.ts";
 import { statOf } from "../native/cached-status.ts";
-import { longTurns } from "../native/fair-turns.ts";
+import { fairTurns } from "../native/fair-turns.ts";
 import { namesIn, readLink } from "../native/proc.ts";
 import { KEPT_BY_NFS, storagePathsOf } from "./shared-storage.ts";
 import type { RemovedFile } from "./storage-main.ts";
@@ -60,7 +60,7 @@ async function removedFiles(
   storagePaths: readonly string[],
 ): Promise<(RemovedFile & { readonly link: string })[]> {
   const files = new Map<string, RemovedFile & { readonly link: string }>();
-  const turn = longTurns();
+  const turn = fairTurns();
   for (const pid of storagePaths.length === 0 ? [] : pids)
     for (const [place, link] of linksOf(pid)) {
       await turn();

@@ -2,7 +2,7 @@
 
 import { isVolume } from "../../proto/contract/volumes.ts";
 import type { VolumeMount } from "../../proto/gen/godwit/v1/spec.ts";
-import { longTurns } from "../native/fair-turns.ts";
+import { fairTurns } from "../native/fair-turns.ts";
 import { namesIn, readLink, readText } from "../native/proc.ts";
 
 const MOST_DESCRIPTORS = 100_000;
@@ -26,7 +26,7 @@ export async function lockOnStorage(
   mounts: readonly VolumeMount[],
 ): Promise<string | undefined> {
   if (mounts.every(isVolume)) return undefined;
-  const turn = longTurns();
+  const turn = fairTurns();
   let seen = 0;
   for (const pid of pids)
     for (const descriptor of namesIn(`/proc/${pid}/fd`)) {

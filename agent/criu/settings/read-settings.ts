@@ -2,7 +2,7 @@
 
 import { writeFileSync } from "node:fs";
 
-import { longTurns } from "../../native/fair-turns.ts";
+import { fairTurns } from "../../native/fair-turns.ts";
 import { innerId, listFolder, readText } from "../../native/proc.ts";
 import { affinityOf, ioPriorityOf } from "../../native/scheduling.ts";
 import { groupThreads, maskOf, type ProcessSettings, settingsFile, type ThreadSettings } from "./settings.ts";
@@ -50,7 +50,7 @@ async function readSettings(
   };
   const found: ProcessSettings[] = [];
   let seen = 0;
-  const turn = longTurns();
+  const turn = fairTurns();
   for (const pid of pids) {
     const threads: { tid: number; settings: ThreadSettings }[] = [];
     for (const name of makers.has(pid) ? [pid] : listFolder(`/proc/${pid}/task`)) {

@@ -8,7 +8,7 @@ import { GodwitError } from "../../../proto/contract/error.ts";
 import type { VolumeMount } from "../../../proto/gen/godwit/v1/spec.ts";
 import type { RememberedFile } from "../../../proto/gen/godwit/v1/stream.ts";
 import { ProcessMemory } from "../../memory/process-memory.ts";
-import { longTurns } from "../../native/fair-turns.ts";
+import { fairTurns } from "../../native/fair-turns.ts";
 import { innerId, readLink } from "../../native/proc.ts";
 import { writeMemory } from "../../native/write-memory.ts";
 import { heldFile, openFilesOf, withInodeFirst } from "./held-files.ts";
@@ -26,7 +26,7 @@ async function eachProcess(
   pids: readonly number[],
   search: (pid: number, program: string, step: () => Promise<void>) => Promise<void>,
 ): Promise<boolean> {
-  const turn = longTurns();
+  const turn = fairTurns();
   let steps = 0;
   const step = (): Promise<void> => (++steps > MOST_STEPS ? Promise.reject(new SearchTooLong()) : turn());
   try {

@@ -5,7 +5,7 @@ import { mostCpusForRing } from "../../../proto/contract/platform.ts";
 import { CAPABILITIES, Feature } from "../../../proto/contract/sandbox.ts";
 import type { Blocker, VolumeMount } from "../../../proto/gen/godwit/v1/spec.ts";
 import { MOST_MOUNTS } from "../../model/guest.ts";
-import { longTurns } from "../../native/fair-turns.ts";
+import { fairTurns } from "../../native/fair-turns.ts";
 import { BOOT_ID, CGROUP_MOUNT, MASKED_PATHS, READONLY_PATHS } from "../../runtime/container/bundle.ts";
 import { LXCFS_FILES } from "../../runtime/container/lxcfs.ts";
 import { GHOST_LIMIT_BYTES } from "../../criu/criu.ts";
@@ -81,7 +81,7 @@ export async function inspect(
   { initPid, pids, volumes = [], watchedPaths }: Subject,
   before?: Pick<Findings, "backlog">,
 ): Promise<Findings> {
-  const turn = longTurns();
+  const turn = fairTurns();
   const members = await own(initPid, pids, turn);
   const look = new Look(
     initPid,

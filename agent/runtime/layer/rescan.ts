@@ -2,7 +2,7 @@
 
 import { realpathSync } from "node:fs";
 
-import { longTurns } from "../../native/fair-turns.ts";
+import { fairTurns } from "../../native/fair-turns.ts";
 import type { Changes } from "./journal.ts";
 import { atPath, parentPath, ROOT_PATH } from "./paths.ts";
 import { scanInto, statEntry } from "./scan.ts";
@@ -35,7 +35,7 @@ export async function rescanLayer(
   const named = namedPaths(changes, sent);
   const touched = [...changes.inodes].flatMap((inode) => sent.namesOf(inode));
   for (const path of touched) if (sent.get(path)?.kind === "file") sent.unsettle(path);
-  const turn = longTurns();
+  const turn = fairTurns();
   const missed = new Set<string>();
 
   const isNamed = (path: string): boolean =>

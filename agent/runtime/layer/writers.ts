@@ -3,7 +3,7 @@
 import { constants, lstatSync, readlinkSync } from "node:fs";
 
 import { type CachedStatus, statOf } from "../../native/cached-status.ts";
-import { longTurns } from "../../native/fair-turns.ts";
+import { fairTurns } from "../../native/fair-turns.ts";
 import { deviceNumber } from "../../native/files.ts";
 import { parseMountinfo } from "../../native/mountinfo.ts";
 import { listFolder, readText } from "../../native/proc.ts";
@@ -47,7 +47,7 @@ export async function findWriters(given: Iterable<number>, known?: KnownWriters)
   const pids = [...new Set(given).difference(new Set(known?.siblings.map(({ pid }) => pid)))];
   const lookedAtMs = Date.now();
   const files = new Map<string, WritableFile>();
-  const turn = longTurns();
+  const turn = fairTurns();
   const overlays = new Set(
     parseMountinfo(firstText(pids, "mountinfo")).flatMap(({ device, fileSystem }) => {
       const [major = 0, minor = 0] = device.split(":").map(Number);
