@@ -29,7 +29,7 @@ export default defineConfig({
         test: {
           name: "unit",
           include: [
-            "{agent,scheduler,services,proto,deploy}/**/*.test.ts",
+            "{agent,scheduler,services,shared,proto,deploy}/**/*.test.ts",
             "test/{ci,faults}/{docs,skips,states}.test.ts",
           ],
           exclude: ["**/*.integration.test.ts"],
@@ -46,7 +46,7 @@ export default defineConfig({
         test: {
           name: "integration",
           include: [
-            "{agent,scheduler,services,deploy}/**/*.integration.test.ts",
+            "{agent,scheduler,services,shared,deploy}/**/*.integration.test.ts",
             "test/{sim,compat,fuzz}/*.test.ts",
           ],
           ...SHARED,

@@ -17,7 +17,7 @@ import type { LeaseKeeper } from "./fence/keeper.ts";
 import type { HostNetwork } from "./runtime/network/host-network.ts";
 import type { ShimClient } from "./shim/client.ts";
 import type { Blackouts } from "./migration/blackouts.ts";
-import type { ConcurrencyLimit } from "./migration/concurrency-limit.ts";
+import type { ConcurrencyLimit } from "../shared/async/concurrency-limit.ts";
 import type { StreamIdentity } from "./stream/identity.ts";
 import type { StreamHost } from "./stream/stream-host.ts";
 import type { VolumeStore } from "./volumes/volume-store.ts";

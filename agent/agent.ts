@@ -5,7 +5,7 @@ import { flushCompileCache } from "node:module";
 import type { Logger } from "pino";
 
 import { DIRECT_PORT } from "../proto/contract/direct-link.ts";
-import { GodwitError } from "../proto/contract/error.ts";
+import { GodwitError } from "../shared/error.ts";
 import { criuVersion } from "./criu/criu.ts";
 import {
   type AgentConfig,
@@ -32,9 +32,9 @@ import { KeptStore } from "./runtime/kept/kept-store.ts";
 import { openImageStore } from "./runtime/image/mod.ts";
 import type { LeaseKeeper } from "./fence/keeper.ts";
 import { Blackouts } from "./migration/blackouts.ts";
-import { ConcurrencyLimit } from "./migration/concurrency-limit.ts";
+import { ConcurrencyLimit } from "../shared/async/concurrency-limit.ts";
 import { serveLogs } from "./sessions/logs/logs-service.ts";
-import { hardLimit } from "./native/process.ts";
+import { hardLimit } from "../shared/linux/process.ts";
 import { describeNode } from "./supervisor/node/host-info.ts";
 import { connectToNats, natsAccessFor } from "./supervisor/node/nats-connection.ts";
 import { Node } from "./supervisor/node/node.ts";

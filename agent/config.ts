@@ -3,7 +3,7 @@
 import { readFileSync, realpathSync, statSync } from "node:fs";
 import { isIP, isIPv4 } from "node:net";
 
-import { GodwitError } from "../proto/contract/error.ts";
+import { GodwitError } from "../shared/error.ts";
 import { isName } from "../proto/contract/ids.ts";
 import { MAX_PORT } from "../proto/contract/limits.ts";
 import { toolsFolder } from "./native/own-tools.ts";

@@ -11,11 +11,11 @@ import { parseArgs } from "node:util";
 
 import { pino } from "pino";
 
-import { GodwitError } from "../proto/contract/error.ts";
+import { GodwitError } from "../shared/error.ts";
 import { findFence, readAgentConfig } from "./config.ts";
 import { LeaseKeeper } from "./fence/keeper.ts";
 import { incarnationOf } from "./supervisor/node/incarnation.ts";
-import { logDestination } from "../proto/contract/log-destination.ts";
+import { logDestination } from "../shared/daemon/log-destination.ts";
 import { loadIdentity } from "./stream/identity.ts";
 
 const DEFAULT_LEASE_PORT = 4223;

@@ -1,6 +1,6 @@
 /** Restores a container from a checkpoint that this host keeps. */
 
-import { GodwitError } from "../../proto/contract/error.ts";
+import { GodwitError } from "../../shared/error.ts";
 import type { RestoreOrder } from "../../proto/gen/godwit/v1/checkpoint.ts";
 import { LazyPages } from "../pager/lazy-pages.ts";
 import { receiveStream } from "../migration/target/receive-stream.ts";

@@ -14,7 +14,7 @@ import { createCipheriv, createDecipheriv, hkdfSync, randomBytes } from "node:cr
 import { closeSync, fsyncSync, openSync, readSync, writeSync } from "node:fs";
 import { zstdCompressSync, zstdDecompressSync } from "node:zlib";
 
-import { GodwitError } from "../../proto/contract/error.ts";
+import { GodwitError } from "../../shared/error.ts";
 import { AES_GCM, AES_GCM_NONCE_BYTES, AES_GCM_TAG_BYTES } from "../stream/aes-gcm.ts";
 
 const MAGIC = Buffer.from("godwit checkpoint 1\n");

@@ -16,7 +16,7 @@ import { setTimeout as delay } from "node:timers/promises";
 
 import type { Logger } from "pino";
 
-import { GodwitError } from "../../proto/contract/error.ts";
+import { GodwitError } from "../../shared/error.ts";
 import { isId } from "../../proto/contract/ids.ts";
 import {
   CheckpointPhase,

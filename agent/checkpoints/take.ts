@@ -3,7 +3,7 @@
 import { createReadStream } from "node:fs";
 import { setTimeout as delay } from "node:timers/promises";
 
-import { GodwitError } from "../../proto/contract/error.ts";
+import { GodwitError } from "../../shared/error.ts";
 import { MigrationPhase, MigrationOrder, Role } from "../../proto/gen/godwit/v1/agent.ts";
 import type { CheckpointOrder, CheckpointPeer } from "../../proto/gen/godwit/v1/checkpoint.ts";
 import { MigrationMode } from "../../proto/gen/godwit/v1/spec.ts";

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 
-import { parseAcl } from "../../proto/contract/posix-acl.ts";
+import { parseAcl } from "../../shared/tar/posix-acl.ts";
 import { GUEST_ROOT } from "../model/guest.ts";
 import { attributeInside, idInside } from "./ids-inside.ts";
 

@@ -4,7 +4,7 @@ import { mkdirSync } from "node:fs";
 
 import type { Msg } from "@nats-io/transport-node";
 
-import { GodwitError } from "../../proto/contract/error.ts";
+import { GodwitError } from "../../shared/error.ts";
 import { layerSubject } from "../../proto/contract/subjects.ts";
 import { LayerAnswer, LayerQuestion } from "../../proto/gen/godwit/v1/commit.ts";
 import { VolumeRole } from "../../proto/gen/godwit/v1/volume.ts";

@@ -1,9 +1,9 @@
 /** Hands out layers piece by piece, at the pace of those who ask for them. */
 
-import { GodwitError } from "../../proto/contract/error.ts";
+import { GodwitError } from "../../shared/error.ts";
 import { isId } from "../../proto/contract/ids.ts";
 import type { LayerAnswer, LayerQuestion } from "../../proto/gen/godwit/v1/commit.ts";
-import { withDeadline } from "../native/deadline.ts";
+import { withDeadline } from "../../shared/async/deadline.ts";
 import type { LayerPieces } from "./committed-layer.ts";
 
 /** Each session keeps a copy of a container's files on the disk. */

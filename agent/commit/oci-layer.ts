@@ -1,7 +1,7 @@
 /** Converts the tar of a writable layer, which has the marks of overlayfs, into a layer of an OCI image. */
 
-import { GodwitError } from "../../proto/contract/error.ts";
-import { type PaxRecords, SPARSE_MAP, SPARSE_SIZE, XATTR_PREFIX } from "../../proto/contract/pax.ts";
+import { GodwitError } from "../../shared/error.ts";
+import { type PaxRecords, SPARSE_MAP, SPARSE_SIZE, XATTR_PREFIX } from "../../shared/tar/pax.ts";
 import { OPAQUE_WHITEOUT, WHITEOUT_PREFIX } from "../runtime/image/whiteouts.ts";
 import { OPAQUE_ATTRIBUTE } from "../runtime/layer/attributes.ts";
 import { entryOf, ownedBy } from "../runtime/layer/entries.ts";

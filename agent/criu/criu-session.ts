@@ -4,7 +4,7 @@ import { spawn, type ChildProcess } from "node:child_process";
 import { closeSync, writeFileSync } from "node:fs";
 import { once } from "node:events";
 
-import { GodwitError } from "../../proto/contract/error.ts";
+import { GodwitError } from "../../shared/error.ts";
 import { type Options, Request, RequestType, Response } from "../../proto/gen/criu/rpc.ts";
 import { openPacketPair, receivePacket, sendPacket, shutdownSocket } from "../native/sockets.ts";
 import { environmentWithout, type Shortcut } from "./shortcuts.ts";

@@ -3,9 +3,9 @@
 import { closeSync, openSync } from "node:fs";
 import { readFile } from "node:fs/promises";
 
-import { GodwitError } from "../../proto/contract/error.ts";
+import { GodwitError } from "../../shared/error.ts";
 import { CgroupMode, NetworkLock, Options, RequestType } from "../../proto/gen/criu/rpc.ts";
-import { mustRun, runCommand } from "../native/command.ts";
+import { mustRun, runCommand } from "../../shared/programs/command.ts";
 import { type CriuNotification, CriuSession } from "./criu-session.ts";
 import { DumpRefused } from "./dump-refused.ts";
 import { PARENT_FOLDER } from "./dump-files/parent-image.ts";

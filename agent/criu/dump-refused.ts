@@ -3,7 +3,7 @@
  * GodwitError.
  */
 
-import { GodwitError } from "../../proto/contract/error.ts";
+import { GodwitError } from "../../shared/error.ts";
 
 export class DumpRefused extends GodwitError {
   constructor(message: string) {

@@ -1,6 +1,6 @@
 /** Finds short-lived states of a frozen container that CRIU cannot dump. */
 
-import { fieldsOfStat, listFolder, readText } from "../native/proc.ts";
+import { fieldsOfStat, listFolder, readText } from "../../shared/linux/proc.ts";
 import { procInside } from "../native/read-inside.ts";
 
 /** Numbers of the system calls vfork and clone on x86_64, and clone's flag that makes it wait like vfork. */

@@ -6,7 +6,7 @@
  * version alone.
  */
 
-import { GodwitError } from "../../proto/contract/error.ts";
+import { GodwitError } from "../../shared/error.ts";
 
 const PAGE_SERVER_OPEN2 = 4;
 export const PAGE_SERVER_ADD_F = 6;

@@ -1,6 +1,6 @@
 /** Turns the moments at which CRIU waits into calls, so that what happens between them can be written in its order. */
 
-import { GodwitError } from "../../proto/contract/error.ts";
+import { GodwitError } from "../../shared/error.ts";
 
 export class Paused<Moment extends string> implements AsyncDisposable {
   readonly #ended: Promise<void>;

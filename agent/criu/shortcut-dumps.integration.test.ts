@@ -7,7 +7,7 @@ import { tmpdir } from "node:os";
 import { expect, onTestFinished, test } from "vitest";
 
 import { findCriuLibrary, findProgram } from "../config.ts";
-import { readText } from "../native/proc.ts";
+import { readText } from "../../shared/linux/proc.ts";
 import { ARCHIVE, beginArchive, dumpReader } from "./dump-files/archive.ts";
 import { edited } from "./dump-files/edited-message.ts";
 import { imageEntries } from "./dump-files/image-entries.ts";

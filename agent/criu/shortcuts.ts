@@ -4,7 +4,7 @@ import { readFileSync } from "node:fs";
 
 import type { Logger } from "pino";
 
-import { readText } from "../native/proc.ts";
+import { readText } from "../../shared/linux/proc.ts";
 import { ARCHIVE } from "./dump-files/archive.ts";
 
 /** These change how CRIU dumps. All but the last are in agent/c/criu/shortcuts. */

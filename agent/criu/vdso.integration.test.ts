@@ -6,8 +6,8 @@ import { tmpdir } from "node:os";
 import { expect, test } from "vitest";
 
 import { findProgram } from "../config.ts";
-import { mustRun } from "../native/command.ts";
-import { readText } from "../native/proc.ts";
+import { mustRun } from "../../shared/programs/command.ts";
+import { readText } from "../../shared/linux/proc.ts";
 import { completeVdsos, describeVdso, functionsIn } from "./vdso.ts";
 
 /** Writes the resolution of the clock to a file whenever that is missing. */

@@ -7,7 +7,7 @@
 import { hash } from "node:crypto";
 import { closeSync, openSync, readFileSync, readSync, writeSync } from "node:fs";
 
-import { GodwitError } from "../../proto/contract/error.ts";
+import { GodwitError } from "../../shared/error.ts";
 import type { Platform } from "../../proto/gen/godwit/v1/spec.ts";
 import { readMappings } from "../memory/mappings.ts";
 

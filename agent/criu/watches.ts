@@ -2,10 +2,10 @@
 
 import { basename, dirname } from "node:path";
 
-import { fairTurns } from "../native/fair-turns.ts";
+import { fairTurns } from "../../shared/async/fair-turns.ts";
 import type { WatchedFile } from "./dump-files/watched-files.ts";
 import { statOf } from "../native/cached-status.ts";
-import { listFolder, namesIn, readLink, readText } from "../native/proc.ts";
+import { listFolder, namesIn, readLink, readText } from "../../shared/linux/proc.ts";
 import { folderInside } from "../native/read-inside.ts";
 
 /** A file that a process watches with inotify, according to its fdinfo. */

@@ -7,7 +7,7 @@ import { spawn } from "node:child_process";
 import { writeFileSync } from "node:fs";
 import { connect, type Socket } from "node:net";
 
-import { messageOf } from "../../proto/contract/error.ts";
+import { messageOf } from "../../shared/error.ts";
 import type { FreezerFiles } from "../runtime/container/cgroup.ts";
 import { bootTimeNs } from "../native/boot-clock.ts";
 import { decodeAnswers, encodeOrder, type FenceAnswer, NO_DEADLINE, Order, type OrderWord } from "./wire.ts";

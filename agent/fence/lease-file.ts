@@ -7,7 +7,7 @@ import { open, rename, rm, writeFile } from "node:fs/promises";
 import { dirname } from "node:path";
 
 import { isName } from "../../proto/contract/ids.ts";
-import { readBootId } from "../native/proc.ts";
+import { readBootId } from "../../shared/linux/proc.ts";
 import type { LeaseMemory } from "./lease.ts";
 import type { LeasePeer } from "./line.ts";
 

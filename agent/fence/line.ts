@@ -7,7 +7,7 @@ import { createSocket, type RemoteInfo, type Socket } from "node:dgram";
 
 import type { Logger } from "pino";
 
-import { GodwitError } from "../../proto/contract/error.ts";
+import { GodwitError } from "../../shared/error.ts";
 import type { StreamIdentity } from "../stream/identity.ts";
 import type { ListVersion, Question } from "./lease.ts";
 import { markOf, newNumber, PairSeal, senderOf, type LeaseMessage } from "./packet.ts";

@@ -6,7 +6,7 @@
 import { readFileSync } from "node:fs";
 import { Session } from "node:inspector";
 
-import { messageOf } from "../../proto/contract/error.ts";
+import { messageOf } from "../../shared/error.ts";
 import type { FenceLogger } from "./host-fence.ts";
 import { NS_PER_MS } from "./messages.ts";
 

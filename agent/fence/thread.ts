@@ -10,7 +10,7 @@ import { parentPort, workerData } from "node:worker_threads";
 
 import type { NatsConnection } from "@nats-io/transport-node";
 
-import { messageOf } from "../../proto/contract/error.ts";
+import { messageOf } from "../../shared/error.ts";
 import { encodeBeat } from "../../proto/contract/lease-beat.ts";
 import { reportSubject } from "../../proto/contract/subjects.ts";
 import { ReportReply } from "../../proto/gen/godwit/v1/agent.ts";

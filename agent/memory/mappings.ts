@@ -1,7 +1,7 @@
 /** Reads the memory mappings of a process from /proc/PID/maps. */
 
 import type { AddressRange } from "../native/pagemap-scan.ts";
-import { linesOf } from "../native/proc.ts";
+import { linesOf } from "../../shared/linux/proc.ts";
 
 /** A private mapping. Those that the kernel itself provides (vDSO and the like) are left out. */
 export interface Mapping extends AddressRange {

@@ -2,7 +2,7 @@
 
 import { readSync } from "node:fs";
 
-import { GodwitError } from "../../proto/contract/error.ts";
+import { GodwitError } from "../../shared/error.ts";
 import type { AddressRange, RangeFound } from "../native/pagemap-scan.ts";
 import { PAGE_BYTES } from "../model/page-size.ts";
 

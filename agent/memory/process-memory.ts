@@ -9,8 +9,8 @@ import {
   PagemapScanner,
   type RangeFound,
 } from "../native/pagemap-scan.ts";
-import { readText } from "../native/proc.ts";
-import { processStat } from "../native/process.ts";
+import { readText } from "../../shared/linux/proc.ts";
+import { processStat } from "../../shared/linux/process.ts";
 import { type AnyMapping, HIGHEST_ADDRESS, LOWEST_ADDRESS, type Mapping, readMappings } from "./mappings.ts";
 import { checkReserved, readSteps } from "./pagemap-read.ts";
 

@@ -4,9 +4,9 @@ import { closeSync, fstatSync, openSync, readlinkSync, readSync } from "node:fs"
 
 import { PAGE_BYTES } from "../model/page-size.ts";
 import { BLOCK_BYTES, nextData } from "../native/files.ts";
-import { O_PATH } from "../native/kernel-constants.ts";
+import { O_PATH } from "../../shared/linux/kernel-constants.ts";
 import { makeMemfd, needsSealing } from "../native/memfd.ts";
-import { linesOf } from "../native/proc.ts";
+import { linesOf } from "../../shared/linux/proc.ts";
 import { listSystemV, openSystemV, type SystemVSegment } from "../native/system-v.ts";
 import { withinIpc } from "../native/within-namespace.ts";
 import type { Pages } from "./page-runs.ts";

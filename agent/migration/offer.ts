@@ -1,6 +1,6 @@
 /** Tells the source of a move which pages the target has in its page cache: those need not be sent again. */
 
-import { GodwitError } from "../../proto/contract/error.ts";
+import { GodwitError } from "../../shared/error.ts";
 import type { MigrationOrder } from "../../proto/gen/godwit/v1/agent.ts";
 import type { AgentContext } from "../agent-context.ts";
 import type { CacheIndex } from "./page-cache/cache-index.ts";

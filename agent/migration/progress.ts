@@ -1,6 +1,6 @@
 /** Collects this host's reports to the leader about one migration. */
 
-import type { ErrorCode, GodwitError } from "../../proto/contract/error.ts";
+import type { ErrorCode, GodwitError } from "../../shared/error.ts";
 import type { MigrationPhase, MigrationReport, Role } from "../../proto/gen/godwit/v1/agent.ts";
 import { MigrationPhase as Phase } from "../../proto/gen/godwit/v1/agent.ts";
 import {

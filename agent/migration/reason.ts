@@ -1,6 +1,6 @@
 /** Picks and words the reason why a move failed. */
 
-import { GodwitError } from "../../proto/contract/error.ts";
+import { GodwitError } from "../../shared/error.ts";
 import type { ContainerRuntime } from "../runtime/container/runtime.ts";
 import type { InitProcess } from "../model/record.ts";
 
@@ -19,9 +19,3 @@ export function reasonOf(
     ? cause
     : new GodwitError("unavailable", "the container ended during the move", { cause });
 }
-
-/** Words an error for the other host, which reports it. Keeps the fact that something was refused. */
-export const messageForPeer = (value: unknown): string => {
-  const { code, message } = GodwitError.from(value);
-  return code === "refused" ? `refused: ${message}` : message;
-};

@@ -1,6 +1,6 @@
 /** Converts addresses of the container network to the bytes that a frame has. No I/O. */
 
-import { withoutPrefix } from "../../proto/contract/ipv4.ts";
+import { withoutPrefix } from "../../shared/net/ipv4.ts";
 
 /** @param address IPv4, with or without prefix length */
 export const addressBytes = (address: string): Buffer =>

@@ -2,7 +2,7 @@
  * Brings the numbers and texts that this host reports about moves and checkpoints within the limits of a message.
  */
 
-import { LONGEST_WORDS, shorten } from "../../proto/contract/shorten.ts";
+import { LONGEST_WORDS, shorten } from "../../shared/text/shorten.ts";
 
 /**
  * A container's sparse files can have any length, and the leader refuses a whole report if one number in it

@@ -5,10 +5,10 @@
 
 import { closeSync } from "node:fs";
 
-import { failed } from "./errno.ts";
-import { MountFlag } from "./process.ts";
-import { syscall } from "./system-call.ts";
-import { AT_FDCWD } from "./kernel-constants.ts";
+import { failed } from "../../shared/linux/errno.ts";
+import { MountFlag } from "../../shared/linux/process.ts";
+import { syscall } from "../../shared/linux/system-call.ts";
+import { AT_FDCWD } from "../../shared/linux/kernel-constants.ts";
 
 /** The numbers of these system calls are the same on every architecture. */
 const SYS_OPEN_TREE = 428;

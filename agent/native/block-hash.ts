@@ -1,10 +1,10 @@
 /** Hashes pages of memory and blocks of files, many in one call (agent/c/bulk/hash.c). */
 
-import { GodwitError } from "../../proto/contract/error.ts";
+import { GodwitError } from "../../shared/error.ts";
 import { PAGE_BYTES } from "../model/page-size.ts";
 import { bulkFunction } from "./bulk-library.ts";
 import type { BulkThreads } from "./bulk-threads.ts";
-import { errorName } from "./errno.ts";
+import { errorName } from "../../shared/linux/errno.ts";
 
 /** A digest is an XXH3 hash of 128 bits in this many words, which are never all zero. */
 export const DIGEST_WORDS = 4;

@@ -2,8 +2,8 @@
 
 import koffi from "koffi";
 
-import { failed } from "./errno.ts";
-import { BPF_INSTRUCTION_BYTES } from "./kernel-constants.ts";
+import { failed } from "../../shared/linux/errno.ts";
+import { BPF_INSTRUCTION_BYTES } from "../../shared/linux/kernel-constants.ts";
 import { addressOf } from "./sockets.ts";
 
 const syscall = koffi

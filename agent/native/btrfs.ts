@@ -5,8 +5,8 @@ import { basename, dirname } from "node:path";
 
 import koffi from "koffi";
 
-import { GodwitError } from "../../proto/contract/error.ts";
-import { errorName, failed } from "./errno.ts";
+import { GodwitError } from "../../shared/error.ts";
+import { errorName, failed } from "../../shared/linux/errno.ts";
 
 const ioctl = koffi
   .load("libc.so.6")

@@ -2,7 +2,7 @@
 
 import koffi from "koffi";
 
-import { GodwitError } from "../../proto/contract/error.ts";
+import { GodwitError } from "../../shared/error.ts";
 import { toolsFolder } from "./own-tools.ts";
 
 const PATH = `${toolsFolder()}/lib/libgodwit-bulk.so`;

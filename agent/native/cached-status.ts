@@ -5,7 +5,7 @@ import { constants } from "node:fs";
 import koffi from "koffi";
 
 import { deviceNumber } from "./files.ts";
-import { AT_FDCWD, AT_SYMLINK_NOFOLLOW } from "./kernel-constants.ts";
+import { AT_FDCWD, AT_SYMLINK_NOFOLLOW } from "../../shared/linux/kernel-constants.ts";
 
 const statx = koffi
   .load("libc.so.6")

@@ -6,7 +6,7 @@
 import { closeSync } from "node:fs";
 import { constants } from "node:os";
 
-import { GodwitError } from "../../proto/contract/error.ts";
+import { GodwitError } from "../../shared/error.ts";
 import {
   AF_INET,
   IPPROTO_TCP,
@@ -14,7 +14,7 @@ import {
   NETLINK_NETFILTER,
   NLMSG_DONE,
   NLMSG_ERROR,
-} from "./kernel-constants.ts";
+} from "../../shared/linux/kernel-constants.ts";
 import {
   acknowledgement,
   attribute,

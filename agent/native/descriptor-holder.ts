@@ -10,7 +10,7 @@ import { constants } from "node:os";
 
 import koffi from "koffi";
 
-import { MAP_PRIVATE_ANONYMOUS, PROT_READ_WRITE } from "./kernel-constants.ts";
+import { MAP_PRIVATE_ANONYMOUS, PROT_READ_WRITE } from "../../shared/linux/kernel-constants.ts";
 
 const libc = koffi.load(null);
 const dlsym = libc.func("void *dlsym(void *handle, const char *name)");

@@ -4,8 +4,8 @@ import { closeSync } from "node:fs";
 
 import koffi from "koffi";
 
-import { listFolder, readLink } from "./proc.ts";
-import { syscall } from "./system-call.ts";
+import { listFolder, readLink } from "../../shared/linux/proc.ts";
+import { syscall } from "../../shared/linux/system-call.ts";
 
 /** The numbers of these system calls are the same on every architecture. */
 const SYS_PIDFD_OPEN = 434;

@@ -2,8 +2,8 @@
 
 import { closeSync } from "node:fs";
 
-import { failed } from "./errno.ts";
-import { syscall } from "./system-call.ts";
+import { failed } from "../../shared/linux/errno.ts";
+import { syscall } from "../../shared/linux/system-call.ts";
 
 const [SYS_FSOPEN, SYS_FSCONFIG, SYS_FSMOUNT] = [430, 431, 432];
 const Setting = { flag: 0, text: 1, create: 6 } as const;

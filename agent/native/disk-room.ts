@@ -2,7 +2,7 @@
 
 import { statfsSync } from "node:fs";
 
-import { GodwitError } from "../../proto/contract/error.ts";
+import { GodwitError } from "../../shared/error.ts";
 
 const RESERVE_BYTES = 256 * 2 ** 20;
 const FULL_BYTES = 16 * 2 ** 20;

@@ -4,8 +4,8 @@ import { close, closeSync, constants, readSync } from "node:fs";
 
 import koffi from "koffi";
 
-import { failed } from "./errno.ts";
-import { AT_FDCWD } from "./kernel-constants.ts";
+import { failed } from "../../shared/linux/errno.ts";
+import { AT_FDCWD } from "../../shared/linux/kernel-constants.ts";
 
 const libc = koffi.load("libc.so.6");
 const fanotify_init = libc.func("int fanotify_init(unsigned int flags, unsigned int open_flags)");

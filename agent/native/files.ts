@@ -11,7 +11,7 @@ import { closeSync, lstatSync, openSync } from "node:fs";
 
 import koffi from "koffi";
 
-import { AT_FDCWD, AT_SYMLINK_NOFOLLOW } from "./kernel-constants.ts";
+import { AT_FDCWD, AT_SYMLINK_NOFOLLOW } from "../../shared/linux/kernel-constants.ts";
 
 /** stat(2) counts blocks of this size, whatever the block size of the file system is. */
 export const BLOCK_BYTES = 512;

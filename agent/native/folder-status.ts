@@ -2,7 +2,7 @@
 
 import koffi from "koffi";
 
-import { AT_SYMLINK_NOFOLLOW, NAME_MAX } from "./kernel-constants.ts";
+import { AT_SYMLINK_NOFOLLOW, NAME_MAX } from "../../shared/linux/kernel-constants.ts";
 import { addressOf } from "./sockets.ts";
 
 const fstatat = koffi

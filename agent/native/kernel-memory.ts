@@ -21,7 +21,7 @@ import {
   store,
 } from "./bpf.ts";
 import type { KernelTypes } from "./btf.ts";
-import { readText } from "./proc.ts";
+import { readText } from "../../shared/linux/proc.ts";
 
 const WORD_BYTES = 8n;
 

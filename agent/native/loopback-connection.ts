@@ -9,9 +9,9 @@ import { setTimeout as delay } from "node:timers/promises";
 
 import koffi from "koffi";
 
-import { GodwitError } from "../../proto/contract/error.ts";
-import { errorName, failed } from "./errno.ts";
-import { AF_INET, SOCK_CLOEXEC, SOCK_STREAM, SOL_SOCKET } from "./kernel-constants.ts";
+import { GodwitError } from "../../shared/error.ts";
+import { errorName, failed } from "../../shared/linux/errno.ts";
+import { AF_INET, SOCK_CLOEXEC, SOCK_STREAM, SOL_SOCKET } from "../../shared/linux/kernel-constants.ts";
 import { withinNetwork } from "./within-namespace.ts";
 
 const libc = koffi.load("libc.so.6");

@@ -6,8 +6,8 @@
 
 import { close } from "node:fs";
 
-import { GodwitError } from "../../proto/contract/error.ts";
-import { AF_INET, NETLINK_NETFILTER } from "./kernel-constants.ts";
+import { GodwitError } from "../../shared/error.ts";
+import { AF_INET, NETLINK_NETFILTER } from "../../shared/linux/kernel-constants.ts";
 import {
   acknowledgement,
   attribute,

@@ -1,7 +1,7 @@
 /** Builds and takes apart netlink messages and their attributes (netlink(7)). */
 
-import { GodwitError } from "../../proto/contract/error.ts";
-import { NLMSG_ERROR, NLMSG_HEADER_BYTES } from "./kernel-constants.ts";
+import { GodwitError } from "../../shared/error.ts";
+import { NLMSG_ERROR, NLMSG_HEADER_BYTES } from "../../shared/linux/kernel-constants.ts";
 import { receiveNetlink } from "./netlink-socket.ts";
 
 const NLM_F_REQUEST = 1;

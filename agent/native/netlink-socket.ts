@@ -4,8 +4,8 @@ import { constants } from "node:os";
 
 import koffi from "koffi";
 
-import { GodwitError } from "../../proto/contract/error.ts";
-import { MSG_DONTWAIT, SOCK_CLOEXEC, SOCK_RAW } from "./kernel-constants.ts";
+import { GodwitError } from "../../shared/error.ts";
+import { MSG_DONTWAIT, SOCK_CLOEXEC, SOCK_RAW } from "../../shared/linux/kernel-constants.ts";
 import { withinNetwork } from "./within-namespace.ts";
 
 const libc = koffi.load("libc.so.6");

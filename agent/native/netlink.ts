@@ -5,7 +5,7 @@
 
 import { closeSync } from "node:fs";
 
-import { GodwitError } from "../../proto/contract/error.ts";
+import { GodwitError } from "../../shared/error.ts";
 import { macBytes } from "../model/addresses.ts";
 import { acknowledgement, attribute, message, NLM_F_ACK } from "./netlink-message.ts";
 import { openNetlink, openNetlinkIn, sendNetlink } from "./netlink-socket.ts";

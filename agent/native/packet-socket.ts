@@ -5,7 +5,7 @@ import { constants } from "node:os";
 
 import koffi from "koffi";
 
-import { failed } from "./errno.ts";
+import { failed } from "../../shared/linux/errno.ts";
 import {
   BPF_INSTRUCTION_BYTES,
   ETHERTYPE_IPV4,
@@ -17,7 +17,7 @@ import {
   SOCK_RAW,
   SOL_SOCKET,
   TCP_ACK,
-} from "./kernel-constants.ts";
+} from "../../shared/linux/kernel-constants.ts";
 
 const libc = koffi.load("libc.so.6");
 const socket = libc.func("int socket(int domain, int type, int protocol)");

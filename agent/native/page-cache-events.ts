@@ -33,7 +33,7 @@ import {
   skipUnlessZero,
 } from "./bpf.ts";
 import { KernelTypes } from "./btf.ts";
-import { readText } from "./proc.ts";
+import { readText } from "../../shared/linux/proc.ts";
 
 const BLOCK_PAGES_SHIFT = 4;
 /** The largest folio has 2 MiB. Each folio begins at a multiple of its size. */

@@ -6,8 +6,8 @@
 
 import koffi from "koffi";
 
-import { failed } from "./errno.ts";
-import { WNOHANG } from "./kernel-constants.ts";
+import { failed } from "../../shared/linux/errno.ts";
+import { WNOHANG } from "../../shared/linux/kernel-constants.ts";
 
 const libc = koffi.load(null);
 const ptraceCall = libc.func("long ptrace(int request, int pid, uintptr_t address, uintptr_t data)");

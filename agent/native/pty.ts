@@ -7,8 +7,8 @@ import { closeSync } from "node:fs";
 
 import koffi from "koffi";
 
-import { failed } from "./errno.ts";
-import { O_CLOEXEC } from "./kernel-constants.ts";
+import { failed } from "../../shared/linux/errno.ts";
+import { O_CLOEXEC } from "../../shared/linux/kernel-constants.ts";
 
 const libc = koffi.load("libc.so.6");
 const openCall = libc.func("int open(const char *path, int flags)");

@@ -4,8 +4,8 @@ import { closeSync } from "node:fs";
 
 import koffi from "koffi";
 
-import { failed } from "./errno.ts";
-import { AF_INET, SOCK_CLOEXEC, SOCK_RAW } from "./kernel-constants.ts";
+import { failed } from "../../shared/linux/errno.ts";
+import { AF_INET, SOCK_CLOEXEC, SOCK_RAW } from "../../shared/linux/kernel-constants.ts";
 import { withinNetwork } from "./within-namespace.ts";
 
 const libc = koffi.load("libc.so.6");

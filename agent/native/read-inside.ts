@@ -19,9 +19,9 @@ import {
 } from "node:fs";
 
 import { statOf } from "./cached-status.ts";
-import { readText } from "./proc.ts";
-import { syscall } from "./system-call.ts";
-import { O_PATH } from "./kernel-constants.ts";
+import { readText } from "../../shared/linux/proc.ts";
+import { syscall } from "../../shared/linux/system-call.ts";
+import { O_PATH } from "../../shared/linux/kernel-constants.ts";
 
 /** The number of this system call is the same on every architecture. */
 const SYS_OPENAT2 = 437;

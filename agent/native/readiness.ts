@@ -7,8 +7,8 @@
 
 import koffi from "koffi";
 
-import { GodwitError } from "../../proto/contract/error.ts";
-import { failed } from "./errno.ts";
+import { GodwitError } from "../../shared/error.ts";
+import { failed } from "../../shared/linux/errno.ts";
 
 const libc = koffi.load("libc.so.6");
 const epoll_create1 = libc.func("int epoll_create1(int flags)");

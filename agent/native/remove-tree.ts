@@ -2,11 +2,11 @@
 
 import { lstatSync } from "node:fs";
 
-import { GodwitError } from "../../proto/contract/error.ts";
-import { mustRun } from "./command.ts";
-import { mountPointsBelow } from "./mountinfo.ts";
-import { tryDetachMount } from "./process.ts";
-import { isShutDown } from "./read-only.ts";
+import { GodwitError } from "../../shared/error.ts";
+import { mustRun } from "../../shared/programs/command.ts";
+import { mountPointsBelow } from "../../shared/linux/mountinfo.ts";
+import { tryDetachMount } from "../../shared/linux/process.ts";
+import { isShutDown } from "../../shared/linux/read-only.ts";
 
 const isMissing = (folder: string): boolean =>
   !isShutDown(folder) && lstatSync(folder, { throwIfNoEntry: false }) === undefined;

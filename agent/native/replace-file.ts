@@ -4,7 +4,7 @@ import { renameSync, rmSync, writeFileSync } from "node:fs";
 
 import koffi from "koffi";
 
-import { AT_FDCWD } from "./kernel-constants.ts";
+import { AT_FDCWD } from "../../shared/linux/kernel-constants.ts";
 
 const renameat2 = koffi
   .load("libc.so.6")

@@ -5,7 +5,7 @@
 
 import koffi from "koffi";
 
-import { syscall } from "./system-call.ts";
+import { syscall } from "../../shared/linux/system-call.ts";
 
 const libc = koffi.load(null);
 const getAffinity = libc.func("int sched_getaffinity(int pid, size_t size, _Out_ uint8_t *mask)");

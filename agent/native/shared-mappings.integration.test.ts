@@ -3,7 +3,7 @@ import { once } from "node:events";
 
 import { expect, onTestFinished, test } from "vitest";
 
-import { readText } from "./proc.ts";
+import { readText } from "../../shared/linux/proc.ts";
 import { sharedMappingsIn, sharedMappingsOf } from "./shared-mappings.ts";
 
 test("the shared mappings of files are found in the text", () => {

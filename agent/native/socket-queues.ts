@@ -5,7 +5,7 @@
 
 import { closeSync } from "node:fs";
 
-import { GodwitError } from "../../proto/contract/error.ts";
+import { GodwitError } from "../../shared/error.ts";
 import {
   AF_INET,
   AF_UNIX,
@@ -14,7 +14,7 @@ import {
   NLMSG_DONE,
   NLMSG_ERROR,
   NLMSG_HEADER_BYTES,
-} from "./kernel-constants.ts";
+} from "../../shared/linux/kernel-constants.ts";
 import { openNetlinkIn, receiveNetlink, sendNetlink } from "./netlink-socket.ts";
 
 const AF_INET6 = 10;

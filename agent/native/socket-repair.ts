@@ -5,7 +5,7 @@ import { closeSync } from "node:fs";
 import koffi from "koffi";
 
 import { copyDescriptors } from "./descriptors.ts";
-import { SOL_SOCKET } from "./kernel-constants.ts";
+import { SOL_SOCKET } from "../../shared/linux/kernel-constants.ts";
 
 const libc = koffi.load("libc.so.6");
 const getsockopt = libc.func(

@@ -2,7 +2,7 @@
 
 import koffi from "koffi";
 
-import { SOL_SOCKET } from "./kernel-constants.ts";
+import { SOL_SOCKET } from "../../shared/linux/kernel-constants.ts";
 
 const libc = koffi.load("libc.so.6");
 const getsockopt = libc.func("int getsockopt(int fd, int level, int name, void *value, void *length)");

@@ -5,7 +5,7 @@
 
 import koffi from "koffi";
 
-import { failed } from "./errno.ts";
+import { failed } from "../../shared/linux/errno.ts";
 import {
   AF_UNIX,
   MSG_DONTWAIT,
@@ -13,7 +13,7 @@ import {
   SOCK_CLOEXEC,
   SOCK_STREAM,
   SOL_SOCKET,
-} from "./kernel-constants.ts";
+} from "../../shared/linux/kernel-constants.ts";
 import { readable, wake } from "./readiness.ts";
 
 const libc = koffi.load("libc.so.6");

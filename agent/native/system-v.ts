@@ -5,7 +5,7 @@ import { openSync, readFileSync, writeFileSync } from "node:fs";
 import koffi from "koffi";
 
 import { PAGE_BYTES } from "../model/page-size.ts";
-import { failed } from "./errno.ts";
+import { failed } from "../../shared/linux/errno.ts";
 
 const libc = koffi.load(null);
 const shmget: (key: number, size: number, flags: number) => number = libc.func(

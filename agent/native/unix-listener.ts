@@ -2,8 +2,8 @@
 
 import koffi from "koffi";
 
-import { failed } from "./errno.ts";
-import { AF_UNIX, SOCK_CLOEXEC, SOCK_STREAM, SOL_SOCKET } from "./kernel-constants.ts";
+import { failed } from "../../shared/linux/errno.ts";
+import { AF_UNIX, SOCK_CLOEXEC, SOCK_STREAM, SOL_SOCKET } from "../../shared/linux/kernel-constants.ts";
 import { addressOf } from "./sockets.ts";
 
 const libc = koffi.load(null);

@@ -5,9 +5,9 @@
 
 import koffi from "koffi";
 
-import { O_CLOEXEC } from "./kernel-constants.ts";
+import { O_CLOEXEC } from "../../shared/linux/kernel-constants.ts";
 import type { AddressRange } from "./pagemap-scan.ts";
-import { syscall } from "./system-call.ts";
+import { syscall } from "../../shared/linux/system-call.ts";
 
 const libc = koffi.load(null);
 const ioctl = libc.func("int ioctl(int fd, unsigned long request, void *argument)");

@@ -2,7 +2,7 @@
 
 import { closeSync, openSync } from "node:fs";
 
-import { enterNamespace, Namespace } from "./process.ts";
+import { enterNamespace, Namespace } from "../../shared/linux/process.ts";
 
 /** @param path Path of the namespace, such as /run/netns/NAME. */
 export const withinNetwork = <T>(path: string, work: () => T): T =>

@@ -5,9 +5,9 @@ import { closeSync, readFileSync, rmSync, statSync, writeFileSync } from "node:f
 import { setTimeout as delay } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
 
-import { GodwitError } from "../../proto/contract/error.ts";
+import { GodwitError } from "../../shared/error.ts";
 import { FILL_NOW, FILLING_FILE, ROUND_ENDED } from "./index-files.ts";
-import { isAlive, processStat, signalExactly } from "../native/process.ts";
+import { isAlive, processStat, signalExactly } from "../../shared/linux/process.ts";
 import { openPacketPair, receivePacket, sendPacket, shutdownSocket } from "../native/sockets.ts";
 import { AGENT_FLAGS } from "../shim/agent-flags.ts";
 

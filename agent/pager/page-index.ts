@@ -1,6 +1,6 @@
 /** Finds the pages of a received dump in its files. */
 
-import { GodwitError } from "../../proto/contract/error.ts";
+import { GodwitError } from "../../shared/error.ts";
 import type { Pages } from "../memory/page-runs.ts";
 import { PAGE_BYTES } from "../model/page-size.ts";
 

@@ -3,8 +3,8 @@
 import { cpuRanges } from "../../proto/contract/rates.ts";
 import type { Platform } from "../../proto/gen/godwit/v1/spec.ts";
 import { describeVdso } from "../criu/vdso.ts";
-import { mustRun } from "../native/command.ts";
-import { readText } from "../native/proc.ts";
+import { mustRun } from "../../shared/programs/command.ts";
+import { readText } from "../../shared/linux/proc.ts";
 
 /** @param xsaveProgram the program built from agent/c/platform/xsave.c; without it, the XSAVE area is not known */
 export async function measurePlatform(xsaveProgram: string | undefined): Promise<Platform> {

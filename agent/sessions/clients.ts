@@ -5,8 +5,8 @@ import { setTimeout as delay } from "node:timers/promises";
 import { Empty, type NatsConnection } from "@nats-io/transport-node";
 import type { Logger } from "pino";
 
-import { GodwitError } from "../../proto/contract/error.ts";
-import { isNobody } from "../../proto/contract/nats-errors.ts";
+import { GodwitError } from "../../shared/error.ts";
+import { isNobody } from "../../shared/net/nats-errors.ts";
 
 /** Subjects to which sessions may send. With any other subject, a client could give orders in the agent's name. */
 const OUTPUT_SUBJECT = /^(godwit\.session|_INBOX)(\.[A-Za-z0-9_-]+)+$/;

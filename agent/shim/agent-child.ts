@@ -3,7 +3,7 @@
 import { type ChildProcess, spawn } from "node:child_process";
 import { readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
 
-import { isAlive, processStat, signalExactly } from "../native/process.ts";
+import { isAlive, processStat, signalExactly } from "../../shared/linux/process.ts";
 
 /**
  * Limits glibc to two heaps. With its own limit of eight for each core, freed memory would stay in the heap

@@ -3,7 +3,7 @@
 import { connect, type Socket } from "node:net";
 import { setTimeout as delay } from "node:timers/promises";
 
-import { GodwitError } from "../../proto/contract/error.ts";
+import { GodwitError } from "../../shared/error.ts";
 import type {
   AttachAnswer,
   AttachRequest,

@@ -1,6 +1,6 @@
 /** Reads the output of one container into its log. */
 
-import { GodwitError } from "../../proto/contract/error.ts";
+import { GodwitError } from "../../shared/error.ts";
 import { LineFormatter } from "./log-lines.ts";
 import { LogWriter } from "./log-store.ts";
 import { OutputPipe } from "./output-pipe.ts";

@@ -3,8 +3,8 @@
 import { readFileSync, renameSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { isAbsolute, join } from "node:path";
 
-import { GodwitError } from "../../proto/contract/error.ts";
-import { processStat } from "../native/process.ts";
+import { GodwitError } from "../../shared/error.ts";
+import { processStat } from "../../shared/linux/process.ts";
 import { ContainerOutput } from "./container-output.ts";
 import { ExitRecorder } from "./exit-recorder.ts";
 import type {

@@ -1,6 +1,6 @@
 /** Finds out how processes ended. */
 
-import { isAlive, peekDeadChild, processStat, reapChild } from "../native/process.ts";
+import { isAlive, peekDeadChild, processStat, reapChild } from "../../shared/linux/process.ts";
 import { type RecordedExit, UNKNOWN_EXIT_CODE } from "./protocol.ts";
 
 /**

@@ -12,7 +12,7 @@
 import { spawn } from "node:child_process";
 import { readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
 
-import { isAlive, processStat, signalExactly } from "../native/process.ts";
+import { isAlive, processStat, signalExactly } from "../../shared/linux/process.ts";
 import type { ContainerTable, HandedOver } from "./container-table.ts";
 
 interface Handover {

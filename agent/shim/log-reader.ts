@@ -4,7 +4,7 @@ import { type FSWatcher, watch } from "node:fs";
 import { type FileHandle, open, readFile } from "node:fs/promises";
 import { join } from "node:path";
 
-import { GodwitError } from "../../proto/contract/error.ts";
+import { GodwitError } from "../../shared/error.ts";
 import { CURRENT, INDEX, parseIndex, PREVIOUS } from "./log-index.ts";
 import { NEWLINE } from "./log-lines.ts";
 

@@ -14,7 +14,7 @@ import {
 } from "node:fs";
 import { join } from "node:path";
 
-import { GodwitError } from "../../proto/contract/error.ts";
+import { GodwitError } from "../../shared/error.ts";
 import { USUAL_LOG_BYTES } from "../../proto/contract/limits-in-force.ts";
 import { CURRENT, INDEX, type LogIndex, NEXT, PREVIOUS, readIndexSync } from "./log-index.ts";
 import { NEWLINE } from "./log-lines.ts";

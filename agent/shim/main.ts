@@ -17,8 +17,8 @@ import { mkdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { parseArgs } from "node:util";
 
-import { GodwitError } from "../../proto/contract/error.ts";
-import { becomeSubreaper } from "../native/process.ts";
+import { GodwitError } from "../../shared/error.ts";
+import { becomeSubreaper } from "../../shared/linux/process.ts";
 import { AgentChild } from "./agent-child.ts";
 import { AGENT_FLAGS } from "./agent-flags.ts";
 import { ContainerTable } from "./container-table.ts";

@@ -3,7 +3,7 @@
 import { closeSync, constants, fstatSync, openSync, readSync } from "node:fs";
 import { Socket } from "node:net";
 
-import { GodwitError } from "../../proto/contract/error.ts";
+import { GodwitError } from "../../shared/error.ts";
 import { TokenBucket } from "../stream/token-bucket.ts";
 import { CHUNK_BYTES } from "./log-lines.ts";
 

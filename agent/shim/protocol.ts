@@ -4,7 +4,7 @@
  * Events have no id and go to every connection.
  */
 
-import type { ErrorCode } from "../../proto/contract/error.ts";
+import type { ErrorCode } from "../../shared/error.ts";
 
 export const SHIM_SOCKET = "shim.sock";
 

@@ -3,8 +3,8 @@
 import { chmodSync, rmSync } from "node:fs";
 import { createServer, type Server, type Socket } from "node:net";
 
-import { GodwitError } from "../../proto/contract/error.ts";
-import { isListening } from "../native/socket-probe.ts";
+import { GodwitError } from "../../shared/error.ts";
+import { isListening } from "../../shared/net/socket-probe.ts";
 import type { ContainerTable } from "./container-table.ts";
 import type { ShimAnswer, ShimEvent, ShimRequest } from "./protocol.ts";
 

@@ -3,7 +3,7 @@ import { readdirSync, readFileSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 
-import { isAlive, processStat, signalExactly } from "../native/process.ts";
+import { isAlive, processStat, signalExactly } from "../../shared/linux/process.ts";
 import { readExit } from "./container-table.ts";
 import { nextExit, TestHost, until } from "./fixture/host.ts";
 

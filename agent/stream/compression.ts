@@ -2,7 +2,7 @@
 
 import zstd from "zstd-napi/binding.js";
 
-import { GodwitError } from "../../proto/contract/error.ts";
+import { GodwitError } from "../../shared/error.ts";
 import { Encoding } from "../../proto/gen/godwit/v1/stream.ts";
 import { bulkFunction } from "../native/bulk-library.ts";
 import { type BulkThreads, WORTH_A_THREAD_BYTES } from "../native/bulk-threads.ts";

@@ -1,7 +1,7 @@
 import * as fc from "fast-check";
 import { expect, test } from "vitest";
 
-import { GodwitError } from "../../proto/contract/error.ts";
+import { GodwitError } from "../../shared/error.ts";
 import { Chunk, Encoding } from "../../proto/gen/godwit/v1/stream.ts";
 import {
   type DataChunk,

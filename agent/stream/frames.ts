@@ -5,7 +5,7 @@
 
 import { BinaryReader, BinaryWriter, WireType } from "@bufbuild/protobuf/wire";
 
-import { GodwitError } from "../../proto/contract/error.ts";
+import { GodwitError } from "../../shared/error.ts";
 import { Encoding, encodingFromJSON } from "../../proto/gen/godwit/v1/stream.ts";
 import { restLength, zeroMapBytes } from "./zero-blocks.ts";
 

@@ -19,7 +19,7 @@ import {
   type KeyObject,
 } from "node:crypto";
 
-import { GodwitError } from "../../proto/contract/error.ts";
+import { GodwitError } from "../../shared/error.ts";
 import { STREAM_KEY_BYTES } from "../../proto/contract/stream-key.ts";
 import { generateIdentity, publicKeyFrom, type StreamIdentity } from "./identity.ts";
 

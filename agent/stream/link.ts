@@ -3,7 +3,7 @@
  * allows that and one can be made, and goes back to NATS for good when that breaks.
  */
 
-import { type GodwitError, messageOf } from "../../proto/contract/error.ts";
+import { type GodwitError, messageOf } from "../../shared/error.ts";
 import { migrationCreditSubject, migrationDataSubject } from "../../proto/contract/subjects.ts";
 import type { Clock } from "./clock.ts";
 import { CONNECT_WITHIN_MS, DirectLine, type DirectLineUser } from "./direct-line.ts";

@@ -12,7 +12,7 @@ import { checkServerIdentity, type ConnectionOptions, connect as connectTls } fr
 import type { NatsConnection } from "@nats-io/transport-node";
 import type { Logger } from "pino";
 
-import { GodwitError, messageOf } from "../../proto/contract/error.ts";
+import { GodwitError, messageOf } from "../../shared/error.ts";
 import {
   closeGently,
   type LineListener,

@@ -1,6 +1,6 @@
 /** The receiving end of a migration stream, on the target host. */
 
-import { GodwitError } from "../../proto/contract/error.ts";
+import { GodwitError } from "../../shared/error.ts";
 import { Credit, Encoding } from "../../proto/gen/godwit/v1/stream.ts";
 import { BULK_THREADS, type BulkThreads, WORTH_A_THREAD_BYTES } from "../native/bulk-threads.ts";
 import { Checksums } from "./checksums.ts";

@@ -4,9 +4,9 @@
 
 import { BinaryWriter } from "@bufbuild/protobuf/wire";
 
-import { GodwitError } from "../../proto/contract/error.ts";
+import { GodwitError } from "../../shared/error.ts";
 import { RecordHeader, RecordKind } from "../../proto/gen/godwit/v1/stream.ts";
-import { NAME_MAX } from "../native/kernel-constants.ts";
+import { NAME_MAX } from "../../shared/linux/kernel-constants.ts";
 import { GarbageMeter } from "./garbage.ts";
 
 const MAX_HEADER_BYTES = 1024;

@@ -3,7 +3,7 @@
  * forged ones.
  */
 
-import { GodwitError } from "../../proto/contract/error.ts";
+import { GodwitError } from "../../shared/error.ts";
 import { ChunkBuffers } from "./chunk-buffers.ts";
 import type { Clock } from "./clock.ts";
 import { Handshake, HELLO_KIND, type StreamEnds } from "./handshake.ts";

@@ -2,7 +2,7 @@
 
 import { setImmediate } from "node:timers/promises";
 
-import { GodwitError } from "../../proto/contract/error.ts";
+import { GodwitError } from "../../shared/error.ts";
 import { Credit } from "../../proto/gen/godwit/v1/stream.ts";
 import { BULK_THREADS, type BulkThreads } from "../native/bulk-threads.ts";
 import { Checksums } from "./checksums.ts";

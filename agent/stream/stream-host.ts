@@ -2,7 +2,7 @@
 
 import type { Logger } from "pino";
 
-import { GodwitError } from "../../proto/contract/error.ts";
+import { GodwitError } from "../../shared/error.ts";
 import { DirectPort } from "./direct-line.ts";
 import { type NatsAccess, NatsLine, type NatsLineUser } from "./nats-line.ts";
 

@@ -3,7 +3,7 @@
 import { closeSync, openSync } from "node:fs";
 
 import { bindMount, type BindOptions } from "../native/bind-mount.ts";
-import { mount, MountFlag } from "../native/process.ts";
+import { mount, MountFlag } from "../../shared/linux/process.ts";
 import type { ContainerPaths } from "../runtime/container/paths.ts";
 import { stage } from "../runtime/guest/staging.ts";
 

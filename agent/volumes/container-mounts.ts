@@ -2,14 +2,14 @@
 
 import { mkdirSync } from "node:fs";
 
-import { GodwitError } from "../../proto/contract/error.ts";
+import { GodwitError } from "../../shared/error.ts";
 import { isRootVolume, isVolume } from "../../proto/contract/volumes.ts";
 import type { ContainerSpec, VolumeMount } from "../../proto/gen/godwit/v1/spec.ts";
 import { VolumeRole } from "../../proto/gen/godwit/v1/volume.ts";
 import type { AgentContext } from "../agent-context.ts";
 import { isGuest } from "../model/guest.ts";
-import { mustRun } from "../native/command.ts";
-import { hasOwnFileSystem } from "../native/mountinfo.ts";
+import { mustRun } from "../../shared/programs/command.ts";
+import { hasOwnFileSystem } from "../../shared/linux/mountinfo.ts";
 import { unmountBelow } from "../native/remove-tree.ts";
 import { type ContainerPaths, volumeFolder } from "../runtime/container/paths.ts";
 import { reachablePath, stage } from "../runtime/guest/staging.ts";

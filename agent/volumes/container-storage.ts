@@ -2,13 +2,13 @@
 
 import { mkdirSync } from "node:fs";
 
-import { GodwitError } from "../../proto/contract/error.ts";
+import { GodwitError } from "../../shared/error.ts";
 import { isVolume } from "../../proto/contract/volumes.ts";
 import type { ContainerSpec, VolumeMount } from "../../proto/gen/godwit/v1/spec.ts";
 import type { AgentConfig } from "../config.ts";
 import { isGuest } from "../model/guest.ts";
-import { mountPointsBelow } from "../native/mountinfo.ts";
-import { listFolder } from "../native/proc.ts";
+import { mountPointsBelow } from "../../shared/linux/mountinfo.ts";
+import { listFolder } from "../../shared/linux/proc.ts";
 import { type ContainerPaths, volumeFolder } from "../runtime/container/paths.ts";
 import { askStorage, runOnStorage } from "./storage-process.ts";
 

@@ -8,7 +8,7 @@
 
 import type { Logger } from "pino";
 
-import { GodwitError } from "../../proto/contract/error.ts";
+import { GodwitError } from "../../shared/error.ts";
 import { KeptCopy, KeptVolumeKind } from "../../proto/gen/godwit/v1/kept.ts";
 import type { VolumeFates } from "../../proto/gen/godwit/v1/volume.ts";
 import { roomIn } from "../native/disk-room.ts";

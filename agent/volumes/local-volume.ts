@@ -2,12 +2,12 @@
 
 import type { Logger } from "pino";
 
-import { GodwitError, messageOf } from "../../proto/contract/error.ts";
+import { GodwitError, messageOf } from "../../shared/error.ts";
 import { type FileSystem, fileSystemOf } from "../../proto/contract/volumes.ts";
 import { type VolumeMoveReport, type VolumeOrder, VolumeRole } from "../../proto/gen/godwit/v1/volume.ts";
-import { ConcurrencyLimit } from "../migration/concurrency-limit.ts";
+import { ConcurrencyLimit } from "../../shared/async/concurrency-limit.ts";
 import { isFull, roomIn } from "../native/disk-room.ts";
-import { hasOwnFileSystem } from "../native/mountinfo.ts";
+import { hasOwnFileSystem } from "../../shared/linux/mountinfo.ts";
 import { unmountAndRemove, unmountBelow } from "../native/remove-tree.ts";
 import { QuotaDisk } from "../runtime/limits/quota-disk.ts";
 import { convertCopy } from "./conversion.ts";

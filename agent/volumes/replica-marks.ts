@@ -3,7 +3,7 @@
  * program relies on the order of its writes: a database's data must not be ahead of its log.
  */
 
-import { GodwitError } from "../../proto/contract/error.ts";
+import { GodwitError } from "../../shared/error.ts";
 import type { LocalVolume } from "./local-volume.ts";
 import { describe } from "./snapshot-names.ts";
 import { type PreparedSnapshot, prepareSnapshot } from "./taking.ts";

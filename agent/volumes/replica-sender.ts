@@ -3,9 +3,9 @@
 import { randomBytes } from "node:crypto";
 import { setTimeout as delay } from "node:timers/promises";
 
-import { messageOf } from "../../proto/contract/error.ts";
+import { messageOf } from "../../shared/error.ts";
 import type { AgentContext } from "../agent-context.ts";
-import { messageForPeer } from "../migration/reason.ts";
+import { messageForPeer } from "../stream/peer-message.ts";
 import type { StreamEnds } from "../stream/handshake.ts";
 import { openSender } from "../stream/sender.ts";
 import type { LocalVolume } from "./local-volume.ts";

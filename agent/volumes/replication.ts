@@ -2,12 +2,12 @@
 
 import type { Msg } from "@nats-io/transport-node";
 
-import { GodwitError, messageOf } from "../../proto/contract/error.ts";
+import { GodwitError, messageOf } from "../../shared/error.ts";
 import { isId } from "../../proto/contract/ids.ts";
 import { probeAnswerSubject, snapshotsSubject } from "../../proto/contract/subjects.ts";
 import { SnapshotAnswer, SnapshotQuestion, VolumeRole } from "../../proto/gen/godwit/v1/volume.ts";
 import type { AgentContext } from "../agent-context.ts";
-import { messageForPeer } from "../migration/reason.ts";
+import { messageForPeer } from "../stream/peer-message.ts";
 import { openReceiver } from "../stream/receiver.ts";
 import { readRecords } from "../stream/records.ts";
 import { type LocalVolume, sideOf } from "./local-volume.ts";

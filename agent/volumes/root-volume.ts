@@ -7,14 +7,14 @@
 
 import { existsSync, mkdirSync, readdirSync, writeFileSync } from "node:fs";
 
-import { GodwitError } from "../../proto/contract/error.ts";
+import { GodwitError } from "../../shared/error.ts";
 import { isRootVolume, layerFolderOf, RootFolder } from "../../proto/contract/volumes.ts";
 import type { ContainerSpec } from "../../proto/gen/godwit/v1/spec.ts";
 import { VolumeRole } from "../../proto/gen/godwit/v1/volume.ts";
 import type { AgentContext } from "../agent-context.ts";
 import { isGuest } from "../model/guest.ts";
-import { isReadOnly } from "../native/read-only.ts";
-import { mount, MountFlag } from "../native/process.ts";
+import { isReadOnly } from "../../shared/linux/read-only.ts";
+import { mount, MountFlag } from "../../shared/linux/process.ts";
 import { unmountBelow } from "../native/remove-tree.ts";
 import { type ContainerPaths, volumeFolder } from "../runtime/container/paths.ts";
 import { claim } from "./container-mounts.ts";

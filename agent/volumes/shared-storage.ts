@@ -2,8 +2,8 @@
 
 import { isVolume } from "../../proto/contract/volumes.ts";
 import type { VolumeMount } from "../../proto/gen/godwit/v1/spec.ts";
-import { fairTurns } from "../native/fair-turns.ts";
-import { namesIn, readLink, readText } from "../native/proc.ts";
+import { fairTurns } from "../../shared/async/fair-turns.ts";
+import { namesIn, readLink, readText } from "../../shared/linux/proc.ts";
 
 const MOST_DESCRIPTORS = 100_000;
 /** An NFS client renames an open file to this instead of removing it, until the file is closed on that host. */

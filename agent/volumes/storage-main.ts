@@ -6,9 +6,9 @@
 import { type BigIntStats, existsSync, lstatSync, statSync } from "node:fs";
 import { json } from "node:stream/consumers";
 
-import { GodwitError } from "../../proto/contract/error.ts";
+import { GodwitError } from "../../shared/error.ts";
 import { fileFactsAt } from "../native/files.ts";
-import { listFolder } from "../native/proc.ts";
+import { listFolder } from "../../shared/linux/proc.ts";
 import { folderOfStorage, mountedInside } from "../native/read-inside.ts";
 import { bind, type Place } from "./bind.ts";
 import { KEPT_BY_NFS } from "./shared-storage.ts";

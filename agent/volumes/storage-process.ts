@@ -5,8 +5,8 @@
 
 import { fileURLToPath } from "node:url";
 
-import { type ErrorCode, GodwitError } from "../../proto/contract/error.ts";
-import { type CommandOptions, type CommandResult, runCommand } from "../native/command.ts";
+import { type ErrorCode, GodwitError } from "../../shared/error.ts";
+import { type CommandOptions, type CommandResult, runCommand } from "../../shared/programs/command.ts";
 import type { StorageTasks } from "./storage-main.ts";
 
 const PROGRAM = fileURLToPath(new URL("storage-main.ts", import.meta.url));

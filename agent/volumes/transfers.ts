@@ -1,7 +1,7 @@
 /** Keeps the transfers of one volume out of each other's way, and ends them. */
 
-import { GodwitError } from "../../proto/contract/error.ts";
-import { ConcurrencyLimit } from "../migration/concurrency-limit.ts";
+import { GodwitError } from "../../shared/error.ts";
+import { ConcurrencyLimit } from "../../shared/async/concurrency-limit.ts";
 
 /** Lanes are taken in this order, so that work which waits for a move does not hold up the replica. */
 const LANES = ["move", "replica"] as const;

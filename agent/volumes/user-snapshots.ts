@@ -1,6 +1,6 @@
 /** Takes, restores and deletes the snapshots that users name. */
 
-import { GodwitError } from "../../proto/contract/error.ts";
+import { GodwitError } from "../../shared/error.ts";
 import { isName } from "../../proto/contract/ids.ts";
 import { BEFORE_RESTORE } from "../../proto/contract/snapshots.ts";
 import { MOST_SNAPSHOTS } from "../../proto/contract/volumes.ts";

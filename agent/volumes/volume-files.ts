@@ -9,8 +9,8 @@
 import { randomUUID } from "node:crypto";
 import { chmodSync, existsSync, mkdirSync, readdirSync, renameSync, statfsSync, statSync } from "node:fs";
 
-import { GodwitError } from "../../proto/contract/error.ts";
-import type { Output } from "../../proto/contract/piped-command.ts";
+import { GodwitError } from "../../shared/error.ts";
+import type { Output } from "../../shared/programs/piped-command.ts";
 import { isFull } from "../native/disk-room.ts";
 import { setModified } from "../native/files.ts";
 import { describe, isSnapshotName, nextName, type SnapshotKind } from "./snapshot-names.ts";

@@ -7,7 +7,7 @@ import { expect, onTestFinished, test } from "vitest";
 
 import { RecordHeader, RecordKind } from "../../proto/gen/godwit/v1/stream.ts";
 import { VolumeRole, VolumeRound } from "../../proto/gen/godwit/v1/volume.ts";
-import { readText } from "../native/proc.ts";
+import { readText } from "../../shared/linux/proc.ts";
 import type { StreamRecord } from "../stream/records.ts";
 import type { LocalVolume } from "./local-volume.ts";
 import { mountedVolume } from "./testing/local-volume.ts";

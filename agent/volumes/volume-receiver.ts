@@ -5,10 +5,10 @@
  * those of the next one have arrived for its whole group.
  */
 
-import { GodwitError } from "../../proto/contract/error.ts";
+import { GodwitError } from "../../shared/error.ts";
 import { RecordKind } from "../../proto/gen/godwit/v1/stream.ts";
 import { VolumeRound } from "../../proto/gen/godwit/v1/volume.ts";
-import { collect, joinedBodies } from "../migration/files/record-bodies.ts";
+import { collect, joinedBodies } from "../stream/record-bodies.ts";
 import { whileRoom } from "../native/disk-room.ts";
 import type { StreamRecord } from "../stream/records.ts";
 import type { LocalVolume } from "./local-volume.ts";

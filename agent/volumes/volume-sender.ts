@@ -4,13 +4,13 @@ import { randomBytes } from "node:crypto";
 
 import type { NatsConnection } from "@nats-io/transport-node";
 
-import { GodwitError, messageOf } from "../../proto/contract/error.ts";
-import { LONGEST_WORDS, shorten } from "../../proto/contract/shorten.ts";
+import { GodwitError, messageOf } from "../../shared/error.ts";
+import { LONGEST_WORDS, shorten } from "../../shared/text/shorten.ts";
 import { probeAnswerSubject, snapshotsSubject } from "../../proto/contract/subjects.ts";
 import { RecordKind } from "../../proto/gen/godwit/v1/stream.ts";
 import { SnapshotAnswer, SnapshotQuestion, VolumeRound } from "../../proto/gen/godwit/v1/volume.ts";
-import { RecordWriter } from "../migration/files/record-writer.ts";
-import type { Output } from "../../proto/contract/piped-command.ts";
+import { RecordWriter } from "../stream/record-writer.ts";
+import type { Output } from "../../shared/programs/piped-command.ts";
 import type { ImageSender } from "../stream/sender.ts";
 import type { LocalVolume } from "./local-volume.ts";
 import { planRound, type RoundPlan } from "./snapshot-names.ts";

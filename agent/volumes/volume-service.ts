@@ -2,12 +2,12 @@
 
 import type { Msg } from "@nats-io/transport-node";
 
-import { GodwitError } from "../../proto/contract/error.ts";
+import { GodwitError } from "../../shared/error.ts";
 import { volumeSubject } from "../../proto/contract/subjects.ts";
 import { fileSystemOf } from "../../proto/contract/volumes.ts";
 import { VolumeAnswer, VolumeQuestion, VolumeRole } from "../../proto/gen/godwit/v1/volume.ts";
 import type { AgentContext } from "../agent-context.ts";
-import { withDeadline } from "../native/deadline.ts";
+import { withDeadline } from "../../shared/async/deadline.ts";
 import type { LocalVolume } from "./local-volume.ts";
 import { dropSnapshot, listSnapshots, restoreSnapshot, takeUserSnapshot } from "./user-snapshots.ts";
 import { TarImport } from "./volume-tar.ts";

@@ -2,7 +2,7 @@
 
 import type { Logger } from "pino";
 
-import { GodwitError } from "../../proto/contract/error.ts";
+import { GodwitError } from "../../shared/error.ts";
 import { isId } from "../../proto/contract/ids.ts";
 import { isVolume } from "../../proto/contract/volumes.ts";
 import type { Report, ReportReply } from "../../proto/gen/godwit/v1/agent.ts";

@@ -3,11 +3,11 @@
 import { once } from "node:events";
 import { PassThrough } from "node:stream";
 
-import { GodwitError } from "../../proto/contract/error.ts";
+import { GodwitError } from "../../shared/error.ts";
 import type { TarPiece } from "../../proto/gen/godwit/v1/volume.ts";
 import type { LayerPieces } from "../commit/committed-layer.ts";
 import { roomIn, whileRoom } from "../native/disk-room.ts";
-import { outputOf, runWithInput } from "../../proto/contract/piped-command.ts";
+import { outputOf, runWithInput } from "../../shared/programs/piped-command.ts";
 import { Pieces } from "../runtime/layer/pack.ts";
 import type { LocalVolume } from "./local-volume.ts";
 import { SharedBlocks } from "./shared-blocks.ts";

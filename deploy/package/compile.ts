@@ -13,7 +13,7 @@ import { isForTests, REPOSITORY } from "./contents.ts";
 const PROGRAM_PATH = /"([\w.][\w./-]*)\.ts"/g;
 
 export function compile(folder: string, version: string): void {
-  const files = globSync("{agent,scheduler,services,proto,deploy}/**/*", { cwd: REPOSITORY }).filter(
+  const files = globSync("{agent,scheduler,services,shared,proto,deploy}/**/*", { cwd: REPOSITORY }).filter(
     (path) =>
       !isForTests(path) && !path.startsWith("deploy/package/") && statSync(join(REPOSITORY, path)).isFile(),
   );

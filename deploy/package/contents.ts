@@ -21,6 +21,7 @@ export const productFiles = (): string[] =>
     "agent",
     "scheduler",
     "services",
+    "shared",
     "proto",
     "deploy",
     "docs",

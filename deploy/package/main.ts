@@ -7,7 +7,7 @@ import { execFileSync } from "node:child_process";
 import { mkdirSync, mkdtempDisposableSync, writeFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 
-import { VERSION } from "../../proto/contract/version.ts";
+import { VERSION } from "../../shared/daemon/version.ts";
 import { billOfMaterials, REPOSITORY } from "./contents.ts";
 import { buildDeb } from "./deb.ts";
 import { buildTgz } from "./tgz.ts";

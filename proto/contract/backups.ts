@@ -9,7 +9,7 @@
 import type { BackupInfo } from "../gen/godwit/v1/backup.ts";
 import type { Container } from "../gen/godwit/v1/log.ts";
 import type { Volume } from "../gen/godwit/v1/volume.ts";
-import { GodwitError } from "./error.ts";
+import { GodwitError } from "../../shared/error.ts";
 
 export const LEAST_BACKUP_SECONDS = 60;
 export const DEFAULT_KEEP = "7d,4w";

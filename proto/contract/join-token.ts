@@ -2,8 +2,8 @@
 
 import { createHash, type X509Certificate } from "node:crypto";
 
-import { GodwitError } from "./error.ts";
-import { isIpv4 } from "./ipv4.ts";
+import { GodwitError } from "../../shared/error.ts";
+import { isIpv4 } from "../../shared/net/ipv4.ts";
 
 export const JOIN_PORT = 7444;
 

@@ -4,8 +4,8 @@
  * item.
  */
 
-import { GodwitError } from "./error.ts";
-import { nearestWord } from "./suggest.ts";
+import { GodwitError } from "../../shared/error.ts";
+import { nearestWord } from "../../shared/text/suggest.ts";
 
 /** Number of candidates that an error lists; the others are only counted. */
 const LISTED = 8;

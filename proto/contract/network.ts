@@ -2,7 +2,7 @@
 
 import type { Addresses, Connectivity } from "../gen/godwit/v1/network.ts";
 import type { ContainerSpec, Networking, PublishedPort } from "../gen/godwit/v1/spec.ts";
-import { numberOf } from "./ipv4.ts";
+import { numberOf } from "../../shared/net/ipv4.ts";
 import { Feature } from "./sandbox.ts";
 
 /** Every container and every node has an address here. */

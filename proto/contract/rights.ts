@@ -1,7 +1,7 @@
 /** Roles, the rights that they consist of, and who has which. Pure. */
 
 import type { Grant } from "../gen/godwit/v1/access.ts";
-import { GodwitError } from "./error.ts";
+import { GodwitError } from "../../shared/error.ts";
 import { isName } from "./ids.ts";
 
 export const DEFAULT_PROJECT = "default";

@@ -2,7 +2,7 @@
 
 import type { SecretRef } from "../gen/godwit/v1/secret.ts";
 import type { SecretMount } from "../gen/godwit/v1/spec.ts";
-import { GodwitError } from "./error.ts";
+import { GodwitError } from "../../shared/error.ts";
 
 /** A value is part of one entry of the log, and of one message to a host. */
 export const MAX_SECRET_BYTES = 256 * 1024;

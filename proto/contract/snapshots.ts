@@ -1,6 +1,6 @@
 /** A container's snapshot is an image with a name of this form, and a snapshot of each volume. Pure. */
 
-import { GodwitError } from "./error.ts";
+import { GodwitError } from "../../shared/error.ts";
 import { isName } from "./ids.ts";
 
 export const snapshotImageName = (container: string, name: string): string => `snapshot/${container}:${name}`;

@@ -1,7 +1,7 @@
 /** Records what the API does with containers' snapshots and backups. */
 
 import { LEAST_BACKUP_SECONDS } from "../../proto/contract/backups.ts";
-import { GodwitError } from "../../proto/contract/error.ts";
+import { GodwitError } from "../../shared/error.ts";
 import type { BackupEnded, BackupHealthNoted } from "../../proto/gen/godwit/v1/backup.ts";
 import type { Command, Container, DefinitionsNoted } from "../../proto/gen/godwit/v1/log.ts";
 import type { Machine } from "../log/machine.ts";

@@ -3,7 +3,7 @@
  * plan, and changes its settings.
  */
 
-import { GodwitError } from "../../proto/contract/error.ts";
+import { GodwitError } from "../../shared/error.ts";
 import type { ObservedAllocation } from "../../proto/gen/godwit/v1/agent.ts";
 import type { BalanceNode } from "../../proto/gen/godwit/v1/api.ts";
 import type { Command, Migration, Node } from "../../proto/gen/godwit/v1/log.ts";

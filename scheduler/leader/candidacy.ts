@@ -6,7 +6,7 @@
  */
 
 import type { Logger } from "pino";
-import { GodwitError } from "../../proto/contract/error.ts";
+import { GodwitError } from "../../shared/error.ts";
 import type { SchedulerBeat } from "../../proto/gen/godwit/v1/scheduler.ts";
 import type { Committer } from "../log/committer.ts";
 import { pauseOn, type Machine } from "../log/machine.ts";

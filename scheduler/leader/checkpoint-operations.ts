@@ -1,6 +1,6 @@
 /** Carries out the API's calls about checkpoints. */
 
-import { GodwitError } from "../../proto/contract/error.ts";
+import { GodwitError } from "../../shared/error.ts";
 import type { Checkpoint } from "../../proto/gen/godwit/v1/checkpoint.ts";
 import type { Command } from "../../proto/gen/godwit/v1/log.ts";
 import { idFrom, type Machine } from "../log/machine.ts";

@@ -3,7 +3,7 @@
 import { hash } from "node:crypto";
 
 import { ChangeBook, changedSince, settleAll } from "../../proto/contract/change-book.ts";
-import { encoded, type EncodedPart } from "../../proto/contract/encoded.ts";
+import { encoded, type EncodedPart } from "../../proto/encoded.ts";
 import { desiredSubject } from "../../proto/contract/subjects.ts";
 import { Desired, DesiredAllocation, NetworkSettings } from "../../proto/gen/godwit/v1/agent.ts";
 import { KeptCheckpoint } from "../../proto/gen/godwit/v1/checkpoint.ts";

@@ -1,6 +1,6 @@
 /** Keeps the encoded listings of the directory in the order of their changes, and cuts pages from them. Pure. */
 
-import { encoded } from "../../proto/contract/encoded.ts";
+import { encoded } from "../../proto/encoded.ts";
 import { DirectoryPage, type DirectoryPosition, Listing } from "../../proto/gen/godwit/v1/network.ts";
 
 /** Field number and wire type of DirectoryPage.listings. */

@@ -2,7 +2,7 @@
 
 import { setTimeout as delay } from "node:timers/promises";
 
-import { GodwitError } from "../../proto/contract/error.ts";
+import { GodwitError } from "../../shared/error.ts";
 import { type Command, type Container, DesiredState, NodeState } from "../../proto/gen/godwit/v1/log.ts";
 import type { Volume } from "../../proto/gen/godwit/v1/volume.ts";
 import { command } from "../plan/command.ts";

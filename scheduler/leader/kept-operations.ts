@@ -1,6 +1,6 @@
 /** Carries out the API's calls about kept files; `apply` makes the final decision. */
 
-import { GodwitError } from "../../proto/contract/error.ts";
+import { GodwitError } from "../../shared/error.ts";
 import type { Command } from "../../proto/gen/godwit/v1/log.ts";
 import type { ContainerSpec } from "../../proto/gen/godwit/v1/spec.ts";
 import { idFrom, type Machine } from "../log/machine.ts";

@@ -5,7 +5,7 @@
  */
 
 import type { Logger } from "pino";
-import { GodwitError } from "../../proto/contract/error.ts";
+import { GodwitError } from "../../shared/error.ts";
 import type { Command } from "../../proto/gen/godwit/v1/log.ts";
 import type { Committer } from "../log/committer.ts";
 import type { Link } from "../log/link.ts";

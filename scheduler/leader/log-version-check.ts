@@ -3,7 +3,7 @@
  * when it finds one in the log.
  */
 
-import { GodwitError } from "../../proto/contract/error.ts";
+import { GodwitError } from "../../shared/error.ts";
 import { isNewerPort } from "../../proto/contract/network.ts";
 import { RATES } from "../../proto/contract/rates.ts";
 import { Feature } from "../../proto/contract/sandbox.ts";

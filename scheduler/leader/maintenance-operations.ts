@@ -3,7 +3,7 @@
  * `apply` makes the final decision.
  */
 
-import { GodwitError } from "../../proto/contract/error.ts";
+import { GodwitError } from "../../shared/error.ts";
 import { NodeState, type Command } from "../../proto/gen/godwit/v1/log.ts";
 import { idFrom, type Machine } from "../log/machine.ts";
 import type { DrainOptions, DrainProgress, Maintenance, ReturnOptions } from "../maintenance.ts";

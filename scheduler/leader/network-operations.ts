@@ -1,8 +1,8 @@
 /** Carries out the API's calls about networks; `apply` makes the final decision. */
 
 import { DEFAULT_PROJECT } from "../../proto/contract/rights.ts";
-import { GodwitError } from "../../proto/contract/error.ts";
-import { dotted, overlap, rangeOf, withoutPrefix } from "../../proto/contract/ipv4.ts";
+import { GodwitError } from "../../shared/error.ts";
+import { dotted, overlap, rangeOf, withoutPrefix } from "../../shared/net/ipv4.ts";
 import type { Command } from "../../proto/gen/godwit/v1/log.ts";
 import type { ConnectivitySet, Network, NetworkMember } from "../../proto/gen/godwit/v1/network.ts";
 import { checkMembership, checkNetwork, isLan } from "../model/network-check.ts";

@@ -1,6 +1,6 @@
 /** Carries out the API's calls about nodes; `apply` makes the final decision. */
 
-import { GodwitError } from "../../proto/contract/error.ts";
+import { GodwitError } from "../../shared/error.ts";
 import { isName } from "../../proto/contract/ids.ts";
 import { agentUser } from "../../proto/contract/subjects.ts";
 import { NodeState, type Command, type Container } from "../../proto/gen/godwit/v1/log.ts";

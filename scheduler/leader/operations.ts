@@ -3,7 +3,7 @@
  * error, then proposes them; `apply` makes the final decision.
  */
 
-import { GodwitError } from "../../proto/contract/error.ts";
+import { GodwitError } from "../../shared/error.ts";
 import {
   AllocationState,
   Container,

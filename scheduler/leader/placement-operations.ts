@@ -1,7 +1,7 @@
 /** Carries out the API's calls about placement, node labels and projects; `apply` makes the final decision. */
 
 import { ratesOf } from "../../proto/contract/rates.ts";
-import { GodwitError } from "../../proto/contract/error.ts";
+import { GodwitError } from "../../shared/error.ts";
 import { isName } from "../../proto/contract/ids.ts";
 import { Container, type Command } from "../../proto/gen/godwit/v1/log.ts";
 import { ContainerSpec, type PlacementStrategy } from "../../proto/gen/godwit/v1/spec.ts";

@@ -5,7 +5,7 @@
 
 import { setTimeout as delay } from "node:timers/promises";
 import { afterEach, beforeEach, expect, test } from "vitest";
-import { GodwitError } from "../../proto/contract/error.ts";
+import { GodwitError } from "../../shared/error.ts";
 import { LogEntry } from "../../proto/gen/godwit/v1/log.ts";
 import { openLog } from "../log/open.ts";
 import { eventually } from "../testing/eventually.ts";

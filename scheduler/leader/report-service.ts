@@ -1,8 +1,8 @@
 /** Answers the agents' reports: admits nodes, renews leases, sends orders. */
 
 import type { Logger } from "pino";
-import { encoded } from "../../proto/contract/encoded.ts";
-import { GodwitError } from "../../proto/contract/error.ts";
+import { encoded } from "../../proto/encoded.ts";
+import { GodwitError } from "../../shared/error.ts";
 import { checkLabels } from "../../proto/contract/node-labels.ts";
 import { ALL_REPORTS_SUBJECT, nodeOfReport, reportSubject } from "../../proto/contract/subjects.ts";
 import { decodeBeat } from "../../proto/contract/lease-beat.ts";

@@ -3,7 +3,7 @@
  * error, then proposes them.
  */
 
-import { GodwitError } from "../../proto/contract/error.ts";
+import { GodwitError } from "../../shared/error.ts";
 import { RolloutState, type Command, type Service } from "../../proto/gen/godwit/v1/log.ts";
 import { ServiceSpec } from "../../proto/gen/godwit/v1/service.ts";
 import { ContainerSpec, Networking } from "../../proto/gen/godwit/v1/spec.ts";

@@ -1,6 +1,6 @@
 /** Starts a scheduler: opens and replays the log, then leads or stands by. */
 
-import { GodwitError } from "../../proto/contract/error.ts";
+import { GodwitError } from "../../shared/error.ts";
 import { isName } from "../../proto/contract/ids.ts";
 import type { Scheduler, SchedulerOptions } from "../public.ts";
 import { NatsLink } from "../log/link.ts";

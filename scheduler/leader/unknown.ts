@@ -1,6 +1,6 @@
 /** The errors for names that a request contains and the cluster does not know. */
 
-import { GodwitError } from "../../proto/contract/error.ts";
+import { GodwitError } from "../../shared/error.ts";
 
 export const unknownContainer = (id: string): GodwitError =>
   new GodwitError("not-found", `there is no container ${id}`);

@@ -1,6 +1,6 @@
 /** Carries out the API's calls that change volumes. */
 
-import { GodwitError } from "../../proto/contract/error.ts";
+import { GodwitError } from "../../shared/error.ts";
 import { featureOfVolume } from "../../proto/contract/volumes.ts";
 import type { Command } from "../../proto/gen/godwit/v1/log.ts";
 import { type CreateVolumeRequest, Volume, type VolumeChanged } from "../../proto/gen/godwit/v1/volume.ts";

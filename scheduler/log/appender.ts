@@ -1,7 +1,7 @@
 /** Appends one entry to the log, or finds out what became of it. */
 
 import type { Logger } from "pino";
-import { GodwitError } from "../../proto/contract/error.ts";
+import { GodwitError } from "../../shared/error.ts";
 import { LogEntry } from "../../proto/gen/godwit/v1/log.ts";
 import type { LogStore } from "./log-store.ts";
 import type { LinkState } from "./link.ts";

@@ -9,8 +9,8 @@
 
 import { BinaryWriter } from "@bufbuild/protobuf/wire";
 import type { Logger } from "pino";
-import { encoded } from "../../proto/contract/encoded.ts";
-import { GodwitError } from "../../proto/contract/error.ts";
+import { encoded } from "../../proto/encoded.ts";
+import { GodwitError } from "../../shared/error.ts";
 import { Command, LogEntry } from "../../proto/gen/godwit/v1/log.ts";
 import { command } from "../plan/command.ts";
 import { reject, type Outcome } from "../state/rejection.ts";

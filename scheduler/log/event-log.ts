@@ -15,7 +15,7 @@ import {
 } from "@nats-io/jetstream";
 import { nanos, type NatsConnection } from "@nats-io/transport-node";
 import type { Logger } from "pino";
-import { GodwitError } from "../../proto/contract/error.ts";
+import { GodwitError } from "../../shared/error.ts";
 import { EVENT_STREAM, EVENT_SUBJECT } from "../../proto/contract/subjects.ts";
 import { Event } from "../../proto/gen/godwit/v1/api.ts";
 import { pauseOn, thisMachine } from "./machine.ts";

@@ -13,7 +13,7 @@ import {
   type StreamConfig,
 } from "@nats-io/jetstream";
 import { headers, type NatsConnection } from "@nats-io/transport-node";
-import { GodwitError } from "../../proto/contract/error.ts";
+import { GodwitError } from "../../shared/error.ts";
 import type { LogServer } from "../public.ts";
 import { LOG_STREAM, LOG_SUBJECT } from "../../proto/contract/subjects.ts";
 import type { AppendResult, Bounds, LogStore, StoredEntry } from "./log-store.ts";

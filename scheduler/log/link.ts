@@ -5,7 +5,7 @@
 
 import { TimeoutError, type NatsConnection } from "@nats-io/transport-node";
 import type { Logger } from "pino";
-import { isNobody } from "../../proto/contract/nats-errors.ts";
+import { isNobody } from "../../shared/net/nats-errors.ts";
 import { isInbox } from "../../proto/contract/subjects.ts";
 import { ConnectionWatch } from "./connection.ts";
 

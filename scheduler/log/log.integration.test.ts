@@ -3,7 +3,7 @@
 import { jetstreamManager } from "@nats-io/jetstream";
 import type { NatsConnection } from "@nats-io/transport-node";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
-import { GodwitError } from "../../proto/contract/error.ts";
+import { GodwitError } from "../../shared/error.ts";
 import { LOG_STREAM, LOG_SUBJECT } from "../../proto/contract/subjects.ts";
 import { LogEntry } from "../../proto/gen/godwit/v1/log.ts";
 import { command } from "../plan/command.ts";

@@ -3,7 +3,7 @@
 import { setTimeout as delay } from "node:timers/promises";
 import type { NatsConnection, NodeConnectionOptions } from "@nats-io/transport-node";
 import type { Logger } from "pino";
-import { GodwitError, messageOf } from "../../proto/contract/error.ts";
+import { GodwitError, messageOf } from "../../shared/error.ts";
 import { SNAPSHOT_STORE } from "../../proto/contract/subjects.ts";
 import { EventLog, type EventStore } from "./event-log.ts";
 import { JetStreamLog } from "./jetstream-log.ts";

@@ -1,7 +1,7 @@
 /** Commands that wait to be committed, each with its own deadline. */
 
-import { encoded } from "../../proto/contract/encoded.ts";
-import { GodwitError } from "../../proto/contract/error.ts";
+import { encoded } from "../../proto/encoded.ts";
+import { GodwitError } from "../../shared/error.ts";
 import { Command } from "../../proto/gen/godwit/v1/log.ts";
 import { formatBytes } from "../model/quantity.ts";
 import type { Outcome } from "../state/rejection.ts";

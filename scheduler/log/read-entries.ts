@@ -1,6 +1,6 @@
 /** Reads a range of log entries, some of them in parallel. */
 
-import { GodwitError } from "../../proto/contract/error.ts";
+import { GodwitError } from "../../shared/error.ts";
 import type { LogStore, StoredEntry } from "./log-store.ts";
 
 const READ_AHEAD = 64;

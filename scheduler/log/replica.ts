@@ -1,7 +1,7 @@
 /** One copy of the cluster's state, built from the log entry by entry. */
 
 import { createHash } from "node:crypto";
-import { GodwitError } from "../../proto/contract/error.ts";
+import { GodwitError } from "../../shared/error.ts";
 import { LogEntry, type Command } from "../../proto/gen/godwit/v1/log.ts";
 import { applyEntry } from "../state/apply.ts";
 import { emptyCluster, replaceCluster, type Cluster } from "../state/cluster.ts";

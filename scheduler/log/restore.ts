@@ -1,6 +1,6 @@
 /** Rebuilds the state from the newest snapshot, after checking that the log continues from it. */
 
-import { GodwitError } from "../../proto/contract/error.ts";
+import { GodwitError } from "../../shared/error.ts";
 import type { LogStore } from "./log-store.ts";
 import { Replica, sha256, type ReplicaStart } from "./replica.ts";
 import type { SnapshotStore } from "./snapshots.ts";

@@ -1,7 +1,7 @@
 /** Replaces the state of a log that no scheduler is using. */
 
 import type { NatsConnection } from "@nats-io/transport-node";
-import { GodwitError } from "../../proto/contract/error.ts";
+import { GodwitError } from "../../shared/error.ts";
 import { LogEntry, State } from "../../proto/gen/godwit/v1/log.ts";
 import { clusterOf } from "../state/cluster.ts";
 import { firstFormatPieces } from "../state/hash.ts";

@@ -3,7 +3,7 @@
 import { setPriority } from "node:os";
 import { parentPort, workerData } from "node:worker_threads";
 import { connect } from "@nats-io/transport-node";
-import { GodwitError } from "../../proto/contract/error.ts";
+import { GodwitError } from "../../shared/error.ts";
 import { JetStreamLog } from "./jetstream-log.ts";
 import { makeSnapshot } from "./snapshot-making.ts";
 import type { FromSnapshotThread, SnapshotThreadOptions } from "./snapshot-thread.ts";

@@ -7,7 +7,7 @@ import { once } from "node:events";
 import { getHeapStatistics } from "node:v8";
 import { Worker } from "node:worker_threads";
 import type { Logger } from "pino";
-import { GodwitError, type ErrorCode } from "../../proto/contract/error.ts";
+import { GodwitError, type ErrorCode } from "../../shared/error.ts";
 import type { NodeConnectionOptions } from "@nats-io/transport-node";
 import type { MakeSnapshot } from "./snapshot-making.ts";
 import type { SnapshotSaved } from "./snapshots.ts";

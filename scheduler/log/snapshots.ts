@@ -3,7 +3,7 @@
 import { StorageType } from "@nats-io/jetstream";
 import { Objm, setSha256Backend, type ObjectInfo, type ObjectStore } from "@nats-io/obj";
 import type { NatsConnection } from "@nats-io/transport-node";
-import { GodwitError } from "../../proto/contract/error.ts";
+import { GodwitError } from "../../shared/error.ts";
 import { SNAPSHOT_STORE } from "../../proto/contract/subjects.ts";
 import type { Cluster } from "../state/cluster.ts";
 import { decodeCluster, decodeFirstFormat } from "../state/decode.ts";

@@ -1,7 +1,7 @@
 /** Decides when the leader has a snapshot made, and trims the log afterwards. */
 
 import type { Logger } from "pino";
-import { GodwitError } from "../../proto/contract/error.ts";
+import { GodwitError } from "../../shared/error.ts";
 import type { LogStore } from "./log-store.ts";
 import type { Machine } from "./machine.ts";
 import type { Replica } from "./replica.ts";

@@ -1,6 +1,6 @@
 /** Helpers for the checks of specifications: the error for an invalid one, and quoting what it says. */
 
-import { GodwitError } from "../../proto/contract/error.ts";
+import { GodwitError } from "../../shared/error.ts";
 
 export const invalid = (message: string): GodwitError => new GodwitError("invalid", message);
 

@@ -2,7 +2,7 @@
 
 import { foreignName, isFullName } from "../../proto/contract/full-names.ts";
 import { isName } from "../../proto/contract/ids.ts";
-import { isIpv4, overlap, parseRange, rangeOf } from "../../proto/contract/ipv4.ts";
+import { isIpv4, overlap, parseRange, rangeOf } from "../../shared/net/ipv4.ts";
 import { MAX_PORT } from "../../proto/contract/limits.ts";
 import { CONTAINER_CIDR, DEFAULT_NETWORK, SERVICE_CIDR } from "../../proto/contract/network.ts";
 import type { Network } from "../../proto/gen/godwit/v1/network.ts";

@@ -1,7 +1,7 @@
 /** Checks a container's placement rules, published ports, project and priority; part of spec-check.ts. */
 
 import { isName } from "../../proto/contract/ids.ts";
-import { isIpv4 } from "../../proto/contract/ipv4.ts";
+import { isIpv4 } from "../../shared/net/ipv4.ts";
 import { MAX_PORT } from "../../proto/contract/limits.ts";
 import { lastHostPortOf } from "../../proto/contract/network.ts";
 import { VXLAN_PORT } from "../../proto/contract/vxlan.ts";

@@ -1,7 +1,7 @@
 /** Brings the values in an agent's report within bounds. */
 
 import { isId } from "../../proto/contract/ids.ts";
-import { LONGEST_WORDS, shorten } from "../../proto/contract/shorten.ts";
+import { LONGEST_WORDS, shorten } from "../../shared/text/shorten.ts";
 import type { Load, ObservedAllocation, Report } from "../../proto/gen/godwit/v1/agent.ts";
 import type { Standstill } from "../../proto/gen/godwit/v1/log.ts";
 import type { Pressure } from "../../proto/gen/godwit/v1/spec.ts";

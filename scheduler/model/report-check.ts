@@ -1,6 +1,6 @@
 /** Checks what agents report about themselves, before it goes into the log. */
 
-import { isIpv4 } from "../../proto/contract/ipv4.ts";
+import { isIpv4 } from "../../shared/net/ipv4.ts";
 import { isId, isName } from "../../proto/contract/ids.ts";
 import { MAX_PORT } from "../../proto/contract/limits.ts";
 import { checkLabels } from "../../proto/contract/node-labels.ts";

@@ -1,6 +1,6 @@
 /** Checks a container's sandbox: its capabilities, mounts and kernel settings. */
 
-import { isIpv4 } from "../../proto/contract/ipv4.ts";
+import { isIpv4 } from "../../shared/net/ipv4.ts";
 import { ALL_CAPABILITIES, CAPABILITIES, OPTIONAL_DEVICES } from "../../proto/contract/sandbox.ts";
 import {
   type ContainerSpec,

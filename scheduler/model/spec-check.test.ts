@@ -1,9 +1,9 @@
 import { expect, test } from "vitest";
 import * as fc from "fast-check";
 import { type ContainerSpec, Sandbox, VolumeMount } from "../../proto/gen/godwit/v1/spec.ts";
-import { GodwitError } from "../../proto/contract/error.ts";
+import { GodwitError } from "../../shared/error.ts";
 import { sampleImage, sampleSpec } from "../testing/sample.ts";
-import { isIpv4 } from "../../proto/contract/ipv4.ts";
+import { isIpv4 } from "../../shared/net/ipv4.ts";
 import { addressOf, hostOf, LAST_HOST, macOf, usableHost } from "./network.ts";
 import { formatBytes, someOf } from "./quantity.ts";
 import { checkImage, checkSpec } from "./spec-check.ts";

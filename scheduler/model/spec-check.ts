@@ -2,10 +2,10 @@
 
 import { foreignName, isFullName } from "../../proto/contract/full-names.ts";
 import { LEAST_BACKUP_SECONDS, parseKeep } from "../../proto/contract/backups.ts";
-import { encoded } from "../../proto/contract/encoded.ts";
+import { encoded } from "../../proto/encoded.ts";
 import { isImageName, isImageDigest } from "../../proto/contract/image-name.ts";
 import { LONGEST_LIST, MAX_PORT, MOST_ARGUMENT_BYTES } from "../../proto/contract/limits.ts";
-import { signalNumber } from "../../proto/contract/signals.ts";
+import { signalNumber } from "../../shared/linux/signals.ts";
 import { isName } from "../../proto/contract/ids.ts";
 import {
   ContainerSpec,

@@ -1,6 +1,6 @@
 /** Makes the trace of a blackout from what both hosts have reported. Pure. */
 
-import { shorten } from "../../proto/contract/shorten.ts";
+import { shorten } from "../../shared/text/shorten.ts";
 import type { MigrationReport } from "../../proto/gen/godwit/v1/agent.ts";
 import type { MigrationFinished } from "../../proto/gen/godwit/v1/log.ts";
 import type { BlackoutStep } from "../../proto/gen/godwit/v1/spec.ts";

@@ -1,7 +1,7 @@
 /** Describes containers, services, projects and nodes as every host must know them. Pure functions. */
 
 import { DEFAULT_PROJECT } from "../../proto/contract/rights.ts";
-import { withoutPrefix } from "../../proto/contract/ipv4.ts";
+import { withoutPrefix } from "../../shared/net/ipv4.ts";
 import { DesiredState, NodeState } from "../../proto/gen/godwit/v1/log.ts";
 import type { Listing } from "../../proto/gen/godwit/v1/network.ts";
 import { nodeAddress } from "../model/network.ts";

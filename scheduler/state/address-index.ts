@@ -1,6 +1,6 @@
 /** Records who has which address of the networks. It is derived from the state. */
 
-import { numberOf } from "../../proto/contract/ipv4.ts";
+import { numberOf } from "../../shared/net/ipv4.ts";
 import type { Addresses } from "../../proto/gen/godwit/v1/network.ts";
 
 /** The id of the container with each address, by the name of the network and the address as a number. */

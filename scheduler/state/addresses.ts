@@ -1,7 +1,7 @@
 /** Gives containers their addresses in networks, and services theirs. */
 
 import { DEFAULT_PROJECT } from "../../proto/contract/rights.ts";
-import { contains, dotted, numberOf, overlap, rangeOf, type Range } from "../../proto/contract/ipv4.ts";
+import { contains, dotted, numberOf, overlap, rangeOf, type Range } from "../../shared/net/ipv4.ts";
 import { DEFAULT_NETWORK, privateMacOf, SERVICE_CIDR } from "../../proto/contract/network.ts";
 import type { Container } from "../../proto/gen/godwit/v1/log.ts";
 import type { Addresses, LanAddress, Network } from "../../proto/gen/godwit/v1/network.ts";

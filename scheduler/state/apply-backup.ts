@@ -1,7 +1,7 @@
 /** Commands of containers' snapshots and backups. */
 
 import { filesEpochOf } from "../../proto/contract/backups.ts";
-import { LONGEST_WORDS, shorten } from "../../proto/contract/shorten.ts";
+import { LONGEST_WORDS, shorten } from "../../shared/text/shorten.ts";
 import {
   type BackupEnded,
   BackupHealth,

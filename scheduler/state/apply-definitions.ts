@@ -1,6 +1,6 @@
 /** The log keeps this record of the backups of the cluster's definitions. */
 
-import { LONGEST_WORDS, shorten } from "../../proto/contract/shorten.ts";
+import { LONGEST_WORDS, shorten } from "../../shared/text/shorten.ts";
 import type { DefinitionsNoted } from "../../proto/gen/godwit/v1/log.ts";
 import type { Cluster } from "./cluster.ts";
 import { type ApplyContext, type Outcome, reject } from "./rejection.ts";

@@ -1,6 +1,6 @@
 /** Commands of networks and of the entry address. */
 
-import { overlap, rangeOf } from "../../proto/contract/ipv4.ts";
+import { overlap, rangeOf } from "../../shared/net/ipv4.ts";
 import { Feature } from "../../proto/contract/sandbox.ts";
 import { NodeState } from "../../proto/gen/godwit/v1/log.ts";
 import type {

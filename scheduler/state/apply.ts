@@ -2,7 +2,7 @@
  * The state machine: applies one command to the cluster, or rejects it without any change. Pure and deterministic.
  */
 
-import { GodwitError } from "../../proto/contract/error.ts";
+import { GodwitError } from "../../shared/error.ts";
 import type { Command, LeaderElected, LogEntry } from "../../proto/gen/godwit/v1/log.ts";
 import {
   allocationObserved,

@@ -1,6 +1,6 @@
 /** The result of applying a command. */
 
-import { type ErrorCode, GodwitError } from "../../proto/contract/error.ts";
+import { type ErrorCode, GodwitError } from "../../shared/error.ts";
 
 /** The reason why a command changed nothing. */
 export interface Rejection {

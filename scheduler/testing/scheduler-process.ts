@@ -4,7 +4,7 @@ import { spawn, type ChildProcess } from "node:child_process";
 import { once } from "node:events";
 import { createInterface } from "node:readline";
 import { fileURLToPath } from "node:url";
-import { GodwitError, isErrorCode } from "../../proto/contract/error.ts";
+import { GodwitError, isErrorCode } from "../../shared/error.ts";
 
 export interface ProgramOptions {
   readonly id: string;

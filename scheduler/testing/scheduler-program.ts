@@ -6,7 +6,7 @@
 import { createInterface } from "node:readline";
 import { connect } from "@nats-io/transport-node";
 import { pino } from "pino";
-import { GodwitError } from "../../proto/contract/error.ts";
+import { GodwitError } from "../../shared/error.ts";
 import { connectionOptions, startScheduler, withRequest } from "../mod.ts";
 import { sampleImage, sampleSpec } from "./sample.ts";
 import type { Answer, ProgramOptions, Question } from "./scheduler-process.ts";

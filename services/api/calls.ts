@@ -16,7 +16,7 @@ import type {
   ServerWritableStream,
 } from "@grpc/grpc-js";
 import type { Logger } from "pino";
-import { GodwitError } from "../../proto/contract/error.ts";
+import { GodwitError } from "../../shared/error.ts";
 import { withRequest } from "../../scheduler/mod.ts";
 import type { Guard, GuardedCall } from "./access/guard.ts";
 import type { LeaderGate } from "./leader-gate.ts";

@@ -1,7 +1,7 @@
 /** Reads single values of the API's configuration. Pure. */
 
-import { GodwitError } from "../../proto/contract/error.ts";
-import { isLoopback } from "../../proto/contract/loopback.ts";
+import { GodwitError } from "../../shared/error.ts";
+import { isLoopback } from "../../shared/net/loopback.ts";
 import { MAX_PORT } from "../../proto/contract/limits.ts";
 
 export type ListenAddress =

@@ -1,7 +1,7 @@
 /** Parses the settings for services outside the cluster: the provider of logins, and hooks. Pure. */
 
 import { isName } from "../../proto/contract/ids.ts";
-import { isLoopback } from "../../proto/contract/loopback.ts";
+import { isLoopback } from "../../shared/net/loopback.ts";
 import type { OidcConfig } from "../web/oidc.ts";
 import { checkAbsolute, Fields, wrong } from "./config-fields.ts";
 

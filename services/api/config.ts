@@ -1,7 +1,7 @@
 /** Parses the API's configuration file. Pure: turns text into settings, or throws an error that names the field. */
 
-import { messageOf } from "../../proto/contract/error.ts";
-import { isIpv4 } from "../../proto/contract/ipv4.ts";
+import { messageOf } from "../../shared/error.ts";
+import { isIpv4 } from "../../shared/net/ipv4.ts";
 import { MAX_PORT } from "../../proto/contract/limits.ts";
 import type { OidcConfig } from "../web/oidc.ts";
 import { checkAbsolute, Fields, type ListenAddress, parseAddress, wrong } from "./config-fields.ts";

@@ -1,6 +1,6 @@
 /** Follows the scheduler's changes, for streams and for calls that wait for something. */
 
-import { GodwitError } from "../../proto/contract/error.ts";
+import { GodwitError } from "../../shared/error.ts";
 import type { Scheduler } from "../../scheduler/mod.ts";
 
 /** The part of the scheduler that following needs. */

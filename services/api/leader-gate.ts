@@ -1,6 +1,6 @@
 /** Admits calls where this scheduler leads. Where it does not, it refuses them and says where the leader is. */
 
-import { GodwitError } from "../../proto/contract/error.ts";
+import { GodwitError } from "../../shared/error.ts";
 import type { Scheduler } from "../../scheduler/mod.ts";
 
 /** How long a call waits for the log to say who leads, in milliseconds. */

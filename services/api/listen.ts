@@ -10,7 +10,7 @@ import { type AddressInfo, connect, type Server as NetServer, type Socket } from
 import { createServer } from "node:tls";
 import { dirname } from "node:path";
 import { ServerCredentials, type Server } from "@grpc/grpc-js";
-import { GodwitError, messageOf } from "../../proto/contract/error.ts";
+import { GodwitError, messageOf } from "../../shared/error.ts";
 import type { ListenAddress, TlsFiles } from "./config.ts";
 
 /** Binds `server` to `address`. Returns the address as clients write it, with the real port where 0 was asked for. */

@@ -3,7 +3,7 @@
 import { readFile } from "node:fs/promises";
 import { connect, type NatsConnection, type NodeConnectionOptions } from "@nats-io/transport-node";
 import type { Logger } from "pino";
-import { GodwitError, messageOf } from "../../proto/contract/error.ts";
+import { GodwitError, messageOf } from "../../shared/error.ts";
 import { SCHEDULER_INBOX } from "../../proto/contract/subjects.ts";
 import { connectionOptions } from "../../scheduler/mod.ts";
 import type { ApiConfig } from "./config.ts";

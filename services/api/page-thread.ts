@@ -6,7 +6,7 @@
 import { getPriority, setPriority } from "node:os";
 import { parentPort, workerData } from "node:worker_threads";
 
-import { messageOf } from "../../proto/contract/error.ts";
+import { messageOf } from "../../shared/error.ts";
 import { type PageOptions, pageServer } from "../web/server.ts";
 import type { ListenAddress } from "./config.ts";
 import { listenOn } from "./listen.ts";

@@ -5,7 +5,7 @@ import { Worker } from "node:worker_threads";
 
 import type { Logger } from "pino";
 
-import { GodwitError, messageOf } from "../../proto/contract/error.ts";
+import { GodwitError, messageOf } from "../../shared/error.ts";
 import type { ApiConfig } from "./config.ts";
 import type { FromPageThread, PageOrder } from "./page-thread.ts";
 

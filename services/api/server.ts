@@ -5,7 +5,7 @@ import { HealthImplementation } from "grpc-health-check";
 import type { NatsConnection } from "@nats-io/transport-node";
 import type { Logger } from "pino";
 import type { ApplyServicesRequest, GodwitServer } from "../../proto/gen/godwit/v1/api.ts";
-import { GodwitError } from "../../proto/contract/error.ts";
+import { GodwitError } from "../../shared/error.ts";
 import type { Scheduler } from "../../scheduler/mod.ts";
 import { Repository } from "./backup/repository.ts";
 import { Calls } from "./calls.ts";

@@ -1,6 +1,6 @@
 import { status } from "@grpc/grpc-js";
 import { expect, test } from "vitest";
-import { ERROR_CODES, GodwitError } from "../../proto/contract/error.ts";
+import { ERROR_CODES, GodwitError } from "../../shared/error.ts";
 import { oneLine, statusOf } from "./status.ts";
 
 test("every error code has its own gRPC status", () => {

@@ -1,7 +1,7 @@
 /** Turns GodwitErrors into gRPC statuses. Nothing else does. */
 
 import { Metadata, status } from "@grpc/grpc-js";
-import { GodwitError, type ErrorCode } from "../../proto/contract/error.ts";
+import { GodwitError, type ErrorCode } from "../../shared/error.ts";
 
 const STATUS_OF: { readonly [C in ErrorCode]: status } = {
   invalid: status.INVALID_ARGUMENT,

@@ -1,6 +1,6 @@
 /** Reads a client's stream that consists of a header and then data. */
 
-import { GodwitError } from "../../proto/contract/error.ts";
+import { GodwitError } from "../../shared/error.ts";
 
 interface UploadPart<Header> {
   readonly part?:

@@ -1,6 +1,6 @@
 /** Parses NAME=VALUE arguments that may be given several times. Pure. */
 
-import { GodwitError } from "../../proto/contract/error.ts";
+import { GodwitError } from "../../shared/error.ts";
 
 /**
  * Adds an assignment to the earlier ones, replacing one of the same name.

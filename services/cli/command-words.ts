@@ -1,6 +1,6 @@
 /** Splits a command that is given as one text into words, without a shell. Pure. */
 
-import { GodwitError } from "../../proto/contract/error.ts";
+import { GodwitError } from "../../shared/error.ts";
 
 const WORD_PART = /\s+|'([^']*)'|"((?:[^"\\]|\\.)*)"|\\(.)|([^\s'"\\])/gsy;
 /** Characters that only a shell gives a meaning to. Unquoted, they are refused. */

@@ -1,8 +1,8 @@
 /** Follows a stream of the API across restarts of the API. */
 
 import type { ClientReadableStream } from "@grpc/grpc-js";
-import { messagesOf } from "./api-client.ts";
-import { isUnreachable } from "./failure.ts";
+import { messagesOf } from "../client/api-client.ts";
+import { isUnreachable } from "../client/call-failure.ts";
 
 /** Time without an answer after which the cluster is considered gone. A restart of the API takes seconds. */
 const PATIENCE_MS = 60_000;

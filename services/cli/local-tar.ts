@@ -2,7 +2,7 @@
 
 import { spawn } from "node:child_process";
 import { join } from "node:path";
-import { GodwitError } from "../../proto/contract/error.ts";
+import { GodwitError } from "../../shared/error.ts";
 
 /** Attributes that images keep. Others belong to the host's policy or to its overlayfs. */
 const ATTRIBUTES = ["user.*", "security.capability"];

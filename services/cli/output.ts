@@ -1,6 +1,6 @@
 /** Prints results on standard output: one JSON document, or a table in the style of kubectl. */
 
-import { GodwitError } from "../../proto/contract/error.ts";
+import { GodwitError } from "../../shared/error.ts";
 import { harmlessJson, oneLine } from "./say.ts";
 
 const FORMATS = ["table", "wide", "json"] as const;

@@ -1,7 +1,7 @@
 /** Parses placement rules as people write them. Pure. */
 
 import type { Constraint, LabelMatch, PublishedPort } from "../../proto/gen/godwit/v1/spec.ts";
-import { GodwitError } from "../../proto/contract/error.ts";
+import { GodwitError } from "../../shared/error.ts";
 
 /** Adds a constraint such as "zone=a" or "zone!=a" to the earlier ones. */
 export function addConstraint(text: string, before: readonly Constraint[]): Constraint[] {

@@ -2,7 +2,7 @@
 
 import { type Command, Option } from "commander";
 
-import { GodwitError } from "../../proto/contract/error.ts";
+import { GodwitError } from "../../shared/error.ts";
 import { parseGrant } from "../../proto/contract/rights.ts";
 import type { Grant } from "../../proto/gen/godwit/v1/access.ts";
 import { parseCount, parseDurationMs, parseSinceMs } from "./quantity.ts";

@@ -1,7 +1,7 @@
 /** Flags of `balance` and `stats`. */
 
 import type { Command } from "commander";
-import { GodwitError } from "../../proto/contract/error.ts";
+import { GodwitError } from "../../shared/error.ts";
 import { BalancePolicy, type BalanceSettings } from "../../proto/gen/godwit/v1/spec.ts";
 import type { OutputFormat } from "./output.ts";
 import { parseCount, parseDurationMs } from "./quantity.ts";

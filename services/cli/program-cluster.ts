@@ -1,7 +1,7 @@
 /** Flags of the verbs for the cluster, its nodes, images and migrations. */
 
 import type { Command } from "commander";
-import { GodwitError } from "../../proto/contract/error.ts";
+import { GodwitError } from "../../shared/error.ts";
 import type { OutputFormat } from "./output.ts";
 import { addImageVerbs } from "./program-images.ts";
 import { addMaintenanceVerbs } from "./program-maintenance.ts";

@@ -1,7 +1,7 @@
 /** Flags of the verbs for containers. */
 
 import { Option, type Command } from "commander";
-import { GodwitError } from "../../proto/contract/error.ts";
+import { GodwitError } from "../../shared/error.ts";
 import { MigrationMode } from "../../proto/gen/godwit/v1/spec.ts";
 import { addAssignment } from "./assignment.ts";
 import type { OutputFormat } from "./output.ts";

@@ -1,7 +1,7 @@
 /** Flags of the `limits` verbs, for the default limits of containers. */
 
 import type { Command } from "commander";
-import { GodwitError } from "../../proto/contract/error.ts";
+import { GodwitError } from "../../shared/error.ts";
 import { parseMemoryDefault, parseOpenFiles, parseProcesses, type MemoryDefault } from "./limit-flags.ts";
 import type { OutputFormat } from "./output.ts";
 import { parseBytes } from "./quantity.ts";

@@ -1,7 +1,7 @@
 /** Flags of the verbs that drain or evacuate nodes and return their containers. */
 
 import { Option, type Command } from "commander";
-import { GodwitError } from "../../proto/contract/error.ts";
+import { GodwitError } from "../../shared/error.ts";
 import { commandWords } from "./command-words.ts";
 import type { OutputFormat } from "./output.ts";
 import { parseCount, parseDurationMs } from "./quantity.ts";

@@ -1,7 +1,7 @@
 /** Flags of the `network` verbs. */
 
 import { type Command, Option } from "commander";
-import { GodwitError } from "../../proto/contract/error.ts";
+import { GodwitError } from "../../shared/error.ts";
 import type { Membership } from "../../proto/gen/godwit/v1/spec.ts";
 import type { OutputFormat } from "./output.ts";
 import { parseMembership } from "./settings/networking.ts";

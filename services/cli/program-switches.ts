@@ -1,7 +1,7 @@
 /** Flags of the verbs that turn a setting of the whole cluster on or off. */
 
 import type { Command } from "commander";
-import { GodwitError } from "../../proto/contract/error.ts";
+import { GodwitError } from "../../shared/error.ts";
 import type { OutputFormat } from "./output.ts";
 import { apiOption, outputOption } from "./shared-flags.ts";
 

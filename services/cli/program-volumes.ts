@@ -1,7 +1,7 @@
 /** Flags of the `volume` verbs. */
 
 import type { Command } from "commander";
-import { GodwitError } from "../../proto/contract/error.ts";
+import { GodwitError } from "../../shared/error.ts";
 import type { OutputFormat } from "./output.ts";
 import { parseBytes, parseCount } from "./quantity.ts";
 import { apiOption, outputOption } from "./shared-flags.ts";

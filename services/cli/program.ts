@@ -2,7 +2,7 @@
 
 import { Command, CommanderError } from "commander";
 import { EXIT, ExitWith } from "./failure.ts";
-import { VERSION } from "../../proto/contract/version.ts";
+import { VERSION } from "../../shared/daemon/version.ts";
 import { addAccessVerbs } from "./program-access.ts";
 import { addSecretVerbs } from "./program-secrets.ts";
 import { addShellVerbs } from "./program-shell.ts";

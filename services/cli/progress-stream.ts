@@ -1,7 +1,7 @@
 /** Follows a call that reports how many bytes it has copied. */
 
-import { GodwitError } from "../../proto/contract/error.ts";
-import type { ApiClient } from "./api-client.ts";
+import { GodwitError } from "../../shared/error.ts";
+import type { ApiClient } from "../client/api-client.ts";
 import { startProgress } from "./progress.ts";
 
 /** Shows the progress, and returns the last message. */

@@ -1,6 +1,6 @@
 /** Parses and formats sizes, durations and numbers of cpus. Pure. */
 
-import { GodwitError } from "../../proto/contract/error.ts";
+import { GodwitError } from "../../shared/error.ts";
 
 const SIZE_UNITS: { readonly [unit: string]: number } = {
   "": 1,

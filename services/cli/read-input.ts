@@ -2,7 +2,7 @@
 
 import { createReadStream } from "node:fs";
 
-import { GodwitError } from "../../proto/contract/error.ts";
+import { GodwitError } from "../../shared/error.ts";
 import { formatBytes } from "./quantity.ts";
 
 export const inputName = (file: string): string => (file === "-" ? "standard input" : file);

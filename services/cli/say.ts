@@ -1,8 +1,8 @@
 /** Prints text for people, without the characters that a terminal would take for commands. */
 
-import { harmless } from "../../proto/contract/harmless.ts";
+import { harmless } from "../../shared/text/harmless.ts";
 
-export { harmless, harmlessJson } from "../../proto/contract/harmless.ts";
+export { harmless, harmlessJson } from "../../shared/text/harmless.ts";
 
 export const oneLine = (text: string): string => harmless(text).replace(/[\n\t]+/g, " ");
 

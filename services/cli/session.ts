@@ -1,7 +1,7 @@
 /** Connects to the API and handles Ctrl-C, for all verbs. */
 
-import type { ApiClient } from "./api-client.ts";
-import { apiAddresses } from "./address.ts";
+import type { ApiClient } from "../client/api-client.ts";
+import { apiAddresses } from "../client/address.ts";
 import { EXIT, ExitWith } from "./failure.ts";
 
 /** Address at which the API was last looked for, named in the error that says it cannot be reached. */
@@ -10,7 +10,7 @@ export const lastAddress: { value: string | undefined } = { value: undefined };
 export async function connectApi(flag: string | undefined): Promise<ApiClient> {
   const addresses = apiAddresses(flag, process.env);
   lastAddress.value = addresses.map(({ target }) => target).join();
-  const { ApiClient } = await import("./api-client.ts");
+  const { ApiClient } = await import("../client/api-client.ts");
   return new ApiClient(addresses);
 }
 

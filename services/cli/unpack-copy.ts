@@ -5,7 +5,7 @@ import { link, lstat, mkdir, rename, rm, symlink, utimes, writeFile } from "node
 import { dirname, join } from "node:path";
 import { Readable } from "node:stream";
 import { extract } from "tar-stream";
-import { GodwitError } from "../../proto/contract/error.ts";
+import { GodwitError } from "../../shared/error.ts";
 
 /** Makes a file under a temporary name first, so that a copy that breaks off does not destroy the former one. */
 async function replace(path: string, make: (draft: string) => Promise<void>): Promise<void> {

@@ -3,8 +3,8 @@
 import { createReadStream } from "node:fs";
 import { stat } from "node:fs/promises";
 import type { ClientWritableStream } from "@grpc/grpc-js";
-import { GodwitError, messageOf } from "../../proto/contract/error.ts";
-import { untilWritable } from "./api-client.ts";
+import { GodwitError, messageOf } from "../../shared/error.ts";
+import { untilWritable } from "../client/api-client.ts";
 import { startProgress } from "./progress.ts";
 
 /** Size of one message's data, well below the API's limit for a message. */

@@ -2,10 +2,10 @@
 
 import type { ClientReadableStream, Metadata } from "@grpc/grpc-js";
 
-import { GodwitError, isErrorCode } from "../../proto/contract/error.ts";
+import { GodwitError, isErrorCode } from "../../shared/error.ts";
 import { type GodwitClient, GodwitService } from "../../proto/gen/godwit/v1/api.ts";
-import { type ApiClient, messagesOf, requestMetadata } from "../cli/api-client.ts";
-import { isCallFailure, isUnreachable } from "../cli/failure.ts";
+import { type ApiClient, messagesOf, requestMetadata } from "./api-client.ts";
+import { isCallFailure, isUnreachable } from "./call-failure.ts";
 
 type Methods = typeof GodwitService;
 type RequestOf<M extends keyof Methods> = Partial<Parameters<Methods[M]["requestSerialize"]>[0]>;

@@ -3,12 +3,12 @@
  * does.
  */
 
-import { apiAddresses } from "../cli/address.ts";
-import { ApiClient } from "../cli/api-client.ts";
+import { apiAddresses } from "./address.ts";
+import { ApiClient } from "./api-client.ts";
 import { connectWith, type Godwit } from "./calls.ts";
 
 export type { Calls, Godwit } from "./calls.ts";
-export { type ErrorCode, GodwitError } from "../../proto/contract/error.ts";
+export { type ErrorCode, GodwitError } from "../../shared/error.ts";
 export type * from "../../proto/gen/godwit/v1/api.ts";
 export { ServiceSpec } from "../../proto/gen/godwit/v1/service.ts";
 export { ContainerSpec, MigrationMode, RestartPolicy } from "../../proto/gen/godwit/v1/spec.ts";

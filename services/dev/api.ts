@@ -5,7 +5,7 @@ import { dirname } from "node:path";
 
 import { type CallOptions, credentials, Metadata } from "@grpc/grpc-js";
 
-import { isListening } from "../../agent/native/socket-probe.ts";
+import { isListening } from "../../shared/net/socket-probe.ts";
 import {
   GodwitClient,
   type ClusterStatus,

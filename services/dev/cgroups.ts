@@ -4,10 +4,10 @@ import { existsSync, mkdirSync, readdirSync, readFileSync, rmdirSync, writeFileS
 import { setTimeout as sleep } from "node:timers/promises";
 import { basename, dirname, join } from "node:path";
 
-import { parseMountinfo } from "../../agent/native/mountinfo.ts";
-import { processStat } from "../../agent/native/process.ts";
+import { parseMountinfo } from "../../shared/linux/mountinfo.ts";
+import { processStat } from "../../shared/linux/process.ts";
 import { cgroupPaths } from "../../agent/runtime/container/cgroup-layout.ts";
-import { GodwitError } from "../../proto/contract/error.ts";
+import { GodwitError } from "../../shared/error.ts";
 
 /** A mounted cgroup hierarchy. v1 has one for each controller, v2 has a single one. */
 export interface CgroupHierarchy {

@@ -4,10 +4,10 @@ import { type ChildProcess, spawn, type SpawnOptions } from "node:child_process"
 import { statfsSync } from "node:fs";
 import { join } from "node:path";
 
-import type { CommandResult } from "../../agent/native/command.ts";
-import { isAlive, signalExactly } from "../../agent/native/process.ts";
-import { isListening } from "../../agent/native/socket-probe.ts";
-import { GodwitError } from "../../proto/contract/error.ts";
+import type { CommandResult } from "../../shared/programs/command.ts";
+import { isAlive, signalExactly } from "../../shared/linux/process.ts";
+import { isListening } from "../../shared/net/socket-probe.ts";
+import { GodwitError } from "../../shared/error.ts";
 import { answers, listNodes, logStuckMs } from "./api.ts";
 import { devDown } from "./down.ts";
 import { lastWords } from "./launch.ts";

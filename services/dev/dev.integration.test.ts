@@ -5,7 +5,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 
-import { processStat, signalExactly } from "../../agent/native/process.ts";
+import { processStat, signalExactly } from "../../shared/linux/process.ts";
 import { listNodes } from "./api.ts";
 import { leftovers } from "./fixture/leftovers.ts";
 import { type DevCluster, devUp } from "./mod.ts";

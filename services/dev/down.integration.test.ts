@@ -15,7 +15,7 @@ import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 
-import { isAlive, processStat, signalExactly } from "../../agent/native/process.ts";
+import { isAlive, processStat, signalExactly } from "../../shared/linux/process.ts";
 import { leftovers } from "./fixture/leftovers.ts";
 import { DevCluster, devDown, devUp } from "./mod.ts";
 import { readRecord, updateRecord } from "./record.ts";

@@ -3,10 +3,10 @@
 import { existsSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
 
-import { parseMountinfo } from "../../agent/native/mountinfo.ts";
-import { readBootId } from "../../agent/native/proc.ts";
-import { processStat, signalExactly } from "../../agent/native/process.ts";
-import { GodwitError } from "../../proto/contract/error.ts";
+import { parseMountinfo } from "../../shared/linux/mountinfo.ts";
+import { readBootId } from "../../shared/linux/proc.ts";
+import { processStat, signalExactly } from "../../shared/linux/process.ts";
+import { GodwitError } from "../../shared/error.ts";
 import { announced, withdraw } from "./api.ts";
 import { clusterGroup, killGroups, readHierarchies, removeGroups } from "./cgroups.ts";
 import { deleteNetns, listNetns, processesInNetns } from "./ip.ts";

@@ -4,8 +4,8 @@
  * namespaces belong to a thread.
  */
 
-import { replaceProcess } from "../../agent/native/process.ts";
-import { GodwitError } from "../../proto/contract/error.ts";
+import { replaceProcess } from "../../shared/linux/process.ts";
+import { GodwitError } from "../../shared/error.ts";
 import { joinGroup } from "./cgroups.ts";
 import { enterNamespacesOf, namespaceHolder, ownGroups } from "./namespaces.ts";
 import { lookUp } from "./programs.ts";

@@ -12,7 +12,7 @@ import { spawnSync } from "node:child_process";
 import { closeSync, existsSync, mkdirSync, openSync, readFileSync, rmdirSync, symlinkSync } from "node:fs";
 import { join } from "node:path";
 
-import { type Mount, parseMountinfo } from "../../agent/native/mountinfo.ts";
+import { type Mount, parseMountinfo } from "../../shared/linux/mountinfo.ts";
 import {
   detachMount,
   enterNamespace,
@@ -22,9 +22,9 @@ import {
   replaceProcess,
   setHostName,
   unshare,
-} from "../../agent/native/process.ts";
+} from "../../shared/linux/process.ts";
 import { hasLxcfs, LXCFS } from "../../agent/runtime/container/lxcfs.ts";
-import { GodwitError } from "../../proto/contract/error.ts";
+import { GodwitError } from "../../shared/error.ts";
 import { enableControllers, isPureV2, joinGroup } from "./cgroups.ts";
 import type { HostOrder, LaunchOrder } from "./launch.ts";
 import { enterNamespacesOf, OWN_GROUP } from "./namespaces.ts";

@@ -4,8 +4,8 @@ import { spawn } from "node:child_process";
 import { closeSync, fstatSync, openSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 
-import { isAlive, processStat } from "../../agent/native/process.ts";
-import { GodwitError } from "../../proto/contract/error.ts";
+import { isAlive, processStat } from "../../shared/linux/process.ts";
+import { GodwitError } from "../../shared/error.ts";
 import type { CgroupHierarchy } from "./cgroups.ts";
 import { type ProcessRecord, updateRecord } from "./record.ts";
 

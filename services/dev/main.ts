@@ -11,7 +11,7 @@
 import { existsSync } from "node:fs";
 import { parseArgs } from "node:util";
 
-import { type ErrorCode, GodwitError } from "../../proto/contract/error.ts";
+import { type ErrorCode, GodwitError } from "../../shared/error.ts";
 import { announced, createPageToken, listNodes } from "./api.ts";
 import { DevCluster } from "./cluster.ts";
 import { devDown } from "./down.ts";
@@ -53,7 +53,7 @@ const data = {
 } as const;
 
 /**
- * Returns true when other commands go to this cluster without --api. services/cli/address.ts
+ * Returns true when other commands go to this cluster without --api. services/client/address.ts
  * decides that in the same way.
  */
 function isFoundByItself({ api, dataDir }: DevCluster): boolean {

@@ -3,8 +3,8 @@
 import { openSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 
-import { enterNamespace, isAlive, Namespace, unshare } from "../../agent/native/process.ts";
-import { GodwitError } from "../../proto/contract/error.ts";
+import { enterNamespace, isAlive, Namespace, unshare } from "../../shared/linux/process.ts";
+import { GodwitError } from "../../shared/error.ts";
 import { isPureV2 } from "./cgroups.ts";
 import { clusterGroups, type DevRecord, processLives, type ProcessRecord } from "./record.ts";
 

@@ -7,7 +7,7 @@ import { join } from "node:path";
 
 import { daemonEnvironment, lastWords, launch, type Launched, type LaunchOrder } from "./launch.ts";
 import { SCHEDULER_USER } from "../../deploy/nats/rights.ts";
-import { GodwitError } from "../../proto/contract/error.ts";
+import { GodwitError } from "../../shared/error.ts";
 import { agentUser } from "../../proto/contract/subjects.ts";
 import { NATS_READY, passwordFile } from "./nats.ts";
 import {

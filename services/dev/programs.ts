@@ -3,7 +3,7 @@
 import { statSync } from "node:fs";
 import { join } from "node:path";
 
-import { GodwitError } from "../../proto/contract/error.ts";
+import { GodwitError } from "../../shared/error.ts";
 import { daemonEnvironment } from "./launch.ts";
 
 /** Returns the full path of a program. What setup.sh has installed comes before the rest of the PATH. */

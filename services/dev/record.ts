@@ -3,9 +3,9 @@
 import { linkSync, mkdirSync, readFileSync, realpathSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { basename, dirname, join, resolve } from "node:path";
 
-import { readBootId } from "../../agent/native/proc.ts";
-import { isAlive } from "../../agent/native/process.ts";
-import { GodwitError } from "../../proto/contract/error.ts";
+import { readBootId } from "../../shared/linux/proc.ts";
+import { isAlive } from "../../shared/linux/process.ts";
+import { GodwitError } from "../../shared/error.ts";
 import { type CgroupHierarchy, clusterGroup } from "./cgroups.ts";
 import { clusterKey, markerPath } from "./plan.ts";
 

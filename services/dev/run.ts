@@ -2,7 +2,7 @@
 
 import { spawn } from "node:child_process";
 
-import { GodwitError } from "../../proto/contract/error.ts";
+import { GodwitError } from "../../shared/error.ts";
 
 const TIMEOUT_MS = 30_000;
 

@@ -4,9 +4,9 @@ import { randomBytes } from "node:crypto";
 import { existsSync, mkdirSync, readdirSync, rmSync } from "node:fs";
 import { join } from "node:path";
 
-import { readBootId } from "../../agent/native/proc.ts";
-import { processStat } from "../../agent/native/process.ts";
-import { GodwitError } from "../../proto/contract/error.ts";
+import { readBootId } from "../../shared/linux/proc.ts";
+import { processStat } from "../../shared/linux/process.ts";
+import { GodwitError } from "../../shared/error.ts";
 import { announce, answers, createEntry, hasLease, listNodes } from "./api.ts";
 import { clusterGroup, createGroup, isPureV2, readHierarchies } from "./cgroups.ts";
 import { DevCluster } from "./cluster.ts";

@@ -14,7 +14,7 @@ import type { Readable } from "node:stream";
 import { json } from "node:stream/consumers";
 import { setTimeout as delay } from "node:timers/promises";
 
-import { messageOf } from "../../proto/contract/error.ts";
+import { messageOf } from "../../shared/error.ts";
 import { lastHostPortOf } from "../../proto/contract/network.ts";
 import { changesOf, listContainers } from "./api.ts";
 import { routeOutwards } from "./ip.ts";

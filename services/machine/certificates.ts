@@ -3,7 +3,7 @@
 import { createPublicKey, X509Certificate } from "node:crypto";
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 
-import { GodwitError } from "../../proto/contract/error.ts";
+import { GodwitError } from "../../shared/error.ts";
 import { isName } from "../../proto/contract/ids.ts";
 import { CERTIFICATE_DAYS, newKey, sign } from "../api/membership/authority.ts";
 import { ask, patiently } from "./control-client.ts";

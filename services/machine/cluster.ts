@@ -1,9 +1,9 @@
 /** Asks the API about the cluster, from a control machine. */
 
-import { GodwitError, messageOf } from "../../proto/contract/error.ts";
+import { GodwitError, messageOf } from "../../shared/error.ts";
 import type { ClusterStatus, NodeSummary } from "../../proto/gen/godwit/v1/api.ts";
-import type { ApiClient } from "../cli/api-client.ts";
-import { isUnreachable } from "../cli/failure.ts";
+import type { ApiClient } from "../client/api-client.ts";
+import { isUnreachable } from "../client/call-failure.ts";
 import { connectApi } from "../cli/session.ts";
 import { patiently } from "./control-client.ts";
 import type { Member } from "./control/plane.ts";

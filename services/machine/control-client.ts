@@ -8,7 +8,7 @@ import { text } from "node:stream/consumers";
 import { setTimeout as delay } from "node:timers/promises";
 import { connect } from "node:tls";
 
-import { GodwitError, messageOf } from "../../proto/contract/error.ts";
+import { GodwitError, messageOf } from "../../shared/error.ts";
 import {
   type HostAnswers,
   type HostRequest,

@@ -16,13 +16,13 @@ import { basename, dirname } from "node:path";
 
 import { findProgram, readAgentConfig } from "../../agent/config.ts";
 import { checkpointFault, criuVersion } from "../../agent/criu/criu.ts";
-import { mustRun, runCommand } from "../../agent/native/command.ts";
+import { mustRun, runCommand } from "../../shared/programs/command.ts";
 import { parseCgroupMounts } from "../../agent/runtime/container/cgroup-layout.ts";
 import { Runc } from "../../agent/runtime/container/runc.ts";
 import { forwardChains } from "../../agent/runtime/network/forward-chains.ts";
 import { findPathMtu, pinging } from "../../agent/runtime/network/path-mtu.ts";
 import { HOST_TABLE } from "../../agent/runtime/network/rules/host-table.ts";
-import { messageOf } from "../../proto/contract/error.ts";
+import { messageOf } from "../../shared/error.ts";
 import { openHoles } from "../../scheduler/mod.ts";
 import { formatBytes } from "../cli/quantity.ts";
 import { daysLeft } from "./certificates.ts";

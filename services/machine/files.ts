@@ -14,7 +14,7 @@ import {
 } from "node:fs";
 import { dirname } from "node:path";
 
-import { CONTROL_ADDRESSES_FILE } from "../cli/address.ts";
+import { CONTROL_ADDRESSES_FILE } from "../client/address.ts";
 
 const ETC = "/etc/godwit";
 const TLS = `${ETC}/tls`;

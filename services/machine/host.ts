@@ -5,9 +5,9 @@ import { existsSync, rmSync } from "node:fs";
 
 import { readAgentConfig } from "../../agent/config.ts";
 import { listContainers } from "../../agent/runtime/container/record-store.ts";
-import { runCommand } from "../../agent/native/command.ts";
+import { runCommand } from "../../shared/programs/command.ts";
 import { removeNetwork } from "../../agent/runtime/network/removal.ts";
-import { GodwitError } from "../../proto/contract/error.ts";
+import { GodwitError } from "../../shared/error.ts";
 import { type JoinToken, keyHashOf } from "../../proto/contract/join-token.ts";
 import { newKey, selfSigned } from "../api/membership/authority.ts";
 import { natsUrlOf } from "./control/config.ts";

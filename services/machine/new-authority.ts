@@ -3,7 +3,7 @@
 import { createPublicKey } from "node:crypto";
 import { rmSync } from "node:fs";
 
-import { GodwitError } from "../../proto/contract/error.ts";
+import { GodwitError } from "../../shared/error.ts";
 import { keyHashOf } from "../../proto/contract/join-token.ts";
 import { newKey, selfSigned, sign } from "../api/membership/authority.ts";
 import { remark } from "../cli/say.ts";

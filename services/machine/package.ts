@@ -5,8 +5,8 @@ import { createReadStream, createWriteStream, mkdirSync, rmSync } from "node:fs"
 import type { Readable } from "node:stream";
 import { pipeline } from "node:stream/promises";
 
-import { mustRun, runCommand } from "../../agent/native/command.ts";
-import { GodwitError } from "../../proto/contract/error.ts";
+import { mustRun, runCommand } from "../../shared/programs/command.ts";
+import { GodwitError } from "../../shared/error.ts";
 import { WORK_DIR } from "./files.ts";
 
 export async function checksumOf(file: string): Promise<string> {

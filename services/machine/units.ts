@@ -3,8 +3,8 @@
 import { copyFileSync, existsSync, mkdirSync, readdirSync, realpathSync } from "node:fs";
 import { dirname, join } from "node:path";
 
-import { mustRun, runCommand } from "../../agent/native/command.ts";
-import { GodwitError } from "../../proto/contract/error.ts";
+import { mustRun, runCommand } from "../../shared/programs/command.ts";
+import { GodwitError } from "../../shared/error.ts";
 import { hostFiles } from "./host-files.ts";
 
 /** The units start the programs in this folder. */

@@ -4,8 +4,8 @@ import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { globSync } from "node:fs";
 
-import { mustRun, runCommand } from "../../agent/native/command.ts";
-import { GodwitError, messageOf } from "../../proto/contract/error.ts";
+import { mustRun, runCommand } from "../../shared/programs/command.ts";
+import { GodwitError, messageOf } from "../../shared/error.ts";
 import { remark, say } from "../cli/say.ts";
 import { listMembers, listNodes, readStatus } from "./cluster.ts";
 import { patiently } from "./control-client.ts";

@@ -7,8 +7,8 @@ import { resolve } from "node:path";
 import { parse } from "yaml";
 
 import { parseAgentConfig, readAgentConfig } from "../../agent/config.ts";
-import { runCommand } from "../../agent/native/command.ts";
-import { GodwitError, messageOf } from "../../proto/contract/error.ts";
+import { runCommand } from "../../shared/programs/command.ts";
+import { GodwitError, messageOf } from "../../shared/error.ts";
 import { isName } from "../../proto/contract/ids.ts";
 import { parseToken } from "../../proto/contract/join-token.ts";
 import { parseConfig } from "../api/config.ts";

@@ -4,7 +4,7 @@ import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { mkdirSync, readFileSync, rmSync } from "node:fs";
 
-import { GodwitError } from "../../proto/contract/error.ts";
+import { GodwitError } from "../../shared/error.ts";
 import { FILES, storeOnce, WORK_DIR } from "./files.ts";
 
 /** The kernel releases the lock when this process ends, however it ends. */

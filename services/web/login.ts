@@ -7,7 +7,7 @@ import type { IncomingMessage, OutgoingHttpHeaders } from "node:http";
 
 import * as openid from "openid-client";
 
-import { GodwitError } from "../../proto/contract/error.ts";
+import { GodwitError } from "../../shared/error.ts";
 import { discover, type OidcConfig } from "./oidc.ts";
 
 export const RETURN_PATH = "/login/return";

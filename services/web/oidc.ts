@@ -2,8 +2,8 @@
 
 import { allowInsecureRequests, type Configuration, discovery, None } from "openid-client";
 
-import { GodwitError, messageOf } from "../../proto/contract/error.ts";
-import { isLoopback } from "../../proto/contract/loopback.ts";
+import { GodwitError, messageOf } from "../../shared/error.ts";
+import { isLoopback } from "../../shared/net/loopback.ts";
 
 export interface OidcConfig {
   readonly issuer: string;

@@ -5,7 +5,7 @@ import { createServer as createTlsServer } from "node:https";
 
 import { WebSocketServer } from "ws";
 
-import { messageOf } from "../../proto/contract/error.ts";
+import { messageOf } from "../../shared/error.ts";
 import { AnswerTexts } from "./answer-texts.ts";
 import { type Asset, CONTENT_POLICY, loadAssets } from "./assets.ts";
 import type { Login } from "./login.ts";

@@ -3,15 +3,15 @@
 import type { ClientDuplexStream } from "@grpc/grpc-js";
 import type { WebSocket } from "ws";
 
-import { GodwitError } from "../../proto/contract/error.ts";
+import { GodwitError } from "../../shared/error.ts";
 import {
   type ExecRequest,
   type ExecResponse,
   ExecStart,
   OverviewRequest,
 } from "../../proto/gen/godwit/v1/api.ts";
-import { apiAddress } from "../cli/address.ts";
-import { ApiClient, messagesOf } from "../cli/api-client.ts";
+import { apiAddress } from "../client/address.ts";
+import { ApiClient, messagesOf } from "../client/api-client.ts";
 import { connectWith, type Godwit, rethrow } from "../client/calls.ts";
 import { type AnswerTexts, jsonOf } from "./answer-texts.ts";
 import { type FromPage, type Hello, PAGE_CALLS, type PageCall, type ToPage } from "./protocol.ts";

@@ -11,7 +11,7 @@ import { once } from "node:events";
 import Table from "cli-table3";
 import dns from "dns-packet";
 
-import { mustRun } from "../../agent/native/command.ts";
+import { mustRun } from "../../shared/programs/command.ts";
 import { DirectoryReader } from "../../agent/runtime/network/directory.ts";
 import { RESOLVER_PORT } from "../../agent/runtime/network/names.ts";
 import { OverlayNetwork } from "../../agent/runtime/network/overlay.ts";

@@ -12,7 +12,7 @@ import { setTimeout as delay } from "node:timers/promises";
 
 import Table from "cli-table3";
 
-import { mustRun } from "../../agent/native/command.ts";
+import { mustRun } from "../../shared/programs/command.ts";
 import { RedisClient } from "../demo/client-process.ts";
 import { REDIS_COMMAND, REDIS_IMAGE, TestCluster } from "../e2e/cluster.ts";
 import { Outside } from "../e2e/peers.ts";

@@ -11,7 +11,7 @@ const SILENT_SKIP =
   /\b(test|it|describe)(\.\w+)*\.(skip|skipIf|runIf|todo)\b|\b(context|ctx)\.skip\(|\(\{ skip \}\) =>/;
 
 test("tests are skipped only with testIf from test/ci/test-if.ts, which takes a reason", () => {
-  const files = globSync("{agent,scheduler,services,proto,deploy,test}/**/*.test.ts", { cwd: repo });
+  const files = globSync("{agent,scheduler,services,shared,proto,deploy,test}/**/*.test.ts", { cwd: repo });
   expect(files.length).toBeGreaterThan(100);
   expect(files.filter((file) => SILENT_SKIP.test(readFileSync(join(repo, file), "utf8")))).toEqual([]);
 });

@@ -3,7 +3,7 @@
 import { spawn } from "node:child_process";
 import { readFileSync } from "node:fs";
 
-import { mustRun } from "../../agent/native/command.ts";
+import { mustRun } from "../../shared/programs/command.ts";
 import type { ClusterUser } from "./cluster-user.ts";
 import { type TestCluster, until } from "./cluster.ts";
 

@@ -13,7 +13,7 @@ import { tmpdir } from "node:os";
 
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 
-import { readBootId } from "../../agent/native/proc.ts";
+import { readBootId } from "../../shared/linux/proc.ts";
 import { REDIS_COMMAND, REDIS_IMAGE, TestCluster, until } from "./cluster.ts";
 import { bootIdIn, expectSandboxMoves, expectSystemContainerMoves } from "./sandbox-moves.ts";
 

@@ -4,7 +4,7 @@ import { readFileSync } from "node:fs";
 
 import { afterEach, beforeEach, expect, test } from "vitest";
 
-import { mustRun } from "../../agent/native/command.ts";
+import { mustRun } from "../../shared/programs/command.ts";
 import { attachmentOf } from "../../agent/runtime/network/attachment.ts";
 import { RedisClient } from "../demo/client-process.ts";
 import { REDIS_COMMAND, TestCluster, until } from "./cluster.ts";

@@ -7,7 +7,7 @@ import { createInterface } from "node:readline";
 
 import { afterEach, beforeEach, expect, test } from "vitest";
 
-import { mustRun } from "../../agent/native/command.ts";
+import { mustRun } from "../../shared/programs/command.ts";
 import { KEY_LIFE_MS, type TunnelKey } from "../../agent/runtime/network/tunnel-keys.ts";
 import { TestCluster, until } from "./cluster.ts";
 import { Outside, type Peer, runPeer } from "./peers.ts";

@@ -5,7 +5,7 @@
 
 import { setTimeout as delay } from "node:timers/promises";
 
-import { processStat } from "../../agent/native/process.ts";
+import { processStat } from "../../shared/linux/process.ts";
 import { MigrationMode } from "../../proto/gen/godwit/v1/spec.ts";
 import { until } from "../e2e/cluster.ts";
 import { UNVERIFIED } from "../e2e/cluster-user.ts";

@@ -36,7 +36,7 @@ const { returnCode } = await startFuzzing(
   new OptionsManager(OptionSource.DefaultCLIOptions).merge(
     {
       fuzzTarget: `${repo}test/fuzz/fuzzed.ts`,
-      includes: ["agent", "proto", "scheduler", "services"].map((part) => `${repo}${part}/`),
+      includes: ["agent", "proto", "scheduler", "services", "shared"].map((part) => `${repo}${part}/`),
       excludes: ["node_modules"],
       // These detectors look for other kinds of faults, and slow down every call.
       disableBugDetectors: [".*"],

@@ -1,6 +1,6 @@
 /** Helpers for fuzzing: what a target is, and how targets call the readers that they test. */
 
-import { GodwitError } from "../../proto/contract/error.ts";
+import { GodwitError } from "../../shared/error.ts";
 
 /** A reader of data from others, to be fuzzed. */
 export interface Target {

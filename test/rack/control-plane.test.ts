@@ -19,7 +19,7 @@ import { basename } from "node:path";
 import { expect, test } from "vitest";
 
 import { buildDeb } from "../../deploy/package/deb.ts";
-import { VERSION } from "../../proto/contract/version.ts";
+import { VERSION } from "../../shared/daemon/version.ts";
 import { until } from "../e2e/cluster.ts";
 import { INSTALL, json, PACKAGE, Page, rackForTest, readyNodes, startCache, tokenIn } from "./operator.ts";
 import type { Machine, Rack } from "./rack.ts";

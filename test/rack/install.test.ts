@@ -5,7 +5,7 @@ import { basename } from "node:path";
 
 import { expect, test } from "vitest";
 
-import { VERSION } from "../../proto/contract/version.ts";
+import { VERSION } from "../../shared/daemon/version.ts";
 import { until } from "../e2e/cluster.ts";
 import { INSTALL, PACKAGE, Page, rackForTest, readyNodes, startCache, tokenIn } from "./operator.ts";
 import type { Machine } from "./rack.ts";

@@ -7,9 +7,9 @@ import { delimiter } from "node:path";
 
 import { expect, onTestFinished, test } from "vitest";
 
-import { mustRun } from "../../agent/native/command.ts";
+import { mustRun } from "../../shared/programs/command.ts";
 import { REPOSITORY } from "../../deploy/package/contents.ts";
-import { VERSION } from "../../proto/contract/version.ts";
+import { VERSION } from "../../shared/daemon/version.ts";
 import { REDIS_COMMAND, REDIS_IMAGE } from "../e2e/cluster.ts";
 
 const EXAMPLE = /```js\n(.*?)```/s.exec(readFileSync(`${REPOSITORY}/docs/library.md`, "utf8"))?.[1] ?? "";

@@ -5,7 +5,7 @@ import { copyFileSync, readFileSync } from "node:fs";
 import { expect, onTestFinished } from "vitest";
 
 import { REPOSITORY } from "../../deploy/package/contents.ts";
-import { VERSION } from "../../proto/contract/version.ts";
+import { VERSION } from "../../shared/daemon/version.ts";
 import { REDIS_COMMAND, REDIS_IMAGE, until } from "../e2e/cluster.ts";
 import { type Machine, Rack } from "./rack.ts";
 

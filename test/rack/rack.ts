@@ -7,7 +7,7 @@ import { spawn } from "node:child_process";
 import { randomBytes } from "node:crypto";
 import { mkdirSync, readFileSync, rmSync } from "node:fs";
 
-import { type CommandResult, mustRun, runCommand } from "../../agent/native/command.ts";
+import { type CommandResult, mustRun, runCommand } from "../../shared/programs/command.ts";
 import {
   clusterGroup,
   createGroup,

@@ -9,7 +9,7 @@ import { keptCopiesOf } from "../../agent/volumes/kept-copies.ts";
 import { Replication } from "../../agent/volumes/replication.ts";
 import { serveVolumes } from "../../agent/volumes/volume-service.ts";
 import { VolumeStore } from "../../agent/volumes/volume-store.ts";
-import { GodwitError } from "../../proto/contract/error.ts";
+import { GodwitError } from "../../shared/error.ts";
 import { Feature } from "../../proto/contract/sandbox.ts";
 import { NodeInfo } from "../../proto/gen/godwit/v1/log.ts";
 import { CheckedNode } from "./checked-node.ts";

@@ -1,6 +1,6 @@
 /** Replaces the agent's store of other hosts' checkpoints. It only keeps their ids, not their files. */
 
-import { GodwitError } from "../../proto/contract/error.ts";
+import { GodwitError } from "../../shared/error.ts";
 import {
   CheckpointPhase,
   CheckpointReport,

@@ -3,7 +3,7 @@
  * frequent in it, and others never happen.
  */
 
-import { GodwitError } from "../../proto/contract/error.ts";
+import { GodwitError } from "../../shared/error.ts";
 import { killAgent } from "./agent-process.ts";
 import type { SimCluster } from "./cluster.ts";
 import type { Machine } from "./machine.ts";

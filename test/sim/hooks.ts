@@ -37,7 +37,7 @@ const REPLACED_FOR_VOLUMES: Readonly<Record<string, string>> = {
   "agent/volumes/volume-folders.ts": here("volume-host"),
   "agent/runtime/limits/quota-disk.ts": here("volume-host"),
   "agent/native/disk-room.ts": here("volume-host"),
-  "agent/native/mountinfo.ts": here("volume-host"),
+  "shared/linux/mountinfo.ts": here("volume-host"),
   "agent/native/remove-tree.ts": here("volume-host"),
   "agent/volumes/volume-tar.ts": here("volume-tar"),
   "agent/stream/sender.ts": here("stream"),
@@ -54,7 +54,9 @@ const BUILTINS: Readonly<Record<string, string>> = {
 const root = new URL("../../", import.meta.url).href;
 const isProduct = (url: string | undefined): boolean =>
   url !== undefined &&
-  /^(agent|scheduler|proto|services)\//.test(url.slice(url.startsWith(root) ? root.length : url.length));
+  /^(agent|scheduler|proto|services|shared)\//.test(
+    url.slice(url.startsWith(root) ? root.length : url.length),
+  );
 
 const ABSENT = "absent:";
 /**

@@ -3,7 +3,7 @@
  * answer.
  */
 
-import { GodwitError } from "../../proto/contract/error.ts";
+import { GodwitError } from "../../shared/error.ts";
 import { withRequest } from "../../scheduler/leader/request.ts";
 import type { Scheduler } from "../../scheduler/mod.ts";
 import type { SimCluster } from "./cluster.ts";

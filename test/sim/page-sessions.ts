@@ -3,7 +3,7 @@
  * breaks off, another one continues.
  */
 
-import { GodwitError } from "../../proto/contract/error.ts";
+import { GodwitError } from "../../shared/error.ts";
 import type { Machine } from "./machine.ts";
 import { sleep } from "./replaced/timers.ts";
 import type { Process, World } from "./world.ts";

@@ -1,6 +1,6 @@
 /** The migration streams between hosts. Their data arrives complete and in order, or not at all. */
 
-import { GodwitError } from "../../proto/contract/error.ts";
+import { GodwitError } from "../../shared/error.ts";
 import type { Conditions } from "./conditions.ts";
 import type { Random } from "./random.ts";
 import { sleep } from "./replaced/timers.ts";

@@ -4,7 +4,7 @@
 
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { isAlive, signalExactly } from "../../agent/native/process.ts";
+import { isAlive, signalExactly } from "../../shared/linux/process.ts";
 import {
   daemonEnvironment,
   lastWords,

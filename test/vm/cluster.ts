@@ -7,7 +7,7 @@ import { tmpdir } from "node:os";
 import { fileURLToPath } from "node:url";
 import { promisify } from "node:util";
 
-import { API_SOCKET } from "../../services/cli/address.ts";
+import { API_SOCKET } from "../../services/client/address.ts";
 import { REDIS_IMAGE, until } from "../e2e/cluster.ts";
 import { ClusterUser } from "../e2e/cluster-user.ts";
 import { install } from "./installation.ts";

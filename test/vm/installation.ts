@@ -6,7 +6,7 @@ import { readFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 import { promisify } from "node:util";
 
-import { API_SOCKET } from "../../services/cli/address.ts";
+import { API_SOCKET } from "../../services/client/address.ts";
 import { API_PORT, NATS_PORT } from "../../services/machine/control/config.ts";
 import type { VirtualMachine } from "./machine.ts";
 

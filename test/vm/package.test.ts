@@ -9,7 +9,7 @@ import { tmpdir } from "node:os";
 import { expect, test } from "vitest";
 
 import { buildDeb } from "../../deploy/package/deb.ts";
-import { VERSION } from "../../proto/contract/version.ts";
+import { VERSION } from "../../shared/daemon/version.ts";
 import { REDIS_COMMAND, REDIS_IMAGE, until } from "../e2e/cluster.ts";
 import { tokenIn } from "../rack/operator.ts";
 import { bootMachines } from "./cluster.ts";

@@ -1,6 +1,6 @@
 /** Gives the segments that the agent has filled the names by which agent/c/criu/filled-segments.c finds them. Pure. */
 
-import { GodwitError } from "../../../proto/contract/error.ts";
+import { GodwitError } from "../../../shared/error.ts";
 import { edited } from "./edited-message.ts";
 import { fieldsOf, imageEntries, imageOf, MEMFD_MAGIC, readMessages } from "./image-entries.ts";
 

@@ -4,7 +4,7 @@ import { readFileSync, writeFileSync } from "node:fs";
 
 import { BinaryReader, BinaryWriter } from "@bufbuild/protobuf/wire";
 
-import { innerId, readText } from "../../native/proc.ts";
+import { innerId, readText } from "../../../shared/linux/proc.ts";
 import { edited } from "./edited-message.ts";
 import { fieldsOf, imageEntries, imageOf } from "./image-entries.ts";
 import { MM_MAGIC } from "./pagemap-image.ts";

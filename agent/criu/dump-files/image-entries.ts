@@ -3,7 +3,7 @@
  * Pure.
  */
 
-import { GodwitError } from "../../../proto/contract/error.ts";
+import { GodwitError } from "../../../shared/error.ts";
 import { Cursor, type Reader, Wire } from "./cursor.ts";
 
 export const COMMON_MAGIC = 0x54564319;

@@ -3,7 +3,7 @@
  * agent/c/criu/unix-sockets.c reads the marks, and makes each such socket as that user. Pure.
  */
 
-import { GodwitError } from "../../../proto/contract/error.ts";
+import { GodwitError } from "../../../shared/error.ts";
 import { edited } from "./edited-message.ts";
 import {
   fieldsOf,

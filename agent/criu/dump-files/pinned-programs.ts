@@ -3,7 +3,7 @@
  * with its executor. CRIU writes one entry for both, and the kernel then refuses that file as a program. Pure.
  */
 
-import { O_PATH } from "../../native/kernel-constants.ts";
+import { O_PATH } from "../../../shared/linux/kernel-constants.ts";
 import { edited } from "./edited-message.ts";
 import {
   fieldsOf,

@@ -2,7 +2,7 @@
 
 import { readFileSync, writeFileSync } from "node:fs";
 
-import { innerId, listFolder } from "../../native/proc.ts";
+import { innerId, listFolder } from "../../../shared/linux/proc.ts";
 import { affinityOf, setAffinityOf, setIoPriorityOf } from "../../native/scheduling.ts";
 import { cpusHere, type ProcessSettings, settingsFile, type ThreadSettings } from "./settings.ts";
 

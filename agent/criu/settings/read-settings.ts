@@ -2,8 +2,8 @@
 
 import { writeFileSync } from "node:fs";
 
-import { fairTurns } from "../../native/fair-turns.ts";
-import { innerId, listFolder, readText } from "../../native/proc.ts";
+import { fairTurns } from "../../../shared/async/fair-turns.ts";
+import { innerId, listFolder, readText } from "../../../shared/linux/proc.ts";
 import { affinityOf, ioPriorityOf } from "../../native/scheduling.ts";
 import { groupThreads, maskOf, type ProcessSettings, settingsFile, type ThreadSettings } from "./settings.ts";
 

@@ -5,8 +5,8 @@ import { once } from "node:events";
 import { existsSync, readFileSync } from "node:fs";
 import { createInterface } from "node:readline";
 
-import { GodwitError } from "../../../proto/contract/error.ts";
-import { mustRun } from "../../native/command.ts";
+import { GodwitError } from "../../../shared/error.ts";
+import { mustRun } from "../../../shared/programs/command.ts";
 import { DumpRefused } from "../dump-refused.ts";
 
 /** File that holds the options. It travels with the dump; agent/c/sockets/sockets.c describes its format. */

@@ -6,13 +6,13 @@
 
 import { closeSync, openSync, readFileSync } from "node:fs";
 
-import { GodwitError } from "../../../proto/contract/error.ts";
+import { GodwitError } from "../../../shared/error.ts";
 import { KernelTypes } from "../../native/btf.ts";
 import { KernelMemory } from "../../native/kernel-memory.ts";
-import { readLink, readText } from "../../native/proc.ts";
+import { readLink, readText } from "../../../shared/linux/proc.ts";
 import { sharedMappingsOf } from "../../native/shared-mappings.ts";
 import { addressOf, openStreamPair } from "../../native/sockets.ts";
-import { syscall } from "../../native/system-call.ts";
+import { syscall } from "../../../shared/linux/system-call.ts";
 
 const SYS_IO_SETUP = 206;
 const SYS_IO_DESTROY = 207;

@@ -10,8 +10,8 @@
 import { setTimeout as delay } from "node:timers/promises";
 
 import { statOf } from "../../native/cached-status.ts";
-import { fairTurns } from "../../native/fair-turns.ts";
-import { listFolder, readText } from "../../native/proc.ts";
+import { fairTurns } from "../../../shared/async/fair-turns.ts";
+import { listFolder, readText } from "../../../shared/linux/proc.ts";
 import { aioStateOf, usesAio } from "./aio.ts";
 
 /** A container whose I/O never pauses should not be copied much more slowly for that. */

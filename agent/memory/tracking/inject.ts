@@ -12,7 +12,7 @@
 
 import { closeSync, openSync, readdirSync, readFileSync, readSync } from "node:fs";
 
-import { GodwitError } from "../../../proto/contract/error.ts";
+import { GodwitError } from "../../../shared/error.ts";
 import { takeDescriptor } from "../../native/descriptors.ts";
 import type { AddressRange } from "../../native/pagemap-scan.ts";
 import { type Registers, TracedThread, type TraceStop } from "../../native/ptrace.ts";

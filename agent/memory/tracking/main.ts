@@ -9,7 +9,7 @@
 import { closeSync } from "node:fs";
 import { createInterface } from "node:readline";
 
-import { GodwitError } from "../../../proto/contract/error.ts";
+import { GodwitError } from "../../../shared/error.ts";
 import { enableWriteTrackingWithEvents, trackWrites } from "../../native/userfaultfd.ts";
 import { type SegmentMapping, segmentMappings } from "../segments.ts";
 import { makeUserfaultfdIn } from "./inject.ts";

@@ -7,7 +7,7 @@
 
 import { closeSync, openSync, readSync, writeFileSync, writeSync } from "node:fs";
 
-import { listFolder, readLink, readText } from "../../native/proc.ts";
+import { listFolder, readLink, readText } from "../../../shared/linux/proc.ts";
 import { type Pages, pagesOf } from "../page-runs.ts";
 import { checkReserved, isSoftDirty, readSteps } from "../pagemap-read.ts";
 import { ProcessMemory } from "../process-memory.ts";

@@ -4,9 +4,9 @@ import { closeSync, existsSync, openSync } from "node:fs";
 
 import koffi from "koffi";
 
-import { GodwitError } from "../../../proto/contract/error.ts";
+import { GodwitError } from "../../../shared/error.ts";
 import { PAGE_BYTES } from "../../model/page-size.ts";
-import { MAP_PRIVATE_ANONYMOUS, PROT_READ_WRITE } from "../../native/kernel-constants.ts";
+import { MAP_PRIVATE_ANONYMOUS, PROT_READ_WRITE } from "../../../shared/linux/kernel-constants.ts";
 import { type AddressRange, PagemapScanner } from "../../native/pagemap-scan.ts";
 import { enableWriteTracking, openUserfaultfd, trackWrites } from "../../native/userfaultfd.ts";
 import { isSoftDirty } from "../pagemap-read.ts";

@@ -4,7 +4,7 @@ import { type ChildProcess, spawn } from "node:child_process";
 import { createInterface } from "node:readline";
 import { fileURLToPath } from "node:url";
 
-import { GodwitError } from "../../../proto/contract/error.ts";
+import { GodwitError } from "../../../shared/error.ts";
 import { takeDescriptor } from "../../native/descriptors.ts";
 import type { SegmentMapping } from "../segments.ts";
 

@@ -9,7 +9,7 @@ import { afterEach, expect, test } from "vitest";
 import { testIf } from "../../../test/ci/test-if.ts";
 import { ProcessMemory } from "../process-memory.ts";
 import { PagemapScanner } from "../../native/pagemap-scan.ts";
-import { processStat } from "../../native/process.ts";
+import { processStat } from "../../../shared/linux/process.ts";
 import { clipped, type Pages } from "../page-runs.ts";
 import { changeablePages, collectPages, type FoundMapping } from "./look.ts";
 import { possibleTracking } from "./support.ts";

@@ -10,7 +10,7 @@
 import { closeSync } from "node:fs";
 
 import { type AddressRange, PagemapScanner, type ScanOptions } from "../../native/pagemap-scan.ts";
-import { readText } from "../../native/proc.ts";
+import { readText } from "../../../shared/linux/proc.ts";
 import { enableWriteTracking, trackWrites, unprotect } from "../../native/userfaultfd.ts";
 import type { Mapping } from "../mappings.ts";
 import { type Pages, pagesOf } from "../page-runs.ts";

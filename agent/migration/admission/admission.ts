@@ -7,15 +7,15 @@
 import { existsSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 
 import { isBeyondKnownCriu } from "../../../proto/contract/criu-release.ts";
-import { GodwitError } from "../../../proto/contract/error.ts";
+import { GodwitError } from "../../../shared/error.ts";
 import type { ContainerSpec } from "../../../proto/gen/godwit/v1/spec.ts";
 import type { CheckpointDescription } from "../../../proto/gen/godwit/v1/stream.ts";
 import { BOOT_ID } from "../../runtime/container/bundle.ts";
 import type { ContainerPaths } from "../../runtime/container/paths.ts";
 import { stagedPath } from "../../runtime/guest/staging.ts";
 import { type FileFacts, fileFactsAt } from "../../native/files.ts";
-import { readText } from "../../native/proc.ts";
-import { hardLimit } from "../../native/process.ts";
+import { readText } from "../../../shared/linux/proc.ts";
+import { hardLimit } from "../../../shared/linux/process.ts";
 import { dumpReader } from "../../criu/dump-files/archive.ts";
 import { separateFamilies } from "../../criu/dump-files/separate-families.ts";
 import { settingsIn } from "../../criu/settings/apply-settings.ts";

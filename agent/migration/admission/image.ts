@@ -1,6 +1,6 @@
 /** Reads the files of a CRIU dump, each in the format that its name implies. Pure. */
 
-import { GodwitError } from "../../../proto/contract/error.ts";
+import { GodwitError } from "../../../shared/error.ts";
 import {
   Clocks,
   Core,

@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { CAPABILITIES } from "../../../proto/contract/sandbox.ts";
 import { isPortableDevice } from "../../model/portable-devices.ts";
 import { type FileFacts, splitDeviceNumber } from "../../native/files.ts";
-import { SOCK_RAW } from "../../native/kernel-constants.ts";
+import { SOCK_RAW } from "../../../shared/linux/kernel-constants.ts";
 import type { KernelIds, MountEntry, OpenFile } from "./criu-messages.ts";
 import type { HostRules } from "./host-rules.ts";
 import type { Image } from "./image.ts";

@@ -1,6 +1,6 @@
 /** Refuses a dump before any of it is restored. */
 
-import { GodwitError } from "../../../proto/contract/error.ts";
+import { GodwitError } from "../../../shared/error.ts";
 
 /** @param what the thing in the dump that no container of Godwit has */
 export function refuse(what: string): never {

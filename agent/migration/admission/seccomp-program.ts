@@ -3,7 +3,7 @@
  * not known: it follows both branches wherever an argument decides. Pure.
  */
 
-import { BPF_INSTRUCTION_BYTES } from "../../native/kernel-constants.ts";
+import { BPF_INSTRUCTION_BYTES } from "../../../shared/linux/kernel-constants.ts";
 
 /** A 32-bit number of which only the bits in `known` are known. The others are 0 in `value`. */
 interface Word {

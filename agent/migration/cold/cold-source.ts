@@ -1,6 +1,6 @@
 /** The source's part of a cold move, in which the container is stopped and started again on the target. */
 
-import { GodwitError } from "../../../proto/contract/error.ts";
+import { GodwitError } from "../../../shared/error.ts";
 import { MigrationPhase } from "../../../proto/gen/godwit/v1/agent.ts";
 import { CheckpointDescription } from "../../../proto/gen/godwit/v1/stream.ts";
 import { openSender } from "../../stream/sender.ts";
@@ -8,9 +8,9 @@ import { bandwidthOf } from "../source/copy-pilot.ts";
 import { endExecSessions } from "../source/exec-sessions.ts";
 import { finishStream } from "../source/finish-stream.ts";
 import { sendLog } from "../files/log-copy.ts";
-import { RecordWriter } from "../files/record-writer.ts";
+import { RecordWriter } from "../../stream/record-writer.ts";
 import type { OutgoingMove } from "../source/copy-job.ts";
-import { messageForPeer } from "../reason.ts";
+import { messageForPeer } from "../../stream/peer-message.ts";
 import { findWriters } from "../../runtime/layer/writers.ts";
 import { figuresOfWay, STREAM_IDLE_MS, streamEnds } from "../stream-ends.ts";
 import { TreeCopy } from "../files/tree-copy.ts";

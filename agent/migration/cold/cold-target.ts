@@ -1,6 +1,6 @@
 /** The target's part of a cold move, in which the container is stopped and started again on the target. */
 
-import { GodwitError } from "../../../proto/contract/error.ts";
+import { GodwitError } from "../../../shared/error.ts";
 import { MigrationPhase, type MigrationOrder } from "../../../proto/gen/godwit/v1/agent.ts";
 import { CheckpointDescription, RecordKind } from "../../../proto/gen/godwit/v1/stream.ts";
 import { applyDeletions, applyLayer } from "../../runtime/layer/apply.ts";
@@ -12,7 +12,7 @@ import { openReceiver } from "../../stream/receiver.ts";
 import { readRecords, type StreamRecord } from "../../stream/records.ts";
 import { tellOfImages } from "../target/preparation.ts";
 import { STREAM_IDLE_MS, streamEnds } from "../stream-ends.ts";
-import { collect, joinedBodies } from "../files/record-bodies.ts";
+import { collect, joinedBodies } from "../../stream/record-bodies.ts";
 import { receiveVolumes } from "../../volumes/moving-volumes.ts";
 import type { VolumeReceiver } from "../../volumes/volume-receiver.ts";
 import type { TargetInputs } from "../target/target.ts";

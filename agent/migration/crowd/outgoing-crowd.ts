@@ -7,7 +7,7 @@ import { type ChildProcessWithoutNullStreams, spawn } from "node:child_process";
 import { once } from "node:events";
 import { createInterface } from "node:readline";
 
-import { GodwitError } from "../../../proto/contract/error.ts";
+import { GodwitError } from "../../../shared/error.ts";
 import { CROWD_KINDS, logMissed } from "../../criu/shortcuts.ts";
 import type { Pages } from "../../memory/page-runs.ts";
 import { LEAST_CROWD } from "../../model/crowd-size.ts";

@@ -5,7 +5,7 @@ import { mkdir } from "node:fs/promises";
 
 import { OTHER_NAMES } from "../../criu/dump-files/other-names.ts";
 import { WATCHED_FILES } from "../../criu/dump-files/watched-files.ts";
-import { mustRun } from "../../native/command.ts";
+import { mustRun } from "../../../shared/programs/command.ts";
 import { unmountAndRemove } from "../../native/remove-tree.ts";
 
 /** Large writes then allocate many pages at once, in a third of the time. A kernel without them refuses the option. */

@@ -11,7 +11,7 @@ import type { ContainerRuntime } from "../../runtime/container/runtime.ts";
 import { findWriters, type KnownWriters, type Writers } from "../../runtime/layer/writers.ts";
 import type { Copied } from "./copied.ts";
 import { HeldRecords } from "./held-records.ts";
-import type { RecordWriter } from "./record-writer.ts";
+import type { RecordWriter } from "../../stream/record-writer.ts";
 import { TreeCopy, type TreeState } from "./tree-copy.ts";
 import { treesOf } from "./trees.ts";
 

@@ -1,7 +1,7 @@
 /** Keeps records back while another part of a copy uses the stream, so that they can be made meanwhile. */
 
 import type { RecordKind } from "../../../proto/gen/godwit/v1/stream.ts";
-import { writePieces } from "./record-writer.ts";
+import { writePieces } from "../../stream/record-writer.ts";
 import type { TreeSink } from "./tree-copy.ts";
 
 /** The maker of the records waits when this much is held. */

@@ -9,7 +9,7 @@ import fc from "fast-check";
 import { describe, expect, test, vi } from "vitest";
 
 import { testIf } from "../../../test/ci/test-if.ts";
-import { mount } from "../../native/process.ts";
+import { mount } from "../../../shared/linux/process.ts";
 import { unmountBelow } from "../../native/remove-tree.ts";
 import { applyDeletions, applyLayer } from "../../runtime/layer/apply.ts";
 import { isPortable } from "../../runtime/layer/attributes.ts";

@@ -2,7 +2,7 @@
 
 import { RecordKind } from "../../../proto/gen/godwit/v1/stream.ts";
 import { logRange, readLog } from "../../shim/log-store.ts";
-import type { RecordWriter } from "./record-writer.ts";
+import type { RecordWriter } from "../../stream/record-writer.ts";
 
 /** Sends what is still kept of the container's log, from offset `from` on. */
 export async function sendLog(

@@ -27,8 +27,8 @@ import { portrait, temporaryFolder } from "../../runtime/layer/testing/tree.ts";
 import type { Writers } from "../../runtime/layer/writers.ts";
 import { readRecords } from "../../stream/records.ts";
 import { senderInto } from "../../stream/testing/kept-sender.ts";
-import { RecordWriter } from "./record-writer.ts";
-import { collect, joinedBodies } from "./record-bodies.ts";
+import { RecordWriter } from "../../stream/record-writer.ts";
+import { collect, joinedBodies } from "../../stream/record-bodies.ts";
 import { TreeCopy, type TreeState } from "./tree-copy.ts";
 
 const signal = new AbortController().signal;

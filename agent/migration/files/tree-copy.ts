@@ -20,7 +20,7 @@ import type { EntryStamp, LayerManifest } from "../../runtime/layer/stamp.ts";
 import type { Writers } from "../../runtime/layer/writers.ts";
 import { WrittenBlocks } from "../../runtime/layer/written-blocks.ts";
 import { OpenInTree } from "./open-in-tree.ts";
-import type { RecordWriter } from "./record-writer.ts";
+import type { RecordWriter } from "../../stream/record-writer.ts";
 
 /** A tree of files that moves with a container: its writable layer, or one of its file systems in memory. */
 export interface Tree {

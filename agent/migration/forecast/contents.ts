@@ -2,7 +2,7 @@
 
 import type { MoveSize } from "../../model/move-costs.ts";
 import { statOf } from "../../native/cached-status.ts";
-import { fieldsOfStat, listFolder, readText } from "../../native/proc.ts";
+import { fieldsOfStat, listFolder, readText } from "../../../shared/linux/proc.ts";
 
 /** Parts of a container that each take CRIU some time. */
 export type Contents = Required<Pick<MoveSize, "threads" | "connections" | "descriptors">>;

@@ -4,7 +4,7 @@
 
 import type { Msg } from "@nats-io/transport-node";
 
-import { GodwitError } from "../../../proto/contract/error.ts";
+import { GodwitError } from "../../../shared/error.ts";
 import { isId, isName } from "../../../proto/contract/ids.ts";
 import { forecastSubject } from "../../../proto/contract/subjects.ts";
 import { ForecastReply, ForecastRequest } from "../../../proto/gen/godwit/v1/agent.ts";

@@ -8,7 +8,7 @@ import { setImmediate } from "node:timers/promises";
 import { ProcessMemory } from "../../memory/process-memory.ts";
 import { findSegments, type FoundSegment, type Segment } from "../../memory/segments.ts";
 import type { DirtySample } from "../../model/dirty-curve.ts";
-import { fairTurns } from "../../native/fair-turns.ts";
+import { fairTurns } from "../../../shared/async/fair-turns.ts";
 import { PAGE_BYTES } from "../../model/page-size.ts";
 import { PageHasher } from "../../native/page-hash.ts";
 import { sizeIn } from "../../stream/compression.ts";

@@ -2,11 +2,11 @@
 
 import { setTimeout as delay } from "node:timers/promises";
 
-import { GodwitError } from "../../../proto/contract/error.ts";
+import { GodwitError } from "../../../shared/error.ts";
 import { clearBits, markedPages } from "../../memory/tracking/soft-dirty.ts";
 import { type Amounts, type MoveSubject, sumOf } from "../../model/forecast.ts";
 import { PAGE_BYTES } from "../../model/page-size.ts";
-import { fairTurns } from "../../native/fair-turns.ts";
+import { fairTurns } from "../../../shared/async/fair-turns.ts";
 import { PARTS } from "../parts/all.ts";
 import type { Subject } from "../parts/part.ts";
 import { MemorySample } from "./memory-sample.ts";

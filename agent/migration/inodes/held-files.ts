@@ -1,7 +1,7 @@
 /** Lists the files and folders that a process holds, with the numbers by which programs recognize them. */
 
 import { statOf } from "../../native/cached-status.ts";
-import { namesIn, readLink } from "../../native/proc.ts";
+import { namesIn, readLink } from "../../../shared/linux/proc.ts";
 
 /** A device number and an inode number of 64 bits each, as they lie in memory. */
 export const FILE_ID_BYTES = 16;

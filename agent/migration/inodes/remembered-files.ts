@@ -4,12 +4,12 @@
  * in the frozen processes, and the target writes the new ones there before the processes run.
  */
 
-import { GodwitError } from "../../../proto/contract/error.ts";
+import { GodwitError } from "../../../shared/error.ts";
 import type { VolumeMount } from "../../../proto/gen/godwit/v1/spec.ts";
 import type { RememberedFile } from "../../../proto/gen/godwit/v1/stream.ts";
 import { ProcessMemory } from "../../memory/process-memory.ts";
-import { fairTurns } from "../../native/fair-turns.ts";
-import { innerId, readLink } from "../../native/proc.ts";
+import { fairTurns } from "../../../shared/async/fair-turns.ts";
+import { innerId, readLink } from "../../../shared/linux/proc.ts";
 import { writeMemory } from "../../native/write-memory.ts";
 import { heldFile, openFilesOf, withInodeFirst } from "./held-files.ts";
 import { listerFor, searchMemory } from "./small-programs.ts";

@@ -4,7 +4,7 @@ import { basename } from "node:path";
 
 import type { ProcessMemory } from "../../memory/process-memory.ts";
 import { PAGE_BYTES } from "../../model/page-size.ts";
-import { readText } from "../../native/proc.ts";
+import { readText } from "../../../shared/linux/proc.ts";
 import {
   FILE_ID_BYTES,
   heldFile,

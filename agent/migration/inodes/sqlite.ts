@@ -9,7 +9,7 @@
 import type { VolumeMount } from "../../../proto/gen/godwit/v1/spec.ts";
 import { type AnyMapping, readMappings } from "../../memory/mappings.ts";
 import type { ProcessMemory } from "../../memory/process-memory.ts";
-import { readLink } from "../../native/proc.ts";
+import { readLink } from "../../../shared/linux/proc.ts";
 import { isSafeToRead, readStartOfOpenFile } from "../../native/read-inside.ts";
 import { isOnStorage } from "../../volumes/shared-storage.ts";
 import { runOnStorage } from "../../volumes/storage-process.ts";

@@ -1,6 +1,6 @@
 /** Sends and reads the list of pages that the target of a move has cached. */
 
-import { GodwitError } from "../../../proto/contract/error.ts";
+import { GodwitError } from "../../../shared/error.ts";
 import { RecordKind } from "../../../proto/gen/godwit/v1/stream.ts";
 import { encodeRecordHeader, type StreamRecord } from "../../stream/records.ts";
 import type { ImageSender } from "../../stream/sender.ts";

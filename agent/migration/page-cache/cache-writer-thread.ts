@@ -7,7 +7,7 @@ import { createCipheriv } from "node:crypto";
 import { closeSync, fdatasyncSync, openSync, statfsSync, unlinkSync, writeSync } from "node:fs";
 import { parentPort, workerData } from "node:worker_threads";
 
-import { messageOf } from "../../../proto/contract/error.ts";
+import { messageOf } from "../../../shared/error.ts";
 import { PAGE_BYTES } from "../../model/page-size.ts";
 import {
   type FromCacheWriter,

@@ -12,7 +12,7 @@ import { Worker } from "node:worker_threads";
 
 import type { Logger } from "pino";
 
-import { GodwitError } from "../../../proto/contract/error.ts";
+import { GodwitError } from "../../../shared/error.ts";
 import { PAGE_BYTES } from "../../model/page-size.ts";
 import { DIGEST_WORDS } from "../../native/block-hash.ts";
 import type { CachedRun } from "./cache-index.ts";

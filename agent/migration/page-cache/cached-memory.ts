@@ -4,7 +4,7 @@ import { createDecipheriv } from "node:crypto";
 import { type FileHandle, open, rm } from "node:fs/promises";
 import { setTimeout as delay } from "node:timers/promises";
 
-import { GodwitError } from "../../../proto/contract/error.ts";
+import { GodwitError } from "../../../shared/error.ts";
 import { PAGE_BYTES } from "../../model/page-size.ts";
 import { DIGEST_WORDS, hashBlocksNow } from "../../native/block-hash.ts";
 import { GarbageMeter } from "../../stream/garbage.ts";

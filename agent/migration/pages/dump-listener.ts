@@ -1,6 +1,6 @@
 /** Reads what CRIU says on its page socket: which pages a frozen container has, and the content of some of them. */
 
-import { GodwitError } from "../../../proto/contract/error.ts";
+import { GodwitError } from "../../../shared/error.ts";
 import { type PageSegment, type PageServerHeader, PageStreamParser } from "../../criu/page-server.ts";
 import { segmentOf } from "../../model/address-space.ts";
 import { PAGE_BYTES } from "../../model/page-size.ts";

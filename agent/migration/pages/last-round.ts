@@ -7,13 +7,13 @@
  * instructions into a process's code meanwhile, so private memory is read from the process itself.
  */
 
-import { GodwitError } from "../../../proto/contract/error.ts";
+import { GodwitError } from "../../../shared/error.ts";
 import { RecordKind } from "../../../proto/gen/godwit/v1/stream.ts";
 import { joined, type Pages, pagesOf, union, without } from "../../memory/page-runs.ts";
 import type { PageSegment } from "../../criu/page-server.ts";
 import { ProcessMemory } from "../../memory/process-memory.ts";
 import { spaceOfProcess } from "../../model/address-space.ts";
-import { fairTurns } from "../../native/fair-turns.ts";
+import { fairTurns } from "../../../shared/async/fair-turns.ts";
 import { shutdownSocket } from "../../native/sockets.ts";
 import { encodeRecordHeader } from "../../stream/records.ts";
 import { changeablePages, type FoundMapping, lookAtMappings } from "../../memory/tracking/look.ts";

@@ -7,8 +7,8 @@
 import { RecordKind } from "../../../proto/gen/godwit/v1/stream.ts";
 import { pinnedWritesEnded } from "../../memory/io/pinned-pages.ts";
 import { ProcessMemory } from "../../memory/process-memory.ts";
-import { fairTurns } from "../../native/fair-turns.ts";
-import { borrowsMemory } from "../../native/process.ts";
+import { fairTurns } from "../../../shared/async/fair-turns.ts";
+import { borrowsMemory } from "../../../shared/linux/process.ts";
 import { encodeRecordHeader } from "../../stream/records.ts";
 import type { ImageSender } from "../../stream/sender.ts";
 import type { SiblingPages } from "../crowd/crowd-note.ts";

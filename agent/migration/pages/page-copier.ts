@@ -2,7 +2,7 @@
 
 import { append } from "../../memory/page-runs.ts";
 import type { MemoryRun, ProcessMemory } from "../../memory/process-memory.ts";
-import { fairTurns } from "../../native/fair-turns.ts";
+import { fairTurns } from "../../../shared/async/fair-turns.ts";
 import { PAGE_BYTES } from "../../model/page-size.ts";
 import { DIGEST_WORDS, hashBlocksNow, isDigest, readAndHashPages } from "../../native/block-hash.ts";
 import { BULK_THREADS, type BulkThreads } from "../../native/bulk-threads.ts";

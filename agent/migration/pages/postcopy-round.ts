@@ -6,14 +6,14 @@
 
 import { readFileSync } from "node:fs";
 
-import { GodwitError } from "../../../proto/contract/error.ts";
+import { GodwitError } from "../../../shared/error.ts";
 import { RecordKind } from "../../../proto/gen/godwit/v1/stream.ts";
 import { type Pages, pagesOf } from "../../memory/page-runs.ts";
 import { lazyRanges } from "../../criu/dump-files/pagemap-image.ts";
 import type { PageSegment } from "../../criu/page-server.ts";
 import { ProcessMemory } from "../../memory/process-memory.ts";
 import { splitByRanges } from "../../memory/split-ranges.ts";
-import { fairTurns } from "../../native/fair-turns.ts";
+import { fairTurns } from "../../../shared/async/fair-turns.ts";
 import { shutdownSocket } from "../../native/sockets.ts";
 import { encodeRecordHeader } from "../../stream/records.ts";
 import type { ImageSender } from "../../stream/sender.ts";

@@ -2,7 +2,7 @@
 
 import { existsSync } from "node:fs";
 
-import { GodwitError } from "../../../proto/contract/error.ts";
+import { GodwitError } from "../../../shared/error.ts";
 import { isVolume } from "../../../proto/contract/volumes.ts";
 import { noteOtherNames } from "../../criu/dump-files/other-names.ts";
 import type { Amounts } from "../../model/forecast.ts";

@@ -2,7 +2,7 @@
 
 import { closeSync, openSync, writeSync } from "node:fs";
 
-import { GodwitError } from "../../../proto/contract/error.ts";
+import { GodwitError } from "../../../shared/error.ts";
 import { readLastIndex } from "../../pager/index-files.ts";
 import { PAGE_BYTES } from "../../model/page-size.ts";
 import { PageIndex } from "../../pager/page-index.ts";

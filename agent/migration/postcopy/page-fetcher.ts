@@ -6,7 +6,7 @@
 
 import { setTimeout as delay } from "node:timers/promises";
 
-import { GodwitError } from "../../../proto/contract/error.ts";
+import { GodwitError } from "../../../shared/error.ts";
 import type { MigrationOrder } from "../../../proto/gen/godwit/v1/agent.ts";
 import { RecordKind } from "../../../proto/gen/godwit/v1/stream.ts";
 import { pagesOf } from "../../memory/page-runs.ts";

@@ -2,14 +2,14 @@
  * Sends pages of a frozen container to the target of a post-copy, where the container runs already or is about to.
  */
 
-import { GodwitError } from "../../../proto/contract/error.ts";
+import { GodwitError } from "../../../shared/error.ts";
 import type { MigrationOrder } from "../../../proto/gen/godwit/v1/agent.ts";
 import { RecordKind } from "../../../proto/gen/godwit/v1/stream.ts";
 import type { Pages } from "../../memory/page-runs.ts";
 import { ProcessMemory } from "../../memory/process-memory.ts";
 import type { ContainerRuntime } from "../../runtime/container/runtime.ts";
 import type { AgentContext } from "../../agent-context.ts";
-import { fairTurns } from "../../native/fair-turns.ts";
+import { fairTurns } from "../../../shared/async/fair-turns.ts";
 import { PAGE_BYTES } from "../../model/page-size.ts";
 import { openReceiver } from "../../stream/receiver.ts";
 import { readRecords, type StreamRecord } from "../../stream/records.ts";

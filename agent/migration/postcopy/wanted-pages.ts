@@ -1,6 +1,6 @@
 /** The format in which the target of a post-copy requests pages. Pure. */
 
-import { GodwitError } from "../../../proto/contract/error.ts";
+import { GodwitError } from "../../../shared/error.ts";
 import type { Pages } from "../../memory/page-runs.ts";
 import { PAGE_BYTES } from "../../model/page-size.ts";
 

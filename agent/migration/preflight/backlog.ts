@@ -1,6 +1,6 @@
 /** Reads the socket tables of a container's network namespace. */
 
-import { linesOf } from "../../native/proc.ts";
+import { linesOf } from "../../../shared/linux/proc.ts";
 
 /** States of a complete connection: ESTABLISHED, and CLOSE_WAIT, in which the other end will send nothing more. */
 const COMPLETE = new Set(["01", "08"]);

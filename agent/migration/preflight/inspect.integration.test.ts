@@ -8,7 +8,7 @@ import { expect, onTestFinished, test } from "vitest";
 import { inspect } from "./inspect.ts";
 import { WatchedPaths } from "../../criu/watches.ts";
 import { testIf } from "../../../test/ci/test-if.ts";
-import { listFolder, readText } from "../../native/proc.ts";
+import { listFolder, readText } from "../../../shared/linux/proc.ts";
 
 /** Starts a Python program, and waits until it has run the script. Returns its pid. */
 async function program(script: string): Promise<number> {

@@ -1,11 +1,11 @@
 /** Inspects a running container from outside for anything that prevents a move. */
 
-import { GodwitError } from "../../../proto/contract/error.ts";
+import { GodwitError } from "../../../shared/error.ts";
 import { mostCpusForRing } from "../../../proto/contract/platform.ts";
 import { CAPABILITIES, Feature } from "../../../proto/contract/sandbox.ts";
 import type { Blocker, VolumeMount } from "../../../proto/gen/godwit/v1/spec.ts";
 import { MOST_MOUNTS } from "../../model/guest.ts";
-import { fairTurns } from "../../native/fair-turns.ts";
+import { fairTurns } from "../../../shared/async/fair-turns.ts";
 import { BOOT_ID, CGROUP_MOUNT, MASKED_PATHS, READONLY_PATHS } from "../../runtime/container/bundle.ts";
 import { LXCFS_FILES } from "../../runtime/container/lxcfs.ts";
 import { GHOST_LIMIT_BYTES } from "../../criu/criu.ts";
@@ -13,11 +13,11 @@ import { AIO_RING, aioStateOf } from "../../memory/io/aio.ts";
 import { readMappings } from "../../memory/mappings.ts";
 import { MOST_RESERVED_BYTES } from "../../memory/pagemap-read.ts";
 import { BLOCK_BYTES, socketProtocol } from "../../native/files.ts";
-import { type Mount, parseMountinfo } from "../../native/mountinfo.ts";
+import { type Mount, parseMountinfo } from "../../../shared/linux/mountinfo.ts";
 import { type AddressRange, canScanPagemap } from "../../native/pagemap-scan.ts";
-import { hardLimit, processStat } from "../../native/process.ts";
+import { hardLimit, processStat } from "../../../shared/linux/process.ts";
 import { type CachedStatus, statOf } from "../../native/cached-status.ts";
-import { fieldsOfStat, linesOf, namesIn, readLink, readText } from "../../native/proc.ts";
+import { fieldsOfStat, linesOf, namesIn, readLink, readText } from "../../../shared/linux/proc.ts";
 import { queuesInside } from "../../native/read-inside.ts";
 import { findOtherNames } from "../../volumes/other-names.ts";
 import { isForbiddenPolicy } from "../admission/tasks.ts";

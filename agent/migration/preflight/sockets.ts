@@ -4,7 +4,7 @@ import { closeSync } from "node:fs";
 
 import type { Blocker } from "../../../proto/gen/godwit/v1/spec.ts";
 import { takeDescriptor } from "../../native/descriptors.ts";
-import { IPPROTO_UDP, SOL_SOCKET } from "../../native/kernel-constants.ts";
+import { IPPROTO_UDP, SOL_SOCKET } from "../../../shared/linux/kernel-constants.ts";
 import { hasUnread, localAddressOf, optionOf, readsEmptyMessage } from "../../native/socket-state.ts";
 import { type LocalSocket, SocketQueues } from "../../native/socket-queues.ts";
 import { blocker } from "./unsupported.ts";

@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
 
-import { parseMountinfo } from "../../native/mountinfo.ts";
+import { parseMountinfo } from "../../../shared/linux/mountinfo.ts";
 import { waitingIn } from "./backlog.ts";
 import {
   anonymousBlocker,

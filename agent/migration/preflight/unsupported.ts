@@ -3,11 +3,11 @@
  * and explains it to operators. Pure.
  */
 
-import { shorten } from "../../../proto/contract/shorten.ts";
+import { shorten } from "../../../shared/text/shorten.ts";
 import type { Blocker } from "../../../proto/gen/godwit/v1/spec.ts";
 import { cgroupMountedAt } from "../../criu/dump-files/cgroup-mounts.ts";
 import { isPortableDevice } from "../../model/portable-devices.ts";
-import type { Mount } from "../../native/mountinfo.ts";
+import type { Mount } from "../../../shared/linux/mountinfo.ts";
 
 /**
  * Longest reason, in characters. It may contain names that the container has chosen, and one report carries

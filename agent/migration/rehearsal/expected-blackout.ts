@@ -5,9 +5,9 @@ import type { ContainerRuntime } from "../../runtime/container/runtime.ts";
 import { contentsOf } from "../forecast/contents.ts";
 import type { AgentContext } from "../../agent-context.ts";
 import { departureMs } from "../../model/move-costs.ts";
-import { fairTurns } from "../../native/fair-turns.ts";
+import { fairTurns } from "../../../shared/async/fair-turns.ts";
 import { statOf } from "../../native/cached-status.ts";
-import { listFolder, readLink } from "../../native/proc.ts";
+import { listFolder, readLink } from "../../../shared/linux/proc.ts";
 
 /**
  * Estimates the freeze from what this host has learnt in moves. In a rehearsal CRIU does not copy the private

@@ -1,6 +1,6 @@
 /** Tries out whether CRIU can dump a running container, without moving it. */
 
-import { GodwitError } from "../../../proto/contract/error.ts";
+import { GodwitError } from "../../../shared/error.ts";
 import { Admission } from "../admission/admission.ts";
 import { dump, EXTERNAL_NETNS } from "../../criu/criu.ts";
 import { correctFiles } from "../../criu/dump-files/correct-files.ts";

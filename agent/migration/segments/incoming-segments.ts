@@ -14,7 +14,7 @@ import {
   writeFileSync,
 } from "node:fs";
 
-import { GodwitError } from "../../../proto/contract/error.ts";
+import { GodwitError } from "../../../shared/error.ts";
 import { RecordKind, SharedSegment } from "../../../proto/gen/godwit/v1/stream.ts";
 import { withFilledMemfds, withFilledSystemV } from "../../criu/dump-files/filled-segments.ts";
 import type { FilledSegments } from "../../criu/restore-plan.ts";
@@ -22,7 +22,7 @@ import { makeMemfd } from "../../native/memfd.ts";
 import { makeSystemV, openSystemV, removeSystemV, type SystemVSegment } from "../../native/system-v.ts";
 import { withinIpc } from "../../native/within-namespace.ts";
 import type { StreamRecord } from "../../stream/records.ts";
-import { collect } from "../files/record-bodies.ts";
+import { collect } from "../../stream/record-bodies.ts";
 import { MOST_BATCH_BYTES, MOST_SEGMENTS, SegmentsProgram } from "./segments-program.ts";
 
 interface Means {

@@ -9,7 +9,7 @@ import { RecordKind, type SentSegments, SharedSegment } from "../../../proto/gen
 import { pinnedWritesEnded } from "../../memory/io/pinned-pages.ts";
 import { findSegments, findSystemV, type FoundSegment, type Segment } from "../../memory/segments.ts";
 import { PAGE_BYTES } from "../../model/page-size.ts";
-import type { RecordWriter } from "../files/record-writer.ts";
+import type { RecordWriter } from "../../stream/record-writer.ts";
 import type { InTurn } from "../source/freeze.ts";
 import { isWorthWatching, MAPPINGS_FOR_A_HASH, SegmentWatch, type WatchMeans } from "./segment-watch.ts";
 import { MOST_SEGMENTS, SegmentsProgram } from "./segments-program.ts";

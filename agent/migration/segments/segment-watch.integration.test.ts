@@ -12,7 +12,7 @@ import { findSegments } from "../../memory/segments.ts";
 import { Tracer } from "../../memory/tracking/tracer.ts";
 import { PAGE_BYTES } from "../../model/page-size.ts";
 import { canScanPagemap } from "../../native/pagemap-scan.ts";
-import { readText } from "../../native/proc.ts";
+import { readText } from "../../../shared/linux/proc.ts";
 import { contentOf, copyFrozen, handOver, newSource, newTarget } from "./testing/both-ends.ts";
 
 const PAGES = 8_192;

@@ -8,7 +8,7 @@ import { freemem } from "node:os";
 
 import type { Logger } from "pino";
 
-import { GodwitError } from "../../../proto/contract/error.ts";
+import { GodwitError } from "../../../shared/error.ts";
 import { type Segment, segmentMappings } from "../../memory/segments.ts";
 import type { Tracer } from "../../memory/tracking/tracer.ts";
 import { PAGE_BYTES } from "../../model/page-size.ts";

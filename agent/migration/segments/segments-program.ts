@@ -3,7 +3,7 @@
 import { type ChildProcess, spawn } from "node:child_process";
 import { closeSync } from "node:fs";
 
-import { GodwitError } from "../../../proto/contract/error.ts";
+import { GodwitError } from "../../../shared/error.ts";
 import { addressOf, openStreamPair, receiveInto, shutdownSocket } from "../../native/sockets.ts";
 
 /** These are the program's limits. */

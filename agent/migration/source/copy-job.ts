@@ -9,7 +9,7 @@ import type { Recording } from "../page-cache/cache-writer.ts";
 import type { ContainerRecord, RecordStatus } from "../../model/record.ts";
 import type { ImageSender } from "../../stream/sender.ts";
 import type { Copied } from "../files/copied.ts";
-import type { RecordWriter } from "../files/record-writer.ts";
+import type { RecordWriter } from "../../stream/record-writer.ts";
 import type { PreparedDump } from "./prepared-dump.ts";
 import type { CopyPilot } from "./copy-pilot.ts";
 import type { MigrationProgress } from "../progress.ts";

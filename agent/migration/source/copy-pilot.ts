@@ -5,7 +5,7 @@
  * host's decision. The host learns from what is measured.
  */
 
-import { GodwitError } from "../../../proto/contract/error.ts";
+import { GodwitError } from "../../../shared/error.ts";
 import type { MigrationOrder } from "../../../proto/gen/godwit/v1/agent.ts";
 import { MigrationMode } from "../../../proto/gen/godwit/v1/spec.ts";
 import type { ContainerRuntime } from "../../runtime/container/runtime.ts";

@@ -1,9 +1,9 @@
 /** Lists the steps in which the source copies a container to the other end of a stream. */
 
-import { GodwitError } from "../../../proto/contract/error.ts";
+import { GodwitError } from "../../../shared/error.ts";
 import { WriteTracker } from "../../memory/tracking/write-tracker.ts";
 import type { Copied } from "../files/copied.ts";
-import { RecordWriter } from "../files/record-writer.ts";
+import { RecordWriter } from "../../stream/record-writer.ts";
 import { openParts, PART_NAMES } from "../parts/all.ts";
 import { inspect } from "../preflight/inspect.ts";
 import type { Copy, CopyJob } from "./copy-job.ts";

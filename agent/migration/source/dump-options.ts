@@ -3,12 +3,12 @@
 import { realpathSync, statSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
 
-import { GodwitError } from "../../../proto/contract/error.ts";
+import { GodwitError } from "../../../shared/error.ts";
 import type { ContainerSpec } from "../../../proto/gen/godwit/v1/spec.ts";
 import type { DumpInputs } from "../../criu/criu.ts";
-import { parseMountinfo } from "../../native/mountinfo.ts";
+import { parseMountinfo } from "../../../shared/linux/mountinfo.ts";
 import { statOf } from "../../native/cached-status.ts";
-import { readText } from "../../native/proc.ts";
+import { readText } from "../../../shared/linux/proc.ts";
 import { bootIdOf } from "../../runtime/container/boot-id.ts";
 import { BOOT_ID, MASKED_PATHS } from "../../runtime/container/bundle.ts";
 import { mayMount } from "../../runtime/container/confinement.ts";

@@ -2,7 +2,7 @@
 
 import { CheckpointDescription, RecordKind } from "../../../proto/gen/godwit/v1/stream.ts";
 import type { ImageSender } from "../../stream/sender.ts";
-import type { RecordWriter } from "../files/record-writer.ts";
+import type { RecordWriter } from "../../stream/record-writer.ts";
 
 /**
  * Sends the last records. Calls `sent` with "maybe" when the target may have everything, whatever this host

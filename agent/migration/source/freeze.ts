@@ -2,7 +2,7 @@
 
 import { setImmediate } from "node:timers/promises";
 
-import { GodwitError } from "../../../proto/contract/error.ts";
+import { GodwitError } from "../../../shared/error.ts";
 import type { ImageSender } from "../../stream/sender.ts";
 import type { Crowd } from "../crowd/outgoing-crowd.ts";
 import type { AtRest } from "./freeze-processes.ts";

@@ -1,6 +1,6 @@
 /** The steps of a copy during which the container is frozen. copy.ts has their order. */
 
-import { GodwitError } from "../../../proto/contract/error.ts";
+import { GodwitError } from "../../../shared/error.ts";
 import { MigrationPhase } from "../../../proto/gen/godwit/v1/agent.ts";
 import { type MigrationFigures, MigrationMode } from "../../../proto/gen/godwit/v1/spec.ts";
 import { CheckpointDescription, Digests, RecordKind } from "../../../proto/gen/godwit/v1/stream.ts";
@@ -19,7 +19,8 @@ import type { Crowd } from "../crowd/outgoing-crowd.ts";
 import { listDumpFiles } from "../files/dump-folder.ts";
 import { PART_NAMES, type PartName, type Parts } from "../parts/all.ts";
 import type { Described } from "../parts/part.ts";
-import { messageForPeer, reasonOf } from "../reason.ts";
+import { messageForPeer } from "../../stream/peer-message.ts";
+import { reasonOf } from "../reason.ts";
 import { droppedPages, takeDigests } from "../verify/verification.ts";
 import type { Copy } from "./copy-job.ts";
 import { dumpOptionsOf } from "./dump-options.ts";

@@ -1,6 +1,6 @@
 /** The source's part of a migration. */
 
-import { GodwitError } from "../../../proto/contract/error.ts";
+import { GodwitError } from "../../../shared/error.ts";
 import { MigrationPhase } from "../../../proto/gen/godwit/v1/agent.ts";
 import { MigrationMode } from "../../../proto/gen/godwit/v1/spec.ts";
 import { filled } from "../../pager/lazy-pages.ts";
@@ -12,7 +12,8 @@ import { copyContainer } from "./copy.ts";
 import type { CrowdHistory, OutgoingMove } from "./copy-job.ts";
 import { makeDumpFolder } from "../files/dump-folder.ts";
 import { linkRateOf } from "../offer.ts";
-import { messageForPeer, reasonOf } from "../reason.ts";
+import { messageForPeer } from "../../stream/peer-message.ts";
+import { reasonOf } from "../reason.ts";
 import { figuresOfWay, STREAM_IDLE_MS, streamEnds } from "../stream-ends.ts";
 
 /**

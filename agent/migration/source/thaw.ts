@@ -3,7 +3,7 @@
 import { readFileSync } from "node:fs";
 import { setTimeout as delay } from "node:timers/promises";
 
-import { GodwitError } from "../../../proto/contract/error.ts";
+import { GodwitError } from "../../../shared/error.ts";
 import type { ContainerRuntime } from "../../runtime/container/runtime.ts";
 import type { NetworkPlug } from "../../runtime/network/plug.ts";
 import type { ContainerRecord } from "../../model/record.ts";

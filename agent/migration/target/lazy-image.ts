@@ -3,7 +3,7 @@
 import { closeSync, openSync, readSync, writeFileSync, writeSync } from "node:fs";
 import { open, writeFile } from "node:fs/promises";
 
-import { GodwitError } from "../../../proto/contract/error.ts";
+import { GodwitError } from "../../../shared/error.ts";
 import { type LazySplit, splitLazy } from "../../criu/dump-files/lazy-list.ts";
 import { type Pages, pagesOf, rises } from "../../memory/page-runs.ts";
 import { encodePagemap, PageFlag, type PagemapRun } from "../../criu/dump-files/pagemap-image.ts";

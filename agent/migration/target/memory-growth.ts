@@ -3,11 +3,11 @@
  * forked processes again, so a restored container may need far more memory than it did on its source.
  */
 
-import { GodwitError } from "../../../proto/contract/error.ts";
+import { GodwitError } from "../../../shared/error.ts";
 import type { Resources } from "../../../proto/gen/godwit/v1/spec.ts";
 import type { CheckpointDescription } from "../../../proto/gen/godwit/v1/stream.ts";
 import { sharesLittle } from "../../model/move-costs.ts";
-import { readText } from "../../native/proc.ts";
+import { readText } from "../../../shared/linux/proc.ts";
 import type { ContainerRuntime } from "../../runtime/container/runtime.ts";
 
 /**

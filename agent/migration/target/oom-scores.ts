@@ -3,7 +3,7 @@
 import { writeFileSync } from "node:fs";
 
 import { ORDINARY_OOM_SCORE } from "../../runtime/container/bundle.ts";
-import { readText } from "../../native/proc.ts";
+import { readText } from "../../../shared/linux/proc.ts";
 
 /**
  * Raises the processes' OOM scores to the usual one of containers. CRIU restores the score that the source

@@ -6,7 +6,7 @@
 
 import { closeSync, mkdirSync, openSync, readSync, renameSync, rmSync, writeSync } from "node:fs";
 
-import { GodwitError } from "../../../proto/contract/error.ts";
+import { GodwitError } from "../../../shared/error.ts";
 import { splitLazy } from "../../criu/dump-files/lazy-list.ts";
 import { joined, type Pages, pagesOf, rises } from "../../memory/page-runs.ts";
 import { DumpIndex, type LastIndex } from "../../pager/dump-index.ts";

@@ -2,7 +2,7 @@
 
 import { closeSync, openSync, writeSync } from "node:fs";
 
-import { GodwitError } from "../../../proto/contract/error.ts";
+import { GodwitError } from "../../../shared/error.ts";
 import { CheckpointDescription, Digests, RecordKind } from "../../../proto/gen/godwit/v1/stream.ts";
 import { belongsToImage } from "../admission/sent-files.ts";
 import type { LazyPages } from "../../pager/lazy-pages.ts";
@@ -19,7 +19,7 @@ import type { StreamRecord } from "../../stream/records.ts";
 import { pagesOfSiblings, readCrowdNote } from "../crowd/crowd-note.ts";
 import { LAST_ROUND } from "../pages/page-run.ts";
 import { PageStore } from "./page-store.ts";
-import { collect, joinedBodies } from "../files/record-bodies.ts";
+import { collect, joinedBodies } from "../../stream/record-bodies.ts";
 import type { VolumeReceiver } from "../../volumes/volume-receiver.ts";
 import type { IncomingSegments } from "../segments/incoming-segments.ts";
 import { treesOf } from "../files/trees.ts";

@@ -2,7 +2,7 @@
 
 import { setImmediate } from "node:timers/promises";
 
-import { GodwitError } from "../../../proto/contract/error.ts";
+import { GodwitError } from "../../../shared/error.ts";
 import { diskQuotaOf } from "../../../proto/contract/rates.ts";
 import { hasRootVolume } from "../../../proto/contract/volumes.ts";
 import { MigrationPhase } from "../../../proto/gen/godwit/v1/agent.ts";

@@ -2,7 +2,7 @@
 
 import { rm } from "node:fs/promises";
 
-import { GodwitError } from "../../../proto/contract/error.ts";
+import { GodwitError } from "../../../shared/error.ts";
 import { platformDifference } from "../../../proto/contract/platform.ts";
 import { hasRootVolume, isVolume } from "../../../proto/contract/volumes.ts";
 import { MigrationPhase, type MigrationOrder } from "../../../proto/gen/godwit/v1/agent.ts";

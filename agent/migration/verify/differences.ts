@@ -1,6 +1,6 @@
 /** Finds the first difference between the source's digests and the target's, and puts it into words. Pure. */
 
-import { harmless } from "../../../proto/contract/harmless.ts";
+import { harmless } from "../../../shared/text/harmless.ts";
 import type {
   Digests,
   FileDigest,

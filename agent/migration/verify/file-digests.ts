@@ -12,7 +12,7 @@ import {
 import { crc32 } from "node:zlib";
 
 import type { FileDigest } from "../../../proto/gen/godwit/v1/stream.ts";
-import { fairTurns } from "../../native/fair-turns.ts";
+import { fairTurns } from "../../../shared/async/fair-turns.ts";
 import { readAttributes } from "../../runtime/layer/attributes.ts";
 import { PageSummer } from "./page-sums.ts";
 

@@ -12,8 +12,8 @@ import type {
   RegionDigest,
 } from "../../../proto/gen/godwit/v1/stream.ts";
 import { PAGE_BYTES } from "../../model/page-size.ts";
-import { fairTurns } from "../../native/fair-turns.ts";
-import { innerId, listFolder, readLink } from "../../native/proc.ts";
+import { fairTurns } from "../../../shared/async/fair-turns.ts";
+import { innerId, listFolder, readLink } from "../../../shared/linux/proc.ts";
 import { type ByteRange, PageSummer, SUM_OF_ZEROS } from "./page-sums.ts";
 import { joinedRegions, type Region, regionsIn, regionsWithin } from "./regions.ts";
 

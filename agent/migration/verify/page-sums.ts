@@ -6,7 +6,7 @@ import { crc32 } from "node:zlib";
 
 import type { PageSums } from "../../../proto/gen/godwit/v1/stream.ts";
 import { PAGE_BYTES } from "../../model/page-size.ts";
-import { fairTurns } from "../../native/fair-turns.ts";
+import { fairTurns } from "../../../shared/async/fair-turns.ts";
 import { nextData } from "../../native/files.ts";
 
 export const SUM_OF_ZEROS = crc32(Buffer.alloc(PAGE_BYTES));

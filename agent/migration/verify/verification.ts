@@ -5,7 +5,7 @@
 
 import { readFileSync } from "node:fs";
 
-import { GodwitError } from "../../../proto/contract/error.ts";
+import { GodwitError } from "../../../shared/error.ts";
 import { VERIFICATION_FAILED } from "../../../proto/contract/verification.ts";
 import { isRootVolume, isVolume } from "../../../proto/contract/volumes.ts";
 import type { ContainerSpec } from "../../../proto/gen/godwit/v1/spec.ts";
@@ -13,7 +13,7 @@ import type { Digests, FileDigest, ProcessDigest } from "../../../proto/gen/godw
 import { dumpReader } from "../../criu/dump-files/archive.ts";
 import { fieldsOf, imageEntries } from "../../criu/dump-files/image-entries.ts";
 import { kernelRanges } from "../../criu/dump-files/pagemap-image.ts";
-import { innerId, readText } from "../../native/proc.ts";
+import { innerId, readText } from "../../../shared/linux/proc.ts";
 import { memoryMountsOf } from "../../runtime/container/memory-mounts.ts";
 import { type ContainerPaths, volumeFolder } from "../../runtime/container/paths.ts";
 import { layerInVolume } from "../../volumes/root-volume.ts";

@@ -9,8 +9,8 @@ import { chmodSync, writeFileSync } from "node:fs";
 
 import type { ContainerSpec } from "../../../proto/gen/godwit/v1/spec.ts";
 import { isGuest } from "../../model/guest.ts";
-import { mustRun } from "../../native/command.ts";
-import { readText } from "../../native/proc.ts";
+import { mustRun } from "../../../shared/programs/command.ts";
+import { readText } from "../../../shared/linux/proc.ts";
 import { stage } from "../guest/staging.ts";
 import { BOOT_ID } from "./bundle.ts";
 import type { ContainerPaths } from "./paths.ts";

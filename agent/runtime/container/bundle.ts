@@ -2,7 +2,7 @@
 
 import { shortName } from "../../../proto/contract/full-names.ts";
 import type { ContainerSpec, ImageConfig } from "../../../proto/gen/godwit/v1/spec.ts";
-import { signalNumber } from "../../../proto/contract/signals.ts";
+import { signalNumber } from "../../../shared/linux/signals.ts";
 import { GUEST_IDS, GUEST_ROOT, isGuest, SHUTDOWN_SIGNALS } from "../../model/guest.ts";
 import { capabilitiesOf, devicesOf, seccompProfile } from "./confinement.ts";
 

@@ -1,6 +1,6 @@
 /** Finds the cgroup hierarchies of this host in the kernel's lists of mounts and cgroups. Pure. */
 
-import { parseMountinfo } from "../../native/mountinfo.ts";
+import { parseMountinfo } from "../../../shared/linux/mountinfo.ts";
 
 export type CgroupMode = "v1" | "hybrid" | "v2";
 

@@ -3,10 +3,10 @@
 import { mkdirSync, readFileSync, readdirSync, rmdirSync, writeFileSync } from "node:fs";
 import { setTimeout as delay } from "node:timers/promises";
 
-import { GodwitError } from "../../../proto/contract/error.ts";
+import { GodwitError } from "../../../shared/error.ts";
 import type { Rates } from "../../../proto/contract/rates.ts";
 import type { Resources } from "../../../proto/gen/godwit/v1/spec.ts";
-import { mustRun } from "../../native/command.ts";
+import { mustRun } from "../../../shared/programs/command.ts";
 import {
   type CgroupSetting,
   type DiskSharing,

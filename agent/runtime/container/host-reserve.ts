@@ -5,7 +5,7 @@ import { totalmem } from "node:os";
 
 import type { Logger } from "pino";
 
-import { GodwitError } from "../../../proto/contract/error.ts";
+import { GodwitError } from "../../../shared/error.ts";
 import { Resources } from "../../../proto/gen/godwit/v1/spec.ts";
 import type { CgroupTree } from "./cgroup.ts";
 import { CONTAINERS_CGROUP } from "./paths.ts";

@@ -1,7 +1,7 @@
 /** Shows a container its own memory and CPUs in /proc, through the host's lxcfs. */
 
-import { parseMountinfo } from "../../native/mountinfo.ts";
-import { readText } from "../../native/proc.ts";
+import { parseMountinfo } from "../../../shared/linux/mountinfo.ts";
+import { readText } from "../../../shared/linux/proc.ts";
 
 /** The place where Debian's service mounts it. */
 export const LXCFS = "/var/lib/lxcfs";

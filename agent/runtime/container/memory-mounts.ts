@@ -11,14 +11,14 @@ import {
 } from "node:fs";
 import { basename, dirname } from "node:path";
 
-import { GodwitError } from "../../../proto/contract/error.ts";
+import { GodwitError } from "../../../shared/error.ts";
 import { MAX_SECRET_BYTES, MOST_SECRET_MOUNTS, secretFolders } from "../../../proto/contract/secrets.ts";
 import type { ContainerSpec } from "../../../proto/gen/godwit/v1/spec.ts";
 import { findProgram } from "../../config.ts";
 import { isGuest, rootIdOf } from "../../model/guest.ts";
 import { makeNode } from "../../native/files.ts";
-import { hasOwnFileSystem } from "../../native/mountinfo.ts";
-import { mount, MountFlag } from "../../native/process.ts";
+import { hasOwnFileSystem } from "../../../shared/linux/mountinfo.ts";
+import { mount, MountFlag } from "../../../shared/linux/process.ts";
 import { unmountBelow } from "../../native/remove-tree.ts";
 import { statEntry } from "../layer/scan.ts";
 import { INIT_PROGRAM } from "./bundle.ts";

@@ -2,7 +2,7 @@
 
 import { fstatSync, readFileSync, renameSync, writeFileSync } from "node:fs";
 
-import { namesIn, readLink } from "../../native/proc.ts";
+import { namesIn, readLink } from "../../../shared/linux/proc.ts";
 
 /**
  * The names ("pipe:[inode]") of the pipes that carry a container's output. They are saved when the pipes are

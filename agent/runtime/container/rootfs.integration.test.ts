@@ -3,7 +3,7 @@ import { join } from "node:path";
 
 import { expect, test } from "vitest";
 
-import { detachMount } from "../../native/process.ts";
+import { detachMount } from "../../../shared/linux/process.ts";
 import { temporaryFolder } from "../layer/testing/tree.ts";
 import { prepareOverlay } from "./rootfs.ts";
 

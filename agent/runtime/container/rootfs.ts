@@ -3,8 +3,8 @@
 import { closeSync, constants, openSync, statSync } from "node:fs";
 import { mkdir } from "node:fs/promises";
 
-import { GodwitError } from "../../../proto/contract/error.ts";
-import { mount, MountFlag } from "../../native/process.ts";
+import { GodwitError } from "../../../shared/error.ts";
+import { mount, MountFlag } from "../../../shared/linux/process.ts";
 import { readInside } from "../../native/read-inside.ts";
 import { unmountBelow } from "../../native/remove-tree.ts";
 

@@ -3,9 +3,9 @@
 import { closeSync } from "node:fs";
 import { readFile, rename, rm, rmdir, writeFile } from "node:fs/promises";
 
-import { GodwitError } from "../../../proto/contract/error.ts";
-import { type CommandResult, mustRun, runCommand } from "../../native/command.ts";
-import { processStat } from "../../native/process.ts";
+import { GodwitError } from "../../../shared/error.ts";
+import { type CommandResult, mustRun, runCommand } from "../../../shared/programs/command.ts";
+import { processStat } from "../../../shared/linux/process.ts";
 import { openPipe } from "../../native/sockets.ts";
 
 interface StateFile {

@@ -9,8 +9,8 @@ import { setTimeout as delay } from "node:timers/promises";
 
 import { TimeoutError } from "@nats-io/transport-node";
 
-import { GodwitError, isErrorCode, messageOf } from "../../../proto/contract/error.ts";
-import { isNobody } from "../../../proto/contract/nats-errors.ts";
+import { GodwitError, isErrorCode, messageOf } from "../../../shared/error.ts";
+import { isNobody } from "../../../shared/net/nats-errors.ts";
 import { checkSecretName, kindOf, secretFolder } from "../../../proto/contract/secrets.ts";
 import { secretSubject } from "../../../proto/contract/subjects.ts";
 import { SecretAnswer, SecretQuestion } from "../../../proto/gen/godwit/v1/secret.ts";

@@ -7,9 +7,9 @@
 import { chownSync, mkdirSync, readdirSync, readFileSync, rmdirSync, statSync, writeFileSync } from "node:fs";
 import { writeFile } from "node:fs/promises";
 
-import { GodwitError } from "../../../proto/contract/error.ts";
+import { GodwitError } from "../../../shared/error.ts";
 import { GUEST_IDS, GUEST_ROOT } from "../../model/guest.ts";
-import { innerId } from "../../native/proc.ts";
+import { innerId } from "../../../shared/linux/proc.ts";
 
 /** Name of the file with the cgroups. It travels with CRIU's dump files. */
 export const CGROUPS_FILE = "godwit-cgroups.json";

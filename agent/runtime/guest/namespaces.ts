@@ -4,10 +4,10 @@ import { spawn } from "node:child_process";
 import { statSync, writeFileSync } from "node:fs";
 import { uptime } from "node:os";
 
-import { GodwitError } from "../../../proto/contract/error.ts";
+import { GodwitError } from "../../../shared/error.ts";
 import { GUEST_IDS, GUEST_ROOT } from "../../model/guest.ts";
-import { mustRun } from "../../native/command.ts";
-import { mount, MountFlag } from "../../native/process.ts";
+import { mustRun } from "../../../shared/programs/command.ts";
+import { mount, MountFlag } from "../../../shared/linux/process.ts";
 import { unmountBelow } from "../../native/remove-tree.ts";
 import type { ContainerPaths } from "../container/paths.ts";
 

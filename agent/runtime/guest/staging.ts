@@ -9,7 +9,7 @@ import { basename, dirname } from "node:path";
 
 import type { ContainerSpec } from "../../../proto/gen/godwit/v1/spec.ts";
 import { GUEST_ROOT, isGuest } from "../../model/guest.ts";
-import { mount, MountFlag } from "../../native/process.ts";
+import { mount, MountFlag } from "../../../shared/linux/process.ts";
 import type { ContainerPaths } from "../container/paths.ts";
 
 export const stagedPath = ({ staging }: ContainerPaths, folder: string): string =>

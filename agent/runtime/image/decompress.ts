@@ -2,7 +2,7 @@
 
 import zstd from "zstd-napi/binding.js";
 
-import { GodwitError } from "../../../proto/contract/error.ts";
+import { GodwitError } from "../../../shared/error.ts";
 
 /**
  * Yields the decompressed data. The caller may keep the pieces.

@@ -6,8 +6,8 @@ import { JetStreamApiError } from "@nats-io/jetstream";
 import type { NatsConnection } from "@nats-io/transport-node";
 import type { Logger } from "pino";
 
-import { GodwitError, messageOf } from "../../../proto/contract/error.ts";
-import { causeOf, isDenied } from "../../../proto/contract/nats-errors.ts";
+import { GodwitError, messageOf } from "../../../shared/error.ts";
+import { causeOf, isDenied } from "../../../shared/net/nats-errors.ts";
 import { findPieces } from "./pieces.ts";
 
 /**

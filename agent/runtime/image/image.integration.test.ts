@@ -18,7 +18,7 @@ import { afterAll, beforeAll, expect, test } from "vitest";
 import { compress } from "zstd-napi";
 import zstd from "zstd-napi/binding.js";
 
-import { parseAcl } from "../../../proto/contract/posix-acl.ts";
+import { parseAcl } from "../../../shared/tar/posix-acl.ts";
 import { IMAGE_STORE } from "../../../proto/contract/subjects.ts";
 import { Image } from "../../../proto/gen/godwit/v1/spec.ts";
 import { OPAQUE_ATTRIBUTE } from "../layer/attributes.ts";

@@ -2,7 +2,7 @@
 
 import { closeSync, constants, fstatSync, openSync, readSync } from "node:fs";
 
-import { ACL_ATTRIBUTES, MAX_TABLE_BYTES, numbersOf, parseAcl } from "../../../proto/contract/posix-acl.ts";
+import { ACL_ATTRIBUTES, MAX_TABLE_BYTES, numbersOf, parseAcl } from "../../../shared/tar/posix-acl.ts";
 import { joinPath, splitPath } from "../layer/paths.ts";
 import type { TarHeader } from "../layer/tar-reader.ts";
 import type { TreeWriter } from "../layer/tree-writer.ts";

@@ -4,9 +4,9 @@ import { jetstream, jetstreamManager } from "@nats-io/jetstream";
 import { Objm } from "@nats-io/obj";
 import type { NatsConnection } from "@nats-io/transport-node";
 
-import { GodwitError, isErrorCode } from "../../../proto/contract/error.ts";
+import { GodwitError, isErrorCode } from "../../../shared/error.ts";
 import { nextPiece, type Piece } from "../../../proto/contract/image-pieces.ts";
-import { isDenied, isNobody } from "../../../proto/contract/nats-errors.ts";
+import { isDenied, isNobody } from "../../../shared/net/nats-errors.ts";
 import { IMAGE_STORE, imageSubject } from "../../../proto/contract/subjects.ts";
 import { ImageAnswer, ImageQuestion } from "../../../proto/gen/godwit/v1/agent.ts";
 

@@ -8,7 +8,7 @@ import { join } from "node:path";
 import type { NatsConnection } from "@nats-io/transport-node";
 import type { Logger } from "pino";
 
-import { GodwitError } from "../../../proto/contract/error.ts";
+import { GodwitError } from "../../../shared/error.ts";
 import type { Image, ImageLayer } from "../../../proto/gen/godwit/v1/spec.ts";
 import { removeInBackground } from "../layer/remove-in-background.ts";
 import { downloadObject } from "./download.ts";

@@ -8,7 +8,7 @@
 
 import { openSync } from "node:fs";
 
-import { GodwitError } from "../../../proto/contract/error.ts";
+import { GodwitError } from "../../../shared/error.ts";
 import { syncFileSystem } from "../../native/files.ts";
 import { decompress } from "./decompress.ts";
 import { unpackLayer } from "./unpack.ts";

@@ -2,7 +2,7 @@
 
 import { createHash } from "node:crypto";
 
-import { GodwitError } from "../../../proto/contract/error.ts";
+import { GodwitError } from "../../../shared/error.ts";
 import { MAX_ENTRIES, diskError } from "../layer/apply.ts";
 import { OPAQUE_ATTRIBUTE, isPortable } from "../layer/attributes.ts";
 import { entryOf } from "../layer/entries.ts";

@@ -4,8 +4,8 @@ import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { fileURLToPath } from "node:url";
 
-import { type ErrorCode, GodwitError } from "../../../proto/contract/error.ts";
-import { inBackground } from "../../native/background.ts";
+import { type ErrorCode, GodwitError } from "../../../shared/error.ts";
+import { inBackground } from "../../../shared/programs/background.ts";
 
 const PROGRAM = fileURLToPath(new URL("unpack-main.ts", import.meta.url));
 

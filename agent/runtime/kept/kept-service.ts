@@ -3,7 +3,7 @@
 import type { Msg, NatsConnection } from "@nats-io/transport-node";
 import type { Logger } from "pino";
 
-import { GodwitError } from "../../../proto/contract/error.ts";
+import { GodwitError } from "../../../shared/error.ts";
 import { keptSubject } from "../../../proto/contract/subjects.ts";
 import { KeptAnswer, type KeptCopy, KeptQuestion } from "../../../proto/gen/godwit/v1/kept.ts";
 

@@ -26,14 +26,14 @@ import { basename, join } from "node:path";
 
 import type { Logger } from "pino";
 
-import { GodwitError } from "../../../proto/contract/error.ts";
+import { GodwitError } from "../../../shared/error.ts";
 import { isId } from "../../../proto/contract/ids.ts";
 import type { Load } from "../../../proto/gen/godwit/v1/agent.ts";
 import { KeptCopy } from "../../../proto/gen/godwit/v1/kept.ts";
 import { removeUnchangedEtc } from "../container/etc-files.ts";
 import type { ContainerPaths } from "../container/paths.ts";
 import type { ContainerRecord } from "../../model/record.ts";
-import { runCommand } from "../../native/command.ts";
+import { runCommand } from "../../../shared/programs/command.ts";
 import { unmountAndRemove, unmountBelow } from "../../native/remove-tree.ts";
 import { DISK_FOLDER } from "../limits/quota-disk.ts";
 

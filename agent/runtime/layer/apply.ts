@@ -2,7 +2,7 @@
 
 import { setImmediate } from "node:timers/promises";
 
-import { GodwitError } from "../../../proto/contract/error.ts";
+import { GodwitError } from "../../../shared/error.ts";
 import { entryOf } from "./entries.ts";
 import { readTar } from "./tar-reader.ts";
 import { TreeWriter } from "./tree-writer.ts";

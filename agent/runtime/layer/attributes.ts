@@ -1,7 +1,7 @@
 /** Reads and writes the extended attributes that are copied with a file. */
 
 import { getAttribute, listAttributes, removeAttribute, setAttribute } from "../../native/files.ts";
-import { GodwitError } from "../../../proto/contract/error.ts";
+import { GodwitError } from "../../../shared/error.ts";
 
 /** Extended attributes by name. Names are byte strings. */
 export type Attributes = ReadonlyMap<string, Buffer>;

@@ -4,7 +4,7 @@ import { read, readSync } from "node:fs";
 import { availableParallelism } from "node:os";
 import { promisify } from "node:util";
 
-import { GodwitError } from "../../../proto/contract/error.ts";
+import { GodwitError } from "../../../shared/error.ts";
 import { hashBlocksNow, hashFileBlocks } from "../../native/block-hash.ts";
 import {
   BLOCK_BYTES,

@@ -1,7 +1,7 @@
 /** Turns tar headers into the entries that they describe. */
 
-import { GodwitError } from "../../../proto/contract/error.ts";
-import { ACL_ATTRIBUTES, MAX_ID, parseAcl } from "../../../proto/contract/posix-acl.ts";
+import { GodwitError } from "../../../shared/error.ts";
+import { ACL_ATTRIBUTES, MAX_ID, parseAcl } from "../../../shared/tar/posix-acl.ts";
 import { isPortable } from "./attributes.ts";
 import {
   PATCH,
@@ -11,7 +11,7 @@ import {
   XATTR_PREFIX,
   parseTime,
   type PaxRecords,
-} from "../../../proto/contract/pax.ts";
+} from "../../../shared/tar/pax.ts";
 import { decodeRanges, decodeSegments } from "./sparse.ts";
 import type { TarHeader } from "./tar-reader.ts";
 import type { NewEntry, Owned } from "./tree-writer.ts";

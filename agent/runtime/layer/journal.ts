@@ -22,7 +22,7 @@ import { dirname } from "node:path";
 
 import { mountDetachedOverlay } from "../../native/detached-overlay.ts";
 import { type FileEvents, FileSystemWatch } from "../../native/fanotify.ts";
-import { O_TMPFILE } from "../../native/kernel-constants.ts";
+import { O_TMPFILE } from "../../../shared/linux/kernel-constants.ts";
 import { removeUnlessMounted } from "./remove.ts";
 
 /** The kernel queues 16,384 events by default. */

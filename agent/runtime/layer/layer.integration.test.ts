@@ -27,7 +27,7 @@ import { setTimeout } from "node:timers/promises";
 
 import { expect, test } from "vitest";
 
-import { parseAcl } from "../../../proto/contract/posix-acl.ts";
+import { parseAcl } from "../../../shared/tar/posix-acl.ts";
 import { deviceNumber, makeNode, setAttribute, setModified } from "../../native/files.ts";
 import { applyDeletions, applyLayer } from "./apply.ts";
 import { compareLayers } from "./compare.ts";

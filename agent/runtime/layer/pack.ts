@@ -13,7 +13,7 @@ import {
 } from "node:fs";
 import { promisify } from "node:util";
 
-import { GodwitError } from "../../../proto/contract/error.ts";
+import { GodwitError } from "../../../shared/error.ts";
 import { nextData, splitDeviceNumber } from "../../native/files.ts";
 import { readAttributes } from "./attributes.ts";
 import { BlockReader, type OpenFile } from "./block-reader.ts";
@@ -27,7 +27,7 @@ import {
   SPECIAL_TYPE,
   XATTR_PREFIX,
   type PaxRecords,
-} from "../../../proto/contract/pax.ts";
+} from "../../../shared/tar/pax.ts";
 import { isAt, statEntry, walkLayer } from "./scan.ts";
 import { boundSegments, encodeSegments, type Segment } from "./sparse.ts";
 import { checkSize, stampOf, type EntryStamp } from "./stamp.ts";

@@ -27,7 +27,7 @@ import { compareLayers } from "./compare.ts";
 import { SentBlocks, FileBlocks } from "./file-blocks.ts";
 import { packLayer } from "./pack.ts";
 import { patchOf } from "./patch.ts";
-import { PATCH, SPARSE_SIZE } from "../../../proto/contract/pax.ts";
+import { PATCH, SPARSE_SIZE } from "../../../shared/tar/pax.ts";
 import { scanLayer } from "./scan.ts";
 import type { EntryStamp } from "./stamp.ts";
 import { encodeTarHeader, TAR_END } from "./tar-header.ts";

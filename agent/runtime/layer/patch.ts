@@ -1,7 +1,7 @@
 /** Finds the difference between two states of a large file. */
 
 import { BLOCK_BYTES, blockLength, type FileBlocks } from "./file-blocks.ts";
-import { PATCH, type PaxRecords, SPARSE_MAP, SPARSE_SIZE } from "../../../proto/contract/pax.ts";
+import { PATCH, type PaxRecords, SPARSE_MAP, SPARSE_SIZE } from "../../../shared/tar/pax.ts";
 import { encodeRanges, encodeSegments, type Segment } from "./sparse.ts";
 
 /** Brings a file from the state in which it was sent to its present one. */

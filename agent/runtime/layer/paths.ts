@@ -6,8 +6,8 @@
  * only at a system call (`atPath`) and in a tar header.
  */
 
-import { GodwitError } from "../../../proto/contract/error.ts";
-import { NAME_MAX } from "../../native/kernel-constants.ts";
+import { GodwitError } from "../../../shared/error.ts";
+import { NAME_MAX } from "../../../shared/linux/kernel-constants.ts";
 
 /** Path of the layer's root. */
 export const ROOT_PATH = ".";

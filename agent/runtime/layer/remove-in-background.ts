@@ -1,7 +1,7 @@
 /** Removes trees of any size in a separate process. */
 
-import { inBackground } from "../../native/background.ts";
-import { mustRun } from "../../native/command.ts";
+import { inBackground } from "../../../shared/programs/background.ts";
+import { mustRun } from "../../../shared/programs/command.ts";
 import { refuseMounted } from "./remove.ts";
 
 /** Time limit of a removal. A slow disk removes some hundred thousand files per minute. */

@@ -9,8 +9,8 @@
 import { type BigIntStats, rmdirSync, unlinkSync } from "node:fs";
 import { setImmediate } from "node:timers/promises";
 
-import { GodwitError } from "../../../proto/contract/error.ts";
-import { mountPointsBelow } from "../../native/mountinfo.ts";
+import { GodwitError } from "../../../shared/error.ts";
+import { mountPointsBelow } from "../../../shared/linux/mountinfo.ts";
 import { FILES_PER_TURN, listFolder, statEntry } from "./scan.ts";
 
 /** @throws GodwitError `refused` when something is mounted at or below the path */

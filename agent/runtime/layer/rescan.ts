@@ -2,7 +2,7 @@
 
 import { realpathSync } from "node:fs";
 
-import { fairTurns } from "../../native/fair-turns.ts";
+import { fairTurns } from "../../../shared/async/fair-turns.ts";
 import type { Changes } from "./journal.ts";
 import { atPath, parentPath, ROOT_PATH } from "./paths.ts";
 import { scanInto, statEntry } from "./scan.ts";

@@ -15,7 +15,7 @@ import { setImmediate } from "node:timers/promises";
 
 import { BLOCK_BYTES } from "../../native/files.ts";
 import { hasStatus } from "../../native/folder-status.ts";
-import { GodwitError } from "../../../proto/contract/error.ts";
+import { GodwitError } from "../../../shared/error.ts";
 import { ROOT_PATH, atPath } from "./paths.ts";
 import { checkSize, stampOf, type EntryStamp, type LayerManifest } from "./stamp.ts";
 

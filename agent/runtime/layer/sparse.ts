@@ -1,6 +1,6 @@
 /** Describes which parts of a file have data. */
 
-import { GodwitError } from "../../../proto/contract/error.ts";
+import { GodwitError } from "../../../shared/error.ts";
 
 /** A run of data in a file. What lies between runs is a hole. */
 export interface Segment {

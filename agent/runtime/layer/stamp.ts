@@ -3,7 +3,7 @@
 import type { BigIntStats } from "node:fs";
 import { getHeapStatistics } from "node:v8";
 
-import { GodwitError } from "../../../proto/contract/error.ts";
+import { GodwitError } from "../../../shared/error.ts";
 import { splitDeviceNumber } from "../../native/files.ts";
 
 export type EntryKind =

@@ -1,6 +1,6 @@
 /** Writes the headers of tar streams. */
 
-import { formatTime, encodePax, type PaxRecords } from "../../../proto/contract/pax.ts";
+import { formatTime, encodePax, type PaxRecords } from "../../../shared/tar/pax.ts";
 
 /** One member of a tar stream, as Godwit writes it. Strings are byte strings. */
 export interface TarMember {

@@ -2,9 +2,9 @@
 
 import { extract as makeExtract, type Extract } from "tar-stream";
 
-import { GodwitError } from "../../../proto/contract/error.ts";
-import { settleSize } from "../../../proto/contract/tar-size.ts";
-import { decodePax, type PaxRecords } from "../../../proto/contract/pax.ts";
+import { GodwitError } from "../../../shared/error.ts";
+import { settleSize } from "../../../shared/tar/tar-size.ts";
+import { decodePax, type PaxRecords } from "../../../shared/tar/pax.ts";
 
 /**
  * A header as tar-stream decodes it. Strings are byte strings (see paths.ts). Values of PAX records are

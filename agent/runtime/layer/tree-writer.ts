@@ -18,7 +18,7 @@ import {
 } from "node:fs";
 import { promisify } from "node:util";
 
-import { GodwitError } from "../../../proto/contract/error.ts";
+import { GodwitError } from "../../../shared/error.ts";
 import {
   deviceNumber,
   getAttribute,

@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 
 import { expect, onTestFinished, test } from "vitest";
 
-import { mustRun } from "../../native/command.ts";
+import { mustRun } from "../../../shared/programs/command.ts";
 import { unmountAndRemove } from "../../native/remove-tree.ts";
 import { applyLayer } from "./apply.ts";
 import { packLayer } from "./pack.ts";

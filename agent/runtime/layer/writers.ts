@@ -3,10 +3,10 @@
 import { constants, lstatSync, readlinkSync } from "node:fs";
 
 import { type CachedStatus, statOf } from "../../native/cached-status.ts";
-import { fairTurns } from "../../native/fair-turns.ts";
+import { fairTurns } from "../../../shared/async/fair-turns.ts";
 import { deviceNumber } from "../../native/files.ts";
-import { parseMountinfo } from "../../native/mountinfo.ts";
-import { listFolder, readText } from "../../native/proc.ts";
+import { parseMountinfo } from "../../../shared/linux/mountinfo.ts";
+import { listFolder, readText } from "../../../shared/linux/proc.ts";
 import { sharedMappingsOf } from "../../native/shared-mappings.ts";
 
 /** A write sets the file's times when it begins. One that a slow disk has held up for longer than this is missed. */

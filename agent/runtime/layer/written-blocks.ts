@@ -4,7 +4,7 @@ import { constants, fdatasync } from "node:fs";
 import { open, statfs } from "node:fs/promises";
 
 import { PAGE_BYTES } from "../../model/page-size.ts";
-import { O_TMPFILE } from "../../native/kernel-constants.ts";
+import { O_TMPFILE } from "../../../shared/linux/kernel-constants.ts";
 import { blocksWithEvents, type EventCounts, PageCacheEvents } from "../../native/page-cache-events.ts";
 import { BLOCK_BYTES, type FileBlocks } from "./file-blocks.ts";
 import type { Segment } from "./sparse.ts";

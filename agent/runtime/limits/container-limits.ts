@@ -1,6 +1,6 @@
 /** Puts a container's limits into effect, above all those that runc does not set. */
 
-import { GodwitError } from "../../../proto/contract/error.ts";
+import { GodwitError } from "../../../shared/error.ts";
 import { diskQuotaOf, featuresFor } from "../../../proto/contract/rates.ts";
 import { Feature } from "../../../proto/contract/sandbox.ts";
 import { Resources } from "../../../proto/gen/godwit/v1/spec.ts";

@@ -2,9 +2,9 @@
 
 import { existsSync, statSync } from "node:fs";
 
-import { runCommand } from "../../native/command.ts";
+import { runCommand } from "../../../shared/programs/command.ts";
 import { splitDeviceNumber } from "../../native/files.ts";
-import { readText } from "../../native/proc.ts";
+import { readText } from "../../../shared/linux/proc.ts";
 import type { DiskSharing } from "./cgroup-rates.ts";
 
 /** Returns "major:minor" of the whole disk that holds a folder, or undefined if there is none, as with ZFS or NFS. */

@@ -1,6 +1,6 @@
 /** Limits a container's network rate in both directions, with a token bucket on each end of its link. */
 
-import { mustRun } from "../../native/command.ts";
+import { mustRun } from "../../../shared/programs/command.ts";
 import type { Attachment } from "../network/attachment.ts";
 
 /** @param bytesPerSecond 0 removes the limit */

@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { pino } from "pino";
 import { expect, onTestFinished, test } from "vitest";
 
-import { mustRun } from "../../native/command.ts";
+import { mustRun } from "../../../shared/programs/command.ts";
 import { unmountAndRemove, unmountBelow } from "../../native/remove-tree.ts";
 import { QuotaDisk } from "./quota-disk.ts";
 

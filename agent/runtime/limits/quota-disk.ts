@@ -13,10 +13,10 @@ import { appendFile, rename, rm, truncate, writeFile } from "node:fs/promises";
 import type { Logger } from "pino";
 
 import type { FileSystem } from "../../../proto/contract/volumes.ts";
-import { mustRun, runCommand } from "../../native/command.ts";
+import { mustRun, runCommand } from "../../../shared/programs/command.ts";
 import { roomIn } from "../../native/disk-room.ts";
-import { isReadOnly, isShutDown } from "../../native/read-only.ts";
-import { hasOwnFileSystem } from "../../native/mountinfo.ts";
+import { isReadOnly, isShutDown } from "../../../shared/linux/read-only.ts";
+import { hasOwnFileSystem } from "../../../shared/linux/mountinfo.ts";
 import { unmountAndRemove, unmountBelow } from "../../native/remove-tree.ts";
 import { ballastFor, DISK_FORMATS, type DiskFormat, sizeFor } from "./disk-formats.ts";
 import { FreedRoom, keptBytesFor, type Room } from "./freed-room.ts";

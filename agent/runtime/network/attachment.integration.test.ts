@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 
-import { mustRun } from "../../native/command.ts";
+import { mustRun } from "../../../shared/programs/command.ts";
 import { attachmentOf, prepareAttachment, removeAttachment } from "./attachment.ts";
 
 test("every user of a container may listen on low ports and ping", async () => {

@@ -2,10 +2,10 @@
 
 import { existsSync } from "node:fs";
 
-import { withoutPrefix } from "../../../proto/contract/ipv4.ts";
+import { withoutPrefix } from "../../../shared/net/ipv4.ts";
 import { macOfAddress, RESOLVER_ADDRESS, SERVICE_CIDR } from "../../../proto/contract/network.ts";
 import type { Addresses, PrivateLink } from "../../../proto/gen/godwit/v1/network.ts";
-import { mustRun, runCommand } from "../../native/command.ts";
+import { mustRun, runCommand } from "../../../shared/programs/command.ts";
 import { LinkGroup } from "./container-links.ts";
 import { HAS_IPV6, NO_LINK_LOCAL, routerOf } from "./ipv6.ts";
 

@@ -1,6 +1,6 @@
 /** Keeps the connections of a container open while it is being restored. */
 
-import { mustRun, runCommand } from "../../native/command.ts";
+import { mustRun, runCommand } from "../../../shared/programs/command.ts";
 import type { Attachment } from "./attachment.ts";
 
 const TABLE = "godwit-arrival";

@@ -6,7 +6,7 @@
 import { basename } from "node:path";
 
 import { RouteSocket } from "../../native/netlink.ts";
-import { readLink, readText } from "../../native/proc.ts";
+import { readLink, readText } from "../../../shared/linux/proc.ts";
 import { type Difference, differencesOf, linkFacts } from "./facts.ts";
 import { BRIDGE } from "./names.ts";
 import type { Survey } from "./survey.ts";

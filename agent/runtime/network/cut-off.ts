@@ -11,7 +11,7 @@ import { randomInt } from "node:crypto";
 import { readFileSync, writeFileSync } from "node:fs";
 
 import { addressBytes } from "../../model/addresses.ts";
-import { IPPROTO_TCP, TCP_ACK } from "../../native/kernel-constants.ts";
+import { IPPROTO_TCP, TCP_ACK } from "../../../shared/linux/kernel-constants.ts";
 import { sendPacketsFrom } from "../../native/raw-socket.ts";
 import type { ConnectionEnds } from "../../native/socket-queues.ts";
 

@@ -4,7 +4,7 @@
  * virtio_net_hdr and an Ethernet frame.
  */
 
-import { ETHERTYPE_IPV4, ETHERTYPE_IPV6, IPPROTO_UDP } from "../../native/kernel-constants.ts";
+import { ETHERTYPE_IPV4, ETHERTYPE_IPV6, IPPROTO_UDP } from "../../../shared/linux/kernel-constants.ts";
 import { VNET_HEADER_BYTES } from "../../native/packet-socket.ts";
 
 const ETHERNET_BYTES = 14;

@@ -1,6 +1,6 @@
 /** This host's copy of the directory: all containers and services of the cluster. No I/O. */
 
-import { withoutPrefix } from "../../../proto/contract/ipv4.ts";
+import { withoutPrefix } from "../../../shared/net/ipv4.ts";
 import { isInDefaultNetwork, macOfAddress } from "../../../proto/contract/network.ts";
 import {
   Connectivity,

@@ -11,11 +11,11 @@ import { setTimeout as delay } from "node:timers/promises";
 
 import type { Logger } from "pino";
 
-import { GodwitError } from "../../../proto/contract/error.ts";
+import { GodwitError } from "../../../shared/error.ts";
 import { CONTAINER_CIDR, ENTRY_GATEWAY, macOfAddress } from "../../../proto/contract/network.ts";
 import type { Peer } from "../../../proto/gen/godwit/v1/agent.ts";
 import { Addresses, type Entry } from "../../../proto/gen/godwit/v1/network.ts";
-import { mustRun } from "../../native/command.ts";
+import { mustRun } from "../../../shared/programs/command.ts";
 import type { StreamEnds } from "../../stream/handshake.ts";
 import type { StreamIdentity } from "../../stream/identity.ts";
 import { openReceiver } from "../../stream/receiver.ts";

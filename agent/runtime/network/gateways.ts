@@ -9,10 +9,10 @@
  * picks a replica for the first packet, and from its answer on both speak directly.
  */
 
-import { withoutPrefix } from "../../../proto/contract/ipv4.ts";
+import { withoutPrefix } from "../../../shared/net/ipv4.ts";
 import { CONTAINER_CIDR, RESOLVER_ADDRESS } from "../../../proto/contract/network.ts";
 import type { Addresses } from "../../../proto/gen/godwit/v1/network.ts";
-import { mustRun } from "../../native/command.ts";
+import { mustRun } from "../../../shared/programs/command.ts";
 import { appendMacRules } from "../../native/mac-marks.ts";
 import type { Attachment } from "./attachment.ts";
 import { isPrivateSender, prefixOf, SENDER_PREFIX } from "./rules/frames.ts";

@@ -5,9 +5,9 @@ import { readFile } from "node:fs/promises";
 
 import type { Logger } from "pino";
 
-import { GodwitError } from "../../../proto/contract/error.ts";
-import { mustRun, runCommand } from "../../native/command.ts";
-import { NETLINK_NETFILTER } from "../../native/kernel-constants.ts";
+import { GodwitError } from "../../../shared/error.ts";
+import { mustRun, runCommand } from "../../../shared/programs/command.ts";
+import { NETLINK_NETFILTER } from "../../../shared/linux/kernel-constants.ts";
 import { joinNetlinkGroups, openNetlink, pollNetlink } from "../../native/netlink-socket.ts";
 import { forwardChains, openingOf } from "./forward-chains.ts";
 import { BRIDGE, RESOLVER_PORT } from "./names.ts";

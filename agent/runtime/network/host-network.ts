@@ -9,8 +9,8 @@ import { setTimeout as delay } from "node:timers/promises";
 import type { NatsConnection } from "@nats-io/transport-node";
 import type { Logger } from "pino";
 
-import { GodwitError } from "../../../proto/contract/error.ts";
-import { withoutPrefix } from "../../../proto/contract/ipv4.ts";
+import { GodwitError } from "../../../shared/error.ts";
+import { withoutPrefix } from "../../../shared/net/ipv4.ts";
 import { ENTRY_GATEWAY } from "../../../proto/contract/network.ts";
 import type { Orders } from "../../../proto/contract/orders.ts";
 import { directorySubject } from "../../../proto/contract/subjects.ts";

@@ -1,9 +1,9 @@
 /** Finds the ports on which programs of this host listen. */
 
-import { GodwitError } from "../../../proto/contract/error.ts";
+import { GodwitError } from "../../../shared/error.ts";
 import { lastHostPortOf } from "../../../proto/contract/network.ts";
 import type { PublishedPort } from "../../../proto/gen/godwit/v1/spec.ts";
-import { mustRun } from "../../native/command.ts";
+import { mustRun } from "../../../shared/programs/command.ts";
 import { protocolOf } from "./rules/ports.ts";
 
 interface Listener {

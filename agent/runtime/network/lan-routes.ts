@@ -12,7 +12,7 @@ import { networkInterfaces } from "node:os";
 import { macOfAddress, SERVICE_CIDR } from "../../../proto/contract/network.ts";
 import type { LanAddress } from "../../../proto/gen/godwit/v1/network.ts";
 import { announcementOf, announcementOf6 } from "../../model/addresses.ts";
-import { mustRun } from "../../native/command.ts";
+import { mustRun } from "../../../shared/programs/command.ts";
 import { PacketSocket } from "../../native/packet-socket.ts";
 import { addressFact, type Fact, neighbourFact, proxyFact, routeFact } from "./facts.ts";
 import { HAS_IPV6, routerOf } from "./ipv6.ts";

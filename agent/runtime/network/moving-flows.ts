@@ -2,7 +2,7 @@
 
 import { readFileSync, statSync, writeFileSync } from "node:fs";
 
-import { GodwitError } from "../../../proto/contract/error.ts";
+import { GodwitError } from "../../../shared/error.ts";
 import {
   addFlows,
   type Flow,
@@ -11,7 +11,7 @@ import {
   hasOtherSource,
   type Tuple,
 } from "../../native/conntrack.ts";
-import { IPPROTO_TCP, IPPROTO_UDP } from "../../native/kernel-constants.ts";
+import { IPPROTO_TCP, IPPROTO_UDP } from "../../../shared/linux/kernel-constants.ts";
 import { withinNetwork } from "../../native/within-namespace.ts";
 
 /** File with a container's flows in the folder of its dump. */

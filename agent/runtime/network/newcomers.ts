@@ -1,6 +1,6 @@
 /** Temporarily keeps new TCP connections from reaching a running container, and all segments from a frozen one. */
 
-import { mustRun } from "../../native/command.ts";
+import { mustRun } from "../../../shared/programs/command.ts";
 import type { Attachment } from "./attachment.ts";
 
 const TABLE = "godwit-newcomers";

@@ -3,12 +3,12 @@
 import { readFile, writeFile } from "node:fs/promises";
 import { networkInterfaces } from "node:os";
 
-import { GodwitError } from "../../../proto/contract/error.ts";
-import { withoutPrefix } from "../../../proto/contract/ipv4.ts";
+import { GodwitError } from "../../../shared/error.ts";
+import { withoutPrefix } from "../../../shared/net/ipv4.ts";
 import { macOfAddress } from "../../../proto/contract/network.ts";
 import { VXLAN_PORT } from "../../../proto/contract/vxlan.ts";
 import type { NetworkSettings, Peer } from "../../../proto/gen/godwit/v1/agent.ts";
-import { mustRun, runCommand } from "../../native/command.ts";
+import { mustRun, runCommand } from "../../../shared/programs/command.ts";
 import {
   addressFact,
   type Fact,

@@ -1,10 +1,10 @@
 /** Keeps the tables of nftables in a network namespace as they should be, and changes only what differs. */
 
-import { contains, numberOf } from "../../../proto/contract/ipv4.ts";
+import { contains, numberOf } from "../../../shared/net/ipv4.ts";
 import { lastHostPortOf } from "../../../proto/contract/network.ts";
-import { mustRun } from "../../native/command.ts";
+import { mustRun } from "../../../shared/programs/command.ts";
 import { type Flow, flowsOf, removeFlows } from "../../native/conntrack.ts";
-import { IPPROTO_UDP } from "../../native/kernel-constants.ts";
+import { IPPROTO_UDP } from "../../../shared/linux/kernel-constants.ts";
 import { type Forward, protocolOf } from "./rules/ports.ts";
 import { changesOf, replacementOf, type Table } from "./rules/table.ts";
 

@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, expect, test } from "vitest";
 
-import { mustRun } from "../../native/command.ts";
+import { mustRun } from "../../../shared/programs/command.ts";
 import { withinNetwork } from "../../native/within-namespace.ts";
 import { PacketHold } from "./packet-hold.ts";
 import { ADDRESS, MAC, TestWire } from "./testing/wire.ts";

@@ -1,6 +1,6 @@
 /** Holds packets for a container at the target host until the container runs there. */
 
-import { GodwitError } from "../../../proto/contract/error.ts";
+import { GodwitError } from "../../../shared/error.ts";
 import { announcementOf, macBytes } from "../../model/addresses.ts";
 import {
   FRAME_BYTES,

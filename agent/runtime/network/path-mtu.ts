@@ -1,6 +1,6 @@
 /** Finds the largest packet that reaches another host, also where larger ones vanish without a word. */
 
-import { runCommand } from "../../native/command.ts";
+import { runCommand } from "../../../shared/programs/command.ts";
 
 /** Every IPv4 path carries this much. */
 const SMALLEST_BYTES = 576;

@@ -1,7 +1,7 @@
 /** Connects a container to the container network and disconnects it. */
 
 import type { Addresses } from "../../../proto/gen/godwit/v1/network.ts";
-import { mustRun } from "../../native/command.ts";
+import { mustRun } from "../../../shared/programs/command.ts";
 import { RouteSocket } from "../../native/netlink.ts";
 import { type ConnectionEnds, type LocalSocket, SocketQueues } from "../../native/socket-queues.ts";
 import type { Attachment } from "./attachment.ts";

@@ -1,7 +1,7 @@
 /** Removes the container network from a host that has left its cluster. */
 
 import { VXLAN_PORT } from "../../../proto/contract/vxlan.ts";
-import { runCommand } from "../../native/command.ts";
+import { runCommand } from "../../../shared/programs/command.ts";
 import { BRIDGE, HAIRPIN_OUT, TUNNEL, WIREGUARD } from "./names.ts";
 import { HAIRPIN_TABLE } from "./overlay.ts";
 import { HOST_TABLE } from "./rules/host-table.ts";

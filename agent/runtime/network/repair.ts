@@ -7,7 +7,7 @@ import { isDeepStrictEqual } from "node:util";
 
 import type { Logger } from "pino";
 
-import { mustRun } from "../../native/command.ts";
+import { mustRun } from "../../../shared/programs/command.ts";
 import type { AgentConfig } from "../../config.ts";
 import type { ContainerRecord } from "../../model/record.ts";
 import { readRecord } from "../container/record-store.ts";

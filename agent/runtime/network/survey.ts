@@ -2,9 +2,9 @@
 
 import { closeSync } from "node:fs";
 
-import { mustRun, runCommand } from "../../native/command.ts";
+import { mustRun, runCommand } from "../../../shared/programs/command.ts";
 import { joinNetlinkGroups, openNetlink, pollNetlink } from "../../native/netlink-socket.ts";
-import { readText } from "../../native/proc.ts";
+import { readText } from "../../../shared/linux/proc.ts";
 import {
   addressFact,
   type Fact,

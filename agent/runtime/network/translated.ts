@@ -1,7 +1,7 @@
 /** Counts the TCP connections that this host translates for containers. They end when it is switched off. */
 
-import { messageOf } from "../../../proto/contract/error.ts";
-import { dotted } from "../../../proto/contract/ipv4.ts";
+import { messageOf } from "../../../shared/error.ts";
+import { dotted } from "../../../shared/net/ipv4.ts";
 import type { TranslatedConnections } from "../../../proto/gen/godwit/v1/network.ts";
 import {
   type Flow,

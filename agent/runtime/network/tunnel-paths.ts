@@ -9,7 +9,7 @@
 import type { Logger } from "pino";
 
 import { VXLAN_PORT } from "../../../proto/contract/vxlan.ts";
-import { mustRun, runCommand } from "../../native/command.ts";
+import { mustRun, runCommand } from "../../../shared/programs/command.ts";
 import { type Fact, routeFact, ruleFact, type Way } from "./facts.ts";
 import { LASTING_RULE, WIREGUARD } from "./names.ts";
 import { findPathMtu, pinging } from "./path-mtu.ts";

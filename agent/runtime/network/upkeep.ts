@@ -2,7 +2,7 @@
 
 import type { Logger } from "pino";
 
-import { GodwitError } from "../../../proto/contract/error.ts";
+import { GodwitError } from "../../../shared/error.ts";
 
 /** Largest length of `fault` in characters, because it is sent with every report. */
 const MAX_FAULT = 300;

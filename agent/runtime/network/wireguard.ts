@@ -6,7 +6,7 @@ import { writeFile } from "node:fs/promises";
 import type { Logger } from "pino";
 
 import type { Peer } from "../../../proto/gen/godwit/v1/agent.ts";
-import { mustRun, runCommand } from "../../native/command.ts";
+import { mustRun, runCommand } from "../../../shared/programs/command.ts";
 import type { StreamIdentity } from "../../stream/identity.ts";
 import { addressFact, type Fact, linkFacts, settingFact } from "./facts.ts";
 import { NO_LINK_LOCAL } from "./ipv6.ts";

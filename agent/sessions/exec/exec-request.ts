@@ -2,11 +2,11 @@
 
 import { isAbsolute } from "node:path";
 
-import { GodwitError } from "../../../proto/contract/error.ts";
+import { GodwitError } from "../../../shared/error.ts";
 import type { ExecOpen } from "../../../proto/gen/godwit/v1/agent.ts";
 import { ORDINARY_OOM_SCORE, type Restrictions } from "../../runtime/container/bundle.ts";
 import { resolveUser } from "../../runtime/container/rootfs.ts";
-import { runCommand } from "../../native/command.ts";
+import { runCommand } from "../../../shared/programs/command.ts";
 import { checkOutputSubject } from "../clients.ts";
 import type { OciProcess } from "./runc-exec.ts";
 

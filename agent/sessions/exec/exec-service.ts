@@ -6,10 +6,10 @@ import { setTimeout as delay } from "node:timers/promises";
 
 import type { Msg, Subscription } from "@nats-io/transport-node";
 
-import { GodwitError } from "../../../proto/contract/error.ts";
+import { GodwitError } from "../../../shared/error.ts";
 import { execInputSubject, execSubject } from "../../../proto/contract/subjects.ts";
 import { ExecOpen, ExecOpened } from "../../../proto/gen/godwit/v1/agent.ts";
-import { withDeadline } from "../../native/deadline.ts";
+import { withDeadline } from "../../../shared/async/deadline.ts";
 import { type ClientWatchOptions, watchClients } from "../clients.ts";
 import { checkRequest, type ExecDefaults, initPidOf, processOf } from "./exec-request.ts";
 import { ExecSession } from "./exec-session.ts";

@@ -5,7 +5,7 @@ import type { Readable } from "node:stream";
 import type { NatsConnection, Subscription } from "@nats-io/transport-node";
 import type { Logger } from "pino";
 
-import { GodwitError } from "../../../proto/contract/error.ts";
+import { GodwitError } from "../../../shared/error.ts";
 import { ExecFrame, type ExecOpen } from "../../../proto/gen/godwit/v1/agent.ts";
 import { CreditWindow } from "./credit-window.ts";
 import { EXIT_KILLED, type ExecOutcome } from "./outcome.ts";

@@ -9,7 +9,7 @@ import { pino } from "pino";
 import { afterAll, afterEach, beforeAll, beforeEach, expect, test, vi } from "vitest";
 
 import type { ExecOpen } from "../../../proto/gen/godwit/v1/agent.ts";
-import { processStat } from "../../native/process.ts";
+import { processStat } from "../../../shared/linux/process.ts";
 import { type ExecHost, type ExecService, serveExec, SESSIONS_PER_CONTAINER } from "./exec-service.ts";
 import { TestContainer } from "./testing/container.ts";
 import { ExecClient } from "./testing/exec-client.ts";

@@ -3,9 +3,9 @@
 import { mkdir, readdir, readFile, rm, rmdir, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 
-import { GodwitError } from "../../../proto/contract/error.ts";
-import { mustRun } from "../../native/command.ts";
-import { fieldsOfStat, readLink } from "../../native/proc.ts";
+import { GodwitError } from "../../../shared/error.ts";
+import { mustRun } from "../../../shared/programs/command.ts";
+import { fieldsOfStat, readLink } from "../../../shared/linux/proc.ts";
 
 const STATE_FOLDER = "runc";
 

@@ -3,8 +3,8 @@
 import { readdir, readFile, readlink } from "node:fs/promises";
 import { setTimeout as delay } from "node:timers/promises";
 
-import { fieldsOfStat, readBootId } from "../../native/proc.ts";
-import { processStat } from "../../native/process.ts";
+import { fieldsOfStat, readBootId } from "../../../shared/linux/proc.ts";
+import { processStat } from "../../../shared/linux/process.ts";
 
 /**
  * The first process of an exec. runc makes it the leader of a Unix session, whose number is the leader's pid.

@@ -2,7 +2,7 @@
 
 import type { NatsConnection } from "@nats-io/transport-node";
 
-import { GodwitError } from "../../../proto/contract/error.ts";
+import { GodwitError } from "../../../shared/error.ts";
 import { LogChunk, type LogsOpen } from "../../../proto/gen/godwit/v1/agent.ts";
 import { followLog, logRange, type LogPiece, readLog, tailOffset } from "../../shim/log-store.ts";
 

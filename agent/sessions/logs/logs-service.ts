@@ -4,7 +4,7 @@ import { randomBytes } from "node:crypto";
 
 import type { Msg, Subscription } from "@nats-io/transport-node";
 
-import { GodwitError } from "../../../proto/contract/error.ts";
+import { GodwitError } from "../../../shared/error.ts";
 import { logsStopSubject, logsSubject } from "../../../proto/contract/subjects.ts";
 import { LogsOpen, LogsOpened } from "../../../proto/gen/godwit/v1/agent.ts";
 import { checkOutputSubject, type ClientWatchOptions, watchClients } from "../clients.ts";

@@ -3,7 +3,7 @@
 import type { Sight } from "../../../proto/contract/report-book.ts";
 import { setTimeout as delay } from "node:timers/promises";
 
-import { GodwitError } from "../../../proto/contract/error.ts";
+import { GodwitError } from "../../../shared/error.ts";
 import { silentStorageBlocker } from "../../../proto/contract/blockers.ts";
 import { DumpRefused } from "../../criu/dump-refused.ts";
 import {

@@ -4,8 +4,8 @@
  * container that is frozen although its record says that it runs.
  */
 
-import { GodwitError } from "../../../proto/contract/error.ts";
-import { withDeadline } from "../../native/deadline.ts";
+import { GodwitError } from "../../../shared/error.ts";
+import { withDeadline } from "../../../shared/async/deadline.ts";
 import type { RecordedContainer } from "./container.ts";
 import { LONGEST_FREEZE_MS } from "./errands.ts";
 

@@ -1,6 +1,6 @@
 /** Takes the checkpoints of one container when the leader orders them. */
 
-import { GodwitError } from "../../../proto/contract/error.ts";
+import { GodwitError } from "../../../shared/error.ts";
 import {
   CheckpointPhase,
   CheckpointReport,

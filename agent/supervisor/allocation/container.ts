@@ -4,7 +4,7 @@ import { setTimeout as delay } from "node:timers/promises";
 
 import type { Logger } from "pino";
 
-import { GodwitError } from "../../../proto/contract/error.ts";
+import { GodwitError } from "../../../shared/error.ts";
 import type { DesiredAllocation } from "../../../proto/gen/godwit/v1/agent.ts";
 import { ContainerSpec, Image, type HealthState } from "../../../proto/gen/godwit/v1/spec.ts";
 import { readRecord, writeRecord } from "../../runtime/container/record-store.ts";

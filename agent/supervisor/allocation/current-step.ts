@@ -1,6 +1,6 @@
 /** The step that an allocation is taking, and how changed orders reach it. */
 
-import { GodwitError } from "../../../proto/contract/error.ts";
+import { GodwitError } from "../../../shared/error.ts";
 import { type DesiredAllocation, Role } from "../../../proto/gen/godwit/v1/agent.ts";
 import { freezes, interruption, type Step } from "../../model/next-step.ts";
 

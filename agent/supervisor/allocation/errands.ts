@@ -1,6 +1,6 @@
 /** Runs errands as steps of a container, when it has nothing else to do. */
 
-import { GodwitError } from "../../../proto/contract/error.ts";
+import { GodwitError } from "../../../shared/error.ts";
 import type { Errand } from "../../model/errand.ts";
 import type { RecordedContainer } from "./container.ts";
 

@@ -1,6 +1,6 @@
 /** Decides what becomes of a container when the host's fence is lifted. */
 
-import { GodwitError } from "../../../proto/contract/error.ts";
+import { GodwitError } from "../../../shared/error.ts";
 import { mayResumeAlone } from "../../model/record.ts";
 import type { RecordedContainer } from "./container.ts";
 import type { CurrentStep } from "./current-step.ts";

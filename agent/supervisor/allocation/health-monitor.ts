@@ -2,7 +2,7 @@
 
 import { setTimeout as delay } from "node:timers/promises";
 
-import { GodwitError } from "../../../proto/contract/error.ts";
+import { GodwitError } from "../../../shared/error.ts";
 import { HealthState, type HealthCheck } from "../../../proto/gen/godwit/v1/spec.ts";
 import type { RecordedContainer } from "./container.ts";
 import {

@@ -4,7 +4,7 @@ import { closeSync } from "node:fs";
 import { request } from "node:http";
 import { Socket } from "node:net";
 
-import { GodwitError } from "../../../proto/contract/error.ts";
+import { GodwitError } from "../../../shared/error.ts";
 import type { HttpProbe } from "../../../proto/gen/godwit/v1/spec.ts";
 import { connectLoopback } from "../../native/loopback-connection.ts";
 

@@ -1,6 +1,6 @@
 /** Starts and stops a container, and notices when it ends. */
 
-import { GodwitError } from "../../../proto/contract/error.ts";
+import { GodwitError } from "../../../shared/error.ts";
 import type { DesiredAllocation } from "../../../proto/gen/godwit/v1/agent.ts";
 import { hasRecovered, restartDelayMs } from "../../model/restart-policy.ts";
 import type { RecordedContainer } from "./container.ts";

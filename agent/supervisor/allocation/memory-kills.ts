@@ -1,7 +1,7 @@
 /** Finds out which processes of a container the kernel has killed because the container was out of memory. */
 
 import type { MemoryKills } from "../../../proto/gen/godwit/v1/spec.ts";
-import { runCommand } from "../../native/command.ts";
+import { runCommand } from "../../../shared/programs/command.ts";
 
 /** Shortest time between two searches of the kernel's log for one container. */
 const SEARCH_MS = 10_000;

@@ -1,6 +1,6 @@
 /** Keeps what the leader is told about a container's migration. */
 
-import { GodwitError } from "../../../proto/contract/error.ts";
+import { GodwitError } from "../../../shared/error.ts";
 import {
   type DesiredAllocation,
   type MigrationReport,

@@ -1,6 +1,6 @@
 /** Describes a container for the reports to the leader. */
 
-import { LONGEST_WORDS, shorten } from "../../../proto/contract/shorten.ts";
+import { LONGEST_WORDS, shorten } from "../../../shared/text/shorten.ts";
 import type { Seen, Used } from "../../../proto/contract/report-book.ts";
 import { networkBytes } from "../../native/network-bytes.ts";
 import { AllocationState } from "../../../proto/gen/godwit/v1/log.ts";

@@ -1,6 +1,6 @@
 /** Moves a container from this host to another one. */
 
-import { GodwitError } from "../../../proto/contract/error.ts";
+import { GodwitError } from "../../../shared/error.ts";
 import type { MigrationOrder } from "../../../proto/gen/godwit/v1/agent.ts";
 import { MigrationMode } from "../../../proto/gen/godwit/v1/spec.ts";
 import { SubjectSampler } from "../../migration/forecast/subject-sampler.ts";

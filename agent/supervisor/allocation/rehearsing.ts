@@ -1,7 +1,7 @@
 /** Tests whether CRIU can dump a container, before anybody wants to move it. */
 
 import { FOUND_BY_TRYING } from "../../../proto/contract/blockers.ts";
-import { GodwitError } from "../../../proto/contract/error.ts";
+import { GodwitError } from "../../../shared/error.ts";
 import type { Blocker } from "../../../proto/gen/godwit/v1/spec.ts";
 import type { InitProcess } from "../../model/record.ts";
 import {

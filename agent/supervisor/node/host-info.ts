@@ -7,7 +7,7 @@ import { arch, cpus, freemem, loadavg, networkInterfaces, release, totalmem } fr
 import { interfaceFeature } from "../../../proto/contract/network.ts";
 import { checkLabels } from "../../../proto/contract/node-labels.ts";
 import { Feature } from "../../../proto/contract/sandbox.ts";
-import { VERSION } from "../../../proto/contract/version.ts";
+import { VERSION } from "../../../shared/daemon/version.ts";
 import { fencedStorageFeature, storageFeature } from "../../../proto/contract/volumes.ts";
 import type { Load } from "../../../proto/gen/godwit/v1/agent.ts";
 import { NodeInfo } from "../../../proto/gen/godwit/v1/log.ts";

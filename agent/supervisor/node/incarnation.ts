@@ -3,7 +3,7 @@
 import { randomBytes } from "node:crypto";
 import { readFileSync, renameSync, writeFileSync } from "node:fs";
 
-import { readBootId } from "../../native/proc.ts";
+import { readBootId } from "../../../shared/linux/proc.ts";
 
 /**
  * Returns a text that distinguishes machines that claim the same node name. It stays the same when the agent

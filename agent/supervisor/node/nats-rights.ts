@@ -2,7 +2,7 @@
 
 import { Empty, type NatsConnection } from "@nats-io/transport-node";
 
-import { isDenied } from "../../../proto/contract/nats-errors.ts";
+import { isDenied } from "../../../shared/net/nats-errors.ts";
 import { answerSubject } from "../../../proto/contract/subjects.ts";
 
 /**

@@ -3,7 +3,7 @@
 import type { NatsConnection } from "@nats-io/transport-node";
 import type { Logger } from "pino";
 
-import { GodwitError, messageOf } from "../../../proto/contract/error.ts";
+import { GodwitError, messageOf } from "../../../shared/error.ts";
 import { checkLabels } from "../../../proto/contract/node-labels.ts";
 import { ReportBook } from "../../../proto/contract/report-book.ts";
 import { reportSubject } from "../../../proto/contract/subjects.ts";

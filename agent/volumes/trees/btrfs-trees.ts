@@ -3,7 +3,7 @@
 import { lstatSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import { dirname } from "node:path";
 
-import { GodwitError } from "../../../proto/contract/error.ts";
+import { GodwitError } from "../../../shared/error.ts";
 import {
   type InputRun,
   type Output,
@@ -12,7 +12,7 @@ import {
   type Standby,
   standbyForInput,
   standbyForOutput,
-} from "../../../proto/contract/piped-command.ts";
+} from "../../../shared/programs/piped-command.ts";
 import {
   createSnapshot,
   createSubvolume,
@@ -21,7 +21,7 @@ import {
   markReceived,
   subvolumeAt,
 } from "../../native/btrfs.ts";
-import { mustRun } from "../../native/command.ts";
+import { mustRun } from "../../../shared/programs/command.ts";
 import { isFull } from "../../native/disk-room.ts";
 import { syncFileSystemAt } from "../../native/files.ts";
 import { unmountAndRemove } from "../../native/remove-tree.ts";

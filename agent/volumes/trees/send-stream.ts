@@ -8,8 +8,8 @@
 import { closeSync, lstatSync, openSync } from "node:fs";
 import { release } from "node:os";
 
-import { GodwitError } from "../../../proto/contract/error.ts";
-import { type Output, outputOf, type OutputRun } from "../../../proto/contract/piped-command.ts";
+import { GodwitError } from "../../../shared/error.ts";
+import { type Output, outputOf, type OutputRun } from "../../../shared/programs/piped-command.ts";
 import { nextData } from "../../native/files.ts";
 
 /** Sizes, commands and attributes of the stream (fs/btrfs/send.h). */

@@ -1,7 +1,7 @@
 /** The ways in which a volume's file system copies, compares and sends trees of files. */
 
-import { GodwitError } from "../../../proto/contract/error.ts";
-import type { Output } from "../../../proto/contract/piped-command.ts";
+import { GodwitError } from "../../../shared/error.ts";
+import type { Output } from "../../../shared/programs/piped-command.ts";
 
 /** A copy of a tree for which everything has been done that can be done while the tree still changes. */
 export interface PreparedCopy extends AsyncDisposable {

@@ -19,7 +19,7 @@ import { mkdir, open } from "node:fs/promises";
 import { basename, dirname } from "node:path";
 import { text } from "node:stream/consumers";
 
-import { GodwitError } from "../../../proto/contract/error.ts";
+import { GodwitError } from "../../../shared/error.ts";
 import {
   type InputRun,
   type Output,
@@ -29,7 +29,7 @@ import {
   type Standby,
   standbyForInput,
   standbyForOutput,
-} from "../../../proto/contract/piped-command.ts";
+} from "../../../shared/programs/piped-command.ts";
 import { findOwnProgram } from "../../config.ts";
 import { syncFileSystem } from "../../native/files.ts";
 import { readHead } from "./send-stream.ts";

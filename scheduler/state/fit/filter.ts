@@ -1,6 +1,6 @@
 /** The interface of placement filters. */
 
-import type { ErrorCode } from "../../../proto/contract/error.ts";
+import type { ErrorCode } from "../../../shared/error.ts";
 import type { Demand, Spot } from "./demand.ts";
 
 /** A reason why a node does not take a container. */

@@ -5,7 +5,7 @@ import { setTimeout as delay } from "node:timers/promises";
 
 import type { Logger } from "pino";
 
-import { GodwitError } from "../../../proto/contract/error.ts";
+import { GodwitError } from "../../../shared/error.ts";
 import { AuditRecord, type CallEnded } from "../../../proto/gen/godwit/v1/access.ts";
 import type { Scheduler } from "../../../scheduler/mod.ts";
 

@@ -9,7 +9,7 @@ import {
   type ServerInterceptor,
 } from "@grpc/grpc-js";
 
-import { GodwitError } from "../../../proto/contract/error.ts";
+import { GodwitError } from "../../../shared/error.ts";
 import { grantsText } from "../../../proto/contract/rights.ts";
 import type { Scheduler } from "../../../scheduler/mod.ts";
 import type { LeaderGate } from "../leader-gate.ts";

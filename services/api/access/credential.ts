@@ -2,7 +2,7 @@
 
 import { createHash, randomBytes } from "node:crypto";
 
-import { GodwitError } from "../../../proto/contract/error.ts";
+import { GodwitError } from "../../../shared/error.ts";
 import { ANY_CERTIFICATE, EVERYTHING } from "../../../proto/contract/rights.ts";
 import type { Grant } from "../../../proto/gen/godwit/v1/access.ts";
 import type { DeepReadonlyState } from "../../../scheduler/mod.ts";

@@ -2,7 +2,7 @@
 
 import type { Metadata } from "@grpc/grpc-js";
 
-import { GodwitError } from "../../../proto/contract/error.ts";
+import { GodwitError } from "../../../shared/error.ts";
 import { hasRight, projectsWith } from "../../../proto/contract/rights.ts";
 import { GodwitService } from "../../../proto/gen/godwit/v1/api.ts";
 import { REPEATABLE_CALLS } from "../../../proto/gen/godwit/v1/idempotency.ts";

@@ -1,6 +1,6 @@
 /** Decides who may see and replace an image. An image that holds a container's files belongs to its project. */
 
-import { GodwitError } from "../../../proto/contract/error.ts";
+import { GodwitError } from "../../../shared/error.ts";
 import { snapshotOfImage } from "../../../proto/contract/snapshots.ts";
 import type { Image } from "../../../proto/gen/godwit/v1/spec.ts";
 import type { Scheduler } from "../../../scheduler/mod.ts";

@@ -2,7 +2,7 @@
 
 import { createRemoteJWKSet, errors, type JWTVerifyGetKey, jwtVerify } from "jose";
 
-import { GodwitError, messageOf } from "../../../proto/contract/error.ts";
+import { GodwitError, messageOf } from "../../../shared/error.ts";
 import { discover, type OidcConfig } from "../../web/oidc.ts";
 import type { Credential } from "./credential.ts";
 

@@ -8,7 +8,7 @@
 import { AsyncLocalStorage } from "node:async_hooks";
 
 import { projectInName } from "../../../proto/contract/full-names.ts";
-import { GodwitError } from "../../../proto/contract/error.ts";
+import { GodwitError } from "../../../shared/error.ts";
 import { lookUp, type LookUpOptions, type Named } from "../../../proto/contract/lookup.ts";
 import {
   DEFAULT_PROJECT,

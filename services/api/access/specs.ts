@@ -1,6 +1,6 @@
 /** Checks that a caller may run what a specification describes. */
 
-import { GodwitError } from "../../../proto/contract/error.ts";
+import { GodwitError } from "../../../shared/error.ts";
 import { DEFAULT_PROJECT } from "../../../proto/contract/rights.ts";
 import { isVolume } from "../../../proto/contract/volumes.ts";
 import type { ContainerSpec } from "../../../proto/gen/godwit/v1/spec.ts";

@@ -1,6 +1,6 @@
 /** Takes one file out of a tar. */
 
-import { GodwitError } from "../../../proto/contract/error.ts";
+import { GodwitError } from "../../../shared/error.ts";
 import { type TarMember, TarScanner } from "../image/tar-members.ts";
 import { pathOf } from "../image/tar-rewrite.ts";
 

@@ -2,7 +2,7 @@
 
 import { createHash } from "node:crypto";
 import { text } from "node:stream/consumers";
-import { GodwitError } from "../../../proto/contract/error.ts";
+import { GodwitError } from "../../../shared/error.ts";
 import { BackupManifest } from "../../../proto/gen/godwit/v1/backup.ts";
 import type { ContainerSpec } from "../../../proto/gen/godwit/v1/spec.ts";
 import { MANIFEST } from "./catalog.ts";

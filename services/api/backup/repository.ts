@@ -1,7 +1,7 @@
 /** Stores, lists, reads and deletes backups. catalog.ts says how they are laid out. */
 
 import { Readable } from "node:stream";
-import { GodwitError, messageOf } from "../../../proto/contract/error.ts";
+import { GodwitError, messageOf } from "../../../shared/error.ts";
 import type { BackupInfo } from "../../../proto/gen/godwit/v1/backup.ts";
 import type { BackupConfig } from "../config.ts";
 import {

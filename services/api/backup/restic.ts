@@ -1,8 +1,8 @@
 /** Runs restic, and turns its failures into their reasons. */
 
 import { text } from "node:stream/consumers";
-import { GodwitError } from "../../../proto/contract/error.ts";
-import { outputOf, runWithInput } from "../../../proto/contract/piped-command.ts";
+import { GodwitError } from "../../../shared/error.ts";
+import { outputOf, runWithInput } from "../../../shared/programs/piped-command.ts";
 import type { BackupConfig } from "../config.ts";
 
 /** restic has no limit of its own for a server that accepts a connection and then says nothing. */

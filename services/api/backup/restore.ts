@@ -1,6 +1,6 @@
 /** Creates a container, its image and its volumes from a backup. It replaces nothing that exists. */
 
-import { GodwitError } from "../../../proto/contract/error.ts";
+import { GodwitError } from "../../../shared/error.ts";
 import { mountsOfCopy, specOfCopy } from "../../../proto/contract/spec-copy.ts";
 import { isVolume } from "../../../proto/contract/volumes.ts";
 import { projectOfSpec } from "../../../proto/contract/rights.ts";

@@ -2,7 +2,7 @@
 
 import { unreadableWords } from "../../../proto/contract/backup-choice.ts";
 import { expiredBy } from "../../../proto/contract/backups.ts";
-import { GodwitError, messageOf } from "../../../proto/contract/error.ts";
+import { GodwitError, messageOf } from "../../../shared/error.ts";
 import type { BackupInfo } from "../../../proto/gen/godwit/v1/backup.ts";
 import type { Copying } from "../service/snapshots.ts";
 import type { Catalog } from "./catalog.ts";

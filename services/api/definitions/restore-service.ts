@@ -3,7 +3,7 @@
  * replica starts before its data is there, and a failure leaves nothing.
  */
 
-import { GodwitError, messageOf } from "../../../proto/contract/error.ts";
+import { GodwitError, messageOf } from "../../../shared/error.ts";
 import { DEFAULT_PROJECT, projectOfSpec } from "../../../proto/contract/rights.ts";
 import { isVolume } from "../../../proto/contract/volumes.ts";
 import type { BackupInfo } from "../../../proto/gen/godwit/v1/backup.ts";

@@ -1,6 +1,6 @@
 /** Creates the definitions that the cluster lacks, each before those that need it. It changes none that exists. */
 
-import { GodwitError, messageOf } from "../../../proto/contract/error.ts";
+import { GodwitError, messageOf } from "../../../shared/error.ts";
 import { kindOf, secretKey } from "../../../proto/contract/secrets.ts";
 import {
   type DefinitionOutcome,

@@ -6,7 +6,7 @@
 import { createHmac, scrypt } from "node:crypto";
 import { readFile } from "node:fs/promises";
 import { promisify } from "node:util";
-import { GodwitError } from "../../../proto/contract/error.ts";
+import { GodwitError } from "../../../shared/error.ts";
 import { Definitions } from "../../../proto/gen/godwit/v1/definitions.ts";
 import type { Secret } from "../../../proto/gen/godwit/v1/secret.ts";
 import { seal, unseal } from "../secrets/seal.ts";

@@ -5,7 +5,7 @@
 
 import { Readable } from "node:stream";
 import { text } from "node:stream/consumers";
-import { GodwitError } from "../../../proto/contract/error.ts";
+import { GodwitError } from "../../../shared/error.ts";
 import { Definitions, type DefinitionsInfo } from "../../../proto/gen/godwit/v1/definitions.ts";
 import { IMAGE, partOf, type ResticSnapshot, valueOf, valuesOf } from "../backup/catalog.ts";
 import type { Repository } from "../backup/repository.ts";

@@ -4,7 +4,7 @@
  */
 
 import type { ImageConfig } from "../../../proto/gen/godwit/v1/spec.ts";
-import { GodwitError } from "../../../proto/contract/error.ts";
+import { GodwitError } from "../../../shared/error.ts";
 import { compressionOf, decompress, MAGIC_BYTES } from "./decompress.ts";
 import type { SpoolFile, SpoolFolder } from "./spool.ts";
 import { rewriteTar, type TarChanges } from "./tar-rewrite.ts";

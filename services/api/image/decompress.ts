@@ -7,7 +7,7 @@
 import { createGunzip } from "node:zlib";
 import { Readable } from "node:stream";
 import zstd from "zstd-napi/binding.js";
-import { GodwitError, messageOf } from "../../../proto/contract/error.ts";
+import { GodwitError, messageOf } from "../../../shared/error.ts";
 import { decompressWith } from "./decompressor.ts";
 
 export type Compression = "none" | "gzip" | "zstd" | "xz" | "bzip2" | "zip";

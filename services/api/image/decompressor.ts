@@ -2,7 +2,7 @@
 
 import { spawn } from "node:child_process";
 import { once } from "node:events";
-import { GodwitError } from "../../../proto/contract/error.ts";
+import { GodwitError } from "../../../shared/error.ts";
 
 /**
  * The limit keeps a hostile archive from asking for gigabytes. `xz -9` needs 65 MiB, and archives that were compressed

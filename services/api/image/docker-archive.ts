@@ -3,7 +3,7 @@
  * one tar for each layer.
  */
 
-import { GodwitError } from "../../../proto/contract/error.ts";
+import { GodwitError } from "../../../shared/error.ts";
 import type { ArchiveIndex, ImageSource } from "./archive.ts";
 import { decompress } from "./decompress.ts";
 import { Shape } from "./json-shape.ts";

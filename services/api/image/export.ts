@@ -1,7 +1,7 @@
 /** Writes an image as a tar that is both an OCI layout and a docker-archive, as `docker save` does. */
 
 import { createHash } from "node:crypto";
-import { GodwitError } from "../../../proto/contract/error.ts";
+import { GodwitError } from "../../../shared/error.ts";
 import type { Image, ImageLayer } from "../../../proto/gen/godwit/v1/spec.ts";
 import { decompress } from "./decompress.ts";
 import { ociConfigOf } from "./oci-config.ts";

@@ -3,7 +3,7 @@
 import { createHash } from "node:crypto";
 import { isImageName } from "../../../proto/contract/image-name.ts";
 import type { ImageConfig } from "../../../proto/gen/godwit/v1/spec.ts";
-import { GodwitError } from "../../../proto/contract/error.ts";
+import { GodwitError } from "../../../shared/error.ts";
 
 /**
  * Computes "sha256:<hex>" over the configuration and the ordered diff ids, as JSON with its keys

@@ -8,7 +8,7 @@ import { setTimeout as delay } from "node:timers/promises";
 
 import type { Logger } from "pino";
 
-import { GodwitError } from "../../../proto/contract/error.ts";
+import { GodwitError } from "../../../shared/error.ts";
 import type { ListKeptResponse } from "../../../proto/gen/godwit/v1/kept.ts";
 import { NodeState } from "../../../proto/gen/godwit/v1/log.ts";
 import type { ContainerSpec } from "../../../proto/gen/godwit/v1/spec.ts";

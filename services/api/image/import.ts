@@ -6,7 +6,7 @@
 import type { Logger } from "pino";
 import { type Image, ImageConfig, type ImageLayer } from "../../../proto/gen/godwit/v1/spec.ts";
 import type { ImportImageHeader } from "../../../proto/gen/godwit/v1/api.ts";
-import { GodwitError } from "../../../proto/contract/error.ts";
+import { GodwitError } from "../../../shared/error.ts";
 import {
   ArchiveIndex,
   detectFormat,

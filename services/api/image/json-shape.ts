@@ -1,6 +1,6 @@
 /** Reads fields of JSON from untrusted sources. Errors name the field that is wrong. */
 
-import { GodwitError, messageOf } from "../../../proto/contract/error.ts";
+import { GodwitError, messageOf } from "../../../shared/error.ts";
 
 export class Shape {
   readonly #value: unknown;

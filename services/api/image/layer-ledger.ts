@@ -4,7 +4,7 @@
  */
 
 import type { Logger } from "pino";
-import { GodwitError } from "../../../proto/contract/error.ts";
+import { GodwitError } from "../../../shared/error.ts";
 
 export interface StoredLayer {
   readonly object: string;

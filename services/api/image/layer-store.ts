@@ -8,7 +8,7 @@ import { Objm, type ObjectStore } from "@nats-io/obj";
 import type { NatsConnection } from "@nats-io/transport-node";
 import { IMAGE_STREAM, nextPiece, piecesSubject, type Piece } from "../../../proto/contract/image-pieces.ts";
 import { IMAGE_STORE } from "../../../proto/contract/subjects.ts";
-import { GodwitError, messageOf } from "../../../proto/contract/error.ts";
+import { GodwitError, messageOf } from "../../../shared/error.ts";
 import { keepReplicas } from "../../../scheduler/mod.ts";
 import type { LayerObjects, StoredLayer } from "./layer-ledger.ts";
 import type { ObjectPieces, PieceSource } from "./serve-pieces.ts";

@@ -3,8 +3,8 @@
 import { createHash, type Hash } from "node:crypto";
 import zstd, { type CCtx, type EndDirective } from "zstd-napi/binding.js";
 import type { ImageLayer } from "../../../proto/gen/godwit/v1/spec.ts";
-import { GodwitError } from "../../../proto/contract/error.ts";
-import { MAX_TABLE_BYTES, numbersOf } from "../../../proto/contract/posix-acl.ts";
+import { GodwitError } from "../../../shared/error.ts";
+import { MAX_TABLE_BYTES, numbersOf } from "../../../shared/tar/posix-acl.ts";
 import type { LayerSource } from "./archive.ts";
 import { componentsOf, TarPolicy } from "./tar-policy.ts";
 import { rewriteTar, type TarChanges } from "./tar-rewrite.ts";

@@ -3,7 +3,7 @@
  * becomes a copy of the file.
  */
 
-import { GodwitError } from "../../../proto/contract/error.ts";
+import { GodwitError } from "../../../shared/error.ts";
 import type { LayerSource } from "./archive.ts";
 import { hostedTar } from "./layer.ts";
 import type { SpoolFile, SpoolFolder } from "./spool.ts";

@@ -2,7 +2,7 @@
 
 import { isImageDigest } from "../../../proto/contract/image-name.ts";
 import { type HealthCheck, type Image, ImageConfig } from "../../../proto/gen/godwit/v1/spec.ts";
-import { GodwitError } from "../../../proto/contract/error.ts";
+import { GodwitError } from "../../../shared/error.ts";
 import type { Shape } from "./json-shape.ts";
 
 export interface OciImageConfig {

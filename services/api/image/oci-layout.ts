@@ -5,7 +5,7 @@
  */
 
 import { createHash } from "node:crypto";
-import { GodwitError } from "../../../proto/contract/error.ts";
+import { GodwitError } from "../../../shared/error.ts";
 import type { ArchiveIndex, ImageSource } from "./archive.ts";
 import { decompress } from "./decompress.ts";
 import { choose, type NamedImage } from "./docker-archive.ts";

@@ -5,7 +5,7 @@
 
 import type { Msg, NatsConnection } from "@nats-io/transport-node";
 import type { Logger } from "pino";
-import { GodwitError } from "../../../proto/contract/error.ts";
+import { GodwitError } from "../../../shared/error.ts";
 import type { Piece } from "../../../proto/contract/image-pieces.ts";
 import { ALL_IMAGE_QUESTIONS_SUBJECT, isInbox, nodeOf } from "../../../proto/contract/subjects.ts";
 import { ImageAnswer, ImageQuestion } from "../../../proto/gen/godwit/v1/agent.ts";

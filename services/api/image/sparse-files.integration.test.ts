@@ -5,7 +5,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 
-import { SPARSE_MAP, SPARSE_SIZE } from "../../../proto/contract/pax.ts";
+import { SPARSE_MAP, SPARSE_SIZE } from "../../../shared/tar/pax.ts";
 import { rewriteTar } from "./tar-rewrite.ts";
 import { walkTar, type TarHeader } from "./tar-walk.ts";
 

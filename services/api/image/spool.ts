@@ -8,7 +8,7 @@ import { randomBytes } from "node:crypto";
 import { createReadStream } from "node:fs";
 import { mkdir, open, readdir, rm, statfs, type FileHandle } from "node:fs/promises";
 import { join } from "node:path";
-import { GodwitError } from "../../../proto/contract/error.ts";
+import { GodwitError } from "../../../shared/error.ts";
 
 /** Space that stays free on the data folder's file system, which the log shares. */
 const RESERVE_BYTES = 256 * 2 ** 20;

@@ -3,8 +3,8 @@
  * tar-stream does not. Strings are byte strings (latin1), because names and attributes need not be UTF-8.
  */
 
-import { GodwitError } from "../../../proto/contract/error.ts";
-import { decodePax, type PaxRecords } from "../../../proto/contract/pax.ts";
+import { GodwitError } from "../../../shared/error.ts";
+import { decodePax, type PaxRecords } from "../../../shared/tar/pax.ts";
 
 /** A run of data in a sparse file. */
 interface Run {

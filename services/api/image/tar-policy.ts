@@ -4,8 +4,8 @@
  * and throws when it refuses one.
  */
 
-import { GodwitError } from "../../../proto/contract/error.ts";
-import { ACL_ATTRIBUTES, FOREIGN_ACL, type NumberOf, parseAcl } from "../../../proto/contract/posix-acl.ts";
+import { GodwitError } from "../../../shared/error.ts";
+import { ACL_ATTRIBUTES, FOREIGN_ACL, type NumberOf, parseAcl } from "../../../shared/tar/posix-acl.ts";
 import type { TarHeader } from "./tar-walk.ts";
 
 export interface TarLimits {

@@ -5,8 +5,8 @@
  * digest.
  */
 
-import { encodePax, SPARSE_MAP, SPARSE_SIZE, type PaxRecords } from "../../../proto/contract/pax.ts";
-import { ACL_ATTRIBUTES } from "../../../proto/contract/posix-acl.ts";
+import { encodePax, SPARSE_MAP, SPARSE_SIZE, type PaxRecords } from "../../../shared/tar/pax.ts";
+import { ACL_ATTRIBUTES } from "../../../shared/tar/posix-acl.ts";
 import { BLOCK_BYTES, padded, sumOf, TarScanner, type TarMember } from "./tar-members.ts";
 
 export interface TarChanges {

@@ -1,8 +1,8 @@
 /** Reads a tar's headers one by one and discards the contents. */
 
 import { extract } from "tar-stream";
-import { GodwitError } from "../../../proto/contract/error.ts";
-import { settleSize } from "../../../proto/contract/tar-size.ts";
+import { GodwitError } from "../../../shared/error.ts";
+import { settleSize } from "../../../shared/tar/tar-size.ts";
 
 /** A header as the parser really returns it. The parser's type declaration promises more, and lacks `byteOffset`. */
 export interface TarHeader {

@@ -12,7 +12,7 @@ import type { TLSSocket } from "node:tls";
 
 import type { Logger } from "pino";
 
-import { GodwitError } from "../../../proto/contract/error.ts";
+import { GodwitError } from "../../../shared/error.ts";
 import { isName } from "../../../proto/contract/ids.ts";
 import type { JoinConfig, TlsFiles } from "../config.ts";
 import type { Caller, HostService } from "./host-service.ts";

@@ -2,7 +2,7 @@
 
 import { Counter, type Registry } from "prom-client";
 
-import { gauge } from "../../../proto/contract/gauges.ts";
+import { gauge } from "../../../shared/daemon/gauges.ts";
 import { projectOfSpec } from "../../../proto/contract/rights.ts";
 import { NodeState } from "../../../proto/gen/godwit/v1/log.ts";
 import type { Scheduler } from "../../../scheduler/mod.ts";

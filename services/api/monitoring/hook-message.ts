@@ -2,7 +2,7 @@
 
 import { createHmac } from "node:crypto";
 
-import { harmless, harmlessJson } from "../../../proto/contract/harmless.ts";
+import { harmless, harmlessJson } from "../../../shared/text/harmless.ts";
 import type { Event } from "../../../proto/gen/godwit/v1/api.ts";
 
 export const isWanted = (patterns: readonly string[], kind: string): boolean =>

@@ -8,7 +8,7 @@ import { promisify } from "node:util";
 
 import type { Logger } from "pino";
 
-import { GodwitError, messageOf } from "../../../proto/contract/error.ts";
+import { GodwitError, messageOf } from "../../../shared/error.ts";
 import type { HookPosition } from "../../../proto/gen/godwit/v1/access.ts";
 import type { Event } from "../../../proto/gen/godwit/v1/api.ts";
 import type { Scheduler } from "../../../scheduler/mod.ts";

@@ -3,8 +3,8 @@
 import type { Logger } from "pino";
 import type { Registry } from "prom-client";
 
-import { messageOf } from "../../../proto/contract/error.ts";
-import { diskGauges, gauge } from "../../../proto/contract/gauges.ts";
+import { messageOf } from "../../../shared/error.ts";
+import { diskGauges, gauge } from "../../../shared/daemon/gauges.ts";
 import type { Disk } from "../../../proto/gen/godwit/v1/scheduler.ts";
 import type { Scheduler } from "../../../scheduler/mod.ts";
 import { nodeState } from "../view/node.ts";

@@ -3,8 +3,8 @@
 import type { Logger } from "pino";
 import { Registry } from "prom-client";
 
-import { messageOf } from "../../../proto/contract/error.ts";
-import { metricsServer } from "../../../proto/contract/gauges.ts";
+import { messageOf } from "../../../shared/error.ts";
+import { metricsServer } from "../../../shared/daemon/gauges.ts";
 import type { ApiConfig } from "../config.ts";
 import { listenOn } from "../listen.ts";
 import { containerMetrics } from "./container-metrics.ts";

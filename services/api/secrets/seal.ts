@@ -5,7 +5,7 @@
 
 import { createCipheriv, createDecipheriv, randomBytes } from "node:crypto";
 
-import { GodwitError } from "../../../proto/contract/error.ts";
+import { GodwitError } from "../../../shared/error.ts";
 import { kindOf, secretKey } from "../../../proto/contract/secrets.ts";
 import type { SecretRef } from "../../../proto/gen/godwit/v1/secret.ts";
 

@@ -3,7 +3,7 @@
 import type { NatsConnection } from "@nats-io/transport-node";
 import type { Logger } from "pino";
 
-import { GodwitError } from "../../../proto/contract/error.ts";
+import { GodwitError } from "../../../shared/error.ts";
 import { kindOf, secretKey } from "../../../proto/contract/secrets.ts";
 import { isInbox, nodeOf, secretSubject } from "../../../proto/contract/subjects.ts";
 import { projectOfSpec } from "../../../proto/contract/rights.ts";

@@ -1,6 +1,6 @@
 /** Handles the API's calls about tokens, roles and the audit trail. */
 
-import { GodwitError } from "../../../proto/contract/error.ts";
+import { GodwitError } from "../../../shared/error.ts";
 import {
   type AccessRef,
   type AuditRecord,

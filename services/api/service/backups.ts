@@ -9,7 +9,7 @@ import {
   unreadableWords,
 } from "../../../proto/contract/backup-choice.ts";
 import { DEFAULT_KEEP } from "../../../proto/contract/backups.ts";
-import { GodwitError, messageOf } from "../../../proto/contract/error.ts";
+import { GodwitError, messageOf } from "../../../shared/error.ts";
 import { lookUp } from "../../../proto/contract/lookup.ts";
 import { isVolume, mountOfPath } from "../../../proto/contract/volumes.ts";
 import {

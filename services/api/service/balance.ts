@@ -9,7 +9,7 @@ import type {
   SetBalanceRequest,
   StatsReport,
 } from "../../../proto/gen/godwit/v1/api.ts";
-import { GodwitError } from "../../../proto/contract/error.ts";
+import { GodwitError } from "../../../shared/error.ts";
 import { projectOfSpec } from "../../../proto/contract/rights.ts";
 import { MigrationMode } from "../../../proto/gen/godwit/v1/spec.ts";
 import { type Scheduler, verificationOf } from "../../../scheduler/mod.ts";

@@ -11,7 +11,7 @@ import {
   type RestoreCheckpointRequest,
   type RestoreCheckpointResponse,
 } from "../../../proto/gen/godwit/v1/checkpoint.ts";
-import { GodwitError } from "../../../proto/contract/error.ts";
+import { GodwitError } from "../../../shared/error.ts";
 import type { DeepReadonlyState, Scheduler } from "../../../scheduler/mod.ts";
 import { lookUpOwn, sight } from "../access/scope.ts";
 import { findContainer, findNode, projectOfContainer } from "../find.ts";

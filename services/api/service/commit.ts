@@ -2,7 +2,7 @@
 
 import type { NatsConnection } from "@nats-io/transport-node";
 import { ownImageName } from "../access/own-names.ts";
-import { GodwitError } from "../../../proto/contract/error.ts";
+import { GodwitError } from "../../../shared/error.ts";
 import { Feature } from "../../../proto/contract/sandbox.ts";
 import { projectOfSpec } from "../../../proto/contract/rights.ts";
 import { CommitProgress, type CommitRequest } from "../../../proto/gen/godwit/v1/commit.ts";

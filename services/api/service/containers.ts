@@ -14,7 +14,7 @@ import type {
   UpdateContainerRequest,
   WhyReport,
 } from "../../../proto/gen/godwit/v1/api.ts";
-import { GodwitError } from "../../../proto/contract/error.ts";
+import { GodwitError } from "../../../shared/error.ts";
 import { projectOfSpec } from "../../../proto/contract/rights.ts";
 import type { Scheduler } from "../../../scheduler/mod.ts";
 import { demand, sight } from "../access/scope.ts";

@@ -2,7 +2,7 @@
 
 import { randomBytes } from "node:crypto";
 import { DEFAULT_KEEP, expiredBy } from "../../../proto/contract/backups.ts";
-import { GodwitError, messageOf } from "../../../proto/contract/error.ts";
+import { GodwitError, messageOf } from "../../../shared/error.ts";
 import { lookUp } from "../../../proto/contract/lookup.ts";
 import {
   DefinitionOutcome,

@@ -11,7 +11,7 @@ import type {
 } from "../../../proto/gen/godwit/v1/api.ts";
 import type { ExportImageRequest, ExportImageResponse } from "../../../proto/gen/godwit/v1/commit.ts";
 import type { Image } from "../../../proto/gen/godwit/v1/spec.ts";
-import { GodwitError } from "../../../proto/contract/error.ts";
+import { GodwitError } from "../../../shared/error.ts";
 import { isName } from "../../../proto/contract/ids.ts";
 import { DEFAULT_PROJECT } from "../../../proto/contract/rights.ts";
 import type { Scheduler } from "../../../scheduler/mod.ts";

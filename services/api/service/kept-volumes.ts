@@ -1,7 +1,7 @@
 /** Explains the kept copies of volumes, and gives them back. */
 
 import type { NatsConnection } from "@nats-io/transport-node";
-import { GodwitError } from "../../../proto/contract/error.ts";
+import { GodwitError } from "../../../shared/error.ts";
 import { projectInName } from "../../../proto/contract/full-names.ts";
 import { DEFAULT_PROJECT } from "../../../proto/contract/rights.ts";
 import {

@@ -1,7 +1,7 @@
 /** Handles the API's calls about kept files: files of containers and volumes that were replaced or removed. */
 
 import type { NatsConnection } from "@nats-io/transport-node";
-import { GodwitError, isErrorCode } from "../../../proto/contract/error.ts";
+import { GodwitError, isErrorCode } from "../../../shared/error.ts";
 import { lookUp } from "../../../proto/contract/lookup.ts";
 import { Feature } from "../../../proto/contract/sandbox.ts";
 import { keptSubject } from "../../../proto/contract/subjects.ts";

@@ -12,7 +12,7 @@ import type {
   ReturnRequest,
 } from "../../../proto/gen/godwit/v1/api.ts";
 import { MigrationMode } from "../../../proto/gen/godwit/v1/spec.ts";
-import { GodwitError } from "../../../proto/contract/error.ts";
+import { GodwitError } from "../../../shared/error.ts";
 import { type DrainProgress, type Scheduler, verificationOf } from "../../../scheduler/mod.ts";
 import { findNode } from "../find.ts";
 import { follow } from "../follow.ts";

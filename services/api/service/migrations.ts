@@ -13,7 +13,7 @@ import type {
 } from "../../../proto/gen/godwit/v1/api.ts";
 import { AllocationState, NodeState } from "../../../proto/gen/godwit/v1/log.ts";
 import { MigrationFigures, MigrationMode } from "../../../proto/gen/godwit/v1/spec.ts";
-import { GodwitError } from "../../../proto/contract/error.ts";
+import { GodwitError } from "../../../shared/error.ts";
 import type { NatsConnection } from "@nats-io/transport-node";
 import { requestId, type Scheduler } from "../../../scheduler/mod.ts";
 import { askForecast, NO_FORECAST } from "../session/forecast.ts";

@@ -14,7 +14,7 @@ import {
   type TrustNodeKeyRequest,
 } from "../../../proto/gen/godwit/v1/api.ts";
 import { NodeState } from "../../../proto/gen/godwit/v1/log.ts";
-import { GodwitError } from "../../../proto/contract/error.ts";
+import { GodwitError } from "../../../shared/error.ts";
 import { agentUser } from "../../../proto/contract/subjects.ts";
 import { projectOfSpec } from "../../../proto/contract/rights.ts";
 import type { LogServer, Scheduler } from "../../../scheduler/mod.ts";

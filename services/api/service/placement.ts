@@ -12,7 +12,7 @@ import type {
   SetProjectRequest,
 } from "../../../proto/gen/godwit/v1/api.ts";
 import { PlacementStrategy } from "../../../proto/gen/godwit/v1/spec.ts";
-import { GodwitError } from "../../../proto/contract/error.ts";
+import { GodwitError } from "../../../shared/error.ts";
 import type { ProjectView, Scheduler } from "../../../scheduler/mod.ts";
 import { may } from "../access/scope.ts";
 import { admitSpec } from "../access/specs.ts";

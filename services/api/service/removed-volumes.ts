@@ -1,7 +1,7 @@
 /** Tells the nodes what to do with their copies of a volume that was removed. A node that is not told keeps its copy. */
 
 import type { NatsConnection } from "@nats-io/transport-node";
-import { messageOf } from "../../../proto/contract/error.ts";
+import { messageOf } from "../../../shared/error.ts";
 import { Feature } from "../../../proto/contract/sandbox.ts";
 import { NodeState } from "../../../proto/gen/godwit/v1/log.ts";
 import { RemoveVolumeResponse, type Volume } from "../../../proto/gen/godwit/v1/volume.ts";

@@ -1,6 +1,6 @@
 /** Handles the API's calls about secrets and configuration files. No call returns the value of a secret. */
 
-import { GodwitError } from "../../../proto/contract/error.ts";
+import { GodwitError } from "../../../shared/error.ts";
 import { DEFAULT_PROJECT } from "../../../proto/contract/rights.ts";
 import { kindOf, MAX_SECRET_BYTES, secretKey } from "../../../proto/contract/secrets.ts";
 import {

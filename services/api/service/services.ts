@@ -11,7 +11,7 @@ import type {
   ServiceRef,
 } from "../../../proto/gen/godwit/v1/api.ts";
 import type { ServiceSpec } from "../../../proto/gen/godwit/v1/service.ts";
-import { GodwitError } from "../../../proto/contract/error.ts";
+import { GodwitError } from "../../../shared/error.ts";
 import { MOST_SERVICES_APPLIED } from "../../../proto/contract/limits.ts";
 import type { Scheduler } from "../../../scheduler/mod.ts";
 import { follow } from "../follow.ts";

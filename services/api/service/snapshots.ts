@@ -2,7 +2,7 @@
 
 import type { NatsConnection } from "@nats-io/transport-node";
 import { fullName } from "../access/own-names.ts";
-import { GodwitError } from "../../../proto/contract/error.ts";
+import { GodwitError } from "../../../shared/error.ts";
 import { lookUp } from "../../../proto/contract/lookup.ts";
 import { checkSnapshotName, snapshotImageName, snapshotOfImage } from "../../../proto/contract/snapshots.ts";
 import { mountsOfCopy, specOfCopy } from "../../../proto/contract/spec-copy.ts";

@@ -2,7 +2,7 @@
 
 import type { NatsConnection } from "@nats-io/transport-node";
 import { fullName } from "../access/own-names.ts";
-import { GodwitError, messageOf } from "../../../proto/contract/error.ts";
+import { GodwitError, messageOf } from "../../../shared/error.ts";
 import { isName } from "../../../proto/contract/ids.ts";
 import type { LookUpOptions } from "../../../proto/contract/lookup.ts";
 import { checkSnapshotName } from "../../../proto/contract/snapshots.ts";

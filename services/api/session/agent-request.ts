@@ -2,8 +2,8 @@
 
 import { randomBytes } from "node:crypto";
 import { TimeoutError, type Msg, type NatsConnection } from "@nats-io/transport-node";
-import { GodwitError, messageOf } from "../../../proto/contract/error.ts";
-import { isNobody } from "../../../proto/contract/nats-errors.ts";
+import { GodwitError, messageOf } from "../../../shared/error.ts";
+import { isNobody } from "../../../shared/net/nats-errors.ts";
 import { answerSubject, nodeOf } from "../../../proto/contract/subjects.ts";
 
 const TIMEOUT_MS = 10_000;

@@ -3,8 +3,8 @@
 import type { NatsConnection } from "@nats-io/transport-node";
 import { ExecFrame } from "../../../proto/gen/godwit/v1/agent.ts";
 import type { ExecRequest } from "../../../proto/gen/godwit/v1/api.ts";
-import { GodwitError } from "../../../proto/contract/error.ts";
-import { isNobody } from "../../../proto/contract/nats-errors.ts";
+import { GodwitError } from "../../../shared/error.ts";
+import { isNobody } from "../../../shared/net/nats-errors.ts";
 import { requestOfAgent } from "./agent-request.ts";
 
 /** Largest piece of input in one frame, well below nats-server's limit for a message. */

@@ -7,7 +7,7 @@ import { setTimeout as delay } from "node:timers/promises";
 import type { NatsConnection } from "@nats-io/transport-node";
 import { ExecFrame, ExecOpen, ExecOpened, type ExecExit } from "../../../proto/gen/godwit/v1/agent.ts";
 import type { ExecRequest, ExecResponse, ExecStart } from "../../../proto/gen/godwit/v1/api.ts";
-import { GodwitError } from "../../../proto/contract/error.ts";
+import { GodwitError } from "../../../shared/error.ts";
 import { execSubject } from "../../../proto/contract/subjects.ts";
 import type { Scheduler } from "../../../scheduler/mod.ts";
 import { findContainer } from "../find.ts";

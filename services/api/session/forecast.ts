@@ -1,7 +1,7 @@
 /** Asks the agent of a container's node what it expects of a move. */
 
 import type { NatsConnection } from "@nats-io/transport-node";
-import { GodwitError, isErrorCode } from "../../../proto/contract/error.ts";
+import { GodwitError, isErrorCode } from "../../../shared/error.ts";
 import { forecastSubject } from "../../../proto/contract/subjects.ts";
 import { ForecastReply, ForecastRequest } from "../../../proto/gen/godwit/v1/agent.ts";
 import type { MigrationForecast } from "../../../proto/gen/godwit/v1/spec.ts";

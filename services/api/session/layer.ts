@@ -2,7 +2,7 @@
 
 import { randomBytes } from "node:crypto";
 import type { NatsConnection } from "@nats-io/transport-node";
-import { GodwitError, isErrorCode } from "../../../proto/contract/error.ts";
+import { GodwitError, isErrorCode } from "../../../shared/error.ts";
 import { layerSubject } from "../../../proto/contract/subjects.ts";
 import { LayerAnswer, LayerQuestion } from "../../../proto/gen/godwit/v1/commit.ts";
 import { askAgent } from "./agent-request.ts";

@@ -4,7 +4,7 @@
  * itself until it has caught up.
  */
 
-import { GodwitError } from "../../../proto/contract/error.ts";
+import { GodwitError } from "../../../shared/error.ts";
 import type { LogsResponse } from "../../../proto/gen/godwit/v1/api.ts";
 import type { LineState } from "./log-lines.ts";
 import type { LogPiece } from "./log-source.ts";

@@ -5,7 +5,7 @@
 
 import type { NatsConnection } from "@nats-io/transport-node";
 import { LogChunk, LogsOpen, LogsOpened } from "../../../proto/gen/godwit/v1/agent.ts";
-import { GodwitError } from "../../../proto/contract/error.ts";
+import { GodwitError } from "../../../shared/error.ts";
 import { logsSubject } from "../../../proto/contract/subjects.ts";
 import type { Scheduler } from "../../../scheduler/mod.ts";
 import { waitFor } from "../follow.ts";

@@ -1,7 +1,7 @@
 /** Sends a container's log to clients. All who follow a log share one reading of it (log-feed.ts). */
 
 import type { NatsConnection } from "@nats-io/transport-node";
-import { GodwitError } from "../../../proto/contract/error.ts";
+import { GodwitError } from "../../../shared/error.ts";
 import type { LogsRequest, LogsResponse } from "../../../proto/gen/godwit/v1/api.ts";
 import type { Scheduler } from "../../../scheduler/mod.ts";
 import { findContainer } from "../find.ts";

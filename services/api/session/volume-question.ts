@@ -3,8 +3,8 @@
 import { randomBytes } from "node:crypto";
 import { setTimeout as delay } from "node:timers/promises";
 import type { NatsConnection } from "@nats-io/transport-node";
-import { GodwitError, isErrorCode } from "../../../proto/contract/error.ts";
-import { LONGEST_WORDS, shorten } from "../../../proto/contract/shorten.ts";
+import { GodwitError, isErrorCode } from "../../../shared/error.ts";
+import { LONGEST_WORDS, shorten } from "../../../shared/text/shorten.ts";
 import { volumeSubject } from "../../../proto/contract/subjects.ts";
 import { VolumeAnswer, VolumeQuestion } from "../../../proto/gen/godwit/v1/volume.ts";
 import { askAgent } from "./agent-request.ts";

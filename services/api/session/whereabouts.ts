@@ -1,7 +1,7 @@
 /** Says where a container is, and whether it still is where a session found it. */
 
 import { NodeState } from "../../../proto/gen/godwit/v1/log.ts";
-import { GodwitError } from "../../../proto/contract/error.ts";
+import { GodwitError } from "../../../shared/error.ts";
 import type { Scheduler } from "../../../scheduler/mod.ts";
 import { waitFor } from "../follow.ts";
 import { containerState, type StateContainer } from "../view/container.ts";

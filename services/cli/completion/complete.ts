@@ -2,7 +2,7 @@
 
 import type { Command } from "commander";
 
-import type { ApiClient } from "../api-client.ts";
+import type { ApiClient } from "../../client/api-client.ts";
 import { say } from "../say.ts";
 import { connectApi } from "../session.ts";
 import { expectedAfter, type NameKind } from "./expected.ts";

@@ -1,6 +1,6 @@
 /** Translates the common part of a docker-compose file into Godwit's services, and lists the rest. Pure. */
 
-import { GodwitError } from "../../../proto/contract/error.ts";
+import { GodwitError } from "../../../shared/error.ts";
 import { commandWords } from "../command-words.ts";
 import { addPort } from "../placement-flags.ts";
 

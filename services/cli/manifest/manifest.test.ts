@@ -3,7 +3,7 @@ import { ServiceChange } from "../../../proto/gen/godwit/v1/api.ts";
 import { changeLines, fieldChanges } from "./compare.ts";
 import { serviceFields } from "./document.ts";
 import { readManifest } from "./service.ts";
-import { nearestWord } from "../../../proto/contract/suggest.ts";
+import { nearestWord } from "../../../shared/text/suggest.ts";
 
 const FULL = `
 name: web

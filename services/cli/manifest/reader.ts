@@ -1,11 +1,11 @@
 /** Reads a YAML mapping key by key, and reports each wrong value at its position in the file. */
 
 import { isAlias, isMap, isScalar, isSeq, type Document, type Node, type YAMLMap } from "yaml";
-import { GodwitError } from "../../../proto/contract/error.ts";
+import { GodwitError } from "../../../shared/error.ts";
 import { parseBytes, parseCpuMillis, parseDurationMs } from "../quantity.ts";
 import { entriesOf } from "./merge-keys.ts";
 import { unknownKey, type Source } from "./source.ts";
-import { formatList } from "../../../proto/contract/suggest.ts";
+import { formatList } from "../../../shared/text/suggest.ts";
 import { listOf } from "../shape/words.ts";
 
 /** Thrown when a value is not what is expected there; the message says what was found. */

@@ -1,7 +1,7 @@
 /** Collects the problems of a file by line and column, and shows them with the lines concerned. Pure. */
 
 import { LineCounter } from "yaml";
-import { formatList } from "../../../proto/contract/suggest.ts";
+import { formatList } from "../../../shared/text/suggest.ts";
 import { keyNamesOf } from "../settings/field.ts";
 import { LIMITS } from "../settings/limits.ts";
 

@@ -1,7 +1,7 @@
 /** The flags of `update`, most of which are those of `run`, and what they make of a container's spec. Pure. */
 
 import type { Option } from "commander";
-import { GodwitError } from "../../../proto/contract/error.ts";
+import { GodwitError } from "../../../shared/error.ts";
 import type { ContainerSpec, PublishedPort } from "../../../proto/gen/godwit/v1/spec.ts";
 import { rangeText } from "../shape/placement.ts";
 import { parseRestart } from "../shape/words.ts";

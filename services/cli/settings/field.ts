@@ -4,7 +4,7 @@
  */
 
 import { Option } from "commander";
-import { GodwitError } from "../../../proto/contract/error.ts";
+import { GodwitError } from "../../../shared/error.ts";
 import type { MapReader } from "../manifest/reader.ts";
 import { listOf } from "../shape/words.ts";
 import { keysInOrder } from "./order.ts";

@@ -1,6 +1,6 @@
 /** A container's health check. */
 
-import { GodwitError } from "../../../proto/contract/error.ts";
+import { GodwitError } from "../../../shared/error.ts";
 import { MAX_PORT } from "../../../proto/contract/limits.ts";
 import type { HealthCheck, HttpProbe } from "../../../proto/gen/godwit/v1/spec.ts";
 import type { MapReader } from "../manifest/reader.ts";

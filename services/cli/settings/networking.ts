@@ -1,6 +1,6 @@
 /** A container's networks, and whom it may speak to. */
 
-import { GodwitError } from "../../../proto/contract/error.ts";
+import { GodwitError } from "../../../shared/error.ts";
 import { type Allowance, type Membership, Networking } from "../../../proto/gen/godwit/v1/spec.ts";
 import {
   bareFlag,

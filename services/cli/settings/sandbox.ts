@@ -1,6 +1,6 @@
 /** A container's sandbox: its privileges, mounts and kernel settings. The flags have Docker's names. */
 
-import { GodwitError } from "../../../proto/contract/error.ts";
+import { GodwitError } from "../../../shared/error.ts";
 import { Sandbox, type Sysctl, type Tmpfs, type Ulimit } from "../../../proto/gen/godwit/v1/spec.ts";
 import { parseBytes } from "../quantity.ts";
 import {

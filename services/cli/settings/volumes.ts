@@ -1,6 +1,6 @@
 /** A container's volumes and folders of storage, in the short form that Docker's users know. */
 
-import { GodwitError } from "../../../proto/contract/error.ts";
+import { GodwitError } from "../../../shared/error.ts";
 import { VolumeMount } from "../../../proto/gen/godwit/v1/spec.ts";
 import { parseBytes } from "../quantity.ts";
 import { type Field, flag } from "./field.ts";

@@ -8,7 +8,7 @@ import {
   PreemptionPolicy,
   RestartPolicy,
 } from "../../../proto/gen/godwit/v1/spec.ts";
-import { GodwitError } from "../../../proto/contract/error.ts";
+import { GodwitError } from "../../../shared/error.ts";
 
 const MODES = {
   auto: MigrationMode.AUTO,

@@ -2,8 +2,9 @@
 
 import type { ServiceChange, ServiceInfo } from "../../../proto/gen/godwit/v1/api.ts";
 import type { ContainerSpec } from "../../../proto/gen/godwit/v1/spec.ts";
-import type { ApiClient } from "../api-client.ts";
-import { EXIT, ExitWith, isCallFailure, isUnreachable } from "../failure.ts";
+import type { ApiClient } from "../../client/api-client.ts";
+import { isCallFailure, isUnreachable } from "../../client/call-failure.ts";
+import { EXIT, ExitWith } from "../failure.ts";
 import { remarkOnLimits } from "../limit-notices.ts";
 import { changeDocument, changeLines } from "../manifest/compare.ts";
 import { MAX_MANIFEST_BYTES, readManifest, type Manifest } from "../manifest/service.ts";

@@ -5,7 +5,7 @@ import { hostname } from "node:os";
 
 import { chainFault } from "../../../proto/contract/audit-chain.ts";
 import type { AuditRecord } from "../../../proto/gen/godwit/v1/access.ts";
-import { messagesOf } from "../api-client.ts";
+import { messagesOf } from "../../client/api-client.ts";
 import { EXIT, ExitWith } from "../failure.ts";
 import { followStream } from "../follow.ts";
 import { remark, say } from "../say.ts";

@@ -2,14 +2,14 @@
 
 import { hash } from "node:crypto";
 import { planRestores, unreadableWords } from "../../../proto/contract/backup-choice.ts";
-import { GodwitError } from "../../../proto/contract/error.ts";
+import { GodwitError } from "../../../shared/error.ts";
 import type {
   BackupInfo,
   BackupProgress,
   RestoreBackupRequest,
   VerifyProgress,
 } from "../../../proto/gen/godwit/v1/backup.ts";
-import type { ApiClient } from "../api-client.ts";
+import type { ApiClient } from "../../client/api-client.ts";
 import { ending, EXIT, ExitWith } from "../failure.ts";
 import { type Column, type OutputFormat, printJson, printList } from "../output.ts";
 import { startProgress } from "../progress.ts";

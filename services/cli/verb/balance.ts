@@ -5,7 +5,7 @@
 
 import type { BalanceSettings } from "../../../proto/gen/godwit/v1/spec.ts";
 import type { MigrationInfo } from "../../../proto/gen/godwit/v1/api.ts";
-import type { ApiClient } from "../api-client.ts";
+import type { ApiClient } from "../../client/api-client.ts";
 import { EXIT, ExitWith } from "../failure.ts";
 import { followStream } from "../follow.ts";
 import { printFields, printJson, printList, table, type OutputFormat } from "../output.ts";

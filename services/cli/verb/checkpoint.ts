@@ -2,7 +2,7 @@
 
 import { setTimeout as delay } from "node:timers/promises";
 import type { CheckpointInfo } from "../../../proto/gen/godwit/v1/checkpoint.ts";
-import type { ApiClient } from "../api-client.ts";
+import type { ApiClient } from "../../client/api-client.ts";
 import { EXIT, ExitWith } from "../failure.ts";
 import { printJson, printList, type OutputFormat } from "../output.ts";
 import { formatBytes, formatDuration } from "../quantity.ts";

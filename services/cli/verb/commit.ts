@@ -6,7 +6,7 @@ import { isVolume } from "../../../proto/contract/volumes.ts";
 import type { CopySnapshotRequest, CopySnapshotResponse } from "../../../proto/gen/godwit/v1/backup.ts";
 import type { CommitProgress, CommitRequest } from "../../../proto/gen/godwit/v1/commit.ts";
 import { ContainerSpec, type Image } from "../../../proto/gen/godwit/v1/spec.ts";
-import type { ApiClient } from "../api-client.ts";
+import type { ApiClient } from "../../client/api-client.ts";
 import { printJson, type OutputFormat } from "../output.ts";
 import { lastOf, required } from "../progress-stream.ts";
 import { formatBytes } from "../quantity.ts";

@@ -2,7 +2,7 @@
 
 import { isMap, stringify, visit } from "yaml";
 
-import { GodwitError } from "../../../proto/contract/error.ts";
+import { GodwitError } from "../../../shared/error.ts";
 import { EXIT, ExitWith } from "../failure.ts";
 import { convertCompose } from "../manifest/compose.ts";
 import { blameOddCharacters, foreignKind } from "../manifest/likely-cause.ts";

@@ -3,9 +3,9 @@
 import { lstatSync, statSync } from "node:fs";
 import { basename, dirname, resolve } from "node:path";
 import { text } from "node:stream/consumers";
-import { GodwitError } from "../../../proto/contract/error.ts";
+import { GodwitError } from "../../../shared/error.ts";
 import { ExecStart } from "../../../proto/gen/godwit/v1/api.ts";
-import { type ApiClient, messagesOf } from "../api-client.ts";
+import { type ApiClient, messagesOf } from "../../client/api-client.ts";
 import { EXIT, ExitWith } from "../failure.ts";
 import { tarOf } from "../local-tar.ts";
 import { remark } from "../say.ts";

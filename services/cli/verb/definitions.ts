@@ -6,8 +6,9 @@ import {
   type DefinitionsInfo,
   type DefinitionsProgress,
 } from "../../../proto/gen/godwit/v1/definitions.ts";
-import type { ApiClient } from "../api-client.ts";
-import { ending, EXIT, ExitWith, GRPC, isCallFailure } from "../failure.ts";
+import type { ApiClient } from "../../client/api-client.ts";
+import { GRPC, isCallFailure } from "../../client/call-failure.ts";
+import { ending, EXIT, ExitWith } from "../failure.ts";
 import { type Column, type OutputFormat, printJson, printList } from "../output.ts";
 import { startProgress } from "../progress.ts";
 import { formatAge } from "../quantity.ts";

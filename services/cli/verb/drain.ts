@@ -2,7 +2,7 @@
 
 import type { ClientReadableStream, Metadata } from "@grpc/grpc-js";
 import type { DrainPlanItem, DrainStatus } from "../../../proto/gen/godwit/v1/api.ts";
-import { requestMetadata, type ApiClient } from "../api-client.ts";
+import { requestMetadata, type ApiClient } from "../../client/api-client.ts";
 import { EXIT, ExitWith } from "../failure.ts";
 import { followStream } from "../follow.ts";
 import { printJson, table, type OutputFormat } from "../output.ts";

@@ -3,8 +3,8 @@
 import { isatty } from "node:tty";
 import type { ClientDuplexStream } from "@grpc/grpc-js";
 import type { ExecRequest, ExecResponse } from "../../../proto/gen/godwit/v1/api.ts";
-import { GodwitError } from "../../../proto/contract/error.ts";
-import { messagesOf, untilWritable } from "../api-client.ts";
+import { GodwitError } from "../../../shared/error.ts";
+import { messagesOf, untilWritable } from "../../client/api-client.ts";
 import { EXIT, ExitWith } from "../failure.ts";
 import { RawTerminal } from "../raw-terminal.ts";
 import { connectApi } from "../session.ts";

@@ -1,6 +1,6 @@
 /** `image prune`. */
 
-import { GodwitError } from "../../../proto/contract/error.ts";
+import { GodwitError } from "../../../shared/error.ts";
 import { snapshotOfImage } from "../../../proto/contract/snapshots.ts";
 import { formatBytes } from "../quantity.ts";
 import { remark, say } from "../say.ts";

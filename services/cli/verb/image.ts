@@ -5,7 +5,7 @@ import { readdir } from "node:fs/promises";
 import { text } from "node:stream/consumers";
 import type { ImageInfo, ImportImageHeader } from "../../../proto/gen/godwit/v1/api.ts";
 import type { ImageConfig } from "../../../proto/gen/godwit/v1/spec.ts";
-import { GodwitError } from "../../../proto/contract/error.ts";
+import { GodwitError } from "../../../shared/error.ts";
 import { printJson, type OutputFormat } from "../output.ts";
 import { formatBytes } from "../quantity.ts";
 import { connectApi } from "../session.ts";

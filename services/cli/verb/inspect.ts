@@ -1,8 +1,9 @@
 /** Verbs that show what exists: `ps`, `inspect`, `status`, `node ls`, `image ls` and `migrations`. */
 
 import type { ClusterStatus, MigrationInfo } from "../../../proto/gen/godwit/v1/api.ts";
-import type { ApiClient } from "../api-client.ts";
-import { EXIT, ExitWith, isUnreachable } from "../failure.ts";
+import type { ApiClient } from "../../client/api-client.ts";
+import { isUnreachable } from "../../client/call-failure.ts";
+import { EXIT, ExitWith } from "../failure.ts";
 import { connectApi } from "../session.ts";
 import { printFields, printJson, printList, type OutputFormat } from "../output.ts";
 import { isWell, statusDocument, statusFields } from "../shape/cluster.ts";

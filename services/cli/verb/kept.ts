@@ -1,6 +1,6 @@
 /** `kept`: lists, restores and removes files of containers and volumes that were replaced or removed. */
 
-import { GodwitError } from "../../../proto/contract/error.ts";
+import { GodwitError } from "../../../shared/error.ts";
 import { printJson, printList, type OutputFormat } from "../output.ts";
 import { formatDuration } from "../quantity.ts";
 import { connectApi } from "../session.ts";

@@ -1,8 +1,9 @@
 /** `stop`, `start`, `restart` and `rm`, which wait until they are done. */
 
 import type { ContainerInfo } from "../../../proto/gen/godwit/v1/api.ts";
-import type { ApiClient } from "../api-client.ts";
-import { ending, EXIT, ExitWith, GRPC, isCallFailure } from "../failure.ts";
+import type { ApiClient } from "../../client/api-client.ts";
+import { GRPC, isCallFailure } from "../../client/call-failure.ts";
+import { ending, EXIT, ExitWith } from "../failure.ts";
 import { followStream } from "../follow.ts";
 import { connectApi, lastAddress, waitInterruptibly } from "../session.ts";
 import { say } from "../say.ts";

@@ -2,7 +2,7 @@
 
 import { initiateDeviceAuthorization, pollDeviceAuthorizationGrant } from "openid-client";
 
-import { GodwitError } from "../../../proto/contract/error.ts";
+import { GodwitError } from "../../../shared/error.ts";
 import { discover } from "../../web/oidc.ts";
 import { remark, say } from "../say.ts";
 

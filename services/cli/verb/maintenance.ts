@@ -6,10 +6,11 @@
 import { setTimeout as delay } from "node:timers/promises";
 
 import type { DrainPlanItem, DrainStatus, NodeSummary } from "../../../proto/gen/godwit/v1/api.ts";
-import { GodwitError, messageOf } from "../../../proto/contract/error.ts";
+import { GodwitError, messageOf } from "../../../shared/error.ts";
 import { lookUp } from "../../../proto/contract/lookup.ts";
-import type { ApiClient } from "../api-client.ts";
-import { EXIT, ExitWith, isCallFailure, isUnreachable } from "../failure.ts";
+import type { ApiClient } from "../../client/api-client.ts";
+import { isCallFailure, isUnreachable } from "../../client/call-failure.ts";
+import { EXIT, ExitWith } from "../failure.ts";
 import { runLocally } from "../local-command.ts";
 import { printJson, table, type OutputFormat } from "../output.ts";
 import { formatDuration } from "../quantity.ts";

@@ -2,7 +2,7 @@
 
 import type { MigrationInfo } from "../../../proto/gen/godwit/v1/api.ts";
 import type { MigrationMode } from "../../../proto/gen/godwit/v1/spec.ts";
-import type { ApiClient } from "../api-client.ts";
+import type { ApiClient } from "../../client/api-client.ts";
 import { EXIT, ExitWith } from "../failure.ts";
 import { followStream } from "../follow.ts";
 import { printJson, type OutputFormat } from "../output.ts";

@@ -1,6 +1,6 @@
 /** `node invite`, `node cordon`, `node uncordon`, `node zone`, `node trust` and `node rm`. */
 
-import { GodwitError } from "../../../proto/contract/error.ts";
+import { GodwitError } from "../../../shared/error.ts";
 import type { Invitation } from "../../../proto/gen/godwit/v1/membership.ts";
 import { type OutputFormat, printJson } from "../output.ts";
 import { formatAge } from "../quantity.ts";

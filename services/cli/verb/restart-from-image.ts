@@ -3,9 +3,9 @@
  * on another one.
  */
 
-import { GodwitError } from "../../../proto/contract/error.ts";
+import { GodwitError } from "../../../shared/error.ts";
 import { isVolume } from "../../../proto/contract/volumes.ts";
-import type { ApiClient } from "../api-client.ts";
+import type { ApiClient } from "../../client/api-client.ts";
 import { EXIT, ExitWith } from "../failure.ts";
 import { followStream } from "../follow.ts";
 import { connectApi, waitInterruptibly } from "../session.ts";

@@ -1,7 +1,7 @@
 /** Follows a service until its roll-out is complete or has failed. */
 
 import type { ServiceInfo } from "../../../proto/gen/godwit/v1/api.ts";
-import type { ApiClient } from "../api-client.ts";
+import type { ApiClient } from "../../client/api-client.ts";
 import { EXIT, ExitWith } from "../failure.ts";
 import { followStream } from "../follow.ts";
 import { formatDuration } from "../quantity.ts";

@@ -3,7 +3,7 @@
 import { fileSystemOf } from "../../../proto/contract/volumes.ts";
 import type { ContainerInfo } from "../../../proto/gen/godwit/v1/api.ts";
 import type { ContainerSpec, VolumeMount } from "../../../proto/gen/godwit/v1/spec.ts";
-import type { ApiClient } from "../api-client.ts";
+import type { ApiClient } from "../../client/api-client.ts";
 import { EXIT, ExitWith } from "../failure.ts";
 import { followStream } from "../follow.ts";
 import { remarkOnLimits } from "../limit-notices.ts";

@@ -1,6 +1,6 @@
 /** `secret` and `config`. Values never appear in arguments, where other users and the shell's history would see them. */
 
-import { GodwitError } from "../../../proto/contract/error.ts";
+import { GodwitError } from "../../../shared/error.ts";
 import { checkSecretName, kindOf, MAX_SECRET_BYTES } from "../../../proto/contract/secrets.ts";
 import type { SecretInfo, SecretRef } from "../../../proto/gen/godwit/v1/secret.ts";
 import { type Column, type OutputFormat, printJson, printList } from "../output.ts";

@@ -2,7 +2,8 @@
 
 import { isVolume } from "../../../proto/contract/volumes.ts";
 import type { ServiceInfo } from "../../../proto/gen/godwit/v1/api.ts";
-import { EXIT, ExitWith, GRPC, isCallFailure } from "../failure.ts";
+import { GRPC, isCallFailure } from "../../client/call-failure.ts";
+import { EXIT, ExitWith } from "../failure.ts";
 import { followStream } from "../follow.ts";
 import { printFields, printJson, printList, type OutputFormat } from "../output.ts";
 import { connectApi, waitInterruptibly } from "../session.ts";

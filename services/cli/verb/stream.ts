@@ -3,7 +3,7 @@
 import type { Writable } from "node:stream";
 import type { ClientReadableStream } from "@grpc/grpc-js";
 import type { Event, LogsResponse } from "../../../proto/gen/godwit/v1/api.ts";
-import type { ApiClient } from "../api-client.ts";
+import type { ApiClient } from "../../client/api-client.ts";
 import { followStream } from "../follow.ts";
 import { jsonText, printJson, type OutputFormat } from "../output.ts";
 import { connectApi, waitInterruptibly } from "../session.ts";

@@ -1,6 +1,6 @@
 /** `version`: shows the version of this command. */
 
-import { VERSION } from "../../../proto/contract/version.ts";
+import { VERSION } from "../../../shared/daemon/version.ts";
 import { printJson, type OutputFormat } from "../output.ts";
 import { say } from "../say.ts";
 

@@ -2,7 +2,7 @@
 
 import { setTimeout as delay } from "node:timers/promises";
 
-import { GodwitError } from "../../../proto/contract/error.ts";
+import { GodwitError } from "../../../shared/error.ts";
 import type {
   CreateVolumeRequest,
   MoveVolumeRequest,
@@ -10,7 +10,7 @@ import type {
   VolumeInfo,
   VolumeSnapshotRequest,
 } from "../../../proto/gen/godwit/v1/volume.ts";
-import type { ApiClient } from "../api-client.ts";
+import type { ApiClient } from "../../client/api-client.ts";
 import { tarOf } from "../local-tar.ts";
 import { type OutputFormat, printFields, printJson, printList } from "../output.ts";
 import { formatBytes, formatDuration } from "../quantity.ts";

@@ -9,7 +9,7 @@
 import { existsSync } from "node:fs";
 import { setTimeout as delay } from "node:timers/promises";
 
-import { GodwitError, messageOf } from "../../../proto/contract/error.ts";
+import { GodwitError, messageOf } from "../../../shared/error.ts";
 import { remark } from "../../cli/say.ts";
 import { awaitControlPlane, listMembers } from "../cluster.ts";
 import { FILES, pairOf, readText, store } from "../files.ts";

@@ -4,7 +4,7 @@ import { fromSeed } from "@nats-io/jwt";
 
 import { AUTH_SUBJECT, rightsOf, SCHEDULER_USER } from "../../../deploy/nats/rights.ts";
 import { JOIN_PORT } from "../../../proto/contract/join-token.ts";
-import { API_SOCKET } from "../../cli/address.ts";
+import { API_SOCKET } from "../../client/address.ts";
 import { NATS_DIR, pairOf } from "../files.ts";
 import type { ControlPlane, Member } from "./plane.ts";
 

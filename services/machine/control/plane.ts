@@ -1,6 +1,6 @@
 /** Describes the control plane, and decides which machines it may consist of. Pure. */
 
-import { GodwitError } from "../../../proto/contract/error.ts";
+import { GodwitError } from "../../../shared/error.ts";
 
 export interface Member {
   readonly name: string;

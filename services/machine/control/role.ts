@@ -6,10 +6,10 @@ import { isDeepStrictEqual } from "node:util";
 
 import { createAccount } from "@nats-io/jwt";
 
-import { mustRun, runCommand } from "../../../agent/native/command.ts";
-import { GodwitError } from "../../../proto/contract/error.ts";
+import { mustRun, runCommand } from "../../../shared/programs/command.ts";
+import { GodwitError } from "../../../shared/error.ts";
 import { newKey, sign } from "../../api/membership/authority.ts";
-import { API_SOCKET } from "../../cli/address.ts";
+import { API_SOCKET } from "../../client/address.ts";
 import { FILES, NATS_DIR, pairOf, readJson, readText, store } from "../files.ts";
 import { startUnits, stopNats, systemctl } from "../units.ts";
 import { API_PORT, apiConfig, natsConfig, OWN_API_KEYS } from "./config.ts";

@@ -10,9 +10,9 @@ import { jetstreamManager, type StreamInfo } from "@nats-io/jetstream";
 import { connect, createInbox, type NatsConnection } from "@nats-io/transport-node";
 
 import { SCHEDULER_USER } from "../../../deploy/nats/rights.ts";
-import { GodwitError, messageOf } from "../../../proto/contract/error.ts";
+import { GodwitError, messageOf } from "../../../shared/error.ts";
 import { IMAGE_STREAM } from "../../../proto/contract/image-pieces.ts";
-import { isNobody } from "../../../proto/contract/nats-errors.ts";
+import { isNobody } from "../../../shared/net/nats-errors.ts";
 import {
   EVENT_STREAM,
   LOG_STREAM,

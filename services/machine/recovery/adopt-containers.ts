@@ -2,7 +2,7 @@
 
 import { amended, isAmended } from "../../../agent/model/amendment.ts";
 import { type ContainerRecord, lacksMemory } from "../../../agent/model/record.ts";
-import { withoutPrefix } from "../../../proto/contract/ipv4.ts";
+import { withoutPrefix } from "../../../shared/net/ipv4.ts";
 import { USUAL_LOG_BYTES } from "../../../proto/contract/limits-in-force.ts";
 import { isVolume } from "../../../proto/contract/volumes.ts";
 import {

@@ -5,7 +5,7 @@
  * start moved ones a second time. After this, the log wants what is there.
  */
 
-import { dotted, numberOf, withoutPrefix } from "../../../proto/contract/ipv4.ts";
+import { dotted, numberOf, withoutPrefix } from "../../../shared/net/ipv4.ts";
 import { CheckpointState } from "../../../proto/gen/godwit/v1/checkpoint.ts";
 import { MigrationState, Node, NodeState, Project, State } from "../../../proto/gen/godwit/v1/log.ts";
 import { Network } from "../../../proto/gen/godwit/v1/network.ts";

@@ -2,9 +2,9 @@
 
 import { existsSync, renameSync, rmSync } from "node:fs";
 
-import { mustRun, runCommand } from "../../../agent/native/command.ts";
-import { GodwitError } from "../../../proto/contract/error.ts";
-import { VERSION } from "../../../proto/contract/version.ts";
+import { mustRun, runCommand } from "../../../shared/programs/command.ts";
+import { GodwitError } from "../../../shared/error.ts";
+import { VERSION } from "../../../shared/daemon/version.ts";
 import { remark } from "../../cli/say.ts";
 import type { ControlPlane } from "../control/plane.ts";
 import { needRole } from "../control/role.ts";

@@ -3,9 +3,9 @@
 import { isFullName } from "../../../proto/contract/full-names.ts";
 import { type ContainerRecord, decodeRecord } from "../../../agent/model/record.ts";
 import { Directory } from "../../../agent/runtime/network/directory.ts";
-import { GodwitError } from "../../../proto/contract/error.ts";
+import { GodwitError } from "../../../shared/error.ts";
 import { isId } from "../../../proto/contract/ids.ts";
-import { contains, numberOf, rangeOf } from "../../../proto/contract/ipv4.ts";
+import { contains, numberOf, rangeOf } from "../../../shared/net/ipv4.ts";
 import { CONTAINER_CIDR } from "../../../proto/contract/network.ts";
 import { DirectoryPage } from "../../../proto/gen/godwit/v1/network.ts";
 import type { Member } from "../control/plane.ts";

@@ -3,7 +3,7 @@
 import { X509Certificate } from "node:crypto";
 import { existsSync, rmSync } from "node:fs";
 
-import { GodwitError } from "../../../proto/contract/error.ts";
+import { GodwitError } from "../../../shared/error.ts";
 import { isName } from "../../../proto/contract/ids.ts";
 import { keyHashOf } from "../../../proto/contract/join-token.ts";
 import type { State } from "../../../proto/gen/godwit/v1/log.ts";

@@ -7,8 +7,8 @@ import { type IncomingMessage, request } from "node:http";
 import { pipeline } from "node:stream/promises";
 import { connect, type TLSSocket } from "node:tls";
 
-import { ConcurrencyLimit } from "../../../agent/migration/concurrency-limit.ts";
-import { GodwitError, isErrorCode, messageOf } from "../../../proto/contract/error.ts";
+import { ConcurrencyLimit } from "../../../shared/async/concurrency-limit.ts";
+import { GodwitError, isErrorCode, messageOf } from "../../../shared/error.ts";
 import { keyHashOf } from "../../../proto/contract/join-token.ts";
 import type { Member } from "../control/plane.ts";
 import { pairOf, readText } from "../files.ts";

@@ -7,8 +7,8 @@ import type { IncomingMessage } from "node:http";
 import { createServer } from "node:https";
 import type { TLSSocket } from "node:tls";
 
-import { GodwitError } from "../../../proto/contract/error.ts";
-import { VERSION } from "../../../proto/contract/version.ts";
+import { GodwitError } from "../../../shared/error.ts";
+import { VERSION } from "../../../shared/daemon/version.ts";
 import { ROLES } from "../../api/membership/authority.ts";
 import { remark } from "../../cli/say.ts";
 import { pairOf, readText } from "../files.ts";

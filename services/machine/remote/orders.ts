@@ -2,8 +2,8 @@
 
 import { existsSync, rmSync } from "node:fs";
 
-import { GodwitError } from "../../../proto/contract/error.ts";
-import { VERSION } from "../../../proto/contract/version.ts";
+import { GodwitError } from "../../../shared/error.ts";
+import { VERSION } from "../../../shared/daemon/version.ts";
 import type { Change, ControlPlane } from "../control/plane.ts";
 import {
   giveUpRole,

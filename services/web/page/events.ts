@@ -3,7 +3,7 @@
 import { type ComponentChildren, h } from "preact";
 import { useEffect, useState } from "preact/hooks";
 
-import { harmless } from "../../../proto/contract/harmless.ts";
+import { harmless } from "../../../shared/text/harmless.ts";
 import type { Event } from "../../../proto/gen/godwit/v1/api.ts";
 import { useVisit } from "./hooks.ts";
 import { table } from "./parts.ts";

@@ -3,7 +3,7 @@
 import { createContext } from "preact";
 import { useContext, useEffect, useState } from "preact/hooks";
 
-import { messageOf } from "../../../proto/contract/error.ts";
+import { messageOf } from "../../../shared/error.ts";
 import type { Right } from "../../../proto/contract/rights.ts";
 import type { PageCall } from "../protocol.ts";
 import type { AnswerOf, Connection, RequestOf } from "./connection.ts";

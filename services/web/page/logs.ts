@@ -3,7 +3,7 @@
 import { type ComponentChildren, h } from "preact";
 import { useEffect, useLayoutEffect, useRef, useState } from "preact/hooks";
 
-import { harmless } from "../../../proto/contract/harmless.ts";
+import { harmless } from "../../../shared/text/harmless.ts";
 import { bytesOf } from "./connection.ts";
 import { useVisit } from "./hooks.ts";
 

@@ -3,7 +3,7 @@
 import { type ComponentChildren, h } from "preact";
 import { useEffect, useRef, useState } from "preact/hooks";
 
-import { messageOf } from "../../../proto/contract/error.ts";
+import { messageOf } from "../../../shared/error.ts";
 import { bytesOf, type Connection } from "./connection.ts";
 import { useVisit } from "./hooks.ts";
 

@@ -16,9 +16,9 @@ const LIBRARY = "services/client/mod.ts";
 
 /** Lists the library's exports with their members, the methods of a connection, and the codes of errors. */
 async function library(tree: string): Promise<string[]> {
-  type Errors = typeof import("../../../proto/contract/error.ts");
+  type Errors = typeof import("../../../shared/error.ts");
   const exported = await importFrom<typeof import("../../../services/client/mod.ts")>(tree, LIBRARY);
-  const { ERROR_CODES } = await importFrom<Errors>(tree, "proto/contract/error.ts");
+  const { ERROR_CODES } = await importFrom<Errors>(tree, "shared/error.ts");
   await using api = await startStandInApi(await protocolOf(join(spokenFolder(NEWEST), "proto")));
   using godwit = await exported.connect({ address: api.address });
   const membersOf = (name: string, value: object): string[] =>

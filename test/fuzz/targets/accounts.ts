@@ -1,6 +1,6 @@
 /** Fuzzes users, groups and ACLs in an image's files. */
 
-import { numbersOf, parseAcl } from "../../../proto/contract/posix-acl.ts";
+import { numbersOf, parseAcl } from "../../../shared/tar/posix-acl.ts";
 import { readOciConfig } from "../../../services/api/image/oci-config.ts";
 import { Shape } from "../../../services/api/image/json-shape.ts";
 import { userIn } from "../../../agent/runtime/container/rootfs.ts";

@@ -1,7 +1,7 @@
 /** Fuzzes the tar of a container's files, as another host sends it and as a checkpoint stores it. */
 
 import { entryOf } from "../../../agent/runtime/layer/entries.ts";
-import { formatTime, XATTR_PREFIX } from "../../../proto/contract/pax.ts";
+import { formatTime, XATTR_PREFIX } from "../../../shared/tar/pax.ts";
 import { joinPath, splitPath } from "../../../agent/runtime/layer/paths.ts";
 import {
   encodeTarHeader,

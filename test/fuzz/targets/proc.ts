@@ -3,7 +3,7 @@
  */
 
 import { parseMapping } from "../../../agent/memory/mappings.ts";
-import { parseMountinfo } from "../../../agent/native/mountinfo.ts";
+import { parseMountinfo } from "../../../shared/linux/mountinfo.ts";
 import { sharedMappingsIn } from "../../../agent/native/shared-mappings.ts";
 import { waitingIn } from "../../../agent/migration/preflight/backlog.ts";
 import {

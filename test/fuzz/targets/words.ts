@@ -3,9 +3,9 @@
  * byte decides which.
  */
 
-import { signalNumber } from "../../../proto/contract/signals.ts";
+import { signalNumber } from "../../../shared/linux/signals.ts";
 import { isWithin, parseWindow } from "../../../scheduler/model/maintenance-window.ts";
-import { apiAddress } from "../../../services/cli/address.ts";
+import { apiAddress } from "../../../services/client/address.ts";
 import { addAssignment } from "../../../services/cli/assignment.ts";
 import { commandWords } from "../../../services/cli/command-words.ts";
 import {

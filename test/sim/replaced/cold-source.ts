@@ -1,6 +1,6 @@
 /** Replaces agent/migration/cold/cold-source.ts: the same steps and records, without files. */
 
-import { GodwitError } from "../../../proto/contract/error.ts";
+import { GodwitError } from "../../../shared/error.ts";
 import { MigrationPhase } from "../../../proto/gen/godwit/v1/agent.ts";
 import type { OutgoingMove } from "../../../agent/migration/source/copy-job.ts";
 import { context, isReachable, machineOf } from "../context.ts";

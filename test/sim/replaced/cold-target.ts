@@ -1,6 +1,6 @@
 /** Replaces agent/migration/cold/cold-target.ts: the same steps and records, without files. */
 
-import { GodwitError } from "../../../proto/contract/error.ts";
+import { GodwitError } from "../../../shared/error.ts";
 import { MigrationPhase, type MigrationOrder } from "../../../proto/gen/godwit/v1/agent.ts";
 import type { TargetInputs } from "../../../agent/migration/target/target.ts";
 import type { InitProcess } from "../../../agent/model/record.ts";

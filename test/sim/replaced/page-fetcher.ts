@@ -4,7 +4,7 @@
  */
 
 import type { PageFetcherOptions } from "../../../agent/migration/postcopy/page-fetcher.ts";
-import { GodwitError } from "../../../proto/contract/error.ts";
+import { GodwitError } from "../../../shared/error.ts";
 import { context, isReachable, machineOf } from "../context.ts";
 import { sessionName } from "./page-service.ts";
 import { within } from "./target.ts";

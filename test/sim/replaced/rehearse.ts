@@ -1,6 +1,6 @@
 /** Replaces agent/migration/rehearsal/rehearse.ts: the same steps and records, without CRIU. */
 
-import { GodwitError } from "../../../proto/contract/error.ts";
+import { GodwitError } from "../../../shared/error.ts";
 import type { RehearsalInputs } from "../../../agent/migration/rehearsal/rehearse.ts";
 import { context, machineOf } from "../context.ts";
 import { isFilled } from "./target.ts";

@@ -1,6 +1,6 @@
 /** Replaces agent/checkpoints/restore.ts: the same steps and records, without CRIU and data. */
 
-import { GodwitError } from "../../../proto/contract/error.ts";
+import { GodwitError } from "../../../shared/error.ts";
 import type { RestoreOrder } from "../../../proto/gen/godwit/v1/checkpoint.ts";
 import type { TargetInputs } from "../../../agent/migration/target/target.ts";
 import type { InitProcess } from "../../../agent/model/record.ts";

@@ -1,6 +1,6 @@
 /** Replaces agent/runtime/container/runtime.ts: a container on a simulated host. */
 
-import { GodwitError } from "../../../proto/contract/error.ts";
+import { GodwitError } from "../../../shared/error.ts";
 import type { AgentContext } from "../../../agent/agent-context.ts";
 import type { ContainerRecord, InitProcess } from "../../../agent/model/record.ts";
 import { context, machineOf } from "../context.ts";
@@ -9,7 +9,7 @@ import { mountVolumes } from "../storage/containers.ts";
 import { sleep } from "./timers.ts";
 
 const FENCED_LOOK_MS = 50;
-/** Longest time that a command may take (agent/native/command.ts). */
+/** Longest time that a command may take (shared/programs/command.ts). */
 const COMMAND_MS = 30_000;
 
 /** Freezes, thaws and ends the container in the simulated kernel. */

@@ -1,6 +1,6 @@
 /** Replaces agent/migration/source/source.ts: the same steps and records, without CRIU and data. */
 
-import { GodwitError } from "../../../proto/contract/error.ts";
+import { GodwitError } from "../../../shared/error.ts";
 import { MigrationPhase } from "../../../proto/gen/godwit/v1/agent.ts";
 import type { OutgoingMove } from "../../../agent/migration/source/copy-job.ts";
 import type { CopyOutcome } from "../../../agent/migration/source/source.ts";

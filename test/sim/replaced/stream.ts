@@ -3,7 +3,7 @@
  * as both hosts can be reached.
  */
 
-import { GodwitError } from "../../../proto/contract/error.ts";
+import { GodwitError } from "../../../shared/error.ts";
 import type { StreamEnds } from "../../../agent/stream/handshake.ts";
 import { context, isReachable, machineOf } from "../context.ts";
 import type { Process } from "../world.ts";

@@ -1,6 +1,6 @@
 /** Replaces agent/checkpoints/take.ts: the same steps and records, without CRIU and data. */
 
-import { GodwitError } from "../../../proto/contract/error.ts";
+import { GodwitError } from "../../../shared/error.ts";
 import type { CheckpointOrder } from "../../../proto/gen/godwit/v1/checkpoint.ts";
 import type { RememberedCheckpoint, TakenCheckpoint, TakeInputs } from "../../../agent/checkpoints/take.ts";
 import type { AgentContext } from "../../../agent/agent-context.ts";

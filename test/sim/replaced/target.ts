@@ -1,6 +1,6 @@
 /** Replaces agent/migration/target/target.ts: the same steps and records, without CRIU and data. */
 
-import { GodwitError } from "../../../proto/contract/error.ts";
+import { GodwitError } from "../../../shared/error.ts";
 import { MigrationPhase, type MigrationOrder } from "../../../proto/gen/godwit/v1/agent.ts";
 import type { ContainerRuntime } from "../../../agent/runtime/container/runtime.ts";
 import type { TargetInputs } from "../../../agent/migration/target/target.ts";

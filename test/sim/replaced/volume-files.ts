@@ -1,7 +1,7 @@
 /** Replaces agent/volumes/volume-files.ts: the same steps, on subvolumes that have a history instead of files. */
 
-import { GodwitError } from "../../../proto/contract/error.ts";
-import type { Output } from "../../../proto/contract/piped-command.ts";
+import { GodwitError } from "../../../shared/error.ts";
+import type { Output } from "../../../shared/programs/piped-command.ts";
 import { nextName, type SnapshotKind } from "../../../agent/volumes/snapshot-names.ts";
 import { context, dataReferee } from "../context.ts";
 import { type Content, type FileSystem, placeOf, type Subvolume } from "../storage/disks.ts";

@@ -4,7 +4,7 @@
  */
 
 import { expiredBy, identityOf } from "../../../proto/contract/backups.ts";
-import { GodwitError } from "../../../proto/contract/error.ts";
+import { GodwitError } from "../../../shared/error.ts";
 import { BackupInfo } from "../../../proto/gen/godwit/v1/backup.ts";
 import type { Container } from "../../../proto/gen/godwit/v1/log.ts";
 import type { Scheduler } from "../../../scheduler/mod.ts";

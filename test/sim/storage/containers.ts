@@ -2,11 +2,11 @@
 
 import type { AgentContext } from "../../../agent/agent-context.ts";
 import type { ContainerRecord } from "../../../agent/model/record.ts";
-import { RecordWriter } from "../../../agent/migration/files/record-writer.ts";
+import { RecordWriter } from "../../../agent/stream/record-writer.ts";
 import { readRecords } from "../../../agent/stream/records.ts";
 import type { ImageSender } from "../../../agent/stream/sender.ts";
 import { OutgoingVolumes, receiveVolumes, volumesOf } from "../../../agent/volumes/moving-volumes.ts";
-import { GodwitError } from "../../../proto/contract/error.ts";
+import { GodwitError } from "../../../shared/error.ts";
 import type { MigrationOrder } from "../../../proto/gen/godwit/v1/agent.ts";
 import { RecordKind } from "../../../proto/gen/godwit/v1/stream.ts";
 import { VolumeRole } from "../../../proto/gen/godwit/v1/volume.ts";

@@ -1,6 +1,6 @@
 /** Draws operators' requests about volumes, snapshots and kept files. They pass through the API's own handlers. */
 
-import { GodwitError } from "../../../proto/contract/error.ts";
+import { GodwitError } from "../../../shared/error.ts";
 import { BEFORE_RESTORE } from "../../../proto/contract/snapshots.ts";
 import { type Container, NodeState } from "../../../proto/gen/godwit/v1/log.ts";
 import { ServiceSpec, UpdateOrder } from "../../../proto/gen/godwit/v1/service.ts";

@@ -6,7 +6,7 @@ import fc from "fast-check";
 import koffi from "koffi";
 
 import { makeNode, setAttribute } from "../../../native/files.ts";
-import { syscall } from "../../../native/system-call.ts";
+import { syscall } from "../../../../shared/linux/system-call.ts";
 
 const libc = koffi.load("libc.so.6");
 const mmap = libc.func(

@@ -5,7 +5,7 @@ import { isIPv6, SocketAddress } from "node:net";
 import type { Answer, Question } from "dns-packet";
 
 import { shortName } from "../../../../proto/contract/full-names.ts";
-import { contains, isIpv4, numberOf, rangeOf, withoutPrefix } from "../../../../proto/contract/ipv4.ts";
+import { contains, isIpv4, numberOf, rangeOf, withoutPrefix } from "../../../../shared/net/ipv4.ts";
 import { CONTAINER_CIDR, SERVICE_CIDR } from "../../../../proto/contract/network.ts";
 import type { ListedContainer } from "../../../../proto/gen/godwit/v1/network.ts";
 import { type Directory, privateKey } from "../directory.ts";

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 
 import { VXLAN_PORT } from "../../../../proto/contract/vxlan.ts";
-import { mustRun } from "../../../native/command.ts";
+import { mustRun } from "../../../../shared/programs/command.ts";
 import { Directory } from "../directory.ts";
 import { BRIDGE } from "../names.ts";
 import { TestWire } from "../testing/wire.ts";

@@ -1,7 +1,7 @@
 /** The rules for what a host routes and translates, and for what containers may ask of it. Pure. */
 
 import { DIRECT_PORT } from "../../../../proto/contract/direct-link.ts";
-import { withoutPrefix } from "../../../../proto/contract/ipv4.ts";
+import { withoutPrefix } from "../../../../shared/net/ipv4.ts";
 import {
   CONTAINER_CIDR,
   ENTRY_GATEWAY,

@@ -5,7 +5,7 @@
  * No container can send with another's MAC address, so senders are recognised by that.
  */
 
-import { rangeOf, withoutPrefix } from "../../../../proto/contract/ipv4.ts";
+import { rangeOf, withoutPrefix } from "../../../../shared/net/ipv4.ts";
 import {
   CONTAINER_CIDR,
   ENTRY_GATEWAY,

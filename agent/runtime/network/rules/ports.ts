@@ -1,6 +1,6 @@
 /** Decides where published ports lead, and writes the rules for that. Pure. */
 
-import { isIpv4, withoutPrefix } from "../../../../proto/contract/ipv4.ts";
+import { isIpv4, withoutPrefix } from "../../../../shared/net/ipv4.ts";
 import { MAX_PORT } from "../../../../proto/contract/limits.ts";
 import { lastHostPortOf } from "../../../../proto/contract/network.ts";
 import { type DesiredAllocation, Role } from "../../../../proto/gen/godwit/v1/agent.ts";

@@ -5,7 +5,7 @@ import { randomBytes } from "node:crypto";
 import { once } from "node:events";
 import { createInterface } from "node:readline";
 
-import { mustRun, runCommand } from "../../../native/command.ts";
+import { mustRun, runCommand } from "../../../../shared/programs/command.ts";
 
 export const MAC = "02:57:0a:50:00:09";
 export const ADDRESS = "10.80.0.9";

@@ -5,7 +5,7 @@ import { mkdir, mkdtemp, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 
-import { mustRun, runCommand } from "../../../native/command.ts";
+import { mustRun, runCommand } from "../../../../shared/programs/command.ts";
 import { unmountAndRemove } from "../../../native/remove-tree.ts";
 
 const CAPABILITIES = ["CAP_KILL", "CAP_CHOWN", "CAP_SETUID", "CAP_SETGID", "CAP_DAC_OVERRIDE"];

@@ -42,7 +42,7 @@ export interface AuditRecord {
   call: string;
   /** The names and settings in the request, without variables and the values of secrets. */
   about: string;
-  /** "ok", a code of proto/contract/error.ts, or "unknown" if the leader changed before the call ended. */
+  /** "ok", a code of shared/error.ts, or "unknown" if the leader changed before the call ended. */
   result: string;
   error: string;
   /** See proto/contract/audit-chain.ts. */

@@ -550,7 +550,7 @@ export interface MigrationInfo {
   copy?:
     | CopyProgress
     | undefined;
-  /** from proto/contract/error.ts; "refused": a rule or a budget forbids the move */
+  /** from shared/error.ts; "refused": a rule or a budget forbids the move */
   errorCode?:
     | string
     | undefined;

@@ -4,8 +4,8 @@ import { createServer, type Server } from "node:http";
 
 import { collectDefaultMetrics, Gauge, type Registry } from "prom-client";
 
-import type { Disk } from "../gen/godwit/v1/scheduler.ts";
-import { messageOf } from "./error.ts";
+import type { Disk } from "../../proto/gen/godwit/v1/scheduler.ts";
+import { messageOf } from "../error.ts";
 import { VERSION } from "./version.ts";
 
 /** Scrapes within this time get the same answer, so that nobody can keep the process busy with them. */

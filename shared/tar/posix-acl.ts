@@ -5,7 +5,7 @@
  * cannot be read is refused, never dropped. Pure.
  */
 
-import { GodwitError } from "./error.ts";
+import { GodwitError } from "../error.ts";
 
 /** PAX keys of ACLs, with the attributes in which the kernel stores them. */
 export const ACL_ATTRIBUTES: ReadonlyMap<string, string> = new Map([

@@ -6,8 +6,8 @@
 
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
-import { GodwitError } from "../../proto/contract/error.ts";
-import { isLoopback } from "../../proto/contract/loopback.ts";
+import { GodwitError } from "../../shared/error.ts";
+import { isLoopback } from "../../shared/net/loopback.ts";
 
 /** Written by `godwit dev up`, removed by `godwit dev down`. */
 const ADDRESS_FILE = "/run/godwit/api";

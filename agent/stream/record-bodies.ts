@@ -1,7 +1,7 @@
 /** Reads the bodies of a stream's records. */
 
-import { GodwitError } from "../../../proto/contract/error.ts";
-import type { StreamRecord } from "../../stream/records.ts";
+import { GodwitError } from "../../shared/error.ts";
+import type { StreamRecord } from "./records.ts";
 
 const MAX_COLLECTED_BYTES = 64 * 1024 * 1024;
 

@@ -2,7 +2,7 @@
 
 import { spawn, type StdioOptions } from "node:child_process";
 
-import { GodwitError } from "../../proto/contract/error.ts";
+import { GodwitError } from "../error.ts";
 
 export interface CommandResult {
   readonly code: number;

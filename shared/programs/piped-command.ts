@@ -5,7 +5,7 @@ import { addAbortListener } from "node:events";
 import { PassThrough, type Readable, type Writable } from "node:stream";
 import { pipeline } from "node:stream/promises";
 
-import { GodwitError } from "./error.ts";
+import { GodwitError } from "../error.ts";
 
 const KEPT_ERROR_CHARS = 2_000;
 /** A program may be this far ahead of its reader. */

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { Allocation } from "../gen/godwit/v1/log.ts";
+import { Allocation } from "./gen/godwit/v1/log.ts";
 import { encoded } from "./encoded.ts";
 
 const one = Allocation.fromPartial({ node: "n1", epoch: 7, message: "x".repeat(300) });

@@ -1,6 +1,6 @@
 /** Corrects wrong sizes in tar headers, with which tar-stream's parser would wait forever. */
 
-import { GodwitError } from "./error.ts";
+import { GodwitError } from "../error.ts";
 
 /**
  * Corrects the size in a tar entry's header, in place. Call this with each entry of a tar-stream parser

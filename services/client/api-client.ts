@@ -18,9 +18,9 @@ import {
 } from "@grpc/grpc-js";
 import { GodwitClient, GodwitService } from "../../proto/gen/godwit/v1/api.ts";
 import { READING_CALLS, REPEATABLE_CALLS } from "../../proto/gen/godwit/v1/idempotency.ts";
-import { GodwitError } from "../../proto/contract/error.ts";
+import { GodwitError } from "../../shared/error.ts";
 import { apiAddress, type ApiAddress, type Environment } from "./address.ts";
-import { fromApi, GRPC, isCallFailure, isUnreachable, leaderElsewhere } from "./failure.ts";
+import { fromApi, GRPC, isCallFailure, isUnreachable, leaderElsewhere } from "./call-failure.ts";
 
 /**
  * Largest accepted answer. A list of very many containers may be large, and the API limits its size itself.

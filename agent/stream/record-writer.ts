@@ -2,9 +2,9 @@
 
 import { closeSync, openSync, readSync } from "node:fs";
 
-import { RecordKind } from "../../../proto/gen/godwit/v1/stream.ts";
-import { encodeRecordHeader } from "../../stream/records.ts";
-import type { ImageSender } from "../../stream/sender.ts";
+import { RecordKind } from "../../proto/gen/godwit/v1/stream.ts";
+import { encodeRecordHeader } from "./records.ts";
+import type { ImageSender } from "./sender.ts";
 
 /** The target stores one piece while the next is read, so a small one lets it begin early. */
 const PIECE_BYTES = 128 * 1024;

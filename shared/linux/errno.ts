@@ -4,7 +4,7 @@ import { constants } from "node:os";
 
 import koffi from "koffi";
 
-import { GodwitError } from "../../proto/contract/error.ts";
+import { GodwitError } from "../error.ts";
 
 /** Returns the name of an error number, such as "ENOENT". */
 export const errorName = (errno: number): string =>

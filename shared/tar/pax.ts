@@ -1,6 +1,6 @@
 /** Encodes and decodes the PAX headers of tar streams. */
 
-import { GodwitError } from "./error.ts";
+import { GodwitError } from "../error.ts";
 
 /** Records of a PAX header. Keys and values are byte strings (latin1), so binary values survive. */
 export type PaxRecords = Record<string, string>;

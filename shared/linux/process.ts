@@ -11,7 +11,7 @@ import { constants } from "node:os";
 
 import koffi from "koffi";
 
-import { GodwitError } from "../../proto/contract/error.ts";
+import { GodwitError } from "../error.ts";
 import { failed } from "./errno.ts";
 import { WNOHANG } from "./kernel-constants.ts";
 import { syscall } from "./system-call.ts";
