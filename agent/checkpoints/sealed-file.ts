@@ -21,7 +21,7 @@ const MAGIC = Buffer.from("godwit checkpoint 1\n");
 const SALT_BYTES = 16;
 const FRAME_BYTES = 1024 * 1024;
 const Form = { plain: 0, zstd: 1 } as const;
-const MOST_FRAME_BYTES = FRAME_BYTES + 64 * 1024;
+const MAX_FRAME_BYTES = FRAME_BYTES + 64 * 1024;
 
 /** The base of a checkpoint that builds upon none. */
 export const NO_BASE = new Uint8Array(0);
@@ -39,7 +39,7 @@ function nonceOf(number: number, isLast: boolean): Buffer {
 }
 
 /** Largest number of frames (1 MiB each) that are kept in memory to be sealed later. */
-const MOST_FRAMES_ASIDE = 16;
+const MAX_FRAMES_ASIDE = 16;
 
 /**
  * Writes a sealed file. Synchronous, because it only writes to the page cache, and the container may be
@@ -106,7 +106,7 @@ export class SealedFileWriter implements Disposable {
       return;
     }
     this.#aside.push(Buffer.from(this.#frame));
-    const oldest = this.#aside.length > MOST_FRAMES_ASIDE ? this.#aside.shift() : undefined;
+    const oldest = this.#aside.length > MAX_FRAMES_ASIDE ? this.#aside.shift() : undefined;
     if (oldest !== undefined) this.#seal(oldest, false, false);
   }
 
@@ -175,7 +175,7 @@ export async function* readSealedFile(
     const own = fileKey(key, salt, base);
     for (let number = 0; ; number += 1) {
       const length = take(4).readUInt32LE();
-      if (length <= AES_GCM_TAG_BYTES || length > MOST_FRAME_BYTES) throw corrupt(path);
+      if (length <= AES_GCM_TAG_BYTES || length > MAX_FRAME_BYTES) throw corrupt(path);
       const sealed = take(length);
       const middle = open(own, number, false, sealed);
       const opened = middle ?? open(own, number, true, sealed);

@@ -36,8 +36,8 @@ const AGAIN_MS = 1_000;
  * The agent remembers the state of a container's files from one checkpoint to the next. Each of these limits
  * keeps that below some 30 MB. If a container has more files or blocks, every checkpoint sends everything.
  */
-const MOST_FILES = 100_000;
-const MOST_BLOCKS = 1_000_000;
+const MAX_FILES = 100_000;
+const MAX_BLOCKS = 1_000_000;
 
 /** The source keeps this about its last checkpoint, so that the next one can build upon it. */
 export interface RememberedCheckpoint extends Copied {
@@ -182,7 +182,7 @@ export async function takeCheckpoint(
 function isRemembered(trees: Copied["trees"]): boolean {
   const sum = (of: (tree: TreeState) => number): number =>
     trees.values().reduce((before, tree) => before + of(tree), 0);
-  return sum(({ sent }) => sent.size) <= MOST_FILES && sum(({ blocks }) => blocks.count) <= MOST_BLOCKS;
+  return sum(({ sent }) => sent.size) <= MAX_FILES && sum(({ blocks }) => blocks.count) <= MAX_BLOCKS;
 }
 
 const canBuildUpon = (base: RememberedCheckpoint, init: InitProcess, order: CheckpointOrder): boolean =>

@@ -7,7 +7,7 @@ import { withDeadline } from "../../shared/async/deadline.ts";
 import type { LayerPieces } from "./committed-layer.ts";
 
 /** Each session keeps a copy of a container's files on the disk. */
-const MOST_SESSIONS = 4;
+const MAX_SESSIONS = 4;
 /** After this time, a question is answered with "not yet", so that the API knows that the agent is there. */
 const ANSWER_MS = 2_000;
 /** A session without questions for this long has lost its API. */
@@ -57,10 +57,10 @@ export class LayerSessions implements AsyncDisposable {
     const id = question.session;
     if (!isId(id)) throw new GodwitError("invalid", "invalid id of a session");
     if (question.piece > 0) throw new GodwitError("unavailable", "its agent has restarted; try again");
-    if (this.#sessions.size >= MOST_SESSIONS)
+    if (this.#sessions.size >= MAX_SESSIONS)
       throw new GodwitError(
         "exhausted",
-        `${MOST_SESSIONS} commits and exports are in progress on its host; try again later`,
+        `${MAX_SESSIONS} commits and exports are in progress on its host; try again later`,
       );
     const stop = new AbortController();
     const pieces = this.#open(question, stop.signal);

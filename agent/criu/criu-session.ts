@@ -10,7 +10,7 @@ import { openPacketPair, receivePacket, sendPacket, shutdownSocket } from "../na
 import { environmentWithout, type Shortcut } from "./shortcuts.ts";
 
 /** Largest packet that is read from CRIU. Its answers are far smaller; the longest is an error message. */
-const MAXIMUM_PACKET_BYTES = 64 * 1024;
+const MAX_PACKET_BYTES = 64 * 1024;
 
 export interface CriuSessionOptions {
   readonly criuPath: string;
@@ -113,7 +113,7 @@ export class CriuSession implements AsyncDisposable {
   async run(type: RequestType, options: Options, onNotify: CriuNotification): Promise<Response> {
     this.#send(Request.fromPartial({ type, opts: options }));
     for (;;) {
-      const packet = await receivePacket(this.#socket, MAXIMUM_PACKET_BYTES);
+      const packet = await receivePacket(this.#socket, MAX_PACKET_BYTES);
       if (packet.byteLength === 0) throw new GodwitError("internal", "CRIU died before it answered");
       const response = Response.decode(packet);
       if (response.type !== RequestType.NOTIFY) return response;
@@ -130,7 +130,7 @@ export class CriuSession implements AsyncDisposable {
       }
       // CRIU now undoes its work. Its answer would only say that a notification failed.
       if (failure !== undefined) {
-        await receivePacket(this.#socket, MAXIMUM_PACKET_BYTES).catch(() => undefined);
+        await receivePacket(this.#socket, MAX_PACKET_BYTES).catch(() => undefined);
         throw failure;
       }
     }

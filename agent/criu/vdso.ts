@@ -18,7 +18,7 @@ const ASK_KERNEL = Buffer.from("b8e50000000f05c3", "hex");
 /** movabs $ADDRESS, %rax; jmp *%rax */
 const JUMP = /^48b8.{16}ffe0$/;
 const JUMP_BYTES = 12;
-const MOST_BYTES = 16 * 1024;
+const MAX_BYTES = 16 * 1024;
 const AT_SYSINFO_EHDR = 33n;
 const ELF64_MAGIC = "7f454c4602";
 const SECTION_BYTES = 64;
@@ -60,10 +60,10 @@ function openVdso(pid: number, flags: "r" | "r+") {
   for (let at = 0; at + 16 <= vector.length; at += 16)
     if (vector.readBigUInt64LE(at) === AT_SYSINFO_EHDR) start = vector.readBigUInt64LE(at + 8);
   const memory = openSync(`/proc/${pid}/mem`, flags);
-  const buffer = Buffer.alloc(MOST_BYTES);
+  const buffer = Buffer.alloc(MAX_BYTES);
   let length = 0;
   try {
-    length = readSync(memory, buffer, 0, MOST_BYTES, start);
+    length = readSync(memory, buffer, 0, MAX_BYTES, start);
   } catch {
     // Nothing is mapped there.
   }

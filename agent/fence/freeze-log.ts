@@ -9,11 +9,11 @@ import { readFileSync, renameSync, writeFileSync } from "node:fs";
 import { Standstill } from "../../proto/gen/godwit/v1/log.ts";
 
 /** Largest number of records kept; the oldest are dropped first. */
-const MOST_KEPT = 64;
+const MAX_KEPT = 64;
 /** Largest number of records in one report. */
-const MOST_TOLD = 16;
-const MOST_NAMED = 64;
-const MOST_WORDS = 256;
+const MAX_TOLD = 16;
+const MAX_NAMED = 64;
+const MAX_WORDS = 256;
 
 export class FreezeLog {
   readonly #path: string;
@@ -26,7 +26,7 @@ export class FreezeLog {
 
   /** The oldest records that no leader has written to its log yet, for the next report. */
   get untold(): Standstill[] {
-    return this.#all.slice(0, MOST_TOLD);
+    return this.#all.slice(0, MAX_TOLD);
   }
 
   add(terms: {
@@ -41,11 +41,11 @@ export class FreezeLog {
       id: randomBytes(8).toString("hex"),
       beganAtMs: Math.max(0, Math.round(endedAtMs - lastedMs)),
       lastedMs,
-      reason: reason.slice(0, MOST_WORDS),
+      reason: reason.slice(0, MAX_WORDS),
       containers: containerIds.length,
-      containerIds: containerIds.slice(0, MOST_NAMED),
+      containerIds: containerIds.slice(0, MAX_NAMED),
     };
-    this.#keep([...this.#all, standstill].slice(-MOST_KEPT));
+    this.#keep([...this.#all, standstill].slice(-MAX_KEPT));
   }
 
   /** Drops the records that a leader has written to its log. */
@@ -71,7 +71,7 @@ export class FreezeLog {
 function read(path: string): Standstill[] {
   try {
     const all: unknown = JSON.parse(readFileSync(path, "utf8"));
-    return Array.isArray(all) ? all.map((one) => Standstill.fromJSON(one)).slice(-MOST_KEPT) : [];
+    return Array.isArray(all) ? all.map((one) => Standstill.fromJSON(one)).slice(-MAX_KEPT) : [];
   } catch {
     return [];
   }

@@ -14,7 +14,7 @@ import { markOf, newNumber, PairSeal, senderOf, type LeaseMessage } from "./pack
 
 const BIND_AGAIN_MS = 2_000;
 /** Number of recent questions to which answers are still accepted. */
-const MOST_QUESTIONS = 32;
+const MAX_QUESTIONS = 32;
 
 /** Another host, as this one's orders name it. */
 export interface LeasePeer {
@@ -83,7 +83,7 @@ export class LeaseLine implements Disposable {
     const number = newNumber();
     this.#rounds.set(number, round);
     for (const old of this.#rounds.keys()) {
-      if (this.#rounds.size <= MOST_QUESTIONS) break;
+      if (this.#rounds.size <= MAX_QUESTIONS) break;
       this.#rounds.delete(old);
     }
     for (const voter of voters) {

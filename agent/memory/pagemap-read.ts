@@ -21,14 +21,14 @@ const WINDOW_PAGES = 8192;
  * each reserved page, used or not. CRIU reads all of them while the container is frozen, and keeps those of
  * the largest mapping in memory: half a gigabyte for this amount.
  */
-export const MOST_RESERVED_BYTES = 256 * 1024 ** 3;
+export const MAX_RESERVED_BYTES = 256 * 1024 ** 3;
 
 /** @throws GodwitError `refused` when the process has reserved too much memory to read its pagemap. */
 export function checkReserved(pid: number, mappings: readonly AddressRange[]): void {
-  if (mappings.reduce((sum, { start, end }) => sum + end - start, 0) > MOST_RESERVED_BYTES)
+  if (mappings.reduce((sum, { start, end }) => sum + end - start, 0) > MAX_RESERVED_BYTES)
     throw new GodwitError(
       "refused",
-      `process ${pid} has reserved more than ${MOST_RESERVED_BYTES / 1024 ** 3} GiB of addresses, which needs Linux 6.7 or later`,
+      `process ${pid} has reserved more than ${MAX_RESERVED_BYTES / 1024 ** 3} GiB of addresses, which needs Linux 6.7 or later`,
     );
 }
 

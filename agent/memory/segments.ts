@@ -17,7 +17,7 @@ const NAME = /^(?:\/memfd:(.*)|(\/dev\/zero)) \(deleted\)$/s;
 /** An anonymous segment has this name, also when CRIU has restored it as a memfd. */
 const ANONYMOUS = "/dev/zero";
 /** Smaller System V segments are left to CRIU. PostgreSQL has one of 56 bytes, and counts who has attached it. */
-const LEAST_SYSTEM_V_BYTES = 64 * 1024;
+const MIN_SYSTEM_V_BYTES = 64 * 1024;
 
 let device: number | undefined;
 
@@ -88,7 +88,7 @@ export function findSystemV(pids: readonly number[]): Map<number, FoundSegment> 
           Buffer.alloc(0),
         ),
       );
-    const large = all.filter(({ sizeBytes }) => sizeBytes >= LEAST_SYSTEM_V_BYTES);
+    const large = all.filter(({ sizeBytes }) => sizeBytes >= MIN_SYSTEM_V_BYTES);
     return new Map(large.map((one) => [one.id, { mappings: 0, systemV: one, open: () => open(one) }]));
   }
   return new Map();

@@ -3,7 +3,7 @@
 import type { MoveSize } from "./move-costs.ts";
 
 /** Below all of these, a crowd cannot gain enough. */
-export const LEAST_CROWD = { siblings: 4, threads: 64, connections: 250 };
+export const MIN_CROWD = { siblings: 4, threads: 64, connections: 250 };
 
 /** One of the crowd takes this share of the time that it would with CRIU. */
 const THREAD_SHARE = 0.25;
@@ -15,11 +15,11 @@ const saved = (count: number, least: number, share: number): number =>
 /** Returns the size of a container that CRIU alone would move in the same time. A sibling takes as long as CRIU does for a thread. */
 export function withCrowd(size: MoveSize, siblings: number): MoveSize {
   const { connections = 0, descriptors = 0, processes, threads = 0 } = size;
-  const fewerConnections = saved(connections, LEAST_CROWD.connections, CONNECTION_SHARE);
+  const fewerConnections = saved(connections, MIN_CROWD.connections, CONNECTION_SHARE);
   return {
     ...size,
-    processes: siblings < LEAST_CROWD.siblings ? processes : Math.max(1, processes - siblings),
-    threads: threads - saved(threads - processes, LEAST_CROWD.threads, THREAD_SHARE),
+    processes: siblings < MIN_CROWD.siblings ? processes : Math.max(1, processes - siblings),
+    threads: threads - saved(threads - processes, MIN_CROWD.threads, THREAD_SHARE),
     connections: connections - fewerConnections,
     descriptors: Math.max(0, descriptors - fewerConnections),
   };

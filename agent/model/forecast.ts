@@ -7,7 +7,7 @@ import { PAGE_BYTES } from "./page-size.ts";
 import { type CopiedRound, type CopyDecision, decideAfterRound } from "./freeze-rule.ts";
 
 /** Upper limit for simulated rounds; the stop rule always ends a move earlier. */
-const MOST_ROUNDS = 100;
+const MAX_ROUNDS = 100;
 
 /** Measurements of a running container. */
 export interface MoveSubject {
@@ -141,7 +141,7 @@ export function forecastMove(terms: MoveToForecast): Forecast {
   if (terms.mode === "precopy") {
     const decide = (): CopyDecision =>
       decideAfterRound({ rounds, curve, budgetMs, canThrottle: terms.canThrottle, ...freeze });
-    for (decision = decide(); rounds.length < MOST_ROUNDS; decision = decide()) {
+    for (decision = decide(); rounds.length < MAX_ROUNDS; decision = decide()) {
       if (decision.kind === "freeze" || decision.kind === "refuse") break;
       if (decision.kind === "throttle") cpuPercent = decision.cpuPercent;
       const before = rounds.at(-1);

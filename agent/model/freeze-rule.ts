@@ -55,7 +55,7 @@ const CAUTION = 0.85;
  * A container is never given less CPU time than this: to its clients it would look as if it did not run at
  * all.
  */
-const LEAST_CPU_PERCENT = 5;
+const MIN_CPU_PERCENT = 5;
 
 export function decideAfterRound(view: CopyView): CopyDecision {
   const { rounds, standstillMs, pageMs, budgetMs } = view;
@@ -79,11 +79,11 @@ export function decideAfterRound(view: CopyView): CopyDecision {
   if (fits) return { kind: "freeze", expectedMs };
   // With a budget, slowing down is tried even for a forking container, because the move might be refused otherwise.
   if (budgetMs === 0 && keepsForking(rounds)) return { kind: "freeze", expectedMs };
-  if (view.canThrottle && cpuPercent > LEAST_CPU_PERCENT) {
+  if (view.canThrottle && cpuPercent > MIN_CPU_PERCENT) {
     const room = (goalMs - standstillMs) / Math.max(pageMs, Number.EPSILON);
     // Cut the CPU time at least by half: a cut that turns out slightly too small would cost a round for nothing.
     const wanted = Math.floor(cpuPercent * Math.min(0.5, (CAUTION * room) / Math.max(1, left)));
-    return { kind: "throttle", cpuPercent: Math.max(LEAST_CPU_PERCENT, wanted), expectedMs };
+    return { kind: "throttle", cpuPercent: Math.max(MIN_CPU_PERCENT, wanted), expectedMs };
   }
   if (budgetMs > 0 && expectedMs > budgetMs) return { kind: "refuse", expectedMs };
   return { kind: "freeze", expectedMs };

@@ -36,4 +36,4 @@ export const MOUNT_CALLS = [
   "setns", "umount", "umount2", "unshare",
 ]; // prettier-ignore
 /** It moves with up to this many mounts in all of its namespaces. A sandboxed unit of systemd has about 40. */
-export const MOST_MOUNTS = 4_096;
+export const MAX_MOUNTS = 4_096;

@@ -37,7 +37,7 @@ const DRIFT = 0.05;
  */
 const SPEED_DEVIATION = 0.4;
 /** A large surprise shows that this host differs from the prior. Its weights then regain up to this many times their variance. */
-const MOST_DOUBT = 8;
+const MAX_DOUBT = 8;
 const KEPT_MEASUREMENTS = 15;
 
 export const firstGuess = (prior: Prior): LearnedCost => ({
@@ -77,7 +77,7 @@ export function learn(
   const most = OUTLIER_DEVIATIONS * Math.sqrt(total);
   const surprise = Math.max(-most, Math.min(most, measured - expected));
   const gain = spread.map((value) => value / total);
-  const doubt = Math.min(MOST_DOUBT, Math.max(0, (measured - expected) ** 2 / total - 1));
+  const doubt = Math.min(MAX_DOUBT, Math.max(0, (measured - expected) ** 2 / total - 1));
   return {
     weights: cost.weights.map((weight, index) => Math.max(0, weight + (gain[index] ?? 0) * surprise)),
     covariance: drifted.map((line, row) =>

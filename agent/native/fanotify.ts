@@ -85,7 +85,7 @@ export class FileSystemWatch implements Disposable {
 
   /** Reports all events that wait. If they come faster than they are read, it reports a loss. */
   read(to: FileEvents): void {
-    for (let reads = 0; reads < MOST_READS; reads += 1) {
+    for (let reads = 0; reads < MAX_READS; reads += 1) {
       const length = this.#readSome();
       for (let at = 0; at < length; at += events.readUInt32LE(at + Event.length))
         decode(events.subarray(at, at + events.readUInt32LE(at + Event.length)), to);
@@ -111,4 +111,4 @@ export class FileSystemWatch implements Disposable {
 }
 
 /** This is several times what the kernel queues by default. */
-const MOST_READS = 128;
+const MAX_READS = 128;

@@ -43,7 +43,7 @@ const SLOTS = 128 * 1024;
 const SLOT_BYTES = 8;
 /** A file's first slot is its inode number times this. */
 const SPREAD = 81_007;
-const MOST_FILES = 16_384;
+const MAX_FILES = 16_384;
 const TRACEPOINTS = ["writeback_dirty_folio", "mm_filemap_delete_from_page_cache"] as const;
 /** Place of `recursion_misses`, the last member that is needed of struct bpf_prog_info. */
 const MISSES_AT = 208;
@@ -122,7 +122,7 @@ export class PageCacheEvents implements Disposable {
 
   async #attach(at: Layout): Promise<void> {
     const own = (descriptor: number): number => (this.#descriptors.push(descriptor), descriptor);
-    this.#watched = own(makeMap(MapType.hash, 8, 8, MOST_FILES));
+    this.#watched = own(makeMap(MapType.hash, 8, 8, MAX_FILES));
     this.#counters = own(makeMap(MapType.array, SLOTS * SLOT_BYTES));
     for (const tracepoint of TRACEPOINTS) {
       const program = own(loadProgram(programFor(tracepoint, at, this.#watched, this.#counters)));
@@ -134,7 +134,7 @@ export class PageCacheEvents implements Disposable {
   /** Returns the counters of a file's first blocks, and watches it from now on. Returns undefined if too many are watched. */
   countsOf(inode: bigint, blocks: number): EventCounts | undefined {
     if (!this.#inodes.has(inode)) {
-      if (this.#inodes.size === MOST_FILES) return undefined;
+      if (this.#inodes.size === MAX_FILES) return undefined;
       const key = Buffer.from(new ArrayBuffer(8));
       key.writeBigUInt64LE(inode);
       bpf(Command.update, { 0: this.#watched, 8: key, 16: key });

@@ -24,7 +24,7 @@ const EPOLLIN = 1;
 const EVENT_BYTES = 12;
 const DESCRIPTOR_AT = 4;
 const NUMBER_AT = 8;
-const MOST_EVENTS = 64;
+const MAX_EVENTS = 64;
 const WITHOUT_END = -1;
 
 interface Waiter extends PromiseWithResolvers<void> {
@@ -51,7 +51,7 @@ let isWatched = false;
 function opened(): Waiting {
   const epoll = Number(epoll_create1(EPOLL_CLOEXEC));
   if (epoll < 0) throw failed("epoll_create1");
-  return { epoll, events: Buffer.alloc(MOST_EVENTS * EVENT_BYTES), waiters: new Map() };
+  return { epoll, events: Buffer.alloc(MAX_EVENTS * EVENT_BYTES), waiters: new Map() };
 }
 
 /**
@@ -90,10 +90,10 @@ export function wake(descriptor: number): void {
 function watch(now: Waiting): void {
   isWatched = true;
   const { epoll, events, waiters } = now;
-  epoll_wait.async(epoll, events, MOST_EVENTS, WITHOUT_END, (error: Error | null, count: number) => {
+  epoll_wait.async(epoll, events, MAX_EVENTS, WITHOUT_END, (error: Error | null, count: number) => {
     isWatched = false;
     // The call is interrupted when the process is stopped and continued (signal(7)).
-    const heard = error === null && count < 0 ? Number(epoll_wait(epoll, events, MOST_EVENTS, 0)) : count;
+    const heard = error === null && count < 0 ? Number(epoll_wait(epoll, events, MAX_EVENTS, 0)) : count;
     if (error !== null || heard < 0) {
       const failure = error ?? failed("epoll_wait");
       for (const [descriptor, waiter] of waiters) {

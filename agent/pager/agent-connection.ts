@@ -9,7 +9,7 @@ import { encodePageMessages, type PageMessage, PageMessageReader } from "./page-
 
 const piece = Buffer.allocUnsafe(64 * 1024);
 /** Largest number of messages in one write. */
-const MOST_MESSAGES = 4096;
+const MAX_MESSAGES = 4096;
 
 /**
  * Receives which pages have arrived, and asks for those that threads wait for. An agent that has restarted
@@ -83,8 +83,8 @@ export class AgentConnection {
   #say(messages: readonly PageMessage[]): void {
     if (this.#agent === undefined) return;
     try {
-      for (let first = 0; first < messages.length; first += MOST_MESSAGES) {
-        const bytes = encodePageMessages(messages.slice(first, first + MOST_MESSAGES));
+      for (let first = 0; first < messages.length; first += MAX_MESSAGES) {
+        const bytes = encodePageMessages(messages.slice(first, first + MAX_MESSAGES));
         for (let written = 0; written < bytes.byteLength;) written += writeSync(this.#agent, bytes, written);
       }
     } catch {

@@ -7,7 +7,7 @@ import type { RoundIndex } from "./page-index.ts";
 /** Size of the area around a written page. Allocators keep together what is used together. */
 const NEIGHBOURHOOD_BYTES = 512 * 1024;
 /** Largest number of areas for a process that writes much: 16 MB in total. */
-const MOST_NEIGHBOURHOODS = 32;
+const MAX_NEIGHBOURHOODS = 32;
 
 /**
  * Returns where a process is likely to access its memory first after the move: around the pages that it wrote
@@ -23,7 +23,7 @@ export function likelyFirst(rounds: readonly RoundIndex[]): AddressRange[] {
   const starts = new Set<number>();
   for (const start of writtenSinceTheFirst(rounds)) {
     starts.add(start);
-    if (starts.size === MOST_NEIGHBOURHOODS) break;
+    if (starts.size === MAX_NEIGHBOURHOODS) break;
   }
   return Array.from(starts, (start) => ({ start, end: start + NEIGHBOURHOOD_BYTES }));
 }

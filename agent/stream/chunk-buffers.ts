@@ -10,7 +10,7 @@ export const CONTENT_OFFSET = SEAL_HEAD_BYTES + FRAME_HEAD_BYTES;
 export const OVERHEAD_BYTES = CONTENT_OFFSET + AES_GCM_TAG_BYTES;
 export const BUFFER_BYTES = CHUNK_BYTES + OVERHEAD_BYTES;
 /** Smaller messages get memory of their own. */
-const LEAST_BYTES = 8 * 1024;
+const MIN_BYTES = 8 * 1024;
 
 /** The buffers of one stream. It has no more of them than were in use at a time. */
 export class ChunkBuffers {
@@ -18,7 +18,7 @@ export class ChunkBuffers {
 
   /** Returns memory with any content. */
   take(bytes: number): Buffer {
-    if (bytes < LEAST_BYTES || bytes > BUFFER_BYTES) return Buffer.allocUnsafeSlow(bytes);
+    if (bytes < MIN_BYTES || bytes > BUFFER_BYTES) return Buffer.allocUnsafeSlow(bytes);
     return Buffer.from(this.#idle.pop() ?? Buffer.allocUnsafeSlow(BUFFER_BYTES).buffer, 0, bytes);
   }
 

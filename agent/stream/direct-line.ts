@@ -24,7 +24,7 @@ const LENGTH_BYTES = 4;
 /** Time in which a connection must be made and show its ticket. */
 export const CONNECT_WITHIN_MS = 3_000;
 /** Number of connections from one address that may be open without having shown a ticket. */
-const MOST_UNPROVEN = 32;
+const MAX_UNPROVEN = 32;
 
 export interface DirectLineUser extends LineListener {
   /** Called once, unless the user has closed the line itself. */
@@ -152,7 +152,7 @@ export class DirectPort {
     socket.on("error", () => undefined); // "close" follows
     const from = socket.remoteAddress ?? "";
     const unproven = [...this.#unproven.values()].filter((one) => one === from).length;
-    if (unproven >= MOST_UNPROVEN || !this.#expected.values().some(({ peer }) => peer === from))
+    if (unproven >= MAX_UNPROVEN || !this.#expected.values().some(({ peer }) => peer === from))
       return void socket.destroy();
     this.#unproven.set(socket, from);
     const timer = setTimeout(() => socket.destroy(), CONNECT_WITHIN_MS);

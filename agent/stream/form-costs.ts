@@ -24,7 +24,7 @@ const WHOLE_BYTES = 128 * 1024;
  * A measured time counts as at most this multiple of the known one, because a measurement that was
  * interrupted says nothing about the form.
  */
-const MOST_GROWTH = 2;
+const MAX_GROWTH = 2;
 /** Largest share of the time that is spent on trials. */
 const TRIAL_SHARE = 1 / 32;
 /** Smallest chunk that is used for a trial; less data would not be conclusive. */
@@ -55,7 +55,7 @@ export class FormBook {
     this.#seen += 1;
     const part = Math.min(1, bytes / WHOLE_BYTES);
     const weight = 1 - (1 - WEIGHT) ** (Math.min(this.#seen - known.seen, MAX_TIMES) * part);
-    const msPerByte = Math.min(ms / bytes, known.msPerByte * MOST_GROWTH);
+    const msPerByte = Math.min(ms / bytes, known.msPerByte * MAX_GROWTH);
     const ratio = Math.min(1, length / bytes);
     this.#known[form] = {
       msPerByte: known.msPerByte + (msPerByte - known.msPerByte) * weight,

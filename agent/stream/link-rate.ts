@@ -8,7 +8,7 @@ const PROBE = 0.85;
  * Lower limit of the estimate, for 1 GB/s: NATS and the cipher get no more out of one core at either end,
  * however fast the link is.
  */
-const LEAST_MS_PER_BYTE = 1000 / 1e9;
+const MIN_MS_PER_BYTE = 1000 / 1e9;
 
 /**
  * Estimates the time that the link takes for a byte from the acknowledgements. Does no I/O and has no clock
@@ -49,7 +49,7 @@ export class LinkRate {
   }
 
   get #least(): number {
-    return Math.max(LEAST_MS_PER_BYTE, this.#isCapped ? this.#capMsPerByte : 0);
+    return Math.max(MIN_MS_PER_BYTE, this.#isCapped ? this.#capMsPerByte : 0);
   }
 
   /** Bytes handed to the link and not yet acknowledged. */

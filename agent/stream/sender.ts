@@ -28,7 +28,7 @@ const BACK_AGAIN_MS = 50;
 const CHUNKS_PER_TURN = 4;
 /** Under a rate limit, a chunk has at most this much time's worth, so that progress stays visible. */
 const LIMITED_CHUNK_MS = 250;
-const LEAST_LIMITED_CHUNK_BYTES = 128 * 1024;
+const MIN_LIMITED_CHUNK_BYTES = 128 * 1024;
 
 export interface SenderOptions {
   readonly streams: StreamHost;
@@ -162,7 +162,7 @@ class StreamSender implements LinkedSender {
     // The server refuses messages above max_payload; its default of 1 MiB leaves room.
     const maxPayloadBytes = streams.maxPayloadBytes ?? BUFFER_BYTES;
     const limitedBytes = Math.max(
-      LEAST_LIMITED_CHUNK_BYTES,
+      MIN_LIMITED_CHUNK_BYTES,
       Math.floor((bytesPerSecond * LIMITED_CHUNK_MS) / 1000) || Infinity,
     );
     this.#chunkBytes = Math.min(CHUNK_BYTES, maxPayloadBytes - OVERHEAD_BYTES, limitedBytes);

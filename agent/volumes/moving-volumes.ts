@@ -15,7 +15,7 @@ import { askForSnapshots, type Round, VolumeSender } from "./volume-sender.ts";
 
 /** Another round would take about as long for itself as it takes to send this. */
 const SMALL_ROUND_BYTES = 2 ** 20;
-const MOST_ROUNDS = 8;
+const MAX_ROUNDS = 8;
 const FOLLOWS_WITHIN_MS = 5_000;
 const LOOK_MS = 50;
 
@@ -127,7 +127,7 @@ export class OutgoingVolumes implements Disposable {
 
   /** Sends rounds until they are small or no longer get smaller. */
   async #converge(volumes: readonly LocalVolume[]): Promise<void> {
-    for (let round = 0, before = Infinity; round < MOST_ROUNDS; round += 1) {
+    for (let round = 0, before = Infinity; round < MAX_ROUNDS; round += 1) {
       let bytes = 0;
       for (const volume of volumes) bytes += await this.#unlessEnded(this.#round(volume));
       this.bytes += bytes;

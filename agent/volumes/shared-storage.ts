@@ -5,7 +5,7 @@ import type { VolumeMount } from "../../proto/gen/godwit/v1/spec.ts";
 import { fairTurns } from "../../shared/async/fair-turns.ts";
 import { namesIn, readLink, readText } from "../../shared/linux/proc.ts";
 
-const MOST_DESCRIPTORS = 100_000;
+const MAX_DESCRIPTORS = 100_000;
 /** An NFS client renames an open file to this instead of removing it, until the file is closed on that host. */
 export const KEPT_BY_NFS = /^\.nfs[0-9a-f]{24}$/;
 
@@ -30,7 +30,7 @@ export async function lockOnStorage(
   let seen = 0;
   for (const pid of pids)
     for (const descriptor of namesIn(`/proc/${pid}/fd`)) {
-      if (++seen > MOST_DESCRIPTORS) return "it has too many open files to look for locks on shared storage";
+      if (++seen > MAX_DESCRIPTORS) return "it has too many open files to look for locks on shared storage";
       const file = readLink(`/proc/${pid}/fd/${descriptor}`);
       if (isOnStorage(file, mounts) && /^lock:/m.test(readText(`/proc/${pid}/fdinfo/${descriptor}`)))
         return `it holds a lock on ${file}, which is on shared storage`;

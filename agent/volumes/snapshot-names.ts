@@ -80,7 +80,7 @@ export const snapshotAt = (names: readonly string[], atMs: number | undefined): 
 
 /** Marks of moves make a way back cheap. They are kept this long, like the copies that they belong to. */
 export const SPARE_MS = 86_400_000;
-const MOST_MOVE_MARKS = 2;
+const MAX_MOVE_MARKS = 2;
 
 /**
  * Returns the marks to delete while nothing is being sent. Each holds on to the data that was overwritten since.
@@ -90,7 +90,7 @@ export function outdatedMarks(
   ours: readonly string[],
   { forReplica, isNearlyFull, nowMs }: { forReplica: boolean; isNearlyFull: boolean; nowMs: number },
 ): string[] {
-  const ofMoves = ofKind(ours, "move").slice(-MOST_MOVE_MARKS);
+  const ofMoves = ofKind(ours, "move").slice(-MAX_MOVE_MARKS);
   return ours.filter((name) => {
     const { atMs, kind } = describe(name);
     if (kind === "move") return isNearlyFull || nowMs - atMs > SPARE_MS || !ofMoves.includes(name);

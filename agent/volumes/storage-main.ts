@@ -15,7 +15,7 @@ import { KEPT_BY_NFS } from "./shared-storage.ts";
 import type { StorageAnswer } from "./storage-process.ts";
 
 /** The search for one file ends after this many names. */
-const MOST_NAMES = 10_000;
+const MAX_NAMES = 10_000;
 
 interface WantedFolder extends Place {
   readonly node: string;
@@ -68,7 +68,7 @@ function search(root: string, first: readonly string[], file: BigIntStats): stri
     using opened = mountedInside(root, folder);
     if (opened === undefined) continue;
     for (const name of listFolder(opened.path)) {
-      if (++seen > MOST_NAMES) return "";
+      if (++seen > MAX_NAMES) return "";
       const path = `${folder}/${name}`;
       const found = statusAt(`${opened.path}/${name}`, lstatSync);
       if (found?.dev !== file.dev || KEPT_BY_NFS.test(name)) continue;

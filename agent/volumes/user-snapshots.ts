@@ -3,7 +3,7 @@
 import { GodwitError } from "../../shared/error.ts";
 import { isName } from "../../proto/contract/ids.ts";
 import { BEFORE_RESTORE } from "../../proto/contract/snapshots.ts";
-import { MOST_SNAPSHOTS } from "../../proto/contract/volumes.ts";
+import { MAX_SNAPSHOTS } from "../../proto/contract/volumes.ts";
 import { KeptCopy, KeptVolumeKind } from "../../proto/gen/godwit/v1/kept.ts";
 import type { VolumeSnapshot } from "../../proto/gen/godwit/v1/volume.ts";
 import type { LocalVolume } from "./local-volume.ts";
@@ -11,7 +11,7 @@ import { describe, ofKind, replacedAmong } from "./snapshot-names.ts";
 import { takeSnapshot } from "./taking.ts";
 
 /** Beyond this number, a restore deletes the second oldest replaced files, and says so. The oldest are the original. */
-const MOST_REPLACED = 16;
+const MAX_REPLACED = 16;
 
 /** Lists the snapshots that users see, oldest first. */
 function labelled({ files }: LocalVolume): { readonly name: string; readonly label: string }[] {
@@ -55,10 +55,10 @@ export function checkNewSnapshot(volume: LocalVolume, label: string): void {
   if (labelled(volume).some((one) => one.label === label))
     throw new GodwitError("exists", `the volume ${name} has a snapshot ${label} already`);
   const earlier = replacedAmong(volume.files.snapshots()).slice(0, -1);
-  if (listSnapshots(volume).length - earlier.length >= MOST_SNAPSHOTS)
+  if (listSnapshots(volume).length - earlier.length >= MAX_SNAPSHOTS)
     throw new GodwitError(
       "exhausted",
-      `the volume ${name} has ${MOST_SNAPSHOTS} snapshots already; remove some first`,
+      `the volume ${name} has ${MAX_SNAPSHOTS} snapshots already; remove some first`,
     );
 }
 
@@ -85,7 +85,7 @@ export async function restoreSnapshot(
     checkUnused();
     await volume.makeRoom();
     await volume.files.revertTo(wanted);
-    const surplus = replacedAmong(volume.files.snapshots()).slice(1, 1 - MOST_REPLACED);
+    const surplus = replacedAmong(volume.files.snapshots()).slice(1, 1 - MAX_REPLACED);
     for (const { name } of surplus) await volume.files.drop(name);
     return surplus.map((one) => one.label);
   });

@@ -2,11 +2,11 @@
 
 import type { BackupInfo, ListBackupsResponse } from "../gen/godwit/v1/backup.ts";
 
-const MOST_NAMED = 3;
+const MAX_NAMED = 3;
 
 const listed = (items: readonly string[]): string =>
-  items.slice(0, MOST_NAMED).join(", ") +
-  (items.length > MOST_NAMED ? ` and ${items.length - MOST_NAMED} more` : "");
+  items.slice(0, MAX_NAMED).join(", ") +
+  (items.length > MAX_NAMED ? ` and ${items.length - MAX_NAMED} more` : "");
 const dated = ({ id, takenAtMs }: BackupInfo): string =>
   `${id} (${new Date(takenAtMs).toISOString().slice(0, 19)}Z)`;
 

@@ -11,7 +11,7 @@ import type { Container } from "../gen/godwit/v1/log.ts";
 import type { Volume } from "../gen/godwit/v1/volume.ts";
 import { GodwitError } from "../../shared/error.ts";
 
-export const LEAST_BACKUP_SECONDS = 60;
+export const MIN_BACKUP_SECONDS = 60;
 export const DEFAULT_KEEP = "7d,4w";
 const DAY_MS = 86_400_000;
 

@@ -6,7 +6,7 @@
  */
 
 /** Largest number of unconfirmed changes. Beyond it, everything is sent again. */
-const MOST_UNCONFIRMED = 4_096;
+const MAX_UNCONFIRMED = 4_096;
 
 export class ChangeBook {
   readonly #prints = new Map<string, string>();
@@ -52,7 +52,7 @@ export class ChangeBook {
   #note(key: string, at: number): void {
     this.#recent.delete(key);
     this.#recent.set(key, at);
-    if (this.#recent.size <= this.#prints.size + MOST_UNCONFIRMED) return;
+    if (this.#recent.size <= this.#prints.size + MAX_UNCONFIRMED) return;
     this.#recent.clear();
     this.#floor = at;
   }

@@ -1,12 +1,12 @@
 /** Limits that a client can check before it sends a request. */
 
 /** Largest number of services in one `apply`, because one log entry changes all of them. */
-export const MOST_SERVICES_APPLIED = 200;
+export const MAX_SERVICES_APPLIED = 200;
 /** Largest number of a container's arguments, of its variables and of its labels. */
 export const LONGEST_LIST = 4_096;
 /**
  * Longest argument or variable with which the kernel starts a program, including "NAME=" and the final NUL
  * (MAX_ARG_STRLEN).
  */
-export const MOST_ARGUMENT_BYTES = 128 * 1_024;
+export const MAX_ARGUMENT_BYTES = 128 * 1_024;
 export const MAX_PORT = 65_535;

@@ -11,9 +11,9 @@ import { nearestWord } from "../../shared/text/suggest.ts";
 const LISTED = 8;
 const SUGGESTED = 3;
 /** Shortest accepted beginning of an id, in characters: too long to be typed by accident. */
-const LEAST_ID_LENGTH = 6;
+const MIN_ID_LENGTH = 6;
 /** Longest list in which similar names are searched for, because comparing each name takes time. */
-const MOST_COMPARED = 2_000;
+const MAX_COMPARED = 2_000;
 /** Longest part of the user's text that an error repeats, in characters. */
 const MAX_REPEATED = 80;
 
@@ -48,7 +48,7 @@ export function lookUp<T extends Named>(
   if (exact !== undefined) return exact;
   const begins = (text: string | undefined): boolean => text?.startsWith(wanted) === true;
   const identical = items.filter((item) => item.id === wanted);
-  const takesIds = byPrefix || wanted.length >= LEAST_ID_LENGTH;
+  const takesIds = byPrefix || wanted.length >= MIN_ID_LENGTH;
   const found =
     identical.length > 0
       ? identical
@@ -87,7 +87,7 @@ function nearMisses(items: readonly Named[], wanted: string): string {
   const begun = items.filter(
     ({ id, name }) => name?.startsWith(wanted) === true || id?.startsWith(wanted) === true,
   );
-  const nearest = items.length > MOST_COMPARED ? undefined : nearestWord(wanted, labels(items));
+  const nearest = items.length > MAX_COMPARED ? undefined : nearestWord(wanted, labels(items));
   const near = begun.length > 0 ? labels(begun) : nearest === undefined ? [] : [nearest];
   return near
     .slice(0, SUGGESTED)

@@ -11,7 +11,7 @@ import type { KeptCheckpoint } from "../gen/godwit/v1/checkpoint.ts";
 import type { VolumeOrders } from "../gen/godwit/v1/volume.ts";
 import { isId } from "./ids.ts";
 
-const MOST_PARTS = 4_096;
+const MAX_PARTS = 4_096;
 
 /**
  * Result of taking in a message. "older": these orders or newer ones are already known. "gap": the message
@@ -78,7 +78,7 @@ export class Orders {
   /** Returns undefined until all parts of the same message have arrived. */
   #whole(message: Desired): Desired | undefined {
     const { base, leaderEpoch, part, parts, revision } = message;
-    if (parts > MOST_PARTS || part >= parts) return undefined;
+    if (parts > MAX_PARTS || part >= parts) return undefined;
     const [known] = this.#parts.filter((one) => one !== undefined);
     const isOther =
       known?.revision !== revision ||

@@ -6,7 +6,7 @@ import { GodwitError } from "../../shared/error.ts";
 
 /** A value is part of one entry of the log, and of one message to a host. */
 export const MAX_SECRET_BYTES = 256 * 1024;
-export const MOST_SECRET_MOUNTS = 32;
+export const MAX_SECRET_MOUNTS = 32;
 
 type Kind = Pick<SecretMount, "config">;
 

@@ -5,7 +5,7 @@ import type { ContainerSpec, VolumeMount } from "../gen/godwit/v1/spec.ts";
 import { Feature } from "./sandbox.ts";
 
 /** Each snapshot is sent on its own in a move, and listed in a message. */
-export const MOST_SNAPSHOTS = 64;
+export const MAX_SNAPSHOTS = 64;
 
 /** The first one is the default. */
 export const FILE_SYSTEMS = ["btrfs", "xfs"] as const;

@@ -1,6 +1,6 @@
 /** Records what the API does with containers' snapshots and backups. */
 
-import { LEAST_BACKUP_SECONDS } from "../../proto/contract/backups.ts";
+import { MIN_BACKUP_SECONDS } from "../../proto/contract/backups.ts";
 import { GodwitError } from "../../shared/error.ts";
 import type { BackupEnded, BackupHealthNoted } from "../../proto/gen/godwit/v1/backup.ts";
 import type { Command, Container, DefinitionsNoted } from "../../proto/gen/godwit/v1/log.ts";
@@ -61,7 +61,7 @@ export class BackupOperations implements Backups {
 
   async scheduleVerification(verifyEverySeconds: number): Promise<void> {
     checkUpgraded(this.#options.logVersion(), SINCE.backupIdentities);
-    if (verifyEverySeconds > 0 && verifyEverySeconds < LEAST_BACKUP_SECONDS)
+    if (verifyEverySeconds > 0 && verifyEverySeconds < MIN_BACKUP_SECONDS)
       throw new GodwitError("invalid", "backups can be verified at most once a minute");
     await this.noteHealth({ verifyEverySeconds });
   }

@@ -27,7 +27,7 @@ import { asRequested, idWithin, takeRequestId } from "./request.ts";
 
 const MOVES_SHOWN = 20;
 /** Largest number of moves in one run; the settings allow no more. */
-const MOST_AT_ONCE = 1_000;
+const MAX_AT_ONCE = 1_000;
 const FORECAST_PASSES = 2;
 const NOT_LEADING = "this scheduler is not the leader, and only the leader balances";
 
@@ -187,7 +187,7 @@ export class BalanceOperations implements Balancing {
   /** Finds the moves that an earlier attempt of the same request has started. */
   #begunBy(request: string): Migration[] {
     const { migrations } = this.#options.cluster.state;
-    return Array.from({ length: MOST_AT_ONCE }, (_, at) => migrations[idWithin(request, at)]).filter(
+    return Array.from({ length: MAX_AT_ONCE }, (_, at) => migrations[idWithin(request, at)]).filter(
       (one) => one !== undefined,
     );
   }

@@ -21,7 +21,7 @@ export interface BeatsOptions {
 }
 
 /** Largest number of schedulers that are remembered. Real clusters have far fewer. */
-const MOST_PEERS = 64;
+const MAX_PEERS = 64;
 /** A scheduler that has been silent for this long is forgotten. */
 const FORGET_MS = 600_000;
 
@@ -74,7 +74,7 @@ export class Beats implements Disposable {
     if (!isName(beat.schedulerId) || beat.instance === own().instance) return undefined;
     const now = machine.nowMs();
     for (const [id, { heardAtMs }] of this.#peers) if (now - heardAtMs > FORGET_MS) this.#peers.delete(id);
-    if (this.#peers.size >= MOST_PEERS && !this.#peers.has(beat.schedulerId)) return undefined;
+    if (this.#peers.size >= MAX_PEERS && !this.#peers.has(beat.schedulerId)) return undefined;
     this.#peers.set(beat.schedulerId, { beat, heardAtMs: now });
     onHeard(beat);
     return beat;

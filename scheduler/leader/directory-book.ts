@@ -8,7 +8,7 @@ const LISTING_TAG = (3 << 3) | 2;
 /** A page stays far below the size of a NATS message, so that it does not hold up the orders behind it. */
 const PAGE_BYTES = 256 * 1024;
 /** A new edition begins when this many more changes are outdated than there are listings. */
-const MOST_OUTDATED = 4_096;
+const MAX_OUTDATED = 4_096;
 
 interface Change {
   readonly key: string;
@@ -45,7 +45,7 @@ export class DirectoryBook {
     this.#latest.set(key, change);
     if (item === undefined) this.#removed.add(key);
     else this.#removed.delete(key);
-    if (this.#changes.length > 2 * (this.#latest.size - this.#removed.size) + MOST_OUTDATED) this.#compact();
+    if (this.#changes.length > 2 * (this.#latest.size - this.#removed.size) + MAX_OUTDATED) this.#compact();
   }
 
   /** Forgets everything. Nodes replace what they have by what is noted from now on. */

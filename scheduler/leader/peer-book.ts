@@ -13,7 +13,7 @@ export const NO_ORDERS = Desired.fromPartial({});
  * The full list is encoded again when the changes since then take up this many bytes more than the list
  * itself.
  */
-const LEAST_KEPT_BYTES = 65_536;
+const MIN_KEPT_BYTES = 65_536;
 
 const encode = (peers: Peer[]): Uint8Array => Desired.encode({ ...NO_ORDERS, peers }).finish();
 
@@ -45,7 +45,7 @@ export class PeerBook {
   /** @param revision higher than any that a node was told before */
   update(cluster: Cluster, revision: number): void {
     const { peers } = cluster;
-    if (this.#version === -1 || this.#bytes.length > 2 * this.#firstBytes + LEAST_KEPT_BYTES) {
+    if (this.#version === -1 || this.#bytes.length > 2 * this.#firstBytes + MIN_KEPT_BYTES) {
       this.#bytes = encode(peersOf(cluster));
       this.#firstBytes = this.#bytes.length;
       this.#changes = [];

@@ -9,7 +9,7 @@ import type { Machine } from "../log/machine.ts";
 /** Time for this work in each turn of the event loop. */
 const SLICE_MS = 10;
 /** Largest number of items that wait. Further ones are dropped: their senders ask again. */
-const MOST_WAITING = 20_000;
+const MAX_WAITING = 20_000;
 
 export class SlicedWork<T> implements Disposable {
   readonly #machine: Pick<Machine, "monotonicMs" | "soon">;
@@ -36,7 +36,7 @@ export class SlicedWork<T> implements Disposable {
   /** Does the work now or later. Returns false when the item is dropped because too many wait. */
   add(item: T): boolean {
     if (this.size === 0 && this.#hasTime()) this.#work(item);
-    else if (this.size < MOST_WAITING) this.#waiting.push({ item, sinceMs: this.#machine.monotonicMs() });
+    else if (this.size < MAX_WAITING) this.#waiting.push({ item, sinceMs: this.#machine.monotonicMs() });
     else return false;
     return true;
   }

@@ -10,17 +10,17 @@ export interface DiskUse {
 const GIB = 2 ** 30;
 /**
  * Share of a disk below which free space counts as scarce. That would be plenty on a huge disk and quickly
- * filled on a small one, so MOST_BYTES and LEAST_BYTES limit the result.
+ * filled on a small one, so MAX_BYTES and MIN_BYTES limit the result.
  */
 const SHARE = 0.05;
-const MOST_BYTES = 10 * GIB;
-const LEAST_BYTES = GIB;
-/** Replaces LEAST_BYTES on a disk so small that LEAST_BYTES would be a large part of it. */
+const MAX_BYTES = 10 * GIB;
+const MIN_BYTES = GIB;
+/** Replaces MIN_BYTES on a disk so small that MIN_BYTES would be a large part of it. */
 const SMALL_SHARE = 0.1;
 
 /** Returns the number of free bytes below which a warning is due. */
 export const scarceBelow = (bytes: number): number =>
-  Math.max(Math.min(bytes * SHARE, MOST_BYTES), Math.min(LEAST_BYTES, bytes * SMALL_SHARE));
+  Math.max(Math.min(bytes * SHARE, MAX_BYTES), Math.min(MIN_BYTES, bytes * SMALL_SHARE));
 
 /** Returns a text such as "1.2 GiB of 40 GiB left", or undefined when there is enough room or nothing is known. */
 export const scarcityOf = ({ bytes, freeBytes }: DiskUse): string | undefined =>

@@ -30,7 +30,7 @@ export const reportIntervalMs = (nodes: number, leaseMs: number): number =>
   Math.round(Math.max(REPORT_EVERY_MS, Math.min((1_000 * nodes) / REPORTS_PER_SECOND, leaseMs / 3)));
 
 /** Largest number of voters; no more hosts need to agree on whether one of them may go on without a leader. */
-export const MOST_VOTERS = 5;
+export const MAX_VOTERS = 5;
 
 /** Largest fence time that a node may report. */
 export const LONGEST_FENCE_MS = 3_600_000;

@@ -9,9 +9,9 @@ import type { Network } from "../../proto/gen/godwit/v1/network.ts";
 import type { Allowance, Membership, Networking } from "../../proto/gen/godwit/v1/spec.ts";
 import { invalid, quoted } from "./invalid.ts";
 
-const MOST_NETWORKS = 8;
-const MOST_ALLOWANCES = 64;
-const MOST_ADDRESSES = 65_536;
+const MAX_NETWORKS = 8;
+const MAX_ALLOWANCES = 64;
+const MAX_ADDRESSES = 65_536;
 /** Godwit's own ranges, and those that mean something else: this host, loopback, link-local, multicast. */
 const RESERVED = [CONTAINER_CIDR, SERVICE_CIDR, "0.0.0.0/8", "127.0.0.0/8", "169.254.0.0/16", "224.0.0.0/3"];
 /** A /64 in its shortest form, from the global or the unique local addresses. */
@@ -35,7 +35,7 @@ const checkRange = (network: Network): void => {
     throw invalid(
       `${quoted(text)} is not a range of addresses: use ${isLan(network) ? "FIRST-LAST, such as 192.0.2.50-192.0.2.99" : "a prefix such as 10.1.0.0/24"}`,
     );
-  if (range.last - range.first >= MOST_ADDRESSES) throw invalid(`${text} is too large: use at most a /16`);
+  if (range.last - range.first >= MAX_ADDRESSES) throw invalid(`${text} is too large: use at most a /16`);
   if (!isLan(network) && range.last - range.first < 3)
     throw invalid(`${text} is too small: use at least a /30`);
   const reserved = RESERVED.find((one) => overlap(range, rangeOf(one)));
@@ -79,9 +79,8 @@ const checkAllowance = ({ from, lastPort, port, protocol, toHosts }: Allowance):
 };
 
 export const checkNetworking = ({ allow, lan, networks, noOutbound }: Networking): void => {
-  if (networks.length > MOST_NETWORKS)
-    throw invalid(`a container can be in at most ${MOST_NETWORKS} networks`);
-  if (allow.length > MOST_ALLOWANCES) throw invalid(`a container can have at most ${MOST_ALLOWANCES} rules`);
+  if (networks.length > MAX_NETWORKS) throw invalid(`a container can be in at most ${MAX_NETWORKS} networks`);
+  if (allow.length > MAX_ALLOWANCES) throw invalid(`a container can have at most ${MAX_ALLOWANCES} rules`);
   [...networks, ...(lan === undefined ? [] : [lan])].forEach(checkMembership);
   const twice = networks.find(({ network }, at) => networks.findIndex((one) => one.network === network) < at);
   if (twice !== undefined) throw invalid(`the network ${twice.network} is given twice`);

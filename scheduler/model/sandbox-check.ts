@@ -10,7 +10,7 @@ import {
 } from "../../proto/gen/godwit/v1/spec.ts";
 import { invalid, quoted } from "./invalid.ts";
 
-const MOST_ENTRIES = 64;
+const MAX_ENTRIES = 64;
 /** Limits on priorities are left out: they would let a container take the CPU from its host. */
 const ULIMITS =
   "as core cpu data fsize locks memlock msgqueue nofile nproc rss rttime sigpending stack".split(" ");
@@ -22,7 +22,7 @@ const MOUNT_POINT = /^(\/(?!\.\.?(\/|$))[\w.@+-]+)+$/;
 const LONGEST_TEXT = 255;
 
 export const checkList = (names: readonly string[], what: string): void => {
-  if (names.length > MOST_ENTRIES) throw invalid(`more than ${MOST_ENTRIES} ${what} are given`);
+  if (names.length > MAX_ENTRIES) throw invalid(`more than ${MAX_ENTRIES} ${what} are given`);
   const twice = names.find((name, at) => names.indexOf(name) !== at);
   if (twice !== undefined) throw invalid(`${quoted(twice)} is given twice among the ${what}`);
 };
@@ -61,10 +61,10 @@ const checkDevices = ({ capAdd, devices, system }: Sandbox): void => {
 };
 
 /** The C library ignores further ones. */
-const MOST_NAME_SERVERS = 3;
+const MAX_NAME_SERVERS = 3;
 
 const checkNameServers = ({ nameServers }: Sandbox): void => {
-  if (nameServers.length > MOST_NAME_SERVERS) throw invalid(`use at most ${MOST_NAME_SERVERS} name servers`);
+  if (nameServers.length > MAX_NAME_SERVERS) throw invalid(`use at most ${MAX_NAME_SERVERS} name servers`);
   const wrong = nameServers.find((address) => !isIpv4(address));
   if (wrong !== undefined) throw invalid(`the name server ${quoted(wrong)} is not an IPv4 address`);
 };

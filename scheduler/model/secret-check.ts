@@ -1,6 +1,6 @@
 /** Checks how a container mounts secrets and configuration files; part of spec-check.ts. */
 
-import { checkSecretName, kindOf, MOST_SECRET_MOUNTS, secretFolders } from "../../proto/contract/secrets.ts";
+import { checkSecretName, kindOf, MAX_SECRET_MOUNTS, secretFolders } from "../../proto/contract/secrets.ts";
 import { isRootVolume } from "../../proto/contract/volumes.ts";
 import type { ContainerSpec } from "../../proto/gen/godwit/v1/spec.ts";
 import { invalid } from "./invalid.ts";
@@ -9,8 +9,8 @@ import { isWithin } from "./volume-check.ts";
 
 export const checkSecretMounts = ({ sandbox, secrets, volumes }: ContainerSpec): void => {
   if (secrets.length === 0) return;
-  if (secrets.length > MOST_SECRET_MOUNTS)
-    throw invalid(`a container can have at most ${MOST_SECRET_MOUNTS} secrets and configs`);
+  if (secrets.length > MAX_SECRET_MOUNTS)
+    throw invalid(`a container can have at most ${MAX_SECRET_MOUNTS} secrets and configs`);
   secrets.forEach(checkSecretName);
   const links = secrets.filter(({ path }) => path !== "");
   checkList(

@@ -1,10 +1,10 @@
 /** Checks the specifications of containers and images. */
 
 import { foreignName, isFullName } from "../../proto/contract/full-names.ts";
-import { LEAST_BACKUP_SECONDS, parseKeep } from "../../proto/contract/backups.ts";
+import { MIN_BACKUP_SECONDS, parseKeep } from "../../proto/contract/backups.ts";
 import { encoded } from "../../proto/encoded.ts";
 import { isImageName, isImageDigest } from "../../proto/contract/image-name.ts";
-import { LONGEST_LIST, MAX_PORT, MOST_ARGUMENT_BYTES } from "../../proto/contract/limits.ts";
+import { LONGEST_LIST, MAX_PORT, MAX_ARGUMENT_BYTES } from "../../proto/contract/limits.ts";
 import { signalNumber } from "../../shared/linux/signals.ts";
 import { isName } from "../../proto/contract/ids.ts";
 import {
@@ -47,9 +47,9 @@ const noNul = (text: string, what: string): void => {
 const checkString = (text: string, what: string): void => {
   noNul(text, what);
   const bytes = Buffer.byteLength(text) + 1;
-  if (bytes > MOST_ARGUMENT_BYTES)
+  if (bytes > MAX_ARGUMENT_BYTES)
     throw invalid(
-      `${what} takes ${formatBytes(bytes)}, but the kernel allows at most ${formatBytes(MOST_ARGUMENT_BYTES)}: pass the data in a file`,
+      `${what} takes ${formatBytes(bytes)}, but the kernel allows at most ${formatBytes(MAX_ARGUMENT_BYTES)}: pass the data in a file`,
     );
 };
 
@@ -167,9 +167,9 @@ export const checkSpec = (spec: ContainerSpec): void => {
     throw invalid(
       `checkpoints cannot be taken every ${every} s: use ${MIN_CHECKPOINT_SECONDS} s to a week, or 0 for none`,
     );
-  if (spec.backupEverySeconds !== 0 && spec.backupEverySeconds < LEAST_BACKUP_SECONDS)
+  if (spec.backupEverySeconds !== 0 && spec.backupEverySeconds < MIN_BACKUP_SECONDS)
     throw invalid(
-      `backups cannot be taken every ${spec.backupEverySeconds} s: use at least ${LEAST_BACKUP_SECONDS} s, or 0 for none`,
+      `backups cannot be taken every ${spec.backupEverySeconds} s: use at least ${MIN_BACKUP_SECONDS} s, or 0 for none`,
     );
   if (spec.backupKeep !== "") parseKeep(spec.backupKeep);
   if (spec.stopGraceSeconds > MAX_STOP_GRACE_SECONDS)

@@ -11,7 +11,7 @@ import { checkList, checkMountPoint, isPlainPath } from "./sandbox-check.ts";
 /** Below this, a volume would have too little room for the snapshots with which it moves. */
 const SMALLEST_BYTES = 64 * 2 ** 20;
 const LARGEST_BYTES = 2 ** 50;
-const MOST_MOUNTS = 16;
+const MAX_MOUNTS = 16;
 
 export const isWithin = (path: string, folder: string): boolean =>
   folder === "/" || `${path}/`.startsWith(`${folder}/`);
@@ -69,7 +69,7 @@ const checkRootVolume = ({ limits, sandbox, volumes }: ContainerSpec): void => {
 export const checkVolumeMounts = (spec: ContainerSpec): void => {
   const { checkpointEverySeconds, sandbox, volumes } = spec;
   if (volumes.length === 0) return;
-  if (volumes.length > MOST_MOUNTS) throw invalid(`a container can have at most ${MOST_MOUNTS} volumes`);
+  if (volumes.length > MAX_MOUNTS) throw invalid(`a container can have at most ${MAX_MOUNTS} volumes`);
   volumes.forEach(checkMount);
   checkRootVolume(spec);
   checkList(

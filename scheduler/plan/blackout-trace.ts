@@ -7,11 +7,11 @@ import type { BlackoutStep } from "../../proto/gen/godwit/v1/spec.ts";
 import type { MigrationSeen } from "./observed-cluster.ts";
 
 /** The trace goes into the log, so a host must not be able to make it large. */
-const MOST_STEPS = 24;
+const MAX_STEPS = 24;
 const LONGEST_NAME = 64;
 
 const stepsOf = (report: MigrationReport | undefined): BlackoutStep[] =>
-  (report?.steps?.list ?? []).slice(0, MOST_STEPS).map(({ ms, name }) => ({
+  (report?.steps?.list ?? []).slice(0, MAX_STEPS).map(({ ms, name }) => ({
     name: shorten(name, LONGEST_NAME),
     ms: ms > 0 && Number.isFinite(ms) ? ms : 0,
   }));

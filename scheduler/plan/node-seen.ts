@@ -48,7 +48,7 @@ export interface News {
 }
 
 /** Upper limit for slot numbers. Agents use small ones, so a larger one is not an agent's and is ignored. */
-const MOST_SLOTS = 1_000_000;
+const MAX_SLOTS = 1_000_000;
 const NONE: never[] = [];
 
 /** Identifies a report by the agent's session and the number within it. */
@@ -157,7 +157,7 @@ export class NodePicture implements NodeSeen {
     if (needs.length === 0) observed.needs = NONE;
     this.allocations.set(containerId, observed);
     this.open.add(containerId);
-    if (slot > 0 && slot < MOST_SLOTS) this.#slots[slot] = observed;
+    if (slot > 0 && slot < MAX_SLOTS) this.#slots[slot] = observed;
   }
   #use({ steady, usages }: Report): ObservedAllocation[] {
     const used: ObservedAllocation[] = [];

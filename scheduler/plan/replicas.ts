@@ -16,7 +16,7 @@ import { allCopiedAtMs, faultOf } from "./volume-health.ts";
 /** A lost node keeps its replicas for this long. After a reboot it catches up, while another would need everything. */
 const REPLACE_AFTER_MS = 600_000;
 /** A replica takes over by itself only if it was up to date this shortly before the lost node's lease ended. */
-const MOST_LOST_MS = 120_000;
+const MAX_LOST_MS = 120_000;
 
 export const replicated = ({ index, state }: Cluster): Volume[] =>
   [...index.volumes.replicated].flatMap((name) => state.volumes[name] ?? []).filter(({ made }) => made);
@@ -33,7 +33,7 @@ const planTakeOver = (cluster: Cluster, observed: ObservedCluster, volume: Volum
   const node = volume.replicaNode;
   // Removing the node and `start --anew` are an operator's word that a larger loss is accepted.
   const isAccepted = home === undefined || isGivenUp(container);
-  const isRecent = observed.leaseUntilMs(volume.node) - replicaAtMs <= MOST_LOST_MS;
+  const isRecent = observed.leaseUntilMs(volume.node) - replicaAtMs <= MAX_LOST_MS;
   return replicaAtMs === 0 ||
     !(isAccepted || isRecent) ||
     takeOverCheck(cluster, container, node) !== undefined

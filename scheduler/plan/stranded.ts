@@ -13,7 +13,7 @@ import { needsItsFiles, unfencedStorage, whyItWaits } from "../state/failover.ts
 import { volumesOf } from "../state/volumes.ts";
 import { heldBackReason } from "./held-back.ts";
 
-const MOST_NAMES = 5;
+const MAX_NAMES = 5;
 
 /**
  * Whether a container without a node can only continue from a checkpoint, or not at all. An operator who
@@ -88,7 +88,7 @@ export const strandedWarning = ({ index, state }: Cluster): string | undefined =
   for (const id of index.stranded) {
     const container = state.containers[id];
     if (container !== undefined) names.push(`${nameOf(container)} (${container.allocation?.node ?? ""})`);
-    if (names.length === MOST_NAMES) break;
+    if (names.length === MAX_NAMES) break;
   }
   const others = size > names.length ? ` and ${size - names.length} more` : "";
   const [who, does] = size === 1 ? ["1 container", "waits"] : [`${size} containers`, "wait"];

@@ -9,7 +9,7 @@ import type { ObservedNodes } from "./observed-cluster.ts";
 import { replicated } from "./replicas.ts";
 import { allCopiedAtMs, copiedAtMs, faultOf } from "./volume-health.ts";
 
-const MOST_WARNINGS = 5;
+const MAX_WARNINGS = 5;
 /** From this age on, `status` warns of a replica. */
 export const STALE_MS = 10_000;
 
@@ -76,7 +76,7 @@ export function volumeWarnings(cluster: Cluster, seen: ObservedNodes, nowMs: num
     const warning = replicaWarning(cluster, seen, volume, nowMs);
     if (warning !== undefined) warnings.set(volume.name, warning);
   }
-  const others = [...warnings.keys()].slice(MOST_WARNINGS);
+  const others = [...warnings.keys()].slice(MAX_WARNINGS);
   const rest = `the volumes ${someOf(others)} have warnings too: see "godwit volume ls"`;
-  return [...[...warnings.values()].slice(0, MOST_WARNINGS), ...(others.length > 0 ? [rest] : [])];
+  return [...[...warnings.values()].slice(0, MAX_WARNINGS), ...(others.length > 0 ? [rest] : [])];
 }

@@ -7,7 +7,7 @@
  */
 
 import { NodeState, type Command } from "../../proto/gen/godwit/v1/log.ts";
-import { MOST_VOTERS } from "../model/lease.ts";
+import { MAX_VOTERS } from "../model/lease.ts";
 import { canVouch, votersOf } from "../state/apply-voters.ts";
 import type { Cluster } from "../state/cluster.ts";
 import { isFenced } from "../state/failover.ts";
@@ -16,7 +16,7 @@ import type { ObservedCluster, ObservedNodes } from "./observed-cluster.ts";
 
 /** Number of voters in a cluster of this many hosts. */
 export const voterCount = (hosts: number): number =>
-  Math.min(MOST_VOTERS, hosts <= 2 || hosts % 2 === 1 ? hosts : hosts - 1);
+  Math.min(MAX_VOTERS, hosts <= 2 || hosts % 2 === 1 ? hosts : hosts - 1);
 
 /**
  * Returns the voters that the cluster should have: present ones that can stay, then other reporting hosts in
@@ -30,7 +30,7 @@ const wishedVoters = (cluster: Cluster, observed: ObservedNodes): readonly strin
     return node !== undefined && canVouch(node) && !isFenced(node);
   });
   // This runs after every change of the log, so a large cluster's other hosts are looked at only if one is needed.
-  if (kept.length === MOST_VOTERS) return kept;
+  if (kept.length === MAX_VOTERS) return kept;
   const ready = Object.keys(nodes).filter((name) => nodes[name]?.state === NodeState.READY);
   const others = ready
     .filter((name) => !kept.includes(name) && observed.nodes.has(name))

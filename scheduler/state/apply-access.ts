@@ -6,13 +6,13 @@ import type { BindingRemoved, BindingSet, HookAdvanced } from "../../proto/gen/g
 import type { Cluster } from "./cluster.ts";
 import { type ApplyContext, type Outcome, outcomeOf, reject } from "./rejection.ts";
 
-const MOST_BINDINGS = 10_000;
-const MOST_GRANTS = 100;
+const MAX_BINDINGS = 10_000;
+const MAX_GRANTS = 100;
 
 export const bindingSet = ({ state }: Cluster, { binding }: BindingSet, { atMs }: ApplyContext): Outcome => {
   if (binding === undefined) return reject("invalid", "no binding given");
   const { grants, secretHash, subject } = binding;
-  if (grants.length > MOST_GRANTS) return reject("invalid", `one name can have at most ${MOST_GRANTS} roles`);
+  if (grants.length > MAX_GRANTS) return reject("invalid", `one name can have at most ${MAX_GRANTS} roles`);
   const invalid = outcomeOf(() => {
     checkSubject(subject);
     grants.forEach(checkGrant);
@@ -23,8 +23,8 @@ export const bindingSet = ({ state }: Cluster, { binding }: BindingSet, { atMs }
     return reject("exists", `${subject} exists already: revoke it, or choose another name`);
   if (known === undefined && secretHash === "" && subject.startsWith("token:"))
     return reject("not-found", `there is no ${subject}: "godwit token ls" lists them`);
-  if (known === undefined && Object.keys(state.bindings).length >= MOST_BINDINGS)
-    return reject("exhausted", `there are ${MOST_BINDINGS} tokens and other names already: remove some`);
+  if (known === undefined && Object.keys(state.bindings).length >= MAX_BINDINGS)
+    return reject("exhausted", `there are ${MAX_BINDINGS} tokens and other names already: remove some`);
   // A token keeps its secret and its end when it gets other roles.
   state.bindings[subject] = { ...(known ?? binding), grants, setAtMs: atMs };
   return undefined;

@@ -6,7 +6,7 @@ import type { Cluster } from "./cluster.ts";
 import { type ApplyContext, type Outcome, reject } from "./rejection.ts";
 
 const LONGEST_SECONDS = 24 * 3_600;
-const MOST_INVITATIONS = 1_000;
+const MAX_INVITATIONS = 1_000;
 const isHash = (text: string): boolean => /^[0-9a-f]{64}$/.test(text);
 
 export const hostInvited = (
@@ -19,8 +19,8 @@ export const hostInvited = (
     return reject("invalid", "an invitation can be valid for one second up to 24 hours");
   const all = Object.entries(state.invitations);
   const expired = all.filter(([, untilMs]) => untilMs < atMs);
-  if (all.length - expired.length >= MOST_INVITATIONS)
-    return reject("exhausted", `${MOST_INVITATIONS} invitations are open already`);
+  if (all.length - expired.length >= MAX_INVITATIONS)
+    return reject("exhausted", `${MAX_INVITATIONS} invitations are open already`);
   for (const [hash] of expired) delete state.invitations[hash];
   state.invitations[secretHash] = atMs + validSeconds * 1_000;
   return undefined;

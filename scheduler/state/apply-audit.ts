@@ -7,7 +7,7 @@ import { type ApplyContext, type Outcome, reject } from "./rejection.ts";
 
 /** The trail is part of every snapshot. This many records take about 3 MB. */
 const KEPT_RECORDS = 10_000;
-const MOST_OPEN = 5_000;
+const MAX_OPEN = 5_000;
 
 const chain = ({ ended }: AuditTrail, call: AuditRecord, endedAtMs: number): void => {
   const last = ended.at(-1);
@@ -25,7 +25,7 @@ export const callBegun = ({ state }: Cluster, { record }: CallBegun, { atMs }: A
   const trail = (state.audit ??= { ended: [], open: [] });
   if (record.result === "") trail.open.push({ ...record, atMs });
   else chain(trail, { ...record, atMs }, atMs);
-  if (trail.open.length > MOST_OPEN) giveUp(trail, 1, "too many calls were open", atMs);
+  if (trail.open.length > MAX_OPEN) giveUp(trail, 1, "too many calls were open", atMs);
   return undefined;
 };
 

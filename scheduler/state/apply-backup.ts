@@ -80,7 +80,7 @@ export const backupEnded = (
 };
 
 /** The state names this many damaged backups and files at most. `backup ls` has all. */
-const MOST_DAMAGED = 100;
+const MAX_DAMAGED = 100;
 
 export function healthAfter(
   before: BackupHealth | undefined,
@@ -100,9 +100,9 @@ export function healthAfter(
           ? undefined
           : {
               backups: damage.backups
-                .slice(-MOST_DAMAGED)
+                .slice(-MAX_DAMAGED)
                 .map((one) => ({ ...one, reason: short(one.reason) })),
-              unreadable: damage.unreadable.slice(-MOST_DAMAGED),
+              unreadable: damage.unreadable.slice(-MAX_DAMAGED),
             },
     }),
   });

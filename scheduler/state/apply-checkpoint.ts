@@ -35,8 +35,8 @@ import { verificationOf } from "./verification.ts";
 
 const CHECKPOINT_KEY_BYTES = 32;
 /** Largest number of checkpoints of one container. Those that an operator made are only removed by an operator. */
-const MOST_OF_ONE = 100;
-const MOST_ERROR = 1_024;
+const MAX_OF_ONE = 100;
+const MAX_ERROR = 1_024;
 
 const missing = (id: string): Outcome => reject("not-found", `there is no checkpoint ${id}`);
 
@@ -109,7 +109,7 @@ export const checkpointStarted = (
   if (before.some((one) => one.state === CheckpointState.TAKING))
     return reject("refused", `a checkpoint of ${name} is being taken already`);
   const listed = before.filter(({ superseded }) => !superseded).length;
-  if (listed >= MOST_OF_ONE)
+  if (listed >= MAX_OF_ONE)
     return reject("exhausted", `${name} has ${listed} checkpoints already: remove some first`);
   if (keepers.length === 0 || new Set(keepers).size !== keepers.length || keepers.includes(allocation.node))
     return reject(
@@ -207,7 +207,7 @@ export const checkpointFailed = (
   const { baseId } = checkpoint;
   change(cluster, checkpoint, {
     state: CheckpointState.FAILED,
-    error: error.slice(0, MOST_ERROR),
+    error: error.slice(0, MAX_ERROR),
     storedAtMs: atMs,
     baseId: "",
   });

@@ -18,7 +18,7 @@ import { addressCheck, noSuchNetwork, takeLanAddress } from "./addresses.ts";
 import type { Cluster } from "./cluster.ts";
 import { noSuchNode, outcomeOf, reject, type ApplyContext, type Outcome } from "./rejection.ts";
 
-const MOST_NETWORKS = 10_000;
+const MAX_NETWORKS = 10_000;
 
 export const networkCreated = (
   { state }: Cluster,
@@ -31,8 +31,8 @@ export const networkCreated = (
   if (state.networks[network.name] !== undefined)
     return reject("exists", `there is a network named ${network.name} already`);
   const others = Object.values(state.networks);
-  if (others.length >= MOST_NETWORKS)
-    return reject("exhausted", `a cluster can have at most ${MOST_NETWORKS} networks`);
+  if (others.length >= MAX_NETWORKS)
+    return reject("exhausted", `a cluster can have at most ${MAX_NETWORKS} networks`);
   const [clash] = others
     .filter(
       (other) => isLan(network) && isLan(other) && overlap(rangeOf(other.range), rangeOf(network.range)),

@@ -11,7 +11,7 @@ import { type ApplyContext, type Outcome, outcomeOf, reject } from "./rejection.
 
 /** Every scheduler has all of them in memory. */
 const PROJECT_BYTES = 8 * 2 ** 20;
-const MOST_OF_PROJECT = 1_000;
+const MAX_OF_PROJECT = 1_000;
 
 const refsOf = (spec: ContainerSpec | undefined): SecretRef[] =>
   (spec?.secrets ?? []).map(({ config, name }) => ({
@@ -41,10 +41,10 @@ export const secretSet = ({ state }: Cluster, { secret }: SecretSet, { atMs }: A
     (one) => one.project === secret.project && one !== known,
   );
   const bytes = others.reduce((sum, one) => sum + one.sealed.length, secret.sealed.length);
-  if (others.length >= MOST_OF_PROJECT || bytes > PROJECT_BYTES)
+  if (others.length >= MAX_OF_PROJECT || bytes > PROJECT_BYTES)
     return reject(
       "exhausted",
-      `a project can have ${MOST_OF_PROJECT} secrets and configs with ${formatBytes(PROJECT_BYTES)} in all: remove some`,
+      `a project can have ${MAX_OF_PROJECT} secrets and configs with ${formatBytes(PROJECT_BYTES)} in all: remove some`,
     );
   // Decoded bytes are a view of the whole log entry, which must not stay in memory.
   const sealed = Buffer.from(secret.sealed);

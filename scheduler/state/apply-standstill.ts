@@ -9,7 +9,7 @@ import { noSuchNode, reject, type Outcome } from "./rejection.ts";
  * Number of records kept for each node: at least as many as a report carries, so that one that is reported
  * again is recognised.
  */
-const MOST_KEPT = 16;
+const MAX_KEPT = 16;
 
 export const nodeStoodStill = (cluster: Cluster, { node: name, standstill }: NodeStoodStill): Outcome => {
   const node = cluster.state.nodes[name];
@@ -22,7 +22,7 @@ export const nodeStoodStill = (cluster: Cluster, { node: name, standstill }: Nod
   node.standstills = {
     count: count + 1,
     totalMs: totalMs + standstill.lastedMs,
-    newest: [...newest, standstill].slice(-MOST_KEPT),
+    newest: [...newest, standstill].slice(-MAX_KEPT),
   };
   return undefined;
 };

@@ -4,7 +4,7 @@
  */
 
 import type { Node, PreviousVotersDropped, VoterSets, VotersSet } from "../../proto/gen/godwit/v1/log.ts";
-import { MOST_VOTERS } from "../model/lease.ts";
+import { MAX_VOTERS } from "../model/lease.ts";
 import type { Cluster } from "./cluster.ts";
 import { noSuchNode, reject, type Outcome } from "./rejection.ts";
 
@@ -20,8 +20,8 @@ export const votersSet = (cluster: Cluster, { nodes, version }: VotersSet): Outc
   if (version !== before.version + 1)
     return reject("refused", `version ${version} of the voters does not follow ${before.version}`);
   if (before.previous.length > 0) return reject("refused", "the previous voters were not dropped yet");
-  if (nodes.length === 0 || nodes.length > MOST_VOTERS || new Set(nodes).size < nodes.length)
-    return reject("invalid", `there must be 1 to ${MOST_VOTERS} different voters`);
+  if (nodes.length === 0 || nodes.length > MAX_VOTERS || new Set(nodes).size < nodes.length)
+    return reject("invalid", `there must be 1 to ${MAX_VOTERS} different voters`);
   for (const name of nodes) {
     const node = cluster.state.nodes[name];
     if (node === undefined) return noSuchNode(name);

@@ -101,18 +101,18 @@ export const hostDifferences = (from: NodeInfo, to: NodeInfo): string[] => {
   return reasons;
 };
 
-const MOST_CPUS = "most-cpus:";
+const MAX_CPUS = "most-cpus:";
 /** Returns the need that stands for ObservedAllocation.mostCpus. */
-export const atMostCpus = (count: number): string => `${MOST_CPUS}${count}`;
+export const atMostCpus = (count: number): string => `${MAX_CPUS}${count}`;
 
 export const provides = ({ features, platform }: NodeInfo, need: string): boolean =>
-  need.startsWith(MOST_CPUS)
-    ? (platform?.possibleCpus ?? 0) <= Number(need.slice(MOST_CPUS.length))
+  need.startsWith(MAX_CPUS)
+    ? (platform?.possibleCpus ?? 0) <= Number(need.slice(MAX_CPUS.length))
     : features.includes(need);
 
 const lackOf = ({ platform }: NodeInfo, need: string): string =>
-  need.startsWith(MOST_CPUS)
-    ? `has ${platform?.possibleCpus} possible CPUs, and a process has an AIO ring that can be restored with at most ${need.slice(MOST_CPUS.length)}: ${RESTART}`
+  need.startsWith(MAX_CPUS)
+    ? `has ${platform?.possibleCpus} possible CPUs, and a process has an AIO ring that can be restored with at most ${need.slice(MAX_CPUS.length)}: ${RESTART}`
     : (LACKS.get(need) ?? `lacks ${need}, which the container uses`);
 
 /**

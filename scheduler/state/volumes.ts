@@ -12,7 +12,7 @@ import { volumeQuotaCheck } from "./quota.ts";
 import { type Outcome, reject } from "./rejection.ts";
 import { touchVolume } from "./touched.ts";
 
-const MOST_FORMER_NODES = 4;
+const MAX_FORMER_NODES = 4;
 const NONE: readonly Volume[] = [];
 
 type User = Pick<Container, "service" | "spec">;
@@ -34,7 +34,7 @@ export const changeVolume = (cluster: Cluster, volume: Volume, fields: Partial<V
     volume.keptCopy = undefined;
   Object.assign(volume, fields);
   for (const node of ["", volume.node, volume.replicaNode]) before.delete(node);
-  volume.formerNodes = [...before].slice(0, MOST_FORMER_NODES);
+  volume.formerNodes = [...before].slice(0, MAX_FORMER_NODES);
   indexVolume(cluster, volume, 1);
   // The orders of the container's other volumes name their group.
   const user = userOf(cluster, volume);

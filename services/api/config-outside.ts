@@ -12,7 +12,7 @@ export interface HookConfig {
   readonly target: { readonly url: string; readonly key: Buffer } | { readonly command: readonly string[] };
 }
 
-const LEAST_KEY_BYTES = 16;
+const MIN_KEY_BYTES = 16;
 
 function section(setting: string, value: unknown, known: readonly string[]): Fields {
   if (typeof value !== "object" || value === null || Array.isArray(value))
@@ -70,7 +70,7 @@ function parseHook(value: unknown): HookConfig {
     return { name, events, target: { command } };
   }
   const key = Buffer.from(read.text("secret").replace(/^whsec_/, ""), "base64");
-  if (key.length < LEAST_KEY_BYTES)
+  if (key.length < MIN_KEY_BYTES)
     throw wrong(`the secret of the hook ${name} is too short: use 'openssl rand -base64 32'`);
   return { name, events, target: { url: parseUrl("hooks.url", url), key } };
 }

@@ -72,7 +72,7 @@ export const UPLINK_READY = "the uplink is ready";
 export const NATS_PORT = 4222;
 /** Port for connections between nats-servers. */
 export const ROUTE_PORT = 6222;
-const MOST_NODES = 64;
+const MAX_NODES = 64;
 /** Last part of the first host's address: n1 has 10.77.0.11. */
 const FIRST_HOST = 11;
 /**
@@ -90,8 +90,8 @@ export const clusterKey = (dataDir: string): string =>
 /** @param dataDir absolute, with symbolic links resolved */
 export function planCluster(dataDir: string, nodeCount: number, schedulerCount = 1): ClusterPlan {
   if (![1, 3, 5].includes(schedulerCount)) throw new GodwitError("invalid", "--schedulers must be 1, 3 or 5");
-  if (!Number.isInteger(nodeCount) || nodeCount < 1 || nodeCount > MOST_NODES) {
-    throw new GodwitError("invalid", `--nodes must be a whole number from 1 to ${MOST_NODES}`);
+  if (!Number.isInteger(nodeCount) || nodeCount < 1 || nodeCount > MAX_NODES) {
+    throw new GodwitError("invalid", `--nodes must be a whole number from 1 to ${MAX_NODES}`);
   }
   checkDataDir(dataDir);
   const key = clusterKey(dataDir);

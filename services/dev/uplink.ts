@@ -23,7 +23,7 @@ import { type ClusterPlan, planCluster, UPLINK_CIDR, UPLINK_READY } from "./plan
 import { readRecord } from "./record.ts";
 
 /** slirp4netns looks at each of its sockets for every packet. */
-const MOST_PORTS = 1_024;
+const MAX_PORTS = 1_024;
 const AGAIN_MS = 1_000;
 
 const say = (text: string): void => void process.stderr.write(`${text}\n`);
@@ -81,7 +81,7 @@ async function forwardPorts(
     open.delete(text);
   }
   for (const text of all.difference(open)) {
-    if (open.size >= MOST_PORTS) return say(`only ${MOST_PORTS} ports answer on localhost`);
+    if (open.size >= MAX_PORTS) return say(`only ${MAX_PORTS} ports answer on localhost`);
     const [port, proto] = [Number.parseInt(text, 10), text.slice(-3)];
     const answer = await ask(uplinkSocketPath, "add_hostfwd", {
       proto,

@@ -9,7 +9,7 @@ import { hostFiles } from "./host-files.ts";
 
 /** The units start the programs in this folder. */
 const APP = "/opt/godwit/app";
-const MOST_RESTARTS = 3;
+const MAX_RESTARTS = 3;
 const PATIENCE = { timeoutMs: 300_000 };
 
 export const CONTROL_UNITS = ["nats-server", "godwit-api"];
@@ -73,7 +73,7 @@ export async function checkRunning(units: readonly string[]): Promise<void> {
       "NRestarts,SubState",
       unit,
     ]);
-    if (!(parseInt(stdout) >= MOST_RESTARTS && stdout.includes("auto-restart"))) continue;
+    if (!(parseInt(stdout) >= MAX_RESTARTS && stdout.includes("auto-restart"))) continue;
     const last = await runCommand("journalctl", [
       "--lines",
       "1",

@@ -4,7 +4,7 @@ import { hash } from "node:crypto";
 
 import { GodwitService } from "../../proto/gen/godwit/v1/api.ts";
 
-const MOST_KEPT_BYTES = 4 * 2 ** 20;
+const MAX_KEPT_BYTES = 4 * 2 ** 20;
 
 type SharedCall = "history" | "overview";
 
@@ -29,7 +29,7 @@ export class AnswerTexts {
     this.#texts.set(key, text);
     this.#bytes += text.length;
     for (const [oldest, { length }] of this.#texts) {
-      if (this.#bytes <= MOST_KEPT_BYTES) break;
+      if (this.#bytes <= MAX_KEPT_BYTES) break;
       this.#texts.delete(oldest);
       this.#bytes -= length;
     }

@@ -12,7 +12,7 @@ import type { Login } from "./login.ts";
 import type { OidcConfig } from "./oidc.ts";
 import { type ApiPlace, PageSession } from "./session.ts";
 
-const MOST_CONNECTIONS = 2_000;
+const MAX_CONNECTIONS = 2_000;
 const MAX_MESSAGE_BYTES = 64 * 1024;
 const HEADERS = {
   "content-security-policy": CONTENT_POLICY,
@@ -67,7 +67,7 @@ export function pageServer(options: PageOptions, onFailed: (reason: string) => v
   }
 
   const server = pair === undefined ? createServer() : createTlsServer(pair);
-  server.maxConnections = MOST_CONNECTIONS;
+  server.maxConnections = MAX_CONNECTIONS;
   server.on("request", (request: IncomingMessage, response: ServerResponse) => {
     answer(request, response).catch((error: unknown) => {
       onFailed(messageOf(error));

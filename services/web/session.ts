@@ -18,9 +18,9 @@ import { type FromPage, type Hello, PAGE_CALLS, type PageCall, type ToPage } fro
 
 const HELLO_MS = 10_000;
 const PING_MS = 30_000;
-const MOST_CALLS = 32;
+const MAX_CALLS = 32;
 /** A terminal ends if this many messages of input wait for a command that does not read them. */
-const MOST_WAITING_INPUT = 256;
+const MAX_WAITING_INPUT = 256;
 
 export interface ApiPlace {
   /** The API's unix socket. */
@@ -108,10 +108,10 @@ export class PageSession {
           ? ({ $case: "stdin", value: Buffer.from(String(message.input)) } as const)
           : ({ $case: "resize", value: message.resize } as const);
       known?.terminal?.write({ part });
-      if ((known?.terminal?.writableLength ?? 0) > MOST_WAITING_INPUT) known?.cancelled.abort();
+      if ((known?.terminal?.writableLength ?? 0) > MAX_WAITING_INPUT) known?.cancelled.abort();
       return;
     }
-    if (!Number.isInteger(id) || known !== undefined || this.#calls.size >= MOST_CALLS)
+    if (!Number.isInteger(id) || known !== undefined || this.#calls.size >= MAX_CALLS)
       throw new Error("wrong id");
     const call: OpenCall = { cancelled: new AbortController() };
     this.#calls.set(id, call);

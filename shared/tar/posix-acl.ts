@@ -22,7 +22,7 @@ export const MAX_ID = 0xffff_fffe;
 /** Largest part of /etc/passwd or /etc/group that is read. No image has more users than fit. */
 export const MAX_TABLE_BYTES = 4 * 2 ** 20;
 /** Largest number of entries: an attribute has up to 64 KiB, and an entry takes eight bytes. */
-const MOST_ENTRIES = 8_000;
+const MAX_ENTRIES = 8_000;
 /**
  * Tags of linux/posix_acl.h, for entries without and with the name of a user or group. Entries are stored in
  * the order of their tags.
@@ -82,7 +82,7 @@ export function parseAcl(text: string, numberOf: NumberOf = () => undefined): Ac
   const lines = text.split(/[,\n]/).map((line) => line.replace(/#.*/, "").trim());
   const all = lines.filter(Boolean).map((line) => entryOf(line, numberOf));
   const entries = all.filter((entry) => typeof entry !== "string");
-  if (entries.length === 0 || entries.length > MOST_ENTRIES) throw refused(`${entries.length} entries`);
+  if (entries.length === 0 || entries.length > MAX_ENTRIES) throw refused(`${entries.length} entries`);
   entries.sort((a, b) => a.tag - b.tag || a.id - b.id);
   const value = Buffer.alloc(4 + entries.length * 8);
   value.writeUInt32LE(VERSION);

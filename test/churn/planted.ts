@@ -15,7 +15,7 @@ import { PLANTED } from "./planted-bugs.ts";
 import { runChurn, type RunOptions, type SeedResult } from "./run.ts";
 import { seedWords } from "./summary.ts";
 
-const MOST_MOVES = 40;
+const MAX_MOVES = 40;
 const ORACLES = ["verification", "model"] as const;
 const AGENT = new URL("fixture/planted-agent.ts", import.meta.url).href;
 
@@ -45,7 +45,7 @@ async function isFound(bug: (typeof PLANTED)[number], oracle: (typeof ORACLES)[n
   const agentMain = `${folder.path}/agent.mjs`;
   writeFileSync(agentMain, `await (await import("${AGENT}")).runAgentWith("${bug.name}");\n`);
   const options = { tracking: bug.tracking, verify: oracle === "verification" };
-  const { moves, failed } = await run({ ...options, moves: MOST_MOVES, agentMain });
+  const { moves, failed } = await run({ ...options, moves: MAX_MOVES, agentMain });
   if (failed?.failure?.kind !== oracle) {
     say(
       `${bug.name}: NOT FOUND by the ${oracle} in ${moves} moves${failed ? ` · ${seedWords(failed)}` : ""}`,

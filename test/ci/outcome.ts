@@ -28,7 +28,7 @@ const repo = join(import.meta.dirname, "../..");
  * Largest number of failed files that are repeated. If more fail, that is hardly by chance, and repeating
  * them would take too long.
  */
-const MOST_REPEATED = 8;
+const MAX_REPEATED = 8;
 
 /** Undefined means that the run died before it could write its results. */
 function readResults(path: string): readonly TestFile[] | undefined {
@@ -97,7 +97,7 @@ const notes = files.flatMap((file) =>
 );
 for (const file of failedFiles) {
   const name = relative(repo, file.name);
-  const again = failedFiles.length > MOST_REPEATED ? undefined : repeat(file);
+  const again = failedFiles.length > MAX_REPEATED ? undefined : repeat(file);
   const which = file.assertionResults.filter(({ status }) => status === "failed");
   const names = which.map(({ fullName }) => fullName).join("; ") || "the file itself";
   if (again?.status === "passed") {

@@ -11,13 +11,13 @@ import { PYTHON_IMAGE } from "./workload-program.ts";
  * An agent streams a container's memory, so it may grow by only this part of it. Its absolute size depends on
  * the machine and on the garbage collector, and is only printed.
  */
-const MOST_GROWTH = 0.1;
+const MAX_GROWTH = 0.1;
 
 /**
  * Largest amount of memory that the target may use while a container arrives, as a multiple of the
  * container's memory.
  */
-const MOST_TIMES = 1.2;
+const MAX_TIMES = 1.2;
 
 describe("an agent that moves 1 GB", () => {
   let cluster: TestCluster;
@@ -67,10 +67,10 @@ describe("an agent that moves 1 GB", () => {
     );
     for (const { before, highest } of agents) {
       expect(before).toBeGreaterThan(0);
-      expect(highest - before).toBeLessThan(move.memoryBytes * MOST_GROWTH);
+      expect(highest - before).toBeLessThan(move.memoryBytes * MAX_GROWTH);
     }
     expect(most).toBeGreaterThan(move.memoryBytes);
-    expect(most).toBeLessThan(move.memoryBytes * MOST_TIMES);
+    expect(most).toBeLessThan(move.memoryBytes * MAX_TIMES);
   });
 });
 
@@ -115,7 +115,7 @@ test("forked processes go on sharing their memory, while the rest of it is fille
   const log = readFileSync(`${cluster.dev.dataDir}/logs/n2.log`, "utf8").split("\n");
   expect(log.find((line) => line.includes(move.id) && line.includes('"lazy"'))).toContain('"lazy":true');
   expect(move.memoryBytes).toBeGreaterThan(2 * before);
-  expect(containerBytes(cluster, "n2", id)).toBeLessThan(before * MOST_TIMES);
+  expect(containerBytes(cluster, "n2", id)).toBeLessThan(before * MAX_TIMES);
 });
 
 /**
@@ -149,7 +149,7 @@ test("a container that would outgrow its memory limit by a move stays, and moves
   const { code, stderr } = await cluster.cli(["move", "family", "n2"]);
   const needed = Number(/at least (\d+) MiB after the move, and its limit is 200 MiB/.exec(stderr)?.[1]);
   expect(needed / (6 * 48), stderr).toBeGreaterThan(0.9);
-  expect(needed / (6 * 48)).toBeLessThan(MOST_TIMES);
+  expect(needed / (6 * 48)).toBeLessThan(MAX_TIMES);
   expect(code).toBe(3);
   await until("it to run on its source alone", () => cluster.runningOn(id).join() === "n1");
 

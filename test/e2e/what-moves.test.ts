@@ -42,7 +42,7 @@ const ROUTES: Record<(typeof GROUPS)[number], readonly string[]> = {
  */
 const CHECKPOINTS = 4;
 
-const LEAST_IN_CROWD: Record<string, number> = { threads: 120, siblings: 20, connections: 400 };
+const MIN_IN_CROWD: Record<string, number> = { threads: 120, siblings: 20, connections: 400 };
 
 const only = process.env["GODWIT_KINDS"]?.split(",");
 const chosen = GROUPS.map((group) => ({
@@ -143,7 +143,7 @@ describe("what a container may hold while it moves", () => {
 
     test.each(group === "crowds" ? kinds : [])("most %s were not left to CRIU", (kind) => {
       for (const move of moves)
-        expect(cluster.crowdOf(move)?.[kind]).toBeGreaterThan(LEAST_IN_CROWD[kind] ?? 0);
+        expect(cluster.crowdOf(move)?.[kind]).toBeGreaterThan(MIN_IN_CROWD[kind] ?? 0);
     });
 
     test.each(kinds.filter((kind) => kind === "tcp_outside"))("connections from another host", () => {

@@ -3,7 +3,7 @@ import { expect, test } from "vitest";
 import { loadTarget, TARGET_NAMES } from "./targets.ts";
 
 /** The corpus is limited because it is part of every checkout. */
-const MOST_CORPUS_BYTES = 200_000;
+const MAX_CORPUS_BYTES = 200_000;
 const corpus = new URL("corpus/", import.meta.url);
 
 test.each(TARGET_NAMES)("%s: the checks pass for each input of the corpus", async (name) => {
@@ -24,6 +24,6 @@ test("the corpus stays small, and has a folder for each target", () => {
     (sum, { name, parentPath }) => sum + readFileSync(`${parentPath}/${name}`).length,
     0,
   );
-  expect(bytes).toBeLessThan(MOST_CORPUS_BYTES);
+  expect(bytes).toBeLessThan(MAX_CORPUS_BYTES);
   expect(readdirSync(corpus).toSorted()).toEqual(TARGET_NAMES.toSorted());
 });

@@ -15,13 +15,13 @@ interface Jazzer {
 }
 
 /** Largest size of an input, in bytes. Larger ones hardly find more, and take more time. */
-const MOST_BYTES = 16_384;
+const MAX_BYTES = 16_384;
 /**
  * Time after which an input counts as endless. Inputs that are merely slow are detected by fuzzed.ts. This
  * limit is long because a busy machine may give the fuzzer no CPU time for a while.
  */
 const LONGEST_MS = 60_000;
-const MOST_MEMORY_MIB = 2_048;
+const MAX_MEMORY_MIB = 2_048;
 
 const [name = "", seconds = "60", folder = "", ...more] = process.argv.slice(2);
 const repo = new URL("../../", import.meta.url).pathname;
@@ -47,8 +47,8 @@ const { returnCode } = await startFuzzing(
         `${repo}test/fuzz/corpus/${name}`,
         `-artifact_prefix=${faults}`,
         `-max_total_time=${seconds}`,
-        `-max_len=${MOST_BYTES}`,
-        `-rss_limit_mb=${MOST_MEMORY_MIB}`,
+        `-max_len=${MAX_BYTES}`,
+        `-rss_limit_mb=${MAX_MEMORY_MIB}`,
         "-use_value_profile=1",
         "-print_final_stats=1",
         ...more,

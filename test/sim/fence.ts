@@ -14,7 +14,7 @@ const NS_PER_MS = 1_000_000;
  * there before it gets one.
  */
 const OPEN_AFTER_BOOT_MS = 60_000;
-const MOST_TOLD = 16;
+const MAX_TOLD = 16;
 
 export const watchFence = (machine: Machine): void => {
   const { conditions, kernel, random, world } = context();
@@ -64,7 +64,7 @@ export class SimFence {
     return this.#thread === undefined ? 0 : 7_000;
   }
   get standstills(): Standstill[] {
-    return [...this.#machine.standstills.values()].slice(0, MOST_TOLD);
+    return [...this.#machine.standstills.values()].slice(0, MAX_TOLD);
   }
   meet(peers: readonly Peer[]): void {
     this.#machine.peers = new Set(

@@ -9,7 +9,7 @@ import type { Command } from "../../proto/gen/godwit/v1/log.ts";
  * Largest number of consecutive refusals. A few are normal, because a plan may be outdated when its command
  * is applied.
  */
-const MOST_IN_A_ROW = 20;
+const MAX_IN_A_ROW = 20;
 
 /** Commands that only planners make, or that operators hardly ever repeat so often. */
 const PLANNED = new Set<string>([
@@ -60,6 +60,6 @@ export class Refusals {
     if (!isAccepted && before?.sequence === sequence) return undefined;
     const refused = isAccepted ? 0 : (before?.refused ?? 0) + 1;
     this.#rows.set(key, { refused, sequence });
-    return refused > MOST_IN_A_ROW ? `${key} was planned and refused ${refused} times in a row` : undefined;
+    return refused > MAX_IN_A_ROW ? `${key} was planned and refused ${refused} times in a row` : undefined;
   }
 }

@@ -25,10 +25,10 @@ const LATEST_MS = 1_500;
 const LONGEST_MS = LEASE_MS * 1.5;
 /** On a busy machine, the first round of a container with many processes may take minutes. */
 const SETTLE_MS = 300_000;
-const MOST_AGENT_MEGABYTES = 300;
+const MAX_AGENT_MEGABYTES = 300;
 /** On a busy machine, an agent may be silent for a whole lease without a fault. That must be rare. */
 const MISSED = /^node \w+ was lost \(no report/;
-const MOST_MISSED = 0.02;
+const MAX_MISSED = 0.02;
 
 const { values } = parseArgs({ options: { moves: { type: "string" }, seed: { type: "string" } } });
 const moves = Number(values.moves ?? 500);
@@ -187,7 +187,7 @@ try {
     const outcome = await move(cluster, plan);
     const megabytes = await until("the agents' memory", () => agentMegabytes(cluster));
     largest = Math.max(largest, megabytes);
-    if (megabytes > MOST_AGENT_MEGABYTES) throw new Error(`an agent holds ${megabytes} MB`);
+    if (megabytes > MAX_AGENT_MEGABYTES) throw new Error(`an agent holds ${megabytes} MB`);
     const seconds = ((performance.now() - startedAt) / 1000).toFixed(1);
     say(
       `${done + 1}/${moves} ${plan.tenant.name} ${outcome}; ${plan.trouble} after ${plan.afterMs} ms; ${seconds} s, ${megabytes} MB`,
@@ -205,7 +205,7 @@ try {
 }
 say(`seed ${seed}: ${done} moves; the largest agent had ${largest} MB`);
 for (const [what, count] of [...counts].toSorted(([a], [b]) => (a < b ? -1 : 1))) say(`  ${count} × ${what}`);
-if (missed > Math.max(3, done * MOST_MISSED)) {
+if (missed > Math.max(3, done * MAX_MISSED)) {
   say(
     `${missed} undisturbed moves were called off because a host was silent: the machine is too slow for this`,
   );

@@ -35,16 +35,16 @@ int EVP_CIPHER_CTX_ctrl(void *context, int type, int length, void *data);
 enum encoding { STORED = 1, ZSTD = 2, ZERO = 3 };
 enum tag { TAG_ENCODING = 24, TAG_PAYLOAD = 42, TAG_ZERO_BLOCKS = 66 };
 
-#define MOST_RAW_BYTES (1024 * 1024)
+#define MAX_RAW_BYTES (1024 * 1024)
 /* Blocks of zeros are smaller than a page because pages are not aligned in a chunk: record headers lie between them. */
 #define BLOCK_BYTES 1024
-#define MOST_MAP_BYTES (MOST_RAW_BYTES / BLOCK_BYTES / 8)
+#define MAX_MAP_BYTES (MAX_RAW_BYTES / BLOCK_BYTES / 8)
 /* Below one block of zeros in this many, moving the other blocks together costs more than it saves. */
 #define FEWEST_ZEROS 32
 /* A saving of less than one byte in this many is not worth the receiver's time. */
-#define LEAST_SAVING 16
+#define MIN_SAVING 16
 /* A sample must save more: the zeros that do not fill a block would make it look better than the whole chunk. */
-#define LEAST_SAMPLE_SAVING 6
+#define MIN_SAMPLE_SAVING 6
 #define SAMPLE_BYTES (16 * 1024)
 #define SAMPLE_LEVEL (-5)
 
@@ -138,7 +138,7 @@ static size_t leave_out_zeros(uint8_t *raw, size_t length, uint8_t *map)
 /* Returns the size of the result in the room of this number, or -1. */
 static ssize_t compress_into(struct workspace *space, int room, const uint8_t *bytes, size_t length, int level)
 {
-	size_t room_bytes = ZSTD_compressBound(MOST_RAW_BYTES);
+	size_t room_bytes = ZSTD_compressBound(MAX_RAW_BYTES);
 
 	if (!space->compressor && !(space->compressor = ZSTD_createCCtx()))
 		return -1;
@@ -157,7 +157,7 @@ static ssize_t compress(struct workspace *space, uint8_t *bytes, size_t length, 
 	if (job->samples_first && length >= 4 * SAMPLE_BYTES) {
 		ssize_t size = compress_into(space, 0, bytes + (length - SAMPLE_BYTES) / 2, SAMPLE_BYTES, SAMPLE_LEVEL);
 
-		if (size < 0 || size > SAMPLE_BYTES - SAMPLE_BYTES / LEAST_SAMPLE_SAVING)
+		if (size < 0 || size > SAMPLE_BYTES - SAMPLE_BYTES / MIN_SAMPLE_SAVING)
 			return size < 0 ? -1 : (ssize_t)length;
 	}
 	for (int at = 0; at < 2; at++) {
@@ -175,7 +175,7 @@ static ssize_t compress(struct workspace *space, uint8_t *bytes, size_t length, 
 			best = at;
 		}
 	}
-	if (smallest >= length - length / LEAST_SAVING)
+	if (smallest >= length - length / MIN_SAVING)
 		return length;
 	memcpy(bytes, space->rooms[best], smallest);
 	return smallest;
@@ -214,9 +214,9 @@ static uint8_t *put_field(uint8_t *at, enum tag tag, size_t value)
 ssize_t godwit_seal_chunk(const uint8_t *key, uint64_t number, uint8_t *buffer, size_t offset, size_t length, const uint8_t *fields,
 			  size_t fields_length, struct job *job)
 {
-	uint8_t map[MOST_MAP_BYTES] = { 0 }, head[MOST_MAP_BYTES + 16], *end = head, *payload = buffer + offset;
+	uint8_t map[MAX_MAP_BYTES] = { 0 }, head[MAX_MAP_BYTES + 16], *end = head, *payload = buffer + offset;
 
-	if (length > MOST_RAW_BYTES)
+	if (length > MAX_RAW_BYTES)
 		return -1;
 	size_t rest = leave_out_zeros(payload, length, map);
 	ssize_t size = job->rest_bytes = rest;

@@ -240,9 +240,9 @@ ssize_t readlink(const char *path, char *target, size_t size)
 
 /* --- what restored processes do for themselves --- */
 
-#define MOST_TERMINALS 1024
-#define MOST_PERSONALITIES 16384
-#define MOST_ENDED 4096
+#define MAX_TERMINALS 1024
+#define MAX_PERSONALITIES 16384
+#define MAX_ENDED 4096
 
 /* Shared by all processes of a restore. */
 static struct plan {
@@ -250,18 +250,18 @@ static struct plan {
 	int sessions;
 	struct {
 		int session, terminal;
-	} of[MOST_TERMINALS];
+	} of[MAX_TERMINALS];
 	/* For the master of each terminal, its number in CRIU's store plus one; 0 means that it is not there. */
-	int kept[MOST_TERMINALS];
+	int kept[MAX_TERMINALS];
 	int personalities;
 	struct {
 		int pid;
 		unsigned int personality;
-	} has[MOST_PERSONALITIES];
+	} has[MAX_PERSONALITIES];
 	int ended;
 	struct {
 		int pid, code;
-	} with[MOST_ENDED];
+	} with[MAX_ENDED];
 } *plan;
 
 static int (*keep)(int descriptor);
@@ -293,16 +293,16 @@ static void read_plan(void)
 			inherit_segment((pid_t)number, (int)value);
 		if (strcmp(what, "ipc") == 0)
 			inherit_ipc((pid_t)number, (int)value);
-		if (strcmp(what, "terminal") == 0 && keep != NULL && get != NULL && value < MOST_TERMINALS &&
-		    plan->sessions < MOST_TERMINALS) {
+		if (strcmp(what, "terminal") == 0 && keep != NULL && get != NULL && value < MAX_TERMINALS &&
+		    plan->sessions < MAX_TERMINALS) {
 			plan->of[plan->sessions].session = (int)number;
 			plan->of[plan->sessions].terminal = (int)value;
 			plan->sessions += 1;
-		} else if (strcmp(what, "personality") == 0 && plan->personalities < MOST_PERSONALITIES) {
+		} else if (strcmp(what, "personality") == 0 && plan->personalities < MAX_PERSONALITIES) {
 			plan->has[plan->personalities].pid = (int)number;
 			plan->has[plan->personalities].personality = value;
 			plan->personalities += 1;
-		} else if (strcmp(what, "exit") == 0 && plan->ended < MOST_ENDED) {
+		} else if (strcmp(what, "exit") == 0 && plan->ended < MAX_ENDED) {
 			plan->with[plan->ended].pid = (int)number;
 			plan->with[plan->ended].code = (int)value;
 			plan->ended += 1;
@@ -357,8 +357,8 @@ int socket(int domain, int type, int protocol)
  */
 static int open_master(int terminal)
 {
-	int lower[MOST_TERMINALS], count = 0, master = -1;
-	while (count < MOST_TERMINALS) {
+	int lower[MAX_TERMINALS], count = 0, master = -1;
+	while (count < MAX_TERMINALS) {
 		int number, descriptor = open("/dev/pts/ptmx", O_RDWR | O_NOCTTY | O_CLOEXEC);
 		if (descriptor < 0)
 			break;
@@ -472,7 +472,7 @@ int openat64(int folder, const char *path, int flags, ...)
 		return opened;
 	}
 	int terminal = atoi(number + 5);
-	if (terminal >= 0 && terminal < MOST_TERMINALS && plan->kept[terminal] > 0) {
+	if (terminal >= 0 && terminal < MAX_TERMINALS && plan->kept[terminal] > 0) {
 		int master = get(plan->kept[terminal] - 1);
 		if (master >= 0)
 			fcntl(master, F_SETFL, flags);

@@ -8,7 +8,7 @@
 #include <sys/syscall.h>
 #include <unistd.h>
 
-#define MOST_FIELDS 8
+#define MAX_FIELDS 8
 /* Two magic numbers come before the first message. */
 #define MAGIC_BYTES 8
 
@@ -47,17 +47,17 @@ static inline uint64_t next_number(struct dump_file *file, size_t end)
 }
 
 /* Stores the next message's fields by their numbers; an absent one is 0. Returns 0 behind the last message. */
-static inline int next_message(struct dump_file *file, uint64_t fields[MOST_FIELDS])
+static inline int next_message(struct dump_file *file, uint64_t fields[MAX_FIELDS])
 {
 	uint32_t length;
 	if (file->at + sizeof(length) > file->bytes)
 		return 0;
 	memcpy(&length, file->data + file->at, sizeof(length));
 	const size_t end = (file->at += sizeof(length)) + length;
-	memset(fields, 0, MOST_FIELDS * sizeof(*fields));
+	memset(fields, 0, MAX_FIELDS * sizeof(*fields));
 	while (end <= file->bytes && file->at < end) {
 		const uint64_t field = next_number(file, end) >> 3, number = next_number(file, end);
-		if (field < MOST_FIELDS)
+		if (field < MAX_FIELDS)
 			fields[field] = number;
 	}
 	return end <= file->bytes;

@@ -112,7 +112,7 @@ static int is_sent;
 static int page_socket = -1, has_asked_about_process;
 /* The count is in shared memory, because a child of CRIU asks about System V segments. */
 static int *owed;
-#define MOST_OWED 64
+#define MAX_OWED 64
 #define OPEN 4
 #define OF_PROCESS 1
 
@@ -158,7 +158,7 @@ ssize_t write(int descriptor, const void *buffer, size_t bytes)
 ssize_t recv(int descriptor, void *buffer, size_t bytes, int flags)
 {
 	int is_known = descriptor == page_socket && bytes == 1 && has_asked_about_process && is_on(ANSWERS);
-	for (char answer; descriptor == page_socket && *owed > (is_known ? MOST_OWED : 0); *owed -= 1)
+	for (char answer; descriptor == page_socket && *owed > (is_known ? MAX_OWED : 0); *owed -= 1)
 		if (NEXT(recv)(descriptor, &answer, 1, 0) != 1 || answer != 1)
 			return -1;
 	if (is_known) {

@@ -27,16 +27,16 @@
 
 /* agent/criu/dump-files/peer-users.ts has the same two numbers. */
 #define MARK_SHIFT 20
-#define MOST_MARKS 2048
+#define MAX_MARKS 2048
 /* The usual limit of messages in one queue (net.unix.max_dgram_qlen). */
-#define MOST_EMPTY 512
+#define MAX_EMPTY 512
 
 struct user {
 	unsigned int uid, gid;
 };
 static struct users {
 	struct user shown, seen;
-} marks[MOST_MARKS];
+} marks[MAX_MARKS];
 
 /* All processes of a restore share this lock. It exists only if the plan has users. */
 static int *changing;
@@ -53,7 +53,7 @@ void note_users(const char *line)
 	unsigned int mark;
 	struct users users;
 	if (sscanf(line, "users %u %u %u %u %u", &mark, &users.shown.uid, &users.shown.gid, &users.seen.uid, &users.seen.gid) != 5 ||
-	    mark >= MOST_MARKS)
+	    mark >= MAX_MARKS)
 		return;
 	if (changing == NULL &&
 	    (changing = mmap(NULL, sizeof(*changing), PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0)) == MAP_FAILED)
@@ -203,7 +203,7 @@ ssize_t recvmsg(int descriptor, struct msghdr *message, int flags)
 	if (flags != (MSG_DONTWAIT | MSG_PEEK) || getenv("GODWIT_ROOT") == NULL)
 		return length;
 	/* A socket that is shut down answers 0 for ever. */
-	for (int tries = 0; tries < MOST_EMPTY && (length < 0 ? errno == ECONNRESET : length == 0 && keeps_messages(descriptor)); tries += 1) {
+	for (int tries = 0; tries < MAX_EMPTY && (length < 0 ? errno == ECONNRESET : length == 0 && keeps_messages(descriptor)); tries += 1) {
 		*message = asked;
 		length = NEXT(recvmsg)(descriptor, message, flags);
 	}

@@ -102,7 +102,7 @@ struct set_option {
 };
 
 /* One message passes at most this many connections, and as many files of pages. */
-#define MOST_PASSED 120
+#define MAX_PASSED 120
 
 #define PADDED(bytes) (((bytes) + 7) & ~7UL)
 

@@ -9,7 +9,7 @@
 #define FIXED_BYTES 576
 /* The fixed part says here which components are in use. */
 #define IN_USE_AT 512
-#define MOST_BYTES 16384
+#define MAX_BYTES 16384
 enum { FIRST_COMPONENT = 2, FIRST_TILE = 17, LAST_TILE = 18, COMPONENTS = 20 };
 
 /* In a virtual machine, each question to the processor takes microseconds. */
@@ -35,7 +35,7 @@ static uint64_t in_use(const char *area)
 
 int pack_registers(pid_t tid, struct bytes *packed)
 {
-	char area[MOST_BYTES];
+	char area[MAX_BYTES];
 	struct iovec into = { area, sizeof(area) };
 	if (ptrace(PTRACE_GETREGSET, tid, NT_X86_XSTATE, &into) != 0 || in_use(area) >> COMPONENTS != 0 ||
 	    (in_use(area) & (1 << FIRST_TILE | 1 << LAST_TILE)) != 0)
@@ -49,7 +49,7 @@ int pack_registers(pid_t tid, struct bytes *packed)
 
 int unpack_registers(pid_t tid, const char *packed, size_t bytes)
 {
-	char area[MOST_BYTES];
+	char area[MAX_BYTES];
 	size_t used = FIXED_BYTES;
 	if (bytes < used || all_bytes > sizeof(area))
 		return 0;

@@ -5,7 +5,7 @@
 
 #include "workers.h"
 
-#define MOST_WORKERS 8
+#define MAX_WORKERS 8
 /* A worker takes this many numbers in a row. */
 #define SHARE 8
 
@@ -47,9 +47,9 @@ static void *serve(void *worker)
 static void start_workers(void)
 {
 	pthread_t thread;
-	workers = sched_getaffinity(0, sizeof(cores), &cores) == 0 ? (size_t)CPU_COUNT(&cores) : MOST_WORKERS;
-	if (workers > MOST_WORKERS)
-		workers = MOST_WORKERS;
+	workers = sched_getaffinity(0, sizeof(cores), &cores) == 0 ? (size_t)CPU_COUNT(&cores) : MAX_WORKERS;
+	if (workers > MAX_WORKERS)
+		workers = MAX_WORKERS;
 	pthread_barrier_init(&begun, NULL, (unsigned int)workers);
 	pthread_barrier_init(&ended, NULL, (unsigned int)workers);
 	for (size_t worker = 1; worker < workers; worker += 1)

@@ -45,7 +45,7 @@
 
 enum { EXTEND = 1, LIFT = 2, QUERY = 3 };
 enum { OPEN = 0, CLOSING = 1, CLOSED = 2 };
-enum { MOST_CLIENTS = 8, CLOSING_LOOK_MS = 5 };
+enum { MAX_CLIENTS = 8, CLOSING_LOOK_MS = 5 };
 
 struct order { uint64_t what, until; };
 struct answer { uint64_t what, until, state, now; };
@@ -189,7 +189,7 @@ int main(int argc, char **argv) {
   come_first();
   /* An earlier fence has left the containers frozen. They stay frozen. */
   if (is_frozen() && access(confirm, R_OK) == 0) state = CLOSED;
-  struct pollfd fds[2 + MOST_CLIENTS] = {{listener, POLLIN, 0}, {timer, POLLIN, 0}};
+  struct pollfd fds[2 + MAX_CLIENTS] = {{listener, POLLIN, 0}, {timer, POLLIN, 0}};
   nfds_t count = 2;
   for (;;) {
     if (state == OPEN && now_ns() >= deadline) shut();
@@ -206,7 +206,7 @@ int main(int argc, char **argv) {
     }
     if (fds[0].revents != 0) {
       const int client = accept4(listener, NULL, NULL, SOCK_CLOEXEC | SOCK_NONBLOCK);
-      if (client >= 0 && count < 2 + MOST_CLIENTS) fds[count++] = (struct pollfd){client, POLLIN, 0};
+      if (client >= 0 && count < 2 + MAX_CLIENTS) fds[count++] = (struct pollfd){client, POLLIN, 0};
       else if (client >= 0) close(client);
     }
   }

@@ -138,8 +138,8 @@ static const struct btf_type *member_of(const struct btf_type *type, const char 
 /* --- the program --- */
 
 /* Its stack has 512 bytes. */
-#define MOST_WORDS 60
-#define MOST_STEPS 2048
+#define MAX_WORDS 60
+#define MAX_STEPS 2048
 /* These registers point to the iterator's arguments and to the listed object. */
 enum { ARGUMENTS = 6, OBJECT = 7, STACK = 10 };
 
@@ -152,13 +152,13 @@ static const struct {
 #define DESCRIPTOR_ARGUMENT 16
 
 struct program {
-	struct bpf_insn steps[MOST_STEPS];
+	struct bpf_insn steps[MAX_STEPS];
 	int count;
 };
 
 static void add(struct program *program, uint8_t code, uint8_t to, uint8_t from, int offset, int value)
 {
-	if (program->count < MOST_STEPS)
+	if (program->count < MAX_STEPS)
 		program->steps[program->count++] = (struct bpf_insn){ code, to, from, (int16_t)offset, value };
 }
 
@@ -255,7 +255,7 @@ static int write_program(struct program *program, enum listed listed, const char
 	program->steps[jump].off = (int16_t)(program->count - jump - 1);
 	SET(0, 0);
 	add(program, BPF_JMP | BPF_EXIT, 0, 0, 0, 0);
-	return program->count < MOST_STEPS;
+	return program->count < MAX_STEPS;
 }
 
 int load_listing(struct listing *listing, enum listed listed, const char *const *paths, size_t words)
@@ -265,7 +265,7 @@ int load_listing(struct listing *listing, enum listed listed, const char *const 
 	*listing = (struct listing){ listed, -1, words };
 	if (types.description == NULL)
 		read_types();
-	if (words > MOST_WORDS || !write_program(&program, listed, paths, (int)words))
+	if (words > MAX_WORDS || !write_program(&program, listed, paths, (int)words))
 		return 0;
 	memset(&request, 0, sizeof(request));
 	request.prog_type = BPF_PROG_TYPE_TRACING;

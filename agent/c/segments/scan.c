@@ -29,7 +29,7 @@
 #define CHUNK_PAGES 2048
 /* Asking the kernel about fewer pages one by one is faster than asking about their whole chunk. */
 #define FEW_PAGES 64
-#define MOST_SEGMENTS 256
+#define MAX_SEGMENTS 256
 
 /* A length of 0 ends an answer. After a scan, `pages` then counts all pages of the segment that exist, and otherwise those in the batch. */
 struct found {
@@ -44,7 +44,7 @@ static struct segment {
 	uint64_t **hashes;
 	/* If the segment is watched, this has a byte for each page, which is 0 if the page is as it was hashed. */
 	unsigned char *doubted;
-} segments[MOST_SEGMENTS];
+} segments[MAX_SEGMENTS];
 
 struct scan {
 	struct segment *segment;
@@ -178,7 +178,7 @@ static void resize(struct segment *segment, uint64_t pages)
 static void unwatch(void)
 {
 	end_watch();
-	for (struct segment *one = segments; one < segments + MOST_SEGMENTS; one += 1) {
+	for (struct segment *one = segments; one < segments + MAX_SEGMENTS; one += 1) {
 		free(one->doubted);
 		one->doubted = NULL;
 	}
@@ -188,7 +188,7 @@ static void unwatch(void)
 static struct segment *segment_named(int name)
 {
 	struct segment *free_place = NULL;
-	for (struct segment *one = segments; one < segments + MOST_SEGMENTS; one += 1)
+	for (struct segment *one = segments; one < segments + MAX_SEGMENTS; one += 1)
 		if (one->pages == 0)
 			free_place = one;
 		else if (one->name == name)

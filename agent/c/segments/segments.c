@@ -38,9 +38,9 @@ void *checked(void *memory)
 
 void on_threads(int wanted, void *(*work)(void *), void *argument)
 {
-	pthread_t threads[MOST_THREADS];
+	pthread_t threads[MAX_THREADS];
 	int count = 0;
-	while (count + 1 < wanted && count + 1 < MOST_THREADS && pthread_create(&threads[count], NULL, work, argument) == 0)
+	while (count + 1 < wanted && count + 1 < MAX_THREADS && pthread_create(&threads[count], NULL, work, argument) == 0)
 		count += 1;
 	work(argument);
 	while (count > 0)

@@ -4,7 +4,7 @@
 
 #define PAGE 4096UL
 #define BATCH_BYTES (512 * 1024)
-#define MOST_THREADS 8
+#define MAX_THREADS 8
 
 /* The head of agent/migration/pages/page-run.ts. */
 struct run {

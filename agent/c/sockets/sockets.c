@@ -10,7 +10,7 @@
  * This is a program in C because a container may have thousands of sockets, each with some seventy options,
  * which take a tenth of a millisecond. Therefore `save` reads two lines of pids. After the first, it looks at
  * all sockets and prints "ready". After the second, while clients wait, it looks at new sockets and again at
- * MOST_TWICE of the others, and writes FILE. If there is no second line, it ends.
+ * MAX_TWICE of the others, and writes FILE. If there is no second line, it ends.
  *
  * Only options that differ from a new socket of the same kind are written. Each line of FILE begins with a
  * letter:
@@ -51,10 +51,10 @@
 #include "../criu/terminal-queues.h"
 #include "../crowd/hidden.h"
 
-enum { LONGEST_VALUE = 256, MOST_KINDS = 64, MOST_GROUPS = 4096, MOST_SOURCES = 64, MOST_TWICE = 128 };
+enum { LONGEST_VALUE = 256, MAX_KINDS = 64, MAX_GROUPS = 4096, MAX_SOURCES = 64, MAX_TWICE = 128 };
 enum { LEVEL_SOCKET = 1, LEVEL_TCP = 6, LEVEL_UDP = 17, LEVEL_IPV6 = 41, LEVEL_PACKET = 263, LEVEL_NETLINK = 270 };
 enum { STATE_CONNECTED = 1, TCP_STATE_CLOSE = 7, TCP_STATE_LISTEN = 10, TCP_INFO_OPTION = 11, TCP_REPAIR_OPTION = 19 };
-enum { REFUSED = 3, QUEUE_BYTES = 32768, MOST_PASSED = 253 };
+enum { REFUSED = 3, QUEUE_BYTES = 32768, MAX_PASSED = 253 };
 
 /*
  * Socket options by their numbers in Linux's own headers, because those of the C library lack the newest. A
@@ -231,13 +231,13 @@ static int number_of(int descriptor, int name) {
 }
 
 static const struct kind *kind_of(int descriptor) {
-  static struct kind kinds[MOST_KINDS];
+  static struct kind kinds[MAX_KINDS];
   static int count;
   const int domain = number_of(descriptor, SO_DOMAIN), type = number_of(descriptor, SO_TYPE);
   const int protocol = number_of(descriptor, SO_PROTOCOL);
   for (int at = 0; at < count; at++)
     if (kinds[at].domain == domain && kinds[at].type == type && kinds[at].protocol == protocol) return &kinds[at];
-  if (count == MOST_KINDS) return NULL;
+  if (count == MAX_KINDS) return NULL;
   const int fresh = socket(domain, type | SOCK_CLOEXEC, protocol);
   struct value *values = calloc(OPTIONS, sizeof *values);
   if (fresh < 0 || values == NULL) return NULL;
@@ -323,11 +323,11 @@ static struct known *place_of(ino_t inode) {
  * The kernel does not list the groups of a socket. It lists those of an interface, and tells whether a socket
  * is in one.
  */
-static struct group { int level, interface, users; struct sockaddr_storage address; char name[IF_NAMESIZE]; } groups[MOST_GROUPS];
+static struct group { int level, interface, users; struct sockaddr_storage address; char name[IF_NAMESIZE]; } groups[MAX_GROUPS];
 static int group_count;
 
 static void add_group(int level, int interface, const char *name, int users, const void *address) {
-  if (group_count == MOST_GROUPS) return;
+  if (group_count == MAX_GROUPS) return;
   struct group *group = &groups[group_count++];
   *group = (struct group){.level = level, .interface = interface, .users = users};
   snprintf(group->name, sizeof group->name, "%s", name);
@@ -377,16 +377,16 @@ static void write_bytes(FILE *file, const void *bytes, size_t length) {
 /* --- save -------------------------------------------------------------------------------------- */
 
 static void write_groups(FILE *file, int socket, const struct kind *kind) {
-  static union { struct group_filter filter; char room[GROUP_FILTER_SIZE(MOST_SOURCES)]; } answer;
+  static union { struct group_filter filter; char room[GROUP_FILTER_SIZE(MAX_SOURCES)]; } answer;
   for (struct group *group = groups; group < groups + group_count; group++) {
     if (group->users == 0 || (group->level == IPPROTO_IPV6 && kind->domain != AF_INET6)) continue;
     memset(&answer, 0, sizeof answer);
     answer.filter.gf_interface = (uint32_t)group->interface;
     answer.filter.gf_group = group->address;
-    answer.filter.gf_numsrc = MOST_SOURCES;
+    answer.filter.gf_numsrc = MAX_SOURCES;
     socklen_t length = sizeof answer;
     if (getsockopt(socket, group->level, MCAST_MSFILTER, &answer, &length) != 0) continue;
-    if (answer.filter.gf_numsrc > MOST_SOURCES) answer.filter.gf_numsrc = MOST_SOURCES;
+    if (answer.filter.gf_numsrc > MAX_SOURCES) answer.filter.gf_numsrc = MAX_SOURCES;
     group->users--;
     fprintf(file, "G %d %s ", group->level, group->name);
     write_bytes(file, &answer, GROUP_FILTER_SIZE(answer.filter.gf_numsrc));
@@ -530,11 +530,11 @@ static void save_socket(FILE *file, int look, struct holder *holder, const char 
   if (known->look == look) return;
   const int is_new = known->look == 0;
   known->look = look;
-  if (!is_new && !known->is_local && known->length == 0 && again >= MOST_TWICE) return;
+  if (!is_new && !known->is_local && known->length == 0 && again >= MAX_TWICE) return;
   const int socket = take(holder->process, atoi(descriptor));
   const struct kind *kind = socket < 0 ? NULL : kind_of(socket);
   if (kind != NULL) {
-    if (is_new || again++ < MOST_TWICE) look_at(known, socket, kind);
+    if (is_new || again++ < MAX_TWICE) look_at(known, socket, kind);
     known->is_local = kind->domain == AF_UNIX;
     const int is_passed_to = file != NULL && known->is_local && look_at_queue(socket, kind, holder->pid, descriptor);
     if (file != NULL && (known->length > 0 || is_passed_to))
@@ -630,7 +630,7 @@ static void end_repair_of_passed(int socket) {
   const int before = number_of(socket, SO_PEEK_OFF), start = 0, off_without_probe = -1;
   setsockopt(socket, SOL_SOCKET, SO_PEEK_OFF, &start, sizeof start);
   for (;;) {
-    union { struct cmsghdr first; char room[2 * CMSG_SPACE(MOST_PASSED * sizeof(int))]; } control;
+    union { struct cmsghdr first; char room[2 * CMSG_SPACE(MAX_PASSED * sizeof(int))]; } control;
     struct iovec into = {data, sizeof data};
     struct msghdr message = {.msg_iov = &into, .msg_iovlen = 1, .msg_control = &control, .msg_controllen = sizeof control};
     if (recvmsg(socket, &message, MSG_PEEK | MSG_DONTWAIT) <= 0) break;
@@ -679,7 +679,7 @@ static int take_inside(const int *pids, int count, int pid, int descriptor) {
 /* Reports each option that cannot be set in a line on standard error, and sets the rest nevertheless. */
 static void restore(FILE *file, const int *pids, int count) {
   static char line[5 * QUEUE_BYTES];
-  static union { struct group_filter filter; unsigned char room[GROUP_FILTER_SIZE(MOST_SOURCES)]; } value;
+  static union { struct group_filter filter; unsigned char room[GROUP_FILTER_SIZE(MAX_SOURCES)]; } value;
   int socket = -1, pid = -1, descriptor = -1;
   while (fgets(line, sizeof line, file) != NULL) {
     int level, name, domain, type, protocol, at = 0;

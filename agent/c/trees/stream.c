@@ -9,7 +9,7 @@
 #include <string.h>
 
 #define MAGIC "btrfs-stream"
-#define MOST_ARGUMENTS 16
+#define MAX_ARGUMENTS 16
 /* The kernel's longest commands have 144 KiB. */
 #define LONGEST_COMMAND_BYTES (256 << 10)
 
@@ -105,7 +105,7 @@ void read_head(void)
 
 enum command read_command(const struct argument **arguments)
 {
-	static struct argument list[MOST_ARGUMENTS + 1];
+	static struct argument list[MAX_ARGUMENTS + 1];
 	get(&packet, PACKET_HEAD_BYTES);
 	if (packet.bytes > sizeof packet.body)
 		damaged();
@@ -116,7 +116,7 @@ enum command read_command(const struct argument **arguments)
 	int count = 0;
 	for (size_t at = 0; at < packet.bytes; count++) {
 		uint16_t key, length;
-		if (count == MOST_ARGUMENTS || packet.bytes - at < sizeof key)
+		if (count == MAX_ARGUMENTS || packet.bytes - at < sizeof key)
 			damaged();
 		memcpy(&key, packet.body + at, sizeof key);
 		at += sizeof key;

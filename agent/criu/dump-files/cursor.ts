@@ -4,7 +4,7 @@
  */
 
 export const Wire = { varint: 0, fixed64: 1, bytes: 2, fixed32: 5 } as const;
-const MOST_VARINT_BYTES = 10;
+const MAX_VARINT_BYTES = 10;
 
 export interface Reader {
   /** Is told what the message has that it should not. */
@@ -30,12 +30,12 @@ export class Cursor {
   varint(): number {
     let value = 0;
     let factor = 1;
-    for (let count = 1; this.at < this.end && count <= MOST_VARINT_BYTES; count += 1) {
+    for (let count = 1; this.at < this.end && count <= MAX_VARINT_BYTES; count += 1) {
       const byte = this.bytes[this.at] ?? 0;
       this.at += 1;
       value += (byte & 0x7f) * factor;
       if (byte < 0x80)
-        return count === MOST_VARINT_BYTES && byte > 1 ? this.reader.fail("a number beyond 64 bits") : value;
+        return count === MAX_VARINT_BYTES && byte > 1 ? this.reader.fail("a number beyond 64 bits") : value;
       factor *= 128;
     }
     return this.reader.fail("a number that is cut short");

@@ -21,13 +21,13 @@ export interface PagemapRun {
 }
 
 /** A length, four tags, and four numbers of at most 53 bits. */
-const MAXIMUM_ENTRY_BYTES = 4 + 4 + 4 * 8;
+const MAX_ENTRY_BYTES = 4 + 4 + 4 * 8;
 
 /** Encodes a pagemap file whose content is in pages-<pagesId>.img. The runs are sorted by address. */
 export function encodePagemap(pagesId: number, runs: readonly PagemapRun[]): Buffer {
   const head = PagemapHead.encode({ pagesId }).finish();
   const start = Buffer.concat([words(COMMON_MAGIC, PAGEMAP_MAGIC, head.byteLength), head]);
-  const image = Buffer.allocUnsafe(start.byteLength + runs.length * MAXIMUM_ENTRY_BYTES);
+  const image = Buffer.allocUnsafe(start.byteLength + runs.length * MAX_ENTRY_BYTES);
   let at = start.copy(image);
   // Messages are encoded by hand: there are thousands, and the container is frozen meanwhile. A library would
   // also omit fields that are 0, but shared memory begins at address 0 and CRIU requires the field.

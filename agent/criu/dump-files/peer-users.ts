@@ -17,7 +17,7 @@ import {
 
 /** A mark is a number in the upper bits of a socket's type. */
 const MARK_SHIFT = 20;
-const MOST_MARKS = 2048;
+const MAX_MARKS = 2048;
 /** Field numbers of CRIU's messages (fdinfo.proto, sk-unix.proto). */
 const UNIX_SOCKET = 16;
 const UnixSocket = { inode: 2, type: 3, state: 4, peer: 8 } as const;
@@ -68,8 +68,8 @@ function withMarks(files: Uint8Array, known: ReadonlyMap<number, Users>): { file
     marks.set(users, mark);
     return edited(entry, [UNIX_SOCKET, UnixSocket.type], type + mark * 2 ** MARK_SHIFT);
   });
-  if (marks.size >= MOST_MARKS)
-    throw new GodwitError("refused", `its unix sockets connect more than ${MOST_MARKS - 1} pairs of users`);
+  if (marks.size >= MAX_MARKS)
+    throw new GodwitError("refused", `its unix sockets connect more than ${MAX_MARKS - 1} pairs of users`);
   return {
     files: imageOf(FILES_MAGIC, marked),
     lines: Array.from(marks, ([users, mark]) => `users ${mark} ${users}\n`),

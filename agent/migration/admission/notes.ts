@@ -2,7 +2,7 @@
 
 import type { CheckpointDescription } from "../../../proto/gen/godwit/v1/stream.ts";
 import type { ProcessSettings } from "../../criu/settings/settings.ts";
-import { MOST_REMEMBERED_FILES } from "../inodes/remembered-files.ts";
+import { MAX_REMEMBERED_FILES } from "../inodes/remembered-files.ts";
 import { refuse } from "./refusal.ts";
 
 /** Name by which CRIU knows the container's output; see OutputPipes. Empty if the first process has closed it. */
@@ -12,7 +12,7 @@ const UUID = /^[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$/;
 export function checkDescription(description: CheckpointDescription): void {
   const { bootId, rememberedFiles, stderrPipe, stdoutPipe } = description;
   if (bootId !== undefined && !UUID.test(bootId)) refuse("its boot id is invalid");
-  if (rememberedFiles.length > MOST_REMEMBERED_FILES) refuse("it lists too many inode numbers to correct");
+  if (rememberedFiles.length > MAX_REMEMBERED_FILES) refuse("it lists too many inode numbers to correct");
   for (const pipe of [stdoutPipe, stderrPipe])
     if (!PIPE.test(pipe)) refuse(`its output goes to '${pipe}' instead of a pipe`);
 }
@@ -24,7 +24,7 @@ const isHex = (value: unknown, most: number): boolean =>
 
 const MOST = 2 ** 32 - 1;
 /** Enough for 8,192 CPUs, the most that Linux supports: each hexadecimal digit stands for four of them. */
-const MOST_CPU_DIGITS = 2048;
+const MAX_CPU_DIGITS = 2048;
 /** ioprio_set(2) stores the class above these bits. Class 1 has priority over all other processes of the host. */
 const CLASS_SHIFT = 13;
 const REALTIME = 1;
@@ -32,7 +32,7 @@ const REALTIME = 1;
 type Rules<T> = { readonly [Name in keyof T]-?: (value: unknown) => boolean };
 
 const OF_THREADS: Rules<ProcessSettings["threads"][number]["settings"]> = {
-  cpus: (value) => isHex(value, MOST_CPU_DIGITS),
+  cpus: (value) => isHex(value, MAX_CPU_DIGITS),
   ioPriority: (value) => isNumber(value, 0xffff) && Number(value) >> CLASS_SHIFT !== REALTIME,
   timerSlackNs: (value) => isNumber(value, Number.MAX_SAFE_INTEGER),
 };

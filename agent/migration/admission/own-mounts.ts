@@ -4,7 +4,7 @@
  * system that shows no file of the host. Pure.
  */
 
-import { MOST_MOUNTS } from "../../model/guest.ts";
+import { MAX_MOUNTS } from "../../model/guest.ts";
 import type { MountEntry } from "./criu-messages.ts";
 import { type HostRules, MOUNT_TYPES } from "./host-rules.ts";
 import type { Image } from "./image.ts";
@@ -26,7 +26,7 @@ export function checkOwnMounts(
   rules: HostRules["mounts"],
 ): void {
   const all = [...images.values()].flat();
-  if (all.length > MOST_MOUNTS) refuse(`it has more than ${MOST_MOUNTS} mounts`);
+  if (all.length > MAX_MOUNTS) refuse(`it has more than ${MAX_MOUNTS} mounts`);
   if (new Set(all.map(({ id }) => id)).size !== all.length) refuse("two mounts with the same number");
   const provided = providedAmong(images.get(String(own)) ?? []);
   checkProvided(provided, rules);

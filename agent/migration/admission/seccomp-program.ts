@@ -35,9 +35,9 @@ const Comparison = { equal: 0x10, greater: 0x20, greaterOrEqual: 0x30, anyBit: 0
 const WITH_CONSTANT = 0x05;
 
 /** Largest number of instructions that the kernel accepts in a filter (BPF_MAXINSNS). */
-const MOST_INSTRUCTIONS = 4096;
+const MAX_INSTRUCTIONS = 4096;
 /** Limits the search. Godwit's own filter needs some tens of steps for a call. */
-const MOST_STEPS = 20_000;
+const MAX_STEPS = 20_000;
 
 /**
  * Answers with which a call is not carried out, whatever other filters and tracers say: KILL_THREAD, TRAP,
@@ -73,7 +73,7 @@ export class SeccompProgram {
   constructor(program: Uint8Array) {
     const view = new DataView(program.buffer, program.byteOffset, program.byteLength);
     const length = program.byteLength / BPF_INSTRUCTION_BYTES;
-    const isProgram = Number.isInteger(length) && length <= MOST_INSTRUCTIONS;
+    const isProgram = Number.isInteger(length) && length <= MAX_INSTRUCTIONS;
     this.#instructions = Array.from({ length: isProgram ? length : 0 }, (_, index) => ({
       code: view.getUint16(index * BPF_INSTRUCTION_BYTES, true),
       ifTrue: view.getUint8(index * BPF_INSTRUCTION_BYTES + 2),
@@ -103,7 +103,7 @@ export class SeccompProgram {
       const way = open.at(-1);
       if (way === undefined) return true;
       const instruction = this.#instructions[way.at];
-      if (instruction === undefined || steps > MOST_STEPS) return false;
+      if (instruction === undefined || steps > MAX_STEPS) return false;
       const { code, constant, ifFalse, ifTrue } = instruction;
       const list = way.register.known === -1 ? this.#lists.get(way.at) : undefined;
       way.at += 1;

@@ -124,14 +124,14 @@ function missingIn(
 
 /** Results by filter. All processes of a container, and most containers of a cluster, have the same filter. */
 const known = new Map<string, boolean>();
-const MOST_KNOWN = 64;
+const MAX_KNOWN = 64;
 
 export function isStrict(program: Uint8Array, options: Exceptions): boolean {
   const key = `${options.hasUserNamespace}${options.ioUring}${options.mayMount}${Buffer.from(program).toString("latin1")}`;
   const before = known.get(key);
   if (before !== undefined) return before;
   const found = missingIn(program, options) === undefined;
-  if (known.size >= MOST_KNOWN) known.clear();
+  if (known.size >= MAX_KNOWN) known.clear();
   known.set(key, found);
   return found;
 }

@@ -19,7 +19,7 @@ const KNOWN_FILTER_FLAGS = 1 | 2;
  * Largest number of filters that one thread may have. The kernel itself only limits the number of their
  * instructions.
  */
-const MOST_FILTERS = 1024;
+const MAX_FILTERS = 1024;
 /**
  * Policies with realtime priority or deadlines. The others share the CPUs. SCHED_RESET_ON_FORK may be
  * combined with any.
@@ -154,7 +154,7 @@ function chainOf({ task, thread }: Core, filters: readonly SeccompFilter[]): num
     const filter: SeccompFilter = filters[at] ?? refuse("a seccomp filter is missing");
     if (((filter.flags ?? 0) & ~KNOWN_FILTER_FLAGS) !== 0) refuse("a seccomp filter has unknown flags");
     chain.push(at);
-    if (chain.length > MOST_FILTERS || (filter.previous ?? -1) >= at)
+    if (chain.length > MAX_FILTERS || (filter.previous ?? -1) >= at)
       refuse("a thread has too many seccomp filters, or they refer to each other in a circle");
     at = filter.previous;
   }

@@ -10,7 +10,7 @@ import { createInterface } from "node:readline";
 import { GodwitError } from "../../../shared/error.ts";
 import { CROWD_KINDS, logMissed } from "../../criu/shortcuts.ts";
 import type { Pages } from "../../memory/page-runs.ts";
-import { LEAST_CROWD } from "../../model/crowd-size.ts";
+import { MIN_CROWD } from "../../model/crowd-size.ts";
 import { MigrationMode } from "../../../proto/gen/godwit/v1/spec.ts";
 import type { AddressRange } from "../../native/pagemap-scan.ts";
 import type { KnownWriters } from "../../runtime/layer/writers.ts";
@@ -80,9 +80,9 @@ export class OutgoingCrowd implements AsyncDisposable {
     const { connections, threads } = contentsOf(pids, 0);
     if (
       !takesAllCrowds &&
-      siblingsAmong(pids) < LEAST_CROWD.siblings &&
-      threads < LEAST_CROWD.threads &&
-      connections < LEAST_CROWD.connections
+      siblingsAmong(pids) < MIN_CROWD.siblings &&
+      threads < MIN_CROWD.threads &&
+      connections < MIN_CROWD.connections
     )
       return undefined;
     if (!sender.takesCrowd || purpose.crowd.isSuspected) {

@@ -15,7 +15,7 @@ import type { RecordWriter } from "../../stream/record-writer.ts";
 import { TreeCopy, type TreeState } from "./tree-copy.ts";
 import { treesOf } from "./trees.ts";
 
-const MOST_PASSES = 4;
+const MAX_PASSES = 4;
 /** A pass that has sent less than this is the last: the next would find next to nothing. */
 const LITTLE_BYTES = 1024 * 1024;
 
@@ -63,7 +63,7 @@ export class FilesCopy implements Disposable {
    * @param arrived resolves when the other end has stored what was sent
    */
   async catchUp(arrived: () => Promise<void>, signal: AbortSignal): Promise<void> {
-    for (let pass = 0, before = Infinity; pass < MOST_PASSES; pass += 1) {
+    for (let pass = 0, before = Infinity; pass < MAX_PASSES; pass += 1) {
       let bytes = 0;
       const writers = await this.#writers();
       for (const tree of this.#trees) bytes += await tree.catchUp(writers, signal);

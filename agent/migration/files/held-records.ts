@@ -5,7 +5,7 @@ import { writePieces } from "../../stream/record-writer.ts";
 import type { TreeSink } from "./tree-copy.ts";
 
 /** The maker of the records waits when this much is held. */
-const MOST_BYTES = 32 * 1024 * 1024;
+const MAX_BYTES = 32 * 1024 * 1024;
 
 export class HeldRecords implements TreeSink, Disposable {
   readonly #writer: Pick<TreeSink, "write">;
@@ -15,7 +15,7 @@ export class HeldRecords implements TreeSink, Disposable {
   #bytes = 0;
   #released = Promise.withResolvers<void>();
 
-  constructor(writer: Pick<TreeSink, "write">, mostBytes = MOST_BYTES) {
+  constructor(writer: Pick<TreeSink, "write">, mostBytes = MAX_BYTES) {
     this.#writer = writer;
     this.#mostBytes = mostBytes;
   }

@@ -23,7 +23,7 @@ import { serveProbes } from "./peer-probe.ts";
 import { SubjectSampler } from "./subject-sampler.ts";
 
 /** Limits concurrent forecasts: each one measures a container for about a second. */
-const MOST_AT_A_TIME = 8;
+const MAX_AT_A_TIME = 8;
 
 export interface RunningContainer {
   readonly initPid: number;
@@ -50,7 +50,7 @@ export async function serveForecasts(options: ForecastServiceOptions): Promise<A
   const answer = async (message: Msg): Promise<void> => {
     let reply: Parameters<typeof ForecastReply.fromPartial>[0];
     try {
-      if (under.size >= MOST_AT_A_TIME)
+      if (under.size >= MAX_AT_A_TIME)
         throw new GodwitError(
           "unavailable",
           "too many forecasts are being made at once; try again in a moment",

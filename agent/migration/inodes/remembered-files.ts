@@ -15,9 +15,9 @@ import { heldFile, openFilesOf, withInodeFirst } from "./held-files.ts";
 import { listerFor, searchMemory } from "./small-programs.ts";
 import { hasDatabase, isSqliteLibrary, mappingsOf, searchSqlite } from "./sqlite.ts";
 
-export const MOST_REMEMBERED_FILES = 4_096;
+export const MAX_REMEMBERED_FILES = 4_096;
 /** Bounds each search. A step is one process, one descriptor or one read of memory. */
-const MOST_STEPS = 100_000;
+const MAX_STEPS = 100_000;
 
 class SearchTooLong extends Error {}
 
@@ -28,7 +28,7 @@ async function eachProcess(
 ): Promise<boolean> {
   const turn = fairTurns();
   let steps = 0;
-  const step = (): Promise<void> => (++steps > MOST_STEPS ? Promise.reject(new SearchTooLong()) : turn());
+  const step = (): Promise<void> => (++steps > MAX_STEPS ? Promise.reject(new SearchTooLong()) : turn());
   try {
     for (const pid of pids) {
       await step();
@@ -76,7 +76,7 @@ export async function findRememberedFiles(
     using memory = held.length === 0 ? undefined : ProcessMemory.open(pid);
     if (memory === undefined) return;
     const found = await (list === undefined ? searchSqlite : searchMemory)(memory, held, step, mounts);
-    if (files.length + found.length > MOST_REMEMBERED_FILES) throw new SearchTooLong();
+    if (files.length + found.length > MAX_REMEMBERED_FILES) throw new SearchTooLong();
     for (const { address, file, inodeFirst } of found) {
       const holderPid = file.pid === pid ? memory.innerPid : innerId(file.pid, file.pid);
       files.push({ pid: memory.innerPid, address, inodeFirst, holderPid, descriptor: file.descriptor });

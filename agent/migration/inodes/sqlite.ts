@@ -21,10 +21,10 @@ const Member = { lockLevel: 32, references: 48, next: 64, previous: 72, bytes: 8
 const EXCLUSIVE_LOCK = 4;
 const PIECE_BYTES = 64 * 1024;
 /** Only this much of a mapping is looked at: zeroed variables may be one mapping with a heap that follows them. */
-const MOST_STATIC_BYTES = 4 * 1024 * 1024;
+const MAX_STATIC_BYTES = 4 * 1024 * 1024;
 
 /** The search for databases on shared storage ends after this many files of a process. */
-const MOST_SHARED_FILES = 4_096;
+const MAX_SHARED_FILES = 4_096;
 
 const linkOf = ({ descriptor, pid }: HeldFile): string => `/proc/${pid}/fd/${descriptor}`;
 const isShared = (file: HeldFile, mounts: readonly VolumeMount[]): boolean =>
@@ -50,7 +50,7 @@ export async function hasDatabase(
     "head",
     "-qc",
     `${MAGIC.length}`,
-    ...shared.slice(0, MOST_SHARED_FILES),
+    ...shared.slice(0, MAX_SHARED_FILES),
   ]);
   return stdout.includes(MAGIC.toString());
 }
@@ -115,7 +115,7 @@ function* staticVariables(memory: ProcessMemory, mappings: readonly AnyMapping[]
     return [{ rank: isSqliteLibrary(data) ? 0 : 1, ranges: [...zeroed, data] }];
   });
   for (const { end, start } of segments.sort((a, b) => a.rank - b.rank).flatMap(({ ranges }) => ranges))
-    for (let at = start; at < Math.min(end, start + MOST_STATIC_BYTES); at += PIECE_BYTES)
+    for (let at = start; at < Math.min(end, start + MAX_STATIC_BYTES); at += PIECE_BYTES)
       yield memory.read(at, Math.min(PIECE_BYTES, end - at));
 }
 

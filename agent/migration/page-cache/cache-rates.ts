@@ -16,12 +16,12 @@ export interface CacheRates {
 export const ASSUMED_RATES: CacheRates = { writing: 250e6, reading: 400e6 };
 
 /** Less work than this says little about a rate. */
-const LEAST_BYTES = 16 * 1024 * 1024;
+const MIN_BYTES = 16 * 1024 * 1024;
 /** Weight of the newest measurement. */
 const NEWEST = 0.5;
 
 export const learnt = (rate: number, { bytes, ms }: CacheWork): number =>
-  bytes < LEAST_BYTES || ms <= 0 ? rate : rate + NEWEST * ((bytes / ms) * 1000 - rate);
+  bytes < MIN_BYTES || ms <= 0 ? rate : rate + NEWEST * ((bytes / ms) * 1000 - rate);
 
 /** Recording pays if writing the pages now and reading them later takes less time than sending them back. */
 export const isWorthRecording = ({ reading, writing }: CacheRates, linkBytesPerSecond: number): boolean =>

@@ -8,7 +8,7 @@ const COMPLETE = new Set(["01", "08"]);
  * Largest number of waiting connections that are remembered until the next inspection. One that is still
  * waiting then is enough to report a problem.
  */
-const MOST_WAITING = 10_000;
+const MAX_WAITING = 10_000;
 
 /** Facts from the socket tables of a network namespace. */
 export interface SocketTables {
@@ -35,7 +35,7 @@ export async function readSockets(pid: number, turn: () => Promise<void>): Promi
       if (table === "udp6") break;
       for (const line of lines) {
         const connection = waitingIn(line);
-        if (connection !== undefined && waiting.size < MOST_WAITING) waiting.add(connection);
+        if (connection !== undefined && waiting.size < MAX_WAITING) waiting.add(connection);
       }
       await turn();
     }

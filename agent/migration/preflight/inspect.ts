@@ -4,14 +4,14 @@ import { GodwitError } from "../../../shared/error.ts";
 import { mostCpusForRing } from "../../../proto/contract/platform.ts";
 import { CAPABILITIES, Feature } from "../../../proto/contract/sandbox.ts";
 import type { Blocker, VolumeMount } from "../../../proto/gen/godwit/v1/spec.ts";
-import { MOST_MOUNTS } from "../../model/guest.ts";
+import { MAX_MOUNTS } from "../../model/guest.ts";
 import { fairTurns } from "../../../shared/async/fair-turns.ts";
 import { BOOT_ID, CGROUP_MOUNT, MASKED_PATHS, READONLY_PATHS } from "../../runtime/container/bundle.ts";
 import { LXCFS_FILES } from "../../runtime/container/lxcfs.ts";
 import { GHOST_LIMIT_BYTES } from "../../criu/criu.ts";
 import { AIO_RING, aioStateOf } from "../../memory/io/aio.ts";
 import { readMappings } from "../../memory/mappings.ts";
-import { MOST_RESERVED_BYTES } from "../../memory/pagemap-read.ts";
+import { MAX_RESERVED_BYTES } from "../../memory/pagemap-read.ts";
 import { BLOCK_BYTES, socketProtocol } from "../../native/files.ts";
 import { type Mount, parseMountinfo } from "../../../shared/linux/mountinfo.ts";
 import { type AddressRange, canScanPagemap } from "../../native/pagemap-scan.ts";
@@ -258,7 +258,7 @@ class Look {
       if (ringBytes < Infinity) this.add(aioBlocker(who, pid));
       this.ringBytes = Math.min(this.ringBytes, ringBytes);
       for (const path of paths) this.add(mappingBlocker(who, path));
-      const limitBytes = canScanPagemap() ? Infinity : MOST_RESERVED_BYTES;
+      const limitBytes = canScanPagemap() ? Infinity : MAX_RESERVED_BYTES;
       this.add(reservationBlocker(who, { longestBytes, allBytes }, limitBytes));
     }
     for (const descriptor of namesIn(`/proc/${pid}/fd`)) {
@@ -351,7 +351,7 @@ class Look {
     } else if (target.startsWith("pipe:")) {
       const flags = flagsOf(readText(`/proc/${pid}/fdinfo/${descriptor}`));
       if ((flags & O_WRONLY) === 0) this.#pipes.add(target);
-      if (this.#pipes.size > MOST_PIPES) this.add(tooManyPipes);
+      if (this.#pipes.size > MAX_PIPES) this.add(tooManyPipes);
       if ((flags & O_DIRECT) === 0) return;
       const what = `${who} writes to a pipe in packet mode (O_DIRECT)`;
       this.add(blocker("packet-pipe", what, "it can be moved once that is closed"));
@@ -398,8 +398,8 @@ function ownMountsBlocker(pids: readonly number[], volumePaths: readonly string[
   for (const pid of pids)
     for (const lines of linesOf(`/proc/${pid}/mountinfo`))
       for (const mount of parseMountinfo(lines.join("\n"))) {
-        if (mounts.push(mount) > MOST_MOUNTS)
-          return blocker("mount", `the container has more than ${MOST_MOUNTS} mounts`, "unmount some");
+        if (mounts.push(mount) > MAX_MOUNTS)
+          return blocker("mount", `the container has more than ${MAX_MOUNTS} mounts`, "unmount some");
         if (
           pid === pids[0] &&
           (["/", ...volumePaths].includes(mount.mountPoint) || MASKED.has(mount.mountPoint))
@@ -422,10 +422,10 @@ const O_DIRECT = 0o40000;
 const flagsOf = (fdinfo: string): number => parseInt(/^flags:\s*(\d+)$/m.exec(fdinfo)?.[1] ?? "0", 8);
 
 /** Number of pipes whose content CRIU can keep, be they full or empty. */
-const MOST_PIPES = 1_024;
+const MAX_PIPES = 1_024;
 const tooManyPipes = blocker(
   "pipes",
-  `the container has more than ${MOST_PIPES} pipes open`,
+  `the container has more than ${MAX_PIPES} pipes open`,
   "CRIU cannot dump more; have the program close some",
 );
 

@@ -23,7 +23,7 @@ import { makeSystemV, openSystemV, removeSystemV, type SystemVSegment } from "..
 import { withinIpc } from "../../native/within-namespace.ts";
 import type { StreamRecord } from "../../stream/records.ts";
 import { collect } from "../../stream/record-bodies.ts";
-import { MOST_BATCH_BYTES, MOST_SEGMENTS, SegmentsProgram } from "./segments-program.ts";
+import { MAX_BATCH_BYTES, MAX_SEGMENTS, SegmentsProgram } from "./segments-program.ts";
 
 interface Means {
   /** The program of agent/c/segments. */
@@ -64,7 +64,7 @@ export class IncomingSegments implements Disposable {
       if (segment.sizeBytes === 0) this.#drop(inode);
       return;
     }
-    if (header.length === 0 || header.length > MOST_BATCH_BYTES) throw corrupt("a record has a wrong length");
+    if (header.length === 0 || header.length > MAX_BATCH_BYTES) throw corrupt("a record has a wrong length");
     const program = await this.#order(this.#descriptorOf(inode), header.length, 0);
     for await (const piece of body) await program.write(piece);
   }
@@ -76,7 +76,7 @@ export class IncomingSegments implements Disposable {
   }
 
   #make(inode: number, { isSealable, name, sizeBytes, systemVKey }: SharedSegment): number {
-    if (this.#opened.length === MOST_SEGMENTS) throw corrupt("there are too many segments");
+    if (this.#opened.length === MAX_SEGMENTS) throw corrupt("there are too many segments");
     const descriptor =
       systemVKey === undefined
         ? makeMemfd(name, isSealable)

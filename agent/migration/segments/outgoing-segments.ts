@@ -12,7 +12,7 @@ import { PAGE_BYTES } from "../../model/page-size.ts";
 import type { RecordWriter } from "../../stream/record-writer.ts";
 import type { InTurn } from "../source/freeze.ts";
 import { isWorthWatching, MAPPINGS_FOR_A_HASH, SegmentWatch, type WatchMeans } from "./segment-watch.ts";
-import { MOST_SEGMENTS, SegmentsProgram } from "./segments-program.ts";
+import { MAX_SEGMENTS, SegmentsProgram } from "./segments-program.ts";
 
 /** The segments that a checkpoint has stored, for the next one to build upon. */
 export interface StoredSegments {
@@ -140,7 +140,7 @@ export class OutgoingSegments implements Disposable {
     const base = new Map(this.#base);
     this.#base = new Map();
     for (const [inode, one] of found) {
-      const isWanted = !this.#followed.has(inode) && (base.has(inode) || this.#made < MOST_SEGMENTS);
+      const isWanted = !this.#followed.has(inode) && (base.has(inode) || this.#made < MAX_SEGMENTS);
       const segment = isWanted ? one.open() : undefined;
       if (segment === undefined) continue;
       const { isSealable, name } = segment;
@@ -151,7 +151,7 @@ export class OutgoingSegments implements Disposable {
         this.#followed.set(inode, { segment, sent: stored.sent, pages: 0 });
         base.delete(inode);
         await this.#program.ask(`load ${segment.descriptor} ${stored.sent.sizeBytes}`, stored.hashes);
-      } else if (segment.sizeBytes >= PAGE_BYTES && this.#made < MOST_SEGMENTS) {
+      } else if (segment.sizeBytes >= PAGE_BYTES && this.#made < MAX_SEGMENTS) {
         this.#followed.set(inode, { segment, sent, pages: 0 });
         this.#made += 1;
       } else segment[Symbol.dispose]();

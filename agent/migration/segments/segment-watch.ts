@@ -15,21 +15,21 @@ import { PAGE_BYTES } from "../../model/page-size.ts";
 import type { SegmentsProgram } from "./segments-program.ts";
 
 /** A smaller segment is hashed in a few milliseconds. */
-const LEAST_BYTES = 32 * 1024 * 1024;
+const MIN_BYTES = 32 * 1024 * 1024;
 /** Reading the marks of this many mappings takes as long as hashing their segment. */
 export const MAPPINGS_FOR_A_HASH = 100;
 /** Each mapping gets complete page tables. They may take this share of the host's free memory. */
-const MOST_FREE_SHARE = 1 / 8;
+const MAX_FREE_SHARE = 1 / 8;
 const TABLE_BYTES_PER_PAGE = 8;
 /** A container that keeps starting processes ends every watch. It is not disturbed more often than this. */
-const MOST_WATCHES = 6;
-const MOST_LISTINGS = 3;
+const MAX_WATCHES = 6;
+const MAX_LISTINGS = 3;
 
 export const isWorthWatching = (segment: Segment, mappings: number): boolean =>
   segment.isAnonymous &&
-  segment.sizeBytes >= LEAST_BYTES &&
+  segment.sizeBytes >= MIN_BYTES &&
   mappings < MAPPINGS_FOR_A_HASH &&
-  mappings * (segment.sizeBytes / PAGE_BYTES) * TABLE_BYTES_PER_PAGE < freemem() * MOST_FREE_SHARE;
+  mappings * (segment.sizeBytes / PAGE_BYTES) * TABLE_BYTES_PER_PAGE < freemem() * MAX_FREE_SHARE;
 
 export interface WatchMeans {
   readonly tracer: Tracer;
@@ -58,12 +58,12 @@ export class SegmentWatch {
 
   /** Begins a watch unless one goes on. The next scan still hashes everything. */
   async begin(segments: ReadonlyMap<number, Segment>, pids: () => readonly number[]): Promise<void> {
-    if (this.mappings.size > 0 || segments.size === 0 || this.#watches === MOST_WATCHES) return;
+    if (this.mappings.size > 0 || segments.size === 0 || this.#watches === MAX_WATCHES) return;
     this.#watches += 1;
     try {
       // A process that was not watched yet may have passed its mappings on. So the last listing must have nothing new.
       const seen = new Set<number>();
-      for (let listing = 0; listing < MOST_LISTINGS; listing += 1) {
+      for (let listing = 0; listing < MAX_LISTINGS; listing += 1) {
         const fresh = new Set(pids()).difference(seen);
         if (fresh.size === 0) return;
         for (const pid of fresh) if (await this.#watch(pid, segments)) seen.add(pid);

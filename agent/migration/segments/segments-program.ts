@@ -7,8 +7,8 @@ import { GodwitError } from "../../../shared/error.ts";
 import { addressOf, openStreamPair, receiveInto, shutdownSocket } from "../../native/sockets.ts";
 
 /** These are the program's limits. */
-export const MOST_SEGMENTS = 256;
-export const MOST_BATCH_BYTES = 512 * 1024;
+export const MAX_SEGMENTS = 256;
+export const MAX_BATCH_BYTES = 512 * 1024;
 /** The scanner can be this far ahead of the stream, which carries other pages too. */
 const SOCKET_BYTES = 32 * 1024 * 1024;
 
@@ -17,7 +17,7 @@ export class SegmentsProgram implements Disposable {
   readonly #ended: Promise<number | null>;
   readonly #output: number;
   /** A new buffer for each batch would keep the garbage collector busy, also in the freeze. */
-  readonly #buffer = Buffer.allocUnsafeSlow(MOST_BATCH_BYTES);
+  readonly #buffer = Buffer.allocUnsafeSlow(MAX_BATCH_BYTES);
   #reading: Promise<unknown> = Promise.resolve();
   #isDisposed = false;
   #complaint = "";

@@ -46,7 +46,7 @@ const MEASURES_LINK_BYTES = 8 * 1024 * 1024;
  * The time to scan the memory is subtracted from a round's duration to get the time for sending. At least
  * this share of the duration always counts as sending.
  */
-const LEAST_SENDING = 0.25;
+const MIN_SENDING = 0.25;
 const TELL_EVERY_MS = 250;
 /**
  * A freeze is given up when the dump is not complete after this many times its budget, and at least
@@ -204,8 +204,7 @@ export class CopyPilot implements Disposable {
     if (cachedPages > 0) {
       // A round that refers to cached pages measures neither the link nor the scan.
     } else if (changedBytes >= MEASURES_LINK_BYTES) {
-      const measured =
-        changedBytes / (Math.max(tookMs - trackingMs - looking, tookMs * LEAST_SENDING) / 1000);
+      const measured = changedBytes / (Math.max(tookMs - trackingMs - looking, tookMs * MIN_SENDING) / 1000);
       this.#bytesPerSecond = measured;
       // A move with a bandwidth cap does not show what the link can do.
       if (bandwidthOf(this.#inputs) === 0)

@@ -28,7 +28,7 @@ const READ_MS = 1;
 /** Datagrams that are still unread after this many looks are not waited for: nobody reads them. */
 const DATAGRAM_LOOKS = 4;
 /** Limits the looks for unread datagrams. Some containers always have some, and should not be held up by them. */
-const MOST_DATAGRAM_LOOKS = 10;
+const MAX_DATAGRAM_LOOKS = 10;
 /** An exit code that no process has asked for after this many looks is not waited for any longer. */
 const EXIT_CODE_LOOKS = 20;
 
@@ -173,7 +173,7 @@ class UnreadDatagrams {
     this.#looks = bytes === this.#lastBytes ? this.#looks + 1 : 1;
     this.#lastBytes = bytes;
     this.#allLooks += 1;
-    return bytes > 0 && this.#looks < DATAGRAM_LOOKS && this.#allLooks < MOST_DATAGRAM_LOOKS;
+    return bytes > 0 && this.#looks < DATAGRAM_LOOKS && this.#allLooks < MAX_DATAGRAM_LOOKS;
   }
 }
 

@@ -12,11 +12,11 @@ import { CONTAINERS_CGROUP } from "./paths.ts";
 
 const MIB = 1024 ** 2;
 const RESERVED_PART = 1 / 20;
-const LEAST_BYTES = 256 * MIB;
-const MOST_BYTES = 2048 * MIB;
+const MIN_BYTES = 256 * MIB;
+const MAX_BYTES = 2048 * MIB;
 /** On a small host, at most this share of all memory and process numbers is reserved. */
-const MOST_PART = 1 / 4;
-const MOST_PIDS = 4_096;
+const MAX_PART = 1 / 4;
+const MAX_PIDS = 4_096;
 
 export interface Room {
   readonly memoryBytes: number;
@@ -29,10 +29,10 @@ export interface Room {
  * operator's login. Pure.
  */
 export function roomForContainers({ memoryBytes, pids }: Room): Room {
-  const bytes = Math.min(Math.max(memoryBytes * RESERVED_PART, LEAST_BYTES), MOST_BYTES);
+  const bytes = Math.min(Math.max(memoryBytes * RESERVED_PART, MIN_BYTES), MAX_BYTES);
   return {
-    memoryBytes: Math.floor(memoryBytes - Math.min(bytes, memoryBytes * MOST_PART)),
-    pids: Math.floor(pids - Math.min(MOST_PIDS, pids * MOST_PART)),
+    memoryBytes: Math.floor(memoryBytes - Math.min(bytes, memoryBytes * MAX_PART)),
+    pids: Math.floor(pids - Math.min(MAX_PIDS, pids * MAX_PART)),
   };
 }
 

@@ -12,7 +12,7 @@ import {
 import { basename, dirname } from "node:path";
 
 import { GodwitError } from "../../../shared/error.ts";
-import { MAX_SECRET_BYTES, MOST_SECRET_MOUNTS, secretFolders } from "../../../proto/contract/secrets.ts";
+import { MAX_SECRET_BYTES, MAX_SECRET_MOUNTS, secretFolders } from "../../../proto/contract/secrets.ts";
 import type { ContainerSpec } from "../../../proto/gen/godwit/v1/spec.ts";
 import { findProgram } from "../../config.ts";
 import { isGuest, rootIdOf } from "../../model/guest.ts";
@@ -89,7 +89,7 @@ export function memoryMountsOf(
   const sizes = new Map([
     ...(isGuest(spec) ? GUEST_MOUNTS : []).map((path) => [path, 0] as const),
     ...(spec.sandbox?.tmpfs ?? []).map(({ path, sizeBytes }) => [path, sizeBytes] as const),
-    ...secretFolders(spec.secrets).map((path) => [path, MOST_SECRET_MOUNTS * MAX_SECRET_BYTES] as const),
+    ...secretFolders(spec.secrets).map((path) => [path, MAX_SECRET_MOUNTS * MAX_SECRET_BYTES] as const),
   ]);
   return [
     { name: "dev", destination: "/dev", folder: paths.dev, sizeBytes: DEV_BYTES, options: ["nosuid"] },

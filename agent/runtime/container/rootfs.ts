@@ -116,8 +116,8 @@ export function userIn(
 }
 
 /** Highest valid id. The kernel's calls take the next one, 0xffffffff, for "no id". */
-const MOST_ID = 0xffff_fffe;
+const MAX_ID = 0xffff_fffe;
 const idOf = (text: string): number | undefined =>
-  /^\d{1,10}$/.test(text) && Number(text) <= MOST_ID ? Number(text) : undefined;
+  /^\d{1,10}$/.test(text) && Number(text) <= MAX_ID ? Number(text) : undefined;
 
 const rowsOf = (table: string): string[][] => table.split("\n").map((line) => line.split(":"));

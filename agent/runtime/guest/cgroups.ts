@@ -14,8 +14,8 @@ import { innerId } from "../../../shared/linux/proc.ts";
 /** Name of the file with the cgroups. It travels with CRIU's dump files. */
 export const CGROUPS_FILE = "godwit-cgroups.json";
 /** These bound the work of a move. */
-const MOST_CGROUPS = 1_024;
-const MOST_LEVELS = 12;
+const MAX_CGROUPS = 1_024;
+const MAX_LEVELS = 12;
 
 interface GuestCgroup {
   /** Path below the container's cgroup, such as "system.slice/cron.service". */
@@ -30,8 +30,8 @@ interface GuestCgroup {
 /** Lets a container's root user make cgroups below `folder`. The limits in the folder itself stay the host's. */
 export function delegateCgroup(folder: string): void {
   mkdirSync(folder, { recursive: true });
-  writeFileSync(`${folder}/cgroup.max.descendants`, String(MOST_CGROUPS));
-  writeFileSync(`${folder}/cgroup.max.depth`, String(MOST_LEVELS));
+  writeFileSync(`${folder}/cgroup.max.descendants`, String(MAX_CGROUPS));
+  writeFileSync(`${folder}/cgroup.max.depth`, String(MAX_LEVELS));
   for (const name of [".", "cgroup.procs", "cgroup.threads"])
     chownSync(`${folder}/${name}`, GUEST_ROOT, GUEST_ROOT);
 }
@@ -75,7 +75,7 @@ export function restoreCgroups(
   imagesDir: string,
 ): (pids: readonly number[]) => Promise<void> {
   const cgroups: unknown = JSON.parse(readFileSync(`${imagesDir}/${CGROUPS_FILE}`, "utf8"));
-  if (!Array.isArray(cgroups) || cgroups.length > MOST_CGROUPS || !cgroups.every(isCgroup))
+  if (!Array.isArray(cgroups) || cgroups.length > MAX_CGROUPS || !cgroups.every(isCgroup))
     throw new GodwitError("refused", "this host rejects the dump: its list of cgroups is invalid");
   // An earlier attempt to restore it may have left some.
   for (const path of pathsBelow(folder).toReversed()) rmdirSync(`${folder}/${path}`);

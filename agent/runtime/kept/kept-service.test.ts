@@ -6,7 +6,7 @@ import { KeptAnswer, KeptCopy, KeptQuestion } from "../../../proto/gen/godwit/v1
 import { serveKept } from "./kept-service.ts";
 import type { KeptStore } from "./kept-store.ts";
 
-const MOST_BYTES = 1_000;
+const MAX_BYTES = 1_000;
 
 /** Asks a host with this many copies, over a connection that takes messages of up to a thousand bytes. */
 async function ask(copies: number): Promise<KeptAnswer> {
@@ -26,7 +26,7 @@ async function ask(copies: number): Promise<KeptAnswer> {
   void serve?.(null, {
     data: KeptQuestion.encode({ remove: "" }).finish(),
     respond: (bytes: Uint8Array) => {
-      if (bytes.length > MOST_BYTES) throw new Error("max_payload size exceeded");
+      if (bytes.length > MAX_BYTES) throw new Error("max_payload size exceeded");
       resolve(KeptAnswer.decode(bytes));
       return true;
     },

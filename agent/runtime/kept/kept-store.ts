@@ -46,9 +46,9 @@ const ORIGIN = "kept-copy";
 const LOOK_MS = 10_000;
 /** Interval at which the ages of copies are saved. After a crash, a copy may be kept for that much longer. */
 const NOTE_AGE_MS = 600_000;
-/** Share of the disk that is kept free, but no more than MOST_FREE_BYTES. */
+/** Share of the disk that is kept free, but no more than MAX_FREE_BYTES. */
 const FREE_SHARE = 0.1;
-const MOST_FREE_BYTES = 5 * 2 ** 30;
+const MAX_FREE_BYTES = 5 * 2 ** 30;
 const MEASURE_MS = 600_000;
 
 interface Kept {
@@ -307,7 +307,7 @@ export class KeptStore implements AsyncDisposable {
     const { bavail, blocks, bsize } = statfsSync(this.#folder);
     return {
       freeBytes: bavail * bsize,
-      reserveBytes: Math.min(MOST_FREE_BYTES, Math.floor(blocks * bsize * FREE_SHARE)),
+      reserveBytes: Math.min(MAX_FREE_BYTES, Math.floor(blocks * bsize * FREE_SHARE)),
     };
   }
 }

@@ -28,7 +28,7 @@ import { removeUnlessMounted } from "./remove.ts";
 /** The kernel queues 16,384 events by default. */
 const READ_EVERY_MS = 20;
 /** A scan takes less than looking at more changes than this. */
-const MOST_CHANGES = 500_000;
+const MAX_CHANGES = 500_000;
 
 /** Collects the changes on the whole file system, also those outside of the tree. */
 export class Changes implements FileEvents {
@@ -54,7 +54,7 @@ export class Changes implements FileEvents {
   }
 
   #hasRoom(): boolean {
-    return (this.isComplete &&= this.inodes.size + this.#nameCount < MOST_CHANGES);
+    return (this.isComplete &&= this.inodes.size + this.#nameCount < MAX_CHANGES);
   }
 }
 

@@ -36,13 +36,13 @@ const BYTES_A_FILE = 600;
  * Largest number of files in a layer. Their manifests may take half of the agent's heap: if it were full, the
  * agent would end, and the moves of other containers with it.
  */
-const MOST_FILES = Math.floor(getHeapStatistics().heap_size_limit / 2 / BYTES_A_FILE);
+const MAX_FILES = Math.floor(getHeapStatistics().heap_size_limit / 2 / BYTES_A_FILE);
 
 /**
  * Checks the size of a manifest. Call this as it grows.
  * @throws GodwitError `refused` when the container has too many files
  */
-export function checkSize(files: number, most = MOST_FILES): void {
+export function checkSize(files: number, most = MAX_FILES): void {
   if (files > most)
     throw new GodwitError(
       "refused",

@@ -10,7 +10,7 @@ import { syncFileSystem } from "../../native/files.ts";
 import { atPath, joinPath, splitPath } from "./paths.ts";
 
 /** For more files than this, the whole file system is synced, which also waits for what neighbours have written. */
-const MOST_FILES = 512;
+const MAX_FILES = 512;
 /** The other threads of libuv's pool must stay free for CRIU's answers. */
 const THREADS = 2;
 /** Syncing gigabytes at once would hold up the commits of every database on the disk for a second or more. */
@@ -29,7 +29,7 @@ export class UnsyncedFiles implements Disposable {
 
   /** Notes a file or folder that has just been written. Other entries reach the disk with their folders. */
   add(path: string): void {
-    if (this.#descriptors.length > MOST_FILES) return;
+    if (this.#descriptors.length > MAX_FILES) return;
     const place = atPath(this.#root, joinPath(splitPath(path)));
     this.#descriptors.push(openSync(place, constants.O_RDONLY | constants.O_NOFOLLOW));
   }
@@ -40,7 +40,7 @@ export class UnsyncedFiles implements Disposable {
     this.#portionBytes = 0;
     await this.#portion;
     // Many small files are left for one sync of the whole file system.
-    const others = this.#descriptors.length < MOST_FILES ? this.#descriptors.splice(0) : [];
+    const others = this.#descriptors.length < MAX_FILES ? this.#descriptors.splice(0) : [];
     this.#portion = this.#sync([openSync(`/proc/self/fd/${descriptor}`, constants.O_RDONLY), ...others]);
     this.#portion.catch(() => undefined); // the next portion or `sync` reports it
   }
@@ -56,7 +56,7 @@ export class UnsyncedFiles implements Disposable {
       for (const descriptor of waiting) await promisify(fsync)(descriptor);
     };
     const results = await Promise.allSettled(
-      descriptors.length > MOST_FILES
+      descriptors.length > MAX_FILES
         ? descriptors.slice(0, 1).map(syncFileSystem)
         : Array.from({ length: THREADS }, work),
     );

@@ -8,10 +8,10 @@
 
 const MIB = 2 ** 20;
 /** The log wanders through a block group of up to 1 GiB, and data that is overwritten after a snapshot may need another. */
-const MOST_KEPT_BYTES = 2048 * MIB;
+const MAX_KEPT_BYTES = 2048 * MIB;
 const SHARE_OF_HOST = 1 / 16;
 /** Less than this is not worth a trim. */
-const LEAST_BYTES = 4 * MIB;
+const MIN_BYTES = 4 * MIB;
 
 export interface Room {
   /** The blocks that the file has on the host's disk. */
@@ -22,7 +22,7 @@ export interface Room {
 
 /** Returns how much freed room a file may keep. The less room the host has, the sooner it gets it back. */
 export const keptBytesFor = (hostFreeBytes: number): number =>
-  Math.min(MOST_KEPT_BYTES, SHARE_OF_HOST * hostFreeBytes);
+  Math.min(MAX_KEPT_BYTES, SHARE_OF_HOST * hostFreeBytes);
 
 export class FreedRoom {
   /** The smallest surplus of the file since the last trim. It is negative if programs have reserved room with fallocate. */
@@ -31,7 +31,7 @@ export class FreedRoom {
   /** Returns whether more than `keptBytes` have been freed since the last trim. */
   exceeds(keptBytes: number, { fileBytes, usedBytes }: Room): boolean {
     this.#baseBytes = Math.min(this.#baseBytes, fileBytes - usedBytes);
-    return fileBytes - usedBytes - this.#baseBytes > Math.max(LEAST_BYTES, keptBytes);
+    return fileBytes - usedBytes - this.#baseBytes > Math.max(MIN_BYTES, keptBytes);
   }
 
   /** A surplus that a trim has left does not cause the next one. */

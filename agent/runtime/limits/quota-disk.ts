@@ -23,7 +23,7 @@ import { FreedRoom, keptBytesFor, type Room } from "./freed-room.ts";
 
 const MIB = 2 ** 20;
 const LONG = { timeoutMs: 3_600_000 };
-const LEAST_BALLAST_BYTES = 4 * MIB;
+const MIN_BALLAST_BYTES = 4 * MIB;
 const BALLAST_STEP = Buffer.alloc(MIB / 16);
 const XFS_MAGIC = "XFSB";
 const Discard = { atOnce: "discard=sync", byTrim: "nodiscard" } as const;
@@ -157,7 +157,7 @@ export class QuotaDisk {
       if (code !== 0)
         this.#logger.warn({ stderr }, "a nearly full container has some room beyond its disk quota");
     }
-    await this.#writeBallast(Math.min(wanted, LEAST_BALLAST_BYTES));
+    await this.#writeBallast(Math.min(wanted, MIN_BALLAST_BYTES));
   }
 
   #roomBeyond(quotaBytes: number): number {

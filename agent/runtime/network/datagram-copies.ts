@@ -10,7 +10,7 @@ import { VNET_HEADER_BYTES } from "../../native/packet-socket.ts";
 const ETHERNET_BYTES = 14;
 const ETHERTYPE_AT = VNET_HEADER_BYTES + 12;
 const IP_AT = VNET_HEADER_BYTES + ETHERNET_BYTES;
-const LEAST_IP_BYTES = 20;
+const MIN_IP_BYTES = 20;
 const IPV6_BYTES = 40;
 const FRAGMENT_OFFSET = 0x1fff;
 const CHECKSUM_AT = 6;
@@ -21,7 +21,7 @@ const CHECKSUM_BYTES = 2;
  * the checksum, which may be left to the hardware at one place and be there at another.
  */
 function fingerprintOf(packet: Buffer): string | undefined {
-  if (packet.byteLength < IP_AT + LEAST_IP_BYTES) return undefined;
+  if (packet.byteLength < IP_AT + MIN_IP_BYTES) return undefined;
   const type = packet.readUInt16BE(ETHERTYPE_AT);
   if (type === ETHERTYPE_IPV6) return ipv6FingerprintOf(packet.subarray(IP_AT));
   return type === ETHERTYPE_IPV4 ? ipv4FingerprintOf(packet.subarray(IP_AT)) : undefined;

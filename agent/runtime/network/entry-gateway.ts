@@ -21,7 +21,7 @@ import type { StreamIdentity } from "../../stream/identity.ts";
 import { openReceiver } from "../../stream/receiver.ts";
 import { openSender } from "../../stream/sender.ts";
 import { attachmentOf, hasHostInterface, prepareAttachment, removeAttachment } from "./attachment.ts";
-import { exportFlows, importFlows, MOST_FLOW_BYTES } from "./moving-flows.ts";
+import { exportFlows, importFlows, MAX_FLOW_BYTES } from "./moving-flows.ts";
 import { PacketFilter } from "./packet-filter.ts";
 import { NetworkPlug } from "./plug.ts";
 import { type Forward, forwardRules } from "./rules/ports.ts";
@@ -188,7 +188,7 @@ export class EntryGateway implements Disposable {
     let bytes = 0;
     for await (const chunk of stream.chunks()) {
       bytes += chunk.byteLength;
-      if (bytes > MOST_FLOW_BYTES)
+      if (bytes > MAX_FLOW_BYTES)
         throw new GodwitError("corrupt", "the list of tracked connections is too long");
       chunks.push(Buffer.from(chunk));
     }

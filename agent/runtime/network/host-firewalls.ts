@@ -23,7 +23,7 @@ const LOOK_MS = 500;
 const LOOK_ANYWAY_MS = 30_000;
 const NFNLGRP_NFTABLES = 7;
 const DATAGRAM_BYTES = 64 * 1024;
-const MOST_DATAGRAMS = 1_000;
+const MAX_DATAGRAMS = 1_000;
 /** Largest length of `fault` in characters, because it is sent with every report. */
 const MAX_FAULT = 300;
 
@@ -56,7 +56,7 @@ export class HostFirewalls implements Disposable {
 
   #haveChanged(): boolean {
     let changed = false;
-    for (let count = 0; count < MOST_DATAGRAMS; count += 1) {
+    for (let count = 0; count < MAX_DATAGRAMS; count += 1) {
       const datagram = pollNetlink(this.#descriptor, this.#buffer);
       if (datagram === "none") break;
       changed = true;

@@ -19,8 +19,8 @@ export const FLOWS_FILE = "godwit-flows.img";
 /** A flow is stored as 13 numbers of four bytes each. */
 const FLOW_BYTES = 52;
 /** This is the kernel's own limit on hosts with over 4 GB, unless an operator has raised it. */
-const MOST_FLOWS = 262_144;
-export const MOST_FLOW_BYTES = MOST_FLOWS * FLOW_BYTES;
+const MAX_FLOWS = 262_144;
+export const MAX_FLOW_BYTES = MAX_FLOWS * FLOW_BYTES;
 const TCP_TIME_WAIT = 7;
 const TCP_CLOSE = 8;
 
@@ -44,10 +44,10 @@ export function exportFlows(namespacePath: string): Buffer {
       : [
           ...flowsOf(namespacePath)
             .filter(isWorthMoving)
-            .take(MOST_FLOWS + 1),
+            .take(MAX_FLOWS + 1),
         ];
-  if (flows.length > MOST_FLOWS)
-    throw new GodwitError("refused", `there are more than ${MOST_FLOWS} connections to other networks`);
+  if (flows.length > MAX_FLOWS)
+    throw new GodwitError("refused", `there are more than ${MAX_FLOWS} connections to other networks`);
   const numbers = flows.flatMap(({ mark, original, protocol, reply, status, tcpState, timeoutSeconds }) => [
     ...[protocol, mark, timeoutSeconds, status, tcpState],
     ...numbersOf(original),
@@ -85,6 +85,6 @@ export function saveFlows(imagesDir: string, namespacePath: string): void {
 export function restoreFlows(imagesDir: string, namespacePath: string): void {
   const path = `${imagesDir}/${FLOWS_FILE}`;
   const size = statSync(path, { throwIfNoEntry: false })?.size ?? 0;
-  if (size > MOST_FLOW_BYTES) throw new GodwitError("corrupt", "the list of tracked connections is too long");
+  if (size > MAX_FLOW_BYTES) throw new GodwitError("corrupt", "the list of tracked connections is too long");
   if (size > 0) importFlows(namespacePath, readFileSync(path));
 }

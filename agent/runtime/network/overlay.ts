@@ -29,7 +29,7 @@ const VXLAN_OVERHEAD_BYTES = 50;
 /** Number of a routing table, and the priority of its rule. */
 export const HAIRPIN_TABLE = 4788;
 /** The kernel turns IPv6 off on an interface with less. */
-const LEAST_IPV6_MTU = 1_280;
+const MIN_IPV6_MTU = 1_280;
 /**
  * Because of the hairpin's route, a strict check of the way back would fail, and a host that answers ARP for others
  * would answer for all containers.
@@ -124,7 +124,7 @@ export class OverlayNetwork {
    * translated the wrong way and never reaches the sender. Frames between containers do not go by the bridge's MTU.
    */
   async fitInto(tunnelMtu: number): Promise<void> {
-    const mtu = Math.min(this.#mtu, Math.max(tunnelMtu - VXLAN_OVERHEAD_BYTES, LEAST_IPV6_MTU));
+    const mtu = Math.min(this.#mtu, Math.max(tunnelMtu - VXLAN_OVERHEAD_BYTES, MIN_IPV6_MTU));
     this.#forwardedMtu = mtu;
     if (
       this.#settings !== undefined &&

@@ -13,7 +13,7 @@ import {
 import { withoutCopies } from "./datagram-copies.ts";
 
 /** Limit of the packets accepted from the source, which is more than its sockets can have kept. */
-const MOST_FIRST_BYTES = 4 * HOLD_BYTES;
+const MAX_FIRST_BYTES = 4 * HOLD_BYTES;
 
 export interface HeldAddress {
   /** Interface number of the tunnel to the other hosts. */
@@ -79,7 +79,7 @@ export class PacketHold implements Disposable {
   take(packet: Buffer): void {
     const isOurs = isFrameFor(this.#mac, packet.subarray(VNET_HEADER_BYTES));
     this.#firstBytes += packet.byteLength;
-    if (!isOurs || packet.byteLength > FRAME_BYTES || this.#firstBytes > MOST_FIRST_BYTES)
+    if (!isOurs || packet.byteLength > FRAME_BYTES || this.#firstBytes > MAX_FIRST_BYTES)
       throw new GodwitError("corrupt", "the stream contains packets that are not for the container");
     this.#first.push(packet);
   }

@@ -26,7 +26,7 @@ const LOOK_MS = 2_000;
 const LOOK_ANYWAY_MS = 10_000;
 /** A container that manages its own network may keep its link from being made again. */
 const REPLACE_AGAIN_MS = 30_000;
-const MOST_LOGGED = 20;
+const MAX_LOGGED = 20;
 
 interface Means {
   readonly config: AgentConfig;
@@ -106,7 +106,7 @@ export class NetworkRepair implements Disposable {
   #tell(differences: readonly Difference[]): void {
     if (differences.length === 0) return;
     this.#means.logger.warn(
-      { count: differences.length, differences: differences.slice(0, MOST_LOGGED) },
+      { count: differences.length, differences: differences.slice(0, MAX_LOGGED) },
       "something else has changed the container network; repairing it",
     );
   }

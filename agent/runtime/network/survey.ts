@@ -95,7 +95,7 @@ const GROUPS = [1, 3, 5, 7, 8, 9, 11];
 const [RTM_NEWNEIGH, RTM_DELNEIGH] = [28, 29];
 const NEIGHBOUR_STATE_AT = 24;
 const NUD_PERMANENT = 0x80;
-const MOST_DATAGRAMS = 1_000;
+const MAX_DATAGRAMS = 1_000;
 
 /** Hears the kernel's notifications about links, addresses, rules, routes and permanent neighbours. */
 export class NetworkNews implements Disposable {
@@ -109,7 +109,7 @@ export class NetworkNews implements Disposable {
   /** Returns whether there were any since the last call. */
   take(): boolean {
     let isNews = false;
-    for (let count = 0; count < MOST_DATAGRAMS; count += 1) {
+    for (let count = 0; count < MAX_DATAGRAMS; count += 1) {
       const datagram = pollNetlink(this.#descriptor, this.#buffer);
       if (datagram === "none") break;
       // Learned neighbours come and go all the time.

@@ -14,7 +14,7 @@ import type { Directory } from "./directory.ts";
 
 const EXAMPLES = 3;
 /** Containers decide how many flows there are, so only this many are looked at. */
-const MOST_FLOWS = 20_000;
+const MAX_FLOWS = 20_000;
 const LOOK_EVERY_MS = 2_000;
 /** After a look that took long, the next waits this many times as long. */
 const PAUSE_FACTOR = 100;
@@ -43,7 +43,7 @@ export class TranslationCounter {
     const beganMs = performance.now();
     if (isHurried || beganMs < this.#nextAtMs) return this.#last;
     try {
-      const all = [...flowsOf().take(MOST_FLOWS)].flatMap((flow) => describe(flow, directory) ?? []);
+      const all = [...flowsOf().take(MAX_FLOWS)].flatMap((flow) => describe(flow, directory) ?? []);
       const examples = [...new Set(all)].sort().slice(0, EXAMPLES);
       this.#last = all.length === 0 ? undefined : { count: all.length, examples };
       this.fault = "";

@@ -14,7 +14,7 @@ import { RuncExec } from "./runc-exec.ts";
 /** Output that may be sent before the client's first credit frame. */
 const INITIAL_CREDIT_BYTES = 256 * 1024;
 /** Upper limit of the credit that a client can have at any time. */
-const MAXIMUM_CREDIT_BYTES = 4 * 1024 * 1024;
+const MAX_CREDIT_BYTES = 4 * 1024 * 1024;
 /** Input that the client may send before credit frames tell it that some was taken. */
 const INPUT_WINDOW_BYTES = 512 * 1024;
 /** Limit of input that the process has not taken. A client that exceeds it does not respect its window. */
@@ -45,7 +45,7 @@ export class ExecSession {
   /** Resolves with true when no process of the session is left, and with false when one could not be killed yet. */
   readonly ended: Promise<boolean>;
   readonly #options: ExecSessionOptions;
-  readonly #credit = new CreditWindow(INITIAL_CREDIT_BYTES, MAXIMUM_CREDIT_BYTES);
+  readonly #credit = new CreditWindow(INITIAL_CREDIT_BYTES, MAX_CREDIT_BYTES);
   readonly #ending = new AbortController();
   readonly #resolveEnded: (clean: boolean) => void;
   #exec: RuncExec | undefined;

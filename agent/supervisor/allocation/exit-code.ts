@@ -3,7 +3,7 @@
 import { setTimeout as delay } from "node:timers/promises";
 
 const ASK_AGAIN_MS = 20;
-const MOST_QUESTIONS = 50;
+const MAX_QUESTIONS = 50;
 
 interface Watched {
   readonly container: string;
@@ -20,7 +20,7 @@ export async function exitCodeFrom(
   id: string,
   initPid: number,
 ): Promise<number | undefined> {
-  for (let asked = 0; asked < MOST_QUESTIONS; asked += 1) {
+  for (let asked = 0; asked < MAX_QUESTIONS; asked += 1) {
     const watched = (await shim.status()).find(({ container }) => container === id);
     if (watched?.initPid !== initPid) return undefined;
     if (watched.exit !== undefined) return watched.exit.code;

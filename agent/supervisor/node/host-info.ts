@@ -20,7 +20,7 @@ import { HAS_IPV6 } from "../../runtime/network/ipv6.ts";
 import { BRIDGE, WIREGUARD } from "../../runtime/network/names.ts";
 import { hasWireGuard } from "../../runtime/network/wireguard.ts";
 
-const MOST_INTERFACES = 64;
+const MAX_INTERFACES = 64;
 
 /** Describes what this node is and can do. */
 export async function describeNode(host: AgentContext): Promise<NodeInfo> {
@@ -95,7 +95,7 @@ function lanInterfaces(): string[] {
     )
     .map(([name]) => name)
     .sort()
-    .slice(0, MOST_INTERFACES);
+    .slice(0, MAX_INTERFACES);
 }
 
 /** Flags of the first CPU; a restored program may have chosen its code by them. */

@@ -12,7 +12,7 @@ import { existsSync, lstatSync, mkdirSync, readdirSync, renameSync, rmSync } fro
 import { unmountAndRemove } from "../../native/remove-tree.ts";
 
 /** The target of a move needs this many at a time. */
-const MOST_LINGERING = 2;
+const MAX_LINGERING = 2;
 
 export class Drafts {
   /** Has the files that describe a tree. Their names begin with the inode number of its top folder. */
@@ -63,7 +63,7 @@ export class Drafts {
   }
 
   async giveUp(path: string): Promise<void> {
-    if (this.#lingering.length < MOST_LINGERING) this.linger(path);
+    if (this.#lingering.length < MAX_LINGERING) this.linger(path);
     else await this.delete(path);
   }
 

@@ -27,7 +27,7 @@ const SOURCES_LOOKED_AT = 4;
  */
 const TARGET_PART = 0.75;
 /** Smallest gain that is considered. Whether a larger gain is worth its move is decided separately. */
-const LEAST_GAIN = 0.002;
+const MIN_GAIN = 0.002;
 /** A move must still be a gain when the two nodes' loads are off by this many times their likely error. */
 const NOISE_TIMES = 3;
 /**
@@ -36,7 +36,7 @@ const NOISE_TIMES = 3;
  */
 const RETURN_TIMES = 3;
 /** Minimum pause for a container after a move or a failed attempt, whatever the cool-down is. */
-const LEAST_REST_MS = 5_000;
+const MIN_REST_MS = 5_000;
 
 export interface BalanceMove {
   readonly container: Container;
@@ -263,7 +263,7 @@ class Chooser {
     const { threshold } = this.#inputs.settings;
     return (
       relief > 0 &&
-      gain >= LEAST_GAIN &&
+      gain >= MIN_GAIN &&
       gainIfOff(noise * NOISE_TIMES) > 0 &&
       strainOf(to) <= this.#meanStrain + threshold * TARGET_PART
     );
@@ -289,7 +289,7 @@ class Chooser {
     const { coolDownMs } = this.#inputs.settings;
     return Math.max(
       (placedAtMs ?? -Infinity) + coolDownMs,
-      (this.#endedAtMs.get(id) ?? -Infinity) + Math.max(coolDownMs, LEAST_REST_MS),
+      (this.#endedAtMs.get(id) ?? -Infinity) + Math.max(coolDownMs, MIN_REST_MS),
     );
   }
 

@@ -21,7 +21,7 @@ const LATE_MS = 10_000;
 /** Number of samples after which a node's sums are added up again. */
 const SAMPLES_PER_COUNT = 64;
 /** Highest CPU use of a cgroup, as a share of its host. Above 1 because the two are not read at the same moment. */
-const MOST_OF_NODE = 1.05;
+const MAX_OF_NODE = 1.05;
 
 /** Shares of the time (0 to 1) in which some task waited for a resource; absent when not reported. */
 export interface Pressure {
@@ -148,7 +148,7 @@ export class LoadBook {
       clockMs,
       spacingMs: entry.spacingMs,
       halfLifeMs: smoothingMs,
-      mostMillis: (info?.cpuMillis ?? 0) * MOST_OF_NODE,
+      mostMillis: (info?.cpuMillis ?? 0) * MAX_OF_NODE,
     };
     // This runs for each container of the cluster every few seconds, so it looks up as little as possible.
     const here = cluster.index.onNode.get(name);

@@ -11,10 +11,10 @@ const MISSED_PART = 0.5;
 const NOISE = 0.02;
 /**
  * The balancer stops trying to measure a gain after this many settling times, but not before
- * LEAST_PATIENCE_MS.
+ * MIN_PATIENCE_MS.
  */
 const PATIENCE = 10;
-const LEAST_PATIENCE_MS = 300_000;
+const MIN_PATIENCE_MS = 300_000;
 
 /** Errors of moves that failed for a reason that has nothing to do with the prediction. */
 const NOT_ITS_FAULT = /^(cancelled|the container (was|exited|failed)|node \S+ was )/;
@@ -61,7 +61,7 @@ const outcomeOf = (
   const watchedMs = moved?.watchedHereMs ?? 0;
   const silent = [from, to].find((name) => book.isSilent(name, nowMs));
   if (nowMs - endedAtMs < settings.settleMs || watchedMs < settings.settleMs / 2 || silent !== undefined) {
-    if (nowMs - endedAtMs < Math.max(LEAST_PATIENCE_MS, PATIENCE * settings.settleMs)) return undefined;
+    if (nowMs - endedAtMs < Math.max(MIN_PATIENCE_MS, PATIENCE * settings.settleMs)) return undefined;
     return unmeasured(nowMs, `not measured: ${silent ?? to} has not reported for long enough`);
   }
   const [source, target] = [from, to].map((name) => loadNow(cluster, book, name));

@@ -1,7 +1,7 @@
 /** Describes a request for the audit trail. Pure. */
 
 const MAX_LENGTH = 400;
-const MOST_ITEMS = 16;
+const MAX_ITEMS = 16;
 /** Specifications are long, and their variables and commands may hold passwords. Only these fields are recorded. */
 const OF_SPEC = ["name", "image", "project", "node", "replicas"];
 const SPECS = new Set(["spec", "after"]);
@@ -19,7 +19,7 @@ function* wordsOf(key: string, value: unknown): Generator<string> {
   }
   if (value === null || value instanceof Uint8Array || LEFT_OUT.has(key)) return;
   if (Array.isArray(value)) {
-    const items: unknown[] = value.slice(0, MOST_ITEMS);
+    const items: unknown[] = value.slice(0, MAX_ITEMS);
     if (items.length > 0 && items.every((item) => typeof item === "string"))
       yield `${key}=${word(items.join(" "))}`;
     else for (const item of items) yield* wordsOf(key, item);

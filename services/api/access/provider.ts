@@ -6,7 +6,7 @@ import { GodwitError, messageOf } from "../../../shared/error.ts";
 import { discover, type OidcConfig } from "../../web/oidc.ts";
 import type { Credential } from "./credential.ts";
 
-const MOST_GROUPS = 1_000;
+const MAX_GROUPS = 1_000;
 /** jose reports these when it cannot get the provider's keys. */
 const FETCH_FAULTS = new Set(["ERR_JOSE_GENERIC", "ERR_JWKS_TIMEOUT", "ERR_JWKS_INVALID"]);
 
@@ -47,7 +47,7 @@ export class Provider {
     return {
       kind: "user",
       name,
-      groups: groups.slice(0, MOST_GROUPS),
+      groups: groups.slice(0, MAX_GROUPS),
       expiresAtMs: (payload.exp ?? 0) * 1_000,
     };
   }

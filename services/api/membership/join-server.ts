@@ -17,15 +17,15 @@ import { isName } from "../../../proto/contract/ids.ts";
 import type { JoinConfig, TlsFiles } from "../config.ts";
 import type { Caller, HostService } from "./host-service.ts";
 
-const MOST_BYTES = 1_024;
-const MOST_CONNECTIONS = 256;
+const MAX_BYTES = 1_024;
+const MAX_CONNECTIONS = 256;
 const PATIENCE_MS = 10_000;
 const VERBS = ["join", "renew", "status", "leave"] as const;
 
 async function callerOf(request: IncomingMessage): Promise<Caller> {
   const wrong = new GodwitError("invalid", "this port is for 'godwit join'");
   const certificate = (request.socket as TLSSocket).getPeerX509Certificate();
-  if (certificate === undefined || !(Number(request.headers["content-length"]) <= MOST_BYTES)) throw wrong;
+  if (certificate === undefined || !(Number(request.headers["content-length"]) <= MAX_BYTES)) throw wrong;
   try {
     const { node, secret = "" } = JSON.parse(await text(request)) as Record<string, unknown>;
     if (typeof node === "string" && isName(node) && typeof secret === "string")
@@ -81,7 +81,7 @@ export async function serveJoins(
       );
     },
   );
-  server.maxConnections = MOST_CONNECTIONS;
+  server.maxConnections = MAX_CONNECTIONS;
   await once(server.listen(port, host), "listening");
   return {
     [Symbol.dispose]: () => server.close().closeAllConnections(),

@@ -9,7 +9,7 @@ import type { Scheduler } from "../../../scheduler/mod.ts";
 import { containerState } from "../view/container.ts";
 
 /** Further pairs of a project and a service are counted together, under a name that no project can have. */
-const MOST_GROUPS = 500;
+const MAX_GROUPS = 500;
 const OTHERS = { project: "(others)", service: "" };
 
 const TOTALS = [
@@ -103,7 +103,7 @@ function groupOf(groups: Map<string, Group>, labels: Group["labels"]): Group {
   const key = `${labels.project}/${labels.service}`;
   const known = groups.get(key);
   if (known !== undefined) return known;
-  if (groups.size >= MOST_GROUPS && labels !== OTHERS) return groupOf(groups, OTHERS);
+  if (groups.size >= MAX_GROUPS && labels !== OTHERS) return groupOf(groups, OTHERS);
   const group = { labels, states: new Map(), grown: [], pressures: [], memoryBytes: 0, failedBackups: 0 };
   groups.set(key, group);
   return group;

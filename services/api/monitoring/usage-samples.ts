@@ -6,7 +6,7 @@ import type { Scheduler } from "../../../scheduler/mod.ts";
 
 const EVERY_MS = 5_000;
 const KEPT = (24 * 3_600_000) / EVERY_MS;
-const MOST_POINTS = 720;
+const MAX_POINTS = 720;
 
 type Sample = readonly [atMs: number, cpuShare: number, memoryShare: number];
 
@@ -40,7 +40,7 @@ export class UsageSamples implements Disposable {
 
   /** Returns means of neighbouring samples, if there are more than a chart can show. */
   #condensed(): UsageHistory {
-    const size = Math.ceil(this.#samples.length / MOST_POINTS);
+    const size = Math.ceil(this.#samples.length / MAX_POINTS);
     const groups = [...Map.groupBy(this.#samples, (_, at) => Math.floor(at / size)).values()];
     const means = (column: 0 | 1 | 2): number[] =>
       groups.map((group) => group.reduce((sum, sample) => sum + sample[column], 0) / group.length);

@@ -16,8 +16,8 @@ import { type Census, takeCensus } from "./census.ts";
 import { type HostsPage, hostsPage } from "./hosts-page.ts";
 import { Pace } from "./pace.ts";
 
-const MOST_MOVES = 12;
-const MOST_KEPT_PAGES = 256;
+const MAX_MOVES = 12;
+const MAX_KEPT_PAGES = 256;
 const MOVES_FRESH_MS = 200;
 const FRESH_MS = 500;
 /** The census of a large cluster is kept longer, so that its leader has time for its work. */
@@ -64,7 +64,7 @@ export class OverviewService {
     const wanted = { node: node.slice(0, 64), search: search.trim().toLowerCase().slice(0, 64), skip };
     const key = JSON.stringify([wanted, projectsWith(presentScope().grants, "view")]);
     const page = pages.get(key) ?? { hosts: hostsPage(this.#scheduler, census, wanted), movesUntilMs: 0 };
-    if (pages.size < MOST_KEPT_PAGES) pages.set(key, page);
+    if (pages.size < MAX_KEPT_PAGES) pages.set(key, page);
     const hosts = await page.hosts;
     if (page.answer !== undefined && performance.now() < page.movesUntilMs) return page.answer;
     page.movesUntilMs = performance.now() + MOVES_FRESH_MS;
@@ -96,7 +96,7 @@ export class OverviewService {
     return Object.values(state.migrations)
       .filter(({ containerId }) => sees(projectOfContainer(state, containerId)))
       .sort(runningThenNewest)
-      .slice(0, MOST_MOVES)
+      .slice(0, MAX_MOVES)
       .map((record) => migrationInfo(record, runtime.migration(record.id)));
   }
 }

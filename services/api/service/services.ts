@@ -12,7 +12,7 @@ import type {
 } from "../../../proto/gen/godwit/v1/api.ts";
 import type { ServiceSpec } from "../../../proto/gen/godwit/v1/service.ts";
 import { GodwitError } from "../../../shared/error.ts";
-import { MOST_SERVICES_APPLIED } from "../../../proto/contract/limits.ts";
+import { MAX_SERVICES_APPLIED } from "../../../proto/contract/limits.ts";
 import type { Scheduler } from "../../../scheduler/mod.ts";
 import { follow } from "../follow.ts";
 import { demand, lookUpOwn, may, projectFor } from "../access/scope.ts";
@@ -34,10 +34,10 @@ export class ServiceService {
 
   async apply({ dryRun, services }: ApplyServicesRequest): Promise<ApplyServicesResponse> {
     if (services.length === 0) throw new GodwitError("invalid", "the request contains no service");
-    if (services.length > MOST_SERVICES_APPLIED)
+    if (services.length > MAX_SERVICES_APPLIED)
       throw new GodwitError(
         "invalid",
-        `${services.length} services are too many for one request; send at most ${MOST_SERVICES_APPLIED}`,
+        `${services.length} services are too many for one request; send at most ${MAX_SERVICES_APPLIED}`,
       );
     const applications = services.map(({ expectedVersion, spec }) => {
       if (spec === undefined) throw new GodwitError("invalid", "the request has a service without a spec");

@@ -6,7 +6,7 @@ import { GodwitError, messageOf } from "../../../shared/error.ts";
 import { isName } from "../../../proto/contract/ids.ts";
 import type { LookUpOptions } from "../../../proto/contract/lookup.ts";
 import { checkSnapshotName } from "../../../proto/contract/snapshots.ts";
-import { fileSystemOf, isVolume, MOST_SNAPSHOTS, volumeNameOf } from "../../../proto/contract/volumes.ts";
+import { fileSystemOf, isVolume, MAX_SNAPSHOTS, volumeNameOf } from "../../../proto/contract/volumes.ts";
 import { DesiredState, NodeState } from "../../../proto/gen/godwit/v1/log.ts";
 import type { ContainerSpec, VolumeMount } from "../../../proto/gen/godwit/v1/spec.ts";
 import {
@@ -95,7 +95,7 @@ export class VolumeService {
         ...info,
         usedBytes,
         fileSystem: fileSystemOf(answer),
-        snapshots: valid.slice(0, 2 * MOST_SNAPSHOTS),
+        snapshots: valid.slice(0, 2 * MAX_SNAPSHOTS),
       };
     } catch (error) {
       return { ...info, fault: messageOf(error) };

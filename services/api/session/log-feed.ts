@@ -18,7 +18,7 @@ const FULL_PIECE_BYTES = 64 * 1024;
  * message for each piece, and a message costs more than its content.
  */
 const GATHER_MS_EACH = 1;
-const MOST_GATHER_MS = 250;
+const MAX_GATHER_MS = 250;
 /** Rough size of a piece in memory, beside its data. */
 const PIECE_BYTES = 512;
 
@@ -113,7 +113,7 @@ export class LogFeed {
     this.#gathered.push(Buffer.from(data));
     this.#gatheredBytes += data.length;
     const waitMs =
-      this.#gaveOutAtMs + Math.min(MOST_GATHER_MS, this.followers * GATHER_MS_EACH) - performance.now();
+      this.#gaveOutAtMs + Math.min(MAX_GATHER_MS, this.followers * GATHER_MS_EACH) - performance.now();
     if (waitMs <= 0 || this.#gatheredBytes >= FULL_PIECE_BYTES) this.#giveOut();
     else this.#timer ??= setTimeout(() => this.#giveOut(), waitMs);
   }

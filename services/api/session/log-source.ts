@@ -22,9 +22,9 @@ const ALL_QUEUED_BYTES = 64 * 2 ** 20;
  * Largest queue of one session. A session that exceeds it is ended, and another one begins at the offset that
  * its client has reached.
  */
-const MOST_QUEUED_BYTES = 8 * 2 ** 20;
+const MAX_QUEUED_BYTES = 8 * 2 ** 20;
 /** Smallest queue of one session. An agent sends this much before it checks whether the session goes on. */
-const LEAST_QUEUED_BYTES = 2 ** 20;
+const MIN_QUEUED_BYTES = 2 ** 20;
 /** A silent session is opened again this often: core NATS may lose a message, and an agent may have been replaced. */
 const REOPEN_MS = 20_000;
 const MOVE_TIMEOUT_MS = 120_000;
@@ -122,8 +122,8 @@ export class LogSource {
   async *#session(place: Place, signal: AbortSignal): AsyncGenerator<LogPiece, Ending> {
     const { follow, id, name, tail } = this.#request;
     openSessions += 1;
-    const share = Math.max(LEAST_QUEUED_BYTES, Math.floor(ALL_QUEUED_BYTES / openSessions));
-    using inbox = new Inbox(this.#connection, Math.min(share, MOST_QUEUED_BYTES));
+    const share = Math.max(MIN_QUEUED_BYTES, Math.floor(ALL_QUEUED_BYTES / openSessions));
+    using inbox = new Inbox(this.#connection, Math.min(share, MAX_QUEUED_BYTES));
     const left = new AbortController();
     const silence = new AbortController();
     const timer = setTimeout(() => silence.abort(), REOPEN_MS);

@@ -6,7 +6,7 @@ import type { Source } from "./source.ts";
 
 export type Entry = Pair<Node, Node | null>;
 
-const MOST_MERGED = 64;
+const MAX_MERGED = 64;
 
 const isMerge = ({ key }: Entry): boolean => isScalar(key) && key.value === "<<" && key.type === "PLAIN";
 const nameOf = ({ key }: Entry): unknown => (isScalar(key) ? String(key.value) : key);
@@ -29,8 +29,8 @@ export function entriesOf(source: Source, document: Document.Parsed, map: YAMLMa
       const parts = isSeq(given) ? given.items : [given];
       const report = (message: string): void => source.report(key.range?.[0] ?? 0, `<<: ${message}`);
       for (const part of parts) {
-        if (visited.size >= MOST_MERGED || parts.length > MOST_MERGED)
-          return report(`more than ${MOST_MERGED} mappings are merged`);
+        if (visited.size >= MAX_MERGED || parts.length > MAX_MERGED)
+          return report(`more than ${MAX_MERGED} mappings are merged`);
         const merged = resolve(part);
         if (!isMap(merged)) report("expected a mapping that this document has named, such as *defaults");
         else if (!visited.has(merged)) visit(merged);

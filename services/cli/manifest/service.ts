@@ -1,7 +1,7 @@
 /** Reads services from a file with one YAML document for each. */
 
 import { Composer, isMap, isScalar, Parser, type CST, type Document } from "yaml";
-import { MOST_SERVICES_APPLIED } from "../../../proto/contract/limits.ts";
+import { MAX_SERVICES_APPLIED } from "../../../proto/contract/limits.ts";
 import {
   OnFailure,
   ServiceSpec,
@@ -130,10 +130,10 @@ export function readManifest(name: string, text: string): Manifest {
   let read = 0;
   for (const document of documentsOf(source)) {
     read += 1;
-    if (read > MOST_SERVICES_APPLIED) {
+    if (read > MAX_SERVICES_APPLIED) {
       source.report(
         document.range[0],
-        `more than ${MOST_SERVICES_APPLIED} documents; split them into several files`,
+        `more than ${MAX_SERVICES_APPLIED} documents; split them into several files`,
       );
       break;
     }

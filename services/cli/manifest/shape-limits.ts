@@ -4,7 +4,7 @@ import type { CST } from "yaml";
 import { LONGEST_LIST } from "../../../proto/contract/limits.ts";
 
 /** Deepest allowed nesting. A service needs five levels. */
-const MOST_LEVELS = 32;
+const MAX_LEVELS = 32;
 
 export interface ShapeFault {
   readonly offset: number;
@@ -20,7 +20,7 @@ export const shapeFault = (document: CST.Document): ShapeFault | undefined => {
   for (const { level, token } of open) {
     if (token === null || token === undefined || !("items" in token)) continue;
     const { items, offset } = token;
-    if (level > MOST_LEVELS) return { offset, message: `nested more than ${MOST_LEVELS} levels deep` };
+    if (level > MAX_LEVELS) return { offset, message: `nested more than ${MAX_LEVELS} levels deep` };
     if (items.length > LONGEST_LIST)
       return { offset, message: `${items.length} entries are more than ${LONGEST_LIST}` };
     for (const { key, value } of items)

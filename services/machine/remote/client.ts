@@ -19,7 +19,7 @@ const CONNECT_MS = 10_000;
 const HANDSHAKE_MS = 300_000;
 const ANSWER_MS = 1_800_000;
 /** An inventory is the largest answer. */
-const MOST_BYTES = 256 * 2 ** 20;
+const MAX_BYTES = 256 * 2 ** 20;
 const AT_A_TIME = 32;
 
 export interface OrderOptions {
@@ -90,7 +90,7 @@ async function exchange(
   const pieces: Buffer[] = [];
   let bytes = 0;
   for await (const piece of response as AsyncIterable<Buffer>) {
-    if ((bytes += piece.length) > MOST_BYTES) throw new Error("its answer is too long");
+    if ((bytes += piece.length) > MAX_BYTES) throw new Error("its answer is too long");
     pieces.push(piece);
   }
   return { isDone: response.statusCode === 200, said: JSON.parse(Buffer.concat(pieces).toString()) };

@@ -16,7 +16,7 @@ import { BODY_HEADER, ORDERS, type Verb } from "./orders.ts";
 
 const IDLE_MS = 20_000;
 const PATIENCE_MS = 30_000;
-const MOST_CONNECTIONS = 64;
+const MAX_CONNECTIONS = 64;
 /** systemd passes its socket as this descriptor. */
 const SOCKET = 3;
 const READING: readonly Verb[] = ["describe", "examine", "inventory"];
@@ -77,5 +77,5 @@ const server = createServer(
   },
 );
 const idle = setTimeout(() => (underWay > 0 ? idle.refresh() : server.close()), IDLE_MS).unref();
-server.maxConnections = MOST_CONNECTIONS;
+server.maxConnections = MAX_CONNECTIONS;
 server.listen({ fd: SOCKET });

@@ -11,7 +11,7 @@ import { Logs } from "./logs.ts";
 import { button, facts, Panel, table } from "./parts.ts";
 import { Terminal } from "./terminal.ts";
 
-const MOST_HOSTS = 12;
+const MAX_HOSTS = 12;
 
 function about({
   address,
@@ -48,7 +48,7 @@ function why(
   moveTo: ((node: string) => void) | undefined,
 ): ComponentChildren {
   const rows = nodes
-    .slice(0, MOST_HOSTS)
+    .slice(0, MAX_HOSTS)
     .map(({ canMove, node, reasons: own }) => [
       node,
       canMove ? (moveTo ? button(`Move to ${node}`, () => moveTo(node)) : "can take it") : own.join("; "),
@@ -65,7 +65,7 @@ function why(
     h("h3", null, "Where it can go"),
     staysBecause.map((reason) => h("p", { class: "bad" }, reason)),
     rows.length > 0 && table("Other hosts", ["Host", "Verdict"], rows),
-    nodes.length > MOST_HOSTS &&
+    nodes.length > MAX_HOSTS &&
       reasons.map(({ nodes: count, reason }) => h("p", { class: "quiet" }, `${count} hosts: ${reason}`)),
   ];
 }

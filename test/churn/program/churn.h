@@ -31,7 +31,7 @@ enum {
   BLOCKS = 96,
   DIRECT_BLOCKS = 256,
   PROCESSES = 4,
-  MOST_KINDS = 64,
+  MAX_KINDS = 64,
 };
 
 /* The content of a page follows from `body`, except for one word, which holds `spot` unless that is 0. */
@@ -80,7 +80,7 @@ struct world {
   struct { bool lives; uint32_t answered; } process[PROCESSES];
   struct object object[OBJECTS];
   struct block direct[DIRECT_BLOCKS];
-  uint64_t done[MOST_KINDS], lacking[MOST_KINDS];
+  uint64_t done[MAX_KINDS], lacking[MAX_KINDS];
 };
 
 struct range { int first, pages; };

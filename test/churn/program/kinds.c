@@ -59,10 +59,10 @@ const struct kind kinds[] = {
     {"fork", 4, op_fork},
 };
 const int kind_count = COUNT(kinds);
-_Static_assert(COUNT(kinds) <= MOST_KINDS, "the world counts each kind");
+_Static_assert(COUNT(kinds) <= MAX_KINDS, "the world counts each kind");
 
 int current_kind;
-static bool is_off[MOST_KINDS];
+static bool is_off[MAX_KINDS];
 
 /* Switches off the kind with this name, and those whose name continues it after a hyphen. Tells whether any has. */
 bool switch_off(const char *name) {

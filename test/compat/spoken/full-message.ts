@@ -76,7 +76,7 @@ const IDENTITIES: { readonly [field: string]: string } = {
   "ProjectInfo.name": "team",
   "ServiceInfo.name": "web",
 };
-const LEAST_IN_A_LIST = 3;
+const MIN_IN_A_LIST = 3;
 
 const identity = (field: string, variant: number): string | undefined => {
   const name = IDENTITIES[field];
@@ -103,7 +103,7 @@ export function fullMessage(type: DescMessage, variant = 1, above: readonly stri
       field.fieldKind === "list"
         ? field.listKind === "message"
           ? Array.from(
-              { length: above.length === 0 ? Math.max(LEAST_IN_A_LIST, variantsOf(field.message)) : 1 },
+              { length: above.length === 0 ? Math.max(MIN_IN_A_LIST, variantsOf(field.message)) : 1 },
               (_, at) => message(field.message, variant + at),
             )
           : [single(type, field, variant)]

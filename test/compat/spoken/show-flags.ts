@@ -9,13 +9,13 @@ import util from "node:util";
 import { Command } from "commander";
 
 /** Largest listed number of arguments for commands that take any number. */
-const MOST_ARGUMENTS = 4;
+const MAX_ARGUMENTS = 4;
 
 function linesOf(command: Command, path: readonly string[]): string[] {
   const name = path.join(" ") || "godwit";
   const taken = command.registeredArguments;
   const least = taken.filter(({ required }) => required).length;
-  const most = taken.some(({ variadic }) => variadic) ? MOST_ARGUMENTS : taken.length;
+  const most = taken.some(({ variadic }) => variadic) ? MAX_ARGUMENTS : taken.length;
   const own = [
     // A command with subcommands does nothing by itself.
     ...(command.commands.length > 0

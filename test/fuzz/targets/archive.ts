@@ -15,7 +15,7 @@ import { dockerArchive, ociLayout, tarOf } from "../../../services/api/image/tes
 import { withChecksums } from "../tar-checksums.ts";
 import { atOnce, awaitOrRefuse, holds, inPieces, type Target } from "../target.ts";
 
-const MOST_BYTES = 1_048_576;
+const MAX_BYTES = 1_048_576;
 
 /** An archive in memory that replaces one on the disk. */
 function inMemory(bytes: Buffer): SpoolFile {
@@ -35,7 +35,7 @@ async function unpacked(input: Buffer): Promise<Buffer> {
   for await (const piece of decompress(inPieces(input), "the archive")) {
     bytes += piece.byteLength;
     pieces.push(piece);
-    if (bytes > MOST_BYTES) break;
+    if (bytes > MAX_BYTES) break;
   }
   return withChecksums(Buffer.concat(pieces));
 }
@@ -71,9 +71,9 @@ export const target: Target = {
       const { layers } = await imageIn(await ArchiveIndex.read(archive), archive);
       for (const layer of layers) {
         const inspected = await awaitOrRefuse(() =>
-          inspectLayer(layer, MOST_BYTES, new AbortController().signal),
+          inspectLayer(layer, MAX_BYTES, new AbortController().signal),
         );
-        if (inspected !== undefined) holds(inspected.sizeBytes <= MOST_BYTES, "a layer keeps to its limit");
+        if (inspected !== undefined) holds(inspected.sizeBytes <= MAX_BYTES, "a layer keeps to its limit");
       }
     });
   },

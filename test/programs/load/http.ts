@@ -4,7 +4,7 @@ import { randomBytes } from "node:crypto";
 
 import type { Connection } from "./connection.ts";
 
-const MAXIMUM_BODY_BYTES = 16 * 1024;
+const MAX_BODY_BYTES = 16 * 1024;
 
 /**
  * A client of the servers in ../workload. The server returns each body that the client posts. It also reports
@@ -23,7 +23,7 @@ export class HttpConversation {
 
   /** Sends one request. Returns what was wrong with the answer, or "" if nothing was. */
   async exchange(): Promise<string> {
-    const body = randomBytes(1 + Math.floor(Math.random() * MAXIMUM_BODY_BYTES));
+    const body = randomBytes(1 + Math.floor(Math.random() * MAX_BODY_BYTES));
     this.#connection.write(`POST / HTTP/1.1\r\nHost: server\r\nContent-Length: ${body.length}\r\n\r\n`);
     this.#connection.write(body);
     const status = await this.#connection.line();

@@ -4,7 +4,7 @@ import type { Connection } from "./connection.ts";
 
 /** The capabilities CONNECT_WITH_DB, PROTOCOL_41 and SECURE_CONNECTION. */
 const CAPABILITIES = 0x8 | 0x200 | 0x8000;
-const MAXIMUM_PACKET_BYTES = 1 << 20;
+const MAX_PACKET_BYTES = 1 << 20;
 const LATIN1 = 8;
 const COM_QUERY = 3;
 /** The first byte of a packet tells its kind. */
@@ -26,7 +26,7 @@ export class MariadbSession {
     await session.#receive();
     const settings = Buffer.alloc(32);
     settings.writeUInt32LE(CAPABILITIES, 0);
-    settings.writeUInt32LE(MAXIMUM_PACKET_BYTES, 4);
+    settings.writeUInt32LE(MAX_PACKET_BYTES, 4);
     settings.writeUInt8(LATIN1, 8);
     session.#send(1, settings, Buffer.from(`${user}\0\0${database}\0`));
     if ((await session.#receive())[0] !== OK) throw new Error(`MariaDB asks ${user} for a password`);

@@ -5,7 +5,7 @@ import { createHash, randomBytes } from "node:crypto";
 import type { Connection } from "./connection.ts";
 
 const KEYS = 200;
-const MAXIMUM_VALUE_BYTES = 32 * 1024;
+const MAX_VALUE_BYTES = 32 * 1024;
 
 /** A client of memcached that remembers what it has stored. It sets, gets and increments its own keys. */
 export class MemcachedConversation {
@@ -26,7 +26,7 @@ export class MemcachedConversation {
       if (stored !== "STORED") return `'${stored}' to the counter's set`;
     }
     const key = `${this.#name}:${Math.floor(Math.random() * KEYS)}`;
-    const value = randomBytes(1 + Math.floor(Math.random() * MAXIMUM_VALUE_BYTES));
+    const value = randomBytes(1 + Math.floor(Math.random() * MAX_VALUE_BYTES));
     const stored = await this.#set(key, value);
     if (stored !== "STORED") return `'${stored}' to a set`;
     this.#digests.set(key, digestOf(value));

@@ -11,7 +11,7 @@ import { expectVolumes, mountVolumes } from "../storage/containers.ts";
 import { sleep } from "./timers.ts";
 
 /** Largest number of pieces of memory that a post-copy sends after the switch. */
-const MOST_PIECES = 12;
+const MAX_PIECES = 12;
 const FILLED_LOOK_MS = 100;
 
 export const within = <T>(promise: Promise<T>, signal: AbortSignal): Promise<T> => {
@@ -42,7 +42,7 @@ export async function receiveFromSource(inputs: TargetInputs, order: MigrationOr
   machine.writes();
   const isPostcopy = order.mode === MigrationMode.POSTCOPY;
   // A small container has all of its memory in the first part of the stream.
-  const lacking = isPostcopy ? random.below(MOST_PIECES) : 0;
+  const lacking = isPostcopy ? random.below(MAX_PIECES) : 0;
   machine.images.set(runtime.id, { migrationId, life, lacking, resumes: false });
   machine.files.set(runtime.id, kernel.filesOf(runtime.id));
   await sleep(random.between(0, 5), signal);

@@ -15,7 +15,7 @@ import { type Content, contentsOf, covers, type Folder, placeOf, type Subvolume 
 const LATE_MS = 40_000;
 
 /** The manual says that a volume keeps this many replaced states, and always the oldest. */
-const MOST_REPLACED = 16;
+const MAX_REPLACED = 16;
 
 interface Written {
   readonly content: Content;
@@ -204,7 +204,7 @@ export class DataReferee {
     );
     const replaced = left.filter((other) => describe(other).label === BEFORE_RESTORE);
     const isSurplus =
-      label === BEFORE_RESTORE && replaced.length >= MOST_REPLACED && replaced.some((one) => one < name);
+      label === BEFORE_RESTORE && replaced.length >= MAX_REPLACED && replaced.some((one) => one < name);
     if (isNamed || isExpired || isSurplus || label === DURING_BACKUP) return this.#release(content);
     if (
       this.#volume(id)?.node === machine.name &&

@@ -31,7 +31,7 @@ export const PLANTED_IN_STORAGE: readonly Planted[] = [
     rewrites: [
       {
         file: "agent/volumes/user-snapshots.ts",
-        line: ".slice(1, 1 - MOST_REPLACED);",
+        line: ".slice(1, 1 - MAX_REPLACED);",
         instead: ".slice(0, -1);",
       },
     ],

@@ -23,7 +23,7 @@ enum { REGULAR = 1, FILE_PRIVATE = 1 << 6, FILE_SHARED = 1 << 7, NO_PROT_WRITE =
 /* These are fields of a pagemap's messages. */
 enum { RUN_ADDRESS = 1, RUN_PAGES = 2 };
 /* A process needs a descriptor for each of their files at once. */
-#define MOST_IN_PLACE 512
+#define MAX_IN_PLACE 512
 /* CRIU's code and its stacks need far less than this. */
 #define WIDE_GAP (1ULL << 36)
 
@@ -66,13 +66,13 @@ static void spare_provisional_places(const struct layout *layout, pid_t pid)
 {
 	char name[32];
 	struct dump_file pagemap;
-	uint64_t run[MOST_FIELDS];
+	uint64_t run[MAX_FIELDS];
 	snprintf(name, sizeof(name), "pagemap-%d.img", pid);
 	if (!is_on(IN_PLACE) || !read_dump_file(&pagemap, dump_folder, name))
 		return;
 	/* The first message is the head. Mappings and runs of pages both rise. */
 	int has_run = next_message(&pagemap, run) && next_message(&pagemap, run);
-	for (size_t at = 0, spared = 0; at < layout->count && spared < MOST_IN_PLACE; at += 1) {
+	for (size_t at = 0, spared = 0; at < layout->count && spared < MAX_IN_PLACE; at += 1) {
 		while (has_run && run[RUN_ADDRESS] + run[RUN_PAGES] * PAGE <= START(layout, at))
 			has_run = next_message(&pagemap, run);
 		if (STATUS(layout, at) != (REGULAR | FILE_PRIVATE) || (has_run && run[RUN_ADDRESS] < END(layout, at)))

@@ -14,14 +14,14 @@
 #include "shortcuts.h"
 
 /* CRIU needs room for the descriptors of the container, too. */
-#define MOST_FILES 256
+#define MAX_FILES 256
 #define MAY_SHARE 0x80
 
 /* An open descriptor keeps its path in the kernel, so no other one can get these addresses. */
 static struct opened {
 	struct mapping first;
 	int file, about;
-} known[MOST_FILES];
+} known[MAX_FILES];
 static size_t count;
 
 /* CRIU has just got this descriptor for that file. */
@@ -39,7 +39,7 @@ static struct opened *opened_for(const struct mapping *mapping, int folder, cons
 	for (size_t at = 0; at < count; at += 1)
 		if (has_same_path(&known[at].first, mapping))
 			return &known[at];
-	if (count == MOST_FILES) {
+	if (count == MAX_FILES) {
 		does_not_apply(MAPPED_FILES, "the container maps very many files");
 		return NULL;
 	}

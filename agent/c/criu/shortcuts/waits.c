@@ -9,27 +9,27 @@
 #include "../intercept.h"
 #include "shortcuts.h"
 
-#define MOST_RESUMED 65536
+#define MAX_RESUMED 65536
 /* With fewer threads than this, the kernel's search is as fast as a further call. */
 #define WORTH_ASKING 32
 
-static pid_t resumed[MOST_RESUMED];
+static pid_t resumed[MAX_RESUMED];
 static unsigned int first, count;
 
 void note_resumed(pid_t pid)
 {
-	if (count < MOST_RESUMED && is_on(WAITS))
-		resumed[(first + count++) % MOST_RESUMED] = pid;
+	if (count < MAX_RESUMED && is_on(WAITS))
+		resumed[(first + count++) % MAX_RESUMED] = pid;
 }
 
 pid_t wait4(pid_t pid, int *status, int options, struct rusage *usage)
 {
-	if (pid > 0 && count > 0 && resumed[(first + count - 1) % MOST_RESUMED] == pid)
+	if (pid > 0 && count > 0 && resumed[(first + count - 1) % MAX_RESUMED] == pid)
 		count -= 1;
 	/* Each thread is asked about once. If it has not stopped yet, the kernel's search finds it later. */
 	while (pid == -1 && options == __WALL && count >= WORTH_ASKING) {
 		pid_t oldest = resumed[first];
-		first = (first + 1) % MOST_RESUMED;
+		first = (first + 1) % MAX_RESUMED;
 		count -= 1;
 		if (NEXT(wait4)(oldest, status, options | WNOHANG, usage) == oldest)
 			return oldest;

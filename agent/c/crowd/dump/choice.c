@@ -3,8 +3,8 @@
 #include "crowd.h"
 
 /* A closer look costs a process about as much as CRIU takes for so many. */
-#define LEAST_THREADS 8
-#define LEAST_CONNECTIONS 16
+#define MIN_THREADS 8
+#define MIN_CONNECTIONS 16
 /* A move takes this much longer for each that CRIU has to dump and restore, in milliseconds. */
 #define THREAD_MS 0.4
 #define SIBLING_MS 7.0
@@ -59,8 +59,8 @@ void choose_candidates(void)
 	EACH_PROCESS(process) {
 		if (!process->tasks->is_usable || shares_with_another(process))
 			continue;
-		process->gives_threads = crowd.takes_threads && process->task_count > (crowd.takes_all ? 1 : LEAST_THREADS);
-		process->gives_connections = crowd.takes_connections && own_sockets(process) >= (crowd.takes_all ? 1 : LEAST_CONNECTIONS);
+		process->gives_threads = crowd.takes_threads && process->task_count > (crowd.takes_all ? 1 : MIN_THREADS);
+		process->gives_connections = crowd.takes_connections && own_sockets(process) >= (crowd.takes_all ? 1 : MIN_CONNECTIONS);
 		process->may_be_sibling = crowd.takes_siblings && is_simple(process);
 	}
 	EACH_PROCESS(process)

@@ -19,7 +19,7 @@ static int highest_of(const struct process *process)
 /* While a process makes its crowd, it has what the porter passes above its highest descriptor. */
 int has_room_for_descriptors(const struct process *process)
 {
-	return (rlim_t)highest_of(process) + 4 * MOST_PASSED + 8 < process->probe->settings.limits[RLIMIT_NOFILE].rlim_max ||
+	return (rlim_t)highest_of(process) + 4 * MAX_PASSED + 8 < process->probe->settings.limits[RLIMIT_NOFILE].rlim_max ||
 	       leave_to_criu("a process is close to its limit of open files");
 }
 

@@ -21,9 +21,9 @@
 #define FRAME ((1ULL << 55) - 1)
 
 /* The pagemap has an entry for each page that is merely reserved. */
-#define MOST_SCANNED_PAGES (1UL << 17)
+#define MAX_SCANNED_PAGES (1UL << 17)
 /* With more pages of its own, a process runs sooner if the pager fills it. */
-#define MOST_OWN_PAGES 4096
+#define MAX_OWN_PAGES 4096
 
 static size_t pages_of(const struct mapping *mapping)
 {
@@ -45,7 +45,7 @@ int can_fork(const struct process *process)
 			return leave_to_criu("a process has memory that a fork does not inherit as it is");
 		scanned += has_pages(mapping) ? pages_of(mapping) : 0;
 	}
-	return scanned <= MOST_SCANNED_PAGES || leave_to_criu("a process has too much memory of its own");
+	return scanned <= MAX_SCANNED_PAGES || leave_to_criu("a process has too much memory of its own");
 }
 
 /* Returns 0 also if there is a guard page, which a fork would lack or have wrongly. */
@@ -270,5 +270,5 @@ int add_memory(struct process *sibling)
 	close(comparison.pagemap);
 	if (!is_right)
 		return leave_to_criu("a process has a mapping of its own that it could not make again");
-	return comparison.own_pages <= MOST_OWN_PAGES || leave_to_criu("a process has too much memory of its own");
+	return comparison.own_pages <= MAX_OWN_PAGES || leave_to_criu("a process has too much memory of its own");
 }

@@ -28,7 +28,7 @@
 #include "crowd.h"
 
 /* Taking a crowd aside and making it again costs a move about half of this, whatever its size. */
-#define LEAST_GAIN_MS 25
+#define MIN_GAIN_MS 25
 /* A task that hangs in the kernel must not keep the others stopped. */
 #define PATIENCE_S 20
 
@@ -146,7 +146,7 @@ static int is_worth_it(const struct bytes *pids)
 	list_tasks((pid_t *)pids->data, COUNT(*pids, pid_t));
 	survey();
 	choose_candidates();
-	return expected_gain_ms() > (crowd.takes_all ? 0 : LEAST_GAIN_MS);
+	return expected_gain_ms() > (crowd.takes_all ? 0 : MIN_GAIN_MS);
 }
 
 /* Returns the steps without the connections' states. */

@@ -73,7 +73,7 @@ static void describe(size_t at)
 	EACH_FILE(file, sibling)
 		connections += (size_t)file->is_plain;
 	ADD_STEP(&sibling->steps, STEP_SIBLING, .number = task->settings.id, .value = connections);
-	task->is_hidden = (!is_named(task) || leave_to_criu("something refers to a process by its id")) && connections <= MOST_PASSED &&
+	task->is_hidden = (!is_named(task) || leave_to_criu("something refers to a process by its id")) && connections <= MAX_PASSED &&
 			  add_session(sibling) && add_descriptors(sibling) && add_memory(sibling);
 	for (int timer = 0; timer < 3; timer += 1)
 		if (timerisset(&sibling->probe->timers[timer].it_value))

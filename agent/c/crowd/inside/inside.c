@@ -108,7 +108,7 @@ struct maker {
 	int spare, channel;
 	int last_id;
 	/* These descriptors have come from the porter: connections, and then files of pages. */
-	int received[2 * MOST_PASSED], count, connections, placed;
+	int received[2 * MAX_PASSED], count, connections, placed;
 };
 
 static long move_aside(const struct maker *maker, int descriptor)
@@ -129,7 +129,7 @@ static long ask_porter(struct maker *maker, struct request request)
 {
 	struct {
 		struct cmsghdr head;
-		int descriptors[2 * MOST_PASSED];
+		int descriptors[2 * MAX_PASSED];
 	} passed;
 	int error = EPIPE;
 	struct iovec answer = { &error, sizeof(error) };
@@ -149,7 +149,7 @@ static long ask_porter(struct maker *maker, struct request request)
 static long place_connection(struct maker *maker, const struct step *step)
 {
 	if (maker->placed == maker->connections)
-		TRY(ask_porter(maker, (struct request){ 0, step->value - 1 < MOST_PASSED ? (int)step->value : MOST_PASSED, 0 }));
+		TRY(ask_porter(maker, (struct request){ 0, step->value - 1 < MAX_PASSED ? (int)step->value : MAX_PASSED, 0 }));
 	return SYS(dup3, maker->received[maker->placed++], step->number, step->flags & O_CLOEXEC);
 }
 

@@ -43,7 +43,7 @@ void take_locks_again(const struct bytes *pids)
 			give_up("the list of locks cannot be read: %s", strerror(errno));
 		return;
 	}
-	for (uint64_t lock[MOST_FIELDS]; next_message(&locks, lock);) {
+	for (uint64_t lock[MAX_FIELDS]; next_message(&locks, lock);) {
 		if ((lock[KIND] & POSIX_LOCK) == 0)
 			continue;
 		if (holder.code == 0 || lock[PID] != holder.inner) {

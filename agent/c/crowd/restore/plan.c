@@ -65,7 +65,7 @@ static int is_whole(const struct step *step)
 	case STEP_TIMER:
 		return following == sizeof(struct itimerval);
 	case STEP_SIBLING:
-		return step->value <= MOST_PASSED;
+		return step->value <= MAX_PASSED;
 	case STEP_CONNECTION:
 		return is_whole_connection(step);
 	default:
@@ -101,7 +101,7 @@ static struct reader pieces_of(struct reader all, int32_t pid)
 		const char *pieces = next(&all, head->pieces * sizeof(struct piece));
 		if (head->pid != (uint32_t)pid)
 			continue;
-		if (files.count > MOST_PASSED)
+		if (files.count > MAX_PASSED)
 			give_up("the pages of process %d lie in too many files", pid);
 		append(&plan.files, &files, sizeof(files));
 		return (struct reader){ pieces, all.at };

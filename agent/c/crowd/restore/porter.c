@@ -30,7 +30,7 @@ static int control;
 
 union passed {
 	struct cmsghdr head;
-	char room[CMSG_SPACE(2 * MOST_PASSED * sizeof(int))];
+	char room[CMSG_SPACE(2 * MAX_PASSED * sizeof(int))];
 };
 
 static int send_number(int socket, int number, const int *descriptors, size_t count)
@@ -78,9 +78,9 @@ static void open_one(size_t at)
 static int answer(int channel, const struct request *request, int last_id)
 {
 	static size_t connections, siblings;
-	int passed[2 * MOST_PASSED], count = 0, error = 0;
+	int passed[2 * MAX_PASSED], count = 0, error = 0;
 	char id[16];
-	if (request->connections < 0 || request->connections > MOST_PASSED || (size_t)request->connections > CONNECTION_COUNT - connections ||
+	if (request->connections < 0 || request->connections > MAX_PASSED || (size_t)request->connections > CONNECTION_COUNT - connections ||
 	    (request->is_sibling && siblings == COUNT(plan.files, struct sibling_files)))
 		return send_number(channel, EPROTO, NULL, 0);
 	while (count < request->connections)

@@ -18,7 +18,7 @@ const Code = { noError: 0, serverFailure: 2, noSuchName: 3, notImplemented: 4, r
 const LONGEST_QUERY_BYTES = 1_024;
 /** Every client accepts an answer of this size. Addresses that do not fit are left out. */
 const LONGEST_ANSWER_BYTES = 512;
-const MOST_ANSWERS = 32;
+const MAX_ANSWERS = 32;
 const IDLE_MS = 10_000;
 
 function replyTo(
@@ -33,7 +33,7 @@ function replyTo(
     id,
     flags: given,
     questions,
-    answers: answers.slice(0, MOST_ANSWERS),
+    answers: answers.slice(0, MAX_ANSWERS),
   };
   while (reply.answers.length > 1 && dns.encodingLength(reply) > LONGEST_ANSWER_BYTES) reply.answers.pop();
   return dns.encode(reply);

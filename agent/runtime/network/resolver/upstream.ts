@@ -9,7 +9,7 @@ import { connect, isIP, type Socket } from "node:net";
 const ANSWER_WITHIN_MS = 2_400;
 const READ_AGAIN_MS = 5_000;
 /** The C library uses no more than this either. */
-const MOST_SERVERS = 3;
+const MAX_SERVERS = 3;
 const DNS_PORT = 53;
 
 export type Transport = "udp" | "tcp";
@@ -80,7 +80,7 @@ export class Upstream {
 
   /** Returns the first answer as it is; undefined when no server gives one. */
   async ask(query: Buffer, transport: Transport): Promise<Buffer | undefined> {
-    for (const server of (this.#configured ?? (await this.#ofHost())).slice(0, MOST_SERVERS)) {
+    for (const server of (this.#configured ?? (await this.#ofHost())).slice(0, MAX_SERVERS)) {
       const ask = transport === "udp" ? askByUdp : askByTcp;
       const answer = await ask(server, query, AbortSignal.timeout(ANSWER_WITHIN_MS)).catch(() => undefined);
       if (answer !== undefined) return answer;
