@@ -4,7 +4,6 @@ import { flushCompileCache } from "node:module";
 
 import type { Logger } from "pino";
 
-import { DIRECT_PORT } from "../proto/contract/direct-link.ts";
 import { GodwitError } from "../shared/error.ts";
 import { criuVersion } from "./criu/criu.ts";
 import {
@@ -51,6 +50,7 @@ import { Replication } from "./volumes/replication.ts";
 import { serveVolumes } from "./volumes/volume-service.ts";
 import { VolumeStore } from "./volumes/volume-store.ts";
 import { detectWriteTracking } from "./memory/tracking/support.ts";
+import { PORTS } from "../proto/contract/ports.ts";
 
 /**
  * Largest number of containers copied at once: each copy has up to 20 MB of buffers, and all share one event loop.
@@ -96,7 +96,7 @@ export async function runAgent({
   });
   const nats = natsAccessFor(connection, config, logger);
   const streams = stack.use(
-    new StreamHost({ nats, address: config.underlayAddress, directPort: DIRECT_PORT, logger }),
+    new StreamHost({ nats, address: config.underlayAddress, directPort: PORTS.direct, logger }),
   );
   const shim = stack.use(await ShimClient.connect(`${config.stateDir}/shim.sock`, stop.signal));
   const criuPath = config.criuPath ?? findProgram("criu");

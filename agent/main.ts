@@ -17,8 +17,7 @@ import { LeaseKeeper } from "./fence/keeper.ts";
 import { incarnationOf } from "./supervisor/node/incarnation.ts";
 import { logDestination } from "../shared/daemon/log-destination.ts";
 import { loadIdentity } from "./stream/identity.ts";
-
-const DEFAULT_LEASE_PORT = 4223;
+import { PORTS } from "../proto/contract/ports.ts";
 
 async function main(): Promise<void> {
   const { values } = parseArgs({ options: { config: { type: "string" } } });
@@ -43,7 +42,7 @@ async function main(): Promise<void> {
     incarnation,
     stateDir: config.stateDir,
     address: config.underlayAddress,
-    port: config.leasePort ?? DEFAULT_LEASE_PORT,
+    port: config.leasePort ?? PORTS.lease,
     ...identity,
     fenceProgram: findFence(),
     logger,

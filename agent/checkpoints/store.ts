@@ -27,6 +27,7 @@ import { diskError } from "../runtime/layer/apply.ts";
 import type { StreamIdentity } from "../stream/identity.ts";
 import { openReceiver } from "../stream/receiver.ts";
 import type { StreamHost } from "../stream/stream-host.ts";
+import { syncFolderSync } from "../../shared/files/replace-file.ts";
 
 /** The source opens its end of the stream only when it has taken the checkpoint, which may take minutes. */
 const SOURCE_SILENT_MS = 300_000;
@@ -235,7 +236,7 @@ export class CheckpointStore implements AsyncDisposable {
           }
         fsyncSync(descriptor);
         renameSync(part, this.#file(id));
-        syncFolder(folder);
+        syncFolderSync(folder);
       }
       // The order to keep it may have been withdrawn meanwhile.
       if (signal.aborted) rmSync(this.#file(id), { force: true });
@@ -247,14 +248,5 @@ export class CheckpointStore implements AsyncDisposable {
       closeSync(descriptor);
       rmSync(part, { force: true });
     }
-  }
-}
-
-function syncFolder(folder: string): void {
-  const descriptor = openSync(folder, "r");
-  try {
-    fsyncSync(descriptor);
-  } finally {
-    closeSync(descriptor);
   }
 }

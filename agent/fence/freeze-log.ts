@@ -4,9 +4,10 @@
  */
 
 import { randomBytes } from "node:crypto";
-import { readFileSync, renameSync, writeFileSync } from "node:fs";
+import { readFileSync } from "node:fs";
 
 import { Standstill } from "../../proto/gen/godwit/v1/log.ts";
+import { replaceFileSync } from "../../shared/files/replace-file.ts";
 
 /** Largest number of records kept; the oldest are dropped first. */
 const MAX_KEPT = 64;
@@ -58,10 +59,7 @@ export class FreezeLog {
   #keep(all: readonly Standstill[]): void {
     this.#all = all;
     try {
-      writeFileSync(`${this.#path}.new`, JSON.stringify(all.map((one) => Standstill.toJSON(one))), {
-        mode: 0o600,
-      });
-      renameSync(`${this.#path}.new`, this.#path);
+      replaceFileSync(this.#path, JSON.stringify(all.map((one) => Standstill.toJSON(one))), "unsynced");
     } catch {
       // The disk may be full. This agent still reports the freezes; only an agent started later does not know them.
     }

@@ -8,18 +8,11 @@ import { expect, test } from "vitest";
 import { findFence } from "../config.ts";
 import { bootTimeNs } from "../native/boot-clock.ts";
 import { HostFence } from "./host-fence.ts";
+import { until } from "../../test/support/until.ts";
 
 const program = findFence();
 /** A moment by the fence's clock, in so many milliseconds from now. */
 const inMs = (ms: number): bigint => bootTimeNs() + BigInt(ms) * 1_000_000n;
-
-async function until(what: string, look: () => boolean, timeoutMs = 5_000): Promise<void> {
-  const deadlineMs = performance.now() + timeoutMs;
-  while (!look()) {
-    if (performance.now() > deadlineMs) throw new Error(`waited ${timeoutMs} ms in vain for ${what}`);
-    await delay(5);
-  }
-}
 
 /** A host whose freezer is a plain file: it reads back what was written to it. */
 class Site implements Disposable {

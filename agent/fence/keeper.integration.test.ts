@@ -6,7 +6,7 @@ import { pino } from "pino";
 import { expect, test } from "vitest";
 
 import { ReportReply } from "../../proto/gen/godwit/v1/agent.ts";
-import { eventually } from "../../scheduler/testing/eventually.ts";
+import { until } from "../../test/support/until.ts";
 import { bootTimeNs } from "../native/boot-clock.ts";
 import { generateIdentity } from "../stream/identity.ts";
 import { LeaseKeeper } from "./keeper.ts";
@@ -33,7 +33,7 @@ test.each(["dies", "sticks"])(
       expect([keeper.armedMs, keeper.port]).toEqual([1, 4223]);
       // Nobody can say then whether the leader was deposed, so its orders are followed as before.
       expect(await keeper.granted(bootTimeNs(), reply)).toBe(true);
-      await eventually("another thread", () => keeper.armedMs === 2, 30_000);
+      await until("another thread", () => keeper.armedMs === 2, 30_000);
       expect(await keeper.lift()).toBe(true);
     } finally {
       rmSync(stateDir, { recursive: true, force: true });

@@ -3,13 +3,13 @@
  */
 
 import { readFileSync } from "node:fs";
-import { open, rename, rm, writeFile } from "node:fs/promises";
-import { dirname } from "node:path";
+import { rm } from "node:fs/promises";
 
 import { isName } from "../../proto/contract/ids.ts";
 import { readBootId } from "../../shared/linux/proc.ts";
 import type { LeaseMemory } from "./lease.ts";
 import type { LeasePeer } from "./line.ts";
+import { replaceFile } from "../../shared/files/replace-file.ts";
 
 /**
  * Stores the promises that this host has made about other hosts' leases. `write` resolves once they are safely
@@ -44,15 +44,7 @@ export class LeaseFile {
   }
 
   async write(memory: LeaseMemory): Promise<void> {
-    const fresh = `${this.#path}.new`;
-    {
-      await using file = await open(fresh, "w", 0o600);
-      await file.writeFile(JSON.stringify({ boot: this.#boot, memory }));
-      await file.sync();
-    }
-    await rename(fresh, this.#path);
-    await using folder = await open(dirname(this.#path), "r");
-    await folder.sync();
+    await replaceFile(this.#path, JSON.stringify({ boot: this.#boot, memory }), "synced");
   }
 }
 
@@ -101,7 +93,6 @@ export class PeersFile {
 
   async write(peers: readonly LeasePeer[]): Promise<void> {
     const told = peers.map((peer) => ({ ...peer, key: Buffer.from(peer.key).toString("base64") }));
-    await writeFile(`${this.#path}.new`, JSON.stringify(told), { mode: 0o600 });
-    await rename(`${this.#path}.new`, this.#path);
+    await replaceFile(this.#path, JSON.stringify(told), "unsynced");
   }
 }

@@ -4,7 +4,7 @@ import { once } from "node:events";
 
 import { expect, test } from "vitest";
 
-import { eventually } from "../../scheduler/testing/eventually.ts";
+import { until } from "../../test/support/until.ts";
 import { generateIdentity, type StreamIdentity } from "../stream/identity.ts";
 import type { ListVersion } from "./lease.ts";
 import { LeaseLine, type LeasePeer } from "./line.ts";
@@ -67,11 +67,11 @@ test("a host vouches for another one that asks, unless it withholds it", async (
     expect(host.line.isOpen).toBe(true);
   }
   a.line.ask({ round: 1, voters: ["n2", "n3"], clearedBy: CLEARED });
-  await eventually("both to vouch", () => a.vouched.length === 2);
+  await until("both to vouch", () => a.vouched.length === 2);
   expect(a.vouched.toSorted()).toEqual(["1 n2", "1 n3"]);
   b.withheld.add("n1");
   a.line.ask({ round: 2, voters: ["n2", "n3"], clearedBy: CLEARED });
-  await eventually("both to be asked again", () => b.asked.length === 2 && a.vouched.length === 3);
+  await until("both to be asked again", () => b.asked.length === 2 && a.vouched.length === 3);
   expect(a.vouched[2]).toBe("2 n3");
   expect(b.asked).toEqual(Array(2).fill({ node: "n1", clearedBy: CLEARED }));
 });
@@ -98,7 +98,7 @@ test("a packet that is forged, damaged or from another address is ignored and ge
     const send = (packet: Uint8Array, from = n2): void => from.socket.send(packet, port, "127.0.3.1");
     const seal = new PairSeal(other, own.publicKey);
     host.line.ask({ round: 1, voters: ["n2"], clearedBy: CLEARED });
-    await eventually("the question", () => n2.packets.length === 1);
+    await until("the question", () => n2.packets.length === 1);
     const question = seal.open(n2.packets[0] ?? Buffer.alloc(0));
     if (question?.kind !== "question") throw new Error("the question cannot be opened");
     const answer = seal.seal({ kind: "answer", number: question.number, vouches: true });
@@ -137,7 +137,7 @@ test("a packet that is forged, damaged or from another address is ignored and ge
     // A valid question is answered after all the others, so those have been read by then.
     const asked = newNumber();
     send(seal.seal({ kind: "question", number: asked, clearedBy: CLEARED }));
-    await eventually("the answer to a good question", () => n2.packets.length === 2);
+    await until("the answer to a good question", () => n2.packets.length === 2);
     expect(seal.open(n2.packets[1] ?? Buffer.alloc(0))).toEqual({
       kind: "answer",
       number: asked,
@@ -150,11 +150,11 @@ test("a packet that is forged, damaged or from another address is ignored and ge
     ]);
 
     send(answer);
-    await eventually("the good answer", () => host.vouched.length === 1);
+    await until("the good answer", () => host.vouched.length === 1);
     // A recorded answer that is sent again only repeats the same voter's vouch for the same round.
     host.line.ask({ round: 2, voters: ["n2"], clearedBy: CLEARED });
     send(answer);
-    await eventually("the answer once more", () => host.vouched.length === 2);
+    await until("the answer once more", () => host.vouched.length === 2);
     expect(host.vouched).toEqual(["1 n2", "1 n2"]);
   } finally {
     n2.socket.close();
@@ -169,5 +169,5 @@ test("a port that is in use is bound as soon as it is free", async () => {
   await host.line.settled;
   expect(host.line.isOpen).toBe(false);
   other.socket.close();
-  await eventually("the port", () => host.line.isOpen);
+  await until("the port", () => host.line.isOpen);
 });

@@ -1,9 +1,10 @@
 /** Files beside a dump that tell the pager which pages each round has brought. */
 
-import { existsSync, readFileSync, renameSync, writeFileSync } from "node:fs";
+import { existsSync, readFileSync } from "node:fs";
 
 import { DumpIndex, type LastIndex } from "./dump-index.ts";
 import type { RoundIndex } from "./page-index.ts";
+import { replaceFileSync } from "../../shared/files/replace-file.ts";
 
 /**
  * Each round has a JSON file that lists its pages by address space. This is the name of the last round's
@@ -41,9 +42,7 @@ export const readLastIndex = (folder: string): BySpace<LastIndex> =>
   JSON.parse(readFileSync(`${folder}/${LAST_FILE}`, "utf8")) as BySpace<LastIndex>;
 
 function write(folder: string, name: string, indexes: ReadonlyMap<string, RoundIndex>): void {
-  const draft = `${folder}/${name}.draft`;
-  writeFileSync(draft, JSON.stringify(Object.fromEntries(indexes)), { mode: 0o600 });
-  renameSync(draft, `${folder}/${name}`);
+  replaceFileSync(`${folder}/${name}`, JSON.stringify(Object.fromEntries(indexes)), "unsynced");
 }
 
 /** Reads the index files that exist, round by round. */

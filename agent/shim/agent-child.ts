@@ -1,9 +1,10 @@
 /** Keeps the agent's process running. */
 
 import { type ChildProcess, spawn } from "node:child_process";
-import { readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
+import { readFileSync, rmSync } from "node:fs";
 
 import { isAlive, processStat, signalExactly } from "../../shared/linux/process.ts";
+import { replaceFileSync } from "../../shared/files/replace-file.ts";
 
 /**
  * Limits glibc to two heaps. With its own limit of eight for each core, freed memory would stay in the heap
@@ -131,8 +132,7 @@ export class AgentChild {
   #writeRecord(pid: number): void {
     const { recordPath } = this.#command;
     const startTicks = processStat(pid)?.startTicks ?? 0;
-    writeFileSync(`${recordPath}.new`, JSON.stringify({ pid, startTicks }), { mode: 0o600 });
-    renameSync(`${recordPath}.new`, recordPath);
+    replaceFileSync(recordPath, JSON.stringify({ pid, startTicks }), "unsynced");
   }
 
   #readRecord(): { pid: number; startTicks: number } | undefined {

@@ -1,6 +1,6 @@
 /** Keeps track of the containers whose output the shim reads and whose exit it records. */
 
-import { readFileSync, renameSync, rmSync, statSync, writeFileSync } from "node:fs";
+import { readFileSync, rmSync, statSync } from "node:fs";
 import { isAbsolute, join } from "node:path";
 
 import { GodwitError } from "../../shared/error.ts";
@@ -16,6 +16,7 @@ import type {
   PartialLines,
   RecordedExit,
 } from "./protocol.ts";
+import { replaceFileSync } from "../../shared/files/replace-file.ts";
 
 /** Number of answers to `detach` that are remembered, in case an agent has died before it could read one. */
 const REMEMBERED_DETACHES = 1024;
@@ -188,8 +189,7 @@ export class ContainerTable implements Disposable {
       const path = exitPath(entry.dir);
       const record: ExitRecord = { initPid: pid, startTicks: entry.startTicks, ...exit };
       try {
-        writeFileSync(`${path}.new`, `${JSON.stringify(record)}\n`, { mode: 0o600 });
-        renameSync(`${path}.new`, path);
+        replaceFileSync(path, `${JSON.stringify(record)}\n`, "unsynced");
       } catch (error) {
         // The disk may be full. As long as this process lives, `status` and the event still report the exit.
         process.stderr.write(`shim: ${path} cannot be written: ${(error as Error).message}\n`);

@@ -10,10 +10,11 @@
  */
 
 import { spawn } from "node:child_process";
-import { readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
+import { readFileSync, rmSync } from "node:fs";
 
 import { isAlive, processStat, signalExactly } from "../../shared/linux/process.ts";
 import type { ContainerTable, HandedOver } from "./container-table.ts";
+import { replaceFileSync } from "../../shared/files/replace-file.ts";
 
 interface Handover {
   readonly holder: { readonly pid: number; readonly startTicks: number };
@@ -43,8 +44,7 @@ export function leaveToSuccessor(table: ContainerTable, path: string): void {
     holder = { pid: child.pid ?? 0, startTicks: processStat(child.pid ?? 0)?.startTicks ?? 0 };
   }
   const handover: Handover = { holder, containers };
-  writeFileSync(`${path}.new`, JSON.stringify(handover), { mode: 0o600 });
-  renameSync(`${path}.new`, path);
+  replaceFileSync(path, JSON.stringify(handover), "unsynced");
 }
 
 /** Continues where the previous shim has stopped. What cannot be taken over is logged and left to the agent. */

@@ -18,6 +18,7 @@ import { GodwitError } from "../../shared/error.ts";
 import { USUAL_LOG_BYTES } from "../../proto/contract/limits-in-force.ts";
 import { CURRENT, INDEX, type LogIndex, NEXT, PREVIOUS, readIndexSync } from "./log-index.ts";
 import { NEWLINE } from "./log-lines.ts";
+import { replaceFileSync } from "../../shared/files/replace-file.ts";
 
 export { followLog, logRange, type LogPiece, readLog, tailOffset } from "./log-reader.ts";
 
@@ -180,14 +181,7 @@ export class LogWriter implements Disposable {
   }
 
   #writeIndex(index: LogIndex): void {
-    const path = join(this.#dir, INDEX);
-    const descriptor = openSync(`${path}.new`, "w", 0o600);
-    try {
-      writeSync(descriptor, JSON.stringify(index));
-    } finally {
-      closeSync(descriptor);
-    }
-    renameSync(`${path}.new`, path);
+    replaceFileSync(join(this.#dir, INDEX), JSON.stringify(index), "unsynced");
   }
 
   #recover(baseOffset: number): void {

@@ -2,7 +2,8 @@ import { existsSync, readFileSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 
-import { nextExit, TestHost, until } from "./fixture/host.ts";
+import { nextExit, TestHost } from "./fixture/host.ts";
+import { until } from "../../test/support/until.ts";
 
 let host: TestHost;
 beforeEach(() => {

@@ -5,7 +5,8 @@ import { afterEach, beforeEach, describe, expect, test } from "vitest";
 
 import { isAlive, processStat, signalExactly } from "../../shared/linux/process.ts";
 import { readExit } from "./container-table.ts";
-import { nextExit, TestHost, until } from "./fixture/host.ts";
+import { nextExit, TestHost } from "./fixture/host.ts";
+import { until } from "../../test/support/until.ts";
 
 let host: TestHost;
 beforeEach(() => {

@@ -13,8 +13,8 @@ import { readSealed, SealedKind, Sealer } from "./sealing.ts";
 import { openSender } from "./sender.ts";
 import { pairOfEnds } from "./testing/ends.ts";
 import { TestHost } from "./testing/host.ts";
-import { startNatsServer, type TestNatsServer } from "./testing/nats-server.ts";
 import { type Fate, relay } from "./testing/relay.ts";
+import { NatsServer } from "../../test/support/nats-server.ts";
 
 const SECRET = "the password of the database is tiger-lily-42";
 /** Probes ten times as often as usual but waits just as long, because hosts that run tests are slow. */
@@ -24,13 +24,13 @@ const askingClock: Clock = {
   every: (periodMs, tick) => systemClock.every(periodMs / 10, tick),
 };
 const never = new AbortController().signal;
-let servers: { source: TestNatsServer; target: TestNatsServer };
+let servers: { source: NatsServer; target: NatsServer };
 let source: TestHost;
 let target: TestHost;
 let migrations = 0;
 
 beforeAll(async () => {
-  const [one, other] = await Promise.all([startNatsServer(), startNatsServer()]);
+  const [one, other] = await Promise.all([NatsServer.start(), NatsServer.start()]);
   servers = { source: one, target: other };
   [source, target] = [new TestHost(one.port), new TestHost(other.port)];
 });

@@ -1,11 +1,12 @@
 /** The static X25519 key pair of a node: making it, storing it, and converting its public key. */
 
 import { createPrivateKey, createPublicKey, generateKeyPairSync, type KeyObject } from "node:crypto";
-import { closeSync, fsyncSync, openSync, renameSync, rmSync, statSync, writeSync } from "node:fs";
+import { statSync } from "node:fs";
 
 import { GodwitError } from "../../shared/error.ts";
 import { STREAM_KEY_BYTES } from "../../proto/contract/stream-key.ts";
 import { readSecret } from "../config.ts";
+import { replaceFileSync } from "../../shared/files/replace-file.ts";
 
 /** Static key pair with which a node proves to another node that it is the one the cluster means. */
 export interface StreamIdentity {
@@ -26,7 +27,7 @@ export function loadIdentity(dataDir: string): StreamIdentity {
   const path = `${dataDir}/stream-key.pem`;
   if (statSync(path, { throwIfNoEntry: false }) === undefined) {
     const made = generateIdentity();
-    store(dataDir, path, made.privateKey.export({ type: "pkcs8", format: "pem" }).toString());
+    replaceFileSync(path, made.privateKey.export({ type: "pkcs8", format: "pem" }).toString(), "synced");
     return made;
   }
   const pem = readSecret(path);
@@ -41,25 +42,6 @@ export function loadIdentity(dataDir: string): StreamIdentity {
 
 const unusable = (path: string): string =>
   `${path} does not contain an X25519 key: restore it from a backup, or remove it and have the cluster trust a new one ("godwit node trust")`;
-
-function store(folder: string, path: string, text: string): void {
-  const fresh = `${path}.new`;
-  rmSync(fresh, { force: true });
-  const file = openSync(fresh, "wx", 0o600);
-  try {
-    writeSync(file, text);
-    fsyncSync(file);
-  } finally {
-    closeSync(file);
-  }
-  renameSync(fresh, path);
-  const directory = openSync(folder, "r");
-  try {
-    fsyncSync(directory);
-  } finally {
-    closeSync(directory);
-  }
-}
 
 const identityOf = (privateKey: KeyObject): StreamIdentity => ({
   privateKey,

@@ -12,15 +12,15 @@ import { openReceiver, type ReceiverOptions } from "./receiver.ts";
 import { openSender, type SenderOptions } from "./sender.ts";
 import { pairOfEnds } from "./testing/ends.ts";
 import { accessTo, TestHost } from "./testing/host.ts";
-import { startNatsServer, type TestNatsServer } from "./testing/nats-server.ts";
+import { NatsServer } from "../../test/support/nats-server.ts";
 
 const MIB = 1024 * 1024;
 const NOISE = randomBytes(MIB);
 const HERE = "127.0.0.1";
-let server: TestNatsServer;
+let server: NatsServer;
 let migrations = 0;
 
-beforeAll(async () => void (server = await startNatsServer()));
+beforeAll(async () => void (server = await NatsServer.start()));
 afterAll(() => server[Symbol.asyncDispose]());
 
 function hostAt(port = server.port, options: ConstructorParameters<typeof TestHost>[1] = {}): TestHost {
@@ -90,13 +90,13 @@ async function middleman(port: number) {
 
 describe("a direct link", () => {
   test("carries a stream without NATS", async () => {
-    await using own = await startNatsServer();
+    await using own = await NatsServer.start();
     const hosts = [hostAt(own.port), hostAt(own.port)] as const;
     const { finish, send, sender } = await open(hosts, { source: HERE, target: HERE });
     await expect.poll(() => sender.way).toBe("direct");
     await sender.drain();
     expect(hosts.flatMap(({ warnings }) => warnings)).toEqual([]);
-    await own.stop();
+    await own.kill();
     await send(20);
     await finish();
     expect(sender.way).toBe("direct");
@@ -194,7 +194,7 @@ describe("a blackout's bytes", () => {
 
 describe("a connection to NATS", () => {
   test("logs in with the present password, and keeps trying after a refusal", async () => {
-    await using own = await startNatsServer("authorization { user: u, password: right }");
+    await using own = await NatsServer.start({ extra: "authorization { user: u, password: right }" });
     let password = "wrong";
     const host = hostAt(own.port, {
       nats: { ...accessTo(own.port), login: { user: "u", password: () => password } },
@@ -206,13 +206,13 @@ describe("a connection to NATS", () => {
   });
 
   test("follows the agent's own connection to another server", async () => {
-    await using first = await startNatsServer();
+    await using first = await NatsServer.start();
     let { port } = first;
     const host = hostAt(port, { nats: { name: "test", connection: { getServer: () => `${HERE}:${port}` } } });
     const { finish, send } = await open([host, host]);
     await send(3);
     ({ port } = server);
-    await first.stop();
+    await first.kill();
     await send(10);
     await finish();
     expect(host.warnings).not.toEqual([]);
@@ -226,7 +226,9 @@ describe("a connection to NATS", () => {
       stdio: "ignore",
     });
     const files = `cert_file: "${certFile}", key_file: "${keyFile}", ca_file: "${certFile}"`;
-    await using own = await startNatsServer(`tls { ${files}, verify: true, handshake_first: true }`);
+    await using own = await NatsServer.start({
+      extra: `tls { ${files}, verify: true, handshake_first: true }`,
+    });
     const nats = { ...accessTo(own.port), tls: { certFile, keyFile, caFile: certFile } };
     const host = hostAt(own.port, { nats: { ...nats, serverNames: ["nats.example"] } });
     const { finish, send } = await open([host, host]);

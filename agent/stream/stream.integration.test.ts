@@ -13,9 +13,9 @@ import { type ImageSender, openSender } from "./sender.ts";
 import type { LentLine } from "./stream-host.ts";
 import { pairOfEnds } from "./testing/ends.ts";
 import { accessTo, TestHost } from "./testing/host.ts";
-import { startNatsServer, type TestNatsServer } from "./testing/nats-server.ts";
+import { NatsServer } from "../../test/support/nats-server.ts";
 
-let server: TestNatsServer;
+let server: NatsServer;
 let source: TestHost;
 let target: TestHost;
 let migrations = 0;
@@ -25,7 +25,7 @@ const never = new AbortController().signal;
 const nextEnds = (): { source: StreamEnds; target: StreamEnds } => pairOfEnds(`test-${++migrations}`);
 
 beforeAll(async () => {
-  server = await startNatsServer();
+  server = await NatsServer.start();
   [source, target] = [new TestHost(server.port), new TestHost(server.port)];
 });
 afterAll(async () => {

@@ -1,20 +1,11 @@
 /** The folders in which a host has its copies of volumes. Each holds a file system in a file, and notes. */
 
-import {
-  closeSync,
-  fsyncSync,
-  mkdirSync,
-  openSync,
-  readdirSync,
-  readFileSync,
-  renameSync,
-  statSync,
-  writeFileSync,
-} from "node:fs";
+import { mkdirSync, readdirSync, readFileSync, renameSync, statSync } from "node:fs";
 import { dirname } from "node:path";
 
 import { DISK_FOLDER } from "../runtime/limits/quota-disk.ts";
 import type { VolumeNotes } from "./volume-notes.ts";
+import { replaceFileSync, syncFolderSync } from "../../shared/files/replace-file.ts";
 
 export function makeFolder(folder: string): void {
   mkdirSync(folder, { recursive: true, mode: 0o700 });
@@ -25,7 +16,7 @@ export const foldersIn = (parent: string): string[] => readdirSync(parent);
 /** Nothing may be mounted below it. The new name survives a power cut when this returns. */
 export function renameFolder(folder: string, to: string): void {
   renameSync(folder, to);
-  syncFolder(dirname(to));
+  syncFolderSync(dirname(to));
 }
 
 /** Returns how much of the host's disk the copy takes. */
@@ -43,16 +34,5 @@ export function readNotes(folder: string): VolumeNotes | undefined {
 
 /** The notes survive a power cut when this returns. */
 export function writeNotes(folder: string, notes: VolumeNotes): void {
-  writeFileSync(`${folder}/notes.new`, JSON.stringify(notes), { mode: 0o600, flush: true });
-  renameSync(`${folder}/notes.new`, `${folder}/notes.json`);
-  syncFolder(folder);
-}
-
-function syncFolder(folder: string): void {
-  const opened = openSync(folder, "r");
-  try {
-    fsyncSync(opened);
-  } finally {
-    closeSync(opened);
-  }
+  replaceFileSync(`${folder}/notes.json`, JSON.stringify(notes), "synced");
 }

@@ -7,19 +7,10 @@
 
 import { spawnSync } from "node:child_process";
 import { randomBytes } from "node:crypto";
-import {
-  chownSync,
-  closeSync,
-  fsyncSync,
-  openSync,
-  readFileSync,
-  renameSync,
-  rmSync,
-  statSync,
-  writeSync,
-} from "node:fs";
+import { readFileSync, statSync } from "node:fs";
 import { isName } from "../../proto/contract/ids.ts";
 import { agentUser } from "../../proto/contract/subjects.ts";
+import { replaceFileSync } from "../../shared/files/replace-file.ts";
 
 const FILES = ["/etc/godwit/nats-users.conf", "/etc/godwit/nats.conf"];
 
@@ -49,17 +40,7 @@ const locked = (configuration: string, user: string): string | undefined => {
  */
 const replace = (path: string, content: string): void => {
   const { gid, mode, uid } = statSync(path);
-  const fresh = `${path}.new`;
-  rmSync(fresh, { force: true });
-  const file = openSync(fresh, "wx", mode & 0o777);
-  try {
-    writeSync(file, content);
-    fsyncSync(file);
-  } finally {
-    closeSync(file);
-  }
-  chownSync(fresh, uid, gid);
-  renameSync(fresh, path);
+  replaceFileSync(path, content, "synced", { mode: mode & 0o777, uid, gid });
 };
 
 const [node = "", ...given] = process.argv.slice(2);

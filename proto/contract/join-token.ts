@@ -5,8 +5,6 @@ import { createHash, type X509Certificate } from "node:crypto";
 import { GodwitError } from "../../shared/error.ts";
 import { isIpv4 } from "../../shared/net/ipv4.ts";
 
-export const JOIN_PORT = 7444;
-
 export interface JoinToken {
   /** IPv4 address of a control machine. */
   readonly host: string;

@@ -5,13 +5,13 @@ import { encodeBeat } from "../../proto/contract/lease-beat.ts";
 import { reportSubject } from "../../proto/contract/subjects.ts";
 import { LeaseBeat, ReportReply } from "../../proto/gen/godwit/v1/agent.ts";
 import { NodeState } from "../../proto/gen/godwit/v1/log.ts";
-import { TestCluster } from "../testing/cluster.ts";
-import { eventually } from "../testing/eventually.ts";
+import { SimulatedCluster } from "../testing/cluster.ts";
+import { until } from "../../test/support/until.ts";
 
 const LEASE_MS = 500;
 
 test("beats renew the lease of a host whose agent is busy, but a lost host has to send a report", async () => {
-  await using cluster = await TestCluster.start();
+  await using cluster = await SimulatedCluster.start();
   const { agents, s } = await cluster.up(2, { leaseMs: LEASE_MS });
   const [busy] = agents;
   if (busy === undefined) throw new Error("there are no agents");
@@ -27,7 +27,7 @@ test("beats renew the lease of a host whose agent is busy, but a lost host has t
   for (const agent of agents) agent.mute(true);
   const other = agents[1]?.info.name ?? "";
   let last: ReportReply | undefined;
-  await eventually("the silent one to be lost", async () => {
+  await until("the silent one to be lost", async () => {
     last = await beat();
     return s.state().nodes[other]?.state === NodeState.LOST;
   });
@@ -38,13 +38,13 @@ test("beats renew the lease of a host whose agent is busy, but a lost host has t
     lease: { votersVersion: 0, withheldListed: true, withheld: [other] },
   });
   expect(s.state().nodes[name]?.state).toBe(NodeState.READY);
-  await eventually("a word about the busy one", async () => {
+  await until("a word about the busy one", async () => {
     await beat();
     return s
       .status()
       .warnings.some((line) => line.startsWith(`the agent of ${name} is alive but has not reported`));
   });
   expect(await beat("another")).toMatchObject({ accepted: false });
-  await eventually("it to be lost, too", () => s.state().nodes[name]?.state === NodeState.LOST);
+  await until("it to be lost, too", () => s.state().nodes[name]?.state === NodeState.LOST);
   expect(await beat()).toMatchObject({ accepted: false });
 });

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import type { LogStore } from "../log/log-store.ts";
 import { thisMachine } from "../log/machine.ts";
-import { eventually } from "../testing/eventually.ts";
+import { until } from "../../test/support/until.ts";
 import { LogMembers } from "../testing/log-members.ts";
 import { silent } from "../testing/sample.ts";
 import { Candidacy } from "./candidacy.ts";
@@ -50,13 +50,13 @@ test("a candidate leads once it finds its election in the log, even if the appen
   candidacy.signOfLife();
   committer.replica.cluster.state.leaderId = "s2";
   await candidacy.begin();
-  await eventually("its entry to be in the log", async () => (await log.bounds()).last === 1);
-  await eventually("nobody to wait for it", () => given.length > 0);
+  await until("its entry to be in the log", async () => (await log.bounds()).last === 1);
+  await until("nobody to wait for it", () => given.length > 0);
   expect(given).toMatchObject([
     { code: "unavailable", message: expect.stringMatching(/not known whether the change was made/) },
   ]);
   expect(heard).toEqual([]);
   answered.resolve();
-  await eventually("it to learn that it leads", () => heard.length > 0);
+  await until("it to learn that it leads", () => heard.length > 0);
   expect(committer.leading).toBe(true);
 });

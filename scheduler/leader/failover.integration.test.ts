@@ -8,9 +8,9 @@ import { CheckpointState } from "../../proto/gen/godwit/v1/checkpoint.ts";
 import { AllocationState, MigrationState, NodeState } from "../../proto/gen/godwit/v1/log.ts";
 import { FailoverPolicy, RestartPolicy } from "../../proto/gen/godwit/v1/spec.ts";
 import type { Scheduler } from "../mod.ts";
-import { ended, move, ready, running, runOn, stateOf, TestCluster } from "../testing/cluster.ts";
+import { ended, move, ready, running, runOn, stateOf, SimulatedCluster } from "../testing/cluster.ts";
 import { Drive } from "../testing/drive.ts";
-import { eventually } from "../testing/eventually.ts";
+import { until } from "../../test/support/until.ts";
 import { sampleNode } from "../testing/sample.ts";
 import { Reports } from "./reports.ts";
 import type { SimulatedAgent } from "../testing/simulated-agent.ts";
@@ -18,16 +18,16 @@ import type { SimulatedAgent } from "../testing/simulated-agent.ts";
 const LEASE = { leaseMs: 500 };
 const DAY_MS = 86_400_000;
 
-const armed = (s: Scheduler, ...names: string[]): Promise<void> =>
-  eventually("the fences to be armed", () =>
+const armed = (s: Scheduler, ...names: string[]): Promise<unknown> =>
+  until("the fences to be armed", () =>
     names.every((name) => s.state().nodes[name]?.fenceMs === LEASE.leaseMs),
   );
 const nodeOf = (s: Scheduler, id: string): string | undefined => s.state().containers[id]?.allocation?.node;
-const fenced = (s: Scheduler, name: string): Promise<void> =>
-  eventually(`${name} to be fenced`, () => s.state().nodes[name]?.fenced === true);
+const fenced = (s: Scheduler, name: string): Promise<unknown> =>
+  until(`${name} to be fenced`, () => s.state().nodes[name]?.fenced === true);
 
 const up = async (
-  cluster: TestCluster,
+  cluster: SimulatedCluster,
   nodes: number,
 ): Promise<{ s: Scheduler; agents: SimulatedAgent[] }> => {
   const { s, agents } = await cluster.up(nodes, LEASE);
@@ -37,7 +37,7 @@ const up = async (
 };
 
 test("containers of a lost node start elsewhere once they are frozen, and old copies are removed later", async () => {
-  await using cluster = await TestCluster.start();
+  await using cluster = await SimulatedCluster.start();
   const { s, agents } = await up(cluster, 2);
   const [n1, n2] = agents as [SimulatedAgent, SimulatedAgent];
   const web = await runOn(s, "web", "n1", { failover: FailoverPolicy.AUTO });
@@ -50,7 +50,7 @@ test("containers of a lost node start elsewhere once they are frozen, and old co
   n2.onRun = (id) => {
     if (!n1.isClosed) overlap = `${id} runs twice`;
   };
-  await eventually("web to run on n2", () => nodeOf(s, web) === "n2" && n2.held.has(web));
+  await until("web to run on n2", () => nodeOf(s, web) === "n2" && n2.held.has(web));
   expect(overlap).toBe("");
   await running(s, web);
   expect(s.state().containers[web]?.allocation?.epoch).toBe(2);
@@ -59,13 +59,13 @@ test("containers of a lost node start elsewhere once they are frozen, and old co
   expect(s.status().warnings.join()).toMatch(/n1 is lost.*frozen there/);
   n1.mute(false);
   await ready(s, "n1");
-  await eventually("the old copy to be gone", () => !n1.held.has(web));
+  await until("the old copy to be gone", () => !n1.held.has(web));
   expect([...n1.held.keys()].toSorted()).toEqual([db, once, waits].toSorted());
   expect(n1.isClosed).toBe(false);
 });
 
 test("containers of a stolen host start elsewhere once they are frozen, and its reports are refused", async () => {
-  await using cluster = await TestCluster.start();
+  await using cluster = await SimulatedCluster.start();
   const { s, agents } = await up(cluster, 3);
   const [n1, n2] = agents as [SimulatedAgent, SimulatedAgent];
   const db = await runOn(s, "db", "n1");
@@ -75,27 +75,27 @@ test("containers of a stolen host start elsewhere once they are frozen, and its 
       if (!n1.isClosed) overlap = `${id} runs twice`;
     };
   expect(await s.putOutNode("n1")).toEqual(["db"]);
-  await eventually("others not to know it any more", () =>
+  await until("others not to know it any more", () =>
     (n2.desired?.peers ?? []).every(({ node, underlayAddress }) => node !== "n1" || underlayAddress === ""),
   );
-  await eventually("db to go on elsewhere", () => ["n2", "n3"].includes(nodeOf(s, db) ?? ""));
+  await until("db to go on elsewhere", () => ["n2", "n3"].includes(nodeOf(s, db) ?? ""));
   await running(s, db);
   expect(overlap).toBe("");
   expect(s.state().nodes["n1"]).toBeUndefined();
   // The host can still reach NATS until operators remove its user.
-  await eventually("status to say so", () => /put-out\.ts n1/.test(s.status().warnings.join()));
+  await until("status to say so", () => /put-out\.ts n1/.test(s.status().warnings.join()));
   expect(n1.replies.at(-1)?.accepted).toBe(false);
   // It was told nothing more, not even that it is no longer a member.
   expect(n1.desired?.peers.map(({ node }) => node)).toEqual(["n1", "n2", "n3"]);
 });
 
 test("a node that returns in time keeps its containers, and so does a lost node without a fence", async () => {
-  await using cluster = await TestCluster.start();
+  await using cluster = await SimulatedCluster.start();
   const { s, agents } = await up(cluster, 2);
   const [n1, n2] = agents as [SimulatedAgent, SimulatedAgent];
   const web = await runOn(s, "web", "n1");
   n1.mute(true);
-  await eventually("n1 to be lost", () => s.state().nodes["n1"]?.state === NodeState.LOST);
+  await until("n1 to be lost", () => s.state().nodes["n1"]?.state === NodeState.LOST);
   expect(n1.isClosed).toBe(true);
   n1.mute(false);
   await ready(s, "n1");
@@ -103,63 +103,63 @@ test("a node that returns in time keeps its containers, and so does a lost node 
   expect(n2.held.size).toBe(0);
 
   n1.hasFence = false;
-  await eventually("the log to know", () => s.state().nodes["n1"]?.fenceMs === 0);
+  await until("the log to know", () => s.state().nodes["n1"]?.fenceMs === 0);
   n1.mute(true);
-  await eventually("n1 to be lost", () => s.state().nodes["n1"]?.state === NodeState.LOST);
+  await until("n1 to be lost", () => s.state().nodes["n1"]?.state === NodeState.LOST);
   expect(s.status().warnings.join()).toMatch(/containers may still run there.*node rm --is-off n1/);
-  const until = performance.now() + 2_500;
-  await eventually("any failover to be due", () => performance.now() > until);
+  const untilMs = performance.now() + 2_500;
+  await until("any failover to be due", () => performance.now() > untilMs);
   expect(nodeOf(s, web)).toBe("n1");
 });
 
 test("with failover off nothing is frozen or started elsewhere, and switching it on waits for the fences", async () => {
-  await using cluster = await TestCluster.start();
+  await using cluster = await SimulatedCluster.start();
   const { s, agents } = await up(cluster, 2);
   const [n1] = agents as [SimulatedAgent];
   const web = await runOn(s, "web", "n1");
   await s.setFailover(false);
   expect(s.state().nodes["n1"]?.fenceMs).toBe(0);
-  await eventually("n1 to know", () => n1.replies.at(-1)?.fencing === false);
+  await until("n1 to know", () => n1.replies.at(-1)?.fencing === false);
   n1.mute(true);
-  await eventually("n1 to be lost", () => s.state().nodes["n1"]?.state === NodeState.LOST);
+  await until("n1 to be lost", () => s.state().nodes["n1"]?.state === NodeState.LOST);
   expect(n1.isClosed).toBe(false);
   // The setting alone is not enough: n1 has not heard of it, so no fence freezes its containers.
   await s.setFailover(true);
-  const until = performance.now() + 2_500;
-  await eventually("any failover to be due", () => performance.now() > until);
+  const untilMs = performance.now() + 2_500;
+  await until("any failover to be due", () => performance.now() > untilMs);
   expect(nodeOf(s, web)).toBe("n1");
   n1.mute(false);
   await armed(s, "n1", "n2");
 });
 
 test("a container returns to its source when the target is lost and fenced after the switch", async () => {
-  await using cluster = await TestCluster.start();
+  await using cluster = await SimulatedCluster.start();
   const { s, agents } = await up(cluster, 2);
   const [n1, n2] = agents as [SimulatedAgent, SimulatedAgent];
   const web = await runOn(s, "web", "n1");
   n2.script = { allows: (phase) => phase !== MigrationPhase.RUNNING };
   const { id } = await move(s, web, "n2");
-  await eventually("the switch", () => s.state().migrations[id]?.state === MigrationState.SWITCHED);
+  await until("the switch", () => s.state().migrations[id]?.state === MigrationState.SWITCHED);
   n2.mute(true);
   await fenced(s, "n2");
   expect(await ended(s, id)).toMatchObject({ state: MigrationState.ABORTED });
   expect(s.state().containers[web]?.allocation).toMatchObject({ node: "n1", epoch: 3, inheritsEpoch: 1 });
-  await eventually("n1 to run it", () => n1.held.get(web)?.state === AllocationState.RUNNING);
+  await until("n1 to run it", () => n1.held.get(web)?.state === AllocationState.RUNNING);
 });
 
 test("a container is restored from its newest checkpoint on a node that keeps it, or by hand from any", async () => {
-  await using cluster = await TestCluster.start();
+  await using cluster = await SimulatedCluster.start();
   const { s, agents } = await up(cluster, 3);
   const [n1] = agents as [SimulatedAgent];
   const web = await runOn(s, "web", "n1");
   const first = await s.createCheckpoint(web);
   const isStored = (id: string) => (): boolean => s.state().checkpoints[id]?.state === CheckpointState.STORED;
-  await eventually("the first to be stored", isStored(first));
+  await until("the first to be stored", isStored(first));
   expect(s.state().checkpoints[first]).toMatchObject({ keepers: ["n2", "n3"], sizeBytes: 3, blackoutMs: 1 });
   const second = await s.createCheckpoint(web);
-  await eventually("the second to be stored", isStored(second));
+  await until("the second to be stored", isStored(second));
   n1.mute(true);
-  await eventually("it to run elsewhere", () => agents.some((agent) => agent.restored.has(web)));
+  await until("it to run elsewhere", () => agents.some((agent) => agent.restored.has(web)));
   const home = nodeOf(s, web);
   const agent = agents.find(({ info }) => info.name === home);
   expect(["n2", "n3"]).toContain(home);
@@ -169,29 +169,29 @@ test("a container is restored from its newest checkpoint on a node that keeps it
   const other = home === "n2" ? "n3" : "n2";
   await expect(s.restoreCheckpoint(first)).rejects.toMatchObject({ code: "refused" });
   await s.setDesired(web, "stop");
-  await eventually("it to be stopped", () => stateOf(s, web) === AllocationState.EXITED);
+  await until("it to be stopped", () => stateOf(s, web) === AllocationState.EXITED);
   expect(await s.restoreCheckpoint(first, other)).toBe(other);
-  await eventually("it to go on there", () => agents.some((one) => one.restored.get(web) === first));
+  await until("it to go on there", () => agents.some((one) => one.restored.get(web) === first));
   await running(s, web);
   expect(nodeOf(s, web)).toBe(other);
   await s.removeCheckpoint(first);
 });
 
 test("a stopped container stays on its lost node until an operator gives up its files", async () => {
-  await using cluster = await TestCluster.start();
+  await using cluster = await SimulatedCluster.start();
   const { s, agents } = await up(cluster, 2);
   const [n1] = agents as [SimulatedAgent];
   const web = await runOn(s, "web", "n1");
   await s.setDesired(web, "stop");
-  await eventually("it to be stopped", () => stateOf(s, web) === AllocationState.EXITED);
+  await until("it to be stopped", () => stateOf(s, web) === AllocationState.EXITED);
   n1.mute(true);
   await fenced(s, "n1");
   expect(nodeOf(s, web)).toBe("n1");
   await s.setDesired(web, "start");
-  await eventually("it to wait for its files", () => s.strandingOf(web)?.node === "n1");
+  await until("it to wait for its files", () => s.strandingOf(web)?.node === "n1");
   expect(s.why(web)?.staysBecause[0]).toMatch(/its files are on n1, which is lost/);
   await s.giveUpFiles(web);
-  await eventually("it to run on n2", () => nodeOf(s, web) === "n2");
+  await until("it to run on n2", () => nodeOf(s, web) === "n2");
 });
 
 test("failover waits for the end of leases that an earlier leader may have granted", () => {
@@ -208,7 +208,7 @@ test("failover waits for the end of leases that an earlier leader may have grant
 });
 
 test("a clock that is set forward or back by a day loses no node, and recorded times never decrease", async () => {
-  await using cluster = await TestCluster.start();
+  await using cluster = await SimulatedCluster.start();
   let offMs = 0;
   const { s, agents } = await cluster.up(2, { ...LEASE, nowMs: () => Date.now() + offMs });
   for (const agent of agents) agent.hasFence = true;
@@ -217,7 +217,7 @@ test("a clock that is set forward or back by a day loses no node, and recorded t
   for (const off of [DAY_MS, -DAY_MS, 0]) {
     offMs = off;
     const before = agents.map(({ replies }) => replies.length);
-    await eventually("reports under that clock", () =>
+    await until("reports under that clock", () =>
       agents.every(({ replies }, at) => replies.length > (before[at] ?? 0) + 5),
     );
     expect(Object.values(s.state().nodes).map(({ state }) => state)).toEqual([
@@ -233,7 +233,7 @@ test("a clock that is set forward or back by a day loses no node, and recorded t
 });
 
 test("a report about an outdated copy is logged and changes nothing", async () => {
-  await using cluster = await TestCluster.start();
+  await using cluster = await SimulatedCluster.start();
   const lines: string[] = [];
   const logger = pino({ level: "warn" }, { write: (line: string) => void lines.push(line) });
   const { s, agents } = await cluster.up(2, { ...LEASE, logger });

@@ -5,18 +5,18 @@ import { reportSubject } from "../../proto/contract/subjects.ts";
 import { MigrationPhase, Report, ReportReply } from "../../proto/gen/godwit/v1/agent.ts";
 import { AllocationState, NodeState } from "../../proto/gen/godwit/v1/log.ts";
 import { MigrationMode, MigrationPolicy } from "../../proto/gen/godwit/v1/spec.ts";
-import { ended, move, ready, running, runOn, stateOf, TestCluster } from "../testing/cluster.ts";
-import { eventually } from "../testing/eventually.ts";
+import { ended, move, ready, running, runOn, stateOf, SimulatedCluster } from "../testing/cluster.ts";
+import { until } from "../../test/support/until.ts";
 import { memoryLimit, MIB, sampleImage, sampleNode, sampleSpec } from "../testing/sample.ts";
 import type { SimulatedAgent } from "../testing/simulated-agent.ts";
 
 test("a node is lost when it stops reporting, and ready when it reports again", async () => {
-  await using cluster = await TestCluster.start();
+  await using cluster = await SimulatedCluster.start();
   const { s, agents } = await cluster.up(1, { leaseMs: 300 });
   const [n1] = agents as [SimulatedAgent];
   const id = await runOn(s, "web", "n1");
   n1.mute(true);
-  await eventually("n1 to be lost", () => s.state().nodes["n1"]?.state === NodeState.LOST);
+  await until("n1 to be lost", () => s.state().nodes["n1"]?.state === NodeState.LOST);
   expect(s.state().nodes["n1"]?.stateReason).toBe("no report for 0.3 s");
   expect(s.runtime().node("n1")?.leaseMs).toBeLessThanOrEqual(0);
   expect(s.status().warnings).toEqual([
@@ -30,17 +30,17 @@ test("a node is lost when it stops reporting, and ready when it reports again", 
 });
 
 test("a restarted nats-server does not make nodes lost", async () => {
-  await using cluster = await TestCluster.start();
+  await using cluster = await SimulatedCluster.start();
   const { s } = await cluster.up(2, { leaseMs: 400 });
   const { logSequence } = s.status();
   await cluster.server.kill();
-  await eventually("the connection to be seen as broken", () =>
+  await until("the connection to be seen as broken", () =>
     s.status().warnings.some((one) => one.startsWith("not connected")),
   );
   const brokenAt = performance.now();
-  await eventually("more than a lease to pass", () => performance.now() - brokenAt > 600);
+  await until("more than a lease to pass", () => performance.now() - brokenAt > 600);
   await cluster.server.launch();
-  await eventually(
+  await until(
     "reports to come in again",
     () => (s.runtime().node("n1")?.leaseMs ?? 0) > 0 && s.status().warnings.length === 0,
   );
@@ -49,12 +49,12 @@ test("a restarted nats-server does not make nodes lost", async () => {
 });
 
 test("a second agent of the same name is refused while the first one lives", async () => {
-  await using cluster = await TestCluster.start();
+  await using cluster = await SimulatedCluster.start();
   const { s, agents } = await cluster.up(1, { leaseMs: 500 });
   const [n1] = agents as [SimulatedAgent];
   const id = await runOn(s, "web", "n1");
   const twin = await cluster.agent("n1", { incarnation: "other" });
-  await eventually("the twin to be answered", () => twin.replies.length > 0);
+  await until("the twin to be answered", () => twin.replies.length > 0);
   expect(twin.replies[0]).toMatchObject({
     accepted: false,
     refusal: expect.stringMatching(/another agent already reports as node n1 \(incarnation i-n1/),
@@ -62,25 +62,22 @@ test("a second agent of the same name is refused while the first one lives", asy
   expect(twin.desired?.allocations ?? []).toEqual([]);
   expect(s.state().nodes["n1"]?.incarnation).toBe("i-n1");
   await n1[Symbol.asyncDispose]();
-  await eventually("the twin to be taken in", () => s.state().nodes["n1"]?.incarnation === "other");
-  await eventually(
-    "the twin to run the container",
-    () => twin.held.get(id)?.state === AllocationState.RUNNING,
-  );
+  await until("the twin to be taken in", () => s.state().nodes["n1"]?.incarnation === "other");
+  await until("the twin to run the container", () => twin.held.get(id)?.state === AllocationState.RUNNING);
 });
 
 test("a node that shows another stream key is refused until an operator trusts it", async () => {
-  await using cluster = await TestCluster.start();
+  await using cluster = await SimulatedCluster.start();
   const { s, agents } = await cluster.up(2, { leaseMs: 500 });
   const [n1] = agents as [SimulatedAgent];
   n1.info.streamKey = Buffer.alloc(32, 1);
-  await eventually("the first key to be kept", () => s.state().nodes["n1"]?.info?.streamKey.length === 32);
+  await until("the first key to be kept", () => s.state().nodes["n1"]?.info?.streamKey.length === 32);
   n1.info.streamKey = Buffer.alloc(32, 2);
-  await eventually("a refusal", () => /godwit node trust n1/.test(n1.replies.at(-1)?.refusal ?? ""));
+  await until("a refusal", () => /godwit node trust n1/.test(n1.replies.at(-1)?.refusal ?? ""));
   expect(s.status().warnings).toContainEqual(expect.stringContaining("godwit node trust n1"));
-  await eventually("its lease to end", () => s.state().nodes["n1"]?.state === NodeState.LOST);
+  await until("its lease to end", () => s.state().nodes["n1"]?.state === NodeState.LOST);
   await s.trustNodeKey("n1", n1.info.streamKey);
-  await eventually("it to be taken in", () => s.state().nodes["n1"]?.state === NodeState.READY);
+  await until("it to be taken in", () => s.state().nodes["n1"]?.state === NodeState.READY);
   expect(s.status().warnings).not.toContainEqual(expect.stringContaining("trust"));
   // Sources learn the new key before they send anything to n1.
   const id = await runOn(s, "web", "n2");
@@ -94,7 +91,7 @@ test("a node that shows another stream key is refused until an operator trusts i
     bandwidthBytesPerSecond: 5_000,
     reason: "operator",
   });
-  await eventually("the order", () => agent.desired?.allocations[0]?.migration !== undefined);
+  await until("the order", () => agent.desired?.allocations[0]?.migration !== undefined);
   expect(agent.desired?.allocations[0]?.migration).toMatchObject({
     peerNode: "n1",
     peerKey: Buffer.alloc(32, 2),
@@ -103,20 +100,20 @@ test("a node that shows another stream key is refused until an operator trusts i
 });
 
 test("a node's description is recorded again only when it changes", async () => {
-  await using cluster = await TestCluster.start();
+  await using cluster = await SimulatedCluster.start();
   const { s, agents } = await cluster.up(1);
   const [n1] = agents as [SimulatedAgent];
   n1.info.memoryBytes = 2048 * MIB;
-  await eventually("the new size", () => s.state().nodes["n1"]?.info?.memoryBytes === 2048 * MIB);
+  await until("the new size", () => s.state().nodes["n1"]?.info?.memoryBytes === 2048 * MIB);
   const { logSequence } = s.status();
   n1.act();
   const seen = n1.replies.length;
-  await eventually("more reports", () => n1.replies.length > seen + 2);
+  await until("more reports", () => n1.replies.length > seen + 2);
   expect(s.status().logSequence).toBe(logSequence);
 });
 
 test("bad reports get a clear refusal and change nothing", async () => {
-  await using cluster = await TestCluster.start();
+  await using cluster = await SimulatedCluster.start();
   const { s } = await cluster.up(1);
   const connection = await cluster.connect();
   const answer = async (data: Uint8Array | string): Promise<ReportReply> =>
@@ -149,7 +146,7 @@ test("bad reports get a clear refusal and change nothing", async () => {
 });
 
 test("a container that can never run is refused at once, one that may fit later waits for room", async () => {
-  await using cluster = await TestCluster.start();
+  await using cluster = await SimulatedCluster.start();
   const { s, agents } = await cluster.up(2);
   const [n1] = agents as [SimulatedAgent];
   const create = (rest: object): Promise<unknown> => s.createContainer(sampleSpec("web", rest));
@@ -180,7 +177,7 @@ test("a container that can never run is refused at once, one that may fit later 
   await expect(s.createContainer(sampleSpec("first"))).rejects.toMatchObject({ code: "exists" });
   await runOn(s, "second", "n2", memoryLimit(700));
   const { id } = await s.createContainer(sampleSpec("third", memoryLimit(500)));
-  await eventually("the reason", () => s.state().containers[id]?.placementFailure !== "");
+  await until("the reason", () => s.state().containers[id]?.placementFailure !== "");
   expect(s.state().containers[id]?.placementFailure).toBe(
     "no node fits: 2 of 2 lack 500 MiB of memory (n1 has most free: 424 MiB)",
   );
@@ -199,7 +196,7 @@ test("a container that can never run is refused at once, one that may fit later 
 });
 
 test("creating a container takes one log entry, which also places it", async () => {
-  await using cluster = await TestCluster.start();
+  await using cluster = await SimulatedCluster.start();
   const { s } = await cluster.up(2);
   const created = await Promise.all([1, 2].map((at) => s.createContainer(sampleSpec(`c${at}`))));
   const nodes = created.map(({ id }) => s.state().containers[id]?.allocation?.node);
@@ -207,7 +204,7 @@ test("creating a container takes one log entry, which also places it", async () 
 });
 
 test("containers go to the least loaded node", async () => {
-  await using cluster = await TestCluster.start();
+  await using cluster = await SimulatedCluster.start();
   const { s } = await cluster.up(3);
   const nodes: string[] = [];
   for (let at = 0; at < 6; at += 1) {
@@ -219,21 +216,21 @@ test("containers go to the least loaded node", async () => {
 });
 
 test("a container on a lost node can be removed by force, and its copy goes when the node returns", async () => {
-  await using cluster = await TestCluster.start();
+  await using cluster = await SimulatedCluster.start();
   const { s, agents } = await cluster.up(1, { leaseMs: 300 });
   const [n1] = agents as [SimulatedAgent];
   const id = await runOn(s, "web", "n1");
   n1.mute(true);
-  await eventually("n1 to be lost", () => s.state().nodes["n1"]?.state === NodeState.LOST);
+  await until("n1 to be lost", () => s.state().nodes["n1"]?.state === NodeState.LOST);
   await s.removeContainer(id, true);
-  await eventually("it to be forgotten", () => s.state().containers[id] === undefined);
+  await until("it to be forgotten", () => s.state().containers[id] === undefined);
   n1.mute(false);
-  await eventually("its copy to go", () => n1.held.size === 0);
+  await until("its copy to go", () => n1.held.size === 0);
   expect(s.state().nodes["n1"]?.state).toBe(NodeState.READY);
 });
 
 test("a move that is not possible is refused with the reason", async () => {
-  await using cluster = await TestCluster.start();
+  await using cluster = await SimulatedCluster.start();
   const { s } = await cluster.up(2);
   const id = await runOn(s, "web", "n1");
   const plan =
@@ -261,7 +258,7 @@ test("a move that is not possible is refused with the reason", async () => {
   expect(plan({ to: "n2" })).toThrow(/n2 is cordoned/);
   expect(plan({})).toThrow("web cannot be moved: no node fits: 1 of 1 cordoned");
   await s.setDesired(id, "stop");
-  await eventually("it to stop", () => stateOf(s, id) === AllocationState.EXITED);
+  await until("it to stop", () => stateOf(s, id) === AllocationState.EXITED);
   expect(plan({})).toThrow(/is stopped.*--stopped/);
   expect(plan({ stopped: true, mode: MigrationMode.PRECOPY })).toThrow(
     /is stopped, so it cannot be moved live/,
@@ -270,7 +267,7 @@ test("a move that is not possible is refused with the reason", async () => {
 });
 
 test("a drain moves what it can and says why the rest stays", async () => {
-  await using cluster = await TestCluster.start();
+  await using cluster = await SimulatedCluster.start();
   const { s, agents } = await cluster.up(2);
   const [, n2] = agents as [SimulatedAgent, SimulatedAgent];
   const stopped = await runOn(s, "asleep", "n1");
@@ -280,7 +277,7 @@ test("a drain moves what it can and says why the rest stays", async () => {
   const moody = await runOn(s, "moody", "n1");
   await runOn(s, "mover", "n1");
   await runOn(s, "pinned", "n1", { migration: MigrationPolicy.NEVER });
-  await eventually("it to stop", () => stateOf(s, stopped) === AllocationState.EXITED);
+  await until("it to stop", () => stateOf(s, stopped) === AllocationState.EXITED);
   n2.script = {
     fails: (phase, id) => (id === moody && phase === MigrationPhase.READY ? "no such cpu" : undefined),
   };
@@ -294,7 +291,7 @@ test("a drain moves what it can and says why the rest stays", async () => {
   await expect(s.startDrain({ node: "n1", deadlineMs: 0, parallel: 2, force: false })).rejects.toMatchObject({
     code: "refused",
   });
-  await eventually("the drain to end", () => s.drainProgress("n1")?.state !== "draining");
+  await until("the drain to end", () => s.drainProgress("n1")?.state !== "draining");
   const progress = s.drainProgress("n1");
   expect(progress).toMatchObject({
     state: "failed",
@@ -313,14 +310,14 @@ test("a drain moves what it can and says why the rest stays", async () => {
 });
 
 test("a drain lets a running move finish after its deadline, and can be cancelled or undone", async () => {
-  await using cluster = await TestCluster.start();
+  await using cluster = await SimulatedCluster.start();
   const { s, agents } = await cluster.up(2);
   const [, n2] = agents as [SimulatedAgent, SimulatedAgent];
   const id = await runOn(s, "web", "n1");
   n2.script = { allows: (phase) => phase !== MigrationPhase.READY };
   const drain = { node: "n1", deadlineMs: 0, parallel: 1, force: false };
   await s.startDrain({ ...drain, deadlineMs: 200 });
-  await eventually("a while after the deadline", () => (s.drainProgress("n1")?.totalMs ?? 0) > 700);
+  await until("a while after the deadline", () => (s.drainProgress("n1")?.totalMs ?? 0) > 700);
   expect(s.drainProgress("n1")?.state).toBe("draining");
   const first = s.state().containers[id]?.migrationId ?? "";
   await s.cancelDrain("n1");
@@ -335,7 +332,7 @@ test("a drain lets a running move finish after its deadline, and can be cancelle
 });
 
 test("watchers see changes and events as they happen", async () => {
-  await using cluster = await TestCluster.start();
+  await using cluster = await SimulatedCluster.start();
   const { s } = await cluster.up(1);
   const stop = new AbortController();
   const kinds: string[] = [];
@@ -347,11 +344,11 @@ test("watchers see changes and events as they happen", async () => {
   const watching = (async () => {
     for await (const _ of s.changes(stop.signal)) changes += 1;
   })();
-  await eventually("past events", () => kinds.includes("node.joined"));
+  await until("past events", () => kinds.includes("node.joined"));
   await cluster.server.kill();
   await cluster.server.launch();
   await s.addImage(sampleImage("other", "d"));
-  await eventually("new events", () => kinds.filter((kind) => kind === "image.added").length === 2);
+  await until("new events", () => kinds.filter((kind) => kind === "image.added").length === 2);
   expect(changes).toBeGreaterThan(0);
   stop.abort();
   await Promise.all([following, watching]);
@@ -359,7 +356,7 @@ test("watchers see changes and events as they happen", async () => {
   await again.lead();
   await again.setSchedulable("n1", false);
   const all: string[] = [];
-  await eventually("the newest event", async () => {
+  await until("the newest event", async () => {
     all.length = 0;
     for await (const event of again.events({ sinceMs: 0, follow: false, signal: AbortSignal.timeout(5_000) }))
       all.push(event.kind);
@@ -370,7 +367,7 @@ test("watchers see changes and events as they happen", async () => {
 });
 
 test("a scheduler does not start with an invalid id or number of replicas", async () => {
-  await using cluster = await TestCluster.start();
+  await using cluster = await SimulatedCluster.start();
   await expect(cluster.scheduler("S 1")).rejects.toMatchObject({ code: "invalid" });
   await expect(cluster.scheduler("s1", { replicas: 2 })).rejects.toMatchObject({ code: "invalid" });
 });

@@ -4,14 +4,14 @@ import { expect, test } from "vitest";
 import { MigrationPhase, Role } from "../../proto/gen/godwit/v1/agent.ts";
 import { AllocationState, DesiredState, MigrationState, NodeState } from "../../proto/gen/godwit/v1/log.ts";
 import type { Scheduler } from "../mod.ts";
-import { ended, move, runOn, stateOf, TestCluster } from "../testing/cluster.ts";
-import { eventually } from "../testing/eventually.ts";
+import { ended, move, runOn, stateOf, SimulatedCluster } from "../testing/cluster.ts";
+import { until } from "../../test/support/until.ts";
 import type { AgentScript, SimulatedAgent } from "../testing/simulated-agent.ts";
 
-const until = (held: MigrationPhase): AgentScript => ({ allows: (phase) => phase !== held });
+const heldBefore = (held: MigrationPhase): AgentScript => ({ allows: (phase) => phase !== held });
 
 interface Scene extends AsyncDisposable {
-  readonly cluster: TestCluster;
+  readonly cluster: SimulatedCluster;
   readonly s: Scheduler;
   readonly n1: SimulatedAgent;
   readonly n2: SimulatedAgent;
@@ -19,7 +19,7 @@ interface Scene extends AsyncDisposable {
 }
 /** Starts a cluster of two nodes with one container, on n1. */
 const scene = async (options: { leaseMs?: number } = {}): Promise<Scene> => {
-  const cluster = await TestCluster.start();
+  const cluster = await SimulatedCluster.start();
   const { s, agents } = await cluster.up(2, options);
   const [n1, n2] = agents as [SimulatedAgent, SimulatedAgent];
   const id = await runOn(s, "web", "n1");
@@ -27,20 +27,25 @@ const scene = async (options: { leaseMs?: number } = {}): Promise<Scene> => {
 };
 /** Expects that the source runs the container as before and that nothing is left at the target. */
 const asBefore = async ({ s, n1, n2, id }: Scene): Promise<void> => {
-  await eventually("the source to run it as before", () => {
+  await until("the source to run it as before", () => {
     const held = n1.held.get(id);
     return held?.state === AllocationState.RUNNING && held.epoch === 1 && n1.roleOf(id) === Role.OWNER;
   });
-  await eventually("nothing at the target", () => n2.roleOf(id) === undefined && !n2.held.has(id));
-  await eventually("the log to say so", () => stateOf(s, id) === AllocationState.RUNNING);
+  await until("nothing at the target", () => n2.roleOf(id) === undefined && !n2.held.has(id));
+  await until("the log to say so", () => stateOf(s, id) === AllocationState.RUNNING);
   expect(s.state().containers[id]).toMatchObject({ migrationId: "", allocation: { node: "n1", epoch: 1 } });
 };
-const phase = (s: Scheduler, id: string, side: "source" | "target", wanted: MigrationPhase): Promise<void> =>
-  eventually(`the ${side} to be ${wanted}`, () => s.runtime().migration(id)?.[side]?.phase === wanted);
+const phase = (
+  s: Scheduler,
+  id: string,
+  side: "source" | "target",
+  wanted: MigrationPhase,
+): Promise<unknown> =>
+  until(`the ${side} to be ${wanted}`, () => s.runtime().migration(id)?.[side]?.phase === wanted);
 
 test("a move can be cancelled while the target prepares", async () => {
   await using all = await scene();
-  all.n2.script = until(MigrationPhase.READY);
+  all.n2.script = heldBefore(MigrationPhase.READY);
   const { id } = await move(all.s, all.id, "n2");
   await phase(all.s, id, "target", MigrationPhase.PREPARING);
   expect(all.n1.desired?.allocations[0]?.migration?.copy).toBe(false);
@@ -55,7 +60,7 @@ test("a move can be cancelled while the target prepares", async () => {
 
 test("a move can be cancelled while the container is frozen, which then thaws", async () => {
   await using all = await scene();
-  all.n2.script = until(MigrationPhase.RESTORED);
+  all.n2.script = heldBefore(MigrationPhase.RESTORED);
   const { id } = await move(all.s, all.id, "n2");
   await phase(all.s, id, "source", MigrationPhase.DUMPED);
   expect(all.n1.held.get(all.id)?.state).toBe(AllocationState.FROZEN);
@@ -97,17 +102,17 @@ test.each([
 
 test("a move is aborted when the container exits", async () => {
   await using all = await scene();
-  all.n2.script = until(MigrationPhase.READY);
+  all.n2.script = heldBefore(MigrationPhase.READY);
   const { id } = await move(all.s, all.id, "n2");
   await phase(all.s, id, "target", MigrationPhase.PREPARING);
   all.n1.exit(all.id, 7);
   expect(await ended(all.s, id)).toMatchObject({ error: "the container exited with code 7 during the move" });
-  await eventually("the exit to be recorded", () => stateOf(all.s, all.id) === AllocationState.EXITED);
+  await until("the exit to be recorded", () => stateOf(all.s, all.id) === AllocationState.EXITED);
 });
 
 test("a move is aborted when the container is stopped, and the container can be started again", async () => {
   await using all = await scene();
-  all.n2.script = until(MigrationPhase.RESTORED);
+  all.n2.script = heldBefore(MigrationPhase.RESTORED);
   const { id } = await move(all.s, all.id, "n2");
   await phase(all.s, id, "source", MigrationPhase.DUMPED);
   await all.s.setDesired(all.id, "stop");
@@ -115,9 +120,9 @@ test("a move is aborted when the container is stopped, and the container can be 
     state: MigrationState.ABORTED,
     error: "the container was stopped",
   });
-  await eventually("the container to stop", () => stateOf(all.s, all.id) === AllocationState.EXITED);
+  await until("the container to stop", () => stateOf(all.s, all.id) === AllocationState.EXITED);
   await all.s.setDesired(all.id, "start");
-  await eventually("the container to run again", () => stateOf(all.s, all.id) === AllocationState.RUNNING);
+  await until("the container to run again", () => stateOf(all.s, all.id) === AllocationState.RUNNING);
   expect(all.s.state().containers[all.id]).toMatchObject({
     desired: DesiredState.RUNNING,
     restartGeneration: 1,
@@ -126,18 +131,18 @@ test("a move is aborted when the container is stopped, and the container can be 
 
 test("a move ends when the container is removed by force", async () => {
   await using all = await scene();
-  all.n2.script = until(MigrationPhase.RESTORED);
+  all.n2.script = heldBefore(MigrationPhase.RESTORED);
   const { id } = await move(all.s, all.id, "n2");
   await phase(all.s, id, "source", MigrationPhase.DUMPED);
   await expect(all.s.removeContainer(all.id, false)).rejects.toMatchObject({ code: "refused" });
   await all.s.removeContainer(all.id, true);
-  await eventually("it to be forgotten", () => all.s.state().containers[all.id] === undefined);
+  await until("it to be forgotten", () => all.s.state().containers[all.id] === undefined);
   expect(all.n1.held.size + all.n2.held.size).toBe(0);
 });
 
 test("a move is aborted when the target is lost before the switch", async () => {
   await using all = await scene({ leaseMs: 400 });
-  all.n2.script = until(MigrationPhase.RESTORED);
+  all.n2.script = heldBefore(MigrationPhase.RESTORED);
   const { id } = await move(all.s, all.id, "n2");
   await phase(all.s, id, "source", MigrationPhase.DUMPED);
   all.n2.mute(true);
@@ -145,7 +150,7 @@ test("a move is aborted when the target is lost before the switch", async () => 
     state: MigrationState.ABORTED,
     error: "node n2 was lost (no report for 0.4 s)",
   });
-  await eventually("the source to thaw", () => all.n1.held.get(all.id)?.state === AllocationState.RUNNING);
+  await until("the source to thaw", () => all.n1.held.get(all.id)?.state === AllocationState.RUNNING);
   all.n2.script = {};
   all.n2.mute(false);
   await asBefore(all);
@@ -153,7 +158,7 @@ test("a move is aborted when the target is lost before the switch", async () => 
 
 test("a move is aborted when the source is lost before the switch, and the source thaws when it returns", async () => {
   await using all = await scene({ leaseMs: 400 });
-  all.n2.script = until(MigrationPhase.RESTORED);
+  all.n2.script = heldBefore(MigrationPhase.RESTORED);
   const { id } = await move(all.s, all.id, "n2");
   await phase(all.s, id, "source", MigrationPhase.DUMPED);
   all.n1.mute(true);
@@ -168,28 +173,28 @@ test("a move is aborted when the source is lost before the switch, and the sourc
 
 test("a move finishes when the source is lost after the switch, and its copy goes when it returns", async () => {
   await using all = await scene({ leaseMs: 400 });
-  all.n1.script = until(MigrationPhase.RELEASED);
+  all.n1.script = heldBefore(MigrationPhase.RELEASED);
   const { id } = await move(all.s, all.id, "n2");
-  await eventually("the switch", () => all.s.state().migrations[id]?.state === MigrationState.SWITCHED);
+  await until("the switch", () => all.s.state().migrations[id]?.state === MigrationState.SWITCHED);
   await phase(all.s, id, "target", MigrationPhase.RUNNING);
   all.n1.mute(true);
   expect(await ended(all.s, id)).toMatchObject({ state: MigrationState.FINISHED });
   expect(all.n1.held.get(all.id)?.state).toBe(AllocationState.FROZEN);
   all.n1.mute(false);
-  await eventually("the source to be empty", () => all.n1.held.size === 0);
+  await until("the source to be empty", () => all.n1.held.size === 0);
   expect(all.s.state().containers[all.id]?.allocation).toMatchObject({ node: "n2", epoch: 2 });
 });
 
 test("a move cannot be cancelled after the switch", async () => {
   await using all = await scene();
-  all.n2.script = until(MigrationPhase.RUNNING);
+  all.n2.script = heldBefore(MigrationPhase.RUNNING);
   const { id } = await move(all.s, all.id, "n2");
-  await eventually("the switch", () => all.s.state().migrations[id]?.state === MigrationState.SWITCHED);
+  await until("the switch", () => all.s.state().migrations[id]?.state === MigrationState.SWITCHED);
   await expect(all.s.cancelMigration(id)).rejects.toMatchObject({
     code: "refused",
     message: expect.stringMatching(/already belongs to the target/),
   });
-  await eventually("the orders", () => all.n2.roleOf(all.id) === Role.OWNER);
+  await until("the orders", () => all.n2.roleOf(all.id) === Role.OWNER);
   // Nobody knows yet that the container runs on the target, so the source keeps its frozen copy.
   expect(all.n1.held.get(all.id)?.state).toBe(AllocationState.FROZEN);
   expect(all.n2.desired?.allocations[0]).toMatchObject({
@@ -202,9 +207,9 @@ test("a move cannot be cancelled after the switch", async () => {
 
 test("a move finishes when the target's agent has restarted after the switch and forgotten it", async () => {
   await using all = await scene();
-  all.n2.script = until(MigrationPhase.RUNNING);
+  all.n2.script = heldBefore(MigrationPhase.RUNNING);
   const { id } = await move(all.s, all.id, "n2");
-  await eventually("the switch", () => all.s.state().migrations[id]?.state === MigrationState.SWITCHED);
+  await until("the switch", () => all.s.state().migrations[id]?.state === MigrationState.SWITCHED);
   all.n2.forgetMigrations();
   all.n2.script = {};
   expect((await ended(all.s, id)).state).toBe(MigrationState.FINISHED);
@@ -215,18 +220,18 @@ test.each(["DUMPED", "RESTORED", "RUNNING"] as const)(
   async (name) => {
     await using all = await scene();
     const held = MigrationPhase[name];
-    all.n1.script = until(held);
-    all.n2.script = until(held);
+    all.n1.script = heldBefore(held);
+    all.n2.script = heldBefore(held);
     const { id } = await move(all.s, all.id, "n2");
     if (name === "RUNNING")
-      await eventually("the switch", () => all.s.state().migrations[id]?.state === MigrationState.SWITCHED);
+      await until("the switch", () => all.s.state().migrations[id]?.state === MigrationState.SWITCHED);
     else await phase(all.s, id, "source", name === "DUMPED" ? MigrationPhase.FROZEN : MigrationPhase.DUMPED);
     await all.cluster.server.kill();
     all.n1.script = {};
     all.n2.script = {};
     await all.cluster.server.launch();
     expect((await ended(all.s, id)).state).toBe(MigrationState.FINISHED);
-    await eventually(
+    await until(
       "one running copy",
       () => all.n1.held.size === 0 && all.n2.held.get(all.id)?.state === AllocationState.RUNNING,
     );
@@ -242,24 +247,24 @@ test.each(["COPYING", "RESTORED", "RUNNING"] as const)(
   async (name) => {
     await using all = await scene();
     const held = MigrationPhase[name];
-    all.n1.script = until(held);
-    all.n2.script = until(held);
+    all.n1.script = heldBefore(held);
+    all.n2.script = heldBefore(held);
     const { id } = await move(all.s, all.id, "n2");
     if (name === "RUNNING")
-      await eventually("the switch", () => all.s.state().migrations[id]?.state === MigrationState.SWITCHED);
+      await until("the switch", () => all.s.state().migrations[id]?.state === MigrationState.SWITCHED);
     else await phase(all.s, id, "target", MigrationPhase.RECEIVING);
     const next = await all.cluster.scheduler("s2");
     await next.lead();
-    await eventually("the old leader to step down", () => !all.s.status().leading);
+    await until("the old leader to step down", () => !all.s.status().leading);
     await expect(all.s.setSchedulable("n1", false)).rejects.toMatchObject({ code: "unavailable" });
     all.n1.script = {};
     all.n2.script = {};
     expect((await ended(next, id)).state).toBe(MigrationState.FINISHED);
-    await eventually(
+    await until(
       "one running copy",
       () => all.n1.held.size === 0 && all.n2.held.get(all.id)?.state === AllocationState.RUNNING,
     );
     expect(all.n2.desired?.leaderEpoch).toBe(2);
-    await eventually("the old leader to follow", () => all.s.stateHash() === next.stateHash());
+    await until("the old leader to follow", () => all.s.stateHash() === next.stateHash());
   },
 );

@@ -8,7 +8,7 @@ import { afterEach, beforeEach, expect, test } from "vitest";
 import { GodwitError } from "../../shared/error.ts";
 import { LogEntry } from "../../proto/gen/godwit/v1/log.ts";
 import { openLog } from "../log/open.ts";
-import { eventually } from "../testing/eventually.ts";
+import { until } from "../../test/support/until.ts";
 import { NatsCluster } from "../testing/nats-cluster.ts";
 import { silent } from "../testing/sample.ts";
 import { SchedulerProcess, type Answer, type Question } from "../testing/scheduler-process.ts";
@@ -49,7 +49,7 @@ class Trio implements AsyncDisposable {
   }
   async leader(except?: SchedulerProcess): Promise<SchedulerProcess> {
     let found: SchedulerProcess | undefined;
-    await eventually(
+    await until(
       "one that leads",
       async () => {
         for (const one of this.schedulers)
@@ -83,7 +83,7 @@ class Trio implements AsyncDisposable {
   async agree(): Promise<Agreed> {
     const seen = this.schedulers.map(() => new Map<number, string>());
     let agreed: Agreed | undefined;
-    await eventually(
+    await until(
       "all schedulers to come to the same entry",
       async () => {
         const all = await Promise.all(this.schedulers.map((one) => this.statusOf(one)));
@@ -146,9 +146,9 @@ class Stream {
       await delay(10);
     }
   }
-  goesOn(): Promise<void> {
+  goesOn(): Promise<unknown> {
     const from = this.acknowledged;
-    return eventually("commands to be acknowledged again", () => this.acknowledged > from + 5, 40_000);
+    return until("commands to be acknowledged again", () => this.acknowledged > from + 5, 40_000);
   }
   async end(): Promise<void> {
     this.#stop = true;
@@ -199,7 +199,7 @@ const replays = async ({ hash, sequence }: Agreed): Promise<boolean> => {
 const expectWhole = async (all: readonly Stream[]): Promise<void> => {
   await Promise.all(all.map((one) => one.end()));
   expect(all.every(({ acknowledged }) => acknowledged > 10)).toBe(true);
-  await eventually("a replay from a snapshot", async () => replays(await trio.agree()), 30_000);
+  await until("a replay from a snapshot", async () => replays(await trio.agree()), 30_000);
 };
 
 test("acknowledged commands are kept once and in order while leaders are killed, and replicas agree", async () => {
@@ -223,7 +223,7 @@ test("acknowledged commands are kept once and in order while each nats-server is
     await server.kill();
     await Promise.all(all.map((one) => one.goesOn()));
     await server.launch();
-    await eventually(
+    await until(
       "the server to have all of the log again",
       async () => (await trio.statusOf(await trio.leader()))?.servers === 3,
       40_000,
@@ -245,7 +245,7 @@ test("a paused leader changes nothing when it continues, follows the next one, a
   );
   leader.signal("SIGCONT");
   expect(await question).toBe("unavailable");
-  await eventually("it to follow", async () => {
+  await until("it to follow", async () => {
     const [awake, leading] = await Promise.all([trio.statusOf(leader), trio.statusOf(next)]);
     return awake?.leading === false && awake.epoch === leading?.epoch;
   });
@@ -270,7 +270,7 @@ test("a leader that is cut off from the log does not answer, and follows when it
   // answer what it is asked now.
   await expect(first.ask({ kind: "confirm" }, 3_000)).rejects.toMatchObject({ code: "unavailable" });
   for (const gate of trio.gates) gate.close(false);
-  await eventually(
+  await until(
     "it to follow",
     async () => {
       const [back, leading] = await Promise.all([trio.statusOf(first), trio.statusOf(next)]);

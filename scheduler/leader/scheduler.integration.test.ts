@@ -4,12 +4,12 @@ import type { Event } from "../../proto/gen/godwit/v1/api.ts";
 import { AllocationState, MigrationState } from "../../proto/gen/godwit/v1/log.ts";
 import { JetStreamLog } from "../log/jetstream-log.ts";
 import { Replica } from "../log/replica.ts";
-import { ended, move, ready, running, runOn, stateOf, TestCluster } from "../testing/cluster.ts";
-import { eventually } from "../testing/eventually.ts";
+import { ended, move, ready, running, runOn, stateOf, SimulatedCluster } from "../testing/cluster.ts";
+import { until } from "../../test/support/until.ts";
 import type { SimulatedAgent } from "../testing/simulated-agent.ts";
 
 test("a cluster's life: join, run, move, abort, drain, remove, restart from the log", async () => {
-  await using cluster = await TestCluster.start();
+  await using cluster = await SimulatedCluster.start();
   const { s, agents } = await cluster.up(2);
   const [n1, n2] = agents as [SimulatedAgent, SimulatedAgent];
 
@@ -35,7 +35,7 @@ test("a cluster's life: join, run, move, abort, drain, remove, restart from the 
   });
   await running(s, id);
   expect(s.state().containers[id]?.allocation).toMatchObject({ node: "n2", epoch: 2 });
-  await eventually("n1 to be empty", () => n1.held.size === 0 && n1.roleOf(id) === undefined);
+  await until("n1 to be empty", () => n1.held.size === 0 && n1.roleOf(id) === undefined);
 
   n1.script = { fails: (phase) => (phase === MigrationPhase.RESTORED ? "criu restore failed" : undefined) };
   const aborted = await ended(s, (await move(s, id, "n1")).id);
@@ -43,7 +43,7 @@ test("a cluster's life: join, run, move, abort, drain, remove, restart from the 
     state: MigrationState.ABORTED,
     error: "the target n1 failed: criu restore failed",
   });
-  await eventually(
+  await until(
     "the source to run it again",
     () => n2.held.get(id)?.state === AllocationState.RUNNING && n2.roleOf(id) === Role.OWNER,
   );
@@ -60,7 +60,7 @@ test("a cluster's life: join, run, move, abort, drain, remove, restart from the 
     { container: "web", to: "n1" },
   ]);
   await s.startDrain({ node: "n2", deadlineMs: 0, parallel: 1, force: false });
-  await eventually("the drain to end", () => s.drainProgress("n2")?.state !== "draining");
+  await until("the drain to end", () => s.drainProgress("n2")?.state !== "draining");
   expect(s.drainProgress("n2")).toMatchObject({ state: "drained", failed: [], remaining: [], error: "" });
   expect(
     s
@@ -72,13 +72,13 @@ test("a cluster's life: join, run, move, abort, drain, remove, restart from the 
 
   await expect(s.removeContainer(second, false)).rejects.toMatchObject({ code: "refused" });
   await s.setDesired(second, "stop");
-  await eventually("db to stop", () => stateOf(s, second) === AllocationState.EXITED);
+  await until("db to stop", () => stateOf(s, second) === AllocationState.EXITED);
   await s.removeContainer(second, false);
-  await eventually("db to be gone", () => s.state().containers[second] === undefined && !n1.held.has(second));
+  await until("db to be gone", () => s.state().containers[second] === undefined && !n1.held.has(second));
 
   const kinds: string[] = [];
   const signal = AbortSignal.timeout(10_000);
-  await eventually("all events", async () => {
+  await until("all events", async () => {
     const all: Event[] = [];
     for await (const event of s.events({ sinceMs: 0, follow: false, signal })) all.push(event);
     kinds.splice(0, kinds.length, ...all.map((event) => event.kind));

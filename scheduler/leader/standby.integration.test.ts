@@ -1,8 +1,8 @@
 /** Tests several schedulers over one log: who leads, who follows, and how that changes. */
 
 import { expect, test } from "vitest";
-import { ready, running, runOn, stateOf, TestCluster } from "../testing/cluster.ts";
-import { eventually } from "../testing/eventually.ts";
+import { ready, running, runOn, stateOf, SimulatedCluster } from "../testing/cluster.ts";
+import { until } from "../../test/support/until.ts";
 import { sampleSpec } from "../testing/sample.ts";
 import { CheckpointState } from "../../proto/gen/godwit/v1/checkpoint.ts";
 import { AllocationState } from "../../proto/gen/godwit/v1/log.ts";
@@ -13,7 +13,7 @@ import { withRequest } from "./request.ts";
 const STORED = CheckpointState.STORED;
 
 test("one scheduler leads and the others follow, and a leader that stops hands over at once", async () => {
-  await using cluster = await TestCluster.start();
+  await using cluster = await SimulatedCluster.start();
   // The lease is longer than the test, so nothing here may wait for its end.
   const lease = { leaderLeaseMs: 60_000 };
   const { s, agents } = await cluster.up(1, { ...lease, addresses: ["unix:/s1"] });
@@ -21,7 +21,7 @@ test("one scheduler leads and the others follow, and a leader that stops hands o
   const s3 = await cluster.scheduler("s3", lease);
   expect([s, s2, s3].map((one) => one.status().leading)).toEqual([true, false, false]);
   const id = await runOn(s, "web", "n1");
-  await eventually("the others to follow", () => [s2, s3].every((one) => one.stateHash() === s.stateHash()));
+  await until("the others to follow", () => [s2, s3].every((one) => one.stateHash() === s.stateHash()));
   expect(s2.schedulers().map((one) => [one.id, one.role])).toEqual([
     ["s1", "leader"],
     ["s2", "standby"],
@@ -36,18 +36,18 @@ test("one scheduler leads and the others follow, and a leader that stops hands o
   await s.confirm();
 
   await s[Symbol.asyncDispose]();
-  await eventually("another one to lead", () => [s2, s3].some((one) => one.status().leading));
+  await until("another one to lead", () => [s2, s3].some((one) => one.status().leading));
   const [next, other] = s2.status().leading ? [s2, s3] : [s3, s2];
   await running(next, id);
-  await eventually("the agent to follow it", () => agents[0]?.desired?.leaderEpoch === 2);
+  await until("the agent to follow it", () => agents[0]?.desired?.leaderEpoch === 2);
   expect(agents[0]?.held.get(id)).toMatchObject({ epoch: 1 });
   await next.setSchedulable("n1", false);
-  await eventually("the third to follow", () => other.stateHash() === next.stateHash());
+  await until("the third to follow", () => other.stateHash() === next.stateHash());
   expect(other.status()).toMatchObject({ leading: false, epoch: 2 });
 });
 
 test("a leader that loses its connection is replaced before its lease ends", async () => {
-  await using cluster = await TestCluster.start();
+  await using cluster = await SimulatedCluster.start();
   const connection = await cluster.connect();
   // Beats come each second. Long before the lease ends, the others notice that they are missing, and it is
   // certain that no leader listens.
@@ -57,31 +57,31 @@ test("a leader that loses its connection is replaced before its lease ends", asy
   expect(s2.status().leaderId).toBe("s1");
   await connection.close();
   const closedAtMs = performance.now();
-  await eventually("s2 to lead", () => s2.status().leading);
+  await until("s2 to lead", () => s2.status().leading);
   expect(performance.now() - closedAtMs).toBeLessThan(6_000);
 });
 
 test("a leader that was replaced follows, and can lead again", async () => {
-  await using cluster = await TestCluster.start();
+  await using cluster = await SimulatedCluster.start();
   const { s: s1 } = await cluster.up(1);
   const s2 = await cluster.scheduler("s2");
   for (const epoch of [2, 4]) {
     await s2.lead();
-    await eventually("s1 to follow", () => s1.status().epoch === epoch);
+    await until("s1 to follow", () => s1.status().epoch === epoch);
     expect([s1.status().leading, s2.status().leading]).toEqual([false, true]);
     await expect(s1.setSchedulable("n1", true)).rejects.toMatchObject({ code: "unavailable" });
     await ready(s2, "n1");
     await s1.lead();
-    await eventually("s2 to follow", () => s2.status().epoch === epoch + 1);
+    await until("s2 to follow", () => s2.status().epoch === epoch + 1);
     await ready(s1, "n1");
   }
   const id = await runOn(s1, "web", "n1");
-  await eventually("s2 to see it", () => stateOf(s2, id) === AllocationState.RUNNING);
+  await until("s2 to see it", () => stateOf(s2, id) === AllocationState.RUNNING);
   expect(s2.stateHash()).toBe(s1.stateHash());
 });
 
 test("repeated requests for containers and moves change nothing, not even at the next leader", async () => {
-  await using cluster = await TestCluster.start();
+  await using cluster = await SimulatedCluster.start();
   const { s: s1 } = await cluster.up(2);
   const s2 = await cluster.scheduler("s2");
   const request = (number: number): string => number.toString(16).padStart(16, "0");
@@ -109,22 +109,22 @@ test("repeated requests for containers and moves change nothing, not even at the
       }),
     );
   expect((await move(s2)).id).toBe(request(3));
-  await eventually("the move to end", () => (s2.state().migrations[request(3)]?.endedAtMs ?? 0) > 0);
+  await until("the move to end", () => (s2.state().migrations[request(3)]?.endedAtMs ?? 0) > 0);
   expect((await move(s2)).state).toBe("MIGRATION_STATE_FINISHED");
 
   const remove = (s: typeof s1) => withRequest(request(4), () => s.removeContainer(first.id, true));
   await remove(s2);
-  await eventually("it to be gone", () => s2.state().containers[first.id] === undefined);
+  await until("it to be gone", () => s2.state().containers[first.id] === undefined);
   await remove(s2);
   await expect(create(s2)).rejects.toMatchObject({
     code: "not-found",
     message: expect.stringMatching(/has since been removed/),
   });
-  await eventually("s1 to follow", () => s1.stateHash() === s2.stateHash());
+  await until("s1 to follow", () => s1.stateHash() === s2.stateHash());
 });
 
 test("repeated requests for services, checkpoints and settings change nothing, not even at the next leader", async () => {
-  await using cluster = await TestCluster.start();
+  await using cluster = await SimulatedCluster.start();
   const { s: s1 } = await cluster.up(3);
   const s2 = await cluster.scheduler("s2");
   let number = 0;
@@ -165,9 +165,9 @@ test("repeated requests for services, checkpoints and settings change nothing, n
   const id = await runOn(s1, "redis", "n1");
   const checkpoint = await ask((s) => s.createCheckpoint(id));
   expect(Object.keys(s1.state().checkpoints)).toEqual([checkpoint]);
-  await eventually("it to be stored", () => s1.state().checkpoints[checkpoint]?.state === STORED);
+  await until("it to be stored", () => s1.state().checkpoints[checkpoint]?.state === STORED);
   await s1.setDesired(id, "stop");
-  await eventually("it to be stopped", () => stateOf(s1, id) === AllocationState.EXITED);
+  await until("it to be stopped", () => stateOf(s1, id) === AllocationState.EXITED);
   const before = s1.state().containers[id]?.allocation?.epoch ?? 0;
   await ask((s) => s.restoreCheckpoint(checkpoint));
   expect(s1.state().containers[id]?.allocation?.epoch).toBe(before + 1);

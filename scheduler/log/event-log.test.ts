@@ -4,7 +4,7 @@ import { connect, nanos } from "@nats-io/transport-node";
 import { expect, test } from "vitest";
 import { EVENT_STREAM } from "../../proto/contract/subjects.ts";
 import { Event } from "../../proto/gen/godwit/v1/api.ts";
-import { NatsServer } from "../testing/nats-server.ts";
+import { NatsServer } from "../../test/support/nats-server.ts";
 import { silent } from "../testing/sample.ts";
 import { EventLog } from "./event-log.ts";
 

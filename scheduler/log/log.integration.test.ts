@@ -7,7 +7,7 @@ import { GodwitError } from "../../shared/error.ts";
 import { LOG_STREAM, LOG_SUBJECT } from "../../proto/contract/subjects.ts";
 import { LogEntry } from "../../proto/gen/godwit/v1/log.ts";
 import { command } from "../plan/command.ts";
-import { eventually } from "../testing/eventually.ts";
+import { until } from "../../test/support/until.ts";
 import { join, LogMembers, nodesOf, type Member } from "../testing/log-members.ts";
 import { sampleImage } from "../testing/sample.ts";
 import { JetStreamLog } from "./jetstream-log.ts";
@@ -216,7 +216,7 @@ describe("when nats-server is killed", () => {
     })();
     for (let round = 0; round < 3; round += 1) {
       const from = state.proposed;
-      await eventually("some progress", () => state.proposed > from + 20);
+      await until("some progress", () => state.proposed > from + 20);
       await all.server.kill();
       await all.server.launch();
     }
@@ -247,7 +247,7 @@ describe("when nats-server is killed", () => {
     for (const result of [first, second])
       expect(result).toMatchObject({ status: "rejected", reason: { code: "unavailable" } });
     await all.server.launch();
-    await eventually("the log to take entries again", async () => {
+    await until("the log to take entries again", async () => {
       try {
         return (await a.committer.propose(join("n3"))) === undefined;
       } catch (error) {

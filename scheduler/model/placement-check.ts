@@ -4,11 +4,11 @@ import { isName } from "../../proto/contract/ids.ts";
 import { isIpv4 } from "../../shared/net/ipv4.ts";
 import { MAX_PORT } from "../../proto/contract/limits.ts";
 import { lastHostPortOf } from "../../proto/contract/network.ts";
-import { VXLAN_PORT } from "../../proto/contract/vxlan.ts";
 import type { Constraint, ContainerSpec, LabelMatch, PublishedPort } from "../../proto/gen/godwit/v1/spec.ts";
 import { invalid, quoted } from "./invalid.ts";
 import { isLabelKey, MAX_LABEL_VALUE } from "../../proto/contract/node-labels.ts";
 import { isConstraintKey, matchText } from "./labels.ts";
+import { PORTS } from "../../proto/contract/ports.ts";
 
 const MAX_RULES = 32;
 const MAX_PORTS = 64;
@@ -41,7 +41,7 @@ export const portsOverlap = (a: PublishedPort, b: PublishedPort): boolean =>
   a.hostPort <= lastHostPortOf(b) &&
   b.hostPort <= lastHostPortOf(a);
 
-const TUNNEL: PublishedPort = { hostPort: VXLAN_PORT, containerPort: VXLAN_PORT, protocol: "udp" };
+const TUNNEL: PublishedPort = { hostPort: PORTS.vxlan, containerPort: PORTS.vxlan, protocol: "udp" };
 
 const checkPort = (port: PublishedPort): void => {
   const { containerPort, hostAddress, hostPort, protocol } = port;

@@ -4,20 +4,20 @@ import type { NatsConnection } from "@nats-io/transport-node";
 import { AllocationState, NodeState, type Migration, type NodeInfo } from "../../proto/gen/godwit/v1/log.ts";
 import { MigrationMode, type ContainerSpec } from "../../proto/gen/godwit/v1/spec.ts";
 import { startScheduler, type Scheduler, type SchedulerOptions } from "../mod.ts";
-import { eventually } from "./eventually.ts";
-import { NatsServer } from "./nats-server.ts";
+import { until } from "../../test/support/until.ts";
+import { NatsServer } from "../../test/support/nats-server.ts";
 import { sampleImage, sampleSpec, silent } from "./sample.ts";
 import { SimulatedAgent, type AgentScript } from "./simulated-agent.ts";
 
-export class TestCluster implements AsyncDisposable {
+export class SimulatedCluster implements AsyncDisposable {
   readonly server: NatsServer;
   readonly #stack = new AsyncDisposableStack();
 
   private constructor(server: NatsServer) {
     this.server = this.#stack.use(server);
   }
-  static async start(): Promise<TestCluster> {
-    return new TestCluster(await NatsServer.start());
+  static async start(): Promise<SimulatedCluster> {
+    return new SimulatedCluster(await NatsServer.start());
   }
   async [Symbol.asyncDispose](): Promise<void> {
     await this.#stack.disposeAsync();
@@ -57,16 +57,16 @@ export class TestCluster implements AsyncDisposable {
   }
 }
 
-export const ready = (s: Scheduler, ...names: string[]): Promise<void> =>
-  eventually(`nodes ${names.join()} to be ready`, () =>
+export const ready = (s: Scheduler, ...names: string[]): Promise<unknown> =>
+  until(`nodes ${names.join()} to be ready`, () =>
     names.every((name) => s.state().nodes[name]?.state === NodeState.READY),
   );
 export const stateOf = (s: Scheduler, id: string): AllocationState | undefined =>
   s.state().containers[id]?.allocation?.state;
-export const running = (s: Scheduler, id: string): Promise<void> =>
-  eventually(`container ${id} to run`, () => stateOf(s, id) === AllocationState.RUNNING);
+export const running = (s: Scheduler, id: string): Promise<unknown> =>
+  until(`container ${id} to run`, () => stateOf(s, id) === AllocationState.RUNNING);
 export const ended = async (s: Scheduler, id: string): Promise<Migration> => {
-  await eventually(`migration ${id} to end`, () => (s.state().migrations[id]?.endedAtMs ?? 0) > 0);
+  await until(`migration ${id} to end`, () => (s.state().migrations[id]?.endedAtMs ?? 0) > 0);
   return s.state().migrations[id] as Migration;
 };
 export const move = (s: Scheduler, containerId: string, to?: string): Promise<Migration> =>

@@ -9,7 +9,7 @@ import { NatsLink } from "../log/link.ts";
 import { thisMachine } from "../log/machine.ts";
 import { Replica } from "../log/replica.ts";
 import { command } from "../plan/command.ts";
-import { NatsServer } from "./nats-server.ts";
+import { NatsServer } from "../../test/support/nats-server.ts";
 import { sampleNode, silent } from "./sample.ts";
 
 export interface Member {

@@ -3,9 +3,9 @@
 import { jetstreamManager } from "@nats-io/jetstream";
 import { connect, type NatsConnection, type NodeConnectionOptions } from "@nats-io/transport-node";
 import { connectionOptions } from "../log/connection.ts";
-import { eventually } from "./eventually.ts";
-import { freePort } from "./free-port.ts";
-import { NatsServer } from "./nats-server.ts";
+import { until } from "../../test/support/until.ts";
+import { freePort } from "../../test/support/free-port.ts";
+import { NatsServer } from "../../test/support/nats-server.ts";
 
 export class NatsCluster implements AsyncDisposable {
   readonly servers: readonly NatsServer[];
@@ -31,7 +31,7 @@ export class NatsCluster implements AsyncDisposable {
     const cluster = new NatsCluster(servers);
     const connection = await cluster.connect();
     try {
-      await eventually(
+      await until(
         "the servers to agree on one that leads",
         async () => {
           try {

@@ -6,7 +6,7 @@ import type { Worker } from "node:worker_threads";
 import { pino } from "pino";
 import { expect, test } from "vitest";
 
-import { freePort } from "../../scheduler/testing/free-port.ts";
+import { freePort } from "../../test/support/free-port.ts";
 import { startPage } from "./page.ts";
 
 const start = (port: number) =>

@@ -28,7 +28,7 @@ import type {
 import type { CheckpointInfo, ListCheckpointsResponse } from "../../proto/gen/godwit/v1/checkpoint.ts";
 import { ServiceSpec } from "../../proto/gen/godwit/v1/service.ts";
 import { ContainerSpec, MigrationMode, RestartPolicy } from "../../proto/gen/godwit/v1/spec.ts";
-import { NatsServer } from "../../scheduler/testing/nats-server.ts";
+import { NatsServer } from "../../test/support/nats-server.ts";
 import { SimulatedAgent } from "../../scheduler/testing/simulated-agent.ts";
 import { tarOf } from "./image/testing/archives.ts";
 import { ApiCluster, ask, messages } from "./testing/api-cluster.ts";
@@ -304,7 +304,7 @@ describe("containers", () => {
     );
     expect(scaled).toMatchObject({ version: 2, spec: { replicas: 2 } });
     await ask((done) => cluster.client.removeService({ name: "db" }, under("00000000000000c5"), done));
-    await cluster.eventually("db to be gone", () => cluster.scheduler.state().services["db"] === undefined);
+    await cluster.until("db to be gone", () => cluster.scheduler.state().services["db"] === undefined);
     await ask((done) => cluster.client.removeCheckpoint({ id: checkpointId }, done));
     await cluster.remove("kept");
   });

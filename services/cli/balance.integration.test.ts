@@ -1,7 +1,7 @@
 /** `balance` and `stats` as a process, against a real API with simulated agents. */
 
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { NatsServer } from "../../scheduler/testing/nats-server.ts";
+import { NatsServer } from "../../test/support/nats-server.ts";
 import { SimulatedAgent } from "../../scheduler/testing/simulated-agent.ts";
 import { tarOf } from "../api/image/testing/archives.ts";
 import { ApiCluster } from "../api/testing/api-cluster.ts";

@@ -12,7 +12,7 @@ import { GodwitService } from "../../proto/gen/godwit/v1/api.ts";
 import { Network } from "../../proto/gen/godwit/v1/network.ts";
 import { ServiceSpec } from "../../proto/gen/godwit/v1/service.ts";
 import { ContainerSpec, MigrationMode, RestartPolicy } from "../../proto/gen/godwit/v1/spec.ts";
-import { NatsServer } from "../../scheduler/testing/nats-server.ts";
+import { NatsServer } from "../../test/support/nats-server.ts";
 import { SimulatedAgent } from "../../scheduler/testing/simulated-agent.ts";
 import { tarOf } from "../api/image/testing/archives.ts";
 import { ApiCluster, ask } from "../api/testing/api-cluster.ts";
@@ -50,10 +50,7 @@ beforeAll(async () => {
   );
   const { client } = cluster;
   cluster.stack.use(await SimulatedAgent.start(url, "worker-10"));
-  await cluster.eventually(
-    "worker-10 to join",
-    () => cluster.scheduler.state().nodes["worker-10"] !== undefined,
-  );
+  await cluster.until("worker-10 to join", () => cluster.scheduler.state().nodes["worker-10"] !== undefined);
   await cluster.importTar("base", await tarOf([{ name: "bin/app", content: "app" }]));
   await cluster.run("web-db", "n1");
   await cluster.run("other", "n1");
@@ -81,7 +78,7 @@ beforeAll(async () => {
   };
   const migration = await ask<{ id: string }>((done) => client.move({ ...move, dryRun: false }, done));
   const isOver = (): boolean => (cluster.scheduler.state().migrations[migration.id]?.endedAtMs ?? 0) > 0;
-  await cluster.eventually("the move to end", isOver);
+  await cluster.until("the move to end", isOver);
   ids.CHECKPOINT = checkpoint.id.slice(0, 5);
   ids.MIGRATION = migration.id.slice(0, 5);
 });

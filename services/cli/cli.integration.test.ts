@@ -5,7 +5,7 @@ import { dirname, join } from "node:path";
 import { gzipSync } from "node:zlib";
 import { extract } from "tar-stream";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { NatsServer } from "../../scheduler/testing/nats-server.ts";
+import { NatsServer } from "../../test/support/nats-server.ts";
 import { SimulatedAgent } from "../../scheduler/testing/simulated-agent.ts";
 import { ociLayout, tarOf } from "../api/image/testing/archives.ts";
 import { ApiCluster } from "../api/testing/api-cluster.ts";
@@ -50,13 +50,13 @@ async function unpack(tar: Buffer, folder: string): Promise<void> {
 
 test("node rm --stolen bars the host, and prints the command to run on the NATS servers", async () => {
   await using _ = await SimulatedAgent.start(natsUrl, "n7");
-  await cluster.eventually("n7 to join", () => cluster.scheduler.state().nodes["n7"] !== undefined);
+  await cluster.until("n7 to join", () => cluster.scheduler.state().nodes["n7"] !== undefined);
   const { code, stdout } = await godwit(["node", "rm", "--stolen", "n7"]);
   expect({ code, stdout }).toEqual({
     code: 0,
     stdout: expect.stringMatching(/n7 is barred[^]*Run this on each[^]*put-out\.ts n7\n/),
   });
-  await cluster.eventually("n7 to be forgotten", () => cluster.scheduler.state().nodes["n7"] === undefined);
+  await cluster.until("n7 to be forgotten", () => cluster.scheduler.state().nodes["n7"] === undefined);
   // This also works a second time, when the host is no longer a node.
   expect(await godwit(["node", "rm", "--stolen", "n7"])).toMatchObject({ code: 0 });
   expect(await godwit(["node", "rm", "--stolen", "n70"])).toMatchObject({ code: 1 });

@@ -2,7 +2,7 @@
 
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { DesiredState } from "../../proto/gen/godwit/v1/log.ts";
-import { NatsServer } from "../../scheduler/testing/nats-server.ts";
+import { NatsServer } from "../../test/support/nats-server.ts";
 import { SimulatedAgent } from "../../scheduler/testing/simulated-agent.ts";
 import { tarOf } from "../api/image/testing/archives.ts";
 import { ApiCluster } from "../api/testing/api-cluster.ts";
@@ -38,7 +38,7 @@ const stopped = (): string[] =>
 test("stop tells all containers to stop before the first one has stopped", async () => {
   agents.get("n1")?.mute(true);
   const command = godwit("stop", ...NAMES);
-  await cluster.eventually("all to be told", () => stopped().length === NAMES.length);
+  await cluster.until("all to be told", () => stopped().length === NAMES.length);
   agents.get("n1")?.mute(false);
   const { code, stderr, stdout } = await command;
   expect({ code, stderr, lines: stdout.trim().split("\n").toSorted() }).toEqual({

@@ -6,7 +6,7 @@ import { join } from "node:path";
 import { pino } from "pino";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { startScheduler, type Scheduler } from "../../scheduler/mod.ts";
-import { NatsServer } from "../../scheduler/testing/nats-server.ts";
+import { NatsServer } from "../../test/support/nats-server.ts";
 import { sampleImage } from "../../scheduler/testing/sample.ts";
 import { SimulatedAgent } from "../../scheduler/testing/simulated-agent.ts";
 import { LayerStore } from "../api/image/layer-store.ts";

@@ -5,7 +5,7 @@ import { Feature } from "../../proto/contract/sandbox.ts";
 import { forecastSubject } from "../../proto/contract/subjects.ts";
 import { VERIFICATION_FAILED } from "../../proto/contract/verification.ts";
 import { ForecastReply, ForecastRequest, MigrationPhase } from "../../proto/gen/godwit/v1/agent.ts";
-import { NatsServer } from "../../scheduler/testing/nats-server.ts";
+import { NatsServer } from "../../test/support/nats-server.ts";
 import { SimulatedAgent } from "../../scheduler/testing/simulated-agent.ts";
 import { tarOf } from "../api/image/testing/archives.ts";
 import { ApiCluster } from "../api/testing/api-cluster.ts";
@@ -33,7 +33,7 @@ beforeAll(async () => {
   older = await SimulatedAgent.start(natsUrl, "n3", {
     info: { features: [Feature.sandbox, Feature.networks] },
   });
-  await cluster.eventually("n3 to join", () => cluster.scheduler.state().nodes["n3"] !== undefined);
+  await cluster.until("n3 to join", () => cluster.scheduler.state().nodes["n3"] !== undefined);
   await cluster.importTar("base", await tarOf([{ name: "bin/app", content: "app" }]));
 });
 afterAll(async () => {

@@ -20,8 +20,8 @@ import {
   readRecord,
   writeRecord,
 } from "./record.ts";
-import { run } from "./run.ts";
 import { waitFor } from "./wait.ts";
+import { mustRun } from "../../shared/programs/command.ts";
 
 const GONE_TIMEOUT_MS = 10_000;
 /** Time for deleting the data folder: containers may have written a great many files. */
@@ -154,9 +154,9 @@ async function unmountBelow(dataDir: string): Promise<number> {
   const mounts = mountsBelow(dataDir);
   for (const mountPoint of mounts) {
     try {
-      await run("umount", ["--", mountPoint]);
+      await mustRun("umount", ["--", mountPoint]);
     } catch {
-      await run("umount", ["--lazy", "--", mountPoint]); // it is still in use outside the cluster, and disappears when that ends
+      await mustRun("umount", ["--lazy", "--", mountPoint]); // it is still in use outside the cluster, and disappears when that ends
     }
   }
   return mounts.length;
@@ -181,7 +181,7 @@ async function detachLoopDevices(dataDir: string): Promise<number> {
       const devices = loopDevicesBelow(dataDir);
       for (const name of devices) {
         found.add(name);
-        await run("losetup", ["--detach", `/dev/${name}`]).catch((error: unknown) => {
+        await mustRun("losetup", ["--detach", `/dev/${name}`]).catch((error: unknown) => {
           // The kernel may have removed the device already, when its last mount ended with a dead host.
           if (loopDevicesBelow(dataDir).includes(name)) throw GodwitError.from(error);
         });
@@ -212,7 +212,7 @@ async function removeDataDir(dataDir: string): Promise<void> {
     .map((name) => join(dataDir, name))
     .filter((path) => path !== marker);
   const erase = (...paths: string[]) =>
-    run("rm", ["-rf", "--one-file-system", "--", ...paths], undefined, undefined, ERASE_WITHIN_MS);
+    mustRun("rm", ["-rf", "--one-file-system", "--", ...paths], { timeoutMs: ERASE_WITHIN_MS });
   if (rest.length > 0) await erase(...rest);
   if (mountPoints().includes(dataDir)) rmSync(marker);
   else await erase(dataDir);

@@ -11,10 +11,10 @@ import {
   UNDERLAY_MTU,
   UNDERLAY_PREFIX_LENGTH,
 } from "./plan.ts";
-import { run } from "./run.ts";
+import { mustRun } from "../../shared/programs/command.ts";
 
 export async function listNetns(key: string, signal?: AbortSignal): Promise<string[]> {
-  const text = await run("ip", ["netns", "list"], signal);
+  const { stdout: text } = await mustRun("ip", ["netns", "list"], { signal });
   return text
     .split("\n")
     .map((line) => line.split(" ")[0] ?? "")
@@ -27,7 +27,7 @@ export async function listNetns(key: string, signal?: AbortSignal): Promise<stri
  */
 export async function createNetwork(plan: ClusterPlan, signal: AbortSignal): Promise<void> {
   for (const name of [plan.controlNetns, ...plan.nodes.map(({ netns }) => netns)]) {
-    await run("ip", ["netns", "add", name], signal);
+    await mustRun("ip", ["netns", "add", name], { signal });
   }
   const mtu = UNDERLAY_MTU;
   await batch(
@@ -66,12 +66,12 @@ export async function routeOutwards({ controlNetns }: ClusterPlan): Promise<void
       chain arriving { type nat hook prerouting priority dstnat; iifname "tap0" dnat to ${ENTRY_ADDRESS}; }
       chain leaving { type nat hook postrouting priority srcnat; oifname "tap0" masquerade; }
     }\n`;
-  await run("ip", ["netns", "exec", controlNetns, "nft", "-f", "-"], undefined, rules);
-  await run("ip", ["netns", "exec", controlNetns, "sysctl", "-q", "-w", "net.ipv4.ip_forward=1"]);
+  await mustRun("ip", ["netns", "exec", controlNetns, "nft", "-f", "-"], { input: rules });
+  await mustRun("ip", ["netns", "exec", controlNetns, "sysctl", "-q", "-w", "net.ipv4.ip_forward=1"]);
 }
 
 export async function processesInNetns(name: string): Promise<number[]> {
-  const text = await run("ip", ["netns", "pids", name]);
+  const { stdout: text } = await mustRun("ip", ["netns", "pids", name]);
   return text
     .split("\n")
     .map(Number)
@@ -79,9 +79,9 @@ export async function processesInNetns(name: string): Promise<number[]> {
 }
 
 export async function deleteNetns(name: string): Promise<void> {
-  await run("ip", ["netns", "delete", name]);
+  await mustRun("ip", ["netns", "delete", name]);
 }
 
 async function batch(netns: string, commands: readonly string[], signal: AbortSignal): Promise<void> {
-  await run("ip", ["-netns", netns, "-batch", "-"], signal, `${commands.join("\n")}\n`);
+  await mustRun("ip", ["-netns", netns, "-batch", "-"], { signal, input: `${commands.join("\n")}\n` });
 }

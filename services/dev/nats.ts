@@ -6,7 +6,8 @@ import { join } from "node:path";
 
 import { rightsOf, SCHEDULER_USER } from "../../deploy/nats/rights.ts";
 import { agentUser } from "../../proto/contract/subjects.ts";
-import { type ClusterPlan, NATS_PORT, ROUTE_PORT } from "./plan.ts";
+import { type ClusterPlan } from "./plan.ts";
+import { PORTS } from "../../proto/contract/ports.ts";
 
 /** The user as which nats-servers connect to each other. */
 const ROUTE_USER = "route";
@@ -24,7 +25,7 @@ export function writeNatsConfig(plan: ClusterPlan): void {
   for (const { address, configPath, name, storeDir } of plan.servers) {
     const values: { readonly [name: string]: string } = {
       name: plan.servers.length === 1 ? `godwit-dev-${plan.key}` : name,
-      listen: `${address}:${NATS_PORT}`,
+      listen: `${address}:${PORTS.nats}`,
       store: storeDir,
       users: JSON.stringify(users, null, 2), // the configuration language accepts JSON
     };
@@ -39,9 +40,9 @@ function clusterSection(plan: ClusterPlan, own: string, password: string): strin
   const others = plan.servers.filter(({ address }) => address !== own);
   const section = {
     name: `godwit-dev-${plan.key}`,
-    listen: `${own}:${ROUTE_PORT}`,
+    listen: `${own}:${PORTS.natsRoutes}`,
     authorization: { user: ROUTE_USER, password, timeout: 5 },
-    routes: others.map(({ address }) => `nats://${ROUTE_USER}:${password}@${address}:${ROUTE_PORT}`),
+    routes: others.map(({ address }) => `nats://${ROUTE_USER}:${password}@${address}:${PORTS.natsRoutes}`),
   };
   return `cluster ${JSON.stringify(section, null, 2)}\n`;
 }

@@ -7,8 +7,7 @@ import { join } from "node:path";
 import { pipeline } from "node:stream";
 
 import type { ClusterPlan } from "./plan.ts";
-
-const USUAL_PORT = 7446;
+import { PORTS } from "../../proto/contract/ports.ts";
 
 const addressFile = (dataDir: string): string => join(dataDir, "run", "page-address");
 
@@ -41,6 +40,6 @@ export async function relayPage({ dataDir, schedulers }: ClusterPlan): Promise<v
   );
   const listen = (port: number): Promise<unknown> => once(server.listen(port, "127.0.0.1"), "listening");
   // Another cluster may have the usual port.
-  await listen(Number(URL.parse(pageAddress(dataDir) ?? "")?.port ?? USUAL_PORT)).catch(() => listen(0));
+  await listen(Number(URL.parse(pageAddress(dataDir) ?? "")?.port ?? PORTS.webUi)).catch(() => listen(0));
   writeFileSync(addressFile(dataDir), `http://127.0.0.1:${(server.address() as AddressInfo).port}/`);
 }

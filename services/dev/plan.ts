@@ -7,6 +7,7 @@ import { createHash } from "node:crypto";
 import { join } from "node:path";
 
 import { GodwitError } from "../../shared/error.ts";
+import { PORTS } from "../../proto/contract/ports.ts";
 
 export interface ClusterPlan {
   readonly dataDir: string;
@@ -69,9 +70,6 @@ export const UPLINK_CIDR = "10.76.0.0/24";
 export const UPLINK_NAME_SERVER = "10.76.0.3";
 /** The uplink writes this line when it works. */
 export const UPLINK_READY = "the uplink is ready";
-export const NATS_PORT = 4222;
-/** Port for connections between nats-servers. */
-export const ROUTE_PORT = 6222;
 const MAX_NODES = 64;
 /** Last part of the first host's address: n1 has 10.77.0.11. */
 const FIRST_HOST = 11;
@@ -122,7 +120,7 @@ export function planCluster(dataDir: string, nodeCount: number, schedulerCount =
     uplinkSocketPath: join(dataDir, "run", "uplink.sock"),
     servers,
     schedulers,
-    natsUrl: servers.map(({ address }) => `nats://${address}:${NATS_PORT}`).join(),
+    natsUrl: servers.map(({ address }) => `nats://${address}:${PORTS.nats}`).join(),
     api: schedulers.map(({ socketPath }) => `unix:${socketPath}`).join(),
   };
 }

@@ -1,6 +1,6 @@
 /** Reads and writes the record of a cluster on this machine, <data>/dev.json. */
 
-import { linkSync, mkdirSync, readFileSync, realpathSync, renameSync, rmSync, writeFileSync } from "node:fs";
+import { linkSync, mkdirSync, readFileSync, realpathSync, rmSync, writeFileSync } from "node:fs";
 import { basename, dirname, join, resolve } from "node:path";
 
 import { readBootId } from "../../shared/linux/proc.ts";
@@ -8,6 +8,7 @@ import { isAlive } from "../../shared/linux/process.ts";
 import { GodwitError } from "../../shared/error.ts";
 import { type CgroupHierarchy, clusterGroup } from "./cgroups.ts";
 import { clusterKey, markerPath } from "./plan.ts";
+import { replaceFileSync } from "../../shared/files/replace-file.ts";
 
 /** Identifies one process for good: a pid is used again, but not together with its start time. */
 export interface ProcessRecord {
@@ -114,8 +115,7 @@ export function createRecord(record: DevRecord): void {
 
 export function writeRecord(record: DevRecord): void {
   const path = markerPath(record.dataDir);
-  writeFileSync(`${path}.new`, `${JSON.stringify(record, null, 2)}\n`, { mode: 0o600 });
-  renameSync(`${path}.new`, path);
+  replaceFileSync(path, `${JSON.stringify(record, null, 2)}\n`, "unsynced");
 }
 
 /** Reads the record, changes it and writes it back. */

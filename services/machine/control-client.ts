@@ -12,10 +12,10 @@ import { GodwitError, messageOf } from "../../shared/error.ts";
 import {
   type HostAnswers,
   type HostRequest,
-  JOIN_PORT,
   type JoinToken,
   keyHashOf,
 } from "../../proto/contract/join-token.ts";
+import { PORTS } from "../../proto/contract/ports.ts";
 
 const PATIENCE_MS = 60_000;
 /** The kernel of a machine that is on accepts a connection at once, however busy the machine is. */
@@ -110,7 +110,7 @@ export async function ask<Verb extends keyof HostAnswers>(
 /** Returns whether a scheduler of this authority's cluster leads at the address. */
 export async function leadsAt(host: string, stranger: Pick<Line, "ca" | "cert" | "key">): Promise<boolean> {
   // Only a leader says that it does not know a host.
-  const { refusal } = await post(host, { ...stranger, port: JOIN_PORT }, "status", { node: "nobody" });
+  const { refusal } = await post(host, { ...stranger, port: PORTS.join }, "status", { node: "nobody" });
   return refusal?.code === "not-found";
 }
 

@@ -29,6 +29,7 @@ import { daysLeft } from "./certificates.ts";
 import { ask } from "./control-client.ts";
 import { DATA_DIR, FILES, pairOf, readMembership } from "./files.ts";
 import { lineOf } from "./host.ts";
+import { PORTS } from "../../proto/contract/ports.ts";
 
 export interface Finding {
   readonly check: string;
@@ -169,7 +170,7 @@ async function firewall(): Promise<Verdict> {
   if (closed.length === 0) return ok("no chain drops incoming packets by default");
   return warning(
     `${closed.map(({ name, table }) => `${table} ${name}`).join(", ")} drops what no rule accepts`,
-    "accept UDP 4223, 4224 and 4789 and TCP 7445 from the other hosts (and TCP 4223 for direct moves), and on control machines TCP 4222, 6222, 7443 and 7444",
+    `accept UDP ${PORTS.lease}, ${PORTS.wireGuard} and ${PORTS.vxlan} and TCP ${PORTS.machine} from the other hosts (and TCP ${PORTS.direct} for direct moves), and on control machines TCP ${PORTS.nats}, ${PORTS.natsRoutes}, ${PORTS.api} and ${PORTS.join}`,
   );
 }
 

@@ -1,20 +1,10 @@
 /** Names and writes the files in which `godwit init` and `godwit join` keep configuration and keys. */
 
-import {
-  chownSync,
-  closeSync,
-  existsSync,
-  fsyncSync,
-  mkdirSync,
-  openSync,
-  readFileSync,
-  renameSync,
-  rmSync,
-  writeFileSync,
-} from "node:fs";
+import { existsSync, mkdirSync, readFileSync } from "node:fs";
 import { dirname } from "node:path";
 
 import { CONTROL_ADDRESSES_FILE } from "../client/address.ts";
+import { replaceFileSync } from "../../shared/files/replace-file.ts";
 
 const ETC = "/etc/godwit";
 const TLS = `${ETC}/tls`;
@@ -68,18 +58,8 @@ export const isControlMachine = (): boolean => existsSync(FILES.control);
 /** Replaces a file in one step, and waits for the disk. Only its owner can read it, unless it is a certificate. */
 export function store(path: string, content: string | object, owner = 0): void {
   mkdirSync(dirname(path), { recursive: true, mode: 0o755 });
-  const fresh = `${path}.new`;
-  rmSync(fresh, { force: true });
   const text = typeof content === "string" ? content : `${JSON.stringify(content, undefined, 2)}\n`;
-  writeFileSync(fresh, text, { flag: "wx", flush: true, mode: path.endsWith(".crt") ? 0o644 : 0o600 });
-  chownSync(fresh, owner, -1);
-  renameSync(fresh, path);
-  const folder = openSync(dirname(path), "r");
-  try {
-    fsyncSync(folder);
-  } finally {
-    closeSync(folder);
-  }
+  replaceFileSync(path, text, "synced", { mode: path.endsWith(".crt") ? 0o644 : 0o600, uid: owner });
 }
 
 /** Keeps a file that is there, so that a set-up that was interrupted can be repeated. */

@@ -21,7 +21,7 @@ import { API_BACK_WITHIN_MS, createOperator, renew } from "./certificates.ts";
 import { askApi, awaitControlPlane, listMembers } from "./cluster.ts";
 import { ask, meet, patiently } from "./control-client.ts";
 import { catchUp } from "./control/change.ts";
-import { API_PORT, apiConfig, OWN_API_KEYS, PAGE_PORT } from "./control/config.ts";
+import { apiConfig, OWN_API_KEYS } from "./control/config.ts";
 import type { Member } from "./control/plane.ts";
 import { newPlane, readRole, startApi, takeRole } from "./control/role.ts";
 import { examine, examineHost, type Finding, type Surroundings } from "./doctor.ts";
@@ -31,6 +31,7 @@ import { restoreCluster } from "./recovery/restore.ts";
 import { order } from "./remote/client.ts";
 import { checkInstalled, checkRoot } from "./units.ts";
 import { takeLock } from "./work.ts";
+import { PORTS } from "../../proto/contract/ports.ts";
 
 export interface SetUpFlags {
   readonly name?: string;
@@ -142,7 +143,9 @@ export async function init(flags: SetUpFlags): Promise<void> {
   await awaitControlPlane();
   await joinOwn({ ...settings, ...own });
   say(`${own.name} is ready at ${own.address}, and controls the cluster`);
-  say(`The page is at https://${own.address}:${PAGE_PORT}, and 'godwit token create' makes a token for it.`);
+  say(
+    `The page is at https://${own.address}:${PORTS.webUi}, and 'godwit token create' makes a token for it.`,
+  );
   sayInvitation(await invite());
 }
 
@@ -223,7 +226,7 @@ export async function createCertificate(name: string, { out }: { readonly out: s
   checkRoot();
   const folder = resolve(out);
   await createOperator(name, folder);
-  const apis = readMembership()?.hosts.map((address) => `${address}:${API_PORT}`) ?? [];
+  const apis = readMembership()?.hosts.map((address) => `${address}:${PORTS.api}`) ?? [];
   say(`export GODWIT_API=${apis.join()} GODWIT_TLS_CA=${folder}/ca.crt`);
   say(`export GODWIT_TLS_CERT=${folder}/${name}.crt GODWIT_TLS_KEY=${folder}/${name}.key`);
 }

@@ -6,8 +6,8 @@ import { pino } from "pino";
 import { expect, test } from "vitest";
 
 import { startScheduler } from "../../scheduler/mod.ts";
-import { freePort } from "../../scheduler/testing/free-port.ts";
-import { NatsServer } from "../../scheduler/testing/nats-server.ts";
+import { freePort } from "../../test/support/free-port.ts";
+import { NatsServer } from "../../test/support/nats-server.ts";
 import { SimulatedAgent } from "../../scheduler/testing/simulated-agent.ts";
 import { LayerStore } from "../api/image/layer-store.ts";
 import { startApi } from "../api/server.ts";

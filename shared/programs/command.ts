@@ -11,7 +11,7 @@ export interface CommandResult {
 }
 
 export interface CommandOptions {
-  readonly signal?: AbortSignal;
+  readonly signal?: AbortSignal | undefined;
   /** In milliseconds; 30,000 by default. */
   readonly timeoutMs?: number;
   /** Text for standard input, which is empty by default. */

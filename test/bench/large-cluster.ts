@@ -6,8 +6,8 @@ import { mkdtempDisposableSync, writeFileSync } from "node:fs";
 import { setPriority, tmpdir } from "node:os";
 
 import { ServiceSpec } from "../../proto/gen/godwit/v1/service.ts";
-import { freePort } from "../../scheduler/testing/free-port.ts";
-import { NatsServer } from "../../scheduler/testing/nats-server.ts";
+import { freePort } from "../support/free-port.ts";
+import { NatsServer } from "../support/nats-server.ts";
 import { tarOf } from "../../services/api/image/testing/archives.ts";
 import { runCommand } from "../../services/cli/testing/run-command.ts";
 import { connect, type Godwit } from "../../services/client/mod.ts";

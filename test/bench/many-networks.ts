@@ -13,7 +13,6 @@ import dns from "dns-packet";
 
 import { mustRun } from "../../shared/programs/command.ts";
 import { DirectoryReader } from "../../agent/runtime/network/directory.ts";
-import { RESOLVER_PORT } from "../../agent/runtime/network/names.ts";
 import { OverlayNetwork } from "../../agent/runtime/network/overlay.ts";
 import { PacketFilter } from "../../agent/runtime/network/packet-filter.ts";
 import { Resolver } from "../../agent/runtime/network/resolver/resolver.ts";
@@ -28,6 +27,7 @@ import { command } from "../../scheduler/plan/command.ts";
 import { networkOf } from "../../scheduler/plan/desired.ts";
 import { Drive } from "../../scheduler/testing/drive.ts";
 import { silent } from "../../scheduler/testing/sample.ts";
+import { PORTS } from "../../proto/contract/ports.ts";
 
 const [NETWORKS, CONTAINERS, EACH_LOCAL] = [50, 5_000, 25];
 const NODE = "10.95.224.1";
@@ -61,7 +61,7 @@ async function answerTimes(): Promise<number[]> {
   const times: number[] = [];
   while (times.length < 150) {
     const beganMs = performance.now();
-    socket.send(query, RESOLVER_PORT, NODE);
+    socket.send(query, PORTS.resolver, NODE);
     await once(socket, "message");
     times.push(performance.now() - beganMs);
   }

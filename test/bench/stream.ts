@@ -21,8 +21,8 @@ import { openReceiver } from "../../agent/stream/receiver.ts";
 import { openSender } from "../../agent/stream/sender.ts";
 import { pairOfEnds } from "../../agent/stream/testing/ends.ts";
 import { TestHost } from "../../agent/stream/testing/host.ts";
-import { startNatsServer } from "../../agent/stream/testing/nats-server.ts";
 import { median } from "./statistics.ts";
+import { NatsServer } from "../support/nats-server.ts";
 
 const MIB = 1024 * 1024;
 const BUFFER_BYTES = 4 * MIB;
@@ -110,7 +110,7 @@ async function main(): Promise<void> {
     colAligns: ["left", "right", "right", "right", "right"],
     style: { head: [], border: [] },
   });
-  await using server = await startNatsServer();
+  await using server = await NatsServer.start();
   const { port } = server;
   const megabytes = Number(values.megabytes);
   for (const [name, content] of Object.entries(CONTENTS)) {

@@ -3,11 +3,12 @@
  */
 
 import { readdirSync, readFileSync, statSync } from "node:fs";
-import { setTimeout as delay } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
 
 import { type DevCluster, devUp, type DevUpOptions } from "../../services/dev/mod.ts";
 import { ClusterUser, type MoveRow } from "./cluster-user.ts";
+import { until as poll } from "../support/until.ts";
+import { messageOf } from "../../shared/error.ts";
 
 export type { ContainerRow, MoveRow } from "./cluster-user.ts";
 
@@ -141,27 +142,27 @@ function readOr(path: string, absent: string): string {
   }
 }
 
-/** Waits for a condition. If it is never met, the error says what was expected. */
-export async function until<T>(
+/** Waits for a condition of a cluster. Each look may start a command, and one that fails counts as not yet. */
+export function until<T>(
   what: string,
   look: () => Promise<T | undefined | false> | T | undefined | false,
   timeoutMs = 90_000,
 ): Promise<T> {
-  const deadlineMs = performance.now() + timeoutMs;
-  let last: unknown;
-  for (let pauseMs = 50; ; pauseMs = Math.min(pauseMs + 10, 250)) {
+  let why = "";
+  const tolerant = async (): Promise<T | undefined | false> => {
     try {
-      const found = await look();
-      if (found !== undefined && found !== false) return found;
+      return await look();
     } catch (error) {
-      last = error;
+      why = ` (last: ${messageOf(error)})`;
+      return false;
     }
-    if (performance.now() > deadlineMs) {
-      const why = last instanceof Error ? ` (last: ${last.message})` : "";
-      throw new Error(`waited ${timeoutMs} ms in vain for ${what}${why}`);
-    }
-    await delay(pauseMs);
-  }
+  };
+  return poll(
+    () => `${what}${why}`,
+    tolerant,
+    timeoutMs,
+    (looks) => Math.min(50 + looks * 10, 250),
+  );
 }
 
 /**

@@ -1,6 +1,5 @@
 /** Faults of moves whose hosts send to each other directly. */
 
-import { DIRECT_PORT } from "../../proto/contract/direct-link.ts";
 import { MigrationMode } from "../../proto/gen/godwit/v1/spec.ts";
 import { until } from "../e2e/cluster.ts";
 import { EarlyEnd, isEarlyEnd } from "./early-end.ts";
@@ -9,6 +8,7 @@ import { heldAt, type Outcome } from "./held-at.ts";
 import type { Laboratory } from "./laboratory.ts";
 import { filterPackets } from "./partition.ts";
 import { DIRECT_FAULTS, type DirectFault } from "./rows.ts";
+import { PORTS } from "../../proto/contract/ports.ts";
 
 /** At this rate in bytes a second, the first round takes some seconds. */
 const SLOW = 2e6;
@@ -28,8 +28,8 @@ export async function directMoveUnder(laboratory: Laboratory, fault: DirectFault
       await filterPackets(
         cluster,
         source,
-        `tcp dport ${DIRECT_PORT} ${verdict}`,
-        `tcp sport ${DIRECT_PORT} ${verdict === "drop" ? "drop" : "accept"}`,
+        `tcp dport ${PORTS.direct} ${verdict}`,
+        `tcp sport ${PORTS.direct} ${verdict === "drop" ? "drop" : "accept"}`,
       ),
     );
   const killed = fault.includes("kill source") ? source : fault.includes("kill target") ? target : undefined;

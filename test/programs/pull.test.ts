@@ -7,7 +7,7 @@ import { promisify } from "node:util";
 
 import { expect, test } from "vitest";
 
-import { freePort } from "../../scheduler/testing/free-port.ts";
+import { freePort } from "../support/free-port.ts";
 import { REDIS_IMAGE, TestCluster, until } from "../e2e/cluster.ts";
 
 test("an image is pulled from a registry and runs; TLS is required unless the user waives it", async () => {

@@ -7,8 +7,8 @@ import { fileURLToPath } from "node:url";
 import { promisify } from "node:util";
 
 import { API_SOCKET } from "../../services/client/address.ts";
-import { API_PORT, NATS_PORT } from "../../services/machine/control/config.ts";
 import type { VirtualMachine } from "./machine.ts";
+import { PORTS } from "../../proto/contract/ports.ts";
 
 const repo = fileURLToPath(new URL("../..", import.meta.url));
 
@@ -66,12 +66,12 @@ async function installControl(
       schedulerId: "s1",
       // An agent on an emulated processor takes a minute to start.
       leaseMs: 240_000,
-      natsUrl: `tls://${machine.address}:${NATS_PORT}`,
+      natsUrl: `tls://${machine.address}:${PORTS.nats}`,
       natsUser: "scheduler",
       natsPasswordFile: `${credentials}/nats-password`,
       natsTls: files,
       dataDir: "/var/lib/godwit-api",
-      listen: [`unix:${API_SOCKET}`, `${machine.address}:${API_PORT}`],
+      listen: [`unix:${API_SOCKET}`, `${machine.address}:${PORTS.api}`],
       tls: files,
     }),
   );
@@ -92,7 +92,7 @@ async function installAgent(
       node: machine.name,
       stateDir: "/var/lib/godwit/state",
       dataDir: "/var/lib/godwit/data",
-      natsUrl: `tls://${nats}:${NATS_PORT}`,
+      natsUrl: `tls://${nats}:${PORTS.nats}`,
       natsUser: `agent-${machine.name}`,
       natsPasswordFile: "/etc/godwit/nats-password",
       natsTls: {

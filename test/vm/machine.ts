@@ -3,7 +3,7 @@
 import { type ChildProcess, spawn } from "node:child_process";
 import { closeSync, openSync, readFileSync } from "node:fs";
 
-import { freePort } from "../../scheduler/testing/free-port.ts";
+import { freePort } from "../support/free-port.ts";
 import { until } from "../e2e/cluster.ts";
 
 const IMAGES = `${process.env["GODWIT_PREFIX"] ?? "/opt/godwit"}/vm`;

@@ -6,7 +6,7 @@ import { promisify } from "node:util";
 
 import { afterAll, beforeAll, expect, test } from "vitest";
 
-import { NatsServer } from "../../scheduler/testing/nats-server.ts";
+import { NatsServer } from "../support/nats-server.ts";
 import { SimulatedAgent } from "../../scheduler/testing/simulated-agent.ts";
 import { tarOf } from "../../services/api/image/testing/archives.ts";
 import { ApiCluster } from "../../services/api/testing/api-cluster.ts";

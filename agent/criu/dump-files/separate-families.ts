@@ -5,7 +5,7 @@
 
 import { existsSync, readFileSync } from "node:fs";
 
-import { replaceFile } from "../../native/replace-file.ts";
+import { replaceFileSync } from "../../../shared/files/replace-file.ts";
 import { edited } from "./edited-message.ts";
 import { fieldsOf, FILES_MAGIC, imageEntries, imageOf } from "./image-entries.ts";
 import { MM_MAGIC } from "./pagemap-image.ts";
@@ -23,7 +23,7 @@ export function separateFamilies(imagesDir: string, families: readonly (readonly
     existsSync(`${imagesDir}/${name}`) ? [...imageEntries(readFileSync(`${imagesDir}/${name}`), magic)] : [];
   // The pager reads these files meanwhile, and must never see half of one.
   const write = (name: string, magic: number, entries: readonly Uint8Array[]): void => {
-    if (entries.length > 0) replaceFile(`${imagesDir}/${name}`, imageOf(magic, entries));
+    if (entries.length > 0) replaceFileSync(`${imagesDir}/${name}`, imageOf(magic, entries), "volatile");
   };
   const files = new Map(read("files.img", FILES_MAGIC).map((entry) => [numberIn(entry, Field.id), entry]));
   // A program that was deleted has an entry here too.

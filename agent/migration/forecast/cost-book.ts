@@ -15,7 +15,7 @@ import {
   startingCosts,
   usualCosts,
 } from "../../model/move-costs.ts";
-import { replaceFile } from "../../native/replace-file.ts";
+import { replaceFileSync } from "../../../shared/files/replace-file.ts";
 
 const PROBE_HOLDS_MS = 600_000;
 /** A probe is short and runs cold code, so a stream may be this many times as fast. */
@@ -85,7 +85,7 @@ export class CostBook {
     if (this.#costs.departure !== before.departure || this.#costs.arrival !== before.arrival)
       this.#measuredAtMs = performance.now();
     try {
-      replaceFile(this.#path, encodeCosts(this.#costs));
+      replaceFileSync(this.#path, encodeCosts(this.#costs), "volatile");
     } catch (error) {
       this.#logger.warn({ err: error, path: this.#path }, "could not save the costs of a move");
     }

@@ -1,8 +1,9 @@
 /** Remembers which pipes carry a container's output, and finds them in its processes. */
 
-import { fstatSync, readFileSync, renameSync, writeFileSync } from "node:fs";
+import { fstatSync, readFileSync } from "node:fs";
 
 import { namesIn, readLink } from "../../../shared/linux/proc.ts";
+import { replaceFileSync } from "../../../shared/files/replace-file.ts";
 
 /**
  * The names ("pipe:[inode]") of the pipes that carry a container's output. They are saved when the pipes are
@@ -22,8 +23,7 @@ const nameOf = (descriptor: number): string => `pipe:[${fstatSync(descriptor).in
 
 export function writeOutputNames(file: string, [stdout, stderr]: readonly [number, number]): void {
   const names: OutputNames = { stdout: nameOf(stdout), stderr: nameOf(stderr) };
-  writeFileSync(`${file}.new`, JSON.stringify(names), { mode: 0o600 });
-  renameSync(`${file}.new`, file);
+  replaceFileSync(file, JSON.stringify(names), "unsynced");
 }
 
 /**

@@ -5,7 +5,7 @@ import { readFileSync, readdirSync } from "node:fs";
 import { isId } from "../../../proto/contract/ids.ts";
 import type { AgentConfig } from "../../config.ts";
 import { type ContainerRecord, decodeRecord, encodeRecord } from "../../model/record.ts";
-import { replaceFile } from "../../native/replace-file.ts";
+import { replaceFileSync } from "../../../shared/files/replace-file.ts";
 import { containerPaths } from "./paths.ts";
 import { SyncedCopies } from "./synced-copies.ts";
 
@@ -18,7 +18,7 @@ const copies = new SyncedCopies();
 export function writeRecord(config: AgentConfig, record: ContainerRecord): void {
   const { record: path } = containerPaths(config, record.containerId);
   const text = encodeRecord(record);
-  replaceFile(path, text);
+  replaceFileSync(path, text, "volatile");
   copies.keep(path, text);
 }
 

@@ -1,12 +1,13 @@
 /** Runs the runc program, which creates and starts the containers of this host. */
 
 import { closeSync } from "node:fs";
-import { readFile, rename, rm, rmdir, writeFile } from "node:fs/promises";
+import { readFile, rm, rmdir } from "node:fs/promises";
 
 import { GodwitError } from "../../../shared/error.ts";
 import { type CommandResult, mustRun, runCommand } from "../../../shared/programs/command.ts";
 import { processStat } from "../../../shared/linux/process.ts";
 import { openPipe } from "../../native/sockets.ts";
+import { replaceFile } from "../../../shared/files/replace-file.ts";
 
 interface StateFile {
   init_process_pid: number;
@@ -140,8 +141,7 @@ export class Runc {
     const file = `${this.root}/${id}/state.json`;
     const state = JSON.parse(await readFile(file, "utf8")) as StateFile;
     edit(state);
-    await writeFile(`${file}.new`, JSON.stringify(state), { mode: 0o600 });
-    await rename(`${file}.new`, file);
+    await replaceFile(file, JSON.stringify(state), "unsynced");
   }
 
   async #lastError(): Promise<string> {

@@ -1,8 +1,9 @@
 /** Keeps copies of small files that survive a power cut. */
 
 import { readFileSync } from "node:fs";
-import { open, rename, unlink } from "node:fs/promises";
-import { dirname } from "node:path";
+import { unlink } from "node:fs/promises";
+
+import { replaceFile } from "../../../shared/files/replace-file.ts";
 
 /**
  * Delay before a copy is written. A move changes a record several times within this time, and then waits for
@@ -62,7 +63,7 @@ export class SyncedCopies {
       if (text === undefined) return;
       copy.text = undefined;
       try {
-        await writeSynced(`${path}${SUFFIX}`, text);
+        await replaceFile(`${path}${SUFFIX}`, text, "synced");
       } catch (error) {
         // A folder that is gone needs no copy. After other errors, such as a full disk, the write is tried
         // again until it succeeds.
@@ -70,22 +71,5 @@ export class SyncedCopies {
           this.keep(path, copy.text ?? text);
       }
     });
-  }
-}
-
-async function writeSynced(path: string, text: string): Promise<void> {
-  const file = await open(`${path}.new`, "w", 0o600);
-  try {
-    await file.writeFile(text);
-    await file.sync();
-  } finally {
-    await file.close();
-  }
-  await rename(`${path}.new`, path);
-  const folder = await open(dirname(path), "r");
-  try {
-    await folder.sync();
-  } finally {
-    await folder.close();
   }
 }

@@ -25,19 +25,19 @@ import { OPAQUE_ATTRIBUTE } from "../layer/attributes.ts";
 import { TAR_END, encodeTarHeader, paddingOf, type TarMember } from "../layer/tar-header.ts";
 import { temporaryFolder } from "../layer/testing/tree.ts";
 import { getAttribute, listAttributes } from "../../native/files.ts";
-import { startNatsServer, type TestNatsServer } from "../../stream/testing/nats-server.ts";
 import { downloadObject } from "./download.ts";
 import { openImageStore, type ImageStore } from "./mod.ts";
 import { SingleFlight } from "./single-flight.ts";
+import { NatsServer } from "../../../test/support/nats-server.ts";
 
-let server: TestNatsServer;
+let server: NatsServer;
 let connection: NatsConnection;
 let objects: ObjectStore;
 const logger = pino({ level: "silent" });
 const signal = new AbortController().signal;
 
 beforeAll(async () => {
-  server = await startNatsServer();
+  server = await NatsServer.start();
   connection = await connect({ port: server.port, reconnectTimeWait: 50, maxReconnectAttempts: -1 });
   objects = await new Objm(jetstream(connection)).create(IMAGE_STORE, { storage: StorageType.File });
 });
@@ -323,7 +323,7 @@ test("prune keeps layers in use, shared ones too, and follows no links", async (
 });
 
 test("downloads give up when the server keeps refusing", async () => {
-  await using bare = await startNatsServer();
+  await using bare = await NatsServer.start();
   const toBare = await connect({ port: bare.port });
   try {
     const taking = downloadObject({
@@ -351,7 +351,7 @@ test("downloads wait when NATS is lost before or during them", async () => {
   const image = imageOf(hex);
   const chunks = downloadObject({ connection, node: "n1", object: `layer/${hex}`, logger, signal });
   const taken: Uint8Array[] = [(await chunks.next()).value ?? new Uint8Array()];
-  await server.stop();
+  await server.kill();
   const rest = (async () => {
     for await (const chunk of chunks) taken.push(chunk);
   })();
@@ -360,7 +360,7 @@ test("downloads wait when NATS is lost before or during them", async () => {
   try {
     await expect(givenUp).rejects.toMatchObject({ name: "TimeoutError" });
   } finally {
-    await server.start();
+    await server.launch();
   }
   await Promise.all([rest, ensured]);
   expect(Buffer.concat(taken).equals(stored)).toBe(true);

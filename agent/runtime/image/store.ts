@@ -14,6 +14,7 @@ import { removeInBackground } from "../layer/remove-in-background.ts";
 import { downloadObject } from "./download.ts";
 import { SingleFlight } from "./single-flight.ts";
 import { unpackInBackground } from "./unpacker.ts";
+import { syncFolder } from "../../../shared/files/replace-file.ts";
 
 /** An image on this host, ready to be a container's root file system. */
 interface ImageRoot {
@@ -269,14 +270,4 @@ class DiskImageStore implements ImageStore {
 
 function absent(error: unknown): undefined {
   if ((error as NodeJS.ErrnoException).code !== "ENOENT") throw error;
-}
-
-/** Makes sure that the names in this folder are on the disk. */
-async function syncFolder(path: string): Promise<void> {
-  const folder = await open(path, "r");
-  try {
-    await folder.sync();
-  } finally {
-    await folder.close();
-  }
 }

@@ -10,17 +10,13 @@
  */
 
 import {
-  closeSync,
   existsSync,
-  fsyncSync,
   mkdirSync,
-  openSync,
   readdirSync,
   readFileSync,
   renameSync,
   statfsSync,
   writeFileSync,
-  writeSync,
 } from "node:fs";
 import { basename, join } from "node:path";
 
@@ -36,6 +32,7 @@ import type { ContainerRecord } from "../../model/record.ts";
 import { runCommand } from "../../../shared/programs/command.ts";
 import { unmountAndRemove, unmountBelow } from "../../native/remove-tree.ts";
 import { DISK_FOLDER } from "../limits/quota-disk.ts";
+import { replaceFileSync } from "../../../shared/files/replace-file.ts";
 
 const DESCRIPTION = "copy.json";
 /** Returns the folder with a container's files, in its data folder or in a kept copy. */
@@ -238,14 +235,7 @@ export class KeptStore implements AsyncDisposable {
   #describe(kept: Kept): void {
     const { copy } = kept;
     const path = join(this.#folder, copy.id, DESCRIPTION);
-    const file = openSync(`${path}.new`, "w", 0o600);
-    try {
-      writeSync(file, JSON.stringify({ copy: KeptCopy.toJSON(copy), agedMs: ageOf(kept) }));
-      fsyncSync(file);
-    } finally {
-      closeSync(file);
-    }
-    renameSync(`${path}.new`, path);
+    replaceFileSync(path, JSON.stringify({ copy: KeptCopy.toJSON(copy), agedMs: ageOf(kept) }), "synced");
   }
 
   /** Runs the store's work one task after the other, without making the containers' own steps wait for it. */

@@ -1,12 +1,12 @@
 /** Keeps the directory on disk, so that an agent that starts while no leader answers still knows all names. */
 
 import { readFileSync } from "node:fs";
-import { rename, writeFile } from "node:fs/promises";
 
 import type { Logger } from "pino";
 
 import { DirectoryPage } from "../../../proto/gen/godwit/v1/network.ts";
 import { Directory } from "./directory.ts";
+import { replaceFile } from "../../../shared/files/replace-file.ts";
 
 /** Changes are collected for this long, because the file is always written whole. */
 const COLLECT_MS = 2_000;
@@ -46,8 +46,7 @@ export class DirectoryFile implements Disposable {
 
   async #write(): Promise<void> {
     const page = { position: undefined, base: 0, last: true, listings: [...this.#latest.listings.values()] };
-    await writeFile(`${this.#path}.new`, DirectoryPage.encode(page).finish(), { mode: 0o600 });
-    await rename(`${this.#path}.new`, this.#path);
+    await replaceFile(this.#path, DirectoryPage.encode(page).finish(), "unsynced");
   }
 
   [Symbol.dispose](): void {

@@ -5,7 +5,7 @@
  * ends its chain with a reject. Pure.
  */
 
-import { RESOLVER_PORT } from "./names.ts";
+import { PORTS } from "../../../proto/contract/ports.ts";
 
 export interface Chain {
   readonly family: string;
@@ -63,7 +63,7 @@ export function openingOf(
   const matches =
     hook === "forward"
       ? [`iifname "${bridge}"`, `oifname "${bridge}"`]
-      : ["udp", "tcp"].map((protocol) => `iifname "${bridge}" ${protocol} dport ${RESOLVER_PORT}`);
+      : ["udp", "tcp"].map((protocol) => `iifname "${bridge}" ${protocol} dport ${PORTS.resolver}`);
   return matches
     .filter((match) => !rules.some((rule) => rule.includes(`${match} counter`) && rule.includes("accept")))
     .map((match) => `${verb} rule ${family} ${table} ${name}${place} ${match} counter accept`);

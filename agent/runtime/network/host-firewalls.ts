@@ -10,9 +10,10 @@ import { mustRun, runCommand } from "../../../shared/programs/command.ts";
 import { NETLINK_NETFILTER } from "../../../shared/linux/kernel-constants.ts";
 import { joinNetlinkGroups, openNetlink, pollNetlink } from "../../native/netlink-socket.ts";
 import { forwardChains, openingOf } from "./forward-chains.ts";
-import { BRIDGE, RESOLVER_PORT } from "./names.ts";
+import { BRIDGE } from "./names.ts";
 import { HOST_TABLE } from "./rules/host-table.ts";
 import { LINK_TABLE } from "./rules/link-table.ts";
+import { PORTS } from "../../../proto/contract/ports.ts";
 
 /**
  * Interval between checks for changed rules. A connection that has just lost a packet sends it again after a
@@ -115,7 +116,7 @@ export class HostFirewalls implements Disposable {
         "-p",
         protocol,
         "--dport",
-        String(RESOLVER_PORT),
+        String(PORTS.resolver),
       ]),
     ];
     for (const match of rules.filter(([chain]) => stdout.includes(`-P ${chain} DROP`))) {

@@ -3,12 +3,9 @@
 export const BRIDGE = "gwbr0";
 export const TUNNEL = "gwvx0";
 export const WIREGUARD = "gwwg0";
-export const WIREGUARD_PORT = 4224;
 /** The two ends of the link by which the host sends one container's packets to another; see overlay.ts. */
 export const HAIRPIN_OUT = "gwhp0";
 export const HAIRPIN_IN = "gwhp1";
-/** The resolver listens here, on the node's address, so that port 53 stays free for the host's own programs. */
-export const RESOLVER_PORT = 4753;
 /** The tunnel's forwarding entries for this MAC address say where broadcasts go. */
 export const FLOOD = "00:00:00:00:00:00";
 /** Protocol number of the routes to addresses that this host owns. A routing daemon picks them by it. */

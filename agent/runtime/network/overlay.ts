@@ -6,7 +6,6 @@ import { networkInterfaces } from "node:os";
 import { GodwitError } from "../../../shared/error.ts";
 import { withoutPrefix } from "../../../shared/net/ipv4.ts";
 import { macOfAddress } from "../../../proto/contract/network.ts";
-import { VXLAN_PORT } from "../../../proto/contract/vxlan.ts";
 import type { NetworkSettings, Peer } from "../../../proto/gen/godwit/v1/agent.ts";
 import { mustRun, runCommand } from "../../../shared/programs/command.ts";
 import {
@@ -23,6 +22,7 @@ import { NO_LINK_LOCAL } from "./ipv6.ts";
 import { BRIDGE, FLOOD, HAIRPIN_IN, HAIRPIN_OUT, LASTING_RULE, TUNNEL } from "./names.ts";
 import { raiseNeighbourLimit } from "./neighbour-limit.ts";
 import { floodedHosts } from "./survey.ts";
+import { PORTS } from "../../../proto/contract/ports.ts";
 
 /** Size of the outer Ethernet, IPv4, UDP and VXLAN headers. */
 const VXLAN_OVERHEAD_BYTES = 50;
@@ -141,7 +141,7 @@ export class OverlayNetwork {
     await runCommand("ip", ["link", "add", BRIDGE, "address", mac, "type", "bridge"]);
     await runCommand("ip", [
       ...["link", "add", TUNNEL, "type", "vxlan", "id", String(settings.vni)],
-      ...["local", this.#underlayAddress, "dstport", String(VXLAN_PORT)],
+      ...["local", this.#underlayAddress, "dstport", String(PORTS.vxlan)],
     ]);
     await mustRun("ip", ["-batch", "-"], {
       input: [

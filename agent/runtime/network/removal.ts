@@ -1,11 +1,11 @@
 /** Removes the container network from a host that has left its cluster. */
 
-import { VXLAN_PORT } from "../../../proto/contract/vxlan.ts";
 import { runCommand } from "../../../shared/programs/command.ts";
 import { BRIDGE, HAIRPIN_OUT, TUNNEL, WIREGUARD } from "./names.ts";
 import { HAIRPIN_TABLE } from "./overlay.ts";
 import { HOST_TABLE } from "./rules/host-table.ts";
 import { LINK_TABLE } from "./rules/link-table.ts";
+import { PORTS } from "../../../proto/contract/ports.ts";
 
 /** Each command fails if its object is not there, which is just as good. */
 export async function removeNetwork(): Promise<void> {
@@ -13,7 +13,7 @@ export async function removeNetwork(): Promise<void> {
     await runCommand("nft", [`delete table ${table}`]);
   await runCommand("ip", ["-force", "-batch", "-"], {
     input: [
-      ...[HAIRPIN_TABLE, VXLAN_PORT].flatMap((table) => [
+      ...[HAIRPIN_TABLE, PORTS.vxlan].flatMap((table) => [
         `rule del priority ${table} table ${table}`,
         `route flush table ${table}`,
       ]),

@@ -1,9 +1,10 @@
 /** Makes and replaces the keys with which this host encrypts its tunnel. */
 
 import { diffieHellman, generateKeyPairSync, hkdfSync } from "node:crypto";
-import { readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
+import { readFileSync, rmSync } from "node:fs";
 
 import { publicKeyFrom, type StreamIdentity } from "../../stream/identity.ts";
+import { replaceFileSync } from "../../../shared/files/replace-file.ts";
 
 /** WireGuard changes the keys of its sessions every two minutes. This is the life of the key that it starts from. */
 export const KEY_LIFE_MS = 7 * 24 * 3_600_000;
@@ -74,8 +75,7 @@ export class TunnelKeys {
     const offered = this.offered === undefined || this.isDue(nowMs) ? makeKey(nowMs) : this.offered;
     const keys = inUse === undefined || inUse === offered ? [offered] : [inUse, offered];
     if (JSON.stringify(keys) !== JSON.stringify(this.#keys)) {
-      writeFileSync(`${this.#path}.new`, JSON.stringify(keys), { mode: 0o600 });
-      renameSync(`${this.#path}.new`, this.#path);
+      replaceFileSync(this.#path, JSON.stringify(keys), "unsynced");
       this.#keys = keys;
     }
     return inUse ?? offered;

@@ -8,15 +8,15 @@
 
 import type { Logger } from "pino";
 
-import { VXLAN_PORT } from "../../../proto/contract/vxlan.ts";
 import { mustRun, runCommand } from "../../../shared/programs/command.ts";
 import { type Fact, routeFact, ruleFact, type Way } from "./facts.ts";
 import { LASTING_RULE, WIREGUARD } from "./names.ts";
 import { findPathMtu, pinging } from "./path-mtu.ts";
 import { WIREGUARD_OVERHEAD_BYTES } from "./wireguard.ts";
+import { PORTS } from "../../../proto/contract/ports.ts";
 
 /** Number of the routing table, and the priority of its rule. */
-const TABLE = String(VXLAN_PORT);
+const TABLE = String(PORTS.vxlan);
 const PROBE_EVERY_MS = 60_000;
 /** WireGuard pads packets to a multiple of this. */
 const PADDING_BYTES = 16;
@@ -95,7 +95,7 @@ export class TunnelPaths {
       ...old.flatMap(({ dst }) => (wanted.has(dst) ? [] : `route del ${dst} table ${TABLE}`)),
     ];
     if (commands.length > 0) await mustRun("ip", ["-batch", "-"], { input: commands.join("\n") });
-    const rule = `priority ${TABLE} from ${this.#address} ipproto 17 dport ${VXLAN_PORT} table ${TABLE}`;
+    const rule = `priority ${TABLE} from ${this.#address} ipproto 17 dport ${PORTS.vxlan} table ${TABLE}`;
     const { stdout: present } = await mustRun("ip", ["rule", "show", "table", TABLE]);
     if (present === "" ? wanted.size > 0 : wanted.size === 0)
       await mustRun("ip", [

@@ -10,8 +10,9 @@ import { mustRun, runCommand } from "../../../shared/programs/command.ts";
 import type { StreamIdentity } from "../../stream/identity.ts";
 import { addressFact, type Fact, linkFacts, settingFact } from "./facts.ts";
 import { NO_LINK_LOCAL } from "./ipv6.ts";
-import { WIREGUARD, WIREGUARD_PORT } from "./names.ts";
+import { WIREGUARD } from "./names.ts";
 import { base64Of, sharedSecret, TunnelKeys } from "./tunnel-keys.ts";
+import { PORTS } from "../../../proto/contract/ports.ts";
 
 /** Size of the outer IPv4, UDP and WireGuard headers. */
 export const WIREGUARD_OVERHEAD_BYTES = 60;
@@ -104,7 +105,7 @@ export class WireGuard {
     });
     await writeFile(`${SETTINGS}/rp_filter`, "2");
     const text = [
-      `[Interface]\nPrivateKey = ${privateKey}\nListenPort = ${WIREGUARD_PORT}`,
+      `[Interface]\nPrivateKey = ${privateKey}\nListenPort = ${PORTS.wireGuard}`,
       // The keepalive makes a host greet a new peer at once. Otherwise, a greeting that came before the other
       // side knew the key would only be repeated after 5 s.
       ...peers.flatMap(({ streamKey, tunnelKey, underlayAddress }) => {
@@ -112,7 +113,7 @@ export class WireGuard {
         if (secret === undefined) return [];
         return [
           `[Peer]\nPublicKey = ${base64Of(tunnelKey)}\nPresharedKey = ${secret}\nPersistentKeepalive = 25`,
-          `Endpoint = ${underlayAddress}:${WIREGUARD_PORT}\nAllowedIPs = ${underlayAddress}/32`,
+          `Endpoint = ${underlayAddress}:${PORTS.wireGuard}\nAllowedIPs = ${underlayAddress}/32`,
         ];
       }),
     ].join("\n");

@@ -13,10 +13,10 @@ import { processStat } from "../../../shared/linux/process.ts";
 import { type ExecHost, type ExecService, serveExec, SESSIONS_PER_CONTAINER } from "./exec-service.ts";
 import { TestContainer } from "./testing/container.ts";
 import { ExecClient } from "./testing/exec-client.ts";
-import { TestNatsServer } from "./testing/nats-server.ts";
+import { NatsServer } from "../../../test/support/nats-server.ts";
 
 const NODE = "n1";
-let nats: TestNatsServer;
+let nats: NatsServer;
 let container: TestContainer;
 let agentSide: NatsConnection;
 let apiSide: NatsConnection;
@@ -26,7 +26,7 @@ let state: "running" | "frozen" | "other" = "running";
 const logger = pino({ level: "silent" });
 
 beforeAll(async () => {
-  nats = await TestNatsServer.start();
+  nats = await NatsServer.start();
   container = await TestContainer.start();
   scratchDir = join(container.folder, "exec");
 }, 60_000);

@@ -2,7 +2,7 @@
 
 import { type ChildProcess, spawn } from "node:child_process";
 import { closeSync } from "node:fs";
-import { mkdir, readFile, rename, rmdir, unlink, writeFile } from "node:fs/promises";
+import { mkdir, readFile, rmdir, unlink, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import type { Readable } from "node:stream";
 import { setTimeout as delay } from "node:timers/promises";
@@ -16,6 +16,7 @@ import { describeFailure, EXIT_KILLED, type ExecOutcome } from "./outcome.ts";
 import { inTimeNamespaceOf, removeOwnState, type RuncInvocation } from "./time-namespace.ts";
 import { ociJson, type Restrictions } from "../../runtime/container/bundle.ts";
 import { describeLeader, KILL_WITHIN_MS, killUnixSession, type SessionLeader } from "./unix-session.ts";
+import { replaceFile } from "../../../shared/files/replace-file.ts";
 
 /** Names of the files in the folder of one exec. */
 export const PROCESS_FILE = "process.json";
@@ -197,8 +198,7 @@ export class RuncExec implements AsyncDisposable {
   async #noteLeader(leader: SessionLeader): Promise<void> {
     const path = join(this.#command.folder, LEADER_FILE);
     try {
-      await writeFile(`${path}.new`, JSON.stringify(leader), { mode: 0o600 });
-      await rename(`${path}.new`, path);
+      await replaceFile(path, JSON.stringify(leader), "unsynced");
     } catch (error) {
       this.#command.logger.warn(
         { err: error, path },

@@ -8,15 +8,15 @@ import { afterAll, afterEach, beforeAll, beforeEach, expect, test } from "vitest
 
 import { logsSubject } from "../../../proto/contract/subjects.ts";
 import { LogChunk, LogsOpen, LogsOpened } from "../../../proto/gen/godwit/v1/agent.ts";
-import { TestNatsServer } from "../exec/testing/nats-server.ts";
 import { LogWriter } from "../../shim/log-store.ts";
 import { type LogsService, serveLogs } from "./logs-service.ts";
+import { NatsServer } from "../../../test/support/nats-server.ts";
 
 const NODE = "n1";
 const ID = "0123456789abcdef";
 let logged = "";
 const logger = pino({ level: "info" }, { write: (text: string) => (logged += text) });
-let nats: TestNatsServer;
+let nats: NatsServer;
 let agentSide: NatsConnection;
 let apiSide: NatsConnection;
 let service: LogsService;
@@ -24,7 +24,7 @@ let folder: string;
 let log: LogWriter;
 
 beforeAll(async () => {
-  nats = await TestNatsServer.start();
+  nats = await NatsServer.start();
 }, 60_000);
 
 afterAll(async () => {

@@ -1,9 +1,10 @@
 /** Identifies the machine behind a node name. */
 
 import { randomBytes } from "node:crypto";
-import { readFileSync, renameSync, writeFileSync } from "node:fs";
+import { readFileSync } from "node:fs";
 
 import { readBootId } from "../../../shared/linux/proc.ts";
+import { replaceFileSync } from "../../../shared/files/replace-file.ts";
 
 /**
  * Returns a text that distinguishes machines that claim the same node name. It stays the same when the agent
@@ -22,7 +23,6 @@ function readMachine(stateDir: string): string {
     if ((error as NodeJS.ErrnoException).code !== "ENOENT") throw error;
   }
   const incarnation = randomBytes(8).toString("hex");
-  writeFileSync(`${path}.new`, incarnation, { mode: 0o600 });
-  renameSync(`${path}.new`, path);
+  replaceFileSync(path, incarnation, "unsynced");
   return incarnation;
 }

@@ -3,8 +3,8 @@ import { join } from "node:path";
 
 import { expect, test } from "vitest";
 
-import { eventually } from "../../../scheduler/testing/eventually.ts";
-import { NatsServer } from "../../../scheduler/testing/nats-server.ts";
+import { until } from "../../../test/support/until.ts";
+import { NatsServer } from "../../../test/support/nats-server.ts";
 import { connectToNats } from "./nats-connection.ts";
 
 const userWith = (password: string): string =>
@@ -30,10 +30,10 @@ test("a connection keeps trying while the server refuses its user, and uses a ne
     writeFileSync(join(server.folder, "nats.conf"), userWith("second"));
     await server.launch();
     // Unless told otherwise, the client gives up at the second refusal in a row.
-    await eventually("several refusals", () => refusals >= 4 || connection.isClosed());
+    await until("several refusals", () => refusals >= 4 || connection.isClosed());
     expect(connection.isClosed()).toBe(false);
     writeFileSync(natsPasswordFile, "second\n", { mode: 0o600 });
-    await eventually("the server to let it in again", () => said.includes("reconnected to NATS"));
+    await until("the server to let it in again", () => said.includes("reconnected to NATS"));
     await connection.flush();
   } finally {
     await connection.close();

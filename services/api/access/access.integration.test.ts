@@ -9,7 +9,7 @@ import { hashOfRecord } from "../../../proto/contract/audit-chain.ts";
 import { LOG_STREAM } from "../../../proto/contract/subjects.ts";
 import { ServiceSpec } from "../../../proto/gen/godwit/v1/service.ts";
 import { ContainerSpec, type Image } from "../../../proto/gen/godwit/v1/spec.ts";
-import { NatsServer } from "../../../scheduler/testing/nats-server.ts";
+import { NatsServer } from "../../../test/support/nats-server.ts";
 import { SimulatedAgent } from "../../../scheduler/testing/simulated-agent.ts";
 import { tarOf } from "../image/testing/archives.ts";
 import { ApiCluster } from "../testing/api-cluster.ts";

@@ -8,7 +8,7 @@ import { fileURLToPath } from "node:url";
 import { promisify } from "node:util";
 import { pino } from "pino";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { NatsServer } from "../../../scheduler/testing/nats-server.ts";
+import { NatsServer } from "../../../test/support/nats-server.ts";
 import { SimulatedAgent } from "../../../scheduler/testing/simulated-agent.ts";
 import { runCommand, type CommandResult } from "../../cli/testing/run-command.ts";
 import { LayerStore } from "../image/layer-store.ts";
@@ -41,7 +41,7 @@ beforeAll(async () => {
   await make("--host", folder, "n99", "10.0.0.99");
   const certificateFingerprint = new X509Certificate(readFileSync(join(folder, "rack7.crt"))).fingerprint256;
   cluster.stack.use(await SimulatedAgent.start(url, "n7", { info: { certificateFingerprint } }));
-  await cluster.eventually("n7 to join", () => cluster.scheduler.state().nodes["n7"] !== undefined);
+  await cluster.until("n7 to join", () => cluster.scheduler.state().nodes["n7"] !== undefined);
   api = cluster.stack.use(
     await startApi({
       scheduler: cluster.scheduler,
@@ -94,10 +94,10 @@ test.each([
 test("the certificate of a removed host is still refused", async () => {
   const { scheduler } = cluster;
   await using _ = await SimulatedAgent.start(natsUrl, "n8");
-  await cluster.eventually("n8 to join", () => scheduler.state().nodes["n8"] !== undefined);
+  await cluster.until("n8 to join", () => scheduler.state().nodes["n8"] !== undefined);
   expect(await nodesAs("n8")).toMatchObject({ code: 1 });
   await scheduler.putOutNode("n8");
-  await cluster.eventually("n8 to be forgotten", () => scheduler.state().nodes["n8"] === undefined);
+  await cluster.until("n8 to be forgotten", () => scheduler.state().nodes["n8"] === undefined);
   const { code, stderr } = await nodesAs("n8");
   expect({ code, stderr }).toEqual({
     code: 1,

@@ -13,7 +13,7 @@ import { GodwitService } from "../../../proto/gen/godwit/v1/api.ts";
 import { READING_CALLS } from "../../../proto/gen/godwit/v1/idempotency.ts";
 import { ServiceSpec } from "../../../proto/gen/godwit/v1/service.ts";
 import { ContainerSpec } from "../../../proto/gen/godwit/v1/spec.ts";
-import { NatsServer } from "../../../scheduler/testing/nats-server.ts";
+import { NatsServer } from "../../../test/support/nats-server.ts";
 import { SimulatedAgent } from "../../../scheduler/testing/simulated-agent.ts";
 import { tarOf } from "../image/testing/archives.ts";
 import { ApiCluster } from "../testing/api-cluster.ts";

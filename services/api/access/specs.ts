@@ -8,9 +8,11 @@ import type { StateContainer } from "../view/container.ts";
 import { isShared, seesImage } from "./images.ts";
 import { type Names, withFullNames } from "./own-names.ts";
 import { demand, may, projectFor } from "./scope.ts";
+import { PORTS } from "../../../proto/contract/ports.ts";
 
-/** A container that publishes one of these would take it from its host's own programs, or from Godwit. */
-const HOSTS_PORTS = [[1, 1023], [4222, 4224], [4753, 4753], [4789, 4789], [6222, 6222], [7443, 7448]] as const; // prettier-ignore
+/** A container that publishes such a port would take it from its host's own programs, or from Godwit. */
+const isHostsPort = (first: number, last: number): boolean =>
+  (first < 1024 && last > 0) || Object.values(PORTS).some((port) => first <= port && port <= last);
 
 type Spec = StateContainer["spec"];
 
@@ -24,9 +26,7 @@ const privilegesOf = (spec: Spec): string[] => {
       .filter((one) => !isVolume(one))
       .map((one) => `${one.name}:${one.folder}${one.readOnly ? ":ro" : ""}`),
     ...ports
-      .filter(({ hostPort, lastHostPort = hostPort }) =>
-        HOSTS_PORTS.some(([first, last]) => hostPort <= last && lastHostPort >= first),
-      )
+      .filter(({ hostPort, lastHostPort = hostPort }) => isHostsPort(hostPort, lastHostPort))
       .map(
         ({ hostPort, lastHostPort }) =>
           `publishing port ${hostPort}${lastHostPort ? `-${lastHostPort}` : ""}`,

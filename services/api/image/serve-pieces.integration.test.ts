@@ -7,7 +7,7 @@ import { afterAll, beforeAll, expect, test } from "vitest";
 import { downloadObject } from "../../../agent/runtime/image/download.ts";
 import { ALL_IMAGE_QUESTIONS_SUBJECT, imageSubject, LOG_SUBJECT } from "../../../proto/contract/subjects.ts";
 import { ImageQuestion } from "../../../proto/gen/godwit/v1/agent.ts";
-import { NatsServer } from "../../../scheduler/testing/nats-server.ts";
+import { NatsServer } from "../../../test/support/nats-server.ts";
 import { LayerStore } from "./layer-store.ts";
 import { servePieces } from "./serve-pieces.ts";
 

@@ -1,11 +1,11 @@
 /** Makes keys and certificates with openssl. They have the same form as those of deploy/certificates.sh. */
 
-import { execFile } from "node:child_process";
 import { generateKeyPairSync, type KeyObject, randomBytes } from "node:crypto";
 import { mkdtempDisposable, writeFile } from "node:fs/promises";
 import { isIP } from "node:net";
 import { tmpdir } from "node:os";
-import { promisify } from "node:util";
+
+import { mustRun } from "../../../shared/programs/command.ts";
 
 /** Roles as they stand in the subject's organisational unit. */
 export const ROLES = { operator: "Godwit operator", host: "Godwit host", control: "Godwit control" } as const;
@@ -25,7 +25,7 @@ export interface Subject {
   readonly serves?: readonly string[];
 }
 
-const openssl = (words: readonly string[]) => promisify(execFile)("openssl", words, { timeout: 60_000 });
+const openssl = (words: readonly string[]) => mustRun("openssl", words, { timeoutMs: 60_000 });
 
 /** Returns a private key as PEM. */
 export const newKey = (): string =>

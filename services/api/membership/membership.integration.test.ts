@@ -8,8 +8,8 @@ import { pino } from "pino";
 import { afterAll, beforeAll, expect, test } from "vitest";
 
 import { type JoinToken, parseToken } from "../../../proto/contract/join-token.ts";
-import { freePort } from "../../../scheduler/testing/free-port.ts";
-import { NatsServer } from "../../../scheduler/testing/nats-server.ts";
+import { freePort } from "../../../test/support/free-port.ts";
+import { NatsServer } from "../../../test/support/nats-server.ts";
 import { SimulatedAgent } from "../../../scheduler/testing/simulated-agent.ts";
 import { ask, type Line, meet } from "../../machine/control-client.ts";
 import { natsConfig } from "../../machine/control/config.ts";

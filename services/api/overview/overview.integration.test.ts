@@ -6,7 +6,7 @@ import { afterAll, beforeAll, expect, test } from "vitest";
 
 import type { OverviewPage } from "../../../proto/gen/godwit/v1/api.ts";
 import { ContainerSpec } from "../../../proto/gen/godwit/v1/spec.ts";
-import { NatsServer } from "../../../scheduler/testing/nats-server.ts";
+import { NatsServer } from "../../../test/support/nats-server.ts";
 import { SimulatedAgent } from "../../../scheduler/testing/simulated-agent.ts";
 import { PageClient } from "../../web/testing/page-client.ts";
 import { tarOf } from "../image/testing/archives.ts";

@@ -4,7 +4,7 @@ import { secretSubject } from "../../../proto/contract/subjects.ts";
 import { Secret, SecretAnswer, SecretQuestion } from "../../../proto/gen/godwit/v1/secret.ts";
 import type { DeepReadonlyState } from "../../../scheduler/mod.ts";
 import { State } from "../../../proto/gen/godwit/v1/log.ts";
-import { NatsServer } from "../../../scheduler/testing/nats-server.ts";
+import { NatsServer } from "../../../test/support/nats-server.ts";
 import { seal } from "./seal.ts";
 import { serveSecrets } from "./serve-secrets.ts";
 

@@ -12,7 +12,7 @@ import { jetstream } from "@nats-io/jetstream";
 import { Objm } from "@nats-io/obj";
 import { IMAGE_STORE } from "../../../proto/contract/subjects.ts";
 import { LayerStore } from "../image/layer-store.ts";
-import { NatsServer } from "../../../scheduler/testing/nats-server.ts";
+import { NatsServer } from "../../../test/support/nats-server.ts";
 import { SimulatedAgent } from "../../../scheduler/testing/simulated-agent.ts";
 import { ociLayout, sha256, tarOf } from "../image/testing/archives.ts";
 import { ApiCluster, ask } from "../testing/api-cluster.ts";
@@ -65,7 +65,7 @@ describe("images", () => {
     await cluster.importTar("used", await tarOf([{ name: "v", content: "2" }]));
     expect(await cluster.storedLayers()).toBe(before + 2);
     await cluster.remove("user");
-    await cluster.eventually(
+    await cluster.until(
       "the replaced layer to be deleted",
       async () => (await cluster.storedLayers()) === before + 1,
     );
@@ -86,7 +86,7 @@ describe("images", () => {
       call.write({ part: { $case: "data", value: half } }, () => call.cancel());
     });
     await expect(ended).rejects.toMatchObject({ code: status.CANCELLED });
-    await cluster.eventually(
+    await cluster.until(
       "the spool to be empty",
       async () => (await readdir(join(cluster.folder, "import"))).length === 0,
     );

@@ -12,7 +12,7 @@ import { LogWriter } from "../../../agent/shim/log-store.ts";
 import { logsSubject } from "../../../proto/contract/subjects.ts";
 import { LogsOpen } from "../../../proto/gen/godwit/v1/agent.ts";
 import type { LogsRequest, LogsResponse } from "../../../proto/gen/godwit/v1/api.ts";
-import { NatsServer } from "../../../scheduler/testing/nats-server.ts";
+import { NatsServer } from "../../../test/support/nats-server.ts";
 import { SimulatedAgent } from "../../../scheduler/testing/simulated-agent.ts";
 import { tarOf } from "../image/testing/archives.ts";
 import { ApiCluster } from "../testing/api-cluster.ts";

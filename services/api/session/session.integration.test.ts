@@ -14,7 +14,7 @@ import {
 } from "../../../proto/gen/godwit/v1/agent.ts";
 import type { ExecRequest, ExecResponse, LogsResponse } from "../../../proto/gen/godwit/v1/api.ts";
 import { MigrationMode } from "../../../proto/gen/godwit/v1/spec.ts";
-import { NatsServer } from "../../../scheduler/testing/nats-server.ts";
+import { NatsServer } from "../../../test/support/nats-server.ts";
 import { SimulatedAgent } from "../../../scheduler/testing/simulated-agent.ts";
 import { tarOf } from "../image/testing/archives.ts";
 import { ApiCluster, ask, messages } from "../testing/api-cluster.ts";
@@ -154,7 +154,7 @@ describe("exec", () => {
       await killed.promise;
     }
     await ask((done) => cluster.client.setDesired({ nameOrId: "shell", action: "stop" }, done));
-    await cluster.eventually(
+    await cluster.until(
       "it to stop",
       () =>
         Object.values(cluster.scheduler.state().containers)[0]?.allocation?.state ===

@@ -109,7 +109,7 @@ export class ApiCluster implements AsyncDisposable {
     );
     for (const name of ["n1", "n2"]) stack.use(await startAgent(server.url, name));
     const cluster = new ApiCluster(stack.move(), folder, connection, scheduler, api);
-    await cluster.eventually("two nodes", () => Object.keys(scheduler.state().nodes).length === 2);
+    await cluster.until("two nodes", () => Object.keys(scheduler.state().nodes).length === 2);
     return cluster;
   }
 
@@ -156,10 +156,10 @@ export class ApiCluster implements AsyncDisposable {
     await ask((done) => this.client.removeContainer({ nameOrId: name, force: true }, done));
     const names = (): (string | undefined)[] =>
       Object.values(this.scheduler.state().containers).map((container) => container.spec?.name);
-    await this.eventually(`${name} to be gone`, () => !names().includes(name));
+    await this.until(`${name} to be gone`, () => !names().includes(name));
   }
 
-  async eventually(what: string, condition: () => boolean | Promise<boolean>): Promise<void> {
+  async until(what: string, condition: () => boolean | Promise<boolean>): Promise<void> {
     const giveUpAtMs = performance.now() + 10_000;
     while (!(await condition())) {
       if (performance.now() > giveUpAtMs) throw new Error(`waited 10 s in vain for ${what}`);

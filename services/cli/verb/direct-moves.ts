@@ -1,9 +1,9 @@
 /** `direct-moves`: shows or sets whether the hosts of a move send to each other directly. */
 
-import { DIRECT_PORT } from "../../../proto/contract/direct-link.ts";
 import { printJson, type OutputFormat } from "../output.ts";
 import { say } from "../say.ts";
 import { connectApi } from "../session.ts";
+import { PORTS } from "../../../proto/contract/ports.ts";
 
 export async function directMoves(
   enabled: boolean | undefined,
@@ -16,7 +16,7 @@ export async function directMoves(
   else
     say(
       isOn
-        ? `direct moves are on: hosts send to each other over TCP port ${DIRECT_PORT}, and through NATS where that fails`
+        ? `direct moves are on: hosts send to each other over TCP port ${PORTS.direct}, and through NATS where that fails`
         : "direct moves are off: all moves go through NATS",
     );
 }

@@ -3,12 +3,11 @@
 import { fromSeed } from "@nats-io/jwt";
 
 import { AUTH_SUBJECT, rightsOf, SCHEDULER_USER } from "../../../deploy/nats/rights.ts";
-import { JOIN_PORT } from "../../../proto/contract/join-token.ts";
 import { API_SOCKET } from "../../client/address.ts";
 import { NATS_DIR, pairOf } from "../files.ts";
 import type { ControlPlane, Member } from "./plane.ts";
+import { PORTS } from "../../../proto/contract/ports.ts";
 
-export const [NATS_PORT, ROUTE_PORT, API_PORT, PAGE_PORT] = [4222, 6222, 7443, 7446];
 /** systemd shows the API's secret files here; see deploy/systemd/godwit-api.service. */
 const CREDENTIALS = "/run/credentials/godwit-api.service";
 const PATIENCE_SECONDS = 10;
@@ -19,7 +18,7 @@ type Place = Pick<Member, "address" | "name">;
 type Plane = Pick<ControlPlane, "generation" | "secrets"> & { readonly machines: readonly Place[] };
 
 export const natsUrlOf = (addresses: readonly string[]): string =>
-  addresses.map((address) => `tls://${address}:${NATS_PORT}`).join();
+  addresses.map((address) => `tls://${address}:${PORTS.nats}`).join();
 
 export const addressesOf = ({ machines }: Pick<Plane, "machines">): string[] =>
   machines.map(({ address }) => address);
@@ -37,8 +36,8 @@ export function natsConfig({ address, name }: Place, plane: Plane): object {
   // Every host has a certificate of the authority, so that alone must not make a server of it.
   const cluster = {
     name: `godwit-${plane.generation}`,
-    listen: `${address}:${ROUTE_PORT}`,
-    routes: addressesOf(plane).map((one) => `nats://route:${routePassword}@${one}:${ROUTE_PORT}`),
+    listen: `${address}:${PORTS.natsRoutes}`,
+    routes: addressesOf(plane).map((one) => `nats://route:${routePassword}@${one}:${PORTS.natsRoutes}`),
     authorization: { user: "route", password: routePassword, timeout: PATIENCE_SECONDS },
     tls,
   };
@@ -48,7 +47,7 @@ export function natsConfig({ address, name }: Place, plane: Plane): object {
   };
   return {
     server_name: name,
-    listen: `${address}:${NATS_PORT}`,
+    listen: `${address}:${PORTS.nats}`,
     max_payload: 8 * 2 ** 20,
     tls: { handshake_first: true, ...tls },
     jetstream: {
@@ -83,10 +82,10 @@ export function apiConfig({ address, name }: Place, plane: Pick<Plane, "machines
     natsTls: tls,
     replicas: plane.machines.length,
     dataDir: "/var/lib/godwit-api",
-    listen: [`unix:${API_SOCKET}`, `${address}:${API_PORT}`],
+    listen: [`unix:${API_SOCKET}`, `${address}:${PORTS.api}`],
     tls,
-    webListen: `${address}:${PAGE_PORT}`,
-    joinListen: `${address}:${JOIN_PORT}`,
+    webListen: `${address}:${PORTS.webUi}`,
+    joinListen: `${address}:${PORTS.join}`,
     authorityKeyFile: `${CREDENTIALS}/ca.key`,
     natsIssuerSeedFile: `${CREDENTIALS}/issuer.seed`,
   };

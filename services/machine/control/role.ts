@@ -12,8 +12,9 @@ import { newKey, sign } from "../../api/membership/authority.ts";
 import { API_SOCKET } from "../../client/address.ts";
 import { FILES, NATS_DIR, pairOf, readJson, readText, store } from "../files.ts";
 import { startUnits, stopNats, systemctl } from "../units.ts";
-import { API_PORT, apiConfig, natsConfig, OWN_API_KEYS } from "./config.ts";
+import { apiConfig, natsConfig, OWN_API_KEYS } from "./config.ts";
 import type { Change, ControlPlane, Member, Secrets } from "./plane.ts";
+import { PORTS } from "../../../proto/contract/ports.ts";
 
 /** The last one lets root on this machine use the other machines' APIs, and give them orders. */
 export const CONTROL_PAIRS = ["nats", "api", "control"] as const;
@@ -105,7 +106,7 @@ export async function takeRole(own: Member, plane: ControlPlane): Promise<void> 
   const others = plane.machines.filter(({ name }) => name !== own.name);
   store(
     FILES.apiAddresses,
-    [`unix:${API_SOCKET}`, ...others.map(({ address }) => `${address}:${API_PORT}`)].join(),
+    [`unix:${API_SOCKET}`, ...others.map(({ address }) => `${address}:${PORTS.api}`)].join(),
   );
   await stopNats();
   await startUnits(["nats-server"]);

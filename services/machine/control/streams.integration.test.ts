@@ -7,7 +7,7 @@ import { expect, test } from "vitest";
 
 import { IMAGE_STORE } from "../../../proto/contract/subjects.ts";
 import { rewriteState, startScheduler } from "../../../scheduler/mod.ts";
-import { NatsServer } from "../../../scheduler/testing/nats-server.ts";
+import { NatsServer } from "../../../test/support/nats-server.ts";
 import { silent } from "../../../scheduler/testing/sample.ts";
 import { SimulatedAgent } from "../../../scheduler/testing/simulated-agent.ts";
 import { tarOf } from "../../api/image/testing/archives.ts";
@@ -49,7 +49,7 @@ test("the copy has the state and the images, and keeps a rewritten state through
       logger: silent,
       snapshotEvery: 1,
     });
-    await cluster.eventually("it to lead", () => scheduler.leads);
+    await cluster.until("it to lead", () => scheduler.leads);
     expect(scheduler.state()).toMatchObject({
       epoch,
       keepSeconds: 77,

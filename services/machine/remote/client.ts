@@ -12,7 +12,8 @@ import { GodwitError, isErrorCode, messageOf } from "../../../shared/error.ts";
 import { keyHashOf } from "../../../proto/contract/join-token.ts";
 import type { Member } from "../control/plane.ts";
 import { pairOf, readText } from "../files.ts";
-import { type Answer, type Body, BODY_HEADER, MACHINE_PORT, type Verb } from "./orders.ts";
+import { type Answer, type Body, BODY_HEADER, type Verb } from "./orders.ts";
+import { PORTS } from "../../../proto/contract/ports.ts";
 
 const CONNECT_MS = 10_000;
 /** The other side may have to start first, which takes minutes on an emulated processor. */
@@ -33,7 +34,7 @@ export interface OrderOptions {
 async function reach({ address }: Pick<Member, "address">, { identity }: OrderOptions): Promise<TLSSocket> {
   const { certFile, keyFile } = pairOf("control");
   const own = identity ?? { cert: readText(certFile), key: readText(keyFile) };
-  const socket = connect({ host: address, port: MACHINE_PORT, rejectUnauthorized: false, ...own });
+  const socket = connect({ host: address, port: PORTS.machine, rejectUnauthorized: false, ...own });
   try {
     await once(socket, "connect", { signal: AbortSignal.timeout(CONNECT_MS) });
     // A machine that is switched off in the middle of an order is noticed this way.
@@ -50,7 +51,7 @@ const whyOf = (cause: unknown): string =>
   GodwitError.from(cause).code === "cancelled" ? "no answer" : messageOf(cause);
 
 const unreachable = ({ address, name }: Omit<Member, "keyHash">, cause: unknown): GodwitError =>
-  new GodwitError("unavailable", `cannot reach ${name} at ${address}:${MACHINE_PORT}: ${whyOf(cause)}`, {
+  new GodwitError("unavailable", `cannot reach ${name} at ${address}:${PORTS.machine}: ${whyOf(cause)}`, {
     cause,
   });
 

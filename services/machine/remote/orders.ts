@@ -20,8 +20,6 @@ import { follow, ownKeyHash } from "../host.ts";
 import { installPackage } from "../package.ts";
 import { takeInventory } from "../recovery/inventory.ts";
 
-export const MACHINE_PORT = 7445;
-
 const ownIn = ({ machines }: ControlPlane) => machines.find(({ keyHash }) => keyHash === ownKeyHash());
 
 interface Settlement {

@@ -38,8 +38,8 @@ import { parseArgs } from "node:util";
 
 import { NodeState } from "../../../proto/gen/godwit/v1/log.ts";
 import { startScheduler, type Scheduler } from "../../../scheduler/mod.ts";
-import { eventually } from "../../../scheduler/testing/eventually.ts";
-import { NatsServer } from "../../../scheduler/testing/nats-server.ts";
+import { until } from "../../support/until.ts";
+import { NatsServer } from "../../support/nats-server.ts";
 import { sampleImage, sampleSpec, silent } from "../../../scheduler/testing/sample.ts";
 import { quantile } from "../statistics.ts";
 import { measureDisk } from "./disk.ts";
@@ -119,7 +119,7 @@ class Bench implements AsyncDisposable {
       await ended;
     });
     const { nodes } = this.#leader.state();
-    await eventually(
+    await until(
       `${count} nodes to be ready`,
       () => Object.values(nodes).filter(({ state }) => state === NodeState.READY).length === count,
       JOIN_DEADLINE_MS,

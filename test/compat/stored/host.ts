@@ -9,7 +9,7 @@ import { unmountBelow } from "../../../agent/native/remove-tree.ts";
 import { portrait } from "../../../agent/runtime/layer/testing/tree.ts";
 import type { Cluster } from "../../../scheduler/state/cluster.ts";
 import { silent } from "../../../scheduler/testing/sample.ts";
-import { NatsServer } from "../../../scheduler/testing/nats-server.ts";
+import { NatsServer } from "../../support/nats-server.ts";
 import { importFrom } from "../tree.ts";
 
 const signal = new AbortController().signal;

@@ -13,7 +13,7 @@ import { buffer, json } from "node:stream/consumers";
 import { expiredBy } from "../../../proto/contract/backups.ts";
 import { BackupInfo, BackupManifest } from "../../../proto/gen/godwit/v1/backup.ts";
 import type { Cluster } from "../../../scheduler/state/cluster.ts";
-import { NatsServer } from "../../../scheduler/testing/nats-server.ts";
+import { NatsServer } from "../../support/nats-server.ts";
 import { type Catalog, FILES, IMAGE, MANIFEST, volumePart } from "../../../services/api/backup/catalog.ts";
 import { documentsOf, speak } from "../spoken/conversation.ts";
 import { importFrom, REPOSITORY } from "../tree.ts";

@@ -9,7 +9,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import type { JsonValue } from "@bufbuild/protobuf";
-import type { NatsServer } from "../../../scheduler/testing/nats-server.ts";
+import type { NatsServer } from "../../support/nats-server.ts";
 import { documentsOf, speak } from "../spoken/conversation.ts";
 import { withStore } from "./host.ts";
 

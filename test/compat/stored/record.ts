@@ -16,6 +16,7 @@ import { pack, storedFolder } from "./archive.ts";
 import { backUpCluster } from "./cluster-backup.ts";
 import { describe } from "./describe.ts";
 import { answersOf } from "./questions.ts";
+import { until } from "../../support/until.ts";
 
 const run = promisify(execFile);
 const FILES_SCRIPT = new URL("files.sh", import.meta.url).pathname;
@@ -62,13 +63,6 @@ interface Row {
   readonly node: string;
 }
 const containers = async (): Promise<Row[]> => JSON.parse(await godwit("ps -o json")) as Row[];
-
-async function until(what: string, look: () => Promise<boolean>): Promise<void> {
-  for (let tries = 0; !(await look()); tries += 1) {
-    if (tries > 600) throw new Error(`waited in vain for ${what}`);
-    await delay(500);
-  }
-}
 
 async function importImage(): Promise<void> {
   const root = join(scratch, "root");

@@ -8,10 +8,10 @@ import dns, { type Answer, type DecodedPacket } from "dns-packet";
 import type { Logger } from "pino";
 
 import type { Directory } from "../directory.ts";
-import { RESOLVER_PORT } from "../names.ts";
 import { answersTo } from "./answers.ts";
 import { Rations } from "./rations.ts";
 import { framed, messagesOn, type Transport, type Upstream } from "./upstream.ts";
+import { PORTS } from "../../../../proto/contract/ports.ts";
 
 const Code = { noError: 0, serverFailure: 2, noSuchName: 3, notImplemented: 4, refused: 5 } as const;
 /** A question has one name of at most 255 bytes. The rest is room for options. */
@@ -54,7 +54,7 @@ export class Resolver implements Disposable {
   }
 
   /** Idempotent. One call at a time. */
-  async listen(address: string, port = RESOLVER_PORT): Promise<void> {
+  async listen(address: string, port = PORTS.resolver): Promise<void> {
     if (this.#listening?.address === address) return;
     this[Symbol.dispose]();
     using sockets = new DisposableStack();

@@ -1,12 +1,12 @@
 import { expect, test } from "vitest";
 
-import { VXLAN_PORT } from "../../../../proto/contract/vxlan.ts";
 import { mustRun } from "../../../../shared/programs/command.ts";
 import { Directory } from "../directory.ts";
 import { BRIDGE } from "../names.ts";
 import { TestWire } from "../testing/wire.ts";
 import { hostTable } from "./host-table.ts";
 import { creationOf } from "./table.ts";
+import { PORTS } from "../../../../proto/contract/ports.ts";
 
 test("a container's packets do not reach the tunnel port of its host", async () => {
   await using wire = await TestWire.make();
@@ -26,7 +26,7 @@ test("a container's packets do not reach the tunnel port of its host", async () 
   };
   const input = creationOf(hostTable(view, [], []))
     .replaceAll(BRIDGE, "br0")
-    .replaceAll(`${VXLAN_PORT}`, "5000");
+    .replaceAll(`${PORTS.vxlan}`, "5000");
   await mustRun("ip", ["netns", "exec", wire.host, "nft", "-f", "-"], { input });
   await wire.send(wire.inside, "10.80.0.2", "of a container");
   await wire.send(wire.host, "10.80.0.2", "not of a container");

@@ -1,6 +1,5 @@
 /** The rules for what a host routes and translates, and for what containers may ask of it. Pure. */
 
-import { DIRECT_PORT } from "../../../../proto/contract/direct-link.ts";
 import { withoutPrefix } from "../../../../shared/net/ipv4.ts";
 import {
   CONTAINER_CIDR,
@@ -10,12 +9,12 @@ import {
   RESOLVER_ADDRESS,
   SERVICE_CIDR,
 } from "../../../../proto/contract/network.ts";
-import { VXLAN_PORT } from "../../../../proto/contract/vxlan.ts";
-import { BRIDGE, HAIRPIN_OUT, RESOLVER_PORT, WIREGUARD, WIREGUARD_PORT } from "../names.ts";
+import { BRIDGE, HAIRPIN_OUT, WIREGUARD } from "../names.ts";
 import { QUESTIONS_PER_SECOND } from "../resolver/rations.ts";
 import { type Forward, forwardRules, portsOf, servingOf } from "./ports.ts";
 import { type Chain, oneOf, setOf, spread, type Table } from "./table.ts";
 import type { HostView } from "./view.ts";
+import { PORTS } from "../../../../proto/contract/ports.ts";
 
 export const HOST_TABLE = "godwit-publish";
 
@@ -25,10 +24,15 @@ const LOCAL = "fib daddr type local";
 const TCP_OR_UDP = "meta l4proto { tcp, udp }";
 const HAS_LISTENER = "socket wildcard <= 1";
 /** The usual ports of sshd and of Godwit's own parts. They lead to no other node's container, even while those are down. */
-const HOSTS_OWN = `tcp . 22, tcp . 4222, tcp . 6222, tcp . 7443, tcp . 7444, tcp . 7445, tcp . 7446, udp . 4223, tcp . ${RESOLVER_PORT}, udp . ${RESOLVER_PORT}`;
+const HOSTS_OWN = [
+  ...[22, PORTS.nats, PORTS.natsRoutes, PORTS.api, PORTS.join, PORTS.machine, PORTS.webUi].map(
+    (port) => `tcp . ${port}`,
+  ),
+  `udp . ${PORTS.lease}, tcp . ${PORTS.resolver}, udp . ${PORTS.resolver}`,
+].join(", ");
 const FIRST_EPHEMERAL_PORT = 32_768;
 
-const isTunnel = (vni: number): string => `udp dport ${VXLAN_PORT} @th,96,24 ${vni}`;
+const isTunnel = (vni: number): string => `udp dport ${PORTS.vxlan} @th,96,24 ${vni}`;
 /** The tunnel chooses another source port for each connection in it, so tracking would count them all twice. */
 const untrackedTunnel = ({ vni }: HostView): string => `${isTunnel(vni)} notrack accept`;
 
@@ -47,8 +51,8 @@ const unencrypted = ({ directory, vni }: HostView, side: "iifname" | "oifname"):
   directory.connectivity.encryption ? [`${isTunnel(vni)} ${side} != "${WIREGUARD}" drop`] : [];
 
 const arriving = ({ directory, nodeAddress }: HostView): string[] => [
-  ...(directory.connectivity.encryption ? [`udp dport ${WIREGUARD_PORT} accept`] : []),
-  `${FROM} ip daddr ${RESOLVER_ADDRESS} ${TCP_OR_UDP} th dport 53 dnat to ${nodeAddress}:${RESOLVER_PORT}`,
+  ...(directory.connectivity.encryption ? [`udp dport ${PORTS.wireGuard} accept`] : []),
+  `${FROM} ip daddr ${RESOLVER_ADDRESS} ${TCP_OR_UDP} th dport 53 dnat to ${nodeAddress}:${PORTS.resolver}`,
   `${LOCAL} jump own_ports`,
   `${LOCAL} ${TCP_OR_UDP} ${HAS_LISTENER} accept`,
   `${LOCAL} meta l4proto . th dport != { ${HOSTS_OWN} } jump all_ports`,
@@ -83,7 +87,7 @@ const THROUGH = [
 
 const OUTWARDS = [
   // The tunnel between hosts accepts packets from any sender, and what is in them may claim any address.
-  `udp dport ${VXLAN_PORT} drop`,
+  `udp dport ${PORTS.vxlan} drop`,
   // This is where clouds hand out the host's credentials.
   "ip daddr 169.254.0.0/16 reject",
   "ct state invalid drop",
@@ -99,18 +103,18 @@ const OUTWARDS = [
 
 const ENTERING = [
   `iifname != "${BRIDGE}" accept`,
-  `udp dport ${VXLAN_PORT} drop`,
-  `udp dport ${RESOLVER_PORT} update @askers { ip saddr limit rate over ${QUESTIONS_PER_SECOND}/second burst 200 packets } drop`,
-  `${TCP_OR_UDP} th dport ${RESOLVER_PORT} ${HAS_LISTENER} accept`,
+  `udp dport ${PORTS.vxlan} drop`,
+  `udp dport ${PORTS.resolver} update @askers { ip saddr limit rate over ${QUESTIONS_PER_SECOND}/second burst 200 packets } drop`,
+  `${TCP_OR_UDP} th dport ${PORTS.resolver} ${HAS_LISTENER} accept`,
   // While the agent restarts, a question is to be repeated. A refusal would make the lookup fail at once.
-  `${TCP_OR_UDP} th dport ${RESOLVER_PORT} drop`,
+  `${TCP_OR_UDP} th dport ${PORTS.resolver} drop`,
   "ct state established,related accept",
   "goto to_hosts",
 ];
 
 function toHosts({ directory }: HostView): string[] {
   // No rule of a container opens the port of direct moves to it.
-  const direct = `tcp dport ${DIRECT_PORT} reject`;
+  const direct = `tcp dport ${PORTS.direct} reject`;
   if (!directory.connectivity.isolation) return [direct];
   const allowed = directory.notable
     .values()

@@ -7,8 +7,8 @@ import { tmpdir } from "node:os";
 import { delimiter, join } from "node:path";
 import { once } from "node:events";
 import { connect, type NatsConnection, type NodeConnectionOptions } from "@nats-io/transport-node";
-import { connectionOptions } from "../log/connection.ts";
-import { eventually } from "./eventually.ts";
+import { connectionOptions } from "../../scheduler/log/connection.ts";
+import { until } from "./until.ts";
 import { freePort } from "./free-port.ts";
 
 const binary = (): string => {
@@ -23,12 +23,13 @@ const binary = (): string => {
 
 export class NatsServer implements AsyncDisposable {
   readonly folder: string;
+  readonly port: number;
   #child: ChildProcess | undefined;
-  readonly #port: number;
+  #isDisposed = false;
 
   private constructor(folder: string, port: number) {
     this.folder = folder;
-    this.#port = port;
+    this.port = port;
   }
 
   /** @param options more lines for the server's configuration, and the contents of files beside it, by name */
@@ -56,11 +57,13 @@ export class NatsServer implements AsyncDisposable {
   }
 
   get url(): string {
-    return `127.0.0.1:${this.#port}`;
+    return `127.0.0.1:${this.port}`;
   }
 
   /** Starts the server, also after kill(). It keeps its port. */
   async launch(): Promise<void> {
+    // A test that has timed out may still be running after its clean-up.
+    if (this.#isDisposed) throw new Error("this nats-server has been disposed of");
     const child = spawn(
       binary(),
       [
@@ -69,7 +72,7 @@ export class NatsServer implements AsyncDisposable {
         "-a",
         "127.0.0.1",
         "-p",
-        String(this.#port),
+        String(this.port),
         "--ports_file_dir",
         this.folder,
       ],
@@ -78,7 +81,7 @@ export class NatsServer implements AsyncDisposable {
     this.#child = child;
     const portsFile = `nats-server_${child.pid}.ports`;
     // The server writes this file once it listens on its ports.
-    await eventually("nats-server to write its ports file", async () => {
+    await until("nats-server to write its ports file", async () => {
       if (child.exitCode !== null) throw new Error(`nats-server exited with ${child.exitCode}`);
       if (!(await readdir(this.folder)).includes(portsFile)) return false;
       const { nats } = JSON.parse((await readFile(join(this.folder, portsFile), "utf8")) || "{}") as {
@@ -97,6 +100,11 @@ export class NatsServer implements AsyncDisposable {
     await exited;
   }
 
+  async restart(): Promise<void> {
+    await this.kill();
+    await this.launch();
+  }
+
   get settings(): NodeConnectionOptions {
     return { servers: this.url, ...connectionOptions };
   }
@@ -105,6 +113,7 @@ export class NatsServer implements AsyncDisposable {
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
+    this.#isDisposed = true;
     await this.kill();
     await rm(this.folder, { recursive: true, force: true });
   }

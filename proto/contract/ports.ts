@@ -1,0 +1,24 @@
+/** The ports on which Godwit's parts listen, unless their configuration names others. */
+
+export const PORTS = {
+  nats: 4222,
+  /** Between nats-servers. */
+  natsRoutes: 6222,
+  /** UDP: hosts ask each other for their leases while no scheduler answers. */
+  lease: 4223,
+  /** TCP: the other end of a move connects here, where the cluster allows direct links. */
+  direct: 4223,
+  wireGuard: 4224,
+  /** On the node's address, so that port 53 stays free for the host's own programs. */
+  resolver: 4753,
+  /** IANA's port for VXLAN, which the tunnels between hosts use. No container can publish it. */
+  vxlan: 4789,
+  api: 7443,
+  join: 7444,
+  /** Orders from one machine to another. */
+  machine: 7445,
+  webUi: 7446,
+  /** Metrics are off by default. The manual suggests these ports for them. */
+  apiMetrics: 7447,
+  agentMetrics: 7448,
+} as const;
