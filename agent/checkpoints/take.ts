@@ -9,7 +9,7 @@ import type { CheckpointOrder, CheckpointPeer } from "../../proto/gen/godwit/v1/
 import { MigrationMode } from "../../proto/gen/godwit/v1/spec.ts";
 import { filled } from "../pager/lazy-pages.ts";
 import type { ContainerRuntime } from "../runtime/container/runtime.ts";
-import type { AgentContext } from "../agent-context.ts";
+import type { AgentContext } from "../supervisor/agent-context.ts";
 import { diskError } from "../runtime/layer/apply.ts";
 import { makeDumpFolder } from "../migration/files/dump-folder.ts";
 import { MigrationProgress } from "../migration/progress.ts";

@@ -8,7 +8,7 @@ import { GodwitError } from "../../shared/error.ts";
 import { layerSubject } from "../../proto/contract/subjects.ts";
 import { LayerAnswer, LayerQuestion } from "../../proto/gen/godwit/v1/commit.ts";
 import { VolumeRole } from "../../proto/gen/godwit/v1/volume.ts";
-import type { AgentContext } from "../agent-context.ts";
+import type { AgentContext } from "../supervisor/agent-context.ts";
 import { unmountAndRemove } from "../native/remove-tree.ts";
 import { volumesOf } from "../volumes/moving-volumes.ts";
 import { lendLayer } from "../volumes/root-volume.ts";

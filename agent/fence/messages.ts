@@ -3,7 +3,7 @@
 import type { KeyObject } from "node:crypto";
 
 import type { LeaseKnown } from "../../proto/gen/godwit/v1/agent.ts";
-import type { NatsOptions } from "../supervisor/node/nats-connection.ts";
+import type { NatsOptions } from "../nats/connection.ts";
 import type { Grant } from "./lease.ts";
 import type { LeasePeer } from "./line.ts";
 

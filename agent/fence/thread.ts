@@ -20,7 +20,7 @@ import { HostFence } from "./host-fence.ts";
 import { NO_DEADLINE } from "./wire.ts";
 import { bootTimeNs } from "../native/boot-clock.ts";
 import { BRIDGE, TUNNEL } from "../runtime/network/names.ts";
-import { connectToNats } from "../supervisor/node/nats-connection.ts";
+import { connectToNats } from "../nats/connection.ts";
 import { type Grant, Lease, type LeaseMemory } from "./lease.ts";
 import { LeaseFile, PeersFile } from "./lease-file.ts";
 import { LeaseLine, type LeasePeer } from "./line.ts";

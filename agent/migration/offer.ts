@@ -2,7 +2,7 @@
 
 import { GodwitError } from "../../shared/error.ts";
 import type { MigrationOrder } from "../../proto/gen/godwit/v1/agent.ts";
-import type { AgentContext } from "../agent-context.ts";
+import type { AgentContext } from "../supervisor/agent-context.ts";
 import type { CacheIndex } from "./page-cache/cache-index.ts";
 import type { CachedMemory } from "./page-cache/cached-memory.ts";
 import { readOffer, sendOffer } from "./page-cache/cache-offer.ts";

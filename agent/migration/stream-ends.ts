@@ -2,7 +2,7 @@
 
 import type { MigrationOrder } from "../../proto/gen/godwit/v1/agent.ts";
 import { followingPagesStream, heldPagesStream, wantedPagesStream } from "../../proto/contract/subjects.ts";
-import type { AgentContext } from "../agent-context.ts";
+import type { AgentContext } from "../supervisor/agent-context.ts";
 import type { StreamEnds } from "../stream/handshake.ts";
 import type { LinkedSender } from "../stream/sender.ts";
 

@@ -5,7 +5,7 @@ import { statfsSync } from "node:fs";
 import { Registry } from "prom-client";
 
 import { diskGauges, gauge, metricsServer } from "../../shared/daemon/gauges.ts";
-import type { AgentContext } from "../agent-context.ts";
+import type { AgentContext } from "./agent-context.ts";
 import type { Node } from "./node/node.ts";
 import { hostPressure } from "./pressure.ts";
 

@@ -6,7 +6,7 @@ import { GodwitError } from "../../shared/error.ts";
 import { isRootVolume, isVolume } from "../../proto/contract/volumes.ts";
 import type { ContainerSpec, VolumeMount } from "../../proto/gen/godwit/v1/spec.ts";
 import { VolumeRole } from "../../proto/gen/godwit/v1/volume.ts";
-import type { AgentContext } from "../agent-context.ts";
+import type { AgentContext } from "../supervisor/agent-context.ts";
 import { isGuest } from "../model/guest.ts";
 import { mustRun } from "../../shared/programs/command.ts";
 import { hasOwnFileSystem } from "../../shared/linux/mountinfo.ts";

@@ -2,7 +2,7 @@
 
 import type { KeptCopy } from "../../proto/gen/godwit/v1/kept.ts";
 import { VolumeRole } from "../../proto/gen/godwit/v1/volume.ts";
-import type { AgentContext } from "../agent-context.ts";
+import type { AgentContext } from "../supervisor/agent-context.ts";
 import type { KeptCopies } from "../runtime/kept/kept-service.ts";
 import { dropSnapshot, keptSnapshots } from "./user-snapshots.ts";
 

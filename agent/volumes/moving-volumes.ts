@@ -5,7 +5,7 @@ import { setTimeout as delay } from "node:timers/promises";
 import { isVolume } from "../../proto/contract/volumes.ts";
 import type { ContainerSpec } from "../../proto/gen/godwit/v1/spec.ts";
 import { VolumeRole } from "../../proto/gen/godwit/v1/volume.ts";
-import type { AgentContext } from "../agent-context.ts";
+import type { AgentContext } from "../supervisor/agent-context.ts";
 import type { ImageSender } from "../stream/sender.ts";
 import type { LocalVolume } from "./local-volume.ts";
 import { ofKind } from "./snapshot-names.ts";

@@ -4,7 +4,7 @@ import { randomBytes } from "node:crypto";
 import { setTimeout as delay } from "node:timers/promises";
 
 import { messageOf } from "../../shared/error.ts";
-import type { AgentContext } from "../agent-context.ts";
+import type { AgentContext } from "../supervisor/agent-context.ts";
 import { messageForPeer } from "../stream/peer-message.ts";
 import type { StreamEnds } from "../stream/handshake.ts";
 import { openSender } from "../stream/sender.ts";

@@ -6,7 +6,7 @@ import { GodwitError, messageOf } from "../../shared/error.ts";
 import { isId } from "../../proto/contract/ids.ts";
 import { probeAnswerSubject, snapshotsSubject } from "../../proto/contract/subjects.ts";
 import { SnapshotAnswer, SnapshotQuestion, VolumeRole } from "../../proto/gen/godwit/v1/volume.ts";
-import type { AgentContext } from "../agent-context.ts";
+import type { AgentContext } from "../supervisor/agent-context.ts";
 import { messageForPeer } from "../stream/peer-message.ts";
 import { openReceiver } from "../stream/receiver.ts";
 import { readRecords } from "../stream/records.ts";

@@ -11,7 +11,7 @@ import { GodwitError } from "../../shared/error.ts";
 import { isRootVolume, layerFolderOf, RootFolder } from "../../proto/contract/volumes.ts";
 import type { ContainerSpec } from "../../proto/gen/godwit/v1/spec.ts";
 import { VolumeRole } from "../../proto/gen/godwit/v1/volume.ts";
-import type { AgentContext } from "../agent-context.ts";
+import type { AgentContext } from "../supervisor/agent-context.ts";
 import { isGuest } from "../model/guest.ts";
 import { isReadOnly } from "../../shared/linux/read-only.ts";
 import { mount, MountFlag } from "../../shared/linux/process.ts";

@@ -6,7 +6,7 @@ import { GodwitError } from "../../shared/error.ts";
 import { volumeSubject } from "../../proto/contract/subjects.ts";
 import { fileSystemOf } from "../../proto/contract/volumes.ts";
 import { VolumeAnswer, VolumeQuestion, VolumeRole } from "../../proto/gen/godwit/v1/volume.ts";
-import type { AgentContext } from "../agent-context.ts";
+import type { AgentContext } from "../supervisor/agent-context.ts";
 import { withDeadline } from "../../shared/async/deadline.ts";
 import type { LocalVolume } from "./local-volume.ts";
 import { dropSnapshot, listSnapshots, restoreSnapshot, takeUserSnapshot } from "./user-snapshots.ts";

@@ -1,6 +1,6 @@
 /** The agent's real supervisor, with a check that its reports do not run ahead of the host's disk. */
 
-import type { AgentContext } from "../../agent/agent-context.ts";
+import type { AgentContext } from "../../agent/supervisor/agent-context.ts";
 import { lacksMemory } from "../../agent/model/record.ts";
 import { Node } from "../../agent/supervisor/node/node.ts";
 import { MigrationPhase, type MigrationReport } from "../../proto/gen/godwit/v1/agent.ts";

@@ -11,7 +11,7 @@ import { ForecastReply, ForecastRequest } from "../../../proto/gen/godwit/v1/age
 import { type ContainerSpec, MigrationForecast, MigrationMode } from "../../../proto/gen/godwit/v1/spec.ts";
 import { stopGraceMs } from "../../../proto/contract/stop-grace.ts";
 import type { ContainerRuntime } from "../../runtime/container/runtime.ts";
-import type { AgentContext } from "../../agent-context.ts";
+import type { AgentContext } from "../../supervisor/agent-context.ts";
 import { walkLayer } from "../../runtime/layer/scan.ts";
 import { forecastMove } from "../../model/forecast.ts";
 import { bytesPerSecondTo, cappedRate, overheadMs, unmeasuredRate } from "../../model/move-costs.ts";

@@ -1,7 +1,7 @@
 /** The contract of a part: one kind of a container's state, as the source of a move or a checkpoint copies it. */
 
 import type { CheckpointDescription } from "../../../proto/gen/godwit/v1/stream.ts";
-import type { AgentContext } from "../../agent-context.ts";
+import type { AgentContext } from "../../supervisor/agent-context.ts";
 import type { Amounts } from "../../model/forecast.ts";
 import type { ContainerSpec } from "../../../proto/gen/godwit/v1/spec.ts";
 import type { ContainerRuntime } from "../../runtime/container/runtime.ts";

@@ -8,7 +8,7 @@ import { RecordKind } from "../../../proto/gen/godwit/v1/stream.ts";
 import type { Pages } from "../../memory/page-runs.ts";
 import { ProcessMemory } from "../../memory/process-memory.ts";
 import type { ContainerRuntime } from "../../runtime/container/runtime.ts";
-import type { AgentContext } from "../../agent-context.ts";
+import type { AgentContext } from "../../supervisor/agent-context.ts";
 import { fairTurns } from "../../../shared/async/fair-turns.ts";
 import { PAGE_BYTES } from "../../model/page-size.ts";
 import { openReceiver } from "../../stream/receiver.ts";

@@ -3,7 +3,7 @@
 import { BLOCK_BYTES } from "../../native/files.ts";
 import type { ContainerRuntime } from "../../runtime/container/runtime.ts";
 import { contentsOf } from "../forecast/contents.ts";
-import type { AgentContext } from "../../agent-context.ts";
+import type { AgentContext } from "../../supervisor/agent-context.ts";
 import { departureMs } from "../../model/move-costs.ts";
 import { fairTurns } from "../../../shared/async/fair-turns.ts";
 import { statOf } from "../../native/cached-status.ts";

@@ -12,7 +12,7 @@ import { filled } from "../../pager/lazy-pages.ts";
 import { pageServerHeader } from "../../criu/page-server.ts";
 import { noteWatchedFiles } from "../../criu/dump-files/watched-files.ts";
 import type { ContainerRuntime } from "../../runtime/container/runtime.ts";
-import type { AgentContext } from "../../agent-context.ts";
+import type { AgentContext } from "../../supervisor/agent-context.ts";
 import { hearDump } from "../pages/dump-listener.ts";
 import { dumpOptionsOf } from "../source/dump-options.ts";
 import { listDumpFiles, makeDumpFolder } from "../files/dump-folder.ts";

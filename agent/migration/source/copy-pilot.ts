@@ -11,7 +11,7 @@ import { MigrationMode } from "../../../proto/gen/godwit/v1/spec.ts";
 import type { ContainerRuntime } from "../../runtime/container/runtime.ts";
 import { forecastMessage, moveToForecast } from "../forecast/forecaster.ts";
 import type { SubjectSampler } from "../forecast/subject-sampler.ts";
-import type { AgentContext } from "../../agent-context.ts";
+import type { AgentContext } from "../../supervisor/agent-context.ts";
 import { DirtyCurve } from "../../model/dirty-curve.ts";
 import {
   budgetRefusal,

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 
 import { MigrationOrder } from "../../../proto/gen/godwit/v1/agent.ts";
-import type { AgentContext } from "../../agent-context.ts";
+import type { AgentContext } from "../../supervisor/agent-context.ts";
 import type { ContainerRuntime } from "../../runtime/container/runtime.ts";
 import { endExecSessions } from "./exec-sessions.ts";
 

@@ -8,7 +8,7 @@ import { closeSync } from "node:fs";
 import { CriuSession } from "../../criu/criu-session.ts";
 import { hiddenCodeFile } from "../../criu/dump-files/hidden-code.ts";
 import { makeParentImage } from "../../criu/dump-files/parent-image.ts";
-import type { AgentContext } from "../../agent-context.ts";
+import type { AgentContext } from "../../supervisor/agent-context.ts";
 import { openStreamPair } from "../../native/sockets.ts";
 
 /** How much CRIU may write to the socket before it is read. */

@@ -8,7 +8,7 @@ import { planFile } from "../../criu/restore-plan.ts";
 import { OutputPipes } from "../../runtime/container/output-pipes.ts";
 import { isGuest, rootIdOf } from "../../model/guest.ts";
 import { type ContainerRuntime } from "../../runtime/container/runtime.ts";
-import type { AgentContext } from "../../agent-context.ts";
+import type { AgentContext } from "../../supervisor/agent-context.ts";
 import type { ContainerRecord } from "../../model/record.ts";
 import { limitNetwork } from "../../runtime/limits/net-rate.ts";
 import { holdClosings } from "../../runtime/network/closings.ts";

@@ -10,7 +10,7 @@ import { diskQuotaOf, featuresFor } from "../../../proto/contract/rates.ts";
 import { stopGraceMs } from "../../../proto/contract/stop-grace.ts";
 import { hasRootVolume } from "../../../proto/contract/volumes.ts";
 import { endFilling } from "../../pager/lazy-pages.ts";
-import type { AgentContext } from "../../agent-context.ts";
+import type { AgentContext } from "../../supervisor/agent-context.ts";
 import type { ContainerRecord, InitProcess } from "../../model/record.ts";
 import { unmountAndRemove, unmountBelow } from "../../native/remove-tree.ts";
 import { isAlive, hardLimit, processStat } from "../../../shared/linux/process.ts";

@@ -15,7 +15,7 @@ import { checkSecretName, kindOf, secretFolder } from "../../../proto/contract/s
 import { secretSubject } from "../../../proto/contract/subjects.ts";
 import { SecretAnswer, SecretQuestion } from "../../../proto/gen/godwit/v1/secret.ts";
 import type { SecretMount } from "../../../proto/gen/godwit/v1/spec.ts";
-import type { AgentContext } from "../../agent-context.ts";
+import type { AgentContext } from "../../supervisor/agent-context.ts";
 import { rootIdOf } from "../../model/guest.ts";
 import type { ContainerRecord } from "../../model/record.ts";
 import { folderInside } from "../../native/read-inside.ts";

@@ -17,7 +17,7 @@ import type { CheckpointReport } from "../../../proto/gen/godwit/v1/checkpoint.t
 import { CONTAINER_GONE_SUBJECT } from "../../../proto/contract/subjects.ts";
 import type { ContainerRuntime } from "../../runtime/container/runtime.ts";
 import { HealthMonitor } from "./health-monitor.ts";
-import type { AgentContext } from "../../agent-context.ts";
+import type { AgentContext } from "../agent-context.ts";
 import { thaw } from "../../migration/source/thaw.ts";
 import type { Errand } from "../../model/errand.ts";
 import {

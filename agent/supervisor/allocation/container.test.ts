@@ -7,7 +7,7 @@ import { expect, onTestFinished, test } from "vitest";
 
 import { DesiredAllocation } from "../../../proto/gen/godwit/v1/agent.ts";
 import { HealthState } from "../../../proto/gen/godwit/v1/spec.ts";
-import type { AgentContext } from "../../agent-context.ts";
+import type { AgentContext } from "../agent-context.ts";
 import { decodeRecord, type RecordStatus } from "../../model/record.ts";
 import { RecordedContainer } from "./container.ts";
 

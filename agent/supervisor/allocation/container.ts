@@ -9,7 +9,7 @@ import type { DesiredAllocation } from "../../../proto/gen/godwit/v1/agent.ts";
 import { ContainerSpec, Image, type HealthState } from "../../../proto/gen/godwit/v1/spec.ts";
 import { readRecord, writeRecord } from "../../runtime/container/record-store.ts";
 import { ContainerRuntime } from "../../runtime/container/runtime.ts";
-import type { AgentContext } from "../../agent-context.ts";
+import type { AgentContext } from "../agent-context.ts";
 import { amended, hasOtherLimits } from "../../model/amendment.ts";
 import type { ContainerRecord, RecordStatus } from "../../model/record.ts";
 

@@ -13,7 +13,7 @@ import type { Load } from "../../../proto/gen/godwit/v1/agent.ts";
 import { NodeInfo } from "../../../proto/gen/godwit/v1/log.ts";
 import type { Pressure } from "../../../proto/gen/godwit/v1/spec.ts";
 import { checkpointFault } from "../../criu/criu.ts";
-import type { AgentContext } from "../../agent-context.ts";
+import type { AgentContext } from "../agent-context.ts";
 import { hasLxcfs } from "../../runtime/container/lxcfs.ts";
 import { supportedLimits } from "../../runtime/limits/host-support.ts";
 import { HAS_IPV6 } from "../../runtime/network/ipv6.ts";

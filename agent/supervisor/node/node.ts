@@ -12,7 +12,7 @@ import { Allocation } from "../allocation/allocation.ts";
 import { CONTAINERS_CGROUP } from "../../runtime/container/paths.ts";
 import { listContainers } from "../../runtime/container/record-store.ts";
 import { isVolume } from "../../../proto/contract/volumes.ts";
-import type { AgentContext } from "../../agent-context.ts";
+import type { AgentContext } from "../agent-context.ts";
 import { tellable } from "../../model/tellable.ts";
 import { Inspector } from "../../migration/preflight/inspector.ts";
 import { type RehearsableContainer, Rehearser } from "../../migration/rehearsal/rehearser.ts";

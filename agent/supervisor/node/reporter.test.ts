@@ -3,7 +3,7 @@ import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import { reportSubject } from "../../../proto/contract/subjects.ts";
 import { MigrationPhase, MigrationReport, ReportReply } from "../../../proto/gen/godwit/v1/agent.ts";
 import { NodeInfo } from "../../../proto/gen/godwit/v1/log.ts";
-import type { AgentContext } from "../../agent-context.ts";
+import type { AgentContext } from "../agent-context.ts";
 import { Blackouts } from "../../migration/blackouts.ts";
 import type { Node } from "./node.ts";
 import { Reporter } from "./reporter.ts";

@@ -16,9 +16,9 @@ import {
 import { bootTimeNs } from "../../native/boot-clock.ts";
 import type { NodeInfo } from "../../../proto/gen/godwit/v1/log.ts";
 import type { Pressure } from "../../../proto/gen/godwit/v1/spec.ts";
-import type { AgentContext } from "../../agent-context.ts";
+import type { AgentContext } from "../agent-context.ts";
 import { measureLoad } from "./host-info.ts";
-import { NatsRights } from "./nats-rights.ts";
+import { NatsRights } from "../../nats/rights.ts";
 import type { Node } from "./node.ts";
 import { OwnLimits } from "../own-limits.ts";
 import { groupPressure, hostPressure } from "../pressure.ts";

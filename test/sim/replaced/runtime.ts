@@ -1,7 +1,7 @@
 /** Replaces agent/runtime/container/runtime.ts: a container on a simulated host. */
 
 import { GodwitError } from "../../../shared/error.ts";
-import type { AgentContext } from "../../../agent/agent-context.ts";
+import type { AgentContext } from "../../../agent/supervisor/agent-context.ts";
 import type { ContainerRecord, InitProcess } from "../../../agent/model/record.ts";
 import { context, machineOf } from "../context.ts";
 import type { Copy, Machine } from "../machine.ts";

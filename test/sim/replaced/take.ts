@@ -3,7 +3,7 @@
 import { GodwitError } from "../../../shared/error.ts";
 import type { CheckpointOrder } from "../../../proto/gen/godwit/v1/checkpoint.ts";
 import type { RememberedCheckpoint, TakenCheckpoint, TakeInputs } from "../../../agent/checkpoints/take.ts";
-import type { AgentContext } from "../../../agent/agent-context.ts";
+import type { AgentContext } from "../../../agent/supervisor/agent-context.ts";
 import { checkpointStream } from "../checkpoints.ts";
 import { context, isReachable, machineOf } from "../context.ts";
 import { isFilled } from "./target.ts";

@@ -1,6 +1,6 @@
 /** Does for simulated containers what the replaced parts of the agent do with their volumes: mounting and moving. */
 
-import type { AgentContext } from "../../../agent/agent-context.ts";
+import type { AgentContext } from "../../../agent/supervisor/agent-context.ts";
 import type { ContainerRecord } from "../../../agent/model/record.ts";
 import { RecordWriter } from "../../../agent/stream/record-writer.ts";
 import { readRecords } from "../../../agent/stream/records.ts";

@@ -2,8 +2,8 @@
 
 import { Empty, type NatsConnection } from "@nats-io/transport-node";
 
-import { isDenied } from "../../../shared/net/nats-errors.ts";
-import { answerSubject } from "../../../proto/contract/subjects.ts";
+import { isDenied } from "../../shared/net/nats-errors.ts";
+import { answerSubject } from "../../proto/contract/subjects.ts";
 
 /**
  * Interval of the checks. The servers' configuration may change at any time, but they log each refusal, so

@@ -3,25 +3,25 @@
 import type { NatsConnection } from "@nats-io/transport-node";
 import type { Logger } from "pino";
 
-import type { Platform } from "../proto/gen/godwit/v1/spec.ts";
-import type { AgentConfig, CrowdTools } from "./config.ts";
-import type { CheckpointStore } from "./checkpoints/store.ts";
-import type { CgroupTree } from "./runtime/container/cgroup.ts";
-import type { Runc } from "./runtime/container/runc.ts";
-import type { ExecService } from "./sessions/exec/exec-service.ts";
-import type { CostBook } from "./migration/forecast/cost-book.ts";
-import type { PageCache } from "./migration/page-cache/page-cache.ts";
-import type { KeptStore } from "./runtime/kept/kept-store.ts";
-import type { ImageStore } from "./runtime/image/mod.ts";
-import type { LeaseKeeper } from "./fence/keeper.ts";
-import type { HostNetwork } from "./runtime/network/host-network.ts";
-import type { ShimClient } from "./shim/client.ts";
-import type { Blackouts } from "./migration/blackouts.ts";
-import type { ConcurrencyLimit } from "../shared/async/concurrency-limit.ts";
-import type { StreamIdentity } from "./stream/identity.ts";
-import type { StreamHost } from "./stream/stream-host.ts";
-import type { VolumeStore } from "./volumes/volume-store.ts";
-import type { WriteTracking } from "./memory/tracking/support.ts";
+import type { Platform } from "../../proto/gen/godwit/v1/spec.ts";
+import type { AgentConfig, CrowdTools } from "../config.ts";
+import type { CheckpointStore } from "../checkpoints/store.ts";
+import type { CgroupTree } from "../runtime/container/cgroup.ts";
+import type { Runc } from "../runtime/container/runc.ts";
+import type { ExecService } from "../sessions/exec/exec-service.ts";
+import type { CostBook } from "../migration/forecast/cost-book.ts";
+import type { PageCache } from "../migration/page-cache/page-cache.ts";
+import type { KeptStore } from "../runtime/kept/kept-store.ts";
+import type { ImageStore } from "../runtime/image/mod.ts";
+import type { LeaseKeeper } from "../fence/keeper.ts";
+import type { HostNetwork } from "../runtime/network/host-network.ts";
+import type { ShimClient } from "../shim/client.ts";
+import type { Blackouts } from "../migration/blackouts.ts";
+import type { ConcurrencyLimit } from "../../shared/async/concurrency-limit.ts";
+import type { StreamIdentity } from "../stream/identity.ts";
+import type { StreamHost } from "../stream/stream-host.ts";
+import type { VolumeStore } from "../volumes/volume-store.ts";
+import type { WriteTracking } from "../memory/tracking/support.ts";
 
 /** Everything on this host that its containers use. */
 export interface AgentContext {

@@ -5,9 +5,9 @@ import { isIP } from "node:net";
 import { connect, type NatsConnection, usernamePasswordAuthenticator } from "@nats-io/transport-node";
 import type { Logger } from "pino";
 
-import { nodeInbox } from "../../../proto/contract/subjects.ts";
-import { type AgentConfig, readSecret } from "../../config.ts";
-import type { NatsAccess } from "../../stream/nats-line.ts";
+import { nodeInbox } from "../../proto/contract/subjects.ts";
+import { type AgentConfig, readSecret } from "../config.ts";
+import type { NatsAccess } from "../stream/nats-line.ts";
 
 /** If a server does not accept the connection in this time, the next server is tried. */
 const CONNECT_WITHIN_MS = 5_000;

@@ -3,9 +3,9 @@ import { join } from "node:path";
 
 import { expect, test } from "vitest";
 
-import { until } from "../../../test/support/until.ts";
-import { NatsServer } from "../../../test/support/nats-server.ts";
-import { connectToNats } from "./nats-connection.ts";
+import { until } from "../../test/support/until.ts";
+import { NatsServer } from "../../test/support/nats-server.ts";
+import { connectToNats } from "./connection.ts";
 
 const userWith = (password: string): string =>
   `authorization { timeout: 2, users: [ { user: "agent-n1", password: "${password}" } ] }\n`;
