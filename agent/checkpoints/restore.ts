@@ -13,12 +13,16 @@ import {
 import { RestorePlace } from "../migration/target/restore-place.ts";
 import type { InitProcess } from "../model/record.ts";
 import { readChain } from "./chain.ts";
+import type { CheckpointHost } from "./checkpoint-host.ts";
 
 /**
  * Restores the container as the target of a move does, but from files. Its TCP connections of that time are
  * closed: their other ends have gone on without it.
  */
-export async function restoreFromCheckpoint(inputs: TargetInputs, order: RestoreOrder): Promise<InitProcess> {
+export async function restoreFromCheckpoint(
+  inputs: TargetInputs & { readonly host: CheckpointHost },
+  order: RestoreOrder,
+): Promise<InitProcess> {
   const { host, record, runtime, signal } = inputs;
   const files = [...order.base, { id: order.checkpointId, key: order.key }].map(({ id, key }) => {
     const path = host.checkpoints.path(id);

@@ -9,7 +9,6 @@ import type { CheckpointOrder, CheckpointPeer } from "../../proto/gen/godwit/v1/
 import { MigrationMode } from "../../proto/gen/godwit/v1/spec.ts";
 import { filled } from "../pager/lazy-pages.ts";
 import type { ContainerRuntime } from "../runtime/container/runtime.ts";
-import type { AgentContext } from "../supervisor/agent-context.ts";
 import { diskError } from "../runtime/layer/apply.ts";
 import { makeDumpFolder } from "../migration/files/dump-folder.ts";
 import { MigrationProgress } from "../migration/progress.ts";
@@ -23,6 +22,7 @@ import { unmountAndRemove } from "../native/remove-tree.ts";
 import { openSender, type ImageSender } from "../stream/sender.ts";
 import { SealedFileWriter } from "./sealed-file.ts";
 import { checkpointStream } from "./store.ts";
+import type { CheckpointHost } from "./checkpoint-host.ts";
 
 /** Rounds before the freeze: the first copies all memory, the second what was written meanwhile. */
 const ROUNDS = 2;
@@ -49,7 +49,7 @@ export interface RememberedCheckpoint extends Copied {
 }
 
 export interface TakeInputs {
-  readonly host: AgentContext;
+  readonly host: CheckpointHost;
   readonly runtime: ContainerRuntime;
   /** Returns the present record: its status changes while the checkpoint is taken. */
   readonly record: () => ContainerRecord | undefined;
@@ -237,7 +237,7 @@ class FileSink implements ImageSender {
 
 /** Sends the checkpoint to each of its keepers, and then empties the file here. */
 export async function sendToKeepers(
-  host: AgentContext,
+  host: CheckpointHost,
   order: CheckpointOrder,
   signal: AbortSignal,
 ): Promise<void> {
@@ -262,7 +262,7 @@ export async function sendToKeepers(
 }
 
 async function send(
-  host: AgentContext,
+  host: CheckpointHost,
   id: string,
   path: string,
   keeper: CheckpointPeer,

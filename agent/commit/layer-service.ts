@@ -8,7 +8,7 @@ import { GodwitError } from "../../shared/error.ts";
 import { layerSubject } from "../../proto/contract/subjects.ts";
 import { LayerAnswer, LayerQuestion } from "../../proto/gen/godwit/v1/commit.ts";
 import { VolumeRole } from "../../proto/gen/godwit/v1/volume.ts";
-import type { AgentContext } from "../supervisor/agent-context.ts";
+import type { VolumeHost } from "../volumes/volume-host.ts";
 import { unmountAndRemove } from "../native/remove-tree.ts";
 import { volumesOf } from "../volumes/moving-volumes.ts";
 import { lendLayer } from "../volumes/root-volume.ts";
@@ -19,7 +19,7 @@ import { type Committable, committedLayer } from "./committed-layer.ts";
 import { LayerSessions } from "./layer-sessions.ts";
 
 export function serveLayers(
-  host: AgentContext,
+  host: VolumeHost,
   find: (containerId: string) => Committable | undefined,
 ): AsyncDisposable {
   const { config, connection, logger } = host;

@@ -2,7 +2,7 @@
 
 import { GodwitError } from "../../shared/error.ts";
 import type { MigrationOrder } from "../../proto/gen/godwit/v1/agent.ts";
-import type { AgentContext } from "../supervisor/agent-context.ts";
+import type { MigrationHost } from "./migration-host.ts";
 import type { CacheIndex } from "./page-cache/cache-index.ts";
 import type { CachedMemory } from "./page-cache/cached-memory.ts";
 import { readOffer, sendOffer } from "./page-cache/cache-offer.ts";
@@ -13,7 +13,7 @@ import { bandwidthOf } from "./source/copy-pilot.ts";
 import { offerEnds, STREAM_IDLE_MS } from "./stream-ends.ts";
 
 /** Returns the rate with which the page cache competes. 0 means that nothing is known of the link. */
-export function linkRateOf(host: AgentContext, order: MigrationOrder): number {
+export function linkRateOf(host: MigrationHost, order: MigrationOrder): number {
   const rate = Math.min(
     host.costs.linkRate(order.peerNode) ?? Infinity,
     bandwidthOf({ host, order }) || Infinity,
@@ -25,7 +25,7 @@ export function linkRateOf(host: AgentContext, order: MigrationOrder): number {
 export class Offer implements Disposable {
   readonly #over = new AbortController();
 
-  constructor(host: AgentContext, order: MigrationOrder, memory: CachedMemory, moves: AbortSignal) {
+  constructor(host: MigrationHost, order: MigrationOrder, memory: CachedMemory, moves: AbortSignal) {
     const signal = AbortSignal.any([moves, this.#over.signal]);
     void (async () => {
       try {
@@ -63,7 +63,7 @@ const OFFER_MS = 10_000;
  * arrive; all pages are then sent.
  */
 export async function takeOffer(
-  host: AgentContext,
+  host: MigrationHost,
   order: MigrationOrder,
   moves: AbortSignal,
 ): Promise<{ index: CacheIndex; bytes: number } | undefined> {

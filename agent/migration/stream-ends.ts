@@ -2,7 +2,7 @@
 
 import type { MigrationOrder } from "../../proto/gen/godwit/v1/agent.ts";
 import { followingPagesStream, heldPagesStream, wantedPagesStream } from "../../proto/contract/subjects.ts";
-import type { AgentContext } from "../supervisor/agent-context.ts";
+import type { MigrationHost } from "./migration-host.ts";
 import type { StreamEnds } from "../stream/handshake.ts";
 import type { LinkedSender } from "../stream/sender.ts";
 
@@ -10,7 +10,7 @@ import type { LinkedSender } from "../stream/sender.ts";
 export const STREAM_IDLE_MS = 300_000;
 
 /** This host's end of a migration's stream, and the peer's name and key as the order gives them. */
-export function streamEnds(host: AgentContext, role: StreamEnds["role"], order: MigrationOrder): StreamEnds {
+export function streamEnds(host: MigrationHost, role: StreamEnds["role"], order: MigrationOrder): StreamEnds {
   return {
     role,
     migration: order.id,
@@ -27,7 +27,7 @@ export const figuresOfWay = ({ way }: Pick<LinkedSender, "way">): { direct?: boo
   way === "nats" ? {} : { direct: way === "direct" };
 
 /** The ends of the stream that lists the target's cached pages. Here the target sends, so the roles are swapped. */
-export function offerEnds(host: AgentContext, role: "source" | "target", order: MigrationOrder): StreamEnds {
+export function offerEnds(host: MigrationHost, role: "source" | "target", order: MigrationOrder): StreamEnds {
   const ends = streamEnds(host, role === "source" ? "target" : "source", order);
   return { ...ends, migration: heldPagesStream(order.id) };
 }
@@ -40,7 +40,7 @@ export const SESSION_IDLE_MS = 10_000;
  * requests to the source. In the second one the target sends, so the roles are swapped.
  */
 export function sessionEnds(
-  host: AgentContext,
+  host: MigrationHost,
   role: StreamEnds["role"],
   order: MigrationOrder,
   session: number,

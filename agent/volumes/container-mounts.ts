@@ -6,7 +6,7 @@ import { GodwitError } from "../../shared/error.ts";
 import { isRootVolume, isVolume } from "../../proto/contract/volumes.ts";
 import type { ContainerSpec, VolumeMount } from "../../proto/gen/godwit/v1/spec.ts";
 import { VolumeRole } from "../../proto/gen/godwit/v1/volume.ts";
-import type { AgentContext } from "../supervisor/agent-context.ts";
+import type { VolumeHost } from "./volume-host.ts";
 import { isGuest } from "../model/guest.ts";
 import { mustRun } from "../../shared/programs/command.ts";
 import { hasOwnFileSystem } from "../../shared/linux/mountinfo.ts";
@@ -28,7 +28,7 @@ interface Container {
  * Makes empty places, which are enough for the placeholder of a container that is still on its way. The volumes that
  * move here are claimed already, because that waits for the disk, which must not happen while the container is frozen.
  */
-export async function prepareVolumeFolders(host: AgentContext, { paths, spec }: Container): Promise<void> {
+export async function prepareVolumeFolders(host: VolumeHost, { paths, spec }: Container): Promise<void> {
   for (const [index, wanted] of spec.volumes.entries()) {
     if (!isVolume(wanted)) continue;
     const target = volumeFolder(paths, index);
@@ -52,7 +52,7 @@ export function claim(volume: LocalVolume, target: string): void {
 }
 
 /** The container's root file system must be mounted, and nothing of it may run. */
-export async function mountVolumes(host: AgentContext, container: Container): Promise<void> {
+export async function mountVolumes(host: VolumeHost, container: Container): Promise<void> {
   for (const [index, wanted] of container.spec.volumes.entries()) {
     if (!isVolume(wanted) || isRootVolume(wanted)) continue;
     const target = volumeFolder(container.paths, index);

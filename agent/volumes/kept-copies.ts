@@ -2,14 +2,18 @@
 
 import type { KeptCopy } from "../../proto/gen/godwit/v1/kept.ts";
 import { VolumeRole } from "../../proto/gen/godwit/v1/volume.ts";
-import type { AgentContext } from "../supervisor/agent-context.ts";
+import type { VolumeHost } from "./volume-host.ts";
 import type { KeptCopies } from "../runtime/kept/kept-service.ts";
 import { dropSnapshot, keptSnapshots } from "./user-snapshots.ts";
+import type { KeptStore } from "../runtime/kept/kept-store.ts";
 
 /** A snapshot that is being sent cannot be deleted, and the API does not wait much longer. */
 const DROP_WITHIN_MS = 8_000;
 
-export function keptCopiesOf({ kept, volumes }: Pick<AgentContext, "kept" | "volumes">): KeptCopies {
+export function keptCopiesOf({
+  kept,
+  volumes,
+}: Pick<VolumeHost, "volumes"> & { readonly kept: KeptStore }): KeptCopies {
   const snapshots = (): KeptCopy[] =>
     volumes.all
       .filter(({ isReady, order }) => isReady && order.role === VolumeRole.HOME)

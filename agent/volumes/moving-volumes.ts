@@ -5,7 +5,7 @@ import { setTimeout as delay } from "node:timers/promises";
 import { isVolume } from "../../proto/contract/volumes.ts";
 import type { ContainerSpec } from "../../proto/gen/godwit/v1/spec.ts";
 import { VolumeRole } from "../../proto/gen/godwit/v1/volume.ts";
-import type { AgentContext } from "../supervisor/agent-context.ts";
+import type { VolumeHost } from "./volume-host.ts";
 import type { ImageSender } from "../stream/sender.ts";
 import type { LocalVolume } from "./local-volume.ts";
 import { ofKind } from "./snapshot-names.ts";
@@ -20,13 +20,13 @@ const FOLLOWS_WITHIN_MS = 5_000;
 const LOOK_MS = 50;
 
 export const volumesOf = (
-  host: Pick<AgentContext, "volumes">,
+  host: Pick<VolumeHost, "volumes">,
   spec: ContainerSpec,
   ...roles: VolumeRole[]
 ): LocalVolume[] => spec.volumes.filter(isVolume).map(({ name }) => host.volumes.find({ name }, ...roles));
 
 export async function receiveVolumes(
-  host: AgentContext,
+  host: VolumeHost,
   spec: ContainerSpec,
   signal: AbortSignal,
 ): Promise<VolumeReceiver> {
@@ -47,7 +47,7 @@ export interface LastVolumeRound extends AsyncDisposable {
 }
 
 interface Move {
-  readonly host: AgentContext;
+  readonly host: VolumeHost;
   readonly record: { readonly spec: ContainerSpec };
   readonly order: { readonly peerNode: string };
 }

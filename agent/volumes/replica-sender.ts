@@ -4,7 +4,7 @@ import { randomBytes } from "node:crypto";
 import { setTimeout as delay } from "node:timers/promises";
 
 import { messageOf } from "../../shared/error.ts";
-import type { AgentContext } from "../supervisor/agent-context.ts";
+import type { VolumeHost } from "./volume-host.ts";
 import { messageForPeer } from "../stream/peer-message.ts";
 import type { StreamEnds } from "../stream/handshake.ts";
 import { openSender } from "../stream/sender.ts";
@@ -23,7 +23,7 @@ export const IDLE_MS = 15_000;
 export type Group = readonly [LocalVolume, ...LocalVolume[]];
 
 export function endsOf(
-  { config, identity }: AgentContext,
+  { config, identity }: VolumeHost,
   [{ order }]: Group,
   role: StreamEnds["role"],
   session: string,
@@ -35,7 +35,7 @@ export function endsOf(
 const isPaused = (group: Group): boolean => group.some(({ link }) => link.isPaused);
 
 /** Sends rounds until the signal aborts, and begins again after each failure. */
-export async function keepSending(host: AgentContext, group: Group, signal: AbortSignal): Promise<void> {
+export async function keepSending(host: VolumeHost, group: Group, signal: AbortSignal): Promise<void> {
   const [first] = group;
   const { moveId } = first.order;
   // A mark that could not be sent serves the next attempt, too.
@@ -56,7 +56,7 @@ export async function keepSending(host: AgentContext, group: Group, signal: Abor
 }
 
 async function sendSession(
-  host: AgentContext,
+  host: VolumeHost,
   group: Group,
   marks: ReplicaMarks,
   signal: AbortSignal,

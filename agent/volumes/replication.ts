@@ -6,7 +6,7 @@ import { GodwitError, messageOf } from "../../shared/error.ts";
 import { isId } from "../../proto/contract/ids.ts";
 import { probeAnswerSubject, snapshotsSubject } from "../../proto/contract/subjects.ts";
 import { SnapshotAnswer, SnapshotQuestion, VolumeRole } from "../../proto/gen/godwit/v1/volume.ts";
-import type { AgentContext } from "../supervisor/agent-context.ts";
+import type { VolumeHost } from "./volume-host.ts";
 import { messageForPeer } from "../stream/peer-message.ts";
 import { openReceiver } from "../stream/receiver.ts";
 import { readRecords } from "../stream/records.ts";
@@ -32,11 +32,11 @@ const keyOf = (group: Group): string =>
     .join();
 
 export class Replication implements Disposable {
-  readonly #host: AgentContext;
+  readonly #host: VolumeHost;
   readonly #sessions = new Set<Session>();
   readonly #subscription: { unsubscribe(): void };
 
-  constructor(host: AgentContext) {
+  constructor(host: VolumeHost) {
     this.#host = host;
     const warn = (error: unknown): void =>
       host.logger.warn({ err: error }, "could not answer a request for snapshots");

@@ -11,7 +11,7 @@ import { GodwitError } from "../../shared/error.ts";
 import { isRootVolume, layerFolderOf, RootFolder } from "../../proto/contract/volumes.ts";
 import type { ContainerSpec } from "../../proto/gen/godwit/v1/spec.ts";
 import { VolumeRole } from "../../proto/gen/godwit/v1/volume.ts";
-import type { AgentContext } from "../supervisor/agent-context.ts";
+import type { VolumeHost } from "./volume-host.ts";
 import { isGuest } from "../model/guest.ts";
 import { isReadOnly } from "../../shared/linux/read-only.ts";
 import { mount, MountFlag } from "../../shared/linux/process.ts";
@@ -63,7 +63,7 @@ function checkContent(top: string, name: string, spec: ContainerSpec): void {
  * @param adjust may change a few small files then, and has room for that even if the volume is full
  */
 export async function mountRootVolume(
-  host: AgentContext,
+  host: VolumeHost,
   spec: ContainerSpec,
   paths: ContainerPaths,
   mountOverlay: (folders: LayerFolders) => Promise<void>,
@@ -106,7 +106,7 @@ export function placeholderOf(spec: ContainerSpec, upper: string): ContainerSpec
 
 /** Returns a read-only copy of the container's layer as it is now; undefined if no volume has one. */
 export async function lendLayer(
-  host: AgentContext,
+  host: VolumeHost,
   spec: ContainerSpec,
 ): Promise<({ readonly upper: string } & AsyncDisposable) | undefined> {
   const wanted = spec.volumes.find(isRootVolume);

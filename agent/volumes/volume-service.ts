@@ -6,7 +6,7 @@ import { GodwitError } from "../../shared/error.ts";
 import { volumeSubject } from "../../proto/contract/subjects.ts";
 import { fileSystemOf } from "../../proto/contract/volumes.ts";
 import { VolumeAnswer, VolumeQuestion, VolumeRole } from "../../proto/gen/godwit/v1/volume.ts";
-import type { AgentContext } from "../supervisor/agent-context.ts";
+import type { VolumeHost } from "./volume-host.ts";
 import { withDeadline } from "../../shared/async/deadline.ts";
 import type { LocalVolume } from "./local-volume.ts";
 import { dropSnapshot, listSnapshots, restoreSnapshot, takeUserSnapshot } from "./user-snapshots.ts";
@@ -17,7 +17,7 @@ const ANSWER_MS = 2_000;
 /** An answer that nobody has fetched is kept this long. */
 const KEPT_MS = 60_000;
 
-export function serveVolumes({ config, connection, logger, volumes }: AgentContext): Disposable {
+export function serveVolumes({ config, connection, logger, volumes }: VolumeHost): Disposable {
   const stop = new AbortController();
   const imports = new WeakMap<LocalVolume, TarImport>();
   const answers = new Map<string, Promise<Partial<VolumeAnswer>>>();

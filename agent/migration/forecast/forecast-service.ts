@@ -11,7 +11,7 @@ import { ForecastReply, ForecastRequest } from "../../../proto/gen/godwit/v1/age
 import { type ContainerSpec, MigrationForecast, MigrationMode } from "../../../proto/gen/godwit/v1/spec.ts";
 import { stopGraceMs } from "../../../proto/contract/stop-grace.ts";
 import type { ContainerRuntime } from "../../runtime/container/runtime.ts";
-import type { AgentContext } from "../../supervisor/agent-context.ts";
+import type { MigrationHost } from "../migration-host.ts";
 import { walkLayer } from "../../runtime/layer/scan.ts";
 import { forecastMove } from "../../model/forecast.ts";
 import { bytesPerSecondTo, cappedRate, overheadMs, unmeasuredRate } from "../../model/move-costs.ts";
@@ -34,7 +34,7 @@ export interface RunningContainer {
 }
 
 export interface ForecastServiceOptions {
-  readonly host: AgentContext;
+  readonly host: MigrationHost;
   /** Returns undefined when the container does not run on this host. */
   readonly running: (containerId: string) => Promise<RunningContainer | undefined>;
   readonly signal: AbortSignal;
@@ -150,7 +150,7 @@ function toldOf(outcome: RehearsalOutcome): string {
  * stop, and the time that the programs take to start, which this host cannot know.
  */
 async function forecastCold(
-  host: AgentContext,
+  host: MigrationHost,
   { runtime, spec }: RunningContainer,
   request: ForecastRequest,
   signal: AbortSignal,

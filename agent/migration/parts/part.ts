@@ -1,7 +1,7 @@
 /** The contract of a part: one kind of a container's state, as the source of a move or a checkpoint copies it. */
 
 import type { CheckpointDescription } from "../../../proto/gen/godwit/v1/stream.ts";
-import type { AgentContext } from "../../supervisor/agent-context.ts";
+import type { MigrationHost } from "../migration-host.ts";
 import type { Amounts } from "../../model/forecast.ts";
 import type { ContainerSpec } from "../../../proto/gen/godwit/v1/spec.ts";
 import type { ContainerRuntime } from "../../runtime/container/runtime.ts";
@@ -31,7 +31,7 @@ export type Described = Partial<CheckpointDescription>;
 
 /** A running container whose move is to be forecast. */
 export interface Subject {
-  readonly host: Pick<AgentContext, "config" | "crowdTools" | "volumes" | "writeTracking">;
+  readonly host: Pick<MigrationHost, "config" | "crowdTools" | "volumes" | "writeTracking">;
   readonly runtime: ContainerRuntime;
   readonly spec: ContainerSpec | undefined;
   readonly to: string;

@@ -12,7 +12,7 @@ import { RecordKind } from "../../../proto/gen/godwit/v1/stream.ts";
 import { pagesOf } from "../../memory/page-runs.ts";
 import type { ContainerRuntime } from "../../runtime/container/runtime.ts";
 import type { PageMessage } from "../../pager/page-messages.ts";
-import type { AgentContext } from "../../supervisor/agent-context.ts";
+import type { MigrationHost } from "../migration-host.ts";
 import { PAGE_BYTES } from "../../model/page-size.ts";
 import { openReceiver } from "../../stream/receiver.ts";
 import { encodeRecordHeader, readRecords, type StreamRecord } from "../../stream/records.ts";
@@ -30,7 +30,7 @@ import { spaceOfProcess } from "../../model/address-space.ts";
 const PAUSE_MS = 500;
 
 export interface PageFetcherOptions {
-  readonly host: AgentContext;
+  readonly host: MigrationHost;
   readonly runtime: ContainerRuntime;
   readonly order: MigrationOrder;
   /** Called for each further session, of which the source has to be told. */

@@ -8,7 +8,7 @@ import { RecordKind } from "../../../proto/gen/godwit/v1/stream.ts";
 import type { Pages } from "../../memory/page-runs.ts";
 import { ProcessMemory } from "../../memory/process-memory.ts";
 import type { ContainerRuntime } from "../../runtime/container/runtime.ts";
-import type { AgentContext } from "../../supervisor/agent-context.ts";
+import type { MigrationHost } from "../migration-host.ts";
 import { fairTurns } from "../../../shared/async/fair-turns.ts";
 import { PAGE_BYTES } from "../../model/page-size.ts";
 import { openReceiver } from "../../stream/receiver.ts";
@@ -31,7 +31,7 @@ const BLOCK_PAGES = 64;
 const TELL_EVERY_MS = 1_000;
 
 export interface PageServiceOptions {
-  readonly host: AgentContext;
+  readonly host: MigrationHost;
   readonly runtime: ContainerRuntime;
   readonly order: MigrationOrder;
   readonly session: number;

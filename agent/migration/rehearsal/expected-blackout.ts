@@ -3,7 +3,7 @@
 import { BLOCK_BYTES } from "../../native/files.ts";
 import type { ContainerRuntime } from "../../runtime/container/runtime.ts";
 import { contentsOf } from "../forecast/contents.ts";
-import type { AgentContext } from "../../supervisor/agent-context.ts";
+import type { MigrationHost } from "../migration-host.ts";
 import { departureMs } from "../../model/move-costs.ts";
 import { fairTurns } from "../../../shared/async/fair-turns.ts";
 import { statOf } from "../../native/cached-status.ts";
@@ -15,7 +15,7 @@ import { listFolder, readLink } from "../../../shared/linux/proc.ts";
  * and deleted files.
  */
 export async function expectedBlackoutMs(
-  { costs, writeTracking }: Pick<AgentContext, "costs" | "writeTracking">,
+  { costs, writeTracking }: Pick<MigrationHost, "costs" | "writeTracking">,
   { cgroup, watchedPaths }: Pick<ContainerRuntime, "cgroup" | "watchedPaths">,
   signal: AbortSignal,
 ): Promise<number> {

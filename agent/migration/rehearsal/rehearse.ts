@@ -12,7 +12,7 @@ import { filled } from "../../pager/lazy-pages.ts";
 import { pageServerHeader } from "../../criu/page-server.ts";
 import { noteWatchedFiles } from "../../criu/dump-files/watched-files.ts";
 import type { ContainerRuntime } from "../../runtime/container/runtime.ts";
-import type { AgentContext } from "../../supervisor/agent-context.ts";
+import type { MigrationHost } from "../migration-host.ts";
 import { hearDump } from "../pages/dump-listener.ts";
 import { dumpOptionsOf } from "../source/dump-options.ts";
 import { listDumpFiles, makeDumpFolder } from "../files/dump-folder.ts";
@@ -42,7 +42,7 @@ const HANGS_AFTER_MS = 10_000;
 const REHEARSAL = "rehearsal";
 
 export interface RehearsalInputs {
-  readonly host: AgentContext;
+  readonly host: MigrationHost;
   readonly runtime: ContainerRuntime;
   /** Returns the present record: its status changes during the rehearsal. */
   readonly record: () => ContainerRecord | undefined;
@@ -214,7 +214,7 @@ function dropPages(descriptor: number, criuVersion: string, hasParent: boolean):
  */
 function endWhenHanging(
   waitingDump: PreparedDump,
-  { fence, logger }: Pick<AgentContext, "fence" | "logger">,
+  { fence, logger }: Pick<MigrationHost, "fence" | "logger">,
   signal: AbortSignal,
 ): Disposable {
   let timer: NodeJS.Timeout | undefined;

@@ -3,7 +3,7 @@
 import type { MigrationOrder } from "../../../proto/gen/godwit/v1/agent.ts";
 import type { ContainerRuntime } from "../../runtime/container/runtime.ts";
 import type { SubjectSampler } from "../forecast/subject-sampler.ts";
-import type { AgentContext } from "../../supervisor/agent-context.ts";
+import type { MigrationHost } from "../migration-host.ts";
 import type { WriteTracker } from "../../memory/tracking/write-tracker.ts";
 import type { Recording } from "../page-cache/cache-writer.ts";
 import type { ContainerRecord, RecordStatus } from "../../model/record.ts";
@@ -15,7 +15,7 @@ import type { CopyPilot } from "./copy-pilot.ts";
 import type { MigrationProgress } from "../progress.ts";
 
 export interface OutgoingMove {
-  readonly host: AgentContext;
+  readonly host: MigrationHost;
   readonly runtime: ContainerRuntime;
   readonly record: ContainerRecord;
   readonly order: MigrationOrder;

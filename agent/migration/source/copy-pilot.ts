@@ -11,7 +11,7 @@ import { MigrationMode } from "../../../proto/gen/godwit/v1/spec.ts";
 import type { ContainerRuntime } from "../../runtime/container/runtime.ts";
 import { forecastMessage, moveToForecast } from "../forecast/forecaster.ts";
 import type { SubjectSampler } from "../forecast/subject-sampler.ts";
-import type { AgentContext } from "../../supervisor/agent-context.ts";
+import type { MigrationHost } from "../migration-host.ts";
 import { DirtyCurve } from "../../model/dirty-curve.ts";
 import {
   budgetRefusal,
@@ -56,7 +56,7 @@ const OVERRUN_TIMES = 3;
 const OVERRUN_AT_LEAST_MS = 500;
 
 export interface PilotInputs {
-  readonly host: AgentContext;
+  readonly host: MigrationHost;
   readonly runtime: ContainerRuntime;
   readonly record: ContainerRecord;
   readonly order: MigrationOrder;

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 
 import { MigrationOrder } from "../../../proto/gen/godwit/v1/agent.ts";
-import type { AgentContext } from "../../supervisor/agent-context.ts";
+import type { MigrationHost } from "../migration-host.ts";
 import type { ContainerRuntime } from "../../runtime/container/runtime.ts";
 import { endExecSessions } from "./exec-sessions.ts";
 
@@ -11,7 +11,7 @@ function world(quiesce: () => Promise<void>): {
 } {
   const admitted: string[] = [];
   const exec = { quiesce, admit: (id: string) => void admitted.push(id) };
-  const host = { exec: () => exec } as unknown as AgentContext;
+  const host = { exec: () => exec } as unknown as MigrationHost;
   const runtime = { id: "web" } as ContainerRuntime;
   return { admitted, move: { host, runtime, order: MigrationOrder.fromPartial({ peerNode: "n2" }) } };
 }

@@ -8,7 +8,7 @@ import { closeSync } from "node:fs";
 import { CriuSession } from "../../criu/criu-session.ts";
 import { hiddenCodeFile } from "../../criu/dump-files/hidden-code.ts";
 import { makeParentImage } from "../../criu/dump-files/parent-image.ts";
-import type { AgentContext } from "../../supervisor/agent-context.ts";
+import type { MigrationHost } from "../migration-host.ts";
 import { openStreamPair } from "../../native/sockets.ts";
 
 /** How much CRIU may write to the socket before it is read. */
@@ -33,7 +33,7 @@ export class PreparedDump implements AsyncDisposable {
       criuCorrections,
       crowdTools,
       writeTracking,
-    }: Pick<AgentContext, "config" | "criuPath" | "criuCorrections" | "crowdTools" | "writeTracking">,
+    }: Pick<MigrationHost, "config" | "criuPath" | "criuCorrections" | "crowdTools" | "writeTracking">,
     initPid: number,
     imagesDir: string,
   ): Promise<PreparedDump> {

@@ -8,7 +8,7 @@ import { planFile } from "../../criu/restore-plan.ts";
 import { OutputPipes } from "../../runtime/container/output-pipes.ts";
 import { isGuest, rootIdOf } from "../../model/guest.ts";
 import { type ContainerRuntime } from "../../runtime/container/runtime.ts";
-import type { AgentContext } from "../../supervisor/agent-context.ts";
+import type { MigrationHost } from "../migration-host.ts";
 import type { ContainerRecord } from "../../model/record.ts";
 import { limitNetwork } from "../../runtime/limits/net-rate.ts";
 import { holdClosings } from "../../runtime/network/closings.ts";
@@ -34,7 +34,7 @@ export class RestorePlace implements AsyncDisposable {
   }
 
   static async prepare(
-    host: AgentContext,
+    host: MigrationHost,
     runtime: ContainerRuntime,
     record: ContainerRecord,
     signal: AbortSignal,

@@ -16,7 +16,7 @@ import { contentsOf, siblingsAmong } from "../forecast/contents.ts";
 import { dropMemoryMounts } from "../../runtime/container/memory-mounts.ts";
 import { rootIdOf } from "../../model/guest.ts";
 import { type ContainerRuntime } from "../../runtime/container/runtime.ts";
-import type { AgentContext } from "../../supervisor/agent-context.ts";
+import type { MigrationHost } from "../migration-host.ts";
 import { learnArrival } from "../../model/move-costs.ts";
 import type { ContainerRecord, FollowingMemory, InitProcess, RecordStatus } from "../../model/record.ts";
 import { unmountAndRemove } from "../../native/remove-tree.ts";
@@ -39,7 +39,7 @@ import { RestorePlace } from "./restore-place.ts";
 import { type Received, receiveStream } from "./receive-stream.ts";
 
 export interface TargetInputs {
-  readonly host: AgentContext;
+  readonly host: MigrationHost;
   readonly runtime: ContainerRuntime;
   readonly record: ContainerRecord;
   readonly migrationId: string;

@@ -10,7 +10,7 @@ import { diskQuotaOf, featuresFor } from "../../../proto/contract/rates.ts";
 import { stopGraceMs } from "../../../proto/contract/stop-grace.ts";
 import { hasRootVolume } from "../../../proto/contract/volumes.ts";
 import { endFilling } from "../../pager/lazy-pages.ts";
-import type { AgentContext } from "../../supervisor/agent-context.ts";
+import type { RuntimeHost } from "./runtime-host.ts";
 import type { ContainerRecord, InitProcess } from "../../model/record.ts";
 import { unmountAndRemove, unmountBelow } from "../../native/remove-tree.ts";
 import { isAlive, hardLimit, processStat } from "../../../shared/linux/process.ts";
@@ -66,7 +66,7 @@ export class ContainerRuntime {
   readonly cgroup: ContainerCgroup;
   readonly disk: QuotaDisk;
   readonly storage: ContainerStorage;
-  readonly #host: AgentContext;
+  readonly #host: RuntimeHost;
   /**
    * Reading ends of the output pipes. The container's writes succeed as long as one reader is open: the
    * shim's or these.
@@ -75,7 +75,7 @@ export class ContainerRuntime {
   #plug: NetworkPlug | undefined;
   #isAbandoned = false;
 
-  constructor(host: AgentContext, id: string) {
+  constructor(host: RuntimeHost, id: string) {
     this.#host = host;
     this.id = id;
     this.paths = containerPaths(host.config, id);

@@ -15,7 +15,7 @@ import { checkSecretName, kindOf, secretFolder } from "../../../proto/contract/s
 import { secretSubject } from "../../../proto/contract/subjects.ts";
 import { SecretAnswer, SecretQuestion } from "../../../proto/gen/godwit/v1/secret.ts";
 import type { SecretMount } from "../../../proto/gen/godwit/v1/spec.ts";
-import type { AgentContext } from "../../supervisor/agent-context.ts";
+import type { RuntimeHost } from "./runtime-host.ts";
 import { rootIdOf } from "../../model/guest.ts";
 import type { ContainerRecord } from "../../model/record.ts";
 import { folderInside } from "../../native/read-inside.ts";
@@ -25,7 +25,7 @@ import type { ContainerPaths } from "./paths.ts";
 const ANSWER_MS = 3_000;
 const RETRY_MS = 1_000;
 
-type Host = Pick<AgentContext, "config" | "connection" | "logger">;
+type Host = Pick<RuntimeHost, "config" | "connection" | "logger">;
 
 /** Waits for as long as no scheduler leads. */
 async function fetchValue(

@@ -1,6 +1,6 @@
 /** Does for simulated containers what the replaced parts of the agent do with their volumes: mounting and moving. */
 
-import type { AgentContext } from "../../../agent/supervisor/agent-context.ts";
+import type { VolumeHost } from "../../../agent/volumes/volume-host.ts";
 import type { ContainerRecord } from "../../../agent/model/record.ts";
 import { RecordWriter } from "../../../agent/stream/record-writer.ts";
 import { readRecords } from "../../../agent/stream/records.ts";
@@ -20,15 +20,12 @@ import type { Subvolume } from "./disks.ts";
 const IDLE_MS = 300_000;
 
 interface Move {
-  readonly host: AgentContext;
+  readonly host: VolumeHost;
   readonly record: ContainerRecord;
   readonly signal: AbortSignal;
 }
 
-export async function mountVolumes(
-  host: AgentContext,
-  { containerId, spec }: ContainerRecord,
-): Promise<void> {
+export async function mountVolumes(host: VolumeHost, { containerId, spec }: ContainerRecord): Promise<void> {
   const machine = machineOf(host);
   const mountedAt = `/${machine.name}/${containerId}`;
   const mounts = new Map<string, Subvolume>();

@@ -1,0 +1,9 @@
+/** What checkpoints need of their host. */
+
+import type { MigrationHost } from "../migration/migration-host.ts";
+import type { CheckpointStore } from "./store.ts";
+
+export interface CheckpointHost extends MigrationHost {
+  /** Checkpoints of other nodes' containers. */
+  readonly checkpoints: CheckpointStore;
+}

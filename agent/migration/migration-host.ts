@@ -1,0 +1,36 @@
+/** What moves need of their host. */
+
+import type { Platform } from "../../proto/gen/godwit/v1/spec.ts";
+import type { ConcurrencyLimit } from "../../shared/async/concurrency-limit.ts";
+import type { CrowdTools } from "../config.ts";
+import type { WriteTracking } from "../memory/tracking/support.ts";
+import type { RuntimeHost } from "../runtime/container/runtime-host.ts";
+import type { Blackouts } from "./blackouts.ts";
+import type { CostBook } from "./forecast/cost-book.ts";
+import type { PageCache } from "./page-cache/page-cache.ts";
+import type { LeaseKeeper } from "../fence/keeper.ts";
+
+export interface MigrationHost extends RuntimeHost {
+  readonly criuPath: string;
+  readonly criuVersion: string;
+  /** Path of the library built from agent/c/criu/corrections.c; undefined if it is not built. */
+  readonly criuCorrections: string | undefined;
+  /** Path of the library built from agent/c/criu/namespaces.c; undefined if it is not built. */
+  readonly criuNamespaces: string | undefined;
+  /** Path of the program built from agent/c/sockets/sockets.c; undefined if it is not built. */
+  readonly socketsProgram: string | undefined;
+  /** The same for agent/c/segments/segments.c. */
+  readonly segmentsProgram: string | undefined;
+  readonly crowdTools: CrowdTools | undefined;
+  readonly platform: Platform;
+  /** How this host finds the memory that a container writes while it is copied. */
+  readonly writeTracking: WriteTracking;
+  /** Memory pages kept after a container moved away, so that a move back sends less. */
+  readonly pageCache: PageCache;
+  readonly costs: CostBook;
+  /** Limits concurrent copies and freezes on this host. */
+  readonly limits: { readonly copies: ConcurrencyLimit; readonly freezes: ConcurrencyLimit };
+  readonly blackouts: Blackouts;
+  /** Keeps this host's lease, and freezes all its containers when the lease ends. */
+  readonly fence: LeaseKeeper;
+}

@@ -1,0 +1,102 @@
+/** Answers what the API and other hosts ask about the containers of this host. */
+
+import { environmentOf, restrictionsOf } from "../../runtime/container/bundle.ts";
+import { serveExec } from "../../sessions/exec/exec-service.ts";
+import { serveForecasts } from "../../migration/forecast/forecast-service.ts";
+import type { AgentContext } from "../agent-context.ts";
+import { serveLayers } from "../../commit/layer-service.ts";
+import { serveKept } from "../../runtime/kept/kept-service.ts";
+import { serveLogs } from "../../sessions/logs/logs-service.ts";
+import { hardLimit } from "../../../shared/linux/process.ts";
+import type { Node } from "./node.ts";
+import { keptCopiesOf } from "../../volumes/kept-copies.ts";
+import { serveVolumes } from "../../volumes/volume-service.ts";
+
+export function serveCommands(
+  host: AgentContext,
+  node: Node,
+  signal: AbortSignal,
+): ReturnType<typeof serveExec> {
+  const { config, connection, fence, logger, runc } = host;
+  return serveExec({
+    connection,
+    node: config.node,
+    scratchDir: `${config.stateDir}/exec`,
+    logger,
+    signal,
+    host: {
+      runcPath: runc.path,
+      runcArguments: runc.globalArguments,
+      lookup: (id) => {
+        const status = node.container(id)?.record?.status;
+        if (status === undefined) return undefined;
+        if (fence.isClosed) return { state: "frozen", detail: "frozen: its host has lost the scheduler" };
+        if (status.kind === "running") return { state: "running", detail: "running" };
+        return { state: status.kind === "frozen" ? "frozen" : "other", detail: status.kind };
+      },
+      defaults: (id) => {
+        const record = node.container(id)?.record;
+        if (record?.image.config === undefined) return { env: [], cwd: "/" };
+        return {
+          env: environmentOf(record.spec, record.image.config),
+          cwd: record.spec.workingDir || record.image.config.workingDir || "/",
+          ...restrictionsOf(record.spec, hardLimit("open files")),
+          user: record.spec.user || record.image.config.user,
+        };
+      },
+    },
+  });
+}
+
+export async function serveQuestions(
+  host: AgentContext,
+  node: Node,
+  signal: AbortSignal,
+  stack: AsyncDisposableStack,
+): Promise<void> {
+  const { config, connection, logger } = host;
+  const logs = stack.use(
+    await serveLogs({
+      connection,
+      node: config.node,
+      logger,
+      signal,
+      directoryOf: (id) =>
+        node.container(id)?.record === undefined ? undefined : node.container(id)?.runtime.paths.log,
+    }),
+  );
+  stack.use(
+    await serveForecasts({
+      host,
+      signal,
+      running: async (id) => {
+        const container = node.container(id);
+        await container?.rehearsed;
+        const status = container?.record?.status;
+        return container?.record !== undefined && status?.kind === "running"
+          ? {
+              initPid: status.init.pid,
+              runtime: container.runtime,
+              spec: container.record.spec,
+              rehearse: (budgetMs) => container.rehearse(budgetMs),
+            }
+          : undefined;
+      },
+    }),
+  );
+  stack.use(serveKept({ connection, node: config.node, kept: keptCopiesOf(host), logger }));
+  stack.use(serveVolumes(host));
+  stack.use(
+    serveLayers(host, (id) => {
+      const container = node.container(id);
+      if (container?.record === undefined) return undefined;
+      const { record, runtime } = container;
+      return {
+        record,
+        upper: runtime.paths.upper,
+        run: (errand, signal) => container.runErrand(errand, signal),
+      };
+    }),
+  );
+  node.onLeave = (id, reason) => logs.end(id, reason);
+}
