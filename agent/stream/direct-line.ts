@@ -134,7 +134,7 @@ export class DirectPort {
   }
 
   #listen(): { server: Server; port: Promise<number> } {
-    const server = createServer((socket) => this.#admit(socket));
+    const server = createServer((socket) => this.#accept(socket));
     // An error after the start concerns one connection, whose stream then stays on NATS.
     server.on("error", () => undefined);
     const listening = once(server.listen(this.#place), "listening");
@@ -148,7 +148,7 @@ export class DirectPort {
     for (const socket of this.#unproven.keys()) socket.destroy();
   }
 
-  #admit(socket: Socket): void {
+  #accept(socket: Socket): void {
     socket.on("error", () => undefined); // "close" follows
     const from = socket.remoteAddress ?? "";
     const unproven = [...this.#unproven.values()].filter((one) => one === from).length;

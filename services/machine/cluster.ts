@@ -27,7 +27,7 @@ export const readStatus = (): Promise<ClusterStatus> => askApi((api) => api.call
 export const listNodes = async (): Promise<NodeSummary[]> =>
   (await askApi((api) => api.call("listNodes", {}))).nodes;
 
-/** Leaves out hosts that were set up by hand, or put out. */
+/** Leaves out hosts that were set up by hand, or marked as stolen. */
 export const listMembers = async (): Promise<Member[]> =>
   (await listNodes()).flatMap(({ address, hostKey, name }) =>
     hostKey ? { name, address, keyHash: hostKey } : [],

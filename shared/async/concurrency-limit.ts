@@ -1,6 +1,6 @@
 /** Limits how many callers do something at once. The others wait, first come, first served. */
 
-/** A place under the limit. Dispose of it when the work is done, so that the next caller is admitted. */
+/** A place under the limit. Dispose of it when the work is done, so that the next caller gets its turn. */
 export interface Turn extends Disposable {
   readonly waitedMs: number;
 }
@@ -12,7 +12,7 @@ export class ConcurrencyLimit {
   #taken = 0;
 
   /**
-   * @param patienceMs longest wait; a caller that has waited this long is admitted although the limit is
+   * @param patienceMs longest wait; a caller that has waited this long gets its turn although the limit is
    * reached. By default, callers wait as long as necessary
    */
   constructor(places: number, patienceMs = Infinity) {

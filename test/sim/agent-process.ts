@@ -147,7 +147,7 @@ const hostOf = (
     runc: { adoptInit: done },
     exec: () => ({
       quiesce: done,
-      admit: () => undefined,
+      unblock: () => undefined,
       isBusy: () => false,
       pause: () => ({ [Symbol.dispose]: () => undefined }),
       visit: done,

@@ -22,7 +22,7 @@ export class Processes implements Part {
   /** Undefined if CRIU dumps all of the container. */
   crowd: OutgoingCrowd | undefined;
   readonly #copy: Copy;
-  #barredSessions: Disposable | undefined;
+  #blockedSessions: Disposable | undefined;
   #withSqlite: SqliteUsers = { programs: new Set(), isComplete: false };
 
   private constructor(copy: Copy) {
@@ -42,7 +42,7 @@ export class Processes implements Part {
   }
 
   async settle(): Promise<void> {
-    this.#barredSessions = await endExecSessions(this.#copy);
+    this.#blockedSessions = await endExecSessions(this.#copy);
     this.crowd = await OutgoingCrowd.look(this.#copy);
   }
 
@@ -101,7 +101,7 @@ export class Processes implements Part {
   }
 
   async undo(): Promise<void> {
-    this.#barredSessions?.[Symbol.dispose]();
+    this.#blockedSessions?.[Symbol.dispose]();
     await this.crowd?.[Symbol.asyncDispose]();
   }
 }

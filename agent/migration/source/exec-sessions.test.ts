@@ -6,26 +6,26 @@ import type { ContainerRuntime } from "../../runtime/container/runtime.ts";
 import { endExecSessions } from "./exec-sessions.ts";
 
 function world(quiesce: () => Promise<void>): {
-  readonly admitted: string[];
+  readonly unblocked: string[];
   readonly move: Parameters<typeof endExecSessions>[0];
 } {
-  const admitted: string[] = [];
-  const exec = { quiesce, admit: (id: string) => void admitted.push(id) };
+  const unblocked: string[] = [];
+  const exec = { quiesce, unblock: (id: string) => void unblocked.push(id) };
   const host = { exec: () => exec } as unknown as MigrationHost;
   const runtime = { id: "web" } as ContainerRuntime;
-  return { admitted, move: { host, runtime, order: MigrationOrder.fromPartial({ peerNode: "n2" }) } };
+  return { unblocked, move: { host, runtime, order: MigrationOrder.fromPartial({ peerNode: "n2" }) } };
 }
 
-test("sessions are admitted again after the copy", async () => {
-  const { admitted, move } = world(() => Promise.resolve());
-  const barred = await endExecSessions(move);
-  expect(admitted).toEqual([]);
-  barred[Symbol.dispose]();
-  expect(admitted).toEqual(["web"]);
+test("sessions are unblocked again after the copy", async () => {
+  const { unblocked, move } = world(() => Promise.resolve());
+  const blocked = await endExecSessions(move);
+  expect(unblocked).toEqual([]);
+  blocked[Symbol.dispose]();
+  expect(unblocked).toEqual(["web"]);
 });
 
-test("sessions are admitted again if one could not be ended", async () => {
-  const { admitted, move } = world(() => Promise.reject(new Error("a command hangs")));
+test("sessions are unblocked again if one could not be ended", async () => {
+  const { unblocked, move } = world(() => Promise.reject(new Error("a command hangs")));
   await expect(endExecSessions(move)).rejects.toThrow("a command hangs");
-  expect(admitted).toEqual(["web"]);
+  expect(unblocked).toEqual(["web"]);
 });

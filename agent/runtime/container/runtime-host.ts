@@ -17,5 +17,5 @@ export interface RuntimeHost extends VolumeHost {
   /** Path of the program built from agent/c/platform/bind.c; undefined if it is not built. */
   readonly bindProgram: string | undefined;
   /** Runs commands in containers, and ends them before a freeze; see ExecService. Throws until it has started. */
-  readonly exec: () => Pick<ExecService, "quiesce" | "admit" | "pause" | "isBusy" | "visit" | "command">;
+  readonly exec: () => Pick<ExecService, "quiesce" | "unblock" | "pause" | "isBusy" | "visit" | "command">;
 }

@@ -45,8 +45,8 @@ export class DirectoryFile implements Disposable {
   }
 
   async #write(): Promise<void> {
-    const page = { position: undefined, base: 0, last: true, listings: [...this.#latest.listings.values()] };
-    await replaceFile(this.#path, DirectoryPage.encode(page).finish(), "unsynced");
+    const slice = { position: undefined, base: 0, last: true, listings: [...this.#latest.listings.values()] };
+    await replaceFile(this.#path, DirectoryPage.encode(slice).finish(), "unsynced");
   }
 
   [Symbol.dispose](): void {

@@ -140,7 +140,7 @@ export class Directory {
   }
 }
 
-/** Puts the directory together from the leader's pages. The last edition stays in use until the next is complete. */
+/** Puts the directory together from the leader's slices. The last edition stays in use until the next is complete. */
 export class DirectoryReader {
   directory: Directory;
   position = DirectoryPosition.create();

@@ -157,7 +157,7 @@ export class HostNetwork implements Disposable {
     for (const id of listContainers(config))
       if (existsSync(attachmentOf(id).namespacePath)) this.#links.set(id, attachmentOf(id).hostInterface);
     const subscription = connection.subscribe(directorySubject(config.node), {
-      callback: (error, message) => (error === null ? this.#takePage(message.data) : undefined),
+      callback: (error, message) => (error === null ? this.#takeSlice(message.data) : undefined),
     });
     this.#owned.defer(() => subscription.unsubscribe());
     this.#owned.adopt(
@@ -278,7 +278,7 @@ export class HostNetwork implements Disposable {
     );
   }
 
-  #takePage(bytes: Uint8Array): void {
+  #takeSlice(bytes: Uint8Array): void {
     try {
       const taken = this.#reader.take(DirectoryPage.decode(bytes));
       if (taken === "more") this.#means.changed();
@@ -286,7 +286,7 @@ export class HostNetwork implements Disposable {
       this.#file.writeSoon(this.#reader.directory);
       void this.#update();
     } catch (error) {
-      this.#means.logger.error({ err: error }, "could not read a page of the directory");
+      this.#means.logger.error({ err: error }, "could not read a slice of the directory");
     }
   }
 

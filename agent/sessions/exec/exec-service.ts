@@ -30,14 +30,14 @@ export interface ExecHost {
 export interface ExecService extends AsyncDisposable {
   /**
    * Ends every session of the container after `graceMs`, because the container is about to be frozen for a
-   * move. No new session is admitted until `admit` is called. Resolves when no exec process is left.
+   * move. No new session is accepted until `unblock` is called. Resolves when no exec process is left.
    * @throws GodwitError `deadline` when a process cannot be killed, for example because the container is
    * already frozen
    */
   quiesce(containerId: string, graceMs: number, reason: string): Promise<void>;
   /** Returns whether a session is open in the container. */
   isBusy(containerId: string): boolean;
-  admit(containerId: string): void;
+  unblock(containerId: string): void;
   /**
    * Announces that the container will be frozen for a moment and then resumed on this host. New sessions and
    * visits (see `visit`) wait until the result is disposed. Returns undefined while a session or a visit is
@@ -88,8 +88,8 @@ class Service implements ExecService {
   readonly #sessions = new Map<string, ExecSession>();
   /** Visits under way, by container id. */
   readonly #visits = new Map<string, Set<Visit>>();
-  /** Containers that admit no sessions or visits, with the reason. */
-  readonly #barred = new Map<string, string>();
+  /** Containers that accept no sessions or visits, with the reason. */
+  readonly #blocked = new Map<string, string>();
   /** Containers that are frozen for a moment. Each promise resolves when the container runs again. */
   readonly #pauses = new Map<string, Promise<void>>();
   readonly #stopping = new AbortController();
@@ -111,7 +111,7 @@ class Service implements ExecService {
   }
 
   async quiesce(containerId: string, graceMs: number, reason: string): Promise<void> {
-    this.#barred.set(containerId, reason);
+    this.#blocked.set(containerId, reason);
     const sessions = [...this.#sessions.values()].filter((session) => session.containerId === containerId);
     const visits = [...(this.#visits.get(containerId) ?? [])];
     for (const visit of visits) visit.leaving.abort(new GodwitError("cancelled", reason));
@@ -129,8 +129,8 @@ class Service implements ExecService {
     return this.#sessions.values().some((session) => session.containerId === containerId);
   }
 
-  admit(containerId: string): void {
-    this.#barred.delete(containerId);
+  unblock(containerId: string): void {
+    this.#blocked.delete(containerId);
   }
 
   pause(containerId: string): Disposable | undefined {
@@ -148,7 +148,7 @@ class Service implements ExecService {
 
   async visit<T>(containerId: string, what: (leaving: AbortSignal) => Promise<T>): Promise<T> {
     await this.#pauses.get(containerId);
-    this.#checkAdmitted(containerId);
+    this.#checkAllowed(containerId);
     const leaving = new AbortController();
     const { promise: ended, resolve } = Promise.withResolvers<boolean>();
     const visit: Visit = { leaving, ended };
@@ -194,13 +194,13 @@ class Service implements ExecService {
       const open = decodeOpen(message.data);
       await this.#pauses.get(open.containerId);
       await this.#thawed(open.containerId);
-      const barred = this.#barred.get(open.containerId);
-      if (barred !== undefined) {
-        answer({ error: barred, passing: true });
+      const blocked = this.#blocked.get(open.containerId);
+      if (blocked !== undefined) {
+        answer({ error: blocked, passing: true });
         return;
       }
       const inputSubject = execInputSubject(this.#options.node, newSessionId());
-      session = this.#admitSession(open, inputSubject);
+      session = this.#acceptSession(open, inputSubject);
       await session.run(
         () => this.#start(open, inputSubject),
         () => {
@@ -221,10 +221,10 @@ class Service implements ExecService {
    * Creates a session; from then on, `quiesce` waits for it.
    * @throws GodwitError when the container is not here, does not run, or has too many sessions already
    */
-  #admitSession(open: ExecOpen, inputSubject: string): ExecSession {
+  #acceptSession(open: ExecOpen, inputSubject: string): ExecSession {
     checkRequest(open);
     const { containerId } = open;
-    this.#checkAdmitted(containerId);
+    this.#checkAllowed(containerId);
     const others = [...this.#sessions.values()].filter((session) => session.containerId === containerId);
     if (others.length >= SESSIONS_PER_CONTAINER) {
       throw new GodwitError(
@@ -245,19 +245,19 @@ class Service implements ExecService {
   async #thawed(containerId: string): Promise<void> {
     const deadlineMs = performance.now() + THAWED_WITHIN_MS;
     const isFrozen = (): boolean =>
-      !this.#barred.has(containerId) && this.#options.host.lookup(containerId)?.state === "frozen";
+      !this.#blocked.has(containerId) && this.#options.host.lookup(containerId)?.state === "frozen";
     while (isFrozen() && performance.now() < deadlineMs && !this.#stopping.signal.aborted)
       await delay(THAW_LOOK_MS);
   }
 
   /** @throws GodwitError unless the container is here, runs, and is not about to be frozen */
-  #checkAdmitted(containerId: string): void {
+  #checkAllowed(containerId: string): void {
     const known = this.#options.host.lookup(containerId);
     if (this.#stopping.signal.aborted) throw new GodwitError("unavailable", "the node's agent is stopping");
     if (known === undefined)
       throw new GodwitError("not-found", `container ${containerId} is not on this node`);
-    const barred = this.#barred.get(containerId);
-    if (barred !== undefined) throw new GodwitError("unavailable", barred);
+    const blocked = this.#blocked.get(containerId);
+    if (blocked !== undefined) throw new GodwitError("unavailable", blocked);
     if (known.state !== "running") {
       throw new GodwitError(
         "refused",

@@ -273,7 +273,7 @@ test("a client that died ends the session", async () => {
   await expect.poll(() => container.pids(), { timeout: 60_000 }).toHaveLength(1);
 });
 
-test("quiesce waits, ends the remaining sessions, and admits no new ones until admit is called", async () => {
+test("quiesce waits, ends the remaining sessions, and accepts no new ones until unblock is called", async () => {
   using quick = await shell("sleep 0.4; echo done");
   using slow = await open(["sh"], { tty: true, stdin: true });
   using starting = await open(["sleep", "1000"]);
@@ -283,7 +283,7 @@ test("quiesce waits, ends the remaining sessions, and admits no new ones until a
   expect(await slow.exit).toEqual({ code: 137, error: "the container is moving to n2" });
   expect(await starting.exit).toEqual({ code: 137, error: "the container is moving to n2" });
   await expect(shell("true")).rejects.toThrow("the container is moving to n2");
-  service.admit(container.id);
+  service.unblock(container.id);
   using again = await shell("true");
   expect((await again.exit).code).toBe(0);
 });
@@ -311,7 +311,7 @@ test("new sessions wait until a container whose move was cancelled is thawed", a
   expect(await client.exit).toEqual({ code: 0, error: "" });
 });
 
-test("a command that was admitted just before a freeze starts when the container is thawed", async () => {
+test("a command that was accepted just before a freeze starts when the container is thawed", async () => {
   await container.runc("pause");
   const coming = service.command(container.id, ["echo", "here"], AbortSignal.timeout(60_000));
   await delay(1_000);
@@ -341,7 +341,7 @@ test("quiesce ends visits and waits for them", async () => {
   expect(await container.pids()).toHaveLength(1);
   await expect(visit).rejects.toThrow("the container is moving to n2");
   await expect(service.visit(container.id, () => Promise.resolve(1))).rejects.toThrow("moving to n2");
-  service.admit(container.id);
+  service.unblock(container.id);
   expect(await service.visit(container.id, () => Promise.resolve(1))).toBe(1);
 });
 

@@ -240,7 +240,7 @@ function spawnRunc(command: ExecCommand, runc: RuncInvocation, pair: TerminalPai
       "--log-format",
       "json",
       "exec",
-      // A snapshot may freeze the container after the session was admitted. The command then starts when it is thawed.
+      // A snapshot may freeze the container after the session was accepted. The command then starts when it is thawed.
       "--ignore-paused",
       "--process",
       join(folder, PROCESS_FILE),

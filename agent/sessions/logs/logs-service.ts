@@ -87,7 +87,7 @@ class Service implements LogsService {
     let session: LogSession;
     let stop: Subscription;
     try {
-      session = this.#admit(message.data);
+      session = this.#accept(message.data);
       const stopSubject = logsStopSubject(node, randomBytes(8).toString("hex"));
       stop = connection.subscribe(stopSubject, { max: 1, callback: () => session.end("done") });
       message.respond(LogsOpened.encode({ error: "", stopSubject }).finish());
@@ -113,7 +113,7 @@ class Service implements LogsService {
     this.#sessions.set(session, run);
   }
 
-  #admit(request: Uint8Array): LogSession {
+  #accept(request: Uint8Array): LogSession {
     const open = decodeOpen(request);
     checkOutputSubject(open.outputSubject);
     if (this.#stopping.signal.aborted) throw new GodwitError("unavailable", "the node's agent is stopping");

@@ -373,7 +373,12 @@ export class IncomingMigration {
     this.dropImage();
   }
 
-  #inputs({ migrationId, progress, signal, switched }: IncomingOrder): TargetInputs {
+  #inputs({
+    migrationId,
+    progress,
+    signal,
+    switched,
+  }: IncomingOrder): TargetInputs & Pick<Allocation, "host"> {
     const { host, runtime, record } = this.#container;
     if (record === undefined) throw new GodwitError("internal", "a restore without a record");
     const setStatus: TargetInputs["setStatus"] = (status) => this.#container.setStatus(status);
