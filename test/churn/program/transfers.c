@@ -198,7 +198,7 @@ static bool write_by_file(char *to) {
   int file = open("/proc/self/mem", O_WRONLY);
   MUST(file >= 0);
   bool may_fail = !is_writable(&pages[(to - address(0)) / PAGE]), is_written;
-  /* The kernel also refuses while the pager of a move is at work, as docs/live-migration.md says. */
+  /* The kernel also refuses while the pager of a move is at work, as docs/what-moves.md says. */
   for (int ms = 0; !(is_written = pwrite(file, buffer, PAGE, (off_t)to) == PAGE) && !may_fail && ms < 30000; ms += 10)
     MUST(errno == EIO && usleep(10000) == 0);
   MUST(is_written || (errno == EIO && may_fail));

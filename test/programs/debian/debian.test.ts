@@ -15,7 +15,7 @@ import { type Program, PROGRAMS } from "./catalogue.ts";
 import { buildShaped, SHAPES } from "./popular-images.ts";
 
 const ROUTE = ["n2", "n3", "n1"];
-const PAGE = fileURLToPath(new URL("../../../docs/live-migration.md", import.meta.url));
+const PAGE = fileURLToPath(new URL("../../../docs/what-moves.md", import.meta.url));
 const TABLE = /(<!-- programs: [^\n]*-->\n)[^]*?(\n<!-- end of programs -->)/;
 const CLIENT = readFileSync(new URL("client.py", import.meta.url), "utf8");
 
