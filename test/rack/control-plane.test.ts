@@ -25,6 +25,7 @@ import { INSTALL, json, PACKAGE, Page, rackForTest, readyNodes, startCache, toke
 import type { Machine, Rack } from "./rack.ts";
 
 const [changes, disasters] = [new Page("control-plane.md"), new Page("disasters.md")];
+const upgrades = new Page("upgrades.md");
 const NEWER = `${VERSION}.1`;
 const SLOW_MS = 300_000;
 const SLEEP = "redis -- sleep 99999";
@@ -122,7 +123,7 @@ async function upgrade(control: Machine): Promise<void> {
   );
 
   buildDeb(`${work.path}/newer`, NEWER, `${control.root}/root/new.deb`);
-  expect(await control.sh(changes.line("godwit upgrade --to new.deb"))).toBe(`all machines run ${NEWER}\n`);
+  expect(await control.sh(upgrades.line("godwit upgrade --to new.deb"))).toBe(`all machines run ${NEWER}\n`);
   expect((await json<Status>(control, "status")).schedulers.map(({ version }) => version)).toEqual([
     NEWER,
     NEWER,
