@@ -378,7 +378,7 @@ export class IncomingMigration {
     progress,
     signal,
     switched,
-  }: IncomingOrder): TargetInputs & Pick<Allocation, "host"> {
+  }: IncomingOrder): TargetInputs & Pick<RecordedContainer, "host"> {
     const { host, runtime, record } = this.#container;
     if (record === undefined) throw new GodwitError("internal", "a restore without a record");
     const setStatus: TargetInputs["setStatus"] = (status) => this.#container.setStatus(status);
