@@ -48,7 +48,7 @@ export function logMissed(logger: Logger, shortcut: string, why: string): void {
 /** Logs what agent/c/criu/shortcuts/switches.c has noted during a dump. */
 export function logMissedIn(logger: Logger, imagesDir: string): void {
   for (const [, shortcut = "", why = ""] of readText(`${imagesDir}/godwit-shortcuts.log`).matchAll(
-    /^(\w+),(.*)$/gm,
+    /^([\w-]+),(.*)$/gm,
   ))
     logMissed(logger, shortcut, why);
 }
