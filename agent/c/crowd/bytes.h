@@ -10,7 +10,7 @@ struct bytes {
 	size_t used, room;
 };
 
-/* Returns the place of the new bytes, which are zeros if there are no `data`. It is valid until the next call. */
+/* Returns a pointer to the new bytes, which is valid until the next call. They are zeroed if `data` is NULL. */
 static inline void *append(struct bytes *bytes, const void *data, size_t length)
 {
 	if (bytes->used + length >= bytes->room && (bytes->data = realloc(bytes->data, bytes->room = 2 * (bytes->used + length) + 256)) == NULL)

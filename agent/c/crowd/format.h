@@ -18,7 +18,7 @@
 #define PAGE 4096UL
 
 enum step_kind {
-	/* The steps up to the next such one are taken by the process `number`. `value` is its highest descriptor. */
+	/* The process `number` runs the steps up to the next STEP_PROCESS. `value` is its highest descriptor. */
 	STEP_PROCESS = 1,
 	/* Gives the next connection the descriptor `number`, with `flags` for dup3. `value` counts those that are left. */
 	STEP_PLACE,
@@ -28,7 +28,7 @@ enum step_kind {
 	STEP_THREAD,
 	/* Forks the sibling `number`, which has `value` connections and takes the steps up to STEP_BECOME. */
 	STEP_SIBLING,
-	/* It begins a process group, and a session if `flags` is 1. */
+	/* The sibling starts a process group, or a session if `flags` is 1. */
 	STEP_LEAD,
 	STEP_BREAK, /* The heap ends at `value`. */
 	STEP_UNMAP,
@@ -38,7 +38,7 @@ enum step_kind {
 	STEP_DROP,
 	STEP_PROTECT, /* `number` is the protection. */
 	STEP_ADVISE, /* `number` is the advice. */
-	/* Its own pages belong here. The target turns this into a STEP_READ for each piece. */
+	/* Stands for the sibling's own pages. The target turns it into a STEP_READ for each piece. */
 	STEP_CONTENT,
 	STEP_READ, /* From the file of pages `number`, at the offset `value`. */
 	STEP_CLOSE,
@@ -60,7 +60,7 @@ struct step {
 	uint64_t start, length, value;
 };
 
-/* A thread has to give itself these. */
+/* Settings that only the thread itself can apply. */
 struct thread_settings {
 	int32_t id, death_signal;
 	uint64_t cleared_id, robust_list, robust_bytes;
@@ -87,7 +87,7 @@ union address {
 	struct sockaddr_in6 six;
 };
 
-/* Its options follow, then the unread bytes, then those that are not acknowledged, of which the last were never sent. */
+/* Followed by the options, the unread bytes and the unacknowledged bytes, which end with the unsent ones. */
 struct connection {
 	union address own, peer;
 	uint32_t is_blocking, reuses_address, send_buffer, receive_buffer, buffer_locks;

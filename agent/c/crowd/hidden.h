@@ -4,7 +4,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-/* The name keeps it from being sent. */
+/* Files named *.log are not sent to the target. */
 #define HIDDEN_FILE "godwit-hidden.log"
 
 enum hidden_kind {
@@ -19,7 +19,7 @@ struct hidden {
 	uint64_t kind, first, second, with;
 };
 
-/* They are sorted, so that those of the last kind are last. */
+/* Sorted by by_hidden(), so any HIDDEN_WATCH entries are last. */
 struct hidden_list {
 	struct hidden *all;
 	size_t count;

@@ -27,7 +27,7 @@ int is_hidden_task(pid_t tid)
 	return find_hidden(&hidden, HIDDEN_TASK, (uint64_t)tid, 0) != NULL;
 }
 
-/* The folder that CRIU has opened last. The pid is 0 if it has threads. */
+/* The /proc folder that CRIU opened last: "fd" of the process `pid`, or "task" if `pid` is 0. */
 static struct {
 	int descriptor;
 	pid_t pid;
@@ -49,7 +49,7 @@ struct dirent64 *readdir64(DIR *folder)
 	}
 }
 
-/* Each of these writes what CRIU may see of one part of a file. */
+/* The show_ functions each filter one word or line of a /proc file for CRIU. */
 
 static void show_child(const char *word, FILE *to)
 {
@@ -71,7 +71,7 @@ static void show_watch(const char *line, FILE *to)
 		fputs(line, to);
 }
 
-/* This is the process whose smaps is being read, the end of its last row of stacks, and whether the present mapping lies in that. */
+/* The process whose smaps is being read, the end of its last row of stacks, and whether this mapping is in that row. */
 static struct {
 	pid_t pid;
 	uint64_t row_end;
@@ -92,7 +92,7 @@ static void show_mapping(const char *line, FILE *to)
 		fputs(line, to);
 }
 
-/* Takes an open file, and returns another, or -1. */
+/* Closes `opened`, and returns a memfd with its filtered content, or -1. */
 static int filtered(int opened, int separator, void (*show)(const char *part, FILE *to))
 {
 	int copy = memfd_create("filtered", MFD_CLOEXEC);
@@ -108,7 +108,7 @@ static int filtered(int opened, int separator, void (*show)(const char *part, FI
 	return is_whole && lseek(copy, 0, SEEK_SET) == 0 ? copy : -1;
 }
 
-/* CRIU reads about its own copy of a descriptor. */
+/* CRIU reads the fdinfo of its own copy of a descriptor. */
 static int is_about_epoll(const char *path)
 {
 	char link[48], target[32] = "";

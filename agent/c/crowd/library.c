@@ -1,9 +1,9 @@
 /*
  * The library that lets CRIU dump a container without its crowd, and adds the crowd to what CRIU has restored.
  *
- * It is also the gate of every restore. After "post-restore", CRIU would let the container run even if it or the agent had died.
- * Here it first asks "may-resume", and until the agent has said yes, its tasks die with it. So the agent can let CRIU finish all of
- * its work while the log still decides who has the container.
+ * It also gates every restore. After "post-restore", CRIU would let the container run even if CRIU or the agent had
+ * died. Here CRIU first asks "may-resume", and until the agent says yes, the tasks die with CRIU (PTRACE_O_EXITKILL).
+ * So the agent can let CRIU finish all of its work while the log still decides which node gets the container.
  */
 #define _GNU_SOURCE
 #include <errno.h>
@@ -18,7 +18,7 @@
 /* CRIU works in the folder of the dump. */
 #define LOG "restore.log"
 
-/* This is CRIU's own process, if it restores. */
+/* CRIU's pid during a restore, otherwise 0. */
 static pid_t restorer;
 static struct bytes traced;
 static int has_crowd;
@@ -28,7 +28,7 @@ __attribute__((constructor)) static void prepare(void)
 	restorer = getenv("GODWIT_NETNS") == NULL ? 0 : getpid();
 }
 
-/* The end of the container's init ends all its other tasks. */
+/* Killing the container's init kills all its other tasks. */
 __attribute__((noreturn)) static void end_all(void)
 {
 	if (traced.used > 0)
@@ -59,7 +59,7 @@ long ptrace(enum __ptrace_request request, ...)
 	void *address = va_arg(arguments, void *);
 	uintptr_t data = va_arg(arguments, uintptr_t);
 	va_end(arguments);
-	/* CRIU leaves a task alone that it seems to trace already. */
+	/* Pretend success, so that CRIU believes that it traces the task already and leaves it alone. */
 	if (restorer == 0 && request == PTRACE_INTERRUPT && is_hidden_task(pid))
 		return 0;
 	if (restorer != 0 && request == PTRACE_SEIZE)
@@ -76,14 +76,14 @@ static int notifies(const char *message, size_t bytes, const char *moment)
 	       getpid() == restorer;
 }
 
-/* From then on, a task runs if its tracer dies. */
+/* Clears PTRACE_O_EXITKILL, so that the tasks survive their tracer. */
 static void unbind(const struct bytes *tasks)
 {
 	EACH(const pid_t, tid, *tasks)
 		syscall(SYS_ptrace, PTRACE_SETOPTIONS, *tid, 0, 0);
 }
 
-/* Asks with CRIU's own next message under another name. In a yes, field 3 is true. */
+/* Sends CRIU's "pre-resume" notification renamed to "may-resume". The agent agrees by setting field 3 to true. */
 static void pass_gate(int agent, const char *message, size_t bytes)
 {
 	char asked[64], answer[64];

@@ -22,7 +22,7 @@ struct sibling_files {
 extern struct plan {
 	/* The steps of all processes, with a STEP_READ for each piece of a sibling's pages. */
 	struct bytes steps;
-	/* These are const struct connection *, struct sibling_files, and the int32_t ids of new tasks, each in the order of the steps. */
+	/* Arrays of const struct connection *, struct sibling_files and new task ids (int32_t), each in step order. */
 	struct bytes connections, files, ids;
 } plan;
 
@@ -38,7 +38,7 @@ void dismiss_porter(void);
 
 /* restore/make.c: the pids are those of all tasks that CRIU traces, the container's init first. */
 void make_crowd(const struct bytes *pids);
-/* Returns the one among them that has this id inside the container. */
+/* Returns the pid in `pids` that has the id `inner` inside the container. */
 pid_t find_process(const struct bytes *pids, pid_t inner);
 /* These are the pids of the new tasks. */
 extern struct bytes made;

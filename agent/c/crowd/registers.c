@@ -7,12 +7,12 @@
 #include "registers.h"
 
 #define FIXED_BYTES 576
-/* The fixed part says here which components are in use. */
+/* The offset of XSTATE_BV, the bitmap of the components in use. */
 #define IN_USE_AT 512
 #define MAX_BYTES 16384
 enum { FIRST_COMPONENT = 2, FIRST_TILE = 17, LAST_TILE = 18, COMPONENTS = 20 };
 
-/* In a virtual machine, each question to the processor takes microseconds. */
+/* Cached, because each CPUID takes microseconds in a virtual machine. */
 static struct {
 	unsigned int bytes, offset;
 } components[COMPONENTS];

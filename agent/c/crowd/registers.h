@@ -11,7 +11,7 @@
 
 /* Call this once, before any of the others. */
 void learn_registers(void);
-/* Returns 0 also for a thread that uses AMX, to which a new process has no right. */
+/* Also returns 0 for a thread that uses AMX, for which a new process has no permission. */
 int pack_registers(pid_t tid, struct bytes *packed);
 int unpack_registers(pid_t tid, const char *packed, size_t bytes);
 

@@ -48,7 +48,7 @@ static int is(int socket, int name, int wanted)
 
 /* --- reading --- */
 
-/* A new socket has these. The first are those of IPv4, which lacks some. */
+/* The default options of a new socket: [0] for IPv4, which lacks some, and [1] for IPv6. */
 static struct set_option usual[2][OPTIONS];
 
 static int read_option(int socket, const struct option *option, struct set_option *into)
@@ -171,7 +171,7 @@ int is_whole_connection(const struct step *step)
 	       (it->own.any.sa_family == AF_INET || it->own.any.sa_family == AF_INET6);
 }
 
-/* Another host must not have any other option set here, with root's privileges. */
+/* Sets only known options, because the list comes from another host and this runs as root. */
 static int set_options(int socket, const struct connection *it)
 {
 	for (const struct set_option *one = (const void *)(it + 1); (const char *)one < unread_of(it); one += 1) {
@@ -185,7 +185,7 @@ static int set_options(int socket, const struct connection *it)
 	return 1;
 }
 
-/* The kernel doubles these. */
+/* The kernel doubles the sizes that it is given. */
 static int set_buffers(int socket, uint32_t send_bytes, uint32_t receive_bytes)
 {
 	return set(socket, SOL_SOCKET, SO_SNDBUFFORCE, (int)(send_bytes / 2)) && set(socket, SOL_SOCKET, SO_RCVBUFFORCE, (int)(receive_bytes / 2));

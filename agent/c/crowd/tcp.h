@@ -6,16 +6,16 @@
 
 /* Notes the options of new sockets. Call it once in the container's network namespace, before reading connections. */
 void learn_usual_options(void);
-/* Most connections of a process have the same of these. */
+/* Socket settings that are the same for most connections of a process. */
 struct traits {
 	uint32_t reuses_address, buffer_locks;
 	/* These are struct set_option. */
 	struct bytes options;
 };
 
-/* Returns 0 if the socket is not one of TCP, or has more than a STEP_CONNECTION can say. */
+/* Returns 0 if the socket is not TCP, or has state that a STEP_CONNECTION cannot express. */
 int read_traits(int socket, struct traits *traits);
-/* Adds that step, or returns 0 if there is no established connection. Nothing may reach the socket any more. */
+/* Appends a STEP_CONNECTION, or returns 0 if the socket is not established. No packet may reach the socket any more. */
 int read_connection(int socket, const struct traits *traits, int is_blocking, struct bytes *steps);
 
 /* Tells whether the parts of a STEP_CONNECTION from another host fit into it. */

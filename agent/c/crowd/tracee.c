@@ -11,7 +11,7 @@
 
 #include "tracee.h"
 
-/* build.sh makes this file of inside/inside.c. */
+/* build.sh builds inside.bin from inside/inside.c. */
 __asm__(".section .rodata\n"
 	"inside_code: .incbin \"inside.bin\"\n"
 	"inside_code_end:\n"
@@ -21,9 +21,9 @@ __attribute__((visibility("hidden"))) extern const char inside_code[], inside_co
 #define GET_RSEQ 0x420f
 #define SYSCALL_STOP (SIGTRAP | 0x80)
 #define SYSCALL_INSTRUCTION "\x0f\x05"
-/* These flags make the processor step, copy downwards, and check alignments. */
+/* The trap, direction and alignment-check flags in EFLAGS. */
 #define DISTURBING_FLAGS (1UL << 8 | 1UL << 10 | 1UL << 18)
-/* An interrupted system call has one of these results until the kernel begins it again. */
+/* ERESTARTSYS and its relatives: the result of an interrupted system call until the kernel restarts it. */
 enum { RESTART_FIRST = 512, RESTART_LAST = 514, RESTART_BLOCK = 516 };
 
 static uint64_t bit_of(int signal)
@@ -78,7 +78,7 @@ int hold_signal(struct tracee *tracee, int status)
 	return 1;
 }
 
-/* The kernel would begin an interrupted system call again at the new address, unless it is told that there is none. */
+/* orig_rax is set to -1, or the kernel would restart an interrupted system call at the new address. */
 static int redirect(const struct tracee *tracee, struct user_regs_struct *registers, uint64_t blocked)
 {
 	registers->orig_rax = ~0ULL;
@@ -134,7 +134,7 @@ static uint64_t instruction_in_vdso(pid_t pid)
 	return 0;
 }
 
-/* A task that waits in a system call has the instruction right behind it. */
+/* Finds a syscall instruction. A task that is blocked in a system call has one just before its rip. */
 static uint64_t find_instruction(const struct tracee *tracee)
 {
 	char code[2];

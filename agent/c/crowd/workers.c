@@ -6,7 +6,7 @@
 #include "workers.h"
 
 #define MAX_WORKERS 8
-/* A worker takes this many numbers in a row. */
+/* A worker takes this many consecutive indexes. */
 #define SHARE 8
 
 static size_t workers;
@@ -25,7 +25,7 @@ static void do_share(size_t worker)
 
 static cpu_set_t cores;
 
-/* The work is over before the kernel would have spread the threads by itself. */
+/* Pins a worker to its cores, because the work ends before the kernel would have balanced the threads. */
 static void take_core(size_t worker)
 {
 	cpu_set_t own;

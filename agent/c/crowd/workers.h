@@ -4,7 +4,7 @@
 
 #pragma GCC visibility push(hidden)
 
-/* Calls `work` for each number below `count`. The same number always goes to the same thread, which a tracer needs. */
+/* Calls `work` for each index below `count`. An index always goes to the same thread, as ptrace requires. */
 void for_each(size_t count, void (*work)(size_t at));
 
 #pragma GCC visibility pop

@@ -1,11 +1,11 @@
-/* Chooses the processes that are worth a closer look, and says what that may gain. */
+/* Chooses the processes that are worth probing, and estimates the time that the crowd would save. */
 #define _GNU_SOURCE
 #include "crowd.h"
 
-/* A closer look costs a process about as much as CRIU takes for so many. */
+/* Probing a process costs about as much time as CRIU needs for this many threads or connections. */
 #define MIN_THREADS 8
 #define MIN_CONNECTIONS 16
-/* A move takes this much longer for each that CRIU has to dump and restore, in milliseconds. */
+/* What each thread, sibling or connection adds to a move if CRIU dumps and restores it, in milliseconds. */
 #define THREAD_MS 0.4
 #define SIBLING_MS 7.0
 #define CONNECTION_MS 0.1
@@ -18,7 +18,7 @@ static size_t own_sockets(const struct process *process)
 	return count;
 }
 
-/* Processes can share these without being threads of one. */
+/* Processes can share memory, a descriptor table or an fs_struct without being threads of one process. */
 static int shares_with_another(const struct process *process)
 {
 	const struct task_words *own = &process->tasks->words;

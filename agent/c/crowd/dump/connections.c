@@ -12,7 +12,7 @@
 /* The target has all connections open at once, and needs some descriptors besides. */
 #define OTHER_DESCRIPTORS 1000
 
-/* These are struct file *. */
+/* An array of struct file *. */
 static struct bytes sockets;
 #define SOCKETS ((struct file **)sockets.data)
 
@@ -28,7 +28,7 @@ static int take(const struct file *file)
 
 #define KINDS 8
 
-/* Asking a socket for its traits takes longer than all the rest, so only the first with the same words of the kernel's is asked. */
+/* Reading traits is the slowest part, so they are cached for sockets whose kernel fields (trait_words) are equal. */
 static const struct traits *traits_of(const struct file *file, int socket)
 {
 	static __thread struct {
@@ -67,7 +67,7 @@ static struct file *socket_of(const struct watch *watch)
 	return found != NULL && (*found)->words->device == watch->device ? *found : NULL;
 }
 
-/* A process can register a connection again only under its own descriptor, and only it may have the instance. */
+/* An epoll watch can be restored only if the socket's process alone has the instance, and the descriptor is the same. */
 static void check_watches(const struct file *instance)
 {
 	EACH(const struct watch, watch, instance->watches) {
@@ -98,7 +98,7 @@ void choose_connections(void)
 			check_watches(file);
 }
 
-/* Adds the steps for a process's connections, and returns their number. A sibling's instances get their watches elsewhere. */
+/* Adds the steps for a process's connections and returns their count. descriptors.c adds a sibling's epoll watches. */
 size_t add_connections(struct bytes *steps, const struct process *process)
 {
 	size_t count = 0;
@@ -125,7 +125,7 @@ static void add_states(struct bytes *steps, const struct process *process)
 			append(steps, file->state.data, file->state.used);
 }
 
-/* They are added in the order of their steps: those of a process, and then those of its siblings. */
+/* Adds the states in the order of their STEP_PLACE steps: a process's connections, then those of its siblings. */
 void add_connection_states(struct bytes *steps)
 {
 	EACH_PROCESS(process) {

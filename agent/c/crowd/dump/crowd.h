@@ -4,9 +4,9 @@
 #include "../hidden.h"
 #include "../tracee.h"
 
-/* Words of the kernel's that are equal in two tasks say that the tasks have the same, whatever that is. */
+/* A "word" is a field of a kernel struct, read with BPF. Most are only compared between tasks, never interpreted. */
 
-/* A thread must have these in common with its process's first. */
+/* A thread must have these in common with its process's main thread. */
 #define THREAD_WORDS(WORD)                                                                                     \
 	WORD(uts, "nsproxy.uts_ns") WORD(ipc, "nsproxy.ipc_ns") WORD(mounts, "nsproxy.mnt_ns")                  \
 	WORD(pids, "nsproxy.pid_ns_for_children") WORD(network, "nsproxy.net_ns") WORD(cgroup, "nsproxy.cgroup_ns") \
@@ -42,7 +42,7 @@ struct task_words {
 	} process;
 };
 
-/* These make a struct thread_settings. A task has one id for each level of pid namespaces. */
+/* The fields for a struct thread_settings. A task has one id for each level of pid namespaces. */
 #define SETTING_WORDS(WORD)                                                                                    \
 	WORD(tid, "pid") WORD(level, "thread_pid.level") WORD(first_id, "thread_pid.numbers@16")                \
 	WORD(second_id, "thread_pid.numbers@32") WORD(third_id, "thread_pid.numbers@48") WORD(name, "comm@0")   \
@@ -52,7 +52,7 @@ struct setting_words {
 	SETTING_WORDS(WORD_FIELD)
 };
 
-/* The kernel keeps in these whatever tcp.c asks a socket for as its traits. */
+/* The kernel fields behind everything that read_traits() in tcp.c asks of a socket. */
 #define SOCK "private_data:socket.sk:sock."
 #define INET "private_data:socket.sk:inet_sock."
 #define TCP "private_data:socket.sk:tcp_sock."
@@ -106,10 +106,10 @@ struct file {
 	enum file_kind kind;
 	/* Nothing else refers to this open file, and it has no locks and sends no signals. */
 	int is_own;
-	/* This is a connection of the crowd's, if its process has one. */
+	/* A TCP connection that can move with the crowd, if its process has one. */
 	int is_plain;
 	uint64_t signals;
-	/* This is NULL if they are not known. */
+	/* NULL if the socket's kernel fields could not be listed. */
 	const struct trait_words *traits;
 	struct bytes watches, state;
 };
@@ -119,7 +119,7 @@ struct task {
 	struct process *process;
 	struct task_words words;
 	int is_held, stop_signal;
-	/* Nothing has been found yet that would keep it from doing a job, or from being made anew. */
+	/* Nothing found so far prevents the task from running a job, or from being recreated. */
 	int is_usable;
 	int is_described, is_hidden;
 	/* This is a digest of its users, groups, capabilities, security label and seccomp filters. */
@@ -131,7 +131,7 @@ struct task {
 
 struct process {
 	pid_t pid, session, group;
-	/* The first is the one that leads the others. */
+	/* The main thread is first. */
 	struct task *tasks;
 	size_t task_count;
 	struct file_words *file_words;
@@ -139,25 +139,25 @@ struct process {
 	size_t file_count;
 	struct mapping *mappings;
 	size_t mapping_count;
-	/* These tasks are named by its files and timers: as the host numbers them, and as the container does. */
+	/* Ids of the tasks that its files and timers refer to, in the host's and in the container's pid namespace. */
 	struct bytes named, named_inside;
 	int has_timers, has_locks;
 
 	int gives_threads, gives_connections, may_be_sibling;
-	/* The memory that it has been lent. */
+	/* The address and size of the memory mapped into the process for jobs. */
 	uint64_t code;
 	size_t lent_bytes;
 	struct process_probe *probe;
 	struct setting_words *settings;
-	/* CRIU sees each of these ranges as one mapping, and these steps take it apart again. Both lists are of steps. */
+	/* Lists of steps: the ranges that CRIU sees as one mapping each, and the mprotect calls that split them again. */
 	struct bytes merged, guards;
 
 	struct process *model;
-	/* A sibling takes these steps. Its paths are those that it has to open, as struct path *. */
+	/* For a sibling: its steps, and the paths that it has to open, as struct path *. */
 	struct bytes steps, paths;
-	/* These are steps. agent/migration/crowd/outgoing-crowd.ts says what they mean. */
+	/* Page ranges, stored as steps. agent/migration/crowd/outgoing-crowd.ts says what they mean. */
 	struct bytes own_pages, fresh_pages, unmarked_pages;
-	/* A model has these. */
+	/* Only for a model. */
 	struct bytes family_paths;
 	uint64_t **pagemaps;
 	int has_siblings;
@@ -168,7 +168,7 @@ extern struct crowd {
 	size_t process_count;
 	struct task *tasks;
 	size_t task_count;
-	/* The kinds that an operator has left on, and whether any gain is enough. */
+	/* The kinds of crowd that the operator has enabled. With takes_all, any gain is enough. */
 	int takes_threads, takes_siblings, takes_connections, takes_all, merges_stacks;
 	/* The agent tracks writes with soft-dirty bits, and not by protecting pages. */
 	int has_soft_dirty_bits;
@@ -183,7 +183,7 @@ static inline int is_first(const struct task *task)
 	return task == task->process->tasks;
 }
 
-/* main.c: ends the program. The move fails, and the kernel lets go of the tasks. */
+/* main.c: exits. The move fails, and the kernel detaches the traced tasks. */
 __attribute__((noreturn, format(printf, 1, 2))) void fail(const char *format, ...);
 /* Notes why something stays with CRIU. Returns 0. */
 int leave_to_criu(const char *why);
@@ -216,10 +216,10 @@ void probe_candidates(void);
 void try_family_paths(void);
 void end_probes(void);
 int can_leave_its_place(const struct task *task);
-/* Returns 0 if they cannot be read. */
+/* Returns a digest of the task's privileges, or 0 if they cannot be read. */
 uint64_t rights_of(const struct task *task);
 int has_children(const struct task *task);
-/* Adds the registers to its settings. */
+/* Stores the task's settings and registers in task->state. */
 int describe_task(struct task *task);
 
 /* threads.c */
@@ -251,7 +251,7 @@ int has_room_for_descriptors(const struct process *process);
 struct path {
 	uint64_t name, mount;
 	int mode, is_mapped, may_open;
-	/* The link leads to the file from /proc. */
+	/* `link` is the file's magic link, relative to /proc. */
 	char *text, link[64];
 };
 int is_ordinary(uint64_t file_system);

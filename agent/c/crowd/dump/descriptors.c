@@ -1,4 +1,4 @@
-/* Says how a fork of the model gets a sibling's descriptors: it keeps those that both share, and opens the sibling's own. */
+/* Plans how a fork of the model gets a sibling's descriptors: it keeps the shared ones, and opens the others. */
 #define _GNU_SOURCE
 #include <fcntl.h>
 #include <linux/kcmp.h>
@@ -7,7 +7,7 @@
 
 #include "crowd.h"
 
-/* The C library calls this flag 0, but the kernel sets it. */
+/* O_LARGEFILE. The C library defines it as 0, but the kernel sets this bit. */
 #define LARGE_FILE 0100000
 #define PLAIN_FLAGS (O_ACCMODE | O_APPEND | O_NONBLOCK | O_SYNC | O_DIRECT | O_NOFOLLOW | LARGE_FILE)
 
@@ -16,7 +16,7 @@ static int highest_of(const struct process *process)
 	return process->file_count == 0 ? 0 : process->files[process->file_count - 1].descriptor;
 }
 
-/* While a process makes its crowd, it has what the porter passes above its highest descriptor. */
+/* While a process creates its crowd, it keeps the descriptors from the porter above its own highest one. */
 int has_room_for_descriptors(const struct process *process)
 {
 	return (rlim_t)highest_of(process) + 4 * MAX_PASSED + 8 < process->probe->settings.limits[RLIMIT_NOFILE].rlim_max ||
@@ -80,7 +80,7 @@ static int add_watches(struct process *sibling, const struct file *instance)
 	return 1;
 }
 
-/* An instance that others have too is CRIU's, which would not find the sibling's file. connections.c has checked its sockets. */
+/* CRIU dumps a shared epoll instance, and would not find the sibling's file. connections.c has checked the sockets. */
 static int may_be_watched_elsewhere(const struct process *sibling)
 {
 	int shares_instance = 0, has_watched_file = 0;

@@ -46,13 +46,13 @@ static void await_stop(size_t at)
 		has_missed = 1;
 		return;
 	}
-	/* It was about to take a signal. Any other stop is that of SIGSTOP and its kind. */
+	/* Keep the signal of a signal-delivery stop, to pass it on at detach. A task in a group stop is not usable. */
 	task->stop_signal = status >> 16 == 0 ? WSTOPSIG(status) : 0;
 	task->is_usable = status >> 8 == (PTRACE_EVENT_STOP << 8 | SIGTRAP) && read_state(&task->tracee) &&
 			  task->tracee.registers.cs == CODE_64_BITS && task->words.shadow_stack == 0;
 }
 
-/* Returns 0 unless it holds every task. One that it lacks would run in the thawed container. */
+/* Returns 0 unless every task is traced. An untraced task would run in the thawed container. */
 int hold_all(const char *freezer)
 {
 	for_each(crowd.task_count, seize);
@@ -61,7 +61,7 @@ int hold_all(const char *freezer)
 		held += crowd.tasks[at].is_held;
 	if (held == 0)
 		return 0;
-	/* A frozen task cannot stop, and only one that has stopped can be let go. */
+	/* A frozen task cannot enter a ptrace stop, and only a stopped task can be detached. */
 	set_frozen(freezer, 0);
 	has_thawed = 1;
 	for_each(crowd.task_count, await_stop);

@@ -1,6 +1,6 @@
 /*
- * Says how a fork of the model gets a sibling's memory. It keeps the mappings that both have, and the pages that both share
- * since they were forked: those have the same frame. Only the others are read, sent and filled in.
+ * Plans how a fork of the model gets a sibling's memory. It keeps the mappings that both have, and the pages that both
+ * still share copy-on-write (same page frame). Only the other pages are read, sent and filled in.
  */
 #define _GNU_SOURCE
 #include <fcntl.h>
@@ -20,9 +20,9 @@
 #define DIRTY (1ULL << 55)
 #define FRAME ((1ULL << 55) - 1)
 
-/* The pagemap has an entry for each page that is merely reserved. */
+/* Limits the scan: the pagemap has an entry even for each page that is only reserved. */
 #define MAX_SCANNED_PAGES (1UL << 17)
-/* With more pages of its own, a process runs sooner if the pager fills it. */
+/* A process with more private pages than this resumes sooner if the pager fills them in. */
 #define MAX_OWN_PAGES 4096
 
 static size_t pages_of(const struct mapping *mapping)
@@ -48,7 +48,7 @@ int can_fork(const struct process *process)
 	return scanned <= MAX_SCANNED_PAGES || leave_to_criu("a process has too much memory of its own");
 }
 
-/* Returns 0 also if there is a guard page, which a fork would lack or have wrongly. */
+/* Also returns 0 if there is a guard page, because a fork would have the model's guard pages instead. */
 static int read_entries(int pagemap, const struct mapping *mapping, uint64_t *entries)
 {
 	const size_t bytes = pages_of(mapping) * sizeof(*entries);
@@ -99,7 +99,7 @@ struct comparison {
 	/* Everything that the model has below this address is kept or unmapped by now. */
 	uint64_t settled;
 	const struct mapping *unsettled;
-	/* The steps that unmap go straight to the sibling. These come after them, before and after its content. */
+	/* Unmap steps go straight into the sibling's list. These steps follow them, before and after STEP_CONTENT. */
 	struct bytes before, afterwards, entries;
 	size_t own_pages;
 };
@@ -116,7 +116,7 @@ static int continues(const struct mapping *theirs, const struct mapping *own)
 	       (own->name == 0 || theirs->first_page - theirs->start / PAGE == own->first_page - own->start / PAGE);
 }
 
-/* A mapping is kept whole or not at all, because mremap(2) cannot move one that has come apart. Heap and stack never move. */
+/* A mapping is kept whole or not at all, because mremap(2) cannot move a split vma. Heap and stack never move. */
 static struct kept kept_of(const struct comparison *comparison, const struct mapping *own)
 {
 	const struct process *sibling = comparison->sibling, *model = sibling->model;
@@ -154,7 +154,7 @@ static int has_content(uint64_t entry)
 	return (entry & (PRESENT | SWAPPED)) != 0 && (entry & FILE_PAGE) == 0 && ((entry & (PRESENT | FRAME)) != zero_page || (entry & FRAME) == 0);
 }
 
-/* These are the rules of agent/memory/tracking. */
+/* Tells whether write tracking shows the page as clean, by the rules of agent/memory/tracking. */
 static int is_unmarked(const struct mapping *mapping, uint64_t entry)
 {
 	if (mapping->name != 0 || (mapping->flags & EXECUTE) != 0)
@@ -179,7 +179,7 @@ static void add_page(struct bytes *steps, size_t first, enum step_kind kind, uin
 		ADD_STEP(steps, kind, .start = address, .length = PAGE);
 }
 
-/* Notes the pages that the sibling has of its own, and drops those that the model has instead. Returns -1, or whether there are any. */
+/* Notes the sibling's own pages and drops those that only the model has. Returns whether it has any, or -1 on error. */
 static int compare_pages(struct comparison *comparison, const struct mapping *own, struct kept kept)
 {
 	struct process *sibling = comparison->sibling;

@@ -27,9 +27,9 @@
 #include "../tcp.h"
 #include "crowd.h"
 
-/* Taking a crowd aside and making it again costs a move about half of this, whatever its size. */
+/* About twice the fixed cost that setting a crowd aside and recreating it adds to a move. */
 #define MIN_GAIN_MS 25
-/* A task that hangs in the kernel must not keep the others stopped. */
+/* Timeout, so that a task that hangs in the kernel does not keep the others stopped. */
 #define PATIENCE_S 20
 
 struct crowd crowd;
@@ -90,7 +90,7 @@ static int highest_in_family(const struct process *process)
 	return highest;
 }
 
-/* Connections come first, because the table of descriptors grows slowly once threads share it. */
+/* Connections come first, because growing the descriptor table is slow once threads share it. */
 static void add_process(struct bytes *steps, const struct process *process)
 {
 	const size_t before = steps->used;
@@ -185,7 +185,7 @@ int main(int argc, char **argv)
 	signal(SIGTERM, SIG_IGN);
 	signal(SIGINT, SIG_IGN);
 	setpriority(PRIO_PROCESS, 0, -20);
-	/* Memory that the first survey has touched is used again in the freeze. */
+	/* Keep the heap that the first survey has faulted in, for reuse during the freeze. */
 	mallopt(M_TRIM_THRESHOLD, 1 << 30);
 	mallopt(M_MMAP_THRESHOLD, 1 << 25);
 	setvbuf(stdout, NULL, _IOFBF, 1 << 16);
@@ -215,7 +215,7 @@ int main(int argc, char **argv)
 		printf("{");
 		end_answer();
 	}
-	/* A CRIU whose agent has died still has its code in the other tasks. */
+	/* Wait for CRIU to exit: even if the agent has died, CRIU still has its code in the other tasks. */
 	if (is_any)
 		poll(&criu, 1, PATIENCE_S * 1000);
 	_exit(0);

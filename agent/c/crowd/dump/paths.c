@@ -12,10 +12,10 @@
 #include "crowd.h"
 
 #define ZFS_MAGIC 0x2fc12fc1
-/* A family has a hash table with this many places. */
+/* The number of slots in a family's hash table. */
 #define PLACES 8192
 
-/* Files elsewhere are the kernel's, or may make whoever looks at them wait for a server. */
+/* Other file systems hold kernel objects, or may block on a server when a file is looked at. */
 int is_ordinary(uint64_t file_system)
 {
 	return file_system == OVERLAYFS_SUPER_MAGIC || file_system == TMPFS_MAGIC || file_system == BTRFS_SUPER_MAGIC ||

@@ -1,4 +1,4 @@
-/* Has the first thread of each candidate tell what only a process itself can ask the kernel. */
+/* Runs a job in each candidate's main thread, to read the state that a process can only query for itself. */
 #define _GNU_SOURCE
 #include <linux/filter.h>
 #include <sys/ptrace.h>
@@ -23,7 +23,7 @@ static size_t probe_bytes(const struct process *process)
 	return sizeof(struct process_probe) + process->file_count * sizeof(int32_t);
 }
 
-/* The kernel would forget that the thread is in a critical section (rseq(2)) as soon as it ran elsewhere. */
+/* Running a job would make the kernel forget that the thread is in an rseq(2) critical section. */
 int can_leave_its_place(const struct task *task)
 {
 	uint64_t section = 0;
@@ -60,7 +60,7 @@ uint64_t rights_of(const struct task *task)
 	return label == NULL ? rights : digest(rights, label, strlen(label));
 }
 
-/* An empty list of the kernel's points to itself. This one also has the children that have ended. */
+/* An empty kernel list points to itself. The list of children includes zombies. */
 int has_children(const struct task *task)
 {
 	return task->words.child != task->words.next_child;
@@ -166,7 +166,7 @@ static void try_paths(size_t at)
 	free(job.data);
 }
 
-/* A sibling opens its files by itself on the target. Its model has the same rights, and tells whether it may. */
+/* A sibling reopens its files itself on the target. Its model has the same privileges, so it checks the access. */
 void try_family_paths(void)
 {
 	for_each(crowd.task_count, try_paths);

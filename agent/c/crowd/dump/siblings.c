@@ -1,4 +1,4 @@
-/* Chooses a model among children that are alike, and says for each of the others how a fork of the model becomes it. */
+/* Chooses a model among similar children, and plans the steps that turn a fork of the model into each of the others. */
 #define _GNU_SOURCE
 #include "../workers.h"
 #include "crowd.h"
@@ -17,8 +17,8 @@ static int is_family(const struct process *one, const struct process *other)
 }
 
 /*
- * The oldest and the youngest are the likeliest to differ from the others, so the search begins in the middle. A fork can leave its
- * model's group, but not find back into its parent's.
+ * The oldest and the youngest are the likeliest to differ from the others, so the search begins in the middle. Group
+ * leaders are avoided: a fork can leave its model's process group, but cannot rejoin its parent's.
  */
 static struct process *model_among(struct process **family, size_t count)
 {

@@ -1,6 +1,6 @@
 /*
- * Each thread's stack is a mapping, and so is the guard below it. CRIU takes long for each, so it is shown a row of them as one
- * mapping. The process protects the guards again before it starts its threads.
+ * Each thread's stack is a mapping, and so is the guard below it. CRIU is slow per mapping, so it is shown a row of
+ * stacks as one. The process protects the guards again before it starts its threads.
  */
 #define _GNU_SOURCE
 #include <sys/mman.h>

@@ -20,7 +20,7 @@ static const char *const trait_paths[] = { "fd", TRAIT_WORDS(WORD_PATH) };
 #define PATHS(paths) paths, sizeof(paths) / sizeof(*paths)
 
 static struct listing of_tasks, of_settings, of_files, of_traits, of_mappings;
-/* Kernels count references in different ways. This is the count of a file with one descriptor. */
+/* Kernel versions encode a file's reference count differently. This is the value for a single reference. */
 static uint64_t one_reference;
 static int has_failed;
 
@@ -159,7 +159,7 @@ static void read_watches(struct file *file)
 {
 	char *text = read_proc(file->process->pid, "fdinfo/%d", file->descriptor);
 	has_failed |= text == NULL;
-	/* sscanf would measure the rest of the text for each of its thousands of lines. */
+	/* Not sscanf, which would run strlen over the rest of the text for each of thousands of lines. */
 	while (text != NULL && (text = strstr(text, "\ntfd:")) != NULL) {
 		uint64_t fields[6] = { 0 };
 		for (int at = 0; at < 6 && text != NULL; at += 1)
@@ -238,7 +238,7 @@ static void list_files(struct process *process)
 	}
 }
 
-/* CRIU makes timers before the crowd exists. They can signal one thread, or follow its CPU time. */
+/* CRIU restores timers before the crowd exists, and a timer can signal one thread or measure its CPU time. */
 static void look_at_timers(struct process *process)
 {
 	const char *text = read_proc(process->pid, "timers");
@@ -246,7 +246,7 @@ static void look_at_timers(struct process *process)
 	if (text == NULL || strstr(text, "ClockID: -") != NULL)
 		EACH_TASK(task, process)
 			note(&process->named, task->tracee.tid);
-	/* The kernel gives these ids as the reader's /proc numbers them. */
+	/* These ids are in the pid namespace of the reader's /proc. */
 	while (text != NULL && (text = strstr(text, "/tid.")) != NULL)
 		note(&process->named, atol(text += strlen("/tid.")));
 }
@@ -283,7 +283,7 @@ int survey(void)
 	return !has_failed;
 }
 
-/* An id has a list of the tasks in its group, and one for its session, zombies included. A task's links are 16 bytes apart. */
+/* A struct pid lists the tasks in its process group and in its session, zombies too. pid_links are 16 bytes apart. */
 static int leads_others(const struct task_words *words)
 {
 	return (words->group_link != 0 && (words->group_link != words->own_link + 32 || words->next_in_group != 0)) ||

@@ -1,6 +1,6 @@
 /*
- * Chooses the threads that their process's first can start again: those that would inherit from it all that they do not bring.
- * They do no job. Their settings are read from the kernel's structures, if that gives for the first thread what it has said itself.
+ * Chooses the threads that the main thread can recreate: those that would inherit from it all that is not saved. They
+ * run no job. Their settings are read from kernel structs, if that method agrees with the main thread's probe.
  */
 #define _GNU_SOURCE
 #include <linux/futex.h>

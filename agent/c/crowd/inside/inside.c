@@ -18,7 +18,7 @@
 
 _Static_assert(offsetof(struct job, blocked) == 216 && ENTRY_OFFSET == 128, "the instructions below have these numbers");
 
-/* What follows the first instruction runs only if no tracer has stopped the task. It puts back the job's signals and registers. */
+/* The code after the first syscall runs only if no tracer stops the task. It restores the signal mask and registers. */
 __asm__(".section .text.start, \"ax\"\n"
 	"done: syscall\n"
 	"mov $14, %eax; mov $2, %edi; lea 216(%r9), %rsi; xor %edx, %edx; mov $8, %r10d; syscall\n"
@@ -39,7 +39,7 @@ static inline long call_kernel(long number, long a, long b, long c, long d, long
 }
 
 #define SIX(number, a, b, c, d, e, f, ...) call_kernel(number, (long)(a), (long)(b), (long)(c), (long)(d), (long)(e), (long)(f))
-/* The name is pasted first, because some are macros too. */
+/* The name is pasted before it can be expanded, because some system call names are also macros. */
 #define SYS(name, ...) SIX(SYS_##name, ##__VA_ARGS__, 0, 0, 0, 0, 0, 0, 0)
 #define TRY(call)                           \
 	({                                  \
@@ -88,7 +88,7 @@ static long probe_process(struct process_probe *probe)
 	return probe_thread(&probe->thread);
 }
 
-/* Opening and closing a file would end the process's locks on it. */
+/* Uses faccessat2, because opening and closing a file would release the process's POSIX locks on it. */
 static long try_paths(struct path_trial *trial)
 {
 	for (struct step *step = trial->steps; (char *)step < (char *)trial->steps + trial->bytes; step = (void *)after(step)) {
@@ -104,7 +104,7 @@ struct maker {
 	const struct making *job;
 	char *stack;
 	struct rlimit open_files;
-	/* No step names a descriptor from `spare` on. */
+	/* No step uses a descriptor number of `spare` or above. */
 	int spare, channel;
 	int last_id;
 	/* These descriptors have come from the porter: connections, and then files of pages. */
@@ -203,7 +203,7 @@ __attribute__((used, noreturn)) static void begin_thread(const struct step *step
 	finish(result < 0 ? FAILURE(step->kind, -result) : 0, step);
 }
 
-/* The process has no right to choose an id. It gets the next free one, and the porter can say which that is. */
+/* The process may not choose a thread id. It gets the next free one, which the porter sets through ns_last_pid. */
 static long start_thread(struct maker *maker, const struct step *step)
 {
 	const int id = ((const struct thread *)(step + 1))->settings.id;
@@ -219,7 +219,7 @@ static long start_thread(struct maker *maker, const struct step *step)
 	return result;
 }
 
-/* Returns 0 in the sibling. Its memory is about to change, so the kernel must not write to its rseq area for now. */
+/* Returns 0 in the sibling, with rseq unregistered so that the kernel does not write to memory that will change. */
 static long fork_sibling(struct maker *maker, const struct step *step)
 {
 	const struct rseq_place *rseq = &maker->job->rseq;
@@ -236,7 +236,7 @@ static long tidy(struct maker *maker)
 	return SYS(setrlimit, RLIMIT_NOFILE, &maker->open_files);
 }
 
-/* A step of a sibling's, or one that a process takes for itself. */
+/* Runs one step, in a sibling or in the process itself. */
 static long take(struct maker *maker, const struct step *step)
 {
 	switch (step->kind) {

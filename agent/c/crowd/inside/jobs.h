@@ -1,10 +1,10 @@
-/* The jobs that a tracer has a container's task do. A job lies in memory that is lent to the process, behind the code. */
+/* The jobs that a tracer runs in a container's task. A job is stored after the code, in a temporary ("lent") mapping. */
 #pragma once
 #include <sys/resource.h>
 
 #include "../format.h"
 
-/* The code begins with a system call, at which each job ends. The job itself begins here. */
+/* The code begins with the syscall instruction that ends each job. A job's entry point is at this offset. */
 #define ENTRY_OFFSET 128
 #define CODE_BYTES (2 * PAGE)
 /* A task sends itself this signal when it is done, which stops it. It is ignored or harmless if there is no tracer any more. */
@@ -15,7 +15,7 @@
 enum work { PROBE, TRY_PATHS, OPEN_CHANNEL, MAKE_CROWD };
 
 struct job {
-	/* If the tracer has died, the task goes on with these. */
+	/* If the tracer dies, the task resumes with these registers and this signal mask. */
 	struct user_regs_struct registers;
 	uint64_t blocked;
 	uint64_t work;
@@ -35,7 +35,7 @@ struct process_probe {
 	struct itimerval timers[3];
 	uint64_t heap_end;
 	int32_t is_subreaper, count;
-	/* Each is replaced by its flags. */
+	/* The job replaces each descriptor with its F_GETFD flags. */
 	int32_t descriptors[];
 };
 

@@ -1,7 +1,7 @@
 /*
- * A process loses its POSIX locks on a file when it closes any descriptor of that file. CRIU restores the locks, and then opens and
- * closes each file that the process has mapped, as SQLite and LMDB do with those that they lock. So each process takes its locks once
- * more when CRIU is done with it.
+ * A process loses its POSIX locks on a file when it closes any descriptor of that file. CRIU restores the locks, and
+ * then opens and closes each mapped file. SQLite and LMDB map the files that they lock. So each process takes its locks
+ * once more when CRIU is done with it.
  */
 #define _GNU_SOURCE
 #include <errno.h>

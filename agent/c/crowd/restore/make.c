@@ -1,6 +1,7 @@
 /*
- * Has each process make its crowd, when CRIU has given it its own rights and seccomp filters and holds it for the last time. New
- * tasks inherit both, and are traced from their first instruction. They run side by side until they get their own registers.
+ * Has each process create its crowd during CRIU's last ptrace stop, when it has its own credentials and seccomp
+ * filters. New tasks inherit both, and are traced from their first instruction. They run concurrently until they get
+ * their registers.
  */
 #define _GNU_SOURCE
 #include <errno.h>
@@ -24,7 +25,7 @@
 
 struct bytes made;
 
-/* One process at its work. */
+/* A process that is creating its crowd. */
 struct maker {
 	struct tracee tracee;
 	const struct step *first, *end;
@@ -118,7 +119,7 @@ static void give_registers(pid_t tid, const struct step *step)
 {
 	const struct thread *thread = (const void *)(step + 1);
 	struct tracee tracee = { .tid = tid, .registers = thread->registers, .blocked = thread->blocked };
-	/* The kernel of the source knew how long this call still had to wait. Its caller gets EINTR, as from CRIU. */
+	/* Only the source's kernel knew this call's remaining timeout (restart block). Return EINTR, as CRIU does. */
 	if ((long)tracee.registers.orig_rax >= 0 && tracee.registers.rax == (uint64_t)-RESTART_BLOCK)
 		tracee.registers.rax = (uint64_t)-EINTR;
 	if (!put_state_back(&tracee) || !unpack_registers(tid, (const char *)(thread + 1), step->bytes - sizeof(*step) - sizeof(*thread)))

@@ -1,6 +1,7 @@
 /*
- * Reads the crowd of a dump. It comes from another host, which must gain nothing here that the container does not have. So the
- * steps are checked as far as this side relies on them. What they ask for, the container's own tasks do with their own rights.
+ * Reads the crowd of a dump. It comes from another host, which must gain no privilege beyond the container's. So the
+ * steps are validated as far as this code relies on them. The container's own tasks run them, with their own
+ * privileges.
  */
 #define _GNU_SOURCE
 #include <errno.h>
@@ -73,7 +74,7 @@ static int is_whole(const struct step *step)
 	}
 }
 
-/* Only a process begins something, and only a sibling is changed. */
+/* Only a process may create tasks and connections, and most other steps are valid only in a sibling. */
 static int is_in_its_place(enum step_kind kind, int is_in_sibling)
 {
 	if (kind == STEP_PLACE || kind == STEP_WATCH || kind == STEP_PROTECT)

@@ -25,7 +25,7 @@
 #define CONNECTION_COUNT COUNT(plan.connections, void *)
 
 static pid_t porter;
-/* Each side has its own end here. Each message is a number. */
+/* This process's end of the socket pair between CRIU and the porter. Each message is an int. */
 static int control;
 
 union passed {
@@ -97,7 +97,7 @@ static int answer(int channel, const struct request *request, int last_id)
 	return is_sent;
 }
 
-/* This file acts on the pid namespace of whoever writes it. */
+/* ns_last_pid applies to the pid namespace of the process that writes it. */
 static void serve(void)
 {
 	const int last_id = open("/proc/sys/kernel/ns_last_pid", O_RDWR);
@@ -139,7 +139,7 @@ static int prepare_for_sockets(void)
 	return setns(namespace, CLONE_NEWNET) == 0;
 }
 
-/* CRIU takes the end of any child for a failed restore, so the porter tells its failure only when it is asked. */
+/* CRIU treats any child's exit as a failed restore, so the porter reports an error only when it is asked. */
 __attribute__((noreturn)) static void be_porter(void)
 {
 	prctl(PR_SET_PDEATHSIG, SIGKILL);
@@ -162,7 +162,7 @@ __attribute__((noreturn)) static void be_porter(void)
 	} else if (child < 0) {
 		send_number(control, first_error != 0 ? first_error : errno, NULL, 0);
 	} else {
-		/* The last to close a connection must be its process. */
+		/* Drop these copies, so that a connection closes when the container's process closes it. */
 		close_range(0, ~0U, 0);
 		waitpid((pid_t)child, NULL, 0);
 	}
@@ -180,7 +180,7 @@ void start_porter(void)
 	close(ends[porter != 0]);
 	if (porter != 0)
 		return;
-	/* The agent and the shim wait for the ends of CRIU's other descriptors. */
+	/* Close CRIU's other descriptors, because the agent and the shim wait for EOF on them. */
 	dup2(control, 3);
 	control = 3;
 	close_range(4, ~0U, 0);
