@@ -122,7 +122,7 @@ long ptrace(enum __ptrace_request request, ...)
 		return NEXT(ptrace)(request, pid, address, data) == 0 || errno == ESRCH ? 0 : -1;
 	if (request == PTRACE_CONT || request == PTRACE_SYSCALL)
 		note_resumed(pid);
-	/* CRIU also reads a word of every thread. Looking for that one's mapping would take milliseconds each time. */
+	/* CRIU also peeks at a word of every thread. Looking up the mapping for those would take milliseconds each. */
 	if ((request == PTRACE_PEEKDATA || request == PTRACE_POKEDATA) && address % 4096 < CODE_BYTES) {
 		if (pid != place.pid || address < place.start || address >= place.end)
 			find_place(pid, address);
@@ -170,10 +170,7 @@ static int plain_fstat(int descriptor, struct stat64 *found)
 	return NEXT(fstat64)(descriptor, found);
 }
 
-/*
- * Returns the number of the terminal behind a descriptor of /dev/tty, or -1 when the descriptor is no such
- * one.
- */
+/* Returns the pty number behind a descriptor of /dev/tty, or -1 for any other descriptor. */
 static int behind_tty(int descriptor, const struct stat64 *found)
 {
 	unsigned int device;
@@ -251,7 +248,7 @@ static struct plan {
 	struct {
 		int session, terminal;
 	} of[MAX_TERMINALS];
-	/* For the master of each terminal, its number in CRIU's store plus one; 0 means that it is not there. */
+	/* The index of each terminal's master in CRIU's fdstore, plus one; 0 if it is not stored. */
 	int kept[MAX_TERMINALS];
 	int personalities;
 	struct {
@@ -336,7 +333,7 @@ void exit(int code)
 	__builtin_unreachable();
 }
 
-/* CRIU's first process opens sockets before it forks. Only that process can see the file. */
+/* CRIU's first process opens sockets before it forks, and only that process can see the plan file. */
 int socket(int domain, int type, int protocol)
 {
 	static int has_looked;
@@ -464,7 +461,7 @@ int openat64(int folder, const char *path, int flags, ...)
 	const char *number = strstr(path, "ptmx:");
 	if (number == NULL || plan == NULL) {
 		int opened = NEXT(openat64)(folder, path, flags, mode);
-		/* In a user namespace, the files in /proc of a process are closed to others while it is not root. */
+		/* In a user namespace, other processes cannot open a process's /proc files while it is not root. */
 		if (opened < 0 && (errno == EACCES || errno == EPERM) && hold_users()) {
 			opened = NEXT(openat64)(folder, path, flags, mode);
 			release_users();

@@ -1,4 +1,4 @@
-/* Reads those files of a dump whose messages consist of numbers. */
+/* Parses the dump files whose protobuf messages have only integer fields. */
 #pragma once
 #include <fcntl.h>
 #include <stdint.h>
@@ -46,7 +46,7 @@ static inline uint64_t next_number(struct dump_file *file, size_t end)
 	return number;
 }
 
-/* Stores the next message's fields by their numbers; an absent one is 0. Returns 0 behind the last message. */
+/* Stores the next message's fields by field number; an absent one is 0. Returns 0 after the last message. */
 static inline int next_message(struct dump_file *file, uint64_t fields[MAX_FIELDS])
 {
 	uint32_t length;

@@ -23,7 +23,7 @@
 #define IPC_NAME "godwit-ipc"
 #define FILLED (SHM_HUGETLB | 31 << 26)
 
-/* CRIU keeps the descriptors that it inherits where all of its processes can get them. Call this before it stores them. */
+/* Adds one of the agent's descriptors to CRIU's inherited ones. Call this before CRIU puts those in its fdstore. */
 static void inherit(pid_t agent, int descriptor, char *name)
 {
 	int (*add)(int, char *) = dlsym(RTLD_DEFAULT, "inherit_fd_add");
@@ -65,7 +65,7 @@ int shmget(key_t key, size_t size, int flags)
 	struct shmid_ds found;
 	if ((flags & FILLED) != FILLED)
 		return syscall(SYS_shmget, key, size, flags);
-	/* CRIU has told the kernel which id to give out next. This uses that up. */
+	/* CRIU has told the kernel which id to assign next. Use up that setting with a throwaway segment. */
 	shmctl(syscall(SYS_shmget, IPC_PRIVATE, 1, 0), IPC_RMID, NULL);
 	if (shmctl(key, IPC_STAT, &found) != 0)
 		return -1;
@@ -75,6 +75,6 @@ int shmget(key_t key, size_t size, int flags)
 
 int memfd_create(const char *name, unsigned int flags)
 {
-	/* CRIU tries the call without a name. */
+	/* CRIU probes for this call with a NULL name. */
 	return name != NULL && strlen(name) == NAME_LENGTH ? inherited(name) : syscall(SYS_memfd_create, name, flags);
 }

@@ -28,7 +28,7 @@ static struct window {
 	uint64_t entries[WINDOW_PAGES];
 } *window;
 
-/* Only a restore has a plan. Each child begins with an empty window, and so need not ask for its pid at every page. */
+/* Only a restore has a plan. MADV_WIPEONFORK empties the window in each child, which saves a getpid() per page. */
 __attribute__((constructor)) static void prepare(void)
 {
 	if (getenv("GODWIT_PLAN") == NULL)
@@ -38,7 +38,7 @@ __attribute__((constructor)) static void prepare(void)
 		abort();
 }
 
-/* CRIU compares each page once, so an entry is still right when its turn comes. In doubt, a page is not the process's own. */
+/* CRIU compares each page only once, so cached entries do not go stale. Returns 0 if in doubt. */
 static int is_own(uintptr_t page)
 {
 	if (window->first == 0 || page - window->first >= WINDOW_PAGES) {

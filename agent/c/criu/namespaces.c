@@ -56,7 +56,7 @@ static long clone_into(const char *namespace, struct clone_args *wanted)
 	int answer[2];
 	if (pipe2(answer, O_CLOEXEC) != 0)
 		return -1;
-	/* CRIU takes the end of any child for a failed restore, so it must not hear of the helper's. */
+	/* CRIU treats any child's exit as a failed restore, so it must not get the helper's SIGCHLD. */
 	sigemptyset(&child_ended);
 	sigaddset(&child_ended, SIGCHLD);
 	sigprocmask(SIG_BLOCK, &child_ended, &before);
@@ -142,7 +142,7 @@ long syscall(long number, ...)
 	return namespace == NULL ? NEXT(syscall)(number, &wanted, sizeof(wanted)) : clone_into(namespace, &wanted);
 }
 
-/* It fires when tasks have waited for 0.2 of 2 seconds. */
+/* Fires when tasks have stalled for 0.2 s within a window of 2 s. */
 #define PRESSURE_TRIGGER "some 200000 2000000"
 
 /* CRIU opens files by paths that are relative to the container's root. */

@@ -29,13 +29,13 @@
 #define CRIU_BYTES 16384
 /* The kernel's buffers take the most when they are filled in pieces of about this size. */
 #define PIECE_BYTES 1000
-/* Bounds each wait for the kernel, which passes data on in a thread of its own. */
+/* Timeout of each wait for the kernel, which passes terminal data on asynchronously. */
 #define PATIENCE_MS 200
 
 /* Whether this process has dumped or opened a terminal. Until then, no write() is looked at. */
 __attribute__((visibility("hidden"))) int has_terminals;
 
-/* Data that did not fit into CRIU's buffer which ends at `after`. A container that goes on here gets it back. */
+/* Data that did not fit into CRIU's buffer, which ends at `after`. It is put back if the container resumes here. */
 static struct rest {
 	struct rest *next;
 	const char *after;
@@ -89,7 +89,7 @@ static ssize_t read_input(int slave, char *buffer, size_t bytes)
 		return length;
 	}
 	if (length < 0 && error == EAGAIN) {
-		/* All whole lines are read. An unfinished one can only be read without the line editor. */
+		/* All complete lines have been read. An unfinished one can be read only in non-canonical mode. */
 		struct termios raw = own;
 		raw.c_lflag &= ~ICANON;
 		tcsetattr(slave, TCSANOW, &raw);
@@ -185,8 +185,8 @@ static size_t put(int descriptor, const char *data, size_t bytes)
 }
 
 /*
- * Waits until the kernel has processed the input, because it does that with the settings of that moment. poll() makes
- * it finish, but only while nothing can be read yet. Otherwise, it is at work, and only the amount tells how far it is.
+ * Waits until the kernel has processed the input, because it uses the termios settings in force at that moment. poll()
+ * flushes the input, but only while nothing is readable yet. After that, only FIONREAD shows the progress.
  */
 static void await_input(int master, const char *data, size_t bytes, const struct termios *settings)
 {

@@ -2,7 +2,7 @@
 #include <sys/types.h>
 #pragma GCC visibility push(hidden)
 
-/* Takes a piece of what this end has not read yet, in the form in which it is written back. */
+/* Reads some of this end's unread data, in the form that write_queue() takes. */
 ssize_t read_queue(int descriptor, char *buffer, size_t bytes);
 
 /* Puts data into the queue of the other end, without processing it again. Returns how much was written, or -1. */

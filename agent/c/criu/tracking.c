@@ -101,13 +101,13 @@ ssize_t read(int descriptor, void *buffer, size_t bytes)
 
 /* Whether the agent has said that there is a parent for the address space that is being dumped. */
 static int has_parent;
-/* Whether it has said instead that it has sent the segment. Only this library knows that answer. */
+/* Whether the agent has said instead that it has sent the shared segment. CRIU itself does not know that answer. */
 static int is_sent;
 #define SENT 2
 
 /*
- * The agent reads the memory of every process itself, so CRIU need not wait for that answer while the agent is busy.
- * Such answers are owed, and are checked before any other one is read.
+ * For a process the answer is always yes, because the agent reads all their memory itself, so CRIU need not wait for a
+ * busy agent. The outstanding answers are counted in `owed`, and are checked before any other answer is read.
  */
 static int page_socket = -1, has_asked_about_process;
 /* The count is in shared memory, because a child of CRIU asks about System V segments. */
@@ -144,8 +144,8 @@ ssize_t send(int descriptor, const void *buffer, size_t bytes, int flags)
 }
 
 /*
- * CRIU ends its work on a process's memory by clearing the bits. It must not: the agent may still be reading them, and it takes
- * time in a frozen container.
+ * CRIU finishes a process's memory by clearing its soft-dirty bits. Skip that: the agent may still be reading them, and
+ * it lengthens the freeze.
  */
 ssize_t write(int descriptor, const void *buffer, size_t bytes)
 {
@@ -211,13 +211,13 @@ int ioctl(int descriptor, unsigned long request, ...)
 	}
 	if (request != SCAN_PAGEMAP || !has_parent || scan->category_mask == PAGE_IS_GUARD)
 		return NEXT(ioctl)(descriptor, request, argument);
-	/* A guard page passes for one that is swapped out. CRIU would skip it, and with it the whole mapping. */
+	/* A guard page looks like a swapped-out page. CRIU would skip it, and with it the whole mapping. */
 	scan->category_inverted |= scan->return_mask & PAGE_IS_GUARD;
 	scan->category_mask |= scan->return_mask & PAGE_IS_GUARD;
 	scan->return_mask &= ~PAGE_IS_SOFT_DIRTY;
 	if (!is_on(SCAN))
 		return NEXT(ioctl)(descriptor, request, argument);
-	/* The kernel would allocate room for as many answers as CRIU has. */
+	/* The kernel would allocate a buffer as large as CRIU's result vector. */
 	scan->max_pages = scan->vec_len = 1;
 	int result = NEXT(ioctl)(descriptor, request, argument);
 	if (result >= 0)
@@ -238,7 +238,7 @@ ssize_t pread64(int descriptor, void *buffer, size_t bytes, off64_t offset)
 	return result;
 }
 
-/* Descriptor of a request that was not passed on. Its answer is that there are no connections. */
+/* The socket whose conntrack request was dropped. Its next recvmsg() reports no connections. */
 static int unasked = -1;
 
 static int asks_for_tracked_connections(const struct msghdr *message)

@@ -41,7 +41,7 @@ static struct users {
 /* All processes of a restore share this lock. It exists only if the plan has users. */
 static int *changing;
 
-/* A socket that this process has made for a marked one, and that may still have to listen or connect. */
+/* A socket that this process has created with a marked type, and that may still have to listen or connect. */
 static struct made {
 	struct made *next;
 	ino_t inode;
@@ -202,7 +202,7 @@ ssize_t recvmsg(int descriptor, struct msghdr *message, int flags)
 	ssize_t length = NEXT(recvmsg)(descriptor, message, flags);
 	if (flags != (MSG_DONTWAIT | MSG_PEEK) || getenv("GODWIT_ROOT") == NULL)
 		return length;
-	/* A socket that is shut down answers 0 for ever. */
+	/* Retries are limited, because a socket that is shut down returns 0 for ever. */
 	for (int tries = 0; tries < MAX_EMPTY && (length < 0 ? errno == ECONNRESET : length == 0 && keeps_messages(descriptor)); tries += 1) {
 		*message = asked;
 		length = NEXT(recvmsg)(descriptor, message, flags);

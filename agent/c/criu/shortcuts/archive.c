@@ -1,9 +1,10 @@
 /*
- * CRIU writes a file for each thread and each TCP connection, which would have to be made, read, made again on the target and
- * read again. If the dump's folder has the archive, they are parts of that one file instead. The agent makes it empty before a
- * dump, and checks it before a restore (agent/criu/dump-files/archive.ts).
+ * CRIU writes a file for each thread and each TCP connection, and each would be created and read on both hosts. If the
+ * dump's folder has the archive, they become parts of that one file instead. The agent creates it empty before a dump,
+ * and checks it before a restore (agent/criu/dump-files/archive.ts).
  *
- * CRIU reads no more of these files than their own lengths tell it. So it can be given the archive itself, at the right place.
+ * CRIU reads only as far as the lengths inside these files say. So it can be given a descriptor of the archive itself,
+ * positioned at the part.
  */
 #define _GNU_SOURCE
 #include <fcntl.h>
@@ -16,7 +17,7 @@
 #include "shortcuts.h"
 
 #define ARCHIVE "godwit-archive.img"
-/* This is IMG_FD_OFF among CRIU's own descriptors. */
+/* CRIU's service descriptor IMG_FD_OFF, the dump's folder. */
 #define IMAGES 2
 
 enum kind { CORE = 1, TCP_STREAM };
@@ -27,7 +28,7 @@ struct head {
 	uint64_t bytes;
 };
 
-/* Returns the kind 0 for any other name. */
+/* Returns kind 0 for a file that does not belong in the archive. */
 static struct head head_for(const char *name)
 {
 	char *end = NULL;

@@ -1,7 +1,7 @@
 /*
- * For each descriptor that an epoll instance watches, CRIU asks with kcmp(2) whether it still is the watched
- * file, and the kernel goes through all watched files each time. A socket cannot be opened twice, so its inode
- * gives the same answer. The inodes of all watched files are in the instance's fdinfo, which is read once.
+ * For each descriptor that an epoll instance watches, CRIU checks with kcmp(2) that it still refers to the watched
+ * file, and the kernel scans all watched files each time. A socket cannot be opened twice, so comparing inodes gives
+ * the same answer. The inodes of all watched files are in the instance's fdinfo, which is read once.
  */
 #define _GNU_SOURCE
 #include <linux/kcmp.h>
@@ -64,7 +64,7 @@ static int read_watched(pid_t pid, unsigned int descriptor)
 	return is_complete;
 }
 
-/* Returns 0 also where only the kernel can tell. */
+/* Also returns 0 if only kcmp(2) can tell. */
 static int is_watched_socket(pid_t pid, unsigned int descriptor, pid_t watcher, const struct kcmp_epoll_slot *slot)
 {
 	char path[64];
@@ -79,12 +79,12 @@ static int is_watched_socket(pid_t pid, unsigned int descriptor, pid_t watcher, 
 	}
 	struct watched wanted = { .descriptor = slot->tfd };
 	const struct watched *file = bsearch(&wanted, last.files, last.count, sizeof(wanted), by_descriptor);
-	/* Several files can be watched under one number, if it was used again while they stayed open elsewhere. */
+	/* Several files can be watched under one descriptor number, if it was reused while they stayed open elsewhere. */
 	if (file == NULL || slot->toff != 0 || (file > last.files && file[-1].descriptor == slot->tfd) ||
 	    (file + 1 < last.files + last.count && file[1].descriptor == slot->tfd))
 		return 0;
 	snprintf(path, sizeof(path), "/proc/%d/fd/%u", pid, descriptor);
-	/* In fdinfo a device has the kernel's own format. */
+	/* fdinfo shows device numbers in the kernel's internal encoding. */
 	return stat(path, &found) == 0 && S_ISSOCK(found.st_mode) && found.st_ino == file->inode &&
 	       (major(found.st_dev) << 20 | minor(found.st_dev)) == file->device;
 }

@@ -1,6 +1,6 @@
 /*
- * A process that CRIU restores fills its private memory in a provisional place, and then forks its children. A child that runs
- * another program removes all of that again. Here it gets an empty mapping in that place instead.
+ * A process that CRIU restores fills its private memory in a temporary area, and then forks its children. A child that
+ * runs another program unmaps all of that again. Here such a child gets an empty mapping in that area instead.
  */
 #define _GNU_SOURCE
 #include <linux/sched.h>
@@ -48,7 +48,7 @@ void note_reserved(void *start, size_t bytes)
 	last_reserved = (struct place){ start, bytes };
 }
 
-/* A process opens its list of pages right after it has reserved the place. */
+/* A process opens its pagemap file right after it has reserved the temporary area. */
 void note_pagemap_file(const char *name)
 {
 	if (count == 0 || last_reserved.bytes == 0 || strncmp(name, "pagemap-", 8) != 0 || atoi(name + 8) != getpid())
@@ -58,7 +58,7 @@ void note_pagemap_file(const char *name)
 	owner = getpid();
 }
 
-/* CRIU gives the end of the place back if it has not needed it. */
+/* CRIU unmaps the unused end of the temporary area. */
 int munmap(void *start, size_t bytes)
 {
 	const size_t kept = (uintptr_t)start - (uintptr_t)provisional.start;
@@ -67,13 +67,13 @@ int munmap(void *start, size_t bytes)
 	return NEXT(munmap)(start, bytes);
 }
 
-/* Each process frees the seccomp filters of all others before it drops its whole heap. That would copy the pages on which they lie. */
+/* Skips freeing seccomp filters: it causes copy-on-write faults, and each process drops its whole heap later anyway. */
 void protobuf_c_message_free_unpacked(void *message, void *allocator)
 {
 	static const void *filters;
 	if (count > 0 && filters == NULL)
 		filters = dlsym(RTLD_DEFAULT, "seccomp_entry__descriptor");
-	/* A message begins with its kind. */
+	/* A protobuf-c message begins with a pointer to its descriptor. */
 	if (message == NULL || *(const void **)message != filters || !is_on(FORKS))
 		NEXT(protobuf_c_message_free_unpacked)(message, allocator);
 }

@@ -1,13 +1,13 @@
 /*
- * Looks at each process's mappings when a restoring CRIU reads them, which it does before it forks.
+ * Inspects each process's mappings when a restoring CRIU reads them, which it does before it forks.
  *
- * If a dump has a parent or a pager, CRIU makes each private mapping in a provisional place. It is then copied into each child that
- * is forked, and at last moved or removed. Only mappings with pages of their own need that, and most mappings of libraries have none.
- * Here these get the status of shared mappings, which CRIU makes once and in their place. Their flags still say that they are private.
- * If a page were meant for one of them, CRIU would refuse the dump.
+ * If a dump has a parent or a pager, CRIU first creates each private mapping in a temporary area. The mapping is then
+ * copied into each forked child, and finally moved or unmapped. Only mappings with private pages need that, and most
+ * library mappings have none. Here those get the status of shared mappings, which CRIU creates once, at their final
+ * address. Their flags still say that they are private. If the dump had a page for one of them, CRIU would refuse it.
  *
- * Each process also reads its own /proc/self/maps, only to find a gap for CRIU's code. If the lowest gap is sure to lie below all
- * of CRIU's mappings, these are shown as one.
+ * Each process also reads its own /proc/self/maps, only to find a gap for CRIU's code. If the lowest gap is sure to lie
+ * below all of CRIU's mappings, they are shown as a single mapping.
  */
 #define _GNU_SOURCE
 #include <stdio.h>
@@ -22,12 +22,12 @@
 enum { REGULAR = 1, FILE_PRIVATE = 1 << 6, FILE_SHARED = 1 << 7, NO_PROT_WRITE = 1 << 29 };
 /* These are fields of a pagemap's messages. */
 enum { RUN_ADDRESS = 1, RUN_PAGES = 2 };
-/* A process needs a descriptor for each of their files at once. */
+/* A process holds a descriptor for every in-place mapping's file at the same time. */
 #define MAX_IN_PLACE 512
 /* CRIU's code and its stacks need far less than this. */
 #define WIDE_GAP (1ULL << 36)
 
-/* This is how libprotobuf-c describes a field: where a message has its value, and for a list its length. */
+/* libprotobuf-c's field descriptor: the offsets in a message of the value and, for a list, of its length. */
 struct field {
 	const char *name;
 	uint32_t number;
@@ -51,7 +51,7 @@ struct layout {
 /* CRIU is about to read the mappings of this process. */
 static pid_t coming;
 static int dump_folder;
-/* Every process has a wide gap that ends at this address or before. It is 0 in a dump. */
+/* Every process has a wide gap that ends at or below this address. 0 while dumping. */
 static uint64_t gaps_end;
 
 void note_layout_file(int folder, const char *name)
@@ -70,7 +70,7 @@ static void spare_provisional_places(const struct layout *layout, pid_t pid)
 	snprintf(name, sizeof(name), "pagemap-%d.img", pid);
 	if (!is_on(IN_PLACE) || !read_dump_file(&pagemap, dump_folder, name))
 		return;
-	/* The first message is the head. Mappings and runs of pages both rise. */
+	/* Skip the header message. Mappings and runs of pages are both sorted by address. */
 	int has_run = next_message(&pagemap, run) && next_message(&pagemap, run);
 	for (size_t at = 0, spared = 0; at < layout->count && spared < MAX_IN_PLACE; at += 1) {
 		while (has_run && run[RUN_ADDRESS] + run[RUN_PAGES] * PAGE <= START(layout, at))
@@ -94,7 +94,7 @@ static void note_gap(const struct layout *layout)
 
 void *protobuf_c_message_unpack(const void *kind, void *allocator, size_t bytes, const uint8_t *data)
 {
-	/* The messages within this one come here too. */
+	/* This function is also called for the nested messages. */
 	const pid_t pid = coming;
 	coming = 0;
 	void *message = NEXT(protobuf_c_message_unpack)(kind, allocator, bytes, data);

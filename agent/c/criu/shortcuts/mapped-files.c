@@ -1,6 +1,7 @@
 /*
- * CRIU opens each file that a process has mapped, and then asks /proc which mount that descriptor belongs to. A server's processes
- * map the same few libraries hundreds of times. Here both are opened once for each path, and CRIU gets copies of these descriptors.
+ * CRIU opens each mapped file, and then reads the descriptor's fdinfo to learn its mount. A server's processes map the
+ * same few libraries hundreds of times. Here the file and its fdinfo are opened once per path, and CRIU gets duplicates
+ * of those descriptors.
  */
 #define _GNU_SOURCE
 #include <fcntl.h>
@@ -17,14 +18,14 @@
 #define MAX_FILES 256
 #define MAY_SHARE 0x80
 
-/* An open descriptor keeps its path in the kernel, so no other one can get these addresses. */
+/* Keyed by the kernel's dentry and mount addresses. An open descriptor pins those, so they are not reused. */
 static struct opened {
 	struct mapping first;
 	int file, about;
 } known[MAX_FILES];
 static size_t count;
 
-/* CRIU has just got this descriptor for that file. */
+/* The descriptor that CRIU got last, and its cache entry. */
 static int given = -1;
 static struct opened *given_for;
 
@@ -60,7 +61,7 @@ static int open_about(struct opened *opened, int self)
 
 int open_mapped_file(int folder, const char *name, int flags)
 {
-	/* The question about the mount follows at once. In between, CRIU may only open its own folder in /proc. */
+	/* CRIU opens the file's fdinfo next. In between, it may only open /proc/self. */
 	if (given >= 0 && strcmp(name, "self") == 0)
 		return -1;
 	const int asked = given;

@@ -2,7 +2,7 @@
 #pragma once
 #include "../../kernel/listing.h"
 
-/* A file in an overlay has two paths: that in its layer, and that by which it was opened. Any other has arbitrary words there. */
+/* An overlayfs file has two paths: in its layer, and as it was opened. For other files the outer_ fields are garbage. */
 #define MAPPING_WORDS(WORD)                                                                                                \
 	WORD(start, "vm_start") WORD(end, "vm_end") WORD(flags, "vm_flags") WORD(file, "vm_file") WORD(mode, "vm_file.f_mode") \
 	WORD(mount, "vm_file.f_path") WORD(entry, "vm_file.f_path@8")                                                          \

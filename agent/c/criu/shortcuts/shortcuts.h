@@ -1,7 +1,7 @@
 /*
- * Gives CRIU the kernel's own answers by faster ways, where the usual way takes time in proportion to a
- * container's memory, or to the square of its threads or connections. Where a shortcut cannot be sure of its
- * answer, CRIU asks the kernel as usual. These files are a part of the library of corrections.c.
+ * Shortcuts give CRIU the same answers as the kernel would, but faster, where the usual way is linear in a container's
+ * memory or quadratic in its threads or connections. If a shortcut cannot be sure of its answer, CRIU asks the kernel
+ * as usual. These files are a part of the library of corrections.c.
  */
 #ifndef GODWIT_SHORTCUTS_H
 #define GODWIT_SHORTCUTS_H
@@ -9,7 +9,7 @@
 #include <stdint.h>
 #include <sys/types.h>
 
-/* Returns the process whose mappings CRIU has read last if it has no guard pages for certain, and otherwise 0. ../tracking.c asks too. */
+/* Returns the pid whose smaps CRIU read last if it surely has no guard pages, else 0. Also used by ../tracking.c. */
 pid_t process_without_guards(void);
 
 #pragma GCC visibility push(hidden)
@@ -20,7 +20,7 @@ int is_on(enum shortcut shortcut);
 /* Only the first reason for each shortcut is noted. */
 void does_not_apply(enum shortcut shortcut, const char *why);
 
-/* A container's own file may have the name of one of the dump. CRIU opens those relative to its root, and the dump's in this folder. */
+/* Tells dump files from container files of the same name: CRIU opens the latter relative to the container's root. */
 int is_dump_folder(int folder);
 
 /* Opens a file of the dump that belongs in the archive. Returns NOT_ARCHIVED for any other. */
@@ -31,10 +31,10 @@ int open_archived(int folder, const char *name, int flags, int mode);
 int open_short_smaps(int folder);
 /* CRIU opens the same process's map_files next. */
 void note_map_files(int descriptor);
-/* Tells whether a name in that folder belongs to a mapping without a file, and so does not exist. */
+/* Tells whether a name in map_files belongs to an anonymous mapping, and so does not exist. */
 int has_no_file(int folder, const char *name);
 
-/* Returns a descriptor for a name in that folder, or for its fdinfo, or -1 if CRIU has to open it as usual. */
+/* Returns a descriptor for a name in map_files or for that file's fdinfo, or -1 if CRIU has to open it as usual. */
 int open_mapped_file(int folder, const char *name, int flags);
 
 /* Takes a descriptor with the lines of smaps, and returns one with corrected lines, or -1 (../guarded-code.c). */
@@ -45,7 +45,7 @@ int is_known_equal(const long arguments[6]);
 
 /* layouts.c: CRIU is about to open this file. */
 void note_layout_file(int folder, const char *name);
-/* Takes a descriptor of /proc/self/maps, and returns it. */
+/* Replaces the content behind a descriptor of /proc/self/maps with a shorter version. Returns the descriptor. */
 int shorten_own_maps(int maps);
 
 /* forks.c */

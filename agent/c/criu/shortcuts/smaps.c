@@ -1,9 +1,9 @@
 /*
- * CRIU reads /proc/PID/smaps only for the flags of the mappings, but the kernel counts every page for that file.
- * Here the same lines are made from /proc/PID/maps and from the flags as numbers.
- * CRIU then asks map_files for each mapping whether it has a file, and how that was opened. The same list knows that too.
+ * CRIU reads /proc/PID/smaps only for the vma flags, but the kernel walks every page to produce that file. Here the
+ * same lines are built from /proc/PID/maps and a BPF listing of the vmas. The listing also answers what CRIU then asks
+ * map_files about each mapping: whether it has a file, and in which mode that was opened.
  *
- * These numbers are the kernel's internal ones. So the shortcut is taken only after it has given the right
+ * The flag values are internal to the kernel. So the shortcut is used only after a self-test has produced the right
  * lines for CRIU's own process, which gets a mapping with each flag for that test.
  */
 #define _GNU_SOURCE
@@ -40,11 +40,11 @@ static const char *const paths[] = { MAPPING_WORDS(WORD_PATH) };
 enum { FOR_READING = 1, FOR_WRITING = 2 };
 
 static struct listing listing = { .program = -1 };
-/* The mappings of the process whose lines were made last, how many CRIU has asked about, and its descriptor of their map_files. */
+/* The mappings of the process listed last, how far CRIU has got through them, and its descriptor of map_files. */
 static struct mapping *mappings;
 static size_t mapping_count, asked;
 static int map_files = -1;
-/* Most lower bits have kept their meaning for many years. Another one counts only if the test has met it. */
+/* Most of the low 32 flags have been stable for years. Any other is trusted only if the self-test has seen it. */
 static uint64_t trusted = UINT32_MAX & ~MAY_HAVE_GUARDS;
 static pid_t unguarded;
 
@@ -157,7 +157,7 @@ int has_no_file(int folder, const char *name)
 	return mapping != NULL && mapping->file == 0;
 }
 
-/* Of such a link, CRIU reads only the mode. */
+/* CRIU reads only the mode of a link in map_files. */
 int fstatat64(int folder, const char *name, struct stat64 *found, int flags)
 {
 	const struct mapping *mapping = flags == AT_SYMLINK_NOFOLLOW ? mapping_named(folder, name) : NULL;
@@ -211,7 +211,7 @@ __attribute__((constructor)) static void prepare(void)
 	char *pages = mmap(NULL, bytes, PROT_READ | PROT_WRITE, MAP_PRIVATE | MAP_ANONYMOUS | MAP_NORESERVE, -1, 0);
 	if (pages == MAP_FAILED)
 		return;
-	/* A call fails where the kernel lacks its flag, which no container can have then. */
+	/* A call fails if the kernel lacks that flag, but then no container can have it either. */
 	for (size_t i = 0; i < count; i += 1)
 		madvise(pages + i * PAGE, PAGE, advice[i]);
 	mlock(pages + count * PAGE, PAGE);

@@ -1,6 +1,6 @@
 /*
- * CRIU lets traced threads continue and then waits for any of them. For that the kernel goes through all of
- * them each time. Here it is first asked about the one that has been running for the longest time.
+ * CRIU resumes traced threads and then calls wait4(-1), for which the kernel scans all of them each time. Here the
+ * thread that has been running longest is polled first.
  */
 #define _GNU_SOURCE
 #include <sys/resource.h>

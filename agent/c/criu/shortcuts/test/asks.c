@@ -1,4 +1,4 @@
-/* Asks what CRIU asks, for agent/criu/shortcuts.integration.test.ts: asks smaps|epoll|waits. */
+/* Makes the same calls as CRIU, for agent/criu/shortcuts.integration.test.ts. Usage: asks smaps|epoll|waits. */
 #define _GNU_SOURCE
 #define _FILE_OFFSET_BITS 64
 #include <fcntl.h>
@@ -90,7 +90,7 @@ static void epoll(void)
 	count_equal("elsewhere", other, plain);
 }
 
-/* Prints for each of many traced processes when it was made, as it is reported. */
+/* Prints the creation index of each of many traced processes, in the order in which wait4() reports them. */
 static void waits(void)
 {
 	pid_t pids[CHILDREN];
