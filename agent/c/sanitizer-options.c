@@ -1,4 +1,4 @@
-/* These programs do one job and end, so they leave their memory to the kernel. */
+/* No leak detection: these programs do one job and exit without freeing their memory. */
 const char *__asan_default_options(void)
 {
 	return "detect_leaks=0";

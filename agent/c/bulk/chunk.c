@@ -11,7 +11,7 @@
 #include <sys/types.h>
 #include <time.h>
 
-/* These are from zstd.h and openssl/evp.h, which set-up does not install. The cipher is Node's own, which it exports for add-ons. */
+/* From zstd.h and openssl/evp.h, which set-up does not install. The cipher comes from Node's exported OpenSSL. */
 void *ZSTD_createCCtx(void);
 void *ZSTD_createDCtx(void);
 size_t ZSTD_compressCCtx(void *context, void *room, size_t room_bytes, const void *bytes, size_t length, int level);
@@ -39,7 +39,7 @@ enum tag { TAG_ENCODING = 24, TAG_PAYLOAD = 42, TAG_ZERO_BLOCKS = 66 };
 /* Blocks of zeros are smaller than a page because pages are not aligned in a chunk: record headers lie between them. */
 #define BLOCK_BYTES 1024
 #define MAX_MAP_BYTES (MAX_RAW_BYTES / BLOCK_BYTES / 8)
-/* Below one block of zeros in this many, moving the other blocks together costs more than it saves. */
+/* If fewer than one in this many blocks are zeros, compacting the others costs more than it saves. */
 #define FEWEST_ZEROS 32
 /* A saving of less than one byte in this many is not worth the receiver's time. */
 #define MIN_SAVING 16
@@ -48,7 +48,7 @@ enum tag { TAG_ENCODING = 24, TAG_PAYLOAD = 42, TAG_ZERO_BLOCKS = 66 };
 #define SAMPLE_BYTES (16 * 1024)
 #define SAMPLE_LEVEL (-5)
 
-/* The caller says how to compress, and reads what came of it. All are doubles, so that it is one array there. */
+/* Compression settings (in) and results (out). All fields are doubles, so JavaScript sees a single array. */
 struct job {
 	/* Levels of zstd to try; 0 stands for none. The smallest result is sent. */
 	double levels[2];
@@ -62,7 +62,7 @@ struct job {
 	double start;
 };
 
-/* Contexts are slow to create, so there is one for each call that runs at a time, and they are kept. */
+/* A pool of zstd contexts, which are slow to create. There is one for each concurrent call. */
 struct workspace {
 	struct workspace *next;
 	void *compressor, *decompressor;
@@ -135,7 +135,7 @@ static size_t leave_out_zeros(uint8_t *raw, size_t length, uint8_t *map)
 	return filled;
 }
 
-/* Returns the size of the result in the room of this number, or -1. */
+/* Compresses into the scratch buffer `rooms[room]`. Returns the compressed size, or -1. */
 static ssize_t compress_into(struct workspace *space, int room, const uint8_t *bytes, size_t length, int level)
 {
 	size_t room_bytes = ZSTD_compressBound(MAX_RAW_BYTES);
@@ -279,7 +279,7 @@ int godwit_unpack_chunk(const uint8_t *payload, size_t size, int is_compressed, 
 		if (is_marked(map, block))
 			rest -= block_length(block, length);
 	if (is_compressed) {
-		/* From the end of the room, the blocks can move forward without overwriting one that has not moved yet. */
+		/* Decompress into the end of `raw`, so that spreading out the blocks overwrites none that has yet to move. */
 		if (!decompress(raw + length - rest, rest, payload, size))
 			return 0;
 		payload = raw + length - rest;

@@ -16,7 +16,7 @@ struct digest {
 	uint64_t low, high;
 };
 
-/* These are from xxhash.h, which set-up does not install. The second chooses the processor's widest instructions. */
+/* From xxhash.h, which set-up does not install. The _dispatch variant uses the CPU's widest vector instructions. */
 struct digest XXH3_128bits(const void *input, size_t length);
 struct digest XXH3_128bits_dispatch(const void *input, size_t length) __attribute__((weak));
 

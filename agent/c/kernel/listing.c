@@ -12,7 +12,7 @@
 
 /* --- types --- */
 
-/* The kernel's description of its own types. */
+/* The kernel's BTF type information. */
 static struct {
 	char *description;
 	const char *names;
@@ -20,7 +20,7 @@ static struct {
 	uint32_t count;
 } types;
 
-/* Newer kernels use more bits for these two than the header knows. */
+/* Newer kernels use more bits for a type's kind and vlen than the header's macros do. */
 static uint32_t kind_of(const struct btf_type *type)
 {
 	return type->info >> 24 & 0x7f;
@@ -80,7 +80,7 @@ void forget_types(void)
 /* Returns 0 if there is no such type. */
 static uint32_t id_of(uint32_t kind, const char *name)
 {
-	/* The paths of one program ask for the same few again and again. */
+	/* Caches the last four results, because the paths of one program use the same few types. */
 	static uint32_t recent[4], next;
 	for (uint32_t at = 0; at < 4 + types.count; at += 1) {
 		const uint32_t id = at < 4 ? recent[at] : at - 4;
@@ -90,7 +90,7 @@ static uint32_t id_of(uint32_t kind, const char *name)
 	return 0;
 }
 
-/* Looks through other names and qualifiers, and takes an array for its first element. Returns NULL for void. */
+/* Skips typedefs and qualifiers, and resolves an array to its element type. Returns NULL for void. */
 static const struct btf_type *plain(uint32_t id)
 {
 	const struct btf_type *type = id > 0 && id < types.count ? types.by_id[id] : NULL;
@@ -108,12 +108,12 @@ static const struct btf_type *plain(uint32_t id)
 	}
 }
 
-/* A member begins so many bits into its structure. Only a bit field has a width. */
+/* A member's offset in its struct, in bits. Only a bit field has a width. */
 struct place {
 	int bit, width;
 };
 
-/* Returns a member's type, or NULL, and adds its place. Also looks into members without a name. */
+/* Returns a member's type, or NULL, and adds its offset to `place`. Also searches anonymous members. */
 static const struct btf_type *member_of(const struct btf_type *type, const char *name, size_t length, struct place *place)
 {
 	if (type == NULL || (kind_of(type) != BTF_KIND_STRUCT && kind_of(type) != BTF_KIND_UNION))
@@ -137,7 +137,7 @@ static const struct btf_type *member_of(const struct btf_type *type, const char 
 
 /* --- the program --- */
 
-/* Its stack has 512 bytes. */
+/* A BPF stack has 512 bytes. */
 #define MAX_WORDS 60
 #define MAX_STEPS 2048
 /* These registers point to the iterator's arguments and to the listed object. */
@@ -169,7 +169,7 @@ static void add(struct program *program, uint8_t code, uint8_t to, uint8_t from,
 #define INCREASE(to, value) add(program, BPF_ALU64 | BPF_ADD | BPF_K, to, 0, 0, value)
 #define CALL(helper) add(program, BPF_JMP | BPF_CALL, 0, 0, 0, helper)
 
-/* Reads from behind the address in register 3 into a word of the stack. */
+/* Emits code that reads from `offset` past the address in register 3 into a word of the stack. */
 static void add_read(struct program *program, int offset, int bytes, int word)
 {
 	CLEAR(word);
@@ -193,7 +193,7 @@ static void add_last_read(struct program *program, struct place place, const str
 	add(program, BPF_STX | BPF_MEM | BPF_DW, STACK, 1, word, 0);
 }
 
-/* Returns 0 if the path, which ends at "|", leads nowhere. */
+/* Returns 0 if the kernel's structs have no such path. The path ends at "|". */
 static int add_path(struct program *program, const struct btf_type *type, const char *path, int word)
 {
 	COPY(3, OBJECT);
@@ -239,7 +239,7 @@ static int write_program(struct program *program, enum listed listed, const char
 	const struct btf_type *type = plain(id_of(BTF_KIND_STRUCT, of[listed].type));
 	COPY(ARGUMENTS, 1);
 	LOAD(OBJECT, ARGUMENTS, of[listed].argument);
-	/* The last call has no object. */
+	/* The iterator's last call has a NULL object. */
 	const int jump = program->count;
 	add(program, BPF_JMP | BPF_JEQ | BPF_K, OBJECT, 0, 0, 0);
 	for (int at = 0; at < words; at += 1)
@@ -273,7 +273,7 @@ int load_listing(struct listing *listing, enum listed listed, const char *const 
 	request.attach_btf_id = id_of(BTF_KIND_FUNC, of[listed].iterator);
 	request.insns = (uintptr_t)program.steps;
 	request.insn_cnt = (uint32_t)program.count;
-	/* The kernel shows its structures only to programs with such a licence. It covers the instructions above. */
+	/* Only GPL-compatible programs may read kernel structs. This licence covers the BPF instructions above. */
 	request.license = (uintptr_t) "Dual MIT/GPL";
 	listing->program = (int)syscall(SYS_bpf, BPF_PROG_LOAD, &request, sizeof(request));
 	return listing->program >= 0;
@@ -324,7 +324,7 @@ void *list(const struct listing *listing, pid_t pid, size_t *rows)
 			abort();
 		if ((more = read(opened, (char *)words + bytes, PIECE_BYTES)) > 0)
 			bytes += (size_t)more;
-		/* Some kernels go back at the end of a long list, and yield its last piece again and again. */
+		/* Some kernels rewind at the end of a long list, and repeat its last piece for ever. */
 		if (more > 0 && bytes / 8 / listing->words > *rows && is_repeated(words, *rows, listing->words))
 			more = 0;
 		else

@@ -25,7 +25,7 @@ struct listing {
  * descriptor. The first word must differ from row to row.
  */
 int load_listing(struct listing *listing, enum listed listed, const char *const *paths, size_t words);
-/* Frees the megabytes that loading has needed. */
+/* Frees the BTF data (megabytes), which only load_listing() needs. */
 void forget_types(void);
 
 /* Returns the rows, which the caller frees, or NULL. */

@@ -16,7 +16,7 @@ struct order {
 	uint64_t size;
 };
 
-/* The batch comes from another host. */
+/* Validates the batch, because it comes from another host. */
 static void write_batch(int segment, const char *at, const char *end)
 {
 	struct stat status;
@@ -43,7 +43,7 @@ void fill_all(void)
 	static char batch[BATCH_BYTES];
 	for (struct order order; fread(&order, sizeof(order), 1, stdin) == 1;) {
 		int segment = parents(order.descriptor);
-		/* CRIU brings the last page if it is incomplete, so nothing of an earlier size may stay there. */
+		/* CRIU restores a partial last page itself, so clear any data that an earlier size has left there. */
 		if (order.length == 0 && (ftruncate(segment, order.size) != 0 ||
 					  fallocate(segment, PUNCH, order.size / PAGE * PAGE, PAGE) != 0))
 			err(1, "cannot resize a segment");

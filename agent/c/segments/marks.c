@@ -44,7 +44,7 @@ static pthread_mutex_t lock = PTHREAD_MUTEX_INITIALIZER;
 
 static void spoil(void) { __atomic_store_n(&is_spoilt, 1, __ATOMIC_SEQ_CST); }
 
-/* Closing a userfaultfd removes its protection, and lets a process go on that waits for its event to be read. */
+/* Closing a userfaultfd removes its write protection, and wakes a process that waits for its event to be read. */
 static void release(struct process *process)
 {
 	if (process->userfaultfd >= 0)
@@ -97,7 +97,7 @@ void watch_mapping(uint64_t start, uint64_t pages, unsigned char *doubted)
 	pthread_mutex_unlock(&lock);
 }
 
-/* Returns whether the marks were all there. The kernel has a fast path for exactly this question. */
+/* Returns whether the mapping was still fully tracked. The kernel has a fast path for exactly this query. */
 static int collect_mapping(const struct mapping *mapping, int resets)
 {
 	struct region regions[REGIONS];

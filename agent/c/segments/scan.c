@@ -42,7 +42,7 @@ static struct segment {
 	char *memory;
 	/* For each chunk, the hashes of the pages that the target has. 0 and a missing table stand for holes. */
 	uint64_t **hashes;
-	/* If the segment is watched, this has a byte for each page, which is 0 if the page is as it was hashed. */
+	/* For a watched segment: a byte for each page, which is 0 if the page is unchanged since it was hashed. */
 	unsigned char *doubted;
 } segments[MAX_SEGMENTS];
 
@@ -90,7 +90,7 @@ static uint64_t add(struct batch *batch, uint64_t offset, const char *content)
 	struct run *last = batch->last;
 	int goes_on = last != NULL && last->kind == kind && last->offset + last->pages * PAGE == offset;
 	char *end = batch->bytes + batch->head.length, *copy = end + (goes_on ? 0 : sizeof(struct run));
-	/* The batch is changed only after this, which may raise SIGBUS. */
+	/* Copy first: reading the page may raise SIGBUS, and the batch must be unchanged then. */
 	if (content != NULL)
 		memcpy(copy, content, PAGE);
 	__atomic_signal_fence(__ATOMIC_SEQ_CST);
@@ -184,7 +184,7 @@ static void unwatch(void)
 	}
 }
 
-/* A place is free if it has no pages. */
+/* A slot is free if it has no pages. */
 static struct segment *segment_named(int name)
 {
 	struct segment *free_place = NULL;
@@ -248,7 +248,7 @@ static void add_mapping(struct segment *segment, uint64_t start, uint64_t pages,
 		watch_mapping(start, pages < segment->pages - first ? pages : segment->pages - first, segment->doubted + first);
 }
 
-/* Returns the pages of its answer. */
+/* Runs one command line. Returns the `pages` field of its answer. */
 static uint32_t obey(const char *line)
 {
 	uint64_t bytes, start, pages, first;

@@ -6,7 +6,7 @@
 #define BATCH_BYTES (512 * 1024)
 #define MAX_THREADS 8
 
-/* The head of agent/migration/pages/page-run.ts. */
+/* The same layout as the head of a run in agent/migration/pages/page-run.ts. */
 struct run {
 	uint64_t offset;
 	uint32_t pages, kind;
@@ -16,7 +16,7 @@ enum { HOLE, CONTENT };
 /* Returns a copy of the agent's descriptor. */
 int parents(int descriptor);
 void *checked(void *memory);
-/* Runs `work` on this thread and on others, on `wanted` in all. */
+/* Runs `work` on `wanted` threads, including this one. */
 void on_threads(int wanted, void *(*work)(void *), void *argument);
 
 void scan_all(void);

@@ -400,7 +400,7 @@ static int is_ping_or_raw(int domain, int type, int protocol) {
   return type == SOCK_RAW || (type == SOCK_DGRAM && (protocol == IPPROTO_ICMP || protocol == IPPROTO_ICMPV6));
 }
 
-/* Such a socket is usually connected to port 0, for which getpeername() fails. The kernel's table has its peer. */
+/* A ping or raw socket is usually connected to port 0, for which getpeername() fails. /proc lists its peer. */
 static int find_peer(ino_t inode, const struct kind *kind, union address *peer) {
   char path[32], line[256], digits[33];
   unsigned port, state;
@@ -419,7 +419,7 @@ static int find_peer(ino_t inode, const struct kind *kind, union address *peer) 
   return 1;
 }
 
-/* CRIU binds no socket of ICMP, although the port of a ping socket is its identifier, and connects none to port 0. */
+/* CRIU does not bind ICMP sockets, although a ping socket's port is its identifier, and does not connect to port 0. */
 static void write_addresses(FILE *file, int socket, ino_t inode, const struct kind *kind) {
   union address address = {0};
   socklen_t length = sizeof address;
@@ -459,7 +459,7 @@ static void look_at(struct known *known, int socket, const struct kind *kind) {
   if (fclose(file) != 0) exit(1);
 }
 
-/* A process with a pidfd of it. Its inner pid, the host's ids of root in its user namespace, and its effective ids are read when needed. */
+/* A process and its pidfd. Its inner pid, the host ids of its namespace's root and its effective ids are read lazily. */
 struct holder { int pid, process, inner, is_read; unsigned root_uid, root_gid, uid, gid; };
 
 static int inner_pid_of(struct holder *holder) {
@@ -479,7 +479,7 @@ static void write_users(FILE *file, int socket, ino_t inode, struct holder *hold
           holder->uid - holder->root_uid, holder->gid - holder->root_gid);
 }
 
-/* Returns whether descriptors wait in a unix socket. Ends the program if CRIU would not find the socket's queue. */
+/* Returns whether passed descriptors are queued in a unix socket. Exits if CRIU would not find the socket's queue. */
 static int look_at_queue(int socket, const struct kind *kind, int pid, const char *descriptor) {
   char name[32];
   int bytes = -1;
@@ -493,7 +493,7 @@ static int look_at_queue(int socket, const struct kind *kind, int pid, const cha
   return number_in(pid, name, "scm_fds: %u") > 0;
 }
 
-/* CRIU keeps neither the queues of a terminal whose slave no process has open, nor that the master reads its end. */
+/* If no process has a terminal's slave open, CRIU loses its queues and the hangup that the master sees. */
 static void write_terminal(FILE *file, int master, int inner, const char *descriptor) {
   static char data[QUEUE_BYTES];
   const int slave = events_of(master) & POLLHUP ? ioctl(master, TIOCGPTPEER, O_RDWR | O_NOCTTY | O_NONBLOCK) : -1;
@@ -504,7 +504,7 @@ static void write_terminal(FILE *file, int master, int inner, const char *descri
   for (int at = 0; at < 2; at++) {
     size_t length = 0;
     for (ssize_t more; length < sizeof data && (more = read_queue(ends[at], data + length, sizeof data - length)) > 0;) length += (size_t)more;
-    /* The container goes on here if the move is called off. */
+    /* Put the data back, because the container resumes here if the move is aborted. */
     if (length > 0) write_queue(ends[1 - at], data, length);
     fputs(" x", file);
     write_digits(file, data, length);
@@ -544,7 +544,7 @@ static void save_socket(FILE *file, int look, struct holder *holder, const char 
   if (socket >= 0) close(socket);
 }
 
-/* These are known already, so that /proc need not be asked about each. A sibling's other sockets are also its model's. */
+/* The crowd's descriptors, whose inodes need no lookup in /proc. A sibling's other sockets are also its model's. */
 static struct hidden_list crowd;
 
 static void save_folder(FILE *file, int look, struct holder *holder) {
@@ -561,7 +561,7 @@ static void save_folder(FILE *file, int look, struct holder *holder) {
   if (folder != NULL) closedir(folder);
 }
 
-/* FILE is NULL at the first look. */
+/* `file` is NULL in the first pass. */
 static void save(FILE *file, int look, const int *pids, int count) {
   find_groups(pids[0]);
   for (int at = 0; at < count; at++) {
@@ -606,7 +606,7 @@ static int join(int socket, int level, const char *name, const struct group_filt
   return setsockopt(socket, level, MCAST_MSFILTER, here, GROUP_FILTER_SIZE(here->gf_numsrc));
 }
 
-/* Binds or connects a ping or raw socket. No other kind is given an address that another host has named. */
+/* Binds or connects a ping or raw socket. Other kinds are refused, because the address comes from another host. */
 static int place(int socket, char letter, const unsigned char *address, int length) {
   errno = EPROTOTYPE;
   if (!is_ping_or_raw(number_of(socket, SO_DOMAIN), number_of(socket, SO_TYPE), number_of(socket, SO_PROTOCOL))) return -1;
@@ -614,7 +614,7 @@ static int place(int socket, char letter, const unsigned char *address, int leng
   union address peer;
   socklen_t room = sizeof peer;
   if (getpeername(socket, &peer.any, &room) == 0) {
-    /* CRIU has connected it, and so it has an address. A raw socket that gave it up would never receive again. */
+    /* CRIU's connect has bound the socket already. A raw socket that was disconnected would never receive again. */
     if (number_of(socket, SO_TYPE) == SOCK_RAW) return 0;
     connect(socket, &(struct sockaddr){.sa_family = AF_UNSPEC}, sizeof(struct sockaddr));
   }
@@ -622,8 +622,8 @@ static int place(int socket, char letter, const unsigned char *address, int leng
 }
 
 /*
- * CRIU ends the repair mode of TCP connections through their descriptors, and so misses those that are only on their way
- * to a process. They could neither be read nor written. Peeking at the queue yields copies of them.
+ * CRIU turns off TCP repair mode through descriptors, so it misses connections that are in flight in a unix socket
+ * (SCM_RIGHTS). Those could be neither read nor written. Peeking at the queue yields descriptors for them.
  */
 static void end_repair_of_passed(int socket) {
   static char data[1 << 20];

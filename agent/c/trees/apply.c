@@ -9,7 +9,7 @@
 #include <sys/xattr.h>
 #include <unistd.h>
 
-/* Writing out begins after this much. One large sync at the end would hold up the commits of other containers. */
+/* Writeback starts after this many bytes. One large sync at the end would hold up other containers' commits. */
 #define WRITTEN_AHEAD_BYTES (8 << 20)
 /* Attributes with this prefix are settings of btrfs, and no part of a file. */
 #define OF_BTRFS "btrfs."
@@ -55,7 +55,7 @@ static int write_data(const char *path, uint64_t offset, const struct argument *
 	return sync_file_range(file, 0, 0, SYNC_FILE_RANGE_WAIT_BEFORE | SYNC_FILE_RANGE_WRITE);
 }
 
-/* btrfs makes each entry in the top folder first, from which it must not inherit an ACL. Its own follows later. */
+/* A btrfs stream creates each entry in the top folder, whose ACL it must not inherit. Its own ACL is set later. */
 static int made(int result, const char *path)
 {
 	if (result == 0 && lgetxattr(".", "system.posix_acl_default", NULL, 0) > 0) {

@@ -35,7 +35,7 @@ struct parent {
 	bool has_default_acl, is_touched;
 };
 
-/* A new inode with several names has the row: its first path, and the old inode that was kept for it, or 0. */
+/* Columns of the table of new hard-linked inodes: the first path, and the old inode that was kept for it, or 0. */
 enum { FIRST_PATH, KEPT_INODE };
 
 static const struct tree *old_tree, *new_tree;
@@ -147,7 +147,7 @@ static void visit_entry(const struct entry *entry, visitor *each)
 
 void visit(const struct tree *tree, visitor *each)
 {
-	/* A comparison may be under way. */
+	/* Save the globals, because a comparison may be in progress. */
 	char outer_path[PATH_MAX];
 	const struct tree *outer_tree = new_tree;
 	strcpy(outer_path, path);
@@ -230,7 +230,7 @@ static bool has_attribute(const struct attributes *all, struct attribute wanted)
 	return false;
 }
 
-/* Removes those that the new entry lacks. Returns whether the two lists differ at all. */
+/* Removes the attributes that the new entry lacks. Returns whether the two lists differ at all. */
 static bool remove_attributes(const struct attributes *old, const struct attributes *new)
 {
 	bool differs = false;
@@ -245,7 +245,7 @@ static bool remove_attributes(const struct attributes *old, const struct attribu
 	return differs;
 }
 
-/* Writing and changing the owner take capabilities and set-id bits away, so all is set again, in this order. */
+/* Writes and chown clear file capabilities and set-id bits, so everything is set again, in this order. */
 static void set_status(const struct stat *status, const struct attributes *attributes)
 {
 	SAY(CHOWN, NUMBER(UID, status->st_uid), NUMBER(GID, status->st_gid));
@@ -267,7 +267,7 @@ static bool has_same_status(const struct stat *old, const struct stat *new)
 
 /* ---- entries ---- */
 
-/* Call this before an entry of the folder is made or deleted. New ones would inherit its default ACL, which is set again later. */
+/* Call before adding or deleting an entry. The default ACL, which new ones would inherit, is removed until later. */
 static void touch(struct parent *parent, size_t parent_length)
 {
 	if (parent->has_default_acl)
@@ -312,7 +312,7 @@ static void make(const struct entry *new)
 static bool compare_content(const struct entry *old, const struct entry *new)
 {
 	uint64_t old_size = KIND(old) == 0 ? 0 : old->status.st_size, size = new->status.st_size;
-	/* A last block that is only partly used goes whole, so that no file system has to fill it up with zeros. */
+	/* A partial last block is sent whole, so that no file system has to pad it with zeros. */
 	uint64_t kept_size = old_size == size ? size : WHOLE_BLOCKS(MIN(old_size, size));
 	int source = size == 0 ? -1 : open_entry(new);
 	if (size > 0 && source < 0)
@@ -384,7 +384,7 @@ static void compare_inodes(const struct entry *old, const struct entry *new)
 		free(before.packed);
 		free(after.packed);
 	}
-	/* The copy of an entry that has slipped away is incomplete. */
+	/* If the entry changed or vanished meanwhile, its copy is incomplete. */
 	if (!is_steady)
 		origin = (struct origin){0};
 	if (changes->done != NULL)

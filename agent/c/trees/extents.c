@@ -41,7 +41,7 @@ struct extents extents_of(int file, uint64_t size)
 			const struct fiemap_extent *found = &map->fm_extents[at];
 			uint64_t start = MAX(from, found->fe_logical);
 			from = MIN(size, found->fe_logical + found->fe_length);
-			/* Room that is only reserved reads as zeros, and travels as a hole, as it does with btrfs. */
+			/* Unwritten (preallocated) extents read as zeros, and are sent as holes, as btrfs does. */
 			if (found->fe_flags & FIEMAP_EXTENT_UNWRITTEN || start >= from)
 				continue;
 			bool is_placed = !(found->fe_flags & FIEMAP_EXTENT_UNKNOWN);

@@ -19,7 +19,7 @@
 static struct table origins;
 static uint64_t version;
 static bool is_live, has_version = true;
-/* These say that a file has changed its size while it was copied: the present one, and any. */
+/* Whether the current file, or any file, changed its size while it was copied. */
 static bool is_resized, has_resized;
 
 static void add_to_version(const struct stat *status)
@@ -29,7 +29,7 @@ static void add_to_version(const struct stat *status)
 
 static void share(const char *path, int source, const struct stat *status, uint64_t offset, uint64_t bytes)
 {
-	/* The length 0 means up to the end, which need not be that of a block. */
+	/* A length of 0 clones to the end of the file, which need not be block-aligned. */
 	bool is_last = offset + bytes >= (uint64_t)status->st_size;
 	struct file_clone_range range = {source, offset, is_last ? 0 : bytes, offset};
 	if (ioctl(opened_for_writing(path), FICLONERANGE, &range) == 0)
@@ -49,7 +49,7 @@ static void share_parts(const char *path, int source, const struct stat *status,
 	}
 }
 
-/* A direct write that is under way would end later without a new ctime. Sharing any block of the file waits for it. */
+/* A direct write in flight would complete without a new ctime. Cloning any block of the file waits for it. */
 static bool wait_for_io(const char *path, int source, const struct stat *status)
 {
 	struct stat now;
@@ -76,7 +76,7 @@ static void note_copy(const char *path, const struct stat *status, struct origin
 	note_origin(&origins, untouched != NULL ? untouched : &copy, origin);
 }
 
-/* It prints "changing" if the copy is of no single moment, and "unknown" if a later change might keep the version. */
+/* Prints "changing" if the copy is not consistent, and "unknown" if a later change might not alter the version. */
 void mirror(const char *notes, const char *from, const char *to, bool from_live)
 {
 	is_live = from_live;

@@ -25,7 +25,7 @@ uint64_t changed_ns(const struct stat *file)
 	return file->st_ctim.tv_sec * 1000000000ull + file->st_ctim.tv_nsec;
 }
 
-/* The age counts up to the first call, which `open_tree` makes before any file is looked at. */
+/* Ages are relative to the first call, which `open_tree` makes before any file is examined. */
 int64_t age_ms(const struct stat *file)
 {
 	static struct timespec start;

@@ -37,7 +37,7 @@ void receive_tree(const char *path, const char *parent_path)
 	int tree = open_folder(path), parent = parent_path == NULL ? -1 : open_folder(parent_path);
 	if (fchdir(tree) != 0 || chroot(".") != 0)
 		err(1, "cannot enter %s", path);
-	/* The table of origins has the ctimes that the tree has now, and must not fit what the stream changes. */
+	/* Files that the stream changes must get a new ctime, so that they no longer match the table of origins. */
 	wait_for_tick();
 
 	const struct argument *arguments;

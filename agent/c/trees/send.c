@@ -25,7 +25,7 @@ struct identity {
 	uint64_t transaction;
 };
 
-/* The receiver has these blocks of the disk in this file. */
+/* Disk blocks that the receiver has already, and the file that holds them. */
 struct known {
 	struct extent extent;
 	const char *path;
@@ -34,7 +34,7 @@ struct known {
 
 static struct identity own, parents;
 static struct tree parent = {.folder = -1};
-/* This is a tree of search.h. Its extents do not overlap. */
+/* A tsearch(3) tree of extents that do not overlap. */
 static void *known_blocks;
 
 static int by_address(const void *one, const void *other)
@@ -116,7 +116,7 @@ static void send_parts(const char *path, int source, const struct stat *status, 
 	for (const struct extent *part = parts->list; part < parts->list + parts->count; part++) {
 		if (part->address == NOT_PLACED)
 			errx(1, "/%s is being written to", path);
-		/* Scattered blocks are read side by side. */
+		/* Start readahead, so that scattered blocks are read in parallel. */
 		if (part->address != HOLE && (bytes += part->bytes) < READ_AHEAD_BYTES)
 			posix_fadvise(source, part->offset, part->bytes, POSIX_FADV_WILLNEED);
 	}
@@ -132,7 +132,7 @@ static void send_parts(const char *path, int source, const struct stat *status, 
 			write_command(FALLOCATE, ARGUMENTS(TEXT(PATH, path), {FALLOCATE_MODE, sizeof punch, &punch},
 							   NUMBER(FILE_OFFSET, part->offset), NUMBER(SIZE, roundup(part->bytes, BLOCK_BYTES))));
 	}
-	/* The container has a cache of its own, so nobody will read these pages again. */
+	/* The container's files have their own page cache, so nobody will read these pages again. */
 	posix_fadvise(source, 0, 0, POSIX_FADV_DONTNEED);
 }
 

@@ -102,7 +102,7 @@ void forget_origins(const char *notes, const struct tree *tree);
 void save_origins(const char *notes, const struct tree *tree, const struct table *origins);
 uint64_t changed_ns(const struct stat *file);
 int64_t age_ms(const struct stat *file);
-/* Waits until every further change gives a file another ctime than it has now. */
+/* Waits for the clock to tick, so that any later change gives a file a new ctime. */
 void wait_for_tick(void);
 
 /* ---- extents.c ---- */
@@ -121,7 +121,7 @@ struct extents {
 	size_t count, room;
 };
 
-/* Writes out what is cached, and lists the file's data before `size`. The caller frees the list. */
+/* Flushes the file, and lists its data extents below `size`. The caller frees the list. */
 struct extents extents_of(int file, uint64_t size);
 /* Lists the parts of `new`, holes included, whose blocks are not those of `old`. */
 struct extents differences(const struct extents *old, const struct extents *new);
@@ -139,9 +139,9 @@ struct changes {
 	void (*done)(const char *path, const struct stat *status, struct origin origin, const struct stat *untouched);
 };
 
-/* Returns false if the new tree was seen to change meanwhile. The result is then of no single moment. */
+/* Returns false if the new tree was seen to change meanwhile. The result is then not a consistent snapshot. */
 bool compare(const struct tree *old, const struct tree *new, const struct changes *changes);
-/* Calls the function with everything in a tree, and with the folder that has it. */
+/* Calls `each` for every entry of a tree, with a descriptor of its parent folder. */
 void visit(const struct tree *tree, void (*each)(int folder, const char *name, const char *path, const struct stat *status));
 
 /* ---- the four jobs ---- */
