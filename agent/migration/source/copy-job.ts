@@ -60,7 +60,7 @@ export interface Copy extends CopyJob {
   readonly writer: RecordWriter;
   readonly tracker: WriteTracker;
   readonly waitingDump: PreparedDump;
-  /** Holds what takes long to release. That is done when the container runs again, here or on its target. */
+  /** Resources that are slow to release. They are disposed once the container runs again, here or on its target. */
   readonly afterwards: DisposableStack;
 }
 

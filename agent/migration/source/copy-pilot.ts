@@ -83,7 +83,7 @@ export class CopyPilot implements Disposable {
   readonly #cpuAtBegin: number;
   #bytesPerSecond: number | undefined;
   #cpuPercent = 100;
-  /** The last round has measured these; until then the sample counts. */
+  /** Measured by the last round. Until there is one, the sample's values are used. */
   #measured: Pick<MoveSubject, "comparedBytes" | "hashedBytes"> = {};
   #unsentFileBytes = 0;
   #usedCpuMillis: number | undefined;
@@ -286,7 +286,7 @@ export class CopyPilot implements Disposable {
     return freezeCosts(this.#size(), { ...this.#move, bytesPerSecond: this.#frozenRate() });
   }
 
-  /** No limit on bandwidth holds in the freeze. But rounds that stay far below the limit have measured the link. */
+  /** The bandwidth cap is lifted during the freeze. But if rounds stay far below the cap, the link is the limit. */
   #frozenRate(): number {
     const { bytesPerSecond: capped = 0, frozenBytesPerSecond: uncapped = 0 } = this.#move ?? {};
     const rate = this.#rate();

@@ -48,7 +48,7 @@ export async function copyContainer(job: CopyJob): Promise<CompleteCopy> {
   using _turn = await step("wait for the turn to freeze", () => live.takeTurn());
   await step("settle", () => live.settle());
 
-  // Clients wait for every millisecond from here on. In a move, they still do while the target restores.
+  // The blackout begins here. In a move, it lasts until the target has restored the container.
   const blackout = afterwards.use(host.blackouts.begin());
   if (job.purpose.kind !== "move") undo.use(blackout);
   await using frozen = new FrozenCopy(copy, parts);

@@ -33,7 +33,7 @@ export const dumpOptionsOf = (
   externalMounts: providedIn(runtime, spec, initPid),
 });
 
-/** Lists the mounts that the target makes itself: its own folders, and covers for the masked files of this kernel. */
+/** Lists the mounts that the target creates itself: its own folders, and the masks over this kernel's masked paths. */
 export function providedIn(runtime: ContainerRuntime, spec: ContainerSpec, initPid: number): string[] {
   if (mayMount(spec)) {
     const volumes = spec.volumes.map(({ path }, index) => ({

@@ -1,4 +1,4 @@
-/** Freezes a container at a moment at which CRIU can dump it and nothing is lost that is on its way to a process. */
+/** Freezes a container at a moment when CRIU can dump it and no data in flight to a process is lost. */
 
 import { setTimeout as delay } from "node:timers/promises";
 
@@ -14,22 +14,18 @@ import { finishAsyncIo } from "./finish-io.ts";
 
 const TRIES = 40;
 /**
- * How long to look for a moment at which no process waits in vfork: CRIU cannot dump one that does. On a busy
- * host the children of some programs wait for a core most of the time, and only one look in many finds none.
- * The container runs between looks.
+ * How long to retry for a moment when no process waits in vfork, which CRIU cannot dump. On a busy host the children of
+ * some programs wait for a core most of the time, so few attempts succeed. The container runs between attempts.
  */
 const VFORK_MS = 10_000;
 const PATIENCE_MS = 15;
-/**
- * How long a process gets to read its datagrams. Doubles from look to look, as the process may have to wait
- * for a core.
- */
+/** How long a process gets to read its datagrams. Doubles with each attempt, as it may have to wait for a core. */
 const READ_MS = 1;
-/** Datagrams that are still unread after this many looks are not waited for: nobody reads them. */
+/** If the unread datagrams stay the same for this many attempts, nobody is reading them, so the freeze goes ahead. */
 const DATAGRAM_LOOKS = 4;
-/** Limits the looks for unread datagrams. Some containers always have some, and should not be held up by them. */
+/** Limits the attempts for unread datagrams. Some containers always have some, and should not be held up by them. */
 const MAX_DATAGRAM_LOOKS = 10;
-/** An exit code that no process has asked for after this many looks is not waited for any longer. */
+/** A zombie's exit code that nobody has collected after this many attempts is not waited for any longer. */
 const EXIT_CODE_LOOKS = 20;
 
 /** Longest wait for connections to settle. The container runs meanwhile, and only new connections have to wait. */
@@ -44,13 +40,13 @@ const NO_PROGRESS_MS = 40;
  */
 const LAST_BYTES_MS = 4;
 /**
- * Waiting connections to unix sockets are ignored after this many looks. CRIU dumps them, unless something
- * was sent on them.
+ * Pending connections to unix sockets are ignored after this many attempts. CRIU dumps them, unless something was sent
+ * on them.
  */
 const LOCAL_CONNECTION_LOOKS = 10;
 /**
- * Unread netlink messages are ignored after this many looks: a program that has not read them by then hardly
- * ever will. CRIU refuses netlink sockets that have some.
+ * Unread netlink messages are ignored after this many attempts: a program that has not read them by then hardly ever
+ * will. CRIU refuses netlink sockets that have some.
  */
 const NETLINK_LOOKS = 20;
 
@@ -90,8 +86,8 @@ export interface AtRest {
 
 /**
  * Freezes the container when no connection waits to be accepted, no process is between a vfork and its exec, and no
- * exit code or datagram would be lost. Each of these passes by itself when the processes run a little longer, so the
- * container is thawed between looks. New connections must have been held off before (settleConnections).
+ * exit code or datagram would be lost. Each of these clears when the processes run a little longer, so the container is
+ * thawed between attempts ("looks"). New connections must have been held off before (settleConnections).
  */
 export async function freezeAtRest(
   runtime: ContainerRuntime,
@@ -204,12 +200,12 @@ async function settled(initPid: number, signal: AbortSignal): Promise<Unsettled>
   }
 }
 
-/** How long the child of a vfork may take to start its program, on a busy host, before the next look. */
+/** How long the child of a vfork may take to exec, on a busy host, before the next attempt. */
 const PROGRAM_MS = 100;
 
 /**
- * Waits until `isSo` holds or the time is up, while the container runs. Looks every millisecond, because the
- * moment between two vforks or two exits may be short.
+ * Waits until `isSo` holds or the timeout expires, while the container runs. Polls every millisecond, because the gap
+ * between two vforks or two exits may be short.
  */
 async function until(
   isSo: (unsettled: Unsettled) => boolean,

@@ -7,7 +7,7 @@ import type { ImageSender } from "../../stream/sender.ts";
 import type { Crowd } from "../crowd/outgoing-crowd.ts";
 import type { AtRest } from "./freeze-processes.ts";
 
-/** Gives `work` the stream to itself. It must not wait for CRIU. */
+/** Gives `work` exclusive use of the stream. `work` must not wait for CRIU. */
 export type InTurn = <T>(work: () => Promise<T>) => Promise<T>;
 
 export class Freeze implements Disposable {
@@ -39,7 +39,7 @@ export class Freeze implements Disposable {
     this.#sender = sender;
   }
 
-  /** The other end gets the records at once, so that it works on them while CRIU dumps. */
+  /** Flushes after each turn, so that the other end processes the records while CRIU dumps. */
   readonly inTurn: InTurn = (work) => {
     const done = this.#turns.then(async () => {
       const result = await work();

@@ -122,7 +122,7 @@ export class FrozenCopy implements AsyncDisposable {
     await this.#criu.until("seized");
   }
 
-  /** The container is unplugged only now: what the kernel has received and acknowledged until here need not be sent again. */
+  /** Unplugs as late as possible: whatever the kernel has acknowledged until then need not be retransmitted. */
   async unplug(): Promise<void> {
     await this.#freeze?.held();
     if (this.#crowd === undefined) unplug(this.#parts.sockets);
@@ -189,7 +189,7 @@ export class FrozenCopy implements AsyncDisposable {
     await finishStream(writer, sender, { ...this.#description, frozenAtMs: Date.now() }, { signal, sent });
   }
 
-  /** Reports and learns from the figures, and lets CRIU go. */
+  /** Reports the figures, updates the learned costs, and lets CRIU finish. */
   async end(figures: Partial<MigrationFigures>): Promise<void> {
     const { pilot, progress } = this.#copy;
     const [nowMs, verifyMs] = [performance.now(), this.#verifyMs];
@@ -205,7 +205,7 @@ export class FrozenCopy implements AsyncDisposable {
     logMissedIn(this.#copy.host.logger, this.#copy.runtime.paths.images);
   }
 
-  /** Tells the other end why, and ends the wait of parts that are writing to it. */
+  /** Sends the reason to the other end, and unblocks parts that are writing to the stream. */
   abort(error: unknown): void {
     const { running, runtime, sender, signal } = this.#copy;
     sender.abort(messageForPeer(reasonOf(error, signal, runtime, running.init)));
