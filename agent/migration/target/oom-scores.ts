@@ -1,4 +1,4 @@
-/** Keeps a restored container from being spared when the host runs out of memory. */
+/** Keeps a restored container from evading the OOM killer. */
 
 import { writeFileSync } from "node:fs";
 
@@ -16,7 +16,7 @@ export function raiseOomScores(pids: Iterable<number>, proc = "/proc"): void {
     try {
       writeFileSync(file, String(ORDINARY_OOM_SCORE));
     } catch (error) {
-      // A process that has ended has no memory, even if nobody has waited for it yet.
+      // The process has exited. Even as a zombie it has no memory.
       if (!["ENOENT", "ESRCH", "EINVAL"].includes((error as NodeJS.ErrnoException).code ?? "")) throw error;
     }
   }

@@ -41,7 +41,7 @@ interface Space {
   /** Pages whose content is received after the container runs. */
   readonly following: Pages[];
   readonly descriptor: number;
-  /** This is the address space whose pages came before these, and where those are. */
+  /** The previous address space in this round. `inherited` indexes its pages. */
   readonly before: Space | undefined;
   inherited?: PageIndex;
 }
@@ -106,7 +106,7 @@ export class PageStore implements Disposable {
       if (target === undefined) {
         const missing = PAGE_RUN_HEAD_BYTES - (head?.byteLength ?? 0);
         const part = piece.subarray(0, missing);
-        // A piece is valid only until the next one, so the beginning of a head is copied.
+        // A piece is valid only until the next one is read, so a partial head is copied.
         head =
           part.byteLength === PAGE_RUN_HEAD_BYTES
             ? part
@@ -136,7 +136,7 @@ export class PageStore implements Disposable {
       this.#append(target, content);
   }
 
-  /** Stores pages that the address space before this one has brought in this round. */
+  /** Copies inherited pages from the previous address space of this round. */
   #inherit(run: PageRun, target: Space): void {
     const from = target.before;
     if (from === undefined) throw new GodwitError("corrupt", "the first process of a round inherits pages");
@@ -204,8 +204,8 @@ export class PageStore implements Disposable {
     this.#round += 1;
     const knownBytes = this.#knownPages * PAGE_BYTES;
     if (!isFrozen) this.#superseded.giveBackAbove(knownBytes * SUPERSEDED_SHARE);
-    // CRIU will restore so little memory by itself, and probably that of small processes, which share much of it. A file for
-    // each process and round would lengthen the blackout.
+    // Write the pagemaps early for small memory, which CRIU restores without the pager, and for small processes, which
+    // probably share much of theirs. Writing a file per process and round later would lengthen the blackout.
     const isSmall = knownBytes < FILL_LATER_FROM_BYTES;
     for (const [space, { known }] of this.#image.spaces)
       if (isSmall || (!isFrozen && pagesOf(known) * PAGE_BYTES < FILL_LATER_FROM_BYTES))
@@ -286,7 +286,7 @@ export class PageStore implements Disposable {
     ranges: readonly AddressRange[] | undefined,
   ): boolean {
     const known = this.#image.spaces.get(space);
-    // For a process whose earlier rounds are listed already, one more list takes less time than the copy.
+    // If a process's earlier rounds have pagemaps already, writing one more is faster than copying its pages.
     const split = ranges === undefined || this.#listed.has(space) ? undefined : splitLazy(there, ranges);
     if (split !== undefined && pagesOf(split.rest) <= this.#copiesLeft) {
       this.#copiesLeft -= pagesOf(split.rest);

@@ -177,7 +177,7 @@ export async function receiveStream(
               "the source leaves pages for later, but this is not a post-copy",
             );
           const { ownMemoryBytes = 0, segments: sent } = description ?? {};
-          // Siblings fill their memory themselves, so only the rest says whether the pager is worth it.
+          // Siblings read their own pages, so only the remaining memory decides whether the pager is worth it.
           const { siblings } = readCrowdNote(runtime.paths.images);
           const theirBytes = pagesOfSiblings(siblings) * PAGE_BYTES;
           const ownBytes = ownMemoryBytes === 0 ? 0 : Math.max(1, ownMemoryBytes - theirBytes);

@@ -161,14 +161,14 @@ export class Restoration implements AsyncDisposable {
     await this.#criu.until("restored");
   }
 
-  /** The tasks make their crowd when CRIU has given them their own rights. */
+  /** The tasks create their crowd after CRIU has restored their credentials. */
   async makeCrowd(): Promise<void> {
     this.#hasCrowd = hasCrowd(this.#inputs.runtime.paths.images);
     if (this.#hasCrowd && this.#inputs.host.crowdTools === undefined)
       throw new GodwitError("refused", "agent/c/crowd is not built here; run deploy/setup.sh");
     if (this.#hasCrowd) await this.#criu?.until("ready");
     this.#takeOver();
-    // CRIU finishes its work beside the next steps. Only the library of the crowd can hold it after that.
+    // CRIU finishes its work concurrently with the next steps. Only the crowd library can pause it after that.
     if (this.#hasCrowd || this.#inputs.host.crowdTools === undefined) return;
     if (this.#options.check !== undefined) return await this.#criu?.until("ready");
     this.#criu?.goOn();
@@ -193,7 +193,7 @@ export class Restoration implements AsyncDisposable {
     process.kill(placeholderPid, "SIGKILL");
     raiseOomScores(runtime.cgroup.processes());
     this.pids = runtime.cgroup.processes().filter((pid) => pid !== placeholderPid);
-    // A checkpoint has no source on which the container could run on instead.
+    // Not for a checkpoint, which has no source to fall back to.
     if (this.#options.closesConnections !== true)
       refuseGrowthOverLimit(runtime.cgroup, this.pids, this.#description, record.spec.limits);
     this.#cgroupsEntered = this.#enterCgroups?.(this.pids);
@@ -239,13 +239,13 @@ export class Restoration implements AsyncDisposable {
     await this.#criu?.until("resuming");
     // From here on CRIU completes the restore even if this process dies.
     markResumption(runtime.paths.images);
-    // The network must not be connected earlier. If the container were resumed on its source host, the
-    // sockets there would never get what these ones had acknowledged.
+    // The network must not be connected earlier. If the container were resumed on its source host, its sockets there
+    // would never get the data that the restored sockets had acknowledged.
     this.#heldPackets = this.#plug?.plugIn(this.#options.hold) ?? 0;
     await this.#criu?.end();
   }
 
-  /** Reports the figures, and makes the running container one like any other. */
+  /** Reports the figures, hands the container to runc, and applies its limits. */
   async adopt(): Promise<InitProcess> {
     const { host, migrationId, progress, record, runtime } = this.#inputs;
     const { receivedAt, took } = this.#options;

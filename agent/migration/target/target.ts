@@ -101,7 +101,7 @@ export async function receiveFromSource(inputs: TargetInputs, order: MigrationOr
       !CROWD_KINDS.every((kind) => host.config.withoutShortcuts?.includes(kind)),
   });
   using offer = loan === undefined || isPostcopy ? undefined : new Offer(host, order, loan.memory, signal);
-  // A volume's files are in place only when the stream has ended.
+  // A root volume cannot be mounted early: its files are in place only when the stream has ended.
   const mountRootfs = hasRootVolume(record.spec) ? undefined : await runtime.prepareRootfs(record, signal);
   let isMounted = false;
   using blackout = new DisposableStack();
