@@ -35,7 +35,7 @@ export class Files implements Part {
   async copy(): Promise<void> {
     const { purpose, sender, signal } = this.#copy;
     if (!this.#hasBegun) await this.trees.sendAll(signal);
-    // A checkpoint would have to store each pass.
+    // A checkpoint makes no catch-up passes, because it would have to store each one.
     else if (purpose.kind === "move") await this.trees.catchUp(() => sender.drain(), signal);
     this.#hasBegun = true;
   }

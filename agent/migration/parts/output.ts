@@ -37,7 +37,7 @@ export class Output implements Part {
     return startOffset;
   }
 
-  /** After a restart, the shim has to be attached to the output again. */
+  /** After a restart, waits until the shim is attached to the output again. */
   settle(): Promise<void> {
     const { host, runtime, signal } = this.#copy;
     return host.shim.reads(runtime.id, signal);

@@ -20,7 +20,7 @@ export interface Part {
   copy?(): Promise<unknown>;
   /** Does whatever can be done before the freeze, which follows soon. */
   settle?(): Promise<void>;
-  /** Sends the rest while the container is frozen. All parts do so beside CRIU and each other. */
+  /** Sends the rest while the container is frozen. All parts do so concurrently, while CRIU dumps. */
   finish(freeze: Freeze): Promise<Described>;
   /** Ends what `open` has begun, whether or not the copy has succeeded. */
   undo?(): Promise<void> | void;

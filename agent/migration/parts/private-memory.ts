@@ -1,4 +1,4 @@
-/** The memory that processes have for themselves. */
+/** The private memory of a container's processes. */
 
 import { MigrationMode } from "../../../proto/gen/godwit/v1/spec.ts";
 import { pageServerHeader } from "../../criu/page-server.ts";
@@ -69,7 +69,7 @@ export class PrivateMemory implements Part {
     const { host, runtime, signal, waitingDump } = this.#copy;
     const { hasParent, pageSocket: descriptor } = waitingDump;
     const { crowd, inTurn, pids, seized } = freeze;
-    // The part for shared memory sets this only after this one has begun.
+    // Looked up on each call, because the shared memory part sets it only after this part has started.
     const isSentAhead = (inode: number): boolean => freeze.isSentAhead(inode);
     const header = pageServerHeader(host.criuVersion);
     const dump = { descriptor, header, hasParent, inTurn, isSentAhead, pids, seized, crowd, signal };

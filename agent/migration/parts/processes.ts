@@ -1,4 +1,4 @@
-/** Processes, threads and their open files. CRIU dumps them but for the crowd; this part adds what it leaves out. */
+/** Processes, threads and open files. CRIU dumps them, except for the crowd; this part adds what CRIU leaves out. */
 
 import type { RememberedFile } from "../../../proto/gen/godwit/v1/stream.ts";
 import { noteWatchedFiles } from "../../criu/dump-files/watched-files.ts";

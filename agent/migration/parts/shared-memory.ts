@@ -1,4 +1,4 @@
-/** The segments of memory that processes share. Those that are not sent here, CRIU sends whole in the freeze. */
+/** Shared memory segments. CRIU sends any segment that this part does not, in full, during the freeze. */
 
 import { MigrationMode } from "../../../proto/gen/godwit/v1/spec.ts";
 import type { Amounts } from "../../model/forecast.ts";
@@ -11,7 +11,7 @@ import { baseOf, type Copy } from "../source/copy-job.ts";
 import type { Freeze } from "../source/freeze.ts";
 import type { Described, Part, Subject } from "./part.ts";
 
-/** With these, a process can open an anonymous segment in /proc, and write to it without leaving a mark. */
+/** With these capabilities, a process can open an anonymous segment through /proc, and write to it untracked. */
 const OPENERS = new Set(["CAP_SYS_ADMIN", "CAP_CHECKPOINT_RESTORE"]);
 
 const canWatch = ({ writeTracking }: Subject["host"], spec: Subject["spec"]): boolean =>
@@ -31,7 +31,7 @@ export class SharedMemory implements Part {
 
   static estimate({ host, runtime, sample, spec }: Subject): Amounts {
     const { pids, segments, sharedPages } = sample;
-    // A process that has begun or ended since the sample was begun stands for others that will end every watch.
+    // If a process started or exited during sampling, expect more of that, which would end write tracking.
     const isSteady = new Set(runtime.cgroup.processes()).symmetricDifference(new Set(pids)).size === 0;
     let hashedBytes = sharedPages * PAGE_BYTES;
     for (const found of isSteady && canWatch(host, spec) ? segments : []) {

@@ -21,7 +21,7 @@ export class Sockets implements Part {
   readonly stragglers: Stragglers;
   readonly #copy: Copy;
   readonly #settings: SocketSettings | undefined;
-  /** Once it is set, only a thaw lets the container have its network again. */
+  /** Once new connections are held off, only a thaw reconnects the container. */
   #isHeld = false;
 
   private constructor(copy: Copy, plug: NetworkPlug, stragglers: Stragglers) {

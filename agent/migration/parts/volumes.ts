@@ -1,4 +1,4 @@
-/** A container's volumes, which travel as differences between snapshots, and its shared storage, which stays where it is. */
+/** A container's volumes, sent as differences between volume snapshots, and its shared storage, which is not copied. */
 
 import { existsSync } from "node:fs";
 
@@ -61,7 +61,7 @@ export class Volumes implements Part {
     if (lock !== undefined) throw new GodwitError("refused", lock);
     await this.#sendLast(freeze);
     await freeze.dumped;
-    // CRIU may have given an open file a new name since, and notes that in this file.
+    // CRIU may have linked a deleted open file under a new name since then. It records that in this file.
     if (this.bytes > 0 && existsSync(`${runtime.paths.images}/remap-fpath.img`)) await this.#sendLast(freeze);
     await runtime.storage.flush(record.spec, signal);
     return {};
