@@ -7,7 +7,7 @@ import { PAGE_BYTES } from "../../model/page-size.ts";
 import { receiveInto, sendPacket } from "../../native/sockets.ts";
 import { BUFFER_BYTES, PageBuffer } from "./page-copier.ts";
 
-/** Answers to CRIU, as agent/c/criu/tracking.c knows them: which content of an address space it leaves out. */
+/** Answers that tell CRIU which content of an address space to leave out. They match agent/c/criu/tracking.c. */
 const LeftOut = { nothing: 0, privatePages: 1, segment: 2 } as const;
 
 export interface DumpListener {
@@ -43,7 +43,7 @@ export async function hearDump(
     [filling, hashing] = [hashing, filling];
     const { opened, segments, consumed, finished } = parser.parse(hashing.bytes, filled);
     for (const space of opened) {
-      // CRIU would mix up their pages.
+      // CRIU would mix up the pages of two address spaces with the same name.
       if (seen.has(space))
         throw new GodwitError(
           "refused",

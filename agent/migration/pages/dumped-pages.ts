@@ -24,19 +24,19 @@ export function withRows(
 }
 
 export interface DumpedPages {
-  /** All of them, sorted by address. */
+  /** All pages of the dump, sorted by address. */
   readonly there: readonly Pages[];
-  /** The pages among them that CRIU may change for a moment, or that only it knows of. They are read after the dump. */
+  /** Pages that CRIU may modify temporarily, or that only CRIU knows of. They are read after the dump. */
   readonly late: readonly Pages[];
 }
 
 /**
- * CRIU decides which mappings are dumped: it leaves out its own, and those that the kernel may drop. It need name
- * only one page of each (agent/c/criu/tracking.c). Within a mapping the agent's own look counts, since CRIU takes
- * a huge page of zeros for content. The vDSO and the rings of AIO lie outside of the mappings that it looks at.
+ * CRIU decides which mappings are dumped: it leaves out its own, and those that the kernel may drop. It lists only one
+ * page of each (agent/c/criu/tracking.c). Within a mapping the agent's own scan decides, because CRIU treats the huge
+ * zero page as content. The vDSO and AIO rings are outside the mappings that the agent scans.
  *
  * @param mappings the private mappings of the frozen process
- * @param named the pages that CRIU has named, in any order
+ * @param named the pages that CRIU has listed, in any order
  */
 export function dumpedPages(mappings: readonly FoundMapping[], named: readonly Pages[]): DumpedPages {
   const runs = joined(named);

@@ -33,7 +33,7 @@ export interface DumpToServe extends DumpSocket {
   readonly hasParent: boolean;
   readonly pids: Iterable<number>;
   readonly crowd?: Pick<Crowd, "rows" | "siblings"> | undefined;
-  /** See Freeze. The socket is served before that moment, since a CRIU that gives up early waits for an answer there. */
+  /** See Freeze. The socket is served even before this resolves: a CRIU that fails early waits for an answer there. */
   readonly seized: Promise<void>;
   readonly inTurn: InTurn;
   readonly signal: AbortSignal;
@@ -59,8 +59,8 @@ export class LastRound {
   }
 
   /**
-   * Runs the first part of `serve` on a container that still runs, and discards the result. Code takes
-   * several times as long when it runs for the first time, and that should not happen during the freeze.
+   * Warms up the JIT: runs the first part of `serve` while the container still runs, and discards the result. Code is
+   * several times slower on its first run, which should not happen during the freeze.
    */
   async rehearse(pids: Iterable<number>, signal: AbortSignal): Promise<void> {
     for (const pid of new Set(pids)) {
@@ -86,7 +86,7 @@ export class LastRound {
       if (memory !== undefined) this.#processes.set(spaceOf(memory), { memory, mappings: [] });
     }
     const [written, writer] = [new PageWriter(sender), new PageWriter(sender)];
-    // CRIU goes on meanwhile. It waits only if it has content to send, which belongs to the round after this one.
+    // CRIU continues meanwhile. It waits only if it has content to send, which belongs to the next round.
     const writtenSent = seized.then(() => this.#sendWritten(written, dump));
     const heard = hearDump(dump, this.#buffers, {
       opened: (space) => {
@@ -139,7 +139,7 @@ export class LastRound {
     });
   }
 
-  /** CRIU does not touch a sibling, so all that it has of its own can be sent at once. */
+  /** CRIU does not touch a sibling, so its own pages can be sent without waiting for the dump. */
   async #sendSibling(sibling: Sibling, writer: PageWriter, signal: AbortSignal): Promise<void> {
     const { fresh, innerPid, model, own, pid, unmarked } = sibling;
     using memory = ProcessMemory.open(pid);
@@ -148,7 +148,7 @@ export class LastRound {
     const unchanged = this.#tracker.find(memory)?.unchangedAmong(memory, unmarked) ?? [];
     const lacking = without(own, this.#copier.ledger.runs(spaceOf(memory)));
     await sendWhole(this.#copier, memory, union(without(own, unchanged), lacking), writer, signal);
-    // Siblings that have done the same work have many equal pages, although they do not share them. They will from now on.
+    // Siblings that did the same work have many pages equal to the model's. On the target they share those pages.
     const equal = this.#copier.ledger.equalPages(spaceOf(memory), spaceOfProcess(model), without(own, fresh));
     this.siblingPages.push({ innerPid, model, there: without(own, equal) });
   }

@@ -73,7 +73,7 @@ export class MemoryRounds {
     const begun = [];
     let trackingMs = 0;
     for (const pid of all) {
-      // Resetting the marks through the child of a vfork would take them from its parent.
+      // A vfork child shares its parent's memory, so resetting its dirty marks would lose the parent's.
       const memory = borrowsMemory(pid) ? undefined : opened.use(ProcessMemory.open(pid));
       if (memory === undefined) continue;
       const [isNew, askedAt] = [this.#tracker.find(memory) === undefined, performance.now()];

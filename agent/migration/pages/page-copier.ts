@@ -26,7 +26,7 @@ interface Batch {
   readonly digests: Uint32Array | Promise<Uint32Array>;
 }
 
-/** A buffer for pages, which stays in place. */
+/** A buffer for pages, at a fixed address. */
 export class PageBuffer {
   readonly bytes = Buffer.allocUnsafeSlow(BUFFER_BYTES);
   readonly address = addressOf(this.bytes);
@@ -41,8 +41,8 @@ export class PageCopier {
   readonly sender: ImageSender;
   readonly ledger: PageLedger;
   /**
-   * Whether a process may get pages from the one before it, as forks can. That is right only while all pages in the ledger are of the
-   * present round.
+   * Whether pages may be sent as references to the previous process's, which forks often equal. This is correct only
+   * while all pages in the ledger are from the current round.
    */
   inherits = false;
   readonly #cached: CacheIndex | undefined;
@@ -110,7 +110,7 @@ export class PageCopier {
       for await (const batch of batchesOf(runs, fairTurns(signal))) {
         const offset = (count++ % BATCHES) * BATCH_BYTES;
         const bytes = (this.#buffer ??= new PageBuffer()).bytes.subarray(offset, offset + BATCH_BYTES);
-        // A thread pays only if this one has an earlier batch to send meanwhile. Most freezes have a single one.
+        // A worker thread helps only if there is an earlier batch to send meanwhile. Most freezes have one batch.
         const wantsThread = begun.length > 0;
         const digests = readAndHashPages(memory.descriptor, batch, bytes, { threads, wantsThread });
         begun.push({ runs: batch, bytes, digests });

@@ -13,7 +13,7 @@ const NO_PAGES = new Int32Array(2 * BLOCK_PAGES);
 
 interface Space {
   readonly blocks: Map<number, Int32Array>;
-  /** Blocks that another ledger uses too, so they have to be copied before they are changed. */
+  /** Blocks that are shared with another ledger, and are copied on write. */
   readonly shared: Set<number>;
   /** The last result of `runs`, and the pages added since then. Undefined until `runs` is called. */
   runs: readonly Pages[] | undefined;
@@ -80,7 +80,7 @@ export class PageLedger {
     return block?.[place] === ((digests[at] ?? 0) | 1) && block[place + 1] === ((digests[at + 1] ?? 0) | 0);
   }
 
-  /** Returns those among the pages of which the target has the same content in both address spaces. */
+  /** Returns the pages in `among` whose content on the target is the same in both address spaces. */
   equalPages(name: string, otherName: string, among: readonly Pages[]): Pages[] {
     const [own, other] = [this.#spaces.get(name)?.blocks, this.#spaces.get(otherName)?.blocks];
     const equal: { address: number; pages: number }[] = [];

@@ -23,8 +23,8 @@ export class PageWriter {
   readonly #recording: Recording | undefined;
   readonly #ready: OpenRun[] = [];
   /**
-   * The record's header and the run's head, by the length of the content, for one address space. A gigabyte may have
-   * tens of thousands of runs, and encoding a header takes longer than encrypting a short run.
+   * Caches the record header and run head by content length, for one address space. A gigabyte may have tens of
+   * thousands of runs, and encoding a header takes longer than encrypting a short run.
    */
   readonly #heads = new Map<number, { readonly both: Buffer; readonly ofRun: Buffer }>();
   #headsSpace = "";
@@ -40,7 +40,7 @@ export class PageWriter {
     this.#recording = recording;
   }
 
-  /** Returns the last other address space of which pages were added, or "". */
+  /** Returns the address space whose pages were added before those of `space`, or "". */
   spaceBefore(space: string): string {
     return space === this.#lastSpace ? this.#spaceBefore : this.#lastSpace;
   }

@@ -5,7 +5,7 @@ export interface RoundFigures {
   readonly changedPages: number;
   /** Pages that were sent as references to the target's cache. */
   readonly cachedPages: number;
-  /** Those of the changed pages that belong to processes which no earlier round has met. */
+  /** The changed pages that belong to processes which no earlier round has seen. */
   readonly forkedPages?: number;
   /** Pages that a freeze after this round would have to read and compare, changed or not. */
   readonly comparedPages?: number;
@@ -13,7 +13,7 @@ export interface RoundFigures {
   readonly hashedPages?: number;
   /** A freeze after this round is expected to send this much of files and volumes. */
   readonly unsentFileBytes?: number;
-  /** The part of `tookMs` in which the round waited for such processes to be tracked, and for direct I/O. */
+  /** The part of `tookMs` spent on starting to track new processes, and on waiting for direct I/O. */
   readonly trackingMs?: number;
   readonly tookMs: number;
 }
