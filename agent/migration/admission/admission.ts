@@ -102,7 +102,7 @@ export class Admission {
       return this.#check(names, networkKey);
     });
     separateFamilies(images, familiesToSeparate(image));
-    // Such a container can remove its covers anyway. Its user namespace protects what lies below them.
+    // Such a container can unmount its /proc masks anyway. Its user namespace protects what they hide.
     if (this.#rules.mayMount) return;
     for (const name of names.filter((one) => one.startsWith("mountpoints-"))) {
       const adapted = adaptCovers(readFileSync(`${images}/${name}`), this.#rules, existsSync);
@@ -131,7 +131,7 @@ export class Admission {
     const files = new Set(names);
     const twice = archived.find((name) => files.has(name));
     if (twice !== undefined) refuse(`'${twice}' is both a file and a part of the archive`);
-    // The data of connections goes only into the container's sockets.
+    // Archived TCP streams are not checked: their data goes only into the container's sockets.
     const threads = archived.filter((name) => name.startsWith("core-"));
     const image = readImage([...names.filter(isImageFile), ...threads], read, this.#passesUnknown);
     const check = (lookOnStorage: LookAt): void =>
@@ -140,7 +140,7 @@ export class Admission {
         lookAt: (path) => this.#lookAt(path, false, lookOnStorage),
         lookBelow: (path) => this.#lookAt(path, true, lookOnStorage),
       });
-    // The first pass only collects the questions for shared storage, which another process has to answer.
+    // The first pass only collects the paths on shared storage, which another process has to look up.
     const asked = new Set<string>();
     check((place) => void asked.add(place));
     if (asked.size === 0) return image;

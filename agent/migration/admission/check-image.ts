@@ -16,7 +16,7 @@ export interface Surroundings {
   readonly networkKey: string;
   /** Looks at a path in the container, with the mounts that this host provides. */
   readonly lookAt: LookAt;
-  /** Looks at a path at which something will be mounted, and sees what lies below that mount. */
+  /** Looks at a mount point, and sees what is underneath the mount. */
   readonly lookBelow: LookAt;
 }
 

@@ -1,7 +1,7 @@
 /**
- * Adapts the covers of paths in /proc to this host. Containers may not see some parts of /proc, so these are
- * covered. Which of them exist depends on the kernel's configuration and its modules. So the source may have
- * lacked a path that has to be covered here, or the other way round. Pure.
+ * Adapts the covers (mounts that mask paths in /proc) to this host. Which of those paths exist depends on the kernel's
+ * configuration and its modules. So the source may have lacked a path that has to be covered here, or the other way
+ * round. Pure.
  */
 
 import { MOUNTS_MAGIC } from "../../criu/dump-files/cgroup-mounts.ts";

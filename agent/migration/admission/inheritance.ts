@@ -1,10 +1,9 @@
 /**
- * Finds children that CRIU would restore with a mapping of their parent in the place of their own. Pure.
+ * Finds children that CRIU would restore with their parent's mapping instead of their own. Pure.
  *
- * To share pages again, CRIU lets a child inherit each private mapping of its parent that has the same start,
- * end and file, if both run the same program (check_cow_vmas in criu/mem.c). The child then keeps the parent's
- * offset in the file and the parent's kind of mapping, and also its access if the mapping is writable. Two
- * rings of AIO even end up with the same content.
+ * To share pages again, CRIU lets a child inherit each private mapping of its parent that has the same start, end and
+ * file, if both run the same program (check_cow_vmas in criu/mem.c). The child then keeps the parent's file offset and
+ * kind of mapping, and also its protection if the mapping is writable. Two AIO rings even end up with the same content.
  */
 
 import type { Mapping } from "./criu-messages.ts";
@@ -20,7 +19,7 @@ const AIO_RING = 1 << 13;
 
 interface Heritage {
   readonly mapping: Mapping;
-  /** The mapping may have any of these, since CRIU overlooks some pairs. */
+  /** The restored mapping may have any of these protections, since CRIU misses some parent-child pairs. */
   readonly accesses: readonly number[];
 }
 

@@ -8,7 +8,7 @@ import { refuse } from "./refusal.ts";
 /** End of user space on x86_64, and CRIU's flag for the only mapping beyond it, which every process has. */
 const END = 0x7fff_ffff_f000;
 const VSYSCALL = 1 << 2;
-/** CRIU lists guard pages (MADV_GUARD_INSTALL) behind the mappings in which they lie, with only this flag. */
+/** CRIU lists guard pages (MADV_GUARD_INSTALL) after the mappings that contain them, with only this flag. */
 const GUARD = 1 << 16;
 /**
  * CRIU's kinds of mappings (criu/include/image.h) up to guard pages, without those of packet sockets, probes

@@ -67,7 +67,7 @@ function checkProvided(provided: readonly MountEntry[], rules: HostRules["mounts
   if (!paths.has("/")) refuse("it has no root file system");
 }
 
-/** If any of this differed, CRIU would not bind the mount from its origin, but mount it with the dump's options. */
+/** If any of these differed, CRIU would not bind-mount from the origin, but mount anew with the dump's options. */
 const isPartOf = (mount: MountEntry, origin: MountEntry): boolean =>
   mount.type === origin.type &&
   mount.source === origin.source &&

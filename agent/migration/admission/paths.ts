@@ -1,6 +1,6 @@
 /** Compares the paths in a dump. Pure. */
 
-/** Returns whether a path is absolute and without detours, as the kernel names open files. */
+/** Returns whether a path is absolute and normalized (no "." or ".."), as the kernel names open files. */
 export function isPlain(name: string): boolean {
   const parts = name.split("/");
   return (

@@ -69,7 +69,7 @@ export class SeccompProgram {
   /** Lists by the position of their first instruction. */
   readonly #lists = new Map<number, List>();
 
-  /** If the bytes are no program, the filter gets no instructions, and so denies nothing. */
+  /** An invalid program gets no instructions, and so denies nothing. */
   constructor(program: Uint8Array) {
     const view = new DataView(program.buffer, program.byteOffset, program.byteLength);
     const length = program.byteLength / BPF_INSTRUCTION_BYTES;

@@ -67,7 +67,7 @@ function remembering<K, V>(compute: (key: K) => V): (key: K) => V {
   };
 }
 
-/** Takes a set of capabilities as its words with commas, and returns one of them that containers do not have. */
+/** Takes a capability set as comma-separated 32-bit words, and returns a capability in it that is not allowed. */
 type SurplusIn = (set: string) => number | undefined;
 
 function checkThread({ thread }: Core, tid: number, rules: HostRules, surplusIn: SurplusIn): void {
