@@ -1,11 +1,11 @@
 /** Knows whether clients are waiting for a container that leaves this host or arrives here. */
 
-/** Chores wait no longer than this, however long blackouts last and however they overlap. */
+/** Periodic tasks are delayed by at most this, however long blackouts last and however they overlap. */
 const LONGEST_MS = 2_000;
 
 /**
- * Lets periodic chores stay out of blackouts. Starting a program blocks the agent for about 10 ms, which a
- * client would feel.
+ * Keeps periodic tasks out of blackouts. Starting a program blocks the agent for about 10 ms, which clients would
+ * notice.
  */
 export class Blackouts {
   readonly #underWay = new Set<Disposable>();

@@ -19,7 +19,7 @@ export interface MigrationHost extends RuntimeHost {
   readonly criuNamespaces: string | undefined;
   /** Path of the program built from agent/c/sockets/sockets.c; undefined if it is not built. */
   readonly socketsProgram: string | undefined;
-  /** The same for agent/c/segments/segments.c. */
+  /** Path of the program built from agent/c/segments/segments.c; undefined if it is not built. */
   readonly segmentsProgram: string | undefined;
   readonly crowdTools: CrowdTools | undefined;
   readonly platform: Platform;

@@ -12,7 +12,7 @@ import { openSender } from "../stream/sender.ts";
 import { bandwidthOf } from "./source/copy-pilot.ts";
 import { offerEnds, STREAM_IDLE_MS } from "./stream-ends.ts";
 
-/** Returns the rate with which the page cache competes. 0 means that nothing is known of the link. */
+/** Returns the link rate that the page cache has to beat, or 0 if it is not known. */
 export function linkRateOf(host: MigrationHost, order: MigrationOrder): number {
   const rate = Math.min(
     host.costs.linkRate(order.peerNode) ?? Infinity,

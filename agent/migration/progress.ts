@@ -70,7 +70,7 @@ export class MigrationProgress {
     this.#stepBeganAt = at;
   }
 
-  /** Takes a step. It gets all the time since the step before, so that no wait can be missing from the trace. */
+  /** Runs a step. Its duration is all the time since the previous step, so that the trace has no gaps. */
   readonly step = async <T>(name: Step, work: () => Promise<T> | T): Promise<T> => {
     const result = await work();
     this.stepDone(name);

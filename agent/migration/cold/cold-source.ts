@@ -79,7 +79,7 @@ export async function copyStopped(inputs: Omit<OutgoingMove, "sampler">): Promis
     progress.enter(MigrationPhase.FROZEN);
     if (running !== undefined) {
       await runtime.halt(record, running.init, signal);
-      // Unmounting one of several mounts of a storage writes nothing out.
+      // Flush explicitly: unmounting one of several mounts of a shared storage does not write anything back.
       await runtime.storage.flush(record.spec, signal);
       await runtime.tearDown();
     }

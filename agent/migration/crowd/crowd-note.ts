@@ -1,4 +1,4 @@
-/** The agents do not read the file of agent/c/crowd/format.h. The source puts what the target needs to know into a note beside it. */
+/** A note beside the crowd file (agent/c/crowd/format.h), which agents do not parse, with what the target needs. */
 
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
 
@@ -10,13 +10,13 @@ const CROWD_FILE = "godwit-crowd.img";
 const NOTE_FILE = "godwit-crowd.json";
 export const CROWD_FILES = [CROWD_FILE, NOTE_FILE];
 
-/** The kernel tells a thread here on which CPU it runs (rseq(2)). */
+/** A thread's rseq(2) area, into which the kernel writes its current CPU. */
 export type RseqArea = readonly [innerTid: number, address: number, bytes: number];
 
 export interface SiblingPages {
   readonly innerPid: number;
   readonly model: number;
-  /** These are the pages that it has of its own, sorted by address. */
+  /** The sibling's own pages, sorted by address. */
   readonly there: readonly Pages[];
 }
 
@@ -53,7 +53,7 @@ export function parseCrowdNote(text: string): CrowdNote {
     if (note.siblings.every(isSibling) && note.rseq.every((area) => area.length === 3 && area.every(isCount)))
       return note;
   } catch {
-    // It has another shape, and is refused like any other wrong one.
+    // Malformed JSON or a wrong shape is refused below.
   }
   return refuse("invalid notes about its crowd");
 }

@@ -22,26 +22,26 @@ import type { RseqArea } from "./crowd-note.ts";
 export interface Sibling {
   readonly pid: number;
   readonly innerPid: number;
-  /** This is a pid inside the container. */
+  /** The model's pid inside the container. */
   readonly model: number;
-  /** It has these pages of its own. All others are missing, or the very same as its model's. */
+  /** The sibling's own pages. All others are absent, or shared copy-on-write with its model. */
   readonly own: readonly Pages[];
-  /** Where it has these among them, a fork of the model has no page that could stand in. */
+  /** The own pages for which a fork of the model has no page that could be used instead. */
   readonly fresh: readonly Pages[];
-  /** The kernel has not marked these among them as written. */
+  /** The own pages that the kernel has not marked as written. */
   readonly unmarked: readonly Pages[];
 }
 
 export interface Crowd extends KnownWriters {
   readonly siblings: readonly Sibling[];
-  /** These are the threads and siblings. Each has the timer slack and the personality of the process that makes it. */
+  /** The threads and siblings. Each has the timer slack and the personality of the process that creates it. */
   readonly tasks: readonly { readonly tid: number; readonly maker: number; readonly rseq: RseqArea }[];
   readonly connections: number;
   /** CRIU sees each of these rows of stacks as one mapping. */
   readonly rows: readonly (AddressRange & { readonly pid: number })[];
 }
 
-/** A post-copy leaves memory to the pager, by CRIU's own mappings. And a CRIU that reads pages itself cannot read a guard's. */
+/** A post-copy's pager works by CRIU's mappings. Merged stacks need a parent dump: CRIU cannot read guard pages. */
 const isPossible = (kind: (typeof CROWD_KINDS)[number], { order, waitingDump }: Copy): boolean =>
   kind === "threads" ||
   kind === "connections" ||

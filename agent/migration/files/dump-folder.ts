@@ -8,7 +8,7 @@ import { WATCHED_FILES } from "../../criu/dump-files/watched-files.ts";
 import { mustRun } from "../../../shared/programs/command.ts";
 import { unmountAndRemove } from "../../native/remove-tree.ts";
 
-/** Large writes then allocate many pages at once, in a third of the time. A kernel without them refuses the option. */
+/** Huge pages cut the time of large writes to a third. A kernel without them refuses the option. */
 const LARGE_PAGES = existsSync("/sys/kernel/mm/transparent_hugepage/shmem_enabled")
   ? ",huge=within_size"
   : "";

@@ -57,8 +57,8 @@ export class FilesCopy implements Disposable {
   }
 
   /**
-   * Sends what the running container has written since `sendAll` began, for as long as that becomes less. Copying
-   * its memory can take minutes, and all that would otherwise be sent during the freeze.
+   * Sends what the running container has written since `sendAll` began, in passes, as long as each is smaller than the
+   * last. Copying memory can take minutes, and the changes of that time would otherwise be sent during the freeze.
    *
    * @param arrived resolves when the other end has stored what was sent
    */

@@ -1,10 +1,10 @@
-/** Keeps records back while another part of a copy uses the stream, so that they can be made meanwhile. */
+/** Buffers records while another part of a copy uses the stream, so that they can be produced meanwhile. */
 
 import type { RecordKind } from "../../../proto/gen/godwit/v1/stream.ts";
 import { writePieces } from "../../stream/record-writer.ts";
 import type { TreeSink } from "./tree-copy.ts";
 
-/** The maker of the records waits when this much is held. */
+/** The producer waits when this much is buffered. */
 const MAX_BYTES = 32 * 1024 * 1024;
 
 export class HeldRecords implements TreeSink, Disposable {
@@ -44,7 +44,7 @@ export class HeldRecords implements TreeSink, Disposable {
     return writePieces(this, ...piecewise);
   }
 
-  /** Fails the maker of records that were never released, so that it closes its files. */
+  /** Fails a producer whose records were never released, so that it closes its files. */
   [Symbol.dispose](): void {
     this.#released.promise.catch(() => undefined);
     this.#released.reject(new Error("the copy has ended"));

@@ -15,12 +15,12 @@ import type { Tree } from "./tree-copy.ts";
 export class OpenInTree {
   readonly #tree: Tree;
   readonly #isComplete: boolean;
-  /** Their paths are those in the tree. */
+  /** The paths of these files are relative to the tree. */
   readonly #files: readonly WritableFile[];
   readonly #unsteady: readonly WritableFile[];
   readonly #unsteadyKeys: ReadonlySet<string | bigint>;
 
-  /** @param device that of the tree's folder */
+  /** @param device the device number of the tree's folder */
   constructor(tree: Tree, device: number, { files, isComplete }: Writers) {
     const prefix = tree.place === "" ? "" : `${tree.place}/`;
     const isInMemory = tree.isInMemory === true;
@@ -36,7 +36,7 @@ export class OpenInTree {
     this.#unsteadyKeys = new Set(this.#unsteady.flatMap(({ ino, path }) => [ino, path]));
   }
 
-  /** Returns whether a file can change without its times. On a tmpfs, any that is open can be mapped and written so. */
+  /** Returns whether a file can change without new timestamps. On a tmpfs, any open file can, through mmap. */
   isUnsteady(path: string, inode: bigint): boolean {
     return this.#unsteadyKeys.has(path) || this.#unsteadyKeys.has(inode);
   }
@@ -50,8 +50,8 @@ export class OpenInTree {
   }
 
   /**
-   * Returns undefined if all open files of a frozen container have been recognised. Otherwise the tree must be scanned,
-   * and the result lists the files that they may be.
+   * Returns undefined if all open files of a frozen container have been matched to entries. Otherwise the tree must be
+   * scanned, and the result lists the candidates for the unmatched ones.
    */
   hiddenIn(sent: SentEntries): string[] | undefined {
     const root = realpathSync(this.#tree.folder, "buffer");

@@ -30,7 +30,7 @@ export interface Tree {
   readonly folder: string;
   /** Path in the container, relative to its root; "" is the root itself. */
   readonly place: string;
-  /** It is a tmpfs. There a file can be mapped, written and unmapped without any change of its times. */
+  /** Whether it is a tmpfs, where a file can be mapped, written and unmapped without new timestamps. */
   readonly isInMemory?: boolean;
 }
 
@@ -38,7 +38,7 @@ export interface Tree {
 export interface TreeState {
   readonly sent: LayerManifest;
   readonly blocks: SentBlocks;
-  /** The files that were open then, some of which could change without their times. */
+  /** The files that were open at that time, some of which could change without new timestamps. */
   readonly open: OpenInTree | undefined;
 }
 
@@ -48,7 +48,7 @@ export type TreeSink = Pick<RecordWriter, "write" | "writePieces">;
 export interface TreeCopyOptions {
   /** The other end has this state of the tree already. */
   readonly base?: TreeState | undefined;
-  /** Is told when changes are found in a slower way. */
+  /** Logs each fallback to a slower way of finding changes. */
   readonly logger: Pick<Logger, "info">;
 }
 
@@ -142,7 +142,7 @@ export class TreeCopy implements Disposable {
   async #sendChanged(pass: Pass, changes: Changes | undefined): Promise<number> {
     const { before, after, compared } = await this.#scan(pass, changes);
     const { changed, deleted } = compareLayers(before, after);
-    // The content of a folder goes now, because the entry that replaces it may vanish before it is sent.
+    // Delete a replaced folder's content now, because the entry that replaces it may vanish before it is sent.
     const replaced = changed.filter(
       (path) => before.get(path)?.kind === "directory" && after.get(path)?.kind !== "directory",
     );

@@ -22,7 +22,7 @@ export function contentsOf(pids: readonly number[], watchedFiles: number): Conte
   return { threads, connections: connectionsOf(pids), descriptors };
 }
 
-/** Estimates how many are siblings: forks with one thread that have not started another program, but for one of each parent. */
+/** Estimates the number of siblings: single-threaded forks that have not called exec, minus one model per family. */
 export function siblingsAmong(pids: readonly number[]): number {
   const families = pids.flatMap((pid) => {
     const stat = readText(`/proc/${pid}/stat`);

@@ -21,8 +21,8 @@ const PROBE_HOLDS_MS = 600_000;
 /** A probe is short and runs cold code, so a stream may be this many times as fast. */
 const PROBE_SHORTFALL = 3;
 /**
- * For this long, forecasts follow the latest moves even if those were unusually slow. It must end by itself: a
- * host learns only from moves, and a high forecast gets those with a budget refused.
+ * For this long, forecasts follow the latest moves even if those were unusually slow. This must expire: a host learns
+ * only from moves, and a high forecast makes it refuse the moves that have a budget.
  */
 const SLOW_SPELL_MS = 600_000;
 
@@ -67,7 +67,7 @@ export class CostBook {
     return bytesPerSecond;
   }
 
-  /** Returns the rate of the link to a peer, from earlier moves or else the most that a probe leaves possible. */
+  /** Returns the rate of the link to a peer: from earlier moves, or else the highest that the probe makes plausible. */
   linkRate(peer: string): number | undefined {
     const probed = this.#probes.get(peer)?.bytesPerSecond;
     return (

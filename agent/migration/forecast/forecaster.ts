@@ -49,7 +49,7 @@ export async function moveToForecast(
 ): Promise<MoveToForecast> {
   const { to, budgetMs, canThrottle, bandwidthBytesPerSecond } = question;
   const mode = WORDS.get(question.mode) ?? "precopy";
-  // Nothing is compared where nothing is sent beforehand.
+  // Only a pre-copy compares pages, because the other modes send none beforehand.
   const subject = mode === "precopy" ? question.subject : { ...question.subject, comparedBytes: 0 };
   const size = sizeOf(subject);
   const measured = bytesPerSecondTo(book.costs, to);

@@ -42,7 +42,7 @@ export class MemorySample {
   readonly processes: number;
   /** All pages of the container, not only the sampled ones. */
   readonly memoryPages: number;
-  /** Those of them that are shared memory. */
+  /** How many of them are shared memory. */
   readonly sharedPages: number;
   readonly #pages: readonly SampledPage[];
   readonly #buffer = Buffer.allocUnsafeSlow(PAGE_BYTES);

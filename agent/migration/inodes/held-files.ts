@@ -16,7 +16,7 @@ export interface HeldFile {
   readonly id: Buffer;
 }
 
-/** A place in a process's memory that holds the id of a file. */
+/** An address in a process's memory that holds the id of a file. */
 export interface IdInMemory {
   readonly address: number;
   readonly file: HeldFile;

@@ -1,7 +1,7 @@
 /**
- * Files have other device and inode numbers on the next host, and no system call can choose them. A program that
- * has remembered the old ones would take its files for replaced. For known programs, the source finds the numbers
- * in the frozen processes, and the target writes the new ones there before the processes run.
+ * Files have different device and inode numbers on the next host, and no system call can choose them. A program that
+ * has cached the old ones would think that its files were replaced. For known programs, the source finds the numbers in
+ * the frozen processes, and the target overwrites them with the new ones before the processes run.
  */
 
 import { GodwitError } from "../../../shared/error.ts";
@@ -86,8 +86,8 @@ export async function findRememberedFiles(
 }
 
 /**
- * Writes this host's numbers into restored processes that do not run yet. The other host gains nothing by naming
- * wrong places: it has provided all of their memory.
+ * Writes this host's numbers into restored processes that do not run yet. The source gains nothing by naming wrong
+ * addresses, since it has provided all of their memory anyway.
  *
  * @param pids the restored processes, and no others
  */

@@ -30,11 +30,11 @@ const serviceFolders: Lister = async (pid, step) => {
 
 /** Returns the function that lists the files whose ids a program remembers, if it is one of the known ones. */
 export function listerFor(program: string): Lister | undefined {
-  // It would restart all services.
+  // With stale ids, runsvdir would restart all services.
   if (basename(program) === "runsvdir") return serviceFolders;
-  // With -F, it would print the whole file again.
+  // tail -F would print the whole file again.
   if (basename(program) === "tail") return openFilesOf;
-  // They would fail a command in open sessions.
+  // Dovecot would fail a command in each open session.
   if (/\/dovecot\/(imap|pop3|lmtp)$/.test(program)) return openFilesOf;
   return undefined;
 }
@@ -48,7 +48,7 @@ export async function searchMemory(
   step: () => Promise<void>,
 ): Promise<IdInMemory[]> {
   const found = new Map<number, IdInMemory>();
-  // Each piece reaches a page into the next, because an id can lie across their border.
+  // Pieces overlap by a page, because an id can straddle their border.
   const buffer = Buffer.allocUnsafe((PAGES_A_STEP + 1) * PAGE_BYTES);
   const idsIn = idFinder(files);
   for (const run of memory.runs())

@@ -20,7 +20,7 @@ const MAGIC = Buffer.from("SQLite format 3\0");
 const Member = { lockLevel: 32, references: 48, next: 64, previous: 72, bytes: 80 } as const;
 const EXCLUSIVE_LOCK = 4;
 const PIECE_BYTES = 64 * 1024;
-/** Only this much of a mapping is looked at: zeroed variables may be one mapping with a heap that follows them. */
+/** Only this much of a mapping is searched: the .bss may be merged with a heap that follows it. */
 const MAX_STATIC_BYTES = 4 * 1024 * 1024;
 
 /** The search for databases on shared storage ends after this many files of a process. */

@@ -12,7 +12,7 @@ export interface CacheRates {
   readonly reading: number;
 }
 
-/** These hold until a host has measured its own. The cache then serves links of 1 Gbit/s, but no faster ones. */
+/** Used until a host has measured its own rates. With them the cache is used for links of 1 Gbit/s, but not faster. */
 export const ASSUMED_RATES: CacheRates = { writing: 250e6, reading: 400e6 };
 
 /** Less work than this says little about a rate. */

@@ -16,9 +16,7 @@ import {
   type ToCacheWriter,
 } from "./cache-writer-messages.ts";
 
-/**
- * Bytes encrypted at once. The result is small enough for its memory not to be requested from the kernel each time.
- */
+/** Bytes encrypted at once. The output is small enough that malloc need not ask the kernel for memory each time. */
 const PIECE_BYTES = 64 * 1024;
 const LOOK_AT_DISK_EVERY = 64;
 /**

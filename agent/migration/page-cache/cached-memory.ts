@@ -121,9 +121,8 @@ export class CachedMemory {
   }
 
   /**
-   * Returns decrypted pages among which is this slot, unless the file is too short. A source names pages in
-   * short runs, mostly in the order of the file. Then this reads ahead, because each read costs far more than
-   * a few pages do.
+   * Returns a window of decrypted pages that contains this slot, unless the file is too short. A source asks for short
+   * runs, mostly in file order. In that case this reads ahead, because each read costs far more than a few extra pages.
    */
   async #windowAt(slot: number, pages: number): Promise<Window> {
     const last = this.#window;

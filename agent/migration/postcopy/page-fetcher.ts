@@ -83,7 +83,7 @@ export class PageFetcher implements AsyncDisposable {
         );
       }
       await delay(PAUSE_MS, undefined, { signal }).catch(() => undefined);
-      // This must be a number that neither this agent nor an earlier one has used.
+      // A session number that neither this agent nor an earlier one has used.
       this.#session = Date.now();
       this.#options.changed();
     }

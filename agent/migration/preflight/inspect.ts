@@ -154,8 +154,8 @@ class Look {
   readonly watches: Watch[] = [];
   readonly needs = new Set<string>();
   /**
-   * Obstacles that count only if the next inspection finds them under the same key, because programs are in
-   * these states for moments all the time.
+   * Obstacles that count only if the next inspection finds them under the same key, because programs pass through these
+   * states briefly all the time.
    */
   readonly ifLasting = new Map<string, Blocker>();
   readonly sockets = new SocketLook(this.ifLasting);
@@ -168,7 +168,7 @@ class Look {
   /** Pipes from which a process can read. */
   readonly #pipes = new Set<string>();
   readonly #isGuest: boolean;
-  /** A process of each mount namespace; undefined if the container may not mount. */
+  /** One process for each mount namespace; undefined if the container may not mount. */
   readonly #mountNamespaces: Map<string, number> | undefined;
   readonly #provided: readonly string[];
   readonly #mayRaisePriority: boolean;
@@ -253,7 +253,7 @@ class Look {
     if (this.#maps < MAX_MAPS) {
       this.#maps += 1;
       const { paths, longestBytes, allBytes, ringBytes, hasCutSegment } = yield* mappingsOf(pid);
-      // A process that changes its mappings while they are listed can look like that once.
+      // Check twice: a process that changes its mappings while they are listed can cause a false positive.
       if (hasCutSegment && (yield* mappingsOf(pid)).hasCutSegment) this.add(cutSegmentBlocker(who));
       if (ringBytes < Infinity) this.add(aioBlocker(who, pid));
       this.ringBytes = Math.min(this.ringBytes, ringBytes);
@@ -370,7 +370,7 @@ class Look {
   }
 }
 
-/** The next host may have other file systems below the folder, and CRIU would reach their places by untrusted paths. */
+/** Refuses mounts inside shared storage: the next host may differ there, and CRIU would follow untrusted paths. */
 function nestedMountBlocker(initPid: number, volumes: readonly VolumeMount[]): Blocker | undefined {
   if (volumes.length === 0) return undefined;
   const nested = parseMountinfo(readText(`/proc/${initPid}/mountinfo`)).find(
@@ -391,7 +391,7 @@ function hasCapability(pid: number, name: "SYS_ADMIN" | "SYS_NICE"): boolean {
   return (BigInt(`0x${bounding}`) >> BigInt(CAPABILITIES.indexOf(name))) % 2n === 1n;
 }
 
-/** @param pids a process of each mount namespace, the container's first one first */
+/** @param pids one process for each mount namespace, the container's init first */
 function ownMountsBlocker(pids: readonly number[], volumePaths: readonly string[]): Blocker | undefined {
   const mounts: Mount[] = [];
   const provided = new Map<string, Mount>();

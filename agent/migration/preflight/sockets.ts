@@ -43,7 +43,7 @@ export class SocketLook {
   }
 
   /**
-   * Returns an obstacle that holds at once.
+   * Returns an obstacle that counts immediately, without a second inspection.
    *
    * @param link what /proc/PID/fd/N points to
    */

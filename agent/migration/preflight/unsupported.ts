@@ -105,7 +105,7 @@ export function tlsBlocker(statistics: string): Blocker | undefined {
     : undefined;
 }
 
-/** CRIU dumps no container that has a POSIX message queue, be it open or not, and be it empty. */
+/** CRIU refuses any container that has a POSIX message queue, even a closed or empty one. */
 export const queueBlocker = (name: string): Blocker =>
   blocker(
     "message-queue",

@@ -38,7 +38,7 @@ const AT_REST_MS = 500;
 const START_MS = 30_000;
 /** How long CRIU may take to give up after it was told to. After that it is killed. */
 const HANGS_AFTER_MS = 10_000;
-/** Stands in the record of a frozen container instead of a migration's id. No migration has this id. */
+/** Used instead of a migration's id in the record of a frozen container. No migration has this id. */
 const REHEARSAL = "rehearsal";
 
 export interface RehearsalInputs {

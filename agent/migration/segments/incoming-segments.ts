@@ -44,7 +44,7 @@ export class IncomingSegments implements Disposable {
   /** Descriptors of the segments that are in use, by their inodes on the source. */
   readonly #segments = new Map<number, number>();
   readonly #systemV = new Map<number, SystemVSegment>();
-  /** All descriptors stay open until the end, because the program may not have come to them yet. */
+  /** All descriptors stay open until the end, because the filler program may not have used them yet. */
   readonly #opened: number[] = [];
   #program: SegmentsProgram | undefined;
 
@@ -122,7 +122,7 @@ export class IncomingSegments implements Disposable {
     await this.#program?.finish();
   }
 
-  /** Makes the dump name these segments. The descriptors stay open until this is disposed, which must be after CRIU has begun. */
+  /** Makes the dump refer to these segments. Dispose closes their descriptors, so do that after CRIU has begun. */
   handOver(imagesDir: string, inodes: readonly number[]): FilledSegments {
     for (const inode of this.#systemV.keys()) if (!inodes.includes(inode)) this.#drop(inode);
     const memfds = new Map<number, { descriptor: number; sizeBytes: number }>();
@@ -145,7 +145,7 @@ export class IncomingSegments implements Disposable {
 
   [Symbol.dispose](): void {
     this.#program?.[Symbol.dispose]();
-    // Freeing gigabytes would block the agent.
+    // Close asynchronously, because freeing gigabytes would block the agent.
     for (const descriptor of this.#opened.splice(0)) close(descriptor, () => undefined);
   }
 }

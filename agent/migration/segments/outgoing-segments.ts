@@ -1,6 +1,6 @@
 /**
- * Sends a container's shared memory in rounds while it runs, and what has changed since while it is frozen. A segment that
- * no round has met is left to CRIU, which sends all of it in the freeze. So is a last page that is incomplete.
+ * Sends a container's shared memory in rounds while it runs, and what has changed since while it is frozen. A segment
+ * that no round has seen is left to CRIU, which sends all of it in the freeze. So is a partial last page.
  */
 
 import { availableParallelism } from "node:os";
@@ -80,7 +80,7 @@ export class OutgoingSegments implements Disposable {
     return (this.#started ??= new SegmentsProgram(this.#means.path, "scan", this.#means.signal));
   }
 
-  /** Returns the number of pages that it has sent. It leaves the other cores to the container. */
+  /** Copies one round, on one core, and returns the number of pages sent. */
   async copyRunning(): Promise<number> {
     const { pids, signal, watch } = this.#means;
     const found = findSegments(pids());
@@ -129,7 +129,7 @@ export class OutgoingSegments implements Disposable {
     return { made: this.#made, segments };
   }
 
-  /** Tells whether the target's segment can stand for that of the frozen container. */
+  /** Tells whether the target's copy can be used for the frozen container's segment. */
   #isUsable(inode: number): boolean {
     const one = this.#followed.get(inode);
     if (one === undefined || one.segment.sizeBytes < PAGE_BYTES) return false;
@@ -194,7 +194,7 @@ export class OutgoingSegments implements Disposable {
     }
   }
 
-  /** The program ends last, so that it is the one to wait while the kernel frees the memory. */
+  /** End the program last, so that it holds the last reference and it is the one that blocks while memory is freed. */
   [Symbol.dispose](): void {
     for (const { segment } of this.#followed.values()) segment[Symbol.dispose]();
     this.#followed.clear();
@@ -202,7 +202,7 @@ export class OutgoingSegments implements Disposable {
   }
 }
 
-/** Tells whether a segment still exists, and has kept what the target could choose only when it made it. */
+/** Tells whether a segment still exists, with the same properties that the target can only set at creation. */
 const isSame = (
   { segment, sent }: Omit<Followed, "pages">,
   found: Pick<FoundSegment, "systemV"> | undefined,

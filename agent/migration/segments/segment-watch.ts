@@ -1,6 +1,7 @@
 /**
- * Spares the freeze the hashing of large anonymous segments, such as PostgreSQL's buffers, by tracking the writes of every
- * process that maps them. agent/c/segments/marks.c says when that ends. Other segments can be written without such a mapping.
+ * Avoids hashing large anonymous segments, such as PostgreSQL's buffers, during the freeze, by tracking the writes of
+ * every process that maps them. agent/c/segments/marks.c says when such a watch ends. Segments that are not anonymous
+ * can be written without a mapping.
  */
 
 import { closeSync } from "node:fs";
@@ -21,7 +22,7 @@ export const MAPPINGS_FOR_A_HASH = 100;
 /** Each mapping gets complete page tables. They may take this share of the host's free memory. */
 const MAX_FREE_SHARE = 1 / 8;
 const TABLE_BYTES_PER_PAGE = 8;
-/** A container that keeps starting processes ends every watch. It is not disturbed more often than this. */
+/** A container that keeps starting processes ends every watch. At most this many watches are started. */
 const MAX_WATCHES = 6;
 const MAX_LISTINGS = 3;
 
@@ -48,7 +49,7 @@ export class SegmentWatch {
     this.#means = means;
   }
 
-  /** Makes the next scans look at the pages that were written, or at all if the watch has ended. */
+  /** Limits the next scans to the pages that were written. If the watch has ended, they scan all pages. */
   async collect(threads: number, resets: boolean): Promise<void> {
     if (this.mappings.size === 0 || (await this.#program.ask(`collect ${threads} ${Number(resets)}`)) > 0)
       return;
@@ -56,12 +57,12 @@ export class SegmentWatch {
     this.mappings.clear();
   }
 
-  /** Begins a watch unless one goes on. The next scan still hashes everything. */
+  /** Begins a watch unless one is active. The next scan still hashes everything. */
   async begin(segments: ReadonlyMap<number, Segment>, pids: () => readonly number[]): Promise<void> {
     if (this.mappings.size > 0 || segments.size === 0 || this.#watches === MAX_WATCHES) return;
     this.#watches += 1;
     try {
-      // A process that was not watched yet may have passed its mappings on. So the last listing must have nothing new.
+      // A process may have forked before it was watched, so list the processes again until no new one appears.
       const seen = new Set<number>();
       for (let listing = 0; listing < MAX_LISTINGS; listing += 1) {
         const fresh = new Set(pids()).difference(seen);

@@ -1,4 +1,4 @@
-/** Runs the program of agent/c/segments/segments.c, which describes what is said to it. */
+/** Runs the program of agent/c/segments/segments.c, which documents its protocol. */
 
 import { type ChildProcess, spawn } from "node:child_process";
 import { closeSync } from "node:fs";
@@ -52,7 +52,7 @@ export class SegmentsProgram implements Disposable {
     if (await new Promise((resolve) => this.#child.stdin?.write(bytes, resolve))) throw await this.#failure();
   }
 
-  /** Gives the scanner an order, and yields the batches of its answer, each valid until the next. Returns the number at its end. */
+  /** Sends a scanner command and yields its batches, each valid until the next. Returns the answer's last number. */
   async *batches(line: string, bytes?: Uint8Array): AsyncGenerator<{ body: Buffer; pages: number }, number> {
     await this.write(`${line}\n`);
     if (bytes !== undefined) await this.write(bytes);
@@ -64,7 +64,7 @@ export class SegmentsProgram implements Disposable {
     }
   }
 
-  /** Gives an order whose answer is only a number. */
+  /** Sends a command whose answer is only a number. */
   async ask(line: string, bytes?: Uint8Array): Promise<number> {
     const answer = await this.batches(line, bytes).next();
     if (answer.done !== true)
@@ -85,7 +85,7 @@ export class SegmentsProgram implements Disposable {
     return bytes;
   }
 
-  /** Resolves when it has done all that it was told, and has ended. */
+  /** Resolves when the program has finished all commands and exited. */
   async finish(): Promise<void> {
     this.#child.stdin?.end();
     if ((await this.#ended) !== 0) throw await this.#failure();

@@ -30,7 +30,7 @@ class MemoryComparison {
   readonly #found: readonly PageSums[];
   /** The pages in which two contents differ, by their indexes. */
   readonly #compared = new Map<string, number[]>();
-  /** This many more pages may be zeros on the source alone; see Digests.dropped_pages. */
+  /** How many more pages may be zeros on the source only; see Digests.dropped_pages. */
   #excused: number;
 
   constructor(expected: Omit<Digests, "files">, found: Memory) {

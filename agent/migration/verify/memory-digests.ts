@@ -1,6 +1,6 @@
 /**
- * Computes digests of all memory of stopped processes. A process reads its own page where it has one, else the
- * page of the mapped file or shared memory, else zeros. The digests say the same, in the same three layers.
+ * Computes digests of all memory of stopped processes. A process sees its private page where it has one, else the page
+ * of the mapped file or shared memory, else zeros. The digests have the same three layers.
  */
 
 import { closeSync, constants, openSync, readFileSync, readSync, statSync } from "node:fs";
@@ -25,7 +25,7 @@ const ENTRY_BYTES = 8;
 const WINDOW_PAGES = 65_536;
 /** Programs reserve terabytes. Above this size, a region without pages is not searched for guard pages. */
 const RESERVATION_BYTES = 1024 ** 3;
-/** A ring of AIO is no file that can be opened. It begins with its number, which the kernel chooses. */
+/** An AIO ring is not a file that can be opened. It begins with its id, which the kernel chooses. */
 const AIO_RING = "/[aio] (deleted)";
 const RING_NUMBER_BYTES = 4;
 
@@ -101,8 +101,8 @@ export class MemoryDigester {
       : await this.#pagesIn(pagemap, region);
     const beneath = sumsByPage(content === undefined ? undefined : this.contents[content]);
     const own: PageSums = { pages: [], sums: [] };
-    // A copy of a file's page counts even if it is equal, because it no longer follows the file. Code is the
-    // exception: CRIU makes such a copy on the source when it borrows a few bytes there.
+    // A private copy of a file's page counts even if it is equal, because it no longer follows the file. Code is the
+    // exception: CRIU causes such a copy on the source when it temporarily patches a few bytes there.
     const countsEqualCopies = content !== undefined && !access.includes("x");
     const note = (address: number, sum: number): void => {
       const page = (address - start) / PAGE_BYTES;
@@ -111,7 +111,7 @@ export class MemoryDigester {
       own.sums.push(sum);
     };
     const isShared = access.endsWith("s") && !isRing;
-    // A shared mapping has no pages of its own, though its write protection passes for pages that are swapped out.
+    // A shared mapping has no private pages, although its write-protection markers look like swapped-out pages.
     for (const run of isShared ? [] : ownRuns)
       await this.#summer.each(
         memory,

@@ -29,8 +29,8 @@ export class PageSummer {
   }
 
   /**
-   * Reads whole pages, and tells the position and the sum of each. What lies behind the end of a file, and
-   * the bytes in `blanked`, count as zeros.
+   * Reads whole pages, and reports the position and the checksum of each. Bytes past the end of a file, and those in
+   * `blanked`, count as zeros.
    */
   async each(
     descriptor: number,

@@ -16,7 +16,7 @@ export interface Region extends ByteRange {
   readonly hasOwnPages: boolean;
 }
 
-/** The kernel provides these on each host anew. */
+/** Each host's kernel provides its own version of these mappings. */
 const KERNEL = /^\[(vdso|vvar|vvar_vclock|vsyscall|uprobes)\]$/;
 const HEAD = /^([0-9a-f]+)-([0-9a-f]+) (\S{4}) ([0-9a-f]+) (\S+ \d+) *(.*)/;
 
@@ -40,7 +40,7 @@ export function regionsIn(smaps: string): Region[] {
   });
 }
 
-/** Returns the parts of the regions that lie in the ranges. Both lists rise. */
+/** Returns the parts of the regions that lie in the ranges. Both lists are sorted by address. */
 export function regionsWithin(regions: readonly Region[], ranges: readonly ByteRange[]): Region[] {
   const parts: Region[] = [];
   for (let [one, other] = [0, 0]; ;) {

@@ -107,7 +107,7 @@ const CORE_MAGIC = 0x5505_3847;
 /** Fields of CRIU's core_entry, thread_core_entry and rseq_entry. */
 const Field = { thread: 5, rseq: 15, address: 1, bytes: 2 } as const;
 
-/** Returns where the kernel tells a thread on which CPU it runs (rseq(2)). */
+/** Returns a thread's rseq(2) area, into which the kernel writes its current CPU. */
 function rseqAreaOf(coreFile: Buffer): ByteRange | undefined {
   const [core] = imageEntries(coreFile, CORE_MAGIC);
   const thread = core && fieldsOf(core).bytes.get(Field.thread);
