@@ -27,7 +27,7 @@ export interface CriuSessionOptions {
   readonly correctionsLibrary?: string | undefined;
   /** The library built from agent/c/crowd/library.c, which is preloaded too. */
   readonly crowdLibrary?: string | undefined;
-  /** For a restore, it needs the file of the container's network namespace, and the host's id of the container's root. */
+  /** For a restore, that library needs the container's network namespace file, and the host uid of its root user. */
   readonly place?: { readonly networkNamespace: string; readonly rootId: number };
   /** The library built from agent/c/criu/namespaces.c, for the restore of a container with a sandbox. */
   readonly namespacesLibrary?: string | undefined;

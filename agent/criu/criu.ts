@@ -76,11 +76,11 @@ export interface RestoreInputs {
    */
   readonly onRestored: () => Promise<void>;
   /**
-   * Called when the tasks have their own rights, and only have to be released. If the promise rejects, they are killed. This needs
-   * the library of agent/c/crowd.
+   * Called when the tasks have their own credentials, and only have to be released. If the promise rejects, they are
+   * killed. This needs the library of agent/c/crowd.
    */
   readonly onReady: () => Promise<void>;
-  /** Called last. The tasks run whatever becomes of the promise. */
+  /** Called last. The tasks run even if the promise rejects. */
   readonly onResuming: () => Promise<void>;
 }
 

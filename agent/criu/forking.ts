@@ -46,7 +46,7 @@ export function findUnsettled(initPid: number): Unsettled {
     const fields = statFields(`${proc}/${pid}`);
     parents.add(fields[1] ?? "0");
     ending ||= isEnding(fields);
-    // The main thread may be the first to go. CRIU refuses the process until the others have followed.
+    // The main thread may exit first. CRIU refuses the process until the other threads have exited too.
     if (fields[0] === "Z" && Number(fields[17]) > 1)
       ending ||= listFolder(`${proc}/${pid}/task`).some((tid) =>
         isEnding(statFields(`${proc}/${pid}/task/${tid}`)),
@@ -65,7 +65,7 @@ function statFields(task: string): string[] {
   return fieldsOfStat(stat);
 }
 
-/** The flag stays set in a task that has ended completely. A task that was frozen first only has its signal. */
+/** PF_EXITING stays set in a zombie. A task that was frozen before it began to exit has only SIGKILL pending. */
 const isEnding = (fields: readonly string[]): boolean =>
   fields[0] !== "Z" && ((Number(fields[6]) & PF_EXITING) !== 0 || (Number(fields[28]) & KILL_PENDING) !== 0);
 

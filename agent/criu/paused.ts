@@ -1,4 +1,4 @@
-/** Turns the moments at which CRIU waits into calls, so that what happens between them can be written in its order. */
+/** Turns CRIU's callbacks into awaitable pauses, so that the work between them can be written as sequential code. */
 
 import { GodwitError } from "../../shared/error.ts";
 
@@ -22,7 +22,7 @@ export class Paused<Moment extends string> implements AsyncDisposable {
     this.#ended.catch(() => undefined); // `until` or `end` reports it
   }
 
-  /** Lets CRIU go on, and resolves when it waits at this moment, which it may do already. Rejects if it fails. */
+  /** Lets CRIU continue, and resolves when it pauses at this moment, or at once if it is there. Rejects if it fails. */
   async until(moment: Moment): Promise<void> {
     if (this.#moment === moment) return;
     this.goOn();

@@ -12,7 +12,7 @@ export const planFile = (imagesDir: string): string => `${imagesDir}/godwit-plan
 /** This process's descriptors of shared memory that is filled already. */
 export interface FilledSegments {
   readonly memfds: readonly number[];
-  /** It has the System V segments. */
+  /** The IPC namespace that holds the System V segments. */
   readonly ipcNamespace?: number;
 }
 

@@ -6,11 +6,11 @@ import { setTimeout as delay } from "node:timers/promises";
 import { GodwitError } from "../../shared/error.ts";
 
 /**
- * File that the agent writes before it answers CRIU's "pre-resume" notification, the last one before a task
- * can execute its own code.
+ * File that the agent writes before it answers CRIU's "pre-resume" notification, the last one before a task can execute
+ * its own code.
  *
- * Once it has passed the gate of agent/c/crowd/library.c, or "post-restore" if it lacks that, CRIU continues even when
- * a notification fails (criu/cr-restore.c). If a task has run then, CRIU has logged that it got no answer.
+ * Past the gate of agent/c/crowd/library.c (or past "post-restore", without that library), CRIU continues even when a
+ * notification fails (criu/cr-restore.c). If a task has run in that case, CRIU has logged that it got no answer.
  */
 const MARK = "resumes";
 const UNANSWERED = /Pre-resume script ret code/;
@@ -53,7 +53,7 @@ function logOf(imagesDir: string): string {
   }
 }
 
-/** CRIU's tasks begin as copies of CRIU, but are the container's programs by the time that this is asked. */
+/** Restored tasks start as forks of CRIU, but by the time of this call their executables are the container's. */
 function isCriu(pid: number): boolean {
   try {
     return /\/criu(-[\w.]+)?$/.test(readlinkSync(`/proc/${pid}/exe`));

@@ -1,4 +1,4 @@
-/** The ways in which a dump or a restore is made faster than CRIU would be alone. An operator can turn each of them off. */
+/** Optimizations that make a dump or a restore faster than with plain CRIU. An operator can turn each of them off. */
 
 import { readFileSync } from "node:fs";
 
@@ -16,11 +16,11 @@ export const CRIU_SHORTCUTS = [
   "archive",
   "no-breakpoints",
 ] as const;
-/** These change how it restores, and are in the same folder. */
+/** These change how CRIU restores, and are in the same folder. */
 const RESTORE_SHORTCUTS = ["in-place", "own-maps", "forks"] as const;
 /** These are in agent/c/criu/tracking.c. */
 const TRACKING_SHORTCUTS = ["answers", "scan", "conntrack"] as const;
-/** These take work away from it (agent/c/crowd). */
+/** The kinds of crowd, which Godwit moves instead of CRIU (agent/c/crowd). */
 export const CROWD_KINDS = ["threads", "stacks", "siblings", "connections"] as const;
 export const SHORTCUTS = [
   ...CRIU_SHORTCUTS,

@@ -103,10 +103,11 @@ function redirectRest(pid: number): boolean {
 }
 
 /**
- * Makes clock_getres ask the kernel in those restored processes whose vDSO CRIU has redirected. They must not run yet.
+ * Makes clock_getres a real system call in the restored processes whose vDSO CRIU has redirected. They must not run
+ * yet.
  *
- * @param isSameKernel whether the source has this host's vDSO. Then only processes that have changed kernels before
- * are redirected, and the first process is the oldest, so the others need no look unless it is.
+ * @param isSameKernel whether the source has this host's vDSO. Then only processes that changed kernels earlier are
+ * redirected. The init process is the oldest, so the others are checked only if it is redirected.
  */
 export function completeVdsos(initPid: number, pids: readonly number[], isSameKernel: boolean): void {
   const complete = (pid: number): boolean => {

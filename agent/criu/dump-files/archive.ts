@@ -17,7 +17,7 @@ export function beginArchive(imagesDir: string): void {
 
 /**
  * Returns the parts by the names that they would have as files. Pure.
- * @throws GodwitError `refused` if CRIU could understand anything else
+ * @throws GodwitError `refused` if CRIU might parse the archive differently
  */
 export function partsOf(archive: Buffer): Map<string, Buffer> {
   const parts = new Map<string, Buffer>();

@@ -7,7 +7,7 @@ export const Wire = { varint: 0, fixed64: 1, bytes: 2, fixed32: 5 } as const;
 const MAX_VARINT_BYTES = 10;
 
 export interface Reader {
-  /** Is told what the message has that it should not. */
+  /** Called with a description of what is malformed. */
   readonly fail: (what: string) => never;
   /** Whether unknown fields are skipped. */
   readonly passesUnknown: boolean;
@@ -41,7 +41,7 @@ export class Cursor {
     return this.reader.fail("a number that is cut short");
   }
 
-  /** Reads a part that is preceded by its length. */
+  /** Reads a length-delimited field. */
   inner(): Cursor {
     const length = this.varint();
     const inner = new Cursor(this.bytes, this.reader, this.at, this.at + length);

@@ -1,4 +1,4 @@
-/** Gives the segments that the agent has filled the names by which agent/c/criu/filled-segments.c finds them. Pure. */
+/** Renames the segments that the agent has filled, so that agent/c/criu/filled-segments.c finds them. Pure. */
 
 import { GodwitError } from "../../../shared/error.ts";
 import { edited } from "./edited-message.ts";
@@ -12,7 +12,7 @@ const SystemV = { identity: 1, size: 2, hugePages: 4, key: 1, id: 7 } as const;
 const SYSTEM_V_MAGIC = 0x4628_3044;
 const FILLED = 0o4000 | (31 << 26);
 
-/** @param filled by their inodes on the source */
+/** @param filled the filled segments, by their inodes on the source */
 export function withFilledMemfds(
   image: Uint8Array,
   filled: ReadonlyMap<number, { readonly descriptor: number; readonly sizeBytes: number }>,
@@ -29,7 +29,7 @@ export function withFilledMemfds(
   return withEntries(image, MEMFD_MAGIC, rename, unnamed);
 }
 
-/** @param filled by their ids */
+/** @param filled the filled segments, by their ids */
 export function withFilledSystemV(
   image: Uint8Array,
   filled: ReadonlyMap<number, { readonly key: number; readonly sizeBytes: number }>,

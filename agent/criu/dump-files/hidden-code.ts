@@ -15,7 +15,7 @@ const Mapping = { start: 1, access: 5, status: 7 } as const;
 const PROT_EXEC = 4;
 const REGULAR = 1;
 
-/** It has a line "PID START" for each mapping. Like CRIU's logs, it is no part of the dump. */
+/** The file has a line "PID START" for each mapping. Like CRIU's logs, it is not part of the dump. */
 export const hiddenCodeFile = (imagesDir: string): string => `${imagesDir}/hidden-code.log`;
 
 /** The dumped processes must still exist. */

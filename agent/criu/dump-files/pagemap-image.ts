@@ -43,7 +43,7 @@ export function encodePagemap(pagesId: number, runs: readonly PagemapRun[]): Buf
   return image.subarray(0, at);
 }
 
-/** Writes a varint field at `at` and returns the offset behind it. */
+/** Writes a varint field at `at` and returns the offset after it. */
 function writeField(image: Buffer, at: number, field: number, value: number): number {
   let end = at;
   image[end++] = field << 3;
@@ -87,7 +87,7 @@ export function lazyRanges(mmImage: Uint8Array): AddressRange[] {
     .toSorted((a, b) => a.start - b.start);
 }
 
-/** Returns where a process has its vDSO and the data for that, also if they are left from an earlier kernel. */
+/** Returns a process's vDSO, vvar and vsyscall mappings, including any left over from an earlier kernel. */
 export const kernelRanges = (mmImage: Uint8Array): AddressRange[] =>
   mappingsIn(mmImage).filter(({ status }) => (status & KERNEL_AREAS) !== 0);
 

@@ -27,7 +27,7 @@ const ROOT = "0 0";
 
 /** Each user is written as "UID GID". */
 interface Users {
-  /** The user that the socket reports for its peer. A listener reports the user that it shows. */
+  /** The peer's user, as SO_PEERCRED reports it. For a listener, this is its own user. */
   readonly seen: string;
   /** The user of a process that holds the socket. */
   readonly holder: string;

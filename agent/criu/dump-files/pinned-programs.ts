@@ -1,6 +1,6 @@
 /**
- * Corrects the dump of programs that one process runs while another holds them open with O_PATH, as systemd does
- * with its executor. CRIU writes one entry for both, and the kernel then refuses that file as a program. Pure.
+ * Corrects the dump of programs that one process runs while another holds them open with O_PATH, as systemd does with
+ * its executor. CRIU writes one entry for both, and the kernel then refuses that descriptor as an executable. Pure.
  */
 
 import { O_PATH } from "../../../shared/linux/kernel-constants.ts";

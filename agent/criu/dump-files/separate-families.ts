@@ -1,6 +1,6 @@
 /**
- * Keeps CRIU from letting processes inherit their parents' mappings. It does that only between processes whose
- * programs are the same entry in the list of open files. So each family gets a copy of that entry.
+ * Keeps CRIU from letting processes inherit their parents' mappings. CRIU does that only if both executables are the
+ * same entry in the list of open files. So each family gets its own copy of that entry.
  */
 
 import { existsSync, readFileSync } from "node:fs";
