@@ -30,10 +30,7 @@ export function joined(runs: readonly Pages[]): Pages[] {
   return all;
 }
 
-/**
- * Adds a run behind all others, or joins it with the last one. A run that is not joined stays the same
- * object.
- */
+/** Appends a run, or joins it with the last one. A run that is not joined stays the same object. */
 export function append(all: Pages[], run: Pages): void {
   const last = all.at(-1);
   if (last === undefined || endOf(last) < run.address) all.push(run);
@@ -43,11 +40,11 @@ export function append(all: Pages[], run: Pages): void {
 const spanning = (first: Pages, second: Pages): Pages =>
   between(first.address, Math.max(endOf(first), endOf(second)));
 
-/** Returns the index of the first run that ends behind the address. The search begins at `from`. */
+/** Returns the index of the first run that ends after the address. The search begins at `from`. */
 function firstBehind(runs: readonly Pages[], address: number, from: number): number {
   let low = from;
   let high = from;
-  // Steps double, so a run that is near takes few of them.
+  // Exponential search, which is fast if the run is near.
   for (let step = 1; high < runs.length && endOf(runs[high] as Pages) <= address; step *= 2) {
     low = high + 1;
     high = Math.min(runs.length, high + step);

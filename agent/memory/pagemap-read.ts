@@ -33,11 +33,11 @@ export function checkReserved(pid: number, mappings: readonly AddressRange[]): v
 }
 
 /**
- * Tells by the upper half of its entry whether a page has content of its own, and whether that may have
- * changed since the soft-dirty bits were cleared. Pure.
+ * Tells by the upper half of its entry whether a page has content of its own, and whether that may have changed since
+ * the soft-dirty bits were cleared. Pure.
  *
- * A clear bit proves nothing of a page that others map too: the kernel puts its page of zeros in the place of
- * one that was given up, without setting the bit.
+ * A clear bit proves nothing for a page that other processes map too: the kernel replaces a discarded page with its
+ * shared zero page, without setting the bit.
  */
 export function stateOf(entry: number): "none" | "unchanged" | "written" {
   if ((entry & (PRESENT | SWAPPED)) === 0 || (entry & (FILE_OR_SHARED | GUARD)) !== 0) return "none";

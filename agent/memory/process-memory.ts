@@ -20,10 +20,10 @@ export interface MemoryRun {
   readonly pages: number;
 }
 
-/** A run without pages. It only gives the caller an opportunity to let other work run. */
+/** An empty run. Yielding it only lets the caller give the event loop a turn. */
 const NO_PAGES: MemoryRun = { address: 0, pages: 0 };
 
-/** Its buffers are in use only within one step, so all processes share it. */
+/** One scanner serves all processes, because it uses its buffers only within a step. */
 const scanner = new PagemapScanner();
 
 /** Runs a generator to its end without interruption, and returns its result. */
@@ -116,7 +116,7 @@ export class ProcessMemory implements Disposable {
     }
   }
 
-  /** Finds the same pages in one range, in steps of a millisecond or two. */
+  /** Like `runs`, for one range, in steps of a millisecond or two. */
   findPages({ start, end }: AddressRange, tell: RangeFound): Generator<void> {
     return canScanPagemap()
       ? scanner.steps(this.#pagemap, { start, end, pages: "all" }, tell)
@@ -150,7 +150,7 @@ export class ProcessMemory implements Disposable {
     return toTheEnd(this.#mappingsInSteps());
   }
 
-  /** Returns the same, and awaits `turn` now and then, because a process may have a million mappings. */
+  /** Like `mappings`, but awaits `turn` now and then, because a process may have a million mappings. */
   async mappingsInTurns(turn: () => Promise<void>): Promise<Mapping[]> {
     for (const steps = this.#mappingsInSteps(); ; await turn()) {
       const { done, value } = steps.next();

@@ -11,7 +11,7 @@ import { listSystemV, openSystemV, type SystemVSegment } from "../native/system-
 import { withinIpc } from "../native/within-namespace.ts";
 import type { Pages } from "./page-runs.ts";
 
-/** A line of /proc/PID/maps, for a shared mapping on a device without a disk. System V segments have other names. */
+/** Matches a shared memfd or anonymous mapping in /proc/PID/maps. System V segments have other names. */
 const SHARED = /^0*([0-9a-f]+)-0*([0-9a-f]+) ...s (\S+) 00:([0-9a-f]{2}) (\d+) +\/(?:memfd:|dev\/zero )/;
 const NAME = /^(?:\/memfd:(.*)|(\/dev\/zero)) \(deleted\)$/s;
 /** An anonymous segment has this name, also when CRIU has restored it as a memfd. */
@@ -34,7 +34,7 @@ export interface SegmentMapping {
   readonly inode: number;
   readonly start: number;
   readonly end: number;
-  /** The place of `start` in the segment. */
+  /** The offset of `start` in the segment. */
   readonly offset: number;
 }
 
@@ -61,7 +61,7 @@ export interface FoundSegment {
   open(): Segment | undefined;
 }
 
-/** Returns the segments by their inodes. That of a System V segment is its id. */
+/** Returns the segments by inode number. A System V segment's inode number is its id. */
 export function findSegments(pids: readonly number[]): Map<number, FoundSegment> {
   const found = findSystemV(pids);
   for (const pid of new Set(pids))
@@ -97,7 +97,7 @@ export function findSystemV(pids: readonly number[]): Map<number, FoundSegment> 
 function openMapped(inode: number, path: string): Segment | undefined {
   return unlessGone(() => {
     using opened = new DisposableStack();
-    // The process may have mapped a device or a file on shared storage there by now, and opening those can hang.
+    // Use O_PATH first: by now a device or a file on shared storage may be mapped there, and opening those can hang.
     const link = `/proc/self/fd/${opened.adopt(openSync(path, O_PATH), closeSync)}`;
     const [, ofMemfd, anonymous] = NAME.exec(readlinkSync(link, "latin1")) ?? [];
     const name = ofMemfd ?? anonymous;
@@ -117,7 +117,7 @@ function unlessGone<T>(work: () => T): T | undefined {
   try {
     return work();
   } catch {
-    return undefined; // the process has ended, or has given up the segment
+    return undefined; // the process has ended, or has unmapped the segment
   }
 }
 
@@ -131,7 +131,7 @@ export class Segment implements Disposable {
     this.name = name;
   }
 
-  /** CRIU puts the seals themselves back. */
+  /** Whether the memfd must allow sealing. CRIU restores the seals themselves. */
   get isSealable(): boolean {
     return needsSealing(this.descriptor);
   }

@@ -59,7 +59,7 @@ class AioContexts {
     this.#idle = this.#calibrate();
   }
 
-  /** These are the kernel's internals. So they are believed only if they show a request of this very process. */
+  /** These are kernel internals, so they are trusted only if they show a test request that this process submits. */
   #calibrate(): bigint {
     using undo = new DisposableStack();
     const [silent] = openStreamPair(4096).map((end) => undo.adopt(end, closeSync));
@@ -90,7 +90,7 @@ class AioContexts {
   #contextsOf(pid: number): Context[] {
     const kernel = this.#kernel;
     using opened = new DisposableStack();
-    // This descriptor stands for the process's mm_struct, and keeps it from being freed.
+    // This descriptor leads to the process's mm_struct, and keeps it from being freed.
     const memory = opened.adopt(openSync(`/proc/${pid}/mem`, "r"), closeSync);
     const table = kernel.word(kernel.objectOf(memory) + this.#at.table);
     const length = table === 0n ? 0 : Number(BigInt.asUintN(16, kernel.word(table + this.#at.size)));
@@ -119,14 +119,14 @@ let contexts: AioContexts | undefined;
 /** A ring has this name in /proc/PID/maps. */
 export const AIO_RING = "/[aio] (deleted)";
 
-/** Tells whether any process of the host has a ring. That is much faster than asking each. */
+/** Tells whether any process on the host has an AIO ring. That is much faster than checking each process. */
 export const isAioInUse = (): boolean => readText("/proc/sys/fs/aio-nr") !== "0\n";
 
 export const usesAio = (pid: number): boolean =>
   sharedMappingsOf(pid).some((link) => readLink(link) === AIO_RING);
 
 /**
- * Looks at a process that uses AIO. The first call takes some 50 ms.
+ * Returns the state of a process's AIO requests. The first call takes about 50 ms.
  * @throws GodwitError `refused` when this host cannot tell.
  */
 export function aioStateOf(pid: number): AioState {
@@ -142,7 +142,7 @@ export function aioStateOf(pid: number): AioState {
   try {
     return contexts.stateOf(pid);
   } catch {
-    // The process has ended or given up a context in the meantime.
+    // The process has exited or destroyed an AIO context in the meantime.
     return { isIdle: !usesAio(pid), polls: false };
   }
 }

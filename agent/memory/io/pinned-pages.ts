@@ -14,7 +14,7 @@ import { fairTurns } from "../../../shared/async/fair-turns.ts";
 import { listFolder, readText } from "../../../shared/linux/proc.ts";
 import { aioStateOf, usesAio } from "./aio.ts";
 
-/** A container whose I/O never pauses should not be copied much more slowly for that. */
+/** Timeout of the wait, so that a container with constant I/O is not copied much more slowly. */
 const PATIENCE_MS = 100;
 /** read, pread64, readv, preadv and preadv2 on x86_64. Their first argument is a descriptor. */
 const READS = new Set(["0", "17", "19", "295", "327"]);
@@ -26,7 +26,7 @@ const OTHER_WRITERS = new Set(["311", "207"]);
  */
 const RUN_NS = 6e6;
 
-/** Resolves with whether all writes that had begun before the call have ended. It gives up after a moment. */
+/** Waits for the writes that began before the call. Resolves with false on timeout. */
 export async function pinnedWritesEnded(pids: Iterable<number>, signal: AbortSignal): Promise<boolean> {
   const turn = fairTurns(signal);
   let awaited: (() => boolean)[] = [];
@@ -67,7 +67,7 @@ function activityOf(thread: string): "running" | "pinning" | "other" {
   return kind === undefined || kind === "file" || kind === "block-device" ? "pinning" : "other";
 }
 
-/** `reads` counts the calls that have returned. A figure that the kernel does not keep is NaN, and proves nothing. */
+/** `reads` counts completed read calls. A counter that the kernel lacks is NaN, and proves nothing. */
 function countersOf(thread: string): { reads: number; readBytes: number; runNs: number } {
   const io = readText(`${thread}/io`);
   return {

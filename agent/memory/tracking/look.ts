@@ -1,4 +1,4 @@
-/** Finds the pages of a process, and which of them were written. */
+/** Scans a process for its pages, and finds which of them were written. */
 
 import { clipped, type Pages } from "../page-runs.ts";
 import { PAGE_BYTES } from "../../model/page-size.ts";
@@ -39,7 +39,7 @@ export async function collectPages(
   return { there, written };
 }
 
-/** Finds the pages in a range of which nobody knows what was written. */
+/** Finds the pages in a range whose writes are not tracked. */
 export async function allPagesIn(
   memory: ProcessMemory,
   range: AddressRange,
@@ -50,9 +50,9 @@ export async function allPagesIn(
 }
 
 /**
- * Looks at each private mapping of a process. The result is sorted by address, and has no overlaps.
- * @param look returns undefined for a mapping of which nobody knows what was written
- * @param lookAtRow does the same for several small mappings of plain memory at once
+ * Scans each private mapping of a process. The result is sorted by address, and has no overlaps.
+ * @param look returns undefined for a mapping whose writes are not tracked
+ * @param lookAtRow does the same for several small anonymous mappings at once
  */
 export async function lookAtMappings(
   memory: ProcessMemory,
@@ -61,7 +61,7 @@ export async function lookAtMappings(
   lookAtRow?: typeof look,
 ): Promise<FoundMapping[]> {
   const found: FoundMapping[] = [];
-  // A program's libraries are hundreds of such mappings side by side, so one search covers all that adjoin.
+  // A program's libraries make hundreds of adjacent untracked mappings, so they are searched with one call.
   let adjoining: Mapping[] = [];
   const search = async (): Promise<void> => {
     const [first, last] = [adjoining[0], adjoining.at(-1)];
@@ -97,12 +97,12 @@ const partOf = ({ there, written }: FoundPages, { start, end }: AddressRange): F
   written: written && clipped(written, start, end),
 });
 
-/** A mapping of up to this size is searched twice in less time than a system call of its own takes. */
+/** Up to this size, searching a mapping twice is faster than a separate system call for it. */
 const SMALL_BYTES = 16 * 1024 * 1024;
 const isSmallMemory = ({ anonymous, end, executable, start }: Mapping): boolean =>
   anonymous && !executable && end - start <= SMALL_BYTES;
 
-/** Puts small mappings of plain memory that adjoin into one row, as the stacks of threads do, and each other one into its own. Pure. */
+/** Groups adjacent small anonymous mappings, such as thread stacks, into rows. Any other is a row by itself. Pure. */
 function rowsOf(mappings: readonly Mapping[]): Mapping[][] {
   const rows: Mapping[][] = [];
   let last: Mapping | undefined;

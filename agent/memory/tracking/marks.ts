@@ -14,13 +14,13 @@ export interface WriteMarks extends Disposable {
   reset(memory: ProcessMemory, turn: Turn): Promise<readonly Pages[]>;
   /** Finds the pages that exist, and those that were written since the last reset. Changes no mark. */
   look(memory: ProcessMemory, turn: Turn): Promise<FoundMapping[]>;
-  /** Tells whether the marks can be believed now, in the mappings where they count. */
+  /** Tells whether the marks are still reliable, in the mappings that use them (see isMarkable). */
   areRight(memory: ProcessMemory): boolean;
 }
 
 /**
- * Tells whether marks count in a mapping. The pages of other mappings are compared by their hashes. Private
- * file mappings have few pages of their own, and these may become the file's again. CRIU puts its own code
- * into executable mappings during a dump.
+ * Tells whether write marks are used for a mapping. The pages of other mappings are compared by their hashes. Private
+ * file mappings have few pages of their own, and those may revert to the file's. CRIU puts its own code into executable
+ * mappings during a dump.
  */
 export const isMarkable = ({ anonymous, executable }: Mapping): boolean => anonymous && !executable;

@@ -1,8 +1,8 @@
 /**
  * Marks written pages by their soft-dirty bits, on kernels before 6.7.
  *
- * The bits cannot be read and cleared in one step, so every round reads all memory. They spare only the freeze
- * that work, and not all of it: one write marks a whole huge page, and a mapping that grows is marked as a whole.
+ * The bits cannot be read and cleared atomically, so every round reads all memory. They save work only in the freeze,
+ * and not all of it: one write marks a whole huge page, and a mapping that grows is marked as a whole.
  */
 
 import { closeSync, openSync, readSync, writeFileSync, writeSync } from "node:fs";
@@ -44,7 +44,7 @@ const readBits = (memory: ProcessMemory, turn: Turn): Promise<FoundMapping[]> =>
     isMarkable(mapping) ? collectPages((tell) => readSteps(memory.pagemap, mapping, tell), turn) : undefined,
   );
 
-/** Counts the pages that a freeze would have to read, if it came as long after a round as this after `clearBits`. */
+/** Counts the pages marked since `clearBits`: what a freeze would have to read that long after a round. */
 export async function markedPages(pids: readonly number[], turn: Turn): Promise<number> {
   let pages = 0;
   for (const pid of pids) {
@@ -56,8 +56,8 @@ export async function markedPages(pids: readonly number[], turn: Turn): Promise<
 }
 
 /**
- * Returns whether it has cleared the bits of a process. It leaves one alone that keeps its clear_refs open, as
- * garbage collectors do that depend on the bits themselves.
+ * Clears the soft-dirty bits of a process, and returns whether it did. Skips a process that keeps its clear_refs open,
+ * as garbage collectors do that use the bits themselves.
  */
 export function clearBits(pid: number): boolean {
   const folder = `/proc/${pid}/fd`;
@@ -73,8 +73,8 @@ export function clearBits(pid: number): boolean {
 const witnessOf = (pid: number): number | undefined => vdsoIn(readText(`/proc/${pid}/maps`))?.start;
 
 /**
- * Marks a page that nobody else writes, the first of the vDSO, by writing to it what it holds already. If that
- * mark is gone later, somebody has cleared the bits in between. Returns whether it could be written.
+ * Sets a canary: dirties a page that nobody else writes, the first of the vDSO, by rewriting its content. If its bit is
+ * clear later, somebody else has cleared the bits. Returns whether the page could be written.
  */
 function markWitness(pid: number): boolean {
   using opened = new DisposableStack();

@@ -19,7 +19,7 @@ import { isSoftDirty } from "../pagemap-read.ts";
  */
 export interface WriteTracking {
   readonly kind: "write-protect" | "soft-dirty" | "compare";
-  /** Why it is "compare". */
+  /** Why `kind` is "compare". */
   readonly reason?: string;
   /** The library built from agent/c/criu/tracking.c. Without it CRIU reads all memory too, in vain. */
   readonly criuLibrary?: string;

@@ -13,13 +13,13 @@ const ANSWER_DEADLINE_MS = 10_000;
 
 export interface Tracked {
   readonly descriptor: number;
-  /** The mappings of segments that are registered with it. */
+  /** The mappings of shared segments that are registered with the userfaultfd. */
   readonly mappings: readonly SegmentMapping[];
 }
 
 export type TracerAnswer = { readonly pid: number } & (Tracked | { readonly error: string });
 
-/** Starts that process and passes requests to it. */
+/** Starts the tracer process and passes requests to it. */
 export class Tracer implements Disposable {
   readonly #child: ChildProcess;
   readonly #waiting = new Map<number, (answer: TracerAnswer) => void>();

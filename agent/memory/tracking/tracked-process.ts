@@ -15,7 +15,7 @@ import { SoftDirtyBits } from "./soft-dirty.ts";
 export class TrackedProcess implements Disposable {
   readonly startTicks: number;
   readonly #marks: WriteMarks | undefined;
-  /** Pages whose marks were reset without that proof. */
+  /** Pages whose marks were reset without that proof, and which must be read again. */
   #doubted: readonly Pages[] = [];
 
   /** @param marks undefined if the kernel does not mark this process's writes */
@@ -34,7 +34,7 @@ export class TrackedProcess implements Disposable {
     if (this.#marks === undefined) this.#doubted = changeablePages(await lookAtMappings(memory, turn));
     else {
       const written = await this.#marks.reset(memory, turn);
-      // Reading a page that was given up would make the kernel map one.
+      // Keep only pages that still exist: reading a discarded page would make the kernel map a new one.
       const left = this.#doubted.length === 0 ? [] : await lookAtMappings(memory, turn);
       this.#doubted = union(
         written,
@@ -59,7 +59,7 @@ export class TrackedProcess implements Disposable {
     });
   }
 
-  /** Takes the pages of a frozen process that another program has found without a mark, and returns those that are unchanged. */
+  /** Filters the pages that godwit-crowd found unmarked in a frozen process down to those that are surely unchanged. */
   unchangedAmong(memory: ProcessMemory, unmarked: readonly Pages[]): readonly Pages[] {
     return this.#marks?.areRight(memory) === true ? without(unmarked, this.#doubted) : [];
   }

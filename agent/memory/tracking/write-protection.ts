@@ -1,10 +1,10 @@
 /**
  * Marks written pages by asynchronous write protection (Linux 6.7).
  *
- * A protected page is unchanged only if its mapping has been registered with the userfaultfd ever since. mremap
- * ends the registration of the mapping that it moves, and of any that this merges with. Their pages may stay
- * protected in name while they are written. So protection is ignored in a mapping that is not registered, and
- * is removed from every range that gets registered.
+ * A protected page is unchanged only if its mapping has been registered with the userfaultfd ever since. mremap ends
+ * the registration of the mapping that it moves, and of any that this merges with. Their pages may still show as
+ * protected while they are written. So protection is ignored in a mapping that is not registered, and is removed from
+ * every range that gets registered.
  */
 
 import { closeSync } from "node:fs";
@@ -30,7 +30,7 @@ const TRIES = 10;
 const scanner = new PagemapScanner();
 
 export class WriteProtection implements WriteMarks {
-  /** Undefined once the marks cannot be believed any more. */
+  /** Undefined once the marks are no longer reliable. */
   #userfaultfd: number | undefined;
   #hasRegistered = false;
 
