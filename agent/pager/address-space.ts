@@ -182,8 +182,8 @@ export class AddressSpace implements Disposable {
   }
 
   /**
-   * Puts some of the pages in place that the process will probably access first. "nowhere" means that its
-   * mappings are not ready for them.
+   * Prefetches some of the pages that the process will probably access first. "nowhere" means that its mappings are not
+   * ready for them.
    */
   anticipate(): Placing {
     const [likely, ...others] = this.#likely;
@@ -201,9 +201,8 @@ export class AddressSpace implements Disposable {
   }
 
   /**
-   * Puts some missing pages in place. "nowhere" means that all of them were tried since the last such answer,
-   * and none was in a mapping. The kernel reports every mapping that goes away, so theirs must be about to
-   * appear.
+   * Puts some missing pages in place. "nowhere" means that all of them were tried since the last such result, and none
+   * was in a mapping. The kernel reports every mapping that goes away, so their mappings must be about to appear.
    * @throws when they never do.
    */
   fill(): Placing {
@@ -288,7 +287,7 @@ export class AddressSpace implements Disposable {
     return { outcome: "done", end };
   }
 
-  /** Fills in a page that the dump does not have, because it was never written or was given up. */
+  /** Fills in a page that the dump does not have, because it was never written or was discarded. */
   #zero(address: number): Placing {
     const { outcome } = this.descriptor.zero(address, PAGE_BYTES);
     // The page is there already, or its mapping is gone. Wake the waiting thread so that it tries again.

@@ -51,8 +51,8 @@ export class DumpFiles implements Disposable {
   }
 
   /**
-   * Begins to free memory, because the container runs. From now on `giveBack` frees at once. Each step of
-   * this generator frees one piece of what was noted before, and then of what was never needed. Doing all in
+   * Begins to free memory, because the container runs. From now on `giveBack` frees at once. Each step of this
+   * generator frees one piece: first of the ranges noted earlier, then of those that were never needed. Doing all in
    * one step would delay the container's first page faults.
    * @param wanted Where the pages are that the processes lacked at first, sorted by offset within each file.
    */

@@ -23,8 +23,8 @@ export class DumpPages {
   readonly #index: PageIndex;
   readonly #runs: readonly Pages[];
   /**
-   * For each page, the number of processes that lack it, minus one. So it begins with zeros, which the kernel
-   * provides only when they are needed.
+   * For each page, the number of processes that lack it, minus one. So the array starts as zeros, which the kernel
+   * allocates lazily.
    */
   readonly #othersLacking: Int32Array;
   /** State of each page; undefined means that all have arrived. */

@@ -56,8 +56,8 @@ const HOARD_SHARE = 0.05;
  */
 const QUIET_MS = 1;
 /**
- * How long to wait while there is no memory to put a page into, because the host or the container's own limit
- * has none left.
+ * How long to retry while a page cannot be allocated, because the host is out of memory or the container is at its
+ * limit.
  */
 const FULL_PATIENCE_MS = 60_000;
 

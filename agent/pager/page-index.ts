@@ -50,8 +50,8 @@ class SearchableRound {
   }
 
   /**
-   * Returns the number of the run that holds the address, or of the first one behind it. The search begins at
-   * the run `from`; no earlier one may match.
+   * Returns the index of the run that holds the address, or of the first one after it. The search begins at the run
+   * `from`; no earlier one may match.
    */
   search(address: number, from: number): number {
     // For callers that ask in the order of addresses, the run is among the next few.

@@ -41,7 +41,7 @@ export class PendingPages {
     return this.#ranges.length === 0;
   }
 
-  /** Returns the index of the range that holds the address, or of the first one behind it. */
+  /** Returns the index of the range that holds the address, or of the first one after it. */
   #indexFrom(address: number): number {
     let low = 0;
     let high = this.#ranges.length;

@@ -8,13 +8,13 @@ import { likelyFirst } from "./likely-first.ts";
 import { PageIndex } from "./page-index.ts";
 
 const RUNS = 2_000;
-/** Where Linux maps memory. V8 compiles other code for numbers of this size than for small ones. */
+/** A typical mmap address. V8 compiles different code for such large numbers than for small ones. */
 const FIRST_ADDRESS = 0x7f00_0000_0000;
 
 /**
- * Prepares the pages of a made-up dump, and drops the result. Code that runs for the first time takes several
- * times as long, and that should not happen while the container is frozen. The real dump is no use for this:
- * its first round ends only milliseconds before the freeze.
+ * Warms up the JIT on a synthetic dump, and drops the result. Code is several times slower on its first run, which
+ * should not happen while the container is frozen. The real dump is no use for this: its first round ends only
+ * milliseconds before the freeze.
  */
 export function warmUp(): void {
   const runs = Array.from({ length: RUNS }, (_, at) => {
