@@ -1,11 +1,11 @@
-/** Says how much of a container's size counts for a move that takes its crowd aside. Pure. */
+/** Scales down a container's size for the forecast of a move that takes its crowd aside. Pure. */
 
 import type { MoveSize } from "./move-costs.ts";
 
 /** Below all of these, a crowd cannot gain enough. */
 export const MIN_CROWD = { siblings: 4, threads: 64, connections: 250 };
 
-/** One of the crowd takes this share of the time that it would with CRIU. */
+/** A thread or a connection of the crowd takes this share of the time that it would take with CRIU. */
 const THREAD_SHARE = 0.25;
 const CONNECTION_SHARE = 0.12;
 

@@ -14,7 +14,7 @@ export interface MoveSubject {
   /** Pages of the container's own memory, zero pages included. */
   readonly memoryPages: number;
   readonly processes: number;
-  /** About so many of them are siblings. Absent if the move will not take a crowd aside. */
+  /** The estimated number of siblings among them. Absent if the move will not take a crowd aside. */
   readonly siblings?: number;
   /** See MoveSize. */
   readonly threads?: number;
@@ -52,7 +52,7 @@ export interface MoveToForecast {
   readonly arrivalMs: number;
   /** Rate at which the source gets memory to the target, in bytes before compression. */
   readonly bytesPerSecond: number;
-  /** That rate in the freeze, where no limit on bandwidth holds. Absent: the same. */
+  /** The same rate during the freeze, when the bandwidth cap is lifted. Defaults to `bytesPerSecond`. */
   readonly frozenBytesPerSecond?: number;
   /**
    * "precopy" copies in rounds while the container runs, "checkpoint" only while it is frozen. With

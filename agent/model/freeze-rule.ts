@@ -11,7 +11,7 @@ export interface CopiedRound {
   /** Pages that were checked, and the number of those that had changed and were sent. */
   readonly pages: number;
   readonly changedPages: number;
-  /** Those of the changed pages that belong to processes which began after the round before. */
+  /** The changed pages that belong to processes which started after the previous round. */
   readonly forkedPages?: number;
   readonly tookMs: number;
   /**

@@ -17,7 +17,7 @@ export const rootIdOf = (spec: ContainerSpec): number => (isGuest(spec) ? GUEST_
 /** reboot(2) in a pid namespace ends its init as if by SIGHUP for a reboot, and by SIGINT for a halt. */
 export const GuestExit = { reboot: 128 + 1, halt: 128 + 2 } as const;
 
-/** The signals that shut a server down, by the name of its init's program. Most take SIGTERM for something else. */
+/** The signals that shut a server down, by the name of its init program. Most inits treat SIGTERM differently. */
 export const SHUTDOWN_SIGNALS: ReadonlyMap<string, string> = new Map([
   ["systemd", "SIGRTMIN+4"],
   ["busybox", "SIGUSR2"],
@@ -35,5 +35,5 @@ export const MOUNT_CALLS = [
   "fsconfig", "fsmount", "fsopen", "fspick", "mount", "mount_setattr", "move_mount", "open_tree", "pivot_root",
   "setns", "umount", "umount2", "unshare",
 ]; // prettier-ignore
-/** It moves with up to this many mounts in all of its namespaces. A sandboxed unit of systemd has about 40. */
+/** A guest can move with up to this many mounts in all of its namespaces. A sandboxed systemd unit has about 40. */
 export const MAX_MOUNTS = 4_096;

@@ -32,11 +32,11 @@ const OUTLIER_DEVIATIONS = 2.5;
 /** Variance that a weight regains between two measurements, as a share of its initial variance. */
 const DRIFT = 0.05;
 /**
- * A slow host is slow at everything, so all weights deviate together by this share. Without it, a surprise would be blamed
- * on the largest measure of one program, and spoil the forecast for the next.
+ * A slow host is slow at everything, so all weights deviate together by this share. Without that, a prediction error
+ * would be blamed on the largest measure of one program, and spoil the forecast for the next.
  */
 const SPEED_DEVIATION = 0.4;
-/** A large surprise shows that this host differs from the prior. Its weights then regain up to this many times their variance. */
+/** A large prediction error shows that the prior is off. Weights regain up to this many times their variance. */
 const MAX_DOUBT = 8;
 const KEPT_MEASUREMENTS = 15;
 

@@ -23,14 +23,14 @@ export interface MoveSize {
   readonly descriptors?: number;
   /** Files and folders in the writable layer and the tmpfs mounts. */
   readonly files?: number;
-  /** The freeze looks at this many of them, because no journal tells which have changed. */
+  /** The number of files that the freeze has to scan, because no journal tells which have changed. */
   readonly scannedFiles?: number;
   readonly volumes?: number;
   /** Memory that the freeze has to read and compare because the kernel does not tell whether it was written. */
   readonly comparedBytes?: number;
   /** Shared memory that is copied ahead. It is not a part of `memoryBytes`. */
   readonly sharedBytes?: number;
-  /** The freeze takes as long to find its changes as it would to hash this much. */
+  /** Finding the changes in shared memory during the freeze takes as long as hashing this many bytes. */
   readonly hashedBytes?: number;
 }
 
@@ -185,7 +185,7 @@ export const departureMs = (
 
 /**
  * Milliseconds that a verification adds to a blackout: both hosts read everything, one after the other. This is not
- * learnt. It depends most on whether the files are in the page cache.
+ * learnt. It depends most on whether the files are in the kernel's page cache.
  */
 export const verificationMs = (
   { memoryBytes, processes, files = 0, sharedBytes = 0 }: MoveSize,

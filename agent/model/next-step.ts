@@ -151,7 +151,7 @@ function ownerStep(desired: DesiredAllocation, observed: Observation, migrationI
         // After "given-up", the source gets the container back as soon as the leader knows.
         return status.stage === "given-up" ? NONE : { kind: "resume", migrationId };
       }
-      // The container has run here, but that was never recorded on disk. Its files are the only ones there are.
+      // The container has run here, but that was never recorded on disk. This host has the only copy of its files.
       if (
         desired.migration === undefined &&
         desired.restore === undefined &&

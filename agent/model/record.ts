@@ -15,7 +15,7 @@ export interface ContainerRecord {
   /** IPv4 address of the container, with prefix length. */
   readonly address: string;
   readonly mac: string;
-  /** Undefined means that it has no others. */
+  /** Undefined means that the container has no further addresses. */
   readonly addresses?: Addresses | undefined;
   readonly restartGeneration: number;
   readonly restarts: number;

@@ -8,7 +8,7 @@ export type RehearsalOutcome =
   /** The rehearsal did not take place or was given up, which says nothing about the container. */
   | { readonly kind: "put-off"; readonly why: string };
 
-/** A container's rehearsals, valid for the lifetime of its init process. Times are by a clock that nobody can set. */
+/** A container's rehearsals, valid for the lifetime of its init process. Times are by a monotonic clock. */
 export interface RehearsalCourse {
   /** When the next rehearsal is due; Infinity means never. */
   readonly dueAtMs: number;

@@ -1,6 +1,4 @@
-/**
- * Brings the numbers and texts that this host reports about moves and checkpoints within the limits of a message.
- */
+/** Clamps the numbers and texts that this host reports about moves and checkpoints to the limits of a message. */
 
 import { LONGEST_WORDS, shorten } from "../../shared/text/shorten.ts";
 
