@@ -1,6 +1,6 @@
 /** Limits how many callers do something at once. The others wait, first come, first served. */
 
-/** A place under the limit. Dispose of it when the work is done, so that the next caller gets its turn. */
+/** A slot under the limit. Dispose of it when the work is done, so that the next caller gets its turn. */
 export interface Turn extends Disposable {
   readonly waitedMs: number;
 }
@@ -20,7 +20,7 @@ export class ConcurrencyLimit {
     this.#patienceMs = patienceMs;
   }
 
-  /** Waits for a place. Rejects with the signal's reason once that is aborted. */
+  /** Waits for a slot. Rejects with the signal's reason once that is aborted. */
   async take(signal: AbortSignal): Promise<Turn> {
     signal.throwIfAborted();
     const beganAt = performance.now();
@@ -34,7 +34,7 @@ export class ConcurrencyLimit {
     return { waitedMs: performance.now() - beganAt, [Symbol.dispose]: giveBack };
   }
 
-  /** Resolves once a place has been taken for the caller. */
+  /** Resolves once a slot has been taken for the caller. */
   async #awaitTurn(signal: AbortSignal): Promise<void> {
     const turn = Promise.withResolvers<void>();
     this.#waiting.add(turn.resolve);

@@ -1,4 +1,4 @@
-/** Gives small files new content in one step. Readers get the old content or the new one, even if this process dies. */
+/** Replaces small files atomically. Readers get the old content or the new one, even if this process dies. */
 
 import { chownSync, closeSync, fsyncSync, openSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { open, rename, writeFile } from "node:fs/promises";
@@ -30,11 +30,11 @@ export function replaceFileSync(
 ): void {
   const draft = `${path}.new`;
   try {
-    // A draft that was left behind would keep its mode.
+    // Remove a leftover temporary file, which would keep its old mode.
     rmSync(draft, { force: true });
     writeFileSync(draft, content, { flag: "wx", mode, flush: durability === "synced" });
     if (uid !== -1 || gid !== -1) chownSync(draft, uid, gid);
-    // A swap fails if there is no such file yet, and on file systems that lack it. The rename reports any other error.
+    // RENAME_EXCHANGE fails if the file is new or the file system lacks it. The plain rename reports any other error.
     if (durability !== "volatile" || renameat2(AT_FDCWD, draft, AT_FDCWD, path, RENAME_EXCHANGE) !== 0)
       renameSync(draft, path);
   } finally {
@@ -53,7 +53,7 @@ export async function replaceFile(
   if (durability === "synced") await syncFolder(dirname(path));
 }
 
-/** Makes the names in a folder survive a power cut. */
+/** Runs fsync on a folder, so that its entries survive a power cut. */
 export async function syncFolder(path: string): Promise<void> {
   await using folder = await open(path, "r");
   await folder.sync();

@@ -12,7 +12,7 @@ export function isReadOnly(folder: string): boolean {
   }
 }
 
-/** After an I/O error in its own records, XFS answers every call with another one, until it is mounted again. */
+/** After an I/O error in its metadata, XFS fails every call with EIO until it is mounted again. */
 export function isShutDown(folder: string): boolean {
   try {
     lstatSync(folder, { throwIfNoEntry: false });

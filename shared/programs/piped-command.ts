@@ -8,10 +8,10 @@ import { pipeline } from "node:stream/promises";
 import { GodwitError } from "../error.ts";
 
 const KEPT_ERROR_CHARS = 2_000;
-/** A program may be this far ahead of its reader. */
+/** How much of a program's output is buffered for a slow reader. */
 const AHEAD_BYTES = 16 * 2 ** 20;
 
-/** Rejects with the program's last words unless it exits with 0. The error's cause is the end of its standard error. */
+/** Rejects with the program's last message unless it exits with 0. The error's cause is the end of its stderr. */
 function ending(child: ChildProcess, name = child.spawnfile): Promise<void> {
   let said = "";
   child.stderr
@@ -140,7 +140,7 @@ async function feed(
     const pieces = input[Symbol.asyncIterator]();
     for (;;) {
       const next = await pieces.next().catch((error: unknown) => {
-        // The program must not take the end of a broken input for the end of a whole one.
+        // Kill the program, or it would mistake the end of a broken input for a normal end of file.
         inputError = { error };
         child.kill("SIGKILL");
         throw error;
@@ -152,7 +152,7 @@ async function feed(
   const kill = (): void => void child.kill("SIGKILL");
   using _ = addAbortListener(signal, kill);
   try {
-    // If the program stops reading, its own words say why.
+    // If the program stops reading, its own error message says why.
     const feeding = pipeline(watched, child.stdin).catch(() => undefined);
     await ended;
     await feeding;
