@@ -1,4 +1,4 @@
-/** Everything on this host that the supervisor works with. The parts below it each name what they need. */
+/** Everything on this host that the supervisor uses. Each lower layer declares the subset that it needs. */
 
 import type { KeptStore } from "../runtime/kept/kept-store.ts";
 import type { CheckpointHost } from "../checkpoints/checkpoint-host.ts";

@@ -1,4 +1,4 @@
-/** Gives the memory that moves have used back to the host, at a moment at which no container waits for the agent. */
+/** Gives memory that moves have used back to the kernel, at a time when no container is waiting for the agent. */
 
 import koffi from "koffi";
 
@@ -7,7 +7,7 @@ import { findCollect } from "../stream/garbage.ts";
 const trimHeap = koffi.load("libc.so.6").func("int malloc_trim(size_t pad)");
 
 const LOOK_MS = 250;
-/** A full collection stops the agent for about a tenth of a second, so it is not worth making for less than this. */
+/** A full garbage collection stops the agent for about 100 ms, so it is not worth running for less than this. */
 const WORTH_BYTES = 32 * 1024 * 1024;
 
 export interface OwnMemory {
@@ -33,7 +33,7 @@ export function returnMemoryAfterMoves(isMoving: () => boolean, memory = THIS_PR
   const timer = setInterval(() => {
     if (isMoving()) next = "collect";
     else if (next === "collect") {
-      // Another thread frees the collected buffers, so the trim waits for the next look.
+      // Another thread frees the collected buffers, so the trim waits for the next tick.
       next = memory.residentBytes() - restingBytes >= WORTH_BYTES ? "trim" : undefined;
       if (next === "trim") memory.collect();
     } else if (next === "trim") {

@@ -1,4 +1,4 @@
-/** Serves this host's metrics for Prometheus. They are there even while the host cannot reach a scheduler. */
+/** Serves this host's metrics for Prometheus, even while the host cannot reach a scheduler. */
 
 import { statfsSync } from "node:fs";
 
@@ -38,7 +38,7 @@ export function serveMetrics(host: AgentContext, node: Pick<Node, "containers">,
     const { bavail, blocks, bsize } = statfsSync(path);
     setDisk({ path, bytes: blocks * bsize, freeBytes: bavail * bsize });
   });
-  // A port that is taken must not keep the agent from its containers.
+  // If the port is in use, the agent must still go on managing its containers.
   server.on("error", (error) => host.logger.error({ err: error }, `cannot serve metrics on ${listen}`));
   const [address, port] = listen.split(":");
   server.listen(Number(port), address);

@@ -47,7 +47,7 @@ import { observe, usageOf } from "./observe.ts";
 import { Rehearsing } from "./rehearsing.ts";
 import { CurrentStep } from "./current-step.ts";
 
-/** Pause before a failed step is tried again: the reason may pass. */
+/** Delay before a failed step is retried; the cause may be temporary. */
 const RETRY_MS = 1_000;
 const NEVER_RAN = "the container has no files on this host: start it, or remove it";
 const OTHER_ORDERS = "it is being moved, stopped or removed; try again afterwards";
@@ -166,7 +166,7 @@ export class Allocation {
     if (this.#lifecycle.onExit(initPid, exitCode)) this.#wakeUp();
   }
 
-  /** Checks whether the container still lives. Cheap; called regularly. */
+  /** Checks whether the container is still alive. Cheap; called regularly. */
   check(): void {
     this.#container.catchUp();
     const { record, status } = this.#container;
@@ -187,8 +187,7 @@ export class Allocation {
     const { record } = this.#container;
     if (record === undefined) return undefined;
     const { status } = record;
-    // The findings of inspections are still true during a rehearsal, although the status is not "running"
-    // then.
+    // Inspection findings stay valid during a rehearsal, although the status is not "running" then.
     const isHere = status.kind === "running" || this.#currentStep.step.kind === "rehearse";
     const findings = isHere && "init" in status ? findingsOf(this.id, status.init.pid) : undefined;
     const { silent } = this.runtime.storage;
@@ -253,15 +252,15 @@ export class Allocation {
     return done;
   }
 
-  /** Runs the work while the container writes nothing. */
+  /** Runs `work` while the container cannot write: it is frozen, or has no processes. */
   async whileStill(work: () => Promise<void>): Promise<void> {
-    // A move freezes the container only at its end, and says so in the record first.
+    // "copy" is allowed: a move freezes the container only at its end, and updates the record first.
     if (!["none", "wait", "copy"].includes(this.#currentStep.step.kind))
       throw new GodwitError("unavailable", "its container is being started, stopped or frozen");
     await this.#briefFreeze.around(work);
   }
 
-  /** Whether a step other than a rehearsal is under way, and does not just wait for shared storage. */
+  /** Whether a step other than a rehearsal is running, and is not blocked on shared storage. */
   get isBusy(): boolean {
     const { kind } = this.#currentStep.step;
     return !["none", "wait", "rehearse"].includes(kind) && this.runtime.storage.silent === undefined;
@@ -330,7 +329,7 @@ export class Allocation {
           { err: error, step: this.#currentStep.step.kind },
           "a step failed; trying again",
         );
-        // Wait for a new event: one from before this point must not end the pause early.
+        // Use a new promise, so that an earlier wake-up does not cut the retry delay short.
         this.#wake = Promise.withResolvers();
         await Promise.race([this.#wake.promise, delay(RETRY_MS, undefined, { ref: false })]);
       } finally {
@@ -479,7 +478,7 @@ export class Allocation {
     this.#departure.gone(this.#desired?.role === Role.RELEASED ? this.#desired.migration?.id : undefined);
   }
 
-  /** Keeps the container's files, unless another host has them as well, or nobody wants them any more. */
+  /** Saves the container's files as a kept copy, unless another host has them too or the user discards them. */
   async #keepFiles(): Promise<void> {
     const { host, record } = this.#container;
     if (record === undefined || this.#isDiscarded || !host.kept.isOn) return;
@@ -507,7 +506,7 @@ export class Allocation {
       const failure = GodwitError.from(error);
       this.#container.logger.warn({ err: error, migration: migrationId }, "the copy failed");
       try {
-        // If the container has ended, the leader must hear of that, and of the exit code, first.
+        // If the container has exited, report that and its exit code to the leader before the failed copy.
         await this.#lifecycle.noticeExit();
         // Only a dump that was sent completely can be restored elsewhere. Otherwise the container runs on
         // here at once.

@@ -1,7 +1,7 @@
 /**
- * Freezes a container for the moment in which snapshots of its volumes are taken. Unlike an errand, this is no step: it
- * happens every few seconds, also during a move. The record is not changed either, because the next agent thaws a
- * container that is frozen although its record says that it runs.
+ * Freezes a container briefly while its volumes are snapshotted. Unlike an errand, this is not a step: it happens every
+ * few seconds, also during a move. The record is not changed either: after a crash, the next agent thaws a container
+ * that is frozen although its record says "running".
  */
 
 import { GodwitError } from "../../../shared/error.ts";
@@ -20,7 +20,7 @@ export class BriefFreeze {
     this.#isOurs = isOurs;
   }
 
-  /** Throws if the container has run during the work after all. The work has ended when this returns or throws. */
+  /** Throws if the container was thawed while `work` ran. `work` has always ended when this returns or throws. */
   async around(work: () => Promise<void>): Promise<void> {
     while (this.over !== undefined) await this.over;
     const done = this.#run(work).finally(() => (this.over = undefined));

@@ -18,7 +18,7 @@ import type { RecordedContainer } from "./container.ts";
 export class Checkpointing implements Disposable {
   readonly #container: RecordedContainer;
   #report: CheckpointReport | undefined;
-  /** Checkpoints that the next one may build upon: the last one known to be kept, and the one after that. */
+  /** Possible bases for the next checkpoint: the last one known to be stored, and the one after that. */
   #remembered: RememberedCheckpoint[] = [];
   #sending = new AbortController();
 
@@ -26,7 +26,7 @@ export class Checkpointing implements Disposable {
     this.#container = container;
   }
 
-  /** Id of the checkpoint that was begun last, whatever became of it. */
+  /** Id of the most recently started checkpoint, whether or not it succeeded. */
   get begun(): string | undefined {
     return this.#report?.id;
   }

@@ -68,16 +68,13 @@ export class RecordedContainer {
     return this.#record;
   }
 
-  /**
-   * Records what is about to be done. Persists before it returns; if that fails, it throws and leaves the
-   * record unchanged.
-   */
+  /** Records an intended status. Persists before it returns; if that fails, it throws and leaves the record unchanged. */
   setStatus(status: RecordStatus): void {
     if (this.#record === undefined) throw new GodwitError("internal", "a status without a record");
     this.#write({ ...this.#record, status: keepKnown(this.#record.status, status) });
   }
 
-  /** Records what has happened to the container. If the record cannot be written now, that is done later. */
+  /** Records an observed status. If the record cannot be written now, the write is retried later. */
   found(status: RecordStatus): void {
     if (this.#record === undefined) throw new GodwitError("internal", "a status without a record");
     this.#record = { ...this.#record, status: keepKnown(this.#record.status, status) };
@@ -92,7 +89,7 @@ export class RecordedContainer {
     this.changed();
   }
 
-  /** Writes the record if that has failed before. Cheap; called regularly. */
+  /** Retries a failed write of the record. Cheap; called regularly. */
   catchUp(): void {
     if (this.#isBehind) this.#persist();
   }
@@ -122,7 +119,7 @@ export class RecordedContainer {
     while (this.#isBehind) await delay(LOOK_MS, undefined, { signal });
   }
 
-  /** Records that the container has run for long enough to have recovered. Persisted with the next status. */
+  /** Resets the restart backoff, once the container has run for long enough. Persisted with the next status. */
   recover(): void {
     if (this.#record !== undefined) this.#record = { ...this.#record, recentRestarts: 0 };
   }
@@ -130,7 +127,7 @@ export class RecordedContainer {
   /** Takes over those changes of the spec that need no restart. Persists before it returns. */
   async amend(wanted: ContainerSpec): Promise<void> {
     if (this.#record === undefined) throw new GodwitError("internal", "a spec without a record");
-    // The limits come first, so that the change is repeated if the agent dies in between.
+    // Apply the limits before writing the record, so that the change is repeated if the agent dies in between.
     if (hasOtherLimits(this.#record.spec, wanted)) await this.runtime.applyLimits(wanted, this.#record.spec);
     this.#write({ ...this.#record, spec: amended(this.#record.spec, wanted) });
   }

@@ -4,7 +4,7 @@ import { GodwitError } from "../../../shared/error.ts";
 import { type DesiredAllocation, Role } from "../../../proto/gen/godwit/v1/agent.ts";
 import { freezes, interruption, type Step } from "../../model/next-step.ts";
 
-/** Aborts a step when it is no longer ordered, and tells it of the switch for which it may be waiting. */
+/** Aborts a step when it is no longer ordered, and signals the switch to a step that waits for it. */
 export class CurrentStep {
   #step: Step = { kind: "none" };
   #abort = new AbortController();
@@ -56,7 +56,7 @@ export class CurrentStep {
   }
 }
 
-/** Creates a promise that may be rejected without anybody waiting for it. */
+/** Creates a promise whose rejection does not count as unhandled if nobody awaits it. */
 function commitment(): PromiseWithResolvers<void> {
   const made = Promise.withResolvers<void>();
   made.promise.catch(() => undefined);

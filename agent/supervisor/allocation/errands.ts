@@ -6,7 +6,7 @@ import type { RecordedContainer } from "./container.ts";
 
 /** Longest freeze of a container that has no blackout budget. */
 export const LONGEST_FREEZE_MS = 10_000;
-/** Stands in the record of a frozen container instead of a migration's id. No migration has this id. */
+/** Placeholder for the migration id in the record of a container that is frozen for an errand. */
 const ERRAND = "errand";
 
 interface Asked {

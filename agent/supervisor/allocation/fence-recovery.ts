@@ -44,7 +44,7 @@ export class FenceRecovery {
     const isOurs = this.#verdicts.isOurs();
     const isUnsent = status?.kind === "running" || (status?.kind === "frozen" && mayResumeAlone(status));
     if (this.#currentStep.freezes && isUnsent) this.#endCopy();
-    // Only the step that has frozen a container for a move may thaw it.
+    // A container that is frozen for a move may be thawed only by the step that froze it.
     else if (isOurs && !this.#currentStep.freezes && status?.kind !== "frozen")
       this.#container.runtime.cgroup.thaw();
     return isOurs && status?.kind === "running";
@@ -58,9 +58,9 @@ export class FenceRecovery {
   }
 
   /**
-   * Ends a copy during which the lease ended. CRIU may have thawed the tasks to stop them one by one. It now
-   * waits for tasks that are frozen, because each container was frozen by itself before the host's fence was
-   * lifted. The copy is aborted, so nobody receives this dump.
+   * Aborts a copy during which the lease expired. CRIU may have thawed the tasks to stop them one by one, and is then
+   * stuck waiting for frozen tasks, because each container's own cgroup was frozen before the host's fence was lifted.
+   * The copy is aborted, so nobody receives this dump.
    */
   #endCopy(): void {
     const { cgroup } = this.#container.runtime;

@@ -16,8 +16,8 @@ import type { InitProcess } from "../../model/record.ts";
 import { bounded, probeHttp, probeTcp, type Finding } from "./health-probe.ts";
 
 /**
- * Pause after a check that was not possible, because the container is about to be frozen or has no room for
- * another command.
+ * Retry delay for a check that could not run, because the container is about to be frozen or is at its limit of
+ * commands.
  */
 const PUT_OFF_MS = 1_000;
 
@@ -110,9 +110,7 @@ export class HealthMonitor {
     this.#changed();
   }
 
-  /**
-   * Returns undefined if nothing can be said, because the container could not be checked or was about to be frozen.
-   */
+  /** Returns undefined if there is no result, because the container could not be checked or was about to be frozen. */
   async #look(
     check: HealthCheck,
     init: InitProcess,

@@ -16,11 +16,11 @@ export interface Finding {
 }
 
 export const OUTPUT_BYTES = 400;
-/** The body of an answer is read up to this size, to see its end; the rest does not matter. */
+/** At most this much of a response body is read while waiting for its end; the rest is ignored. */
 const BODY_BYTES = 64 * 1024;
 /**
- * Limit for the whole answer, with headers and interim responses. A server may send the latter without end,
- * and reading them takes far longer than writing them.
+ * Limit for the whole response, including headers and interim (1xx) responses. A server can send those endlessly, and
+ * reading them costs far more than writing them.
  */
 const ANSWER_BYTES = 2 * BODY_BYTES;
 

@@ -61,7 +61,7 @@ export class IncomingMigration {
     this.#container = container;
   }
 
-  /** Resolves when no dump of an earlier arrival is in use or in the way any more. */
+  /** Resolves when the dump of an earlier incoming move is no longer in use and has been removed. */
   get settled(): Promise<void> {
     return this.#imageDrop;
   }
@@ -207,13 +207,13 @@ export class IncomingMigration {
   async resume(order: IncomingOrder): Promise<void> {
     const { status } = this.#container;
     if (status?.kind !== "restoring" || status.description === undefined) return;
-    // The container may run already, if only taking it over has failed.
+    // The container may be running already, if only the steps after the restore failed.
     if (status.stage === "ran" && (await this.adopt())) {
       this.#tell(order.progress);
       return;
     }
     if (status.following !== undefined) {
-      // Nothing of it has run here, and the source has all its memory, so nothing is lost when it is resumed there.
+      // The container has not run here, and the source has all its memory, so it can resume there without loss.
       await this.#giveUp(
         order,
         "it was interrupted before the container ran, with most of its memory still on the source",
@@ -235,8 +235,8 @@ export class IncomingMigration {
   }
 
   /**
-   * Gives the container back. Nothing of it has run here; once the record says "given-up", nothing ever will,
-   * and the source may thaw its frozen copy.
+   * Gives the container back to the source. It has not run here and, once the record says "given-up", never will, so
+   * the source may thaw its frozen copy.
    */
   async #giveUp({ migrationId, progress }: IncomingOrder, failure: string): Promise<void> {
     this.#container.logger.error(
@@ -250,8 +250,8 @@ export class IncomingMigration {
   }
 
   /**
-   * Removes everything of the container, above all its address, which the source is about to announce. The
-   * source learns of it only after that.
+   * Tears the container down, above all its address, which the source is about to announce. Only then is the source
+   * told that the restore was given up.
    */
   async #clear(): Promise<void> {
     while (!this.#lifetime.signal.aborted) {

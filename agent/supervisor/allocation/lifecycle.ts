@@ -38,7 +38,7 @@ export class Lifecycle {
     this.#kills.note(runtime.cgroup.outOfMemoryKills());
     const message = this.#whyEnded(exitCode);
     await runtime.tearDown();
-    // The container's next cgroup counts from 0 again.
+    // The container's next cgroup counts OOM kills from 0 again.
     this.#kills.note(0);
     this.#noticeRecovery(status.startedAtMs);
     this.#container.found({
@@ -67,7 +67,7 @@ export class Lifecycle {
     // An earlier agent died while it was stopping the container.
     if (previous?.status.kind === "halted" && runtime.isRunning(previous.status.init))
       await runtime.stop(previous, previous.status.init, signal);
-    // A restart that a user asked for does not count as following from earlier ones.
+    // A restart that a user asked for resets the backoff.
     const isWanted = desired.restartGeneration > (previous?.restartGeneration ?? 0);
     const record = this.#container.begin(desired, {
       restarts: (previous?.restarts ?? 0) + (again ? 1 : 0),

@@ -1,4 +1,4 @@
-/** Finds out which processes of a container the kernel has killed because the container was out of memory. */
+/** Finds out which processes of a container the kernel's OOM killer has killed. */
 
 import type { MemoryKills } from "../../../proto/gen/godwit/v1/spec.ts";
 import { runCommand } from "../../../shared/programs/command.ts";
@@ -32,7 +32,7 @@ export class KillWatch {
   /** Processes killed in earlier cgroups of the container, and in its present one. */
   #before = 0;
   #now = 0;
-  /** Number of kills for which the log was searched. */
+  /** The kill count when the kernel's log was last searched. */
   #searched = 0;
   #searchedAtMs = -Infinity;
   #process = "";

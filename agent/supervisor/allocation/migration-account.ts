@@ -1,4 +1,4 @@
-/** Keeps what the leader is told about a container's migration. */
+/** Tracks the progress of a container's migration, for the reports to the leader. */
 
 import { GodwitError } from "../../../shared/error.ts";
 import {

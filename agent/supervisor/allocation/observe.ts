@@ -11,7 +11,7 @@ import { groupPressure } from "../pressure.ts";
 import type { Findings } from "../../migration/preflight/inspect.ts";
 import type { ContainerRecord, RecordStatus } from "../../model/record.ts";
 
-/** Returns the state that the leader is told as soon as it changes. */
+/** Returns the part of a container's state that is reported to the leader as soon as it changes. */
 export function observe(
   record: ContainerRecord,
   step: Step,
@@ -35,7 +35,7 @@ export function observe(
   };
 }
 
-/** Returns the resource usage that the leader is told from time to time. */
+/** Returns the resource usage, which is reported to the leader periodically. */
 export function usageOf(
   status: RecordStatus,
   cgroup: ContainerCgroup,

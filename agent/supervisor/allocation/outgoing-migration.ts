@@ -35,7 +35,7 @@ export class OutgoingMigration implements Disposable {
   readonly #container: RecordedContainer;
   /** Measurement of the container while the target prepares. */
   #measured: Measured | undefined;
-  /** The copy that the target has, and when the move was ordered. */
+  /** The outcome of the completed copy to the target, and when the move was ordered. */
   #copied: (CopyOutcome & { readonly migrationId: string; readonly orderedAtMs: number }) | undefined;
 
   #service: Service | undefined;
@@ -92,7 +92,7 @@ export class OutgoingMigration implements Disposable {
       if (signal.aborted) return;
       const failure = GodwitError.from(error);
       logger.warn({ err: failure, migration: order.id, session }, "stopped sending pages");
-      // Any other failure may pass: the target asks again.
+      // Any other failure may be transient: the target retries.
       if (failure.code === "not-found") progress.fail(failure);
     }
   }

@@ -23,7 +23,7 @@ import type { RecordedContainer } from "./container.ts";
  * the rehearsal, so nobody should notice it.
  */
 const LONGEST_EXPECTED_MS = 100;
-/** A dump is aborted after this many times the longest expected blackout. */
+/** A rehearsal times out after this multiple of LONGEST_EXPECTED_MS. */
 const PATIENCE = 2;
 
 interface Asked {
@@ -74,7 +74,7 @@ export class Rehearsing {
     return this.#asked.told.promise;
   }
 
-  /** Records that CRIU refused the dump in a move. A rehearsal soon tests whether that lasts. */
+  /** Records that CRIU refused the dump in a move. A rehearsal soon tests whether the refusal is permanent. */
   refusedInMove(reason: string): void {
     this.#learn({ kind: "refused", reason });
   }

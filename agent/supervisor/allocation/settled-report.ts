@@ -37,9 +37,9 @@ export function settledReport(
 }
 
 /**
- * Corrects the report on a post-copy migration whose container ended while its memory followed. Nothing more
- * is needed from the source then, even if the container has been restarted since. If the report still said
- * FILLING, the leader would take the memory for lost as soon as the source has freed it.
+ * Corrects the report on a post-copy migration whose container exited while its memory was still being fetched. Nothing
+ * more is needed from the source then, even if the container has been restarted since. If the report still said
+ * FILLING, the leader would consider the memory lost as soon as the source has freed it.
  */
 export const endedReport = (report: MigrationReport, status: RecordStatus | undefined): MigrationReport =>
   report.phase === MigrationPhase.FILLING && !lacksMemory(status)

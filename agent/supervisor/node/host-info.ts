@@ -60,7 +60,7 @@ async function featuresOf(host: AgentContext): Promise<string[]> {
     ipv6: HAS_IPV6,
     [Feature.lan6]: HAS_IPV6,
     [Feature.sandbox]: criuNamespaces !== undefined,
-    // Kernels with that device can also put idmapped mounts below an overlay.
+    // Kernels that have /dev/userfaultfd also support idmapped mounts below an overlay.
     [Feature.system]: cgroups.mode !== "v1" && ["/dev/userfaultfd", "/proc/self/ns/user"].every(existsSync),
     [Feature.lxcfs]: hasLxcfs(),
     [Feature.cgroupV1]: cgroups.mode !== "v2",
@@ -98,7 +98,7 @@ function lanInterfaces(): string[] {
     .slice(0, MAX_INTERFACES);
 }
 
-/** Flags of the first CPU; a restored program may have chosen its code by them. */
+/** Flags of the first CPU; a restored program may have selected code paths based on them. */
 function cpuFlags(): string[] {
   const line = /^flags\s*:\s*(.*)$/m.exec(readFileSync("/proc/cpuinfo", "utf8"))?.[1] ?? "";
   return line.split(" ").filter(Boolean).sort();
@@ -109,7 +109,7 @@ export function measureLoad(host: AgentContext, cpuMillisUsed: number, pressure:
     cpuMillisUsed,
     memoryBytesUsed: totalmem() - freemem(),
     load1: loadavg()[0] ?? 0,
-    // This clock goes on when the agent is restarted, unlike performance.now().
+    // Unlike performance.now(), this clock is not reset when the agent restarts.
     measuredAtMs: Number(process.hrtime.bigint() / 1_000n) / 1_000,
     diskBytesFree: freeDisk(host.config.dataDir),
     ...host.kept.load,

@@ -27,13 +27,10 @@ export class Node implements AsyncDisposable {
   readonly #logger: Logger;
   readonly #allocations = new Map<string, Allocation>();
   readonly #changed: () => void;
-  /** Called before a container leaves this host with everything that it has here. */
+  /** Called before a container and all its data are removed from this host. */
   onLeave: (containerId: string, reason: "moved" | "removed") => Promise<void> = () => Promise.resolve();
   readonly #orders = new Orders();
-  /**
-   * Whether a leader has answered this agent. Until then, orders that arrive without a request may be
-   * outdated.
-   */
+  /** Whether a leader has answered this agent yet. Until then, published orders may be stale and are ignored. */
   #isIntroduced = false;
   readonly #abort = new AbortController();
   readonly #tasks: Promise<void>[] = [];
@@ -168,8 +165,7 @@ export class Node implements AsyncDisposable {
   }
 
   /**
-   * Takes a leader's answer to a report. Its `desired` has those orders for this host that are neither known
-   * here nor on their way.
+   * Handles a leader's answer to a report. Its `desired` holds the orders that this host neither has nor is being sent.
    */
   async followAnswer(answer: Pick<ReportReply, "desired" | "desiredRevision">): Promise<void> {
     this.#isIntroduced = true;
@@ -177,7 +173,7 @@ export class Node implements AsyncDisposable {
     if (this.#orders.hasMissed(answer)) this.#changed();
   }
 
-  /** Takes in orders, unless newer ones are known already, or some that they build upon are missing. */
+  /** Applies orders, unless they are stale or build on orders that were missed. */
   async #follow(desired: Desired): Promise<void> {
     const { base, leaderEpoch, revision } = desired;
     const orders = this.#orders;
@@ -191,7 +187,7 @@ export class Node implements AsyncDisposable {
     }
     if (taken.kind !== "taken") return;
     this.#host.volumes.follow(orders.volumes);
-    // Tell all containers their orders first, and wait only then: other orders may arrive in the meantime.
+    // Hand all containers their orders before the first await: newer orders may arrive during it.
     const closing: Promise<void>[] = [];
     for (const [id, allocation] of this.#allocations) {
       if (orders.allocations.has(id)) continue;
@@ -216,7 +212,7 @@ export class Node implements AsyncDisposable {
     this.#changed();
   }
 
-  /** Runs the work while the container that uses this volume writes nothing. */
+  /** Runs `work` while the container that uses this volume cannot write. */
   async whileStill(volume: string, work: () => Promise<void>): Promise<void> {
     const user = this.#allocations
       .values()

@@ -40,9 +40,9 @@ import { PORTS } from "../../../proto/contract/ports.ts";
  */
 const COPIES_AT_A_TIME = 8;
 /**
- * Containers of a host are frozen one after another: CRIU and the agent would need as long for two at once as for
- * one after the other, and the clients of both would wait for both. A container that has waited this long is frozen
- * out of turn, since the one before it may be waiting for a host that is gone, or be frozen for all of its copy.
+ * A host freezes one container at a time: CRIU and the agent take as long for two in parallel as for two in sequence,
+ * and both blackouts would last that long. After this timeout a container is frozen out of turn, since the one ahead of
+ * it may be waiting for a dead host, or be frozen for its whole copy.
  */
 const STANDSTILL_PATIENCE_MS = 5_000;
 
@@ -57,7 +57,7 @@ export interface Beginnings {
   readonly stop: AbortController;
 }
 
-/** These belong to parts that start later. */
+/** Callbacks into parts of the agent that start later. */
 interface Later extends Pick<AgentContext, "exec"> {
   /** Tells the reporter that something has changed. */
   readonly changed: () => void;

@@ -25,13 +25,13 @@ import { groupPressure, hostPressure } from "../pressure.ts";
 
 /** Interval between reports, unless the leader asks for a longer one. */
 const INTERVAL_MS = 1_000;
-/** Minimum number of reports per lease, whatever the leader asks for: a lease has to outlive a lost report. */
+/** Minimum number of reports per lease, whatever the leader asks for: the lease must survive a lost report. */
 const REPORTS_PER_LEASE = 3;
 const ANSWER_WITHIN_MS = 3_000;
 /** A blackout delays a report for no longer than this. */
 const QUIET_MS = 200;
 
-/** Sums up what the leader needs to take moves further. It does nothing about a freeze, so that is left out. */
+/** Summarises the phases that the leader needs to advance moves. It does not act on FROZEN, which counts as COPYING. */
 const stagesOf = (migrations: readonly MigrationReport[]): string =>
   migrations
     .map(
@@ -96,7 +96,7 @@ export class Reporter implements AsyncDisposable {
         // The leader lacks the state that this report builds upon, so it gets a full report at once.
         if ((await this.#report(node)) === "anew") await this.#report(node);
       } catch (error) {
-        // Something cannot be read now, such as on a faulty disk. That must not end the reports for good.
+        // Reading the host's state failed, for example on a faulty disk. The report loop must keep running.
         this.#tell(false, `could not read this host's state: ${GodwitError.from(error).message}`);
       }
       if (!this.#closed) await this.#sleep(this.#intervalMs);
@@ -200,7 +200,7 @@ export class Reporter implements AsyncDisposable {
       this.#host.volumes.hear(reply);
       this.#host.network.expectDirectory(reply.hasDirectory);
       await node.followAnswer(reply);
-      // Only orders that are as new as the lease say what may still run here.
+      // Lift the fence only when the orders are as new as the lease, because they decide what may still run here.
       if (this.#host.fence.isClosed && node.revision === reply.desiredRevision) await node.reopen();
     } catch (error) {
       this.#tell(false, messageOf(error));

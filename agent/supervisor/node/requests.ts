@@ -1,4 +1,4 @@
-/** Answers what the API and other hosts ask about the containers of this host. */
+/** Serves requests from the API and other hosts about this host's containers. */
 
 import { environmentOf, restrictionsOf } from "../../runtime/container/bundle.ts";
 import { serveExec } from "../../sessions/exec/exec-service.ts";
