@@ -19,9 +19,8 @@ const ANSWER_WITHIN_MS = 2_000;
 const LOOK_MS = 100;
 const REPLACED_WITHIN_MS = 1_500;
 /**
- * How long a new fence lets the containers run before it has been told a deadline. The time is short if there
- * are containers already, because the lease under which they run may end at any moment. Without containers it
- * can be long.
+ * How long a new fence process lets containers run before it has been given a deadline. The time is short if there are
+ * containers already, because their lease may expire at any moment. Without containers it can be long.
  */
 const OPEN_FOR_MS = 500;
 const OPEN_WITHOUT_CONTAINERS_MS = 60_000;
@@ -30,10 +29,10 @@ type Say = (fields: Readonly<Record<string, string | number>>, text: string) => 
 export type FenceLogger = Readonly<Record<"info" | "warn" | "error", Say>>;
 
 export interface HostFenceOptions {
-  /** Path of the fence; undefined if this host has none. */
+  /** Path of the fence program; undefined if this host has none. */
   readonly program: string | undefined;
   readonly socketPath: string;
-  /** Freezer of the cgroup above all containers. */
+  /** Freezer of the parent cgroup of all containers. */
   readonly freezer: FreezerFiles;
   /** Interfaces that are down while the fence is closed, separated by commas. */
   readonly link: string;
@@ -105,7 +104,7 @@ export class HostFence implements Disposable {
   get armedMs(): number | undefined {
     if (this.#options.program === undefined) return 0;
     if (this.#untilNs === undefined) return undefined;
-    // A dead fence is replaced within this time, and until then this process watches the deadline itself.
+    // A dead fence process is replaced within this time, and meanwhile the agent enforces the deadline itself.
     const isArmed = this.#confirmed || performance.now() - this.#confirmedAtMs < REPLACED_WITHIN_MS;
     return isArmed ? this.#leaseMs : 0;
   }
@@ -121,7 +120,7 @@ export class HostFence implements Disposable {
     return this.#closedSinceNs;
   }
 
-  /** The last deadline that the fence named; undefined if it has not answered yet. */
+  /** The last deadline that the fence reported; undefined if it has not answered yet. */
   get deadlineNs(): bigint | undefined {
     return this.#answeredNs;
   }
@@ -241,7 +240,7 @@ export class HostFence implements Disposable {
         ...[socketPath, String(openForMs), freezer.control, freezer.frozen, freezer.thawed],
         ...[freezer.confirm, freezer.confirmed, link],
       ],
-      // The fence gets a session of its own, so that it survives what ends the agent.
+      // Run the fence in its own session, so that it survives signals that kill the agent.
       { detached: true, cwd: "/", stdio: ["ignore", "ignore", "inherit"] },
     );
     child.on("error", (error) => {

@@ -26,14 +26,11 @@ import {
   type ToLeaseThread,
 } from "./messages.ts";
 
-/**
- * The lease thread counts as stuck, and is replaced, when this thread has turned this many times and the
- * lease thread not once.
- */
+/** The lease thread counts as stuck, and is replaced, after this many ticks of this thread without one of its own. */
 const SILENT_TURNS = 50;
 /** The same limit for a lease thread that has just started: loading its code takes seconds on a busy processor. */
 const START_TURNS = 300;
-/** After this many good turns, the pause before an ended lease thread is replaced is short again. */
+/** After this many healthy ticks, the backoff for restarting the lease thread is reset. */
 const WELL_TURNS = 600;
 const READY_WITHIN_MS = 10_000;
 const AGAIN_MS = 100;
@@ -62,7 +59,7 @@ export class LeaseKeeper implements AsyncDisposable {
   readonly #turning: NodeJS.Timeout;
   readonly #waiting = new Map<number, PromiseWithResolvers<boolean | undefined>>();
   readonly #ready = Promise.withResolvers<void>();
-  /** Called when something has changed that a leader wants to know. */
+  /** Called when something has changed that must be reported to the leader. */
   changed: () => void = () => undefined;
   #thread: Worker | undefined;
   #state = UNKNOWN;
@@ -71,7 +68,7 @@ export class LeaseKeeper implements AsyncDisposable {
   #againMs = AGAIN_MS;
   #seenTurns = 0;
   #silentTurns = 0;
-  /** Turns of this thread in which the lease thread has turned as well. */
+  /** Ticks of this thread during which the lease thread has ticked too. */
   #goodTurns = 0;
   #isClosing = false;
 
@@ -102,7 +99,7 @@ export class LeaseKeeper implements AsyncDisposable {
   get known(): LeaseKnown {
     return this.#state.known;
   }
-  /** UDP port on which other hosts can ask this one; 0 if they cannot. */
+  /** UDP port on which other hosts can ask this one to vouch for them; 0 if it is not open. */
   get port(): number {
     return this.#state.isOpen ? this.#options.port : 0;
   }
@@ -147,7 +144,7 @@ export class LeaseKeeper implements AsyncDisposable {
     this.#standstills.add({ endedAtMs: Date.now(), lastedMs, reason: closed.why, containerIds });
   }
 
-  /** Takes the list of all hosts, as the orders name them. */
+  /** Updates the list of all hosts from the orders. */
   meet(peers: readonly Peer[]): void {
     this.#peers = peers
       .filter(
@@ -222,8 +219,8 @@ export class LeaseKeeper implements AsyncDisposable {
   }
 
   /**
-   * Checks the lease thread. Time is counted in turns of this thread and not by a clock, so the lease thread
-   * does not look stuck after the whole machine was suspended.
+   * Watchdog for the lease thread. It counts ticks of this thread instead of reading a clock, so the lease thread does
+   * not look stuck after the whole machine was suspended.
    */
   #turn(): void {
     Atomics.add(this.#shared, Shared.mainTurns, 1);

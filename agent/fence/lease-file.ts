@@ -12,8 +12,8 @@ import type { LeasePeer } from "./line.ts";
 import { replaceFile } from "../../shared/files/replace-file.ts";
 
 /**
- * Stores the promises that this host has made about other hosts' leases. `write` resolves once they are safely
- * on disk, since a leader counts on them.
+ * Stores the promises that this host has made about other hosts' leases. `write` resolves after the fsync, since a
+ * leader relies on them.
  */
 export class LeaseFile {
   readonly #path: string;
@@ -33,7 +33,7 @@ export class LeaseFile {
     }
   }
 
-  /** Removes the promises of an earlier agent, which works on a full disk as well. Returns false if that failed. */
+  /** Deletes the file with an earlier agent's promises, which works even on a full disk. Returns false on failure. */
   async remove(): Promise<boolean> {
     try {
       await rm(this.#path, { force: true });
@@ -65,8 +65,8 @@ function isMemory(value: unknown): value is LeaseMemory {
 }
 
 /**
- * The other hosts, for an agent that starts while no leader can name them. Not synced to disk: the next
- * orders name them again.
+ * Caches the list of other hosts, for an agent that starts while no leader is reachable. It is not fsynced, because the
+ * next orders list them again.
  */
 export class PeersFile {
   readonly #path: string;

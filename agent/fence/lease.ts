@@ -1,22 +1,21 @@
 /**
  * The lease of a host: until when its containers may run. No I/O, no clock and no random numbers in here.
  *
- * Each answer of a leader renews the lease. When no leader answers, the host asks the voters: up to five
- * hosts that the log names. Its containers run on as long as more than half of the voters vouch for it.
- * Before a leader restarts a host's containers elsewhere, it forbids enough voters to vouch for that host (it
- * "withholds" the host), so that the others are no majority. Then it waits until their earlier vouches have
- * ended. So no container stops because the control plane is away, and no container runs twice.
+ * Each answer of a leader renews the lease. When no leader answers, the host asks the voters: up to five hosts that the
+ * log names. Its containers keep running as long as a majority of the voters vouch for it. Before a leader restarts a
+ * host's containers elsewhere, it forbids enough voters to vouch for that host (it "withholds" the host) that the
+ * others cannot form a quorum. Then it waits until their earlier vouches have expired. So no container stops because
+ * the control plane is down, and no container runs twice.
  *
- * Times are milliseconds of a clock of this host that nobody can set and that goes on while the machine
- * sleeps.
+ * Times are in milliseconds of this host's monotonic clock, which keeps running while the machine is suspended.
  */
 
 import { quorum, vouchMs } from "../../proto/contract/vouching.ts";
 import type { LeaseKnown, ReportReply, Voters } from "../../proto/gen/godwit/v1/agent.ts";
 
 /**
- * A host asks the voters after this share of its lease without an answer from a leader. It is more than a
- * third, because the leader of many hosts wants a report only every third of the lease.
+ * A host asks the voters after this fraction of its lease without an answer from a leader. It is more than a third,
+ * because in a large cluster the leader asks for a report only every third of the lease.
  */
 const QUIET_PART = 0.4;
 /**
@@ -38,13 +37,13 @@ const CLEARED_MS = 60_000;
  */
 const NEW_LOG_MS = 60_000;
 
-/** The part of the lease's state that has to outlive the agent. */
+/** The part of the lease's state that must survive a restart of the agent. */
 export interface LeaseMemory {
   /** 0 means that no lease was granted, or that this host's containers are never frozen. */
   readonly leaseMs: number;
   /** Highest epoch of a leader that has answered this host. */
   readonly leaderEpoch: number;
-  /** Undefined means that this host has nobody to ask. */
+  /** Undefined means that this host has no voters to ask. */
   readonly voters?: Voters | undefined;
   /** Hosts that this one must not vouch for. Undefined means that it vouches for none. */
   readonly withheld?: WithheldHosts | undefined;
@@ -97,7 +96,7 @@ export class Lease {
   #isInherited = false;
   #answeredMs = -Infinity;
   #askedMs = -Infinity;
-  /** Since when only leaders of lower epochs have answered. */
+  /** Since when only leaders with stale (lower) epochs have answered. */
   #deposedSinceMs: number | undefined;
   #round = 0;
   readonly #rounds = new Map<number, Round>();
@@ -240,7 +239,7 @@ export class Lease {
       this.#deadlineMs = Math.max(this.#deadlineMs ?? -Infinity, round.askedMs + vouchMs(leaseMs));
   }
 
-  /** Says in words why the containers were frozen. */
+  /** Returns a readable explanation of why the containers were frozen. */
   whyEnded(nowMs: number): string {
     if (this.#answeredMs === -Infinity) return "its agent was not running when the lease ended";
     const silence = `no leader had answered for ${Math.round((nowMs - this.#answeredMs) / 1_000)} s`;

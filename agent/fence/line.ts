@@ -1,6 +1,6 @@
 /**
- * Asks other hosts over UDP whether this one may go on, and answers their questions. A packet gets no answer
- * unless it comes from a host that the orders name, and from the address of that host.
+ * Asks the voters over UDP to vouch for this host, and answers other hosts' requests. A packet is ignored unless it
+ * comes from a host that is listed in the orders, and from that host's address.
  */
 
 import { createSocket, type RemoteInfo, type Socket } from "node:dgram";
@@ -26,7 +26,7 @@ export interface LeasePeer {
 
 export interface LeaseLineOptions {
   readonly identity: StreamIdentity;
-  /** Address of this host at which the others know it. */
+  /** The address under which the other hosts know this one. */
   readonly address: string;
   readonly port: number;
   readonly vouchesFor: (node: string, clearedBy: ListVersion) => boolean;
@@ -47,7 +47,7 @@ export class LeaseLine implements Disposable {
   #fault = "";
   readonly #byNode = new Map<string, Known>();
   readonly #byMark = new Map<string, Known>();
-  /** Rounds by the number of their questions, oldest first. */
+  /** Maps each question's random number to its round, oldest first. */
   readonly #rounds = new Map<string, number>();
   #ready = Promise.withResolvers<void>();
 
@@ -56,16 +56,16 @@ export class LeaseLine implements Disposable {
     this.#bind();
   }
 
-  /** Resolves when others can ask this host, or when it is known that they cannot for now. */
+  /** Resolves when the UDP socket is bound, or the first attempt to bind it has failed. */
   get settled(): Promise<void> {
     return this.#ready.promise;
   }
-  /** Whether others can ask this host. */
+  /** Whether the UDP socket is bound, so that other hosts can ask this one to vouch. */
   get isOpen(): boolean {
     return this.#socket !== undefined;
   }
 
-  /** Takes the list of all other hosts. */
+  /** Replaces the list of all other hosts. */
   setPeers(peers: readonly LeasePeer[]): void {
     const before = new Map(this.#byNode);
     this.#byNode.clear();
@@ -136,7 +136,7 @@ export class LeaseLine implements Disposable {
     socket.on("error", (error) => {
       this.#socket = undefined;
       socket.removeAllListeners().close();
-      // Binding is tried again and again, but the same fault is logged only once.
+      // The bind is retried indefinitely, but the same error is logged only once.
       if (error.message !== this.#fault)
         logger.warn(
           { err: error, address, port },

@@ -10,12 +10,9 @@ import { messageOf } from "../../shared/error.ts";
 import type { FenceLogger } from "./host-fence.ts";
 import { NS_PER_MS } from "./messages.ts";
 
-/**
- * When the main loop has not turned for this long, the main thread's stack is read. The pause is logged when
- * the loop turns again.
- */
+/** When the main loop has not ticked for this long, its stack is sampled. The stall is logged once it is over. */
 const BLOCKED_MS = 1_000;
-/** Shortest time between two looks at the stack: each stops the main thread for some milliseconds. */
+/** Minimum interval between stack samples: each stops the main thread for some milliseconds. */
 const LOOK_AGAIN_MS = 10_000;
 const STARVED_AGAIN_MS = 60_000;
 const FRAMES = 6;
@@ -27,15 +24,15 @@ interface Frame {
 
 /** Processor times of the main thread since the process began. */
 export interface ThreadTimes {
-  /** Time in which it ran. */
+  /** Time spent running on a CPU. */
   readonly ranMs: number;
-  /** Time in which it could have run but had no processor. */
+  /** Time spent runnable, waiting for a CPU. */
   readonly waitedMs: number;
 }
 
 /** The main loop and its thread as seen from another thread; tests supply their own. */
 export interface MainLoop {
-  /** Changes with every turn; 0 means that the loop has not begun. */
+  /** Tick counter; 0 means that the loop has not started. */
   readonly turns: () => number;
   readonly times: () => ThreadTimes;
   /** Resolves with what the main thread is doing, innermost call first. */

@@ -7,7 +7,7 @@ import type { NatsOptions } from "../nats/connection.ts";
 import type { Grant } from "./lease.ts";
 import type { LeasePeer } from "./line.ts";
 
-/** Time between two turns of either thread. Each counts the other's to see that it is alive. */
+/** Tick ("turn") interval of both threads. Each watches the other's tick counter to see that it is alive. */
 export const TURN_MS = 100;
 /** The threads exchange times by bootTimeNs in milliseconds. */
 export const NS_PER_MS = 1_000_000;
@@ -26,10 +26,7 @@ export interface ThreadOptions {
   readonly shared: SharedArrayBuffer;
 }
 
-/**
- * Indexes of the numbers that both threads share. Each thread counts its turns, so that the other sees that
- * it is alive.
- */
+/** Indexes into the memory that both threads share. Each thread counts its ticks there, as a heartbeat for the other. */
 export const Shared = { closed: 0, mainTurns: 1, leaseTurns: 2 } as const;
 export const SHARED_BYTES = 3 * Int32Array.BYTES_PER_ELEMENT;
 
@@ -38,7 +35,7 @@ export type ToLeaseThread =
   | { readonly kind: "lift"; readonly id: number }
   | { readonly kind: "meet"; readonly peers: readonly LeasePeer[] };
 
-/** The fence has frozen the containers of this host. */
+/** Describes a closed fence, which has frozen the containers of this host. */
 export interface Closed {
   /** When the containers were frozen, by bootTimeNs, in milliseconds. */
   readonly sinceMs: number;
@@ -50,7 +47,7 @@ export interface LeaseState {
   readonly armedMs: number | undefined;
   readonly fault: string;
   readonly known: LeaseKnown;
-  /** Whether other hosts can ask this one. */
+  /** Whether the UDP socket is bound, so that other hosts can ask this one to vouch. */
   readonly isOpen: boolean;
   /** Undefined means that the containers of this host may run. */
   readonly closed: Closed | undefined;

@@ -1,14 +1,14 @@
 /**
- * Packets in which hosts ask and answer each other about their leases over UDP, without a NATS server. All
- * have the same small size.
+ * The UDP packets with which hosts ask each other to vouch for their leases, without a NATS server. All have the same
+ * small size.
  *
- * Each pair of hosts derives its keys from the X25519 keys by which the cluster knows them, so a packet that can
- * be opened was made by that host for this one. An answer carries the random number of its question, so a recorded
- * answer is worth nothing later. A repeated question only sends the answer to the host that once asked it.
+ * Each pair of hosts derives its keys from their X25519 node keys, so a packet that decrypts was made by that host for
+ * this one. An answer carries the random number of its question, so it cannot be replayed later. A replayed question
+ * only causes an answer to the host that first asked it.
  *
- * Layout: magic and version (4 bytes), the sender's mark (8), nonce (12); then sealed with AES-256-GCM: kind
- * (1), verdict (1), the question's number (16), and in a question the epoch and version of the list that has
- * cleared its sender (8 each); then the tag (16).
+ * Layout: magic and version (4 bytes), the sender's mark (8), nonce (12); then sealed with AES-256-GCM: kind (1),
+ * verdict (1), the question's number (16), and in a question the epoch and version of the list that has cleared its
+ * sender (8 each); then the tag (16).
  */
 
 import {
@@ -43,7 +43,7 @@ export type LeaseMessage =
 /** Returns a new random number for a question, in hexadecimal. */
 export const newNumber = (): string => randomBytes(NUMBER_BYTES).toString("hex");
 
-/** The mark by which a packet names its sender, before anything is verified. */
+/** Returns a host's mark: the key fingerprint by which a packet names its sender, before it is authenticated. */
 export const markOf = (publicKey: Uint8Array): string =>
   createHash("sha256").update(LABEL).update(publicKey).digest().subarray(0, MARK_BYTES).toString("hex");
 
@@ -55,7 +55,7 @@ export function senderOf(packet: Uint8Array): string | undefined {
   return bytes.toString("hex", MAGIC.length, HEAD_BYTES);
 }
 
-/** Seals and opens the packets between two hosts. */
+/** Encrypts and authenticates the packets between two hosts. */
 export class PairSeal {
   readonly #head: Buffer;
   readonly #out: Buffer;
@@ -83,7 +83,7 @@ export class PairSeal {
     return Buffer.concat([this.#head, nonce, cipher.update(body), cipher.final(), cipher.getAuthTag()]);
   }
 
-  /** Returns undefined if the other host has not made this packet for this one. */
+  /** Returns undefined if the packet fails authentication: the other host did not make it for this one. */
   open(packet: Uint8Array): LeaseMessage | undefined {
     if (packet.byteLength !== PACKET_BYTES) return undefined;
     const sealedFrom = HEAD_BYTES + AES_GCM_NONCE_BYTES;
@@ -115,6 +115,6 @@ function listBytes({ epoch, version }: ListVersion = { epoch: 0, version: 0 }): 
   return bytes;
 }
 
-/** Each direction has its own key, so that a packet cannot be sent back to its sender. */
+/** Each direction has its own key, so that a packet cannot be reflected back to its sender. */
 const keyFor = (secret: Uint8Array, from: Uint8Array, to: Uint8Array): Buffer =>
   Buffer.from(hkdfSync("sha256", secret, Buffer.concat([from, to]), LABEL, 32));

@@ -1,7 +1,7 @@
 /**
- * The thread that keeps the lease of this host, apart from the agent's main loop. However busy that is, this
- * thread sends the reports on which the lease depends, asks and answers other hosts, and tells the host's
- * fence each new deadline. It has its own connection to NATS.
+ * The worker thread that keeps this host's lease. However busy the agent's main loop is, this thread sends the beats
+ * that renew the lease, asks and answers other hosts, and gives the host's fence each new deadline. It has its own
+ * connection to NATS.
  */
 
 import { setPriority } from "node:os";
@@ -210,7 +210,7 @@ class LeaseThread {
       const reply = ReportReply.decode(answer.data);
       if (reply.accepted) await this.#grant(sentMs, reply);
     } catch {
-      // There is no leader or no server. The voters are asked as well.
+      // No leader or NATS server answered. The lease can still be extended by the voters.
     }
   }
 
