@@ -1,4 +1,4 @@
-/** Binds a volume or a folder of storage to the place on the host from which runc and CRIU take it. */
+/** Bind-mounts a volume or a folder of shared storage at the host path from which runc and CRIU mount it. */
 
 import { closeSync, openSync } from "node:fs";
 
@@ -13,7 +13,7 @@ export interface Place {
   readonly isGuest: boolean;
 }
 
-/** Files keep the owners that a container sees, so a system container gets an idmapped mount. */
+/** Files are stored with the uids that the container sees, so a system container gets an idmapped mount. */
 export function bind(source: string, { isGuest, paths, target }: Place, options: BindOptions = {}): void {
   using opened = new DisposableStack();
   const userNamespace = isGuest ? opened.adopt(openSync(paths.userNamespace, "r"), closeSync) : undefined;

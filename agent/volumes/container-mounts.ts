@@ -1,4 +1,4 @@
-/** Mounts volumes at the places on the host from which they are bound into a container. */
+/** Mounts volumes at the host paths from which they are bind-mounted into a container. */
 
 import { mkdirSync } from "node:fs";
 
@@ -25,8 +25,8 @@ interface Container {
 }
 
 /**
- * Makes empty places, which are enough for the placeholder of a container that is still on its way. The volumes that
- * move here are claimed already, because that waits for the disk, which must not happen while the container is frozen.
+ * Creates empty mount points, which are enough for the placeholder of an incoming container. Incoming volumes are
+ * claimed now, because that waits for an fsync, which must not happen while the container is frozen.
  */
 export async function prepareVolumeFolders(host: VolumeHost, { paths, spec }: Container): Promise<void> {
   for (const [index, wanted] of spec.volumes.entries()) {
@@ -51,7 +51,7 @@ export function claim(volume: LocalVolume, target: string): void {
   if (volume.notes?.mountedAt !== target) volume.note({ mountedAt: target });
 }
 
-/** The container's root file system must be mounted, and nothing of it may run. */
+/** The container's root file system must be mounted, and none of its processes may be running. */
 export async function mountVolumes(host: VolumeHost, container: Container): Promise<void> {
   for (const [index, wanted] of container.spec.volumes.entries()) {
     if (!isVolume(wanted) || isRootVolume(wanted)) continue;

@@ -33,7 +33,7 @@ export class ContainerStorage {
     return this.#calls.values().find(({ sinceMs }) => performance.now() - sinceMs > SILENT_MS)?.name;
   }
 
-  /** Nothing may be mounted yet. It waits for a silent storage until `signal` aborts. */
+  /** Nothing may be mounted yet. If a storage hangs, this waits until `signal` aborts. */
   async mount(spec: ContainerSpec, signal: AbortSignal): Promise<void> {
     const { node, storage = {} } = this.#config;
     for (const { folder, name, readOnly, target } of this.#foldersOf(spec)) {
@@ -48,7 +48,7 @@ export class ContainerStorage {
     }
   }
 
-  /** Writes out what this host has cached, so that the next one finds it. */
+  /** Flushes this host's cached writes to the storage, so that the next host sees them. */
   async flush(spec: ContainerSpec, signal: AbortSignal): Promise<void> {
     for (const { name, target } of this.#foldersOf(spec).filter(({ readOnly }) => !readOnly)) {
       const places = new Set([target, ...(await mountPointsBelow(target))]);
@@ -63,12 +63,12 @@ export class ContainerStorage {
     if (this.#calls.size > 0 || performance.now() - this.#probedAtMs < PROBE_EVERY_MS) return;
     this.#probedAtMs = performance.now();
     const { signal } = this.#probes;
-    // No client answers statfs from its cache. An error is an answer too, and the container sees it itself.
+    // No storage client answers statfs from its cache. An error counts as an answer; the container sees it too.
     for (const { name, target } of this.#foldersOf(spec))
       this.#await(name, runOnStorage(["stat", "-f", target], { signal })).catch(() => undefined);
   }
 
-  /** Call this before anything else unmounts the container's folders: the last unmount of a storage waits for it. */
+  /** Call this before anything else unmounts the container's folders: the last unmount blocks if the storage hangs. */
   async unmount(): Promise<void> {
     this.#probes.abort();
     this.#probes = new AbortController();
@@ -76,7 +76,7 @@ export class ContainerStorage {
     const places = [staging, dir].flatMap((parent) =>
       listFolder(parent).flatMap((name) => (name.startsWith("volume-") ? `${parent}/${name}` : [])),
     );
-    // A mount is gone before that wait begins. The caller finds out what is still mounted.
+    // A lazy unmount detaches the mount before it can block. The caller checks what is still mounted.
     await Promise.allSettled(
       places.map((place) =>
         runOnStorage(["umount", "--lazy", "--no-canonicalize", "--internal-only", place]),

@@ -1,4 +1,4 @@
-/** Gives a host's copy of a volume another file system. */
+/** Converts a host's copy of a volume to another file system. */
 
 import type { FileSystem } from "../../proto/contract/volumes.ts";
 import { whileRoom } from "../native/disk-room.ts";
@@ -15,9 +15,9 @@ interface Copy {
 const NO_ROOM = "the host's disk has no room for a second copy of the volume";
 
 /**
- * Sends the snapshots and the live files to a second file system, as it would to another host. So the snapshots go on sharing
- * their blocks, and other hosts' copies can still be updated from them. If it fails, nothing has changed. If not, the disk
- * is unmounted. Nothing else may be using the files.
+ * Sends the snapshots and live files to a second file system as if it were another host, so the snapshots keep sharing
+ * blocks and still serve as bases for updating other hosts' copies. On failure nothing has changed; on success the disk
+ * is left unmounted. Nothing else may be using the files.
  */
 export async function convertCopy(
   { disk, files, folder, sizeBytes }: Copy,

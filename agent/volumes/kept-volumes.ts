@@ -1,9 +1,9 @@
 /**
  * Keeps the copies of volumes for which this host has no orders. Their folders stay where they are: "ID" if the orders
- * no longer name the volume, and "ID.replaced-TIME" if it goes on without them.
+ * no longer name the volume, and "ID.replaced-TIME" if the volume continues with other files.
  *
- * No copy is deleted by the clock alone. The leader must say first that the volume has its files on another host, or
- * that it was removed.
+ * Age alone never deletes a copy. The leader must first confirm that the volume's files are on another host, or that
+ * the volume was removed.
  */
 
 import type { Logger } from "pino";
@@ -18,7 +18,7 @@ import { bytesIn, foldersIn, readNotes, renameFolder, writeNotes } from "./volum
 import { mayBeUnique, type VolumeNotes } from "./volume-notes.ts";
 
 const REPLACED = ".replaced-";
-/** Copies that another host has as well, or whose volume a user has removed, give way below this share of free disk. */
+/** Below this fraction of free disk, copies of removed volumes, and those that another host has too, are deleted. */
 const SPARE_UNTIL_SHARE = 0.1;
 /** Interval at which the ages of copies are saved. After a crash, a copy may be kept for that much longer. */
 const NOTE_AGE_MS = 600_000;
@@ -36,7 +36,7 @@ interface Means {
   readonly logger: Logger;
   /** Whether the host has orders for the folder of this name, or still works on it. */
   readonly isTaken: (name: string) => boolean;
-  /** Runs the work when nothing else works on the folder of this name. */
+  /** Runs `work` with exclusive access to the folder of this name. */
   readonly inTurn: (name: string, work: () => Promise<void>) => Promise<void>;
 }
 
@@ -86,7 +86,7 @@ export class KeptVolumes {
       if (ageOf(copy) - (copy.notes.unlistedForMs ?? -Infinity) > NOTE_AGE_MS) this.#noteAge(name, copy);
   }
 
-  /** A full disk must not stand in the way of listing and deleting copies. An age that is lost only keeps one longer. */
+  /** ENOSPC must not prevent listing and deleting copies. If the age is not saved, the copy is only kept longer. */
   #noteAge(name: string, copy: Copy): void {
     try {
       this.#note(name, copy);
@@ -128,7 +128,7 @@ export class KeptVolumes {
     return [...new Set(ids)];
   }
 
-  /** @param generation of the volume, if it is known */
+  /** @param generation the volume's current generation, if known */
   #isOver(copy: Copy, fate: "whole" | "removed", generation = copy.notes.generation): boolean {
     if (this.keepMs > 0 && ageOf(copy) > this.keepMs) return true;
     // A replica that has taken over since may have been older than this copy.
@@ -178,7 +178,7 @@ export class KeptVolumes {
     await this.#delete(name);
   }
 
-  /** Makes a copy the folder of a new volume. Does nothing if there is no such copy. */
+  /** Renames a kept copy to `folder`, for a new volume. Does nothing if there is no such copy. */
   async giveBack(id: string, folder: string): Promise<void> {
     this.look();
     const name = this.#nameOf(id);

@@ -18,7 +18,7 @@ import { VolumeFiles } from "./volume-files.ts";
 import { makeFolder, readNotes, renameFolder, writeNotes } from "./volume-folders.ts";
 import { mayBeUnique, type VolumeNotes } from "./volume-notes.ts";
 
-/** Reading must not change files, or it would have to be copied. Another host's device nodes must not work here. */
+/** noatime: otherwise reads would cause changes to replicate. nodev: another host's device nodes must not work here. */
 const MOUNT_OPTIONS = ["noatime", "nodev"];
 const ENDS_WITHIN_MS = 3_000;
 const NEVER = new AbortController().signal;
@@ -30,7 +30,7 @@ export interface VolumeHost {
   readonly byId: (id: string) => LocalVolume | undefined;
   /** Renames the folder of a kept copy to this one, if there is such a copy. */
   readonly giveBack: (keptCopy: string, folder: string) => Promise<void>;
-  /** Runs the work while the container that uses the volume of this name writes nothing. */
+  /** Runs `work` while the container that uses the volume of this name cannot write. */
   readonly whileStill: (volume: string, work: () => Promise<void>) => Promise<void>;
 }
 
@@ -39,11 +39,11 @@ export class LocalVolume {
   readonly folder: string;
   readonly logger: Logger;
   readonly transfers = new Transfers();
-  /** For the volume's node. */
+  /** On the volume's own node: the state of the stream to its replica. */
   link = new ReplicaLink();
   /** For a replica: its complete snapshots, oldest first. */
   copied: readonly string[] = [];
-  /** For a replica: the sender has said that its files of `momentMs` were still the present ones at `atMs`. */
+  /** On a replica: the sender has confirmed that its snapshot of `momentMs` was still current at `atMs`. */
   unchanged: { readonly momentMs: number; readonly atMs: number } | undefined;
   /** The outcome of the present move without a container; undefined until there is one. */
   moveReport: VolumeMoveReport | undefined;
@@ -59,7 +59,7 @@ export class LocalVolume {
   #readyFor: VolumeOrder | undefined;
   #failure = "";
   #isEnforced = false;
-  /** This agent has seen that another host has all writes of the live files. The notes may not say so yet. */
+  /** Whether this agent knows that another host has all writes to the live files. The notes may not say so yet. */
   #isKnownCopy: boolean;
 
   /** @param earlier resolves when nothing else works on the folder any more */
@@ -95,7 +95,7 @@ export class LocalVolume {
     return this.#readyFor !== undefined && stateOf(this.#readyFor) === stateOf(this.#order);
   }
 
-  /** Whether this host has the volume's replica, whatever part it has in a move. */
+  /** Whether this host has the volume's replica, whatever its role in a move. */
   get isReplica(): boolean {
     return this.#order.replicaNode === this.#host.node;
   }
@@ -106,7 +106,7 @@ export class LocalVolume {
     return ready?.generation === this.#order.generation && ready.role !== VolumeRole.HOME;
   }
 
-  /** Why the files cannot be opened; empty if nothing is known against them. */
+  /** Why the files cannot be opened; empty if no fault is known. */
   get fault(): string {
     const { keptCopy, mayMake, role } = this.#order;
     if (this.isReady) return "";
@@ -124,7 +124,7 @@ export class LocalVolume {
     return this.#disk.fileSystem;
   }
 
-  /** Whether a container has the volume mounted, in another place than `own`. */
+  /** Whether a container has the volume mounted at a path other than `own`. */
   isInUse(own = ""): boolean {
     const { mountedAt = own } = this.notes ?? {};
     return mountedAt !== own && hasOwnFileSystem(mountedAt);
@@ -134,7 +134,7 @@ export class LocalVolume {
     return readNotes(this.folder);
   }
 
-  /** Writes the notes if these changes are news. */
+  /** Updates the notes, and writes them only if they differ. */
   note(changes: Partial<VolumeNotes>): void {
     const { generation, name } = this.#order;
     const before = this.notes;
@@ -150,7 +150,7 @@ export class LocalVolume {
     return roomIn(this.#disk.mountPoint).freeBytes;
   }
 
-  /** Runs a change when the volume is as ordered, and after all earlier changes. */
+  /** Runs `work` as a "change": changes run one at a time, after the volume has been prepared for its order. */
   async change<T>(work: () => Promise<T> | T): Promise<T> {
     using _ = await this.#changes.take(NEVER);
     await this.#earlier;
@@ -208,7 +208,7 @@ export class LocalVolume {
       (notes?.generation ?? generation) < generation || (notes?.filledBy ?? peerNode) !== peerNode;
     if (hasOtherHistory) await this.#setAside();
     else if (notes !== undefined && mayBeUnique(notes) && !this.#isKnownCopy && !isArriving) {
-      // A move that was taken back has left the container's last writes here.
+      // A move that was rolled back has left the container's last writes here.
       await this.#mount();
       if (this.files.hasLive) await this.#setAside();
     }
@@ -225,7 +225,7 @@ export class LocalVolume {
       );
   }
 
-  /** Gives the files of a volume that no container uses another file system. */
+  /** Converts the volume to another file system. No container may be using it. */
   async convert(fileSystem: FileSystem, signal: AbortSignal): Promise<void> {
     await this.change(async () => {
       if (this.isInUse())
@@ -272,14 +272,14 @@ export class LocalVolume {
     this.#mountedBytes = sizeBytes;
   }
 
-  /** A transfer that is ending may wait for a change of its own, so the change that waits for it must give up. */
+  /** Times out to avoid a deadlock: a transfer that is ending may be queued for a change behind the caller's. */
   async #excludeTransfers(): Promise<Disposable> {
     return await this.transfers.exclude(AbortSignal.timeout(ENDS_WITHIN_MS)).catch(() => {
       throw new GodwitError("unavailable", `a transfer of ${this.#order.name} has not ended yet`);
     });
   }
 
-  /** Makes the replica's files the live ones. The volumes of a group all take those of the same moment. */
+  /** Promotes the replica's files to live files. All volumes of a group use snapshots of the same point in time. */
   async #takeOver(): Promise<void> {
     using _ = await this.#excludeTransfers();
     const group = (this.notes?.group ?? [])
@@ -298,14 +298,14 @@ export class LocalVolume {
     this.logger.info({ snapshot: state }, "the replica has become the volume");
   }
 
-  /** A copy that is only kept has no use for freed room. */
+  /** Trims the disk first, since a copy that is only kept does not need its free blocks. */
   async #unmount(): Promise<void> {
     this.files.close();
     await this.#disk.trimAll();
     await unmountBelow(this.folder);
   }
 
-  /** Makes this copy a kept one, and begins an empty one. Call it in a change. */
+  /** Sets this copy aside as a kept copy, and starts an empty one. Call it inside `change`. */
   async beginAnew(): Promise<void> {
     this.transfers.end(`the replica of ${this.#order.name} begins anew`);
     await this.#setAside();
@@ -321,7 +321,7 @@ export class LocalVolume {
     this.logger.warn({ folder: aside }, "the volume continues without its files here, which are kept");
   }
 
-  /** Call this in a change, before a move fills the volume. */
+  /** Call this inside `change`, before a move fills the volume. */
   noteArrival(): void {
     if (this.#order.role !== VolumeRole.ARRIVING)
       throw new GodwitError("cancelled", `${this.#order.name} no longer moves to this host`);
@@ -329,13 +329,13 @@ export class LocalVolume {
     this.#isKnownCopy = true;
   }
 
-  /** Whether the present move has brought the live files. Those of a move that was called off do not count. */
+  /** Whether the current move has delivered the live files. Files from a cancelled move do not count. */
   get hasArrived(): boolean {
     const { migrationId, role } = this.#order;
     return role === VolumeRole.ARRIVING && this.notes?.arrival === migrationId && this.files.hasLive;
   }
 
-  /** Runs the work while the volume's container, if it has one, writes nothing. */
+  /** Runs `work` while the volume's container, if it has one, cannot write. */
   whileStill(work: () => Promise<void>): Promise<void> {
     return this.#host.whileStill(this.#order.name, work);
   }
@@ -348,8 +348,8 @@ export class LocalVolume {
   }
 
   /**
-   * Waits until no other transfer of the volume is in the way.
-   * @param isGuarded ends the transfer if the volume is about to run full
+   * Waits for conflicting transfers of the volume, then begins one.
+   * @param isGuarded aborts the transfer if the volume is about to fill up
    */
   async beginTransfer(
     signal: AbortSignal,
@@ -360,7 +360,7 @@ export class LocalVolume {
     );
   }
 
-  /** Begins to give freed room back to the host, if that is due. No change waits for it. */
+  /** Starts a background trim, if one is due, to return free blocks to the host. No change waits for it. */
   trim(): void {
     if (this.#mountedBytes !== undefined) void this.#disk.trim();
   }
@@ -391,11 +391,11 @@ export class LocalVolume {
   }
 }
 
-/** A replica goes on while its container moves to it, so these two roles count as one. */
+/** Replication continues while the container moves to the replica's host, so ARRIVING counts as REPLICA. */
 export const sideOf = ({ role }: VolumeOrder): VolumeRole =>
   role === VolumeRole.ARRIVING ? VolumeRole.REPLICA : role;
 
-/** Returns the parts of an order for which a copy has to be made ready. */
+/** Returns a key made of the fields of an order whose change requires the copy to be prepared again. */
 function stateOf(order: VolumeOrder): string {
   const { fileSystem, generation, isSwitched, migrationId, peerNode, role, sizeBytes } = order;
   const ofCopy = role === VolumeRole.HOME ? [] : [migrationId, isSwitched, peerNode, fileSystem];

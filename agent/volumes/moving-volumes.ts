@@ -13,7 +13,7 @@ import { type PreparedSnapshot, prepareSnapshot, takeSnapshot } from "./taking.t
 import { VolumeReceiver } from "./volume-receiver.ts";
 import { askForSnapshots, type Round, VolumeSender } from "./volume-sender.ts";
 
-/** Another round would take about as long for itself as it takes to send this. */
+/** Sending this much takes about as long as the fixed overhead of another round. */
 const SMALL_ROUND_BYTES = 2 ** 20;
 const MAX_ROUNDS = 8;
 const FOLLOWS_WITHIN_MS = 5_000;
@@ -53,8 +53,8 @@ interface Move {
 }
 
 /**
- * Sends a container's volumes to the target of its move. Their replicas are updated all the while. A replica on the
- * target is left to its own stream until shortly before the freeze.
+ * Sends a container's volumes to the target of its move, while their replication continues. If the replica is on the
+ * target, the replication stream keeps updating it until shortly before the freeze.
  */
 export class OutgoingVolumes implements Disposable {
   /** Bytes sent so far, before compression. */
@@ -90,7 +90,7 @@ export class OutgoingVolumes implements Disposable {
     await this.#converge(this.#volumes.filter((volume) => !(follows && this.#isOnTarget(volume))));
   }
 
-  /** A replica that the move fills stands still while the memory is copied. So one that has just begun gets some time. */
+  /** A replica that the move fills goes stale while memory is copied, so wait briefly for its own stream to start. */
   async #replicasFollow(): Promise<boolean> {
     const onTarget = this.#volumes.filter((volume) => this.#isOnTarget(volume));
     const follow = (): boolean => onTarget.every(({ link }) => link.follows);
@@ -105,7 +105,7 @@ export class OutgoingVolumes implements Disposable {
     await this.#converge(this.#volumes);
   }
 
-  /** Call this right before the freeze, so that neither a mark for a replica nor work that can be done now is in its way. */
+  /** Call this right before the freeze. It pauses replication and does all work that does not need the freeze. */
   async prepareLast(): Promise<void> {
     for (const { link } of this.#volumes) link.isPaused = true;
     for (const volume of this.#volumes) await this.#lastMarkOf(volume);
@@ -162,7 +162,7 @@ export class OutgoingVolumes implements Disposable {
     const before = ofKind(sender.theirs, "move");
     const atMs = Date.now();
     const mark = await takeSnapshot(volume, "move");
-    // With the replica's mark, the target can go on to update the replica without copying it again.
+    // If the target also has the replica's mark, it can continue the replication without a full copy.
     const marks = ofKind(files.snapshots(), "replica").filter((name) => name < mark);
     const anchors = this.#isOnTarget(volume) ? [] : marks.filter((name) => (link.mark ?? name) === name);
     link.anchors = [...anchors, ...marks.filter((name) => sender.theirs.has(name))];
@@ -182,7 +182,7 @@ export class OutgoingVolumes implements Disposable {
     return bytes;
   }
 
-  /** Call this when the container is frozen or stopped. It leaves the stream alone until `send`. */
+  /** Call this when the container is frozen or stopped. Nothing is written to the stream until `send`. */
   async beginLast(): Promise<LastVolumeRound> {
     await using undo = new AsyncDisposableStack();
     const rounds: (readonly [VolumeSender, Round])[] = [];
@@ -204,7 +204,7 @@ export class OutgoingVolumes implements Disposable {
     };
   }
 
-  /** Reports why a transfer was ended, and not what a killed program has said. */
+  /** If the transfer was aborted, throws the abort reason instead of the error of the killed child process. */
   async #unlessEnded(work: Promise<number>): Promise<number> {
     try {
       return await work;
@@ -214,7 +214,7 @@ export class OutgoingVolumes implements Disposable {
   }
 
   [Symbol.dispose](): void {
-    // Once the target may run the container, only new orders can say that these files are still the present ones.
+    // Once the target may run the container, these files may be stale, so only new orders resume replication.
     if (!this.#isSent) for (const { link } of this.#volumes) link.goOn();
     this.#transfers.dispose();
   }

@@ -1,6 +1,6 @@
 /**
- * Finds names for open files on shared storage whose own name was removed. For such a file CRIU would add a
- * link to the storage, and remove it again before the target can open it.
+ * Finds other hard links to open files on shared storage that were unlinked. For such a file CRIU would add a link on
+ * the storage, and remove it again before the target can open it.
  */
 
 import { basename, dirname } from "node:path";
@@ -17,7 +17,7 @@ import { askStorage } from "./storage-process.ts";
 const DELETED = " (deleted)";
 
 export interface OtherName {
-  /** The link in /proc names the file by this path. */
+  /** The path that the file's link in /proc shows. */
   readonly link: string;
   readonly inode: bigint;
   /** A path in the container that leads to the same file. */
@@ -77,7 +77,7 @@ async function removedFiles(
   return [...files.values()];
 }
 
-/** Yields the links in /proc to a process's files, each with what it says. */
+/** Yields the /proc links to a process's files, each with its target. */
 function* linksOf(pid: number): Generator<readonly [place: string, link: string]> {
   for (const descriptor of namesIn(`/proc/${pid}/fd`)) {
     const place = `/proc/${pid}/fd/${descriptor}`;

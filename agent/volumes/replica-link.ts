@@ -1,14 +1,14 @@
-/** A volume's node keeps the state of the stream to its replica here, because a move of the volume must fit in with it. */
+/** The state of the stream from a volume's node to its replica. It is shared with moves, which must coordinate with it. */
 
-/** A replica that has not confirmed a round for this long does not count as following. */
+/** A replica that has not confirmed a round for this long counts as lagging. */
 const FOLLOWS_MS = 10_000;
 
 export class ReplicaLink {
   /** The mark with which the last round ended. */
   mark: string | undefined;
   /**
-   * Marks that the target of a move has, or is getting. The replica keeps them too, so that it can go on from one of
-   * them after the switch.
+   * Marks that the target of a move has or is receiving. The replica keeps them too, so that replication can continue
+   * from one of them after the switch.
    */
   anchors: readonly string[] = [];
   /** Set when a move is about to freeze the container. No round begins then. */

@@ -1,6 +1,6 @@
 /**
- * Takes the marks that a round of the replication sends. Those of a container's volumes must be of one moment, because a
- * program relies on the order of its writes: a database's data must not be ahead of its log.
+ * Takes the marks (internal snapshots) that replication sends. A container's volumes must be captured at one point in
+ * time, because programs rely on write order: a database's data must not be ahead of its log.
  */
 
 import { GodwitError } from "../../shared/error.ts";
@@ -10,7 +10,7 @@ import { type PreparedSnapshot, prepareSnapshot } from "./taking.ts";
 
 interface Mark {
   readonly name: string;
-  /** Which live files it was taken of, and when they were last changed. */
+  /** Identifies the live tree that the mark was taken of, and that tree's last change. */
   readonly version: string;
 }
 
@@ -31,10 +31,10 @@ export class ReplicaMarks {
     return this.#marks.get(volume)?.name ?? "";
   }
 
-  /** Brings the marks up to date. Idle volumes keep theirs, so that they do not write to two disks every other second. */
+  /** Takes new marks. Idle volumes keep their old ones, to avoid writing to two disks every other second. */
   async renew(): Promise<void> {
     const changed: LocalVolume[] = [];
-    // This also writes out what is cached, for which the container need not stand still.
+    // The sync also flushes cached writes now, before any freeze.
     for (const volume of this.#volumes) {
       await volume.files.sync();
       if (!(await this.#isPresent(volume))) changed.push(volume);
@@ -51,7 +51,7 @@ export class ReplicaMarks {
         await allSettled(
           this.#volumes.map(async (volume) => {
             await takeOne(volume, prepared.get(volume));
-            // A full volume has got room for its mark, which its container must not take.
+            // A full volume was given extra space for its mark; take that back before the container can use it.
             await volume.change(() => volume.enforce());
           }),
         );
@@ -68,7 +68,7 @@ export class ReplicaMarks {
     );
   }
 
-  /** Returns whether the marks are of one moment without a freeze. They are if only the first volume has changed. */
+  /** Takes marks without a freeze. Returns whether they are consistent, which holds if only `first` has changed. */
   async #takeRunning(first: LocalVolume): Promise<boolean> {
     const others = this.#volumes.filter((volume) => volume !== first);
     return await this.#take(async (takeOne) => {
@@ -84,7 +84,7 @@ export class ReplicaMarks {
     });
   }
 
-  /** @param attempt takes a mark of each volume, and returns whether they can be used. Only a prepared one may make room. */
+  /** @param attempt takes a mark of each volume and returns whether they are usable. Only prepared ones may free space. */
   async #take(attempt: (takeOne: TakeOne) => Promise<boolean>): Promise<boolean> {
     const taken = new Map<LocalVolume, Mark>();
     const atMs = Date.now();
@@ -106,7 +106,7 @@ export class ReplicaMarks {
   }
 }
 
-/** Like Promise.all, but nothing is under way any more when it rejects. */
+/** Like Promise.all, but it rejects only after all promises have settled. */
 async function allSettled(works: readonly Promise<void>[]): Promise<void> {
   await Promise.allSettled(works);
   await Promise.all(works);

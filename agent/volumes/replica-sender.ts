@@ -15,7 +15,7 @@ import { askForSnapshots, VolumeSender } from "./volume-sender.ts";
 
 /** Pause between two rounds, and before another attempt. */
 const PAUSE_MS = 2_000;
-/** A move is given up after this many failures. The first may only mean that the target has no orders yet. */
+/** A move fails after this many failed attempts. The first may only mean that the target has no orders yet. */
 const MOVE_ATTEMPTS = 4;
 export const IDLE_MS = 15_000;
 
@@ -38,7 +38,7 @@ const isPaused = (group: Group): boolean => group.some(({ link }) => link.isPaus
 export async function keepSending(host: VolumeHost, group: Group, signal: AbortSignal): Promise<void> {
   const [first] = group;
   const { moveId } = first.order;
-  // A mark that could not be sent serves the next attempt, too.
+  // A mark that could not be sent is reused by the retry.
   const marks = new ReplicaMarks(group);
   for (let failures = 0; !signal.aborted; await delay(PAUSE_MS, undefined, { ref: false })) {
     try {
@@ -63,7 +63,7 @@ async function sendSession(
 ): Promise<void> {
   const { config, connection } = host;
   const [first] = group;
-  // The replica must not be touched for files that are not there.
+  // This throws if the volume's files are missing, before the replica is touched.
   for (const volume of group) await volume.change(() => undefined);
   const session = randomBytes(8).toString("hex");
   const { group: ids, id: volumeId, peerNode } = first.order;
@@ -108,7 +108,7 @@ async function sendRound(
   const atMs = Date.now();
   await marks.renew();
   signal.throwIfAborted();
-  // Without this, a replica that fails each time would leave one mark after the other.
+  // Without this, marks would pile up while the replica keeps failing.
   for (const sender of senders) await dropMarks(sender, marks);
   const kept = new Map<VolumeSender, readonly string[]>();
   for (const sender of senders) {
@@ -132,7 +132,7 @@ async function sendRound(
   }
 }
 
-/** Deletes the replication's marks that neither the replica nor a move can go on from. */
+/** Deletes the replication marks that neither the replica nor a move needs as a base. */
 async function dropMarks({ theirs, volume }: VolumeSender, marks: ReplicaMarks): Promise<void> {
   const { files, link } = volume;
   await volume.change(async () => {

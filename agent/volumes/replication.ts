@@ -19,7 +19,7 @@ interface Session {
   /** The orders for which it runs. */
   readonly key: string;
   readonly end: AbortController;
-  /** For a replica: resolves when the session changes nothing any more. */
+  /** On a replica: resolves when the session has stopped writing. */
   ended?: Promise<void>;
 }
 
@@ -73,7 +73,7 @@ export class Replication implements Disposable {
     this.#sessions.delete(session);
   }
 
-  /** Ends the sessions of these volumes at once. Resolves when they change nothing any more. */
+  /** Aborts the sessions of these volumes. Resolves when they have stopped writing. */
   async #endThoseOf(volumes: readonly LocalVolume[]): Promise<void> {
     const sessions = [...this.#sessions].filter(({ group }) => group.some((one) => volumes.includes(one)));
     for (const session of sessions) this.#end(session);
@@ -81,7 +81,7 @@ export class Replication implements Disposable {
   }
 
   async #answer(message: Msg): Promise<void> {
-    // This host may publish on subjects that the one who asks may not.
+    // Check the reply subject, because this host may publish on subjects that the requester may not.
     if (message.reply?.startsWith(probeAnswerSubject("")) !== true) return;
     const answer = SnapshotAnswer.create();
     try {
@@ -99,7 +99,7 @@ export class Replication implements Disposable {
     message.respond(SnapshotAnswer.encode(answer).finish());
   }
 
-  /** From its question on, a move to the replica's node fills the replica itself. */
+  /** Stops replication: once a move to the replica's node asks for snapshots, the move updates the replica itself. */
   async #yieldToMove({ volumeId: id }: SnapshotQuestion): Promise<Group> {
     const volume = this.#host.volumes.find({ id }, VolumeRole.ARRIVING);
     await this.#endThoseOf([volume]);
@@ -109,7 +109,7 @@ export class Replication implements Disposable {
   /** Resolves when the stream is open. Only the node that the orders name has the key for it. */
   async #receive({ group: ids, node, session: name, volumeId: id }: SnapshotQuestion): Promise<Group> {
     const group = this.#groupLedBy(this.#host.volumes.find({ id }, VolumeRole.REPLICA, VolumeRole.ARRIVING));
-    // After a move, the new node may ask before this host has heard of it. It would wait for a stream in vain.
+    // After a move, the new node may ask before this host has the new orders. Refuse, or it would wait for a stream.
     const isPeer = node === "" || node === group?.[0].order.peerNode;
     if (!isId(name) || !isPeer || group?.[0].order.group.join() !== ids.join())
       throw new GodwitError("refused", "no such replication is ordered");

@@ -1,8 +1,8 @@
 /**
  * Keeps a container's writable layer in the volume that is mounted at "/".
  *
- * The layer at `ContainerPaths.upper` then stays empty. So moves, snapshots, backups and kept files find nothing
- * there, and the container's files go wherever its volumes go.
+ * The layer at `ContainerPaths.upper` then stays empty. So moves, container snapshots, backups and kept copies find
+ * nothing there, and the container's files go wherever its volumes go.
  */
 
 import { existsSync, mkdirSync, readdirSync, writeFileSync } from "node:fs";
@@ -25,7 +25,7 @@ const NEARLY_FULL_BYTES = 8 * 2 ** 20;
 export interface LayerFolders {
   readonly upper: string;
   readonly work: string;
-  /** Has copies of the files that the last container was given in /etc. */
+  /** Holds copies of the files that Godwit put in /etc for the previous container. */
   readonly givenEtc: string;
 }
 
@@ -41,7 +41,7 @@ export function layerInVolume(spec: ContainerSpec, paths: ContainerPaths): Layer
   return index < 0 ? undefined : foldersIn(volumeFolder(paths, index), spec);
 }
 
-/** Refuses a volume with anything else in it. That includes symbolic links, which could lead to the host's files. */
+/** Refuses a volume with anything but RootFolder's folders at its top. A symlink there could lead to host files. */
 function checkContent(top: string, name: string, spec: ContainerSpec): void {
   const known: readonly string[] = Object.values(RootFolder);
   const refusal = (why: string): GodwitError => new GodwitError("refused", `the volume ${name} ${why}`);
@@ -59,8 +59,8 @@ function checkContent(top: string, name: string, spec: ContainerSpec): void {
 }
 
 /**
- * Binds the container's root volume to its place on the host, and calls `mountOverlay`. Nothing of it may run.
- * @param adjust may change a few small files then, and has room for that even if the volume is full
+ * Bind-mounts the container's root volume on the host, and calls `mountOverlay`. The container must not be running.
+ * @param adjust runs afterwards and may change a few small files; it has space for that even if the volume is full
  */
 export async function mountRootVolume(
   host: VolumeHost,

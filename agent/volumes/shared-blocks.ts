@@ -1,7 +1,7 @@
 /**
- * Lets equal blocks of files share their room while a tar is unpacked. A tar has every copy that `cp --reflink` made
- * in full, so the files of a volume may not fit into one of the same size otherwise. The kernel compares the blocks
- * before it shares them, and changes neither content nor times.
+ * Deduplicates file blocks while a tar is unpacked. A tar holds every `cp --reflink` copy in full, so a volume's files
+ * might otherwise not fit into a volume of the same size. The kernel compares the blocks before it shares them, and
+ * changes neither content nor timestamps.
  */
 
 import { constants } from "node:fs";
@@ -14,7 +14,7 @@ import { nextData } from "../native/files.ts";
 const BLOCK_BYTES = 4096;
 const WINDOW_BYTES = 32 * BLOCK_BYTES;
 const LONGEST_RUN_BYTES = 8 * 2 ** 20;
-/** In a large volume, only every so many blocks are remembered. Their neighbours are found from there. */
+/** In a large volume, only every nth block is indexed. A match is then extended to the blocks that follow. */
 const REMEMBERED_BLOCKS = 2 ** 19;
 const READ = constants.O_RDONLY | constants.O_NOFOLLOW | constants.O_NONBLOCK;
 const O_TMPFILE = 0o2000_0000 | constants.O_DIRECTORY;
@@ -23,7 +23,7 @@ interface Place {
   readonly path: Buffer;
   readonly offset: number;
 }
-/** Blocks of a file are equal to those of `path` that lie `shift` bytes further, as long as those are before `end`. */
+/** A duplicate range: the file's blocks equal those of `path` at their offset plus `shift`, up to `end` in `path`. */
 interface Twin {
   readonly path: Buffer;
   readonly shift: number;
@@ -58,7 +58,7 @@ async function* windowsOf(file: FileHandle, from: number, to: number): AsyncGene
   }
 }
 
-/** Returns how many of the bytes at `offset` the twin has too. Only the last block of a file may be a part of one. */
+/** Returns how many bytes at `offset` match the twin, in whole blocks; only a file's last block may be partial. */
 async function equalBytes(bytes: Buffer, offset: number, { end, path, shift }: Twin): Promise<number> {
   await using file = await open(path, READ);
   const other = await read(file, offset + shift, Math.max(0, Math.min(WINDOW_BYTES, end - offset - shift)));
@@ -86,7 +86,7 @@ export class SharedBlocks {
     };
   }
 
-  /** Goes through what was written since the last pass. It may need as much free room as that takes, or 128 MiB. */
+  /** Deduplicates what was written since the last pass. It may need as much free space as that data, or 128 MiB. */
   async pass(): Promise<void> {
     for await (const path of filesBelow(Buffer.from(this.#folder))) {
       this.#onProgress();
@@ -147,7 +147,7 @@ export class SharedBlocks {
     return first;
   }
 
-  /** btrfs frees an extent only when none of its blocks is in use, so a run without a twin moves to a new one. */
+  /** btrfs frees an extent only when none of its blocks is in use, so a run without a twin is copied to a new extent. */
   async #share(file: FileHandle, { length, offset, twin }: Run): Promise<void> {
     this.#onProgress();
     await using source = await (twin

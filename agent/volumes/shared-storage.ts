@@ -6,7 +6,7 @@ import { fairTurns } from "../../shared/async/fair-turns.ts";
 import { namesIn, readLink, readText } from "../../shared/linux/proc.ts";
 
 const MAX_DESCRIPTORS = 100_000;
-/** An NFS client renames an open file to this instead of removing it, until the file is closed on that host. */
+/** NFS silly rename: a client gives an unlinked open file such a name until the file is closed on that host. */
 export const KEPT_BY_NFS = /^\.nfs[0-9a-f]{24}$/;
 
 /** Returns the paths in the container at which shared storage is mounted. */
@@ -18,8 +18,8 @@ export const isOnStorage = (file: string, mounts: readonly VolumeMount[]): boole
   mounts.some((mount) => !isVolume(mount) && `${file}/`.startsWith(`${mount.path}/`));
 
 /**
- * Returns why the container's use of its storage prevents a live move. The frozen copy keeps its locks until the
- * restored one runs, which would wait for them.
+ * Returns why the container's use of shared storage prevents a live move. The frozen copy holds its file locks until
+ * the restored one runs, and the restored one would block on them.
  */
 export async function lockOnStorage(
   pids: readonly number[],

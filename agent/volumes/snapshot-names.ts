@@ -2,8 +2,8 @@
  * Names the snapshots of a volume, and decides which of them are sent and kept. Pure.
  *
  * A name is "NUMBER.TIME.KIND[.LABEL]" and the same on every host, so names alone tell what two hosts have in common.
- * Users' snapshots have a label. The others are marks: states from which the next round of a move or of the
- * replication sends the differences.
+ * Users' snapshots have a label. The others are marks: internal snapshots that the next round of a move or of the
+ * replication uses as the base of an incremental send.
  */
 
 import { BEFORE_RESTORE } from "../../proto/contract/snapshots.ts";
@@ -64,8 +64,8 @@ export const ofKind = (names: Iterable<string>, kind: SnapshotKind): string[] =>
   [...names].filter((name) => describe(name).kind === kind);
 
 /**
- * Returns the newest time of which all of these volumes have the files; undefined means that there is none. Marks that
- * were taken while the container could not write to two volumes have the same time, and no others do.
+ * Returns the newest time at which all these volumes have a snapshot, or undefined. Marks of different volumes have the
+ * same time only if they are consistent: the container could not write to both while they were taken.
  * @param volumes the snapshots of each, oldest first
  */
 export function commonMoment(volumes: readonly (readonly string[])[]): number | undefined {
@@ -78,12 +78,12 @@ export function commonMoment(volumes: readonly (readonly string[])[]): number | 
 export const snapshotAt = (names: readonly string[], atMs: number | undefined): string | undefined =>
   names.findLast((name) => describe(name).atMs === atMs);
 
-/** Marks of moves make a way back cheap. They are kept this long, like the copies that they belong to. */
+/** Marks of moves make a move back cheap. They are kept this long, like the copies that they belong to. */
 export const SPARE_MS = 86_400_000;
 const MAX_MOVE_MARKS = 2;
 
 /**
- * Returns the marks to delete while nothing is being sent. Each holds on to the data that was overwritten since.
+ * Returns the marks to delete while nothing is being sent. Each pins the data that was overwritten since it was taken.
  * @param ours oldest first
  */
 export function outdatedMarks(
@@ -108,7 +108,7 @@ export interface Replaced {
 }
 
 /**
- * Lists what restores have replaced. The newest has the label BEFORE_RESTORE, and the others have their number behind it.
+ * Lists the snapshots taken before restores. The newest is labelled BEFORE_RESTORE; older ones get a number appended.
  * @param ours oldest first
  */
 export const replacedAmong = (ours: readonly string[]): Replaced[] =>

@@ -35,7 +35,7 @@ function mount({ folder, isReadOnly, node, root, ...place }: WantedFolder): void
 export interface RemovedFile {
   /** The file's link in /proc. */
   readonly place: string;
-  /** An NFS client has given it a temporary name, which counts as one of its links. */
+  /** Whether an NFS client has silly-renamed the file. The temporary name counts as one of its links. */
   readonly isRenamed: boolean;
   /** Folders in the container at which the search for another name begins. */
   readonly folders: readonly string[];
@@ -60,7 +60,7 @@ function otherName(
   return { inode: `${BigInt.asUintN(64, file.ino)}`, path };
 }
 
-/** Searches level by level, because the other name is usually next to the removed one. */
+/** Searches breadth-first, because the other name is usually next to the removed one. */
 function search(root: string, first: readonly string[], file: BigIntStats): string {
   const folders = new Set(first); // grows during the loop
   let seen = 0;

@@ -1,6 +1,6 @@
 /**
- * Runs all work that touches shared storage in other processes. A system call on storage that hangs may never
- * return. It would block the agent's loop or a thread of its pool, while a process can be left behind.
+ * Runs all work that touches shared storage in child processes. A system call on hung storage may never return. It
+ * would block the agent's event loop or a thread of its pool, whereas a process can be abandoned.
  */
 
 import { fileURLToPath } from "node:url";

@@ -6,11 +6,11 @@ import { GodwitError } from "../../shared/error.ts";
 import type { LocalVolume } from "./local-volume.ts";
 import type { SnapshotKind } from "./snapshot-names.ts";
 
-/** A container that is being started or rehearsed cannot be frozen for anything else. */
+/** Timeout for retrying the freeze: a container that is being started or rehearsed cannot be frozen for a snapshot. */
 const FREEZES_WITHIN_MS = 60_000;
 const AGAIN_MS = 200;
 
-/** A snapshot for which all has been done that needs no freeze. */
+/** A snapshot for which all work that needs no freeze has been done. */
 export interface PreparedSnapshot extends AsyncDisposable {
   /**
    * Call this while the container is frozen or stopped. Returns the snapshot's name. If room has to be made for it, the
@@ -22,7 +22,7 @@ export interface PreparedSnapshot extends AsyncDisposable {
 export async function prepareSnapshot(volume: LocalVolume): Promise<PreparedSnapshot> {
   const { files, order } = volume;
   await volume.change(() => files.prepareChange());
-  // This may take long, so it is no change: a freeze for another snapshot would have to wait for it.
+  // This may take long, so it runs outside `change`: a freeze for another snapshot would have to wait for it.
   const copy = await files.prepareCopy();
   return {
     take: (kind, label, atMs) =>
@@ -43,7 +43,7 @@ export async function prepareSnapshot(volume: LocalVolume): Promise<PreparedSnap
   };
 }
 
-/** Runs work that must see the live files of one moment. `undo` gets a result that is not of one. */
+/** Runs `work` on a consistent view of the live files. If the view was inconsistent, `undo` gets the result. */
 async function atOneMoment<T>(
   volume: LocalVolume,
   work: () => Promise<T>,
@@ -74,8 +74,8 @@ export async function takeSnapshot(volume: LocalVolume, kind: SnapshotKind, labe
 }
 
 /**
- * Returns a copy of the live files or of a snapshot, which stays whatever happens to those.
- * @param snapshot finds its name; without it, the live files are copied
+ * Returns a temporary copy of the live files or of a snapshot, unaffected by later changes to the original.
+ * @param snapshot returns the snapshot's name; without it, the live files are copied
  */
 export async function lendCopy(
   volume: LocalVolume,

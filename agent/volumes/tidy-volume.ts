@@ -1,4 +1,4 @@
-/** Looks after a volume on its node: its size, and the snapshots that nobody needs any more. */
+/** Periodic upkeep of a volume on its node: enforces its size and deletes snapshots that are no longer needed. */
 
 import { VolumeRole } from "../../proto/gen/godwit/v1/volume.ts";
 import { isFull } from "../native/disk-room.ts";
@@ -6,9 +6,9 @@ import type { LocalVolume } from "./local-volume.ts";
 import { ofKind, outdatedMarks, replacedAmong } from "./snapshot-names.ts";
 
 const NEARLY_FULL_SHARE = 0.1;
-/** A replica that is further behind than this may cost a nearly full volume its last room. */
+/** If a replica lags by more than this, its marks may use up the last free space of a nearly full volume. */
 const BEHIND_MS = 60_000;
-/** The next round of the replication may reuse a mark that was dropped. */
+/** A dropped mark's space is freed only after this long, since the next replication round may reuse its tree. */
 const REUSED_WITHIN_MS = 5_000;
 
 /**
@@ -30,7 +30,7 @@ export async function tidyVolume(volume: LocalVolume, keepMs: number): Promise<v
         freeBytes,
         `the volume ${name} ran short of room for what is overwritten while it is copied; resize it`,
       );
-    // The target of a move would delete a mark that is gone here, although that is what it takes over.
+    // Keep all marks during a move: the target would delete one that is gone here, even the one it takes over.
     if (!transfers.isIdle || moveId !== "") return;
     const [snapshots, nowMs] = [files.snapshots(), Date.now()];
     const holdData = async (marks: readonly string[]): Promise<boolean> => {
@@ -38,7 +38,7 @@ export async function tidyVolume(volume: LocalVolume, keepMs: number): Promise<v
       const paths = [files.live, ...marks.map((mark) => files.pathOf(mark))];
       return new Set(await Promise.all(paths.map((path) => files.versionOf(path)))).size > 1;
     };
-    // A move to the replica's node that was called off has left the replica at one of its marks.
+    // After a cancelled move to the replica's node, the replica's state is one of that move's marks.
     const ofLastMove = ofKind(snapshots, "move")
       .filter((mark) => mark > (link.mark ?? ""))
       .slice(-2);

@@ -1,9 +1,9 @@
-/** Keeps the transfers of one volume out of each other's way, and ends them. */
+/** Locks a volume against conflicting transfers, and aborts transfers. */
 
 import { GodwitError } from "../../shared/error.ts";
 import { ConcurrencyLimit } from "../../shared/async/concurrency-limit.ts";
 
-/** Lanes are taken in this order, so that work which waits for a move does not hold up the replica. */
+/** Each lane is a lock. They are taken in this order, so that work that waits for a move does not block the replica. */
 const LANES = ["move", "replica"] as const;
 /** A volume can be sent to its replica and to the target of a move at the same time. All other work needs both lanes. */
 export type Lane = (typeof LANES)[number];
@@ -15,7 +15,7 @@ export interface Transfer extends Disposable {
 interface Entry {
   readonly lanes: readonly Lane[];
   readonly end: AbortController;
-  /** Free bytes of the volume when it began; undefined while it waits. */
+  /** The volume's free bytes when the transfer began; undefined while the transfer waits. */
   roomBytes?: number;
 }
 
@@ -53,12 +53,12 @@ export class Transfers {
     return turns.move();
   }
 
-  /** Aborts the transfers that are under way or waiting; with a lane, only those that have just this one. */
+  /** Aborts running and waiting transfers; if `lane` is given, only those that use just that lane. */
   end(why: string, lane?: Lane): void {
     this.#end(why, ({ lanes }) => lane === undefined || lanes.every((one) => one === lane));
   }
 
-  /** Aborts the transfers during which the volume has lost more than half of its room. */
+  /** Aborts the transfers during which the volume has lost more than half of its free space. */
   endGreedy(freeBytes: number, why: string): void {
     this.#end(why, ({ roomBytes = 0 }) => freeBytes < roomBytes / 2);
   }

@@ -10,7 +10,7 @@ import type { LocalVolume } from "./local-volume.ts";
 import { describe, ofKind, replacedAmong } from "./snapshot-names.ts";
 import { takeSnapshot } from "./taking.ts";
 
-/** Beyond this number, a restore deletes the second oldest replaced files, and says so. The oldest are the original. */
+/** Limit of before-restore snapshots. Beyond it, a restore deletes the second oldest; the oldest is the original. */
 const MAX_REPLACED = 16;
 
 /** Lists the snapshots that users see, oldest first. */
@@ -67,7 +67,7 @@ export async function takeUserSnapshot(volume: LocalVolume, label: string): Prom
   await takeSnapshot(volume, "user", label);
 }
 
-/** Returns the labels of the earlier replaced files that it has deleted. */
+/** Returns the labels of the old before-restore snapshots that it has deleted. */
 export async function restoreSnapshot(
   volume: LocalVolume,
   label: string,
@@ -93,7 +93,7 @@ export async function restoreSnapshot(
 
 export async function dropSnapshot(volume: LocalVolume, label: string, signal: AbortSignal): Promise<void> {
   if (!volume.isReady) await volume.change(() => undefined);
-  // A restore that gets its turn first would give the label BEFORE_RESTORE to other files.
+  // Resolve the label before waiting: a restore that runs first would move BEFORE_RESTORE to another snapshot.
   const name = findSnapshot(volume, label);
   // The kernel refuses to delete a snapshot that is being sent.
   using _ = await volume.beginTransfer(signal);

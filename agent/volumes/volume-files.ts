@@ -1,9 +1,9 @@
 /**
- * The trees in one volume's file system. "live" has the files that its container sees, and "snapshots" their copies, which
- * never change. A copy that another host is filling has snapshots only.
+ * The trees in one volume's file system. "live" has the files that its container sees, and "snapshots" has immutable
+ * copies of them. A copy that another host is filling has snapshots only.
  *
- * If the file system cannot write its own records to the host's disk, it ends all writing, for the container too. So while
- * that disk is full, no snapshot is made, and deletions wait.
+ * If the file system cannot write its metadata to the host's disk, it stops all writes, the container's too. So while
+ * that disk is full, no snapshot is taken, and deletions are postponed.
  */
 
 import { randomUUID } from "node:crypto";
@@ -29,7 +29,7 @@ export class VolumeFiles {
   readonly #onHost: string;
   /** Paths of the snapshots that are deleted once the host has room. */
   readonly #postponed = new Set<string>();
-  /** `recover` chooses the one for the file system that is mounted. */
+  /** `recover` picks the implementation for the mounted file system. */
   #trees: Trees;
   #wasFull = false;
 
@@ -46,7 +46,7 @@ export class VolumeFiles {
     return existsSync(this.live);
   }
 
-  /** Whether `take` and `lend` give the files of one moment although the container writes meanwhile. */
+  /** Whether `take` and `lend` give a consistent copy even while the container writes. */
   get isAtomic(): boolean {
     return this.#trees.isAtomic;
   }
@@ -73,10 +73,10 @@ export class VolumeFiles {
       .sort();
   }
 
-  /** Call this before a change. Throws if the host's disk is full, and else catches up on deletions. */
+  /** Call this before a change. Throws if the host's disk is full; otherwise runs the postponed deletions. */
   async prepareChange(): Promise<void> {
     this.#checkRoom();
-    // This finds out whether writes were lost meanwhile, which the next copy reports.
+    // The sync detects writes that were lost while the disk was full; the next copy reports them.
     if (this.#wasFull) await this.#trees.sync().catch(() => undefined);
     this.#wasFull = false;
     for (const path of this.#postponed) {
@@ -152,7 +152,7 @@ export class VolumeFiles {
     await this.#trees.remove(this.live);
   }
 
-  /** Does the part of `take` or `lend` for which the container need not stand still. */
+  /** Does the part of `take` or `lend` that needs no freeze. */
   async prepareCopy(source = this.live): Promise<PreparedCopy> {
     return await this.#namingFullDisk(this.#trees.prepareCopy(source));
   }
@@ -177,7 +177,7 @@ export class VolumeFiles {
     return { path, [Symbol.asyncDispose]: () => this.#removeOrPostpone(path) };
   }
 
-  /** The room of a user's snapshot is freed at once. That of a mark may wait for `freeRoom`. */
+  /** A user's snapshot frees its space at once. A mark's space may stay allocated until `freeRoom`. */
   async drop(snapshot: string): Promise<void> {
     await this.#removeOrPostpone(this.pathOf(snapshot), describe(snapshot).kind !== "user");
   }
@@ -196,7 +196,7 @@ export class VolumeFiles {
     return this.#trees.idOf(this.live);
   }
 
-  /** Returns a word that changes with every change that is synced. If a snapshot has that of the live files, they are equal. */
+  /** Returns a version that changes with every synced change. A snapshot with the live files' version equals them. */
   versionOf(path: string): Promise<string> {
     return this.#trees.versionOf(path);
   }
@@ -206,7 +206,7 @@ export class VolumeFiles {
     return this.#trees.prepareSend();
   }
 
-  /** Does the same for receiving a difference from this snapshot, and for `revertTo` afterwards. */
+  /** Prepares for receiving an incremental stream based on `parent`, and for the `revertTo` that follows. */
   prepareReceive(parent: string): Promise<Disposable> {
     return this.#namingFullDisk(this.#trees.prepareReceive(this.pathOf(parent)));
   }

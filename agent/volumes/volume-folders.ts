@@ -1,4 +1,4 @@
-/** The folders in which a host has its copies of volumes. Each holds a file system in a file, and notes. */
+/** The folders that hold a host's copies of volumes. Each contains a file system image and notes.json. */
 
 import { mkdirSync, readdirSync, readFileSync, renameSync, statSync } from "node:fs";
 import { dirname } from "node:path";

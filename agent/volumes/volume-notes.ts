@@ -1,9 +1,9 @@
-/** These notes tell a host about its copy of a volume without mounting it. Pure. */
+/** Metadata about a host's copy of a volume, which can be read without mounting the copy. Pure. */
 
 export interface VolumeNotes {
   readonly name: string;
   readonly generation: number;
-  /** A kept copy and a restored control plane get these three from here. Earlier versions have not written them. */
+  /** Kept copies and a restored control plane read these three fields. Earlier versions did not write them. */
   readonly sizeBytes?: number;
   readonly copies?: number;
   readonly project?: string;
@@ -13,11 +13,11 @@ export interface VolumeNotes {
   readonly isCopy: boolean;
   /** Id of the move that brings the volume here. The container may have run here before `isCopy` says so. */
   readonly arrival?: string | undefined;
-  /** The target of a move that may still be taken back. This replica has writes that were made there. */
+  /** The target of a move that may still be rolled back. This replica has writes that were made there. */
   readonly filledBy?: string | undefined;
   /** Ids of the volumes that this replica is updated together with, and its own. */
   readonly group?: readonly string[] | undefined;
-  /** The moment whose files the replica had when it became the volume. The others of its group take the same. */
+  /** Time of the snapshot that the replica was promoted from. The other volumes of its group use the same time. */
   readonly takenOverAtMs?: number | undefined;
   /** No container has used the volume, so it still gets the files that the image has at its mount point. */
   readonly isUnused?: boolean;
@@ -25,7 +25,7 @@ export interface VolumeNotes {
   readonly mountedAt?: string;
   /** Since when the orders no longer name the volume. */
   readonly unlistedAtMs?: number | undefined;
-  /** For how long agents have seen it so. Unlike the time of day, this cannot jump. */
+  /** How long agents have seen the volume unlisted. Unlike the wall clock, this cannot jump. */
   readonly unlistedForMs?: number | undefined;
   /** A user has removed the volume. */
   readonly isRemoved?: true | undefined;

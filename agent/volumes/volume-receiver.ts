@@ -1,8 +1,8 @@
 /**
- * Takes in the records of volumes from another host's stream.
+ * Receives the records of volumes from another host's stream.
  *
- * A replica may be all that is left of its volume at any moment. So it keeps the snapshots of its present state until
- * those of the next one have arrived for its whole group.
+ * At any moment, a replica may become the only copy of its volume. So it keeps the snapshots of its current state until
+ * those of the next state have arrived for its whole group.
  */
 
 import { GodwitError } from "../../shared/error.ts";
@@ -15,7 +15,7 @@ import type { LocalVolume } from "./local-volume.ts";
 import { commonMoment, isSnapshotName, snapshotAt } from "./snapshot-names.ts";
 
 const NO_ROOM = "the receiving host's disk has no room for the volume";
-/** In the freeze, the stream may be this far ahead of the program that receives it. */
+/** During the freeze, up to this much of the stream is buffered ahead of the program that applies it. */
 const AHEAD_BYTES = 32 * 2 ** 20;
 
 export class VolumeReceiver implements Disposable {
@@ -25,19 +25,19 @@ export class VolumeReceiver implements Disposable {
   readonly #opened = new Set<LocalVolume>();
   readonly #given: AbortSignal;
   readonly #ended = new AbortController();
-  /** The work that goes on behind the stream, and how many of its steps have not ended. */
+  /** The queue of steps that run in the background while the stream is read, and how many are unfinished. */
   #behind = Promise.resolve();
   #stepsBehind = 0;
   #signal: AbortSignal;
   /** How each volume's last round has ended. */
   readonly #rounds = new Map<LocalVolume, VolumeRound>();
-  /** Replicas whose present state the sender cannot go on from, and has said so. */
+  /** Replicas whose current state the sender has said it cannot use as a base. */
   readonly #unrelated = new Set<LocalVolume>();
   /** The snapshot that each volume's live files were made of. */
   readonly #live = new Map<LocalVolume, string>();
   /**
-   * Set this when the container is frozen. Each round then becomes the live files at once, while the source still dumps.
-   * `take` no longer waits for the disk, so that the dump's records need not; `complete` does.
+   * Set this when the container is frozen. Each round is then made live at once, while the source is still dumping.
+   * `take` stops waiting for the disk, so that it does not delay the dump's records; `complete` waits instead.
    */
   isFrozen = false;
 
@@ -47,7 +47,7 @@ export class VolumeReceiver implements Disposable {
     this.#given = this.#signal = AbortSignal.any([signal, this.#ended.signal]);
   }
 
-  /** A replica on this host is left to its own stream until the move's first record for it arrives. */
+  /** A replica on this host is updated by its own stream until the move's first record for it arrives. */
   static async forMove(volumes: readonly LocalVolume[], signal: AbortSignal): Promise<VolumeReceiver> {
     return await new VolumeReceiver(volumes, "move", signal).#withOpen(
       volumes.filter((one) => !one.isReplica),
@@ -95,7 +95,7 @@ export class VolumeReceiver implements Disposable {
     if (volume === undefined)
       throw new GodwitError("corrupt", `unexpected record of a volume ('${header.name}')`);
     if (!this.#opened.has(volume)) await this.#open(volume);
-    // A round has two steps for each volume. This bounds the memory that another host can take.
+    // A round has two steps for each volume. This backpressure bounds the memory that another host can make us use.
     if (this.#stepsBehind >= 2 * this.#volumes.length) await this.#behind;
     this.signal.throwIfAborted();
     if (header.kind === RecordKind.VOLUME_ROUND) {
@@ -112,7 +112,7 @@ export class VolumeReceiver implements Disposable {
     const stream = whileRoom(joinedBodies({ body, header }, rest), volume.folder, NO_ROOM);
     if (!this.isFrozen) {
       await this.#receive(volume, snapshot, stream);
-      // The next snapshot may be that of the freeze.
+      // The next snapshot may be the final one, which is taken during the freeze.
       if (this.#kind === "move") this.#transfers.use(await volume.files.prepareReceive(snapshot));
       return;
     }
@@ -140,7 +140,7 @@ export class VolumeReceiver implements Disposable {
     });
   }
 
-  /** The volume has no room for its old state beside the new one. The old one becomes a kept copy. */
+  /** Starts the replica over when its old state and the new one do not both fit. The old one becomes a kept copy. */
   #beginAnew(volume: LocalVolume): void {
     volume
       .change(() => (volume.isReplica ? volume.beginAnew() : undefined))
@@ -161,7 +161,7 @@ export class VolumeReceiver implements Disposable {
       if (state !== undefined && !snapshots.includes(state)) this.#unrelated.add(volume);
       return await keepOnly(volume, [...snapshots, ...(state === undefined ? [] : [state])]);
     }
-    // A report in between must find the new moment in all of them.
+    // Update all volumes before the first await, so that a report sees the new snapshots in the whole group.
     for (const one of group) one.copied = one.files.snapshots();
     for (const [at, one] of group.entries()) {
       await keepOnly(one, rounds[at] ?? []);

@@ -1,4 +1,4 @@
-/** Sends a volume to another host in rounds. Each sends what differs between a new snapshot and one that both have. */
+/** Sends a volume to another host in rounds. Each is an incremental send from a snapshot that both hosts have. */
 
 import { randomBytes } from "node:crypto";
 
@@ -18,7 +18,7 @@ import { planRound, type RoundPlan } from "./snapshot-names.ts";
 /** The other host may have to make the file system first. */
 const ANSWER_WITHIN_MS = 30_000;
 
-/** A stream that has little to carry is flushed this often, so that the receiver does not give up. */
+/** A slow stream is flushed this often, so that the receiver does not time out. */
 const FLUSH_MS = 2_000;
 
 /**
@@ -49,7 +49,7 @@ export async function askForSnapshots(
     );
 }
 
-/** A round whose first differences are being read. */
+/** A round whose first send has been started. */
 export interface Round extends AsyncDisposable {
   readonly plan: RoundPlan;
   readonly first: Output | undefined;
@@ -61,7 +61,7 @@ export class VolumeSender {
   theirs: ReadonlySet<string>;
   readonly #stream: ImageSender;
   readonly #writer: RecordWriter;
-  /** The end of the last round; undefined before the first. */
+  /** The message that ended the last round; undefined before the first round. */
   #told: VolumeRound | undefined;
 
   constructor(volume: LocalVolume, stream: ImageSender, theirs: ReadonlySet<string>) {
@@ -118,7 +118,7 @@ export class VolumeSender {
 
   /** Waits until everything that was sent on the stream is on the other host's disk. Call it after `end`. */
   async confirm(): Promise<void> {
-    // A drain says nothing about the last chunk, so one more follows that has no effect.
+    // `drain` does not confirm the last chunk, so repeat the round's message as one more chunk without effect.
     await this.#stream.flush();
     if (this.#told !== undefined) await this.#tell(this.#told);
     await this.#stream.drain();

@@ -12,7 +12,7 @@ import type { LocalVolume } from "./local-volume.ts";
 import { dropSnapshot, listSnapshots, restoreSnapshot, takeUserSnapshot } from "./user-snapshots.ts";
 import { TarImport } from "./volume-tar.ts";
 
-/** After this time, a question is answered with "not yet", so that the API knows that the agent is there. */
+/** After this time, a question is answered with "pending", so that the API knows that the agent is alive. */
 const ANSWER_MS = 2_000;
 /** An answer that nobody has fetched is kept this long. */
 const KEPT_MS = 60_000;

@@ -15,17 +15,17 @@ import { lendCopy } from "./taking.ts";
 import { findSnapshot } from "./user-snapshots.ts";
 
 const KEEP_ALL = ["--numeric-owner", "--acls", "--xattrs", "--xattrs-include=*"];
-/** XFS shows root each ACL a second time. */
+/** XFS also shows each ACL to root as a trusted.SGI_ACL_* attribute. */
 const NO_ACL_ALIASES = "--xattrs-exclude=trusted.SGI_ACL_*";
-/** Without access and change times, the same files make the same bytes, which backups store only once. */
+/** Without atime and ctime, the same files give the same bytes, which backups deduplicate. */
 const REPEATABLE = [
   "--format=posix",
   "--pax-option=exthdr.name=%d/PaxHeaders/%f,delete=atime,delete=ctime",
   "--sort=name",
 ];
-/** An import without a piece for this long has lost its API. */
+/** Idle timeout of an import: after this long without a piece, the API is assumed to be gone. */
 const ABANDONED_MS = 300_000;
-/** Equal blocks are looked for only when a volume has less room than this. */
+/** Blocks are deduplicated only when the volume has less free space than this. */
 const SHORT_OF_ROOM_BYTES = 2 ** 30;
 
 /** @param label names a snapshot; empty means the files as they are now */
@@ -49,7 +49,7 @@ export async function* tarOfVolume(volume: LocalVolume, label: string, signal: A
   for (const piece of pieces.end()) yield { blackoutMs: 0, data: Buffer.from(piece) };
 }
 
-/** Unpacks a tar. It pauses whenever half of the volume's room is used up, and lets equal blocks share theirs. */
+/** Unpacks a tar. Whenever half of the free space is used up, it pauses, and deduplicates blocks if space is short. */
 export async function unpackTar(
   files: Pick<LocalVolume["files"], "live" | "sync">,
   tar: AsyncIterable<Uint8Array>,
@@ -97,16 +97,16 @@ export class TarImport {
 
   async #unpack(volume: LocalVolume, given: AbortSignal): Promise<void> {
     using transfer = await volume.beginTransfer(given, { isGuarded: false });
-    // The files of a full volume may take a little more room than they did.
+    // The files exported from a full volume may need a little more space after the import.
     await volume.change(() => volume.makeRoom());
-    // The input must end with the reason for a failure, which an iterator would replace with its own.
+    // On failure, the input must be destroyed with the real error; the iterator would destroy it with its own.
     const input = this.#input.iterator({ destroyOnReturn: false });
     const tar = whileRoom(input, volume.folder, "the host's disk has no room for the volume");
     await unpackTar(volume.files, tar, transfer.signal, () => this.#abandoned.refresh());
     volume.note({ isUnused: false });
   }
 
-  /** Resolves when tar has room for the next piece. After the empty one, it resolves when all files are on the disk. */
+  /** Resolves when tar can take the next piece. After the final, empty piece, it resolves when all files are on disk. */
   async take({ data, number }: TarPiece): Promise<void> {
     if (this.#input.errored !== null) throw this.#input.errored;
     if (number !== this.#next++) throw new GodwitError("unavailable", "its agent has restarted; try again");

@@ -13,10 +13,10 @@ import {
   setAttribute,
 } from "../../native/files.ts";
 
-/** With so few names, changes often meet what earlier ones have made. */
+/** With so few names, changes often hit files that earlier changes have made. */
 const NAMES = ["a", "b", "c", "d", "with space", "\xff\n"];
 const SIZES = [0, 1, 100, 4095, 4096, 4097, 8192, 50_000, 131_072, 300_000];
-/** Both of these give the user 7 all rights. The second allows binding to low ports. */
+/** The ACL gives uid 7 all rights. The capability allows binding to low ports. */
 const ACL = Buffer.from(
   "0200000001000700ffffffff020007000700000004000500ffffffff10000700ffffffff20000000ffffffff",
   "hex",
@@ -126,7 +126,7 @@ export function describeTree(top: string): string[] {
     if (!firstNames.has(found.ino)) firstNames.set(found.ino, name);
     return [
       ...[name, found.mode.toString(8), found.uid, found.gid, found.rdev, firstNames.get(found.ino)],
-      // The top folder's time travels apart from the stream.
+      // The top folder's mtime is sent separately from the stream.
       name === '""' ? "" : found.mtimeNs,
       found.isFile() ? `${found.size}:${crc32(fs.readFileSync(path))}` : "",
       found.isSymbolicLink() ? fs.readlinkSync(path) : "",

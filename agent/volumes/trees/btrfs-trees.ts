@@ -32,7 +32,7 @@ import { type PreparedCopy, snapshotsIn, type Trees } from "./trees.ts";
 const SUBVOLUME_INODE = 256;
 /** A file with this prefix says that a received snapshot's data may not be on the disk. */
 const UNSYNCED = "unsynced.";
-/** See #makeTwinOf. This is no name of a snapshot, so it counts as a leftover. */
+/** See #makeTwinOf. This is not a valid snapshot name, so recovery deletes it as a leftover. */
 const TWIN = "twin";
 
 /** Another host's stream may have put anything here, such as a symbolic link. */
@@ -43,7 +43,7 @@ function isSubvolume(path: string): boolean {
 
 export class BtrfsTrees implements Trees {
   readonly isAtomic = true;
-  /** btrfs turns read-only instead. */
+  /** Always false: btrfs turns read-only when a write fails. */
   readonly hasLostWrites = false;
   readonly #top: string;
   readonly #snapshots: string;
@@ -153,8 +153,8 @@ export class BtrfsTrees implements Trees {
   }
 
   /**
-   * A difference may share blocks with its parent. Debian 12's `btrfs receive` then looks for that only among snapshots
-   * that it has received. A parent that was taken here, before the volume left, gets a twin that passes for one.
+   * An incremental stream may clone blocks from its parent. Debian 12's `btrfs receive` looks for the clone source only
+   * among received snapshots. So a parent that was taken on this host gets a twin that is marked as received.
    */
   async #makeTwinOf(uuid: string, twin: string): Promise<void> {
     const parent = this.complete(readdirSync(this.#snapshots))

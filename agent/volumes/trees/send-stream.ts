@@ -1,8 +1,8 @@
 /**
- * Makes the stream of `btrfs send`, with holes as holes, and reads the head of one.
+ * Produces a `btrfs send` stream that preserves holes, and parses the header of such a stream.
  *
- * Before Linux 6.17, the difference between two snapshots has zeros for the whole gap around a punched hole, which may be
- * far larger than the volume. These writes are replaced here by the command that later kernels send.
+ * Before Linux 6.17, an incremental send writes zeros for the whole gap around a punched hole, which may be far larger
+ * than the volume. This module replaces those writes with the fallocate command that later kernels send.
  */
 
 import { closeSync, lstatSync, openSync } from "node:fs";
@@ -32,15 +32,15 @@ const LONGEST_HEAD_BYTES = 4096;
 const UUID_BYTES = 16;
 const SLASH = 0x2f;
 const ZEROS = Buffer.alloc(2 ** 16);
-/** A longer gap is sent in parts, because the receiver gives up on a stream that is silent. */
+/** A longer gap is sent in parts, because the receiver times out on an idle stream. */
 const LONGEST_GAP_BYTES = 2 ** 30;
 
 const [MAJOR = 0, MINOR = 0] = release().split(".").map(Number);
 export const SENDS_HOLES = MAJOR > 6 || (MAJOR === 6 && MINOR >= 17);
 
 /**
- * @param parent without it, the snapshot is sent whole, and has no zeros for holes
- * @param btrfs runs that program
+ * @param parent without it, a full stream is sent, which has no zeros for holes
+ * @param btrfs runs the btrfs program
  */
 export function sendSnapshot(
   path: string,
@@ -73,7 +73,7 @@ async function* withHoles(stream: AsyncIterable<Buffer>, snapshot: string): Asyn
     for (const command of commands) {
       const zeros = zerosIn(command);
       if (zeros !== undefined && !covers(hole, zeros)) hole = holeAt(snapshot, zeros);
-      // Zeros that a program has written stay, because it may count on the room that they take.
+      // Keep zeros that a program really wrote, because it may rely on the space being allocated.
       const next = zeros !== undefined && covers(hole, zeros) ? zeros : undefined;
       if (gap !== undefined && next !== undefined && continues(gap, next)) {
         gap.end = next.end;
@@ -124,7 +124,7 @@ function attributesOf(command: Buffer): Map<number, Buffer> {
 export interface Head {
   readonly uuid: string;
   readonly transaction: string;
-  /** The UUID of the snapshot that the stream begins with; undefined if it begins with nothing. */
+  /** The UUID of the parent snapshot of an incremental stream; undefined for a full stream. */
   readonly parent: string | undefined;
   /** The whole stream, head included. */
   readonly stream: AsyncIterable<Uint8Array>;
@@ -177,8 +177,8 @@ function zerosIn(command: Buffer): Range | undefined {
 }
 
 /**
- * Returns the hole that begins where the zeros do; it is empty if there is none. The stream may name a file by a path that
- * it has only for the moment. A wrong answer then costs room, but the file's content is right either way.
+ * Returns the hole that starts where the zeros do; it is empty if there is none. The stream may refer to a file by a
+ * temporary path. A wrong answer then wastes space, but the file's content is right either way.
  */
 function holeAt(snapshot: string, { path, start }: Range): Range {
   using opened = new DisposableStack();
@@ -219,7 +219,7 @@ function fallocate(path: Buffer, mode: number, offset: number, size: number): Bu
   return command;
 }
 
-/** The stream's checksum begins with 0, and is not inverted. */
+/** The stream's CRC32C has the initial value 0 and no final inversion. */
 function crc32c(bytes: Buffer): number {
   let sum = 0;
   for (const byte of bytes) {

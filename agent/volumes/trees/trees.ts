@@ -3,7 +3,7 @@
 import { GodwitError } from "../../../shared/error.ts";
 import type { Output } from "../../../shared/programs/piped-command.ts";
 
-/** A copy of a tree for which everything has been done that can be done while the tree still changes. */
+/** A copy of a tree, prepared as far as is possible while the tree still changes. */
 export interface PreparedCopy extends AsyncDisposable {
   /**
    * Makes a read-only copy at this path, and resolves when it is on the disk. It can be called again for another copy.
@@ -12,7 +12,7 @@ export interface PreparedCopy extends AsyncDisposable {
 }
 
 export interface Trees {
-  /** Whether a copy is of one moment although a container writes meanwhile. If not, `finish` needs a freeze. */
+  /** Whether a copy is consistent even while a container writes. If not, `finish` needs a freeze. */
   readonly isAtomic: boolean;
   /** Returns those of the names in the folder of snapshots whose trees are complete. */
   complete(names: readonly string[]): string[];
@@ -27,17 +27,17 @@ export interface Trees {
   prepareCopy(source: string): Promise<PreparedCopy>;
   /** Makes a copy of a snapshot that can be written to, and resolves when it is on the disk. */
   copyWritable(snapshot: string, path: string): Promise<void>;
-  /** @param mayLinger its blocks may stay in use until `deleteLingering` */
+  /** @param mayLinger allows the tree's blocks to stay allocated until `deleteLingering` */
   remove(path: string, mayLinger?: boolean): Promise<void>;
   deleteLingering(olderThanMs: number): Promise<void>;
-  /** Returns a word that changes with every change that is synced. A snapshot has that of its source, or a new one. */
+  /** Returns a version string that changes with every synced change. A snapshot has its source's version or a new one. */
   versionOf(path: string): Promise<string>;
   /** Changes when the tree at this path is replaced. */
   idOf(path: string): bigint;
   /** Starts the process of the next `send` now, so that a freeze need not wait for that. */
   prepareSend(): Disposable;
   send(path: string, parent: string | undefined, signal: AbortSignal): Output;
-  /** Does all that can be done ahead for receiving a difference from this snapshot, and for making the result live. */
+  /** Prepares for receiving an incremental stream based on `parent`, and for making the result live. */
   prepareReceive(parent: string): Promise<Disposable>;
   /** Resolves when the snapshot is on the disk. The stream can touch nothing outside this volume's snapshots. */
   receive(name: string, stream: AsyncIterable<Uint8Array>, signal: AbortSignal): Promise<void>;

@@ -1,9 +1,9 @@
 /**
- * The trees of a volume with XFS that are neither live nor snapshots. A tree is built as a draft and then renamed, and it
- * becomes a draft again before it is deleted. So no crash leaves half of one in its place.
+ * Drafts are the trees of an XFS volume that are neither live nor snapshots. A tree is built as a draft and then
+ * renamed, and is renamed to a draft again before it is deleted. So a crash never leaves a partial tree in place.
  *
- * Making a tree costs a clone of each file, but bringing an old one up to date costs only what differs. So the last
- * drafts that were given up linger for a while, and the next ones begin with them.
+ * Making a tree costs a clone of each file, but updating an old one costs only what differs. So the most recently
+ * discarded drafts linger for a while, and are reused for new ones.
  */
 
 import { randomUUID } from "node:crypto";
@@ -15,7 +15,7 @@ import { unmountAndRemove } from "../../native/remove-tree.ts";
 const MAX_LINGERING = 2;
 
 export class Drafts {
-  /** Has the files that describe a tree. Their names begin with the inode number of its top folder. */
+  /** Folder of the trees' metadata files. Their names begin with the inode number of the tree's top folder. */
   readonly notes: string;
   readonly #folder: string;
   #lingering: { readonly path: string; readonly sinceMs: number }[] = [];
@@ -45,7 +45,7 @@ export class Drafts {
     return path;
   }
 
-  /** Returns a draft with any files. */
+  /** Returns a reused or new draft, whose content is arbitrary. */
   take(): string {
     return this.#lingering.shift()?.path ?? this.makeEmpty();
   }
@@ -58,7 +58,7 @@ export class Drafts {
   }
 
   linger(path: string): void {
-    // `recover` deletes drafts whoever has them.
+    // `recover` may have deleted the draft, even while it was in use.
     if (existsSync(path)) this.#lingering.push({ path, sinceMs: performance.now() });
   }
 

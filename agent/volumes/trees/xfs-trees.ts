@@ -1,6 +1,6 @@
 /**
- * On XFS, a tree is a folder, and a copy shares the blocks of each file. agent/c/trees does that file by file, and speaks
- * the stream of btrfs. So a copy is of one moment only if the container is frozen while it is brought up to date.
+ * On XFS, a tree is a folder, and a copy reflinks each file. agent/c/trees does that file by file, and uses the btrfs
+ * send-stream format. So a copy is consistent only if the container is frozen while the copy is updated.
  */
 
 import { randomBytes } from "node:crypto";
@@ -38,14 +38,14 @@ import { Drafts } from "./xfs-drafts.ts";
 
 const LONGEST_RUN_MS = 3_600_000;
 
-/** A stream names a snapshot by the first two. All copies of a snapshot have the same. */
+/** A stream identifies a snapshot by `uuid` and `transaction`, which are the same in all copies of it. */
 interface Identity {
   readonly uuid: string;
   readonly transaction: string;
   readonly version: string;
 }
 
-/** The target of a move has these ready for the freeze. Both drafts are mirrors of `parent`. */
+/** The drafts that the target of a move prepares before the freeze. Both are mirrors of `parent`. */
 interface Ahead {
   readonly parent: string;
   next: { readonly draft: string; readonly receiver: Standby<InputRun> } | undefined;
@@ -77,7 +77,7 @@ export class XfsTrees implements Trees {
   readonly #drafts: Drafts;
   /** The snapshots that are being read. They must not become drafts meanwhile. */
   readonly #read = new Set<readonly (string | undefined)[]>();
-  /** syncfs(2) reports every failed write since its descriptor was opened, also one that the container has heard of. */
+  /** A file descriptor for syncfs(2), which reports every write error since the open, even one the container has seen. */
   #opened: number | undefined;
   #sender: Standby<OutputRun> | undefined;
   #ahead: Ahead | undefined;
@@ -107,7 +107,7 @@ export class XfsTrees implements Trees {
     this.hasLostWrites = false;
   }
 
-  /** XFS goes on after it could not write data. A copy would lack that data, and an fsync after a move would not say so. */
+  /** XFS keeps running after a write error. A copy would lack that data, and an fsync after a move would not report it. */
   async sync(): Promise<void> {
     if (this.#opened === undefined) throw new GodwitError("unavailable", "the volume is not mounted");
     await syncFileSystem(this.#opened).catch(() => (this.hasLostWrites = true));
@@ -131,12 +131,12 @@ export class XfsTrees implements Trees {
     return mkdir(path);
   }
 
-  /** Returns the version of the source, or a word that says why there is none. If it fails, the draft is gone. */
+  /** Updates the draft. Returns the source's version, "changing" or "unknown". On failure the draft is deleted. */
   async #mirror(source: string, draft: string, standby?: Standby<OutputRun>): Promise<string> {
     const isLive = source === liveIn(this.#top);
     using _ = this.#reading(isLive ? undefined : source);
     try {
-      // The program would write out one file after the other.
+      // One syncfs here saves godwit-trees from flushing the files one by one.
       if (isLive) await this.sync();
       return await answerTo(
         ["mirror", this.#drafts.notes, isLive ? "live" : "still", source, draft],
@@ -148,12 +148,12 @@ export class XfsTrees implements Trees {
     }
   }
 
-  /** XFS logs changes in their order, so a rename that is on the disk has all earlier clones and notes before it. */
+  /** XFS journals changes in order, so once the rename is on disk, so are all earlier clones and notes. */
   async #publish(draft: string, path: string, identity?: Identity): Promise<void> {
     try {
       const note = this.#drafts.noteOf(draft, "identity");
       rmSync(note, { force: true });
-      // Unlike the content of a file, that of a link is in the log.
+      // A symlink's target is journalled, unlike a file's content.
       if (identity !== undefined) symlinkSync(JSON.stringify(identity), note);
       renameSync(draft, path);
     } catch (error) {
@@ -169,7 +169,7 @@ export class XfsTrees implements Trees {
   }
 
   async prepareCopy(source: string): Promise<PreparedCopy> {
-    // Room in a full volume is made only in the freeze, or its container would take it.
+    // In a full volume, space is freed only during the freeze; otherwise the container would use it up.
     let ready = await this.#draftOf(source).catch((error: unknown) => {
       if (!isOutOfRoom(error)) throw error;
       return undefined;
