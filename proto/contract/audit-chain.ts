@@ -1,5 +1,5 @@
 /**
- * Chains audit records, so that an exported copy shows whether records were changed or left out. The state machine
+ * Hash-chains audit records, so that an export shows whether records were changed or left out. The state machine
  * computes the hashes, and may not use Node's own SHA-256. Pure.
  */
 

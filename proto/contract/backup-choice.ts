@@ -13,7 +13,7 @@ const dated = ({ id, takenAtMs }: BackupInfo): string =>
 export const unreadableWords = (unreadable: readonly string[]): string =>
   `the list of backups may be incomplete, because the repository's ${listed(unreadable)} cannot be read`;
 
-/** Returns the backup that a container's name stands for: its newest that is not known to be damaged, if it has one. */
+/** Resolves a container's name to its newest backup that is not known to be damaged, or else to its newest. */
 export const newestNamed = (backups: readonly BackupInfo[], name: string): BackupInfo | undefined =>
   backups.findLast(({ container, damage }) => container === name && damage === "") ??
   backups.findLast(({ container }) => container === name);
@@ -39,7 +39,7 @@ const successorOf = (backup: BackupInfo, backups: readonly BackupInfo[]): Backup
         idsOf(other).some((id) => idsOf(backup).includes(id))),
   );
 
-/** Returns what somebody must know who has asked for a container's name and gets this backup. */
+/** Returns the warnings for a user who asked for a container by name and gets this backup. */
 export function noticesOn(chosen: BackupInfo, { backups, unreadable }: ListBackupsResponse): string[] {
   const named = backups.filter(({ container }) => container === chosen.container);
   const notices = named

@@ -1,9 +1,9 @@
 /**
- * Says whose data a backup has, and which backups expire. Pure.
+ * Determines whose data a backup holds, and which backups expire. Pure.
  *
- * A backup belongs to an identity, and not to a name. The identity consists of the ids of a container and its volumes,
- * each with its lineage, which changes whenever files are replaced by others than their own later state. Only a backup
- * of the same identity makes another one expire, so the newest of each identity stays until somebody removes it.
+ * A backup belongs to an identity, not to a name. The identity consists of the ids of a container and its volumes, each
+ * with its lineage, which changes whenever the files are replaced by anything but a later state of themselves. Only a
+ * backup of the same identity expires another, so the newest of each identity stays until somebody removes it.
  */
 
 import type { BackupInfo } from "../gen/godwit/v1/backup.ts";
@@ -41,8 +41,8 @@ export const filesEpochOf = ({ allocation, lastBackup }: Owner): number =>
   lastBackup?.series?.epoch ?? allocation?.epoch ?? 0;
 
 /**
- * Returns the identity that a backup of the container gets now. The data of a service's replica with volumes is in
- * those, so its successors continue its backups.
+ * Returns the identity that a backup of the container would get now. If a service's replica has volumes, only they
+ * count, so the containers that replace it continue its series of backups.
  */
 export function identityOf(
   container: Owner,

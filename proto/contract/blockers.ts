@@ -1,7 +1,7 @@
 /** Kind of a blocker that CRIU reported when a dump was tried. Another try may show that it is gone. */
 export const FOUND_BY_TRYING = "criu";
 
-/** Kind of a blocker that holds up the container itself, and cold moves too. */
+/** Kind of a blocker that stalls the container itself, and also blocks cold moves. */
 export const SILENT_STORAGE = "storage-silent";
 
 export const silentStorageBlocker = (name: string) => ({

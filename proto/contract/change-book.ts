@@ -15,8 +15,8 @@ export class ChangeBook {
   #floor: number;
 
   /**
-   * @param floor Number from which on changes are known. A receiver that only knows an earlier one must be
-   * sent everything.
+   * @param floor The earliest number from which changes are tracked. A receiver that is further behind must be sent
+   * everything.
    */
   constructor(floor = 0) {
     this.#floor = floor;
@@ -34,7 +34,7 @@ export class ChangeBook {
 
   /**
    * Records an item.
-   * @param print Equal if and only if the item is equal.
+   * @param print A fingerprint that is equal if and only if the item is equal.
    * @returns True if the item is new or has changed.
    */
   put(key: string, print: string, at: number): boolean {

@@ -1,4 +1,4 @@
-/** Knows up to which release of CRIU Godwit can check dumps. Pure. */
+/** The newest release of CRIU whose dumps Godwit can check. Pure. */
 
 /** The newest release of CRIU whose dump format Godwit knows. */
 const KNOWN = { major: 4, minor: 2 };

@@ -1,6 +1,6 @@
 /**
- * Containers, services, volumes and networks have a name that is unique in the cluster. It is either plain ("web"), or a
- * project's own ("web.shop"), which no other project can take. Pure.
+ * Containers, services, volumes and networks have names that are unique in the cluster. A name is either plain ("web")
+ * or qualified with a project ("web.shop"), in which case no other project can take it. Pure.
  */
 
 import { isName } from "./ids.ts";
@@ -18,7 +18,7 @@ export function isFullName(name: string): boolean {
   return name.length <= MAX_LENGTH && labels.length <= 2 && labels.every(isName);
 }
 
-/** Says why something of the project cannot have this name; undefined means that it can. */
+/** Returns why the project cannot use this name, or undefined if it can. */
 export function foreignName(kind: string, name: string, project: string): string | undefined {
   const named = projectInName(name);
   return named === undefined || named === (project || DEFAULT_PROJECT)
@@ -26,6 +26,6 @@ export function foreignName(kind: string, name: string, project: string): string
     : `"${name}" is not a valid ${kind} name: only its project, ${project || DEFAULT_PROJECT}, may follow a dot`;
 }
 
-/** Makes "web-1.shop" of "web.shop" and "1". */
+/** For example, derivedName("web.shop", 1) is "web-1.shop". */
 export const derivedName = (name: string, part: string | number): string =>
   `${shortName(name)}-${part}${name.slice(shortName(name).length)}`;

@@ -1,4 +1,4 @@
-/** Defines the token of `godwit join`, and what a host and the API say to each other when it is used. Pure. */
+/** Defines the token of `godwit join`, and the messages that a host and the API exchange when it is used. Pure. */
 
 import { createHash, type X509Certificate } from "node:crypto";
 
@@ -9,7 +9,7 @@ export interface JoinToken {
   /** IPv4 address of a control machine. */
   readonly host: string;
   readonly port: number;
-  /** See `keyHashOf`. With it, a host knows the cluster before it gives the secret away. */
+  /** The CA's key hash (see `keyHashOf`), with which a host authenticates the cluster before it sends the secret. */
   readonly authority: string;
   readonly secret: string;
 }
@@ -34,13 +34,13 @@ export function parseToken(text: string): JoinToken {
   return { host, port: Number(port), authority, secret };
 }
 
-/** A host posts this as JSON to /VERB, and shows a certificate with its key. Only "join" needs the secret. */
+/** A host posts this as JSON to /VERB, with a client certificate for its key. Only "join" needs the secret. */
 export interface HostRequest {
   readonly node: string;
   readonly secret?: string;
 }
 
-/** `hosts` has the addresses of all control machines. A refusal has them too, since only the leader can write. */
+/** `hosts` lists all control machines. A refusal lists them too, since only the leader can write. */
 export interface HostAnswers {
   readonly join: { readonly certificate: string; readonly hosts: readonly string[] };
   readonly renew: { readonly certificate: string };

@@ -39,7 +39,8 @@ export const saidLimits = (own: Partial<Resources> = {}): Record<keyof DefaultLi
 };
 
 /**
- * Combines a container's own limits with the defaults. @param own Limits in the container's specification.
+ * Combines a container's own limits with the defaults.
+ * @param own Limits in the container's specification.
  * @param defaults The cluster's defaults when the container was created.
  */
 export const limitsInForce = (

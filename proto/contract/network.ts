@@ -7,9 +7,9 @@ import { Feature } from "./sandbox.ts";
 
 /** Every container and every node has an address here. */
 export const CONTAINER_CIDR = "10.80.0.0/12";
-/** The part of it that belongs to the nodes. */
+/** The part of CONTAINER_CIDR that is reserved for nodes. */
 export const NODE_CIDR = "10.95.224.0/19";
-/** The entry address has this address on the container network, on whichever node it is. */
+/** The container-network address of the entry address, on whichever node currently holds it. */
 export const ENTRY_GATEWAY = "10.80.0.1";
 export const SERVICE_CIDR = "10.79.0.0/16";
 export const RESOLVER_ADDRESS = "169.254.53.53";
@@ -38,7 +38,7 @@ export const privateMacOf = (networkNumber: number, containerAddress: string): s
   return macText([0x06, networkNumber >>> 8, networkNumber, number >>> 16, number >>> 8, number]);
 };
 
-/** Whether the rest of its project reaches a container. One with only private networks is closed to it. */
+/** Whether the rest of its project can reach a container. A container with only private networks is isolated. */
 export const isInDefaultNetwork = (networking: Networking | undefined): boolean =>
   networking === undefined ||
   networking.networks.length === 0 ||

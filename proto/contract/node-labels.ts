@@ -20,8 +20,8 @@ const labelFault = (key: string, value: string): string | undefined => {
 };
 
 /**
- * Separates the valid labels from the others. One wrong label in a host's configuration costs that label, never the
- * host's place in the cluster.
+ * Separates valid labels from invalid ones. An invalid label in a host's configuration is dropped, and never keeps the
+ * host out of the cluster.
  */
 export const checkLabels = (labels: {
   readonly [key: string]: string;

@@ -4,7 +4,7 @@ export const PORTS = {
   nats: 4222,
   /** Between nats-servers. */
   natsRoutes: 6222,
-  /** UDP: hosts ask each other for their leases while no scheduler answers. */
+  /** UDP: hosts ask each other to vouch for their leases while no scheduler answers. */
   lease: 4223,
   /** TCP: the other end of a move connects here, where the cluster allows direct links. */
   direct: 4223,

@@ -1,9 +1,9 @@
-/** The limits of a container's disk, network and CPU use that hosts must support one by one. Pure. */
+/** Limits on a container's disk, network and CPU use, each of which is a separate host feature. Pure. */
 
 import type { Resources } from "../gen/godwit/v1/spec.ts";
 import { Feature } from "./sandbox.ts";
 
-/** Limits for each second. Containers and projects have fields of these names; absent or 0 means no limit. */
+/** Per-second limits. Containers and projects have fields of these names; absent or 0 means no limit. */
 export const RATES = [
   { of: "ioReadRate", flag: "--io-read", what: "disk read rate", isBytes: true },
   { of: "ioWriteRate", flag: "--io-write", what: "disk write rate", isBytes: true },

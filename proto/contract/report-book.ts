@@ -30,7 +30,7 @@ const USES = {
 
 /** A container's resource use and the output of its last health check, which change without any event. */
 export type Used = Omit<Usage, "slot">;
-/** The other fields of a container. */
+/** The reported fields of a container other than its resource use. */
 export type Seen = Omit<ObservedAllocation, keyof typeof USES | "slot">;
 
 /** A container, as the agent sees it. If nothing has changed, the same object is passed again. */

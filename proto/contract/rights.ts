@@ -9,7 +9,7 @@ export const DEFAULT_PROJECT = "default";
 export const projectOfSpec = (spec: { readonly project: string } | undefined): string | undefined =>
   spec && (spec.project || DEFAULT_PROJECT);
 
-/** The last two exist only for the whole cluster. docs/access.md says what each allows. */
+/** "hosts" and "admin" exist only cluster-wide. docs/access.md says what each right allows. */
 const RIGHTS = [
   "view",
   "run",
@@ -65,7 +65,7 @@ export function checkGrant({ project, role }: Grant): void {
 /** Parses "operator" or "operator:shop". */
 export function parseGrant(text: string): Grant {
   const [role = "", ...rest] = text.trim().toLowerCase().split(":");
-  // A script with an unset variable must not get the whole cluster.
+  // Reject "role:", so that a script with an unset project variable does not grant the role cluster-wide.
   if (rest.join("") === "" && rest.length > 0)
     throw new GodwitError("invalid", `the project is missing after "${role}:"`);
   const grant = { role, project: rest.join(":") };
@@ -73,7 +73,7 @@ export function parseGrant(text: string): Grant {
   return grant;
 }
 
-/** The binding of all certificates that have none of their own. */
+/** The subject whose binding applies to all certificates that have no binding of their own. */
 export const ANY_CERTIFICATE = "cert:*";
 
 export function checkSubject(subject: string): void {

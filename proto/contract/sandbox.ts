@@ -17,7 +17,7 @@ export const Feature = {
   /** The host has volumes, also with XFS. */
   xfsVolumes: "xfs-volumes",
   secrets: "secrets",
-  /** The agent resolves names that are a project's own; see full-names.ts. */
+  /** The agent resolves project-qualified names; see full-names.ts. */
   ownNames: "project-names",
   /** The agent follows ContainerSpec.networking, and can hold the entry address. */
   networks: "networks",

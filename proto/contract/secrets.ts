@@ -4,7 +4,7 @@ import type { SecretRef } from "../gen/godwit/v1/secret.ts";
 import type { SecretMount } from "../gen/godwit/v1/spec.ts";
 import { GodwitError } from "../../shared/error.ts";
 
-/** A value is part of one entry of the log, and of one message to a host. */
+/** A value must fit into one log entry, and into one message to a host. */
 export const MAX_SECRET_BYTES = 256 * 1024;
 export const MAX_SECRET_MOUNTS = 32;
 
@@ -15,7 +15,7 @@ export const secretFolder = ({ config }: Kind): string => (config ? "/run/config
 export const secretFolders = (mounts: readonly Kind[]): string[] => [...new Set(mounts.map(secretFolder))];
 export const secretKey = (ref: SecretRef): string => `${ref.project}/${kindOf(ref)}/${ref.name}`;
 
-/** The name is also that of the file. */
+/** The name is also used as the file name. */
 export function checkSecretName(secret: Pick<SecretRef, "config" | "name">): void {
   if (!/^[A-Za-z0-9][\w.-]{0,126}$/.test(secret.name))
     throw new GodwitError(

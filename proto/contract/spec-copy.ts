@@ -9,7 +9,7 @@ import {
 } from "../gen/godwit/v1/spec.ts";
 import { isVolume } from "./volumes.ts";
 
-/** Under another name, the copy leaves the host name and the published ports to the original. */
+/** If the copy has another name, it does not inherit the host name and the published ports. */
 export function specOfCopy(original: ContainerSpec, name: string, node: string): ContainerSpec {
   const isImplied = original.failover === FailoverPolicy.AUTO && !original.failoverSaid;
   return {
@@ -33,7 +33,7 @@ const withOwnAddresses = (networking: Networking | undefined): Networking | unde
     lan: undefined,
   };
 
-/** Gives a copy's volumes names of their own. Shared storage stays what it is. */
+/** Derives new names for a copy's volumes. Mounts of shared storage are unchanged. */
 export const mountsOfCopy = (mounts: readonly VolumeMount[], name: string): VolumeMount[] =>
   mounts.map((mount) =>
     isVolume(mount) ? { ...mount, name: derivedName(name, shortName(mount.name)) } : mount,

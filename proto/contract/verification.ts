@@ -1,4 +1,4 @@
 /** Names that schedulers and agents share for verified moves. */
 
-/** The target's error begins with these words when it finds a difference. The place follows after a colon. */
+/** The target's error begins with these words when it finds a difference. The location follows after a colon. */
 export const VERIFICATION_FAILED = "verification failed";

@@ -28,7 +28,7 @@ export const isVolume = ({ folder }: Pick<VolumeMount, "folder">): boolean => fo
 export const isRootVolume = (mount: Pick<VolumeMount, "folder" | "path">): boolean =>
   isVolume(mount) && mount.path === "/";
 
-/** The folders at the top of such a volume. A system container's layer has other ids, and therefore another name. */
+/** The top folders of a root volume. A system container's layer has other uids, and therefore another name. */
 export const RootFolder = {
   layer: "layer",
   systemLayer: "system-layer",
@@ -58,7 +58,7 @@ export const hasRootVolume = ({ volumes }: Pick<ContainerSpec, "volumes">): bool
 /** Returns the entry of NodeInfo.features by which a host says that it has this storage. */
 export const storageFeature = (name: string): string => `storage:${name}`;
 
-/** Returns the entry by which a host says that this storage shuts it out when it is lost. */
+/** Returns the feature by which a host says that this storage fences it off when the host is lost. */
 export const fencedStorageFeature = (name: string): string => `fenced-storage:${name}`;
 
 export const featuresOfMounts = (mounts: ContainerSpec["volumes"] = []): string[] =>
