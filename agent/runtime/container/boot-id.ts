@@ -1,7 +1,7 @@
 /**
- * Gives a container its own boot id, which is new at each start and stays in moves and checkpoints. Programs such as
- * systemd remember it, and take another one for a reboot. It is a file of the host, out of the container's reach, that
- * is bound over the kernel's. Containers that an earlier version has started have no such file.
+ * Gives a container its own boot id, which is new at each start and survives moves and checkpoints. Programs such as
+ * systemd remember it, and treat a change as a reboot. It is a host file, out of the container's reach, that is
+ * bind-mounted over the kernel's. Containers that an earlier version has started have no such file.
  */
 
 import { randomUUID } from "node:crypto";
@@ -38,7 +38,7 @@ export async function renewBootId(
   if (bindProgram !== undefined) await mustRun(bindProgram, [String(initPid), paths.bootId, BOOT_ID]);
 }
 
-/** Makes an empty file from which CRIU can bind the boot id of a container that is on its way here. */
+/** Creates an empty file from which CRIU can bind-mount the boot id of an incoming container. */
 export function expectBootId(spec: ContainerSpec, paths: ContainerPaths): void {
   write(paths, "");
   if (isGuest(spec)) stage(paths, paths.bootId);
@@ -46,6 +46,6 @@ export function expectBootId(spec: ContainerSpec, paths: ContainerPaths): void {
 
 /** Keeps the boot id that came with a dump. Call `expectBootId` first. */
 export function keepBootId(paths: ContainerPaths, id: string | undefined): void {
-  // The container is frozen, and ext4 would begin to write a file to the disk at once if it had been truncated.
+  // Do not truncate: ext4 would then start writeback at once, while the container is frozen.
   if (id !== undefined) writeFileSync(paths.bootId, `${id}\n`, { flag: "r+" });
 }

@@ -6,11 +6,11 @@ import { signalNumber } from "../../../shared/linux/signals.ts";
 import { GUEST_IDS, GUEST_ROOT, isGuest, SHUTDOWN_SIGNALS } from "../../model/guest.ts";
 import { capabilitiesOf, devicesOf, seccompProfile } from "./confinement.ts";
 
-/** The place where a container sees its own cgroups. */
+/** Where a container sees its own cgroups. */
 export const CGROUP_MOUNT = "/sys/fs/cgroup";
-/** The place where a container reads its boot id; see boot-id.ts. */
+/** Where a container reads its boot id; see boot-id.ts. */
 export const BOOT_ID = "/proc/sys/kernel/random/boot_id";
-/** The place of the init in containers that ask for one. */
+/** Path of the init program in containers that ask for one. */
 export const INIT_PROGRAM = "/dev/init";
 
 /** A folder of the host that is bound into a container; see provided-mounts.ts. */
@@ -27,7 +27,7 @@ export interface BundleInputs {
   readonly rootfs: string;
   readonly provided: readonly ProvidedMount[];
   readonly netnsPath: string;
-  /** Only a system container uses it. */
+  /** Path of the user namespace; only system containers use it. */
   readonly usernsPath: string;
   /** Cgroup path as CgroupTree.runcPath returns it. */
   readonly cgroupsPath: string;

@@ -43,7 +43,7 @@ export function parseCgroupMounts(mountinfo: string, membership: string): Cgroup
   }
   if (own.size === 0) return { mode: "v2", own: new Map([["", unified ?? "/sys/fs/cgroup"]]) };
   if (unified === undefined) return { mode: "v1", own };
-  // The v2 hierarchy has no controller here, but runc makes a cgroup in it as in the others.
+  // The v2 hierarchy has no controllers here, but runc creates a cgroup in it as in the v1 hierarchies.
   own.set("", unified);
   return { mode: "hybrid", own };
 }

@@ -71,7 +71,7 @@ export class CgroupTree {
     return this.mode === "v2" ? undefined : `${this.#base.get("freezer")}/cgroup.procs`;
   }
 
-  /** Returns whether containers' cgroups have a setting, which is named for both versions. */
+  /** Returns whether containers' cgroups support a setting, given its file names in v1 and v2. */
   has(controller: string, v1File: string, v2File: string): boolean {
     const isV2 = this.mode === "v2";
     const base = this.#base.get(isV2 ? "" : controller);
@@ -196,7 +196,7 @@ export class ContainerCgroup {
         };
   }
 
-  /** Freezes each child cgroup by itself, so that it stays frozen when this one is thawed. */
+  /** Freezes each child cgroup individually, so that it stays frozen when this one is thawed. */
   holdEach(): void {
     for (const entry of list(this.freezerPath)) {
       const folder = `${this.freezerPath}/${entry}`;
@@ -324,8 +324,8 @@ export class ContainerCgroup {
   }
 
   /**
-   * Returns the memory that belongs to no file on a disk, swapped out or not. A page that several processes
-   * share counts once. Undefined means not known.
+   * Returns the memory that no file on a disk backs, including swap. A page that several processes share counts once.
+   * Undefined means not known.
    */
   ownMemoryBytes(): number | undefined {
     const folder = this.#folders.get(this.#v2 ? "" : "memory");
@@ -438,7 +438,7 @@ export class ContainerCgroup {
     for (const setting of ioSettings(rates, disk, this.#v2)) this.#set(setting);
   }
 
-  /** Lets I/O that waits for the container's rates go ahead, until the result is disposed. */
+  /** Lifts the container's I/O throttling until the result is disposed. */
   liftIoRates(): Disposable {
     const lifted = new DisposableStack();
     if (this.#io === undefined) return lifted;
@@ -494,7 +494,7 @@ export class ContainerCgroup {
     const removeFolder = async (folder: string): Promise<void> => {
       for (let attempt = 0; exists(folder); attempt += 1) {
         try {
-          // A system container chooses the names of those below, and find(1) copes with any.
+          // A system container chooses the names of its child cgroups; find(1) copes with any name.
           if (list(folder).length > 0) await mustRun("find", [folder, "-xdev", "-type", "d", "-delete"]);
           else rmdirSync(folder);
         } catch (cause) {

@@ -22,9 +22,9 @@ const DEFAULT_CAPABILITIES = [
 ];
 
 /**
- * A system container also has these, which count only inside its user namespace. It lacks CAP_SYS_ADMIN, because
+ * Extra capabilities of a system container, which apply only inside its user namespace. It lacks CAP_SYS_ADMIN, because
  * its init would then give services namespaces of their own, which slow down moves. It lacks CAP_NET_ADMIN and
- * CAP_NET_RAW, with which it could take its neighbours' addresses.
+ * CAP_NET_RAW, with which it could spoof its neighbours' addresses.
  */
 const GUEST_CAPABILITIES = [
   "CAP_DAC_READ_SEARCH",
@@ -69,18 +69,18 @@ const FORBIDDEN = [
 const ABSENT = ["clone3"];
 const IO_URING = ["io_uring_setup", "io_uring_enter", "io_uring_register"];
 /**
- * System containers also lack this. systemd would recognize processes by the inode numbers of their pidfds, which
+ * System containers are also denied pidfds. systemd would identify processes by their pidfds' inode numbers, which
  * change in a move. It would then ignore its services' messages, and kill those that have a watchdog.
  */
 const PIDFDS = ["pidfd_open"];
 /**
- * System containers may make these calls: reboot(2) ends only their own pid namespace, and systemd asks for
- * handles to learn the ids of cgroups and mounts. Nobody may open a file by its handle.
+ * System containers may make these calls: reboot(2) ends only their own pid namespace, and systemd uses file handles to
+ * learn the ids of cgroups and mounts. open_by_handle_at(2) stays forbidden for all.
  */
 const GUEST_CALLS = ["reboot", "name_to_handle_at"];
 export const mayMount = (spec: ContainerSpec): boolean =>
   isGuest(spec) && capabilitiesOf(spec).includes("CAP_SYS_ADMIN");
-/** In a further user namespace, it would have the capabilities that it was denied. */
+/** In a nested user namespace, a container would regain the capabilities that it was denied. */
 const CLONE_NEWUSER = 0x10000000;
 const EPERM = 1;
 const ENOSYS = 38;
@@ -91,7 +91,7 @@ const CLONE_NAMESPACE_FLAGS = [
 
 function deniedNamespaces(spec: ContainerSpec): readonly number[] {
   if (!mayMount(spec)) return CLONE_NAMESPACE_FLAGS;
-  // CRIU restores nested mount namespaces, but no others. systemd runs its units without those that it is denied.
+  // CRIU restores nested mount namespaces, but no other kinds. systemd runs its units without the denied ones.
   return spec.noCures ? [CLONE_NEWUSER] : CLONE_NAMESPACE_FLAGS.slice(1);
 }
 

@@ -17,7 +17,7 @@ import { hostNameOf } from "./bundle.ts";
 
 type Identity = Pick<ContainerRecord, "address" | "containerId" | "spec">;
 
-/** Returns the content of each file by its name. It depends only on what a container keeps for life. Pure. */
+/** Returns the content of each file by its name. It depends only on properties that never change. Pure. */
 export function etcFiles({ address, containerId, spec }: Identity): ReadonlyMap<string, string> {
   const [ip = ""] = address.split("/");
   const hostName = hostNameOf(spec);
@@ -38,7 +38,7 @@ export function etcFiles({ address, containerId, spec }: Identity): ReadonlyMap<
 
 const LONGEST_BYTES = 1024 * 1024;
 
-/** Appends those lines of an image's /etc/hosts that have a name which the container's own lines lack. Pure. */
+/** Appends the lines of an image's /etc/hosts that define a name missing from the container's own lines. Pure. */
 function withOtherHosts(own: string, ofImage: string): string {
   const namesIn = (line: string): string[] => (line.split("#", 1)[0] ?? "").trim().split(/\s+/).slice(1);
   const known = new Set(own.split("\n").flatMap(namesIn));
@@ -71,10 +71,10 @@ export function fillEtc(rootfs: string, identity: Identity, upper = rootfs): voi
 }
 
 /**
- * Replaces the lines that an earlier container was given, in a layer that has outlived it or was copied from it.
+ * Replaces the lines that Godwit wrote for an earlier container, in a layer that has outlived it or was copied from it.
  * Lines that were added below them stay, and so do files that were rewritten.
  *
- * @param given a folder that stays with the layer, and remembers those lines
+ * @param given a folder that stays with the layer, and holds a copy of the lines that Godwit wrote
  */
 export function takeOverEtc(rootfs: string, identity: Identity, given: string): void {
   const options = { owner: rootIdOf(identity.spec), replaces: true };

@@ -1,4 +1,4 @@
-/** Keeps some memory and process numbers of the host free of containers. */
+/** Reserves some of the host's memory and pids, so that containers cannot use them up. */
 
 import { readFileSync } from "node:fs";
 import { totalmem } from "node:os";
@@ -14,7 +14,7 @@ const MIB = 1024 ** 2;
 const RESERVED_PART = 1 / 20;
 const MIN_BYTES = 256 * MIB;
 const MAX_BYTES = 2048 * MIB;
-/** On a small host, at most this share of all memory and process numbers is reserved. */
+/** On a small host, at most this share of all memory and pids is reserved. */
 const MAX_PART = 1 / 4;
 const MAX_PIDS = 4_096;
 
@@ -37,8 +37,8 @@ export function roomForContainers({ memoryBytes, pids }: Room): Room {
 }
 
 /**
- * Limits all containers together. Otherwise a single one without limits could take the host's last process
- * number or page of memory.
+ * Sets a combined limit for all containers. Otherwise a single one without limits could take the host's last pid or
+ * page of memory.
  */
 export function reserveForHost(cgroups: CgroupTree, logger: Logger): void {
   const room = roomForContainers({ memoryBytes: totalmem(), pids: mostPids() });

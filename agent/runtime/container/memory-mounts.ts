@@ -1,4 +1,4 @@
-/** Provides a container's file systems in memory from the host, so that CRIU does not have to dump them. */
+/** Mounts a container's tmpfs file systems on the host, so that CRIU does not have to dump them. */
 
 import {
   constants,
@@ -48,7 +48,7 @@ export interface MemoryMount {
 const FLAGS = { nosuid: MountFlag.noSuid, nodev: MountFlag.noDev, noexec: MountFlag.noExec };
 const flagsOf = (options: MemoryMount["options"]): number =>
   options.reduce((sum, option) => sum + FLAGS[option], 0);
-/** An init would mount these itself, but may not. */
+/** A system container's init would mount these itself, but is not allowed to. */
 const GUEST_MOUNTS = ["/run", "/run/lock", "/tmp"];
 
 /** The devices and links that runc creates when /dev is the container's own mount. */
@@ -161,7 +161,7 @@ function fillDev(spec: ContainerSpec, dev: string): void {
   }
   for (const [name, target] of LINKS) symlinkSync(target, `${dev}/${name}`);
   for (const name of MOUNT_POINTS) mkdirSync(`${dev}/${name}`, { mode: 0o755 });
-  // The container gets a copy, which moves with it: another host may have another version.
+  // Copy tini, so that it moves with the container: another host may have another version.
   if (spec.sandbox?.init === true)
     copyFileSync(findProgram("tini-static"), `${dev}/${basename(INIT_PROGRAM)}`);
   const root = rootIdOf(spec);
@@ -177,7 +177,7 @@ const isMounted = ({ folder }: MemoryMount): boolean => hasOwnFileSystem(folder)
 const resize = ({ folder, options }: MemoryMount, bytes: number): void =>
   mount("none", folder, null, MountFlag.remount + flagsOf(options), `size=${bytes}`);
 
-/** Gives the mounts the sizes that the spec says. One that holds more than that keeps its size. */
+/** Resizes the mounts to match the spec. A mount that already holds more than that keeps its size. */
 export function fitMemoryMounts(spec: ContainerSpec, paths: ContainerPaths): void {
   for (const one of memoryMountsOf(spec, paths).filter(isMounted)) {
     const { bfree, blocks, bsize } = statfsSync(one.folder);
@@ -187,8 +187,8 @@ export function fitMemoryMounts(spec: ContainerSpec, paths: ContainerPaths): voi
 }
 
 /**
- * Makes the mounts for a container that arrives, unless all exist already. After a crash they do, with the content
- * that was received. Until `fitMemoryMounts`, they have room for what was written before the memory limit was lowered.
+ * Creates the mounts for an incoming container, unless all exist, as they do after a crash, with the received content.
+ * Until `fitMemoryMounts`, they are large enough for data that was written before the memory limit was lowered.
  */
 export async function keepMemoryMounts(spec: ContainerSpec, paths: ContainerPaths): Promise<void> {
   const mounts = memoryMountsOf(spec, paths);

@@ -13,7 +13,7 @@ export interface ContainerPaths {
   /** Host folders of the container's /dev and /dev/shm; see memory-mounts.ts. */
   readonly dev: string;
   readonly shm: string;
-  /** Folder that holds its other file systems in memory. */
+  /** Folder that holds the container's other tmpfs mounts. */
   readonly tmpfs: string;
   /** On cgroup v1, the folder with a mount point for each controller that the container sees. */
   readonly cgroupMounts: string;
@@ -28,7 +28,7 @@ export interface ContainerPaths {
   /** File with its boot id; see boot-id.ts. */
   readonly bootId: string;
   readonly data: string;
-  /** These two change when the container gets a disk quota. They stay empty if it has a volume at "/". */
+  /** These two paths change when the container gets a disk quota. The folders stay empty if it has a volume at "/". */
   readonly upper: string;
   readonly work: string;
   /** Root file system of the placeholder, whose cgroups and runc state a restored container takes over. */

@@ -68,7 +68,7 @@ export function providedMountsOf(spec: ContainerSpec, place: Place): ProvidedMou
   ];
 }
 
-/** Makes the sources of the provided mounts. The container's mounts in memory must exist. */
+/** Creates the sources of the provided mounts. The container's tmpfs mounts must exist. */
 export async function prepareProvidedMounts(spec: ContainerSpec, { cgroup, paths }: Place): Promise<void> {
   if (isGuest(spec)) {
     await unmountBelow(paths.staging);

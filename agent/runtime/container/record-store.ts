@@ -12,8 +12,8 @@ import { SyncedCopies } from "./synced-copies.ts";
 const copies = new SyncedCopies();
 
 /**
- * Replaces the record in one step. It does not wait for the disk, since a frozen container may wait for this.
- * A copy that survives a power cut is written shortly afterwards.
+ * Replaces the record atomically, without fsync, since a frozen container may be waiting for this. A synced copy that
+ * survives a power cut is written shortly afterwards.
  */
 export function writeRecord(config: AgentConfig, record: ContainerRecord): void {
   const { record: path } = containerPaths(config, record.containerId);

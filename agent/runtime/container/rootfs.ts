@@ -16,8 +16,8 @@ export interface OverlayMount {
   readonly work: string;
   readonly target: string;
   /**
-   * Without this, the kernel also ignores file capabilities, instead of refusing to start programs with
-   * capabilities that the container lacks.
+   * If false, the mount is nosuid. The kernel then also ignores file capabilities, instead of refusing to start
+   * programs with capabilities that the container lacks.
    */
   readonly allowsSetuid: boolean;
   /** Turns off the features that tie a layer to the inodes of this host or to one image. Some kernels have them on. */
@@ -37,12 +37,12 @@ export async function prepareOverlay(overlay: OverlayMount): Promise<() => void>
   return () => mountNow(overlay);
 }
 
-/** mount(2) takes one page of options, which ends with a zero. That is enough for the paths of 38 layers. */
+/** mount(2) takes one page of options, including the final NUL. That is enough for the paths of 38 layers. */
 const MAX_OPTION_BYTES = 4095;
 
 function mountNow({ allowsSetuid, isPortable, lower, target, upper, work }: OverlayMount): void {
-  // With layers on two file systems, files would otherwise have other device numbers than the overlay itself,
-  // and those that inotify watches could not be found.
+  // With layers on two file systems and no xino, files would have other device numbers than the overlay itself, and
+  // files that inotify watches could not be found.
   const xino = statSync(upper).dev === statSync(lower[0] ?? upper).dev ? "off" : "on";
   const features = isPortable === true ? ",index=off,metacopy=off,redirect_dir=off" : "";
   const mountWith = (folders: readonly string[]): void =>

@@ -63,7 +63,7 @@ export class Runc {
   ): Promise<number> {
     const [program, ...leading] = [...launcher, this.path];
     const pidFile = `${bundle}/init.pid`;
-    // runc leaves its draft of that file behind on a full disk, and would then refuse every further start.
+    // On a full disk runc leaves its temporary pid file behind, and would then refuse every further start.
     await rm(`${bundle}/.init.pid`, { force: true });
     // Standard input is a pipe without a writer, so reading it returns the end of file. The host's /dev/null would
     // do the same, but it is not among the container's mounts, and a checkpoint could not find it again.
@@ -81,7 +81,7 @@ export class Runc {
     }
     if (result.code !== 0) throw new GodwitError("internal", `runc create: ${await this.#lastError()}`);
     const pid = Number(await readFile(pidFile, "utf8"));
-    // runc recognizes the init by its start time, which it has read on the other clock.
+    // runc identifies the init by its start time, which it has read inside the time namespace; correct that.
     if (launcher.length > 0)
       await this.#editState(id, (state) => (state.init_process_start = processStat(pid)?.startTicks ?? 0));
     return pid;
@@ -119,8 +119,8 @@ export class Runc {
   }
 
   /**
-   * Makes runc take the process `pid` for the init of container `id`, which runc created with another one. A
-   * restored container lives in the cgroups of a placeholder that runc made on this host.
+   * Makes runc treat the process `pid` as the init of container `id`, instead of the one that it created. A restored
+   * container lives in the cgroups of a placeholder that runc made on this host.
    */
   async adoptInit(id: string, pid: number, startTime: number, rootfs: string): Promise<void> {
     await this.#editState(id, (state) => {

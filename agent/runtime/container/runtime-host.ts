@@ -1,4 +1,4 @@
-/** What a container needs of its host to run. */
+/** The parts of its host that a container needs to run. */
 
 import type { ShimClient } from "../../shim/client.ts";
 import type { VolumeHost } from "../../volumes/volume-host.ts";

@@ -184,7 +184,7 @@ export class ContainerRuntime {
     await this.cgroup.killAll();
     endFilling(this.paths.lazyPages);
     await this.#detachOutput();
-    // Connections that had left the repair mode linger, and would be in the way of their second restore.
+    // Sockets that had left TCP repair mode linger, and would conflict with a second restore.
     this.#dropPlug();
     await this.#host.network.detach(this.id);
     await unmountBelow(this.paths.rootfs);
@@ -418,8 +418,8 @@ export class ContainerRuntime {
   }
 
   /**
-   * Kills the processes of a container that leaves this host. Those that wait for a silent storage may not end, but
-   * never run again. They are left in their cgroup, which is removed later.
+   * Kills the processes of a container that leaves this host. Processes that are blocked on hung storage may not exit,
+   * but never run again. They are left in their cgroup, which is removed later.
    */
   async abandon(): Promise<void> {
     if (this.#isAbandoned) return;

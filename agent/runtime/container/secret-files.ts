@@ -1,6 +1,6 @@
 /**
- * Puts a container's secrets and configuration files into its file systems in memory. They never reach this host's
- * disks in the clear, and move with the container like all else in memory.
+ * Writes a container's secrets and configuration files to its tmpfs mounts. They never reach this host's disks in the
+ * clear, and move with the container like the rest of its tmpfs content.
  */
 
 import { chmodSync, lchownSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
@@ -27,7 +27,7 @@ const RETRY_MS = 1_000;
 
 type Host = Pick<RuntimeHost, "config" | "connection" | "logger">;
 
-/** Waits for as long as no scheduler leads. */
+/** Retries for as long as there is no leader. */
 async function fetchValue(
   host: Host,
   containerId: string,
@@ -71,7 +71,7 @@ function link(rootfs: string, mount: SecretMount, owner: number): void {
   lchownSync(path, owner, owner);
 }
 
-/** The container must not run yet. Its root file system and those in memory must be mounted. */
+/** The container must not be running yet. Its root file system and tmpfs mounts must be mounted. */
 export async function provideSecrets(
   host: Host,
   { containerId, spec }: ContainerRecord,
@@ -85,7 +85,7 @@ export async function provideSecrets(
     if (place === undefined) throw new GodwitError("internal", `${secretFolder(mount)} is not mounted`);
     const path = `${place.folder}/${mount.name}`;
     writeFileSync(path, await fetchValue(host, containerId, mount, signal), { flag: "wx" });
-    // Programs often change to another user before they read it.
+    // World-readable, because programs often switch to another user before they read the file.
     chmodSync(path, 0o444);
     lchownSync(path, owner, owner);
     if (mount.path !== "") link(paths.rootfs, mount, owner);

@@ -20,9 +20,8 @@ interface Copy {
 }
 
 /**
- * Copies of small files that are certain to be on the disk. The files themselves are replaced without a sync.
- * That is quick, and they survive the end of this process, but after a power cut they may be empty. Then the
- * copy is used.
+ * Fsynced copies of small files. The files themselves are replaced without fsync. That is fast, and they survive a
+ * crash of this process, but after a power cut they may be empty. Then the copy is used.
  */
 export class SyncedCopies {
   readonly #copies = new Map<string, Copy>();

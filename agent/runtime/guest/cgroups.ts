@@ -23,7 +23,7 @@ interface GuestCgroup {
   /** The owner, by the host's ids. */
   readonly uid: number;
   readonly gid: number;
-  /** Its processes, as the container numbers them. */
+  /** The pids of its processes, in the container's pid namespace. */
   readonly pids: readonly number[];
 }
 
@@ -90,7 +90,7 @@ export function restoreCgroups(
       const path = pathOf.get(innerId(pid, pid));
       return path === undefined ? [] : [[`${folder}/${path}/cgroup.procs`, String(pid)] as const];
     });
-    // The kernel lets the first write wait for a grace period of RCU, some 15 ms. Those that follow at once do not wait.
+    // The first write waits for an RCU grace period, some 15 ms. Writes that follow immediately do not.
     if (moves[0] !== undefined) await writeFile(...moves[0]);
     for (const move of moves.slice(1)) writeFileSync(...move);
   };

@@ -1,4 +1,4 @@
-/** Gives the files of an image to the users of a system container without copying them. */
+/** Maps the owners of an image's files to a system container's ids with idmapped mounts, without copying them. */
 
 import { chownSync, closeSync, mkdirSync, openSync, statSync } from "node:fs";
 

@@ -13,9 +13,9 @@ import type { ContainerPaths } from "../container/paths.ts";
 
 const TIMEOUT_MS = 30_000;
 
-/** Returns the options for clocks that begin now, as after a boot. CRIU keeps them going through moves. */
+/** Returns unshare's options for a time namespace whose clocks start now, as after a boot. CRIU keeps them in moves. */
 function ownClocks(): string[] {
-  // A second is left, because no clock may be negative, and no process may have started at 0.
+  // Start at one second, because no clock may be negative and no process may have the start time 0.
   const back = (seconds: number): number => 1 - Math.floor(seconds);
   return ["--time", `--boottime=${back(uptime())}`, `--monotonic=${back(process.hrtime()[0])}`];
 }
@@ -55,7 +55,7 @@ export async function makeGuestNamespaces(paths: ContainerPaths, networkName: st
   await mustRun("ip", ["netns", "attach", networkName, String(holder.pid)]);
 }
 
-/** Stops a restore whose first process is in another user namespace: the dump would choose its users. */
+/** Fails a restore whose first process is in another user namespace: the dump could then choose its uid mapping. */
 export function checkInside(userPath: string, pid: number): void {
   if (statSync(`/proc/${pid}/ns/user`).ino !== statSync(userPath).ino)
     throw new GodwitError(

@@ -19,7 +19,7 @@ export const stagedPath = ({ staging }: ContainerPaths, folder: string): string 
 export const reachablePath = (spec: ContainerSpec, paths: ContainerPaths, folder: string): string =>
   isGuest(spec) ? stagedPath(paths, folder) : folder;
 
-/** Mounts one of the container's folders or files at its `stagedPath`, with the mounts below it if it `hasMounts`. */
+/** Bind-mounts one of the container's folders or files at its `stagedPath`; recursively if `hasMounts` is set. */
 export function stage(paths: ContainerPaths, folder: string, hasMounts = false): void {
   const target = stagedPath(paths, folder);
   const isFile = statSync(folder).isFile();
@@ -30,7 +30,7 @@ export function stage(paths: ContainerPaths, folder: string, hasMounts = false):
     chmodSync(parent, 0o710);
   }
   mount(folder, target, null, MountFlag.bind | (hasMounts ? MountFlag.recursive : 0));
-  // On hosts with systemd the new mount would be a peer of the first, and pass on whatever is mounted on it.
+  // On hosts with systemd the new mount would be a shared peer of the first, and propagate mounts to it.
   mount("none", target, null, MountFlag.private);
 }
 

@@ -5,12 +5,12 @@ import { chownSync, mkdirSync, writeFileSync } from "node:fs";
 import { GUEST_ROOT } from "../../model/guest.ts";
 import { folderInside } from "../../native/read-inside.ts";
 
-/** systemd skips most namespaces that it may not make, but fails a unit for this one. */
+/** systemd skips most namespaces that it is not allowed to create, but PrivateUsers makes the unit fail. */
 const DROP_IN = `# Godwit writes this at each start: a system container cannot make user namespaces.
 [Service]
 PrivateUsers=no
 `;
-/** It is not /run/systemd/system, because scripts take that folder as proof that systemd runs. */
+/** Avoids /run/systemd/system, because scripts take that folder as proof that systemd is running. */
 const FOLDERS = ["systemd", "systemd/system.control", "systemd/system.control/service.d"];
 
 /**

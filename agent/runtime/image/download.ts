@@ -11,8 +11,8 @@ import { causeOf, isDenied } from "../../../shared/net/nats-errors.ts";
 import { findPieces } from "./pieces.ts";
 
 /**
- * Pause before the second attempt. It doubles with each attempt up to LONGEST_PAUSE_MS, so that an outage of
- * an hour does not fill the server's log with requests.
+ * Delay before the first retry. The backoff doubles up to LONGEST_PAUSE_MS, so that an outage of an hour does not fill
+ * the server's log with requests.
  */
 const AGAIN_MS = 250;
 const LONGEST_PAUSE_MS = 2_000;
@@ -69,7 +69,7 @@ function isRefusal(error: unknown): boolean {
   return isDenied(error) || (cause instanceof Error && cause.constructor === Error);
 }
 
-/** Repeats `ask` until it succeeds or its refusal is final. */
+/** Retries `ask` until it succeeds or is refused for good. */
 async function insist<T>(
   { connection, object, logger, signal }: Download,
   ask: () => Promise<T>,

@@ -6,10 +6,10 @@ import type { Image } from "../../../proto/gen/godwit/v1/spec.ts";
 import type { ImageStore } from "./store.ts";
 
 const LOOK_MS = 3_600_000;
-/** This outlasts the maintenance of a host, after which its containers return. */
+/** Hourly checks before an unused image is removed. This outlasts maintenance, after which containers return. */
 const UNUSED_LOOKS = 24;
 
-/** @param inUse returns the images of all containers that this host has anything of */
+/** @param inUse returns the images of all containers that have any state on this host */
 export function pruneImages(
   store: Pick<ImageStore, "list" | "prune">,
   inUse: () => readonly Image[],

@@ -102,8 +102,8 @@ class DiskImageStore implements ImageStore {
   }
 
   /**
-   * Removes a folder without being awaited: it may have hundreds of thousands of files, and the agent's start
-   * must not wait for them.
+   * Removes a folder in the background: it may have hundreds of thousands of files, and the agent's start must not wait
+   * for them.
    */
   #discard(path: string): void {
     removeInBackground(path).catch((error: unknown) =>

@@ -51,8 +51,8 @@ const MEASURE_MS = 600_000;
 interface Kept {
   readonly copy: KeptCopy;
   /**
-   * When the copy was made, on the clock of performance.now(), which nobody can set. Negative when that was
-   * before this agent started.
+   * When the copy was made, on the monotonic clock of performance.now(). Negative when that was before this agent
+   * started.
    */
   readonly sinceMs: number;
 }
@@ -126,9 +126,9 @@ export class KeptStore implements AsyncDisposable {
   }
 
   /**
-   * Takes over the writable layer of a container that has no running processes. After a crash at any point,
-   * it can be called again. If the disk has no room for the description even without older copies, it throws,
-   * and the layer stays where it is.
+   * Moves the writable layer of a container without running processes into the store. Safe to call again after a crash
+   * at any point. If the description does not fit on the disk even without older copies, it throws, and the layer stays
+   * where it is.
    */
   async keep(record: ContainerRecord, { data, upper }: ContainerPaths): Promise<void> {
     const { containerId, epoch, spec } = record;

@@ -20,9 +20,9 @@ const readAsync = promisify(read);
 const WINDOW_BLOCKS = 16;
 /** A thread hashes this many blocks at a time. */
 const RUN_BLOCKS = 128;
-/** The other threads of libuv's pool must stay free for CRIU's answers and for the stream. */
+/** The other threads of libuv's pool must stay free for reading CRIU's replies and for the stream. */
 const THREADS = Math.min(4, availableParallelism());
-/** So few blocks are read on this thread: a trip to the pool would take longer. */
+/** Up to this many blocks are read synchronously: a trip to the thread pool would take longer. */
 const FEW_BLOCKS = 4;
 
 /** An open file of a layer. */

@@ -59,7 +59,7 @@ export class FileBlocks {
   readonly #numbers: number[];
   #words: Uint32Array;
 
-  /** Makes room for the hashes of these blocks, which are in ascending order. A hash of zeros equals no content. */
+  /** Allocates the hashes of these blocks, which are in ascending order. An all-zero hash matches no content. */
   constructor(numbers: number[] = []) {
     this.#numbers = numbers;
     this.#words = new Uint32Array(numbers.length * DIGEST_WORDS);
@@ -69,7 +69,7 @@ export class FileBlocks {
     return this.#numbers.length;
   }
 
-  /** Sets the hashes of consecutive blocks, from the block with this index among all that have data. */
+  /** Sets the hashes of consecutive blocks, starting at `index` in the list of blocks that have data. */
   setAt(index: number, digests: Uint32Array): void {
     this.#words.set(digests, index * DIGEST_WORDS);
   }
@@ -87,8 +87,8 @@ export class FileBlocks {
   }
 
   /**
-   * Takes over the hashes that `other` has of its own blocks, or of those with a 1 in `chosen`. Returns the indexes of
-   * its remaining blocks.
+   * Copies from `other` the hashes of the blocks that both have, or only of those with a 1 in `chosen`. Returns the
+   * indexes of this object's remaining blocks.
    */
   takeFrom(other: FileBlocks, chosen?: Uint8Array): number[] {
     const remaining: number[] = [];

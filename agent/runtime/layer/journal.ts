@@ -1,5 +1,5 @@
 /**
- * Records which files change on the file system of a tree, so that a copy need not scan the tree.
+ * Records with fanotify which files change on the file system of a tree, so that a copy need not scan the tree.
  *
  * The kernel reports a change after it has happened. It does not report writes through mappings or by AIO, but it does
  * report when such a file is closed. Until then, writers.ts finds the file.
@@ -27,7 +27,7 @@ import { removeUnlessMounted } from "./remove.ts";
 
 /** The kernel queues 16,384 events by default. */
 const READ_EVERY_MS = 20;
-/** A scan takes less than looking at more changes than this. */
+/** Beyond this many changes, a full scan is faster than looking at each. */
 const MAX_CHANGES = 500_000;
 
 /** Collects the changes on the whole file system, also those outside of the tree. */
@@ -58,7 +58,7 @@ export class Changes implements FileEvents {
   }
 }
 
-/** Says for each type of file system whether it reports what is written through an overlayfs above it. */
+/** Caches, by file system type, whether it reports writes that are made through an overlayfs above it. */
 const reportsOverlay = new Map<number, boolean>();
 
 export class Journal implements Disposable {
@@ -108,7 +108,7 @@ export class Journal implements Disposable {
     try {
       this.#watch.read(this.#changes);
     } catch {
-      // The copy then scans the tree, and logs that.
+      // The copy then falls back to a full scan, and logs that.
       this.#changes.lost();
     }
   }

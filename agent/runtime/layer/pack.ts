@@ -58,13 +58,13 @@ export interface PackOptions {
    * inode (`sent`), only blocks with other content are sent.
    */
   readonly blocks?: SentBlocks;
-  /** Chooses smaller files to be remembered too, because they will be compared whatever their stamps say. */
+  /** Selects smaller files whose block hashes are kept too, because they will be compared regardless of their stamps. */
   readonly isCompared?: (path: string, stamp: EntryStamp) => boolean;
-  /** Spares reading the blocks that have not changed. */
+  /** Lets the packer skip reading blocks that have not changed. */
   readonly written?: WrittenBlocks | undefined;
   /**
-   * Wall clock at which the caller looked for files that change without their times. A file that has changed
-   * since may have become one of them, so its stamp is not settled. Default: when the file is read.
+   * Wall-clock time at which the caller looked for files that can change without new timestamps (writers.ts). A file
+   * that has changed since may have become one, so its stamp is not settled. Default: when the file is read.
    */
   readonly lookedAtMs?: number | undefined;
 }
@@ -89,7 +89,7 @@ export async function* packLayer(
       ? openSource(root, path, links, options.lookedAtMs ?? Date.now())
       : undefined;
     if (source === undefined) {
-      // It may come back with the same stamp, after its copy was changed under another name.
+      // The entry may reappear with the same stamp, after its copy was changed through another hard link.
       const old = options.sent?.get(path);
       if (old !== undefined) options.sent?.set(path, { ...old, settled: false });
       options.blocks?.delete(path);
@@ -120,7 +120,7 @@ export async function* packLayer(
   yield* pieces.end();
 }
 
-/** A folder of a running container may have been left out, or sent as something else, and be back now. */
+/** In a running container, the parent may have been skipped or sent as another kind, and have reappeared since. */
 const hasParent = (path: string, { sent, tolerateVanished }: PackOptions): boolean =>
   !tolerateVanished ||
   sent === undefined ||
@@ -162,7 +162,7 @@ async function* packLarge(
   if (file.hasShrunk !== true) look?.hashed(now ?? sentBlocks);
 }
 
-/** Remembers a further name of a file as having the same blocks, if these are known. */
+/** Records that another hard link to a file has the same block hashes, if they are known. */
 function noteLink(path: string, { member }: Source, { blocks }: PackOptions): void {
   const linked = member.linkName === undefined ? undefined : blocks?.get(member.linkName);
   if (linked === undefined) blocks?.delete(path);

@@ -16,11 +16,11 @@ export interface Rescanned {
 }
 
 /**
- * Looks at the entries that have changed, at their other names, and at all that is below a name that has appeared or gone.
- * Files that were touched become unsettled in `sent`, because a write that was under way does not change their times again.
+ * Rescans the changed entries, their hard links, and everything below a name that was added or removed. Touched files
+ * become unsettled in `sent`, because a write that was in progress does not update their timestamps again.
  *
- * An entry that is no longer where it was sent is `missed`, and left out of both states. A running container
- * has then renamed or removed something just now, and the journal's next changes name it.
+ * An entry that is no longer where it was sent is `missed`, and left out of both states. The running container has then
+ * just renamed or removed something, and the journal's next changes name it.
  *
  * @param suspects further paths of `sent` to look at
  */

@@ -42,8 +42,8 @@ const isGone = (error: unknown): boolean => {
 };
 
 /**
- * Returns whether the opened file is at the path `full`. A running container may put a symbolic link in the place
- * of a folder while its files are read. What was opened then is not the container's, and may be the host's.
+ * Returns whether the opened file is at the path `full`. This detects a symlink race: a running container may replace a
+ * folder with a symlink while its files are read, so that the opened file is not its own, and may be the host's.
  */
 export function isAt(descriptor: number, full: Buffer): boolean {
   return readlinkSync(`/proc/self/fd/${descriptor}`, "buffer").equals(full);

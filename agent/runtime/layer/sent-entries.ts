@@ -1,4 +1,4 @@
-/** Remembers the entries of a tree as they were last sent, so that no question about them needs a look at all. Pure. */
+/** The entries of a tree as they were last sent, indexed so that no lookup has to scan all of them. Pure. */
 
 import { parentPath, ROOT_PATH } from "./paths.ts";
 import type { EntryStamp, LayerManifest } from "./stamp.ts";

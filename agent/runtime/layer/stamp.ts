@@ -21,8 +21,8 @@ export interface EntryStamp {
   readonly uid: number;
   readonly gid: number;
   /**
-   * False if the entry changed so recently that a further change may get the same time: the kernel's clock
-   * for files ticks every 1 to 10 ms. Such a stamp proves nothing.
+   * False if the entry changed so recently that a further change may get the same timestamp: the kernel's clock for
+   * files ticks every 1 to 10 ms. Such a stamp does not prove that the entry is unchanged.
    */
   readonly settled: boolean;
 }

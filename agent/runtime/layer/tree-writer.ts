@@ -34,7 +34,7 @@ import { removeUnlessMounted } from "./remove.ts";
 import { statEntry } from "./scan.ts";
 import type { Segment } from "./sparse.ts";
 
-/** If a folder has this attribute, new entries in it get an ACL that no tar entry has asked for. */
+/** If a folder has a default ACL, new entries in it inherit an ACL that the tar did not specify. */
 const DEFAULT_ACL = "system.posix_acl_default";
 const writeAsync = promisify(write);
 const SYNC_WRITE_BYTES = 64 * 1024;

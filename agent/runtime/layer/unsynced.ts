@@ -1,6 +1,6 @@
 /**
- * Brings received files to the disk. The source of a move deletes its copy soon after the switch, so a power cut on
- * the target would otherwise lose even files that the container had synced long ago.
+ * Fsyncs received files. The source of a move deletes its copy soon after the switch, so a power cut on the target
+ * would otherwise lose even files that the container had synced long ago.
  */
 
 import { closeSync, constants, fsync, openSync } from "node:fs";
@@ -9,9 +9,9 @@ import { promisify } from "node:util";
 import { syncFileSystem } from "../../native/files.ts";
 import { atPath, joinPath, splitPath } from "./paths.ts";
 
-/** For more files than this, the whole file system is synced, which also waits for what neighbours have written. */
+/** For more files than this, the whole file system is synced, which also waits for other containers' writes. */
 const MAX_FILES = 512;
-/** The other threads of libuv's pool must stay free for CRIU's answers. */
+/** The other threads of libuv's pool must stay free for reading CRIU's replies. */
 const THREADS = 2;
 /** Syncing gigabytes at once would hold up the commits of every database on the disk for a second or more. */
 const PORTION_BYTES = 16 * 1024 * 1024;

@@ -1,4 +1,4 @@
-/** Finds the files that processes have open or mapped for writing. These can change without an event, and without new times. */
+/** Finds the files that processes have open or mapped for writing. These can change without an event or new timestamps. */
 
 import { constants, lstatSync, readlinkSync } from "node:fs";
 
@@ -9,37 +9,37 @@ import { parseMountinfo } from "../../../shared/linux/mountinfo.ts";
 import { listFolder, readText } from "../../../shared/linux/proc.ts";
 import { sharedMappingsOf } from "../../native/shared-mappings.ts";
 
-/** A write sets the file's times when it begins. One that a slow disk has held up for longer than this is missed. */
+/** A write sets the timestamps when it begins. A write that a slow disk delays for longer than this is missed. */
 const LONGEST_WRITE_MS = 60_000;
 
 /** A regular file that has a name. CRIU dumps the others. */
 export interface WritableFile extends Pick<CachedStatus, "dev" | "ino" | "size" | "ctimeMs"> {
   /** The name by which it was opened, in the process's mount namespace: relative, and a byte string. */
   readonly path: string;
-  /** Its inode number may then be that of the image's file. */
+  /** Whether the file is in an overlayfs. Its inode number may then be that of the image's file. */
   readonly isInOverlay: boolean;
   /**
-   * Its times prove nothing, even on a disk. It is mapped, and a write to a page that is dirty already does not change
-   * them; or a write may be under way, whose data can arrive after the file was read.
+   * Whether its timestamps are unreliable, even on a disk. Either it is mapped, and a write to an already dirty page
+   * does not update them; or a write may be in progress, whose data can arrive after the file was read.
    */
   readonly isUnsteady: boolean;
 }
 
 export interface Writers {
-  /** Wall clock before the look. A file that has changed since may be missing. */
+  /** Wall-clock time before the search. A file that has changed since may be missing. */
   readonly lookedAtMs: number;
   readonly files: readonly WritableFile[];
-  /** False if descriptors are on their way through a unix socket, where nothing shows their files. */
+  /** False if file descriptors are in flight on a unix socket (SCM_RIGHTS), where their files cannot be seen. */
   readonly isComplete: boolean;
 }
 
-/** The crowd of a frozen container spares the look at most of its files. */
+/** What the crowd of a frozen container already knows, so that most of its files need not be examined. */
 export interface KnownWriters {
-  /** Apart from the two lists of links, these processes have only what another one has too. */
+  /** Apart from `openFiles` and `mappedFiles`, these processes have only files that another process has too. */
   readonly siblings: readonly { readonly pid: number }[];
   readonly openFiles: readonly string[];
   readonly mappedFiles: readonly string[];
-  /** These are the descriptors that are no connections, by pid. */
+  /** The file descriptors that are not connections, by pid. */
   readonly otherDescriptors: Readonly<Record<number, readonly string[]>>;
 }
 
@@ -57,7 +57,7 @@ export async function findWriters(given: Iterable<number>, known?: KnownWriters)
   const note = (link: string, status: CachedStatus | undefined, isMapped: boolean): void => {
     if (status?.kind !== "file" || status.nlink === 0) return;
     const { ctimeMs, dev, ino, size } = status;
-    // A mapping that cannot be written now can be made writable, if its file was opened so.
+    // A read-only mapping can be made writable later, if its file was opened for writing.
     if (files.has(`${dev} ${ino}`) || !isOpenForWriting(link)) return;
     const path = unlessGone(() => readlinkSync(link, "latin1").slice(1));
     const isUnsteady = isMapped || lookedAtMs - ctimeMs < LONGEST_WRITE_MS;
@@ -119,7 +119,7 @@ function unlessGone<T>(look: () => T): T | undefined {
   }
 }
 
-/** A process or a descriptor that has gone meanwhile has no file. Other errors are thrown again. */
+/** Ignores errors that mean that the process or file descriptor is gone, and rethrows all others. */
 function ifGone(error: unknown): undefined {
   const { code } = error as NodeJS.ErrnoException;
   if (code !== "ENOENT" && code !== "ESRCH" && code !== "EACCES") throw error;

@@ -11,12 +11,12 @@ import type { Segment } from "./sparse.ts";
 
 /** A smaller file is hashed in less time than it takes to sync it. */
 export const WATCHED_FROM_BYTES = 4 * 1024 * 1024;
-/** A container's limit on writes can hold a sync up for minutes, and the stream would time out. */
+/** Timeout of a sync. A container's write throttling can delay one for minutes, and the stream would time out. */
 const LONGEST_SYNC_MS = 5_000;
 /** All data of these file systems goes through the page cache, or evicts it: ext4, XFS and btrfs. */
 const FILE_SYSTEMS = new Set([0xef53, 0x5846_5342, 0x9123_683e]);
 
-/** A moment after which the blocks of a file were clean and cached, as long as no event says otherwise. */
+/** A point in time at which a file's blocks were clean and cached. They still are unless an event was counted since. */
 interface Mark {
   readonly inode: bigint;
   readonly counts: EventCounts;
@@ -80,7 +80,7 @@ export class WrittenBlocks implements Disposable {
     }
     const isClean =
       isRunning && (Buffer.compare(unchanged, now.full) === 0 || (await this.#sync(events, file)));
-    // The old mark stays true, but blames more and more blocks.
+    // If the file is not clean, keep the old mark. It stays valid, but reports more and more blocks as changed.
     const mark = isClean ? now : old;
     return { unchanged, hashed: (blocks) => mark && this.#marks.set(blocks, mark) };
   }

@@ -11,12 +11,12 @@ export interface DiskFormat {
   /** It can be resized to no less than this. */
   readonly smallestResizeBytes: number;
   readonly canShrink: boolean;
-  /** Its ballast has this much, and half a percent of the quota. */
+  /** Base size of the ballast file; half a percent of the quota is added. */
   readonly ballastBytes: number;
   readonly mountOptions: readonly string[];
   /** Arguments of mkfs, before the file. */
   readonly make: readonly string[];
-  /** Returns how much of a file system of this size its files cannot have. */
+  /** Returns how much of a file system of this size is not available for files. */
   overheadOf(sizeBytes: number): number;
   /** Returns how much of that statfs(2) counts as used. */
   reservedOf(sizeBytes: number): number;
@@ -24,7 +24,7 @@ export interface DiskFormat {
 }
 
 const XFS_LOG_BYTES = 64 * MIB;
-/** XFS holds a pool of blocks back, and enough for its table of shared blocks to grow as far as it can (measured). */
+/** XFS reserves a pool of blocks, plus enough for its refcount btree to grow to its maximum (measured). */
 const xfsReserveOf = (sizeBytes: number): number => Math.ceil(32 * MIB + 0.00698 * sizeBytes);
 
 export const DISK_FORMATS: Readonly<Record<FileSystem, DiskFormat>> = {
@@ -34,7 +34,7 @@ export const DISK_FORMATS: Readonly<Record<FileSystem, DiskFormat>> = {
     smallestResizeBytes: 256 * MIB,
     canShrink: true,
     ballastBytes: 4 * MIB,
-    // Databases overwrite in place.
+    // No copy-on-write, because databases overwrite in place.
     mountOptions: ["nodatacow"],
     // With mixed block groups, all room can be used for either data or inodes.
     make: ["--mixed", "-m", "single", "-d", "single"],
@@ -44,7 +44,7 @@ export const DISK_FORMATS: Readonly<Record<FileSystem, DiskFormat>> = {
   },
   xfs: {
     hiddenBytes: XFS_LOG_BYTES,
-    // A smaller one would have a smaller pool, and keep that when it grows.
+    // A smaller XFS would get a smaller reserve pool, and keep that size when it grows.
     smallestBytes: 640 * MIB - XFS_LOG_BYTES,
     smallestResizeBytes: 0,
     canShrink: false,

@@ -1,13 +1,13 @@
 /**
- * Decides when a file system in a sparse file gives the room that it has freed back to the host. Pure.
+ * Decides when a file system in a sparse file is trimmed, to return its freed space to the host. Pure.
  *
- * For each fsync, btrfs writes its log to blocks that it has not used for a while, and it frees them within 30 s. If they
- * go back to the host at once, the host has to allocate them again for every commit of a database, and every snapshot
- * waits until it has punched the holes. So some freed room stays in the file.
+ * For each fsync, btrfs writes its log to blocks that it has not used for a while, and it frees them within 30 s. If
+ * they were discarded at once, the host would have to allocate them again for every commit of a database, and every
+ * snapshot would wait until the holes are punched. So some freed space stays in the file.
  */
 
 const MIB = 2 ** 20;
-/** The log wanders through a block group of up to 1 GiB, and data that is overwritten after a snapshot may need another. */
+/** The btrfs log cycles through a block group of up to 1 GiB; data overwritten after a snapshot may need another. */
 const MAX_KEPT_BYTES = 2048 * MIB;
 const SHARE_OF_HOST = 1 / 16;
 /** Less than this is not worth a trim. */
@@ -20,12 +20,12 @@ export interface Room {
   readonly usedBytes: number;
 }
 
-/** Returns how much freed room a file may keep. The less room the host has, the sooner it gets it back. */
+/** Returns how much freed space a file may keep. The less free space the host has, the less that is. */
 export const keptBytesFor = (hostFreeBytes: number): number =>
   Math.min(MAX_KEPT_BYTES, SHARE_OF_HOST * hostFreeBytes);
 
 export class FreedRoom {
-  /** The smallest surplus of the file since the last trim. It is negative if programs have reserved room with fallocate. */
+  /** Minimum of fileBytes - usedBytes since the last trim. It is negative if programs have used fallocate. */
   #baseBytes = 0;
 
   /** Returns whether more than `keptBytes` have been freed since the last trim. */
@@ -34,7 +34,7 @@ export class FreedRoom {
     return fileBytes - usedBytes - this.#baseBytes > Math.max(MIN_BYTES, keptBytes);
   }
 
-  /** A surplus that a trim has left does not cause the next one. */
+  /** Resets the baseline, so that what a trim could not free does not trigger the next one. */
   trimmed({ fileBytes, usedBytes }: Room): void {
     this.#baseBytes = fileBytes - usedBytes;
   }

@@ -41,7 +41,7 @@ type Fill = (top: string) => Promise<void>;
 interface DiskOptions {
   /** Further options of the mount. */
   readonly mountOptions?: readonly string[];
-  /** Freed room goes back to the host only through `trim`, which makes fsync and snapshots faster; see freed-room.ts. */
+  /** Mounts without discard, so only `trim` returns freed space. That speeds up fsync and snapshots; see freed-room.ts. */
   readonly keepsFreedRoom?: boolean;
 }
 
@@ -116,8 +116,8 @@ export class QuotaDisk {
   }
 
   /**
-   * Makes room for a container that does not run yet. Call `enforce` before it does.
-   * @param fileSystem counts only if there is none yet
+   * Prepares the file system for a container that does not run yet. Call `enforce` before it does.
+   * @param fileSystem applies only if no file system exists yet
    */
   async prepare(quotaBytes: number, signal: AbortSignal, fileSystem: FileSystem = "btrfs"): Promise<void> {
     if (!this.exists) {
@@ -127,7 +127,7 @@ export class QuotaDisk {
     await unmountAndRemove(this.#draft);
     await this.#trimming;
     if (this.isReadOnly) await unmountBelow(this.#folder);
-    // An earlier version may have mounted it, or an agent that died while it shrank.
+    // Reset the discard option: an earlier version, or an agent that died while shrinking, may have mounted it.
     if (this.isMounted) await this.#discard(Discard.byTrim);
     await this.mount();
     for (const name of ["upper", "work"]) await unmountAndRemove(`${this.#data}/${name}`);
@@ -149,7 +149,7 @@ export class QuotaDisk {
     const { bavail, bsize } = statfsSync(this.#mounted);
     const [present, wanted] = [this.#ballastBytes, this.#roomBeyond(quotaBytes)];
     if (wanted < present) return await truncate(`${this.#mounted}/ballast`, Math.max(0, wanted));
-    // The last two megabytes cannot be allocated.
+    // fallocate cannot allocate the last two megabytes.
     const more = Math.min(wanted - present, bavail * bsize - 2 * MIB);
     if (more > 0) {
       const range = ["--offset", String(present), "--length", String(more)];
@@ -165,7 +165,7 @@ export class QuotaDisk {
     return blocks * bsize - this.#format.overheadOf(blocks * bsize) - quotaBytes;
   }
 
-  /** Writes get some of the last two megabytes. If a full container got those at each restart, no ballast would be left. */
+  /** Writes can use some of the last 2 MB. If a full container got that at each restart, no ballast would be left. */
   async #writeBallast(bytes: number): Promise<void> {
     try {
       while (this.#ballastBytes < bytes) await appendFile(`${this.#mounted}/ballast`, BALLAST_STEP);
@@ -179,7 +179,7 @@ export class QuotaDisk {
   async dropBallast(): Promise<void> {
     if (this.#ballastBytes === 0) return;
     const [format, ballast] = [this.#format, `${this.#mounted}/ballast`];
-    // If it cannot shrink, most of its ballast may stand in for that.
+    // A file system that cannot shrink keeps the part of its ballast that covers its excess size.
     const keptBytes = format.canShrink
       ? 0
       : this.#roomBeyond(this.#quotaBytes) - ballastFor(format, this.#quotaBytes);
@@ -188,12 +188,12 @@ export class QuotaDisk {
     await this.#commit();
   }
 
-  /** Gives freed room back to the host if there is more than the host can spare. Call it often. It never rejects. */
+  /** Trims the file system if it holds more freed space than the host can spare. Call it often. It never rejects. */
   async trim(): Promise<void> {
     await (this.#trimming ??= this.#trimBeyond(() => keptBytesFor(roomIn(this.#data).freeBytes)));
   }
 
-  /** Gives all freed room back. Call it before an unmount, and `trim` no more. It never rejects. */
+  /** Trims all freed space. Call it before an unmount, and do not call `trim` afterwards. It never rejects. */
   async trimAll(): Promise<void> {
     while (this.#trimming !== undefined) await this.#trimming;
     await (this.#trimming = this.#trimBeyond(() => 0));
@@ -215,7 +215,7 @@ export class QuotaDisk {
     return { fileBytes: 512 * statSync(`${this.#folder}/image`).blocks, usedBytes: this.usedBytes() ?? 0 };
   }
 
-  /** Changes how a file system that keeps freed room gives it back. Both ways are safe, so a failure is only logged. */
+  /** Changes the discard option, if the file system keeps freed space. Both are safe, so a failure is only logged. */
   async #discard(how: (typeof Discard)[keyof typeof Discard]): Promise<void> {
     if (!this.#keepsFreedRoom || !this.#format.canShrink) return;
     const { code, stderr } = await runCommand("mount", ["-o", `remount,${how}`, this.#mounted], LONG);
@@ -253,7 +253,7 @@ export class QuotaDisk {
     }
   }
 
-  /** Builds another file system, and lets one rename put it in the place of the present one, which is unmounted for that. */
+  /** Builds another file system, unmounts the present one, and replaces it with one rename. */
   async replace(quotaBytes: number, fileSystem: FileSystem, signal: AbortSignal, fill: Fill): Promise<void> {
     try {
       await this.#makeDraft(quotaBytes, fileSystem, signal, fill);
@@ -291,11 +291,11 @@ export class QuotaDisk {
     const sizeOf = (path: string): number => statfsSync(path).blocks * statfsSync(path).bsize;
     const [present, needed] = [sizeOf(this.#mounted), sizeFor(format, quotaBytes || sizeOf(this.#data))];
     const wanted = Math.max(needed, format.smallestResizeBytes);
-    // If it cannot shrink, its ballast takes up the difference.
+    // If the file system cannot shrink, its ballast takes up the difference.
     if (present >= needed && (present <= wanted || !format.canShrink)) return;
     const resize = format.resize(wanted, this.#mounted);
     if (wanted > present) {
-      // The file never shrinks: what lies behind the file system has been discarded, and takes no room.
+      // The file never shrinks: the part beyond the end of the file system has been discarded, and takes no space.
       const image = `${this.#folder}/image`;
       await truncate(image, Math.max(wanted + format.hiddenBytes, statSync(image).size));
       await mustRun("losetup", ["--set-capacity", await this.#device()]);
@@ -303,7 +303,7 @@ export class QuotaDisk {
       return;
     }
     await this.dropBallast();
-    // No later trim reaches what then lies behind the file system.
+    // Discard now: after shrinking, no trim reaches the part beyond the end of the file system.
     await this.#discard(Discard.atOnce);
     if (this.#keepsFreedRoom) await this.trimAll();
     const { code, stderr } = await runCommand(...resize, LONG);

@@ -21,7 +21,7 @@ export interface AttachmentAddress {
   readonly address: string;
   readonly mac: string;
   readonly mtu: number;
-  /** This node's address on the container network. Undefined means that there is no way to other networks. */
+  /** This node's address on the container network. Undefined means that there is no route to other networks. */
   readonly gateway?: string | undefined;
   readonly addresses?: Addresses | undefined;
 }
@@ -47,14 +47,14 @@ const SETTINGS = [
 ];
 
 const GATEWAY_SETTINGS = [
-  // A host passes some packets on to a neighbour of their sender, but that must not change the sender's routes.
+  // Ignore ICMP redirects: a host forwards some packets to a neighbour of their sender, whose routes must not change.
   "net.ipv4.conf.all.accept_redirects=0",
   "net.ipv4.conf.eth0.accept_redirects=0",
-  // All interfaces hear the same broadcasts. Each speaks for its own address only.
+  // All interfaces receive the same broadcasts, so each must use only its own address in ARP.
   "net.ipv4.conf.all.arp_ignore=1",
   "net.ipv4.conf.all.arp_announce=2",
   "net.ipv4.conf.default.arp_notify=1",
-  // Tracking meets connections in their middle after a move, and the sockets check the packets anyway.
+  // After a move, conntrack picks up connections mid-stream, and the sockets validate the packets anyway.
   "net.netfilter.nf_conntrack_tcp_be_liberal=1",
   "net.netfilter.nf_conntrack_checksum=0",
 ];
@@ -66,7 +66,7 @@ const LAN6_SETTINGS = ["addr_gen_mode=1", "accept_ra=0", "accept_redirects=0", "
 function gatewayCommands({ address, addresses, gateway }: AttachmentAddress): string[] {
   if (gateway === undefined) return [];
   const way = `via ${gateway} dev eth0`;
-  // A restored socket may send before the link is plugged in. ARP would be tried again only a second later.
+  // A permanent entry: a restored socket may send before the link is plugged in, and ARP retries only after 1 s.
   const neighbour = `neigh add ${gateway} lladdr ${macOfAddress(gateway)} dev eth0 nud permanent`;
   const { address: lan, address6 } = addresses?.lan ?? {};
   if (lan === undefined) return [neighbour, `route add default ${way}`];
@@ -85,7 +85,7 @@ function gatewayCommands({ address, addresses, gateway }: AttachmentAddress): st
   ];
 }
 
-/** A private network's interface sits on eth0, so that a move has only one link to unplug and to plug in. */
+/** A private network's interface is a macvlan on eth0, so that a move has only one link to unplug and to plug in. */
 function linkCommands({ address, address6, mac }: PrivateLink, at: number): string[] {
   const name = `eth${at + 1}`;
   return [
@@ -117,7 +117,7 @@ export async function prepareAttachment(
   await makeLink(attachment, address, false);
 }
 
-/** Makes the link of a namespace again, after somebody has deleted it. It has the group `unfinished` then. */
+/** Recreates a namespace's veth pair after somebody has deleted it. The new link is in the group `unfinished`. */
 export async function replaceLink(attachment: Attachment, address: AttachmentAddress): Promise<void> {
   await removeLink(attachment);
   await makeLink(attachment, address, true);
@@ -142,7 +142,7 @@ async function makeLink(attachment: Attachment, address: AttachmentAddress, isAg
     ...SETTINGS,
     ...(address.gateway === undefined ? [] : GATEWAY_SETTINGS),
     ...(address.addresses?.lan?.address6 === undefined ? [] : LAN6_SETTINGS),
-    // A container that runs may have its own values for the others.
+    // When the link is recreated, set only eth0's sysctls: a running container may have changed the others.
   ].filter((setting) => !isAgain || setting.includes(".eth0."));
   await mustRun("nsenter", [inside, "sysctl", "-q", "-w", ...settings]);
   await mustRun("nsenter", [inside, "ip", "-batch", "-"], {

@@ -10,9 +10,9 @@ const CRIU_MARK = "0xc114";
 /**
  * Until a restored container runs, drops every packet from its namespace that would end a connection.
  *
- * The container's address is announced shortly before it runs. If the restore failed then, the kernel would tell
- * the peers of the container's connections that it does not know them. The connections would be lost although the
- * container can still be restored, or is resumed on its source host. TCP sends again what was dropped.
+ * The container's address is announced shortly before it runs. If the restore failed then, the kernel would reset the
+ * container's connections. They would be lost although the container can still be restored, or is resumed on its source
+ * host. TCP retransmits what was dropped.
  */
 export async function holdClosings(attachment: Attachment): Promise<void> {
   await mustRun("ip", ["netns", "exec", attachment.namespace, "nft", "-f", "-"], {

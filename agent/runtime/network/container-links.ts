@@ -1,6 +1,6 @@
 /**
  * Repairs the host's ends of containers' links. A frozen copy of a moving container must stay off the bridge, so the
- * agent notes its intent in each link's group, in the same call that plugs or unplugs it. That outlasts the agent.
+ * agent stores its intent in each link's netdev group, in the call that plugs or unplugs it. That survives restarts.
  */
 
 import { basename } from "node:path";
@@ -42,7 +42,7 @@ const wantedOf = ({ group, master, mtu }: State, leastMtu: number) =>
       group === LinkGroup.plugged || (group !== LinkGroup.unplugged && master === BRIDGE) ? BRIDGE : "none",
   }) as const;
 
-/** Puts a link right, and returns what was wrong with it. */
+/** Repairs a link, and returns what was wrong with it. */
 export function repairLink(link: string, leastMtu: number, { facts, links }: Survey): Difference[] {
   const seen = links.get(link);
   if (seen === undefined) return [];
@@ -50,7 +50,7 @@ export function repairLink(link: string, leastMtu: number, { facts, links }: Sur
   const isNoted = before.master !== BRIDGE || before.group === LinkGroup.plugged;
   if (isNoted && differencesOf(linkFacts(link, wantedOf(before, leastMtu)), facts).length === 0) return [];
 
-  // A move may have plugged or unplugged the link since the survey. Nothing else runs between this look and the change.
+  // Read again: a move may have plugged or unplugged the link since the survey. No await follows until the change.
   const [index, bridge, flags] = [hostIndexOf(link), hostIndexOf(BRIDGE), numberOf(link, "flags")];
   if (index === 0 || bridge === 0) return [];
   const master = basename(readLink(`/sys/class/net/${link}/master`)) || "none";

@@ -1,10 +1,10 @@
 /**
  * Resets connections that CRIU leaves out of a dump.
  *
- * These are connections that no process of the container had when it was frozen, and whose other ends had not
- * received everything yet. The other ends would wait for ever, because they have nothing to send and nobody
- * sends to them. So each gets a packet that it must answer, from where the container runs now. The answer
- * reaches a kernel that does not know the connection and resets it.
+ * These are connections that no process of the container had open when it was frozen, and whose peers had not received
+ * everything yet. The peers would wait for ever, because they have nothing to send and nobody sends to them. So each
+ * gets a probe that it must answer, from where the container runs now. The answer reaches a kernel that does not know
+ * the connection and resets it.
  */
 
 import { randomInt } from "node:crypto";

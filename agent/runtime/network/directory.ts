@@ -11,7 +11,7 @@ import {
   type Listing,
 } from "../../../proto/gen/godwit/v1/network.ts";
 
-/** A private address is unique only together with its network. */
+/** Returns the lookup key of a private address, which is unique only within its network. */
 export const privateKey = (network: string, address: string): string =>
   `${network}/${withoutPrefix(address)}`;
 
@@ -31,14 +31,14 @@ export const groupsOf = ({ addresses, networking, project }: ListedContainer): s
 /** Returns the group of all containers of a project, including those that are only in private networks. */
 export const wholeProject = (project: string): string => `all_of_${project}`;
 
-/** Whether a container is meant by the `from` of a rule. */
+/** Whether a container matches the `from` of a rule. */
 export const isMeantBy = (from: string, { name, project, service }: ListedContainer): boolean =>
   from === "any" ||
   from === `project:${project}` ||
   from === `container:${name}` ||
   from === `service:${service}`;
 
-/** Sets a key or removes it. A key is removed only by its owner, because a name may have gone to another already. */
+/** Sets or deletes a key. It is deleted only if it still maps to `value`, because a name may have been reused. */
 const file = <T>(map: Map<string, T>, key: string, value: T, isThere: boolean): void => {
   if (isThere) map.set(key, value);
   else if (map.get(key) === value) map.delete(key);
@@ -74,7 +74,7 @@ export class Directory {
    * the LAN or access to the hosts, and those of earlier versions. A change need not look at all the others.
    */
   readonly notable = new Map<string, ListedContainer>();
-  /** Projects without a way out. */
+  /** Projects without outbound access. */
   readonly closedProjects = new Set<string>();
   /** Addresses of lost nodes on the container network. */
   readonly lostNodes = new Set<string>();
@@ -140,7 +140,7 @@ export class Directory {
   }
 }
 
-/** Puts the directory together from the leader's slices. The last edition stays in use until the next is complete. */
+/** Assembles the directory from the leader's slices. The previous edition stays in use until the next is complete. */
 export class DirectoryReader {
   directory: Directory;
   position = DirectoryPosition.create();

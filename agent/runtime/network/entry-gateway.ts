@@ -1,8 +1,8 @@
 /**
- * Holds the cluster's entry address on this host, and hands it over with its connections.
+ * Holds the cluster's entry address on this host, and hands it over with its conntrack entries.
  *
- * It lives in a network namespace of its own, plugged in like a container with an address of the LAN. It has the same
- * MAC address on every host, so containers answer to it wherever it is (gateways.ts), and nothing of the host itself
+ * It lives in a network namespace of its own, plugged in like a container with a LAN address. It has the same MAC
+ * address on every host, so containers' replies reach it wherever it is (gateways.ts), and nothing of the host itself
  * can be reached through it.
  */
 
@@ -32,9 +32,9 @@ const ATTACHMENT = attachmentOf("entry");
 const MAC = macOfAddress(ENTRY_GATEWAY);
 /** The former holder keeps working for this long while it waits for the next. */
 const SENDER_PATIENCE_MS = 20_000;
-/** After this, the next holder begins without the connections. Each is then picked up by its client's next packet. */
+/** After this timeout, the next holder starts without conntrack entries. Each client's next packet recreates its own. */
 const RECEIVER_PATIENCE_MS = 5_000;
-/** The former holder's last packets may teach the hosts the old place again, so the new one is repeated after these. */
+/** The former holder's last packets may make hosts relearn the old location, so announce again after these delays. */
 const ANNOUNCE_AFTER_MS = [20, 100, 500];
 
 const tableOf = (address: string, forwards: readonly Forward[]): Table => ({
@@ -42,7 +42,7 @@ const tableOf = (address: string, forwards: readonly Forward[]): Table => ({
   sets: new Map(),
   chains: new Map([
     ["arriving", { hook: "nat hook prerouting priority dstnat", rules: [`ip daddr ${address} jump ports`] }],
-    // A container would answer its neighbour directly, past the translation.
+    // Without source NAT, a container would reply to its neighbour directly, bypassing the DNAT.
     [
       "leaving",
       {
@@ -50,7 +50,7 @@ const tableOf = (address: string, forwards: readonly Forward[]): Table => ({
         rules: [`ip saddr ${CONTAINER_CIDR} ct status dnat masquerade`],
       },
     ],
-    // A container's packet of an unknown connection must not begin a flow, which would be in the way of the client's.
+    // A container's packet of an unknown connection must not create a conntrack entry that clashes with the client's.
     ["through", { hook: "filter hook forward priority filter", rules: ["ct status dnat accept", "drop"] }],
     ["ports", { rules: forwardRules(forwards) }],
   ]),
@@ -78,7 +78,7 @@ export class EntryGateway implements Disposable {
   readonly #means: EntryMeans;
   readonly #filter = new PacketFilter(ATTACHMENT.namespacePath);
   readonly #end = new AbortController();
-  /** The namespace is plugged in for this entry. The alias of its link keeps these two for the next agent. */
+  /** The entry for which the namespace is plugged in. Both fields are saved in the link's alias for the next agent. */
   #held: { readonly id: string; readonly address: string } | undefined;
 
   constructor(means: EntryMeans) {
@@ -107,7 +107,7 @@ export class EntryGateway implements Disposable {
     );
   }
 
-  /** One call at a time. */
+  /** Calls must not overlap. */
   async follow(orders: EntryOrders): Promise<void> {
     const { entry } = orders;
     if (entry?.node === this.#means.node) return await this.#hold(entry, orders);
@@ -163,7 +163,7 @@ export class EntryGateway implements Disposable {
     return { role, migration: `${entry.id}-entry`, node, identity, peerNode, peerKey };
   }
 
-  /** Connections that begin after this are picked up too: the next holder chooses the same container for them. */
+  /** Connections that begin after the export survive too: the next holder chooses the same container for them. */
   async #send(ends: StreamEnds): Promise<void> {
     const { streams } = this.#means;
     await using stream = await openSender({

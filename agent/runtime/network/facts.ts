@@ -54,7 +54,7 @@ export const routeFact = (to: string, { dev, gateway, mtu }: Way, table: number 
   `${gateway === undefined ? "" : `via ${gateway} `}dev ${dev}${mtu === undefined ? "" : ` mtu ${mtu}`}`,
 ];
 
-/** The route that comes with a link's address. Other links may have one to the same network. */
+/** The connected route that comes with a link's address. Other links may have one to the same network. */
 export const networkFact = (link: string, network: string): Fact => [
   `route of ${link} to ${network}`,
   PRESENT,

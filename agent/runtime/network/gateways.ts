@@ -1,12 +1,12 @@
 /**
- * Keeps each connection of a container with the gateway through which it came.
+ * Pins each connection of a container to the gateway through which it came.
  *
- * Only one host can translate a connection: the one whose address the other end knows. So the container's own
- * namespace notes in the connection's mark who sent its last packet, and the host at the other end of its link sends
- * the connection's packets there (rules/link-table.ts), wherever the container is by then.
+ * Only one host can do a connection's NAT: the one whose address the peer knows. So the container's own namespace
+ * stores in the conntrack mark which gateway sent the last packet, and the host at the other end of its link sends the
+ * connection's packets there (rules/link-table.ts), wherever the container is by then.
  *
- * New connections have no mark, and leave by the present host. A service's address works the same way: the host
- * picks a replica for the first packet, and from its answer on both speak directly.
+ * New connections have no mark, and leave through the present host. A service's address works the same way: the host
+ * picks a replica for the first packet, and from its reply on, client and replica talk directly.
  */
 
 import { withoutPrefix } from "../../../shared/net/ipv4.ts";
@@ -28,11 +28,11 @@ interface Tracked {
   readonly managesNetwork: boolean;
 }
 
-/** Leaves out of tracking what needs no gateway, which saves time for each packet and for each move. */
+/** Exempts traffic that needs no gateway from conntrack, which saves time for each packet and for each move. */
 function untracked({ addresses, managesNetwork }: Tracked, side: "in" | "out"): string[] {
   const [link, peer, own] = side === "in" ? ["iifname", "saddr", "daddr"] : ["oifname", "daddr", "saddr"];
   if (managesNetwork) return [];
-  // A replica translates connections to its service's address, and those come from the container network.
+  // A replica does the NAT for connections to its service's address, and those come from the container network.
   const local = addresses?.service
     ? [`ip ${peer} 127.0.0.0/8`]
     : [`${link} != "eth0"`, `ip ${peer} ${CONTAINER_CIDR}`];
@@ -45,7 +45,7 @@ function trackingTable(tracked: Tracked): Table {
   const toOwn = [`ip daddr ${service} dnat to ${withoutPrefix(tracked.address)}`];
   const remembered = [
     `iifname "eth0" ip saddr != { ${CONTAINER_CIDR}, ${RESOLVER_ADDRESS} }`,
-    // Every host passes on what comes from an address of the LAN, so those packets need no particular one.
+    // Every host forwards packets from a container's LAN address, so those connections need no particular gateway.
     ...(lan === undefined ? [] : [`ip daddr != ${lan.address}`]),
     `ct state new,established jump ${CHAINS.remember}`,
   ];
@@ -63,14 +63,14 @@ function trackingTable(tracked: Tracked): Table {
         ? []
         : ([
             ["service_in", { hook: "nat hook prerouting priority dstnat", rules: toOwn }],
-            // The bridge never sends a packet back to where it came from, so a replica answers itself.
+            // The bridge never sends a packet back to its port, so a replica that calls its own service is served locally.
             ["service_out", { hook: "nat hook output priority -100", rules: toOwn }],
           ] as const)),
     ]),
   };
 }
 
-/** All interfaces of a container get each broadcast that reaches one. This keeps only the right copy. */
+/** Every interface of a container receives each broadcast that reaches one. These rules drop the wrong copies. */
 function linksTable({ links }: Addresses): Table {
   const rules = [
     `iifname "eth0" ${isPrivateSender} drop`,

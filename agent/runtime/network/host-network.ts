@@ -74,7 +74,7 @@ interface Means {
   readonly changed: () => void;
 }
 
-/** Whether the LAN is to send a container's packets to this host. */
+/** Whether this host owns the container's LAN address, so that the LAN should send its packets here. */
 const isOwned = ({ desired, migration, role }: DesiredAllocation): boolean =>
   desired === DesiredState.RUNNING &&
   (role === Role.OWNER || (role === Role.SOURCE && migration?.switched !== true));
@@ -179,7 +179,7 @@ export class HostNetwork implements Disposable {
   expectDirectory(isSent: boolean): void {
     if (isSent === this.#expectsDirectory) return;
     this.#expectsDirectory = isSent;
-    // Such a leader makes containers that a directory of an earlier leader would lack.
+    // A leader that sends no directory creates containers that the old directory would lack, so drop that.
     if (!isSent) this.#reader = new DirectoryReader();
     void this.#update();
   }
@@ -206,7 +206,7 @@ export class HostNetwork implements Disposable {
     return this.#wireGuard.offeredKey;
   }
 
-  /** @param isHurried leaves out what takes milliseconds to find out anew */
+  /** @param isHurried uses cached values for whatever takes milliseconds to recompute */
   report(isHurried = false): Pick<Report, "directory" | "entryId" | "translated"> {
     const { directory, position } = this.#reader;
     const translated = this.#isInformed ? this.#translations.count(directory, isHurried) : undefined;
@@ -259,7 +259,7 @@ export class HostNetwork implements Disposable {
     return this.#upkeep.rules.fault === "";
   }
 
-  /** Whether the rules can be set. Those of the last agent stay in force until then. */
+  /** Whether enough is known to set the rules. Until then, the previous agent's rules stay in force. */
   get #isInformed(): boolean {
     return this.#nodeAddress !== undefined && (this.#reader.isFresh || !this.#expectsDirectory);
   }
@@ -268,7 +268,7 @@ export class HostNetwork implements Disposable {
     for (const untilMs = performance.now() + READY_WITHIN_MS; performance.now() < untilMs; await delay(10)) {
       const isListed = !this.#expectsDirectory || this.#reader.directory.containers.has(id);
       if (!this.#isInformed || !isListed) continue;
-      // The first rules load the kernel's connection tracking, whose settings the namespace needs.
+      // The first rules load the conntrack module, whose sysctls the namespace needs.
       if (this.#links.size === 0) await this.#upkeep.rules.run();
       return;
     }
@@ -291,7 +291,7 @@ export class HostNetwork implements Disposable {
   }
 
   async #update(): Promise<void> {
-    // The entry address may wait for another host, and nothing else waits for it.
+    // Not awaited: the entry address may be waiting for another host, and nothing else depends on it.
     void this.#upkeep.entry.run();
     const { paths, routes, rules } = this.#upkeep;
     await Promise.all([rules.run(), routes.run(), paths.run()]);
@@ -300,7 +300,7 @@ export class HostNetwork implements Disposable {
   #tick(): void {
     const { overlay, ...others } = this.#upkeep;
     const isFenced = this.#means.fence.isClosed;
-    // The overlay would bring up the links that the fence has taken down.
+    // No retry while fenced: the overlay would bring up the links that the fence has taken down.
     if (overlay.fault !== "" && !isFenced) void overlay.run().then(() => this.#update());
     for (const upkeep of Object.values(others)) upkeep.retry();
     if (isFenced !== this.#wasFenced || this.#routes.isDue) void this.#upkeep.routes.run();

@@ -4,7 +4,7 @@ import { existsSync } from "node:fs";
 
 export const HAS_IPV6 = existsSync("/proc/net/if_inet6");
 
-/** These words of `ip link set` keep an interface from giving itself an address. Without IPv6, they would be refused. */
+/** Arguments of `ip link set` that suppress the link-local address. Without IPv6, the kernel would refuse them. */
 export const NO_LINK_LOCAL = HAS_IPV6 ? "addrgenmode none" : "";
 
 /** Returns the address at which a node is the IPv6 router of its containers. It is unique, because all share one link. */

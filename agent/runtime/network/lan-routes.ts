@@ -18,7 +18,7 @@ import { addressFact, type Fact, neighbourFact, proxyFact, routeFact } from "./f
 import { HAS_IPV6, routerOf } from "./ipv6.ts";
 import { BRIDGE, OWNED, PASSED_ON } from "./names.ts";
 
-/** An announcement may be lost, so it is repeated each second for this long, and then now and again. */
+/** An announcement may be lost, so it is repeated each second for this long, and every REPEAT_MS afterwards. */
 const EAGER_MS = 3_500;
 const EAGER_REPEAT_MS = 500;
 const REPEAT_MS = 30_000;
@@ -43,7 +43,7 @@ function forwardIpv6(): void {
   write(`${BRIDGE}/disable_ipv6`, 0);
   write("all/proxy_ndp", 1);
   if (read("all/forwarding") === "1") return;
-  // A host that forwards ignores routers and forgets its own default route, unless accept_ra is 2.
+  // With forwarding on, a host ignores router advertisements and loses its default route, unless accept_ra is 2.
   for (const [name, addresses = []] of Object.entries(networkInterfaces()))
     if (name !== BRIDGE && addresses.some(({ family }) => family === "IPv6"))
       if (read(`${name}/accept_ra`) === "1" && read(`${name}/forwarding`) === "0")
@@ -64,10 +64,10 @@ export class LanRoutes {
     this.#answered.clear();
   }
 
-  /** One call at a time. */
+  /** Calls must not overlap. */
   async apply(routes: readonly LanRoute[], hasServices: boolean, nodeAddress = ""): Promise<void> {
     const wanted = new Map<string, string>();
-    // An IPv6 route cannot lead to an IPv4 address, so the container's MAC address is given with it.
+    // An IPv6 route cannot have an IPv4 next hop, so add a neighbour entry with the container's MAC address.
     const neighbours = new Map<string, string>();
     const answered: { address: string; external: string }[] = [];
     for (const { isOwned, lan, via } of routes) {
@@ -88,7 +88,7 @@ export class LanRoutes {
     this.#applied = undefined;
     this.facts = [];
     const proxies = new Set(answered.map(({ address, external }) => `proxy ${address} dev ${external}`));
-    // By default, the kernel waits up to 0.8 s before it answers for somebody else.
+    // By default, the kernel delays proxy ARP and NDP replies by up to 0.8 s.
     for (const { address, external } of answered)
       writeFileSync(`/proc/sys/net/ipv${isIP(address)}/neigh/${external}/proxy_delay`, "0");
     if (neighbours.size > 0) forwardIpv6();
@@ -137,7 +137,7 @@ export class LanRoutes {
     this.#announce();
   }
 
-  /** Whether `apply` would announce an address. Look at this every second. */
+  /** Whether `apply` would announce an address. Poll this every second. */
   get isDue(): boolean {
     return this.#due(performance.now()).length > 0;
   }

@@ -1,4 +1,4 @@
-/** Takes what connection tracking knows in one network namespace to its successor on another host. */
+/** Moves the conntrack entries (flows) of a network namespace to its successor on another host. */
 
 import { readFileSync, statSync, writeFileSync } from "node:fs";
 
@@ -18,13 +18,13 @@ import { withinNetwork } from "../../native/within-namespace.ts";
 export const FLOWS_FILE = "godwit-flows.img";
 /** A flow is stored as 13 numbers of four bytes each. */
 const FLOW_BYTES = 52;
-/** This is the kernel's own limit on hosts with over 4 GB, unless an operator has raised it. */
+/** The default of nf_conntrack_max on hosts with more than 4 GB of memory. */
 const MAX_FLOWS = 262_144;
 export const MAX_FLOW_BYTES = MAX_FLOWS * FLOW_BYTES;
 const TCP_TIME_WAIT = 7;
 const TCP_CLOSE = 8;
 
-/** Any other flow is picked up again by its next packet. */
+/** Only live flows with a mark or NAT need to move. Conntrack recreates any other from its next packet. */
 const isWorthMoving = (flow: Flow): boolean =>
   (flow.mark !== 0 || hasOtherSource(flow) || hasOtherDestination(flow)) &&
   flow.tcpState !== TCP_TIME_WAIT &&
@@ -81,7 +81,7 @@ export function saveFlows(imagesDir: string, namespacePath: string): void {
   if (bytes.byteLength > 0) writeFileSync(`${imagesDir}/${FLOWS_FILE}`, bytes, { mode: 0o600 });
 }
 
-/** Call this before the container's sockets exist, because a packet of theirs would begin a flow without a mark. */
+/** Call this before the container's sockets exist, or their packets would create conntrack entries without a mark. */
 export function restoreFlows(imagesDir: string, namespacePath: string): void {
   const path = `${imagesDir}/${FLOWS_FILE}`;
   const size = statSync(path, { throwIfNoEntry: false })?.size ?? 0;

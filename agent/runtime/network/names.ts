@@ -12,5 +12,5 @@ export const FLOOD = "00:00:00:00:00:00";
 export const OWNED = "77";
 /** Protocol number of Godwit's other routes to the bridge. */
 export const PASSED_ON = "78";
-/** systemd-networkd deletes the routing rules of others when it starts, except for those with these words. */
+/** systemd-networkd deletes foreign routing rules when it starts, unless they have this protocol. */
 export const LASTING_RULE = "protocol kernel";

@@ -8,9 +8,9 @@ const FILE = "/proc/sys/net/ipv4/neigh/default/gc_thresh3";
 const NEIGHBOURS = 131_072;
 
 /**
- * Raises the limit unless an operator has set a higher one. By default, the kernel knows 1,024 neighbours for
- * all containers of the host together. Beyond that, none of them reaches a new address, and a single
- * container that speaks to that many addresses is enough.
+ * Raises the limit unless an operator has set a higher one. By default, the kernel holds 1,024 neighbour entries for
+ * all containers of the host together. Once they are used up, no container can reach a new address, and a single
+ * container that talks to that many addresses can cause that.
  */
 export function raiseNeighbourLimit(file = FILE): void {
   try {

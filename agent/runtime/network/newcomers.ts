@@ -5,10 +5,10 @@ import type { Attachment } from "./attachment.ts";
 
 const TABLE = "godwit-newcomers";
 
-/** Group of the container's interface while its kernel accepts no new connections. Any other group lets them in. */
+/** Netdev group of the container's interface while new connections are dropped. Any other group lets them in. */
 export const NEWCOMERS_WAIT = 0x6777;
 
-/** Group of the container's loopback interface while it passes no TCP. */
+/** Netdev group of the container's loopback interface while all TCP on it is dropped. */
 export const STANDSTILL = 0x6778;
 
 /**

@@ -31,8 +31,8 @@ export const HAIRPIN_TABLE = 4788;
 /** The kernel turns IPv6 off on an interface with less. */
 const MIN_IPV6_MTU = 1_280;
 /**
- * Because of the hairpin's route, a strict check of the way back would fail, and a host that answers ARP for others
- * would answer for all containers.
+ * Because of the hairpin's route, strict reverse-path filtering would fail, and a host with proxy ARP would answer for
+ * all containers.
  */
 const BRIDGE_SETTINGS = [
   settingFact(`net/ipv4/conf/${BRIDGE}/rp_filter`, "2"),
@@ -119,9 +119,9 @@ export class OverlayNetwork {
   }
 
   /**
-   * Makes the host itself answer packets that it forwards and that would not fit into the tunnel. The tunnel's own
-   * answer keeps the tracked connection of the packet that it is made from, so for a translated connection it is
-   * translated the wrong way and never reaches the sender. Frames between containers do not go by the bridge's MTU.
+   * Lowers the bridge's MTU, so that the host itself sends "fragmentation needed" for forwarded packets that do not fit
+   * the tunnel. The tunnel's own ICMP error inherits the packet's conntrack entry, so with NAT it is translated the
+   * wrong way and never reaches the sender. Frames between containers are not subject to the bridge's MTU.
    */
   async fitInto(tunnelMtu: number): Promise<void> {
     const mtu = Math.min(this.#mtu, Math.max(tunnelMtu - VXLAN_OVERHEAD_BYTES, MIN_IPV6_MTU));
@@ -154,7 +154,7 @@ export class OverlayNetwork {
         `addr replace ${settings.nodeAddress} dev ${BRIDGE}`,
       ].join("\n"),
     });
-    // The address brings this route with it only when it is new. The command fails if the route is there.
+    // The kernel adds this route only for a new address. The command fails if the route exists.
     await runCommand("ip", [
       ...["route", "append", settings.cidr, "dev", BRIDGE],
       ...["proto", "kernel", "scope", "link", "src", withoutPrefix(settings.nodeAddress)],
@@ -163,10 +163,10 @@ export class OverlayNetwork {
   }
 
   /**
-   * A container that connects to a published port of its host is translated and sent back to the bridge. With
-   * br_netfilter, which Docker loads, the kernel would pass such a packet on as it came: with its sender's MAC address,
-   * and never out of the port through which it came in. It routes properly if the way leads through another
-   * interface, so these packets take a link whose far end puts them on the bridge (rules/link-table.ts).
+   * Hairpin NAT: a container that connects to a published port of its host is sent back to the bridge. With
+   * br_netfilter, which Docker loads, the kernel would bridge such a packet: with its sender's MAC address, and never
+   * out of the port through which it came in. It routes properly if the route leads through another interface, so these
+   * packets take a veth pair whose far end puts them on the bridge (rules/link-table.ts).
    */
   async #buildHairpin({ cidr, nodeAddress }: NetworkSettings): Promise<void> {
     const mac = macOfAddress(nodeAddress);

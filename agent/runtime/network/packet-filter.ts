@@ -23,7 +23,7 @@ export class PacketFilter {
     this.#applied = undefined;
   }
 
-  /** One call at a time, always with the same tables in the same order. */
+  /** Calls must not overlap, and must always pass the same tables in the same order. */
   async apply(tables: readonly Table[]): Promise<void> {
     const before = this.#applied;
     this.#applied = tables;
@@ -47,10 +47,10 @@ export class PacketFilter {
   }
 
   /**
-   * Makes connection tracking forget UDP flows to published ports that lead elsewhere now. They have no end that it
-   * could see, so a client that keeps sending from the same port would go to the old place for ever.
+   * Deletes the conntrack entries of UDP flows to published ports whose target has changed. Conntrack sees no end of a
+   * UDP flow, so a client that keeps sending from the same port would reach the old target for ever.
    *
-   * @param addresses returns those at which the ports answer
+   * @param addresses returns the addresses on which the ports are published
    */
   redirectDatagrams(forwards: readonly Forward[], addresses: () => readonly string[]): void {
     const udp = forwards.filter(({ port }) => protocolOf(port) === "udp");

@@ -1,4 +1,4 @@
-/** Finds the largest packet that reaches another host, also where larger ones vanish without a word. */
+/** Finds the path MTU to another host by probing, which also works where larger packets are dropped silently. */
 
 import { runCommand } from "../../../shared/programs/command.ts";
 

@@ -60,7 +60,7 @@ export class NetworkPlug implements Disposable {
     return plug;
   }
 
-  /** Looks up the container's interfaces, unless they are known. They are others after a repair of a deleted link. */
+  /** Looks up the container's interface indexes, unless they are cached. They change when a deleted link is recreated. */
   async findLinks(): Promise<void> {
     const { hostInterface, namespace } = this.#attachment;
     if (this.#hostIndex !== 0 && this.#hostIndex === hostIndexOf(hostInterface)) return;
@@ -144,8 +144,8 @@ export class NetworkPlug implements Disposable {
   }
 
   /**
-   * Stops TCP within the container until `plugIn`. The kernel's timers go on in a frozen container, and a segment that
-   * arrives between the dumps of a connection's two ends would be in neither of them.
+   * Blocks TCP on the container's loopback until `plugIn`. TCP timers keep running in a frozen container, and a segment
+   * that arrives between the dumps of a connection's two ends would be in neither of them.
    */
   stopLoopback(): void {
     this.#inside.setLink(LOOPBACK_INDEX, { group: STANDSTILL });

@@ -7,7 +7,7 @@ import { HOST_TABLE } from "./rules/host-table.ts";
 import { LINK_TABLE } from "./rules/link-table.ts";
 import { PORTS } from "../../../proto/contract/ports.ts";
 
-/** Each command fails if its object is not there, which is just as good. */
+/** A command fails if its object does not exist; such failures are ignored. */
 export async function removeNetwork(): Promise<void> {
   for (const table of [`netdev ${LINK_TABLE}`, `ip ${HOST_TABLE}`, `ip6 ${HOST_TABLE}`])
     await runCommand("nft", [`delete table ${table}`]);

@@ -20,11 +20,11 @@ import { NetworkPlug } from "./plug.ts";
 import { NetworkNews, type Survey, survey } from "./survey.ts";
 import { Upkeep } from "./upkeep.ts";
 
-/** Shortest time between two looks. The agent's own changes cause notifications too. */
+/** Minimum interval between checks. The agent's own changes cause notifications too. */
 const LOOK_MS = 2_000;
-/** The kernel sends no notification about settings and proxy entries. */
+/** Check this often anyway: the kernel sends no notification about sysctls and proxy entries. */
 const LOOK_ANYWAY_MS = 10_000;
-/** A container that manages its own network may keep its link from being made again. */
+/** Retry delay for recreating a link, which a container that manages its own network may prevent. */
 const REPLACE_AGAIN_MS = 30_000;
 const MAX_LOGGED = 20;
 
@@ -35,7 +35,7 @@ interface Means {
   /** The host's end of each container's link, by the container's id. */
   readonly links: ReadonlyMap<string, string>;
   readonly entryLink: () => string | undefined;
-  /** Returns what has been set up, apart from those links. */
+  /** Returns the facts about everything that has been set up, apart from containers' links. */
   readonly facts: () => Fact[];
   readonly mtu: () => number;
   readonly addressOf: (record: ContainerRecord) => AttachmentAddress;
@@ -53,7 +53,7 @@ export class NetworkRepair implements Disposable {
   readonly #failedAtMs = new Map<string, number>();
   #lookedAtMs = -Infinity;
   #isLooking = false;
-  /** The differences that the last look found. */
+  /** The differences that the last check found. */
   #wrong: readonly Difference[] = [];
 
   constructor(means: Means) {
@@ -80,7 +80,7 @@ export class NetworkRepair implements Disposable {
     const { entryLink, facts } = this.#means;
     const before = new Map(facts());
     const seen = await survey(before.keys());
-    // The agent itself may have changed something meanwhile.
+    // Ignore facts that the agent itself has changed during the survey.
     const settled = facts().filter(([name, value]) => before.get(name) === value);
     const entry = [entryLink() ?? []].flat();
     const differences = [...differencesOf(settled, seen.facts), ...entry.filter(isLost).map(deletionOf)];
@@ -90,7 +90,7 @@ export class NetworkRepair implements Disposable {
   async #look(): Promise<void> {
     const { fence, links, mtu } = this.#means;
     const first = await this.#compare();
-    // A survey takes several steps, and may have seen only the end of a change. The repair would hide the rest.
+    // Survey again before repairing: a survey is not atomic, and the repair would hide what the first one missed.
     const { differences, entry, seen } = first.differences.length === 0 ? first : await this.#compare();
     if (fence.isClosed) return;
     const lasting = differences.find(({ what }) => this.#wrong.some((earlier) => earlier.what === what));
@@ -113,7 +113,7 @@ export class NetworkRepair implements Disposable {
 
   async #setUpAgain(): Promise<boolean> {
     const hasRules = await this.#means.setUpAgain();
-    // If the lease has ended meanwhile, that may have undone the fence's work.
+    // If the lease has ended meanwhile, the setup may have brought up links that the fence had taken down.
     if (this.#means.fence.isClosed)
       await mustRun("ip", ["-batch", "-"], { input: `link set ${TUNNEL} down\nlink set ${BRIDGE} down` });
     return hasRules;
@@ -144,7 +144,7 @@ export class NetworkRepair implements Disposable {
       if (netRate) await limitNetwork(attachment, netRate);
       if (!(await this.#setUpAgain())) throw new Error("the rules for its link could not be set");
       using plug = await NetworkPlug.open(attachment, record);
-      // A move may have frozen it meanwhile, and plugs it in itself if it stays.
+      // A move may have frozen the container meanwhile; the move plugs it in itself if the container stays.
       if (readRecord(config, id)?.status.kind === "running" && isOwned(id)) plug.plugIn();
       else plug.unplug();
     } catch (error) {

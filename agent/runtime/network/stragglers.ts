@@ -18,13 +18,13 @@ export interface StragglerPaths {
 }
 
 /**
- * Collects what still arrives for a container at its source from the moment it is frozen until all hosts have
- * learnt its new place.
+ * Collects the packets that still arrive for a container at its source, from the moment it is frozen until all hosts
+ * have learnt its new location.
  *
- * The packets travel in the stream to the target's hold (packet-hold.ts). If they were put on the network
- * once more, the target would learn that their senders are at the source. What TCP has acknowledged is in the
- * dump anyway. A container that is resumed on its source host gets what came through the tunnel; what reached
- * its link is already in its sockets.
+ * The packets travel in the stream to the target's hold (packet-hold.ts). If they were sent over the network again, the
+ * target's bridge would learn that their senders are at the source. What TCP has acknowledged is in the dump anyway. A
+ * container that is resumed on its source host gets what came through the tunnel; what reached its link is already in
+ * its sockets.
  */
 export class Stragglers implements Disposable {
   readonly #paths: StragglerPaths;

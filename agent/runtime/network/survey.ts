@@ -1,4 +1,4 @@
-/** Asks the kernel what this host's network looks like, and hears when that may have changed. */
+/** Reads this host's network configuration from the kernel, and listens for netlink notifications of changes. */
 
 import { closeSync } from "node:fs";
 
@@ -42,7 +42,7 @@ interface Entry {
 const ofRoute = ({ dev, dst, gateway, metrics, table }: Entry): Fact =>
   routeFact(dst, { dev, gateway, mtu: metrics?.[0]?.mtu }, table);
 
-/** Routes are asked for by their protocols, because a routing daemon may have a million others. */
+/** Routes are queried by protocol, because a routing daemon may have a million others. */
 const QUESTIONS: readonly (readonly [command: string, factOf: (entry: Entry) => Fact])[] = [
   ["rule show", ({ priority, table = "" }) => ruleFact(table, priority)],
   ...["boot", OWNED, PASSED_ON].map(

@@ -1,4 +1,4 @@
-/** Counts the TCP connections that this host translates for containers. They end when it is switched off. */
+/** Counts the TCP connections for which this host does containers' NAT. They break when the host is switched off. */
 
 import { messageOf } from "../../../shared/error.ts";
 import { dotted } from "../../../shared/net/ipv4.ts";
@@ -16,7 +16,7 @@ const EXAMPLES = 3;
 /** Containers decide how many flows there are, so only this many are looked at. */
 const MAX_FLOWS = 20_000;
 const LOOK_EVERY_MS = 2_000;
-/** After a look that took long, the next waits this many times as long. */
+/** After a slow count, the next one waits this many times as long as it took. */
 const PAUSE_FACTOR = 100;
 
 /** Describes a connection of a container that this host translates; undefined for any other flow. */

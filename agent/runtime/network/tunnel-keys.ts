@@ -6,7 +6,7 @@ import { readFileSync, rmSync } from "node:fs";
 import { publicKeyFrom, type StreamIdentity } from "../../stream/identity.ts";
 import { replaceFileSync } from "../../../shared/files/replace-file.ts";
 
-/** WireGuard changes the keys of its sessions every two minutes. This is the life of the key that it starts from. */
+/** Lifetime of the static key. WireGuard itself rotates its session keys every two minutes. */
 export const KEY_LIFE_MS = 7 * 24 * 3_600_000;
 
 /** Both keys are in base64, as WireGuard reads them. */
@@ -26,9 +26,9 @@ function makeKey(madeAtMs: number): TunnelKey {
 }
 
 /**
- * Returns a secret that only this host and the owner of that stream key can work out. The cluster pins stream keys,
- * so whoever can only send reports in a node's name cannot put a tunnel key of their own in its place.
- * Undefined means that the stream key is unusable.
+ * Returns a secret that only this host and the owner of that stream key can derive. The cluster pins stream keys, so
+ * somebody who can only send reports in a node's name cannot substitute a tunnel key of their own. Undefined means that
+ * the stream key is unusable.
  */
 export function sharedSecret({ privateKey }: StreamIdentity, streamKey: Uint8Array): string | undefined {
   try {

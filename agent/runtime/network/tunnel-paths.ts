@@ -1,9 +1,9 @@
 /**
- * Decides how the tunnel's packets travel to each host: through WireGuard if encryption is on, and no larger than the
- * path allows. Both are routes in a table that only those packets use.
+ * Decides how the tunnel's packets travel to each host: through WireGuard if encryption is on, and within the path MTU.
+ * Both are set by routes in a table that only those packets use.
  *
- * When a route is too small for a container's packet, the kernel answers with "fragmentation needed" from the tunnel,
- * as a router would. So containers keep their MTU wherever they move.
+ * When a container's packet exceeds a route's MTU, the kernel answers with "fragmentation needed" from the tunnel, as a
+ * router would. So containers keep their MTU wherever they move.
  */
 
 import type { Logger } from "pino";
@@ -52,7 +52,7 @@ export class TunnelPaths {
   facts: readonly Fact[] = [];
   readonly #address: string;
   readonly #logger: Logger;
-  /** MTU of each path that is smaller than this host's interface. Undefined until the last agent's are read. */
+  /** Each path MTU that is below the interface's MTU. Undefined until the previous agent's values have been read. */
   #limits: Map<string, number> | undefined;
   /** By performance.now(). */
   readonly #probedAtMs = new Map<string, number>();
@@ -70,7 +70,7 @@ export class TunnelPaths {
     this.#applied = undefined;
   }
 
-  /** One call at a time. */
+  /** Calls must not overlap. */
   async apply(paths: Paths): Promise<void> {
     const stateOf = (): string => JSON.stringify([paths, [...(this.#limits ?? [])]]);
     if (stateOf() === this.#applied) return;

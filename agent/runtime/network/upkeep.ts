@@ -1,4 +1,4 @@
-/** Runs a piece of work that brings something up to date: one run at a time, and again after a failure. */
+/** Runs a reconciliation task: one run at a time, with retries after a failure. */
 
 import type { Logger } from "pino";
 

@@ -26,7 +26,7 @@ const succeeds = (program: string, ...words: string[]): Promise<boolean> =>
     () => false,
   );
 
-/** Loads no module. */
+/** Checks for WireGuard without loading its module. */
 export const hasWireGuard = async (): Promise<boolean> =>
   (await succeeds("wg", "--version")) &&
   (existsSync("/sys/module/wireguard") ||
@@ -83,7 +83,7 @@ export class WireGuard {
     const before = isNew ? undefined : this.#applied;
     const own = all.find((peer) => peer.node === node);
     const { privateKey, publicKey } = this.#keys.choose(base64Of(own?.tunnelKey), Date.now());
-    // WireGuard knows a peer by its key, so a node that offers another's key must not take its place.
+    // WireGuard identifies peers by key, so skip duplicates: a node that offers another's key must not replace it.
     const peers = Map.groupBy(all, ({ tunnelKey }) => base64Of(tunnelKey))
       .values()
       .flatMap((alike) => (alike.length === 1 ? alike : []))
@@ -94,8 +94,8 @@ export class WireGuard {
     if (before?.publicKey === publicKey && before.peers === now.peers) return false;
     this.#applied = undefined;
     if (isNew) await this.#create();
-    // Only the tunnel's packets are routed through it, so a strict check of the way back would fail. Even the loose
-    // one fails on an interface without an address.
+    // Only the tunnel's packets are routed through this interface, so strict reverse-path filtering would fail. Even
+    // loose filtering fails on an interface without an address.
     await mustRun("ip", ["-batch", "-"], {
       input: [
         `link set ${WIREGUARD} mtu ${mtu} ${NO_LINK_LOCAL}`,
@@ -106,8 +106,8 @@ export class WireGuard {
     await writeFile(`${SETTINGS}/rp_filter`, "2");
     const text = [
       `[Interface]\nPrivateKey = ${privateKey}\nListenPort = ${PORTS.wireGuard}`,
-      // The keepalive makes a host greet a new peer at once. Otherwise, a greeting that came before the other
-      // side knew the key would only be repeated after 5 s.
+      // The keepalive makes a host start a handshake with a new peer at once. Otherwise, a handshake that arrived
+      // before the other side knew the key would only be retried after 5 s.
       ...peers.flatMap(({ streamKey, tunnelKey, underlayAddress }) => {
         const secret = sharedSecret(identity, streamKey);
         if (secret === undefined) return [];
@@ -120,7 +120,7 @@ export class WireGuard {
     const { stdout: present } = await mustRun("wg", ["show", WIREGUARD, "public-key"]);
     const file = `${stateDir}/wireguard.conf`;
     await writeFile(file, `${text}\n`, { mode: 0o600 });
-    // syncconf keeps the sessions. With a new key they are over, and setconf makes all peers new.
+    // syncconf keeps the sessions. A new key invalidates them, so setconf then recreates all peers.
     const verb = present.trim() === publicKey ? "syncconf" : "setconf";
     await mustRun("wg", [verb, WIREGUARD, file]).finally(() => rmSync(file));
     this.#applied = now;

@@ -1,4 +1,4 @@
-/** Answers a container's question about a name of the cluster. No I/O. */
+/** Answers a container's DNS query for a name of the cluster. No I/O. */
 
 import { isIPv6, SocketAddress } from "node:net";
 
@@ -10,14 +10,14 @@ import { CONTAINER_CIDR, SERVICE_CIDR } from "../../../../proto/contract/network
 import type { ListedContainer } from "../../../../proto/gen/godwit/v1/network.ts";
 import { type Directory, privateKey } from "../directory.ts";
 
-/** A container keeps its addresses for life, but its name may soon be another's. */
+/** A short TTL: a container keeps its addresses for life, but its name may soon belong to another container. */
 const TTL_SECONDS = 5;
 const OWN_RANGES = [CONTAINER_CIDR, SERVICE_CIDR].map(rangeOf);
 
 /** "outside" means that the name is not one of the cluster. */
 export type Verdict = readonly Answer[] | "no such name" | "outside";
 
-/** Two containers that share a private network find each other there. */
+/** If two containers share a private network, they resolve each other to their addresses in that network. */
 function addressesFor(asker: ListedContainer, { address, addresses }: ListedContainer): string[] {
   const isShared = (network: string): boolean =>
     asker.addresses?.links.some((link) => link.network === network) === true;
@@ -81,14 +81,14 @@ export function answersTo(directory: Directory, asker: ListedContainer, { name, 
       : "outside";
   }
   const [short = "", project] = labels;
-  // A project's own name comes before a plain one.
+  // A project-qualified name takes precedence over a plain one.
   const found =
     labels.length > 2
       ? undefined
       : (addressesOf(directory, asker, `${short}.${project ?? asker.project}`) ??
         addressesOf(directory, asker, short, project));
   if (type !== "A" && type !== "AAAA") return found === undefined ? "outside" : [];
-  // A name without a dot was meant for a container, and is nobody else's business.
+  // A name without a dot was meant for a container, so it is not forwarded upstream.
   if (found === undefined) return labels.length === 1 ? "no such name" : "outside";
   return found
     .filter((data) => isIpv4(data) === (type === "A"))

@@ -1,6 +1,6 @@
-/** Limits what each container may ask of the resolver. */
+/** Rate-limits each container's DNS queries, and limits its sockets. */
 
-/** The host's packet filter drops datagrams beyond this too, before they cost the agent anything. */
+/** The host's packet filter also drops datagrams above this rate, before they cost the agent anything. */
 export const QUESTIONS_PER_SECOND = 2_000;
 const SOCKETS_EACH = 128;
 const SOCKETS_IN_ALL = 2_048;

@@ -53,7 +53,7 @@ export class Resolver implements Disposable {
     this.#logger = logger;
   }
 
-  /** Idempotent. One call at a time. */
+  /** Idempotent. Calls must not overlap. */
   async listen(address: string, port = PORTS.resolver): Promise<void> {
     if (this.#listening?.address === address) return;
     this[Symbol.dispose]();
@@ -97,7 +97,7 @@ export class Resolver implements Disposable {
     }
   }
 
-  /** Returns undefined for what gets no answer. */
+  /** Returns undefined if the query is to be dropped. */
   async #answer(from: string, bytes: Buffer, transport: Transport): Promise<Buffer | undefined> {
     const directory = this.#directory();
     const asker = directory.byAddress.get(from);
@@ -117,7 +117,7 @@ export class Resolver implements Disposable {
     const verdict = answersTo(directory, asker, question);
     if (verdict === "no such name") return replyTo(query, Code.noSuchName);
     if (verdict !== "outside") return replyTo(query, Code.noError, verdict);
-    // Questions can carry data, so a container without a way out gets none through here either.
+    // DNS queries can leak data, so they are not forwarded for a container without outbound access.
     if (!directory.hasWayOut(asker)) return replyTo(query, Code.refused);
     using turn = this.#rations.openSocket(from);
     return (turn && (await this.#upstream.ask(bytes, transport))) ?? replyTo(query, Code.serverFailure);

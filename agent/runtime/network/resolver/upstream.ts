@@ -1,20 +1,20 @@
-/** Passes questions about outside names to the host's own name servers. */
+/** Forwards queries for external names to the host's own name servers. */
 
 import { createSocket } from "node:dgram";
 import { once } from "node:events";
 import { readFile } from "node:fs/promises";
 import { connect, isIP, type Socket } from "node:net";
 
-/** Time for one server. With two of them, a container still gets an answer before it asks again. */
+/** Timeout for one server. Even with two servers, a container gets an answer before it retries. */
 const ANSWER_WITHIN_MS = 2_400;
 const READ_AGAIN_MS = 5_000;
-/** The C library uses no more than this either. */
+/** The C library has the same limit. */
 const MAX_SERVERS = 3;
 const DNS_PORT = 53;
 
 export type Transport = "udp" | "tcp";
 
-/** Over TCP, each message follows its length. */
+/** Over TCP, each message is prefixed with its length. */
 export function framed(message: Buffer): Buffer {
   const length = Buffer.alloc(2);
   length.writeUInt16BE(message.byteLength);
@@ -33,7 +33,7 @@ export async function* messagesOn(socket: Socket): AsyncGenerator<Buffer> {
   }
 }
 
-/** Each question has a socket of its own, so a forged answer has to guess its port too. */
+/** Each query has its own socket, so a spoofed answer has to guess its port too. */
 async function askByUdp(server: string, query: Buffer, signal: AbortSignal): Promise<Buffer> {
   await using socket = createSocket(isIP(server) === 6 ? "udp6" : "udp4");
   socket.on("error", () => undefined); // `once` rejects with it, and a later one does not matter

@@ -1,4 +1,4 @@
-/** The rules for what a host routes and translates, and for what containers may ask of it. Pure. */
+/** The rules for a host's routing and NAT, and for containers' access to the host. Pure. */
 
 import { withoutPrefix } from "../../../../shared/net/ipv4.ts";
 import {
@@ -23,7 +23,7 @@ const TO = `oifname "${BRIDGE}"`;
 const LOCAL = "fib daddr type local";
 const TCP_OR_UDP = "meta l4proto { tcp, udp }";
 const HAS_LISTENER = "socket wildcard <= 1";
-/** The usual ports of sshd and of Godwit's own parts. They lead to no other node's container, even while those are down. */
+/** The usual ports of sshd and Godwit. They are never forwarded to another node's container, even if nothing listens. */
 const HOSTS_OWN = [
   ...[22, PORTS.nats, PORTS.natsRoutes, PORTS.api, PORTS.join, PORTS.machine, PORTS.webUi].map(
     (port) => `tcp . ${port}`,
@@ -33,15 +33,15 @@ const HOSTS_OWN = [
 const FIRST_EPHEMERAL_PORT = 32_768;
 
 const isTunnel = (vni: number): string => `udp dport ${PORTS.vxlan} @th,96,24 ${vni}`;
-/** The tunnel chooses another source port for each connection in it, so tracking would count them all twice. */
+/** VXLAN uses another source port for each inner connection, so conntrack would count every connection twice. */
 const untrackedTunnel = ({ vni }: HostView): string => `${isTunnel(vni)} notrack accept`;
 
 const early = ({ nodeAddress }: HostView): string[] => [
-  // With br_netfilter, which Docker loads, these hooks also see what the bridge only passes on.
+  // With br_netfilter, which Docker loads, these hooks also see frames that are only bridged.
   `${FROM} ether daddr != ${macOfAddress(nodeAddress)} notrack accept`,
-  // A packet that the host routed from one container to another would look like the host's own there.
+  // A packet that the host routed from one container to another would appear to come from the host itself.
   `${FROM} ip daddr ${CONTAINER_CIDR} fib daddr type != local drop`,
-  // The two directions of a LAN address's traffic may pass different hosts, and nothing of it is translated.
+  // The two directions of a LAN address's traffic may pass different hosts, and need no NAT.
   "ip daddr @lan notrack accept",
   `ip saddr @lan ip daddr != ${RESOLVER_ADDRESS} fib daddr type != local notrack`,
 ];
@@ -67,7 +67,7 @@ const LOCALLY_SENT = [
 ];
 
 const leaving = ({ nodeAddress }: HostView): string[] => [
-  // A container would answer its neighbour directly, past the translation.
+  // Without source NAT, a container would reply to its neighbour directly, bypassing the DNAT.
   `oifname "${HAIRPIN_OUT}" snat to ${nodeAddress}`,
   `${FROM} oifname != "${BRIDGE}" masquerade`,
   `${TO} ct status dnat ip saddr ${CONTAINER_CIDR} masquerade`,
@@ -86,15 +86,15 @@ const THROUGH = [
 ];
 
 const OUTWARDS = [
-  // The tunnel between hosts accepts packets from any sender, and what is in them may claim any address.
+  // The VXLAN port accepts packets from any sender, and the inner packets may have spoofed addresses.
   `udp dport ${PORTS.vxlan} drop`,
-  // This is where clouds hand out the host's credentials.
+  // Cloud metadata services, which hand out the host's credentials, are in this range.
   "ip daddr 169.254.0.0/16 reject",
   "ct state invalid drop",
   // Another program of the host, such as Docker, forwards a port of the host.
   "ct status dnat goto to_hosts",
   `ip daddr @hosts udp dport < ${FIRST_EPHEMERAL_PORT} goto to_hosts`,
-  // Without tracking, only the first packet of a TCP connection is known not to be an answer.
+  // Without conntrack, only a TCP SYN is known not to be a reply.
   "ct state untracked meta l4proto != tcp accept",
   "ct state untracked tcp flags & (syn | ack) != syn accept",
   "ip saddr != @outbound reject",
@@ -106,14 +106,14 @@ const ENTERING = [
   `udp dport ${PORTS.vxlan} drop`,
   `udp dport ${PORTS.resolver} update @askers { ip saddr limit rate over ${QUESTIONS_PER_SECOND}/second burst 200 packets } drop`,
   `${TCP_OR_UDP} th dport ${PORTS.resolver} ${HAS_LISTENER} accept`,
-  // While the agent restarts, a question is to be repeated. A refusal would make the lookup fail at once.
+  // While the agent restarts, drop DNS queries so that clients retry. A reject would fail the lookup at once.
   `${TCP_OR_UDP} th dport ${PORTS.resolver} drop`,
   "ct state established,related accept",
   "goto to_hosts",
 ];
 
 function toHosts({ directory }: HostView): string[] {
-  // No rule of a container opens the port of direct moves to it.
+  // Containers may never reach the port for direct moves, whatever their rules allow.
   const direct = `tcp dport ${PORTS.direct} reject`;
   if (!directory.connectivity.isolation) return [direct];
   const allowed = directory.notable
@@ -136,7 +136,7 @@ function toHosts({ directory }: HostView): string[] {
   ];
 }
 
-/** The host's own connections to a service are translated, because it has no namespace that would steer them. */
+/** The host's own connections to a service use DNAT, because it has no container namespace that would steer them. */
 function serviceChains({ directory }: HostView): (readonly [name: string, Chain, address: string])[] {
   return [...directory.services.values().filter(({ address }) => address !== "")].map(({ address, name }) => {
     const actions = servingOf(directory.replicas.get(name) ?? []).map((one) => `dnat to ${one.address}`);

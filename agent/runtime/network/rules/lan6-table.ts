@@ -1,4 +1,4 @@
-/** The rules for the IPv6 addresses that containers have on the LAN. Nothing of their traffic is translated. Pure. */
+/** The rules for the IPv6 addresses that containers have on the LAN. Their traffic has no NAT. Pure. */
 
 import { macOfAddress } from "../../../../proto/contract/network.ts";
 import { hexOf6, solicitedNodeOf } from "../../../model/addresses.ts";
@@ -11,9 +11,9 @@ import type { HostView } from "./view.ts";
 const WITHOUT_BRIDGE = `fib daddr oifname != "${BRIDGE}" drop`;
 
 /**
- * A lost host must fall silent, and its fence takes the bridge down. That ends proxy ARP, but the kernel answers
- * neighbour solicitations whether it has a route or not. So these rules look the route up. nft can only do that for a
- * packet's own addresses, so a solicitation gets its target as its destination for a moment.
+ * A lost host must stop answering, so its fence takes the bridge down. That ends proxy ARP, but the kernel answers
+ * neighbour solicitations even without a route. So these rules look the route up. nft can only do that for a packet's
+ * own addresses, so a solicitation's destination is briefly rewritten to its target address.
  */
 const solicited = (address: string): string[] => [
   `meta pkttype multicast @th,64,128 ${hexOf6(address)} ip6 daddr set ${address} ${WITHOUT_BRIDGE}`,
@@ -21,7 +21,7 @@ const solicited = (address: string): string[] => [
 ];
 
 const early = (nodeAddress: string): string[] => [
-  // With br_netfilter, these hooks also see what the bridge only passes on.
+  // With br_netfilter, these hooks also see frames that are only bridged.
   `iifname "${BRIDGE}" ether daddr != ${macOfAddress(nodeAddress)} notrack accept`,
   "icmpv6 type nd-neighbor-solicit jump solicited",
   "ip6 daddr @lan notrack accept",

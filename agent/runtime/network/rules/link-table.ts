@@ -38,8 +38,8 @@ const { first, last } = rangeOf(CONTAINER_CIDR);
 /** The container's namespace names a connection's gateway in the secmark of its packets: see ../gateways.ts. */
 const TO_OWN_GATEWAY = `meta secmark & ${~(last - first) >>> 0} == ${first} @ll,16,32 set meta secmark`;
 /**
- * UDP has no first packet to tell a question from an answer, so the questions of a container to other projects are
- * remembered. Beyond this number, only its own answers are lost.
+ * UDP has no SYN to tell a request from a reply, so this set remembers a container's requests to other projects. If it
+ * overflows, only that container loses replies.
  */
 const QUESTIONS: NamedSet = {
   declaration: "type ipv4_addr . inet_service . inet_service; flags dynamic, timeout; timeout 2m; size 4096",
@@ -112,13 +112,13 @@ function receiving(directory: Directory, container: ListedContainer): string[] {
   if (directory.isOpen(container)) return networks;
   return [
     ...networks,
-    // Without its first packet there is no connection, so the others need no look.
+    // No connection starts without a SYN, so other TCP packets need no check.
     "tcp flags & (syn | ack) != syn accept",
     ...groupsOf(container).map((group) => `ether saddr @${group} accept`),
     `ether saddr ${IS_NODE} accept`,
     `ether saddr ${macOfAddress(ENTRY_GATEWAY)} accept`,
     "meta protocol arp accept",
-    // A fragment has no ports, and is of no use without the first one.
+    // Later fragments have no ports, and are useless without the first one.
     "ip frag-off & 0x1fff != 0 accept",
     ...(container.networking?.allow ?? [])
       .filter(({ toHosts }) => !toHosts)
@@ -128,7 +128,7 @@ function receiving(directory: Directory, container: ListedContainer): string[] {
   ];
 }
 
-/** Only the first packet of a connection needs a replica chosen. The others name it themselves. */
+/** A replica is chosen only for the first packet of a connection. Later packets are already addressed to it. */
 function serviceChain(replicas: readonly ListedContainer[]): Chain {
   const macs = replicas.filter(({ networking }) => networking).map(({ address }) => macOfAddress(address));
   const actions = servingOf(replicas).map(({ address }) => `ether daddr set ${macOfAddress(address)} accept`);
@@ -182,7 +182,7 @@ export function linkTable(view: HostView): Table {
   const outwards = [
     TO_OWN_GATEWAY,
     "ip daddr vmap @services",
-    // A UDP flow never learns that its gateway is gone, and would send there for ever.
+    // A UDP flow never notices that its gateway is lost, so redirect it to this host.
     `meta l4proto != tcp ether daddr @lost ether daddr set ${macOfAddress(nodeAddress)}`,
   ];
   return {
@@ -208,7 +208,7 @@ export function linkTable(view: HostView): Table {
     ]),
     chains: new Map<string, Chain>([
       ["outwards", { rules: outwards }],
-      // Each list in braces is a set of its own in the kernel, and nft reads all sets at every start. So this one is shared.
+      // Each list in braces is a separate kernel set, and nft reads all sets on every run. So this chain is shared.
       [
         "from_stranger",
         { rules: ["icmp type { echo-reply, destination-unreachable, time-exceeded } accept", "drop"] },

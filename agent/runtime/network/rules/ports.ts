@@ -25,7 +25,7 @@ export interface Forward {
 export const protocolOf = ({ protocol }: PublishedPort | Allowance): string =>
   protocol === "udp" ? "udp" : "tcp";
 
-/** Returns the match for the ports of a rule, which is empty if it is meant for everything. */
+/** Returns the match for the ports of a rule; it is empty if the rule applies to all traffic. */
 export const portsOf = (rule: Allowance): string =>
   rule.port === 0
     ? ""
@@ -69,7 +69,7 @@ export function servingOf(replicas: Iterable<ListedContainer>): ListedContainer[
 const keyOf = (port: PublishedPort): string =>
   `${port.hostAddress} ${port.hostPort} ${lastHostPortOf(port)} ${protocolOf(port)}`;
 
-/** Returns the ports of all containers. Where several have the same, the oldest gets it, with its service. */
+/** Returns the ports of all containers. If several publish the same port, the oldest wins, together with its service. */
 export function clusterForwards({ notable }: Directory): Forward[] {
   const publishers = new Map<string, { port: PublishedPort; all: ListedContainer[] }>();
   const oldestFirst = [

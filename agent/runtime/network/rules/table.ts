@@ -8,7 +8,7 @@ export interface NamedSet {
 }
 
 export interface Chain {
-  /** This text follows the word "type" in a base chain's declaration. A chain keeps it for life. */
+  /** The text after "type" in a base chain's declaration. It cannot change while the chain exists. */
   readonly hook?: string;
   readonly rules: readonly string[];
 }
@@ -77,6 +77,6 @@ export function changesOf(before: Table, after: Table): string {
 export const creationOf = (table: Table): string =>
   `add table ${table.name}\n${changesOf({ name: table.name, sets: new Map(), chains: new Map() }, table)}`;
 
-/** Replaces a table of which nothing is known. Connections keep their translations, because this is one transaction. */
+/** Replaces a table whose content is unknown. Connections keep their NAT state, because this is one transaction. */
 export const replacementOf = (table: Table): string =>
   `add table ${table.name}\ndelete table ${table.name}\n${creationOf(table)}`;

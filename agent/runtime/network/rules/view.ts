@@ -1,4 +1,4 @@
-/** Everything from which a host's rules follow. */
+/** All inputs from which a host's rules are generated. */
 
 import type { DesiredAllocation } from "../../../../proto/gen/godwit/v1/agent.ts";
 import type { Directory } from "../directory.ts";
@@ -14,6 +14,6 @@ export interface HostView {
   readonly hosts: readonly string[];
   /** Ports on which programs of this host listen, such as "tcp . 22". */
   readonly listening: readonly string[];
-  /** The tunnel's number, which tells its packets from those of other VXLANs. */
+  /** The tunnel's VNI, which distinguishes its packets from those of other VXLANs. */
   readonly vni: number;
 }
