@@ -4,25 +4,25 @@ import { AES_GCM_TAG_BYTES } from "./aes-gcm.ts";
 import { CHUNK_BYTES, FRAME_HEAD_BYTES } from "./frames.ts";
 import { SEAL_HEAD_BYTES } from "./sealing.ts";
 
-/** A sender puts a chunk's content here, so that the heads fit before it. */
+/** Offset at which a sender puts a chunk's content, so that the headers fit before it. */
 export const CONTENT_OFFSET = SEAL_HEAD_BYTES + FRAME_HEAD_BYTES;
 /** Most bytes that a message has beyond the payload of its chunk. */
 export const OVERHEAD_BYTES = CONTENT_OFFSET + AES_GCM_TAG_BYTES;
 export const BUFFER_BYTES = CHUNK_BYTES + OVERHEAD_BYTES;
-/** Smaller messages get memory of their own. */
+/** Smaller messages are allocated outside the pool. */
 const MIN_BYTES = 8 * 1024;
 
-/** The buffers of one stream. It has no more of them than were in use at a time. */
+/** The buffer pool of one stream. It grows only to the number of buffers that were in use at once. */
 export class ChunkBuffers {
   readonly #idle: ArrayBufferLike[] = [];
 
-  /** Returns memory with any content. */
+  /** Returns uninitialised memory. */
   take(bytes: number): Buffer {
     if (bytes < MIN_BYTES || bytes > BUFFER_BYTES) return Buffer.allocUnsafeSlow(bytes);
     return Buffer.from(this.#idle.pop() ?? Buffer.allocUnsafeSlow(BUFFER_BYTES).buffer, 0, bytes);
   }
 
-  /** Takes back the buffer of which this is a part. Nothing may refer to it any more. */
+  /** Returns the underlying buffer to the pool. Nothing may refer to it any more. */
   giveBack({ buffer }: Uint8Array): void {
     if (buffer.byteLength === BUFFER_BYTES) this.#idle.push(buffer);
   }

@@ -19,10 +19,10 @@ const sealChunk = bulkFunction(
 const unpack = bulkFunction(
   "int godwit_unpack_chunk(const void *payload, size_t size, int is_compressed, const void *map, void *raw, size_t length)",
 );
-/** Places in `struct job`. */
+/** Indexes of the fields of `struct job`. */
 const JOB = { levels: 0, samplesFirst: 2, restBytes: 3, sizes: 4, ms: 6, start: 8, end: 9 };
 
-/** While a form leaves more than this share of recent chunks, only a sample of each chunk is tried first. */
+/** While a form's recent compression ratio is above this, only a sample of each chunk is tried first. */
 const SAMPLE_ABOVE = 0.85;
 
 /** Compression levels of zstd. */
@@ -103,7 +103,7 @@ export const isPlain = ({ encoding, zeroMap }: DataChunk): boolean =>
   encoding === Encoding.STORED && zeroMap === undefined;
 
 /**
- * Restores the content of a chunk that `decodeChunk` has checked, into a room of its `rawLength`.
+ * Restores the content of a chunk that `decodeChunk` has checked, into `room`, a buffer of its `rawLength`.
  *
  * @throws GodwitError `corrupt` if the payload does not give that many bytes
  */

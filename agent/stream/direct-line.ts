@@ -1,7 +1,7 @@
 /**
- * A TCP connection that carries the sealed messages of one stream straight from agent to agent, each behind its
- * length. The sender listens, and tells the receiver a ticket through the encrypted stream. The receiver connects
- * and shows that ticket.
+ * A TCP connection that carries the sealed messages of one stream straight from agent to agent, each with a length
+ * prefix. The sender listens, and gives the receiver a ticket through the encrypted stream. The receiver connects and
+ * presents that ticket.
  */
 
 import { randomBytes, timingSafeEqual } from "node:crypto";
@@ -21,7 +21,7 @@ import {
 import { MessageReader } from "./message-reader.ts";
 
 const LENGTH_BYTES = 4;
-/** Time in which a connection must be made and show its ticket. */
+/** Timeout for connecting and presenting the ticket. */
 export const CONNECT_WITHIN_MS = 3_000;
 /** Number of connections from one address that may be open without having shown a ticket. */
 const MAX_UNPROVEN = 32;
@@ -71,7 +71,7 @@ export class DirectLine implements Disposable {
     return new DirectLine(socket, user);
   }
 
-  /** Opens the sender's end, which only hears credits. */
+  /** Opens the sender's end, which receives only credits. */
   static accept(socket: Socket, user: DirectLineUser): DirectLine {
     const reader = readerFor(user);
     socket.on("data", (bytes: Buffer) => readOrEnd(socket, () => reader.take(bytes)));
@@ -108,8 +108,8 @@ export interface Expectation extends Disposable {
 }
 
 /**
- * The port on which receivers connect. It is open only while one is expected. A stranger is sent nothing: a
- * connection from another address is closed unread, and one without a right ticket after its first bytes.
+ * The port on which receivers connect. It is open only while one is expected. Nothing is sent to unknown peers: a
+ * connection from another address is closed unread, and one without a valid ticket after its first bytes.
  */
 export class DirectPort {
   readonly #place: { readonly host: string; readonly port: number };
@@ -162,7 +162,7 @@ export class DirectPort {
       this.#unproven.delete(socket);
       socket.off("data", hear).off("close", end);
     };
-    // A receiver sends nothing behind its ticket before it has heard the sender on this line.
+    // A receiver sends nothing after its ticket until it has received a message from the sender on this line.
     const hear = (bytes: Buffer): void => {
       shown = Buffer.concat([shown, bytes]);
       if (shown.byteLength < TICKET_BYTES) return;

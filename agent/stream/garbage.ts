@@ -4,9 +4,9 @@ import { setFlagsFromString } from "node:v8";
 import { runInNewContext } from "node:vm";
 
 /**
- * Number of bytes moved between two collections. V8 sees only the small handles of buffers, and lets 64 MB and
- * more of them pile up. Collecting the young generation this often takes about 1 ms each time. It is no slower in
- * all, as the reused memory is still in the processor's cache.
+ * Number of bytes moved between two collections. V8 sees only the small handles of buffers, and lets 64 MB and more of
+ * them pile up. Collecting the young generation this often takes about 1 ms each time. It is no slower overall, as the
+ * reused memory is still in the CPU cache.
  */
 const EACH_BYTES = 4 * 1024 * 1024;
 

@@ -14,7 +14,7 @@ export class InOrder {
     return this.#steps.length;
   }
 
-  /** Calls `use` at once if the result is there and none is before it. */
+  /** Calls `use` at once if the result is ready and no earlier one is pending. */
   add<T>(result: T | Promise<T>, use: (result: T) => void): void {
     const step: { run: (() => void) | undefined } = { run: undefined };
     this.#steps.push(step);

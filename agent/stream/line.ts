@@ -17,7 +17,7 @@ export interface LineListener {
   message(bytes: Buffer): void;
 }
 
-/** Runs a step of a reader, and ends the socket if its bytes make no sense. */
+/** Runs a step of a reader, and ends the socket if its data is invalid. */
 export function readOrEnd(socket: Socket, read: () => void): boolean {
   try {
     read();

@@ -1,6 +1,6 @@
 /**
- * Carries the messages of one end of a stream. It begins on NATS, changes to a direct line where the cluster
- * allows that and one can be made, and goes back to NATS for good when that breaks.
+ * Carries the messages of one end of a stream. It starts on NATS, switches to a direct line where the cluster allows
+ * that and one can be made, and falls back to NATS permanently when that line breaks.
  */
 
 import { type GodwitError, messageOf } from "../../shared/error.ts";
@@ -11,9 +11,9 @@ import type { DirectOffer } from "./frames.ts";
 import type { StreamEnds } from "./handshake.ts";
 import type { LentLine, StreamHost } from "./stream-host.ts";
 
-/** A sender asks for a sign of life when a direct line has been silent for this long. */
+/** A sender probes a direct line that has been silent for this long. */
 const WATCH_EVERY_MS = 250;
-/** After this many of those periods in a row, the line counts as broken. Packets that are dropped cause no error. */
+/** After this many silent periods in a row, the line counts as broken, since dropped packets cause no socket error. */
 const SILENT_PERIODS = 6;
 const NOT_CONNECTED = "the other host has not connected";
 
@@ -24,7 +24,7 @@ export type Way = Line | "fallback";
 export interface LinkListener {
   room(bytes: number): Buffer;
   message(bytes: Buffer, line: Line): void;
-  /** Messages may have been lost, or there is an offer to make: the ends must tell each other where they stand. */
+  /** Messages may have been lost, or a direct line is to be offered: the two ends must exchange their state. */
   interrupted(): void;
   closed(error: GodwitError): void;
 }
@@ -40,7 +40,7 @@ export class Link implements Disposable {
   #direct: DirectLine | undefined;
   #state: "untried" | "trying" | "direct" | "over" = "untried";
   #silentPeriods = 0;
-  /** The sender tells the receiver this while it waits for the direct line. */
+  /** The offer that the sender passes to the receiver while it waits for the direct line. */
   offer: DirectOffer | undefined;
 
   constructor(host: StreamHost, ends: StreamEnds, clock: Clock, listener: LinkListener) {
@@ -74,7 +74,7 @@ export class Link implements Disposable {
     this.#nats.publish(bytes);
   }
 
-  /** Call this for each message that is proved to be the peer's, and new. A receiver answers on the same line. */
+  /** Call this for each new, authenticated message from the peer. A receiver answers on the same line. */
   heard(line: Line): void {
     if (line === "direct") this.#silentPeriods = 0;
     if (this.#ends.role === "target" && this.#direct !== undefined)
@@ -102,7 +102,7 @@ export class Link implements Disposable {
     );
   }
 
-  /** Makes the receiver connect, if its own orders allow that too. They, and not the peer, name the address. */
+  /** Makes the receiver connect, if its own orders allow that too. The address comes from the orders, not the peer. */
   takeOffer(offer: DirectOffer): void {
     const { peerAddress } = this.#ends;
     if (peerAddress === undefined || this.#state !== "untried") return;

@@ -1,9 +1,9 @@
 /** Splits the bytes of a socket into messages. Does no I/O. */
 
-/** Describes the bytes that stand before a message, or between two. */
+/** Describes a header: the bytes before a message, or between two messages. */
 export interface Head {
   readonly headBytes: number;
-  /** Receives the message that follows the head, and has its length. Absent: none follows. */
+  /** The buffer for the message that follows the header, of exactly its length. Absent if no message follows. */
   readonly room?: Buffer;
 }
 
@@ -13,10 +13,10 @@ export interface MessageFormat {
   message(bytes: Buffer): void;
 }
 
-/** No head may be longer. */
+/** Maximum length of a header. */
 const HEADS_BYTES = 32 * 1024;
 
-/** All but the first bytes of a large message are read straight into its room. */
+/** All but the first bytes of a large message are read directly into its own buffer. */
 export class MessageReader {
   readonly #format: MessageFormat;
   readonly #heads = Buffer.allocUnsafeSlow(HEADS_BYTES);
@@ -33,7 +33,7 @@ export class MessageReader {
     return this.#room?.subarray(this.#roomBytes) ?? this.#heads.subarray(this.#headBytes);
   }
 
-  /** Takes this many bytes at the start of `buffer`. */
+  /** Processes this many bytes, which were read into the start of `buffer`. */
   took(count: number): void {
     if (this.#room !== undefined) return this.#filled(this.#room, count);
     let rest = this.#heads.subarray(0, this.#headBytes + count);

@@ -24,9 +24,9 @@ import {
 import { type Head, MessageReader } from "./message-reader.ts";
 
 const PING_EVERY_MS = 5_000;
-/** A connection is given up when the server has been silent for this many of those periods. */
+/** A connection is dropped when the server has been silent for this many ping intervals. */
 const SILENT_PERIODS = 3;
-/** The pause before another attempt doubles from the first to the second. */
+/** Minimum and maximum of the exponential backoff for reconnecting. */
 const RETRY_MS = [100, 2_000] as const;
 
 export interface NatsAccess {
@@ -136,7 +136,7 @@ export class NatsLine implements Disposable {
       const options = { ...secure, port, cert, key, ca, onread };
       socket = connectTls(options, () => this.#logIn());
     } else if (connection.info?.tls_required === true || connection.info?.tls_available === true) {
-      // Such a server sends its greeting before TLS begins.
+      // This server sends its INFO line before the TLS handshake.
       socket = connect({ host, port }).once("data", () => {
         const upgraded = connectTls({ ...secure, socket }, () => this.#logIn());
         this.#adopt(upgraded.on("data", (bytes: Buffer) => readOrEnd(upgraded, () => reader.take(bytes))));
@@ -160,7 +160,7 @@ export class NatsLine implements Disposable {
     this.#state = "logging in";
     this.#say(`CONNECT ${JSON.stringify(options)}\r\n`);
     this.#subscribe();
-    // The answer shows that the server has accepted both.
+    // The PONG shows that the server has accepted both CONNECT and SUB.
     this.#say("PING\r\n");
   }
 

@@ -5,8 +5,8 @@ import { TokenBucket } from "./token-bucket.ts";
 /** Largest burst of a stream with a rate limit, as the time that it takes at that rate. */
 const BURST_MS = 50;
 /**
- * A stream that gives way takes this share of the link within these rates, so that no queue forms and the
- * processors are free. It does not stop, because a blackout may be long.
+ * A stream that yields to a blackout is throttled to this share of the link, clamped to the rates below, so that no
+ * queue forms and the CPUs are free. It does not stop, because a blackout may be long.
  */
 const GIVING_WAY_SHARE = 1 / 16;
 const GIVING_WAY_RATES = { least: 256 * 1024, most: 4 * 1024 * 1024 };

@@ -50,7 +50,7 @@ export class ReceiverWindow {
     return !this.#ended && sequence < this.#expected;
   }
 
-  /** Says what to do with a chunk. The caller passes only chunks that are proved to be the sender's. */
+  /** Says what to do with a chunk. The caller passes only authenticated chunks. */
   offer(sequence: number): Verdict {
     if (this.#ended) return "ask";
     if (sequence < this.#expected) return "ignore";

@@ -51,12 +51,12 @@ export interface ImageReceiver extends AsyncDisposable {
 /**
  * Opens the target's end of the stream. The sender may be there already, or come later.
  *
- * `chunks` throws GodwitError: `unavailable` if the sender stays silent or NATS goes away for good, `refused` if
- * only others speak in the sender's name, `cancelled` if the signal fires or the sender gives up, `corrupt` if the
- * digest is wrong.
+ * `chunks` throws GodwitError: `unavailable` if the sender stays silent or NATS goes away for good, `refused` if only
+ * unauthenticated peers answer, `cancelled` if the signal fires or the sender gives up, `corrupt` if the digest is
+ * wrong.
  *
- * Disposing before the end tells the sender to give up. After the end, the receiver goes on answering a sender that
- * has missed the completion, until that sender says farewell or has been silent for the idle timeout.
+ * Disposing before the end tells the sender to give up. After the end, the receiver goes on answering a sender that has
+ * missed the completion, until that sender says farewell or has been silent for the idle timeout.
  */
 export async function openReceiver(options: ReceiverOptions): Promise<ImageReceiver> {
   const checksums = await Checksums.begin();
@@ -142,7 +142,7 @@ class StreamReceiver implements ImageReceiver {
       if (accepted !== undefined) {
         const content = await this.#contentOf(accepted);
         if (content.byteLength > 0) yield content;
-        // The receiver may wait minutes for a farewell.
+        // Free the buffers at the end, because the receiver may wait minutes for a farewell.
         if (this.#window.complete) this.#link.buffers.clear();
         else this.#link.buffers.giveBack(content);
         continue;

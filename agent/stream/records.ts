@@ -73,7 +73,7 @@ class ByteSource {
     return this.takeNow(maximum);
   }
 
-  /** Does the same without waiting. Returns undefined if the current chunk is used up. */
+  /** Like `take`, but without waiting. Returns undefined if the current chunk is used up. */
   takeNow(maximum: number): Uint8Array | undefined {
     if (this.#rest.byteLength === 0) return undefined;
     const taken = this.#rest.subarray(0, maximum);
@@ -164,7 +164,7 @@ class Body implements AsyncIterableIterator<Uint8Array> {
   readonly #copies: GarbageMeter | undefined;
   left: number;
 
-  /** @param copies if given, the pieces are copies, which it counts */
+  /** @param copies if given, the pieces are copied, and this meter counts the copies */
   constructor(source: ByteSource, length: number, copies: GarbageMeter | undefined) {
     this.#source = source;
     this.left = length;

@@ -88,7 +88,7 @@ export class Opener {
     return contentOf(bytes, openMessage.now(this.#key, bytes, bytes.byteLength));
   }
 
-  /** Does the same on one of these threads, if one is free. */
+  /** Like `open`, but on one of these threads, if one is free. */
   openBeside(
     { bytes }: SealedMessage,
     threads: BulkThreads,

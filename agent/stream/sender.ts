@@ -26,7 +26,7 @@ export const DEFAULT_IDLE_TIMEOUT_MS = 30_000;
 const BACK_AGAIN_MS = 50;
 /** Compressing blocks the event loop, so it gets a turn to serve sockets after this many chunks. */
 const CHUNKS_PER_TURN = 4;
-/** Under a rate limit, a chunk has at most this much time's worth, so that progress stays visible. */
+/** Under a rate limit, a chunk holds at most the data sent in this time, so that progress stays visible. */
 const LIMITED_CHUNK_MS = 250;
 const MIN_LIMITED_CHUNK_BYTES = 128 * 1024;
 
@@ -60,8 +60,8 @@ export interface ImageSender extends AsyncDisposable {
   /** Sends the digest, and resolves when the receiver has taken everything in and confirmed the digest. */
   finish(): Promise<void>;
   /**
-   * Call this when the container is frozen. From then on chunks are sent to arrive early, not to be small. No rate
-   * limit holds, and the other streams of both hosts give way.
+   * Call this when the container is frozen. From then on chunks are optimised for latency, not size. No rate limit
+   * applies, and the other streams of both hosts are throttled.
    */
   hurry(): void;
   /** Gives up; the receiver fails with the reason. Has no effect after the end. */
@@ -125,7 +125,7 @@ class StreamSender implements LinkedSender {
   readonly #chunkBytes: number;
   readonly #onAbort = (): void => {
     const error = GodwitError.from(this.#signal.reason, "cancelled");
-    // The target may report the failure first, and the user must read why the move was refused.
+    // Pass the reason on: the target may report the failure first, and the user must see why it was refused.
     this.#giveUp(
       error,
       error.code === "refused" ? `refused: ${error.message}` : "the source was told to stop",

@@ -1,4 +1,4 @@
-/** The streams of one host share its connections to NATS, the port for direct links, and precedence for blackouts. */
+/** The streams of one host share its NATS connections and the port for direct links; blackouts get priority. */
 
 import type { Logger } from "pino";
 
@@ -6,7 +6,7 @@ import { GodwitError } from "../../shared/error.ts";
 import { DirectPort } from "./direct-line.ts";
 import { type NatsAccess, NatsLine, type NatsLineUser } from "./nats-line.ts";
 
-/** Number of connections that stay open for later streams. A post-copy has three streams. */
+/** Number of idle connections that are pooled for later streams. A post-copy has three streams. */
 const IDLE_LINES = 3;
 
 export interface StreamHostOptions {

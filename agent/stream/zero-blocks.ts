@@ -1,4 +1,4 @@
-/** Measures the map of the blocks of zeros that a chunk leaves out (agent/c/bulk/chunk.c). Pure functions. */
+/** Computes sizes from the bitmap of zero blocks that a chunk leaves out (agent/c/bulk/chunk.c). Pure functions. */
 
 const ZERO_BLOCK_BYTES = 1024;
 
