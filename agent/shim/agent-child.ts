@@ -7,8 +7,8 @@ import { isAlive, processStat, signalExactly } from "../../shared/linux/process.
 import { replaceFileSync } from "../../shared/files/replace-file.ts";
 
 /**
- * Limits glibc to two heaps. With its own limit of eight for each core, freed memory would stay in the heap
- * of every thread.
+ * Limits glibc to two malloc arenas. With its default of eight for each core, freed memory would stay in the arena of
+ * every thread.
  */
 const ALLOCATION = { MALLOC_ARENA_MAX: "2" };
 /**
@@ -18,7 +18,7 @@ const ALLOCATION = { MALLOC_ARENA_MAX: "2" };
 const THREADS = { UV_THREADPOOL_SIZE: "8" };
 const FIRST_BACKOFF_MS = 500;
 const LONGEST_BACKOFF_MS = 10_000;
-/** After an agent has run for this long, the next restart waits for the shortest time again. */
+/** After an agent has run for this long, the restart backoff is reset. */
 const WELL_MS = 30_000;
 const STOP_GRACE_MS = 10_000;
 const ADOPTED_POLL_MS = 500;
@@ -31,7 +31,7 @@ export interface AgentCommand {
   readonly onLog: (message: string) => void;
 }
 
-/** Keeps one agent running. Whenever it ends, it is started again after a growing pause. */
+/** Keeps one agent running. Whenever it exits, it is restarted with backoff. */
 export class AgentChild {
   readonly #command: AgentCommand;
   readonly #pids: Set<number>;

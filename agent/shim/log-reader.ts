@@ -61,7 +61,7 @@ async function withFiles<T>(dir: string, use: (files: readonly OpenLogFile[]) =>
       const settled =
         files.length === handles.length &&
         (files.length > 0 || before === "") &&
-        // A rotation between the two opens would leave a gap, where a file was missed.
+        // A rotation between the two opens would skip a file and leave a gap.
         files.every((file, i) => i === 0 || file.baseOffset === endOf(files[i - 1]));
       if (settled && (await readOrEmpty(path)) === before) return await use(files);
     } finally {
