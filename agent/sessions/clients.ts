@@ -8,7 +8,7 @@ import type { Logger } from "pino";
 import { GodwitError } from "../../shared/error.ts";
 import { isNobody } from "../../shared/net/nats-errors.ts";
 
-/** Subjects to which sessions may send. With any other subject, a client could give orders in the agent's name. */
+/** Subjects to which sessions may send. With any other subject, a client could publish with the agent's permissions. */
 const OUTPUT_SUBJECT = /^(godwit\.session|_INBOX)(\.[A-Za-z0-9_-]+)+$/;
 
 export function checkOutputSubject(subject: string): void {
