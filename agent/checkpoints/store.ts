@@ -32,8 +32,8 @@ import { syncFolderSync } from "../../shared/files/replace-file.ts";
 /** The source opens its end of the stream only when it has taken the checkpoint, which may take minutes. */
 const SOURCE_SILENT_MS = 300_000;
 /**
- * After a first attempt, the source sends again within about a minute (see take.ts), or never, because it has
- * been told that everything arrived.
+ * Timeout of later attempts. After the first, the source sends again within about a minute (see take.ts), or never,
+ * because it has been told that everything arrived.
  */
 const SOURCE_AGAIN_MS = 90_000;
 const TRIES = 3;
@@ -83,7 +83,7 @@ export class CheckpointStore implements AsyncDisposable {
       const taken = name.endsWith(TAKEN) ? name.slice(0, -TAKEN.length) : "";
       if (isId(taken)) {
         this.#cutOff.add(taken);
-        // Keep the mark: this agent may end as well before the leader has heard of it.
+        // Keep the empty file as a marker: this agent may also die before the leader has heard of it.
         this.emptySpool(taken);
       } else rmSync(`${options.folder}/${name}`, { force: true });
     }

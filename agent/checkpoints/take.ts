@@ -78,7 +78,7 @@ export async function takeCheckpoint(
   inputs: TakeInputs,
 ): Promise<{ readonly figures: TakenCheckpoint; readonly remembered: RememberedCheckpoint | undefined }> {
   const { host, order, record, runtime, signal } = inputs;
-  // The user has a command's exit code a moment before its session is cleaned up.
+  // Wait briefly: the user gets a command's exit code a moment before its session is cleaned up.
   for (let waitedMs = 0; waitedMs < SESSION_ENDS_MS && host.exec().isBusy(runtime.id); waitedMs += LOOK_MS)
     await delay(LOOK_MS, undefined, { signal });
   const before = record();
@@ -195,7 +195,7 @@ class FileSink implements ImageSender {
   readonly #file: SealedFileWriter;
   readonly offersPages = false;
   readonly takesSegments: boolean;
-  /** Any host may have to restore it. */
+  /** Optional dump formats are off, because any host may have to restore the checkpoint. */
   readonly takesArchive = false;
   readonly takesCrowd = false;
   readonly takesInherited = false;
