@@ -23,7 +23,7 @@ export type LayerPieces = AsyncGenerator<Pick<LayerAnswer, "blackoutMs" | "data"
 
 /**
  * Yields the layer in pieces that fit a NATS message. From the first piece on, the container is no longer needed.
- * @param folder holds the snapshot meanwhile
+ * @param folder holds a temporary copy of the layer
  */
 export async function* committedLayer(
   { logger, record, run, upper }: Committable & { readonly logger: Logger },

@@ -1,4 +1,4 @@
-/** Answers the API's questions for the files of containers that are committed, and of volumes that are exported. */
+/** Serves the API's requests for the files of containers that are committed, and of volumes that are exported. */
 
 import { mkdirSync } from "node:fs";
 
@@ -42,14 +42,14 @@ export function serveLayers(
       await using prepared = new AsyncDisposableStack();
       const snapshots: PreparedSnapshot[] = [];
       for (const volume of volumes) {
-        // Writing out what is cached takes longer than the snapshot itself, and needs no freeze.
+        // Flushing cached writes takes longer than the volume snapshot itself, and needs no freeze.
         await volume.files.sync();
         snapshots.push(prepared.use(await prepareSnapshot(volume)));
       }
       const whileFrozen = async (): Promise<void> => {
         for (const one of snapshots) await one.take("user", snapshot);
       };
-      // With a snapshot, a layer that is in a volume is saved as that volume, and the image gets an empty one.
+      // In a container snapshot, a layer that is in a volume is saved with that volume, and the image gets an empty one.
       await using lent = snapshot === "" ? await lendLayer(host, container.record.spec) : undefined;
       const { upper } = lent ?? container;
       yield* committedLayer({ ...container, upper, logger }, `${folder}/${session}`, signal, whileFrozen);

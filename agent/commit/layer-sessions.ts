@@ -1,4 +1,4 @@
-/** Hands out layers piece by piece, at the pace of those who ask for them. */
+/** Hands out layers piece by piece, as the client requests them. */
 
 import { GodwitError } from "../../shared/error.ts";
 import { isId } from "../../proto/contract/ids.ts";
@@ -6,11 +6,11 @@ import type { LayerAnswer, LayerQuestion } from "../../proto/gen/godwit/v1/commi
 import { withDeadline } from "../../shared/async/deadline.ts";
 import type { LayerPieces } from "./committed-layer.ts";
 
-/** Each session keeps a copy of a container's files on the disk. */
+/** Sessions are limited because each keeps a copy of a container's files on the disk. */
 const MAX_SESSIONS = 4;
-/** After this time, a question is answered with "not yet", so that the API knows that the agent is there. */
+/** After this time, a question is answered with "not yet", so that the API knows that the agent is alive. */
 const ANSWER_MS = 2_000;
-/** A session without questions for this long has lost its API. */
+/** Idle timeout of a session: after this long without a request, the API is assumed to be gone. */
 const ABANDONED_MS = 60_000;
 
 interface Session {
@@ -43,7 +43,7 @@ export class LayerSessions implements AsyncDisposable {
     session.abandoned.refresh();
     if (question.piece === session.piece + 1) {
       session.piece += 1;
-      // A generator that has thrown says that it is done, which must not pass for the end of the layer.
+      // Chain the calls, so an error sticks: a generator that has thrown reports "done", like a complete layer.
       session.next = session.next.then(() => session.pieces.next());
     }
     if (question.piece !== session.piece)

@@ -1,4 +1,4 @@
-/** Converts the tar of a writable layer, which has the marks of overlayfs, into a layer of an OCI image. */
+/** Converts the tar of a writable layer, with overlayfs whiteouts and attributes, into a layer of an OCI image. */
 
 import { GodwitError } from "../../shared/error.ts";
 import { type PaxRecords, SPARSE_MAP, SPARSE_SIZE, XATTR_PREFIX } from "../../shared/tar/pax.ts";
@@ -12,7 +12,7 @@ import type { Owned } from "../runtime/layer/tree-writer.ts";
 import { attributeInside, idInside } from "./ids-inside.ts";
 
 const EMPTY_FILE = { type: "file", mode: 0, uid: 0, gid: 0, mtimeNs: 0n, bodyBytes: 0, pax: {} } as const;
-/** With these, overlayfs looks for an entry's content in the image. Debian's kernels do not use them. */
+/** With these attributes, overlayfs looks for an entry's content in the image. Debian's kernels do not use them. */
 const REFERENCES = ["trusted.overlay.redirect", "trusted.overlay.metacopy"];
 
 const CAPABILITY = "security.capability";
@@ -37,7 +37,7 @@ export async function* ociLayerOf(
 
 /** Collects what hard links need to know about their targets, by path. */
 interface Earlier {
-  /** Sockets and devices, whose other names are left out, too. */
+  /** Paths of sockets and devices, which are left out together with their hard links. */
   readonly leftOut: Set<string>;
   readonly capabilities: Map<string, Buffer>;
 }
