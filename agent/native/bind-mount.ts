@@ -1,5 +1,5 @@
 /**
- * Bind mounts that have all their settings before they appear. An idmapped one shows the owners of files shifted
+ * Bind mounts that are fully configured before they are attached. An idmapped one shows the owners of files shifted
  * into a user namespace (Linux 5.12; below an overlay, 5.19).
  */
 
@@ -27,7 +27,7 @@ export interface BindOptions {
   /** An open descriptor of a user namespace. A file of user N then belongs to the namespace's user N. */
   readonly userNamespace?: number | undefined;
   readonly isReadOnly?: boolean;
-  /** Takes along the mounts below the source. They get the same settings, and their devices cannot be opened. */
+  /** Includes the mounts below the source. They get the same settings, and nodev. */
   readonly isRecursive?: boolean;
 }
 

@@ -36,7 +36,7 @@ export function hashBlocksNow(bytes: Uint8Array, blockBytes: number): Uint32Arra
   return digests;
 }
 
-/** Does the same on another thread, which pays from about a megabyte on. */
+/** Like `hashBlocksNow`, but on another thread, which is worthwhile from about a megabyte. */
 export async function hashBlocks(bytes: Uint8Array, blockBytes: number): Promise<Uint32Array> {
   const digests = roomForDigests(bytes.byteLength, blockBytes);
   await ofBuffer.onThread(bytes, bytes.byteLength, blockBytes, digests);

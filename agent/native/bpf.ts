@@ -89,7 +89,7 @@ function textOf(text: string): Buffer {
   return bytes;
 }
 
-/** The kernel lets only programs with such a licence read its memory. It covers their instructions. */
+/** The kernel lets only GPL-compatible programs read its memory. This licence covers the programs' instructions. */
 const LICENCE = textOf("Dual MIT/GPL");
 
 /** Loads a program of the kind that runs at tracepoints. */

@@ -1,4 +1,4 @@
-/** Calls on subvolumes and files of btrfs (linux/btrfs.h). They are made directly, because a move waits for them. */
+/** The btrfs ioctls on subvolumes and files (linux/btrfs.h). They are called directly, because a move waits for them. */
 
 import { closeSync, constants, openSync } from "node:fs";
 import { basename, dirname } from "node:path";
@@ -66,7 +66,7 @@ export const createSnapshot = (
   access: "read-only" | "writable",
 ): Promise<void> => change(SNAP_CREATE_V2, path, source, access === "read-only" ? CREATE_READ_ONLY : 0n);
 
-/** Makes a writable subvolume pass for the copy of another one that `btrfs receive` has made. */
+/** Marks a writable subvolume as received, as if `btrfs receive` had made it as a copy of another one. */
 export async function markReceived(path: string, { changedIn, uuid }: Subvolume): Promise<void> {
   using opened = new DisposableStack();
   const args = Buffer.alloc(ARGUMENT_BYTES);
@@ -75,7 +75,7 @@ export async function markReceived(path: string, { changedIn, uuid }: Subvolume)
   if (errno !== 0) throw new GodwitError("internal", `btrfs subvolume ${path}: ${errorName(errno)}`);
 }
 
-/** The kernel frees its room in the background. */
+/** The kernel frees the subvolume's space in the background. */
 export const deleteSubvolume = (path: string): Promise<void> => change(SNAP_DESTROY_V2, path);
 
 /** Makes a range of `target` use the blocks of `source`. If their content differs, nothing happens. */

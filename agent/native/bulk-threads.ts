@@ -9,7 +9,7 @@ const POOL_THREADS = Number(process.env["UV_THREADPOOL_SIZE"] ?? 4);
 /** Threads left for reading files and for waiting on sockets (readiness.ts). */
 const OTHERS_THREADS = 4;
 
-/** Less than this is done before another thread would have begun. */
+/** Less data than this is processed sooner than another thread could start on it. */
 export const WORTH_A_THREAD_BYTES = 128 * 1024;
 
 /** Runs up to `count` calls at a time beside the event loop. */

@@ -1,6 +1,6 @@
 /**
- * Reads and writes the kernel's connection tracking, for TCP and UDP over IPv4. The `conntrack` program cannot
- * restore translations, and starting it would add to a container's blackout.
+ * Reads and writes the kernel's conntrack table, for TCP and UDP over IPv4. The `conntrack` program cannot restore NAT
+ * state, and starting it would add to a container's blackout.
  */
 
 import { closeSync } from "node:fs";
@@ -39,7 +39,7 @@ export interface Tuple {
 /** A TCP connection, or the UDP datagrams between two ports. */
 export interface Flow {
   readonly protocol: number;
-  /** As the first packet had them, and as replies have them. They mirror each other unless they are translated. */
+  /** The tuples of the first packet and of replies. They mirror each other unless the flow has NAT. */
   readonly original: Tuple;
   readonly reply: Tuple;
   readonly mark: number;
@@ -65,7 +65,7 @@ const Attribute = {
 } as const;
 const SEEN_REPLY_AND_ASSURED = 0x6;
 const CONFIRMED = 0x8;
-/** Makes tracking accept any sequence number, because the windows are not handed over. */
+/** Makes conntrack accept any sequence number, because the TCP windows are not moved. */
 const TCP_BE_LIBERAL = Buffer.from([0x08, 0x08]);
 const NLM_F_DUMP = 0x300;
 const NLM_F_EXCL = 0x200;
@@ -120,7 +120,7 @@ const translation = (type: number, address: number, port: number): Buffer =>
     nested(3, bigEndian(1, port, 2), bigEndian(2, port, 2)),
   );
 
-/** The kernel takes a flow without translations, and then derives the reply's ends from them. */
+/** The kernel expects the tuples without NAT plus the NAT attributes, and derives the real reply tuple from them. */
 function creationOf(flow: Flow): Buffer {
   const { mark, original, protocol, reply, status, tcpState, timeoutSeconds } = flow;
   const mirrored = {
@@ -186,7 +186,7 @@ function sendAll(namespacePath: string | undefined, messages: Iterable<Buffer>, 
   }
 }
 
-/** Leaves flows alone that exist already. */
+/** Flows that exist already are left unchanged. */
 export function addFlows(namespacePath: string, flows: readonly Flow[]): void {
   sendAll(namespacePath, flows.values().map(creationOf), constants.errno.EEXIST);
 }

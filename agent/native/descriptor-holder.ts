@@ -1,9 +1,9 @@
 /**
- * Keeps this process's open descriptors open after its death.
+ * Keeps this process's file descriptors open after its death.
  *
- * This is done by a second process that shares the table of descriptors. It must not run any JavaScript,
- * because V8 withholds parts of its memory from forked processes. Therefore it begins inside the C library's
- * pause(), on a stack of its own, and stays there.
+ * This is done by a second process that shares the descriptor table (CLONE_FILES). It must not run any JavaScript,
+ * because V8 withholds parts of its memory from forked processes. Therefore it begins inside the C library's pause(),
+ * on a stack of its own, and stays there.
  */
 
 import { constants } from "node:os";

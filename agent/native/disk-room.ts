@@ -15,7 +15,7 @@ export function roomIn(folder: string): { readonly freeBytes: number; readonly s
 /** Whether the folder's disk is so full that even a small write may fail. */
 export const isFull = (folder: string): boolean => roomIn(folder).freeBytes < FULL_BYTES;
 
-/** Passes the pieces on for as long as the folder's disk has its reserve, and then throws `refusal`. */
+/** Yields the pieces while the folder's disk has RESERVE_BYTES free; otherwise throws with the message `refusal`. */
 export async function* whileRoom(
   pieces: AsyncIterable<Uint8Array> | Iterable<Uint8Array>,
   folder: string,

@@ -1,4 +1,4 @@
-/** Hears which files change on a whole file system (fanotify(7), Linux 5.9). */
+/** Watches which files change on a whole file system (fanotify(7), Linux 5.9). */
 
 import { close, closeSync, constants, readSync } from "node:fs";
 
@@ -83,7 +83,7 @@ export class FileSystemWatch implements Disposable {
     throw error;
   }
 
-  /** Reports all events that wait. If they come faster than they are read, it reports a loss. */
+  /** Reports all queued events. If they come faster than they are read, it reports a loss. */
   read(to: FileEvents): void {
     for (let reads = 0; reads < MAX_READS; reads += 1) {
       const length = this.#readSome();
@@ -104,7 +104,7 @@ export class FileSystemWatch implements Disposable {
   }
 
   [Symbol.dispose](): void {
-    // The kernel waits for a grace period.
+    // Close asynchronously, because the kernel waits for an RCU grace period.
     if (this.#group >= 0) close(this.#group, () => undefined);
     this.#group = -1;
   }

@@ -75,7 +75,7 @@ export function listAttributes(path: Buffer): string[] {
   }
   if (length === 0) return [];
   const names = xattrScratch.toString("latin1", 0, length - 1).split("\0");
-  // XFS shows root each ACL a second time, under such a name.
+  // XFS also shows each ACL to root as a trusted.SGI_ACL_* attribute.
   return names.filter((name) => !name.startsWith("trusted.SGI_ACL_"));
 }
 
@@ -205,7 +205,7 @@ export function punchHole(descriptor: number, offset: number, length: number): b
   throw error;
 }
 
-/** Does the same as `syncFileSystem` for the one that has this folder. */
+/** Like `syncFileSystem`, for the file system that holds this folder. */
 export async function syncFileSystemAt(path: string): Promise<void> {
   const folder = openSync(path, "r");
   try {

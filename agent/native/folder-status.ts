@@ -9,7 +9,7 @@ const fstatat = koffi
   .load("libc.so.6")
   .func("int fstatat(int folder, uintptr_t name, uintptr_t status, int flags)");
 
-/** Size of struct stat, and the places of its fields, in words of 64 bits. A time is seconds, then nanoseconds. */
+/** Size of struct stat, and the offsets of its fields, in 64-bit words. A time is seconds, then nanoseconds. */
 const [WORDS, INODE, SIZE, MODIFIED, CHANGED] = [18, 1, 6, 11, 13];
 const NS_A_SECOND = 1_000_000_000n;
 

@@ -1,7 +1,7 @@
 /**
- * Appends two rules of nftables that note a sender's MAC address in a flow's mark, and pass the mark on to the host.
- * They are given to the kernel as its own instructions (linux/netfilter/nf_tables.h), because nft cannot express the
- * second, and its versions disagree about the byte order of the first.
+ * Appends two nftables rules that store a sender's MAC address in the conntrack mark, and pass the mark on to the host.
+ * They are sent as raw kernel expressions (linux/netfilter/nf_tables.h), because nft cannot express the second, and its
+ * versions disagree about the byte order of the first.
  */
 
 import { close } from "node:fs";
@@ -86,7 +86,7 @@ export function appendMacRules(
         throw new GodwitError("internal", `the kernel refused a rule of nftables: errno ${errno}`);
     }
   } finally {
-    // Closing waits until the kernel has cleaned up after all earlier changes, so another thread does it.
+    // Closing blocks until the kernel has cleaned up after all earlier changes, so do it on another thread.
     close(descriptor);
   }
 }

@@ -21,5 +21,5 @@ export function makeMemfd(name: Uint8Array, isSealable: boolean): number {
   return descriptor;
 }
 
-/** Tells whether it takes MFD_ALLOW_SEALING to make a file with these seals. Anonymous shared memory does not. */
+/** Whether recreating a file with these seals needs MFD_ALLOW_SEALING. Anonymous shared memory does not. */
 export const needsSealing = (descriptor: number): boolean => fcntl(descriptor, F_GET_SEALS) !== F_SEAL_SEAL;

@@ -61,7 +61,7 @@ export class RouteSocket implements Disposable {
     }
     const body = Buffer.concat([Buffer.alloc(IFINFOMSG_BYTES), ...attributes]);
     body.writeInt32LE(index, 4);
-    // The second number says which flags are meant.
+    // ifi_flags, then ifi_change: the mask of the flags to change.
     for (const at of [8, 12]) body.writeUInt32LE(change.flags ?? 0, at);
     sendNetlink(this.#descriptor, message(RTM_SETLINK, NLM_F_ACK, body));
     const errno = acknowledgement(this.#descriptor);

@@ -1,10 +1,10 @@
 /**
- * Counts what happens to chosen files in the page cache, by blocks of 64 KiB.
+ * Counts page-cache events of chosen files, in blocks of 64 KiB.
  *
- * A page that is cached and clean gets other content only if it becomes dirty (a write, also through a mapping) or
- * leaves the cache (a direct write, a hole, a reflink). BPF programs count both. A truncation may also zero a part of
- * a large folio in place, but then splits it, and removes or dirties the first page of that part. Blocks share their
- * counters, so a block may be blamed for another's events, but none is lost.
+ * A page that is cached and clean changes its content only if it becomes dirty (a write, also through a mapping) or
+ * leaves the cache (a direct write, a hole, a reflink). BPF programs count both. A truncation may also zero a part of a
+ * large folio in place, but then splits it, and removes or dirties the first page of that part. Blocks share counters,
+ * so there may be false positives, but no event is missed.
  */
 
 import { close, readFileSync } from "node:fs";
@@ -45,7 +45,7 @@ const SLOT_BYTES = 8;
 const SPREAD = 81_007;
 const MAX_FILES = 16_384;
 const TRACEPOINTS = ["writeback_dirty_folio", "mm_filemap_delete_from_page_cache"] as const;
-/** Place of `recursion_misses`, the last member that is needed of struct bpf_prog_info. */
+/** Offset of `recursion_misses`, the last member of struct bpf_prog_info that is needed. */
 const MISSES_AT = 208;
 const RUN_ON_CPU = 1;
 
@@ -85,9 +85,9 @@ function programFor(tracepoint: (typeof TRACEPOINTS)[number], at: Layout, watche
 
 /** The counters of one file at one moment. */
 export interface EventCounts {
-  /** Each block has two. */
+  /** Two counters for each block. */
   readonly counters: Uint32Array;
-  /** How often the kernel has not run a program, because it was running already. */
+  /** How often the kernel has skipped a BPF program because it was running already. */
   readonly missed: number;
 }
 
@@ -168,7 +168,7 @@ export class PageCacheEvents implements Disposable {
   }
 
   [Symbol.dispose](): void {
-    // The kernel waits for a grace period when a program is detached.
+    // Close asynchronously, because the kernel waits for an RCU grace period when a program is detached.
     for (const descriptor of this.#descriptors.splice(0)) close(descriptor, () => undefined);
     [this.#watched, this.#counters, this.#programs.length] = [-1, -1, 0];
   }

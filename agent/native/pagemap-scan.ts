@@ -37,13 +37,13 @@ const Page = {
   guard: 1n << 8n,
 } as const;
 const WRITTEN = Number(Page.written);
-/** A guard page (MADV_GUARD_INSTALL) passes for one that is swapped out. */
+/** A guard page (MADV_GUARD_INSTALL) is also reported as swapped out. */
 const EMPTY = Number(Page.zero | Page.guard);
 const THERE = Number(Page.present | Page.swapped);
 
 interface Query {
   readonly flags: bigint;
-  /** These kinds count when a page is not of them. */
+  /** Page categories that match when a page is not in them. */
   readonly inverted: bigint;
   readonly allOf: bigint;
   readonly anyOf: bigint;
@@ -123,12 +123,12 @@ export class PagemapScanner {
     return this.#reachesFirst(pagemap, mapping, Page.present);
   }
 
-  /** Tells the same of several mappings. It walks through all their pages, in search of one that cannot exist. */
+  /** Like `isTracked`, for several mappings. It walks all their pages by searching for a state that cannot exist. */
   areAllTracked(pagemap: number, mappings: AddressRange): boolean {
     return this.#reachesFirst(pagemap, mappings, Page.present | Page.swapped);
   }
 
-  /** The search fails if it meets a mapping that is not tracked before a page that is of all these kinds. */
+  /** The search fails if it meets an untracked mapping before it finds a page that is in all these categories. */
   #reachesFirst(pagemap: number, { start, end }: AddressRange, kinds: bigint): boolean {
     const argument = this.#argument.fill(0);
     argument.writeBigUInt64LE(BigInt(ARGUMENT_BYTES), 0);

@@ -7,13 +7,13 @@ import koffi from "koffi";
 
 const ioctl = koffi.load(null).func("int ioctl(int fd, unsigned long request, void *argument)");
 
-/** With this call (Linux 6.11), the kernel need not spell out the path of every other mapping. */
+/** With this ioctl (Linux 6.11), the kernel need not format the paths of all the other mappings. */
 const PROCMAP_QUERY = 0xc068_6611;
 const QUERY_WORDS = 13;
 const Word = { size: 0, flags: 1, address: 2, start: 3, end: 4 } as const;
 const NEXT_SHARED_FILE = 0x08n | 0x10n | 0x20n;
 
-/** Returns their names in /proc/PID/map_files, for the text of /proc/PID/maps. Pure. */
+/** Returns the /proc/PID/map_files names of the shared file mappings in the text of /proc/PID/maps. Pure. */
 export const sharedMappingsIn = (maps: string): string[] =>
   [...maps.matchAll(/^0*(\w+)-0*(\w+) \S{3}s \S+ \S+ [1-9]\d* +\//gm)].map(
     ([, start, end]) => `${start}-${end}`,
@@ -32,7 +32,7 @@ function query(maps: number): string[] {
   return koffi.errno() === constants.errno.ENOENT ? names : sharedMappingsIn(readFileSync(maps, "latin1"));
 }
 
-/** Returns their links in /proc. A process that has ended has none. */
+/** Returns the /proc links of a process's shared file mappings. A process that has ended has none. */
 export function sharedMappingsOf(pid: number): string[] {
   using opened = new DisposableStack();
   try {

@@ -1,6 +1,5 @@
 /**
- * Asks the kernel what waits in sockets (sock_diag(7)), mostly without a walk through its table of all
- * connections.
+ * Asks the kernel what is queued in sockets (sock_diag(7)), mostly without a walk through its table of all connections.
  */
 
 import { closeSync } from "node:fs";

@@ -1,4 +1,4 @@
-/** Asks about a socket that belongs to another process, without changing what that process will find. */
+/** Inspects a socket that belongs to another process, without changing its state. */
 
 import koffi from "koffi";
 

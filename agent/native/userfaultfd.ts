@@ -23,7 +23,7 @@ const UFFDIO_WRITEPROTECT = 0xc018_aa06;
 const UFFD_API = 0xaan;
 const FEATURE_WP_UNPOPULATED = 1n << 13n;
 const FEATURE_WP_ASYNC = 1n << 15n;
-/** These are fork, mremap, madvise that drops pages, and munmap. */
+/** The userfaultfd event features: fork, mremap, madvise that drops pages, and munmap. */
 const FEATURES_OF_EVENTS = 0b100_1110n;
 const REGISTER_MODE_WP = 2n;
 
@@ -44,7 +44,7 @@ export function openUserfaultfd(): number {
 export const enableWriteTracking = (userfaultfd: number): void =>
   chooseFeatures(userfaultfd, FEATURE_WP_ASYNC | FEATURE_WP_UNPOPULATED);
 
-/** Does the same, and makes the process wait for a reader of the descriptor whenever it copies or drops a tracked range. */
+/** Like `enableWriteTracking`, but the process blocks for a reader whenever it copies or drops a tracked range. */
 export const enableWriteTrackingWithEvents = (userfaultfd: number): void =>
   chooseFeatures(userfaultfd, FEATURE_WP_ASYNC | FEATURE_WP_UNPOPULATED | FEATURES_OF_EVENTS);
 
