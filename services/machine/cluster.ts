@@ -12,7 +12,7 @@ import { checkRunning, CONTROL_UNITS } from "./units.ts";
 
 const API_UP_WITHIN_MS = 600_000;
 
-/** It never goes by $GODWIT_API, which may name another cluster than this machine's. */
+/** Ignores $GODWIT_API, which may name another cluster than this machine's. */
 export async function askApi<T>(question: (api: ApiClient) => Promise<T>): Promise<T> {
   using api = await connectApi(readText(FILES.apiAddresses));
   return await question(api).catch((cause: unknown) => {

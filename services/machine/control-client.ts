@@ -18,7 +18,7 @@ import {
 import { PORTS } from "../../proto/contract/ports.ts";
 
 const PATIENCE_MS = 60_000;
-/** The kernel of a machine that is on accepts a connection at once, however busy the machine is. */
+/** Connect timeout. A running machine's kernel accepts a connection at once, however busy the machine is. */
 const CONNECT_MS = 5_000;
 
 /** The certificates and the key are PEM. */
@@ -36,7 +36,7 @@ const unreachable = ({ host, port }: Pick<JoinToken, "host" | "port">, cause: un
     cause,
   });
 
-/** Returns the authority that a token names, and the address from which this machine reaches it. Sends no secret. */
+/** Fetches the CA certificate that a token names, and this machine's address on that connection. Sends no secret. */
 export async function meet(token: JoinToken): Promise<{ authority: X509Certificate; ownAddress: string }> {
   const socket = connect({ host: token.host, port: token.port, rejectUnauthorized: false });
   try {
@@ -107,21 +107,21 @@ export async function ask<Verb extends keyof HostAnswers>(
   throw new GodwitError(last.code, last.message);
 }
 
-/** Returns whether a scheduler of this authority's cluster leads at the address. */
+/** Returns whether the leader of this CA's cluster runs at the address. */
 export async function leadsAt(host: string, stranger: Pick<Line, "ca" | "cert" | "key">): Promise<boolean> {
-  // Only a leader says that it does not know a host.
+  // Only a leader answers "not-found" for an unknown host.
   const { refusal } = await post(host, { ...stranger, port: PORTS.join }, "status", { node: "nobody" });
   return refusal?.code === "not-found";
 }
 
-/** Repeats `attempt` until it returns something. Only failures that may pass are put up with. */
+/** Retries `attempt` until it returns a value. Only transient failures are retried. */
 export async function patiently<T>(
   what: string,
   withinMs: number,
   attempt: () => Promise<T | undefined>,
 ): Promise<T> {
   const untilMs = performance.now() + withinMs;
-  // On a slow machine, the attempts must leave the processor to what they are waiting for.
+  // Pause about as long as the last attempt took, so that retries do not starve what they wait for on a slow machine.
   for (
     let why = "", beganMs = 0;
     ;

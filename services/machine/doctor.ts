@@ -1,4 +1,4 @@
-/** Checks whether this machine can be a host, and says what helps where it cannot. It changes nothing. */
+/** Checks whether this machine can be a host, and suggests a fix for each problem. It changes nothing. */
 
 import {
   closeSync,
@@ -58,7 +58,7 @@ const LITTLE_BYTES = 5 * 2 ** 30;
 const SKEW_MS = 2_000;
 const FEW_DAYS = 30;
 
-/** Tries the parts in a network namespace of its own, which is gone afterwards. */
+/** Tests the kernel features in a temporary network namespace. */
 async function kernel(): Promise<Verdict> {
   const [major = 0, minor = 0] = release().split(".").map(Number);
   if (major * 100 + minor < 516) return failed(`Linux ${release()}`, "install Linux 5.16 or later");
@@ -233,7 +233,7 @@ const CHECKS: Record<string, (around: Surroundings) => Promise<Verdict | undefin
   certificates,
 };
 
-/** Examines this machine as the member of a cluster that it is, if it is one. */
+/** Examines this machine, including its cluster membership if it has one. */
 export function examineHost(): Promise<Finding[]> {
   const own = readMembership();
   const address = existsSync(FILES.agent) ? readAgentConfig(FILES.agent).underlayAddress : undefined;

@@ -20,7 +20,7 @@ export const FILES = {
   apiAddresses: CONTROL_ADDRESSES_FILE,
   control: `${ETC}/control.json`,
   lock: `${ETC}/lock`,
-  // Each of these three exists only while such work is under way, so that it can go on after a crash.
+  // Each of these three files exists only while its operation runs, so that the operation can resume after a crash.
   change: `${ETC}/control-change.json`,
   restore: `${ETC}/restore.json`,
   newAuthority: `${ETC}/new-authority.json`,
@@ -55,14 +55,14 @@ export const readMembership = (): Membership | undefined =>
 
 export const isControlMachine = (): boolean => existsSync(FILES.control);
 
-/** Replaces a file in one step, and waits for the disk. Only its owner can read it, unless it is a certificate. */
+/** Replaces a file atomically, with fsync. Only its owner can read it, unless it is a certificate. */
 export function store(path: string, content: string | object, owner = 0): void {
   mkdirSync(dirname(path), { recursive: true, mode: 0o755 });
   const text = typeof content === "string" ? content : `${JSON.stringify(content, undefined, 2)}\n`;
   replaceFileSync(path, text, "synced", { mode: path.endsWith(".crt") ? 0o644 : 0o600, uid: owner });
 }
 
-/** Keeps a file that is there, so that a set-up that was interrupted can be repeated. */
+/** Writes a file unless it exists, so that an interrupted set-up can be repeated. */
 export async function storeOnce(
   path: string,
   make: () => string | object | Promise<string>,

@@ -111,7 +111,7 @@ export async function follow(hosts: readonly string[]): Promise<void> {
 
 /**
  * Returns the name that the node had, and how many containers are still here. Images and kept files stay too.
- * @param isAlone the cluster is not asked, because it is gone
+ * @param isAlone leave without contacting the cluster, because it is gone
  */
 export async function leave(isAlone: boolean): Promise<{ node: string; containers: number }> {
   const membership = readMembership();
@@ -141,7 +141,7 @@ export async function leave(isAlone: boolean): Promise<{ node: string; container
     );
   await systemctl("disable", "godwit-containers");
   const containers = existsSync(FILES.agent) ? listContainers(readAgentConfig(FILES.agent)).length : 0;
-  // Containers that are left may run elsewhere too, so the fence has to stay and keep them frozen.
+  // Remaining containers may be running elsewhere too, so the fence has to stay and keep them frozen.
   if (containers === 0) {
     await systemctl("stop", "godwit-containers");
     await runCommand("systemctl", ["kill", "--signal=KILL", "godwit-agent"]);

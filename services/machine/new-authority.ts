@@ -1,4 +1,4 @@
-/** Replaces the cluster's authority on all machines, after its key was stolen. */
+/** Replaces the cluster's certificate authority (CA) on all machines, after its key was stolen. */
 
 import { createPublicKey } from "node:crypto";
 import { rmSync } from "node:fs";
@@ -18,7 +18,7 @@ interface Replacement {
   readonly authority: string;
   readonly authorityKey: string;
   readonly plane: ControlPlane;
-  /** The machines that still trust the former authority, and how this one shows itself to them. */
+  /** The machines that still trust the former CA, and the client certificate that this one presents to them. */
   readonly left: readonly Member[];
   readonly former: NonNullable<OrderOptions["identity"]>;
 }
@@ -39,7 +39,7 @@ async function begin(folder: string): Promise<Replacement> {
   return replacement;
 }
 
-/** The caller must hold the machine's lock. If it is repeated before all machines were reached, it goes on with those. */
+/** The caller must hold the machine's lock. If it is run again, it continues with the machines not yet reached. */
 export async function replaceAuthority(): Promise<void> {
   using folder = workFolder("authority");
   const replacement = (readJson(FILES.newAuthority) as Replacement | undefined) ?? (await begin(folder.path));
@@ -59,7 +59,7 @@ export async function replaceAuthority(): Promise<void> {
     const certificate = await sign(files, shown.publicKey, { role: "host", name: machine.name });
     const control = has(plane.machines, machine.name) ? { authorityKey, plane } : undefined;
     const body = { authority, certificate, control };
-    // The machine may have the new authority already, if only its answer was lost.
+    // The machine may have the new CA already, if only its answer was lost.
     await order(machine, "trust", body, { identity: former }).catch(() =>
       order(machine, "trust", body, { identity: fresh }),
     );

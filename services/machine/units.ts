@@ -39,7 +39,7 @@ export function checkInstalled(): void {
     );
 }
 
-/** The package brings the units and the host's files. For a checkout, they are copied. */
+/** The Debian package installs the units and host files. In a source checkout, this copies them. */
 async function installUnits(): Promise<void> {
   for (const { path, source } of hostFiles().filter((file) => !existsSync(file.path))) {
     mkdirSync(dirname(path), { recursive: true });
@@ -56,14 +56,14 @@ export async function startUnits(units: readonly string[]): Promise<void> {
   await systemctl("enable", "--now", ...units);
 }
 
-/** The usual stop hands the clients to other servers one by one, which takes long and is in vain here. */
+/** Sends SIGINT: the usual stop hands clients to other servers one by one, which is slow and pointless here. */
 export async function stopNats(): Promise<void> {
   await installUnits();
   await runCommand("systemctl", ["kill", "--signal=INT", "nats-server"]);
   await systemctl("disable", "--now", "nats-server");
 }
 
-/** Throws with the unit's last words if it keeps ending, because waiting for it is then in vain. */
+/** Throws with the unit's last log line if it keeps crashing, because waiting for it would be pointless. */
 export async function checkRunning(units: readonly string[]): Promise<void> {
   for (const unit of units) {
     const { stdout } = await mustRun("systemctl", [

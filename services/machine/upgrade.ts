@@ -18,7 +18,7 @@ import { workFolder } from "./work.ts";
 export interface UpgradeFlags {
   readonly to?: string;
   readonly evacuate: boolean;
-  /** How long a machine may take to be back, in milliseconds. */
+  /** Timeout for a machine to come back, in milliseconds. */
   readonly timeout: number;
 }
 
@@ -46,7 +46,7 @@ async function godwit(...words: string[]): Promise<void> {
   if (code !== 0) throw new GodwitError("refused", `'godwit ${words.join(" ")}' failed`);
 }
 
-/** Says what keeps the control plane from doing without one of its machines; undefined means nothing. */
+/** Returns why the control plane cannot spare one of its machines; undefined if it can. */
 async function controlFault(control: readonly Member[]): Promise<string | undefined> {
   const { schedulers, servers } = await readStatus();
   const away = control.filter(
@@ -59,7 +59,7 @@ async function controlFault(control: readonly Member[]): Promise<string | undefi
     : `the scheduler or the nats-server of ${namesOf(away)} is not up to date`;
 }
 
-/** Says what on the machine does not run as this version yet; undefined means nothing. */
+/** Returns which part of the machine does not run this version yet; undefined if all do. */
 async function versionFault(name: string, version: string, isControl: boolean): Promise<string | undefined> {
   const node = (await listNodes()).find((one) => one.name === name);
   if (node?.godwitVersion !== version || node.state === "lost")
@@ -69,8 +69,8 @@ async function versionFault(name: string, version: string, isControl: boolean): 
 }
 
 /**
- * Returns the machines to upgrade. Schedulers must understand their agents, so they come first, and the leader
- * last of them.
+ * Returns the machines to upgrade, in order. Schedulers must understand their agents, so control machines come first,
+ * with the leader last among them.
  */
 async function machinesFor(version: string, control: readonly Member[]): Promise<Member[]> {
   const [members, { leader }] = [await listMembers(), await readStatus()];

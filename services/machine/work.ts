@@ -1,4 +1,4 @@
-/** Gives work on the whole cluster a lock and a folder on this machine. */
+/** Provides the lock and the temporary folders on this machine for cluster-wide operations. */
 
 import { spawn } from "node:child_process";
 import { once } from "node:events";

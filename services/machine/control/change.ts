@@ -2,8 +2,8 @@
  * Changes which machines control the cluster.
  *
  * A nats-server that joins others deletes the streams that it has. So the wanted machines start with empty stores
- * beside the old ones, and get a copy while no scheduler writes. Until each of them has all of it, any failure leads
- * back to the old stores, which nothing has changed. Containers run on meanwhile, because the hosts vouch for each other.
+ * beside the old ones, and get a copy while no scheduler writes. Until each has the whole copy, any failure rolls back
+ * to the old stores, which are untouched. Containers keep running meanwhile, because the hosts vouch for each other.
  */
 
 import { existsSync } from "node:fs";
@@ -42,7 +42,7 @@ async function prepare(machines: readonly Member[], change: Change, plane: Contr
   if (failure !== undefined) throw failure.error;
 }
 
-/** Throws as soon as one of the machines stops answering, because JetStream would only be silent. */
+/** Throws as soon as one of the machines stops answering, because JetStream would hang without an error. */
 async function watch(machines: readonly Member[], signal: AbortSignal): Promise<never> {
   for (;;) {
     await delay(WATCH_MS, undefined, { signal });
@@ -117,7 +117,7 @@ export async function changeControlPlane(wish: Wish): Promise<ControlPlane> {
     );
 
   const wanted = newPlane(machines, plane);
-  // With another route password, a former machine that does not answer here cannot write to the log any more.
+  // A new route password keeps a former machine that is unreachable now from writing to the log again.
   const secrets = { ...plane.secrets, routePassword: newSecrets().routePassword };
   const change = {
     driver: own.name,
@@ -126,7 +126,7 @@ export async function changeControlPlane(wish: Wish): Promise<ControlPlane> {
     isCopied: false,
   };
   store(FILES.change, change);
-  // This unit waits for the lock, and so ends the change if this process dies.
+  // This unit blocks on the lock, and so finishes or rolls back the change if this process dies.
   await systemctl("restart", "--no-block", "godwit-control-plane");
   try {
     await copy(change, present);
@@ -152,7 +152,7 @@ async function newerPlane(): Promise<ControlPlane | undefined> {
     "describe",
     {},
   );
-  // The two outcomes of a change have the same serial.
+  // Both possible outcomes of a change (`wanted` and `held`) have the same serial.
   const least = change?.wanted.serial ?? role.plane.serial + 1;
   const [newest] = answers
     .flatMap(({ answer: { isChanging, plane } }) =>
@@ -168,8 +168,8 @@ export async function catchUp(): Promise<void> {
 }
 
 /**
- * Ends a change that was interrupted. The caller must hold the machine's lock.
- * @param takesOver the machine that began it is gone for good
+ * Finishes or rolls back a change that was interrupted. The caller must hold the machine's lock.
+ * @param takesOver true if the machine that began the change is gone for good
  */
 export async function finishChange(takesOver: boolean): Promise<void> {
   const change = readChange();
@@ -178,7 +178,7 @@ export async function finishChange(takesOver: boolean): Promise<void> {
   if (role === undefined) return await settle({ plane: change.held, keepsStores: false });
   const newer = await newerPlane();
   const drives = change.driver === role.own.name || (takesOver && has(change.held.machines, role.own.name));
-  // Some machines may have the outcome already, and the others still wait for it.
+  // Some machines may have received the outcome already, while the others still wait for it.
   if (drives && (newer === undefined || newer.serial === change.wanted.serial))
     return await conclude(change, newer ?? (change.isCopied ? change.wanted : change.held));
   if (newer === undefined)

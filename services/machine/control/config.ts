@@ -8,7 +8,7 @@ import { NATS_DIR, pairOf } from "../files.ts";
 import type { ControlPlane, Member } from "./plane.ts";
 import { PORTS } from "../../../proto/contract/ports.ts";
 
-/** systemd shows the API's secret files here; see deploy/systemd/godwit-api.service. */
+/** Where systemd provides the API's credentials; see deploy/systemd/godwit-api.service. */
 const CREDENTIALS = "/run/credentials/godwit-api.service";
 const PATIENCE_SECONDS = 10;
 
@@ -33,7 +33,7 @@ export function natsConfig({ address, name }: Place, plane: Plane): object {
     verify: true,
     timeout: PATIENCE_SECONDS,
   };
-  // Every host has a certificate of the authority, so that alone must not make a server of it.
+  // Routes need a password: every host has a certificate from the CA, so that alone must not let it join as a server.
   const cluster = {
     name: `godwit-${plane.generation}`,
     listen: `${address}:${PORTS.natsRoutes}`,

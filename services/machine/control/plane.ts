@@ -5,16 +5,16 @@ import { GodwitError } from "../../../shared/error.ts";
 export interface Member {
   readonly name: string;
   readonly address: string;
-  /** See `keyHashOf`. Other machines know this one by it. */
+  /** The key hash by which other machines authenticate this one; see `keyHashOf`. */
   readonly keyHash: string;
 }
 
 export interface Secrets {
-  /** The password of the APIs at nats-server. */
+  /** The password with which the APIs log in to nats-server. */
   readonly password: string;
-  /** The key with which the APIs tell nats-server about hosts. */
+  /** Seed of the key with which the APIs sign hosts' logins for nats-server. */
   readonly issuerSeed: string;
-  /** Only nats-servers that have the same one talk to each other. */
+  /** Only nats-servers with the same route password connect to each other. */
   readonly routePassword: string;
 }
 
@@ -22,7 +22,7 @@ export interface Secrets {
 export interface ControlPlane {
   /** Rises with every change, so that a machine that was off can tell that it is behind. */
   readonly serial: number;
-  /** Names the nats-servers' cluster and their stores. Other machines mean a new generation. */
+  /** Names the nats-servers' cluster and their stores. Each new set of machines gets a new generation. */
   readonly generation: string;
   readonly machines: readonly Member[];
   /** Further names and addresses at which operators reach the API. */
@@ -36,10 +36,10 @@ export interface ControlPlane {
 export interface Change {
   /** Name of the machine that carries it out. */
   readonly driver: string;
-  /** The former machines with another route password. If the change fails, this is the control plane again. */
+  /** The former machines, with a new route password. If the change fails, the control plane rolls back to this. */
   readonly held: ControlPlane;
   readonly wanted: ControlPlane;
-  /** The wanted machines have everything, and there is no way back. Only the driver knows this. */
+  /** Whether the wanted machines have all data: the point of no return. Only the driver knows this. */
   readonly isCopied: boolean;
 }
 
@@ -49,7 +49,7 @@ export const namesOf = (machines: readonly Pick<Member, "name">[]): string =>
 export const has = (machines: readonly Member[], name: string): boolean =>
   machines.some((one) => one.name === name);
 
-/** A machine that was installed anew may have its former name, but never its former key. */
+/** Compares keys, because a reinstalled machine may have its former name, but never its former key. */
 export const includes = (machines: readonly Member[], { keyHash }: Member): boolean =>
   machines.some((one) => one.keyHash === keyHash);
 

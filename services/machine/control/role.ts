@@ -16,7 +16,7 @@ import { apiConfig, natsConfig, OWN_API_KEYS } from "./config.ts";
 import type { Change, ControlPlane, Member, Secrets } from "./plane.ts";
 import { PORTS } from "../../../proto/contract/ports.ts";
 
-/** The last one lets root on this machine use the other machines' APIs, and give them orders. */
+/** The "control" key pair lets root on this machine use the other machines' APIs, and give them orders. */
 export const CONTROL_PAIRS = ["nats", "api", "control"] as const;
 
 interface Role {
@@ -60,7 +60,7 @@ export const newPlane = (
   generation: randomBytes(6).toString("hex"),
   machines,
   apiNames,
-  // The log's secrets are sealed with this key, so it outlasts every generation.
+  // The log's secrets are encrypted with this key, so it is kept across generations.
   api: { sealKey: randomBytes(32).toString("hex"), ...api },
   secrets: newSecrets(),
 });
@@ -81,7 +81,7 @@ export function signOwn(pair: (typeof CONTROL_PAIRS)[number], { own, plane }: Ro
   return sign(pairOf("ca"), createPublicKey(readText(pairOf(pair).keyFile)), subject[pair]);
 }
 
-/** Whoever had the key of an earlier authority may have had these keys too, so they are replaced with it. */
+/** Whoever had an earlier CA's key may have had these keys too, so they are replaced when the CA is. */
 async function makePairs(role: Role, nats: number): Promise<void> {
   const authority = new X509Certificate(readText(pairOf("ca").certFile));
   for (const pair of CONTROL_PAIRS) {
@@ -92,7 +92,7 @@ async function makePairs(role: Role, nats: number): Promise<void> {
   }
 }
 
-/** Configures this machine for the plane, and starts its nats-server. Both files of the authority must be in place. */
+/** Configures this machine for the plane, and starts its nats-server. The CA's key and certificate must be in place. */
 export async function takeRole(own: Member, plane: ControlPlane): Promise<void> {
   const role = { own, plane, isApplied: true };
   if (isDeepStrictEqual(readRole(), role)) return;
@@ -116,10 +116,10 @@ export async function takeRole(own: Member, plane: ControlPlane): Promise<void> 
 }
 
 export const startApi = (): Promise<void> => startUnits(["godwit-api"]);
-/** It stays stopped after a reboot. */
+/** Also disables the API, so that it stays stopped after a reboot. */
 export const stopApi = (): Promise<void> => systemctl("disable", "--now", "godwit-api");
 
-/** Leaves the stores alone. */
+/** Does not delete the JetStream stores. */
 export async function giveUpRole(): Promise<void> {
   if (readRole() === undefined && readChange() === undefined) return;
   await stopApi();

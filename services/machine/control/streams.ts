@@ -25,20 +25,20 @@ import { addressesOf, natsUrlOf } from "./config.ts";
 import type { ControlPlane } from "./plane.ts";
 
 const SNAPSHOT_STREAM = `OBJ_${SNAPSHOT_STORE}`;
-/** While the cluster goes on, the log must be copied after what is made from it, and before the images that it names. */
+/** While the cluster runs, the log must be copied after the streams derived from it, and before the images it names. */
 const STREAMS = [EVENT_STREAM, SNAPSHOT_STREAM, LOG_STREAM, IMAGE_STREAM];
 const CHUNK_BYTES = 512 * 1024;
-/** nats-server gives up if it gets no answer for a few seconds, which a slow machine needs for its default of 8 MB. */
+/** nats-server times out after a few seconds without an ack, and a slow machine needs that long for the default 8 MB. */
 const WINDOW_BYTES = 256 * 1024;
 const NO_FLOW_RESPONSE = 408;
 /** An election takes seconds, and much longer on an emulated processor. */
 const PATIENCE_MS = 300_000;
-/** A server is given up if it stores less than this in a millisecond. */
+/** Slowest expected throughput, in bytes per millisecond. The timeout for a stream is derived from it. */
 const SLOWEST_BYTES = 2_000;
 
 type Described = Pick<StreamInfo, "config" | "state">;
 
-/** Turns a failure into one that `patiently` puts up with. */
+/** Turns a failure into one that `patiently` retries. */
 const passing = (cause: unknown): never => {
   throw new GodwitError("unavailable", messageOf(cause), { cause });
 };
@@ -52,13 +52,13 @@ export function connectToPlane(plane: ControlPlane): Promise<NatsConnection> {
       pass: plane.secrets.password,
       inboxPrefix: SCHEDULER_INBOX,
       tls: { ...pairOf("control"), caFile: pairOf("ca").certFile, handshakeFirst: true },
-      // A copy that lost its server would have a gap.
+      // A copy that continued after a reconnect would have a gap.
       reconnect: false,
       timeout: 10_000,
       pingInterval: 15_000,
     }).catch(passing);
     try {
-      // Only a server that has been elected answers this.
+      // This request is answered only once JetStream has elected a leader.
       await ask(connection, "$JS.API.STREAM.NAMES", "", 3_000);
       return connection;
     } catch (error) {
@@ -81,7 +81,7 @@ async function ask<T>(
   return rest as T;
 }
 
-/** Resolves when the stream has a leader, and is as `isGood` wants it. */
+/** Resolves when the stream has a leader and satisfies `isGood`. */
 function infoOf(
   connection: NatsConnection,
   name: string,
@@ -113,7 +113,7 @@ async function save(connection: NatsConnection, name: string, folder: string): P
     for await (const chunk of chunks) {
       silence.refresh();
       if (chunk.data.length > 0) {
-        // The answer must not wait for a turn of the event loop, in which more chunks would be read first.
+        // Write synchronously: the ack must not wait for the event loop, which would read more chunks first.
         writeFileSync(file.fd, chunk.data);
         chunk.respond();
         continue;
@@ -137,13 +137,13 @@ async function save(connection: NatsConnection, name: string, folder: string): P
   }
 }
 
-/** Writes two files for each stream. They fit together even if the cluster goes on meanwhile. */
+/** Writes two files for each stream. The files are consistent with each other even while the cluster runs. */
 export async function saveStreams(connection: NatsConnection, folder: string): Promise<void> {
   await patiently("the cluster takes snapshots faster than its log is copied", PATIENCE_MS, async () => {
     await save(connection, EVENT_STREAM, folder);
     const { state } = await save(connection, SNAPSHOT_STREAM, folder);
     await save(connection, LOG_STREAM, folder);
-    // The log is trimmed behind a new snapshot.
+    // Retry if a log snapshot was taken meanwhile, because the log is trimmed after each.
     return (await infoOf(connection, SNAPSHOT_STREAM)).state.last_seq === state.last_seq || undefined;
   });
   await patiently("this machine is too busy to copy the images", PATIENCE_MS, () =>
@@ -160,14 +160,14 @@ async function load(
   const { config, state } = readJson(`${folder}/${name}.json`) as Described;
   const withinMs = PATIENCE_MS + Math.ceil(state.bytes / SLOWEST_BYTES);
   const request = JSON.stringify({ config: { ...config, num_replicas: replicas }, state });
-  // The servers may not all have met yet.
+  // Retry, because the servers may not all have connected to each other yet.
   const { deliver_subject: subject } = await patiently(`the stream ${name} cannot be made`, PATIENCE_MS, () =>
     ask<{ deliver_subject: string }>(connection, `$JS.API.STREAM.RESTORE.${name}`, request).catch(
       (error: unknown) =>
         /peer|unavailable|insufficient/.test(messageOf(error)) ? passing(error) : Promise.reject(error),
     ),
   );
-  // This server may not have heard of the receiving one's subject yet. A chunk that nobody took can be sent again.
+  // The receiver's subscription may not have reached this server yet. A chunk without responders is safe to retry.
   const send = (chunk: Buffer): Promise<object> =>
     patiently(`nobody takes the stream ${name}`, PATIENCE_MS, () =>
       ask<object>(connection, subject, chunk).catch((error: unknown) =>

@@ -19,8 +19,8 @@ import type { Copy, Findings } from "./findings.ts";
 type Settings = Pick<Container, "defaultLimits" | "spec">;
 
 /**
- * A host knows only the limits in force. Those that equal the cluster's defaults become defaults again, because nodes
- * would otherwise reserve room for them.
+ * A host knows only the effective limits. Those that equal the cluster's defaults become defaults again, because nodes
+ * would otherwise reserve capacity for them.
  */
 function withoutDefaults(spec: ContainerSpec, state: State, known: Container | undefined): Settings {
   const defaults = [known?.defaultLimits, state.defaultLimits].flatMap((one) => one ?? []);
@@ -41,7 +41,7 @@ function withoutDefaults(spec: ContainerSpec, state: State, known: Container | u
   return { spec: { ...spec, limits }, defaultLimits };
 }
 
-/** Returns undefined if the backup has the present settings. It knows those best that only schedulers use. */
+/** Returns undefined if the backup's settings are current. The backup is the better source for scheduler-only settings. */
 function newerSettings(
   record: ContainerRecord,
   state: State,
@@ -113,7 +113,7 @@ function adoptImage(state: State, { image, spec }: ContainerRecord, nowMs: numbe
     );
 }
 
-/** Deals with the containers of the backup that no host has. */
+/** Handles the containers that are in the backup but on no host. */
 function forgetMissing(state: State, { copies, directory, gone }: Findings, notes: string[]): void {
   const names = new Set(copies.values().map(({ record }) => record.spec.name));
   for (const container of Object.values(state.containers)) {
@@ -124,7 +124,7 @@ function forgetMissing(state: State, { copies, directory, gone }: Findings, note
       delete state.containers[id];
       notes.push(`container ${spec?.name} was removed after the backup`);
     } else if (allocation?.hasRun === true || allocation?.state === AllocationState.RUNNING) {
-      // It has moved to a host that is gone, and its former host must not start it as if it were new.
+      // The container has moved to a host that is gone, and its former host must not start it as if it were new.
       if (!gone.includes(allocation.node))
         allocation.node = gone.find((name) => state.nodes[name]) ?? gone[0] ?? allocation.node;
       notes.push(`no host has the files of container ${spec?.name} any more`);
@@ -143,7 +143,7 @@ export function adoptContainers(state: State, findings: Findings, notes: string[
     const { node, record } = copy;
     const [known, listed] = [state.containers[id], directory?.containers.get(id)];
     const { epoch = 0, inheritsEpoch } = known?.allocation ?? {};
-    // Even the backup knows that the container has gone on elsewhere.
+    // Skip a stale copy: even the backup has the container at a later epoch.
     if (epoch > record.epoch && inheritsEpoch !== record.epoch && known?.migrationId === "") continue;
     const service = known?.service ?? listed?.service ?? "";
     const settings = newerSettings(record, state, known, service);

@@ -1,4 +1,4 @@
-/** Makes each service of a restored state want the containers that it has now, so that none is replaced. Pure. */
+/** Adjusts each service of a restored state to the containers that it has now, so that none is replaced. Pure. */
 
 import {
   type Container,

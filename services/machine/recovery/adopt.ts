@@ -2,7 +2,7 @@
  * Brings the state of a backup up to date with what the hosts have. Pure.
  *
  * Agents follow the log, so an old log would undo all that has happened since: it would delete newer containers, and
- * start moved ones a second time. After this, the log wants what is there.
+ * start moved ones a second time. After this, the desired state matches what is on the hosts.
  */
 
 import { dotted, numberOf, withoutPrefix } from "../../../shared/net/ipv4.ts";
@@ -15,7 +15,7 @@ import { adoptContainers } from "./adopt-containers.ts";
 import { adoptServices } from "./adopt-services.ts";
 import type { Findings } from "./findings.ts";
 
-/** A host may have heard of later leaders than its files say, if its disk was full. */
+/** A host may have seen higher leader epochs than its files record, if its disk was full. */
 const EPOCH_MARGIN = 1_000;
 const WHY = "the control plane was restored";
 
@@ -48,7 +48,7 @@ function adoptNodes(state: State, { gone, hosts, nowMs }: Findings, notes: strin
   }
 }
 
-/** Hosts ignore leaders and voters that are older than those that they know. */
+/** Hosts ignore leader epochs and voter lists that are older than the ones they know. */
 function adoptEpochs(state: State, { hosts }: Findings): void {
   state.epoch = Math.max(state.epoch, ...hosts.map(({ leaderEpoch }) => leaderEpoch)) + EPOCH_MARGIN;
   const known = hosts.flatMap(({ voters }) => voters ?? []).sort((a, b) => a.version - b.version);
@@ -68,7 +68,7 @@ function endWork(state: State, { nowMs }: Findings): void {
   for (const [id, { containerId, state: stage }] of Object.entries(state.checkpoints))
     if (stage === CheckpointState.TAKING || state.containers[containerId] === undefined)
       delete state.checkpoints[id];
-  // These may have been used since.
+  // The invitations may have been used since the backup.
   state.invitations = {};
 }
 
@@ -76,7 +76,7 @@ function adoptVolumes(state: State, { copies, gone, hosts }: Findings, notes: st
   const found = hosts.flatMap(({ name, volumes }) => volumes.map((volume) => ({ ...volume, node: name })));
   const before = new Map(Object.values(state.volumes).map((volume) => [volume.id, volume]));
   for (const [id, all] of Map.groupBy(found, (volume) => volume.id)) {
-    // Its copies are kept files, and another volume may have its name by now.
+    // A removed volume's copies are only kept files, and another volume may have its name by now.
     if (all.some(({ isRemoved }) => isRemoved)) continue;
     const sorted = all.toSorted((a, b) => b.generation - a.generation);
     const [{ copies: wanted, generation, name, sizeBytes }] = sorted as [(typeof found)[number]];
@@ -118,7 +118,7 @@ function adoptVolumes(state: State, { copies, gone, hosts }: Findings, notes: st
   }
 }
 
-/** A network follows from the addresses of its containers. Of a LAN, only those addresses are known. */
+/** Networks are inferred from their containers' addresses. For a LAN, only those addresses are known. */
 function adoptNetworks(state: State, { directory, nowMs }: Findings, notes: string[]): void {
   const lans = new Map<string, number[]>();
   const put = (network: Partial<Network> & { name: string }): void => {

@@ -16,7 +16,7 @@ const FORMAT = 1;
 const MANIFEST = "cluster.json";
 const SLOW = { timeoutMs: 24 * 3_600_000 };
 
-/** Beside this, the tar has the files of `saveStreams`. */
+/** The tar holds this manifest and the files of `saveStreams`. */
 export interface Manifest {
   readonly format: number;
   readonly version: string;

@@ -1,4 +1,4 @@
-/** Puts together what the hosts have told about the cluster. Pure. */
+/** Merges the hosts' inventories into one view of the cluster. Pure. */
 
 import { isFullName } from "../../../proto/contract/full-names.ts";
 import { type ContainerRecord, decodeRecord } from "../../../agent/model/record.ts";

@@ -31,14 +31,14 @@ export interface RestoreWish {
   readonly gone: readonly string[];
 }
 
-/** The content of FILES.restore. Once it has hosts, the log is ready, and a repetition must not replace it. */
+/** The content of FILES.restore. Once it has `hosts`, the log is ready, and a rerun must not replace it. */
 interface Progress {
   readonly hosts?: readonly Member[];
   readonly gone?: readonly string[];
   readonly notes?: readonly string[];
 }
 
-/** A host that has joined since the backup is known only by the authority's signature. */
+/** A host that has joined since the backup can be authenticated only by the CA's signature. */
 async function visit(place: Place, state: State, authority: X509Certificate): Promise<Host> {
   const shown = await certificateOf(place);
   const keyHash = keyHashOf(shown);
@@ -143,7 +143,7 @@ async function restoreLog({ file, gone, keyFile, own }: RestoreWish): Promise<Re
   return progress;
 }
 
-/** The hosts must look for the new control machine before its scheduler begins to miss them. */
+/** Points the hosts to the new control machine. This must happen before its scheduler starts to count them as lost. */
 async function redirect(hosts: readonly Member[], own: Member, plane: ControlPlane): Promise<void> {
   const others = hosts.filter(({ name }) => name !== own.name);
   const { answers } = await orderEach(others, "describe", {});

@@ -16,7 +16,7 @@ import { type Answer, type Body, BODY_HEADER, type Verb } from "./orders.ts";
 import { PORTS } from "../../../proto/contract/ports.ts";
 
 const CONNECT_MS = 10_000;
-/** The other side may have to start first, which takes minutes on an emulated processor. */
+/** The other side is socket-activated and may have to start first, which takes minutes on an emulated processor. */
 const HANDSHAKE_MS = 300_000;
 const ANSWER_MS = 1_800_000;
 /** An inventory is the largest answer. */
@@ -24,20 +24,20 @@ const MAX_BYTES = 256 * 2 ** 20;
 const AT_A_TIME = 32;
 
 export interface OrderOptions {
-  /** The certificate to show and its key, as PEM. Without them, this control machine shows its own. */
+  /** The client certificate and its key, as PEM. The default is this control machine's own. */
   readonly identity?: { readonly cert: string; readonly key: string };
   /** A file to send with the order. */
   readonly file?: string;
 }
 
-/** Resolves when the machine has shown a certificate. Nothing has been checked, and no secret sent. */
+/** Resolves after the TLS handshake. The machine's certificate has not been verified, and no secret has been sent. */
 async function reach({ address }: Pick<Member, "address">, { identity }: OrderOptions): Promise<TLSSocket> {
   const { certFile, keyFile } = pairOf("control");
   const own = identity ?? { cert: readText(certFile), key: readText(keyFile) };
   const socket = connect({ host: address, port: PORTS.machine, rejectUnauthorized: false, ...own });
   try {
     await once(socket, "connect", { signal: AbortSignal.timeout(CONNECT_MS) });
-    // A machine that is switched off in the middle of an order is noticed this way.
+    // TCP keepalive detects a machine that is switched off in the middle of an order.
     socket.setKeepAlive(true, 2_000);
     await once(socket, "secureConnect", { signal: AbortSignal.timeout(HANDSHAKE_MS) });
     return socket;
@@ -55,7 +55,7 @@ const unreachable = ({ address, name }: Omit<Member, "keyHash">, cause: unknown)
     cause,
   });
 
-/** Returns the certificate that the machine at this address shows, and has the key of. */
+/** Returns the certificate that the machine at this address presents. TLS proves that it has the key. */
 export async function certificateOf(
   machine: Omit<Member, "keyHash">,
   options: OrderOptions = {},
@@ -126,7 +126,7 @@ export interface Outcomes<M, T> {
   readonly failures: { readonly machine: M; readonly error: GodwitError }[];
 }
 
-/** Resolves when the work has ended for every machine, in whichever way. */
+/** Resolves when the work has succeeded or failed for every machine. */
 export async function onEach<M, T>(
   machines: readonly M[],
   work: (machine: M) => Promise<T>,

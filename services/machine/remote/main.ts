@@ -20,7 +20,7 @@ const MAX_CONNECTIONS = 64;
 /** systemd passes its socket as this descriptor. */
 const SOCKET = 3;
 const READING: readonly Verb[] = ["describe", "examine", "inventory"];
-/** After these, this process has outdated code or certificates. */
+/** After these orders, this process has outdated code or certificates. */
 const OUTDATING: readonly Verb[] = ["install", "trust"];
 
 /** Orders that change something run one after the other. */

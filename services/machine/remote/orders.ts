@@ -1,4 +1,4 @@
-/** Carries out what a control machine orders of this one. Each order can be repeated. */
+/** Carries out a control machine's orders on this machine. Each order is idempotent. */
 
 import { existsSync, rmSync } from "node:fs";
 
@@ -24,13 +24,13 @@ const ownIn = ({ machines }: ControlPlane) => machines.find(({ keyHash }) => key
 
 interface Settlement {
   readonly plane: ControlPlane;
-  /** The generation that the change which ends here has wanted. */
+  /** The `wanted` generation of the change that this settlement ends. */
   readonly change?: string;
-  /** The stores of other generations may have something that the plane lacks. */
+  /** Keep the stores of other generations, because they may have data that the plane lacks. */
   readonly keepsStores: boolean;
 }
 
-/** Gives this machine its part in a control plane that has all the data. */
+/** Applies this machine's role in a control plane that has all the data. */
 export async function settle({ change, keepsStores, plane }: Settlement): Promise<void> {
   const [present, pending] = [readRole()?.plane, readChange()?.wanted.generation];
   const hasOther =
