@@ -1,7 +1,7 @@
 /**
- * Finds the API's address: --api, else $GODWIT_API, else the cluster in the folder $GODWIT_DEV_DATA, else the
- * cluster that `godwit dev up` wrote down, else the API on this control machine. If the named API is not up, that is an error: the command never
- * falls back to another cluster.
+ * Finds the API's address: --api, else $GODWIT_API, else the cluster in the folder $GODWIT_DEV_DATA, else the cluster
+ * that `godwit dev up` recorded, else the API on this control machine. If the named API is not up, that is an error:
+ * the command never falls back to another cluster.
  */
 
 import { existsSync, readdirSync, readFileSync } from "node:fs";
@@ -14,7 +14,7 @@ const ADDRESS_FILE = "/run/godwit/api";
 
 /** Socket of the API on a control machine. */
 export const API_SOCKET = "/run/godwit-api/api.sock";
-/** On a control machine, root finds the APIs of all control machines here, and has these files to use them. */
+/** On a control machine: the addresses of all control machines' APIs, and the TLS files with which root uses them. */
 export const CONTROL_ADDRESSES_FILE = "/etc/godwit/api-addresses";
 const CONTROL_TLS = {
   ca: "/etc/godwit/tls/ca.crt",
@@ -66,7 +66,7 @@ export function apiAddress(text: string, env: Environment): ApiAddress {
   const [ca, cert, key] = ["GODWIT_TLS_CA", "GODWIT_TLS_CERT", "GODWIT_TLS_KEY"].map((name) =>
     nonEmpty(env[name]),
   );
-  // An empty token is an error, and no way to the rights of the socket or of a certificate.
+  // An empty token is an error; it must not fall back to the rights of the socket or of a certificate.
   const token = env["GODWIT_TOKEN"]?.trim();
   if (token !== undefined)
     return withToken(target, token, ca ?? (isControlRoot() && !isOwn(target) ? CONTROL_TLS.ca : undefined));

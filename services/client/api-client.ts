@@ -26,10 +26,7 @@ import { fromApi, GRPC, isCallFailure, isUnreachable, leaderElsewhere } from "./
  * Largest accepted answer. A list of very many containers may be large, and the API limits its size itself.
  */
 const MAX_ANSWER_BYTES = 256 * 2 ** 20;
-/**
- * Time after which a call is given up. A change of leader takes seconds, and nats-server's own elections add
- * a few.
- */
+/** Timeout of a call. A change of leader takes seconds, and nats-server's own elections add a few. */
 const PATIENCE_MS = 30_000;
 const RETRY_MS = 250;
 /**
@@ -46,7 +43,7 @@ type UnaryName = {
 type RequestOf<M extends UnaryName> = Parameters<Methods[M]["requestSerialize"]>[0];
 type ResponseOf<M extends UnaryName> = ReturnType<Methods[M]["responseDeserialize"]>;
 
-/** Calls that may be sent again when no answer came. The .proto file says so of each. */
+/** Calls that are safe to retry when no answer came. The .proto file marks each of them. */
 const REPEATABLE: ReadonlySet<string> = new Set([...READING_CALLS, ...REPEATABLE_CALLS]);
 
 /**
@@ -69,10 +66,7 @@ interface Endpoint {
   readonly stub: GodwitClient;
 }
 
-/**
- * Makes metadata with a request id, by which the scheduler recognizes repetitions and carries the request out
- * once.
- */
+/** Makes metadata with a request id, by which the scheduler recognizes retries and carries the request out once. */
 export function requestMetadata(): Metadata {
   const metadata = new Metadata();
   metadata.set("godwit-request", randomBytes(8).toString("hex"));
@@ -86,8 +80,8 @@ export class ApiClient implements Disposable {
   #at = 0;
 
   /**
-   * @param env has the certificate or the token for further addresses that a scheduler names
-   * @param forAddress is the address of the browser for which the calls are made
+   * @param env holds the certificate or token for further addresses that a scheduler names
+   * @param forAddress the address of the browser on whose behalf the calls are made
    */
   constructor(addresses: readonly ApiAddress[], env: Environment = process.env, forAddress?: string) {
     this.#env = env;
@@ -114,7 +108,7 @@ export class ApiClient implements Disposable {
     return definitionOf(method).responseDeserialize(await this.callEncoded(method, request, patienceMs));
   }
 
-  /** Like `call`, but leaves the answer as it came. */
+  /** Like `call`, but returns the answer undecoded. */
   async callEncoded<M extends UnaryName>(
     method: M,
     request: RequestOf<M>,

@@ -58,7 +58,7 @@ function callOf(api: ApiClient, name: keyof Methods): unknown {
   };
 }
 
-/** Takes the client over. */
+/** Takes ownership of the client. */
 export async function connectWith(api: ApiClient): Promise<Godwit> {
   const close = (): void => api[Symbol.dispose]();
   const grpc = (): Promise<GodwitClient> => api.findLeader().then(() => api.stub, rethrow);

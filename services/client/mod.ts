@@ -14,11 +14,11 @@ export { ServiceSpec } from "../../proto/gen/godwit/v1/service.ts";
 export { ContainerSpec, MigrationMode, RestartPolicy } from "../../proto/gen/godwit/v1/spec.ts";
 
 export interface ConnectOptions {
-  /** "HOST:PORT" or "unix:PATH", or one for each scheduler with commas between them. Without it, $GODWIT_API counts. */
+  /** "HOST:PORT" or "unix:PATH", or a comma-separated list with one for each scheduler. Default: $GODWIT_API. */
   readonly address?: string;
-  /** Paths of an operator's files. Without them, $GODWIT_TLS_CA, $GODWIT_TLS_CERT and $GODWIT_TLS_KEY count. */
+  /** Paths of an operator's TLS files. Default: $GODWIT_TLS_CA, $GODWIT_TLS_CERT and $GODWIT_TLS_KEY. */
   readonly tls?: { readonly ca: string; readonly cert?: string; readonly key?: string };
-  /** Used instead of a certificate. Without it, $GODWIT_TOKEN counts. */
+  /** Used instead of a certificate. Default: $GODWIT_TOKEN. */
   readonly token?: string;
 }
 
