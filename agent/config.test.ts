@@ -2,6 +2,7 @@ import { mkdirSync, mkdtempSync, realpathSync, rmSync, symlinkSync, writeFileSyn
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
+import { parseAgentConfig, readAgentConfig } from "./config.ts";
 
 let prefix: string;
 beforeEach(() => {
@@ -30,4 +31,21 @@ test("findProgram returns a path with the version, so that an update does not af
   put("runc-2");
   expect(findProgram("runc")).toBe(join(tools, "versions/runc-2/runc"));
   expect(() => findProgram("no-such-program")).toThrow(/is not installed; run deploy\/setup.sh/);
+});
+
+test("an unknown key is ignored, with a warning that suggests the nearest key", () => {
+  const needed = { node: "n1", stateDir: "/a", dataDir: "/b", natsUrl: "c", underlayAddress: "192.0.2.1" };
+  const warn = vi.fn<(message: string) => void>();
+  const config = parseAgentConfig({ ...needed, memoryByte: 1, constructor: 2 }, "agent.json", warn);
+  expect(config).toStrictEqual(needed);
+  expect(warn.mock.calls.flat()).toEqual([
+    "agent.json: the unknown key 'memoryByte' is ignored; did you mean 'memoryBytes'?",
+    "agent.json: the unknown key 'constructor' is ignored",
+  ]);
+});
+
+test.for(["v1", "v2"])("no key of the release %s gets a warning", (release) => {
+  const warn = vi.fn<(message: string) => void>();
+  readAgentConfig(join(import.meta.dirname, `../test/compat/spoken/${release}/agent.json`), warn);
+  expect(warn).not.toHaveBeenCalled();
 });

@@ -4,15 +4,17 @@ import { readFileSync, realpathSync, statSync } from "node:fs";
 import { isIP, isIPv4 } from "node:net";
 
 import { GodwitError } from "../shared/error.ts";
+import { nearestWord } from "../shared/text/suggest.ts";
 import { isName } from "../proto/contract/ids.ts";
 import { MAX_PORT } from "../proto/contract/limits.ts";
 import { toolsFolder } from "./native/own-tools.ts";
 import { type Shortcut, SHORTCUTS } from "./criu/shortcuts.ts";
 
-/** The agent's configuration file (JSON). Paths are absolute. */
 const WRITE_TRACKING = ["write-protect", "soft-dirty", "compare"] as const;
 
+/** agent.json. Paths are absolute. docs/reference/configuration.md is generated from these comments. */
 export interface AgentConfig {
+  /** The node's name: a DNS label. */
   readonly node: string;
   /** Folder for small files that describe what runs: records, bundles, runc's state, sockets. */
   readonly stateDir: string;
@@ -20,20 +22,21 @@ export interface AgentConfig {
   readonly dataDir: string;
   /** URL of one NATS server, or of several, separated by commas. */
   readonly natsUrl: string;
+  /** The user with which the agent logs in to NATS. */
   readonly natsUser?: string;
+  /** File with that user's password. Only its owner may be able to read it. */
   readonly natsPasswordFile?: string;
-  /** For a NATS server that wants client certificates and speaks TLS from the first byte. */
+  /** `certFile`, `keyFile` and `caFile`, for a NATS server that requires TLS and client certificates. */
   readonly natsTls?: { readonly certFile: string; readonly keyFile: string; readonly caFile: string };
   /** IPv4 address of this host at which the other hosts' VXLAN tunnels end. */
   readonly underlayAddress: string;
-  /**
-   * UDP port of that address on which other hosts ask this one whether they may go on without a scheduler.
-   * Default: 4223.
-   */
+  /** UDP port on which other hosts ask this one whether they may go on without a scheduler. Default: 4223. */
   readonly leasePort?: number;
-  /** Resources that the node offers. Default: what the host has. */
+  /** CPU that the node offers, in thousandths of a core. Default: what the host has. */
   readonly cpuMillis?: number;
+  /** Memory that the node offers. Default: what the host has. */
   readonly memoryBytes?: number;
+  /** Disk space that the node offers. Default: what the host has. */
   readonly diskBytes?: number;
   /** Labels that `run --constraint` can ask for. Those set by `godwit node label` are added and take precedence. */
   readonly labels?: Readonly<Record<string, string>>;
@@ -41,7 +44,7 @@ export interface AgentConfig {
   readonly storage?: Readonly<Record<string, string>>;
   /** Names in `storage` that accept no more writes from this host once it is lost. Only their writers fail over. */
   readonly fencedStorage?: readonly string[];
-  /** Addresses of the name servers that containers' questions about outside names go to. Default: /etc/resolv.conf. */
+  /** Addresses of the name servers that resolve outside names for containers. Default: those of /etc/resolv.conf. */
   readonly nameServers?: readonly string[];
   /** Limits the stream of one move, unless the move sets its own limit. Default: no limit. */
   readonly moveBytesPerSecond?: number;
@@ -49,31 +52,38 @@ export interface AgentConfig {
   readonly rehearsals?: boolean;
   /** The IPv4 address and port at which Prometheus finds this host's metrics. Default: nowhere. */
   readonly metricsListen?: string;
-  /** How written pages are found while a container is copied. Default: the first of these that the kernel has. */
+  /** How a move finds written memory: write-protect, soft-dirty or compare. Default: the first that the kernel has. */
   readonly writeTracking?: (typeof WRITE_TRACKING)[number];
   /** Shortcuts of dumps and restores that this host does not take. Default: none. */
   readonly withoutShortcuts?: readonly Shortcut[];
   /** For tests: whether a crowd is taken aside however small it is. Default: only where that shortens the blackout. */
   readonly takesAllCrowds?: boolean;
+  /** Path of criu. Default: Godwit's own copy, else the one in PATH. */
   readonly criuPath?: string;
   /** Path of the library that setup.sh built from agent/c/criu/tracking.c. */
   readonly criuTrackingLibrary?: string;
+  /** Path of runc. Default: Godwit's own copy, else the one in PATH. */
   readonly runcPath?: string;
+  /** trace, debug, info (the default), warn, error, fatal or silent. */
   readonly logLevel?: string;
 }
 
-export function readAgentConfig(path: string): AgentConfig {
+export function readAgentConfig(path: string, warn?: (message: string) => void): AgentConfig {
   let parsed: Record<string, unknown>;
   try {
     parsed = JSON.parse(readFileSync(path, "utf8")) as Record<string, unknown>;
   } catch (cause) {
     throw new GodwitError("invalid", `the configuration ${path} cannot be read as JSON`, { cause });
   }
-  return parseAgentConfig(parsed, path);
+  return parseAgentConfig(parsed, path, warn);
 }
 
-/** @param path names the source in errors */
-export function parseAgentConfig(parsed: Readonly<Record<string, unknown>>, path: string): AgentConfig {
+/** @param warn is told of each unknown key. Such a key is no error, because a later version may know it. */
+export function parseAgentConfig(
+  parsed: Readonly<Record<string, unknown>>,
+  path: string,
+  warn?: (message: string) => void,
+): AgentConfig {
   const wrong = (key: string, wanted: string): GodwitError =>
     new GodwitError("invalid", `${path}: '${key}' must be ${wanted}`);
   const text = (key: string): string => {
@@ -158,38 +168,40 @@ export function parseAgentConfig(parsed: Readonly<Record<string, unknown>>, path
   if (!isName(node)) throw wrong("node", "a DNS label (a-z, 0-9 and -)");
   const underlayAddress = text("underlayAddress");
   if (!isIPv4(underlayAddress)) throw wrong("underlayAddress", "an IPv4 address of this host");
-  return {
+  const all: { [Key in keyof Required<AgentConfig>]: AgentConfig[Key] } = {
     node,
     stateDir: folder("stateDir"),
     dataDir: folder("dataDir"),
     natsUrl: text("natsUrl"),
     underlayAddress,
-    ...defined("natsUser", optionalText("natsUser")),
-    ...defined("natsPasswordFile", optionalText("natsPasswordFile")),
-    ...defined("natsTls", tls("natsTls")),
-    ...defined("leasePort", optionalPort("leasePort")),
-    ...defined("cpuMillis", optionalCount("cpuMillis")),
-    ...defined("memoryBytes", optionalCount("memoryBytes")),
-    ...defined("diskBytes", optionalCount("diskBytes")),
-    ...defined("labels", labels("labels")),
-    ...defined("storage", storage),
-    ...defined("fencedStorage", fencedStorage as string[] | undefined),
-    ...defined("nameServers", nameServers as string[] | undefined),
-    ...defined("moveBytesPerSecond", optionalCount("moveBytesPerSecond")),
-    ...defined("rehearsals", optionalSwitch("rehearsals")),
-    ...defined("takesAllCrowds", optionalSwitch("takesAllCrowds")),
-    ...defined("metricsListen", metricsListen),
-    ...defined("writeTracking", writeTracking),
-    ...defined("withoutShortcuts", withoutShortcuts as Shortcut[] | undefined),
-    ...defined("criuPath", optionalText("criuPath")),
-    ...defined("criuTrackingLibrary", optionalText("criuTrackingLibrary")),
-    ...defined("runcPath", optionalText("runcPath")),
-    ...defined("logLevel", optionalText("logLevel")),
+    natsUser: optionalText("natsUser"),
+    natsPasswordFile: optionalText("natsPasswordFile"),
+    natsTls: tls("natsTls"),
+    leasePort: optionalPort("leasePort"),
+    cpuMillis: optionalCount("cpuMillis"),
+    memoryBytes: optionalCount("memoryBytes"),
+    diskBytes: optionalCount("diskBytes"),
+    labels: labels("labels"),
+    storage,
+    fencedStorage: fencedStorage as string[] | undefined,
+    nameServers: nameServers as string[] | undefined,
+    moveBytesPerSecond: optionalCount("moveBytesPerSecond"),
+    rehearsals: optionalSwitch("rehearsals"),
+    takesAllCrowds: optionalSwitch("takesAllCrowds"),
+    metricsListen,
+    writeTracking,
+    withoutShortcuts: withoutShortcuts as Shortcut[] | undefined,
+    criuPath: optionalText("criuPath"),
+    criuTrackingLibrary: optionalText("criuTrackingLibrary"),
+    runcPath: optionalText("runcPath"),
+    logLevel: optionalText("logLevel"),
   };
-}
-
-function defined<K extends string, V>(key: K, value: V | undefined): { [P in K]?: V } {
-  return value === undefined ? {} : ({ [key]: value } as { [P in K]?: V });
+  for (const key of Object.keys(parsed).filter((one) => !Object.hasOwn(all, one))) {
+    const nearest = nearestWord(key, Object.keys(all));
+    warn?.(`${path}: the unknown key '${key}' is ignored${nearest ? `; did you mean '${nearest}'?` : ""}`);
+  }
+  const given = Object.entries(all).filter(([, value]) => value !== undefined);
+  return Object.fromEntries(given) as unknown as AgentConfig;
 }
 
 /**

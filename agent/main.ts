@@ -22,8 +22,10 @@ import { PORTS } from "../proto/contract/ports.ts";
 async function main(): Promise<void> {
   const { values } = parseArgs({ options: { config: { type: "string" } } });
   if (values.config === undefined) throw new GodwitError("invalid", "usage: agent/main.ts --config FILE");
-  const config = readAgentConfig(values.config);
+  const warnings: string[] = [];
+  const config = readAgentConfig(values.config, (message) => warnings.push(message));
   const logger = pino({ level: config.logLevel ?? "info", base: { node: config.node } }, logDestination());
+  for (const message of warnings) logger.warn(message);
   const stop = new AbortController();
   for (const name of ["SIGTERM", "SIGINT"] as const) process.once(name, () => stop.abort());
 
