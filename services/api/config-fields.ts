@@ -2,6 +2,7 @@
 
 import { GodwitError } from "../../shared/error.ts";
 import { isLoopback } from "../../shared/net/loopback.ts";
+import { formatList } from "../../shared/text/suggest.ts";
 import { MAX_PORT } from "../../proto/contract/limits.ts";
 
 export type ListenAddress =
@@ -12,6 +13,15 @@ export type ListenAddress =
 const MAX_SOCKET_PATH_BYTES = 107;
 
 export const wrong = (message: string): GodwitError => new GodwitError("invalid", message);
+
+/** @param prefix stands before the error's message */
+export function refuseUnknown(settings: object, known: readonly string[], prefix = ""): void {
+  const name = Object.keys(settings).find((one) => !known.includes(one));
+  if (name === undefined) return;
+  const { all, nearest } = formatList(name, known);
+  const hint = nearest === undefined ? "" : ` (did you mean ${nearest}?)`;
+  throw wrong(`${prefix}unknown setting ${JSON.stringify(name)}${hint}; valid settings are ${all}`);
+}
 
 export class Fields {
   readonly #fields: ReadonlyMap<string, unknown>;

@@ -3,7 +3,7 @@
 import { isName } from "../../proto/contract/ids.ts";
 import { isLoopback } from "../../shared/net/loopback.ts";
 import type { OidcConfig } from "../web/oidc.ts";
-import { checkAbsolute, Fields, wrong } from "./config-fields.ts";
+import { checkAbsolute, Fields, refuseUnknown, wrong } from "./config-fields.ts";
 
 export interface HookConfig {
   readonly name: string;
@@ -17,11 +17,7 @@ const MIN_KEY_BYTES = 16;
 function section(setting: string, value: unknown, known: readonly string[]): Fields {
   if (typeof value !== "object" || value === null || Array.isArray(value))
     throw wrong(`${setting} must be an object with ${known.join(", ")}`);
-  const unknown = Object.keys(value).find((name) => !known.includes(name));
-  if (unknown !== undefined)
-    throw wrong(
-      `${setting}: unknown setting ${JSON.stringify(unknown)}; valid settings are ${known.join(", ")}`,
-    );
+  refuseUnknown(value, known, `${setting}: `);
   return new Fields(new Map(Object.entries(value)), `${setting}.`);
 }
 

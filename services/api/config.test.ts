@@ -67,7 +67,9 @@ describe("rejects a wrong configuration and names the mistake", () => {
     [{ leaderLeaseMs: 20_000 }, "from 500 to 15000"],
     [{ advertise: ["10.0.0.1"] }, "neither unix:/PATH nor HOST:PORT"],
     [{ logLevel: "loud" }, "logLevel"],
-    [{ leeseMs: 5 }, 'unknown setting "leeseMs"; valid settings are schedulerId'],
+    [{ leeseMs: 5 }, 'unknown setting "leeseMs" (did you mean leaseMs?); valid settings are schedulerId'],
+    [{ colour: 5 }, 'unknown setting "colour"; valid settings are schedulerId'],
+    [{ oidc: { isuer: "" } }, 'oidc: unknown setting "isuer" (did you mean issuer?)'],
   ])("%j", (changes, message) => {
     expect(() => parse(changes)).toThrow(message);
   });

@@ -4,7 +4,14 @@ import { messageOf } from "../../shared/error.ts";
 import { isIpv4 } from "../../shared/net/ipv4.ts";
 import { MAX_PORT } from "../../proto/contract/limits.ts";
 import type { OidcConfig } from "../web/oidc.ts";
-import { checkAbsolute, Fields, type ListenAddress, parseAddress, wrong } from "./config-fields.ts";
+import {
+  checkAbsolute,
+  Fields,
+  type ListenAddress,
+  parseAddress,
+  refuseUnknown,
+  wrong,
+} from "./config-fields.ts";
 import { type HookConfig, parseHooks, parseOidc, parseUrl } from "./config-outside.ts";
 
 export type { ListenAddress } from "./config-fields.ts";
@@ -36,75 +43,65 @@ export interface JoinConfig {
 const LOG_LEVELS = ["trace", "debug", "info", "warn", "error", "fatal", "silent"] as const;
 type LogLevel = (typeof LOG_LEVELS)[number];
 
+/** The parsed api.json. API_KEYS says what its settings mean. */
 export interface ApiConfig {
   readonly schedulerId: string;
   readonly natsUrl: string;
   readonly nats?: { readonly user: string; readonly passwordFile: string };
-  /** For a nats-server that requires certificates of its clients and speaks TLS from the first byte. */
   readonly natsTls?: TlsFiles;
   readonly listen: readonly ListenAddress[];
-  /**
-   * Addresses at which clients reach this API, as clients write them. Standby schedulers refer clients to
-   * them while this one leads.
-   */
   readonly advertise: readonly string[];
   readonly tls?: TlsFiles;
-  /** Folder for the files that an import needs while it runs. */
   readonly dataDir: string;
   readonly leaseMs: number;
-  /** A leader that is silent for longer is replaced; undefined means the scheduler's own default. */
   readonly leaderLeaseMs?: number;
   readonly replicas: number;
   readonly snapshotEvery: number;
-  /** Largest size of an image, uncompressed, and of an archive as it is sent. */
   readonly maxImageBytes: number;
   readonly backup?: BackupConfig;
   readonly join?: JoinConfig;
-  /** The address of the page. */
   readonly webListen?: ListenAddress;
-  /** A certificate that browsers trust. Without it, the page has that of `tls`. */
   readonly webTls?: Omit<TlsFiles, "caFile">;
   readonly metricsListen?: ListenAddress;
-  /** The key with which secrets are encrypted for the log, in hexadecimal. All APIs must have the same. */
   readonly sealKey?: string;
   readonly oidc?: OidcConfig;
   readonly hooks?: readonly HookConfig[];
-  /** The URL at which an OpenTelemetry collector takes traces over HTTP. */
   readonly tracesUrl?: string;
   readonly logLevel: LogLevel;
 }
 
-const KNOWN = [
-  "schedulerId",
-  "natsUrl",
-  "natsUser",
-  "natsPasswordFile",
-  "natsTls",
-  "listen",
-  "advertise",
-  "tls",
-  "dataDir",
-  "leaseMs",
-  "leaderLeaseMs",
-  "replicas",
-  "snapshotEvery",
-  "maxImageBytes",
-  "backupRepository",
-  "backupPasswordFile",
-  "backupAppendOnly",
-  "joinListen",
-  "authorityKeyFile",
-  "natsIssuerSeedFile",
-  "webListen",
-  "webCertFile",
-  "webKeyFile",
-  "metricsListen",
-  "sealKey",
-  "oidc",
-  "hooks",
-  "tracesUrl",
-  "logLevel",
-];
+/** The keys of api.json with their meanings, from which docs/reference/configuration.md is generated. */
+export const API_KEYS = {
+  schedulerId: "The name of this scheduler. Required.",
+  natsUrl: "URL of one NATS server, or of several, separated by commas. Required.",
+  natsUser: "The user with which the API logs in to NATS.",
+  natsPasswordFile: "File with that user's password. Required with `natsUser`.",
+  natsTls: "`certFile`, `keyFile` and `caFile`, for a NATS server that requires TLS and client certificates.",
+  listen: "List of the API's addresses: `unix:/PATH`, or `HOST:PORT` (loopback or with `tls`). Required.",
+  advertise: "List of addresses to which standby schedulers refer clients. Default: those of `listen`.",
+  tls: "The API's `certFile` and `keyFile`, and the `caFile` that has signed its clients' certificates.",
+  dataDir: "Folder for the files that an import needs while it runs. Required.",
+  leaseMs: "A node that does not report for this long is lost. Default: 15000.",
+  leaderLeaseMs: "A leader that is silent for this long is replaced. At most `leaseMs`. Default: 3000.",
+  replicas: "How many NATS servers store the log and the images: 1 (the default), 3 or 5.",
+  snapshotEvery: "Number of log entries between two snapshots of the scheduler's state. Default: 1000.",
+  maxImageBytes: "Largest size of an image, uncompressed, and of an archive as it is sent. Default: 32 GiB.",
+  backupRepository: "Where backups go, as restic names it: a folder, `sftp:…`, `s3:…` and others.",
+  backupPasswordFile: "File with the repository's password. Required with `backupRepository`.",
+  backupAppendOnly: "True if the repository refuses to delete, so that no backup expires. Default: false.",
+  joinListen: "The IPv4 address and port at which new hosts join. Needs `tls` and the next two keys.",
+  authorityKeyFile: "File with the key of `tls.caFile`, with which the API signs the certificates of hosts.",
+  natsIssuerSeedFile: "File with the key with which the API signs its answers to logins at nats-server.",
+  webListen: "The address of the web UI. Default: none.",
+  webCertFile: "A certificate for the web UI that browsers trust. Default: that of `tls`.",
+  webKeyFile: "The key of that certificate. Required with `webCertFile`.",
+  metricsListen: "The address at which Prometheus finds this scheduler's metrics. Default: none.",
+  sealKey: "The key that encrypts secrets in the log, as 64 hexadecimal digits. All APIs need the same.",
+  oidc: "OpenID Connect logins: `issuer`, `clientId`, `clientSecret`, `scope`, `nameClaim`, `groupsClaim`.",
+  hooks: "List of receivers of events, each with `name`, `events`, and `command` or `url` and `secret`.",
+  tracesUrl: "The URL at which an OpenTelemetry collector takes traces over HTTP. Default: none.",
+  logLevel: "trace, debug, info (the default), warn, error, fatal or silent.",
+};
 
 /** @throws GodwitError `invalid`, naming the first field that is wrong */
 export function parseConfig(text: string): ApiConfig {
@@ -117,10 +114,7 @@ export function parseConfig(text: string): ApiConfig {
   if (typeof json !== "object" || json === null || Array.isArray(json))
     throw wrong("must be one JSON object");
   const fields = new Map(Object.entries(json));
-  for (const name of fields.keys()) {
-    if (!KNOWN.includes(name))
-      throw wrong(`unknown setting ${JSON.stringify(name)}; valid settings are ${KNOWN.join(", ")}`);
-  }
+  refuseUnknown(json, Object.keys(API_KEYS));
   const read = new Fields(fields);
   const natsUser = read.optionalText("natsUser");
   const passwordFile = read.optionalText("natsPasswordFile");
