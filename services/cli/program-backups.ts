@@ -14,9 +14,9 @@ export function addSnapshotVerbs(program: Command): void {
   const snapshot = program
     .command("snapshot")
     .description(
-      "keep a container's files and volumes of one moment in the cluster: create, ls, restore, rm",
+      "manage container snapshots, which hold files and volumes but no memory: create, ls, restore, rm",
     );
-  verb(snapshot, "create", "take a snapshot, also while the container runs")
+  verb(snapshot, "create", "take a snapshot of a container's files and volumes, also while it runs")
     .argument("<container>")
     .argument("[name]", "default: the time")
     .addOption(outputOption())
@@ -24,7 +24,7 @@ export function addSnapshotVerbs(program: Command): void {
       const request = { container, name: name ?? defaultSnapshotName(Date.now()) };
       await (await verbs()).createSnapshot(request, self.optsWithGlobals());
     });
-  verb(snapshot, "ls", "list snapshots")
+  verb(snapshot, "ls", "list container snapshots")
     .argument("[container]")
     .addOption(outputOption())
     .action(async (container: string | undefined, _: unknown, self: Command) => {
@@ -38,7 +38,7 @@ export function addSnapshotVerbs(program: Command): void {
     .action(async (container: string, name: string, _: unknown, self: Command) => {
       await (await verbs()).restoreSnapshot({ container, name }, self.optsWithGlobals());
     });
-  verb(snapshot, "rm", "delete a snapshot")
+  verb(snapshot, "rm", "delete a container snapshot")
     .argument("<container>")
     .argument("<name>")
     .action(async (container: string, name: string, _: unknown, self: Command) => {

@@ -1,9 +1,8 @@
-/** Flags of the verbs for the cluster, its nodes, images and migrations. */
+/** Flags of the verbs for the cluster, its nodes and migrations. */
 
 import type { Command } from "commander";
 import { GodwitError } from "../../shared/error.ts";
 import type { OutputFormat } from "./output.ts";
-import { addImageVerbs } from "./program-images.ts";
 import { addMaintenanceVerbs } from "./program-maintenance.ts";
 import { apiOption, outputOption } from "./shared-flags.ts";
 import { parseCount, parseDurationMs, parseKey, parseSinceMs } from "./quantity.ts";
@@ -24,7 +23,6 @@ export function addClusterVerbs(program: Command): void {
       const { status } = await import("./verb/inspect.ts");
       await status(self.optsWithGlobals<Common & { check: boolean }>());
     });
-  addImageVerbs(program);
   program
     .command("migrations")
     .description("list running and past migrations, with phases and times")
@@ -36,7 +34,7 @@ export function addClusterVerbs(program: Command): void {
       (text: string) => parseCount(text, "limit", 1),
       100,
     )
-    .option("--trace", "show each step of its blackout; into a file or a pipe, as a page for a browser")
+    .option("--trace", "show each step of its blackout; into a file or a pipe, as HTML")
     .option("--cancel <id>", "cancel a running migration; the container stays on its source node")
     .addOption(outputOption())
     .addOption(apiOption())
@@ -79,14 +77,6 @@ export function addClusterVerbs(program: Command): void {
       const { events } = await import("./verb/stream.ts");
       await events({ ...flags, sinceMs: flags.since });
     });
-  program
-    .command("version")
-    .description("show the version of this command; 'godwit status' shows the cluster's")
-    .addOption(outputOption())
-    .action(async (_: unknown, self: Command) => {
-      const { version } = await import("./verb/version.ts");
-      version(self.optsWithGlobals<Common>().output);
-    });
 }
 
 function addNodeVerbs(node: Command): void {
@@ -101,8 +91,12 @@ function addNodeVerbs(node: Command): void {
     });
   node
     .command("invite")
-    .description("print the line with which one more host joins")
-    .option("--valid <duration>", "how long the line works, at most 24h (default 1h)", parseDurationMs)
+    .description("print the command with which a new host joins")
+    .option(
+      "--valid <duration>",
+      "how long the invitation is valid, at most 24h (default 1h)",
+      parseDurationMs,
+    )
     .addOption(outputOption())
     .addOption(apiOption())
     .action(async (_: unknown, self: Command) => {
@@ -162,7 +156,11 @@ function addNodeVerbs(node: Command): void {
       "you have checked that the machine is off, so that nothing runs there any more",
       false,
     )
-    .option("--stolen", "bar the machine from the cluster for good, even if it still reports", false)
+    .option(
+      "--stolen",
+      "mark the host as stolen: the cluster refuses it for good, even if it still reports",
+      false,
+    )
     .addOption(apiOption())
     .action(async (name: string, _: unknown, self: Command) => {
       const { removeNode } = await import("./verb/node.ts");

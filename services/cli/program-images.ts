@@ -134,7 +134,7 @@ function addCommitVerbs(program: Command): void {
     .description("start a new container with the files, volumes and settings of another")
     .argument("<container>")
     .argument("<new-name>")
-    .option("--from <snapshot>", "take the files and volumes of this snapshot of it", "")
+    .option("--from <snapshot>", "take the files and volumes of this container snapshot", "")
     .option("--node <name>", "start it on this node", "")
     .addOption(detachOption())
     .addOption(outputOption())

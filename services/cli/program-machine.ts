@@ -37,7 +37,7 @@ function addControlVerbs(program: Command): void {
     .action((nodes: string[]) => change([], nodes));
   plane
     .command("replace")
-    .description("give the part of a control machine to another host; the former one may be gone")
+    .description("replace a control machine with another host; the former one may be gone")
     .argument("<former>")
     .argument("<node>")
     .action((former: string, node: string) => change([node], [former]));
@@ -52,12 +52,14 @@ function addControlVerbs(program: Command): void {
     .option("--to <file>", "a Debian package of Godwit (default: the newest in this machine's apt sources)")
     .option("--evacuate", "move the containers away from each host first, and back afterwards", false)
     .addOption(
-      new Option("--timeout <duration>", "how long a machine may take to be back")
+      new Option("--timeout <duration>", "how long to wait for each machine (default 5m)")
         .argParser(parseDurationMs)
         .default(300_000, "5m"),
     )
     .action(async (_: unknown, self: Command) => await (await clusterVerbs()).upgradeAll(self.opts()));
-  const cluster = program.command("cluster").description("keep the control plane safe: backup, restore");
+  const cluster = program
+    .command("cluster")
+    .description("back up or restore the control plane: backup, restore");
   cluster
     .command("backup")
     .description("write the control state, keys and images to an encrypted file, on a control machine")
@@ -80,6 +82,11 @@ function addControlVerbs(program: Command): void {
 }
 
 export function addMachineVerbs(program: Command): void {
+  program
+    .command("dev")
+    .description("run a whole cluster on this machine: dev up | start | down | status | exec NODE -- CMD…")
+    .allowUnknownOption()
+    .argument("[args...]");
   settingUp(program.command("init"))
     .description("make a new cluster, with this machine as its control machine and first host")
     .option(

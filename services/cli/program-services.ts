@@ -51,6 +51,13 @@ export function addServiceVerbs(program: Command): void {
       const { diff } = await import("./verb/apply.ts");
       await diff(file, self.optsWithGlobals<Common>());
     });
+  program
+    .command("convert")
+    .description("print Godwit's services for a docker-compose file, and say what is left out")
+    .argument("<file>", "or - for standard input")
+    .action(async (file: string) => {
+      await (await import("./verb/convert.ts")).convert(file);
+    });
   const service = program.command("service").description("manage services: ls, inspect, scale, rollback, rm");
   service
     .command("ls")

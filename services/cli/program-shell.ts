@@ -1,16 +1,19 @@
-/** Flags of `completion`, of the hidden verb that the shells call, and of `convert`. */
+/** Flags of `version`, of `completion`, and of the hidden verb that the shells call. */
 
 import { Argument, type Command } from "commander";
 
 import { COMPLETION_SCRIPTS } from "./completion/scripts.ts";
+import type { OutputFormat } from "./output.ts";
+import { outputOption } from "./shared-flags.ts";
 
 export function addShellVerbs(program: Command): void {
   program
-    .command("convert")
-    .description("print Godwit's services for a docker-compose file, and say what is left out")
-    .argument("<file>", "or - for standard input")
-    .action(async (file: string) => {
-      await (await import("./verb/convert.ts")).convert(file);
+    .command("version")
+    .description("show the version of this command; 'godwit status' shows the cluster's")
+    .addOption(outputOption())
+    .action(async (_: unknown, self: Command) => {
+      const { version } = await import("./verb/version.ts");
+      version(self.opts<{ output: OutputFormat }>().output);
     });
   program
     .command("completion")

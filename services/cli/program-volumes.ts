@@ -33,7 +33,7 @@ export function addVolumeVerbs(program: Command): void {
     );
   verb(volume, "create", "create a volume")
     .argument("<name>")
-    .requiredOption("--size <size>", "the most that it holds, such as 20g", parseBytes)
+    .requiredOption("--size <size>", "its size limit, such as 20g", parseBytes)
     .option(
       "--copies <count>",
       "2 keeps a replica on another node, which is seconds old (default 1)",
@@ -86,7 +86,7 @@ export function addVolumeVerbs(program: Command): void {
   )
     .argument("<name>")
     .argument("[node]")
-    .option("--cancel", "call off its move instead")
+    .option("--cancel", "cancel its move instead")
     .action(async (name: string, node: string | undefined, _: unknown, self: Command) => {
       const flags = self.optsWithGlobals<Common & { cancel?: true }>();
       if (Boolean(node) === (flags.cancel === true))
@@ -95,10 +95,10 @@ export function addVolumeVerbs(program: Command): void {
     });
   volume
     .command("export")
-    .description("write a volume's files of one moment to a tar")
+    .description("export a snapshot of a volume as a tar")
     .argument("<name>")
     .argument("<file>", "or - for standard output")
-    .option("--snapshot <name>", "take the files of this snapshot", "")
+    .option("--snapshot <name>", "export this volume snapshot (default: the present files)", "")
     .addOption(apiOption())
     .action(async (name: string, path: string, _: unknown, self: Command) => {
       const flags = self.optsWithGlobals<Common & { snapshot: string }>();
@@ -126,9 +126,9 @@ function addSnapshotVerbs(snapshot: Command): void {
       await (await verbs()).listVolumeSnapshots(name, self.optsWithGlobals());
     });
   for (const [word, description] of [
-    ["create", "take a snapshot, also while the volume is used (default name: the time)"],
+    ["create", "take a volume snapshot, also while the volume is used (default name: the time)"],
     ["restore", "give a volume whose container is stopped the files of a snapshot"],
-    ["rm", "delete a snapshot"],
+    ["rm", "delete a volume snapshot"],
   ] as const)
     verb(snapshot, word, description)
       .argument("<volume>")

@@ -11,6 +11,7 @@ import { addContainerVerbs } from "./program-containers.ts";
 import { addChangeVerbs } from "./program-changes.ts";
 import { addCheckpointVerbs } from "./program-checkpoints.ts";
 import { addClusterVerbs } from "./program-cluster.ts";
+import { addImageVerbs } from "./program-images.ts";
 import { addKeptVerbs } from "./program-kept.ts";
 import { addLimitVerbs } from "./program-limits.ts";
 import { addMachineVerbs } from "./program-machine.ts";
@@ -22,6 +23,20 @@ import { addNetworkVerbs } from "./program-networks.ts";
 import { addVolumeVerbs } from "./program-volumes.ts";
 import { apiOption } from "./shared-flags.ts";
 
+/** The headings of `godwit --help`, each with the functions that add its verbs. */
+const GROUPS = {
+  Containers: [addContainerVerbs, addChangeVerbs],
+  Services: [addServiceVerbs],
+  Images: [addImageVerbs],
+  "Volumes and backups": [addVolumeVerbs, addSnapshotVerbs, addBackupVerbs, addCheckpointVerbs, addKeptVerbs],
+  "Networks and secrets": [addNetworkVerbs, addSecretVerbs],
+  "Cluster and nodes": [addClusterVerbs],
+  "Load and policies": [addBalanceVerbs, addPlacementVerbs, addLimitVerbs, addSwitchVerbs],
+  Access: [addAccessVerbs],
+  "Setting up machines": [addMachineVerbs],
+  "This command": [addShellVerbs],
+};
+
 /** Builds the program with all verbs and flags, without running anything. */
 export function makeProgram(): Command {
   const program = new Command("godwit");
@@ -31,34 +46,15 @@ export function makeProgram(): Command {
     .addOption(apiOption())
     .enablePositionalOptions()
     .showSuggestionAfterError(true)
-    .helpCommand(true)
     .addHelpText(
       "after",
       "\nExit codes: 0 done, 1 failed, 2 wrong usage, 3 refused by a safety rule or a budget, 4 'diff' found changes,\n5 'status --check' found warnings.",
     );
-  program
-    .command("dev")
-    .description("run a whole cluster on this machine: dev up | start | down | exec NODE -- CMD…")
-    .allowUnknownOption()
-    .argument("[args...]");
-  addMachineVerbs(program);
-  addContainerVerbs(program);
-  addChangeVerbs(program);
-  addServiceVerbs(program);
-  addClusterVerbs(program);
-  addSwitchVerbs(program);
-  addBalanceVerbs(program);
-  addPlacementVerbs(program);
-  addLimitVerbs(program);
-  addCheckpointVerbs(program);
-  addKeptVerbs(program);
-  addVolumeVerbs(program);
-  addNetworkVerbs(program);
-  addSnapshotVerbs(program);
-  addBackupVerbs(program);
-  addAccessVerbs(program);
-  addSecretVerbs(program);
-  addShellVerbs(program);
+  for (const [heading, adders] of Object.entries(GROUPS)) {
+    program.commandsGroup(`${heading}:`);
+    for (const add of adders) add(program);
+  }
+  program.helpCommand(true);
   quieten(program);
   return program;
 }
