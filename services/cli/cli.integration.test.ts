@@ -54,7 +54,7 @@ test("node rm --stolen bars the host, and prints the command to run on the NATS 
   const { code, stdout } = await godwit(["node", "rm", "--stolen", "n7"]);
   expect({ code, stdout }).toEqual({
     code: 0,
-    stdout: expect.stringMatching(/n7 is barred[^]*Run this on each[^]*put-out\.ts n7\n/),
+    stdout: expect.stringMatching(/n7 is marked as stolen[^]*Run this on each[^]*put-out\.ts n7\n/),
   });
   await cluster.until("n7 to be forgotten", () => cluster.scheduler.state().nodes["n7"] === undefined);
   // This also works a second time, when the host is no longer a node.

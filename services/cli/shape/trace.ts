@@ -1,4 +1,4 @@
-/** Draws the steps of a blackout as a page without scripts. Pure. */
+/** Draws the steps of a blackout as HTML without scripts. Pure. */
 
 import type { MigrationInfo } from "../../../proto/gen/godwit/v1/api.ts";
 import type { BlackoutTrace } from "../../../proto/gen/godwit/v1/spec.ts";

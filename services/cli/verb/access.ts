@@ -49,7 +49,7 @@ export async function createToken(
   if (options.output === "json") return printJson({ ...row(binding), token });
   say(token);
   remark(
-    `This is shown only once. Put it into GODWIT_TOKEN, or into the page. It expires ${expiry(binding.expiresAtMs)}.`,
+    `This is shown only once. Put it into GODWIT_TOKEN, or into the web UI. It expires ${expiry(binding.expiresAtMs)}.`,
   );
 }
 

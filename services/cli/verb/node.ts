@@ -86,7 +86,7 @@ export async function removeNode(
   if (stolen) {
     const { servers } = await api.call("status", {});
     const machines = servers.map((server) => server.name).join(", ");
-    say(`${node} is barred: schedulers, the API and all other hosts refuse it from now on`);
+    say(`${node} is marked as stolen: schedulers, the API and all other hosts refuse it from now on`);
     say(
       `Its user still exists on the nats-servers. Run this on each of their machines${machines === "" ? "" : ` (${machines})`}:`,
     );

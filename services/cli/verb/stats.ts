@@ -29,11 +29,11 @@ export async function stats(nameOrId: string, options: StatsOptions): Promise<vo
   using api = await connectApi(options.api);
   if (options.output === "json") printJson(statsDocument(await api.call("listStats", { nameOrId })));
   else if (options.once || !process.stdout.isTTY)
-    process.stdout.write(await page(await api.call("listStats", { nameOrId }), options.output === "wide"));
+    process.stdout.write(await screen(await api.call("listStats", { nameOrId }), options.output === "wide"));
   else await watch(api, nameOrId, options);
 }
 
-async function page(report: StatsReport, wide: boolean): Promise<string> {
+async function screen(report: StatsReport, wide: boolean): Promise<string> {
   const nodes = await table(report.nodes, NODE_STATS_COLUMNS, wide);
   const containers = await table(report.containers, CONTAINER_STATS_COLUMNS, wide);
   return `${nodes}\n${containers}`;
@@ -51,7 +51,7 @@ async function watch(api: ApiClient, nameOrId: string, options: StatsOptions): P
       try {
         const report = await api.call("listStats", { nameOrId });
         silentSinceMs = undefined;
-        draw(await page(report, options.output === "wide"), new Date(report.atMs));
+        draw(await screen(report, options.output === "wide"), new Date(report.atMs));
       } catch (error) {
         const nowMs = performance.now();
         silentSinceMs ??= nowMs;
