@@ -1,0 +1,76 @@
+/**
+ * Types the commands of docs/tutorial.md into a shell, and compares their output with the page's.
+ * With GODWIT_RENEW=1, it writes their output into the page instead.
+ */
+
+import { execFile } from "node:child_process";
+import { mkdtempDisposable, readFile, writeFile } from "node:fs/promises";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { promisify } from "node:util";
+
+import { expect, test } from "vitest";
+
+import { devDown } from "../../services/dev/mod.ts";
+import { DEFAULT_DATA_DIR } from "../../services/dev/up.ts";
+
+const repo = join(import.meta.dirname, "../..");
+const TUTORIAL = join(repo, "docs/tutorial.md");
+/** Named like the folders of other tests, so that test/e2e/leftovers.ts removes it if this test is killed. */
+const DATA = `/var/lib/godwit-test-${process.pid}-tutorial`;
+const COMMAND_TIMEOUT_MS = 300_000;
+
+/** A command with its continuation lines, and its output up to the next command or the end of the block. */
+const STEP = /^\$ ((?:.*\\\n)*.*)\n((?:(?!\$ |```).*\n)*)/gm;
+
+/** Hides what differs between runs. A bare 0 stays, because it counts failed transactions and restarts. */
+const masked = (output: string): string =>
+  output
+    .replace(/\(Debian [^)]*\)/g, "(Debian)")
+    .replace(/\b[0-9a-f]{12,}\b/g, "ID")
+    .replace(/\b[\d.]+ (?:m?s|B|[KMG]iB)\b|\b(?:\d+[hms])+\b/g, "QUANTITY")
+    .replace(/\b(?!0\b(?!\.))\d+(?:\.\d+)*\b/g, "N")
+    .replace(/ +/g, " ");
+
+/** Returns the output as a reader sees it, whose cluster is in the default folder. */
+const asForReader = (output: string): string =>
+  output
+    .replaceAll(` --data ${DATA}`, "")
+    .replaceAll(DATA, DEFAULT_DATA_DIR)
+    .replace(/#token=\S+/, "#token=…");
+
+test("the tutorial's commands print what it shows", { timeout: 900_000 }, async () => {
+  await using bin = await mkdtempDisposable(join(tmpdir(), "godwit-tutorial-"));
+  const main = `'${process.execPath}' --disable-warning=ExperimentalWarning '${repo}/services/cli/main.ts'`;
+  await writeFile(join(bin.path, "godwit"), `#!/bin/sh\nexec ${main} "$@"\n`, { mode: 0o755 });
+  const env = {
+    ...process.env,
+    PATH: `${bin.path}:${process.env["PATH"]}`,
+    GODWIT_API: "",
+    GODWIT_DEV_DATA: DATA,
+  };
+  const type = async (command: string): Promise<string> => {
+    // The test's cluster must not become this machine's default one.
+    const line = command === "godwit dev up" ? `${command} --no-announce --uplink` : command;
+    const running = promisify(execFile)("sh", ["-c", `exec ${line} 2>&1 </dev/null`], {
+      env,
+      timeout: COMMAND_TIMEOUT_MS,
+    });
+    const { stdout } = await running.catch((cause: { stdout: string }) => {
+      throw new Error(`${command} failed:\n${asForReader(cause.stdout)}`, { cause });
+    });
+    return asForReader(stdout);
+  };
+  await using _cluster = { [Symbol.asyncDispose]: async () => void (await devDown(DATA)) };
+
+  const shown = await readFile(TUTORIAL, "utf8");
+  const outputs: string[] = [];
+  for (const [, command = ""] of shown.matchAll(STEP)) outputs.push(await type(command));
+  const seen = shown.replace(STEP, (_, command: string) => `$ ${command}\n${outputs.shift()}`);
+
+  expect(seen).toContain("number of failed transactions: 0 ");
+  const [, processed] = /transactions actually processed: ([1-9]\d*)/.exec(seen) ?? [];
+  expect(seen).toContain(`from pgbench_history'\n${processed}\n`);
+  if (process.env["GODWIT_RENEW"] === "1") await writeFile(TUTORIAL, seen);
+  else expect(masked(seen)).toBe(masked(shown));
+});
