@@ -1,10 +1,14 @@
-/** Checks that every command line in the manual can be parsed, and that every link in it leads somewhere. */
+/**
+ * Checks that every command line in the manual can be parsed, that every link in it leads somewhere, and that its
+ * generated pages are current.
+ */
 
 import { existsSync, globSync, readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { type Command, CommanderError } from "commander";
 import { describe, expect, test } from "vitest";
 import { makeProgram } from "../../services/cli/program.ts";
+import { REFERENCE } from "../reference/pages.ts";
 
 const repo = join(import.meta.dirname, "../..");
 const pages = [
@@ -28,7 +32,9 @@ interface Mention {
  * Returns command lines in code blocks, without the explanation after several spaces, and those in sentences.
  */
 const commandsIn = (text: string): Mention[] => {
-  const blocks = [...text.matchAll(FENCED)].flatMap(([, block = ""]) => block.split("\n"));
+  const blocks = [...text.matchAll(FENCED)].flatMap(([, block = ""]) =>
+    block.replace(/\s*\\\n\s*/g, " ").split("\n"),
+  );
   const inline = [...text.replace(FENCED, "").matchAll(/`([^`]+)`/g)].map(([, code = ""]) => code);
   const find = (lines: readonly string[], isComplete: boolean): Mention[] =>
     lines.flatMap((line) => {
@@ -74,7 +80,9 @@ describe.each(pages)("%s", (page) => {
     }
     expect(wrong).toEqual([]);
   });
+});
 
+describe.each([...pages, ...REFERENCE.map(({ path }) => path)])("%s", (page) => {
   test("its links lead somewhere", () => {
     const links = [...textOf(page).matchAll(/\]\(([^)\s]+)\)/g)].map(([, link = ""]) => link);
     const broken = links.filter((link) => {
@@ -86,4 +94,8 @@ describe.each(pages)("%s", (page) => {
     });
     expect(broken).toEqual([]);
   });
+});
+
+test.for(REFERENCE)("$path is current", async ({ generate, path }) => {
+  expect(textOf(path), `${path} is stale; run 'npm run docs'`).toBe(await generate());
 });

@@ -75,7 +75,7 @@ const disruption = (map: MapReader): DisruptionBudget => {
   return { limit: undefined };
 };
 
-const serviceOf = (map: MapReader): ServiceSpec => {
+export const serviceOf = (map: MapReader): ServiceSpec => {
   map.require("name", "what the service is called");
   map.require("container", "what its containers are made of");
   const name = map.text("name", "a name") ?? "";

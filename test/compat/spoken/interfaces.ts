@@ -87,13 +87,18 @@ async function page(tree: string): Promise<string[]> {
   ];
 }
 
-/** Lists the metrics of the API and of the agent, with their types and labels. */
-async function metrics(tree: string): Promise<string[]> {
+interface Registered {
+  readonly part: string;
+  readonly metric: { help: string; labelNames: string[]; name: string; type: string };
+}
+
+/** Returns Godwit's own metrics, as the API and the agent register them. */
+export async function registeredMetrics(tree: string): Promise<Registered[]> {
   type Monitoring = typeof import("../../../services/api/monitoring/monitoring.ts");
   type Agent = typeof import("../../../agent/supervisor/metrics.ts");
   const { Monitoring } = await importFrom<Monitoring>(tree, "services/api/monitoring/monitoring.ts");
   const { serveMetrics } = await importFrom<Agent>(tree, "agent/supervisor/metrics.ts");
-  const registered: { part: string; metric: { labelNames: string[]; name: string; type: string } }[] = [];
+  const registered: Registered[] = [];
   let part = "api";
   // A scrape shows only the labels of series that have a value, so the metrics are noted as they are registered.
   const own = Object.getOwnPropertyDescriptor(Registry.prototype, "registerMetric") as PropertyDescriptor;
@@ -107,12 +112,15 @@ async function metrics(tree: string): Promise<string[]> {
   } finally {
     Object.defineProperty(Registry.prototype, "registerMetric", own);
   }
-  return registered
-    .filter(({ metric }) => metric.name.startsWith("godwit_"))
-    .flatMap(({ metric: { labelNames, name, type }, part: of }) => [
-      `${of} ${name}: ${type}`,
-      ...labelNames.map((label) => `${of} ${name}{${label}}`),
-    ]);
+  return registered.filter(({ metric }) => metric.name.startsWith("godwit_"));
+}
+
+/** Lists the metrics of the API and of the agent, with their types and labels. */
+async function metrics(tree: string): Promise<string[]> {
+  return (await registeredMetrics(tree)).flatMap(({ metric: { labelNames, name, type }, part: of }) => [
+    `${of} ${name}: ${type}`,
+    ...labelNames.map((label) => `${of} ${name}{${label}}`),
+  ]);
 }
 
 /** Each of these is recorded in NAME.txt. A later version may have more lines, but never fewer. */
