@@ -48,7 +48,7 @@ async function unpack(tar: Buffer, folder: string): Promise<void> {
   }
 }
 
-test("node rm --stolen bars the host, and prints the command to run on the NATS servers", async () => {
+test("node rm --stolen marks the host as stolen, and prints the command to run on the NATS servers", async () => {
   await using _ = await SimulatedAgent.start(natsUrl, "n7");
   await cluster.until("n7 to join", () => cluster.scheduler.state().nodes["n7"] !== undefined);
   const { code, stdout } = await godwit(["node", "rm", "--stolen", "n7"]);

@@ -32,9 +32,11 @@ interface Mention {
  * Returns command lines in code blocks, without the explanation after several spaces, and those in sentences.
  */
 const commandsIn = (text: string): Mention[] => {
-  const blocks = [...text.matchAll(FENCED)].flatMap(([, block = ""]) =>
-    block.replace(/\s*\\\n\s*/g, " ").split("\n"),
-  );
+  const blocks = [...text.matchAll(FENCED)].flatMap(([, block = ""]) => {
+    const lines = block.replace(/\s*\\\n\s*/g, " ").split("\n");
+    // In a block with prompts, the other lines are output.
+    return block.startsWith("$ ") ? lines.filter((line) => line.startsWith("$ ")) : lines;
+  });
   const inline = [...text.replace(FENCED, "").matchAll(/`([^`]+)`/g)].map(([, code = ""]) => code);
   const find = (lines: readonly string[], isComplete: boolean): Mention[] =>
     lines.flatMap((line) => {
