@@ -15,11 +15,11 @@ interface Options {
 
 export function accessOperations({ logVersion, propose }: Options): Access {
   const commit = async (proposed: Command): Promise<void> => {
-    checkUpgraded(logVersion(), SINCE.access);
+    checkUpgraded(logVersion(), SINCE.v0_2);
     allow(await propose(proposed));
   };
   return {
-    isSupported: () => logVersion() >= SINCE.access,
+    isSupported: () => logVersion() >= SINCE.v0_2,
     set: (binding) => commit(asRequested(command("bindingSet", { binding }))),
     remove: (subject) => commit(asRequested(command("bindingRemoved", { subject }))),
     // These three leave the request's id to the change that the client has asked for.

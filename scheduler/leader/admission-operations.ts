@@ -18,7 +18,7 @@ interface Options {
 
 export const admissionOperations = ({ cluster, logVersion, nowMs, propose }: Options): Admissions => ({
   async invite(invited) {
-    checkUpgraded(logVersion(), SINCE.invitations);
+    checkUpgraded(logVersion(), SINCE.v0_2);
     allow(await propose(command("hostInvited", invited)));
   },
   async admit(admitted) {

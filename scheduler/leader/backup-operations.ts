@@ -31,7 +31,7 @@ export class BackupOperations implements Backups {
   }
 
   #container(id: string): Container {
-    checkUpgraded(this.#options.logVersion(), SINCE.backups);
+    checkUpgraded(this.#options.logVersion(), SINCE.v0_2);
     const container = this.#options.cluster.state.containers[id];
     if (container === undefined)
       throw new GodwitError("not-found", `container ${id} was removed in the meantime`);
@@ -55,12 +55,12 @@ export class BackupOperations implements Backups {
 
   async noteHealth(found: BackupHealthNoted): Promise<void> {
     // During an upgrade, the repository alone has the findings.
-    if (this.#options.logVersion() < SINCE.backupIdentities || !isNews(this.#options.cluster, found)) return;
+    if (this.#options.logVersion() < SINCE.v0_3 || !isNews(this.#options.cluster, found)) return;
     allow(await this.#options.propose(command("backupHealthNoted", found)));
   }
 
   async scheduleVerification(verifyEverySeconds: number): Promise<void> {
-    checkUpgraded(this.#options.logVersion(), SINCE.backupIdentities);
+    checkUpgraded(this.#options.logVersion(), SINCE.v0_3);
     if (verifyEverySeconds > 0 && verifyEverySeconds < MIN_BACKUP_SECONDS)
       throw new GodwitError("invalid", "backups can be verified at most once a minute");
     await this.noteHealth({ verifyEverySeconds });
@@ -71,7 +71,7 @@ export class BackupOperations implements Backups {
   }
 
   async noteDefinitions(noted: DefinitionsNoted): Promise<void> {
-    checkUpgraded(this.#options.logVersion(), SINCE.definitions);
+    checkUpgraded(this.#options.logVersion(), SINCE.v0_3);
     allow(await this.#options.propose(command("definitionsNoted", noted)));
   }
 

@@ -124,7 +124,6 @@ test("a move in the format of earlier schedulers is applied as they apply it", a
   const moves = await plannedMoves();
   const { world, operations } = uneven();
   await operations().set(BalanceSettings.fromPartial({ parallel: 1 }), ["parallel"]);
-  for (const move of moves)
-    world.drive.must(commandForAll(command("migrationStarted", move), SINCE.checkedBalancing - 1));
+  for (const move of moves) world.drive.must(commandForAll(command("migrationStarted", move), 0));
   expect(world.migrations).toHaveLength(2);
 });

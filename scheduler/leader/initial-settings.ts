@@ -5,9 +5,10 @@ import { command } from "../plan/command.ts";
 import { RECOMMENDED_LIMITS } from "../state/default-limits.ts";
 import { SINCE } from "./log-version-check.ts";
 
-export const initialSettings = (logVersion: number): Command[] => [
-  ...(logVersion < SINCE.defaultLimits
+export const initialSettings = (logVersion: number): Command[] =>
+  logVersion < SINCE.v0_2
     ? []
-    : [command("defaultLimitsSet", { limits: { ...RECOMMENDED_LIMITS } })]),
-  ...(logVersion < SINCE.networks ? [] : [command("connectivitySet", { isolation: true, entry: undefined })]),
-];
+    : [
+        command("defaultLimitsSet", { limits: { ...RECOMMENDED_LIMITS } }),
+        command("connectivitySet", { isolation: true, entry: undefined }),
+      ];

@@ -12,7 +12,7 @@ import type { Link } from "../log/link.ts";
 import { idFrom, type Machine } from "../log/machine.ts";
 import { WaitingRoom } from "../plan/placement/waiting-room.ts";
 import { placeAtOnce } from "../plan/place-at-once.ts";
-import { commandForAll } from "./log-version-check.ts";
+import { commandForAll, SINCE } from "./log-version-check.ts";
 import { reconcile } from "../plan/reconcile.ts";
 import { VoterPlanner } from "../plan/voters.ts";
 import { isPutOut } from "../state/barred-hosts.ts";
@@ -240,7 +240,7 @@ export class Leader implements AsyncDisposable {
         nowMs: this.nowMs(),
         newId: () => idFrom(machine),
         waiting: this.#waiting,
-        ...(this.#options.logVersion() >= 1 ? { voters: this.#voters } : {}),
+        ...(this.#options.logVersion() >= SINCE.v0_2 ? { voters: this.#voters } : {}),
         newKey: () => Buffer.from(machine.randomHex(32), "hex"),
       });
       this.#isTick = false;

@@ -28,7 +28,7 @@ export class LimitsOperations implements LimitSettings {
   }
 
   async setDefaults(change: Partial<DefaultLimits>, recommended: boolean): Promise<DefaultLimits> {
-    checkUpgraded(this.#logVersion(), SINCE.defaultLimits);
+    checkUpgraded(this.#logVersion(), SINCE.v0_2);
     const before = recommended ? RECOMMENDED_LIMITS : (this.defaults ?? DefaultLimits.fromPartial({}));
     const isMemorySaid = change.memoryBytes !== undefined || change.memoryPercent !== undefined;
     const limits = { ...before, ...(isMemorySaid ? { memoryBytes: 0, memoryPercent: 0 } : {}), ...change };
@@ -39,7 +39,7 @@ export class LimitsOperations implements LimitSettings {
 
 /** Warns when there are no default limits: clusters of earlier versions were made without them. */
 export const limitsWarning = ({ state }: Cluster, logVersion: number): string[] =>
-  state.defaultLimits === undefined && logVersion >= SINCE.defaultLimits
+  state.defaultLimits === undefined && logVersion >= SINCE.v0_2
     ? [
         'containers without limits can use up a whole host: "godwit limits set --recommended" sets generous defaults for new ones',
       ]

@@ -6,7 +6,7 @@ import { infoForAll, SINCE } from "./log-version-check.ts";
 
 test("the log gets no platform while an earlier scheduler runs, and afterwards one for every node", () => {
   const platform = Platform.create({ xsaveBytes: 2440 });
-  expect(infoForAll(sampleNode("n1", { platform }), SINCE.platforms - 1).platform).toBeUndefined();
-  expect(infoForAll(sampleNode("n1", { platform }), SINCE.platforms).platform).toEqual(platform);
-  expect(infoForAll(sampleNode("n1"), SINCE.platforms).platform).toEqual(Platform.create());
+  expect(infoForAll(sampleNode("n1", { platform }), SINCE.v0_2).platform).toBeUndefined();
+  expect(infoForAll(sampleNode("n1", { platform }), SINCE.v0_3).platform).toEqual(platform);
+  expect(infoForAll(sampleNode("n1"), SINCE.v0_3).platform).toEqual(Platform.create());
 });

@@ -13,45 +13,14 @@ import { type ContainerSpec, type Image, Networking, Platform } from "../../prot
 import { constraintText, needsOperatorLabel } from "../model/labels.ts";
 import type { Cluster } from "../state/cluster.ts";
 
-/** The LOG_VERSION from which on schedulers know the commands for each of these features. */
-export const SINCE = {
-  defaultLimits: 2,
-  barredHosts: 3,
-  zones: 4,
-  hostNames: 5,
-  sandboxes: 6,
-  updates: 6,
-  imageHints: 6,
-  nameServers: 7,
-  rates: 7,
-  volumes: 8,
-  backups: 8,
-  ioWeight: 9,
-  volumeMoves: 9,
-  networks: 10,
-  encryption: 11,
-  lan6: 11,
-  invitations: 11,
-  access: 12,
-  secrets: 12,
-  ownNames: 12,
-  traces: 12,
-  pendingRestores: 13,
-  checkedBalancing: 13,
-  checkedRoom: 13,
-  platforms: 14,
-  rootVolumes: 14,
-  xfsVolumes: 14,
-  verification: 14,
-  directMoves: 14,
-  storageFences: 14,
-  stoppedMoves: 14,
-  keptImages: 14,
-  serviceVolumes: 14,
-  keptVolumes: 14,
-  backupIdentities: 14,
-  definitions: 14,
-} as const;
+/**
+ * The version of the log that the schedulers of each release announce. Those of 0.1 announce 0. A command or field is
+ * written only when all schedulers have the version of the release that introduced it.
+ */
+export const SINCE = { v0_2: 13, v0_3: 14 } as const;
+
+/** The version that this scheduler announces. */
+export const LOG_VERSION = SINCE.v0_3;
 
 const UPGRADE = 'upgrade it first ("godwit status" lists them)';
 
@@ -64,25 +33,13 @@ export const checkUpgraded = (logVersion: number, since: number, instead = UPGRA
     );
 };
 
-/** Earlier schedulers reject a name that is a project's own. */
-export const checkKnownName = (name: string, logVersion: number): void => {
-  if (name.includes(".")) checkUpgraded(logVersion, SINCE.ownNames);
-};
-
-export const checkKnownFileSystem = (
-  { fileSystem }: { readonly fileSystem?: string | undefined },
-  logVersion: number,
-): void => {
-  if (fileSystem !== undefined) checkUpgraded(logVersion, SINCE.xfsVolumes);
-};
-
 /** Whether every scheduler and every agent knows sandboxes, so that all new containers can have one. */
 export const hasSandboxes = ({ index }: Cluster, logVersion: number): boolean =>
-  logVersion >= SINCE.sandboxes && index.nodesWithoutSandboxes.size === 0;
+  logVersion >= SINCE.v0_2 && index.nodesWithoutSandboxes.size === 0;
 
 /** Makes a new container's disk size a quota, once every scheduler knows that and every host can enforce it. */
 export const withDiskQuota = (spec: ContainerSpec, { state }: Cluster, logVersion: number): ContainerSpec => {
-  if (!spec.limits?.diskBytes || logVersion < SINCE.rates) return spec;
+  if (!spec.limits?.diskBytes || logVersion < SINCE.v0_2) return spec;
   const isEverywhere = Object.values(state.nodes).every(({ info }) =>
     info?.features.includes(Feature.diskQuota),
   );
@@ -91,7 +48,7 @@ export const withDiskQuota = (spec: ContainerSpec, { state }: Cluster, logVersio
 
 /** Gives a new container a way out and a resolver, once every scheduler and every agent knows them. */
 export const withNetworking = (spec: ContainerSpec, { index }: Cluster, logVersion: number): ContainerSpec =>
-  spec.networking === undefined && logVersion >= SINCE.networks && index.nodesWithoutNetworks.size === 0
+  spec.networking === undefined && logVersion >= SINCE.v0_2 && index.nodesWithoutNetworks.size === 0
     ? { ...spec, networking: Networking.create() }
     : spec;
 
@@ -101,6 +58,7 @@ const NEWER_LIMITS = [
   "cpuset",
   "swapBytes",
   "diskEnforced",
+  "ioWeight",
 ] as const;
 
 /**
@@ -111,28 +69,24 @@ export const checkKnownToAll = (
   { constraints = [], hostname = "", limits, sandbox, volumes = [], ...rest }: Partial<ContainerSpec>,
   logVersion: number,
 ): void => {
-  if (hostname !== "") checkUpgraded(logVersion, SINCE.hostNames);
-  if (volumes.length > 0) checkUpgraded(logVersion, SINCE.volumes);
-  if (hasRootVolume({ volumes })) checkUpgraded(logVersion, SINCE.rootVolumes);
-  for (const mount of volumes) checkKnownFileSystem(mount, logVersion);
-  if (rest.networking !== undefined || rest.ports?.some(isNewerPort))
-    checkUpgraded(logVersion, SINCE.networks);
-  const { allow = [], networks = [] } = rest.networking ?? {};
-  const names = [
-    rest.name ?? "",
-    ...volumes.map(({ name }) => name),
-    ...networks.map(({ network }) => network),
-    ...allow.map(({ from }) => from),
-  ];
-  for (const name of names) checkKnownName(name, logVersion);
-  if (rest.secrets?.[0] !== undefined) checkUpgraded(logVersion, SINCE.secrets);
-  if (rest.backupEverySeconds || rest.backupKeep) checkUpgraded(logVersion, SINCE.backups);
-  if (rest.verifyMoves !== undefined) checkUpgraded(logVersion, SINCE.verification);
-  if (sandbox !== undefined) checkUpgraded(logVersion, SINCE.sandboxes);
-  if (sandbox?.nameServers[0] !== undefined) checkUpgraded(logVersion, SINCE.nameServers);
-  if (NEWER_LIMITS.some((name) => limits?.[name] !== undefined)) checkUpgraded(logVersion, SINCE.rates);
-  if (limits?.ioWeight !== undefined) checkUpgraded(logVersion, SINCE.ioWeight);
-  const unknown = logVersion < SINCE.zones ? constraints.find(needsOperatorLabel) : undefined;
+  const isOfV0_2 =
+    hostname !== "" ||
+    volumes.length > 0 ||
+    sandbox !== undefined ||
+    rest.networking !== undefined ||
+    rest.ports?.some(isNewerPort) ||
+    rest.name?.includes(".") ||
+    rest.secrets?.[0] !== undefined ||
+    rest.backupEverySeconds ||
+    rest.backupKeep ||
+    NEWER_LIMITS.some((name) => limits?.[name] !== undefined);
+  if (isOfV0_2) checkUpgraded(logVersion, SINCE.v0_2);
+  const isOfV0_3 =
+    hasRootVolume({ volumes }) ||
+    volumes.some(({ fileSystem }) => fileSystem !== undefined) ||
+    rest.verifyMoves !== undefined;
+  if (isOfV0_3) checkUpgraded(logVersion, SINCE.v0_3);
+  const unknown = logVersion < SINCE.v0_2 ? constraints.find(needsOperatorLabel) : undefined;
   if (unknown !== undefined)
     throw new GodwitError(
       "unavailable",
@@ -141,11 +95,10 @@ export const checkKnownToAll = (
 };
 
 /** Leaves out those parts of an image that some scheduler would drop. Nobody is limited to a project yet then. */
-export const imageForAll = (given: Image, logVersion: number): Image => {
-  const image = logVersion >= SINCE.access ? given : { ...given, project: undefined };
-  return image.config === undefined || logVersion >= SINCE.imageHints
-    ? image
-    : { ...image, config: { ...image.config, volumes: [], exposedPorts: [], health: undefined } };
+export const imageForAll = (image: Image, logVersion: number): Image => {
+  if (logVersion >= SINCE.v0_2) return image;
+  const config = image.config && { ...image.config, volumes: [], exposedPorts: [], health: undefined };
+  return { ...image, project: undefined, config };
 };
 
 /**
@@ -155,26 +108,26 @@ export const imageForAll = (given: Image, logVersion: number): Image => {
  */
 export const infoForAll = (info: NodeInfo, logVersion: number): NodeInfo => ({
   ...info,
-  features: info.features.filter((one) => one !== Feature.keptVolumes || logVersion >= SINCE.keptVolumes),
-  platform: logVersion < SINCE.platforms ? undefined : (info.platform ?? Platform.create()),
+  features: info.features.filter((one) => one !== Feature.keptVolumes || logVersion >= SINCE.v0_3),
+  platform: logVersion < SINCE.v0_3 ? undefined : (info.platform ?? Platform.create()),
 });
 
 type Case = NonNullable<Command["command"]>;
 
 /** Fields without which a command still works, each with the version that first knew it. */
 const NEWER_FIELDS: { readonly [C in Case as C["$case"]]?: readonly [keyof C["value"], number] } = {
-  migrationFinished: ["trace", SINCE.traces],
-  allocationObserved: ["restorePending", SINCE.pendingRestores],
-  migrationStarted: ["settingsAtMs", SINCE.checkedBalancing],
-  backupEnded: ["series", SINCE.backupIdentities],
-  volumeChanged: ["rewound", SINCE.backupIdentities],
-  nodeFenced: ["holdsWriters", SINCE.storageFences],
-  imageAdded: ["keepsImages", SINCE.keptImages],
-  containerRemoved: ["keepsImages", SINCE.keptImages],
-  serviceContainerAmended: ["amendsVolumes", SINCE.serviceVolumes],
-  containerRestored: ["checksRoom", SINCE.checkedRoom],
-  containerReverted: ["checksRoom", SINCE.checkedRoom],
-  keptCopyRestored: ["checksRoom", SINCE.checkedRoom],
+  migrationFinished: ["trace", SINCE.v0_2],
+  allocationObserved: ["restorePending", SINCE.v0_2],
+  migrationStarted: ["settingsAtMs", SINCE.v0_2],
+  backupEnded: ["series", SINCE.v0_3],
+  volumeChanged: ["rewound", SINCE.v0_3],
+  nodeFenced: ["holdsWriters", SINCE.v0_3],
+  imageAdded: ["keepsImages", SINCE.v0_3],
+  containerRemoved: ["keepsImages", SINCE.v0_3],
+  serviceContainerAmended: ["amendsVolumes", SINCE.v0_3],
+  containerRestored: ["checksRoom", SINCE.v0_2],
+  containerReverted: ["checksRoom", SINCE.v0_2],
+  keptCopyRestored: ["checksRoom", SINCE.v0_2],
 };
 
 /** Leaves out the field of a command that some scheduler would drop, which would give it another state. */

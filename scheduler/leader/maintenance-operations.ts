@@ -66,8 +66,8 @@ export class MaintenanceOperations implements Maintenance {
     this.#checkReports(node, "nothing can be moved off it until it reports again");
     if (deadlineMs < 0 || !Number.isSafeInteger(deadlineMs))
       throw new GodwitError("invalid", `invalid deadline: ${deadlineMs} ms`);
-    if (waitConnectionsMs !== undefined) checkUpgraded(this.#means.logVersion(), SINCE.networks);
-    if (all) checkUpgraded(this.#means.logVersion(), SINCE.stoppedMoves);
+    if (waitConnectionsMs !== undefined) checkUpgraded(this.#means.logVersion(), SINCE.v0_2);
+    if (all) checkUpgraded(this.#means.logVersion(), SINCE.v0_3);
     await this.#propose(
       command("drainStarted", {
         node,

@@ -11,26 +11,12 @@ import type { Machine } from "../log/machine.ts";
 import type { SchedulerMember } from "../public.ts";
 import { answerForLeading, Beats } from "./beats.ts";
 import { Candidacy } from "./candidacy.ts";
+import { LOG_VERSION } from "./log-version-check.ts";
 
 /** Number of beats in a leader's lease. */
 const BEATS = 6;
 /** A scheduler that was not heard for this many beats is shown as silent. */
 const SILENT_BEATS = 5;
-
-/**
- * Version of the log's commands. It rises when the log gets commands that older schedulers stop
- * at; see log-version-check.ts.
- *
- * 1: votersSet, previousVotersDropped, nodeStoodStill. 2: defaultLimitsSet. 3: hostBarred. 4: nodeZoneSet, and
- * constraints on what operators say. 5: host names of containers. 6: their sandboxes, containerUpdated, and the
- * volumes, ports and health checks of images. 7: name servers, disk quotas, rates, CPU weights and sets, and swap.
- * 8: volumes.
- * 9: I/O weights, and moves of volumes without a container. 10: networks, and ranges of published ports.
- * 11: encryption between hosts, IPv6 addresses of a LAN, and invitations. 12: access, secrets, projects' own
- * names, and traces of blackouts. 13: restores that outlast a stop, and checks of restores and balancer moves.
- * 14: platforms of nodes, and verified moves.
- */
-export const LOG_VERSION = 14;
 
 export interface MembershipOptions {
   readonly id: string;

@@ -11,7 +11,7 @@ import type { Networks } from "../public-networks.ts";
 import { nameOf, type Cluster } from "../state/cluster.ts";
 import type { Outcome } from "../state/rejection.ts";
 import { allow } from "./allow.ts";
-import { checkKnownName, checkUpgraded, SINCE } from "./log-version-check.ts";
+import { checkUpgraded, SINCE } from "./log-version-check.ts";
 import { asRequested } from "./request.ts";
 
 /** The ranges of private networks that name none. */
@@ -31,7 +31,7 @@ export class NetworkOperations implements Networks {
   }
 
   async #propose(proposed: Command): Promise<void> {
-    checkUpgraded(this.#options.logVersion(), SINCE.networks);
+    checkUpgraded(this.#options.logVersion(), SINCE.v0_2);
     allow(await this.#options.propose(asRequested(proposed)));
   }
 
@@ -40,8 +40,6 @@ export class NetworkOperations implements Networks {
       ? given
       : { ...given, project: given.project || DEFAULT_PROJECT, range: given.range || this.#freeRange() };
     checkNetwork(network);
-    checkKnownName(network.name, this.#options.logVersion());
-    if (isLan(network) && network.range6 !== "") checkUpgraded(this.#options.logVersion(), SINCE.lan6);
     await this.#propose(command("networkCreated", { network }));
   }
 
@@ -58,7 +56,6 @@ export class NetworkOperations implements Networks {
 
   async set(change: ConnectivitySet): Promise<void> {
     if (change.entry?.network) checkMembership(change.entry);
-    if (change.encryption !== undefined) checkUpgraded(this.#options.logVersion(), SINCE.encryption);
     await this.#propose(command("connectivitySet", change));
   }
 

@@ -3,7 +3,7 @@ import { NodeState } from "../../proto/gen/godwit/v1/log.ts";
 import { command } from "../plan/command.ts";
 import { Drive } from "../testing/drive.ts";
 import { sampleSpec } from "../testing/sample.ts";
-import { checkKnownToAll } from "./log-version-check.ts";
+import { checkKnownToAll, SINCE } from "./log-version-check.ts";
 import { NodeOperations } from "./node-operations.ts";
 
 const open = (logVersion: number): { nodes: NodeOperations; written: string[]; drive: Drive } => {
@@ -22,7 +22,7 @@ const open = (logVersion: number): { nodes: NodeOperations; written: string[]; d
 };
 
 test("no command is written that a running scheduler of an earlier version does not know", async () => {
-  const { nodes, written } = open(2);
+  const { nodes, written } = open(0);
   await expect(nodes.putOutNode("n1")).rejects.toThrow(
     /agent-n1 from the configuration.*node rm --is-off n1/,
   );
@@ -31,14 +31,14 @@ test("no command is written that a running scheduler of an earlier version does 
   await nodes.removeNode("n2", false, { nodes: new Map() });
   expect(written).toEqual(["nodeRemoved"]);
   const spec = sampleSpec("web", { constraints: [{ key: "operator:disk", value: "fast", unequal: false }] });
-  expect(() => checkKnownToAll(spec, 3)).toThrow(/operator:disk=fast: upgrade it first/);
-  expect(() => checkKnownToAll(spec, 4)).not.toThrow();
-  expect(() => checkKnownToAll({ hostname: "db" }, 4)).toThrow(/upgrade it first/);
-  expect(() => checkKnownToAll({ hostname: "db" }, 5)).not.toThrow();
+  expect(() => checkKnownToAll(spec, 0)).toThrow(/operator:disk=fast: upgrade it first/);
+  expect(() => checkKnownToAll(spec, SINCE.v0_2)).not.toThrow();
+  expect(() => checkKnownToAll({ hostname: "db" }, 0)).toThrow(/upgrade it first/);
+  expect(() => checkKnownToAll({ hostname: "db" }, SINCE.v0_2)).not.toThrow();
 });
 
 test("a host is barred before its node is removed", async () => {
-  const { drive, nodes, written } = open(4);
+  const { drive, nodes, written } = open(SINCE.v0_2);
   await nodes.removeNode("n2", false, { nodes: new Map() });
   expect(written).toEqual(["hostBarred", "nodeRemoved"]);
   expect(Object.keys(drive.cluster.state.barredHosts)).toEqual(["n2"]);

@@ -52,7 +52,7 @@ export class NodeOperations {
   /** @param zone the node's new trust zone; empty for none */
   async setNodeZone(node: string, zone: string): Promise<void> {
     this.#checkNode(node);
-    checkUpgraded(this.#logVersion(), SINCE.zones);
+    checkUpgraded(this.#logVersion(), SINCE.v0_2);
     await this.#propose(asRequested(command("nodeZoneSet", { node, zone })));
   }
 
@@ -63,7 +63,7 @@ export class NodeOperations {
   async putOutNode(node: string): Promise<readonly string[]> {
     checkUpgraded(
       this.#logVersion(),
-      SINCE.barredHosts,
+      SINCE.v0_2,
       `remove the user ${agentUser(node)} from the configuration of each nats-server and reload it, then run "godwit node rm --is-off ${node}"`,
     );
     if (!Object.hasOwn(this.#cluster.state.barredHosts, node)) this.#checkNode(node);
@@ -102,7 +102,7 @@ export class NodeOperations {
         `node ${name} is lost but may still have memory that ${following.join(", ")} cannot run without: make sure that the machine is off for good, then repeat this with --is-off`,
       );
     // The host is barred first, so that its certificate never counts as an operator's, not even for a moment.
-    if (this.#logVersion() >= SINCE.barredHosts)
+    if (this.#logVersion() >= SINCE.v0_2)
       await this.#propose(command("hostBarred", { node: name, putOut: false }));
     await this.#propose(asRequested(command("nodeRemoved", { node: name })));
     return removal;

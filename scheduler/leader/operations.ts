@@ -99,7 +99,7 @@ export class Operations {
     );
   }
   async removeImage(name: string, keepsContent?: true): Promise<void> {
-    if (keepsContent) checkUpgraded(this.#logVersion(), SINCE.keptImages);
+    if (keepsContent) checkUpgraded(this.#logVersion(), SINCE.v0_3);
     await this.#propose(command("imageRemoved", { name, keepsContent }));
   }
 
@@ -186,7 +186,7 @@ export class Operations {
   async updateContainer({ after, before, id, restart }: ContainerUpdated): Promise<void> {
     if (before === undefined || after === undefined)
       throw new GodwitError("invalid", "an update needs the container's present spec and its new one");
-    checkUpgraded(this.#logVersion(), SINCE.updates);
+    checkUpgraded(this.#logVersion(), SINCE.v0_2);
     checkKnownToAll(after, this.#logVersion());
     // This also keeps oversized specs out of the log.
     [before, after].forEach(checkSpec);
@@ -203,7 +203,7 @@ export class Operations {
 
   planMove(request: MoveRequest): MovePlan {
     const container = this.#container(request.containerId);
-    if (request.verify === true) checkUpgraded(this.#logVersion(), SINCE.verification);
+    if (request.verify === true) checkUpgraded(this.#logVersion(), SINCE.v0_3);
     const seen = this.#seen();
     const from = container.allocation?.node ?? "";
     if (request.stopped === true && staysStopped(container)) return this.#planStoppedMove(container, request);
@@ -234,7 +234,7 @@ export class Operations {
         "refused",
         `${nameOf(container)} is stopped, so it cannot be moved live: leave out --mode`,
       );
-    checkUpgraded(this.#logVersion(), SINCE.stoppedMoves);
+    checkUpgraded(this.#logVersion(), SINCE.v0_3);
     allow(leaveCheck(cluster, container, false, true));
     const from = container.allocation?.node ?? "";
     const to = this.#target(
@@ -299,12 +299,12 @@ export class Operations {
   }
 
   async setVerifyMoves(enabled: boolean): Promise<void> {
-    checkUpgraded(this.#logVersion(), SINCE.verification);
+    checkUpgraded(this.#logVersion(), SINCE.v0_3);
     await this.#propose(command("verifyMovesSet", { enabled }));
   }
 
   async setDirectMoves(enabled: boolean): Promise<void> {
-    checkUpgraded(this.#logVersion(), SINCE.directMoves);
+    checkUpgraded(this.#logVersion(), SINCE.v0_3);
     await this.#propose(command("directMovesSet", { enabled }));
   }
 }

@@ -95,8 +95,7 @@ export class PlacementOperations implements PlacementScheduling {
       ...limits,
     };
     const rates = ratesOf(rest);
-    if (Object.keys(rates).length > 0) checkUpgraded(this.#logVersion(), SINCE.rates);
-    if (noOutbound) checkUpgraded(this.#logVersion(), SINCE.networks);
+    if (Object.keys(rates).length > 0 || noOutbound) checkUpgraded(this.#logVersion(), SINCE.v0_2);
     const project = { name, containers, cpuMillis, diskBytes, memoryBytes, ...rates };
     await this.#propose(
       command("projectSet", { project: noOutbound ? { ...project, noOutbound } : project }),

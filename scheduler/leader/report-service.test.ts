@@ -9,6 +9,7 @@ import { DesiredSender } from "./desired-sender.ts";
 import { DirectorySender } from "./directory-sender.ts";
 import { ReportService } from "./report-service.ts";
 import { Reports } from "./reports.ts";
+import { SINCE } from "./log-version-check.ts";
 
 const LEASE_MS = 1_000;
 
@@ -31,7 +32,7 @@ test("a leader that may have been replaced answers no reports, but records which
     directory: new DirectorySender({ publish: () => undefined }, 1),
     propose: () => Promise.reject(new Error("nothing is written to the log")),
     leading: () => false,
-    logVersion: () => 1,
+    logVersion: () => SINCE.v0_2,
     leaseMs: LEASE_MS,
     nowMs: () => nowMs,
     machine: { monotonicMs: () => nowMs, soon: () => ({ [Symbol.dispose]: () => undefined }) },

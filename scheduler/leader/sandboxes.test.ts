@@ -56,14 +56,12 @@ test.each<[DeepPartial<Sandbox>, RegExp]>([
 test("during an upgrade, a sandbox is no default and keeps a container off earlier agents", () => {
   const drive = new Drive("n1", "n2");
   upgrade(drive, "n1");
-  expect(hasSandboxes(drive.cluster, SINCE.sandboxes)).toBe(false);
+  expect(hasSandboxes(drive.cluster, SINCE.v0_2)).toBe(false);
   drive.run(1, "boxed", "n1", { sandbox: Sandbox.create() });
   expect(drive.startMove(11, 1, "n2")?.message).toMatch(/n2 runs an earlier version/);
   upgrade(drive, "n2");
   expect(drive.startMove(11, 1, "n2")).toBeUndefined();
-  expect(
-    [SINCE.sandboxes - 1, SINCE.sandboxes].map((version) => hasSandboxes(drive.cluster, version)),
-  ).toEqual([false, true]);
+  expect([0, SINCE.v0_2].map((version) => hasSandboxes(drive.cluster, version))).toEqual([false, true]);
 });
 
 test("a service from before the upgrade gets a sandbox only when its containers are replaced anyway", async () => {
@@ -71,7 +69,7 @@ test("a service from before the upgrade gets a sandbox only when its containers 
   const services = new ServiceOperations(
     drive.cluster,
     (one) => Promise.resolve(drive.try(one)),
-    () => SINCE.sandboxes,
+    () => SINCE.v0_2,
   );
   const apply = async (template: DeepPartial<ContainerSpec>): Promise<unknown> => {
     const spec = ServiceSpec.fromPartial({

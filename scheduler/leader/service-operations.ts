@@ -104,7 +104,7 @@ export class ServiceOperations implements Services {
       const after = this.#resolved(spec);
       const service = this.#cluster.state.services[spec.name];
       const ofVolumes = planVolumes(this.#cluster, service?.spec, after);
-      if (ofVolumes.volumes.length > 0) checkUpgraded(this.#logVersion(), SINCE.serviceVolumes);
+      if (ofVolumes.volumes.length > 0) checkUpgraded(this.#logVersion(), SINCE.v0_3);
       if (service?.spec === undefined)
         return { name: spec.name, action: "create", how: [], version: 0, after, ...ofVolumes };
       if (service.removing)
@@ -124,7 +124,7 @@ export class ServiceOperations implements Services {
     const services = plans.flatMap(({ action, after, version, volumes }, at) => {
       const expectedVersion = applications[at]?.expectedVersion ?? version;
       const replicas = [...(applications[at]?.restored ?? [])];
-      if (replicas.length > 0) checkUpgraded(this.#logVersion(), SINCE.definitions);
+      if (replicas.length > 0) checkUpgraded(this.#logVersion(), SINCE.v0_3);
       const restored = { templateDigest: after.template?.imageDigest ?? "", list: replicas };
       // An unchanged service is checked too if another version is expected: somebody may have
       // changed it since the caller looked.

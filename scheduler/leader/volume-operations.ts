@@ -19,7 +19,7 @@ import { missingFeatures } from "../state/host-match.ts";
 import type { Outcome } from "../state/rejection.ts";
 import { userOf } from "../state/volumes.ts";
 import { allow } from "./allow.ts";
-import { checkKnownFileSystem, checkKnownName, checkUpgraded, SINCE } from "./log-version-check.ts";
+import { checkUpgraded, SINCE } from "./log-version-check.ts";
 import { asRequested, isRequestDone, requestId } from "./request.ts";
 
 interface VolumeOperationsOptions {
@@ -37,15 +37,15 @@ export class VolumeOperations implements Volumes {
     this.#options = options;
   }
 
-  async #propose(proposed: Command, since: number = SINCE.volumes): Promise<void> {
+  async #propose(proposed: Command, since: number = SINCE.v0_2): Promise<void> {
     checkUpgraded(this.#options.logVersion(), since);
     allow(await this.#options.propose(asRequested(proposed)));
   }
 
   async create(request: CreateVolumeRequest, importing: boolean): Promise<void> {
     checkVolumeName(request.name);
-    checkKnownName(request.name, this.#options.logVersion());
-    checkKnownFileSystem(request, this.#options.logVersion());
+    if (request.name.includes(".")) checkUpgraded(this.#options.logVersion(), SINCE.v0_2);
+    if (request.fileSystem !== undefined) checkUpgraded(this.#options.logVersion(), SINCE.v0_3);
     const node = request.node || (importing ? this.#roomiest(request) : "");
     const id = idFrom(this.#options.machine);
     const volume = Volume.fromPartial({ ...request, copies: request.copies || 1, id, node, importing });
@@ -68,14 +68,14 @@ export class VolumeOperations implements Volumes {
     const user = present === undefined ? undefined : userOf(cluster, present);
     const volume = { ...given, id: requestId() ?? idFrom(machine) };
     const epoch = user === undefined ? 0 : nextEpoch(user);
-    await this.#propose(command("volumeRestored", { volume, replaces, epoch }), SINCE.keptVolumes);
+    await this.#propose(command("volumeRestored", { volume, replaces, epoch }), SINCE.v0_3);
     return volume.id;
   }
 
   checkConversion(given: Volume, fileSystem: string): void {
     const volume = { ...given, fileSystem };
     checkVolumeSettings(volume);
-    checkKnownFileSystem(volume, this.#options.logVersion());
+    checkUpgraded(this.#options.logVersion(), SINCE.v0_3);
     for (const node of [volume.node, volume.replicaNode]) {
       const info = this.#options.cluster.state.nodes[node]?.info;
       const [lack] = info === undefined ? [] : missingFeatures([featureOfVolume(volume)], info);
@@ -84,7 +84,7 @@ export class VolumeOperations implements Volumes {
   }
 
   async change(change: VolumeChanged): Promise<void> {
-    checkKnownFileSystem(change, this.#options.logVersion());
+    if (change.fileSystem !== undefined) checkUpgraded(this.#options.logVersion(), SINCE.v0_3);
     const why = this.whyOutOfReach(change.name);
     if (
       change.copies === 1 &&
@@ -100,20 +100,20 @@ export class VolumeOperations implements Volumes {
     const volume = cluster.state.volumes[name];
     const why = this.whyOutOfReach(name);
     if (volume === undefined || why === undefined || isRequestDone(cluster)) {
-      await this.#propose(command("volumeMoveBegun", { name, id: idFrom(machine), node }), SINCE.volumeMoves);
+      await this.#propose(command("volumeMoveBegun", { name, id: idFrom(machine), node }));
       return 0;
     }
     const replicaAtMs = this.copiedAtMs(name);
     if (replicaAtMs === 0 || volume.replicaNode !== node || this.userOf(name) !== undefined)
       throw new GodwitError("refused", `${why}: ${wayOut(cluster, seen(), volume)}`);
     const taken = { name, generation: volume.generation, replicaAtMs, epoch: 0 };
-    await this.#propose(command("volumeTakenOver", taken), SINCE.keptVolumes);
+    await this.#propose(command("volumeTakenOver", taken), SINCE.v0_3);
     return replicaAtMs;
   }
 
   async cancelMove(name: string): Promise<void> {
     const id = this.#options.cluster.state.volumes[name]?.move?.id ?? "";
-    await this.#propose(command("volumeMoveEnded", { name, id, error: "cancelled" }), SINCE.volumeMoves);
+    await this.#propose(command("volumeMoveEnded", { name, id, error: "cancelled" }));
   }
 
   async remove(name: string): Promise<void> {

@@ -18,7 +18,7 @@ import { CheckpointPhase, CheckpointReport } from "../../proto/gen/godwit/v1/che
 import { AllocationState, type Command } from "../../proto/gen/godwit/v1/log.ts";
 import { DesiredSender } from "../leader/desired-sender.ts";
 import { DirectorySender } from "../leader/directory-sender.ts";
-import { LOG_VERSION } from "../leader/membership.ts";
+import { LOG_VERSION } from "../leader/log-version-check.ts";
 import { ReportService } from "../leader/report-service.ts";
 import { Reports } from "../leader/reports.ts";
 import type { Incoming } from "../log/link.ts";

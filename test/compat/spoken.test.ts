@@ -19,7 +19,7 @@ import { INTERFACES, logVersionsOf, type LogVersions } from "./spoken/interfaces
 import { missing } from "./spoken/missing.ts";
 import { protocolOf, startStandInApi, type Asked } from "./spoken/stand-in-api.ts";
 import { tablesOf, type Tables } from "./spoken/tables.ts";
-import { NEWEST, RELEASES, REPOSITORY, type Release } from "./tree.ts";
+import { RELEASES, REPOSITORY, type Release } from "./tree.ts";
 
 /** These tests start programs, and the machine may be busy. */
 const SLOW = { timeout: 240_000 };
@@ -155,14 +155,10 @@ describe.for(RELEASES.slice(1))("$name", (release) => {
 });
 
 test("the log's version rises at most once for each release", async () => {
-  const released = parse(textOf(NEWEST, "log.yaml")) as LogVersions;
+  const released = RELEASES.slice(1).map((one) => (parse(textOf(one, "log.yaml")) as LogVersions).version);
+  const newest = Math.max(...released);
   const now = await logVersionsOf(REPOSITORY);
-  expect([released.version, released.version + 1]).toContain(now.version);
-  // Released schedulers announce the released version, and know none of the features that came later.
-  const added = Object.keys(now.since).filter((feature) => !(feature in released.since));
-  expect(now.since).toEqual({
-    ...released.since,
-    ...Object.fromEntries(added.map((feature) => [feature, released.version + 1])),
-  });
-  expect(Math.max(...Object.values(now.since))).toBeLessThanOrEqual(now.version);
+  expect([newest, newest + 1]).toContain(now.version);
+  // Each number that released schedulers announce is a level, and whatever came later has the one level above them.
+  expect(Object.values(now.since)).toEqual([...new Set([...released, now.version])]);
 });

@@ -1,6 +1,7 @@
 /** Lists what one source tree offers to programs besides its command: the library, the web UI and the metrics. */
 
 import { once } from "node:events";
+import { existsSync } from "node:fs";
 import { readFile } from "node:fs/promises";
 import type { AddressInfo } from "node:net";
 import { join } from "node:path";
@@ -128,14 +129,18 @@ export const INTERFACES = { library, page, metrics };
 
 export interface LogVersions {
   readonly version: number;
-  /** The version from which on schedulers know each feature. */
-  readonly since: { readonly [feature: string]: number };
+  /** The version of each release. The recording of 0.2 has one for each feature instead. */
+  readonly since: { readonly [release: string]: number };
 }
 
 export async function logVersionsOf(tree: string): Promise<LogVersions> {
-  type Membership = typeof import("../../../scheduler/leader/membership.ts");
-  type Check = typeof import("../../../scheduler/leader/log-version-check.ts");
-  const { LOG_VERSION } = await importFrom<Membership>(tree, "scheduler/leader/membership.ts");
-  const { SINCE } = await importFrom<Check>(tree, "scheduler/leader/log-version-check.ts");
+  type Versions = typeof import("../../../scheduler/leader/log-version-check.ts");
+  const file = "scheduler/leader/log-version-check.ts";
+  // Release 0.2 has them in two other files.
+  const files = existsSync(join(tree, file))
+    ? [file]
+    : ["membership", "log-version-check"].map((name) => `scheduler/leader/${name}.ts`);
+  const modules = await Promise.all(files.map((one) => importFrom<object>(tree, one)));
+  const { LOG_VERSION, SINCE } = Object.assign({}, ...modules) as Versions;
   return { version: LOG_VERSION, since: SINCE };
 }

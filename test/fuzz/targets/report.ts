@@ -14,7 +14,7 @@ import { AllocationState, Command } from "../../../proto/gen/godwit/v1/log.ts";
 import { HealthState } from "../../../proto/gen/godwit/v1/spec.ts";
 import { DesiredSender } from "../../../scheduler/leader/desired-sender.ts";
 import { DirectorySender } from "../../../scheduler/leader/directory-sender.ts";
-import { LOG_VERSION } from "../../../scheduler/leader/membership.ts";
+import { LOG_VERSION } from "../../../scheduler/leader/log-version-check.ts";
 import { ReportService } from "../../../scheduler/leader/report-service.ts";
 import { Reports } from "../../../scheduler/leader/reports.ts";
 import type { Incoming } from "../../../scheduler/log/link.ts";
