@@ -12,7 +12,7 @@ import { ended, move, ready, running, runOn, stateOf, SimulatedCluster } from ".
 import { Drive } from "../testing/drive.ts";
 import { until } from "../../test/support/until.ts";
 import { sampleNode } from "../testing/sample.ts";
-import { Reports } from "./reports.ts";
+import { Reports } from "./hosts/reports.ts";
 import type { SimulatedAgent } from "../testing/simulated-agent.ts";
 
 const LEASE = { leaseMs: 500 };

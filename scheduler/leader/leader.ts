@@ -11,16 +11,16 @@ import type { Committer } from "../log/committer.ts";
 import type { Link } from "../log/link.ts";
 import { idFrom, type Machine } from "../log/machine.ts";
 import { WaitingRoom } from "../plan/placement/waiting-room.ts";
-import { placeAtOnce } from "../plan/place-at-once.ts";
-import { commandForAll, SINCE } from "./log-version-check.ts";
+import { placeAtOnce } from "../plan/placement/on-creation.ts";
+import { commandForAll, SINCE } from "../state/log-version.ts";
 import { reconcile } from "../plan/reconcile.ts";
 import { VoterPlanner } from "../plan/voters.ts";
-import { isPutOut } from "../state/barred-hosts.ts";
+import { isPutOut } from "../state/removed-hosts.ts";
 import type { Cluster } from "../state/cluster.ts";
-import { DesiredSender } from "./desired-sender.ts";
-import { DirectorySender } from "./directory-sender.ts";
-import { ReportService } from "./report-service.ts";
-import { Reports } from "./reports.ts";
+import { DesiredSender } from "./hosts/desired-sender.ts";
+import { DirectorySender } from "./hosts/directory-sender.ts";
+import { ReportService } from "./hosts/report-service.ts";
+import { Reports } from "./hosts/reports.ts";
 
 export interface LeaderOptions {
   readonly link: Link;

@@ -22,7 +22,7 @@ import { formatSeconds } from "../model/quantity.ts";
 import { zoneOf } from "../state/zones.ts";
 import { command } from "./command.ts";
 import { lost } from "./migrations.ts";
-import { placeOne, type PlacementOptions } from "./placement.ts";
+import { placeOne, type PlacementOptions } from "./placement/choose-node.ts";
 import { observedOn, type ObservedCluster, type ObservedNodes } from "./observed-cluster.ts";
 
 /** Number of nodes that keep a checkpoint. */

@@ -25,11 +25,11 @@ import {
 } from "../../proto/gen/godwit/v1/checkpoint.ts";
 import { nodeAddress, OVERLAY_MTU, PREFIX_LENGTH, VXLAN_ID } from "../model/network.ts";
 import { addressesOf } from "../state/addresses.ts";
-import { imageOf } from "../state/apply-image.ts";
-import { isPutOut } from "../state/barred-hosts.ts";
+import { imageOf } from "../resources/images/commands.ts";
+import { isPutOut } from "../state/removed-hosts.ts";
 import { chainOf } from "../state/checkpoint-chain.ts";
 import type { Cluster } from "../state/cluster.ts";
-import { specWithDefaults } from "../state/default-limits.ts";
+import { specWithDefaults } from "../resources/limits/commands.ts";
 import { mayBeReleased } from "./arrived.ts";
 import type { ObservedCluster } from "./observed-cluster.ts";
 

@@ -18,7 +18,7 @@ import type { Outcome } from "../state/rejection.ts";
 import { disruptionCheck, type PlannedDisruptions } from "./disruption.ts";
 import { blockersOf, chooseStoppedTarget, chooseTarget, stayCheck } from "./movable.ts";
 import type { ObservedMoves } from "./observed-cluster.ts";
-import type { Placement, PlannedUse } from "./placement.ts";
+import type { Placement, PlannedUse } from "./placement/choose-node.ts";
 
 /** A container is left alone after this many aborted moves of one kind, live or cold. */
 export const MOVE_ATTEMPTS = 3;

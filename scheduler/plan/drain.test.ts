@@ -13,7 +13,7 @@ import {
 } from "../../proto/gen/godwit/v1/log.ts";
 import { ServiceSpec, UpdateOrder } from "../../proto/gen/godwit/v1/service.ts";
 import { MigrationMode, MigrationPolicy } from "../../proto/gen/godwit/v1/spec.ts";
-import { plannedDrain, plannedReturn } from "../leader/drain-progress.ts";
+import { plannedDrain, plannedReturn } from "../resources/maintenance/progress.ts";
 import { nameOf, type Cluster } from "../state/cluster.ts";
 import { Drive, idOf } from "../testing/drive.ts";
 import { FakeObservedCluster } from "../testing/fake-observed-cluster.ts";

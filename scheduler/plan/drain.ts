@@ -21,7 +21,7 @@ import { courseOf, type Course } from "./drain-course.ts";
 import { type VolumeCourse, volumeCoursesOf } from "./drain-volumes.ts";
 import type { MoveLimits } from "./move-limits.ts";
 import type { ObservedMoves } from "./observed-cluster.ts";
-import { PlannedUse } from "./placement.ts";
+import { PlannedUse } from "./placement/choose-node.ts";
 import { waitsForTraffic } from "./through-traffic.ts";
 
 /**

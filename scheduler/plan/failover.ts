@@ -5,7 +5,7 @@
 
 import { NodeState, type Command, type Node } from "../../proto/gen/godwit/v1/log.ts";
 import { formatSeconds } from "../model/quantity.ts";
-import { votersOf } from "../state/apply-voters.ts";
+import { votersOf } from "../resources/failover/voters.ts";
 import type { Cluster } from "../state/cluster.ts";
 import { command } from "./command.ts";
 import type { ObservedCluster } from "./observed-cluster.ts";

@@ -13,7 +13,7 @@ import {
 import { type MigrationForecast, MigrationFigures, MigrationMode } from "../../proto/gen/godwit/v1/spec.ts";
 import { checkedForecast } from "../model/forecast-check.ts";
 import { formatSeconds } from "../model/quantity.ts";
-import { isHeldBySource } from "../state/apply-migration.ts";
+import { isHeldBySource } from "../resources/migrations/commands.ts";
 import type { Cluster } from "../state/cluster.ts";
 import { isWhole, memoryLost } from "./arrived.ts";
 import { command, LONGEST_REASON } from "./command.ts";

@@ -21,7 +21,7 @@ import { reject, type Outcome, type Rejection } from "../state/rejection.ts";
 import { volumesOf } from "../state/volumes.ts";
 import { ReasonTally, type ReasonCount } from "./placement/explain.ts";
 import { describeScore } from "./placement/score.ts";
-import { choosePlacement, placeOne, type Placement, type PlacementOptions } from "./placement.ts";
+import { choosePlacement, placeOne, type Placement, type PlacementOptions } from "./placement/choose-node.ts";
 import { stalledReason } from "./stalled-migration.ts";
 import { strandingOf } from "./stranded.ts";
 import { atMostCpus } from "../state/host-match.ts";

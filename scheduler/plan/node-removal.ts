@@ -2,14 +2,14 @@
 
 import { type Container, DesiredState } from "../../proto/gen/godwit/v1/log.ts";
 import type { NodeRemoval } from "../public.ts";
-import { isHeldBySource } from "../state/apply-migration.ts";
-import { replicaFitCheck } from "../state/apply-volume.ts";
+import { isHeldBySource } from "../resources/migrations/commands.ts";
+import { replicaFitCheck } from "../resources/volumes/commands.ts";
 import { completeCheckpoints } from "../state/checkpoint-fit.ts";
 import { type Cluster, nameOf } from "../state/cluster.ts";
 import { needsItsFiles } from "../state/failover.ts";
 import { userOf, volumesOf } from "../state/volumes.ts";
 import type { ObservedNodes } from "./observed-cluster.ts";
-import { choosePlacement } from "./placement.ts";
+import { choosePlacement } from "./placement/choose-node.ts";
 import { allCopiedAtMs } from "./volume-health.ts";
 import { wayOut } from "./volume-warnings.ts";
 

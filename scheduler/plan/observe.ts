@@ -13,7 +13,7 @@ import { HealthState } from "../../proto/gen/godwit/v1/spec.ts";
 import { isOver } from "../model/allocation-state.ts";
 import { formatSeconds } from "../model/quantity.ts";
 import type { Cluster } from "../state/cluster.ts";
-import { isPutOut } from "../state/barred-hosts.ts";
+import { isPutOut } from "../state/removed-hosts.ts";
 import { command } from "./command.ts";
 import type { NodeSeen } from "./node-seen.ts";
 import type { ObservedCluster } from "./observed-cluster.ts";

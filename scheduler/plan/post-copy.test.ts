@@ -7,7 +7,7 @@ import { Drive, idOf } from "../testing/drive.ts";
 import { FakeObservedCluster } from "../testing/fake-observed-cluster.ts";
 import { command } from "./command.ts";
 import { viewDrain } from "./drain.ts";
-import { happeningsOf } from "./events.ts";
+import { happeningsOf } from "../resources/events.ts";
 import { planMigrations, RELEASE_SILENCE_MS } from "./migrations.ts";
 import { stalledReason } from "./stalled-migration.ts";
 

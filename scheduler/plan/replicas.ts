@@ -3,7 +3,7 @@
 import { type Command, NodeState } from "../../proto/gen/godwit/v1/log.ts";
 import { MigrationMode } from "../../proto/gen/godwit/v1/spec.ts";
 import type { Volume } from "../../proto/gen/godwit/v1/volume.ts";
-import { newReplicaCheck, takeOverCheck } from "../state/apply-volume.ts";
+import { newReplicaCheck, takeOverCheck } from "../resources/volumes/commands.ts";
 import { unpromisedDisk } from "../state/capacity.ts";
 import { type Cluster, nextEpoch } from "../state/cluster.ts";
 import { isFenced, isGivenUp, unfencedStorage } from "../state/failover.ts";

@@ -18,7 +18,7 @@ import { HealthState } from "../../proto/gen/godwit/v1/spec.ts";
 import { formatSeconds } from "../model/quantity.ts";
 import { budgetOf, updateRules, type UpdateRules } from "../model/service-policy.ts";
 import { isAvailable } from "../state/availability.ts";
-import { creationCheck } from "../state/apply-container.ts";
+import { creationCheck } from "../resources/containers/commands.ts";
 import { byName, nameOf, type Cluster } from "../state/cluster.ts";
 import { mountsCheck } from "../state/volumes.ts";
 import { command } from "./command.ts";

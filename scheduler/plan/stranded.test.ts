@@ -13,7 +13,7 @@ import { Drive, idOf } from "../testing/drive.ts";
 import { FakeObservedCluster } from "../testing/fake-observed-cluster.ts";
 import { sampleNode } from "../testing/sample.ts";
 import { command } from "./command.ts";
-import { happeningsOf } from "./events.ts";
+import { happeningsOf } from "../resources/events.ts";
 import { WaitingRoom } from "./placement/waiting-room.ts";
 import { reconcile } from "./reconcile.ts";
 import { strandedWarning, strandingOf } from "./stranded.ts";

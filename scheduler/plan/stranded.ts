@@ -5,8 +5,8 @@
 
 import { NodeState, type Container } from "../../proto/gen/godwit/v1/log.ts";
 import type { Volume } from "../../proto/gen/godwit/v1/volume.ts";
-import { takeOverCheck } from "../state/apply-volume.ts";
-import { isPutOut } from "../state/barred-hosts.ts";
+import { takeOverCheck } from "../resources/volumes/commands.ts";
+import { isPutOut } from "../state/removed-hosts.ts";
 import { completeCheckpoints } from "../state/checkpoint-fit.ts";
 import { nameOf, type Cluster } from "../state/cluster.ts";
 import { needsItsFiles, unfencedStorage, whyItWaits } from "../state/failover.ts";

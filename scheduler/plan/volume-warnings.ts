@@ -2,7 +2,7 @@
 
 import type { Volume } from "../../proto/gen/godwit/v1/volume.ts";
 import { formatSeconds, someOf } from "../model/quantity.ts";
-import { replicaFitCheck } from "../state/apply-volume.ts";
+import { replicaFitCheck } from "../resources/volumes/commands.ts";
 import { type Cluster, nameOf } from "../state/cluster.ts";
 import { userOf, volumesOf } from "../state/volumes.ts";
 import type { ObservedNodes } from "./observed-cluster.ts";

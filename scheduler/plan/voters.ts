@@ -8,7 +8,7 @@
 
 import { NodeState, type Command } from "../../proto/gen/godwit/v1/log.ts";
 import { MAX_VOTERS } from "../model/lease.ts";
-import { canVouch, votersOf } from "../state/apply-voters.ts";
+import { canVouch, votersOf } from "../resources/failover/voters.ts";
 import type { Cluster } from "../state/cluster.ts";
 import { isFenced } from "../state/failover.ts";
 import { command } from "./command.ts";

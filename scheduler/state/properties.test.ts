@@ -9,7 +9,7 @@ import { command } from "../plan/command.ts";
 import { anyCommand, fitting } from "../testing/arbitrary-command.ts";
 import { Drive } from "../testing/drive.ts";
 import { memoryLimit, MIB, sampleImage, sampleNode } from "../testing/sample.ts";
-import { apply } from "./apply.ts";
+import { apply } from "../resources/apply.ts";
 import { chainOf, isBuiltUpon } from "./checkpoint-chain.ts";
 import { emptyCluster, type Cluster } from "./cluster.ts";
 import { decodeCluster, decodeFirstFormat } from "./decode.ts";

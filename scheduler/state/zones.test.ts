@@ -3,7 +3,7 @@ import { AllocationState, DesiredState, NodeState } from "../../proto/gen/godwit
 import { MigrationMode, type Constraint, type ContainerSpec } from "../../proto/gen/godwit/v1/spec.ts";
 import { command } from "../plan/command.ts";
 import { chooseTarget, UNSEEN, whyOf } from "../plan/movable.ts";
-import { placeOne } from "../plan/placement.ts";
+import { placeOne } from "../plan/placement/choose-node.ts";
 import { Drive, idOf } from "../testing/drive.ts";
 import { sampleNode, sampleSpec } from "../testing/sample.ts";
 import { checkSpec } from "../model/spec-check.ts";

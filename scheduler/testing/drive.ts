@@ -4,7 +4,7 @@ import type { Command, Container } from "../../proto/gen/godwit/v1/log.ts";
 import { AllocationState } from "../../proto/gen/godwit/v1/log.ts";
 import { HealthState, MigrationMode, type ContainerSpec } from "../../proto/gen/godwit/v1/spec.ts";
 import { command } from "../plan/command.ts";
-import { apply } from "../state/apply.ts";
+import { apply } from "../resources/apply.ts";
 import { emptyCluster, type Cluster } from "../state/cluster.ts";
 import type { Outcome } from "../state/rejection.ts";
 import { digestOf, sampleImage, sampleNode, sampleSpec } from "./sample.ts";

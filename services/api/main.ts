@@ -71,7 +71,7 @@ async function run(config: ApiConfig, root: Logger, logger: Logger, stop: AbortS
     const sources = { scheduler, isConnected: () => isConnected, disks: () => ownDisks(config) };
     await using _monitored = await monitoring?.start(sources, logger);
     await using _page =
-      config.webListen && (await (await import("./page.ts")).startPage(config, api.addresses, logger));
+      config.webListen && (await (await import("./web-ui.ts")).startPage(config, api.addresses, logger));
     flushCompileCache();
     const watching = watchNats(connection, logger, (connected) => api.setServing((isConnected = connected)));
     const { promise: stopped, resolve } = Promise.withResolvers<void>();

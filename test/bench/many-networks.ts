@@ -22,7 +22,7 @@ import { linkTable } from "../../agent/runtime/network/rules/link-table.ts";
 import { clusterForwards } from "../../agent/runtime/network/rules/ports.ts";
 import { DirectoryPage, Network } from "../../proto/gen/godwit/v1/network.ts";
 import { Networking } from "../../proto/gen/godwit/v1/spec.ts";
-import { DirectorySender } from "../../scheduler/leader/directory-sender.ts";
+import { DirectorySender } from "../../scheduler/leader/hosts/directory-sender.ts";
 import { command } from "../../scheduler/plan/command.ts";
 import { networkOf } from "../../scheduler/plan/desired.ts";
 import { Drive } from "../../scheduler/testing/drive.ts";

@@ -5,7 +5,7 @@ import { expect, test } from "vitest";
 
 import { DirectoryReader } from "../../agent/runtime/network/directory.ts";
 import { DirectoryPage, Listing } from "../../proto/gen/godwit/v1/network.ts";
-import { DirectoryBook } from "../../scheduler/leader/directory-book.ts";
+import { DirectoryBook } from "../../scheduler/leader/hosts/directory-book.ts";
 
 /** Listings are this large, so that a few of them need several pages. */
 const FILLER = "x".repeat(90_000);

@@ -4,7 +4,7 @@
  */
 
 import { GodwitError } from "../../shared/error.ts";
-import { withRequest } from "../../scheduler/leader/request.ts";
+import { withRequest } from "../../scheduler/leader/requests/request.ts";
 import type { Scheduler } from "../../scheduler/mod.ts";
 import type { SimCluster } from "./cluster.ts";
 import type { Random } from "./random.ts";

@@ -12,7 +12,7 @@ export const PLANTED: readonly Planted[] = [
     what: "A scheduler that was overtaken goes on writing, and what it writes is applied",
     rewrites: [
       {
-        file: "scheduler/state/apply.ts",
+        file: "scheduler/resources/apply.ts",
         line: "if (context.epoch !== cluster.state.epoch)",
         instead: "if (context.epoch > cluster.state.epoch)",
       },
@@ -60,12 +60,12 @@ export const PLANTED: readonly Planted[] = [
     what: "A report that was made before the node had read its orders counts as one made after",
     rewrites: [
       {
-        file: "scheduler/leader/report-service.ts",
+        file: "scheduler/leader/hosts/report-service.ts",
         line: "const settled = !sender.isBehind(cluster, name) && sender.revisionOf(name) === report.desiredRevision;",
         instead: "const settled = true;",
       },
       {
-        file: "scheduler/leader/reports.ts",
+        file: "scheduler/leader/hosts/reports.ts",
         line: "if (seen !== undefined) seen.current = false;",
         instead: "",
       },
@@ -191,7 +191,7 @@ export const PLANTED: readonly Planted[] = [
     what: "A source that gets its container back takes its own copy for an old one",
     rewrites: [
       {
-        file: "scheduler/state/apply-migration.ts",
+        file: "scheduler/resources/migrations/commands.ts",
         line: "inheritsEpoch: epoch - 1,",
         instead: "inheritsEpoch: 0,",
       },
@@ -231,7 +231,7 @@ export const PLANTED: readonly Planted[] = [
     what: "Containers of a lost node are started elsewhere without the time that its fence may take",
     rewrites: [
       {
-        file: "scheduler/leader/reports.ts",
+        file: "scheduler/leader/hosts/reports.ts",
         line: "return this.leaseUntilMs(node) + longerMs + fenceMarginMs(this.#leaseMs);",
         instead: "return 0 * longerMs * fenceMarginMs(this.leaseUntilMs(node));",
       },
@@ -242,7 +242,7 @@ export const PLANTED: readonly Planted[] = [
     what: "A new leader takes nodes that it has not heard of yet for lost",
     rewrites: [
       {
-        file: "scheduler/leader/reports.ts",
+        file: "scheduler/leader/hosts/reports.ts",
         line: "this.#silentFromMs = nowMs;",
         instead: "this.#silentFromMs = -Infinity;",
       },
@@ -270,7 +270,7 @@ export const PLANTED: readonly Planted[] = [
     seeds: "splits",
     rewrites: [
       {
-        file: "scheduler/leader/reports.ts",
+        file: "scheduler/leader/hosts/reports.ts",
         line: "return sinceMs === undefined ? Infinity :",
         instead: "return sinceMs === undefined ? 0 :",
       },
@@ -282,7 +282,7 @@ export const PLANTED: readonly Planted[] = [
     seeds: "splits",
     rewrites: [
       {
-        file: "scheduler/leader/reports.ts",
+        file: "scheduler/leader/hosts/reports.ts",
         line: "sinceMs + vouchMs(leaseMs) + fenceMarginMs(this.#leaseMs);",
         instead: "sinceMs + 0 * vouchMs(leaseMs);",
       },
@@ -294,12 +294,12 @@ export const PLANTED: readonly Planted[] = [
     seeds: "deaf leaders",
     rewrites: [
       {
-        file: "scheduler/leader/withholding.ts",
+        file: "scheduler/leader/hosts/withholding.ts",
         line: "if (withheldEpoch !== this.#epoch) return;",
         instead: "",
       },
       {
-        file: "scheduler/leader/withholding.ts",
+        file: "scheduler/leader/hosts/withholding.ts",
         line: "known.withheldEpoch === this.#epoch && known.withheldVersion === this.#version;",
         instead: "known.withheldVersion === this.#version;",
       },
@@ -311,7 +311,7 @@ export const PLANTED: readonly Planted[] = [
     seeds: "splits",
     rewrites: [
       {
-        file: "scheduler/leader/withholding.ts",
+        file: "scheduler/leader/hosts/withholding.ts",
         line: "?.find(({ version }) => version >= since);",
         instead: "?.find(({ version }) => version >= 0 * since);",
       },
@@ -323,7 +323,7 @@ export const PLANTED: readonly Planted[] = [
     seeds: "splits",
     rewrites: [
       {
-        file: "scheduler/leader/withholding.ts",
+        file: "scheduler/leader/hosts/withholding.ts",
         line: "const times = [nodes, previous]",
         instead: "const times = [nodes, previous.slice(0, 0)]",
       },
@@ -395,7 +395,7 @@ export const PLANTED: readonly Planted[] = [
     seeds: "outage",
     rewrites: [
       {
-        file: "scheduler/leader/reports.ts",
+        file: "scheduler/leader/hosts/reports.ts",
         line: "nowMs + wayBackMs(this.#leaseMs)",
         instead: "nowMs + 0 * wayBackMs(this.#leaseMs)",
       },
@@ -466,7 +466,7 @@ export const PLANTED: readonly Planted[] = [
     what: "A keeper deletes what a newer checkpoint builds upon as soon as it is replaced",
     rewrites: [
       {
-        file: "scheduler/state/apply-checkpoint.ts",
+        file: "scheduler/resources/checkpoints/commands.ts",
         line: "if (isBuiltUpon(cluster, checkpoint)) {",
         instead: "if (isBuiltUpon(cluster, checkpoint) && checkpoint.superseded) {",
       },
@@ -488,7 +488,7 @@ export const PLANTED: readonly Planted[] = [
     what: "A container that is stopped during its restore begins from its image at its next start",
     rewrites: [
       {
-        file: "scheduler/state/apply-container.ts",
+        file: "scheduler/resources/containers/commands.ts",
         line: "seen.restorePending !== true",
         instead: "true",
       },

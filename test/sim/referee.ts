@@ -14,7 +14,7 @@ import {
 } from "../../proto/gen/godwit/v1/log.ts";
 import { CheckpointState } from "../../proto/gen/godwit/v1/checkpoint.ts";
 import { MigrationMode } from "../../proto/gen/godwit/v1/spec.ts";
-import { balanceSettingsOf } from "../../scheduler/state/apply-balance.ts";
+import { balanceSettingsOf } from "../../scheduler/resources/balancing/commands.ts";
 import { isAvailable } from "../../scheduler/state/availability.ts";
 import { beginsAnew } from "../../scheduler/state/failover.ts";
 import { Replica, stateHash } from "../../scheduler/log/replica.ts";

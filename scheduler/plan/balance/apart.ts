@@ -6,14 +6,14 @@
 
 import { MigrationState, type Command, type Container } from "../../../proto/gen/godwit/v1/log.ts";
 import { MigrationMode } from "../../../proto/gen/godwit/v1/spec.ts";
-import { settingsAtMsOf } from "../../state/apply-balance.ts";
+import { settingsAtMsOf } from "../../resources/balancing/commands.ts";
 import { isAvailable } from "../../state/availability.ts";
 import { nameOf, nextEpoch, type Cluster } from "../../state/cluster.ts";
 import { command } from "../command.ts";
 import { findTarget, stayCheck, usualMode } from "../movable.ts";
 import { MoveLimits } from "../move-limits.ts";
 import type { ObservedMoves } from "../observed-cluster.ts";
-import { PlannedUse } from "../placement.ts";
+import { PlannedUse } from "../placement/choose-node.ts";
 
 const APART = "spread";
 

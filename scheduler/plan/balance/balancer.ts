@@ -12,7 +12,7 @@ import {
 } from "../../../proto/gen/godwit/v1/spec.ts";
 import { isWithin } from "../../model/maintenance-window.ts";
 import { formatPoints } from "../../model/quantity.ts";
-import { balanceSettingsOf, settingsAtMsOf } from "../../state/apply-balance.ts";
+import { balanceSettingsOf, settingsAtMsOf } from "../../resources/balancing/commands.ts";
 import { nameOf, type Cluster } from "../../state/cluster.ts";
 import { command } from "../command.ts";
 import type { ObservedMoves } from "../observed-cluster.ts";

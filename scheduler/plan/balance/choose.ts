@@ -11,7 +11,7 @@ import { limitsOf, type Cluster } from "../../state/cluster.ts";
 import { hasRoom } from "../../state/capacity.ts";
 import { stayCheck, targetRefusals } from "../movable.ts";
 import type { ObservedMoves } from "../observed-cluster.ts";
-import { PlannedUse } from "../placement.ts";
+import { PlannedUse } from "../placement/choose-node.ts";
 import { coreSecondsOf, MoveHistory, type MoveCost } from "./cost.ts";
 import type { HostForecasts } from "./forecasts.ts";
 import { loadOf, strainOf, type ContainerLoad, type LoadBook, type NodeLoad } from "./load.ts";

@@ -8,7 +8,7 @@
 import type { Load, ObservedAllocation } from "../../../proto/gen/godwit/v1/agent.ts";
 import type { NodeInfo } from "../../../proto/gen/godwit/v1/log.ts";
 import { isOver } from "../../model/allocation-state.ts";
-import { balanceSettingsOf } from "../../state/apply-balance.ts";
+import { balanceSettingsOf } from "../../resources/balancing/commands.ts";
 import type { Cluster } from "../../state/cluster.ts";
 import type { News } from "../node-seen.ts";
 import { LoadTable, type Field } from "./load-table.ts";

@@ -12,7 +12,7 @@ import { Drive, idOf } from "../../testing/drive.ts";
 import { FakeObservedCluster } from "../../testing/fake-observed-cluster.ts";
 import { digestOf, MIB, sampleImage, sampleNode } from "../../testing/sample.ts";
 import { command } from "../command.ts";
-import { placeOne, PlannedUse, type PlacementOptions } from "../placement.ts";
+import { placeOne, PlannedUse, type PlacementOptions } from "./choose-node.ts";
 import { NodeOrder } from "./node-order.ts";
 import { showInOrder, withCandidate, withoutCandidate, type Candidate, type NodeTree } from "./node-tree.ts";
 import { costOf, drawbackOf, strategyOf } from "./score.ts";

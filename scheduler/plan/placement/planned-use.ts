@@ -2,7 +2,7 @@
 
 import type { Container } from "../../../proto/gen/godwit/v1/log.ts";
 import { useOf } from "../../state/capacity.ts";
-import { Crowds } from "./crowd.ts";
+import { Crowds } from "./keep-apart.ts";
 import { limitsOf, type Cluster, type NodeUse } from "../../state/cluster.ts";
 import { NO_CONTAINERS } from "../../state/fit/demand.ts";
 import type { PlacementStrategy } from "../../../proto/gen/godwit/v1/spec.ts";

@@ -7,7 +7,7 @@ import { demandOf } from "../../state/fit/demand.ts";
 import { obstaclesOf, spotOf } from "../../state/fit/fit.ts";
 import { priorityOf } from "../../state/placement-index.ts";
 import { PlannedDisruptions } from "../disruption.ts";
-import { explainFailure } from "../placement.ts";
+import { explainFailure } from "./choose-node.ts";
 import type { ObservedMoves } from "../observed-cluster.ts";
 import { ReasonTally, type ReasonCount } from "./explain.ts";
 import { planRoom } from "./make-room.ts";

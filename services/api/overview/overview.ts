@@ -13,7 +13,7 @@ import { presentScope, sight } from "../access/scope.ts";
 import { projectOfContainer } from "../find.ts";
 import { migrationInfo, runningThenNewest } from "../view/migration.ts";
 import { type Census, takeCensus } from "./census.ts";
-import { type HostsPage, hostsPage } from "./hosts-page.ts";
+import { type HostsPage, hostsPage } from "./host-rows.ts";
 import { Pace } from "./pace.ts";
 
 const MAX_MOVES = 12;

@@ -13,7 +13,7 @@ import { connect, type Godwit } from "../../client/mod.ts";
 import { TestProvider } from "../../web/testing/provider.ts";
 import { Provider } from "../access/provider.ts";
 import { LayerStore } from "../image/layer-store.ts";
-import { startPage } from "../page.ts";
+import { startPage } from "../web-ui.ts";
 import { startApi } from "../server.ts";
 import type { ApiCluster } from "./api-cluster.ts";
 

@@ -19,7 +19,7 @@ import { PlannedDisruptions } from "../../../scheduler/plan/disruption.ts";
 import { everything, listingsOf } from "../../../scheduler/plan/listings.ts";
 import { planServices } from "../../../scheduler/plan/services.ts";
 import { type Cluster, clusterOf } from "../../../scheduler/state/cluster.ts";
-import { RECOMMENDED_LIMITS } from "../../../scheduler/state/default-limits.ts";
+import { RECOMMENDED_LIMITS } from "../../../scheduler/resources/limits/commands.ts";
 import { anyCommand, fitting } from "../../../scheduler/testing/arbitrary-command.ts";
 import { desiredFor } from "../../../scheduler/testing/desired-for.ts";
 import { Drive, idOf } from "../../../scheduler/testing/drive.ts";

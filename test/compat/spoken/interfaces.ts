@@ -134,8 +134,8 @@ export interface LogVersions {
 }
 
 export async function logVersionsOf(tree: string): Promise<LogVersions> {
-  type Versions = typeof import("../../../scheduler/leader/log-version-check.ts");
-  const file = "scheduler/leader/log-version-check.ts";
+  type Versions = typeof import("../../../scheduler/state/log-version.ts");
+  const file = "scheduler/state/log-version.ts";
   // Release 0.2 has them in two other files.
   const files = existsSync(join(tree, file))
     ? [file]

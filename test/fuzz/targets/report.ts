@@ -12,11 +12,11 @@ import {
 } from "../../../proto/gen/godwit/v1/api.ts";
 import { AllocationState, Command } from "../../../proto/gen/godwit/v1/log.ts";
 import { HealthState } from "../../../proto/gen/godwit/v1/spec.ts";
-import { DesiredSender } from "../../../scheduler/leader/desired-sender.ts";
-import { DirectorySender } from "../../../scheduler/leader/directory-sender.ts";
-import { LOG_VERSION } from "../../../scheduler/leader/log-version-check.ts";
-import { ReportService } from "../../../scheduler/leader/report-service.ts";
-import { Reports } from "../../../scheduler/leader/reports.ts";
+import { DesiredSender } from "../../../scheduler/leader/hosts/desired-sender.ts";
+import { DirectorySender } from "../../../scheduler/leader/hosts/directory-sender.ts";
+import { LOG_VERSION } from "../../../scheduler/state/log-version.ts";
+import { ReportService } from "../../../scheduler/leader/hosts/report-service.ts";
+import { Reports } from "../../../scheduler/leader/hosts/reports.ts";
 import type { Incoming } from "../../../scheduler/log/link.ts";
 import { planObserved } from "../../../scheduler/plan/observe.ts";
 import { Drive, idOf } from "../../../scheduler/testing/drive.ts";

@@ -1,0 +1,14 @@
+/** The settings of a new cluster. Clusters of earlier versions keep their behaviour until an operator sets these. */
+
+import type { Command } from "../../../proto/gen/godwit/v1/log.ts";
+import { command } from "../../plan/command.ts";
+import { RECOMMENDED_LIMITS } from "../../resources/limits/commands.ts";
+import { SINCE } from "../../state/log-version.ts";
+
+export const initialSettings = (logVersion: number): Command[] =>
+  logVersion < SINCE.v0_2
+    ? []
+    : [
+        command("defaultLimitsSet", { limits: { ...RECOMMENDED_LIMITS } }),
+        command("connectivitySet", { isolation: true, entry: undefined }),
+      ];

@@ -1,0 +1,471 @@
+/** Answers the agents' reports: admits nodes, renews leases, sends orders. */
+
+import type { Logger } from "pino";
+import { encoded } from "../../../proto/encoded.ts";
+import { GodwitError } from "../../../shared/error.ts";
+import { checkLabels } from "../../../proto/contract/node-labels.ts";
+import { ALL_REPORTS_SUBJECT, nodeOfReport, reportSubject } from "../../../proto/contract/subjects.ts";
+import { decodeBeat } from "../../../proto/contract/lease-beat.ts";
+import {
+  Report,
+  ReportReply,
+  type LeaseBeat,
+  type LeaseKnown,
+  type LeaseTerms,
+  type ObservedAllocation,
+} from "../../../proto/gen/godwit/v1/agent.ts";
+import { NodeInfo, NodeState, type Command, type Node } from "../../../proto/gen/godwit/v1/log.ts";
+import type { Incoming, Link } from "../../log/link.ts";
+import type { Machine } from "../../log/machine.ts";
+import { reportIntervalMs } from "../../model/lease.ts";
+import { formatSeconds } from "../../model/quantity.ts";
+import { boundReport } from "../../model/report-bounds.ts";
+import { reportFault } from "../../model/report-check.ts";
+import { command } from "../../plan/command.ts";
+import { fatesOf } from "../../plan/volume-health.ts";
+import type { Cluster } from "../../state/cluster.ts";
+import { barredCheck } from "../../state/removed-hosts.ts";
+import { canVouch, votersOf } from "../../resources/failover/voters.ts";
+import { keepSeconds } from "../../resources/kept/commands.ts";
+import { keyCheck } from "../../state/node-key.ts";
+import type { Outcome } from "../../state/rejection.ts";
+import type { DesiredSender } from "./desired-sender.ts";
+import type { DirectorySender } from "./directory-sender.ts";
+import type { Reports } from "./reports.ts";
+import { infoForAll } from "../../state/log-version.ts";
+import { SlicedWork } from "./sliced-work.ts";
+
+export interface ReportServiceOptions {
+  readonly link: Pick<Link, "subscribe">;
+  readonly cluster: Cluster;
+  readonly reports: Reports;
+  readonly sender: DesiredSender;
+  readonly directory: DirectorySender;
+  readonly propose: (command: Command) => Promise<Outcome>;
+  readonly leading: () => boolean;
+  readonly logVersion: () => number;
+  readonly leaseMs: number;
+  readonly nowMs: () => number;
+  readonly machine: Pick<Machine, "monotonicMs" | "soon">;
+  readonly logger: Logger;
+  /** Called after every accepted report. `isNews` is true when the planners have something to look at. */
+  readonly onReport: (isNews: boolean) => void;
+}
+
+/** Tag of `desired` in ReportReply: field number and wire type. */
+const DESIRED_TAG = (4 << 3) | 2;
+/**
+ * Number of leases for which a refusal is shown to operators. Refused agents ask again each second, or
+ * less often in a large cluster.
+ */
+const REFUSAL_SHOWN_LEASES = 4;
+const NO_REPLY = ReportReply.fromPartial({});
+
+type Verdict =
+  | { readonly kind: "accepted" }
+  | { readonly kind: "refused"; readonly why: string }
+  | { readonly kind: "silent" };
+
+const sameInfo = (a: NodeInfo, b: NodeInfo): boolean =>
+  Buffer.compare(NodeInfo.encode(a).finish(), NodeInfo.encode(b).finish()) === 0;
+
+/**
+ * Returns undefined for anything but a valid beat. A damaged beat is then read as a report,
+ * which fails too, and is refused.
+ */
+const beatIn = ({ data }: Incoming): LeaseBeat | undefined => {
+  try {
+    return decodeBeat(data);
+  } catch {
+    return undefined;
+  }
+};
+
+export class ReportService implements Disposable {
+  readonly #options: ReportServiceOptions;
+  /** Joins under way, by node. A node that reports again meanwhile does not start another one. */
+  readonly #joining = new Map<string, Promise<Verdict>>();
+  /** Why a machine that claims to be a node is refused, and when it last asked, by node. */
+  readonly #refusals = new Map<string, { readonly why: string; readonly atMs: number }>();
+  /** Node names that a second machine claims. */
+  readonly #refusedNames = new Set<string>();
+  /** Maps a reported description of a node to the equal one in the log. */
+  readonly #same = new WeakMap<NodeInfo, NodeInfo>();
+  /** Outdated copies of containers for which a log message has been written. Each is mentioned only once. */
+  readonly #strangers = new Set<string>();
+  /** Containers of which a node may have an outdated copy, by node. They are checked with its next report. */
+  readonly #suspects = new Map<string, Set<string>>();
+  readonly #incoming: SlicedWork<Incoming>;
+  /** True while reports are dropped because too many wait. */
+  #isOverrun = false;
+  readonly #subscription: Disposable;
+
+  constructor(options: ReportServiceOptions) {
+    this.#options = options;
+    this.#incoming = new SlicedWork(options.machine, (message) => {
+      void this.#answer(message).catch((failure: unknown) => {
+        options.logger.error({ err: failure }, "could not answer a report");
+      });
+    });
+    this.#subscription = options.link.subscribe(ALL_REPORTS_SUBJECT, (message) => this.#take(message));
+  }
+
+  [Symbol.dispose](): void {
+    this.#subscription[Symbol.dispose]();
+    this.#incoming[Symbol.dispose]();
+  }
+
+  /** Reasons for refusing machines whose key is not the node's, shown to operators while these machines ask. */
+  get refusals(): string[] {
+    const { leaseMs, nowMs } = this.#options;
+    const sinceMs = nowMs() - REFUSAL_SHOWN_LEASES * leaseMs;
+    return [...this.#refusals.values()].filter(({ atMs }) => atMs >= sinceMs).map(({ why }) => why);
+  }
+
+  /** How long the oldest unread report has waited, in milliseconds. */
+  get lateMs(): number {
+    return this.#incoming.lateMs;
+  }
+
+  #take(message: Incoming): void {
+    if (this.#incoming.add(message)) {
+      // Warn again only after all waiting reports have been read, and not in every turn of the event loop.
+      if (this.#incoming.size === 0) this.#isOverrun = false;
+    } else if (!this.#isOverrun) {
+      this.#isOverrun = true;
+      this.#options.logger.warn("too many reports: some are skipped, and will be repeated");
+    }
+  }
+
+  /**
+   * Answers a message, but not while it is uncertain whether this scheduler leads: the agent then asks again,
+   * and another leader may answer.
+   */
+  async #answer(message: Incoming): Promise<void> {
+    const { leading, logger, reports } = this.#options;
+    if (!leading()) {
+      this.#hear(message);
+      return;
+    }
+    const beat = beatIn(message);
+    if (beat !== undefined) {
+      this.#answerBeat(message, beat);
+      return;
+    }
+    const report = this.#decode(message);
+    if (typeof report === "string") {
+      this.#reply(message, { accepted: false, refusal: report });
+      return;
+    }
+    const name = report.info?.name ?? nodeOfReport(message.subject);
+    const known = reports.nodes.get(name);
+    // A report of changes leaves out the description if that is the same. If it is not known here, the
+    // agent has to send a full report.
+    const isSame = known?.place.incarnation === report.incarnation;
+    const info = report.info ?? (isSame ? known.info : undefined);
+    if (info === undefined) {
+      this.#reply(message, { accepted: false, fullWanted: true });
+      return;
+    }
+    if (message.subject !== reportSubject(info.name)) {
+      const refusal = `a report of ${info.name} arrived on ${message.subject}, which belongs to another node`;
+      logger.warn({ node: info.name, subject: message.subject }, refusal);
+      this.#reply(message, { accepted: false, refusal });
+      return;
+    }
+    const admission = this.#admit(info, report.incarnation);
+    const verdict = admission instanceof Promise ? await admission : admission;
+    if (verdict.kind === "silent" || !leading()) return;
+    if (verdict.kind === "refused") this.#reply(message, { accepted: false, refusal: verdict.why });
+    else this.#receiveReport(message, name, report);
+  }
+
+  /**
+   * Notes that a host has spoken, even when it gets no answer. Otherwise a host whose messages all arrive while
+   * this leader briefly doubts that it leads would be called lost.
+   */
+  #hear(message: Incoming): void {
+    const { cluster, nowMs, reports } = this.#options;
+    const name = nodeOfReport(message.subject);
+    const node = cluster.state.nodes[name];
+    const beat = beatIn(message);
+    const report = beat === undefined ? this.#decode(message) : undefined;
+    if (typeof report === "string") return;
+    const incarnation = beat?.incarnation ?? report?.incarnation;
+    if (node?.state === NodeState.READY && node.incarnation === incarnation)
+      reports.hear(name, beat?.known ?? report?.lease, nowMs());
+  }
+
+  /**
+   * Renews the lease of a host whose agent may be too busy to report. A host that the log calls lost has to
+   * report: only the answer to that says which of its containers are still its own.
+   */
+  #answerBeat(message: Incoming, { incarnation, known }: LeaseBeat): void {
+    const { cluster, leaseMs, nowMs, reports } = this.#options;
+    const name = nodeOfReport(message.subject);
+    const node = cluster.state.nodes[name];
+    if (node?.state !== NodeState.READY || node.incarnation !== incarnation) {
+      this.#reply(message, {
+        accepted: false,
+        refusal: `the leader has not yet received a full report of node ${name}`,
+      });
+      return;
+    }
+    reports.hear(name, known, nowMs());
+    this.#reply(message, {
+      accepted: true,
+      leaseMs,
+      leaderEpoch: cluster.state.epoch,
+      fencing: !cluster.state.failoverOff,
+      ...this.#lease(name, known),
+    });
+  }
+
+  /**
+   * Returns what the host has yet to learn about its lease and the voters. An agent that sends no `known` is
+   * too old to know of voters.
+   */
+  #lease(name: string, known: LeaseKnown | undefined, report?: Report): { lease?: LeaseTerms } {
+    const { cluster, reports } = this.#options;
+    if (known === undefined) return {};
+    const node = cluster.state.nodes[name];
+    const voters = votersOf(cluster);
+    // Other hosts learn from the log where this host can be asked and which key it has. Before
+    // that, it is told no voters.
+    const version = node !== undefined && canVouch(node) ? voters.version : 0;
+    const { withholding } = reports;
+    const isListed = !withholding.hasNewest(known);
+    const recorded = new Set(node?.standstills?.newest.map(({ id }) => id));
+    return {
+      lease: {
+        votersVersion: version,
+        voters:
+          version === 0 || version === known.votersVersion ? undefined : { version, nodes: voters.nodes },
+        withheldVersion: withholding.version,
+        withheldListed: isListed,
+        withheld: isListed ? withholding.hosts : [],
+        recordedStandstills: (report?.standstills ?? []).flatMap(({ id }) => (recorded.has(id) ? id : [])),
+      },
+    };
+  }
+
+  /** Takes in the report of a node that was admitted. */
+  #receiveReport(message: Incoming, name: string, report: Report): void {
+    const { cluster, leaseMs, nowMs, onReport, reports, sender } = this.#options;
+    const known = reports.nodes.get(name);
+    if (known?.hasNewerAgent(report) === true) {
+      const refusal = `a newer agent on this machine also reports as ${name}: stop one of the two`;
+      this.#reply(message, { accepted: false, refusal });
+      return;
+    }
+    // The report is late or a duplicate: its sender has been answered, or has asked again.
+    if (known?.hasSeen(report) === true) return;
+    if (report.base !== 0 && known?.continues(report) !== true) {
+      this.#reply(message, { accepted: false, fullWanted: true });
+      return;
+    }
+    // If its orders may be about to change, the node does not count as up to date.
+    const settled = !sender.isBehind(cluster, name) && sender.revisionOf(name) === report.desiredRevision;
+    const isNews = reports.accept(cluster, name, report, settled, nowMs());
+    this.#tellStrangers(name, report);
+    this.#options.directory.answer(cluster, name, report.directory);
+    if (sender.isBehind(cluster, name) && sender.refresh(cluster, reports, name)) reports.outdate(name);
+    const { desiredEpoch, desiredRevision, number } = report;
+    const missing = sender.missing(cluster, reports, name, {
+      leaderEpoch: desiredEpoch,
+      revision: desiredRevision,
+    });
+    const reply: Partial<ReportReply> = {
+      accepted: true,
+      leaseMs,
+      leaderEpoch: cluster.state.epoch,
+      fencing: !cluster.state.failoverOff,
+      desiredRevision: sender.revisionOf(name) ?? 0,
+      acknowledged: number,
+      reportEveryMs: reportIntervalMs(reports.nodes.size, leaseMs),
+      keepSeconds: keepSeconds(cluster),
+      hasDirectory: true,
+      volumeFates:
+        report.expiredVolumes.length === 0 ? undefined : fatesOf(cluster, reports, report.expiredVolumes),
+      ...this.#lease(name, report.lease, report),
+    };
+    if (missing.length === 1) this.#reply(message, reply, missing[0]);
+    else {
+      this.#reply(message, reply);
+      sender.send(name, missing);
+    }
+    onReport(isNews);
+  }
+
+  /** @param desired the encoded orders, if there are any for this answer */
+  #reply(message: Incoming, reply: Partial<ReportReply>, desired?: Uint8Array): void {
+    const parts = desired === undefined ? [] : [{ tag: DESIRED_TAG, bytes: desired }];
+    message.respond(encoded(ReportReply, { ...NO_REPLY, ...reply }, parts));
+  }
+
+  #decode(message: Incoming): Report | string {
+    let report: Report;
+    try {
+      report = Report.decode(message.data);
+    } catch {
+      return "the report cannot be decoded: do the agent and the scheduler have the same version?";
+    }
+    // A wrong label in a host's configuration costs that label only.
+    if (report.info !== undefined) report.info.labels = checkLabels(report.info.labels).valid;
+    const fault = reportFault(report);
+    if (fault !== undefined) return fault;
+    boundReport(report);
+    return report;
+  }
+
+  #admit(info: NodeInfo, incarnation: string): Verdict | Promise<Verdict> {
+    const { cluster, logger, nowMs } = this.#options;
+    const node = cluster.state.nodes[info.name];
+    // Only hosts that were put out are checked here. The log checks all others when they join.
+    const wasPutOut = cluster.state.barredHosts[info.name]?.putOut === true;
+    const refused =
+      (wasPutOut ? barredCheck(cluster, info) : undefined) ??
+      (node === undefined ? undefined : keyCheck(node, info));
+    if (refused !== undefined) {
+      const why = refused.message;
+      if (this.#refusals.get(info.name)?.why !== why) logger.warn({ node: info.name }, why);
+      this.#refusals.set(info.name, { why, atMs: nowMs() });
+      return { kind: "refused", why };
+    }
+    this.#refusals.delete(info.name);
+    if (node?.incarnation === incarnation) {
+      // The node is known and only its description may have changed. Accept the report at once, and update
+      // the log later.
+      this.#refusedNames.delete(info.name);
+      // Grant no lease before the log says that the node is back, so that none of its containers is started
+      // elsewhere any more.
+      if (node.state === NodeState.LOST) return this.#welcome(info.name);
+      if (!this.#isSame(node, info))
+        void this.#join(info, incarnation).then((verdict) => {
+          if (verdict.kind === "refused") logger.warn({ node: info.name }, verdict.why);
+        });
+      return { kind: "accepted" };
+    }
+    const why = node === undefined ? undefined : this.#nameTaken(info.name, node);
+    if (why === undefined) return this.#join(info, incarnation);
+    if (!this.#refusedNames.has(info.name)) logger.warn({ node: info.name, incarnation }, why);
+    this.#refusedNames.add(info.name);
+    return { kind: "refused", why };
+  }
+
+  /** Compares two descriptions and remembers equal ones, because a node's description hardly ever changes. */
+  #isSame({ info: logged }: Node, info: NodeInfo): boolean {
+    if (logged !== undefined && this.#same.get(info) === logged) return true;
+    if (logged === undefined || !sameInfo(logged, infoForAll(info, this.#options.logVersion()))) return false;
+    // A description without a platform is replaced when the last earlier scheduler is gone.
+    if (logged.platform !== undefined) this.#same.set(info, logged);
+    return true;
+  }
+
+  /** Says why another machine may not take the node's name yet; undefined when it may. */
+  #nameTaken(name: string, node: Node): string | undefined {
+    const { nowMs, reports } = this.#options;
+    const nowIs = nowMs();
+    // The containers of the machine that had the name before must be frozen first, if that machine has a fence.
+    const freeFromMs =
+      node.fenceMs > 0 ? reports.fencedFromMs(name, node.fenceMs) : reports.leaseUntilMs(name);
+    if (nowIs >= freeFromMs) return undefined;
+    const lastMs = reports.lastReportMs(name);
+    const when =
+      lastMs === undefined ? "before this leader took over" : `${formatSeconds(nowIs - lastMs)} ago`;
+    return (
+      `another agent already reports as node ${name} (incarnation ${node.incarnation}, last report ${when}): give this one another name, ` +
+      `or stop the other one and wait ${formatSeconds(freeFromMs - nowIs)} for its lease to end`
+    );
+  }
+
+  /** Records in the log that a lost node is back. The agent gets no answer until then. */
+  async #welcome(name: string): Promise<Verdict> {
+    const { cluster, propose } = this.#options;
+    try {
+      await propose(command("nodeStateChanged", { node: name, state: NodeState.READY, reason: "" }));
+    } catch (error) {
+      this.#options.logger.warn(
+        { node: name, err: GodwitError.from(error) },
+        "could not mark a lost node as ready; retrying",
+      );
+      return { kind: "silent" };
+    }
+    return cluster.state.nodes[name]?.state === NodeState.READY ? { kind: "accepted" } : { kind: "silent" };
+  }
+
+  /** Notes containers whose copies on the node may be outdated because the log has changed. */
+  suspect(name: string, containers: Iterable<string>): void {
+    const { cluster, reports } = this.#options;
+    const seen = reports.nodes.get(name);
+    for (const id of containers) {
+      if (seen?.allocations.has(id) !== true || cluster.state.containers[id]?.allocation?.node === name)
+        continue;
+      const suspects = this.#suspects.get(name);
+      if (suspects === undefined) this.#suspects.set(name, new Set([id]));
+      else suspects.add(id);
+    }
+  }
+
+  /**
+   * Writes a log message about copies of containers that now belong to another node. The agent removes such
+   * copies as soon as it reads its orders.
+   */
+  #tellStrangers(name: string, report: Report): void {
+    for (const observed of report.allocations) this.#tellStranger(name, observed);
+    const suspects = this.#suspects.get(name);
+    if (suspects === undefined) return;
+    this.#suspects.delete(name);
+    const seen = this.#options.reports.nodes.get(name);
+    for (const id of suspects) {
+      const observed = seen?.allocations.get(id);
+      if (observed !== undefined) this.#tellStranger(name, observed);
+    }
+  }
+  #tellStranger(name: string, { containerId, epoch, state }: ObservedAllocation): void {
+    const { cluster, logger } = this.#options;
+    const allocation = cluster.state.containers[containerId]?.allocation;
+    const isOld = allocation !== undefined && allocation.node !== name && epoch < allocation.epoch;
+    const isLeaving = cluster.index.leaving.get(name)?.has(containerId) === true;
+    const isStranger = isOld && !isLeaving;
+    if (!isStranger && this.#strangers.size === 0) return;
+    const key = `${name} ${containerId} ${epoch}`;
+    if (!isStranger) this.#strangers.delete(key);
+    else if (!this.#strangers.has(key)) {
+      this.#strangers.add(key);
+      logger.warn(
+        {
+          node: name,
+          container: containerId,
+          epoch,
+          state,
+          owner: allocation.node,
+          present: allocation.epoch,
+        },
+        "refused the report of an outdated copy of a container, which will be removed",
+      );
+    }
+  }
+
+  #join(info: NodeInfo, incarnation: string): Promise<Verdict> {
+    const under = this.#joining.get(info.name);
+    if (under !== undefined) return under.then(() => ({ kind: "silent" }));
+    const joined = this.#proposeJoin(info, incarnation).finally(() => this.#joining.delete(info.name));
+    this.#joining.set(info.name, joined);
+    return joined;
+  }
+
+  async #proposeJoin(reported: NodeInfo, incarnation: string): Promise<Verdict> {
+    const info = infoForAll(reported, this.#options.logVersion());
+    try {
+      const outcome = await this.#options.propose(command("nodeJoined", { info, incarnation }));
+      return outcome === undefined ? { kind: "accepted" } : { kind: "refused", why: outcome.message };
+    } catch (error) {
+      this.#options.logger.warn(
+        { node: info.name, err: GodwitError.from(error) },
+        "could not admit a node; it will try again",
+      );
+      return { kind: "silent" };
+    }
+  }
+}

@@ -1,0 +1,64 @@
+/**
+ * Keeps the client's request that is being worked on. It is carried beside the calls and not in their
+ * parameters, because a client may repeat any call that changes something.
+ */
+
+import { AsyncLocalStorage } from "node:async_hooks";
+import { GodwitError } from "../../../shared/error.ts";
+import { isId } from "../../../proto/contract/ids.ts";
+import type { Command } from "../../../proto/gen/godwit/v1/log.ts";
+import type { Cluster } from "../../state/cluster.ts";
+
+interface Request {
+  readonly id: string;
+  taken: boolean;
+}
+
+const present = new AsyncLocalStorage<Request>();
+
+/**
+ * Runs `work` as the request `id` (16 hexadecimal digits, chosen by the client). The first change that it makes
+ * is applied only once, however often the client repeats the request.
+ */
+export const withRequest = <T>(id: string, work: () => T): T => {
+  if (!isId(id)) throw new GodwitError("invalid", `invalid request id ${JSON.stringify(id)}`);
+  return present.run({ id, taken: false }, work);
+};
+
+export const requestId = (): string | undefined => present.getStore()?.id;
+
+/** Returns the request's id for its first change; undefined for later changes, and outside of requests. */
+export const takeRequestId = (): string | undefined => {
+  const request = present.getStore();
+  if (request === undefined || request.taken) return undefined;
+  request.taken = true;
+  return request.id;
+};
+
+/** Adds the request's id to the command if this is the request's first change. */
+export const asRequested = (command: Command): Command => {
+  const id = takeRequestId();
+  return id === undefined ? command : { ...command, requestId: id };
+};
+
+/** Returns true when the request was carried out before and only its answer was lost. */
+export const isRequestDone = ({ index }: Cluster): boolean => index.requests.has(requestId() ?? "");
+
+/**
+ * Makes the id of one of several things that a request begins. It is the same wherever and
+ * whenever the request is repeated.
+ */
+export const idWithin = (request: string, number: number): string =>
+  BigInt.asUintN(64, BigInt(`0x${request}`) + BigInt(number))
+    .toString(16)
+    .padStart(16, "0");
+
+const author = new AsyncLocalStorage<string>();
+
+/** Runs `work` for somebody, whom the events of its changes then name. */
+export const withAuthor = <T>(name: string, work: () => T): T => author.run(name, work);
+
+export const withItsAuthor = (command: Command): Command => {
+  const by = author.getStore();
+  return by === undefined ? command : { ...command, by };
+};

@@ -1,0 +1,86 @@
+/** Says which backups and verifications are due, and tells operators about failures and damage. Pure. */
+
+import { unreadableWords } from "../../../proto/contract/backup-choice.ts";
+import type { BackupHealthNoted } from "../../../proto/gen/godwit/v1/backup.ts";
+import { AllocationState, type Command, type Container } from "../../../proto/gen/godwit/v1/log.ts";
+import { someOf } from "../../model/quantity.ts";
+import { healthAfter } from "./commands.ts";
+import { type Cluster, nameOf } from "../../state/cluster.ts";
+import { happening, type Happening } from "../event.ts";
+
+const RETRY_MS = 600_000;
+const VERIFY_RETRY_MS = 3_600_000;
+
+const backedUp = ({ index, state }: Cluster): Container[] =>
+  [...index.backedUp].flatMap((id) => state.containers[id] ?? []);
+
+function isDue({ allocation, lastBackup, migrationId, removing, spec }: Container, nowMs: number): boolean {
+  const everyMs = (spec?.backupEverySeconds ?? 0) * 1_000;
+  if (everyMs === 0 || removing || migrationId !== "" || allocation === undefined) return false;
+  if (lastBackup === undefined) return allocation.state !== AllocationState.PENDING;
+  return nowMs - lastBackup.endedAtMs >= (lastBackup.error === "" ? everyMs : Math.min(everyMs, RETRY_MS));
+}
+
+/** Returns the container that has waited longest for its scheduled backup. */
+export const nextBackup = (cluster: Cluster, nowMs: number): string | undefined =>
+  backedUp(cluster)
+    .filter((container) => isDue(container, nowMs))
+    .sort((a, b) => (a.lastBackup?.endedAtMs ?? 0) - (b.lastBackup?.endedAtMs ?? 0))[0]?.id;
+
+/** If a verification is due, returns the time since which an earlier one of a backup still counts. */
+export function dueVerification({ state }: Cluster, nowMs: number): number | undefined {
+  const { round, verifyEverySeconds = 0 } = state.backupHealth ?? {};
+  const everyMs = verifyEverySeconds * 1_000;
+  const waitMs = round?.error ? Math.min(everyMs, VERIFY_RETRY_MS) : everyMs;
+  return everyMs > 0 && (round === undefined || nowMs - round.endedAtMs > waitMs)
+    ? nowMs - everyMs
+    : undefined;
+}
+
+export const isNews = ({ state }: Cluster, noted: BackupHealthNoted): boolean =>
+  noted.round !== undefined ||
+  JSON.stringify(healthAfter(state.backupHealth, noted, 0)) !==
+    JSON.stringify(healthAfter(state.backupHealth, {}, 0));
+
+export function backupWarnings(cluster: Cluster): string[] {
+  const failed = backedUp(cluster).filter(({ lastBackup }) => Boolean(lastBackup?.error));
+  const { cleanUpError, damage, round, verifyEverySeconds } = cluster.state.backupHealth ?? {};
+  const { backups = [], unreadable = [] } = damage ?? {};
+  return [
+    failed.length > 0 &&
+      `the last backup of ${someOf(failed.map(nameOf).sort())} failed: ${failed[0]?.lastBackup?.error}`,
+    backups.length > 0 &&
+      `these backups are damaged: ${someOf(backups.map(({ container, id }) => `${id} of ${container}`))}`,
+    unreadable.length > 0 && unreadableWords(unreadable),
+    Boolean(cleanUpError) && `new backups are stored, but old ones could not be deleted: ${cleanUpError}`,
+    Boolean(verifyEverySeconds && round?.error) && `not all backups could be verified: ${round?.error}`,
+  ].filter((warning) => warning !== false);
+}
+
+/** @param cluster as it is before the command */
+function healthHappenings({ state }: Cluster, { damage, round }: BackupHealthNoted): Happening[] {
+  const known = new Set(state.backupHealth?.damage?.backups.map(({ id }) => id));
+  const found = (healthAfter(undefined, { damage }, 0).damage?.backups ?? [])
+    .filter(({ id }) => !known.has(id))
+    .map(({ container, id, reason }) => happening("backup.damaged", container, `${id}: ${reason}`));
+  if (round === undefined) return found;
+  return [
+    ...found,
+    round.error === ""
+      ? happening("backup.verified", "cluster", `${round.intact} intact`)
+      : happening("backup.unverified", "cluster", round.error),
+  ];
+}
+
+export function backupHappenings(cluster: Cluster, command: Command["command"]): Happening[] {
+  const { state } = cluster;
+  if (command?.$case === "backupHealthNoted") return healthHappenings(cluster, command.value);
+  if (command?.$case !== "backupEnded" && command?.$case !== "containerReverted") return [];
+  const name = state.containers[command.value.containerId]?.spec?.name ?? command.value.containerId;
+  if (command.$case === "containerReverted")
+    return [happening("container.restored", name, `from ${command.value.image}`)];
+  const { backupId, error } = command.value;
+  return [
+    error === "" ? happening("backup.stored", name, backupId) : happening("backup.failed", name, error),
+  ];
+}

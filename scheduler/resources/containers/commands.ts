@@ -1,0 +1,324 @@
+/** Commands of containers and their allocations. */
+
+import { isId } from "../../../proto/contract/ids.ts";
+import {
+  AllocationState,
+  DesiredState,
+  MigrationState,
+  NodeState,
+  type AllocationObserved,
+  type AllocationPlaced,
+  type Container,
+  type ContainerCreated,
+  type ContainerDesiredSet,
+  type ContainerRemoved,
+  type ContainerRemoveRequested,
+} from "../../../proto/gen/godwit/v1/log.ts";
+import { HealthState, MigrationMode, type ContainerSpec } from "../../../proto/gen/godwit/v1/spec.ts";
+import { FIRST_HOST, hostOf, LAST_HOST, usableHost } from "../../model/network.ts";
+import { checkSpec } from "../../model/spec-check.ts";
+import { endBackupSeries } from "../../state/backup-series.ts";
+import { addressesCheck, takeAddresses } from "../../state/addresses.ts";
+import { dropUnusedReplaced, imageOf } from "../images/commands.ts";
+import { abortMigrationOf, endMigration } from "../migrations/commands.ts";
+import { forgetCheckpointsOf, restoreCheck } from "../checkpoints/commands.ts";
+import { secretsCheck } from "../secrets/commands.ts";
+import { takeOverCheck, takeOverReplicas } from "../volumes/commands.ts";
+import { isWell } from "../../state/availability.ts";
+import { hasRun, isFenced, isHomeless, observeState } from "../../state/failover.ts";
+import { CompactContainer } from "../../state/compact-container.ts";
+import { defaultsFor, settleLimits } from "../limits/commands.ts";
+import {
+  endWaiting,
+  enter,
+  keptName,
+  leave,
+  nameOf,
+  nextEpoch,
+  reindex,
+  type Cluster,
+} from "../../state/cluster.ts";
+import { touchContainer } from "../../state/touched.ts";
+import { targetCheck } from "../../state/move-check.ts";
+import { quotaCheck } from "../../state/quota.ts";
+import { outcomeOf, reject, type ApplyContext, type Outcome } from "../../state/rejection.ts";
+import {
+  carryVolumes,
+  createVolumesOf,
+  mountsCheck,
+  noteVolumesMade,
+  volumesOf,
+} from "../../state/volumes.ts";
+import { rememberZone } from "../../state/zones.ts";
+
+const missing = (id: string): Outcome => reject("not-found", `there is no container ${id}`);
+
+/**
+ * Returns a host number for a new container. Numbers that were never used come first, then the one that has
+ * been free for longest, so that no address is reused soon.
+ */
+const takeHost = (cluster: Cluster): number | undefined => {
+  const { state } = cluster;
+  const next = usableHost(Math.max(FIRST_HOST, state.nextAddress));
+  if (next > LAST_HOST) return state.freeAddresses.shift();
+  state.nextAddress = next + 1;
+  return next;
+};
+const hasHost = ({ state }: Cluster): boolean =>
+  usableHost(Math.max(FIRST_HOST, state.nextAddress)) <= LAST_HOST || state.freeAddresses.length > 0;
+
+/**
+ * Returns why there cannot be one more container like this, apart from room on a node; undefined means that
+ * there can.
+ */
+export const creationCheck = (cluster: Cluster, spec: ContainerSpec): Outcome => {
+  if (imageOf(cluster, spec) === undefined)
+    return reject("not-found", `there is no image ${spec.image}: "godwit image ls" lists them`);
+  const refused = quotaCheck(cluster, spec) ?? addressesCheck(cluster, spec) ?? secretsCheck(cluster, spec);
+  if (refused !== undefined) return refused;
+  return hasHost(cluster)
+    ? undefined
+    : reject("exhausted", "all addresses of the container network are in use: remove containers first");
+};
+
+export const containerCreated = (
+  cluster: Cluster,
+  { id, keptCopy, spec }: ContainerCreated,
+  { atMs }: ApplyContext,
+  membership?: { readonly service: string; readonly revision: number },
+): Outcome => {
+  if (!isId(id)) return reject("invalid", `${id} is not a valid container id`);
+  if (spec === undefined) return reject("invalid", "no specification given");
+  const invalid = outcomeOf(() => checkSpec(spec));
+  if (invalid !== undefined) return invalid;
+  if (cluster.state.containers[id] !== undefined)
+    return reject("exists", `there is a container ${id} already`);
+  if (cluster.index.idByName.has(spec.name))
+    return reject(
+      "exists",
+      `there is a container named ${spec.name} already: remove it or choose another name`,
+    );
+  const refused = creationCheck(cluster, spec) ?? mountsCheck(cluster, spec, membership?.service ?? "");
+  if (refused !== undefined) return refused;
+  const host = takeHost(cluster) ?? FIRST_HOST;
+  const container = new CompactContainer(
+    {
+      id,
+      spec: cluster.index.templates.compact(spec),
+      desired: DesiredState.RUNNING,
+      allocation: undefined,
+      createdAtMs: atMs,
+      service: membership?.service ?? "",
+      serviceRevision: membership?.revision ?? 0,
+      defaultLimits: cluster.index.templates.limits(defaultsFor(cluster, spec.limits)),
+    },
+    host,
+  );
+  if (keptCopy !== undefined) container.keptOrigin = { copy: keptCopy, epoch: nextEpoch(container) };
+  container.addresses = takeAddresses(cluster, spec, container.address);
+  cluster.state.containers[id] = container;
+  createVolumesOf(cluster, container, atMs);
+  enter(cluster, container);
+  return undefined;
+};
+
+export const touch = (cluster: Cluster, container: Container): void => {
+  if (container.service !== "") cluster.unsettled.add(container.service);
+  touchContainer(cluster, container);
+};
+
+export const containerDesiredSet = (
+  cluster: Cluster,
+  set: ContainerDesiredSet,
+  { atMs }: ApplyContext,
+): Outcome => {
+  const container = cluster.state.containers[set.id];
+  if (container === undefined) return missing(set.id);
+  if (container.removing) return reject("refused", `${nameOf(container)} is being removed`);
+  if (container.retiring && set.desired !== DesiredState.STOPPED)
+    return reject(
+      "refused",
+      `${nameOf(container)} is being removed: its service ${container.service} no longer needs it`,
+    );
+  if (set.desired === DesiredState.UNSPECIFIED) return reject("invalid", "no desired state given");
+  if (set.restartGeneration < container.restartGeneration)
+    return reject("refused", `${nameOf(container)} was restarted by somebody else just now: try again`);
+  const restarts = set.restartGeneration > container.restartGeneration;
+  if (restarts || set.desired === DesiredState.STOPPED) {
+    const why =
+      set.desired === DesiredState.STOPPED ? "the container was stopped" : "the container was restarted";
+    abortMigrationOf(cluster, set.id, why, atMs);
+  } else if (cluster.state.migrations[container.migrationId]?.stoppedWith !== undefined)
+    abortMigrationOf(cluster, set.id, "the container was started", atMs);
+  reindex(cluster, container, () => {
+    container.desired = set.desired;
+    container.restartGeneration = set.restartGeneration;
+  });
+  // The container is about to stop, so it does not count as available until it is seen running again.
+  if (restarts && container.allocation !== undefined) container.allocation.readyAtMs = 0;
+  touch(cluster, container);
+  return undefined;
+};
+
+/** Whether the container runs, or may start to run at any moment without a request. */
+const isRunning = (container: Container): boolean => {
+  switch (container.allocation?.state) {
+    case AllocationState.RUNNING:
+    case AllocationState.STARTING:
+    case AllocationState.FROZEN:
+      return true;
+    default:
+      return false;
+  }
+};
+
+export const containerRemoveRequested = (
+  cluster: Cluster,
+  { id, force }: ContainerRemoveRequested,
+  { atMs }: ApplyContext,
+): Outcome => {
+  const container = cluster.state.containers[id];
+  if (container === undefined) return missing(id);
+  if (!force && isRunning(container))
+    return reject("refused", `${nameOf(container)} is running: stop it first, or remove it with --force`);
+  const node = cluster.state.nodes[container.allocation?.node ?? ""];
+  if (!force && node?.state === NodeState.LOST)
+    return reject(
+      "refused",
+      `${nameOf(container)} is on a lost node and may still run there: remove it with --force`,
+    );
+  abortMigrationOf(cluster, id, "the container was removed", atMs);
+  reindex(cluster, container, () => {
+    container.removing = true;
+    container.removeForce ||= force;
+  });
+  return undefined;
+};
+
+export const containerRemoved = (
+  cluster: Cluster,
+  { id, keepsImages }: ContainerRemoved,
+  { atMs }: ApplyContext,
+): Outcome => {
+  const { state } = cluster;
+  const container = state.containers[id];
+  if (container === undefined) return missing(id);
+  if (!container.removing) return reject("refused", `nobody asked to remove ${nameOf(container)}`);
+  const migration = state.migrations[container.migrationId];
+  if (migration !== undefined)
+    endMigration(cluster, migration, MigrationState.FINISHED, "the container was removed", atMs);
+  forgetCheckpointsOf(cluster, id);
+  rememberZone(cluster, container);
+  leave(cluster, container);
+  if (container.nominatedNode !== "") cluster.news.freed.add(container.nominatedNode);
+  delete state.containers[id];
+  state.freeAddresses.push(hostOf(container.address));
+  if (keepsImages) state.keepsImages = true;
+  if (container.spec !== undefined) dropUnusedReplaced(cluster, container.spec.imageDigest);
+  return undefined;
+};
+
+export const allocationPlaced = (
+  cluster: Cluster,
+  placed: AllocationPlaced,
+  { atMs }: ApplyContext,
+): Outcome => {
+  const { state } = cluster;
+  const container = state.containers[placed.containerId];
+  if (container === undefined) return missing(placed.containerId);
+  if (container.removing) return reject("refused", `${nameOf(container)} is being removed`);
+  const current = container.allocation;
+  if (current !== undefined && !isHomeless(state.nodes, container))
+    return reject("refused", `${nameOf(container)} already has a node: ${current.node}`);
+  if (container.migrationId !== "") return reject("refused", `${nameOf(container)} is being moved`);
+  // Epochs only rise, even after a node was removed together with its copy.
+  if (placed.epoch !== nextEpoch(container))
+    return reject("refused", `epoch ${placed.epoch} is not the next one of ${nameOf(container)}`);
+  const isTakenOver = placed.replicaAtMs !== undefined;
+  const refused = isTakenOver
+    ? takeOverCheck(cluster, container, placed.node)
+    : targetCheck(cluster, container, placed.node, MigrationMode.COLD);
+  if (refused !== undefined) return refused;
+  const { checkpointId = "" } = placed;
+  const unfit =
+    checkpointId === "" ? undefined : restoreCheck(cluster, placed.containerId, checkpointId, placed.node);
+  if (unfit !== undefined) return unfit;
+  reindex(cluster, container, () => {
+    endBackupSeries(container);
+    container.allocation = {
+      node: keptName(cluster, placed.node),
+      epoch: placed.epoch,
+      state: AllocationState.PENDING,
+      exitCode: 0,
+      restarts: 0,
+      message: "",
+      placedAtMs: atMs,
+      inheritsEpoch: 0,
+      health: HealthState.UNSPECIFIED,
+      readyAtMs: 0,
+      ...(checkpointId === "" ? {} : { restoreFrom: checkpointId }),
+    };
+    settleLimits(cluster, container);
+    endWaiting(cluster, container, atMs);
+  });
+  if (isTakenOver) takeOverReplicas(cluster, volumesOf(cluster, container));
+  else carryVolumes(cluster, container);
+  return undefined;
+};
+
+const BEGUN: ReadonlySet<AllocationState> = new Set([
+  AllocationState.RUNNING,
+  AllocationState.EXITED,
+  AllocationState.FAILED,
+]);
+
+/** Whether a moved container is being started on its target. Its health and readiness do not change meanwhile. */
+const isBeingRestored = (container: Container, seen: AllocationObserved): boolean =>
+  container.migrationId !== "" && seen.state === AllocationState.STARTING;
+
+/**
+ * Records what a node has observed of a container. Without a node, the command records why the container
+ * could not be placed.
+ */
+export const allocationObserved = (
+  cluster: Cluster,
+  seen: AllocationObserved,
+  { atMs }: ApplyContext,
+): Outcome => {
+  const container = cluster.state.containers[seen.containerId];
+  if (container === undefined) return missing(seen.containerId);
+  if (seen.node === "") {
+    if (!cluster.index.unplaced.has(seen.containerId))
+      return reject("refused", `${nameOf(container)} has a node`);
+    container.placementFailure = seen.message;
+    if (container.service !== "") cluster.unsettled.add(container.service);
+    return undefined;
+  }
+  const allocation = container.allocation;
+  if (allocation?.node !== seen.node || allocation.epoch !== seen.epoch)
+    return reject("refused", `${nameOf(container)} is not on ${seen.node}, or has another epoch there`);
+  const node = cluster.state.nodes[seen.node];
+  if (node !== undefined && isFenced(node)) return reject("refused", `node ${seen.node} is lost`);
+  observeState(allocation, seen);
+  if (hasRun(allocation)) noteVolumesMade(cluster, container);
+  if (container.heldBack !== undefined && hasRun(allocation)) container.heldBack = undefined;
+  // The container has started from the checkpoint or failed to; from now on it is started like any other.
+  if (BEGUN.has(seen.state) && allocation.restoreFrom !== undefined && seen.restorePending !== true) {
+    allocation.restoreFrom = undefined;
+    touchContainer(cluster, container);
+  }
+  allocation.restarts = seen.restarts;
+  allocation.message = seen.message;
+  if (!isBeingRestored(container, seen)) {
+    // The container's orders carry its health, so that a new target or agent continues from it.
+    if (allocation.health !== seen.health) touchContainer(cluster, container);
+    allocation.health = seen.health;
+    const isReady = seen.state === AllocationState.RUNNING && isWell(seen.health);
+    if (!isReady) allocation.readyAtMs = 0;
+    else if (allocation.readyAtMs === 0) allocation.readyAtMs = atMs;
+  }
+  if (container.service === "") return undefined;
+  cluster.unsettled.add(container.service);
+  cluster.relisted.containers.add(container.id);
+  return undefined;
+};

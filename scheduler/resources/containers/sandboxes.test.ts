@@ -1,0 +1,89 @@
+import { expect, test } from "vitest";
+import { Feature } from "../../../proto/contract/sandbox.ts";
+import { ServiceSpec } from "../../../proto/gen/godwit/v1/service.ts";
+import { ContainerSpec, type DeepPartial, Image, Sandbox } from "../../../proto/gen/godwit/v1/spec.ts";
+import { resolveSpec } from "../../model/resolve-spec.ts";
+import { checkSandbox } from "../../model/sandbox-check.ts";
+import { command } from "../../plan/command.ts";
+import { Drive } from "../../testing/drive.ts";
+import { sampleNode } from "../../testing/sample.ts";
+import { hasSandboxes, SINCE } from "../../state/log-version.ts";
+import { ServiceOperations } from "../services/resource.ts";
+
+const upgrade = (drive: Drive, name: string): void =>
+  drive.must(
+    command("nodeJoined", { info: sampleNode(name, { features: [Feature.sandbox] }), incarnation: "new" }),
+  );
+
+test.each<[DeepPartial<ContainerSpec>, string[], string[], boolean]>([
+  [{}, ["/entry"], [], false],
+  [{ command: ["-v"], keepEntrypoint: true }, ["/entry"], ["/entry", "-v"], false],
+  [{ keepEntrypoint: true }, ["/entry"], [], false],
+  [{}, ["/lib/systemd/systemd"], [], true],
+  [{ command: ["/sbin/init"] }, ["/entry"], ["/sbin/init"], true],
+  [{ command: ["sh"] }, ["/sbin/init"], ["sh"], false],
+  [{ sandbox: { system: true } }, ["bash"], ["/sbin/init"], true],
+])(
+  "%j with the entrypoint %j has the command %j; system container: %s",
+  (given, entrypoint, words, system) => {
+    const spec = resolveSpec(
+      ContainerSpec.fromPartial(given),
+      Image.fromPartial({ config: { entrypoint } }),
+      true,
+    );
+    expect(spec).toMatchObject({ command: words, keepEntrypoint: false, sandbox: { system } });
+  },
+);
+
+test.each<[DeepPartial<Sandbox>, RegExp]>([
+  [{ capAdd: ["ALL"] }, /unknown capability/],
+  [{ capAdd: ["KILL"], capDrop: ["KILL"] }, /given twice/],
+  [{ ulimits: [{ name: "rtprio" }] }, /unknown ulimit/],
+  [{ ulimits: [{ name: "core", hard: 1 }] }, /above its hard limit/],
+  [{ sysctls: [{ name: "kernel.core_pattern", value: "x" }] }, /cannot set the sysctl/],
+  [{ sysctls: [{ name: "net/../kernel/panic", value: "1" }] }, /cannot set the sysctl/],
+  [{ tmpfs: [{ path: "/" }] }, /absolute path/],
+  [{ tmpfs: [{ path: "/a/../proc" }] }, /absolute path/],
+  [{ tmpfs: [{ path: "/a]:/b" }] }, /absolute path/],
+  [{ tmpfs: [{ path: "/proc/sys" }] }, /mounted already/],
+  [{ devices: ["/dev/sda"] }, /cannot have the device/],
+  [{ devices: ["/dev/fuse"] }, /may mount/],
+  [{ system: true, init: true }, /init of its own/],
+])("the sandbox %j is refused", (sandbox, reason) => {
+  expect(() => checkSandbox(ContainerSpec.fromPartial({ sandbox }))).toThrow(reason);
+});
+
+test("during an upgrade, a sandbox is no default and keeps a container off earlier agents", () => {
+  const drive = new Drive("n1", "n2");
+  upgrade(drive, "n1");
+  expect(hasSandboxes(drive.cluster, SINCE.v0_2)).toBe(false);
+  drive.run(1, "boxed", "n1", { sandbox: Sandbox.create() });
+  expect(drive.startMove(11, 1, "n2")?.message).toMatch(/n2 runs an earlier version/);
+  upgrade(drive, "n2");
+  expect(drive.startMove(11, 1, "n2")).toBeUndefined();
+  expect([0, SINCE.v0_2].map((version) => hasSandboxes(drive.cluster, version))).toEqual([false, true]);
+});
+
+test("a service from before the upgrade gets a sandbox only when its containers are replaced anyway", async () => {
+  const drive = new Drive("n1");
+  const services = new ServiceOperations(
+    drive.cluster,
+    (one) => Promise.resolve(drive.try(one)),
+    () => SINCE.v0_2,
+  );
+  const apply = async (template: DeepPartial<ContainerSpec>): Promise<unknown> => {
+    const spec = ServiceSpec.fromPartial({
+      name: "web",
+      replicas: 1,
+      template: { image: "redis", ...template },
+    });
+    const [plan] = await services.apply([{ spec }]);
+    return [plan?.how, plan?.after.template?.sandbox !== undefined];
+  };
+  await apply({});
+  upgrade(drive, "n1");
+  expect(await apply({})).toEqual([[], false]);
+  expect(await apply({ labels: { a: "b" } })).toEqual([["in-place"], false]);
+  expect(await apply({ env: { A: "b" } })).toEqual([["rolling"], true]);
+  expect(await apply({ env: { A: "b" } })).toEqual([[], true]);
+});

@@ -1,0 +1,126 @@
+/** The command that changes the settings of an existing container. */
+
+import { featuresOfNetworking, interfaceFeature } from "../../../proto/contract/network.ts";
+import { featuresFor } from "../../../proto/contract/rates.ts";
+import { type Container, type ContainerUpdated, DesiredState } from "../../../proto/gen/godwit/v1/log.ts";
+import type { ContainerSpec } from "../../../proto/gen/godwit/v1/spec.ts";
+import { labelText } from "../../model/labels.ts";
+import { checkSpec } from "../../model/spec-check.ts";
+import { changedSettings } from "../../model/spec-update.ts";
+import { addressesCheck, takeAddresses } from "../../state/addresses.ts";
+import { containerDesiredSet } from "./commands.ts";
+import { limitsOf, nameOf, reindex, type Cluster } from "../../state/cluster.ts";
+import { CPUSET } from "../../state/fit/cpuset.ts";
+import { demandOf, hasLabel } from "../../state/fit/demand.ts";
+import { spotOf } from "../../state/fit/fit.ts";
+import { ANTI_AFFINITY, PORTS } from "../../state/fit/neighbours.ts";
+import { ROOM } from "../../state/fit/room.ts";
+import { missingFeatures } from "../../state/host-match.ts";
+import { quotaCheck } from "../../state/quota.ts";
+import { outcomeOf, reject, type ApplyContext, type Outcome } from "../../state/rejection.ts";
+
+const stateCheck = (container: Container): Outcome => {
+  const name = nameOf(container);
+  if (container.service !== "")
+    return reject(
+      "refused",
+      `${name} belongs to the service ${container.service}: change that with "godwit apply"`,
+    );
+  if (container.removing) return reject("refused", `${name} is being removed`);
+  if (container.migrationId !== "") return reject("refused", `${name} is being moved: try again afterwards`);
+  return undefined;
+};
+
+const specCheck = ({ index }: Cluster, before: ContainerSpec, after: ContainerSpec): Outcome => {
+  const invalid = outcomeOf(() => checkSpec(after));
+  if (invalid !== undefined) return invalid;
+  const fixed = changedSettings(before, after, "never");
+  if (fixed.length > 0) return reject("invalid", `these settings cannot be changed: ${fixed.join(", ")}`);
+  if (after.name !== before.name && index.idByName.has(after.name))
+    return reject("exists", `there is a container named ${after.name} already: choose another name`);
+  return undefined;
+};
+
+/** Checks that the container's node can take what is added: room, ports and labels. */
+const nodeCheck = (cluster: Cluster, container: Container, after: ContainerSpec): Outcome => {
+  const name = container.allocation?.node ?? "";
+  const node = cluster.state.nodes[name];
+  if (node === undefined) return undefined;
+  // Agents that do not know sandboxes do not change the limits of a running container either.
+  if (cluster.index.nodesWithoutSandboxes.has(name))
+    return reject(
+      "refused",
+      `node ${name} runs an earlier version of Godwit, which cannot do this: upgrade it first`,
+    );
+  const external = cluster.state.networks[after.networking?.lan?.network ?? ""]?.external;
+  const needs = [
+    ...featuresFor(after.limits),
+    ...featuresOfNetworking(after),
+    ...(external ? [interfaceFeature(external)] : []),
+  ];
+  const [missing] = node.info === undefined ? [] : missingFeatures(needs, node.info);
+  if (missing !== undefined) return reject("refused", missing);
+  const limits = { ...limitsOf(container), cpuset: after.limits?.cpuset };
+  for (const measure of ["memoryBytes", "cpuMillis", "pids", "diskBytes"] as const)
+    limits[measure] = Math.max(0, (after.limits?.[measure] ?? 0) - limits[measure]);
+  const shunned = Object.entries(after.labels)
+    .map(([key, value]) => labelText(key, value))
+    .filter((label) => !hasLabel(container, label))
+    .map((label) => ({ label, nodes: cluster.index.placement.repelling.get(label) }));
+  const othersPorts = new Map(
+    cluster.index.placement.ports
+      .get(name)
+      ?.entries()
+      .filter(([, id]) => id !== container.id),
+  );
+  const ports = { ports: after.ports, portsOf: () => othersPorts };
+  const demand = { ...demandOf(cluster, container), limits, ...ports, shunned, apart: [] };
+  const [obstacle] = [ROOM, CPUSET, PORTS, ANTI_AFFINITY].flatMap((filter) =>
+    filter.obstacles(demand, spotOf(cluster, name, node)),
+  );
+  return obstacle === undefined
+    ? undefined
+    : reject(obstacle.code, `${obstacle.message}: move ${nameOf(container)} first`);
+};
+
+const networksCheck = (cluster: Cluster, { id }: Container, after: ContainerSpec): Outcome =>
+  cluster.index.checkpointsOf.has(id)
+    ? reject("refused", `the checkpoints of ${after.name} depend on its networks: remove them first`)
+    : addressesCheck(cluster, after, id);
+
+export const containerUpdated = (
+  cluster: Cluster,
+  { after, before, id, restart }: ContainerUpdated,
+  context: ApplyContext,
+): Outcome => {
+  const container = cluster.state.containers[id];
+  if (container?.spec === undefined) return reject("not-found", `there is no container ${id}`);
+  if (before === undefined || after === undefined) return reject("invalid", "no specification given");
+  if (changedSettings(container.spec, before).length > 0)
+    return reject("refused", `${nameOf(container)} was changed by somebody else just now: try again`);
+  const atStart = changedSettings(before, after, "restart");
+  const hasOtherNetworks = atStart.includes("networks");
+  const refused =
+    stateCheck(container) ??
+    specCheck(cluster, before, after) ??
+    quotaCheck(cluster, after, before) ??
+    (hasOtherNetworks ? networksCheck(cluster, container, after) : undefined) ??
+    nodeCheck(cluster, container, after);
+  if (refused !== undefined) return refused;
+  const { desired, restartGeneration } = container;
+  const isWanted = desired === DesiredState.RUNNING;
+  if (isWanted && !restart && atStart.length > 0)
+    return reject(
+      "refused",
+      `a change of ${atStart.join(", ")} needs a restart: add --restart, which keeps the files of ${before.name}`,
+    );
+  const addresses = hasOtherNetworks
+    ? takeAddresses(cluster, after, container.address, id)
+    : container.addresses;
+  reindex(cluster, container, () => {
+    container.addresses = addresses;
+    container.spec = cluster.index.templates.compact(after);
+  });
+  if (!isWanted || !restart) return undefined;
+  return containerDesiredSet(cluster, { id, desired, restartGeneration: restartGeneration + 1 }, context);
+};

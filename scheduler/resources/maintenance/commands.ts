@@ -1,0 +1,111 @@
+/** Commands of drains, evacuations, and returns of evacuated containers. */
+
+import type {
+  DrainEnded,
+  DrainStarted,
+  ReturnEnded,
+  ReturnStarted,
+} from "../../../proto/gen/godwit/v1/log.ts";
+import { abortMigrationOf } from "../migrations/commands.ts";
+import type { Cluster } from "../../state/cluster.ts";
+import { settleEvacuees } from "../../state/evacuation.ts";
+import { noSuchNode, reject, type ApplyContext, type Outcome } from "../../state/rejection.ts";
+
+/** Returns the reason for which a move is aborted when its target begins to be drained. */
+export const drainAbortReason = (node: string): string => `node ${node} is being drained`;
+
+export const drainStarted = (cluster: Cluster, started: DrainStarted, { atMs }: ApplyContext): Outcome => {
+  const node = cluster.state.nodes[started.node];
+  if (node === undefined) return noSuchNode(started.node);
+  if (started.drainId === "") return reject("invalid", "the drain has no id");
+  if (node.drain?.outcome === "") return reject("refused", `node ${started.node} is being drained already`);
+  if (node.return?.outcome === "")
+    return reject(
+      "refused",
+      `node ${started.node} is getting its containers back: run "godwit node return --cancel ${started.node}" first`,
+    );
+  node.schedulable = false;
+  cluster.altered.add(started.node);
+  node.drain = {
+    id: started.drainId,
+    deadlineMs: started.deadlineMs,
+    parallel: Math.max(1, started.parallel),
+    force: started.force,
+    startedAtMs: atMs,
+    outcome: "",
+    endedAtMs: 0,
+    ...(started.plan === undefined ? {} : { plan: started.plan }),
+    ...(started.perLink === undefined ? {} : { perLink: started.perLink }),
+    ...(started.all ? { all: { moves: [] } } : {}),
+    ...(started.evacuate === undefined ? {} : { evacuate: started.evacuate }),
+    ...(started.waitConnectionsMs === undefined ? {} : { waitConnectionsMs: started.waitConnectionsMs }),
+  };
+  cluster.index.draining.add(started.node);
+  // Some services need a replacement before their container may leave the node.
+  for (const id of cluster.index.onNode.get(started.node) ?? []) {
+    const service = cluster.state.containers[id]?.service ?? "";
+    if (service !== "") cluster.unsettled.add(service);
+  }
+  // A container that is on its way here would only be moved on. One whose move has been switched is already here.
+  for (const id of [...(cluster.index.arriving.get(started.node) ?? [])])
+    abortMigrationOf(cluster, id, drainAbortReason(started.node), atMs);
+  return undefined;
+};
+
+/** Ends a drain with the given outcome. Moves that are under way continue. */
+export const endDrain = (cluster: Cluster, name: string, outcome: string, atMs: number): void => {
+  const drain = cluster.state.nodes[name]?.drain;
+  if (drain === undefined) return;
+  drain.outcome = outcome;
+  drain.endedAtMs = atMs;
+  delete drain.plan;
+  cluster.index.draining.delete(name);
+};
+
+export const drainEnded = (cluster: Cluster, ended: DrainEnded, { atMs }: ApplyContext): Outcome => {
+  const drain = cluster.state.nodes[ended.node]?.drain;
+  if (drain?.id !== ended.drainId || drain.outcome !== "")
+    return reject("refused", `node ${ended.node} is not being drained`);
+  if (ended.outcome === "") return reject("invalid", "a drain cannot end without an outcome");
+  endDrain(cluster, ended.node, ended.outcome, atMs);
+  return undefined;
+};
+
+export const returnStarted = (cluster: Cluster, started: ReturnStarted, { atMs }: ApplyContext): Outcome => {
+  const node = cluster.state.nodes[started.node];
+  if (node === undefined) return noSuchNode(started.node);
+  if (started.returnId === "") return reject("invalid", "the return has no id");
+  if (node.drain?.outcome === "")
+    return reject(
+      "refused",
+      `node ${started.node} is being drained: wait for the end, or run "godwit node drain --cancel ${started.node}"`,
+    );
+  if (node.return?.outcome === "")
+    return reject("refused", `node ${started.node} is getting its containers back already`);
+  node.schedulable = true;
+  cluster.altered.add(started.node);
+  node.return = {
+    id: started.returnId,
+    parallel: Math.max(1, started.parallel),
+    perLink: started.perLink,
+    startedAtMs: atMs,
+    outcome: "",
+    endedAtMs: 0,
+    leftAlone: [],
+  };
+  cluster.index.returning.add(started.node);
+  return undefined;
+};
+
+export const returnEnded = (cluster: Cluster, ended: ReturnEnded, { atMs }: ApplyContext): Outcome => {
+  const node = cluster.state.nodes[ended.node];
+  const running = node?.return;
+  if (node === undefined || running?.id !== ended.returnId || running.outcome !== "")
+    return reject("refused", `node ${ended.node} is not getting containers back`);
+  if (ended.outcome === "") return reject("invalid", "a return cannot end without an outcome");
+  // A cancelled return may be started again, so the record of evacuated containers is kept then.
+  const leftAlone = ended.outcome === "cancelled" ? [] : settleEvacuees(cluster, node, ended.node);
+  Object.assign(running, { outcome: ended.outcome, endedAtMs: atMs, leftAlone });
+  cluster.index.returning.delete(ended.node);
+  return undefined;
+};

@@ -1,0 +1,200 @@
+/** Commands of nodes: joining, trusted keys, state, cordon, and removal. */
+
+import { Feature } from "../../../proto/contract/sandbox.ts";
+import { STREAM_KEY_BYTES } from "../../../proto/contract/stream-key.ts";
+import {
+  NodeState,
+  type Node,
+  type NodeJoined,
+  type NodeKeyTrusted,
+  type NodeRemoved,
+  type NodeSchedulableSet,
+  type NodeStateChanged,
+} from "../../../proto/gen/godwit/v1/log.ts";
+import { admit, barredCheck, isPutOut } from "../../state/removed-hosts.ts";
+import { MAX_NODES } from "../../model/network.ts";
+import { nodeInfoFault } from "../../model/report-check.ts";
+import { keyCheck, sameKey } from "../../state/node-key.ts";
+import { endDrain } from "../maintenance/commands.ts";
+import { endMovesOf } from "../failover/commands.ts";
+import { indexFeatures, reindexNode, type Cluster } from "../../state/cluster.ts";
+import { touchNode, touchPeers } from "../../state/touched.ts";
+import { forgetEvacuees } from "../../state/evacuation.ts";
+import { isFenced } from "../../state/failover.ts";
+import { noSuchNode, reject, type ApplyContext, type Outcome } from "../../state/rejection.ts";
+
+const NO_KEY = new Uint8Array();
+
+const freeIndex = (cluster: Cluster): number | undefined => {
+  const { state } = cluster;
+  if (state.nextNodeIndex < MAX_NODES) return state.nextNodeIndex;
+  const taken = new Set(Object.values(state.nodes).map((node) => node.index));
+  for (let index = 0; index < MAX_NODES; index += 1) if (!taken.has(index)) return index;
+  return undefined;
+};
+
+const becomeReady = (cluster: Cluster, name: string, node: Node): void => {
+  const set = (): void => {
+    Object.assign(node, { state: NodeState.READY, stateReason: "", fenced: false });
+    // Files that were given up while the node was away are available again.
+    for (const id of cluster.index.onNode.get(name) ?? []) {
+      const container = cluster.state.containers[id];
+      if (container !== undefined && container.givenUpEpoch > 0) container.givenUpEpoch = 0;
+    }
+  };
+  if (isFenced(node)) reindexNode(cluster, name, set);
+  else set();
+  cluster.altered.add(name);
+  cluster.relisted.nodes.add(name);
+};
+
+export const nodeJoined = (cluster: Cluster, { info, incarnation }: NodeJoined): Outcome => {
+  if (info === undefined) return reject("invalid", "the joining node did not describe itself");
+  const fault = nodeInfoFault(info);
+  if (fault !== undefined) return reject("invalid", fault);
+  const { state } = cluster;
+  const barred = barredCheck(cluster, info);
+  if (barred !== undefined) return barred;
+  const known = state.nodes[info.name];
+  if (known !== undefined) {
+    const refused = keyCheck(known, info);
+    if (refused !== undefined) return refused;
+    const moved =
+      known.info?.underlayAddress !== info.underlayAddress ||
+      known.info.leasePort !== info.leasePort ||
+      known.info.features.includes(Feature.bootId) !== info.features.includes(Feature.bootId) ||
+      !sameKey(known.info.tunnelKey ?? NO_KEY, info.tunnelKey ?? NO_KEY) ||
+      // The orders of moves that are under way carry this key.
+      !sameKey(known.info.streamKey, info.streamKey);
+    becomeReady(cluster, info.name, known);
+    // Forget what another machine, or this one before it was restarted, has reported about its fence.
+    if (known.incarnation !== incarnation) Object.assign(known, { fenceMs: 0, fenceFault: "" });
+    Object.assign(known, { info, incarnation });
+    indexFeatures(cluster, info.name);
+    if (moved) touchPeers(cluster, info.name);
+    touchNode(cluster, info.name, { volumes: true });
+    cluster.news.freed.add(info.name);
+    return undefined;
+  }
+  const index = freeIndex(cluster);
+  if (index === undefined)
+    return reject(
+      "exhausted",
+      `the cluster already has ${MAX_NODES} nodes, the most that it can have: remove one first`,
+    );
+  reindexNode(cluster, info.name, () => {
+    const zone = state.formerZones[info.name];
+    delete state.formerZones[info.name];
+    state.nodes[info.name] = {
+      info,
+      state: NodeState.READY,
+      schedulable: true,
+      incarnation,
+      index,
+      drain: undefined,
+      stateReason: "",
+      fenceMs: 0,
+      fenceFault: "",
+      fenced: false,
+      labels: {},
+      ...(zone === undefined ? {} : { zone }),
+    };
+  });
+  cluster.news.freed.add(info.name);
+  state.nextNodeIndex = Math.max(state.nextNodeIndex, index + 1);
+  touchPeers(cluster, info.name);
+  touchNode(cluster, info.name);
+  return undefined;
+};
+
+export const nodeKeyTrusted = (cluster: Cluster, { node: name, key }: NodeKeyTrusted): Outcome => {
+  if (key.length !== STREAM_KEY_BYTES)
+    return reject("invalid", `a stream key has ${STREAM_KEY_BYTES} bytes, not ${key.length}`);
+  const node = cluster.state.nodes[name];
+  if (cluster.state.barredHosts[name]?.putOut === true) {
+    if (node !== undefined && isPutOut(cluster.state, name))
+      return reject(
+        "refused",
+        `${name} still has containers that may run on the host that was put out: wait until "godwit status" shows that they run elsewhere`,
+      );
+    const refused = admit(cluster, name, key);
+    if (refused !== undefined || node === undefined) return refused;
+  }
+  if (node?.info === undefined) return noSuchNode(name);
+  node.info = { ...node.info, streamKey: key };
+  touchPeers(cluster, name);
+  return undefined;
+};
+
+export const nodeStateChanged = (cluster: Cluster, change: NodeStateChanged): Outcome => {
+  const node = cluster.state.nodes[change.node];
+  if (node === undefined) return noSuchNode(change.node);
+  if (change.state === NodeState.UNSPECIFIED)
+    return reject("invalid", `no state given for node ${change.node}`);
+  if (change.state === NodeState.READY && isPutOut(cluster.state, change.node))
+    return reject("refused", `node ${change.node} was put out: it cannot become ready`);
+  if (change.state === NodeState.READY) becomeReady(cluster, change.node, node);
+  else {
+    Object.assign(node, { state: change.state, stateReason: change.reason });
+    cluster.relisted.nodes.add(change.node);
+    cluster.altered.add(change.node);
+  }
+  touchNode(cluster, change.node);
+  (change.state === NodeState.READY ? cluster.news.freed : cluster.news.gained).add(change.node);
+  return undefined;
+};
+
+export const nodeSchedulableSet = (
+  cluster: Cluster,
+  set: NodeSchedulableSet,
+  { atMs }: ApplyContext,
+): Outcome => {
+  const node = cluster.state.nodes[set.node];
+  if (node === undefined) return noSuchNode(set.node);
+  node.schedulable = set.schedulable;
+  cluster.altered.add(set.node);
+  // Without this node, another place may be the one with the fewest containers of a service.
+  (set.schedulable ? cluster.news.freed : cluster.news.gained).add(set.node);
+  // A node that takes containers again cannot be drained at the same time.
+  if (set.schedulable && node.drain?.outcome === "") endDrain(cluster, set.node, "cancelled", atMs);
+  return undefined;
+};
+
+/**
+ * Forgets a node. Its containers wait to be placed again, with a higher epoch than that of copies that the
+ * node may still hold. A container that it was about to run is resumed on its source host if that still has
+ * the container frozen.
+ */
+export const nodeRemoved = (
+  cluster: Cluster,
+  { node: name }: NodeRemoved,
+  context: ApplyContext,
+): Outcome => {
+  const { state, index } = cluster;
+  const node = state.nodes[name];
+  if (node === undefined) return noSuchNode(name);
+  const holds = index.onNode.has(name) || index.arriving.has(name) || index.leaving.has(name);
+  if (node.state !== NodeState.LOST && holds)
+    return reject(
+      "refused",
+      `node ${name} still has containers: drain it first, or stop its agent and wait until it is lost`,
+    );
+  const volume = [...(index.volumes.onNode.get(name) ?? [])]
+    .toSorted()
+    .find((one) => state.volumes[one]?.node === name);
+  if (node.state !== NodeState.LOST && volume !== undefined)
+    return reject(
+      "refused",
+      `node ${name} still has the volume ${volume}: remove it, or run "godwit volume move ${volume} NODE"`,
+    );
+  endMovesOf(cluster, name, { reason: `node ${name} was removed`, atMs: context.atMs, isForGood: true });
+  forgetEvacuees(cluster, name);
+  if (node.zone !== undefined) state.formerZones[name] = node.zone;
+  reindexNode(cluster, name, () => {
+    delete state.nodes[name];
+  });
+  index.draining.delete(name);
+  index.returning.delete(name);
+  touchPeers(cluster, name);
+  return undefined;
+};

@@ -1,0 +1,301 @@
+/** Commands about services as a whole; those about their containers are in apply-service-container.ts. */
+
+import {
+  RolloutState,
+  type Rollout,
+  type Service,
+  type ServiceApplied,
+  type ServiceRemoved,
+  type ServiceRemoveRequested,
+  type ServiceRolledBack,
+  type ServiceRolloutEnded,
+  type ServicesApplied,
+  type ServiceScaled,
+} from "../../../proto/gen/godwit/v1/log.ts";
+import type { ServiceSpec } from "../../../proto/gen/godwit/v1/service.ts";
+import type { ContainerSpec } from "../../../proto/gen/godwit/v1/spec.ts";
+import type { VolumeChanged } from "../../../proto/gen/godwit/v1/volume.ts";
+import { checkServiceSpec } from "../../model/service-check.ts";
+import { sameValue, templateChange, updateRules } from "../../model/service-policy.ts";
+import { giveServiceAddress, networksCheck } from "../../state/addresses.ts";
+import { dropUnusedReplaced, imageOf } from "../images/commands.ts";
+import { volumeChanged } from "../volumes/commands.ts";
+import { reindexService, type Cluster } from "../../state/cluster.ts";
+import { outcomeOf, reject, type ApplyContext, type Outcome } from "../../state/rejection.ts";
+import { adoptRestored, restoredCheck } from "../../state/restored-replicas.ts";
+import { changeVolume } from "../../state/volumes.ts";
+
+/** Number of revisions that are kept, so that a service can be rolled back to them. */
+const MAX_HISTORY = 10;
+/**
+ * Largest number of services. All services and their templates have to fit into a snapshot and its messages;
+ * this limit is far beyond what people write.
+ */
+const MAX_SERVICES = 10_000;
+
+const missing = (name: string): Outcome =>
+  reject("not-found", `there is no service ${name}: "godwit service ls" lists them`);
+
+const rollout = (state: RolloutState, atMs: number, rest: Partial<Rollout> = {}): Rollout => ({
+  state,
+  startedAtMs: atMs,
+  endedAtMs: 0,
+  failure: "",
+  failedRevision: 0,
+  ...rest,
+});
+
+/** Changes an existing service, and drops images that only its former revisions needed. */
+const change = (cluster: Cluster, service: Service, how: () => void): void => {
+  const name = service.spec?.name ?? "";
+  const digests = service.history.map(({ template }) => template?.imageDigest ?? "");
+  reindexService(cluster, name, how);
+  for (const digest of new Set(digests)) dropUnusedReplaced(cluster, digest);
+};
+
+const remember = (service: Service, template: ContainerSpec, atMs: number): void => {
+  service.history.push({ revision: service.revision, template, atMs });
+  while (service.history.length > MAX_HISTORY) {
+    const oldest = service.history.findIndex(
+      ({ revision }) => revision !== service.revision && revision !== service.stableRevision,
+    );
+    service.history.splice(oldest, 1);
+  }
+};
+
+/** Returns why the specification cannot be applied, or undefined; changes nothing. */
+const applicationCheck = (cluster: Cluster, { spec, expectedVersion }: ServiceApplied): Outcome => {
+  if (spec === undefined) return reject("invalid", "no service specification given");
+  const invalid = outcomeOf(() => checkServiceSpec(spec));
+  if (invalid !== undefined) return invalid;
+  const { name, template } = spec;
+  const service = cluster.state.services[name];
+  if (service?.removing === true) return reject("refused", `the service ${name} is being removed`);
+  const version = service?.version ?? 0;
+  if (version !== expectedVersion)
+    return reject(
+      "refused",
+      service === undefined
+        ? `the service ${name} was just removed by somebody else: check "godwit diff" and apply again`
+        : `the service ${name} was just changed by somebody else (version ${version}, not ${expectedVersion}): check "godwit diff" and apply again`,
+    );
+  if (template === undefined || imageOf(cluster, template) === undefined)
+    return reject("not-found", `there is no image ${template?.image ?? ""}: "godwit image ls" lists them`);
+  return networksCheck(cluster, template);
+};
+
+/** Applies a specification to an existing service. */
+const update = (cluster: Cluster, service: Service, spec: ServiceSpec, atMs: number): void => {
+  const { template } = spec;
+  const before = service.spec?.template;
+  if (template === undefined || before === undefined) return;
+  change(cluster, service, () => {
+    const isNew = templateChange(before, template) !== "none";
+    const isStuck = service.rollout?.state === RolloutState.PAUSED;
+    if (!isNew && !isStuck && service.spec !== undefined && sameValue(service.spec, spec)) return;
+    service.spec = spec;
+    service.version += 1;
+    if (isNew) {
+      service.lastRevision += 1;
+      service.revision = service.lastRevision;
+      remember(service, template, atMs);
+    }
+    // Applying a service restarts its paused roll-out: somebody has looked at it and wants it to continue.
+    if (isNew || isStuck) service.rollout = rollout(RolloutState.RUNNING, atMs);
+  });
+};
+
+const create = (cluster: Cluster, spec: ServiceSpec, atMs: number): void => {
+  const { name, template } = spec;
+  if (template === undefined) return;
+  reindexService(cluster, name, () => {
+    cluster.state.services[name] = {
+      spec,
+      version: 1,
+      revision: 1,
+      lastRevision: 1,
+      stableRevision: 0,
+      history: [{ revision: 1, template, atMs }],
+      rollout: rollout(RolloutState.RUNNING, atMs),
+      removing: false,
+      createdAtMs: atMs,
+    };
+  });
+};
+
+/** Makes all of the changes or none. None may drop a replica, which could not be undone. */
+const changeVolumes = (
+  cluster: Cluster,
+  changes: readonly VolumeChanged[],
+  context: ApplyContext,
+): Outcome => {
+  const undo: (() => void)[] = [];
+  for (const change of changes) {
+    const volume = cluster.state.volumes[change.name];
+    const { copies = 0, sizeBytes = 0 } = volume ?? {};
+    const refused = volumeChanged(cluster, change, context);
+    if (refused !== undefined) {
+      for (const step of undo.toReversed()) step();
+      return reject(refused.code, `cannot change the volume ${change.name}: ${refused.message}`);
+    }
+    if (volume !== undefined) undo.push(() => changeVolume(cluster, volume, { copies, sizeBytes }));
+  }
+  return undefined;
+};
+
+export const servicesApplied = (
+  cluster: Cluster,
+  { services, volumes }: ServicesApplied,
+  context: ApplyContext,
+): Outcome => {
+  const { atMs } = context;
+  if (services.length === 0) return reject("invalid", "no service given");
+  const names = new Set<string>();
+  for (const one of services) {
+    const refused = applicationCheck(cluster, one) ?? restoredCheck(cluster, one);
+    if (refused !== undefined) return refused;
+    const name = one.spec?.name ?? "";
+    if (names.has(name)) return reject("invalid", `the service ${name} is given twice`);
+    names.add(name);
+  }
+  const added = services.filter(({ spec }) => cluster.state.services[spec?.name ?? ""] === undefined);
+  if (Object.keys(cluster.state.services).length + added.length > MAX_SERVICES)
+    return reject("exhausted", `a cluster can have at most ${MAX_SERVICES} services`);
+  const refused = changeVolumes(cluster, volumes?.list ?? [], context);
+  if (refused !== undefined) return refused;
+  for (const { restored, spec } of services) {
+    if (spec === undefined) continue;
+    const service = cluster.state.services[spec.name];
+    if (service === undefined) create(cluster, spec, atMs);
+    else update(cluster, service, spec, atMs);
+    if (restored !== undefined) adoptRestored(cluster, spec.name, restored);
+    giveServiceAddress(cluster, spec.name);
+  }
+  return undefined;
+};
+
+export const serviceScaled = (cluster: Cluster, { name, replicas }: ServiceScaled): Outcome => {
+  const service = cluster.state.services[name];
+  if (service?.spec === undefined) return missing(name);
+  if (service.removing) return reject("refused", `the service ${name} is being removed`);
+  const spec: ServiceSpec = { ...service.spec, replicas };
+  const invalid = outcomeOf(() => checkServiceSpec(spec));
+  if (invalid !== undefined) return invalid;
+  if (service.spec.replicas === replicas) return undefined;
+  change(cluster, service, () => {
+    service.spec = spec;
+    service.version += 1;
+  });
+  return undefined;
+};
+
+/** Returns the service to the template of an earlier revision. */
+const goBack = (service: Service, revision: number, template: ContainerSpec, next: Rollout): void => {
+  if (service.spec !== undefined) service.spec = { ...service.spec, template };
+  service.revision = revision;
+  service.version += 1;
+  service.rollout = next;
+};
+
+export const serviceRolledBack = (
+  cluster: Cluster,
+  { name, revision }: ServiceRolledBack,
+  { atMs }: ApplyContext,
+): Outcome => {
+  const service = cluster.state.services[name];
+  if (service === undefined) return missing(name);
+  if (service.removing) return reject("refused", `the service ${name} is being removed`);
+  if (service.revision === revision)
+    return reject("refused", `the service ${name} is at revision ${revision} already`);
+  const template = service.history.find((one) => one.revision === revision)?.template;
+  if (template === undefined)
+    return reject(
+      "not-found",
+      `the service ${name} has no revision ${revision}: "godwit service inspect ${name}" lists those that it can return to`,
+    );
+  if (imageOf(cluster, template) === undefined)
+    return reject(
+      "not-found",
+      `the image ${template.image} of revision ${revision} of ${name} no longer exists: import it again, then apply`,
+    );
+  change(cluster, service, () => goBack(service, revision, template, rollout(RolloutState.RUNNING, atMs)));
+  return undefined;
+};
+
+export const serviceRolloutEnded = (
+  cluster: Cluster,
+  { failure, name, revision }: ServiceRolloutEnded,
+  { atMs }: ApplyContext,
+): Outcome => {
+  const service = cluster.state.services[name];
+  const current = service?.rollout;
+  if (service?.spec === undefined || current === undefined) return missing(name);
+  if (service.revision !== revision)
+    return reject("refused", `the service ${name} is at revision ${service.revision} now`);
+  const { state } = current;
+  if (state === RolloutState.DONE || state === RolloutState.ROLLED_BACK)
+    return reject("refused", `the roll-out of ${name} has ended already`);
+  if (failure === "") {
+    change(cluster, service, () => {
+      const isBack = state === RolloutState.ROLLING_BACK;
+      service.stableRevision = revision;
+      service.rollout = {
+        ...current,
+        state: isBack ? RolloutState.ROLLED_BACK : RolloutState.DONE,
+        failure: isBack ? current.failure : "",
+        endedAtMs: atMs,
+      };
+    });
+    return undefined;
+  }
+  if (state === RolloutState.PAUSED) return reject("refused", `the roll-out of ${name} is paused already`);
+  const stable = service.history.find((one) => one.revision === service.stableRevision);
+  const isRolledBack =
+    state === RolloutState.RUNNING &&
+    updateRules(service.spec).rollsBack &&
+    stable?.template !== undefined &&
+    stable.revision !== revision &&
+    imageOf(cluster, stable.template) !== undefined;
+  change(cluster, service, () => {
+    if (isRolledBack && stable?.template !== undefined)
+      goBack(
+        service,
+        stable.revision,
+        stable.template,
+        rollout(RolloutState.ROLLING_BACK, atMs, { failure, failedRevision: revision }),
+      );
+    else
+      service.rollout = {
+        ...current,
+        state: RolloutState.PAUSED,
+        // The reason for the roll-back comes first, because that is what somebody has to repair.
+        failure: current.failure === "" ? failure : `${current.failure}; and going back: ${failure}`,
+        failedRevision: current.failedRevision || revision,
+        endedAtMs: atMs,
+      };
+  });
+  return undefined;
+};
+
+export const serviceRemoveRequested = (cluster: Cluster, { name }: ServiceRemoveRequested): Outcome => {
+  const service = cluster.state.services[name];
+  if (service === undefined) return missing(name);
+  if (service.removing) return undefined;
+  change(cluster, service, () => {
+    service.removing = true;
+    service.version += 1;
+  });
+  return undefined;
+};
+
+export const serviceRemoved = (cluster: Cluster, { name }: ServiceRemoved): Outcome => {
+  const service = cluster.state.services[name];
+  if (service === undefined) return missing(name);
+  if (!service.removing) return reject("refused", `nobody asked to remove the service ${name}`);
+  if (cluster.index.ofService.has(name)) return reject("refused", `the service ${name} still has containers`);
+  change(cluster, service, () => {
+    delete cluster.state.services[name];
+  });
+  cluster.unsettled.delete(name);
+  return undefined;
+};

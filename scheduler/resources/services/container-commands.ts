@@ -1,0 +1,73 @@
+/** Commands about the containers of services. */
+
+import {
+  DesiredState,
+  type ServiceContainerAmended,
+  type ServiceContainerCreated,
+  type ServiceContainerRetired,
+} from "../../../proto/gen/godwit/v1/log.ts";
+import { sameValue, templateChange } from "../../model/service-policy.ts";
+import { containerCreated, touch } from "../containers/commands.ts";
+import { nameOf, reindex, type Cluster } from "../../state/cluster.ts";
+import { reject, type ApplyContext, type Outcome } from "../../state/rejection.ts";
+import { asMadeOfTemplate, awaitedReplica } from "../../state/restored-replicas.ts";
+
+const overtaken = (service: string): Outcome =>
+  reject("refused", `the service ${service} was changed meanwhile`);
+
+export const serviceContainerCreated = (
+  cluster: Cluster,
+  { id, name, revision, service: serviceName }: ServiceContainerCreated,
+  context: ApplyContext,
+): Outcome => {
+  const service = cluster.state.services[serviceName];
+  if (service === undefined) return reject("not-found", `there is no service ${serviceName}`);
+  if (service.removing || service.revision !== revision) return overtaken(serviceName);
+  const template = service.spec?.template;
+  if (template === undefined) return reject("invalid", `the service ${serviceName} has no template`);
+  const restored = awaitedReplica(cluster, service, name);
+  const spec = { ...template, name, imageDigest: (restored ?? template).imageDigest };
+  const refused = containerCreated(cluster, { id, spec }, context, { service: serviceName, revision });
+  if (refused === undefined && restored !== undefined) restored.created = true;
+  return refused;
+};
+
+export const serviceContainerRetired = (cluster: Cluster, { id }: ServiceContainerRetired): Outcome => {
+  const container = cluster.state.containers[id];
+  if (container === undefined) return reject("not-found", `there is no container ${id}`);
+  if (container.service === "") return reject("refused", `${nameOf(container)} belongs to no service`);
+  if (container.removing || container.retiring)
+    return reject("refused", `${nameOf(container)} is being removed already`);
+  if (container.migrationId !== "") return reject("refused", `${nameOf(container)} is being moved`);
+  reindex(cluster, container, () => {
+    container.retiring = true;
+    container.desired = DesiredState.STOPPED;
+  });
+  touch(cluster, container);
+  return undefined;
+};
+
+export const serviceContainerAmended = (
+  cluster: Cluster,
+  { amendsVolumes, id, revision }: ServiceContainerAmended,
+): Outcome => {
+  const container = cluster.state.containers[id];
+  if (container === undefined) return reject("not-found", `there is no container ${id}`);
+  const service = cluster.state.services[container.service];
+  const template = service?.spec?.template;
+  if (template === undefined || container.spec === undefined)
+    return reject("refused", `${nameOf(container)} belongs to no service`);
+  if (service?.revision !== revision) return overtaken(container.service);
+  if (container.removing || container.retiring)
+    return reject("refused", `${nameOf(container)} is being removed`);
+  if (container.migrationId !== "") return reject("refused", `${nameOf(container)} is being moved`);
+  const { imageDigest, name, node } = container.spec;
+  const hasOtherVolumes = !amendsVolumes && !sameValue(container.spec.volumes, template.volumes);
+  if (hasOtherVolumes || templateChange(asMadeOfTemplate(service, container.spec), template) === "rolling")
+    return reject("refused", `${nameOf(container)} must be replaced to take over the change`);
+  reindex(cluster, container, () => {
+    container.spec = cluster.index.templates.compact({ ...template, imageDigest, name, node });
+    container.serviceRevision = revision;
+  });
+  return undefined;
+};

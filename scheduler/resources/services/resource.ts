@@ -1,0 +1,184 @@
+/**
+ * Carries out the API's calls about services: checks them against the state for a clear
+ * error, then proposes them.
+ */
+
+import { GodwitError } from "../../../shared/error.ts";
+import { RolloutState, type Command, type Service } from "../../../proto/gen/godwit/v1/log.ts";
+import { ServiceSpec } from "../../../proto/gen/godwit/v1/service.ts";
+import { ContainerSpec, Networking } from "../../../proto/gen/godwit/v1/spec.ts";
+import { resolveSpec } from "../../model/resolve-spec.ts";
+import { checkServiceSpec } from "../../model/service-check.ts";
+import { sameValue, templateChange } from "../../model/service-policy.ts";
+import { command } from "../../plan/command.ts";
+import { disruptionsAllowed, PlannedDisruptions } from "../../plan/disruption.ts";
+import type { ServiceApplication, ServiceChangeKind, ServicePlan, Services } from "../../public-services.ts";
+import { planVolumes } from "../../plan/service-volumes.ts";
+import { creationRefusal } from "../../plan/services.ts";
+import { isAvailable } from "../../state/availability.ts";
+import type { Cluster } from "../../state/cluster.ts";
+import type { Outcome } from "../../state/rejection.ts";
+import { secretsCheck } from "../secrets/commands.ts";
+import { allow } from "../allow.ts";
+import {
+  checkKnownToAll,
+  checkUpgraded,
+  hasSandboxes,
+  SINCE,
+  withDiskQuota,
+  withNetworking,
+} from "../../state/log-version.ts";
+import { asRequested, isRequestDone } from "../../leader/requests/request.ts";
+
+const changeKinds = (service: Service, before: ServiceSpec, after: ServiceSpec): ServiceChangeKind[] => {
+  const template =
+    before.template === undefined || after.template === undefined
+      ? "rolling"
+      : templateChange(before.template, after.template);
+  const policies = ({ disruption, spread, update }: ServiceSpec): unknown => ({ disruption, spread, update });
+  const kinds: ServiceChangeKind[] = [];
+  if (before.replicas !== after.replicas) kinds.push("scale");
+  if (template === "in-place" || !sameValue(policies(before), policies(after))) kinds.push("in-place");
+  if (template === "rolling") kinds.push("rolling");
+  if (kinds.length === 0 && service.rollout?.state === RolloutState.PAUSED) kinds.push("resume");
+  return kinds;
+};
+
+export class ServiceOperations implements Services {
+  readonly #cluster: Cluster;
+  readonly #proposeCommand: (command: Command) => Promise<Outcome>;
+
+  readonly #logVersion: () => number;
+
+  constructor(cluster: Cluster, propose: (command: Command) => Promise<Outcome>, logVersion: () => number) {
+    this.#cluster = cluster;
+    this.#proposeCommand = propose;
+    this.#logVersion = logVersion;
+  }
+
+  async #propose(proposed: Command): Promise<void> {
+    allow(await this.#proposeCommand(asRequested(proposed)));
+  }
+  #service(name: string): Service {
+    const service = this.#cluster.state.services[name];
+    if (service === undefined)
+      throw new GodwitError("not-found", `there is no service ${name}: "godwit service ls" lists them`);
+    return service;
+  }
+
+  /** Checks the service and adds the digest that its image's name stands for now. */
+  #resolved(given: ServiceSpec): ServiceSpec {
+    checkServiceSpec(given);
+    checkKnownToAll({ ...given.template, name: given.name }, this.#logVersion());
+    allow(secretsCheck(this.#cluster, given.template));
+    const image = this.#cluster.state.images[given.template?.image ?? ""];
+    if (image === undefined)
+      throw new GodwitError(
+        "not-found",
+        `there is no image ${given.template?.image ?? ""}, which the service ${given.name} needs: import it first ("godwit image import")`,
+      );
+    const templateOf = (withSandbox: boolean): ContainerSpec =>
+      resolveSpec(ContainerSpec.fromPartial(given.template ?? {}), image, withSandbox);
+    const before = this.#cluster.state.services[given.name]?.spec?.template;
+    const asBefore = templateOf(before?.sandbox !== undefined);
+    if (asBefore.limits !== undefined) asBefore.limits.diskEnforced ??= before?.limits?.diskEnforced;
+    if (before?.networking !== undefined) asBefore.networking ??= Networking.create();
+    // Containers are never replaced only because the cluster was upgraded since the file was last applied.
+    const isKept = before !== undefined && templateChange(before, asBefore) !== "rolling";
+    const template = isKept
+      ? asBefore
+      : withDiskQuota(
+          withNetworking(
+            templateOf(hasSandboxes(this.#cluster, this.#logVersion())),
+            this.#cluster,
+            this.#logVersion(),
+          ),
+          this.#cluster,
+          this.#logVersion(),
+        );
+    return ServiceSpec.fromPartial({ ...given, template });
+  }
+
+  plan(applications: readonly ServiceApplication[]): ServicePlan[] {
+    return applications.map(({ spec }) => {
+      const after = this.#resolved(spec);
+      const service = this.#cluster.state.services[spec.name];
+      const ofVolumes = planVolumes(this.#cluster, service?.spec, after);
+      if (ofVolumes.volumes.length > 0) checkUpgraded(this.#logVersion(), SINCE.v0_3);
+      if (service?.spec === undefined)
+        return { name: spec.name, action: "create", how: [], version: 0, after, ...ofVolumes };
+      if (service.removing)
+        throw new GodwitError(
+          "refused",
+          `the service ${spec.name} is being removed: try again when it is gone`,
+        );
+      const before = structuredClone(service.spec);
+      const how = changeKinds(service, before, after);
+      const action = how.length === 0 ? "none" : "update";
+      return { name: spec.name, action, how, version: service.version, before, after, ...ofVolumes };
+    });
+  }
+
+  async apply(applications: readonly ServiceApplication[]): Promise<ServicePlan[]> {
+    const plans = this.plan(applications);
+    const services = plans.flatMap(({ action, after, version, volumes }, at) => {
+      const expectedVersion = applications[at]?.expectedVersion ?? version;
+      const replicas = [...(applications[at]?.restored ?? [])];
+      if (replicas.length > 0) checkUpgraded(this.#logVersion(), SINCE.v0_3);
+      const restored = { templateDigest: after.template?.imageDigest ?? "", list: replicas };
+      // An unchanged service is checked too if another version is expected: somebody may have
+      // changed it since the caller looked.
+      return action === "none" && volumes.length === 0 && expectedVersion === version
+        ? []
+        : [{ spec: after, expectedVersion, ...(replicas.length > 0 && { restored }) }];
+    });
+    const list = plans.flatMap(({ volumes }) => volumes);
+    if (services.length > 0)
+      await this.#propose(
+        command("servicesApplied", { services, ...(list.length > 0 && { volumes: { list } }) }),
+      );
+    return plans;
+  }
+
+  async scale(name: string, replicas: number): Promise<void> {
+    this.#service(name);
+    await this.#propose(command("serviceScaled", { name, replicas }));
+  }
+
+  async rollBack(name: string, revision: number): Promise<void> {
+    const service = this.#service(name);
+    // After a rollback there may be no earlier revision left, so a repeated request must not look for one.
+    if (isRequestDone(this.#cluster)) return;
+    const earlier = service.history.findLast((one) => one.revision < service.revision)?.revision;
+    const to = revision === 0 ? earlier : revision;
+    if (to === undefined) throw new GodwitError("refused", `the service ${name} has no earlier revision`);
+    await this.#propose(command("serviceRolledBack", { name, revision: to }));
+  }
+
+  async remove(name: string): Promise<void> {
+    this.#service(name);
+    await this.#propose(command("serviceRemoveRequested", { name }));
+  }
+
+  containersOf(name: string): readonly string[] {
+    return [...(this.#cluster.index.ofService.get(name) ?? [])];
+  }
+
+  disruptionsAllowed(name: string): number {
+    const planned = new PlannedDisruptions(this.#cluster);
+    return Math.min(disruptionsAllowed(this.#cluster, planned, name), planned.availableOf(name).size);
+  }
+
+  obstacle(name: string): string {
+    const service = this.#cluster.state.services[name];
+    const { ofService } = this.#cluster.index;
+    if (service?.spec === undefined || service.removing) return "";
+    if ((ofService.get(name)?.size ?? 0) >= service.spec.replicas) return "";
+    return creationRefusal(this.#cluster, service) ?? "";
+  }
+
+  isAvailable(containerId: string): boolean {
+    const container = this.#cluster.state.containers[containerId];
+    return container !== undefined && isAvailable(this.#cluster, container);
+  }
+}

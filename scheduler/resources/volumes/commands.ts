@@ -1,0 +1,180 @@
+/** Commands of volumes. */
+
+import { foreignName, isFullName } from "../../../proto/contract/full-names.ts";
+import { DEFAULT_PROJECT } from "../../../proto/contract/rights.ts";
+import { isId, isName } from "../../../proto/contract/ids.ts";
+import { featureOfVolume } from "../../../proto/contract/volumes.ts";
+import { type Container, NodeState } from "../../../proto/gen/godwit/v1/log.ts";
+import { MigrationMode } from "../../../proto/gen/godwit/v1/spec.ts";
+import {
+  Volume,
+  type VolumeChanged,
+  type VolumeCreated,
+  type VolumeRemoved,
+  type VolumeReplicaSet,
+} from "../../../proto/gen/godwit/v1/volume.ts";
+import { formatBytes } from "../../model/quantity.ts";
+import { checkVolumeName, checkVolumeSettings } from "../../model/volume-check.ts";
+import { unpromisedDisk } from "../../state/capacity.ts";
+import { type Cluster, indexVolume, nameOf } from "../../state/cluster.ts";
+import { demandOf } from "../../state/fit/demand.ts";
+import { obstaclesOf, spotOf } from "../../state/fit/fit.ts";
+import { missingFeatures } from "../../state/host-match.ts";
+import { volumeQuotaCheck } from "../../state/quota.ts";
+import { type ApplyContext, noSuchNode, type Outcome, outcomeOf, reject } from "../../state/rejection.ts";
+import { changeVolume, movingCheck, replicaCheck, userOf, volumesOf } from "../../state/volumes.ts";
+import { zoneOf } from "../../state/zones.ts";
+
+export const noSuchVolume = (name: string): Outcome => reject("not-found", `there is no volume ${name}`);
+
+export const diskCheck = (cluster: Cluster, node: string, moreBytes: number): Outcome => {
+  const free = unpromisedDisk(cluster, node);
+  return moreBytes > 0 && moreBytes > free
+    ? reject(
+        "exhausted",
+        `node ${node} lacks ${formatBytes(moreBytes)} of disk (has ${formatBytes(Math.max(0, free))} free)`,
+      )
+    : undefined;
+};
+
+/** Returns why the node cannot take a new volume or replica; undefined means that it can. */
+export const holderCheck = (
+  cluster: Cluster,
+  name: string,
+  volume: Pick<Volume, "fileSystem" | "sizeBytes">,
+): Outcome => {
+  const node = cluster.state.nodes[name];
+  if (node?.info === undefined) return noSuchNode(name);
+  if (node.state !== NodeState.READY) return reject("refused", `node ${name} is lost`);
+  if (!node.schedulable) return reject("refused", `node ${name} is cordoned`);
+  const [lack] = missingFeatures([featureOfVolume(volume)], node.info);
+  return lack === undefined ? diskCheck(cluster, name, volume.sizeBytes) : reject("refused", lack);
+};
+
+export const volumeCreated = (
+  cluster: Cluster,
+  { volume: given = Volume.create() }: VolumeCreated,
+  { atMs }: ApplyContext,
+): Outcome => {
+  const { copies, fileSystem, id, importing, name, node, sizeBytes } = given;
+  const project = given.project || DEFAULT_PROJECT;
+  if (!isId(id)) return reject("invalid", `${id} is not a valid volume id`);
+  if (!isName(project)) return reject("invalid", "invalid project name");
+  const foreign = isFullName(given.name) ? foreignName("volume", given.name, project) : undefined;
+  if (foreign !== undefined) return reject("invalid", foreign);
+  if (cluster.state.volumes[name] !== undefined)
+    return reject("exists", `there is a volume named ${name} already`);
+  const refused =
+    outcomeOf(() => checkVolumeName(name)) ??
+    outcomeOf(() => checkVolumeSettings(given)) ??
+    volumeQuotaCheck(cluster, project, sizeBytes) ??
+    (node === "" && !importing ? undefined : holderCheck(cluster, node, given));
+  if (refused !== undefined) return refused;
+  const volume = Volume.fromPartial({
+    id,
+    name,
+    project,
+    sizeBytes,
+    copies,
+    fileSystem,
+    node,
+    importing,
+    createdAtMs: atMs,
+  });
+  indexVolume(cluster, (cluster.state.volumes[name] = volume), 1);
+  return undefined;
+};
+
+export const volumeChanged = (cluster: Cluster, change: VolumeChanged, { atMs }: ApplyContext): Outcome => {
+  const volume = cluster.state.volumes[change.name];
+  if (volume === undefined) return noSuchVolume(change.name);
+  const { copies = volume.copies, fileSystem, imported, sizeBytes = volume.sizeBytes } = change;
+  const user = userOf(cluster, volume);
+  if (user !== undefined && user.migrationId !== "")
+    return reject("refused", `${nameOf(user)} is being moved: try again after the move`);
+  const moreBytes = sizeBytes - volume.sizeBytes;
+  const replicaNode = copies > 1 ? volume.replicaNode : "";
+  const others = user === undefined ? [] : volumesOf(cluster, user).filter((one) => one !== volume);
+  const refused =
+    movingCheck(volume) ??
+    outcomeOf(() => checkVolumeSettings({ copies, fileSystem, sizeBytes })) ??
+    replicaCheck(cluster, [{ ...volume, copies }, ...others]) ??
+    volumeQuotaCheck(cluster, volume.project, moreBytes) ??
+    diskCheck(cluster, volume.node, moreBytes) ??
+    diskCheck(cluster, replicaNode, moreBytes);
+  if (refused !== undefined) return refused;
+  changeVolume(cluster, volume, {
+    copies,
+    sizeBytes,
+    replicaNode,
+    ...(imported ? { importing: false, made: true } : {}),
+    ...(fileSystem === undefined ? {} : { fileSystem }),
+    ...(change.rewound ? { rewoundAtMs: atMs } : {}),
+  });
+  return undefined;
+};
+
+export const volumeRemoved = (cluster: Cluster, { name }: VolumeRemoved): Outcome => {
+  const volume = cluster.state.volumes[name];
+  if (volume === undefined) return noSuchVolume(name);
+  const user = userOf(cluster, volume);
+  if (user !== undefined)
+    return reject("refused", `${name} is used by ${nameOf(user)}: remove that container first`);
+  indexVolume(cluster, volume, -1);
+  delete cluster.state.volumes[name];
+  return undefined;
+};
+
+/** Returns why the node cannot begin to keep the volume's replica; undefined means that it can. */
+export const newReplicaCheck = (cluster: Cluster, volume: Volume, node: string): Outcome => {
+  if (volume.copies < 2 || !volume.made || [volume.node, volume.replicaNode].includes(node))
+    return reject("refused", `${volume.name} needs no replica on ${node}`);
+  // While the volume's own node is away, the present replica may be all that is left of it.
+  if (
+    cluster.state.nodes[volume.node]?.state !== NodeState.READY ||
+    userOf(cluster, volume)?.migrationId ||
+    volume.move
+  )
+    return reject("refused", `${volume.name} cannot be copied now`);
+  if (zoneOf(cluster, node) !== zoneOf(cluster, volume.node))
+    return reject("refused", `node ${node} is in another zone than ${volume.name}`);
+  return holderCheck(cluster, node, volume);
+};
+
+export const volumeReplicaSet = (cluster: Cluster, { name, node }: VolumeReplicaSet): Outcome => {
+  const volume = cluster.state.volumes[name];
+  if (volume === undefined) return noSuchVolume(name);
+  const refused = newReplicaCheck(cluster, volume, node);
+  if (refused === undefined) changeVolume(cluster, volume, { replicaNode: node });
+  return refused;
+};
+
+/** Returns why the container could not continue with the replicas on this node. */
+export const replicaFitCheck = (cluster: Cluster, container: Container, name: string): Outcome => {
+  const node = cluster.state.nodes[name];
+  if (node === undefined) return noSuchNode(name);
+  const volumes = volumesOf(cluster, container);
+  if (volumes.length === 0 || volumes.some(({ replicaNode }) => replicaNode !== name))
+    return reject("refused", `node ${name} has no replica for ${nameOf(container)}`);
+  const demand = { ...demandOf(cluster, container, { mode: MigrationMode.COLD }), volumes: [] };
+  const [obstacle] = obstaclesOf(demand, spotOf(cluster, name, node));
+  return obstacle === undefined ? undefined : reject(obstacle.code, obstacle.message);
+};
+
+/** Returns why a container that has lost its node cannot continue with the replicas on this one. */
+export const takeOverCheck = (cluster: Cluster, container: Container, name: string): Outcome => {
+  const [volume] = volumesOf(cluster, container);
+  return volume !== undefined && cluster.state.nodes[volume.node]?.state === NodeState.READY
+    ? reject("refused", `${volume.name} is on ${volume.node}, which is not lost`)
+    : replicaFitCheck(cluster, container, name);
+};
+
+/** Makes the replicas the volumes. The files on their former node are out of date from now on. */
+export const takeOverReplicas = (cluster: Cluster, volumes: readonly Volume[]): void => {
+  for (const volume of volumes)
+    changeVolume(cluster, volume, {
+      node: volume.replicaNode,
+      replicaNode: "",
+      generation: volume.generation + 1,
+    });
+};

@@ -1,0 +1,12 @@
+import { expect, test } from "vitest";
+
+import { Platform } from "../../proto/gen/godwit/v1/spec.ts";
+import { sampleNode } from "../testing/sample.ts";
+import { infoForAll, SINCE } from "./log-version.ts";
+
+test("the log gets no platform while an earlier scheduler runs, and afterwards one for every node", () => {
+  const platform = Platform.create({ xsaveBytes: 2440 });
+  expect(infoForAll(sampleNode("n1", { platform }), SINCE.v0_2).platform).toBeUndefined();
+  expect(infoForAll(sampleNode("n1", { platform }), SINCE.v0_3).platform).toEqual(platform);
+  expect(infoForAll(sampleNode("n1"), SINCE.v0_3).platform).toEqual(Platform.create());
+});

@@ -1,0 +1,140 @@
+/**
+ * Refuses commands that a running scheduler of an earlier version does not know: it would stop
+ * when it finds one in the log.
+ */
+
+import { GodwitError } from "../../shared/error.ts";
+import { isNewerPort } from "../../proto/contract/network.ts";
+import { RATES } from "../../proto/contract/rates.ts";
+import { Feature } from "../../proto/contract/sandbox.ts";
+import { hasRootVolume } from "../../proto/contract/volumes.ts";
+import type { Command, NodeInfo } from "../../proto/gen/godwit/v1/log.ts";
+import { type ContainerSpec, type Image, Networking, Platform } from "../../proto/gen/godwit/v1/spec.ts";
+import { constraintText, needsOperatorLabel } from "../model/labels.ts";
+import type { Cluster } from "./cluster.ts";
+
+/**
+ * The version of the log that the schedulers of each release announce. Those of 0.1 announce 0. A command or field is
+ * written only when all schedulers have the version of the release that introduced it.
+ */
+export const SINCE = { v0_2: 13, v0_3: 14 } as const;
+
+/** The version that this scheduler announces. */
+export const LOG_VERSION = SINCE.v0_3;
+
+const UPGRADE = 'upgrade it first ("godwit status" lists them)';
+
+/** @param instead what the operator can do */
+export const checkUpgraded = (logVersion: number, since: number, instead = UPGRADE): void => {
+  if (logVersion < since)
+    throw new GodwitError(
+      "unavailable",
+      `a scheduler of an earlier version is still running and does not support this: ${instead}`,
+    );
+};
+
+/** Whether every scheduler and every agent knows sandboxes, so that all new containers can have one. */
+export const hasSandboxes = ({ index }: Cluster, logVersion: number): boolean =>
+  logVersion >= SINCE.v0_2 && index.nodesWithoutSandboxes.size === 0;
+
+/** Makes a new container's disk size a quota, once every scheduler knows that and every host can enforce it. */
+export const withDiskQuota = (spec: ContainerSpec, { state }: Cluster, logVersion: number): ContainerSpec => {
+  if (!spec.limits?.diskBytes || logVersion < SINCE.v0_2) return spec;
+  const isEverywhere = Object.values(state.nodes).every(({ info }) =>
+    info?.features.includes(Feature.diskQuota),
+  );
+  return isEverywhere ? { ...spec, limits: { ...spec.limits, diskEnforced: true } } : spec;
+};
+
+/** Gives a new container a way out and a resolver, once every scheduler and every agent knows them. */
+export const withNetworking = (spec: ContainerSpec, { index }: Cluster, logVersion: number): ContainerSpec =>
+  spec.networking === undefined && logVersion >= SINCE.v0_2 && index.nodesWithoutNetworks.size === 0
+    ? { ...spec, networking: Networking.create() }
+    : spec;
+
+const NEWER_LIMITS = [
+  ...RATES.map(({ of }) => of),
+  "cpuWeight",
+  "cpuset",
+  "swapBytes",
+  "diskEnforced",
+  "ioWeight",
+] as const;
+
+/**
+ * Refuses settings that earlier schedulers would drop, and constraints that they misread: they would look
+ * for a label of that name, which no node has.
+ */
+export const checkKnownToAll = (
+  { constraints = [], hostname = "", limits, sandbox, volumes = [], ...rest }: Partial<ContainerSpec>,
+  logVersion: number,
+): void => {
+  const isOfV0_2 =
+    hostname !== "" ||
+    volumes.length > 0 ||
+    sandbox !== undefined ||
+    rest.networking !== undefined ||
+    rest.ports?.some(isNewerPort) ||
+    rest.name?.includes(".") ||
+    rest.secrets?.[0] !== undefined ||
+    rest.backupEverySeconds ||
+    rest.backupKeep ||
+    NEWER_LIMITS.some((name) => limits?.[name] !== undefined);
+  if (isOfV0_2) checkUpgraded(logVersion, SINCE.v0_2);
+  const isOfV0_3 =
+    hasRootVolume({ volumes }) ||
+    volumes.some(({ fileSystem }) => fileSystem !== undefined) ||
+    rest.verifyMoves !== undefined;
+  if (isOfV0_3) checkUpgraded(logVersion, SINCE.v0_3);
+  const unknown = logVersion < SINCE.v0_2 ? constraints.find(needsOperatorLabel) : undefined;
+  if (unknown !== undefined)
+    throw new GodwitError(
+      "unavailable",
+      `a scheduler of an earlier version is still running and does not support the constraint ${constraintText(unknown)}: ${UPGRADE}`,
+    );
+};
+
+/** Leaves out those parts of an image that some scheduler would drop. Nobody is limited to a project yet then. */
+export const imageForAll = (image: Image, logVersion: number): Image => {
+  if (logVersion >= SINCE.v0_2) return image;
+  const config = image.config && { ...image.config, volumes: [], exposedPorts: [], health: undefined };
+  return { ...image, project: undefined, config };
+};
+
+/**
+ * Returns a node's description as the log gets it. Its platform turns on rules of placement that earlier schedulers
+ * lack, so it is left out while one of them runs. Afterwards every node has one, even if its agent reports none.
+ * The same holds for the feature that allows replicas of several volumes.
+ */
+export const infoForAll = (info: NodeInfo, logVersion: number): NodeInfo => ({
+  ...info,
+  features: info.features.filter((one) => one !== Feature.keptVolumes || logVersion >= SINCE.v0_3),
+  platform: logVersion < SINCE.v0_3 ? undefined : (info.platform ?? Platform.create()),
+});
+
+type Case = NonNullable<Command["command"]>;
+
+/** Fields without which a command still works, each with the version that first knew it. */
+const NEWER_FIELDS: { readonly [C in Case as C["$case"]]?: readonly [keyof C["value"], number] } = {
+  migrationFinished: ["trace", SINCE.v0_2],
+  allocationObserved: ["restorePending", SINCE.v0_2],
+  migrationStarted: ["settingsAtMs", SINCE.v0_2],
+  backupEnded: ["series", SINCE.v0_3],
+  volumeChanged: ["rewound", SINCE.v0_3],
+  nodeFenced: ["holdsWriters", SINCE.v0_3],
+  imageAdded: ["keepsImages", SINCE.v0_3],
+  containerRemoved: ["keepsImages", SINCE.v0_3],
+  serviceContainerAmended: ["amendsVolumes", SINCE.v0_3],
+  containerRestored: ["checksRoom", SINCE.v0_2],
+  containerReverted: ["checksRoom", SINCE.v0_2],
+  keptCopyRestored: ["checksRoom", SINCE.v0_2],
+};
+
+/** Leaves out the field of a command that some scheduler would drop, which would give it another state. */
+export const commandForAll = (given: Command, logVersion: number): Command => {
+  const { command } = given;
+  if (command === undefined) return given;
+  const [field, since = 0] = NEWER_FIELDS[command.$case] ?? [];
+  if (field === undefined || logVersion >= since) return given;
+  return { ...given, command: { ...command, value: { ...command.value, [field]: undefined } } as Case };
+};
