@@ -10,7 +10,7 @@ export { specWithDefaults } from "./resources/limits/commands.ts";
 export { someOf } from "./model/quantity.ts";
 export { openHoles } from "./model/runc-holes.ts";
 export { requestId, withAuthor, withRequest } from "./leader/requests/request.ts";
-export { imageOf } from "./resources/images/commands.ts";
+export { imageOf } from "./state/image-of.ts";
 export { placeOf } from "./state/fit/spread-demand.ts";
 export { isPutOut } from "./state/removed-hosts.ts";
 export { beginsAnew, isResting, whyItWaits } from "./state/failover.ts";
@@ -22,12 +22,12 @@ export type {
   DeepReadonlyState,
   LogServer,
   MigrationRuntime,
-  MovePlan,
   NodeRuntime,
   Scheduler,
   SchedulerOptions,
 } from "./public.ts";
-export type { Stranding } from "./public-failover.ts";
-export type { ServicePlan } from "./public-services.ts";
-export type { DrainProgress } from "./maintenance.ts";
-export type { ProjectView } from "./public-placement.ts";
+export type { Stranding } from "./plan/stranded.ts";
+export type { ServicePlan } from "./resources/services/resource.ts";
+export type { DrainProgress } from "./resources/maintenance/progress.ts";
+export type { ProjectView } from "./resources/placement/resource.ts";
+export type { MovePlan } from "./resources/migrations/resource.ts";

@@ -5,36 +5,10 @@ import type { Logger } from "pino";
 import type { Load, MigrationReport } from "../proto/gen/godwit/v1/agent.ts";
 import type { Event } from "../proto/gen/godwit/v1/api.ts";
 import type { Disk } from "../proto/gen/godwit/v1/scheduler.ts";
-import type {
-  AllocationState,
-  Container,
-  ContainerUpdated,
-  Migration,
-  State,
-} from "../proto/gen/godwit/v1/log.ts";
-import type {
-  Blocker,
-  ContainerSpec,
-  Image,
-  MemoryKills,
-  MigrationForecast,
-  MigrationMode,
-} from "../proto/gen/godwit/v1/spec.ts";
-import type { Maintenance } from "./maintenance.ts";
+import type { AllocationState, State } from "../proto/gen/godwit/v1/log.ts";
+import type { Blocker, MemoryKills } from "../proto/gen/godwit/v1/spec.ts";
 import type { WhyView } from "./plan/movable.ts";
-import type { CheckpointOperations } from "./public-checkpoints.ts";
-import type { FailoverOperations } from "./public-failover.ts";
-import type { KeptFiles } from "./public-kept.ts";
-import type { Access } from "./public-access.ts";
-import type { Admissions } from "./public-admissions.ts";
-import type { Backups } from "./public-backups.ts";
-import type { Networks } from "./public-networks.ts";
-import type { Volumes } from "./public-volumes.ts";
-import type { LimitSettings } from "./public-limits.ts";
-import type { Services } from "./public-services.ts";
-import type { Balancing } from "./public-balance.ts";
-import type { PlacementScheduling } from "./public-placement.ts";
-import type { Verification } from "./state/verification.ts";
+import type { ResourceOperations } from "./resources/all.ts";
 
 type DeepReadonly<T> = T extends Uint8Array
   ? T
@@ -162,56 +136,8 @@ export interface Runtime {
   migration(id: string): MigrationRuntime | undefined;
 }
 
-export interface MoveRequest {
-  readonly containerId: string;
-  /** Absent when the scheduler is to choose the target. */
-  readonly to?: string;
-  readonly mode: MigrationMode;
-  /** 0 means the container's own budget. */
-  readonly blackoutBudgetMs: number;
-  /** Limit for the stream of the move on the link; 0 or absent means the limit configured for the agents. */
-  readonly bandwidthBytesPerSecond?: number;
-  /** Absent when the setting of the container, or else that of the cluster, is to decide. */
-  readonly verify?: boolean | undefined;
-  /** Allows the move of a stopped container. */
-  readonly stopped?: boolean | undefined;
-  /** Why the container is moved, for the log and `why`. The API passes "operator". */
-  readonly reason: string;
-  /** Forecast of the move by the source's agent. */
-  readonly predicted?: MigrationForecast;
-  /**
-   * Set only for a plan whose caller next asks the source's agent whether CRIU can dump the container. The
-   * result of an earlier test is then ignored.
-   */
-  readonly isTried?: boolean;
-}
-
-export interface MovePlan extends Readonly<Verification> {
-  readonly from: string;
-  readonly to: string;
-  readonly mode: MigrationMode;
-  /** The request's budget or the container's own; 0 means none. */
-  readonly blackoutBudgetMs: number;
-  /** 0 means the limit configured for the source's agent. */
-  readonly bandwidthBytesPerSecond: number;
-  /** The container is stopped, and only its files move. */
-  readonly stopped?: true;
-}
-
-export interface NodeRemoval {
-  /** Names of the containers that are resumed from their frozen copy on the source host of their move. */
-  readonly returned: readonly string[];
-  /** Names of the containers that are placed again and restarted from their image. */
-  readonly placedAnew: readonly string[];
-  /** Says what happens to the other containers, and to volumes without a container. */
-  readonly notices: readonly string[];
-}
-
-/**
- * The scheduler. Every method that changes something resolves once the change is in the log, and rejects with
- * a GodwitError, whose code is `unavailable` when another scheduler leads.
- */
-export interface Scheduler extends AsyncDisposable, FailoverOperations, CheckpointOperations, Maintenance {
+/** The scheduler. It has the operations of each resource under its name, such as `scheduler.volumes.create`. */
+export interface Scheduler extends AsyncDisposable, ResourceOperations {
   readonly id: string;
   /** Whether this scheduler leads, as far as it knows; see `confirm`. */
   readonly leads: boolean;
@@ -241,57 +167,10 @@ export interface Scheduler extends AsyncDisposable, FailoverOperations, Checkpoi
   containerIds(): string[];
   /** Undefined when there is no such container. */
   why(containerId: string): WhyView | undefined;
-  readonly services: Services;
-  readonly balancing: Balancing;
-  readonly placement: PlacementScheduling;
-  readonly kept: KeptFiles;
-  readonly volumes: Volumes;
-  readonly networks: Networks;
-  readonly admissions: Admissions;
-  readonly access: Access;
-  readonly backups: Backups;
-  readonly limits: LimitSettings;
   /**
    * Yields after changes of state or runtime since the call, several at once if need be, until the signal
    * aborts.
    */
   changes(signal: AbortSignal): AsyncIterable<void>;
-
-  addImage(image: Image): Promise<void>;
-  /** @param keepsContent only the name goes, and the image stays under its digest */
-  removeImage(name: string, keepsContent?: true): Promise<void>;
-
-  /**
-   * Resolves `spec.imageDigest` from `spec.image`. A container for which there is no room is recorded and
-   * waits.
-   */
-  createContainer(spec: ContainerSpec): Promise<Pick<Container, "id">>;
-  setDesired(containerId: string, action: "start" | "stop" | "restart"): Promise<void>;
-  updateContainer(update: ContainerUpdated): Promise<void>;
-  /** Resolves when the removal is recorded. Refuses to remove a running container without `force`. */
-  removeContainer(containerId: string, force: boolean): Promise<void>;
-
-  /** @throws GodwitError that says why the move may not be made */
-  planMove(request: MoveRequest): MovePlan;
-  startMigration(request: MoveRequest): Promise<Migration>;
-  cancelMigration(id: string): Promise<void>;
-  /** Sets whether live moves and checkpoints are verified, for containers without a setting of their own. */
-  setVerifyMoves(enabled: boolean): Promise<void>;
-  /** Sets whether the hosts of a move send to each other directly instead of through NATS. */
-  setDirectMoves(enabled: boolean): Promise<void>;
-
-  /** Trusts this stream key for the node from now on, and replaces any earlier one. */
-  trustNodeKey(node: string, key: Uint8Array): Promise<void>;
-  setSchedulable(node: string, schedulable: boolean): Promise<void>;
-  /** Sets the trust zone of a host, which its containers do not leave; empty means none. */
-  setNodeZone(node: string, zone: string): Promise<void>;
-  /** Forgets a lost node. A node that has containers is refused unless the caller knows that its host `isOff`. */
-  removeNode(node: string, isOff: boolean): Promise<NodeRemoval>;
-  /**
-   * Refuses a lost or stolen host from now on, whether it reports or not, and forgets its node once nothing
-   * runs there. Resolves with the names of the containers that then continue elsewhere.
-   */
-  putOutNode(node: string): Promise<readonly string[]>;
-
   events(options: { sinceMs: number; follow: boolean; signal: AbortSignal }): AsyncIterable<Event>;
 }

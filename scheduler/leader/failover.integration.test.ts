@@ -74,7 +74,7 @@ test("containers of a stolen host start elsewhere once they are frozen, and its 
     agent.onRun = (id) => {
       if (!n1.isClosed) overlap = `${id} runs twice`;
     };
-  expect(await s.putOutNode("n1")).toEqual(["db"]);
+  expect(await s.nodes.markStolen("n1")).toEqual(["db"]);
   await until("others not to know it any more", () =>
     (n2.desired?.peers ?? []).every(({ node, underlayAddress }) => node !== "n1" || underlayAddress === ""),
   );
@@ -117,14 +117,14 @@ test("with failover off nothing is frozen or started elsewhere, and switching it
   const { s, agents } = await up(cluster, 2);
   const [n1] = agents as [SimulatedAgent];
   const web = await runOn(s, "web", "n1");
-  await s.setFailover(false);
+  await s.failover.set(false);
   expect(s.state().nodes["n1"]?.fenceMs).toBe(0);
   await until("n1 to know", () => n1.replies.at(-1)?.fencing === false);
   n1.mute(true);
   await until("n1 to be lost", () => s.state().nodes["n1"]?.state === NodeState.LOST);
   expect(n1.isClosed).toBe(false);
   // The setting alone is not enough: n1 has not heard of it, so no fence freezes its containers.
-  await s.setFailover(true);
+  await s.failover.set(true);
   const untilMs = performance.now() + 2_500;
   await until("any failover to be due", () => performance.now() > untilMs);
   expect(nodeOf(s, web)).toBe("n1");
@@ -152,11 +152,11 @@ test("a container is restored from its newest checkpoint on a node that keeps it
   const { s, agents } = await up(cluster, 3);
   const [n1] = agents as [SimulatedAgent];
   const web = await runOn(s, "web", "n1");
-  const first = await s.createCheckpoint(web);
+  const first = await s.checkpoints.create(web);
   const isStored = (id: string) => (): boolean => s.state().checkpoints[id]?.state === CheckpointState.STORED;
   await until("the first to be stored", isStored(first));
   expect(s.state().checkpoints[first]).toMatchObject({ keepers: ["n2", "n3"], sizeBytes: 3, blackoutMs: 1 });
-  const second = await s.createCheckpoint(web);
+  const second = await s.checkpoints.create(web);
   await until("the second to be stored", isStored(second));
   n1.mute(true);
   await until("it to run elsewhere", () => agents.some((agent) => agent.restored.has(web)));
@@ -167,14 +167,14 @@ test("a container is restored from its newest checkpoint on a node that keeps it
   await running(s, web);
 
   const other = home === "n2" ? "n3" : "n2";
-  await expect(s.restoreCheckpoint(first)).rejects.toMatchObject({ code: "refused" });
-  await s.setDesired(web, "stop");
+  await expect(s.checkpoints.restore(first)).rejects.toMatchObject({ code: "refused" });
+  await s.containers.setDesired(web, "stop");
   await until("it to be stopped", () => stateOf(s, web) === AllocationState.EXITED);
-  expect(await s.restoreCheckpoint(first, other)).toBe(other);
+  expect(await s.checkpoints.restore(first, other)).toBe(other);
   await until("it to go on there", () => agents.some((one) => one.restored.get(web) === first));
   await running(s, web);
   expect(nodeOf(s, web)).toBe(other);
-  await s.removeCheckpoint(first);
+  await s.checkpoints.remove(first);
 });
 
 test("a stopped container stays on its lost node until an operator gives up its files", async () => {
@@ -182,15 +182,15 @@ test("a stopped container stays on its lost node until an operator gives up its 
   const { s, agents } = await up(cluster, 2);
   const [n1] = agents as [SimulatedAgent];
   const web = await runOn(s, "web", "n1");
-  await s.setDesired(web, "stop");
+  await s.containers.setDesired(web, "stop");
   await until("it to be stopped", () => stateOf(s, web) === AllocationState.EXITED);
   n1.mute(true);
   await fenced(s, "n1");
   expect(nodeOf(s, web)).toBe("n1");
-  await s.setDesired(web, "start");
-  await until("it to wait for its files", () => s.strandingOf(web)?.node === "n1");
+  await s.containers.setDesired(web, "start");
+  await until("it to wait for its files", () => s.failover.strandingOf(web)?.node === "n1");
   expect(s.why(web)?.staysBecause[0]).toMatch(/its files are on n1, which is lost/);
-  await s.giveUpFiles(web);
+  await s.failover.giveUpFiles(web);
   await until("it to run on n2", () => nodeOf(s, web) === "n2");
 });
 

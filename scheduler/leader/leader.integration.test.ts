@@ -22,7 +22,7 @@ test("a node is lost when it stops reporting, and ready when it reports again", 
   expect(s.status().warnings).toEqual([
     expect.stringMatching(/^node n1 is lost: no report for 0.3 s; its containers may still run there/),
   ]);
-  await expect(s.removeContainer(id, false)).rejects.toMatchObject({ code: "refused" });
+  await expect(s.containers.remove(id, false)).rejects.toMatchObject({ code: "refused" });
   n1.mute(false);
   await ready(s, "n1");
   expect(stateOf(s, id)).toBe(AllocationState.RUNNING);
@@ -44,7 +44,7 @@ test("a restarted nats-server does not make nodes lost", async () => {
     "reports to come in again",
     () => (s.runtime().node("n1")?.leaseMs ?? 0) > 0 && s.status().warnings.length === 0,
   );
-  await s.setSchedulable("n1", true);
+  await s.nodes.setSchedulable("n1", true);
   expect(s.status().logSequence).toBe(logSequence + 1);
 });
 
@@ -76,14 +76,14 @@ test("a node that shows another stream key is refused until an operator trusts i
   await until("a refusal", () => /godwit node trust n1/.test(n1.replies.at(-1)?.refusal ?? ""));
   expect(s.status().warnings).toContainEqual(expect.stringContaining("godwit node trust n1"));
   await until("its lease to end", () => s.state().nodes["n1"]?.state === NodeState.LOST);
-  await s.trustNodeKey("n1", n1.info.streamKey);
+  await s.nodes.trustKey("n1", n1.info.streamKey);
   await until("it to be taken in", () => s.state().nodes["n1"]?.state === NodeState.READY);
   expect(s.status().warnings).not.toContainEqual(expect.stringContaining("trust"));
   // Sources learn the new key before they send anything to n1.
   const id = await runOn(s, "web", "n2");
   const agent = agents[1] as SimulatedAgent;
   agent.script = { allows: (phase) => phase !== MigrationPhase.DUMPED };
-  await s.startMigration({
+  await s.migrations.start({
     containerId: id,
     to: "n1",
     mode: MigrationMode.AUTO,
@@ -149,7 +149,7 @@ test("a container that can never run is refused at once, one that may fit later 
   await using cluster = await SimulatedCluster.start();
   const { s, agents } = await cluster.up(2);
   const [n1] = agents as [SimulatedAgent];
-  const create = (rest: object): Promise<unknown> => s.createContainer(sampleSpec("web", rest));
+  const create = (rest: object): Promise<unknown> => s.containers.create(sampleSpec("web", rest));
   await expect(create({ image: "nginx" })).rejects.toMatchObject({
     code: "not-found",
     message: expect.stringMatching(/no image nginx/),
@@ -174,9 +174,9 @@ test("a container that can never run is refused at once, one that may fit later 
   });
 
   const first = await runOn(s, "first", "n1", memoryLimit(600));
-  await expect(s.createContainer(sampleSpec("first"))).rejects.toMatchObject({ code: "exists" });
+  await expect(s.containers.create(sampleSpec("first"))).rejects.toMatchObject({ code: "exists" });
   await runOn(s, "second", "n2", memoryLimit(700));
-  const { id } = await s.createContainer(sampleSpec("third", memoryLimit(500)));
+  const { id } = await s.containers.create(sampleSpec("third", memoryLimit(500)));
   await until("the reason", () => s.state().containers[id]?.placementFailure !== "");
   expect(s.state().containers[id]?.placementFailure).toBe(
     "no node fits: 2 of 2 lack 500 MiB of memory (n1 has most free: 424 MiB)",
@@ -185,11 +185,11 @@ test("a container that can never run is refused at once, one that may fit later 
     code: "refused",
     message: expect.stringMatching(/has no node yet: no node fits/),
   });
-  await s.removeContainer(first, true);
+  await s.containers.remove(first, true);
   await running(s, id);
   expect(s.state().containers[id]).toMatchObject({ placementFailure: "", allocation: { node: "n1" } });
   expect([...n1.held.keys()]).toEqual([id]);
-  await expect(s.removeImage("redis")).rejects.toMatchObject({
+  await expect(s.images.remove("redis")).rejects.toMatchObject({
     code: "refused",
     message: expect.stringMatching(/second, third/),
   });
@@ -198,7 +198,7 @@ test("a container that can never run is refused at once, one that may fit later 
 test("creating a container takes one log entry, which also places it", async () => {
   await using cluster = await SimulatedCluster.start();
   const { s } = await cluster.up(2);
-  const created = await Promise.all([1, 2].map((at) => s.createContainer(sampleSpec(`c${at}`))));
+  const created = await Promise.all([1, 2].map((at) => s.containers.create(sampleSpec(`c${at}`))));
   const nodes = created.map(({ id }) => s.state().containers[id]?.allocation?.node);
   expect(new Set(nodes)).toEqual(new Set(["n1", "n2"]));
 });
@@ -208,7 +208,7 @@ test("containers go to the least loaded node", async () => {
   const { s } = await cluster.up(3);
   const nodes: string[] = [];
   for (let at = 0; at < 6; at += 1) {
-    const { id } = await s.createContainer(sampleSpec(`c${at}`, memoryLimit(100)));
+    const { id } = await s.containers.create(sampleSpec(`c${at}`, memoryLimit(100)));
     await running(s, id);
     nodes.push(s.state().containers[id]?.allocation?.node ?? "");
   }
@@ -222,7 +222,7 @@ test("a container on a lost node can be removed by force, and its copy goes when
   const id = await runOn(s, "web", "n1");
   n1.mute(true);
   await until("n1 to be lost", () => s.state().nodes["n1"]?.state === NodeState.LOST);
-  await s.removeContainer(id, true);
+  await s.containers.remove(id, true);
   await until("it to be forgotten", () => s.state().containers[id] === undefined);
   n1.mute(false);
   await until("its copy to go", () => n1.held.size === 0);
@@ -236,7 +236,7 @@ test("a move that is not possible is refused with the reason", async () => {
   const plan =
     (rest: object): (() => unknown) =>
     () =>
-      s.planMove({
+      s.migrations.plan({
         containerId: id,
         mode: MigrationMode.AUTO,
         blackoutBudgetMs: 0,
@@ -254,10 +254,10 @@ test("a move that is not possible is refused with the reason", async () => {
   expect(plan({ to: "n1" })).toThrow(/already on n1/);
   expect(plan({ to: "n7" })).toThrow(/no node n7/);
   expect(plan({ mode: MigrationMode.POSTCOPY })()).toMatchObject({ mode: MigrationMode.POSTCOPY });
-  await s.setSchedulable("n2", false);
+  await s.nodes.setSchedulable("n2", false);
   expect(plan({ to: "n2" })).toThrow(/n2 is cordoned/);
   expect(plan({})).toThrow("web cannot be moved: no node fits: 1 of 1 cordoned");
-  await s.setDesired(id, "stop");
+  await s.containers.setDesired(id, "stop");
   await until("it to stop", () => stateOf(s, id) === AllocationState.EXITED);
   expect(plan({})).toThrow(/is stopped.*--stopped/);
   expect(plan({ stopped: true, mode: MigrationMode.PRECOPY })).toThrow(
@@ -271,7 +271,7 @@ test("a drain moves what it can and says why the rest stays", async () => {
   const { s, agents } = await cluster.up(2);
   const [, n2] = agents as [SimulatedAgent, SimulatedAgent];
   const stopped = await runOn(s, "asleep", "n1");
-  await s.setDesired(stopped, "stop");
+  await s.containers.setDesired(stopped, "stop");
   await runOn(s, "big", "n1", memoryLimit(600));
   await runOn(s, "blocker", "n2", memoryLimit(600));
   const moody = await runOn(s, "moody", "n1");
@@ -282,17 +282,19 @@ test("a drain moves what it can and says why the rest stays", async () => {
     fails: (phase, id) => (id === moody && phase === MigrationPhase.READY ? "no such cpu" : undefined),
   };
 
-  const planned = s.planDrain("n1");
+  const planned = s.maintenance.planDrain("n1");
   expect(planned).toMatchObject({
     state: "planned",
     remaining: [{ container: "moody", to: "n2" }, { container: "mover", to: "n2" }, { container: "asleep" }],
   });
-  await s.startDrain({ node: "n1", deadlineMs: 0, parallel: 2, force: false });
-  await expect(s.startDrain({ node: "n1", deadlineMs: 0, parallel: 2, force: false })).rejects.toMatchObject({
+  await s.maintenance.startDrain({ node: "n1", deadlineMs: 0, parallel: 2, force: false });
+  await expect(
+    s.maintenance.startDrain({ node: "n1", deadlineMs: 0, parallel: 2, force: false }),
+  ).rejects.toMatchObject({
     code: "refused",
   });
-  await until("the drain to end", () => s.drainProgress("n1")?.state !== "draining");
-  const progress = s.drainProgress("n1");
+  await until("the drain to end", () => s.maintenance.drainProgress("n1")?.state !== "draining");
+  const progress = s.maintenance.drainProgress("n1");
   expect(progress).toMatchObject({
     state: "failed",
     error: expect.stringMatching(/^cannot be moved: big \(no node fits: 1 of 1 lacks 600 MiB/),
@@ -316,19 +318,21 @@ test("a drain lets a running move finish after its deadline, and can be cancelle
   const id = await runOn(s, "web", "n1");
   n2.script = { allows: (phase) => phase !== MigrationPhase.READY };
   const drain = { node: "n1", deadlineMs: 0, parallel: 1, force: false };
-  await s.startDrain({ ...drain, deadlineMs: 200 });
-  await until("a while after the deadline", () => (s.drainProgress("n1")?.totalMs ?? 0) > 700);
-  expect(s.drainProgress("n1")?.state).toBe("draining");
+  await s.maintenance.startDrain({ ...drain, deadlineMs: 200 });
+  await until("a while after the deadline", () => (s.maintenance.drainProgress("n1")?.totalMs ?? 0) > 700);
+  expect(s.maintenance.drainProgress("n1")?.state).toBe("draining");
   const first = s.state().containers[id]?.migrationId ?? "";
-  await s.cancelDrain("n1");
-  expect(s.drainProgress("n1")?.state).toBe("cancelled");
-  await expect(s.cancelDrain("n1")).rejects.toMatchObject({ code: "refused" });
-  await s.startDrain(drain);
-  await s.setSchedulable("n1", true);
-  expect(s.drainProgress("n1")?.state).toBe("cancelled");
+  await s.maintenance.cancelDrain("n1");
+  expect(s.maintenance.drainProgress("n1")?.state).toBe("cancelled");
+  await expect(s.maintenance.cancelDrain("n1")).rejects.toMatchObject({ code: "refused" });
+  await s.maintenance.startDrain(drain);
+  await s.nodes.setSchedulable("n1", true);
+  expect(s.maintenance.drainProgress("n1")?.state).toBe("cancelled");
   n2.script = {};
   await ended(s, first);
-  await expect(s.startDrain({ ...drain, node: "n9" })).rejects.toMatchObject({ code: "not-found" });
+  await expect(s.maintenance.startDrain({ ...drain, node: "n9" })).rejects.toMatchObject({
+    code: "not-found",
+  });
 });
 
 test("watchers see changes and events as they happen", async () => {
@@ -347,14 +351,14 @@ test("watchers see changes and events as they happen", async () => {
   await until("past events", () => kinds.includes("node.joined"));
   await cluster.server.kill();
   await cluster.server.launch();
-  await s.addImage(sampleImage("other", "d"));
+  await s.images.add(sampleImage("other", "d"));
   await until("new events", () => kinds.filter((kind) => kind === "image.added").length === 2);
   expect(changes).toBeGreaterThan(0);
   stop.abort();
   await Promise.all([following, watching]);
   const again = await cluster.scheduler("s2");
   await again.lead();
-  await again.setSchedulable("n1", false);
+  await again.nodes.setSchedulable("n1", false);
   const all: string[] = [];
   await until("the newest event", async () => {
     all.length = 0;

@@ -49,10 +49,10 @@ test("a move can be cancelled while the target prepares", async () => {
   const { id } = await move(all.s, all.id, "n2");
   await phase(all.s, id, "target", MigrationPhase.PREPARING);
   expect(all.n1.desired?.allocations[0]?.migration?.copy).toBe(false);
-  await all.s.cancelMigration(id);
+  await all.s.migrations.cancel(id);
   expect(await ended(all.s, id)).toMatchObject({ state: MigrationState.ABORTED, error: "cancelled" });
   await asBefore(all);
-  await expect(all.s.cancelMigration(id)).rejects.toMatchObject({
+  await expect(all.s.migrations.cancel(id)).rejects.toMatchObject({
     code: "refused",
     message: expect.stringMatching(/was aborted/),
   });
@@ -66,7 +66,7 @@ test("a move can be cancelled while the container is frozen, which then thaws", 
   expect(all.n1.held.get(all.id)?.state).toBe(AllocationState.FROZEN);
   expect(all.s.runtime().container(all.id)?.state).toBe(AllocationState.FROZEN);
   expect(stateOf(all.s, all.id)).toBe(AllocationState.RUNNING);
-  await all.s.cancelMigration(id);
+  await all.s.migrations.cancel(id);
   await ended(all.s, id);
   await asBefore(all);
 });
@@ -115,13 +115,13 @@ test("a move is aborted when the container is stopped, and the container can be 
   all.n2.script = heldBefore(MigrationPhase.RESTORED);
   const { id } = await move(all.s, all.id, "n2");
   await phase(all.s, id, "source", MigrationPhase.DUMPED);
-  await all.s.setDesired(all.id, "stop");
+  await all.s.containers.setDesired(all.id, "stop");
   expect(all.s.state().migrations[id]).toMatchObject({
     state: MigrationState.ABORTED,
     error: "the container was stopped",
   });
   await until("the container to stop", () => stateOf(all.s, all.id) === AllocationState.EXITED);
-  await all.s.setDesired(all.id, "start");
+  await all.s.containers.setDesired(all.id, "start");
   await until("the container to run again", () => stateOf(all.s, all.id) === AllocationState.RUNNING);
   expect(all.s.state().containers[all.id]).toMatchObject({
     desired: DesiredState.RUNNING,
@@ -134,8 +134,8 @@ test("a move ends when the container is removed by force", async () => {
   all.n2.script = heldBefore(MigrationPhase.RESTORED);
   const { id } = await move(all.s, all.id, "n2");
   await phase(all.s, id, "source", MigrationPhase.DUMPED);
-  await expect(all.s.removeContainer(all.id, false)).rejects.toMatchObject({ code: "refused" });
-  await all.s.removeContainer(all.id, true);
+  await expect(all.s.containers.remove(all.id, false)).rejects.toMatchObject({ code: "refused" });
+  await all.s.containers.remove(all.id, true);
   await until("it to be forgotten", () => all.s.state().containers[all.id] === undefined);
   expect(all.n1.held.size + all.n2.held.size).toBe(0);
 });
@@ -190,7 +190,7 @@ test("a move cannot be cancelled after the switch", async () => {
   all.n2.script = heldBefore(MigrationPhase.RUNNING);
   const { id } = await move(all.s, all.id, "n2");
   await until("the switch", () => all.s.state().migrations[id]?.state === MigrationState.SWITCHED);
-  await expect(all.s.cancelMigration(id)).rejects.toMatchObject({
+  await expect(all.s.migrations.cancel(id)).rejects.toMatchObject({
     code: "refused",
     message: expect.stringMatching(/already belongs to the target/),
   });
@@ -256,7 +256,7 @@ test.each(["COPYING", "RESTORED", "RUNNING"] as const)(
     const next = await all.cluster.scheduler("s2");
     await next.lead();
     await until("the old leader to step down", () => !all.s.status().leading);
-    await expect(all.s.setSchedulable("n1", false)).rejects.toMatchObject({ code: "unavailable" });
+    await expect(all.s.nodes.setSchedulable("n1", false)).rejects.toMatchObject({ code: "unavailable" });
     all.n1.script = {};
     all.n2.script = {};
     expect((await ended(next, id)).state).toBe(MigrationState.FINISHED);

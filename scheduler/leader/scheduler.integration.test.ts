@@ -55,25 +55,30 @@ test("a cluster's life: join, run, move, abort, drain, remove, restart from the 
 
   n1.script = {};
   const second = await runOn(s, "db", "n2");
-  expect(s.planDrain("n2").remaining.map(({ container, to }) => ({ container, to }))).toEqual([
+  expect(s.maintenance.planDrain("n2").remaining.map(({ container, to }) => ({ container, to }))).toEqual([
     { container: "db", to: "n1" },
     { container: "web", to: "n1" },
   ]);
-  await s.startDrain({ node: "n2", deadlineMs: 0, parallel: 1, force: false });
-  await until("the drain to end", () => s.drainProgress("n2")?.state !== "draining");
-  expect(s.drainProgress("n2")).toMatchObject({ state: "drained", failed: [], remaining: [], error: "" });
+  await s.maintenance.startDrain({ node: "n2", deadlineMs: 0, parallel: 1, force: false });
+  await until("the drain to end", () => s.maintenance.drainProgress("n2")?.state !== "draining");
+  expect(s.maintenance.drainProgress("n2")).toMatchObject({
+    state: "drained",
+    failed: [],
+    remaining: [],
+    error: "",
+  });
   expect(
-    s
+    s.maintenance
       .drainProgress("n2")
       ?.moved.map((item) => item.container)
       .toSorted(),
   ).toEqual(["db", "web"]);
   expect(n2.held.size).toBe(0);
 
-  await expect(s.removeContainer(second, false)).rejects.toMatchObject({ code: "refused" });
-  await s.setDesired(second, "stop");
+  await expect(s.containers.remove(second, false)).rejects.toMatchObject({ code: "refused" });
+  await s.containers.setDesired(second, "stop");
   await until("db to stop", () => stateOf(s, second) === AllocationState.EXITED);
-  await s.removeContainer(second, false);
+  await s.containers.remove(second, false);
   await until("db to be gone", () => s.state().containers[second] === undefined && !n1.held.has(second));
 
   const kinds: string[] = [];
@@ -124,7 +129,7 @@ test("a cluster's life: join, run, move, abort, drain, remove, restart from the 
     code: "exhausted",
     message: "web cannot be moved: no node fits: 1 of 1 cordoned",
   });
-  await again.setSchedulable("n2", true);
+  await again.nodes.setSchedulable("n2", true);
   expect(await ended(again, (await move(again, id)).id)).toMatchObject({
     to: "n2",
     state: MigrationState.FINISHED,

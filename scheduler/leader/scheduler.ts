@@ -1,10 +1,9 @@
 /** One scheduler process: its replica of the state and, while it leads, the leader's work. */
 
+import { setTimeout as delay } from "node:timers/promises";
 import type { Logger } from "pino";
 import type { Event } from "../../proto/gen/godwit/v1/api.ts";
-import type { Command, Container, ContainerUpdated, Migration } from "../../proto/gen/godwit/v1/log.ts";
 import type { Disk } from "../../proto/gen/godwit/v1/scheduler.ts";
-import type { ContainerSpec, Image } from "../../proto/gen/godwit/v1/spec.ts";
 import { Committer } from "../log/committer.ts";
 import type { Link } from "../log/link.ts";
 import { idFrom, type Machine } from "../log/machine.ts";
@@ -13,20 +12,16 @@ import type { Applied } from "../log/replica.ts";
 import { takeSnapshot } from "../log/snapshots.ts";
 import { Snapshotter } from "../log/snapshotter.ts";
 import { formatBytes, formatSeconds } from "../model/quantity.ts";
-import { happeningsOf, type Happening } from "../resources/events.ts";
+import { eventsOf, projectOfEvent } from "../resources/events.ts";
 import type { ObservedMoves } from "../plan/observed-cluster.ts";
 import { backupWarnings } from "../resources/backups/schedule.ts";
 import { volumeWarnings } from "../plan/volume-warnings.ts";
 import { definitionsWarnings } from "../resources/backups/definitions.ts";
 import { storageWarnings } from "../plan/storage-warnings.ts";
-import { strandedWarning, strandingOf, type Stranding } from "../plan/stranded.ts";
-import type { DrainOptions, DrainProgress, ReturnOptions } from "../maintenance.ts";
+import { strandedWarning } from "../plan/stranded.ts";
 import type {
   DeepReadonlyState,
   LogServer,
-  MovePlan,
-  MoveRequest,
-  NodeRemoval,
   Runtime,
   Scheduler,
   SchedulerMember,
@@ -37,34 +32,20 @@ import { isRepeated } from "../state/requests.ts";
 import { entryWarnings } from "../plan/entry.ts";
 import { forgetTouched } from "../state/touched.ts";
 import { UNSEEN, whyOf, type WhyView } from "../plan/movable.ts";
-import { BalanceOperations } from "../resources/balancing/resource.ts";
 import { Changes } from "./requests/changes.ts";
-import { Checkpoints } from "../resources/checkpoints/resource.ts";
-import { giveUpFiles, setFailover } from "../resources/failover/resource.ts";
-import { KeptOperations } from "../resources/kept/resource.ts";
-import { LimitsOperations, limitsWarning } from "../resources/limits/resource.ts";
+import { limitsWarning } from "../resources/limits/resource.ts";
 import { machineWarnings, stuckWarnings } from "./requests/machine-warnings.ts";
 import { Leader } from "./leader.ts";
 import { commandForAll } from "../state/log-version.ts";
-import { MaintenanceOperations } from "../resources/maintenance/resource.ts";
 import { Membership } from "./election/membership.ts";
-import { NodeOperations } from "../resources/nodes/resource.ts";
 import { nodeWarnings } from "./requests/node-warnings.ts";
-import { Operations } from "../resources/containers/resource.ts";
-import { PlacementOperations } from "../resources/placement/resource.ts";
 import { runtimeOf } from "./requests/runtime.ts";
-import { ServiceOperations } from "../resources/services/resource.ts";
-import type { Admissions } from "../public-admissions.ts";
-import { projectOfHappening } from "../resources/access/events.ts";
-import type { Access } from "../public-access.ts";
-import type { Outcome } from "../state/rejection.ts";
-import { accessOperations, isBookkeeping } from "../resources/access/resource.ts";
-import { withItsAuthor } from "./requests/request.ts";
-import { admissionOperations } from "../resources/invitations/resource.ts";
-import { BackupOperations } from "../resources/backups/resource.ts";
+import { isBookkeeping } from "../resources/access/resource.ts";
+import { withItsAuthor, requestId, takeRequestId } from "./requests/request.ts";
 import { initialSettings } from "./election/initial-settings.ts";
-import { NetworkOperations } from "../resources/networks/resource.ts";
-import { VolumeOperations } from "../resources/volumes/resource.ts";
+import { operationsOf, type ResourceOperations } from "../resources/all.ts";
+import type { OperationsContext } from "../resources/operations.ts";
+import type { EventDraft } from "../resources/event.ts";
 
 /** Schedulers announce the entries that they append. This interval finds entries whose announcement was lost. */
 const LOOK_AT_LOG_MS = 5_000;
@@ -86,32 +67,19 @@ export interface RunningSchedulerOptions {
   readonly opened: OpenedLog;
 }
 
+// oxlint-disable-next-line typescript/no-unsafe-declaration-merging -- the constructor assigns these members
+export interface RunningScheduler extends ResourceOperations {}
+
 export class RunningScheduler implements Scheduler {
   readonly id: string;
   readonly #options: RunningSchedulerOptions;
   readonly #committer: Committer;
   readonly #snapshotter: Snapshotter;
-  readonly #operations: Operations;
-  readonly #nodes: NodeOperations;
-  readonly #maintenance: MaintenanceOperations;
-  readonly #checkpoints: Checkpoints;
   readonly #membership: Membership;
-  readonly services: ServiceOperations;
-  readonly balancing: BalanceOperations;
-  readonly placement: PlacementOperations;
-  readonly kept: KeptOperations;
-  readonly volumes: VolumeOperations;
-  readonly networks: NetworkOperations;
-  readonly admissions: Admissions;
-  readonly access: Access;
-  readonly backups: BackupOperations;
-  readonly limits: LimitsOperations;
-  readonly #propose = (command: Command): Promise<Outcome> =>
-    this.#committer.propose(withItsAuthor(commandForAll(command, this.#membership.logVersion)));
   readonly #changes = new Changes();
   readonly #cleanup = new DisposableStack();
   /** Events of the entry that is being applied, one list for each command. */
-  #happenings: Happening[][] = [];
+  #drafts: EventDraft[][] = [];
   /**
    * True once the log was replayed: entries applied from then on are new, and not those of a
    * leader that may be long gone.
@@ -147,12 +115,10 @@ export class RunningScheduler implements Scheduler {
       together: (commands) => this.#leader?.placeAtOnce(commands) ?? [],
       settings: () => initialSettings(this.#membership.logVersion),
       onCommand: (command) =>
-        this.#happenings.push(
+        this.#drafts.push(
           isRepeated(replica.cluster, command)
             ? []
-            : happeningsOf(replica.cluster, command).map((one) =>
-                this.#withProject({ ...one, by: command.by }),
-              ),
+            : eventsOf(replica.cluster, command).map((one) => this.#withProject({ ...one, by: command.by })),
         ),
       onApplied: (applied) => this.#onApplied(applied),
     });
@@ -161,39 +127,20 @@ export class RunningScheduler implements Scheduler {
       committer: this.#committer,
       onElected: () => this.#beginToLead(),
     });
-    const logVersion = (): number => this.#membership.logVersion;
-    this.services = new ServiceOperations(replica.cluster, this.#propose, logVersion);
-    this.#operations = new Operations(replica.cluster, this.#propose, machine, () => this.#seen, logVersion);
-    this.#nodes = new NodeOperations(replica.cluster, this.#propose, logVersion);
-    this.#checkpoints = new Checkpoints(replica.cluster, this.#propose, machine, () => this.#seen);
-    this.balancing = new BalanceOperations({
+    const context: OperationsContext = {
       cluster: replica.cluster,
-      propose: this.#propose,
+      append: (command) =>
+        this.#committer.propose(withItsAuthor(commandForAll(command, this.#membership.logVersion))),
+      logVersion: () => this.#membership.logVersion,
+      reports: () => this.#leader?.reports,
+      requestId,
+      takeRequestId,
       nowMs: () => machine.nowMs(),
       newId: () => idFrom(machine),
-      reports: () => this.#leader?.reports,
-    });
-    this.#maintenance = new MaintenanceOperations({
-      cluster: replica.cluster,
-      propose: this.#propose,
-      seen: () => this.#seen,
-      machine,
-      logVersion,
-    });
-    this.placement = new PlacementOperations(replica.cluster, this.#propose, () => this.#seen, logVersion);
-    this.kept = new KeptOperations(replica.cluster, this.#propose, machine);
-    const shared = {
-      cluster: replica.cluster,
-      propose: this.#propose,
-      logVersion,
-      machine,
+      newKey: () => Buffer.from(machine.randomHex(32), "hex"),
+      sleep: (ms) => delay(ms),
     };
-    this.volumes = new VolumeOperations({ ...shared, seen: () => this.#seen });
-    this.networks = new NetworkOperations(shared);
-    this.admissions = admissionOperations({ ...shared, nowMs: () => machine.nowMs() });
-    this.access = accessOperations(shared);
-    this.backups = new BackupOperations(shared);
-    this.limits = new LimitsOperations(replica.cluster, this.#propose, logVersion);
+    Object.assign(this, operationsOf(context));
     this.#cleanup.use(log.onForeignAppend(() => this.#committer.catchUp()));
     this.#cleanup.use(machine.every(LOOK_AT_LOG_MS, () => this.#committer.catchUp()));
     this.#cleanup.use(link.onReconnect(() => this.#committer.catchUp()));
@@ -249,8 +196,8 @@ export class RunningScheduler implements Scheduler {
   #onApplied({ bytes, entry, outcomes, sequence }: Applied): void {
     // A scheduler that does not lead sends no orders, and it sends all of them again once it leads.
     if (this.#leader === undefined) forgetTouched(this.#cluster);
-    const happened = this.#happenings.filter((_, position) => outcomes[position] === undefined).flat();
-    this.#happenings = [];
+    const happened = this.#drafts.filter((_, position) => outcomes[position] === undefined).flat();
+    this.#drafts = [];
     this.#options.opened.events.add(
       happened.map((one) => ({ atMs: entry.atMs, sequence, ...this.#withProject(one) })),
     );
@@ -265,8 +212,8 @@ export class RunningScheduler implements Scheduler {
   }
 
   /** This is tried before and after a command, which may remove or create the event's subject. */
-  #withProject(happening: Happening): Happening {
-    return { ...happening, project: happening.project ?? projectOfHappening(this.#cluster, happening) };
+  #withProject(draft: EventDraft): EventDraft {
+    return { ...draft, project: draft.project ?? projectOfEvent(this.#cluster, draft) };
   }
 
   #stepDownIfOvertaken(): void {
@@ -388,102 +335,6 @@ export class RunningScheduler implements Scheduler {
   }
   changes(signal: AbortSignal): AsyncIterable<void> {
     return this.#changes.watch(signal);
-  }
-
-  addImage(image: Image): Promise<void> {
-    return this.#operations.addImage(image);
-  }
-  removeImage(name: string, keepsContent?: true): Promise<void> {
-    return this.#operations.removeImage(name, keepsContent);
-  }
-  createContainer(spec: ContainerSpec): Promise<Pick<Container, "id">> {
-    return this.#operations.createContainer(spec);
-  }
-  setDesired(containerId: string, action: "start" | "stop" | "restart"): Promise<void> {
-    return this.#operations.setDesired(containerId, action);
-  }
-  updateContainer(update: ContainerUpdated): Promise<void> {
-    return this.#operations.updateContainer(update);
-  }
-  removeContainer(containerId: string, force: boolean): Promise<void> {
-    return this.#operations.removeContainer(containerId, force);
-  }
-  planMove(request: MoveRequest): MovePlan {
-    return this.#operations.planMove(request);
-  }
-  startMigration(request: MoveRequest): Promise<Migration> {
-    return this.#operations.startMigration(request);
-  }
-  cancelMigration(id: string): Promise<void> {
-    return this.#operations.cancelMigration(id);
-  }
-  setVerifyMoves(enabled: boolean): Promise<void> {
-    return this.#operations.setVerifyMoves(enabled);
-  }
-
-  setDirectMoves(enabled: boolean): Promise<void> {
-    return this.#operations.setDirectMoves(enabled);
-  }
-  trustNodeKey(node: string, key: Uint8Array): Promise<void> {
-    return this.#nodes.trustNodeKey(node, key);
-  }
-  setSchedulable(node: string, schedulable: boolean): Promise<void> {
-    return this.#nodes.setSchedulable(node, schedulable);
-  }
-  removeNode(node: string, isOff: boolean): Promise<NodeRemoval> {
-    return this.#nodes.removeNode(node, isOff, this.#seen);
-  }
-  setNodeZone(node: string, zone: string): Promise<void> {
-    return this.#nodes.setNodeZone(node, zone);
-  }
-  putOutNode(node: string): Promise<readonly string[]> {
-    return this.#nodes.putOutNode(node);
-  }
-  planDrain(node: string, options?: Partial<Pick<DrainOptions, "deadlineMs" | "force">>): DrainProgress {
-    return this.#maintenance.planDrain(node, options);
-  }
-  startDrain(options: DrainOptions): Promise<void> {
-    return this.#maintenance.startDrain(options);
-  }
-  cancelDrain(node: string): Promise<void> {
-    return this.#maintenance.cancelDrain(node);
-  }
-  createCheckpoint(containerId: string): Promise<string> {
-    return this.#checkpoints.createCheckpoint(containerId);
-  }
-  restoreCheckpoint(id: string, node?: string): Promise<string> {
-    return this.#checkpoints.restoreCheckpoint(id, node);
-  }
-  removeCheckpoint(id: string): Promise<void> {
-    return this.#checkpoints.removeCheckpoint(id);
-  }
-  strandingOf(containerId: string): Stranding | undefined {
-    const container = this.#cluster.state.containers[containerId];
-    return container === undefined ? undefined : strandingOf(this.#cluster, container);
-  }
-  giveUpFiles(containerId: string): Promise<void> {
-    return giveUpFiles(
-      { cluster: this.#cluster, propose: this.#propose, seen: () => this.#seen },
-      containerId,
-    );
-  }
-  setFailover(enabled: boolean): Promise<void> {
-    return setFailover(this.#propose, enabled);
-  }
-  drainProgress(node: string): DrainProgress | undefined {
-    return this.#maintenance.drainProgress(node);
-  }
-  planReturn(node: string): DrainProgress {
-    return this.#maintenance.planReturn(node);
-  }
-  startReturn(options: ReturnOptions): Promise<void> {
-    return this.#maintenance.startReturn(options);
-  }
-  cancelReturn(node: string): Promise<void> {
-    return this.#maintenance.cancelReturn(node);
-  }
-  returnProgress(node: string): DrainProgress | undefined {
-    return this.#maintenance.returnProgress(node);
   }
 
   events(options: { sinceMs: number; follow: boolean; signal: AbortSignal }): AsyncIterable<Event> {

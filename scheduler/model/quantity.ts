@@ -28,3 +28,7 @@ export const someOf = (names: readonly string[], most = 3): string =>
   names.length <= most
     ? names.join(", ")
     : `${names.slice(0, most).join(", ")} and ${names.length - most} more`;
+
+/** Example: "2026-01-31T12:00:00.000Z". The linter allows no other use of `Date` in pure code. */
+// oxlint-disable-next-line no-restricted-globals
+export const formatTime = (ms: number): string => new Date(ms).toISOString();

@@ -3,10 +3,11 @@
 import type { Command } from "../../proto/gen/godwit/v1/log.ts";
 
 type Variant = NonNullable<Command["command"]>;
-type ValueOf<C extends Variant["$case"]> = Extract<Variant, { $case: C }>["value"];
+export type CommandName = Variant["$case"];
+export type ValueOf<C extends CommandName> = Extract<Variant, { $case: C }>["value"];
 
 /** Example: `command("migrationSwitched", { id })` */
-export const command = <C extends Variant["$case"]>($case: C, value: ValueOf<C>): Command => ({
+export const command = <C extends CommandName>($case: C, value: ValueOf<C>): Command => ({
   command: { $case, value } as Variant,
 });
 

@@ -25,7 +25,7 @@ import {
 } from "../../proto/gen/godwit/v1/checkpoint.ts";
 import { nodeAddress, OVERLAY_MTU, PREFIX_LENGTH, VXLAN_ID } from "../model/network.ts";
 import { addressesOf } from "../state/addresses.ts";
-import { imageOf } from "../resources/images/commands.ts";
+import { imageOf } from "../state/image-of.ts";
 import { isPutOut } from "../state/removed-hosts.ts";
 import { chainOf } from "../state/checkpoint-chain.ts";
 import type { Cluster } from "../state/cluster.ts";

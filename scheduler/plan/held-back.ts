@@ -7,6 +7,7 @@ import type { Command, Container } from "../../proto/gen/godwit/v1/log.ts";
 import { nameOf, type Cluster } from "../state/cluster.ts";
 import { isSuspect } from "../state/held-back.ts";
 import { command } from "./command.ts";
+import { formatTime } from "../model/quantity.ts";
 
 const FIRST_WAIT_MS = 2 * 60_000;
 const GROWTH = 5;
@@ -36,7 +37,6 @@ export const holdingOf = ({ state }: Cluster, container: Container, nowMs: numbe
 export const heldBackReason = ({ state }: Cluster, container: Container): string | undefined => {
   const { allocation, heldBack } = container;
   if (allocation === undefined || !isSuspect(state.nodes, container)) return undefined;
-  const when =
-    heldBack?.epoch === allocation.epoch ? ` at ${new Date(heldBack.untilMs).toISOString()}` : " later";
+  const when = heldBack?.epoch === allocation.epoch ? ` at ${formatTime(heldBack.untilMs)}` : " later";
   return `${allocation.node} was lost while it first started this container, possibly because of it: another node tries${when}; to try now, "godwit start --anew ${nameOf(container)}"`;
 };

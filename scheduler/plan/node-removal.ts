@@ -1,7 +1,6 @@
 /** Says what the removal of a lost node means for its containers and volumes. Pure. */
 
 import { type Container, DesiredState } from "../../proto/gen/godwit/v1/log.ts";
-import type { NodeRemoval } from "../public.ts";
 import { isHeldBySource } from "../resources/migrations/commands.ts";
 import { replicaFitCheck } from "../resources/volumes/commands.ts";
 import { completeCheckpoints } from "../state/checkpoint-fit.ts";
@@ -12,6 +11,16 @@ import type { ObservedNodes } from "./observed-cluster.ts";
 import { choosePlacement } from "./placement/choose-node.ts";
 import { allCopiedAtMs } from "./volume-health.ts";
 import { wayOut } from "./volume-warnings.ts";
+import { formatTime } from "../model/quantity.ts";
+
+export interface NodeRemoval {
+  /** Names of the containers that are resumed from their frozen copy on the source host of their move. */
+  readonly returned: readonly string[];
+  /** Names of the containers that are placed again and restarted from their image. */
+  readonly placedAnew: readonly string[];
+  /** Says what happens to the other containers, and to volumes without a container. */
+  readonly notices: readonly string[];
+}
 
 /** Returns what happens to the container; undefined means that it simply restarts from its image. */
 function fateOf(cluster: Cluster, seen: ObservedNodes, container: Container): string | undefined {
@@ -24,12 +33,12 @@ function fateOf(cluster: Cluster, seen: ObservedNodes, container: Container): st
   if (volume !== undefined) {
     const obstacle = replicaFitCheck(cluster, container, volume.replicaNode)?.message;
     return obstacle === undefined
-      ? `restarts from its image on ${volume.replicaNode}, with its volumes as they were at ${new Date(atMs).toISOString()}`
+      ? `restarts from its image on ${volume.replicaNode}, with its volumes as they were at ${formatTime(atMs)}`
       : `waits, because ${obstacle}`;
   }
   const [checkpoint] = needsItsFiles(container) ? completeCheckpoints(cluster, container.id) : [];
   if (checkpoint !== undefined)
-    return `is restored from its checkpoint of ${new Date(checkpoint.startedAtMs).toISOString()} as soon as ${checkpoint.keepers.join(" or ")} can take it`;
+    return `is restored from its checkpoint of ${formatTime(checkpoint.startedAtMs)} as soon as ${checkpoint.keepers.join(" or ")} can take it`;
   const placement = choosePlacement(cluster, container);
   return "failure" in placement ? `waits, because ${placement.failure}` : undefined;
 }

@@ -7,7 +7,7 @@ import { Drive, idOf } from "../testing/drive.ts";
 import { FakeObservedCluster } from "../testing/fake-observed-cluster.ts";
 import { command } from "./command.ts";
 import { viewDrain } from "./drain.ts";
-import { happeningsOf } from "../resources/events.ts";
+import { eventsOf } from "../resources/events.ts";
 import { planMigrations, RELEASE_SILENCE_MS } from "./migrations.ts";
 import { stalledReason } from "./stalled-migration.ts";
 
@@ -135,7 +135,7 @@ describe("a source that is gone", () => {
     expect(all.plan()).toEqual(LOST(reason));
     const [lost] = planMigrations(all.drive.cluster, all.observed, 0);
     if (lost === undefined) throw new Error("nothing is planned");
-    expect(happeningsOf(all.drive.cluster, lost)).toMatchObject([
+    expect(eventsOf(all.drive.cluster, lost)).toMatchObject([
       {
         kind: "migration.lost",
         subject: "web",
@@ -190,7 +190,7 @@ describe("a source that is gone", () => {
     const all = new Filling();
     all.node("n1", NodeState.LOST);
     const removed = command("nodeRemoved", { node: "n1" });
-    expect(happeningsOf(all.drive.cluster, removed)).toMatchObject([
+    expect(eventsOf(all.drive.cluster, removed)).toMatchObject([
       { kind: "node.removed" },
       { kind: "migration.lost", subject: "web" },
     ]);

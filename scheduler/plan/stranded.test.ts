@@ -13,7 +13,7 @@ import { Drive, idOf } from "../testing/drive.ts";
 import { FakeObservedCluster } from "../testing/fake-observed-cluster.ts";
 import { sampleNode } from "../testing/sample.ts";
 import { command } from "./command.ts";
-import { happeningsOf } from "../resources/events.ts";
+import { eventsOf } from "../resources/events.ts";
 import { WaitingRoom } from "./placement/waiting-room.ts";
 import { reconcile } from "./reconcile.ts";
 import { strandedWarning, strandingOf } from "./stranded.ts";
@@ -173,7 +173,7 @@ describe("giving up a container's files", () => {
       const scene = new Scene();
       scene.drive.run(WEB, "web", "n1", spec);
       scene.lose();
-      expect(happeningsOf(scene.drive.cluster, giveUp())).toMatchObject([
+      expect(eventsOf(scene.drive.cluster, giveUp())).toMatchObject([
         { kind: "container.given-up", subject: "web" },
       ]);
       scene.drive.must(giveUp());

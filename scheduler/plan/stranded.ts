@@ -12,6 +12,7 @@ import { nameOf, type Cluster } from "../state/cluster.ts";
 import { needsItsFiles, unfencedStorage, whyItWaits } from "../state/failover.ts";
 import { volumesOf } from "../state/volumes.ts";
 import { heldBackReason } from "./held-back.ts";
+import { formatTime } from "../model/quantity.ts";
 
 const MAX_NAMES = 5;
 
@@ -76,7 +77,7 @@ export const strandingOf = (cluster: Cluster, container: Container): Stranding |
   const reason =
     checkpoint === undefined
       ? `${where}, and it has no checkpoint: it continues when ${allocation.node} is back; to give these files up and restart it from its image, "godwit start --anew ${name}"`
-      : `${where}: it is restored from its checkpoint of ${new Date(checkpoint.startedAtMs).toISOString()} as soon as ${checkpoint.keepers.join(" or ")} can take it${orBack}`;
+      : `${where}: it is restored from its checkpoint of ${formatTime(checkpoint.startedAtMs)} as soon as ${checkpoint.keepers.join(" or ")} can take it${orBack}`;
   return { node: allocation.node, reason };
 };
 

@@ -1,7 +1,7 @@
 /** Warns of volumes that cannot be used, or whose node could not fail now without a larger loss than was promised. Pure. */
 
 import type { Volume } from "../../proto/gen/godwit/v1/volume.ts";
-import { formatSeconds, someOf } from "../model/quantity.ts";
+import { formatSeconds, someOf, formatTime } from "../model/quantity.ts";
 import { replicaFitCheck } from "../resources/volumes/commands.ts";
 import { type Cluster, nameOf } from "../state/cluster.ts";
 import { userOf, volumesOf } from "../state/volumes.ts";
@@ -21,7 +21,7 @@ export function wayOut(cluster: Cluster, seen: ObservedNodes, volume: Volume): s
     return 'there is no complete replica; "godwit kept ls" and "godwit backup ls" list other copies';
   const how =
     user === undefined ? `volume move ${volume.name} ${volume.replicaNode}` : `start --anew ${nameOf(user)}`;
-  return `"godwit ${how}" continues with the replica on ${volume.replicaNode}, which has the files of ${new Date(atMs).toISOString()}`;
+  return `"godwit ${how}" continues with the replica on ${volume.replicaNode}, which has the files of ${formatTime(atMs)}`;
 }
 
 function filesWarning(cluster: Cluster, seen: ObservedNodes, volume: Volume): string | undefined {

@@ -3,7 +3,7 @@ import { command } from "../plan/command.ts";
 import { digestOf, sampleImage } from "../testing/sample.ts";
 import { ServiceWorld, webSpec } from "../testing/service-world.ts";
 import { definitionsWarnings } from "../resources/backups/definitions.ts";
-import { imageOf } from "../resources/images/commands.ts";
+import { imageOf } from "./image-of.ts";
 
 const restoring = (name: string, expectedVersion = 0) => {
   const list = [{ name, image: "restored/web", imageDigest: digestOf("f"), created: false }];

@@ -1,15 +1,15 @@
 import { expect, test } from "vitest";
 import { Feature } from "../../proto/contract/sandbox.ts";
 import { MigrationMode } from "../../proto/gen/godwit/v1/spec.ts";
-import type { Machine } from "../log/machine.ts";
 import { checkKnownToAll } from "./log-version.ts";
-import { Operations } from "../resources/containers/resource.ts";
+import { MigrationOperations } from "../resources/migrations/resource.ts";
 import { templateChange } from "../model/service-policy.ts";
 import { changedSettings } from "../model/spec-update.ts";
 import { command } from "../plan/command.ts";
 import { Drive, idOf } from "../testing/drive.ts";
 import { sampleNode, sampleSpec } from "../testing/sample.ts";
 import { verificationOf } from "./verification.ts";
+import { contextOf } from "../testing/operations-context.ts";
 
 /** n1 and n2 can verify, and the agent of n3 has an earlier version. The container runs on n1. */
 const open = (ofCluster?: boolean, verifyMoves?: boolean): Drive => {
@@ -60,15 +60,11 @@ test.each([
 
 test("nothing about verification is written while a scheduler runs that does not know it", async () => {
   const drive = open();
-  const operations = new Operations(
-    drive.cluster,
-    async (one) => drive.try(one),
-    {} as Machine,
-    () => expect.unreachable(),
-    () => 13,
+  const operations = new MigrationOperations(
+    contextOf(drive, { reports: () => expect.unreachable(), logVersion: () => 13 }),
   );
   const move = { containerId: idOf(1), mode: MigrationMode.AUTO, blackoutBudgetMs: 0, reason: "operator" };
-  expect(() => operations.planMove({ ...move, verify: true })).toThrow("earlier version");
+  expect(() => operations.plan({ ...move, verify: true })).toThrow("earlier version");
   await expect(operations.setVerifyMoves(true)).rejects.toThrow("earlier version");
   expect(() => checkKnownToAll({ verifyMoves: false }, 13)).toThrow("earlier version");
 });

@@ -51,7 +51,7 @@ export class SimulatedCluster implements AsyncDisposable {
     const s = await this.scheduler("s1", options);
     const agents: SimulatedAgent[] = [];
     for (let at = 1; at <= nodes; at += 1) agents.push(await this.agent(`n${at}`));
-    await s.addImage(sampleImage());
+    await s.images.add(sampleImage());
     await ready(s, ...agents.map((agent) => agent.info.name));
     return { s, agents };
   }
@@ -70,7 +70,7 @@ export const ended = async (s: Scheduler, id: string): Promise<Migration> => {
   return s.state().migrations[id] as Migration;
 };
 export const move = (s: Scheduler, containerId: string, to?: string): Promise<Migration> =>
-  s.startMigration({
+  s.migrations.start({
     containerId,
     mode: MigrationMode.AUTO,
     blackoutBudgetMs: 0,
@@ -83,7 +83,7 @@ export const runOn = async (
   node: string,
   spec: Partial<ContainerSpec> = {},
 ): Promise<string> => {
-  const { id } = await s.createContainer(sampleSpec(name, { node, ...spec }));
+  const { id } = await s.containers.create(sampleSpec(name, { node, ...spec }));
   await running(s, id);
   return id;
 };

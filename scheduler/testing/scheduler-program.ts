@@ -43,10 +43,12 @@ async function work(question: Question): Promise<Partial<Answer>> {
       await scheduler.confirm();
       return {};
     case "create":
-      await scheduler.addImage(sampleImage());
-      return { container: (await scheduler.createContainer(sampleSpec(question.name))).id };
+      await scheduler.images.add(sampleImage());
+      return { container: (await scheduler.containers.create(sampleSpec(question.name))).id };
     case "restart":
-      await withRequest(question.request, () => scheduler.setDesired(question.container, "restart"));
+      await withRequest(question.request, () =>
+        scheduler.containers.setDesired(question.container, "restart"),
+      );
       return { generation: generationOf(question.container) };
   }
 }

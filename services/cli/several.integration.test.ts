@@ -57,7 +57,7 @@ beforeAll(async () => {
   stack.defer(() => rm(folder, { recursive: true }));
   for (const id of ["s1", "s2", "s3"]) await start(nats, folder, id);
   stack.use(await SimulatedAgent.start(nats.url, "n1"));
-  await schedulers[0]?.addImage(sampleImage());
+  await schedulers[0]?.images.add(sampleImage());
 });
 afterAll(async () => {
   await stack.disposeAsync();

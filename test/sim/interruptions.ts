@@ -13,7 +13,9 @@ export const scheduleInterruptions = (cluster: SimCluster, operator: Operator, u
   const askIn = (ms: number, id: string, action: "start" | "stop"): void => {
     world.after(ms, undefined, () => {
       if (world.nowMs < untilMs)
-        operator.ask(`${action} of a restore`, () => silent((scheduler) => scheduler.setDesired(id, action)));
+        operator.ask(`${action} of a restore`, () =>
+          silent((scheduler) => scheduler.containers.setDesired(id, action)),
+        );
     });
   };
   referee.onRestore = (id) => {

@@ -168,7 +168,7 @@ export const DRAWS: Readonly<Record<string, readonly [weight: number, draw: Draw
       if (name === undefined) return undefined;
       const wanted = spec(name, from);
       return async (scheduler) => {
-        const { id } = await scheduler.createContainer(wanted);
+        const { id } = await scheduler.containers.create(wanted);
         return { what: "run", identity: `containerCreated ${id}` };
       };
     },
@@ -179,7 +179,7 @@ export const DRAWS: Readonly<Record<string, readonly [weight: number, draw: Draw
       const container = random.maybe(containers(asked));
       if (container === undefined) return undefined;
       const action = random.pick(["start", "start", "start", "stop", "restart"] as const);
-      return silent((scheduler) => scheduler.setDesired(container.id, action));
+      return silent((scheduler) => scheduler.containers.setDesired(container.id, action));
     },
   ],
   remove: [
@@ -188,7 +188,7 @@ export const DRAWS: Readonly<Record<string, readonly [weight: number, draw: Draw
       const container = random.maybe(containers(asked));
       if (container === undefined) return undefined;
       const force = random.chance(0.5);
-      return silent((scheduler) => scheduler.removeContainer(container.id, force));
+      return silent((scheduler) => scheduler.containers.remove(container.id, force));
     },
   ],
   move: [
@@ -226,7 +226,7 @@ export const DRAWS: Readonly<Record<string, readonly [weight: number, draw: Draw
         ...(random.chance(0.5) ? { to } : {}),
       };
       return async (scheduler) => {
-        const { id } = await scheduler.startMigration(request);
+        const { id } = await scheduler.migrations.start(request);
         return { what: "move", identity: `migrationStarted ${id}` };
       };
     },
@@ -240,14 +240,14 @@ export const DRAWS: Readonly<Record<string, readonly [weight: number, draw: Draw
       const migration = random.maybe(running);
       return migration === undefined
         ? undefined
-        : silent((scheduler) => scheduler.cancelMigration(migration.id));
+        : silent((scheduler) => scheduler.migrations.cancel(migration.id));
     },
   ],
   cordon: [
     2,
     (_, { random, cluster }) => {
       const [{ name }, schedulable] = [random.pick(cluster.machines), random.chance(0.6)];
-      return silent((scheduler) => scheduler.setSchedulable(name, schedulable));
+      return silent((scheduler) => scheduler.nodes.setSchedulable(name, schedulable));
     },
   ],
   drain: [
@@ -261,14 +261,14 @@ export const DRAWS: Readonly<Record<string, readonly [weight: number, draw: Draw
         evacuate: random.chance(0.4),
         all: random.chance(0.5),
       };
-      return silent((scheduler) => scheduler.startDrain(drain));
+      return silent((scheduler) => scheduler.maintenance.startDrain(drain));
     },
   ],
   cancelDrain: [
     1,
     (_, { random, cluster }) => {
       const { name } = random.pick(cluster.machines);
-      return silent((scheduler) => scheduler.cancelDrain(name));
+      return silent((scheduler) => scheduler.maintenance.cancelDrain(name));
     },
   ],
   removeNode: [
@@ -277,7 +277,7 @@ export const DRAWS: Readonly<Record<string, readonly [weight: number, draw: Draw
       const machine = random.pick(cluster.machines);
       const isOff = !machine.isUp;
       if (isOff) cluster.keepOff(machine, KEPT_OFF_MS);
-      return silent((scheduler) => scheduler.removeNode(machine.name, isOff));
+      return silent((scheduler) => scheduler.nodes.remove(machine.name, isOff));
     },
   ],
   giveBack: [
@@ -287,8 +287,8 @@ export const DRAWS: Readonly<Record<string, readonly [weight: number, draw: Draw
       const isCancelled = random.chance(0.2);
       return silent((scheduler) =>
         isCancelled
-          ? scheduler.cancelReturn(name)
-          : scheduler.startReturn({ node: name, parallel: 0, perLink: 0 }),
+          ? scheduler.maintenance.cancelReturn(name)
+          : scheduler.maintenance.startReturn({ node: name, parallel: 0, perLink: 0 }),
       );
     },
   ],
@@ -327,13 +327,13 @@ export const DRAWS: Readonly<Record<string, readonly [weight: number, draw: Draw
         return container === undefined
           ? undefined
           : async (scheduler) => {
-              const id = await scheduler.createCheckpoint(container.id);
+              const id = await scheduler.checkpoints.create(container.id);
               return { what: "checkpoint", identity: `checkpointStarted ${id}` };
             };
-      if (what === "remove") return silent((scheduler) => scheduler.removeCheckpoint(one.id));
+      if (what === "remove") return silent((scheduler) => scheduler.checkpoints.remove(one.id));
       return ofStopped.length > 0
-        ? silent((scheduler) => scheduler.restoreCheckpoint(one.id))
-        : silent((scheduler) => scheduler.setDesired(one.containerId, "stop"));
+        ? silent((scheduler) => scheduler.checkpoints.restore(one.id))
+        : silent((scheduler) => scheduler.containers.setDesired(one.containerId, "stop"));
     },
   ],
   balance: [
@@ -378,7 +378,7 @@ export const DRAWS: Readonly<Record<string, readonly [weight: number, draw: Draw
     0.3,
     (_, { random }) => {
       const enabled = random.chance(0.7);
-      return silent((scheduler) => scheduler.setFailover(enabled));
+      return silent((scheduler) => scheduler.failover.set(enabled));
     },
   ],
 };

@@ -78,7 +78,7 @@ const nodeFault = (cluster: SimCluster): string | undefined => {
     const node = nodes[name];
     if (node?.state !== NodeState.READY) return `${name} is not ready`;
     if (node.drain?.outcome === "") {
-      const { failed = [], remaining = [] } = cluster.leader?.running?.drainProgress(name) ?? {};
+      const { failed = [], remaining = [] } = cluster.leader?.running?.maintenance.drainProgress(name) ?? {};
       const all = [...remaining, ...failed];
       // A drain without a deadline may wait forever if a rule forbids its next step. It must then say which
       // rule that is.

@@ -28,7 +28,7 @@ export const scheduleTheft = (cluster: SimCluster, operator: Operator, untilMs: 
       if (barred?.putOut !== true) {
         // The host may not be a node yet, or may have been removed.
         if (nodes[name] !== undefined || barred !== undefined)
-          operator.ask("put out", () => silent((scheduler) => scheduler.putOutNode(name)));
+          operator.ask("put out", () => silent((scheduler) => scheduler.nodes.markStolen(name)));
       } else if (barred.admittedKey.length > 0) return;
       // The order to put out the host may arrive late, and affect the new machine. In that case, the new
       // machine is replaced as well.
@@ -39,8 +39,8 @@ export const scheduleTheft = (cluster: SimCluster, operator: Operator, untilMs: 
         operator.ask("let another machine in", () =>
           silent((scheduler) =>
             scheduler.state().nodes[name] === undefined
-              ? scheduler.trustNodeKey(name, keyOf(machine))
-              : scheduler.removeNode(name, true),
+              ? scheduler.nodes.trustKey(name, keyOf(machine))
+              : scheduler.nodes.remove(name, true),
           ),
         );
     };

@@ -13,7 +13,7 @@ export const scheduleZones = (cluster: SimCluster, operator: Operator, untilMs: 
     if (world.nowMs > untilMs) return;
     const { name } = random.pick(machines);
     const zone = random.pick(["red", "red", "blue", ""]);
-    operator.ask("zone", () => silent((scheduler) => scheduler.setNodeZone(name, zone)));
+    operator.ask("zone", () => silent((scheduler) => scheduler.nodes.setZone(name, zone)));
     world.after(random.between(500, 8_000), undefined, next);
   };
   world.after(random.between(0, 10_000), undefined, next);

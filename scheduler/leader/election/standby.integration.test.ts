@@ -28,7 +28,7 @@ test("one scheduler leads and the others follow, and a leader that stops hands o
     ["s3", "standby"],
   ]);
   expect(s2.schedulers()[0]).toMatchObject({ addresses: ["unix:/s1"] });
-  await expect(s2.setSchedulable("n1", false)).rejects.toMatchObject({
+  await expect(s2.nodes.setSchedulable("n1", false)).rejects.toMatchObject({
     code: "unavailable",
     message: expect.stringMatching(/the log names s1 \(epoch 1\)/),
   });
@@ -41,7 +41,7 @@ test("one scheduler leads and the others follow, and a leader that stops hands o
   await running(next, id);
   await until("the agent to follow it", () => agents[0]?.desired?.leaderEpoch === 2);
   expect(agents[0]?.held.get(id)).toMatchObject({ epoch: 1 });
-  await next.setSchedulable("n1", false);
+  await next.nodes.setSchedulable("n1", false);
   await until("the third to follow", () => other.stateHash() === next.stateHash());
   expect(other.status()).toMatchObject({ leading: false, epoch: 2 });
 });
@@ -69,7 +69,7 @@ test("a leader that was replaced follows, and can lead again", async () => {
     await s2.lead();
     await until("s1 to follow", () => s1.status().epoch === epoch);
     expect([s1.status().leading, s2.status().leading]).toEqual([false, true]);
-    await expect(s1.setSchedulable("n1", true)).rejects.toMatchObject({ code: "unavailable" });
+    await expect(s1.nodes.setSchedulable("n1", true)).rejects.toMatchObject({ code: "unavailable" });
     await ready(s2, "n1");
     await s1.lead();
     await until("s2 to follow", () => s2.status().epoch === epoch + 1);
@@ -85,12 +85,13 @@ test("repeated requests for containers and moves change nothing, not even at the
   const { s: s1 } = await cluster.up(2);
   const s2 = await cluster.scheduler("s2");
   const request = (number: number): string => number.toString(16).padStart(16, "0");
-  const create = (s: typeof s1) => withRequest(request(1), () => s.createContainer(sampleSpec("web")));
+  const create = (s: typeof s1) => withRequest(request(1), () => s.containers.create(sampleSpec("web")));
   const first = await create(s1);
   expect(first.id).toBe(request(1));
   expect((await create(s1)).id).toBe(first.id);
-  await expect(s1.createContainer(sampleSpec("web"))).rejects.toMatchObject({ code: "exists" });
-  const restart = (s: typeof s1) => withRequest(request(2), () => s.setDesired(first.id, "restart"));
+  await expect(s1.containers.create(sampleSpec("web"))).rejects.toMatchObject({ code: "exists" });
+  const restart = (s: typeof s1) =>
+    withRequest(request(2), () => s.containers.setDesired(first.id, "restart"));
   await restart(s1);
   await running(s1, first.id);
   await s2.lead();
@@ -101,7 +102,7 @@ test("repeated requests for containers and moves change nothing, not even at the
   await running(s2, first.id);
   const move = (s: typeof s1) =>
     withRequest(request(3), () =>
-      s.startMigration({
+      s.migrations.start({
         containerId: first.id,
         mode: "MIGRATION_MODE_AUTO",
         blackoutBudgetMs: 0,
@@ -112,7 +113,7 @@ test("repeated requests for containers and moves change nothing, not even at the
   await until("the move to end", () => (s2.state().migrations[request(3)]?.endedAtMs ?? 0) > 0);
   expect((await move(s2)).state).toBe("MIGRATION_STATE_FINISHED");
 
-  const remove = (s: typeof s1) => withRequest(request(4), () => s.removeContainer(first.id, true));
+  const remove = (s: typeof s1) => withRequest(request(4), () => s.containers.remove(first.id, true));
   await remove(s2);
   await until("it to be gone", () => s2.state().containers[first.id] === undefined);
   await remove(s2);
@@ -163,21 +164,21 @@ test("repeated requests for services, checkpoints and settings change nothing, n
   expect(service().version).toBe(beforeRollBack.version + 1);
 
   const id = await runOn(s1, "redis", "n1");
-  const checkpoint = await ask((s) => s.createCheckpoint(id));
+  const checkpoint = await ask((s) => s.checkpoints.create(id));
   expect(Object.keys(s1.state().checkpoints)).toEqual([checkpoint]);
   await until("it to be stored", () => s1.state().checkpoints[checkpoint]?.state === STORED);
-  await s1.setDesired(id, "stop");
+  await s1.containers.setDesired(id, "stop");
   await until("it to be stopped", () => stateOf(s1, id) === AllocationState.EXITED);
   const before = s1.state().containers[id]?.allocation?.epoch ?? 0;
-  await ask((s) => s.restoreCheckpoint(checkpoint));
+  await ask((s) => s.checkpoints.restore(checkpoint));
   expect(s1.state().containers[id]?.allocation?.epoch).toBe(before + 1);
-  await ask((s) => s.setFailover(false));
+  await ask((s) => s.failover.set(false));
   await ask((s) => s.placement.setNodeLabels("n1", { zone: "a" }, []));
   await ask((s) => s.balancing.set(BalanceSettings.fromPartial({ parallel: 3 }), ["parallel"]));
   await ask((s) => s.placement.setProject("blue", { containers: 5 }));
 
   // Repeating the old requests must not undo what others have changed since.
-  await s1.setFailover(true);
+  await s1.failover.set(true);
   await s1.placement.setNodeLabels("n1", { zone: "b" }, []);
   await s1.services.scale("web", 1);
   const stand = service();

@@ -7,7 +7,6 @@ import { AsyncLocalStorage } from "node:async_hooks";
 import { GodwitError } from "../../../shared/error.ts";
 import { isId } from "../../../proto/contract/ids.ts";
 import type { Command } from "../../../proto/gen/godwit/v1/log.ts";
-import type { Cluster } from "../../state/cluster.ts";
 
 interface Request {
   readonly id: string;
@@ -34,24 +33,6 @@ export const takeRequestId = (): string | undefined => {
   request.taken = true;
   return request.id;
 };
-
-/** Adds the request's id to the command if this is the request's first change. */
-export const asRequested = (command: Command): Command => {
-  const id = takeRequestId();
-  return id === undefined ? command : { ...command, requestId: id };
-};
-
-/** Returns true when the request was carried out before and only its answer was lost. */
-export const isRequestDone = ({ index }: Cluster): boolean => index.requests.has(requestId() ?? "");
-
-/**
- * Makes the id of one of several things that a request begins. It is the same wherever and
- * whenever the request is repeated.
- */
-export const idWithin = (request: string, number: number): string =>
-  BigInt.asUintN(64, BigInt(`0x${request}`) + BigInt(number))
-    .toString(16)
-    .padStart(16, "0");
 
 const author = new AsyncLocalStorage<string>();
 

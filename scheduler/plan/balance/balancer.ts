@@ -11,7 +11,7 @@ import {
   type BalanceSettings,
 } from "../../../proto/gen/godwit/v1/spec.ts";
 import { isWithin } from "../../model/maintenance-window.ts";
-import { formatPoints } from "../../model/quantity.ts";
+import { formatPoints, formatTime } from "../../model/quantity.ts";
 import { balanceSettingsOf, settingsAtMsOf } from "../../resources/balancing/commands.ts";
 import { nameOf, type Cluster } from "../../state/cluster.ts";
 import { command } from "../command.ts";
@@ -42,10 +42,10 @@ export interface RoundOptions {
 /** Why nothing may be moved now, not even on request; undefined when moves are allowed. */
 export const frozenBecause = (settings: Readonly<BalanceSettings>, nowMs: number): string | undefined => {
   if (settings.freezeUntilMs > nowMs)
-    return `nothing is moved until ${new Date(settings.freezeUntilMs).toISOString()} (--freeze-until)`;
+    return `nothing is moved until ${formatTime(settings.freezeUntilMs)} (--freeze-until)`;
   return isWithin(settings.windows, nowMs)
     ? undefined
-    : `outside its windows (${settings.windows.join(", ")}; it is ${new Date(nowMs).toISOString()})`;
+    : `outside its windows (${settings.windows.join(", ")}; it is ${formatTime(nowMs)})`;
 };
 
 const startOf = (

@@ -2,11 +2,12 @@ import { expect, test } from "vitest";
 import { identityOf } from "../../../proto/contract/backups.ts";
 import { BackupSeries } from "../../../proto/gen/godwit/v1/backup.ts";
 import { AllocationState, DesiredState } from "../../../proto/gen/godwit/v1/log.ts";
-import { backupHappenings, backupWarnings, dueVerification, isNews, nextBackup } from "./schedule.ts";
+import { backupWarnings, dueVerification, isNews, nextBackup } from "./schedule.ts";
 import { command } from "../../plan/command.ts";
 import { Drive, idOf } from "../../testing/drive.ts";
 import { digestOf, sampleImage } from "../../testing/sample.ts";
-import { imageOf } from "../images/commands.ts";
+import { imageOf } from "../../state/image-of.ts";
+import { eventsOf } from "../events.ts";
 
 const HOUR_MS = 3_600_000;
 
@@ -108,14 +109,11 @@ test("verifications keep their schedule, and damage is reported once and warned 
 
   const damage = { backups: [{ id: "b1", container: "db", reason: "bad" }], unreadable: [] };
   const found = command("backupHealthNoted", { damage });
-  expect(backupHappenings(drive.cluster, found.command)).toEqual([
+  expect(eventsOf(drive.cluster, found)).toEqual([
     { kind: "backup.damaged", subject: "db", message: "b1: bad" },
   ]);
   drive.must(found);
-  expect([isNews(drive.cluster, { damage }), backupHappenings(drive.cluster, found.command)]).toEqual([
-    false,
-    [],
-  ]);
+  expect([isNews(drive.cluster, { damage }), eventsOf(drive.cluster, found)]).toEqual([false, []]);
   expect(backupWarnings(drive.cluster)).toEqual(["these backups are damaged: b1 of db"]);
   drive.must(command("backupHealthNoted", { damage: { backups: [], unreadable: [] } }));
   expect(backupWarnings(drive.cluster)).toEqual([]);

@@ -11,7 +11,7 @@ import {
 import { type Container, NodeState } from "../../../proto/gen/godwit/v1/log.ts";
 import { ContainerSpec, type Image } from "../../../proto/gen/godwit/v1/spec.ts";
 import { beginOn, replaceCheck } from "../checkpoints/commands.ts";
-import { imageOf } from "../images/commands.ts";
+import { imageOf } from "../../state/image-of.ts";
 import { type Cluster, nameOf, reindex } from "../../state/cluster.ts";
 import { type ApplyContext, type Outcome, reject } from "../../state/rejection.ts";
 import { roomCheck } from "../../state/resting.ts";

@@ -1,86 +1,79 @@
-/** Records what the API does with containers' snapshots and backups. */
+/** Container snapshots and backups. The API copies the files; the log records the results. */
 
-import { MIN_BACKUP_SECONDS } from "../../../proto/contract/backups.ts";
 import { GodwitError } from "../../../shared/error.ts";
+import { MIN_BACKUP_SECONDS } from "../../../proto/contract/backups.ts";
 import type { BackupEnded, BackupHealthNoted } from "../../../proto/gen/godwit/v1/backup.ts";
-import type { Command, Container, DefinitionsNoted } from "../../../proto/gen/godwit/v1/log.ts";
-import type { Machine } from "../../log/machine.ts";
-import { dueVerification, isNews, nextBackup } from "./schedule.ts";
+import type { Container, DefinitionsNoted } from "../../../proto/gen/godwit/v1/log.ts";
 import { command } from "../../plan/command.ts";
-import type { Backups } from "../../public-backups.ts";
-import { revertCheck } from "./commands.ts";
-import type { Cluster } from "../../state/cluster.ts";
 import { nextEpoch } from "../../state/cluster.ts";
-import type { Outcome } from "../../state/rejection.ts";
+import { SINCE } from "../../state/log-version.ts";
 import { roomCheck } from "../../state/resting.ts";
-import { allow } from "../allow.ts";
-import { checkUpgraded, SINCE } from "../../state/log-version.ts";
+import { allow, Operations } from "../operations.ts";
+import { revertCheck, backupEnded, backupHealthNoted, containerReverted } from "./commands.ts";
+import { definitionsNoted } from "./definitions.ts";
+import { events } from "./events.ts";
+import { dueVerification, isNews, nextBackup } from "./schedule.ts";
 
-interface BackupOperationsOptions {
-  readonly cluster: Cluster;
-  readonly propose: (command: Command) => Promise<Outcome>;
-  readonly logVersion: () => number;
-  readonly machine: Machine;
-}
-
-export class BackupOperations implements Backups {
-  readonly #options: BackupOperationsOptions;
-
-  constructor(options: BackupOperationsOptions) {
-    this.#options = options;
-  }
-
+export class BackupOperations extends Operations {
   #container(id: string): Container {
-    checkUpgraded(this.#options.logVersion(), SINCE.v0_2);
-    const container = this.#options.cluster.state.containers[id];
+    this.requires(SINCE.v0_2);
+    const container = this.cluster.state.containers[id];
     if (container === undefined)
       throw new GodwitError("not-found", `container ${id} was removed in the meantime`);
     return container;
   }
 
+  /** Throws if the container cannot go back to a container snapshot now. */
   checkRevert(containerId: string): void {
     const container = this.#container(containerId);
-    const { cluster } = this.#options;
+    const { cluster } = this;
     allow(revertCheck(cluster, container, nextEpoch(container)) ?? roomCheck(cluster, containerId));
   }
 
+  /** Starts a stopped container with the files of an image. */
   async revert(containerId: string, image: string): Promise<void> {
     const epoch = nextEpoch(this.#container(containerId));
-    allow(
-      await this.#options.propose(
-        command("containerReverted", { containerId, image, epoch, checksRoom: true }),
-      ),
-    );
+    await this.record(command("containerReverted", { containerId, image, epoch, checksRoom: true }));
   }
 
+  /** Records what the API has found in the repository, if it has changed. */
   async noteHealth(found: BackupHealthNoted): Promise<void> {
-    // During an upgrade, the repository alone has the findings.
-    if (this.#options.logVersion() < SINCE.v0_3 || !isNews(this.#options.cluster, found)) return;
-    allow(await this.#options.propose(command("backupHealthNoted", found)));
+    // During an upgrade, the findings are stored only in the repository.
+    if (this.logVersion < SINCE.v0_3 || !isNews(this.cluster, found)) return;
+    await this.record(command("backupHealthNoted", found));
   }
 
+  /** 0 ends the schedule. */
   async scheduleVerification(verifyEverySeconds: number): Promise<void> {
-    checkUpgraded(this.#options.logVersion(), SINCE.v0_3);
+    this.requires(SINCE.v0_3);
     if (verifyEverySeconds > 0 && verifyEverySeconds < MIN_BACKUP_SECONDS)
       throw new GodwitError("invalid", "backups can be verified at most once a minute");
     await this.noteHealth({ verifyEverySeconds });
   }
 
+  /** If a verification is due, returns the time since which an earlier one still counts. */
   dueVerification(): number | undefined {
-    return dueVerification(this.#options.cluster, this.#options.machine.nowMs());
+    return dueVerification(this.cluster, this.context.nowMs());
   }
 
   async noteDefinitions(noted: DefinitionsNoted): Promise<void> {
-    checkUpgraded(this.#options.logVersion(), SINCE.v0_3);
-    allow(await this.#options.propose(command("definitionsNoted", noted)));
+    this.requires(SINCE.v0_3);
+    await this.record(command("definitionsNoted", noted));
   }
 
+  /** Returns the id of a container whose scheduled backup is due. */
   next(): string | undefined {
-    return nextBackup(this.#options.cluster, this.#options.machine.nowMs());
+    return nextBackup(this.cluster, this.context.nowMs());
   }
 
   async noteEnd(outcome: BackupEnded): Promise<void> {
     this.#container(outcome.containerId);
-    allow(await this.#options.propose(command("backupEnded", outcome)));
+    await this.record(command("backupEnded", outcome));
   }
 }
+
+export const backups = {
+  commands: { backupEnded, backupHealthNoted, containerReverted, definitionsNoted },
+  events,
+  Operations: BackupOperations,
+};

@@ -1,12 +1,11 @@
-/** Says which backups and verifications are due, and tells operators about failures and damage. Pure. */
+/** Says which backups and verifications are due, and warns of failures and damage. Pure. */
 
 import { unreadableWords } from "../../../proto/contract/backup-choice.ts";
 import type { BackupHealthNoted } from "../../../proto/gen/godwit/v1/backup.ts";
-import { AllocationState, type Command, type Container } from "../../../proto/gen/godwit/v1/log.ts";
+import { AllocationState, type Container } from "../../../proto/gen/godwit/v1/log.ts";
 import { someOf } from "../../model/quantity.ts";
 import { healthAfter } from "./commands.ts";
 import { type Cluster, nameOf } from "../../state/cluster.ts";
-import { happening, type Happening } from "../event.ts";
 
 const RETRY_MS = 600_000;
 const VERIFY_RETRY_MS = 3_600_000;
@@ -55,32 +54,4 @@ export function backupWarnings(cluster: Cluster): string[] {
     Boolean(cleanUpError) && `new backups are stored, but old ones could not be deleted: ${cleanUpError}`,
     Boolean(verifyEverySeconds && round?.error) && `not all backups could be verified: ${round?.error}`,
   ].filter((warning) => warning !== false);
-}
-
-/** @param cluster as it is before the command */
-function healthHappenings({ state }: Cluster, { damage, round }: BackupHealthNoted): Happening[] {
-  const known = new Set(state.backupHealth?.damage?.backups.map(({ id }) => id));
-  const found = (healthAfter(undefined, { damage }, 0).damage?.backups ?? [])
-    .filter(({ id }) => !known.has(id))
-    .map(({ container, id, reason }) => happening("backup.damaged", container, `${id}: ${reason}`));
-  if (round === undefined) return found;
-  return [
-    ...found,
-    round.error === ""
-      ? happening("backup.verified", "cluster", `${round.intact} intact`)
-      : happening("backup.unverified", "cluster", round.error),
-  ];
-}
-
-export function backupHappenings(cluster: Cluster, command: Command["command"]): Happening[] {
-  const { state } = cluster;
-  if (command?.$case === "backupHealthNoted") return healthHappenings(cluster, command.value);
-  if (command?.$case !== "backupEnded" && command?.$case !== "containerReverted") return [];
-  const name = state.containers[command.value.containerId]?.spec?.name ?? command.value.containerId;
-  if (command.$case === "containerReverted")
-    return [happening("container.restored", name, `from ${command.value.image}`)];
-  const { backupId, error } = command.value;
-  return [
-    error === "" ? happening("backup.stored", name, backupId) : happening("backup.failed", name, error),
-  ];
 }

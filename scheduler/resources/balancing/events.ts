@@ -1,10 +1,8 @@
-/** Translates the balancer's log commands into events for operators. Must run before the command is applied. */
+/** The events of the balancer. */
 
-import type { BalanceAdvised, BalanceMeasured, BalanceSet } from "../../../proto/gen/godwit/v1/log.ts";
 import type { BalanceForecast } from "../../../proto/gen/godwit/v1/spec.ts";
 import { formatPercent, formatPoints, someOf } from "../../model/quantity.ts";
-import type { Cluster } from "../../state/cluster.ts";
-import type { Happening } from "../event.ts";
+import { event, type Events } from "../event.ts";
 
 const SUBJECT = "balancer";
 const policyName = (policy: string): string => policy.replace(/^BALANCE_POLICY_/, "").toLowerCase();
@@ -13,41 +11,24 @@ const policyName = (policy: string): string => policy.replace(/^BALANCE_POLICY_/
 export const forecastText = (from: string, to: string, forecast: BalanceForecast): string =>
   `${from} ${formatPercent(forecast.fromLoad)} → ${to} ${formatPercent(forecast.toLoad)}, gains ${formatPoints(forecast.predictedGain)}, blackout about ${Math.round(forecast.blackoutMs)} ms`;
 
-export const balanceSetEvent = ({ settings }: BalanceSet): Happening => ({
-  kind: "balance.set",
-  subject: SUBJECT,
-  message: `policy ${policyName(settings?.policy ?? "")}`,
-});
-
-export const balancePausedEvent = (reason: string): Happening => ({
-  kind: "balance.paused",
-  subject: SUBJECT,
-  message: reason,
-});
-
-export const balanceMeasuredEvents = (
-  { state }: Cluster,
-  { migrationId, outcome }: BalanceMeasured,
-): Happening[] => {
-  const migration = state.migrations[migrationId];
-  if (migration?.balance === undefined || outcome === undefined) return [];
-  const predicted = formatPoints(migration.balance.predictedGain);
-  const message =
-    outcome.remark === ""
-      ? `${migrationId} ${migration.from} → ${migration.to}: gained ${formatPoints(outcome.actualGain)} of ${predicted}${outcome.missed ? ": missed" : ""}`
-      : `${migrationId} ${migration.from} → ${migration.to}: ${outcome.remark} (expected ${predicted})`;
-  return [{ kind: "balance.measured", subject: migration.containerName, message }];
+export const events: Events = {
+  balanceSet: ({ settings }) => event("balance.set", SUBJECT, `policy ${policyName(settings?.policy ?? "")}`),
+  balancePaused: ({ reason }) => event("balance.paused", SUBJECT, reason),
+  balanceMeasured({ migrationId, outcome }, { state }) {
+    const migration = state.migrations[migrationId];
+    if (migration?.balance === undefined || outcome === undefined) return [];
+    const predicted = formatPoints(migration.balance.predictedGain);
+    const message =
+      outcome.remark === ""
+        ? `${migrationId} ${migration.from} → ${migration.to}: gained ${formatPoints(outcome.actualGain)} of ${predicted}${outcome.missed ? ": missed" : ""}`
+        : `${migrationId} ${migration.from} → ${migration.to}: ${outcome.remark} (expected ${predicted})`;
+    return event("balance.measured", migration.containerName, message);
+  },
+  balanceAdvised({ moves }) {
+    if (moves.length === 0) return event("balance.advised", SUBJECT, "no move advised any more");
+    const advice = moves.map(({ container, forecast, from, to }) =>
+      forecast === undefined ? container : `${container} (${forecastText(from, to, forecast)})`,
+    );
+    return event("balance.advised", SUBJECT, `move ${someOf(advice)}`);
+  },
 };
-
-export const balanceAdvisedEvent = ({ moves }: BalanceAdvised): Happening => ({
-  kind: "balance.advised",
-  subject: SUBJECT,
-  message:
-    moves.length === 0
-      ? "no move advised any more"
-      : `move ${someOf(
-          moves.map(({ container, forecast, from, to }) =>
-            forecast === undefined ? container : `${container} (${forecastText(from, to, forecast)})`,
-          ),
-        )}`,
-});

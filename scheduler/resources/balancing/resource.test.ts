@@ -6,9 +6,10 @@ import { settingsAtMsOf } from "./commands.ts";
 import { BalanceWorld } from "../../testing/balance-world.ts";
 import { idOf } from "../../testing/drive.ts";
 import { BalanceOperations } from "./resource.ts";
-import { commandForAll, SINCE } from "../../state/log-version.ts";
+import { commandForAll } from "../../state/log-version.ts";
 import { Reports } from "../../leader/hosts/reports.ts";
 import { withRequest } from "../../leader/requests/request.ts";
+import { contextOf } from "../../testing/operations-context.ts";
 
 /** Sets up nodes of which two are far busier than the others. Nothing is moved before somebody asks for it. */
 const uneven = (): {
@@ -27,20 +28,20 @@ const uneven = (): {
   const proposed: Command[] = [];
   let next = 0x5000;
   const operations = (): BalanceOperations =>
-    new BalanceOperations({
-      cluster: world.cluster,
-      propose: (one) => {
-        proposed.push(one);
-        return Promise.resolve(world.drive.try(one));
-      },
-      nowMs: () => world.drive.atMs,
-      newId: () => idOf((next += 1)),
-      reports: () => {
-        const reports = new Reports(15_000, world.drive.atMs);
-        for (const [name, picture] of world.observed.nodes) reports.nodes.set(name, picture);
-        return Object.assign(reports, { balancer: world.balancer });
-      },
-    });
+    new BalanceOperations(
+      contextOf(world.drive, {
+        append: (one) => {
+          proposed.push(one);
+          return Promise.resolve(world.drive.try(one));
+        },
+        newId: () => idOf((next += 1)),
+        reports: () => {
+          const reports = new Reports(15_000, world.drive.atMs);
+          for (const [name, picture] of world.observed.nodes) reports.nodes.set(name, picture);
+          return Object.assign(reports, { balancer: world.balancer });
+        },
+      }),
+    );
   return { world, proposed, operations };
 };
 

@@ -1,29 +1,21 @@
-/**
- * Carries out the API's calls about the balancer: shows its view of the cluster and its
- * plan, and changes its settings.
- */
+/** The balancer: its view of the cluster, its plan and its settings. */
 
 import { GodwitError } from "../../../shared/error.ts";
 import type { ObservedAllocation } from "../../../proto/gen/godwit/v1/agent.ts";
 import type { BalanceNode } from "../../../proto/gen/godwit/v1/api.ts";
-import type { Command, Migration, Node } from "../../../proto/gen/godwit/v1/log.ts";
-import type { BalanceSettings } from "../../../proto/gen/godwit/v1/spec.ts";
+import type { Migration, Node } from "../../../proto/gen/godwit/v1/log.ts";
+import type { BalanceSettings, BalanceAdvice, MigrationForecast } from "../../../proto/gen/godwit/v1/spec.ts";
 import { balanceFault, mergedSettings } from "../../model/balance-settings.ts";
 import { checkedForecast } from "../../model/forecast-check.ts";
 import { adviceOf, frozenBecause } from "../../plan/balance/balancer.ts";
-import type { ContainerLoad, NodeUsage } from "../../plan/balance/load.ts";
-import { nodeLoadOf, strainOf } from "../../plan/balance/load.ts";
+import { type ContainerLoad, type NodeUsage, nodeLoadOf, strainOf } from "../../plan/balance/load.ts";
 import { missesInARow, settlingNodes } from "../../plan/balance/measure.ts";
 import { exclusionOf } from "../../plan/balance/simulate.ts";
 import { command } from "../../plan/command.ts";
 import { observedOn } from "../../plan/observed-cluster.ts";
-import type { AskForecast, Balancing, BalanceProposal, BalanceView } from "../../public-balance.ts";
-import { balanceSettingsOf } from "./commands.ts";
-import type { Cluster } from "../../state/cluster.ts";
-import type { Outcome } from "../../state/rejection.ts";
-import { allow } from "../allow.ts";
-import type { Reports } from "../../leader/hosts/reports.ts";
-import { asRequested, idWithin, takeRequestId } from "../../leader/requests/request.ts";
+import { type LeaderReports, Operations } from "../operations.ts";
+import { balanceSettingsOf, balanceAdvised, balanceMeasured, balancePaused, balanceSet } from "./commands.ts";
+import { events } from "./events.ts";
 
 const MOVES_SHOWN = 20;
 /** Largest number of moves in one run; the settings allow no more. */
@@ -31,24 +23,48 @@ const MAX_AT_ONCE = 1_000;
 const FORECAST_PASSES = 2;
 const NOT_LEADING = "this scheduler is not the leader, and only the leader balances";
 
-export interface BalanceOperationsOptions {
-  readonly cluster: Cluster;
-  readonly propose: (command: Command) => Promise<Outcome>;
-  readonly nowMs: () => number;
-  readonly newId: () => string;
-  /** Returns undefined while this scheduler does not lead. */
-  readonly reports: () => Reports | undefined;
+/** Returns the id of one of the moves that a request starts. A retry of the request gets the same ids. */
+const idWithin = (request: string, number: number): string =>
+  BigInt.asUintN(64, BigInt(`0x${request}`) + BigInt(number))
+    .toString(16)
+    .padStart(16, "0");
+
+export interface BalanceView {
+  readonly settings: Readonly<BalanceSettings>;
+  /** Why the balancer paused itself; empty while it is not paused. */
+  readonly pausedReason: string;
+  readonly pausedAtMs: number;
+  /** Why the balancer moves nothing, or nothing more, now. */
+  readonly idleBecause: readonly string[];
+  /** Load of the hottest node minus the mean load, as a share of a node (0 to 1). */
+  readonly imbalance: number;
+  readonly meanLoad: number;
+  /** Sorted by load, hottest first. */
+  readonly nodes: readonly BalanceNode[];
+  readonly advice: readonly BalanceAdvice[];
+  readonly advisedAtMs: number;
+  /** Moves made by the balancer, newest first. */
+  readonly moves: readonly Migration[];
+  readonly missesInARow: number;
 }
 
-export class BalanceOperations implements Balancing {
-  readonly #options: BalanceOperationsOptions;
+export interface BalanceProposal {
+  readonly moves: readonly BalanceAdvice[];
+  /** Why there are no more moves. */
+  readonly idleBecause: readonly string[];
+}
 
-  constructor(options: BalanceOperationsOptions) {
-    this.#options = options;
-  }
+/** Asks a container's host what its move would cost. Resolves with undefined if it does not say. */
+export type AskForecast = (move: {
+  readonly containerId: string;
+  readonly from: string;
+  readonly to: string;
+  readonly blackoutBudgetMs: number;
+}) => Promise<MigrationForecast | undefined>;
 
+export class BalanceOperations extends Operations {
   status(): BalanceView {
-    const { cluster, nowMs } = this.#options;
+    const { cluster, nowMs } = this.context;
     const { balancing } = cluster.state;
     const settings = balanceSettingsOf(cluster.state);
     const nodes = this.#nodes(settings, nowMs());
@@ -57,7 +73,7 @@ export class BalanceOperations implements Balancing {
     const total = counted.reduce((sum, { node }) => sum + cores(node), 0);
     const meanLoad =
       counted.reduce((sum, { load, node }) => sum + load * cores(node), 0) / Math.max(1, total);
-    const reports = this.#options.reports();
+    const reports = this.context.reports();
     return {
       settings: structuredClone(settings),
       pausedReason: balancing?.pausedReason ?? "",
@@ -74,7 +90,7 @@ export class BalanceOperations implements Balancing {
   }
 
   #moves(): Migration[] {
-    const { index, state } = this.#options.cluster;
+    const { index, state } = this.cluster;
     return [...index.ended, ...index.moving]
       .flatMap((id) => state.migrations[id] ?? [])
       .filter(({ balance }) => balance !== undefined)
@@ -83,7 +99,7 @@ export class BalanceOperations implements Balancing {
   }
 
   #nodes(settings: Readonly<BalanceSettings>, nowMs: number): BalanceNode[] {
-    const { cluster } = this.#options;
+    const { cluster } = this;
     const settling = settlingNodes(cluster, settings, nowMs);
     return Object.entries(cluster.state.nodes)
       .map(([name, node]) => this.#node(name, node, settling, nowMs))
@@ -91,7 +107,7 @@ export class BalanceOperations implements Balancing {
   }
 
   #node(name: string, node: Node, settling: ReadonlySet<string>, nowMs: number): BalanceNode {
-    const balancer = this.#options.reports()?.balancer;
+    const balancer = this.context.reports()?.balancer;
     const usage = balancer?.book.node(name);
     const load = usage === undefined || node.info === undefined ? undefined : nodeLoadOf(node.info, usage);
     const isSilent = balancer?.book.isSilent(name, nowMs) ?? true;
@@ -112,18 +128,23 @@ export class BalanceOperations implements Balancing {
     };
   }
 
+  /** Sets the named fields and keeps the others. Ends a pause. */
   async set(settings: BalanceSettings, fields: readonly string[]): Promise<void> {
-    const { cluster, propose } = this.#options;
+    const { cluster } = this;
     if (fields.length === 0) throw new GodwitError("invalid", "no balancer setting given");
     const merged = mergedSettings(balanceSettingsOf(cluster.state), settings, fields);
     const fault =
       merged === undefined ? `unknown balancer setting: ${fields.join(", ")}` : balanceFault(merged);
     if (fault !== undefined) throw new GodwitError("invalid", fault);
-    allow(await propose(asRequested(command("balanceSet", { settings: merged }))));
+    await this.propose(command("balanceSet", { settings: merged }));
   }
 
+  /**
+   * Fetches the forecasts that the next round waits for, or those that `plan` and `run` would lack now. After a first
+   * call for a round, the leader's rounds rely on further ones.
+   */
   async fetchForecasts(ask: AskForecast, of: "round" | "plan"): Promise<void> {
-    const { nowMs, reports } = this.#options;
+    const { nowMs, reports } = this.context;
     const balancer = reports()?.balancer;
     // A forecast may change the plan.
     for (let pass = 0; balancer !== undefined && pass < FORECAST_PASSES; pass += 1) {
@@ -139,14 +160,16 @@ export class BalanceOperations implements Balancing {
     }
   }
 
+  /** Returns the moves that the balancer would start now, without waiting for an imbalance to last. */
   plan(): BalanceProposal {
     const { moves, remarks } = this.#choice();
     return { moves: moves.map(adviceOf), idleBecause: [...remarks] };
   }
 
+  /** Starts the moves that `plan` returns; `migrationIds` are in the same order. */
   async run(): Promise<BalanceProposal & { readonly migrationIds: readonly string[] }> {
-    const { cluster, newId, nowMs, propose } = this.#options;
-    const request = takeRequestId();
+    const { append, cluster, newId, nowMs } = this.context;
+    const request = this.context.takeRequestId();
     const before = request === undefined ? [] : this.#begunBy(request);
     if (before.length > 0)
       return {
@@ -170,7 +193,7 @@ export class BalanceOperations implements Balancing {
     // repeated.
     const outcomes = await Promise.all(
       starts.map(({ command: start, id }) =>
-        propose(request === undefined ? start : { ...start, requestId: id }),
+        append(request === undefined ? start : { ...start, requestId: id }),
       ),
     );
     // Leaves out moves that have become impossible since they were planned; the answer says why.
@@ -186,38 +209,45 @@ export class BalanceOperations implements Balancing {
 
   /** Finds the moves that an earlier attempt of the same request has started. */
   #begunBy(request: string): Migration[] {
-    const { migrations } = this.#options.cluster.state;
+    const { migrations } = this.cluster.state;
     return Array.from({ length: MAX_AT_ONCE }, (_, at) => migrations[idWithin(request, at)]).filter(
       (one) => one !== undefined,
     );
   }
 
-  get #reports(): Reports {
-    const reports = this.#options.reports();
+  get #reports(): LeaderReports {
+    const reports = this.context.reports();
     if (reports === undefined) throw new GodwitError("unavailable", NOT_LEADING);
     return reports;
   }
 
-  #choice(): ReturnType<Reports["balancer"]["plan"]> {
-    const { cluster, nowMs } = this.#options;
+  #choice(): ReturnType<LeaderReports["balancer"]["plan"]> {
+    const { cluster, nowMs } = this.context;
     const reports = this.#reports;
     return reports.balancer.plan({ cluster, seen: reports, nowMs: nowMs() });
   }
 
+  /** Resource use of a container as its node last reported it; undefined when it has not been reported. */
   usageOf(
     containerId: string,
   ): { readonly observed: ObservedAllocation; readonly load: ContainerLoad | undefined } | undefined {
-    const reports = this.#options.reports();
-    const allocation = this.#options.cluster.state.containers[containerId]?.allocation;
+    const reports = this.context.reports();
+    const allocation = this.cluster.state.containers[containerId]?.allocation;
     const observed = observedOn(reports?.nodes.get(allocation?.node ?? ""), containerId);
     if (observed === undefined || observed.epoch !== allocation?.epoch) return undefined;
     return { observed, load: reports?.balancer.book.container(containerId) };
   }
 
   nodeUsage(name: string): NodeUsage | undefined {
-    return this.#options.reports()?.balancer.book.node(name);
+    return this.context.reports()?.balancer.book.node(name);
   }
 }
 
 const SETTLES = "waits until its last move has settled";
 const CORDONED = "cordoned";
+
+export const balancing = {
+  commands: { balanceAdvised, balanceMeasured, balancePaused, balanceSet },
+  events,
+  Operations: BalanceOperations,
+};

@@ -19,7 +19,8 @@ import { FIRST_HOST, hostOf, LAST_HOST, usableHost } from "../../model/network.t
 import { checkSpec } from "../../model/spec-check.ts";
 import { endBackupSeries } from "../../state/backup-series.ts";
 import { addressesCheck, takeAddresses } from "../../state/addresses.ts";
-import { dropUnusedReplaced, imageOf } from "../images/commands.ts";
+import { imageOf } from "../../state/image-of.ts";
+import { dropUnusedReplaced } from "../images/commands.ts";
 import { abortMigrationOf, endMigration } from "../migrations/commands.ts";
 import { forgetCheckpointsOf, restoreCheck } from "../checkpoints/commands.ts";
 import { secretsCheck } from "../secrets/commands.ts";

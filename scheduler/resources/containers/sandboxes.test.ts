@@ -9,6 +9,7 @@ import { Drive } from "../../testing/drive.ts";
 import { sampleNode } from "../../testing/sample.ts";
 import { hasSandboxes, SINCE } from "../../state/log-version.ts";
 import { ServiceOperations } from "../services/resource.ts";
+import { contextOf } from "../../testing/operations-context.ts";
 
 const upgrade = (drive: Drive, name: string): void =>
   drive.must(
@@ -66,11 +67,7 @@ test("during an upgrade, a sandbox is no default and keeps a container off earli
 
 test("a service from before the upgrade gets a sandbox only when its containers are replaced anyway", async () => {
   const drive = new Drive("n1");
-  const services = new ServiceOperations(
-    drive.cluster,
-    (one) => Promise.resolve(drive.try(one)),
-    () => SINCE.v0_2,
-  );
+  const services = new ServiceOperations(contextOf(drive, { logVersion: () => SINCE.v0_2 }));
   const apply = async (template: DeepPartial<ContainerSpec>): Promise<unknown> => {
     const spec = ServiceSpec.fromPartial({
       name: "web",

@@ -1,85 +1,108 @@
-/** Carries out the API's calls about lost nodes and their containers. */
-
-import { setTimeout as delay } from "node:timers/promises";
+/** Failover: fences, voters, and the containers of lost nodes. */
 
 import { GodwitError } from "../../../shared/error.ts";
-import { type Command, type Container, DesiredState, NodeState } from "../../../proto/gen/godwit/v1/log.ts";
+import { type Container, DesiredState, NodeState } from "../../../proto/gen/godwit/v1/log.ts";
 import type { Volume } from "../../../proto/gen/godwit/v1/volume.ts";
 import { command } from "../../plan/command.ts";
-import type { ObservedNodes } from "../../plan/observed-cluster.ts";
+import { type Stranding, strandingOf } from "../../plan/stranded.ts";
 import { allCopiedAtMs, whyOutOfReach } from "../../plan/volume-health.ts";
 import { wayOut } from "../../plan/volume-warnings.ts";
-import { replaceCheck } from "../checkpoints/commands.ts";
-import { replicaFitCheck } from "../volumes/commands.ts";
-import { type Cluster, nameOf, nextEpoch } from "../../state/cluster.ts";
-import type { Outcome } from "../../state/rejection.ts";
+import { nameOf, nextEpoch } from "../../state/cluster.ts";
+import { startHeldBack } from "../../state/held-back.ts";
 import { volumesOf } from "../../state/volumes.ts";
-import { allow } from "../allow.ts";
-import { asRequested, isRequestDone } from "../../leader/requests/request.ts";
+import { replaceCheck } from "../checkpoints/commands.ts";
+import { Operations } from "../operations.ts";
+import { replicaFitCheck } from "../volumes/commands.ts";
+import { dataGivenUp, failoverSet, nodeFenced, nodeFenceSet } from "./commands.ts";
+import { events } from "./events.ts";
+import { nodeStoodStill } from "./standstill.ts";
+import { previousVotersDropped, votersSet } from "./voters.ts";
 
-const STOP_LOOK_MS = 100;
-const STOP_LOOKS = 150;
+const STOP_POLL_MS = 100;
+const MAX_STOP_POLLS = 150;
 
-interface Means {
-  readonly cluster: Cluster;
-  readonly propose: (command: Command) => Promise<Outcome>;
-  readonly seen: () => ObservedNodes;
-}
-
-/**
- * Gives up what a container has written on a node that is lost, or that lacks its volumes. It restarts from its image
- * elsewhere, with the replicas of its volumes.
- */
-export const giveUpFiles = async (means: Means, containerId: string): Promise<void> => {
-  const { cluster, propose, seen } = means;
-  if (isRequestDone(cluster)) return;
-  const container = cluster.state.containers[containerId];
-  const volumes = container === undefined ? [] : volumesOf(cluster, container);
-  const volume = volumes.find((one) => whyOutOfReach(cluster, seen(), one) !== undefined);
-  if (container !== undefined && volume !== undefined) {
-    checkReplicas(means, container, volume);
-    if (cluster.state.nodes[volume.node]?.state === NodeState.READY)
-      return await leaveReadyNode(means, container, volume);
+export class FailoverOperations extends Operations {
+  /** Why the container neither runs nor is started elsewhere while its files are on a lost node. */
+  strandingOf(containerId: string): Stranding | undefined {
+    const container = this.cluster.state.containers[containerId];
+    return container === undefined ? undefined : strandingOf(this.cluster, container);
   }
-  const epoch = container?.allocation?.epoch ?? 0;
-  allow(await propose(asRequested(command("dataGivenUp", { containerId, epoch }))));
-};
 
-function checkReplicas({ cluster, seen }: Means, container: Container, volume: Volume): void {
-  const obstacle =
-    allCopiedAtMs(cluster, seen(), container) === 0
-      ? wayOut(cluster, seen(), volume)
-      : replicaFitCheck(cluster, container, volume.replicaNode)?.message;
-  if (obstacle === undefined) return;
-  const why = whyOutOfReach(cluster, seen(), volume) ?? "";
-  throw new GodwitError("refused", `${nameOf(container)} cannot restart elsewhere: ${why}, and ${obstacle}`);
-}
-
-/** No fence stops the container on a node that is ready, so it is stopped first. */
-async function leaveReadyNode(means: Means, container: Container, volume: Volume): Promise<void> {
-  const { cluster, propose, seen } = means;
-  const { generation, name, node } = volume;
-  const { id, restartGeneration } = container;
-  allow(
-    await propose(command("containerDesiredSet", { id, desired: DesiredState.STOPPED, restartGeneration })),
-  );
-  const hasEnded = (): boolean =>
-    seen().nodes.get(node)?.current === true &&
-    replaceCheck(cluster, container, nextEpoch(container)) === undefined;
-  for (let looks = 0; looks === 0 || !hasEnded(); looks += 1) {
-    if (looks === STOP_LOOKS)
-      throw new GodwitError("deadline", `${nameOf(container)} is being stopped on ${node} first; try again`);
-    await delay(STOP_LOOK_MS);
+  /**
+   * Gives up what a container has written on a node that is lost, or that lacks its volumes. It restarts from its image
+   * elsewhere, with the replicas of its volumes.
+   */
+  async giveUpFiles(containerId: string): Promise<void> {
+    const { cluster } = this;
+    if (this.isRequestDone) return;
+    const container = cluster.state.containers[containerId];
+    const volumes = container === undefined ? [] : volumesOf(cluster, container);
+    const volume = volumes.find((one) => whyOutOfReach(cluster, this.seen, one) !== undefined);
+    if (container !== undefined && volume !== undefined) {
+      this.#checkReplicas(container, volume);
+      if (cluster.state.nodes[volume.node]?.state === NodeState.READY)
+        return await this.#leaveReadyNode(container, volume);
+    }
+    const epoch = container?.allocation?.epoch ?? 0;
+    await this.propose(command("dataGivenUp", { containerId, epoch }));
   }
-  checkReplicas(means, container, volume);
-  const replicaAtMs = allCopiedAtMs(cluster, seen(), container);
-  const epoch = nextEpoch(container);
-  allow(await propose(asRequested(command("volumeTakenOver", { name, generation, replicaAtMs, epoch }))));
+
+  #checkReplicas(container: Container, volume: Volume): void {
+    const { cluster, seen } = this;
+    const obstacle =
+      allCopiedAtMs(cluster, seen, container) === 0
+        ? wayOut(cluster, seen, volume)
+        : replicaFitCheck(cluster, container, volume.replicaNode)?.message;
+    if (obstacle === undefined) return;
+    const why = whyOutOfReach(cluster, seen, volume) ?? "";
+    throw new GodwitError(
+      "refused",
+      `${nameOf(container)} cannot restart elsewhere: ${why}, and ${obstacle}`,
+    );
+  }
+
+  /** No fence stops the container on a node that is ready, so it is stopped first. */
+  async #leaveReadyNode(container: Container, volume: Volume): Promise<void> {
+    const { cluster } = this;
+    const { generation, name, node } = volume;
+    const { id, restartGeneration } = container;
+    await this.record(
+      command("containerDesiredSet", { id, desired: DesiredState.STOPPED, restartGeneration }),
+    );
+    const hasEnded = (): boolean =>
+      this.seen.nodes.get(node)?.current === true &&
+      replaceCheck(cluster, container, nextEpoch(container)) === undefined;
+    for (let polls = 0; polls === 0 || !hasEnded(); polls += 1) {
+      if (polls === MAX_STOP_POLLS)
+        throw new GodwitError(
+          "deadline",
+          `${nameOf(container)} is being stopped on ${node} first; try again`,
+        );
+      await this.context.sleep(STOP_POLL_MS);
+    }
+    this.#checkReplicas(container, volume);
+    const replicaAtMs = allCopiedAtMs(cluster, this.seen, container);
+    const epoch = nextEpoch(container);
+    await this.propose(command("volumeTakenOver", { name, generation, replicaAtMs, epoch }));
+  }
+
+  /** Sets whether containers of lost nodes are started elsewhere, for the whole cluster. */
+  async set(enabled: boolean): Promise<void> {
+    await this.propose(command("failoverSet", { enabled }));
+  }
 }
 
-export const setFailover = async (
-  propose: (command: Command) => Promise<Outcome>,
-  enabled: boolean,
-): Promise<void> => {
-  allow(await propose(asRequested(command("failoverSet", { enabled }))));
+export const failover = {
+  commands: {
+    dataGivenUp,
+    failoverSet,
+    nodeFenced,
+    nodeFenceSet,
+    nodeStoodStill,
+    previousVotersDropped,
+    votersSet,
+    startHeldBack,
+  },
+  events,
+  Operations: FailoverOperations,
 };

@@ -7,15 +7,7 @@ import { checkImage } from "../../model/spec-check.ts";
 import { nameOf, type Cluster } from "../../state/cluster.ts";
 import { touchContainer } from "../../state/touched.ts";
 import { outcomeOf, reject, type Outcome } from "../../state/rejection.ts";
-
-/** Returns the image that a container was created from, even if its name now stands for another image. */
-export const imageOf = <I extends { readonly digest: string }>(
-  cluster: { readonly state: { readonly images: Readonly<Record<string, I>> } },
-  spec: Pick<ContainerSpec, "image" | "imageDigest">,
-): I | undefined => {
-  const named = cluster.state.images[spec.image];
-  return named?.digest === spec.imageDigest ? named : cluster.state.images[spec.imageDigest];
-};
+import { imageOf } from "../../state/image-of.ts";
 
 const keepUnderDigest = ({ state }: Cluster, image: Image): void => {
   state.images[image.digest] = { ...image, name: image.digest };

@@ -27,7 +27,7 @@ export const hostInvited = (
 };
 
 /** The leader asks this before it writes to the log, because anybody can try to join. */
-export const admissionCheck = (
+export const invitationCheck = (
   { state }: Cluster,
   { keyHash, node, secretHash }: HostAdmitted,
   atMs: number,
@@ -38,16 +38,16 @@ export const admissionCheck = (
       "the token was used already or has expired; 'godwit node invite' prints a new one",
     );
   if (!isName(node) || !isHash(keyHash)) return reject("invalid", "the host has no valid name or key");
-  // A host that was admitted and never came leaves its name free.
+  // The name of a host that used an invitation but never reported is still free.
   if (state.nodes[node] !== undefined)
     return reject("exists", `there is a node named ${node} already: give --name, or remove that node first`);
   return undefined;
 };
 
-export const hostAdmitted = (cluster: Cluster, admitted: HostAdmitted, { atMs }: ApplyContext): Outcome => {
-  const refused = admissionCheck(cluster, admitted, atMs);
+export const hostAdmitted = (cluster: Cluster, joining: HostAdmitted, { atMs }: ApplyContext): Outcome => {
+  const refused = invitationCheck(cluster, joining, atMs);
   if (refused !== undefined) return refused;
-  delete cluster.state.invitations[admitted.secretHash];
-  cluster.state.hostKeys[admitted.node] = admitted.keyHash;
+  delete cluster.state.invitations[joining.secretHash];
+  cluster.state.hostKeys[joining.node] = joining.keyHash;
   return undefined;
 };

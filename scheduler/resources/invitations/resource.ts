@@ -1,28 +1,27 @@
-/** Carries out the API's calls about invitations; `apply` makes the final decision. */
+/** Invitations, with which hosts join. */
 
-import type { Command } from "../../../proto/gen/godwit/v1/log.ts";
+import type { HostAdmitted, HostInvited } from "../../../proto/gen/godwit/v1/membership.ts";
 import { command } from "../../plan/command.ts";
-import type { Admissions } from "../../public-admissions.ts";
-import { admissionCheck } from "./commands.ts";
-import type { Cluster } from "../../state/cluster.ts";
-import type { Outcome } from "../../state/rejection.ts";
-import { allow } from "../allow.ts";
-import { checkUpgraded, SINCE } from "../../state/log-version.ts";
+import { SINCE } from "../../state/log-version.ts";
+import { allow, Operations } from "../operations.ts";
+import { invitationCheck, hostAdmitted, hostInvited } from "./commands.ts";
+import { events } from "./events.ts";
 
-interface Options {
-  readonly cluster: Cluster;
-  readonly propose: (command: Command) => Promise<Outcome>;
-  readonly logVersion: () => number;
-  readonly nowMs: () => number;
+export class InvitationOperations extends Operations {
+  async create(invited: HostInvited): Promise<void> {
+    this.requires(SINCE.v0_2);
+    await this.record(command("hostInvited", invited));
+  }
+
+  /** Uses up an invitation, and records the key of the host that joins with it. */
+  async redeem(joining: HostAdmitted): Promise<void> {
+    allow(invitationCheck(this.cluster, joining, this.context.nowMs()));
+    await this.record(command("hostAdmitted", joining));
+  }
 }
 
-export const admissionOperations = ({ cluster, logVersion, nowMs, propose }: Options): Admissions => ({
-  async invite(invited) {
-    checkUpgraded(logVersion(), SINCE.v0_2);
-    allow(await propose(command("hostInvited", invited)));
-  },
-  async admit(admitted) {
-    allow(admissionCheck(cluster, admitted, nowMs()));
-    allow(await propose(command("hostAdmitted", admitted)));
-  },
-});
+export const invitations = {
+  commands: { hostAdmitted, hostInvited },
+  events,
+  Operations: InvitationOperations,
+};

@@ -4,7 +4,7 @@ import type { KeepSet, KeptCopyRestored } from "../../../proto/gen/godwit/v1/log
 import { MigrationMode } from "../../../proto/gen/godwit/v1/spec.ts";
 import { changeImage, imageChangeCheck } from "../backups/commands.ts";
 import { beginOn, replaceCheck } from "../checkpoints/commands.ts";
-import { imageOf } from "../images/commands.ts";
+import { imageOf } from "../../state/image-of.ts";
 import type { Cluster } from "../../state/cluster.ts";
 import { targetCheck } from "../../state/move-check.ts";
 import { reject, type ApplyContext, type Outcome } from "../../state/rejection.ts";

@@ -2,14 +2,11 @@ import { expect, test } from "vitest";
 import { Drive } from "../../testing/drive.ts";
 import { LimitsOperations, limitsWarning } from "./resource.ts";
 import { SINCE } from "../../state/log-version.ts";
+import { contextOf } from "../../testing/operations-context.ts";
 
 const open = (logVersion: number): { drive: Drive; limits: LimitsOperations } => {
   const drive = new Drive("n1");
-  const limits = new LimitsOperations(
-    drive.cluster,
-    async (command) => drive.try(command),
-    () => logVersion,
-  );
+  const limits = new LimitsOperations(contextOf(drive, { logVersion: () => logVersion }));
   return { drive, limits };
 };
 

@@ -3,7 +3,6 @@
 import type { DrainItem, DrainPlanItem } from "../../../proto/gen/godwit/v1/api.ts";
 import type { Container, Drain } from "../../../proto/gen/godwit/v1/log.ts";
 import { MigrationMode } from "../../../proto/gen/godwit/v1/spec.ts";
-import type { DrainProgress } from "../../maintenance.ts";
 import { someOf } from "../../model/quantity.ts";
 import {
   drainItem,
@@ -19,6 +18,20 @@ import type { ObservedMoves } from "../../plan/observed-cluster.ts";
 import { viewReturn, type ReturnView } from "../../plan/return.ts";
 import { trafficNotices } from "../../plan/through-traffic.ts";
 import { nameOf, type Cluster } from "../../state/cluster.ts";
+
+export interface DrainProgress {
+  readonly node: string;
+  readonly state: "planned" | "draining" | "drained" | "returning" | "returned" | "failed" | "cancelled";
+  readonly moved: readonly DrainItem[];
+  readonly failed: readonly DrainItem[];
+  readonly remaining: readonly DrainItem[];
+  readonly totalMs: number;
+  readonly error: string;
+  /** In a plan: what will happen to each container, sorted by name, without forecasts. */
+  readonly plan: readonly DrainPlanItem[];
+  /** Each notice names traffic that would be cut off if the node were switched off now. */
+  readonly notices?: readonly string[];
+}
 
 const FAILED = "failed: ";
 

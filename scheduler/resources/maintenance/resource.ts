@@ -1,22 +1,21 @@
-/**
- * Carries out the API's calls about drains and returns: checks them for a clear error, then proposes them;
- * `apply` makes the final decision.
- */
+/** Drains of nodes, and returns of the containers that were evacuated. */
 
 import { GodwitError } from "../../../shared/error.ts";
-import { NodeState, type Command } from "../../../proto/gen/godwit/v1/log.ts";
-import { idFrom, type Machine } from "../../log/machine.ts";
-import type { DrainOptions, DrainProgress, Maintenance, ReturnOptions } from "../../maintenance.ts";
+import { NodeState, type PlannedMove } from "../../../proto/gen/godwit/v1/log.ts";
 import { command } from "../../plan/command.ts";
 import { MOVES_PER_LINK } from "../../plan/move-limits.ts";
-import type { ObservedMoves } from "../../plan/observed-cluster.ts";
-import type { Cluster } from "../../state/cluster.ts";
-import type { Outcome } from "../../state/rejection.ts";
-import { allow } from "../allow.ts";
-import { checkUpgraded, SINCE } from "../../state/log-version.ts";
-import { asRequested, isRequestDone } from "../../leader/requests/request.ts";
-import { drainProgressOf, plannedDrain, plannedReturn, returnProgressOf } from "./progress.ts";
+import { SINCE } from "../../state/log-version.ts";
+import { Operations } from "../operations.ts";
 import { unknownNode } from "../unknown.ts";
+import { drainEnded, drainStarted, returnEnded, returnStarted } from "./commands.ts";
+import { events } from "./events.ts";
+import {
+  drainProgressOf,
+  plannedDrain,
+  plannedReturn,
+  returnProgressOf,
+  type DrainProgress,
+} from "./progress.ts";
 
 const DEFAULT_PARALLEL = 2;
 const MAX_PARALLEL = 64;
@@ -25,29 +24,49 @@ const MAX_PLANNED = 2_000;
 
 const atATime = (asked: number, usual: number): number => Math.min(MAX_PARALLEL, asked === 0 ? usual : asked);
 
-export interface MaintenanceMeans {
-  readonly cluster: Cluster;
-  readonly propose: (command: Command) => Promise<Outcome>;
-  readonly seen: () => ObservedMoves;
-  readonly machine: Machine;
-  readonly logVersion: () => number;
+export interface DrainOptions {
+  readonly node: string;
+  /** Milliseconds from now; 0 means no deadline. */
+  readonly deadlineMs: number;
+  /** Number of containers moved at a time; 0 means the default. */
+  readonly parallel: number;
+  /** Number of concurrent moves to any one other node; 0 or absent means the default. */
+  readonly perLink?: number;
+  /**
+   * Also moves containers whose migration policy forbids it. Containers that can neither be moved live nor be
+   * started elsewhere are stopped in the end.
+   */
+  readonly force: boolean;
+  /** Also moves stopped containers and unused volumes. */
+  readonly all?: boolean;
+  /** Makes the node remember what is moved off it, so that a return can bring it back. */
+  readonly evacuate?: boolean;
+  /** Longest wait, after the last move, for connections that go through the node; absent means the default. */
+  readonly waitConnectionsMs?: number | undefined;
+  /** Targets of the plan that was shown to the operator, used as long as they fit. */
+  readonly plan?: readonly PlannedMove[];
 }
 
-export class MaintenanceOperations implements Maintenance {
-  readonly #means: MaintenanceMeans;
+export interface ReturnOptions {
+  readonly node: string;
+  /** Number of containers moved at a time; 0 means the default. */
+  readonly parallel: number;
+  readonly perLink: number;
+}
 
-  constructor(means: MaintenanceMeans) {
-    this.#means = means;
-  }
-
+export class MaintenanceOperations extends Operations {
   planDrain(
     node: string,
     options: Partial<Pick<DrainOptions, "all" | "deadlineMs" | "force">> = {},
   ): DrainProgress {
     this.#checkNode(node);
-    const { cluster, machine, seen } = this.#means;
     const { all = false, deadlineMs = 0, force = false } = options;
-    return plannedDrain(cluster, seen(), node, { all, deadlineMs, force, nowMs: machine.nowMs() });
+    return plannedDrain(this.cluster, this.seen, node, {
+      all,
+      deadlineMs,
+      force,
+      nowMs: this.context.nowMs(),
+    });
   }
 
   async startDrain(options: DrainOptions): Promise<void> {
@@ -62,18 +81,18 @@ export class MaintenanceOperations implements Maintenance {
       plan,
       waitConnectionsMs,
     } = options;
-    if (isRequestDone(this.#means.cluster)) return;
+    if (this.isRequestDone) return;
     this.#checkReports(node, "nothing can be moved off it until it reports again");
     if (deadlineMs < 0 || !Number.isSafeInteger(deadlineMs))
       throw new GodwitError("invalid", `invalid deadline: ${deadlineMs} ms`);
-    if (waitConnectionsMs !== undefined) checkUpgraded(this.#means.logVersion(), SINCE.v0_2);
-    if (all) checkUpgraded(this.#means.logVersion(), SINCE.v0_3);
-    await this.#propose(
+    if (waitConnectionsMs !== undefined) this.requires(SINCE.v0_2);
+    if (all) this.requires(SINCE.v0_3);
+    await this.propose(
       command("drainStarted", {
         node,
-        deadlineMs: deadlineMs === 0 ? 0 : this.#means.machine.nowMs() + deadlineMs,
+        deadlineMs: deadlineMs === 0 ? 0 : this.context.nowMs() + deadlineMs,
         parallel: atATime(parallel, DEFAULT_PARALLEL),
-        drainId: idFrom(this.#means.machine),
+        drainId: this.context.newId(),
         force,
         perLink: atATime(perLink, MOVES_PER_LINK),
         ...(waitConnectionsMs === undefined ? {} : { waitConnectionsMs }),
@@ -88,31 +107,33 @@ export class MaintenanceOperations implements Maintenance {
     );
   }
 
+  /** Ends the drain. Moves that are already running are completed. */
   async cancelDrain(node: string): Promise<void> {
     this.#checkNode(node);
-    if (isRequestDone(this.#means.cluster)) return;
-    const drain = this.#means.cluster.state.nodes[node]?.drain;
+    if (this.isRequestDone) return;
+    const drain = this.cluster.state.nodes[node]?.drain;
     if (drain?.outcome !== "") throw new GodwitError("refused", `node ${node} is not being drained`);
-    await this.#propose(command("drainEnded", { node, drainId: drain.id, outcome: "cancelled" }));
+    await this.propose(command("drainEnded", { node, drainId: drain.id, outcome: "cancelled" }));
   }
 
+  /** Progress of the running drain, or else of the last one. */
   drainProgress(node: string): DrainProgress | undefined {
-    const { cluster, machine, seen } = this.#means;
-    return drainProgressOf(cluster, seen(), node, machine.nowMs());
+    return drainProgressOf(this.cluster, this.seen, node, this.context.nowMs());
   }
 
   planReturn(node: string): DrainProgress {
     this.#checkNode(node);
-    return plannedReturn(this.#means.cluster, this.#means.seen(), node);
+    return plannedReturn(this.cluster, this.seen, node);
   }
 
+  /** Uncordons the node and moves back what was evacuated from it. */
   async startReturn({ node, parallel, perLink }: ReturnOptions): Promise<void> {
-    if (isRequestDone(this.#means.cluster)) return;
+    if (this.isRequestDone) return;
     this.#checkReports(node, "nothing can be moved to it until it reports again");
-    await this.#propose(
+    await this.propose(
       command("returnStarted", {
         node,
-        returnId: idFrom(this.#means.machine),
+        returnId: this.context.newId(),
         parallel: atATime(parallel, DEFAULT_PARALLEL),
         perLink: atATime(perLink, MOVES_PER_LINK),
       }),
@@ -121,26 +142,29 @@ export class MaintenanceOperations implements Maintenance {
 
   async cancelReturn(node: string): Promise<void> {
     this.#checkNode(node);
-    if (isRequestDone(this.#means.cluster)) return;
-    const back = this.#means.cluster.state.nodes[node]?.return;
+    if (this.isRequestDone) return;
+    const back = this.cluster.state.nodes[node]?.return;
     if (back?.outcome !== "") throw new GodwitError("refused", `no return to node ${node} is running`);
-    await this.#propose(command("returnEnded", { node, returnId: back.id, outcome: "cancelled" }));
+    await this.propose(command("returnEnded", { node, returnId: back.id, outcome: "cancelled" }));
   }
 
+  /** Progress of the running return, or else of the last one. */
   returnProgress(node: string): DrainProgress | undefined {
-    const { cluster, machine, seen } = this.#means;
-    return returnProgressOf(cluster, seen(), node, machine.nowMs());
+    return returnProgressOf(this.cluster, this.seen, node, this.context.nowMs());
   }
 
   #checkNode(name: string): void {
-    if (this.#means.cluster.state.nodes[name] === undefined) throw unknownNode(name);
+    if (this.cluster.state.nodes[name] === undefined) throw unknownNode(name);
   }
   #checkReports(name: string, why: string): void {
     this.#checkNode(name);
-    if (this.#means.cluster.state.nodes[name]?.state === NodeState.LOST)
+    if (this.cluster.state.nodes[name]?.state === NodeState.LOST)
       throw new GodwitError("refused", `node ${name} is lost: ${why}`);
   }
-  async #propose(proposed: Command): Promise<void> {
-    allow(await this.#means.propose(asRequested(proposed)));
-  }
 }
+
+export const maintenance = {
+  commands: { drainEnded, drainStarted, returnEnded, returnStarted },
+  events,
+  Operations: MaintenanceOperations,
+};

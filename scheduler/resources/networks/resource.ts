@@ -1,66 +1,51 @@
-/** Carries out the API's calls about networks; `apply` makes the final decision. */
+/** Networks and the entry address. */
 
-import { DEFAULT_PROJECT } from "../../../proto/contract/rights.ts";
 import { GodwitError } from "../../../shared/error.ts";
 import { dotted, overlap, rangeOf, withoutPrefix } from "../../../shared/net/ipv4.ts";
-import type { Command } from "../../../proto/gen/godwit/v1/log.ts";
+import { DEFAULT_PROJECT } from "../../../proto/contract/rights.ts";
 import type { ConnectivitySet, Network, NetworkMember } from "../../../proto/gen/godwit/v1/network.ts";
 import { checkMembership, checkNetwork, isLan } from "../../model/network-check.ts";
 import { command } from "../../plan/command.ts";
-import type { Networks } from "../../public-networks.ts";
-import { nameOf, type Cluster } from "../../state/cluster.ts";
-import type { Outcome } from "../../state/rejection.ts";
-import { allow } from "../allow.ts";
-import { checkUpgraded, SINCE } from "../../state/log-version.ts";
-import { asRequested } from "../../leader/requests/request.ts";
+import { nameOf } from "../../state/cluster.ts";
+import { SINCE } from "../../state/log-version.ts";
+import { Operations } from "../operations.ts";
+import { connectivitySet, entryMoved, networkCreated, networkRemoved } from "./commands.ts";
+import { events } from "./events.ts";
 
 /** The ranges of private networks that name none. */
 const USUAL_RANGES = Array.from({ length: 256 }, (_, at) => `10.78.${at}.0/24`);
 
-interface NetworkOperationsOptions {
-  readonly cluster: Cluster;
-  readonly propose: (command: Command) => Promise<Outcome>;
-  readonly logVersion: () => number;
-}
+export class NetworkOperations extends Operations {
+  protected override readonly since = SINCE.v0_2;
 
-export class NetworkOperations implements Networks {
-  readonly #options: NetworkOperationsOptions;
-
-  constructor(options: NetworkOperationsOptions) {
-    this.#options = options;
-  }
-
-  async #propose(proposed: Command): Promise<void> {
-    checkUpgraded(this.#options.logVersion(), SINCE.v0_2);
-    allow(await this.#options.propose(asRequested(proposed)));
-  }
-
+  /** A private network without a range gets a free one. */
   async create(given: Network): Promise<void> {
     const network = isLan(given)
       ? given
       : { ...given, project: given.project || DEFAULT_PROJECT, range: given.range || this.#freeRange() };
     checkNetwork(network);
-    await this.#propose(command("networkCreated", { network }));
+    await this.propose(command("networkCreated", { network }));
   }
 
   #freeRange(): string {
-    const taken = Object.values(this.#options.cluster.state.networks).map(({ range }) => rangeOf(range));
+    const taken = Object.values(this.cluster.state.networks).map(({ range }) => rangeOf(range));
     const free = USUAL_RANGES.find((text) => !taken.some((other) => overlap(other, rangeOf(text))));
     if (free === undefined) throw new GodwitError("exhausted", "10.78.0.0/16 is used up: give a --range");
     return free;
   }
 
   async remove(name: string): Promise<void> {
-    await this.#propose(command("networkRemoved", { name }));
+    await this.propose(command("networkRemoved", { name }));
   }
 
   async set(change: ConnectivitySet): Promise<void> {
     if (change.entry?.network) checkMembership(change.entry);
-    await this.#propose(command("connectivitySet", change));
+    await this.propose(command("connectivitySet", change));
   }
 
+  /** Lists the containers with an address in the network, in the order of their addresses. */
   membersOf(name: string): NetworkMember[] {
-    const { index, state } = this.#options.cluster;
+    const { index, state } = this.cluster;
     return [...(index.addresses.get(name) ?? [])]
       .sort(([a], [b]) => a - b)
       .flatMap(([number, id]) => {
@@ -72,3 +57,9 @@ export class NetworkOperations implements Networks {
       });
   }
 }
+
+export const networks = {
+  commands: { connectivitySet, entryMoved, networkCreated, networkRemoved },
+  events,
+  Operations: NetworkOperations,
+};

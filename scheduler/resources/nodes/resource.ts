@@ -1,92 +1,75 @@
-/** Carries out the API's calls about nodes; `apply` makes the final decision. */
+/** Nodes: their keys, cordons, trust zones and removal. */
 
 import { GodwitError } from "../../../shared/error.ts";
 import { isName } from "../../../proto/contract/ids.ts";
 import { agentUser } from "../../../proto/contract/subjects.ts";
-import { NodeState, type Command, type Container } from "../../../proto/gen/godwit/v1/log.ts";
+import { NodeState, type Container } from "../../../proto/gen/godwit/v1/log.ts";
 import { command } from "../../plan/command.ts";
-import { removalOf } from "../../plan/node-removal.ts";
-import type { ObservedNodes } from "../../plan/observed-cluster.ts";
-import type { NodeRemoval } from "../../public.ts";
+import { removalOf, type NodeRemoval } from "../../plan/node-removal.ts";
+import { nameOf } from "../../state/cluster.ts";
+import { SINCE } from "../../state/log-version.ts";
+import { hostBarred } from "../../state/removed-hosts.ts";
+import { nodeZoneSet } from "../../state/zones.ts";
 import { isLostWithSource } from "../migrations/commands.ts";
-import { nameOf, type Cluster } from "../../state/cluster.ts";
-import type { Outcome } from "../../state/rejection.ts";
-import { allow } from "../allow.ts";
-import { checkUpgraded, SINCE } from "../../state/log-version.ts";
-import { asRequested } from "../../leader/requests/request.ts";
+import { Operations } from "../operations.ts";
 import { unknownNode } from "../unknown.ts";
+import { nodeJoined, nodeKeyTrusted, nodeRemoved, nodeSchedulableSet, nodeStateChanged } from "./commands.ts";
+import { events } from "./events.ts";
 
-export class NodeOperations {
-  readonly #cluster: Cluster;
-  readonly #proposeCommand: (command: Command) => Promise<Outcome>;
-  readonly #logVersion: () => number;
-
-  constructor(cluster: Cluster, propose: (command: Command) => Promise<Outcome>, logVersion: () => number) {
-    this.#cluster = cluster;
-    this.#proposeCommand = propose;
-    this.#logVersion = logVersion;
-  }
-
-  async #propose(proposed: Command): Promise<void> {
-    allow(await this.#proposeCommand(proposed));
-  }
-
+export class NodeOperations extends Operations {
   #checkNode(node: string): void {
-    if (!isName(node) || this.#cluster.state.nodes[node] === undefined) throw unknownNode(node);
+    if (!isName(node) || this.cluster.state.nodes[node] === undefined) throw unknownNode(node);
   }
 
-  /**
-   * Trusts a new key for a node's name. It may also be the name of a host that was put out, if
-   * another machine is to get it.
-   */
-  async trustNodeKey(node: string, key: Uint8Array): Promise<void> {
-    if (!Object.hasOwn(this.#cluster.state.barredHosts, node)) this.#checkNode(node);
-    await this.#propose(asRequested(command("nodeKeyTrusted", { node, key: Buffer.from(key) })));
+  /** Replaces the stream key of a node. The name may also be that of a stolen host, if another machine is to get it. */
+  async trustKey(node: string, key: Uint8Array): Promise<void> {
+    if (!Object.hasOwn(this.cluster.state.barredHosts, node)) this.#checkNode(node);
+    await this.propose(command("nodeKeyTrusted", { node, key: Buffer.from(key) }));
   }
 
   async setSchedulable(node: string, schedulable: boolean): Promise<void> {
     this.#checkNode(node);
-    await this.#propose(asRequested(command("nodeSchedulableSet", { node, schedulable })));
+    await this.propose(command("nodeSchedulableSet", { node, schedulable }));
   }
 
-  /** @param zone the node's new trust zone; empty for none */
-  async setNodeZone(node: string, zone: string): Promise<void> {
+  /** Sets the trust zone of a host, which its containers do not leave; empty means none. */
+  async setZone(node: string, zone: string): Promise<void> {
     this.#checkNode(node);
-    checkUpgraded(this.#logVersion(), SINCE.v0_2);
-    await this.#propose(asRequested(command("nodeZoneSet", { node, zone })));
+    this.requires(SINCE.v0_2);
+    await this.propose(command("nodeZoneSet", { node, zone }));
   }
 
   /**
-   * Puts the node out and returns the names of its containers. They continue elsewhere as soon as it is
-   * certain that they are frozen there.
+   * Marks a host as stolen: it is refused from now on, and its node is removed once nothing runs there. Returns the
+   * names of its containers, which continue elsewhere as soon as they are certainly frozen.
    */
-  async putOutNode(node: string): Promise<readonly string[]> {
-    checkUpgraded(
-      this.#logVersion(),
+  async markStolen(node: string): Promise<readonly string[]> {
+    this.requires(
       SINCE.v0_2,
       `remove the user ${agentUser(node)} from the configuration of each nats-server and reload it, then run "godwit node rm --is-off ${node}"`,
     );
-    if (!Object.hasOwn(this.#cluster.state.barredHosts, node)) this.#checkNode(node);
+    if (!Object.hasOwn(this.cluster.state.barredHosts, node)) this.#checkNode(node);
     const held = this.#heldBy(node).map(nameOf);
-    await this.#propose(asRequested(command("hostBarred", { node, putOut: true })));
+    await this.propose(command("hostBarred", { node, putOut: true }));
     return held;
   }
 
   #heldBy(node: string): Container[] {
-    const { index, state } = this.#cluster;
+    const { index, state } = this.cluster;
     return [...(index.onNode.get(node) ?? [])].flatMap((id) => state.containers[id] ?? []);
   }
 
-  async removeNode(name: string, isOff: boolean, seen: ObservedNodes): Promise<NodeRemoval> {
+  /** Forgets a lost node. A node that has containers is refused unless the caller knows that its host `isOff`. */
+  async remove(name: string, isOff: boolean): Promise<NodeRemoval> {
     this.#checkNode(name);
-    const { index, state } = this.#cluster;
+    const { index, state } = this.cluster;
     if (state.nodes[name]?.state !== NodeState.LOST)
       throw new GodwitError(
         "refused",
         `node ${name} is still reporting and would rejoin at once: stop its agent and wait until the node is lost`,
       );
     const held = this.#heldBy(name);
-    const removal = removalOf(this.#cluster, seen, name, held);
+    const removal = removalOf(this.cluster, this.seen, name, held);
     if (held.length > 0 && !isOff)
       throw new GodwitError(
         "refused",
@@ -101,10 +84,24 @@ export class NodeOperations {
         "refused",
         `node ${name} is lost but may still have memory that ${following.join(", ")} cannot run without: make sure that the machine is off for good, then repeat this with --is-off`,
       );
-    // The host is barred first, so that its certificate never counts as an operator's, not even for a moment.
-    if (this.#logVersion() >= SINCE.v0_2)
-      await this.#propose(command("hostBarred", { node: name, putOut: false }));
-    await this.#propose(asRequested(command("nodeRemoved", { node: name })));
+    // The certificate is revoked first, so that it never counts as an operator's, not even for a moment.
+    if (this.logVersion >= SINCE.v0_2)
+      await this.record(command("hostBarred", { node: name, putOut: false }));
+    await this.propose(command("nodeRemoved", { node: name }));
     return removal;
   }
 }
+
+export const nodes = {
+  commands: {
+    nodeJoined,
+    nodeKeyTrusted,
+    nodeRemoved,
+    nodeSchedulableSet,
+    nodeStateChanged,
+    hostBarred,
+    nodeZoneSet,
+  },
+  events,
+  Operations: NodeOperations,
+};

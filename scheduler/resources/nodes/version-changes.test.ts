@@ -3,7 +3,7 @@ import { NodeState } from "../../../proto/gen/godwit/v1/log.ts";
 import { Drive } from "../../testing/drive.ts";
 import { sampleNode } from "../../testing/sample.ts";
 import { command } from "../../plan/command.ts";
-import { happeningsOf } from "../events.ts";
+import { eventsOf } from "../events.ts";
 
 test("events name the versions that have changed on a host", () => {
   const drive = new Drive();
@@ -11,7 +11,7 @@ test("events name the versions that have changed on a host", () => {
   drive.must(command("nodeJoined", { info: sampleNode("n1", before), incarnation: "i" }));
   const messageOf = (now: Partial<typeof before>): (string | undefined)[] => {
     const info = sampleNode("n1", { ...before, ...now });
-    return happeningsOf(drive.cluster, command("nodeJoined", { info, incarnation: "i" })).map(
+    return eventsOf(drive.cluster, command("nodeJoined", { info, incarnation: "i" })).map(
       ({ kind, message }) => `${kind} ${message}`,
     );
   };

@@ -1,10 +1,7 @@
-/**
- * Carries out the API's calls about services: checks them against the state for a clear
- * error, then proposes them.
- */
+/** Services: sets of containers with one template, and their roll-outs. */
 
 import { GodwitError } from "../../../shared/error.ts";
-import { RolloutState, type Command, type Service } from "../../../proto/gen/godwit/v1/log.ts";
+import { RolloutState, type Service, type RestoredReplica } from "../../../proto/gen/godwit/v1/log.ts";
 import { ServiceSpec } from "../../../proto/gen/godwit/v1/service.ts";
 import { ContainerSpec, Networking } from "../../../proto/gen/godwit/v1/spec.ts";
 import { resolveSpec } from "../../model/resolve-spec.ts";
@@ -12,23 +9,32 @@ import { checkServiceSpec } from "../../model/service-check.ts";
 import { sameValue, templateChange } from "../../model/service-policy.ts";
 import { command } from "../../plan/command.ts";
 import { disruptionsAllowed, PlannedDisruptions } from "../../plan/disruption.ts";
-import type { ServiceApplication, ServiceChangeKind, ServicePlan, Services } from "../../public-services.ts";
-import { planVolumes } from "../../plan/service-volumes.ts";
+import { planVolumes, type VolumePlan } from "../../plan/service-volumes.ts";
 import { creationRefusal } from "../../plan/services.ts";
 import { isAvailable } from "../../state/availability.ts";
-import type { Cluster } from "../../state/cluster.ts";
-import type { Outcome } from "../../state/rejection.ts";
-import { secretsCheck } from "../secrets/commands.ts";
-import { allow } from "../allow.ts";
 import {
   checkKnownToAll,
-  checkUpgraded,
   hasSandboxes,
   SINCE,
   withDiskQuota,
   withNetworking,
 } from "../../state/log-version.ts";
-import { asRequested, isRequestDone } from "../../leader/requests/request.ts";
+import { allow, Operations } from "../operations.ts";
+import { secretsCheck } from "../secrets/commands.ts";
+import {
+  serviceRemoved,
+  serviceRemoveRequested,
+  serviceRolledBack,
+  serviceRolloutEnded,
+  servicesApplied,
+  serviceScaled,
+} from "./commands.ts";
+import {
+  serviceContainerAmended,
+  serviceContainerCreated,
+  serviceContainerRetired,
+} from "./container-commands.ts";
+import { events } from "./events.ts";
 
 const changeKinds = (service: Service, before: ServiceSpec, after: ServiceSpec): ServiceChangeKind[] => {
   const template =
@@ -44,23 +50,33 @@ const changeKinds = (service: Service, before: ServiceSpec, after: ServiceSpec):
   return kinds;
 };
 
-export class ServiceOperations implements Services {
-  readonly #cluster: Cluster;
-  readonly #proposeCommand: (command: Command) => Promise<Outcome>;
+export interface ServiceApplication {
+  readonly spec: ServiceSpec;
+  /**
+   * Version that the change is based on; 0 means that the service must not exist yet. Absent means any
+   * version.
+   */
+  readonly expectedVersion?: number;
+  /** The files with which the replicas of a new service begin. */
+  readonly restored?: readonly RestoredReplica[];
+}
 
-  readonly #logVersion: () => number;
+export type ServiceChangeKind = "scale" | "in-place" | "rolling" | "resume";
 
-  constructor(cluster: Cluster, propose: (command: Command) => Promise<Outcome>, logVersion: () => number) {
-    this.#cluster = cluster;
-    this.#proposeCommand = propose;
-    this.#logVersion = logVersion;
-  }
+export interface ServicePlan extends VolumePlan {
+  readonly name: string;
+  readonly action: "create" | "update" | "none";
+  readonly how: readonly ServiceChangeKind[];
+  /** Version before the change; 0 when the service did not exist. */
+  readonly version: number;
+  readonly before?: ServiceSpec;
+  /** Includes the digest of its image. */
+  readonly after: ServiceSpec;
+}
 
-  async #propose(proposed: Command): Promise<void> {
-    allow(await this.#proposeCommand(asRequested(proposed)));
-  }
+export class ServiceOperations extends Operations {
   #service(name: string): Service {
-    const service = this.#cluster.state.services[name];
+    const service = this.cluster.state.services[name];
     if (service === undefined)
       throw new GodwitError("not-found", `there is no service ${name}: "godwit service ls" lists them`);
     return service;
@@ -69,9 +85,9 @@ export class ServiceOperations implements Services {
   /** Checks the service and adds the digest that its image's name stands for now. */
   #resolved(given: ServiceSpec): ServiceSpec {
     checkServiceSpec(given);
-    checkKnownToAll({ ...given.template, name: given.name }, this.#logVersion());
-    allow(secretsCheck(this.#cluster, given.template));
-    const image = this.#cluster.state.images[given.template?.image ?? ""];
+    checkKnownToAll({ ...given.template, name: given.name }, this.logVersion);
+    allow(secretsCheck(this.cluster, given.template));
+    const image = this.cluster.state.images[given.template?.image ?? ""];
     if (image === undefined)
       throw new GodwitError(
         "not-found",
@@ -79,7 +95,7 @@ export class ServiceOperations implements Services {
       );
     const templateOf = (withSandbox: boolean): ContainerSpec =>
       resolveSpec(ContainerSpec.fromPartial(given.template ?? {}), image, withSandbox);
-    const before = this.#cluster.state.services[given.name]?.spec?.template;
+    const before = this.cluster.state.services[given.name]?.spec?.template;
     const asBefore = templateOf(before?.sandbox !== undefined);
     if (asBefore.limits !== undefined) asBefore.limits.diskEnforced ??= before?.limits?.diskEnforced;
     if (before?.networking !== undefined) asBefore.networking ??= Networking.create();
@@ -89,22 +105,23 @@ export class ServiceOperations implements Services {
       ? asBefore
       : withDiskQuota(
           withNetworking(
-            templateOf(hasSandboxes(this.#cluster, this.#logVersion())),
-            this.#cluster,
-            this.#logVersion(),
+            templateOf(hasSandboxes(this.cluster, this.logVersion)),
+            this.cluster,
+            this.logVersion,
           ),
-          this.#cluster,
-          this.#logVersion(),
+          this.cluster,
+          this.logVersion,
         );
     return ServiceSpec.fromPartial({ ...given, template });
   }
 
+  /** Returns what `apply` would change. Throws what `apply` would throw. */
   plan(applications: readonly ServiceApplication[]): ServicePlan[] {
     return applications.map(({ spec }) => {
       const after = this.#resolved(spec);
-      const service = this.#cluster.state.services[spec.name];
-      const ofVolumes = planVolumes(this.#cluster, service?.spec, after);
-      if (ofVolumes.volumes.length > 0) checkUpgraded(this.#logVersion(), SINCE.v0_3);
+      const service = this.cluster.state.services[spec.name];
+      const ofVolumes = planVolumes(this.cluster, service?.spec, after);
+      if (ofVolumes.volumes.length > 0) this.requires(SINCE.v0_3);
       if (service?.spec === undefined)
         return { name: spec.name, action: "create", how: [], version: 0, after, ...ofVolumes };
       if (service.removing)
@@ -119,12 +136,13 @@ export class ServiceOperations implements Services {
     });
   }
 
+  /** Applies all of them or none. */
   async apply(applications: readonly ServiceApplication[]): Promise<ServicePlan[]> {
     const plans = this.plan(applications);
     const services = plans.flatMap(({ action, after, version, volumes }, at) => {
       const expectedVersion = applications[at]?.expectedVersion ?? version;
       const replicas = [...(applications[at]?.restored ?? [])];
-      if (replicas.length > 0) checkUpgraded(this.#logVersion(), SINCE.v0_3);
+      if (replicas.length > 0) this.requires(SINCE.v0_3);
       const restored = { templateDigest: after.template?.imageDigest ?? "", list: replicas };
       // An unchanged service is checked too if another version is expected: somebody may have
       // changed it since the caller looked.
@@ -134,7 +152,7 @@ export class ServiceOperations implements Services {
     });
     const list = plans.flatMap(({ volumes }) => volumes);
     if (services.length > 0)
-      await this.#propose(
+      await this.propose(
         command("servicesApplied", { services, ...(list.length > 0 && { volumes: { list } }) }),
       );
     return plans;
@@ -142,43 +160,65 @@ export class ServiceOperations implements Services {
 
   async scale(name: string, replicas: number): Promise<void> {
     this.#service(name);
-    await this.#propose(command("serviceScaled", { name, replicas }));
+    await this.propose(command("serviceScaled", { name, replicas }));
   }
 
+  /** Revision 0 means the one before the present one. */
   async rollBack(name: string, revision: number): Promise<void> {
     const service = this.#service(name);
     // After a rollback there may be no earlier revision left, so a repeated request must not look for one.
-    if (isRequestDone(this.#cluster)) return;
+    if (this.isRequestDone) return;
     const earlier = service.history.findLast((one) => one.revision < service.revision)?.revision;
     const to = revision === 0 ? earlier : revision;
     if (to === undefined) throw new GodwitError("refused", `the service ${name} has no earlier revision`);
-    await this.#propose(command("serviceRolledBack", { name, revision: to }));
+    await this.propose(command("serviceRolledBack", { name, revision: to }));
   }
 
+  /** Resolves when the removal is recorded; the service is gone once its containers are. */
   async remove(name: string): Promise<void> {
     this.#service(name);
-    await this.#propose(command("serviceRemoveRequested", { name }));
+    await this.propose(command("serviceRemoveRequested", { name }));
   }
 
+  /** Ids of the service's containers, including those that are being removed. */
   containersOf(name: string): readonly string[] {
-    return [...(this.#cluster.index.ofService.get(name) ?? [])];
+    return [...(this.cluster.index.ofService.get(name) ?? [])];
   }
 
+  /** Number of further containers of the service that may be made unavailable now. */
   disruptionsAllowed(name: string): number {
-    const planned = new PlannedDisruptions(this.#cluster);
-    return Math.min(disruptionsAllowed(this.#cluster, planned, name), planned.availableOf(name).size);
+    const planned = new PlannedDisruptions(this.cluster);
+    return Math.min(disruptionsAllowed(this.cluster, planned, name), planned.availableOf(name).size);
   }
 
+  /** Why missing containers of the service cannot be created at all; empty when they can. */
   obstacle(name: string): string {
-    const service = this.#cluster.state.services[name];
-    const { ofService } = this.#cluster.index;
+    const service = this.cluster.state.services[name];
+    const { ofService } = this.cluster.index;
     if (service?.spec === undefined || service.removing) return "";
     if ((ofService.get(name)?.size ?? 0) >= service.spec.replicas) return "";
-    return creationRefusal(this.#cluster, service) ?? "";
+    return creationRefusal(this.cluster, service) ?? "";
   }
 
+  /** Whether the container does its work, as far as the log knows, and is meant to continue. */
   isAvailable(containerId: string): boolean {
-    const container = this.#cluster.state.containers[containerId];
-    return container !== undefined && isAvailable(this.#cluster, container);
+    const container = this.cluster.state.containers[containerId];
+    return container !== undefined && isAvailable(this.cluster, container);
   }
 }
+
+export const services = {
+  commands: {
+    serviceContainerAmended,
+    serviceContainerCreated,
+    serviceContainerRetired,
+    serviceRemoved,
+    serviceRemoveRequested,
+    serviceRolledBack,
+    serviceRolloutEnded,
+    servicesApplied,
+    serviceScaled,
+  },
+  events,
+  Operations: ServiceOperations,
+};

@@ -20,7 +20,7 @@ import {
 } from "../../../proto/gen/godwit/v1/spec.ts";
 import type { Volume } from "../../../proto/gen/godwit/v1/volume.ts";
 import { labelText, matchText } from "../../model/labels.ts";
-import { imageOf } from "../../resources/images/commands.ts";
+import { imageOf } from "../image-of.ts";
 import { limitsOf, type Cluster, type NodeUse } from "../cluster.ts";
 import type { LabelCounts } from "../placement-index.ts";
 import { volumesOf, volumesToCreate } from "../volumes.ts";

@@ -228,8 +228,8 @@ describe("projects", () => {
 
   test("a team cannot run, replace or take over what is another's, even if it may see it", async () => {
     const base = structuredClone(cluster.scheduler.state().images["base"]) as Image;
-    await cluster.scheduler.addImage({ ...base, name: "books", project: "finance" });
-    await cluster.scheduler.addImage({ ...base, name: "snapshot/older:one" });
+    await cluster.scheduler.images.add({ ...base, name: "books", project: "finance" });
+    await cluster.scheduler.images.add({ ...base, name: "snapshot/older:one" });
     const service = (project: string) => ({
       services: [{ spec: ServiceSpec.create({ name: "ledger", template: { image: "base", project } }) }],
     });

@@ -96,7 +96,7 @@ test("the certificate of a removed host is still refused", async () => {
   await using _ = await SimulatedAgent.start(natsUrl, "n8");
   await cluster.until("n8 to join", () => scheduler.state().nodes["n8"] !== undefined);
   expect(await nodesAs("n8")).toMatchObject({ code: 1 });
-  await scheduler.putOutNode("n8");
+  await scheduler.nodes.markStolen("n8");
   await cluster.until("n8 to be forgotten", () => scheduler.state().nodes["n8"] === undefined);
   const { code, stderr } = await nodesAs("n8");
   expect({ code, stderr }).toEqual({

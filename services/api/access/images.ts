@@ -32,5 +32,5 @@ export async function addImageTo(
   image: Image,
 ): Promise<void> {
   checkImageName(scheduler, image.name);
-  await scheduler.addImage({ ...image, project });
+  await scheduler.images.add({ ...image, project });
 }

@@ -49,9 +49,9 @@ const fresh = (): string => `${OF_SHOP}${(made += 1)}`;
 
 async function addImage(name: string, project = "shop"): Promise<void> {
   const base = structuredClone(cluster.scheduler.state().images["base"]) as Parameters<
-    typeof cluster.scheduler.addImage
+    typeof cluster.scheduler.images.add
   >[0];
-  await cluster.scheduler.addImage({ ...base, name, project });
+  await cluster.scheduler.images.add({ ...base, name, project });
 }
 
 /** Makes something for a call to remove, and returns its name. */

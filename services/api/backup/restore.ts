@@ -92,12 +92,12 @@ export async function restoreBackup(
         (at) => reader.part(parts[at] ?? ""),
         signal,
         async () => {
-          await scheduler.createContainer(spec);
+          await scheduler.containers.create(spec);
         },
       );
     } catch (error) {
       // If the container was created after all, the scheduler refuses this.
-      if (isNew) await scheduler.removeImage(image).catch(() => undefined);
+      if (isNew) await scheduler.images.remove(image).catch(() => undefined);
       throw error;
     }
   }

@@ -60,7 +60,7 @@ async function addImage(
 ): Promise<string> {
   const { isNew, name } = await addRestoredImage(scheduler, project, image);
   // If the service was created after all, the scheduler refuses this.
-  if (isNew) undo.defer(() => scheduler.removeImage(name).catch(() => undefined));
+  if (isNew) undo.defer(() => scheduler.images.remove(name).catch(() => undefined));
   return name;
 }
 

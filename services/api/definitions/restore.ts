@@ -75,7 +75,7 @@ function ofSecret({ scheduler }: Restoring, saved: Secret, keys: Keys): Step {
             ? "its value is not in the backup, because the API had another sealKey than its own: set it anew"
             : "it was sealed with another of the repository's passwords: give the API the one that the lost cluster had",
         );
-      await scheduler.access.setSecret({ ...saved, sealed: seal(keys.ofCluster, saved, value) });
+      await scheduler.secrets.set({ ...saved, sealed: seal(keys.ofCluster, saved, value) });
     },
   };
 }

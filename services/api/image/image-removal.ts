@@ -78,7 +78,7 @@ export class ImageRemoval {
     const why = (await this.#needs())(name);
     const digest = this.#scheduler.state().images[name]?.digest;
     if (why !== undefined && name === digest) throw new GodwitError("refused", `image ${name} stays: ${why}`);
-    await this.#scheduler.removeImage(name, why === undefined ? undefined : true);
+    await this.#scheduler.images.remove(name, why === undefined ? undefined : true);
     return why && `${name} stays as ${digest?.slice(0, 19)} while ${why}`;
   }
 
@@ -97,7 +97,7 @@ export class ImageRemoval {
     const needs = await this.#needs();
     for (const name of unused)
       if (needs(name) === undefined && name in this.#scheduler.state().images)
-        await this.#scheduler.removeImage(name);
+        await this.#scheduler.images.remove(name);
   }
 
   /** Sweeps whenever this scheduler leads, until the signal aborts. */

@@ -36,7 +36,7 @@ export class HostService {
     const validSeconds = request.validSeconds || USUAL_SECONDS;
     const secret = randomBytes(16).toString("hex");
     const own = new X509Certificate(await readFile(authority.certFile));
-    await this.#scheduler.admissions.invite({ secretHash: sha256(secret), validSeconds });
+    await this.#scheduler.invitations.create({ secretHash: sha256(secret), validSeconds });
     return { token: tokenText({ host, port, authority: keyHashOf(own), secret }), validSeconds };
   }
 
@@ -57,7 +57,7 @@ export class HostService {
   async join(caller: Caller): Promise<HostAnswers["join"]> {
     const { certificate, node, secret = "" } = caller;
     if (this.#scheduler.leads && !this.#isAdmitted(caller))
-      await this.#scheduler.admissions.admit({
+      await this.#scheduler.invitations.redeem({
         node,
         keyHash: keyHashOf(certificate),
         secretHash: sha256(secret),
@@ -94,9 +94,9 @@ export class HostService {
         "refused",
         `${name} still has containers or volumes: run 'godwit node drain ${name}' on a control machine first`,
       );
-    if (node.schedulable) await this.#scheduler.setSchedulable(name, false);
+    if (node.schedulable) await this.#scheduler.nodes.setSchedulable(name, false);
     if (node.state !== NodeState.LOST) return { hasLeft: false };
-    await this.#scheduler.removeNode(name, false);
+    await this.#scheduler.nodes.remove(name, false);
     return { hasLeft: true };
   }
 }

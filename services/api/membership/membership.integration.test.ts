@@ -153,7 +153,7 @@ test("a host's certificate cannot serve, and opens only its own subjects until t
   await expect
     .poll(async () => (await ask(line, "status", { node: "web" })).isReady, { timeout: 60_000 })
     .toBe(true);
-  await cluster.scheduler.putOutNode("web");
+  await cluster.scheduler.nodes.markStolen("web");
   for (const one of [line, renewed]) await expect(connectAs(one)).rejects.toThrow(/authorization/i);
   await expect(ask(line, "renew", { node: "web" })).rejects.toThrow("was removed");
 });

@@ -63,7 +63,7 @@ export class CheckpointService {
 
   async create({ container }: CreateCheckpointRequest): Promise<CheckpointInfo> {
     const found = findContainer(this.#scheduler.state(), container);
-    const id = await this.#scheduler.createCheckpoint(found.id);
+    const id = await this.#scheduler.checkpoints.create(found.id);
     const { checkpoints } = this.#scheduler.state();
     const checkpoint = checkpoints[id];
     if (checkpoint === undefined)
@@ -88,7 +88,7 @@ export class CheckpointService {
 
   async restore({ id, node }: RestoreCheckpointRequest): Promise<RestoreCheckpointResponse> {
     const { containerName, id: whole } = this.#find(id);
-    const to = await this.#scheduler.restoreCheckpoint(
+    const to = await this.#scheduler.checkpoints.restore(
       whole,
       ...(node === "" ? [] : [findNode(this.#scheduler.state(), node).name]),
     );
@@ -96,7 +96,7 @@ export class CheckpointService {
   }
 
   async remove({ id }: RemoveCheckpointRequest): Promise<RemoveCheckpointResponse> {
-    await this.#scheduler.removeCheckpoint(this.#find(id).id);
+    await this.#scheduler.checkpoints.remove(this.#find(id).id);
     return {};
   }
 

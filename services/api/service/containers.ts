@@ -33,7 +33,7 @@ export class ContainerService {
 
   async run(request: RunRequest): Promise<ContainerInfo> {
     if (request.spec === undefined) throw new GodwitError("invalid", "the request has no spec");
-    const container = await this.#scheduler.createContainer(admitSpec(this.#scheduler, request.spec));
+    const container = await this.#scheduler.containers.create(admitSpec(this.#scheduler, request.spec));
     // The client chooses its request's id, and may have named the request that made another project's container.
     const info = this.#info(container.id);
     demand(projectOfSpec(info.spec));
@@ -100,8 +100,8 @@ export class ContainerService {
           "invalid",
           "a stop cannot also restart the container from its image; use start or restart",
         );
-      await this.#scheduler.giveUpFiles(id);
-    } else await this.#scheduler.setDesired(id, action);
+      await this.#scheduler.failover.giveUpFiles(id);
+    } else await this.#scheduler.containers.setDesired(id, action);
     return this.#info(id);
   }
 
@@ -122,7 +122,7 @@ export class ContainerService {
         "refused",
         `${spec?.name} uses ${Math.ceil(usedBytes / 2 ** 20)} MiB, and a lower limit could kill its processes; add --restart`,
       );
-    await this.#scheduler.updateContainer({
+    await this.#scheduler.containers.update({
       id,
       ...change,
       after: change.after && withFullNames(this.#scheduler, change.after, spec, false),
@@ -132,7 +132,7 @@ export class ContainerService {
 
   async remove(request: RemoveContainerRequest): Promise<RemoveContainerResponse> {
     const { id } = findContainer(this.#scheduler.state(), request.nameOrId);
-    await this.#scheduler.removeContainer(id, request.force);
+    await this.#scheduler.containers.remove(id, request.force);
     return { id };
   }
 
@@ -142,7 +142,7 @@ export class ContainerService {
     if (container === undefined) return undefined;
     return containerInfo(state, container, {
       ...this.#scheduler.runtime().container(id),
-      stranding: this.#scheduler.strandingOf(id),
+      stranding: this.#scheduler.failover.strandingOf(id),
     });
   }
 

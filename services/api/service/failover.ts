@@ -7,6 +7,6 @@ export async function setFailover(
   scheduler: Scheduler,
   { enabled }: SetFailoverRequest,
 ): Promise<SetFailoverResponse> {
-  await scheduler.setFailover(enabled);
+  await scheduler.failover.set(enabled);
   return {};
 }

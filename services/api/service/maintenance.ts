@@ -42,13 +42,13 @@ export class MaintenanceService {
     if (request.follow !== true) {
       const deadlineMs = deadlineSeconds * 1000;
       const plan = await this.#withForecasts(
-        this.#scheduler.planDrain(name, { all, deadlineMs, force }),
+        this.#scheduler.maintenance.planDrain(name, { all, deadlineMs, force }),
         signal,
       );
       yield plan;
       if (dryRun) return;
       signal.throwIfAborted();
-      await this.#scheduler.startDrain({
+      await this.#scheduler.maintenance.startDrain({
         ...{ node: name, all, deadlineMs, parallel, perLink, force, evacuate },
         waitConnectionsMs: request.waitConnectionsMs,
         plan: plan.plan
@@ -61,7 +61,7 @@ export class MaintenanceService {
 
   async cancelDrain(request: NodeRef): Promise<DrainStatus> {
     const { name } = findNode(this.#scheduler.state(), request.node);
-    await this.#scheduler.cancelDrain(name);
+    await this.#scheduler.maintenance.cancelDrain(name);
     return this.#status(name, "drainProgress");
   }
 
@@ -70,17 +70,17 @@ export class MaintenanceService {
     const { dryRun, parallel, perLink } = request;
     const { name } = findNode(this.#scheduler.state(), request.node);
     if (!request.follow) {
-      yield await this.#withForecasts(this.#scheduler.planReturn(name), signal);
+      yield await this.#withForecasts(this.#scheduler.maintenance.planReturn(name), signal);
       if (dryRun) return;
       signal.throwIfAborted();
-      await this.#scheduler.startReturn({ node: name, parallel, perLink });
+      await this.#scheduler.maintenance.startReturn({ node: name, parallel, perLink });
     }
     yield* this.#follow(name, "returnProgress", signal);
   }
 
   async cancelReturn(request: NodeRef): Promise<DrainStatus> {
     const { name } = findNode(this.#scheduler.state(), request.node);
-    await this.#scheduler.cancelReturn(name);
+    await this.#scheduler.maintenance.cancelReturn(name);
     return this.#status(name, "returnProgress");
   }
 
@@ -91,7 +91,7 @@ export class MaintenanceService {
   ): AsyncIterable<DrainStatus> {
     this.#status(name, what);
     const read = (): DrainStatus | undefined => {
-      const progress = this.#scheduler[what](name);
+      const progress = this.#scheduler.maintenance[what](name);
       return progress === undefined ? undefined : statusOf(progress);
     };
     return follow(this.#scheduler, signal, read, {
@@ -102,7 +102,7 @@ export class MaintenanceService {
   }
 
   #status(name: string, what: "drainProgress" | "returnProgress"): DrainStatus {
-    const progress = this.#scheduler[what](name);
+    const progress = this.#scheduler.maintenance[what](name);
     if (progress !== undefined) return statusOf(progress);
     const never = what === "drainProgress" ? "was never drained" : "has had no return";
     throw new GodwitError("not-found", `node ${name} ${never}`);

@@ -53,7 +53,7 @@ export class MigrationService {
       stopped: request.stopped,
       reason: "operator",
     };
-    const plan = this.#scheduler.planMove({ ...order, isTried: request.dryRun });
+    const plan = this.#scheduler.migrations.plan({ ...order, isTried: request.dryRun });
     // A forecast takes a second to measure. It is awaited only where a blackout budget may forbid the move, or
     // where the caller asked for the forecast itself.
     const { forecast, remark, rehearsal } =
@@ -66,7 +66,7 @@ export class MigrationService {
         `${name} cannot move from ${plan.from} to ${plan.to}: ${forecast.refusal}`,
       );
     if (!request.dryRun) {
-      const migration = await this.#scheduler.startMigration({
+      const migration = await this.#scheduler.migrations.start({
         ...order,
         to: plan.to,
         ...(forecast === undefined ? {} : { predicted: forecast }),
@@ -165,19 +165,19 @@ export class MigrationService {
 
   async cancel(request: MigrationRef): Promise<MigrationInfo> {
     const { id } = findMigration(this.#scheduler.state(), request.id);
-    await this.#scheduler.cancelMigration(id);
+    await this.#scheduler.migrations.cancel(id);
     const info = this.#view(id);
     if (info === undefined) throw new GodwitError("not-found", `migration ${id} is no longer in the history`);
     return info;
   }
 
   async setDirectMoves({ enabled }: SetDirectMovesRequest): Promise<SetDirectMovesResponse> {
-    await this.#scheduler.setDirectMoves(enabled);
+    await this.#scheduler.migrations.setDirectMoves(enabled);
     return {};
   }
 
   async setVerifyMoves({ enabled }: SetVerifyMovesRequest): Promise<SetVerifyMovesResponse> {
-    await this.#scheduler.setVerifyMoves(enabled);
+    await this.#scheduler.migrations.setVerifyMoves(enabled);
     return {};
   }
 

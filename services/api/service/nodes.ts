@@ -154,19 +154,19 @@ export class NodeService {
 
   async setSchedulable(request: SetSchedulableRequest): Promise<NodeSummary> {
     const { name } = findNode(this.#scheduler.state(), request.node);
-    await this.#scheduler.setSchedulable(name, request.schedulable);
+    await this.#scheduler.nodes.setSchedulable(name, request.schedulable);
     return this.#summary(name);
   }
 
   async setZone(request: SetNodeZoneRequest): Promise<NodeSummary> {
     const { name } = findNode(this.#scheduler.state(), request.node);
-    await this.#scheduler.setNodeZone(name, request.zone);
+    await this.#scheduler.nodes.setZone(name, request.zone);
     return this.#summary(name);
   }
 
   async trustKey(request: TrustNodeKeyRequest): Promise<NodeSummary> {
     const name = this.#nameOf(request.node);
-    await this.#scheduler.trustNodeKey(name, request.key);
+    await this.#scheduler.nodes.trustKey(name, request.key);
     const isThere = Object.hasOwn(this.#scheduler.state().nodes, name);
     // The key may be that of a machine that replaces a host that was put out, and has not joined yet.
     return isThere ? this.#summary(name) : NodeSummary.fromPartial({ name });
@@ -179,14 +179,14 @@ export class NodeService {
   }
 
   async #remove(node: string, isOff: boolean): Promise<RemoveNodeResponse> {
-    const { notices, placedAnew, returned } = await this.#scheduler.removeNode(node, isOff);
+    const { notices, placedAnew, returned } = await this.#scheduler.nodes.remove(node, isOff);
     const lists = { returned: [...returned], placedAnew: [...placedAnew], notices: [...notices] };
     return { node, ...lists, waiting: [], natsUser: "" };
   }
 
   async #putOut({ isOff, node }: RemoveNodeRequest): Promise<RemoveNodeResponse> {
     const name = this.#nameOf(node);
-    const waiting = await this.#scheduler.putOutNode(name);
+    const waiting = await this.#scheduler.nodes.markStolen(name);
     const answer = { node: name, natsUser: agentUser(name) };
     // The planners may have removed the node already, as they do when it had no containers.
     if (!isOff || !Object.hasOwn(this.#scheduler.state().nodes, name))

@@ -48,7 +48,7 @@ export class SecretService {
     if (value.length > MAX_SECRET_BYTES)
       throw new GodwitError("invalid", `a ${kindOf(ref)} can have at most ${MAX_SECRET_BYTES / 1024} KiB`);
     const sealed = seal(this.#sealKey, ref, value);
-    await this.#scheduler.access.setSecret(Secret.create({ ...ref, sealed, sizeBytes: value.length }));
+    await this.#scheduler.secrets.set(Secret.create({ ...ref, sealed, sizeBytes: value.length }));
     return infoOf(this.#find(ref));
   }
 
@@ -67,7 +67,7 @@ export class SecretService {
 
   async remove(given: SecretRef): Promise<SecretRef> {
     const ref = own(given);
-    await this.#scheduler.access.removeSecret(ref);
+    await this.#scheduler.secrets.remove(ref);
     return ref;
   }
 }

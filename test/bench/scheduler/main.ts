@@ -135,7 +135,7 @@ class Bench implements AsyncDisposable {
     const containers = nodes * perNode;
     const disk = await measureDisk(this.#server.folder, DISK_MS);
     this.#scheduler = await this.#startScheduler("s1", NEVER);
-    await this.#leader.addImage(sampleImage());
+    await this.#leader.images.add(sampleImage());
     await this.#nodes(nodes, reportEveryMs);
     const before = collect();
     const load = await this.#fill(containers);
@@ -171,7 +171,7 @@ class Bench implements AsyncDisposable {
     const client = async (): Promise<void> => {
       while (created < containers) {
         created += 1;
-        await this.#leader.createContainer(spec(`c${created}`));
+        await this.#leader.containers.create(spec(`c${created}`));
       }
     };
     const probes: number[] = [];
@@ -202,7 +202,7 @@ class Bench implements AsyncDisposable {
   /** Returns the time until the container has a node. */
   async #run(name: string): Promise<number> {
     const askedAt = performance.now();
-    const { id } = await this.#leader.createContainer(spec(name));
+    const { id } = await this.#leader.containers.create(spec(name));
     if (this.#leader.state().containers[id]?.allocation === undefined)
       for await (const _ of this.#leader.changes(AbortSignal.timeout(60_000)))
         if (this.#leader.state().containers[id]?.allocation !== undefined) break;
@@ -224,7 +224,7 @@ class Bench implements AsyncDisposable {
   #drainPlan(perNode: number): number {
     if (perNode < DRAINED) return Number.NaN;
     const began = performance.now();
-    this.#leader.planDrain("n1");
+    this.#leader.maintenance.planDrain("n1");
     return performance.now() - began;
   }
 

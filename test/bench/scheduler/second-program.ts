@@ -49,7 +49,7 @@ async function probe(goesOn: () => boolean): Promise<Stall> {
   const appends: number[] = [];
   while (goesOn()) {
     const askedAt = performance.now();
-    await scheduler.addImage(sampleImage("another", "b"));
+    await scheduler.images.add(sampleImage("another", "b"));
     appends.push(performance.now() - askedAt);
     await delay(PROBE_EVERY_MS);
   }

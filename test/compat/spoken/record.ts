@@ -24,9 +24,9 @@ const WITHOUT_API =
 const write = (name: string, text: string): Promise<void> => writeFile(join(VERSION_FOLDER, name), text);
 const lines = (list: readonly string[]): string => `${list.join("\n")}\n`;
 
-/** Returns the kinds of events, which are literals in the planner's files about events. */
+/** Returns the kinds of events, which are literals in the scheduler's files about events. */
 async function eventKindsOf(tree: string): Promise<string[]> {
-  const folder = join(tree, "scheduler/plan");
+  const folder = join(tree, "scheduler");
   const files = (await readdir(folder, { recursive: true })).filter((file) => file.endsWith("events.ts"));
   const texts = await Promise.all(files.map((file) => readFile(join(folder, file), "utf8")));
   const kinds = texts.flatMap((text) =>

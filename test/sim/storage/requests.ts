@@ -76,13 +76,13 @@ const ofFreedVolume =
       void cluster.world.after(ms, undefined, () => from.ask(what, () => next));
     const afterMs = random.between(0, 12_000);
     later(afterMs, `${name} after a ${way}`, call);
-    if (way === "remove") return silent((scheduler) => scheduler.removeContainer(user, true));
+    if (way === "remove") return silent((scheduler) => scheduler.containers.remove(user, true));
     later(
       afterMs + random.between(0, 2_000),
       "desire",
-      silent((scheduler) => scheduler.setDesired(user, "start")),
+      silent((scheduler) => scheduler.containers.setDesired(user, "start")),
     );
-    return silent((scheduler) => scheduler.setDesired(user, "stop"));
+    return silent((scheduler) => scheduler.containers.setDesired(user, "stop"));
   };
 
 const ofContainer =
@@ -136,7 +136,7 @@ export const STORAGE_DRAWS: typeof DRAWS = {
       const name = random.pick(CONTAINERS);
       // Two volumes that were drawn are mostly taken, or on different nodes.
       const wanted = spec(name, random.chance(0.3) ? [`${name}-data`, `${name}-log`] : [...names], random);
-      return silent((scheduler) => scheduler.createContainer(wanted));
+      return silent((scheduler) => scheduler.containers.create(wanted));
     },
   ],
   service: [
@@ -158,7 +158,7 @@ export const STORAGE_DRAWS: typeof DRAWS = {
     ofContainer(({ id, spec: given }, random) => {
       const before = ContainerSpec.fromPartial(given ?? {});
       const after = { ...before, name: random.pick(CONTAINERS) };
-      return ({ scheduler }) => scheduler.updateContainer({ id, before, after, restart: true });
+      return ({ scheduler }) => scheduler.containers.update({ id, before, after, restart: true });
     }),
   ],
   "start anew": [
@@ -169,7 +169,7 @@ export const STORAGE_DRAWS: typeof DRAWS = {
         ({ allocation }) => nodes[allocation?.node ?? ""]?.state !== NodeState.READY || allocation?.message,
       );
       const container = random.maybe(random.chance(0.8) ? stranded : Object.values(containers));
-      return container && viaApi(({ scheduler }) => scheduler.giveUpFiles(container.id));
+      return container && viaApi(({ scheduler }) => scheduler.failover.giveUpFiles(container.id));
     },
   ],
   resize: [

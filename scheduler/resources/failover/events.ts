@@ -1,0 +1,64 @@
+/** The events of fences, voters and the containers of lost nodes. */
+
+import { DesiredState } from "../../../proto/gen/godwit/v1/log.ts";
+import { formatSeconds } from "../../model/quantity.ts";
+import { heldBackReason } from "../../plan/held-back.ts";
+import { strandingOf } from "../../plan/stranded.ts";
+import { completeCheckpoints } from "../../state/checkpoint-fit.ts";
+import { type Cluster, nameOf } from "../../state/cluster.ts";
+import { whyItWaits } from "../../state/failover.ts";
+import { containerName, event, type EventDraft, type Events } from "../event.ts";
+import { isHeldBySource } from "../migrations/commands.ts";
+import { aborted, switchedTo } from "../migrations/events.ts";
+import { leavesFencedNode } from "./commands.ts";
+
+const notStartedElsewhere = (cluster: Cluster, node: string): EventDraft[] =>
+  [...(cluster.index.onNode.get(node) ?? [])].flatMap((id) => {
+    const container = cluster.state.containers[id];
+    if (container?.desired !== DesiredState.RUNNING) return [];
+    const why =
+      whyItWaits(container) ??
+      (completeCheckpoints(cluster, id).length > 0 ? undefined : strandingOf(cluster, container)?.reason);
+    return why === undefined
+      ? []
+      : event("container.lost", nameOf(container), `${node} was lost; not started elsewhere: ${why}`);
+  });
+
+export const events: Events = {
+  nodeFenceSet({ fault, fenceMs, node }) {
+    const armed = `armed: freezes its containers ${formatSeconds(fenceMs)} after its last answered report`;
+    return event("node.fence", node, fenceMs > 0 ? armed : fault || "open");
+  },
+  nodeFenced({ holdsWriters, node }, cluster) {
+    const undone = switchedTo(cluster, node).filter((migration) => {
+      const container = cluster.state.containers[migration.containerId];
+      return (
+        isHeldBySource(cluster, migration) &&
+        container !== undefined &&
+        leavesFencedNode(cluster, container, holdsWriters === true)
+      );
+    });
+    return [
+      event("node.fenced", node, "its containers are frozen; those that may run elsewhere are started there"),
+      ...undone.map((migration) => aborted(migration, "the node was lost")),
+      ...notStartedElsewhere(cluster, node),
+    ];
+  },
+  nodeStoodStill({ node, standstill }) {
+    const { containers = 0, lastedMs = 0, reason = "" } = standstill ?? {};
+    const what = containers === 1 ? "1 container" : `${containers} containers`;
+    return event("node.stood-still", node, `${what} frozen for ${formatSeconds(lastedMs)}: ${reason}`);
+  },
+  votersSet: ({ nodes }) => event("voters.set", "cluster", nodes.join(", ")),
+  failoverSet: ({ enabled }) => event(enabled ? "failover.on" : "failover.off", "cluster"),
+  startHeldBack({ containerId }, cluster) {
+    const container = cluster.state.containers[containerId];
+    const reason = container === undefined ? undefined : heldBackReason(cluster, container);
+    return event("container.held-back", containerName(cluster, containerId), reason);
+  },
+  dataGivenUp({ containerId }, cluster) {
+    const node = cluster.state.containers[containerId]?.allocation?.node ?? "";
+    const message = `gave up its files on ${node}; restarts from its image`;
+    return event("container.given-up", containerName(cluster, containerId), message);
+  },
+};

@@ -1,0 +1,26 @@
+/** Images. The API stores their layers; the log records their names and configurations. */
+
+import type { Image } from "../../../proto/gen/godwit/v1/spec.ts";
+import { checkImage } from "../../model/spec-check.ts";
+import { command } from "../../plan/command.ts";
+import { imageForAll, SINCE } from "../../state/log-version.ts";
+import { Operations } from "../operations.ts";
+import { imageAdded, imageRemoved } from "./commands.ts";
+import { events } from "./events.ts";
+
+export class ImageOperations extends Operations {
+  async add(image: Image): Promise<void> {
+    checkImage(image);
+    await this.propose(
+      command("imageAdded", { image: imageForAll(image, this.logVersion), keepsImages: true }),
+    );
+  }
+
+  /** @param keepsContent only the name goes, and the image stays under its digest */
+  async remove(name: string, keepsContent?: true): Promise<void> {
+    if (keepsContent) this.requires(SINCE.v0_3);
+    await this.propose(command("imageRemoved", { name, keepsContent }));
+  }
+}
+
+export const images = { commands: { imageAdded, imageRemoved }, events, Operations: ImageOperations };

@@ -1,0 +1,81 @@
+/** What the operations of all resources share. An operation carries out a call of the API on the leader. */
+
+import { GodwitError } from "../../shared/error.ts";
+import type { Command } from "../../proto/gen/godwit/v1/log.ts";
+import type { Balancer } from "../plan/balance/balancer.ts";
+import { UNSEEN } from "../plan/movable.ts";
+import type { ObservedCluster, ObservedMoves } from "../plan/observed-cluster.ts";
+import type { Cluster } from "../state/cluster.ts";
+import { checkUpgraded } from "../state/log-version.ts";
+import type { Outcome } from "../state/rejection.ts";
+
+export type LeaderReports = ObservedCluster & { readonly balancer: Balancer };
+
+/** Everything impure that operations need. The scheduler supplies it. */
+export interface OperationsContext {
+  readonly cluster: Cluster;
+  /** Appends a command to the log, and resolves with the result of applying it. */
+  readonly append: (command: Command) => Promise<Outcome>;
+  /** Returns the version of the log that all schedulers know. */
+  readonly logVersion: () => number;
+  /** Returns undefined while this scheduler does not lead. */
+  readonly reports: () => LeaderReports | undefined;
+  readonly requestId: () => string | undefined;
+  /** Returns the request's id once; it belongs to the request's first change. */
+  readonly takeRequestId: () => string | undefined;
+  readonly nowMs: () => number;
+  readonly newId: () => string;
+  readonly newKey: () => Uint8Array;
+  readonly sleep: (ms: number) => Promise<void>;
+}
+
+/** @throws GodwitError with the rejection's code and message; returns when there is no rejection */
+export const allow = (outcome: Outcome): void => {
+  if (outcome !== undefined) throw new GodwitError(outcome.code, outcome.message);
+};
+
+/**
+ * An operation checks a request against the state to give a clear error, and then proposes a command; `apply` makes
+ * the final decision. It resolves once the change is in the log, and rejects with a GodwitError, whose code is
+ * `unavailable` when another scheduler leads.
+ */
+export abstract class Operations {
+  protected readonly context: OperationsContext;
+  protected readonly cluster: Cluster;
+  /** The version of the log that introduced the resource. Nothing is appended until all schedulers have it. */
+  protected readonly since: number = 0;
+
+  constructor(context: OperationsContext) {
+    this.context = context;
+    this.cluster = context.cluster;
+  }
+
+  protected get seen(): ObservedMoves {
+    return this.context.reports() ?? UNSEEN;
+  }
+
+  protected get logVersion(): number {
+    return this.context.logVersion();
+  }
+
+  /** True when the request was carried out before and only its answer was lost. */
+  protected get isRequestDone(): boolean {
+    return this.cluster.index.requests.has(this.context.requestId() ?? "");
+  }
+
+  /** Throws unless all schedulers have this version of the log. */
+  protected requires(since: number, instead?: string): void {
+    checkUpgraded(this.logVersion, since, instead);
+  }
+
+  /** Appends the change that the client asked for. It is applied once, however often the client retries. */
+  protected propose(command: Command, requestId = this.context.takeRequestId()): Promise<void> {
+    return this.record(requestId === undefined ? command : { ...command, requestId });
+  }
+
+  /** Appends a command without the request's id, which is left for the change that the client asked for. */
+  protected async record(command: Command): Promise<void> {
+    this.requires(this.since);
+    allow(await this.context.append(command));
+  }
+}

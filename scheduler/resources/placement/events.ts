@@ -1,0 +1,29 @@
+/** The events of placement, labels and projects. */
+
+import { PlacementStrategy } from "../../../proto/gen/godwit/v1/spec.ts";
+import { containerName, event, type Events } from "../event.ts";
+
+export const events: Events = {
+  nodeLabelsSet({ node, remove, set }) {
+    const added = Object.entries(set).map(([key, value]) => `${key}=${value}`);
+    return event("node.labelled", node, [...added, ...remove.map((key) => `${key}-`)].join(" "));
+  },
+  projectSet: ({ project }) => event("project.set", project?.name ?? ""),
+  projectRemoved: ({ name }) => event("project.removed", name),
+  placementDefaultSet: ({ strategy }) =>
+    event("placement.default", strategy === PlacementStrategy.PACK ? "pack" : "spread"),
+  containerPreempted({ containerId, forContainerId, node }, cluster) {
+    const message = `stopped on ${node} to make room for ${containerName(cluster, forContainerId)}`;
+    return event("container.preempted", containerName(cluster, containerId), message);
+  },
+  allocationReleased({ containerId, node }, cluster) {
+    const message = `stopped on ${node}; waits for room on any node`;
+    return event("container.released", containerName(cluster, containerId), message);
+  },
+  containerRested({ containerId, node }, cluster) {
+    const message = `stopped on ${node}; waits for room there, because its files are there`;
+    return event("container.released", containerName(cluster, containerId), message);
+  },
+  containerResumed: ({ containerId, node }, cluster) =>
+    event("container.placed", containerName(cluster, containerId), `on ${node} again, with its files`),
+};
