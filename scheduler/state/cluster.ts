@@ -8,8 +8,13 @@
 import { Feature } from "../../proto/contract/sandbox.ts";
 import { isVolume, volumeNameOf } from "../../proto/contract/volumes.ts";
 import { CheckpointState, type Checkpoint } from "../../proto/gen/godwit/v1/checkpoint.ts";
-import type { Container, Migration, Service, State } from "../../proto/gen/godwit/v1/log.ts";
-import { MigrationState, State as StateMessage } from "../../proto/gen/godwit/v1/log.ts";
+import {
+  type Container,
+  type Migration,
+  type Service,
+  State,
+  MigrationState,
+} from "../../proto/gen/godwit/v1/log.ts";
 import type { ContainerSpec, Resources } from "../../proto/gen/godwit/v1/spec.ts";
 import type { Volume } from "../../proto/gen/godwit/v1/volume.ts";
 import { hostOf } from "../model/network.ts";
@@ -383,6 +388,19 @@ const isActive = (migration: Migration): boolean =>
 const bare = <T>(map: { [key: string]: T }): { [key: string]: T } =>
   Object.getPrototypeOf(map) === null ? map : Object.assign(Object.create(null), map);
 
+type MapName = { [K in keyof State]-?: string extends keyof State[K] ? K : never }[keyof State];
+
+/** The names of the state's map fields. In an empty message, only maps are plain objects. */
+const MAPS = Object.entries(State.fromPartial({}))
+  .filter(([, value]) => value?.constructor === Object)
+  .map(([name]) => name as MapName);
+
+/** Returns all map fields of the state, each as `change` returns it. */
+export const mapsOf = (
+  state: State,
+  change: (map: { [key: string]: unknown }, name: MapName) => object,
+): Partial<State> => Object.fromEntries(MAPS.map((name) => [name, change(state[name], name)]));
+
 /** Returns the string that the state already has of the node's name, so that all references share one copy. */
 export const keptName = ({ state }: { readonly state: Pick<State, "nodes"> }, node: string): string =>
   state.nodes[node]?.info?.name ?? node;
@@ -412,23 +430,8 @@ export const compacted = (
 export const clusterOf = (given: State, templates = new Templates()): Cluster => {
   const state: State = {
     ...given,
-    nodes: bare(given.nodes),
-    images: bare(given.images),
-    containers: bare(given.containers),
-    migrations: bare(given.migrations),
-    services: bare(given.services),
-    checkpoints: bare(given.checkpoints),
+    ...mapsOf(given, bare),
     recentRequests: [...given.recentRequests],
-    projects: bare(given.projects),
-    barredHosts: bare(given.barredHosts),
-    formerZones: bare(given.formerZones),
-    volumes: bare(given.volumes),
-    networks: bare(given.networks),
-    invitations: bare(given.invitations),
-    hostKeys: bare(given.hostKeys),
-    bindings: bare(given.bindings),
-    hooks: bare(given.hooks),
-    secrets: bare(given.secrets),
   };
   const cluster: Cluster = {
     state,
@@ -495,4 +498,4 @@ export const replaceCluster = (cluster: Cluster, by: Cluster): void => {
   Object.assign(cluster as { -readonly [K in keyof Cluster]: Cluster[K] }, by);
 };
 
-export const emptyCluster = (): Cluster => clusterOf(StateMessage.fromPartial({}));
+export const emptyCluster = (): Cluster => clusterOf(State.fromPartial({}));

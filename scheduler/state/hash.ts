@@ -7,7 +7,7 @@
 import { BinaryWriter } from "@bufbuild/protobuf/wire";
 import { State, StoredContainer, type Node, type Service } from "../../proto/gen/godwit/v1/log.ts";
 import { ContainerSpec } from "../../proto/gen/godwit/v1/spec.ts";
-import { compacted, type Cluster } from "./cluster.ts";
+import { compacted, mapsOf, type Cluster } from "./cluster.ts";
 import { CompactSpec, sorted, Templates } from "./compact-spec.ts";
 
 /** Fields of StoredState, as field number and wire type. */
@@ -50,26 +50,21 @@ function* pieces<T>(
 }
 
 const EMPTY = State.fromPartial({});
+/** These maps are encoded in pieces, after the rest of the state. */
+const LARGE_MAPS = new Set([
+  "nodes",
+  "images",
+  "containers",
+  "migrations",
+  "services",
+  "checkpoints",
+  "volumes",
+]);
 
 function* statePieces({ state }: Pick<Cluster, "state">, withContainers: boolean): Generator<Uint8Array> {
   yield State.encode({
     ...state,
-    nodes: {},
-    images: {},
-    containers: {},
-    migrations: {},
-    services: {},
-    projects: sorted(state.projects),
-    barredHosts: sorted(state.barredHosts),
-    formerZones: sorted(state.formerZones),
-    networks: sorted(state.networks),
-    invitations: sorted(state.invitations),
-    hostKeys: sorted(state.hostKeys),
-    bindings: sorted(state.bindings),
-    hooks: sorted(state.hooks),
-    secrets: sorted(state.secrets),
-    checkpoints: {},
-    volumes: {},
+    ...mapsOf(state, (map, name) => (LARGE_MAPS.has(name) ? {} : sorted(map))),
   }).finish();
   yield* pieces(state.nodes, (nodes) => ({ nodes }), withSortedLabels);
   yield* pieces(state.images, (images) => ({ images }));
