@@ -35,6 +35,7 @@ interface Options {
   readonly callers: Callers;
   readonly audit: AuditWriter;
   readonly gate: Pick<LeaderGate, "look">;
+  readonly declaredNeed: (call: CallName) => Need;
   readonly onEnded: (call: CallName, result: string, ms: number) => void;
 }
 
@@ -77,12 +78,12 @@ export class Guard {
   }
 
   async #checked<T>(name: CallName, caller: Caller, request: unknown, work: () => Promise<T>): Promise<T> {
-    const { audit, gate } = this.#options;
-    const need = needOf(name, request);
+    const { audit, declaredNeed, gate } = this.#options;
+    const need = needOf(name, request, declaredNeed(name));
     const denial = denialOf(caller, need);
     const scoped = (): Promise<T> =>
       withScope({ ...caller, right: need.right ?? "view" }, () => withAuthor(caller.name, work));
-    if (!isAudited(name, request)) {
+    if (!isAudited(name, request, need)) {
       if (denial !== undefined) throw denial;
       return await scoped();
     }

@@ -18,6 +18,8 @@ import type { Callers } from "../access/callers.ts";
 import { newToken } from "../access/credential.ts";
 import { presentScope } from "../access/scope.ts";
 import { follow } from "../follow.ts";
+import { ANY_CALLER, type Handlers, inCluster } from "../access/policy.ts";
+import type { Calls } from "../calls.ts";
 
 interface Parts {
   readonly scheduler: Scheduler;
@@ -90,3 +92,13 @@ export class AccessService {
     }
   }
 }
+
+export const accessHandlers = (calls: Calls, access: AccessService) =>
+  ({
+    whoAmI: [ANY_CALLER, calls.glance(() => access.whoAmI())],
+    createToken: [inCluster("admin"), calls.change((request) => access.createToken(request))],
+    setAccess: [inCluster("admin"), calls.change((request) => access.set(request))],
+    removeAccess: [inCluster("admin"), calls.change((request) => access.remove(request))],
+    listAccess: [inCluster("admin"), calls.unary(() => access.list())],
+    audit: [inCluster("admin"), calls.serverStream((request, signal) => access.audit(request, signal))],
+  }) satisfies Handlers;

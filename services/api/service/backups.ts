@@ -37,6 +37,8 @@ import { pause } from "../nats.ts";
 import { ticksUntil } from "../ticks.ts";
 import { DefinitionService } from "./definitions.ts";
 import type { Copying } from "./snapshots.ts";
+import { type Handlers, inCluster, inProject } from "../access/policy.ts";
+import type { Calls } from "../calls.ts";
 
 const LOOK_EVERY_MS = 5_000;
 const HINT = "'godwit backup ls' lists them";
@@ -305,3 +307,42 @@ export class BackupService {
     }
   }
 }
+
+export const backupHandlers = (calls: Calls, backups: BackupService) =>
+  ({
+    saveDefinitions: [inCluster("files"), calls.change((_, signal) => backups.definitions.save(signal))],
+    listDefinitions: [
+      inCluster("view"),
+      calls.unary(async (_, signal) => ({
+        definitions: await backups.definitions.list(signal),
+      })),
+    ],
+    restoreDefinitions: [
+      inCluster("files"),
+      calls.leaderStream(({ id }, signal) => backups.definitions.restore(id, signal)),
+    ],
+    removeDefinitions: [
+      inCluster("files"),
+      calls.unary(({ id }, signal) => backups.definitions.remove(id, signal).then(() => ({}))),
+    ],
+    initBackups: [inCluster("admin"), calls.unary((_, signal) => backups.init(signal).then(() => ({})))],
+    createBackup: [
+      inProject("files"),
+      calls.leaderStream(({ container }, signal) => backups.create(container, signal)),
+    ],
+    listBackups: [inCluster("view"), calls.unary((request, signal) => backups.list(request, signal))],
+    verifyBackups: [
+      inCluster("files"),
+      calls.leaderStream((request, signal) => backups.verify(request, signal)),
+    ],
+    scheduleVerification: [
+      inCluster("admin"),
+      calls.change(({ everySeconds }) => backups.scheduleVerification(everySeconds).then(() => ({}))),
+    ],
+    restoreBackup: [
+      inCluster("files"),
+      calls.leaderStream((request, signal) => backups.restore(request, signal)),
+    ],
+    readBackup: [inCluster("files"), calls.bulkStream((request, signal) => backups.read(request, signal))],
+    removeBackup: [inCluster("files"), calls.unary(({ id }, signal) => backups.remove(id, signal))],
+  }) satisfies Handlers;

@@ -18,6 +18,8 @@ import { findContainer } from "../find.ts";
 import { askForecast, NO_FORECAST } from "../session/forecast.ts";
 import { migrationInfo } from "../view/migration.ts";
 import { containerStats, nodeStats } from "../view/stats.ts";
+import { type Handlers, inCluster, inProject } from "../access/policy.ts";
+import type { Calls } from "../calls.ts";
 
 export class BalanceService {
   readonly #scheduler: Scheduler;
@@ -101,3 +103,12 @@ export class BalanceService {
     };
   }
 }
+
+export const balanceHandlers = (calls: Calls, balance: BalanceService) =>
+  ({
+    balanceStatus: [inCluster("view"), calls.unary(() => balance.status())],
+    setBalance: [inCluster("hosts"), calls.unary((request) => balance.set(request))],
+    planBalance: [inCluster("view"), calls.unary(() => balance.plan())],
+    runBalance: [inCluster("hosts"), calls.unary(() => balance.run())],
+    listStats: [inProject("view"), calls.unary((request) => balance.stats(request))],
+  }) satisfies Handlers;

@@ -15,6 +15,8 @@ import { GodwitError } from "../../../shared/error.ts";
 import type { DeepReadonlyState, Scheduler } from "../../../scheduler/mod.ts";
 import { lookUpOwn, sight } from "../access/scope.ts";
 import { findContainer, findNode, projectOfContainer } from "../find.ts";
+import { type Handlers, inProject } from "../access/policy.ts";
+import type { Calls } from "../calls.ts";
 
 type CheckpointRecord = DeepReadonlyState["checkpoints"][string];
 
@@ -111,3 +113,11 @@ export class CheckpointService {
     return lookUpOwn(named, wanted, "checkpoint", "'godwit checkpoint ls' lists them").record;
   }
 }
+
+export const checkpointHandlers = (calls: Calls, checkpoints: CheckpointService) =>
+  ({
+    createCheckpoint: [inProject("checkpoint"), calls.change((request) => checkpoints.create(request))],
+    listCheckpoints: [inProject("view"), calls.unary((request) => checkpoints.list(request))],
+    restoreCheckpoint: [inProject("checkpoint"), calls.change((request) => checkpoints.restore(request))],
+    removeCheckpoint: [inProject("checkpoint"), calls.change((request) => checkpoints.remove(request))],
+  }) satisfies Handlers;

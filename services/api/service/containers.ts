@@ -23,6 +23,8 @@ import { findContainer, findNode } from "../find.ts";
 import { follow } from "../follow.ts";
 import { containerInfo } from "../view/container.ts";
 import { migrationInfo, type MigrationRecord } from "../view/migration.ts";
+import { type Handlers, inProject } from "../access/policy.ts";
+import type { Calls } from "../calls.ts";
 
 export class ContainerService {
   readonly #scheduler: Scheduler;
@@ -154,3 +156,18 @@ export class ContainerService {
 }
 
 const compare = (a: string, b: string): number => (a < b ? -1 : a > b ? 1 : 0);
+
+export const containerHandlers = (calls: Calls, containers: ContainerService) =>
+  ({
+    run: [inProject("run"), calls.change((request) => containers.run(request))],
+    listContainers: [inProject("view"), calls.unary((request) => containers.list(request))],
+    why: [inProject("view"), calls.unary((request) => containers.why(request))],
+    inspectContainer: [inProject("view"), calls.unary((request) => containers.inspect(request))],
+    watchContainer: [
+      inProject("view"),
+      calls.leaderStream((request, signal) => containers.watch(request, signal)),
+    ],
+    setDesired: [inProject("run"), calls.change((request) => containers.setDesired(request))],
+    updateContainer: [inProject("run"), calls.change((request) => containers.update(request))],
+    removeContainer: [inProject("run"), calls.change((request) => containers.remove(request))],
+  }) satisfies Handlers;

@@ -1,12 +1,10 @@
 /** Handles the API's call that switches failover on and off. */
 
-import type { SetFailoverRequest, SetFailoverResponse } from "../../../proto/gen/godwit/v1/api.ts";
 import type { Scheduler } from "../../../scheduler/mod.ts";
+import { type Handlers, inCluster } from "../access/policy.ts";
+import type { Calls } from "../calls.ts";
 
-export async function setFailover(
-  scheduler: Scheduler,
-  { enabled }: SetFailoverRequest,
-): Promise<SetFailoverResponse> {
-  await scheduler.failover.set(enabled);
-  return {};
-}
+export const failoverHandlers = (calls: Calls, { failover }: Scheduler) =>
+  ({
+    setFailover: [inCluster("admin"), calls.change(({ enabled }) => failover.set(enabled).then(() => ({})))],
+  }) satisfies Handlers;

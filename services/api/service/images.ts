@@ -24,6 +24,8 @@ import type { PieceSource } from "../image/serve-pieces.ts";
 import { importImage, type ImportSettings } from "../image/import.ts";
 import { imageInfo, type ImageRecord, referencedLayers } from "../view/image.ts";
 import { splitUpload } from "../upload.ts";
+import { type Handlers, inProject } from "../access/policy.ts";
+import type { Calls } from "../calls.ts";
 
 const hasHints = (config: ImageRecord["config"]): boolean =>
   config !== undefined &&
@@ -146,3 +148,14 @@ export class ImageService {
     return imageInfo(state, recorded ?? image);
   }
 }
+
+export const imageHandlers = (calls: Calls, images: ImageService) =>
+  ({
+    importImage: [
+      inProject("run"),
+      calls.clientStream((requests, signal) => images.import(requests, signal)),
+    ],
+    exportImage: [inProject("files"), calls.bulkStream((request, signal) => images.export(request, signal))],
+    listImages: [inProject("view"), calls.unary(() => images.list())],
+    removeImage: [inProject("run"), calls.change((request) => images.remove(request))],
+  }) satisfies Handlers;

@@ -23,6 +23,8 @@ import { requestId, type Scheduler } from "../../../scheduler/mod.ts";
 import { findContainer } from "../find.ts";
 import { askAgent } from "../session/agent-request.ts";
 import { describeVolume, type KeptMeans, restoreVolume } from "./kept-volumes.ts";
+import { type Handlers, inCluster } from "../access/policy.ts";
+import type { Calls } from "../calls.ts";
 
 export class KeptService {
   readonly #scheduler: Scheduler;
@@ -139,3 +141,11 @@ export class KeptService {
     return answer.copies;
   }
 }
+
+export const keptHandlers = (calls: Calls, kept: KeptService) =>
+  ({
+    listKept: [inCluster("view"), calls.unary(() => kept.list())],
+    restoreKept: [inCluster("files"), calls.change((request, signal) => kept.restore(request, signal))],
+    removeKept: [inCluster("files"), calls.unary((request) => kept.remove(request))],
+    setKeep: [inCluster("admin"), calls.change((request) => kept.setKeep(request))],
+  }) satisfies Handlers;

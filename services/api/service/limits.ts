@@ -3,12 +3,10 @@
 import type { DefaultLimitsInfo, SetDefaultLimitsRequest } from "../../../proto/gen/godwit/v1/api.ts";
 import type { DefaultLimits } from "../../../proto/gen/godwit/v1/spec.ts";
 import type { Scheduler } from "../../../scheduler/mod.ts";
+import { type Handlers, inCluster, inProject } from "../access/policy.ts";
+import type { Calls } from "../calls.ts";
 
-export const getDefaultLimits = async ({ limits }: Scheduler): Promise<DefaultLimitsInfo> => ({
-  limits: limits.defaults,
-});
-
-export const setDefaultLimits = async (
+const setDefaultLimits = async (
   { limits }: Scheduler,
   { recommended, ...change }: SetDefaultLimitsRequest,
 ): Promise<DefaultLimitsInfo> => {
@@ -17,3 +15,9 @@ export const setDefaultLimits = async (
     limits: await limits.setDefaults(Object.fromEntries(said) as Partial<DefaultLimits>, recommended),
   };
 };
+
+export const limitsHandlers = (calls: Calls, scheduler: Scheduler) =>
+  ({
+    getDefaultLimits: [inProject("view"), calls.unary(async () => ({ limits: scheduler.limits.defaults }))],
+    setDefaultLimits: [inCluster("admin"), calls.change((request) => setDefaultLimits(scheduler, request))],
+  }) satisfies Handlers;

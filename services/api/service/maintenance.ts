@@ -17,6 +17,8 @@ import { type DrainProgress, type Scheduler, verificationOf } from "../../../sch
 import { findNode } from "../find.ts";
 import { follow } from "../follow.ts";
 import { askForecast } from "../session/forecast.ts";
+import { type Handlers, inCluster } from "../access/policy.ts";
+import type { Calls } from "../calls.ts";
 
 /** Number of forecasts that are asked for at once. An agent makes up to eight at once, each in about a second. */
 const FORECASTS_AT_A_TIME = 6;
@@ -160,3 +162,14 @@ const statusOf = (progress: DrainProgress): DrainStatus => ({
   plan: progress.plan.map((item) => ({ ...item })),
   notices: [...(progress.notices ?? [])],
 });
+
+export const maintenanceHandlers = (calls: Calls, maintenance: MaintenanceService) =>
+  ({
+    drain: [inCluster("hosts"), calls.leaderStream((request, signal) => maintenance.drain(request, signal))],
+    cancelDrain: [inCluster("hosts"), calls.change((request) => maintenance.cancelDrain(request))],
+    returnNode: [
+      inCluster("hosts"),
+      calls.leaderStream((request, signal) => maintenance.returnNode(request, signal)),
+    ],
+    cancelReturn: [inCluster("hosts"), calls.change((request) => maintenance.cancelReturn(request))],
+  }) satisfies Handlers;

@@ -21,6 +21,8 @@ import { may, sight } from "../access/scope.ts";
 import { findContainer, findMigration, findNode, projectOfContainer } from "../find.ts";
 import { follow, waitFor } from "../follow.ts";
 import { migrationInfo, runningThenNewest } from "../view/migration.ts";
+import { type Handlers, inCluster, inProject } from "../access/policy.ts";
+import type { Calls } from "../calls.ts";
 
 const DEFAULT_LIMIT = 100;
 /** A source that takes longer to resume its container is in trouble, and the abort is told without it. */
@@ -196,3 +198,16 @@ function idOf(state: ReturnType<Scheduler["state"]>, nameOrId: string): string |
     throw error;
   }
 }
+
+export const migrationHandlers = (calls: Calls, migrations: MigrationService) =>
+  ({
+    move: [inProject("move"), calls.change((request) => migrations.move(request))],
+    watchMigration: [
+      inProject("view"),
+      calls.leaderStream((request, signal) => migrations.watch(request, signal)),
+    ],
+    listMigrations: [inProject("view"), calls.unary((request) => migrations.list(request))],
+    cancelMigration: [inProject("move"), calls.change((request) => migrations.cancel(request))],
+    setVerifyMoves: [inCluster("admin"), calls.change((request) => migrations.setVerifyMoves(request))],
+    setDirectMoves: [inCluster("admin"), calls.change((request) => migrations.setDirectMoves(request))],
+  }) satisfies Handlers;

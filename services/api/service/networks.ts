@@ -13,6 +13,8 @@ import {
 } from "../../../proto/gen/godwit/v1/network.ts";
 import { isLan, type Scheduler } from "../../../scheduler/mod.ts";
 import { demand, may, ownName, projectFor, sight } from "../access/scope.ts";
+import { type Handlers, inCluster, inProject } from "../access/policy.ts";
+import type { Calls } from "../calls.ts";
 
 export class NetworkService {
   readonly #scheduler: Scheduler;
@@ -75,3 +77,15 @@ export class NetworkService {
     return this.#connectivity();
   }
 }
+
+export const networkHandlers = (calls: Calls, networks: NetworkService) =>
+  ({
+    createNetwork: [inProject("run"), calls.change((request) => networks.create(request))],
+    listNetworks: [inProject("view"), calls.unary(async () => networks.list())],
+    inspectNetwork: [
+      inProject("view"),
+      calls.unary(async ({ name }) => networks.inspect(name, { byPrefix: true })),
+    ],
+    removeNetwork: [inProject("run"), calls.change((request) => networks.remove(request))],
+    setConnectivity: [inCluster("admin"), calls.change((request) => networks.set(request))],
+  }) satisfies Handlers;

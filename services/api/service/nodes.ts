@@ -17,14 +17,15 @@ import { NodeState } from "../../../proto/gen/godwit/v1/log.ts";
 import { GodwitError } from "../../../shared/error.ts";
 import { agentUser } from "../../../proto/contract/subjects.ts";
 import { projectOfSpec } from "../../../proto/contract/rights.ts";
-import type { LogServer, Scheduler } from "../../../scheduler/mod.ts";
+import { type LogServer, type Scheduler, someOf } from "../../../scheduler/mod.ts";
 import { may, sight } from "../access/scope.ts";
 import { findNode, projectOfContainer } from "../find.ts";
-import { someOf } from "../../../scheduler/mod.ts";
 import type { LeaderGate } from "../leader-gate.ts";
 import { containerState, type StateContainer } from "../view/container.ts";
 import { migrationEnded } from "../view/migration.ts";
 import { nodeSummary } from "../view/node.ts";
+import { type Handlers, inCluster, inProject } from "../access/policy.ts";
+import type { Calls } from "../calls.ts";
 
 export interface Versions {
   readonly godwit: string;
@@ -213,3 +214,14 @@ export class NodeService {
     return nodeSummary(state, name, node, this.#scheduler.runtime().node(name), containers);
   }
 }
+
+export const nodeHandlers = (calls: Calls, nodes: NodeService) =>
+  ({
+    status: [inProject("view"), calls.anywhere((request, signal) => nodes.status(request, signal))],
+    listNodes: [inProject("view"), calls.unary(() => nodes.list())],
+    trustNodeKey: [inCluster("admin"), calls.change((request) => nodes.trustKey(request))],
+    setSchedulable: [inCluster("hosts"), calls.change((request) => nodes.setSchedulable(request))],
+    setNodeZone: [inCluster("admin"), calls.change((request) => nodes.setZone(request))],
+    removeNode: [inCluster("admin"), calls.change((request) => nodes.remove(request))],
+    events: [inProject("view"), calls.serverStream((request, signal) => nodes.events(request, signal))],
+  }) satisfies Handlers;

@@ -19,6 +19,8 @@ import { admitSpec } from "../access/specs.ts";
 import { findNode } from "../find.ts";
 import { lookUp } from "../../../proto/contract/lookup.ts";
 import { nodeSummary } from "../view/node.ts";
+import { type Handlers, inCluster, inProject } from "../access/policy.ts";
+import type { Calls } from "../calls.ts";
 
 export class PlacementService {
   readonly #scheduler: Scheduler;
@@ -100,3 +102,17 @@ const projectInfo = ({ limits, name, noOutbound, used }: ProjectView): ProjectIn
   limits: { ...limits },
   used: { ...used },
 });
+
+export const placementHandlers = (calls: Calls, placement: PlacementService) =>
+  ({
+    planRun: [inProject("run"), calls.unary((request) => placement.planRun(request))],
+    setNodeLabels: [inCluster("hosts"), calls.change((request) => placement.setNodeLabels(request))],
+    listProjects: [inProject("view"), calls.unary(() => placement.listProjects())],
+    setProject: [inCluster("admin"), calls.change((request) => placement.setProject(request))],
+    removeProject: [inCluster("admin"), calls.change((request) => placement.removeProject(request))],
+    getPlacementDefault: [inProject("view"), calls.unary(() => placement.placementDefault())],
+    setPlacementDefault: [
+      inCluster("admin"),
+      calls.change((request) => placement.setPlacementDefault(request)),
+    ],
+  }) satisfies Handlers;

@@ -15,6 +15,8 @@ import {
 import type { DeepReadonlyState, Scheduler } from "../../../scheduler/mod.ts";
 import { projectFor, sight } from "../access/scope.ts";
 import { seal, unseal } from "../secrets/seal.ts";
+import { type Handlers, inProject } from "../access/policy.ts";
+import type { Calls } from "../calls.ts";
 
 type Stored = DeepReadonlyState["secrets"][string];
 
@@ -71,3 +73,11 @@ export class SecretService {
     return ref;
   }
 }
+
+export const secretHandlers = (calls: Calls, secrets: SecretService) =>
+  ({
+    setSecret: [inProject("secrets"), calls.change((request) => secrets.set(request))],
+    listSecrets: [inProject("view"), calls.unary((request) => secrets.list(request))],
+    readConfig: [inProject("view"), calls.unary((request) => secrets.readConfig(request))],
+    removeSecret: [inProject("secrets"), calls.change((request) => secrets.remove(request))],
+  }) satisfies Handlers;

@@ -22,6 +22,8 @@ import { projectOfSpec } from "../../../proto/contract/rights.ts";
 import { containerInfo } from "../view/container.ts";
 import { serviceChange, serviceInfo } from "../view/service.ts";
 import type { VolumeService } from "./volumes.ts";
+import { type Handlers, inProject } from "../access/policy.ts";
+import type { Calls } from "../calls.ts";
 
 export class ServiceService {
   readonly #scheduler: Scheduler;
@@ -146,3 +148,24 @@ export class ServiceService {
     return info;
   }
 }
+
+export const serviceHandlers = (calls: Calls, services: ServiceService) => {
+  const planned = calls.unary((request: ApplyServicesRequest) => services.apply(request));
+  const applied = calls.change((request: ApplyServicesRequest) => services.apply(request));
+  return {
+    // A dry run only reads, and what it reads must not be stale.
+    applyServices: [
+      inProject("run"),
+      (call, callback) => (call.request.dryRun ? planned : applied)(call, callback),
+    ],
+    listServices: [inProject("view"), calls.unary(() => services.list())],
+    inspectService: [inProject("view"), calls.unary((request) => services.inspect(request))],
+    watchService: [
+      inProject("view"),
+      calls.leaderStream((request, signal) => services.watch(request, signal)),
+    ],
+    scaleService: [inProject("run"), calls.change((request) => services.scale(request))],
+    rollBackService: [inProject("run"), calls.change((request) => services.rollBack(request))],
+    removeService: [inProject("run"), calls.change((request) => services.remove(request))],
+  } satisfies Handlers;
+};

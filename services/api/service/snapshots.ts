@@ -25,6 +25,8 @@ import type { ImportSettings } from "../image/import.ts";
 import type { PieceSource } from "../image/serve-pieces.ts";
 import { commitContainer } from "./commit.ts";
 import type { VolumeService } from "./volumes.ts";
+import { type Handlers, inProject } from "../access/policy.ts";
+import type { Calls } from "../calls.ts";
 
 /** The parts of the API that copying a container's files needs. */
 export interface Copying {
@@ -170,3 +172,29 @@ export class SnapshotService {
     return { image, volumes: spec.volumes };
   }
 }
+
+export const snapshotHandlers = (calls: Calls, snapshots: SnapshotService) =>
+  ({
+    createSnapshot: [
+      inProject("files"),
+      calls.leaderStream((request, signal) => snapshots.create(request, signal)),
+    ],
+    listSnapshots: [
+      inProject("view"),
+      calls.unary(async ({ container }) => ({ snapshots: snapshots.list(container) })),
+    ],
+    restoreSnapshot: [
+      inProject("files"),
+      calls.change((request) => snapshots.restore(request).then(() => ({}))),
+    ],
+    removeSnapshot: [
+      inProject("files"),
+      calls.change((request) => snapshots.remove(request).then(() => ({}))),
+    ],
+    copySnapshot: [
+      inProject("files"),
+      calls.leaderStream(async function* (request, signal) {
+        yield await snapshots.copy(request, signal);
+      }),
+    ],
+  }) satisfies Handlers;

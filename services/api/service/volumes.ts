@@ -32,6 +32,8 @@ import { fetchLayer } from "../session/layer.ts";
 import { askAboutVolume } from "../session/volume-question.ts";
 import { splitUpload } from "../upload.ts";
 import { eraseCopies, keepOneCopy } from "./removed-volumes.ts";
+import { type Handlers, inProject } from "../access/policy.ts";
+import type { Calls } from "../calls.ts";
 
 /** A piece of a tar must fit into a NATS message. */
 const PIECE_BYTES = 512 * 1024;
@@ -360,3 +362,30 @@ async function* inPieces(stream: AsyncIterable<Buffer>): AsyncGenerator<Buffer> 
     }
   if (filled > 0) yield piece.subarray(0, filled);
 }
+
+export const volumeHandlers = (calls: Calls, volumes: VolumeService) =>
+  ({
+    createVolume: [inProject("run"), calls.change((request) => volumes.create(request))],
+    importVolume: [
+      inProject("run"),
+      calls.clientStream((requests, signal) => volumes.import(requests, signal)),
+    ],
+    exportVolume: [inProject("files"), calls.bulkStream((request) => volumes.export(request))],
+    listVolumes: [inProject("view"), calls.unary(() => volumes.list())],
+    inspectVolume: [inProject("view"), calls.unary(({ name }) => volumes.inspect(name))],
+    moveVolume: [inProject("move"), calls.change((request) => volumes.move(request))],
+    updateVolume: [inProject("run"), calls.change((request) => volumes.update(request))],
+    removeVolume: [inProject("run"), calls.change((request) => volumes.remove(request))],
+    createVolumeSnapshot: [
+      inProject("files"),
+      calls.change((request) => volumes.changeSnapshot("take", request)),
+    ],
+    restoreVolumeSnapshot: [
+      inProject("files"),
+      calls.change((request) => volumes.changeSnapshot("restore", request)),
+    ],
+    removeVolumeSnapshot: [
+      inProject("files"),
+      calls.change((request) => volumes.changeSnapshot("drop", request)),
+    ],
+  }) satisfies Handlers;
