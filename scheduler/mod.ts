@@ -12,7 +12,7 @@ export { openHoles } from "./model/runc-holes.ts";
 export { requestId, withAuthor, withRequest } from "./leader/requests/request.ts";
 export { imageOf } from "./state/image-of.ts";
 export { placeOf } from "./state/fit/spread-demand.ts";
-export { isPutOut } from "./state/removed-hosts.ts";
+export { isStolen } from "./state/removed-hosts.ts";
 export { beginsAnew, isResting, whyItWaits } from "./state/failover.ts";
 export { verificationOf } from "./state/verification.ts";
 export { zoneOf } from "./state/zones.ts";

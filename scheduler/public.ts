@@ -30,7 +30,7 @@ export interface SchedulerOptions {
    * not close it.
    */
   readonly connection: NatsConnection;
-  /** Settings of `connection` as plain data: the thread that makes snapshots opens a connection of its own. */
+  /** Settings of `connection` as plain data: the thread that makes log snapshots opens a connection of its own. */
   readonly settings: NodeConnectionOptions;
   readonly id: string;
   readonly logger: Logger;
@@ -46,7 +46,7 @@ export interface SchedulerOptions {
   readonly disks?: () => readonly Disk[];
   /** The version of Godwit that this scheduler tells the others. */
   readonly version?: string;
-  /** Log entries between two snapshots. Default 1,000. */
+  /** Log entries between two log snapshots. Default 1,000. */
   readonly snapshotEvery?: number;
   readonly nowMs?: () => number;
   /** Called with the time that it took to store an entry of the log. */
@@ -60,7 +60,7 @@ export interface SchedulerStatus {
   readonly logSequence: number;
   readonly snapshotSequence: number;
   /**
-   * SHA-256 in hexadecimal of the canonical state in the newest snapshot that this scheduler made; empty
+   * SHA-256 in hexadecimal of the canonical state in the newest log snapshot that this scheduler made; empty
    * before the first.
    */
   readonly snapshotHash: string;

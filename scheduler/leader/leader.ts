@@ -15,7 +15,7 @@ import { placeAtOnce } from "../plan/placement/on-creation.ts";
 import { commandForAll, SINCE } from "../state/log-version.ts";
 import { reconcile } from "../plan/reconcile.ts";
 import { VoterPlanner } from "../plan/voters.ts";
-import { isPutOut } from "../state/removed-hosts.ts";
+import { isStolen } from "../state/removed-hosts.ts";
 import type { Cluster } from "../state/cluster.ts";
 import { DesiredSender } from "./hosts/desired-sender.ts";
 import { DirectorySender } from "./hosts/directory-sender.ts";
@@ -214,14 +214,14 @@ export class Leader implements AsyncDisposable {
 
   /**
    * Sends changed orders. Nodes that have not reported yet get theirs with the answer to their first report,
-   * when it is known what they run. A host that was put out gets none: orders contain the addresses and keys
+   * when it is known what they run. A host that is marked as stolen gets none: orders contain the addresses and keys
    * of other hosts, and everything that containers are given.
    */
   #sendDesired(): void {
     const cluster = this.#cluster;
     this.#directory.publish(cluster);
     for (const node of new Set([...cluster.touched.keys(), ...this.#sender.hurried(cluster)])) {
-      if (!this.reports.nodes.has(node) || isPutOut(cluster.state, node)) {
+      if (!this.reports.nodes.has(node) || isStolen(cluster.state, node)) {
         cluster.touched.delete(node);
         this.#sender.forget(node);
       } else if (this.#sender.refresh(cluster, this.reports, node)) {

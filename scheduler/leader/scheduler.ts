@@ -161,7 +161,7 @@ export class RunningScheduler implements Scheduler {
 
   #beginToLead(): void {
     const { leaderLeaseMs, leaseMs, link, logger, machine, opened } = this.#options;
-    // This scheduler may still have its `Leader` of an earlier epoch, if a snapshot was loaded after the log
+    // This scheduler may still have its `Leader` of an earlier epoch, if a log snapshot was loaded after the log
     // had gone on without it.
     this.#stepDownIfOvertaken();
     if (this.#leader !== undefined || this.#disposed !== undefined) return;
@@ -293,7 +293,7 @@ export class RunningScheduler implements Scheduler {
     const stranded = strandedWarning(this.#cluster);
     if (stranded !== undefined) warnings.push(stranded);
     warnings.push(...nodeWarnings(this.#cluster, this.#leader));
-    // Replicas' times come from the hosts' system clocks. `machine.nowMs` does not follow when this one is corrected.
+    // Replicas' times come from the hosts' system clocks, and `machine.nowMs` ignores corrections of the system clock.
     if (this.#leader !== undefined) warnings.push(...volumeWarnings(this.#cluster, this.#seen, Date.now()));
     warnings.push(...storageWarnings(this.#cluster, this.#seen));
     warnings.push(...backupWarnings(this.#cluster), ...definitionsWarnings(this.#cluster));

@@ -8,7 +8,7 @@ import { invalid, quoted } from "./invalid.ts";
 import { formatBytes } from "./quantity.ts";
 import { checkList, checkMountPoint, isPlainPath } from "./sandbox-check.ts";
 
-/** Below this, a volume would have too little room for the snapshots with which it moves. */
+/** Below this, a volume would have too little room for the volume snapshots with which it moves. */
 const SMALLEST_BYTES = 64 * 2 ** 20;
 const LARGEST_BYTES = 2 ** 50;
 const MAX_MOUNTS = 16;

@@ -26,7 +26,7 @@ import {
 import { nodeAddress, OVERLAY_MTU, PREFIX_LENGTH, VXLAN_ID } from "../model/network.ts";
 import { addressesOf } from "../state/addresses.ts";
 import { imageOf } from "../state/image-of.ts";
-import { isPutOut } from "../state/removed-hosts.ts";
+import { isStolen } from "../state/removed-hosts.ts";
 import { chainOf } from "../state/checkpoint-chain.ts";
 import type { Cluster } from "../state/cluster.ts";
 import { specWithDefaults } from "../resources/limits/commands.ts";
@@ -34,11 +34,11 @@ import { mayBeReleased } from "./arrived.ts";
 import type { ObservedCluster } from "./observed-cluster.ts";
 
 /**
- * Key for streams to and from a node. Empty when the node has none or its host was put out; no stream is
+ * Key for streams to and from a node. Empty when the node has none or its host is marked as stolen; no stream is
  * opened with an empty key.
  */
 export const keyOf = (state: Cluster["state"], node: string): Buffer =>
-  (isPutOut(state, node) ? undefined : state.nodes[node]?.info?.streamKey) ?? Buffer.alloc(0);
+  (isStolen(state, node) ? undefined : state.nodes[node]?.info?.streamKey) ?? Buffer.alloc(0);
 
 const orderOf = (
   { state }: Cluster,
@@ -189,7 +189,7 @@ const NOBODY = NodeInfo.fromPartial({});
 
 /** Describes a node to the other nodes. A peer without an address is no longer a member of the cluster. */
 export const knownPeer = ({ state }: Cluster, node: string): Peer => {
-  const info = isPutOut(state, node) ? undefined : state.nodes[node]?.info;
+  const info = isStolen(state, node) ? undefined : state.nodes[node]?.info;
   const { features, leasePort, streamKey, tunnelKey, underlayAddress } = info ?? NOBODY;
   return {
     node,

@@ -334,7 +334,7 @@ export const planDrains = (cluster: Cluster, seen: ObservedMoves, round: DrainRo
     let free = drain.parallel - view.moving.length;
     for (const { container, to, mode, stopped } of view.departures) {
       if (free <= 0) break;
-      if (!round.limits.admits(node, to, drain.perLink ?? 0)) continue;
+      if (!round.limits.allows(node, to, drain.perLink ?? 0)) continue;
       round.limits.add(node, to);
       free -= 1;
       commands.push(

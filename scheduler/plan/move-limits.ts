@@ -19,7 +19,7 @@ export class MoveLimits {
     }
   }
 
-  admits(from: string, to: string, perLink: number): boolean {
+  allows(from: string, to: string, perLink: number): boolean {
     return (
       (this.#toTarget.get(to) ?? 0) < MOVES_PER_TARGET &&
       (this.#onLink.get(linkOf(from, to)) ?? 0) < (perLink || MOVES_PER_LINK)

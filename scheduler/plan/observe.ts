@@ -13,7 +13,7 @@ import { HealthState } from "../../proto/gen/godwit/v1/spec.ts";
 import { isOver } from "../model/allocation-state.ts";
 import { formatSeconds } from "../model/quantity.ts";
 import type { Cluster } from "../state/cluster.ts";
-import { isPutOut } from "../state/removed-hosts.ts";
+import { isStolen } from "../state/removed-hosts.ts";
 import { command } from "./command.ts";
 import type { NodeSeen } from "./node-seen.ts";
 import type { ObservedCluster } from "./observed-cluster.ts";
@@ -43,7 +43,7 @@ export const planLeases = (
           reason: `no report for ${formatSeconds(leaseMs)}`,
         }),
       );
-    const mayBeBack = state === NodeState.LOST && !isPutOut(cluster.state, name);
+    const mayBeBack = state === NodeState.LOST && !isStolen(cluster.state, name);
     if (mayBeBack && leftMs > 0 && observed.nodes.has(name))
       commands.push(command("nodeStateChanged", { node: name, state: NodeState.READY, reason: "" }));
   }

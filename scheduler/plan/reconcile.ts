@@ -17,7 +17,7 @@ import { planPlacements } from "./placement/unplaced.ts";
 import { PlannedUse } from "./placement/choose-node.ts";
 import { WaitingRoom } from "./placement/waiting-room.ts";
 import { planPreemptions } from "./placement/preemption.ts";
-import { planPutOut } from "./stolen-hosts.ts";
+import { planStolenHosts } from "./stolen-hosts.ts";
 import { planRemovals } from "./removal.ts";
 import { planReplicas } from "./replicas.ts";
 import { planServices } from "./services.ts";
@@ -80,7 +80,7 @@ export const reconcile = (
     ...planMigrations(cluster, observed, nowMs),
     ...planLeases(cluster, observed, { leaseMs, names, nowMs }),
     ...planFences(cluster, observed, { names, nowMs }),
-    ...planPutOut(cluster),
+    ...planStolenHosts(cluster),
     ...(options.voters === undefined
       ? []
       : [

@@ -131,7 +131,7 @@ export const planReturns = (cluster: Cluster, seen: ObservedMoves, round: DrainR
     for (const { container, mode } of view.arrivals) {
       const { node: from = "", epoch = 0 } = container.allocation ?? {};
       if (free <= 0) break;
-      if (!round.limits.admits(from, node, back.perLink)) continue;
+      if (!round.limits.allows(from, node, back.perLink)) continue;
       round.limits.add(from, node);
       free -= 1;
       commands.push(

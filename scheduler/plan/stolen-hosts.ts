@@ -1,14 +1,14 @@
-/** Forgets hosts that were put out as soon as nothing runs there: whatever they had never comes back. */
+/** Forgets hosts that are marked as stolen as soon as nothing runs there: whatever they had never comes back. */
 
 import type { Command } from "../../proto/gen/godwit/v1/log.ts";
-import { isPutOut } from "../state/removed-hosts.ts";
+import { isStolen } from "../state/removed-hosts.ts";
 import type { Cluster } from "../state/cluster.ts";
 import { command } from "./command.ts";
 
-export const planPutOut = ({ index, state }: Cluster): Command[] =>
+export const planStolenHosts = ({ index, state }: Cluster): Command[] =>
   Object.keys(state.barredHosts).flatMap((name) => {
     const node = state.nodes[name];
-    if (node === undefined || !isPutOut(state, name)) return [];
+    if (node === undefined || !isStolen(state, name)) return [];
     const holds = index.onNode.has(name) || index.arriving.has(name) || index.leaving.has(name);
     return holds && !node.fenced ? [] : command("nodeRemoved", { node: name });
   });

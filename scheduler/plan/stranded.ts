@@ -6,7 +6,7 @@
 import { NodeState, type Container } from "../../proto/gen/godwit/v1/log.ts";
 import type { Volume } from "../../proto/gen/godwit/v1/volume.ts";
 import { takeOverCheck } from "../resources/volumes/commands.ts";
-import { isPutOut } from "../state/removed-hosts.ts";
+import { isStolen } from "../state/removed-hosts.ts";
 import { completeCheckpoints } from "../state/checkpoint-fit.ts";
 import { nameOf, type Cluster } from "../state/cluster.ts";
 import { needsItsFiles, unfencedStorage, whyItWaits } from "../state/failover.ts";
@@ -67,11 +67,11 @@ export const strandingOf = (cluster: Cluster, container: Container): Stranding |
   if (!keepsItsFiles(cluster, container)) return undefined;
   const name = nameOf(container);
   const [checkpoint] = completeCheckpoints(cluster, container.id);
-  // A host that was put out never comes back: the container is restarted from its image once nothing runs
+  // A host that is marked as stolen never comes back: the container is restarted from its image once nothing runs
   // there.
-  const isPutOutNode = isPutOut(cluster.state, allocation.node);
-  if (isPutOutNode && checkpoint === undefined) return undefined;
-  const isGone = node === undefined || isPutOutNode;
+  const isStolenNode = isStolen(cluster.state, allocation.node);
+  if (isStolenNode && checkpoint === undefined) return undefined;
+  const isGone = node === undefined || isStolenNode;
   const where = `its files are on ${allocation.node}, which ${node === undefined ? "was removed" : "is lost"}`;
   const orBack = isGone ? "" : `, unless ${allocation.node} is back first`;
   const reason =

@@ -47,7 +47,7 @@ export const decodeCluster = (bytes: Uint8Array): Cluster => {
   return clusterOf({ ...state, containers }, templates);
 };
 
-/** Decodes a State message, the first format of snapshots. Throws whatever decoding throws. */
+/** Decodes a State message, the first format of log snapshots. Throws whatever decoding throws. */
 export const decodeFirstFormat = (bytes: Uint8Array): Cluster => {
   const rest: Uint8Array[] = [];
   const ranges: (readonly [number, number])[] = [];

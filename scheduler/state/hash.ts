@@ -133,6 +133,6 @@ export function* canonicalPieces({ state }: Pick<Cluster, "state">): Generator<U
 /** Reused for all containers, so that its buffer is kept. */
 const scratch = new BinaryWriter();
 
-/** Encodes the state in the first format of snapshots: one State message. */
+/** Encodes the state in the first format of log snapshots: one State message. */
 export const firstFormatPieces = (cluster: Pick<Cluster, "state">): Iterable<Uint8Array> =>
   statePieces(cluster, true);

@@ -2,10 +2,10 @@ import { expect, test } from "vitest";
 import { NodeState, type NodeInfo } from "../../proto/gen/godwit/v1/log.ts";
 import { command } from "../plan/command.ts";
 import { knownPeer } from "../plan/desired.ts";
-import { planPutOut } from "../plan/stolen-hosts.ts";
+import { planStolenHosts } from "../plan/stolen-hosts.ts";
 import { Drive, idOf } from "../testing/drive.ts";
 import { sampleNode } from "../testing/sample.ts";
-import { isPutOut } from "./removed-hosts.ts";
+import { isStolen } from "./removed-hosts.ts";
 import type { Outcome } from "./rejection.ts";
 
 const key = (letter: string): Buffer => Buffer.alloc(32, letter);
@@ -53,13 +53,13 @@ test("a host that was put out is removed from the nodes as soon as nothing can r
   putOut(drive, "n2");
   putOut(drive, "n3");
   const removal = (node: string) => command("nodeRemoved", { node });
-  expect(planPutOut(drive.cluster)).toEqual([removal("n3")]);
+  expect(planStolenHosts(drive.cluster)).toEqual([removal("n3")]);
   drive.must(command("nodeFenced", { node: "n2" }));
-  expect(planPutOut(drive.cluster)).toEqual([removal("n2"), removal("n3")]);
-  for (const one of planPutOut(drive.cluster)) drive.must(one);
+  expect(planStolenHosts(drive.cluster)).toEqual([removal("n2"), removal("n3")]);
+  for (const one of planStolenHosts(drive.cluster)) drive.must(one);
   expect(drive.cluster.index.unplaced.size).toBe(1);
-  expect(planPutOut(drive.cluster)).toEqual([]);
-  expect(isPutOut(drive.cluster.state, "n2")).toBe(true);
+  expect(planStolenHosts(drive.cluster)).toEqual([]);
+  expect(isStolen(drive.cluster.state, "n2")).toBe(true);
 });
 
 test("another machine can have the name once an operator trusts its key, and can be put out in turn", () => {
@@ -77,7 +77,7 @@ test("another machine can have the name once an operator trusts its key, and can
     /certificate/,
   );
   expect(join(drive, "n2", { streamKey: key("x") })).toBeUndefined();
-  expect(isPutOut(drive.cluster.state, "n2")).toBe(false);
+  expect(isStolen(drive.cluster.state, "n2")).toBe(false);
   putOut(drive, "n2");
   drive.must(command("nodeRemoved", { node: "n2" }));
   for (const letter of ["s", "x"]) expect(trust(letter)?.message).toMatch(/stays refused/);

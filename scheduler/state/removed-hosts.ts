@@ -1,6 +1,6 @@
 /**
  * Refuses hosts that were removed. The certificate of a removed host no longer gives access to the API. From
- * a host that was put out (lost or stolen), nothing is accepted any more. Another machine gets its name only
+ * a host that is marked as stolen, nothing is accepted any more. Another machine gets its name only
  * after an operator has named that machine's key: a new key alone proves nothing, because whoever has the
  * stolen host can make one.
  */
@@ -18,17 +18,17 @@ const NOBODY: BarredHost = {
   admittedKey: Buffer.alloc(0),
 };
 
-/** The part of the state that says which hosts were put out. */
-interface Barring {
+/** The part of the state that says which hosts are marked as stolen. */
+interface RemovedHosts {
   readonly barredHosts: {
     readonly [name: string]: { readonly putOut: boolean; readonly admittedKey: { readonly length: number } };
   };
 }
 
-/** Whether the host that has, or had, this name was put out and is refused everywhere. */
-export const isPutOut = ({ barredHosts }: Barring, name: string): boolean => {
-  const barred = barredHosts[name];
-  return barred?.putOut === true && barred.admittedKey.length === 0;
+/** Whether the host that has, or had, this name is marked as stolen, and so is refused everywhere. */
+export const isStolen = ({ barredHosts }: RemovedHosts, name: string): boolean => {
+  const removed = barredHosts[name];
+  return removed?.putOut === true && removed.admittedKey.length === 0;
 };
 
 export const hostBarred = (cluster: Cluster, { node: name, putOut }: HostBarred): Outcome => {
@@ -36,14 +36,14 @@ export const hostBarred = (cluster: Cluster, { node: name, putOut }: HostBarred)
   const node = nodes[name];
   const before = barredHosts[name];
   if (node === undefined && before === undefined) return noSuchNode(name);
-  const { admittedKey, certificateFingerprints, streamKeys, putOut: wasPutOut } = before ?? NOBODY;
+  const { admittedKey, certificateFingerprints, streamKeys, putOut: wasStolen } = before ?? NOBODY;
   const { certificateFingerprint = "", streamKey = Buffer.alloc(0) } = node?.info ?? {};
   const keys = putOut && streamKey.length > 0 ? [...streamKeys, streamKey] : streamKeys;
   barredHosts[name] = {
     certificateFingerprints: [...new Set([...certificateFingerprints, certificateFingerprint])].filter(
       (fingerprint) => fingerprint !== "",
     ),
-    putOut: putOut || wasPutOut,
+    putOut: putOut || wasStolen,
     streamKeys: keys.filter((key, at) => keys.findIndex((other) => sameKey(other, key)) === at),
     admittedKey: putOut ? Buffer.alloc(0) : admittedKey,
   };
@@ -58,12 +58,12 @@ export const hostBarred = (cluster: Cluster, { node: name, putOut }: HostBarred)
 };
 
 /** Returns why a machine that describes itself like this must not join; undefined means that it may. */
-export const barredCheck = ({ state }: Pick<Cluster, "state">, info: NodeInfo): Outcome => {
+export const stolenHostCheck = ({ state }: Pick<Cluster, "state">, info: NodeInfo): Outcome => {
   const { certificateFingerprint = "", name, streamKey } = info;
-  for (const [other, barred] of Object.entries(state.barredHosts)) {
+  for (const [other, removed] of Object.entries(state.barredHosts)) {
     const isIt =
-      barred.streamKeys.some((key) => sameKey(key, streamKey)) ||
-      (barred.putOut && barred.certificateFingerprints.includes(certificateFingerprint));
+      removed.streamKeys.some((key) => sameKey(key, streamKey)) ||
+      (removed.putOut && removed.certificateFingerprints.includes(certificateFingerprint));
     if (isIt)
       return reject(
         "refused",
@@ -79,15 +79,15 @@ export const barredCheck = ({ state }: Pick<Cluster, "state">, info: NodeInfo): 
   );
 };
 
-/** Allows another machine to take the name of a host that was put out, provided that it has this key. */
-export const admit = ({ state }: Cluster, name: string, key: Buffer): Outcome => {
-  const barred = state.barredHosts[name];
-  if (barred === undefined) return noSuchNode(name);
-  if (barred.streamKeys.some((one) => sameKey(one, key)))
+/** Allows another machine to take the name of a host that is marked as stolen, provided that it has this key. */
+export const allowSuccessor = ({ state }: Cluster, name: string, key: Buffer): Outcome => {
+  const removed = state.barredHosts[name];
+  if (removed === undefined) return noSuchNode(name);
+  if (removed.streamKeys.some((one) => sameKey(one, key)))
     return reject(
       "refused",
       `this key belongs to the host that was put out as ${name}, so it stays refused: remove stream-key.pem from the data folder of the new machine and restart its agent, which then makes a new key`,
     );
-  state.barredHosts[name] = { ...barred, admittedKey: key };
+  state.barredHosts[name] = { ...removed, admittedKey: key };
   return undefined;
 };

@@ -1,4 +1,4 @@
-/** Admits calls where this scheduler leads. Where it does not, it refuses them and says where the leader is. */
+/** Accepts calls where this scheduler leads. Where it does not, it refuses them and says where the leader is. */
 
 import { GodwitError } from "../../shared/error.ts";
 import type { Scheduler } from "../../scheduler/mod.ts";

@@ -8,7 +8,7 @@ import type { NatsConnection } from "@nats-io/transport-node";
 import { VERSION } from "../../shared/daemon/version.ts";
 import { GodwitError } from "../../shared/error.ts";
 import { logDestination } from "../../shared/daemon/log-destination.ts";
-import { isPutOut, startScheduler, type Scheduler } from "../../scheduler/mod.ts";
+import { isStolen, startScheduler, type Scheduler } from "../../scheduler/mod.ts";
 import { parseConfig, type ApiConfig } from "./config.ts";
 import type { Counted } from "./monitoring/counted.ts";
 import { LayerStore } from "./image/layer-store.ts";
@@ -43,7 +43,7 @@ async function run(config: ApiConfig, root: Logger, logger: Logger, stop: AbortS
     const layers = await untilAvailable("the image store", logger, stop, () =>
       LayerStore.open(connection, config.replicas),
     );
-    using _ = servePieces(connection, layers, logger, (node) => isPutOut(scheduler.state(), node));
+    using _ = servePieces(connection, layers, logger, (node) => isStolen(scheduler.state(), node));
     using joining = new DisposableStack();
     const hosts = config.join && new HostService(scheduler, config.join);
     if (hosts !== undefined && config.join !== undefined && config.tls !== undefined) {
@@ -71,7 +71,7 @@ async function run(config: ApiConfig, root: Logger, logger: Logger, stop: AbortS
     const sources = { scheduler, isConnected: () => isConnected, disks: () => ownDisks(config) };
     await using _monitored = await monitoring?.start(sources, logger);
     await using _page =
-      config.webListen && (await (await import("./web-ui.ts")).startPage(config, api.addresses, logger));
+      config.webListen && (await (await import("./web-ui.ts")).startWebUi(config, api.addresses, logger));
     flushCompileCache();
     const watching = watchNats(connection, logger, (connected) => api.setServing((isConnected = connected)));
     const { promise: stopped, resolve } = Promise.withResolvers<void>();

@@ -1,6 +1,6 @@
 /**
- * The thread that serves the page. Browsers, their handshakes and strangers who knock thus cost the scheduler only the
- * calls that reach the API.
+ * The thread that serves the web UI. Browsers, their handshakes and unauthenticated requests thus cost the scheduler
+ * only the calls that reach the API.
  */
 
 import { getPriority, setPriority } from "node:os";
@@ -14,16 +14,16 @@ import { listenOn } from "./listen.ts";
 const NICER_BY = 5;
 const NICEST = 19;
 
-export interface PageOrder extends PageOptions {
+export interface WebUiOrder extends PageOptions {
   readonly listen: ListenAddress;
 }
 
-export type FromPageThread =
+export type FromWebUiThread =
   | { readonly kind: "listening"; readonly address: string }
   | { readonly kind: "failed" | "warning"; readonly reason: string };
 
-const tell = (message: FromPageThread): void => parentPort?.postMessage(message);
-const { listen, ...options } = workerData as PageOrder;
+const tell = (message: FromWebUiThread): void => parentPort?.postMessage(message);
+const { listen, ...options } = workerData as WebUiOrder;
 
 // On Linux this concerns only the calling thread.
 setPriority(Math.min(getPriority() + NICER_BY, NICEST));

@@ -1,4 +1,4 @@
-/** Tests the life of the thread that serves the page. */
+/** Tests the life of the thread that serves the web UI. */
 
 import { once } from "node:events";
 import type { Worker } from "node:worker_threads";
@@ -7,10 +7,10 @@ import { pino } from "pino";
 import { expect, test } from "vitest";
 
 import { freePort } from "../../test/support/free-port.ts";
-import { startPage } from "./web-ui.ts";
+import { startWebUi } from "./web-ui.ts";
 
 const start = (port: number) =>
-  startPage(
+  startWebUi(
     { webListen: { kind: "tcp", host: "127.0.0.1", port } },
     ["unix:/nowhere/api.sock"],
     pino({ level: "silent" }),

@@ -1,4 +1,4 @@
-/** Runs the page's server beside the API, in a thread of its own. */
+/** Runs the web UI's server beside the API, in a thread of its own. */
 
 import { readFile } from "node:fs/promises";
 import { Worker } from "node:worker_threads";
@@ -7,7 +7,7 @@ import type { Logger } from "pino";
 
 import { GodwitError, messageOf } from "../../shared/error.ts";
 import type { ApiConfig } from "./config.ts";
-import type { FromPageThread, PageOrder } from "./web-ui-thread.ts";
+import type { FromWebUiThread, WebUiOrder } from "./web-ui-thread.ts";
 
 const AGAIN_MS = 1_000;
 /** A thread that outgrows this ends, and the scheduler goes on. */
@@ -16,7 +16,7 @@ const LIMITS = { maxOldGenerationSizeMb: 1_024 };
 type Config = Pick<ApiConfig, "oidc" | "tls" | "webListen" | "webTls">;
 
 /** @param addresses those of this API */
-export async function startPage(
+export async function startWebUi(
   { oidc, tls, webListen, webTls }: Config,
   addresses: readonly string[],
   logger: Logger,
@@ -32,7 +32,7 @@ export async function startPage(
     cert: await readFile(files.certFile, "utf8"),
     key: await readFile(files.keyFile, "utf8"),
   };
-  const order: PageOrder = { api, caFile: tls?.caFile, pair, oidc, listen: webListen };
+  const order: WebUiOrder = { api, caFile: tls?.caFile, pair, oidc, listen: webListen };
   const first = Promise.withResolvers<string>();
   let worker: Worker;
   let again: NodeJS.Timeout | undefined;
@@ -46,7 +46,7 @@ export async function startPage(
       workerData: order,
       resourceLimits: LIMITS,
     });
-    worker.on("message", (message: FromPageThread) => {
+    worker.on("message", (message: FromWebUiThread) => {
       if (message.kind === "listening") {
         logger.info({ address: message.address }, "the page is served");
         first.resolve(message.address);
@@ -54,7 +54,7 @@ export async function startPage(
       else logger.warn({ reason: message.reason }, "a request for the page failed");
     });
     worker.on("error", (error) => fail(messageOf(error)));
-    // A fault of the page must not take the scheduler with it.
+    // A fault of the web UI must not take the scheduler with it.
     worker.on("exit", () => (again = setTimeout(start, AGAIN_MS)));
   };
   await using stack = new AsyncDisposableStack();

@@ -1,4 +1,4 @@
-/** The leader's directory and a host's copy of it, with pages that are lost, late and repeated. */
+/** The leader's directory and a host's copy of it, with slices that are lost, late and repeated. */
 
 import fc from "fast-check";
 import { expect, test } from "vitest";
@@ -7,7 +7,7 @@ import { DirectoryReader } from "../../agent/runtime/network/directory.ts";
 import { DirectoryPage, Listing } from "../../proto/gen/godwit/v1/network.ts";
 import { DirectoryBook } from "../../scheduler/leader/hosts/directory-book.ts";
 
-/** Listings are this large, so that a few of them need several pages. */
+/** Listings are this large, so that a few of them need several slices. */
 const FILLER = "x".repeat(90_000);
 
 const step = fc.oneof(
@@ -23,7 +23,7 @@ const step = fc.oneof(
   fc.constantFrom("new leader" as const, "new edition" as const),
 );
 
-test("a host ends with the leader's listings, whatever happens to the pages on their way", () => {
+test("a host ends with the leader's listings, whatever happens to the slices on their way", () => {
   fc.assert(
     fc.property(fc.array(step, { maxLength: 50 }), (steps) => {
       const truth = new Map<string, Listing>();
@@ -32,14 +32,14 @@ test("a host ends with the leader's listings, whatever happens to the pages on t
       let epoch = 1;
       let book = new DirectoryBook(epoch);
       for (const one of steps)
-        if (one === "send") sent.push(...[book.pageAfter(reader.position)?.bytes ?? []].flat());
+        if (one === "send") sent.push(...[book.sliceAfter(reader.position)?.bytes ?? []].flat());
         else if (typeof one === "string") {
           if (one === "new leader") book = new DirectoryBook((epoch += 1));
           else book.clear();
           for (const listing of truth.values()) book.note(listing);
         } else if ("deliver" in one) {
-          const page = sent.at(-1 - (one.deliver % Math.max(1, sent.length)));
-          if (page !== undefined) reader.take(DirectoryPage.decode(page));
+          const slice = sent.at(-1 - (one.deliver % Math.max(1, sent.length)));
+          if (slice !== undefined) reader.take(DirectoryPage.decode(slice));
         } else {
           const item =
             one.value === null
@@ -49,11 +49,11 @@ test("a host ends with the leader's listings, whatever happens to the pages on t
           book.note({ key: one.key, item });
         }
       for (
-        let page = book.pageAfter(reader.position);
-        page !== undefined;
-        page = book.pageAfter(reader.position)
+        let slice = book.sliceAfter(reader.position);
+        slice !== undefined;
+        slice = book.sliceAfter(reader.position)
       )
-        expect(reader.take(DirectoryPage.decode(page.bytes))).not.toBe("older");
+        expect(reader.take(DirectoryPage.decode(slice.bytes))).not.toBe("older");
       const short = (names: Iterable<string>): string[] =>
         Array.from(names, (name) => name.slice(0, 2)).sort();
       const wanted = [...truth.values()].flatMap(({ item }) =>

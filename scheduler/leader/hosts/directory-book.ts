@@ -1,12 +1,12 @@
-/** Keeps the encoded listings of the directory in the order of their changes, and cuts pages from them. Pure. */
+/** Keeps the encoded listings of the directory in the order of their changes, and cuts slices from them. Pure. */
 
 import { encoded } from "../../../proto/encoded.ts";
 import { DirectoryPage, type DirectoryPosition, Listing } from "../../../proto/gen/godwit/v1/network.ts";
 
 /** Field number and wire type of DirectoryPage.listings. */
 const LISTING_TAG = (3 << 3) | 2;
-/** A page stays far below the size of a NATS message, so that it does not hold up the orders behind it. */
-const PAGE_BYTES = 256 * 1024;
+/** A slice stays far below the size of a NATS message, so that it does not hold up the orders behind it. */
+const SLICE_BYTES = 256 * 1024;
 /** A new edition begins when this many more changes are outdated than there are listings. */
 const MAX_OUTDATED = 4_096;
 
@@ -61,14 +61,14 @@ export class DirectoryBook {
     this.#edition += 1;
   }
 
-  /** Returns the next page for a node, and where it leads; undefined when the node has everything. */
-  pageAfter(known: DirectoryPosition): { bytes: Uint8Array; position: DirectoryPosition } | undefined {
+  /** Returns the next slice for a node, and the position after it; undefined when the node has everything. */
+  sliceAfter(known: DirectoryPosition): { bytes: Uint8Array; position: DirectoryPosition } | undefined {
     const isCurrent = known.leaderEpoch === this.#leaderEpoch && known.edition === this.#edition;
     if (isCurrent && known.revision >= this.#changes.length) return undefined;
     const base = isCurrent ? known.revision : 0;
     const parts: { tag: number; bytes: Uint8Array }[] = [];
     let revision = base;
-    for (let size = 0; revision < this.#changes.length && size < PAGE_BYTES; revision += 1) {
+    for (let size = 0; revision < this.#changes.length && size < SLICE_BYTES; revision += 1) {
       const bytes = this.#changes[revision]?.bytes;
       if (bytes !== undefined) parts.push({ tag: LISTING_TAG, bytes });
       size += bytes?.length ?? 0;

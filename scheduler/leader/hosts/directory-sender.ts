@@ -7,7 +7,7 @@ import { directorySubject } from "../../../proto/contract/subjects.ts";
 import type { DirectoryPosition } from "../../../proto/gen/godwit/v1/network.ts";
 import type { Link } from "../../log/link.ts";
 import { everything, listingsOf } from "../../plan/listings.ts";
-import { isPutOut } from "../../state/removed-hosts.ts";
+import { isStolen } from "../../state/removed-hosts.ts";
 import type { Cluster } from "../../state/cluster.ts";
 import { forgetRelisted } from "../../state/touched.ts";
 import { DirectoryBook } from "./directory-book.ts";
@@ -21,7 +21,7 @@ const SMALL_CLUSTER = 128;
 export class DirectorySender {
   readonly #link: Pick<Link, "publish">;
   readonly #book: DirectoryBook;
-  /** Each node that wants the directory has reached this position, unless a page was lost. */
+  /** Each node that wants the directory has reached this position, unless a slice was lost. */
   readonly #sent = new Map<string, DirectoryPosition>();
   #index: Cluster["index"] | undefined;
 
@@ -37,7 +37,7 @@ export class DirectorySender {
       this.#send(cluster, node);
   }
 
-  /** Sends a node that has reported its position the next page, if it lacks one. */
+  /** Sends a node that has reported its position the next slice, if it lacks one. */
   answer(cluster: Cluster, node: string, known: DirectoryPosition | undefined): void {
     if (known === undefined) return void this.#sent.delete(node);
     this.#sent.set(node, known);
@@ -59,11 +59,11 @@ export class DirectorySender {
   }
 
   #send({ state }: Cluster, node: string): void {
-    if (state.nodes[node] === undefined || isPutOut(state, node)) this.#sent.delete(node);
+    if (state.nodes[node] === undefined || isStolen(state, node)) this.#sent.delete(node);
     const known = this.#sent.get(node);
-    const page = known && this.#book.pageAfter(known);
-    if (page === undefined) return;
-    this.#sent.set(node, page.position);
-    this.#link.publish(directorySubject(node), page.bytes);
+    const slice = known && this.#book.sliceAfter(known);
+    if (slice === undefined) return;
+    this.#sent.set(node, slice.position);
+    this.#link.publish(directorySubject(node), slice.bytes);
   }
 }

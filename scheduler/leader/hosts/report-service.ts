@@ -1,4 +1,4 @@
-/** Answers the agents' reports: admits nodes, renews leases, sends orders. */
+/** Answers the agents' reports: lets nodes join, renews leases, sends orders. */
 
 import type { Logger } from "pino";
 import { encoded } from "../../../proto/encoded.ts";
@@ -24,7 +24,7 @@ import { reportFault } from "../../model/report-check.ts";
 import { command } from "../../plan/command.ts";
 import { fatesOf } from "../../plan/volume-health.ts";
 import type { Cluster } from "../../state/cluster.ts";
-import { barredCheck } from "../../state/removed-hosts.ts";
+import { stolenHostCheck } from "../../state/removed-hosts.ts";
 import { canVouch, votersOf } from "../../resources/failover/voters.ts";
 import { keepSeconds } from "../../resources/kept/commands.ts";
 import { keyCheck } from "../../state/node-key.ts";
@@ -173,8 +173,8 @@ export class ReportService implements Disposable {
       this.#reply(message, { accepted: false, refusal });
       return;
     }
-    const admission = this.#admit(info, report.incarnation);
-    const verdict = admission instanceof Promise ? await admission : admission;
+    const checked = this.#checkMember(info, report.incarnation);
+    const verdict = checked instanceof Promise ? await checked : checked;
     if (verdict.kind === "silent" || !leading()) return;
     if (verdict.kind === "refused") this.#reply(message, { accepted: false, refusal: verdict.why });
     else this.#receiveReport(message, name, report);
@@ -249,7 +249,7 @@ export class ReportService implements Disposable {
     };
   }
 
-  /** Takes in the report of a node that was admitted. */
+  /** Takes in the report of a node that has joined. */
   #receiveReport(message: Incoming, name: string, report: Report): void {
     const { cluster, leaseMs, nowMs, onReport, reports, sender } = this.#options;
     const known = reports.nodes.get(name);
@@ -310,7 +310,7 @@ export class ReportService implements Disposable {
     } catch {
       return "the report cannot be decoded: do the agent and the scheduler have the same version?";
     }
-    // A wrong label in a host's configuration costs that label only.
+    // A wrong label in a host's configuration is dropped, and the host is still accepted.
     if (report.info !== undefined) report.info.labels = checkLabels(report.info.labels).valid;
     const fault = reportFault(report);
     if (fault !== undefined) return fault;
@@ -318,13 +318,13 @@ export class ReportService implements Disposable {
     return report;
   }
 
-  #admit(info: NodeInfo, incarnation: string): Verdict | Promise<Verdict> {
+  #checkMember(info: NodeInfo, incarnation: string): Verdict | Promise<Verdict> {
     const { cluster, logger, nowMs } = this.#options;
     const node = cluster.state.nodes[info.name];
-    // Only hosts that were put out are checked here. The log checks all others when they join.
-    const wasPutOut = cluster.state.barredHosts[info.name]?.putOut === true;
+    // Only hosts that are marked as stolen are checked here. The log checks all others when they join.
+    const wasStolen = cluster.state.barredHosts[info.name]?.putOut === true;
     const refused =
-      (wasPutOut ? barredCheck(cluster, info) : undefined) ??
+      (wasStolen ? stolenHostCheck(cluster, info) : undefined) ??
       (node === undefined ? undefined : keyCheck(node, info));
     if (refused !== undefined) {
       const why = refused.message;
@@ -357,7 +357,7 @@ export class ReportService implements Disposable {
   #isSame({ info: logged }: Node, info: NodeInfo): boolean {
     if (logged !== undefined && this.#same.get(info) === logged) return true;
     if (logged === undefined || !sameInfo(logged, infoForAll(info, this.#options.logVersion()))) return false;
-    // A description without a platform is replaced when the last earlier scheduler is gone.
+    // A description without a platform is replaced once all schedulers are upgraded.
     if (logged.platform !== undefined) this.#same.set(info, logged);
     return true;
   }

@@ -97,7 +97,7 @@ export class Reports implements ObservedCluster {
       cluster.altered.add(node);
     }
   }
-  /** Starts the count of silence again, after a time in which no report could be heard. */
+  /** Restarts the timeouts of all hosts, after a time in which no report could be received. */
   grace(nowMs: number): void {
     this.#silentFromMs = Math.max(this.#silentFromMs, nowMs + wayBackMs(this.#leaseMs));
   }
@@ -110,7 +110,7 @@ export class Reports implements ObservedCluster {
   }
 
   /**
-   * Asks the voters in good time not to vouch for silent hosts, before their containers may be
+   * Asks the voters early not to vouch for silent hosts, before their containers may be
    * started elsewhere. Hosts whose silence proved nothing, because the leader itself was cut
    * off, may be vouched for again.
    */

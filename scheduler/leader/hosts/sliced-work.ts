@@ -62,7 +62,7 @@ export class SlicedWork<T> implements Disposable {
       this.#work(item);
       done += 1;
     }
-    // They are removed together, because each shift() would move all the others.
+    // Finished items are removed together, because each shift() would move all the others.
     this.#waiting.splice(0, done);
   }
 }

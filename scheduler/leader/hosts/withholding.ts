@@ -110,7 +110,7 @@ export class Withholding {
   }
 
   /**
-   * Returns since when neither the present nor the previous voters can let the host go on;
+   * Returns since when neither the present nor the previous voters can vouch for the host;
    * undefined while they can.
    */
   sinceMs(host: string, { nodes, previous }: VoterSets): number | undefined {

@@ -36,7 +36,7 @@ export const takeRequestId = (): string | undefined => {
 
 const author = new AsyncLocalStorage<string>();
 
-/** Runs `work` for somebody, whom the events of its changes then name. */
+/** Runs `work` on behalf of a caller. The events of its changes carry the caller's name. */
 export const withAuthor = <T>(name: string, work: () => T): T => author.run(name, work);
 
 export const withItsAuthor = (command: Command): Command => {

@@ -130,7 +130,7 @@ const moveApart = (
     return undefined;
   if (stayCheck(cluster, seen, container, false) !== undefined) return undefined;
   const to = findTarget(cluster, seen, container, { planned });
-  if (to === undefined || crowdOn(to) >= crowdOn(from) || !limits.admits(from, to, 0)) return undefined;
+  if (to === undefined || crowdOn(to) >= crowdOn(from) || !limits.allows(from, to, 0)) return undefined;
   limits.add(from, to);
   return command("migrationStarted", {
     id: newId(),

@@ -188,7 +188,7 @@ export const explainFailure = (
     if (node === undefined || name === except) continue;
     count += 1;
     const spot = { name, node, use: planned.of(name), planned: planned.containersOn(name) };
-    // The first obstacle is enough: it has to go before another one matters.
+    // The first obstacle is enough: the others matter only once it is resolved.
     const [first] = firstBlocking(filters, demand, spot)?.obstacles(demand, spot) ?? [];
     tally.add(name, first === undefined ? [] : [first]);
   }

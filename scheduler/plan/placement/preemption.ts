@@ -34,7 +34,7 @@ export const roomIsMadeFor = (cluster: Cluster): ReadonlySet<string> => {
     const container = state.containers[id];
     if (container === undefined || isResting(container)) continue;
     const { allocation, preemption } = container;
-    // A node that was lost meanwhile will not give room, however long a container waits.
+    // A node that was lost meanwhile frees no room, however long a container waits.
     if (preemption !== undefined && state.nodes[allocation?.node ?? ""]?.state === NodeState.READY)
       awaited.add(preemption.forContainerId);
   }

@@ -5,7 +5,7 @@ import type { AuditRecord, AuditTrail, CallBegun, CallEnded } from "../../../pro
 import type { Cluster } from "../../state/cluster.ts";
 import { type ApplyContext, type Outcome, reject } from "../../state/rejection.ts";
 
-/** The trail is part of every snapshot. This many records take about 3 MB. */
+/** The trail is part of every log snapshot. This many records take about 3 MB. */
 const KEPT_RECORDS = 10_000;
 const MAX_OPEN = 5_000;
 
@@ -41,7 +41,7 @@ export const callEnded = (
   return undefined;
 };
 
-/** The former leader can no longer record how its calls end. */
+/** The former leader can no longer record the results of its open calls. */
 export const closeOpenCalls = ({ state }: Cluster, atMs: number): void => {
   if (state.audit !== undefined)
     giveUp(state.audit, Infinity, "the leader changed before the call ended", atMs);

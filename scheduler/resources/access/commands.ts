@@ -25,7 +25,7 @@ export const bindingSet = ({ state }: Cluster, { binding }: BindingSet, { atMs }
     return reject("not-found", `there is no ${subject}: "godwit token ls" lists them`);
   if (known === undefined && Object.keys(state.bindings).length >= MAX_BINDINGS)
     return reject("exhausted", `there are ${MAX_BINDINGS} tokens and other names already: remove some`);
-  // A token keeps its secret and its end when it gets other roles.
+  // A token keeps its secret and its expiry time when it gets other roles.
   state.bindings[subject] = { ...(known ?? binding), grants, setAtMs: atMs };
   return undefined;
 };

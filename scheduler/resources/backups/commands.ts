@@ -1,4 +1,4 @@
-/** Commands of containers' snapshots and backups. */
+/** Commands of container snapshots and backups. */
 
 import { filesEpochOf } from "../../../proto/contract/backups.ts";
 import { LONGEST_WORDS, shorten } from "../../../shared/text/shorten.ts";
@@ -28,7 +28,7 @@ export const imageChangeCheck = ({ index }: Cluster, container: Container): Outc
 /** The earlier image stays, because the container's kept files need it. "image prune" removes it after them. */
 export const changeImage = (cluster: Cluster, container: Container, image: Image): void => {
   const spec = { ...ContainerSpec.fromPartial(container.spec ?? {}), imageDigest: image.digest };
-  // Under its digest, the image stays for as long as the container exists, also if its snapshot is removed.
+  // Under its digest, the image stays for as long as the container exists, also if the container snapshot is removed.
   if (imageOf(cluster, spec) === undefined)
     cluster.state.images[image.digest] = { ...image, name: image.digest };
   reindex(cluster, container, () => {
@@ -36,7 +36,7 @@ export const changeImage = (cluster: Cluster, container: Container, image: Image
   });
 };
 
-/** Returns why the container cannot go back to a snapshot now; undefined means that it can. */
+/** Returns why the container cannot go back to a container snapshot now; undefined means that it can. */
 export const revertCheck = (cluster: Cluster, container: Container, epoch: number): Outcome => {
   const name = nameOf(container);
   if (container.service !== "")
@@ -79,7 +79,7 @@ export const backupEnded = (
   return undefined;
 };
 
-/** The state names this many damaged backups and files at most. `backup ls` has all. */
+/** Largest number of damaged backups and files that the state lists. `backup ls` shows all of them. */
 const MAX_DAMAGED = 100;
 
 export function healthAfter(

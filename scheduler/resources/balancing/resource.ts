@@ -140,8 +140,8 @@ export class BalanceOperations extends Operations {
   }
 
   /**
-   * Fetches the forecasts that the next round waits for, or those that `plan` and `run` would lack now. After a first
-   * call for a round, the leader's rounds rely on further ones.
+   * Fetches the forecasts that the next round waits for, or those that `plan` and `run` would lack now. Once this has
+   * been called for a round, it must be called regularly, because later rounds wait for forecasts too.
    */
   async fetchForecasts(ask: AskForecast, of: "round" | "plan"): Promise<void> {
     const { nowMs, reports } = this.context;

@@ -256,7 +256,7 @@ export const restoreCheck = (
   if (node.state !== NodeState.READY) return reject("refused", `node ${nodeName} is lost`);
   const [unfit] = unfitFor(checkpoint, node.info);
   if (unfit !== undefined) return reject("refused", unfit);
-  // On the node where the container lies stopped, its room is already reserved; see roomCheck for the exception.
+  // On the node where the container is stopped, its room is already reserved; see roomCheck for the exception.
   return container.allocation?.node === nodeName
     ? undefined
     : targetCheck(cluster, container, nodeName, MigrationMode.COLD);

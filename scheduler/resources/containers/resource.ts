@@ -35,7 +35,7 @@ import { events } from "./events.ts";
 import { containerUpdated } from "./update.ts";
 
 /**
- * Examines nodes with containers first. Usually one of them is large enough, which saves a look at all
+ * Examines nodes with containers first. Usually one of them is large enough, which avoids checking all
  * nodes of a very large cluster.
  */
 const hasRoomSomewhere = ({ index, state }: Cluster, { limits }: ContainerSpec): boolean => {

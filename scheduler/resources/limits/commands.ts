@@ -61,7 +61,7 @@ export const settleLimits = ({ index, state }: Cluster, container: Container): v
   container.defaultLimits = index.templates.limits({ ...defaultLimits, memoryPercent: 0, memoryBytes });
 };
 
-/** Returns the specification that the container's host is told: an agent treats a default like any other limit. */
+/** Returns the specification that is sent to the container's host: an agent treats a default like any other limit. */
 export const specWithDefaults = ({
   defaultLimits,
   spec,

@@ -46,7 +46,7 @@ export const drainStarted = (cluster: Cluster, started: DrainStarted, { atMs }: 
     const service = cluster.state.containers[id]?.service ?? "";
     if (service !== "") cluster.unsettled.add(service);
   }
-  // A container that is on its way here would only be moved on. One whose move has been switched is already here.
+  // Moves to this node are aborted, because the container would have to move again. Switched moves continue.
   for (const id of [...(cluster.index.arriving.get(started.node) ?? [])])
     abortMigrationOf(cluster, id, drainAbortReason(started.node), atMs);
   return undefined;

@@ -17,7 +17,7 @@ import { MigrationMode } from "../../../proto/gen/godwit/v1/spec.ts";
 import { isId } from "../../../proto/contract/ids.ts";
 import { balanceCheck } from "../balancing/commands.ts";
 import { yieldCheck } from "../placement/commands.ts";
-import { isPutOut } from "../../state/removed-hosts.ts";
+import { isStolen } from "../../state/removed-hosts.ts";
 import { insertEnded, keptName, nameOf, reindex, type Cluster } from "../../state/cluster.ts";
 import { followOrigin } from "../../state/evacuation.ts";
 import { leaveCheck, modeCheck, resolveMode, stoppedMoveCheck, targetCheck } from "../../state/move-check.ts";
@@ -178,11 +178,11 @@ export const migrationStarted = (
 };
 
 /**
- * Refuses to hand a container to a host that an operator has put out since the step was planned. A host that
+ * Refuses to hand a container to a host that an operator has marked as stolen since the step was planned. A host that
  * is merely lost needs no such check, because the same planning rounds decide that, one after the other.
  */
-const putOutCheck = ({ state }: Cluster, node: string): Outcome =>
-  isPutOut(state, node) ? reject("refused", `node ${node} was put out: it gets no container`) : undefined;
+const stolenCheck = ({ state }: Cluster, node: string): Outcome =>
+  isStolen(state, node) ? reject("refused", `node ${node} was put out: it gets no container`) : undefined;
 
 /** The switch: gives the container to the target. No other command does this. */
 export const migrationSwitched = (
@@ -194,8 +194,8 @@ export const migrationSwitched = (
   if (migration === undefined) return missing(id);
   if (migration.state !== MigrationState.RUNNING) return tooLate(migration);
   if (migration.cancelRequested) return reject("refused", `migration ${id} is being cancelled`);
-  const barred = putOutCheck(cluster, migration.to);
-  if (barred !== undefined) return barred;
+  const stolen = stolenCheck(cluster, migration.to);
+  if (stolen !== undefined) return stolen;
   const container = cluster.state.containers[migration.containerId];
   const allocation = container?.allocation;
   if (
@@ -295,7 +295,7 @@ export const migrationReturned = (
   if (migration === undefined) return missing(id);
   if (migration.state !== MigrationState.SWITCHED)
     return reject("refused", `migration ${id} has not been switched, so there is nothing to return`);
-  return putOutCheck(cluster, migration.from) ?? returnToSource(cluster, migration, reason, atMs);
+  return stolenCheck(cluster, migration.from) ?? returnToSource(cluster, migration, reason, atMs);
 };
 
 export const migrationFinished = (

@@ -11,7 +11,7 @@ import {
   type NodeSchedulableSet,
   type NodeStateChanged,
 } from "../../../proto/gen/godwit/v1/log.ts";
-import { admit, barredCheck, isPutOut } from "../../state/removed-hosts.ts";
+import { allowSuccessor, stolenHostCheck, isStolen } from "../../state/removed-hosts.ts";
 import { MAX_NODES } from "../../model/network.ts";
 import { nodeInfoFault } from "../../model/report-check.ts";
 import { keyCheck, sameKey } from "../../state/node-key.ts";
@@ -53,8 +53,8 @@ export const nodeJoined = (cluster: Cluster, { info, incarnation }: NodeJoined):
   const fault = nodeInfoFault(info);
   if (fault !== undefined) return reject("invalid", fault);
   const { state } = cluster;
-  const barred = barredCheck(cluster, info);
-  if (barred !== undefined) return barred;
+  const stolen = stolenHostCheck(cluster, info);
+  if (stolen !== undefined) return stolen;
   const known = state.nodes[info.name];
   if (known !== undefined) {
     const refused = keyCheck(known, info);
@@ -112,12 +112,12 @@ export const nodeKeyTrusted = (cluster: Cluster, { node: name, key }: NodeKeyTru
     return reject("invalid", `a stream key has ${STREAM_KEY_BYTES} bytes, not ${key.length}`);
   const node = cluster.state.nodes[name];
   if (cluster.state.barredHosts[name]?.putOut === true) {
-    if (node !== undefined && isPutOut(cluster.state, name))
+    if (node !== undefined && isStolen(cluster.state, name))
       return reject(
         "refused",
         `${name} still has containers that may run on the host that was put out: wait until "godwit status" shows that they run elsewhere`,
       );
-    const refused = admit(cluster, name, key);
+    const refused = allowSuccessor(cluster, name, key);
     if (refused !== undefined || node === undefined) return refused;
   }
   if (node?.info === undefined) return noSuchNode(name);
@@ -131,7 +131,7 @@ export const nodeStateChanged = (cluster: Cluster, change: NodeStateChanged): Ou
   if (node === undefined) return noSuchNode(change.node);
   if (change.state === NodeState.UNSPECIFIED)
     return reject("invalid", `no state given for node ${change.node}`);
-  if (change.state === NodeState.READY && isPutOut(cluster.state, change.node))
+  if (change.state === NodeState.READY && isStolen(cluster.state, change.node))
     return reject("refused", `node ${change.node} was put out: it cannot become ready`);
   if (change.state === NodeState.READY) becomeReady(cluster, change.node, node);
   else {

@@ -9,7 +9,7 @@ import { formatBytes, someOf } from "../../model/quantity.ts";
 import { type Cluster, nameOf } from "../../state/cluster.ts";
 import { type ApplyContext, type Outcome, outcomeOf, reject } from "../../state/rejection.ts";
 
-/** Every scheduler has all of them in memory. */
+/** Secrets are limited, because every scheduler keeps all of them in memory. */
 const PROJECT_BYTES = 8 * 2 ** 20;
 const MAX_OF_PROJECT = 1_000;
 

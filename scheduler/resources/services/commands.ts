@@ -1,4 +1,4 @@
-/** Commands about services as a whole; those about their containers are in apply-service-container.ts. */
+/** Commands about services as a whole; those about their containers are in container-commands.ts. */
 
 import {
   RolloutState,
@@ -29,7 +29,7 @@ import { changeVolume } from "../../state/volumes.ts";
 /** Number of revisions that are kept, so that a service can be rolled back to them. */
 const MAX_HISTORY = 10;
 /**
- * Largest number of services. All services and their templates have to fit into a snapshot and its messages;
+ * Largest number of services. All services and their templates have to fit into a log snapshot and its messages;
  * this limit is far beyond what people write.
  */
 const MAX_SERVICES = 10_000;

@@ -169,7 +169,7 @@ export const takeOverCheck = (cluster: Cluster, container: Container, name: stri
     : replicaFitCheck(cluster, container, name);
 };
 
-/** Makes the replicas the volumes. The files on their former node are out of date from now on. */
+/** Promotes the replicas to volumes. The files on their former node are out of date from now on. */
 export const takeOverReplicas = (cluster: Cluster, volumes: readonly Volume[]): void => {
   for (const volume of volumes)
     changeVolume(cluster, volume, {

@@ -56,7 +56,7 @@ export function volumeRestored(
   const user = present === undefined ? undefined : userOf(cluster, present);
   const freedBytes = present?.sizeBytes ?? 0;
   const isThere = [present?.node, present?.replicaNode].includes(node);
-  // A node that is cordoned can give files back, too.
+  // Kept files can also be restored on a cordoned node.
   const refused =
     outcomeOf(() => checkVolumeName(name)) ??
     outcomeOf(() => checkVolumeSettings(given)) ??

@@ -129,7 +129,7 @@ export class Callers {
     }
   }
 
-  /** A token always counts, whatever else the connection would allow. The page relies on that. */
+  /** A token always counts, whatever else the connection would allow. The web UI relies on that. */
   async #credentialOf(
     door: Door,
     call: ServerInterceptingCallInterface,
@@ -160,7 +160,7 @@ export class Callers {
   }
 }
 
-/** The page's server names the browser's address. Any client could claim one, so the real peer is kept too. */
+/** The web UI's server names the browser's address. Any client could claim one, so the real peer is kept too. */
 function originOf(call: ServerInterceptingCallInterface, metadata: Metadata): string {
   const peer = call.getConnectionInfo().remoteAddress ?? "socket";
   const claimed = textOf(metadata, "godwit-for") ?? "";

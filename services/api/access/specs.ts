@@ -53,7 +53,7 @@ export function checkPrivileges(spec: Spec, before: Spec): void {
  * Returns the specification with full names, and with the caller's project if it names none.
  * @param service if it is a template: the service's name, and its present template
  */
-export function admitSpec(
+export function authorizeSpec(
   names: Names,
   given: ContainerSpec,
   service?: { name: string; before: Spec },

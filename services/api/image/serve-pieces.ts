@@ -30,7 +30,7 @@ export function servePieces(
   connection: NatsConnection,
   source: PieceSource,
   logger: Pick<Logger, "debug" | "error">,
-  /** Returns true when the node's host was put out, which gets no more images. */
+  /** Returns true when the node's host is marked as stolen, which gets no more images. */
   isRefused: (node: string) => boolean = () => false,
 ): Disposable {
   const answer = async (message: Msg): Promise<void> => {

@@ -40,13 +40,13 @@ export class HostService {
     return { token: tokenText({ host, port, authority: keyHashOf(own), secret }), validSeconds };
   }
 
-  #isAdmitted({ certificate, node }: Caller): boolean {
+  #hasJoined({ certificate, node }: Caller): boolean {
     return this.#scheduler.state().hostKeys[node] === keyHashOf(certificate);
   }
 
   #check(caller: Caller): void {
     if (!this.#scheduler.leads) throw new GodwitError("unavailable", "this control machine does not lead");
-    if (!this.#isAdmitted(caller))
+    if (!this.#hasJoined(caller))
       throw new GodwitError(
         "not-found",
         `this host is not the node ${caller.node} of that cluster, or was removed`,
@@ -56,7 +56,7 @@ export class HostService {
   /** A host whose answer was lost can ask again, although its invitation is used up. */
   async join(caller: Caller): Promise<HostAnswers["join"]> {
     const { certificate, node, secret = "" } = caller;
-    if (this.#scheduler.leads && !this.#isAdmitted(caller))
+    if (this.#scheduler.leads && !this.#hasJoined(caller))
       await this.#scheduler.invitations.redeem({
         node,
         keyHash: keyHashOf(certificate),

@@ -23,7 +23,7 @@ interface Question {
   readonly client_tls?: { readonly verified_chains?: readonly (readonly string[])[] };
 }
 
-function admittedNode({ client_tls: tls }: Question, { hostKeys }: DeepReadonlyState): string | undefined {
+function joinedNode({ client_tls: tls }: Question, { hostKeys }: DeepReadonlyState): string | undefined {
   const pem = tls?.verified_chains?.[0]?.[0];
   if (pem === undefined) return undefined;
   const certificate = new X509Certificate(pem);
@@ -71,7 +71,7 @@ export function serveNatsGate(
   async function answer(message: Msg): Promise<void> {
     const question = questionIn(message.string());
     const { server_id: server, user_nkey: user } = question;
-    const node = admittedNode(question, state());
+    const node = joinedNode(question, state());
     const rights = node === undefined ? undefined : rightsOf(agentUser(node));
     const permissions = rights && {
       pub: { allow: [...rights.publish] },

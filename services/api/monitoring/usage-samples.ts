@@ -1,4 +1,4 @@
-/** Keeps a day of the cluster's use of CPU and memory, for the page's charts. Only the leader has the figures. */
+/** Keeps a day of the cluster's use of CPU and memory, for the web UI's charts. Only the leader has the figures. */
 
 import type { UsageHistory } from "../../../proto/gen/godwit/v1/api.ts";
 import { NodeState } from "../../../proto/gen/godwit/v1/log.ts";

@@ -1,4 +1,4 @@
-/** Makes one page of hosts from a census, with the containers that the caller may see. */
+/** Makes one screen of hosts from a census, with the containers that the caller may see. */
 
 import { setImmediate as turn } from "node:timers/promises";
 
@@ -16,11 +16,11 @@ import { containerState, type StateContainer } from "../view/container.ts";
 import { nodeStats } from "../view/stats.ts";
 import { type Census, rackOf, SLICE } from "./census.ts";
 
-const HOSTS_PER_PAGE = 24;
+const HOSTS_PER_SCREEN = 24;
 const TILES_PER_HOST = 24;
 const TILES_OF_ONE_HOST = 1_000;
 
-export type HostsPage = Omit<OverviewPage, "migrations" | "pauseMs" | "unchanged" | "version">;
+export type HostRows = Omit<OverviewPage, "migrations" | "pauseMs" | "unchanged" | "version">;
 
 /** Returns the first tiles. Those that are not simply running come first. */
 function tilesOf(containers: readonly StateContainer[], isLost: boolean, count: number): ContainerTile[] {
@@ -38,11 +38,11 @@ function tilesOf(containers: readonly StateContainer[], isLost: boolean, count: 
 }
 
 /** @param request with its search in lower case */
-export async function hostsPage(
+export async function hostRows(
   scheduler: Pick<Scheduler, "balancing" | "runtime" | "state">,
   { namesOn, nodes, nodesReady, ofProject, onNode }: Census,
   { node: only, search, skip }: Omit<OverviewRequest, "knownVersion">,
-): Promise<HostsPage> {
+): Promise<HostRows> {
   const [state, runtime, sees] = [scheduler.state(), scheduler.runtime(), sight()];
   const isSeen = ({ spec }: StateContainer): boolean => sees(projectOfSpec(spec) ?? "");
   const isFound = ({ spec }: StateContainer): boolean =>
@@ -74,7 +74,7 @@ export async function hostsPage(
   }
 
   const hosts: HostOverview[] = [];
-  for (const name of matching.slice(skip, skip + HOSTS_PER_PAGE)) {
+  for (const name of matching.slice(skip, skip + HOSTS_PER_SCREEN)) {
     const node = state.nodes[name];
     if (node === undefined) continue;
     const { count, found } = foundOn(name);
@@ -92,7 +92,7 @@ export async function hostsPage(
   return {
     hosts,
     hostsMatching: matching.length,
-    hostsPerPage: HOSTS_PER_PAGE,
+    hostsPerPage: HOSTS_PER_SCREEN,
     hostsReady: nodesReady,
     hostsTotal: nodes.length,
     containersRunning: counts.reduce((sum, { running }) => sum + running, 0),

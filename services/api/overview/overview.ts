@@ -1,6 +1,6 @@
 /**
- * Handles the call that feeds the page. Many browsers ask every second. Those who may see the same projects and ask for
- * the same hosts get the very same object, so that it is also encoded only once.
+ * Handles the call that feeds the web UI. Many browsers ask every second. Those who may see the same projects and ask
+ * for the same hosts get the very same object, so that it is also encoded only once.
  */
 
 import { randomUUID } from "node:crypto";
@@ -13,11 +13,11 @@ import { presentScope, sight } from "../access/scope.ts";
 import { projectOfContainer } from "../find.ts";
 import { migrationInfo, runningThenNewest } from "../view/migration.ts";
 import { type Census, takeCensus } from "./census.ts";
-import { type HostsPage, hostsPage } from "./host-rows.ts";
+import { type HostRows, hostRows } from "./host-rows.ts";
 import { Pace } from "./pace.ts";
 
 const MAX_MOVES = 12;
-const MAX_KEPT_PAGES = 256;
+const MAX_KEPT_VIEWS = 256;
 const MOVES_FRESH_MS = 200;
 const FRESH_MS = 500;
 /** The census of a large cluster is kept longer, so that its leader has time for its work. */
@@ -27,8 +27,8 @@ const OVERDUE_MS = 5_000;
 
 type Source = Pick<Scheduler, "balancing" | "containerIds" | "runtime" | "state">;
 
-interface SharedPage {
-  readonly hosts: Promise<HostsPage>;
+interface SharedView {
+  readonly hosts: Promise<HostRows>;
   answer?: OverviewPage;
   movesUntilMs: number;
 }
@@ -37,7 +37,7 @@ interface Round {
   readonly census: Census;
   readonly untilMs: number;
   readonly isLarge: boolean;
-  readonly pages: Map<string, SharedPage>;
+  readonly views: Map<string, SharedView>;
 }
 
 export class OverviewService {
@@ -60,18 +60,18 @@ export class OverviewService {
   }
 
   async #shared({ node, search, skip }: OverviewRequest, pauseMs: number): Promise<OverviewPage> {
-    const { census, pages } = await this.#present();
+    const { census, views } = await this.#present();
     const wanted = { node: node.slice(0, 64), search: search.trim().toLowerCase().slice(0, 64), skip };
     const key = JSON.stringify([wanted, projectsWith(presentScope().grants, "view")]);
-    const page = pages.get(key) ?? { hosts: hostsPage(this.#scheduler, census, wanted), movesUntilMs: 0 };
-    if (pages.size < MAX_KEPT_PAGES) pages.set(key, page);
-    const hosts = await page.hosts;
-    if (page.answer !== undefined && performance.now() < page.movesUntilMs) return page.answer;
-    page.movesUntilMs = performance.now() + MOVES_FRESH_MS;
+    const view = views.get(key) ?? { hosts: hostRows(this.#scheduler, census, wanted), movesUntilMs: 0 };
+    if (views.size < MAX_KEPT_VIEWS) views.set(key, view);
+    const hosts = await view.hosts;
+    if (view.answer !== undefined && performance.now() < view.movesUntilMs) return view.answer;
+    view.movesUntilMs = performance.now() + MOVES_FRESH_MS;
     const migrations = this.#moves();
-    if (page.answer === undefined || !isDeepStrictEqual(migrations, page.answer.migrations))
-      page.answer = { ...hosts, migrations, pauseMs, version: randomUUID(), unchanged: false };
-    return page.answer;
+    if (view.answer === undefined || !isDeepStrictEqual(migrations, view.answer.migrations))
+      view.answer = { ...hosts, migrations, pauseMs, version: randomUUID(), unchanged: false };
+    return view.answer;
   }
 
   async #present(): Promise<Round> {
@@ -88,7 +88,7 @@ export class OverviewService {
       .values()
       .reduce((sum, { total }) => sum + total * FRESH_MS_PER_CONTAINER, 0);
     const untilMs = performance.now() + Math.max(FRESH_MS, keptMs);
-    return (this.#round = { census, untilMs, isLarge: keptMs > FRESH_MS, pages: new Map() });
+    return (this.#round = { census, untilMs, isLarge: keptMs > FRESH_MS, views: new Map() });
   }
 
   #moves(): MigrationInfo[] {

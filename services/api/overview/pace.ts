@@ -1,4 +1,4 @@
-/** Slows the page's viewers down when there are many, so that all together take little of the leader's time. Pure. */
+/** Slows the web UI's viewers down when there are many, so that all together take little of the leader's time. Pure. */
 
 const CALLS_PER_SECOND = 25;
 const LONGEST_PAUSE_MS = 5_000;

@@ -8,7 +8,7 @@ import { kindOf, secretKey } from "../../../proto/contract/secrets.ts";
 import { isInbox, nodeOf, secretSubject } from "../../../proto/contract/subjects.ts";
 import { projectOfSpec } from "../../../proto/contract/rights.ts";
 import { SecretAnswer, SecretQuestion } from "../../../proto/gen/godwit/v1/secret.ts";
-import { type DeepReadonlyState, isPutOut, type Scheduler } from "../../../scheduler/mod.ts";
+import { type DeepReadonlyState, isStolen, type Scheduler } from "../../../scheduler/mod.ts";
 import { unseal } from "./seal.ts";
 
 function valueFor(
@@ -23,7 +23,7 @@ function valueFor(
   const mount = spec?.secrets.find(
     ({ config, name }) => name === question.secret?.name && config === question.secret.config,
   );
-  if (mount === undefined || !hosts.includes(node) || isPutOut(state, node))
+  if (mount === undefined || !hosts.includes(node) || isStolen(state, node))
     throw new GodwitError("denied", `${node} has no container that mounts this`);
   const ref = { ...mount, project: projectOfSpec(spec) ?? "" };
   const secret = state.secrets[secretKey(ref)];

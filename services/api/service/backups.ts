@@ -98,7 +98,7 @@ export class BackupService {
     return { backups, unreadable };
   }
 
-  /** The name of a container stands for its newest backup, with notices about the others. */
+  /** A container's name selects its newest backup, and notices mention the others. */
   async #find(wanted: string, signal: AbortSignal): Promise<{ backup: BackupInfo; notices: string[] }> {
     const catalog = await this.#repository.list(signal);
     const newest = newestNamed(catalog.backups, wanted);
@@ -123,7 +123,7 @@ export class BackupService {
         backup.takenAtMs = settings.nowMs();
         await takeBackup(this.#copying, this.#repository, containerId, backup, signal);
       } catch (error) {
-        // A backup that was called off has not failed. The next leader takes a scheduled one again.
+        // A backup that was cancelled has not failed. The next leader takes a scheduled one again.
         if (!signal.aborted) await noteEnd("", messageOf(error));
         throw error;
       }
@@ -209,7 +209,7 @@ export class BackupService {
   }
 
   /**
-   * Verifies backups. Others' jobs get their turn between two of them.
+   * Verifies backups. Other jobs may run between two backups.
    * @param sinceMs leaves out the backups that have been verified since then
    */
   async *verify(

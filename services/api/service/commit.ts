@@ -38,7 +38,7 @@ export function findCommittable(
   };
 }
 
-/** @param snapshot gives the container's volumes a snapshot of this name, of the same moment */
+/** @param snapshot gives the container's volumes a volume snapshot of this name, taken at the same moment */
 export async function* commitContainer(
   {
     connection,

@@ -18,7 +18,7 @@ import { GodwitError } from "../../../shared/error.ts";
 import { projectOfSpec } from "../../../proto/contract/rights.ts";
 import type { Scheduler } from "../../../scheduler/mod.ts";
 import { demand, sight } from "../access/scope.ts";
-import { admitSpec, checkPrivileges } from "../access/specs.ts";
+import { authorizeSpec, checkPrivileges } from "../access/specs.ts";
 import { findContainer, findNode } from "../find.ts";
 import { follow } from "../follow.ts";
 import { containerInfo } from "../view/container.ts";
@@ -35,7 +35,7 @@ export class ContainerService {
 
   async run(request: RunRequest): Promise<ContainerInfo> {
     if (request.spec === undefined) throw new GodwitError("invalid", "the request has no spec");
-    const container = await this.#scheduler.containers.create(admitSpec(this.#scheduler, request.spec));
+    const container = await this.#scheduler.containers.create(authorizeSpec(this.#scheduler, request.spec));
     // The client chooses its request's id, and may have named the request that made another project's container.
     const info = this.#info(container.id);
     demand(projectOfSpec(info.spec));

@@ -28,7 +28,7 @@ const HINT = "'godwit backup definitions ls' lists them";
 
 const newId = (): string => randomBytes(6).toString("hex");
 
-/** The repository, and the queue in which all that changes it waits. */
+/** The repository, and the queue of the jobs that change it. */
 interface Backups {
   /** Throws if there is none. */
   repository(): Repository;
@@ -54,7 +54,7 @@ export class DefinitionService {
     return this.#store.list(this.#copying.scheduler.state().definitions?.series, signal);
   }
 
-  /** Writes to the log, and returns the cluster's series. The first call chooses that. */
+  /** Writes to the log, and returns the cluster's series. The first call chooses the series. */
   async #note(news: { error?: string; takenOver?: string[] } = {}): Promise<string> {
     const { scheduler } = this.#copying;
     const before = scheduler.state().definitions;
@@ -147,7 +147,7 @@ export class DefinitionService {
     }
   }
 
-  /** Belongs to the turn of a container's backup. That goes on if this fails, and `godwit status` warns. */
+  /** Runs in the job of a container's backup. The backup continues if this fails, and `godwit status` warns. */
   async saveWithBackup(signal: AbortSignal): Promise<void> {
     const state = this.#copying.scheduler.state();
     const definitions = definitionsOf(state);

@@ -25,7 +25,7 @@ export interface KeptMeans {
   readonly volumes: VolumeService;
 }
 
-/** Returns the volume that the copy is of, unless that was removed. */
+/** Returns the volume from which the copy was made, unless that was removed. */
 function ownerOf({ scheduler }: KeptMeans, { id, name }: KeptVolume) {
   const volume = scheduler.state().volumes[name];
   return volume?.id === id ? volume : undefined;

@@ -25,7 +25,7 @@ import { type Handlers, inCluster, inProject } from "../access/policy.ts";
 import type { Calls } from "../calls.ts";
 
 const DEFAULT_LIMIT = 100;
-/** A source that takes longer to resume its container is in trouble, and the abort is told without it. */
+/** A source that takes longer to resume its container is in trouble, so the abort is reported anyway. */
 const RESUME_LIMIT_MS = 10_000;
 
 export class MigrationService {

@@ -24,7 +24,7 @@ export class NetworkService {
   }
 
   #all(): Network[] {
-    // A LAN without a project is for all of them.
+    // A LAN without a project is shared by all projects.
     return Object.values(this.#scheduler.state().networks).filter(
       ({ project }) => !project || may("view", project),
     );

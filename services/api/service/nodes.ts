@@ -169,12 +169,12 @@ export class NodeService {
     const name = this.#nameOf(request.node);
     await this.#scheduler.nodes.trustKey(name, request.key);
     const isThere = Object.hasOwn(this.#scheduler.state().nodes, name);
-    // The key may be that of a machine that replaces a host that was put out, and has not joined yet.
+    // The key may be that of a machine that replaces a host that is marked as stolen, and has not joined yet.
     return isThere ? this.#summary(name) : NodeSummary.fromPartial({ name });
   }
 
   async remove(request: RemoveNodeRequest): Promise<RemoveNodeResponse> {
-    if (request.stolen) return await this.#putOut(request);
+    if (request.stolen) return await this.#markStolen(request);
     const { name } = findNode(this.#scheduler.state(), request.node);
     return await this.#remove(name, request.isOff);
   }
@@ -185,7 +185,7 @@ export class NodeService {
     return { node, ...lists, waiting: [], natsUser: "" };
   }
 
-  async #putOut({ isOff, node }: RemoveNodeRequest): Promise<RemoveNodeResponse> {
+  async #markStolen({ isOff, node }: RemoveNodeRequest): Promise<RemoveNodeResponse> {
     const name = this.#nameOf(node);
     const waiting = await this.#scheduler.nodes.markStolen(name);
     const answer = { node: name, natsUser: agentUser(name) };
@@ -195,7 +195,7 @@ export class NodeService {
     return { ...(await this.#remove(name, true)), ...answer };
   }
 
-  /** Finds the name of a node, or of a host that was one. */
+  /** Finds the name of a node, or of a removed host. */
   #nameOf(wanted: string): string {
     const state = this.#scheduler.state();
     return Object.hasOwn(state.barredHosts, wanted) ? wanted : findNode(state, wanted).name;

@@ -15,7 +15,7 @@ import { PlacementStrategy } from "../../../proto/gen/godwit/v1/spec.ts";
 import { GodwitError } from "../../../shared/error.ts";
 import type { ProjectView, Scheduler } from "../../../scheduler/mod.ts";
 import { may } from "../access/scope.ts";
-import { admitSpec } from "../access/specs.ts";
+import { authorizeSpec } from "../access/specs.ts";
 import { findNode } from "../find.ts";
 import { lookUp } from "../../../proto/contract/lookup.ts";
 import { nodeSummary } from "../view/node.ts";
@@ -31,7 +31,7 @@ export class PlacementService {
 
   async planRun(request: RunRequest): Promise<PlacementReport> {
     if (request.spec === undefined) throw new GodwitError("invalid", "the request has no spec");
-    const view = this.#scheduler.placement.planPlacement(admitSpec(this.#scheduler, request.spec));
+    const view = this.#scheduler.placement.planPlacement(authorizeSpec(this.#scheduler, request.spec));
     return {
       node: view.node ?? "",
       why: view.why,

@@ -16,7 +16,7 @@ import { MAX_SERVICES_APPLIED } from "../../../proto/contract/limits.ts";
 import type { Scheduler } from "../../../scheduler/mod.ts";
 import { follow } from "../follow.ts";
 import { demand, lookUpOwn, may, projectFor } from "../access/scope.ts";
-import { admitSpec } from "../access/specs.ts";
+import { authorizeSpec } from "../access/specs.ts";
 import type { LookUpOptions } from "../../../proto/contract/lookup.ts";
 import { projectOfSpec } from "../../../proto/contract/rights.ts";
 import { containerInfo } from "../view/container.ts";
@@ -43,7 +43,7 @@ export class ServiceService {
       );
     const applications = services.map(({ expectedVersion, spec }) => {
       if (spec === undefined) throw new GodwitError("invalid", "the request has a service without a spec");
-      return { spec: this.#admit(spec), ...(expectedVersion === undefined ? {} : { expectedVersion }) };
+      return { spec: this.#authorize(spec), ...(expectedVersion === undefined ? {} : { expectedVersion }) };
     });
     const planned = this.#scheduler.services.plan(applications);
     for (const { name, sizeBytes } of planned.flatMap(({ volumes }) => volumes))
@@ -56,7 +56,7 @@ export class ServiceService {
     return projectOfSpec(this.#scheduler.state().services[name]?.spec?.template);
   }
 
-  #admit({ template, ...spec }: ServiceSpec): ServiceSpec {
+  #authorize({ template, ...spec }: ServiceSpec): ServiceSpec {
     const name = fullName(
       this.#scheduler,
       "service",
@@ -65,7 +65,11 @@ export class ServiceService {
     );
     const before = this.#scheduler.state().services[name]?.spec?.template;
     if (before !== undefined) demand(projectOfSpec(before));
-    return { ...spec, name, template: template && admitSpec(this.#scheduler, template, { name, before }) };
+    return {
+      ...spec,
+      name,
+      template: template && authorizeSpec(this.#scheduler, template, { name, before }),
+    };
   }
 
   async list(): Promise<ListServicesResponse> {

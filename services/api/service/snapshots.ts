@@ -51,7 +51,7 @@ export class SnapshotService {
     this.#copying = copying;
   }
 
-  /** Snapshots outlive their container, so this takes a name that need not exist. */
+  /** Container snapshots outlive their container, so the named container need not exist. */
   list(given: string): SnapshotInfo[] {
     const all = Object.values(this.#copying.scheduler.state().images)
       .filter(seesImage)
@@ -93,7 +93,7 @@ export class SnapshotService {
     if (exists()) throw new GodwitError("exists", `${container} has a snapshot ${name} already`);
     await volumes.checkSnapshots(own, name, false);
     let isSettled = false;
-    /** Resolves with words about what stays. */
+    /** Resolves with a note for the error message if the volume snapshots could not be removed. */
     const undo = async (): Promise<string> => {
       if (isSettled || exists()) return "";
       isSettled = true;

@@ -205,7 +205,7 @@ export class VolumeService {
     });
   }
 
-  /** Throws unless all of the volumes have the snapshot, or none of them, as `wanted` says. */
+  /** Throws unless all of the volumes have the volume snapshot, or none of them, as `wanted` says. */
   async checkSnapshots(
     mounts: readonly { name: string }[],
     snapshot: string,
@@ -220,7 +220,7 @@ export class VolumeService {
     }
   }
 
-  /** Deletes the snapshot from those of the volumes that have it. */
+  /** Deletes the volume snapshot from those of the volumes that have it. */
   async dropSnapshots(mounts: readonly VolumeMount[], snapshot: string): Promise<void> {
     for (const { name } of mounts) {
       const volume = this.#settled(name);
@@ -243,7 +243,7 @@ export class VolumeService {
     let number = 0;
     for await (const data of inPieces(tar))
       await this.#ask(volume, { $case: "unpack", value: { number: number++, data } });
-    // The call of a client that has gone ends like a complete one.
+    // The stream of a client that has disconnected ends like a complete one.
     signal.throwIfAborted();
     await this.#ask(volume, { $case: "unpack", value: { number, data: Buffer.alloc(0) } });
   }
@@ -281,7 +281,7 @@ export class VolumeService {
     return await this.#info(this.find(volume.name));
   }
 
-  /** The log hears of it afterwards. Until then the volume's other copies keep their file system, which does no harm. */
+  /** The log records the conversion afterwards. Until then, other copies harmlessly keep their file system. */
   async #convert(volume: Volume, fileSystem: string): Promise<void> {
     this.#scheduler.volumes.checkConversion(volume, fileSystem);
     if (volume.node === "" || fileSystemOf(await this.#ask(volume)) === fileSystem) return;

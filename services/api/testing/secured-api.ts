@@ -1,4 +1,4 @@
-/** An API with TLS, a provider of logins, a key for secrets, and its page, in front of a cluster of simulated agents. */
+/** An API with TLS, a login provider, a key for secrets, and its web UI, in front of a cluster of simulated agents. */
 
 import { execFile } from "node:child_process";
 import { join } from "node:path";
@@ -13,7 +13,7 @@ import { connect, type Godwit } from "../../client/mod.ts";
 import { TestProvider } from "../../web/testing/provider.ts";
 import { Provider } from "../access/provider.ts";
 import { LayerStore } from "../image/layer-store.ts";
-import { startPage } from "../web-ui.ts";
+import { startWebUi } from "../web-ui.ts";
 import { startApi } from "../server.ts";
 import type { ApiCluster } from "./api-cluster.ts";
 
@@ -40,7 +40,7 @@ export async function startSecuredApi(cluster: ApiCluster) {
     }),
   );
   const page = stack.use(
-    await startPage({ tls, oidc: provider.config, webListen: anyPort }, addresses, logger),
+    await startWebUi({ tls, oidc: provider.config, webListen: anyPort }, addresses, logger),
   );
   const [address = "", socket = ""] = addresses;
   const root = stack.use(await connect({ address: socket }));

@@ -7,7 +7,7 @@ import { GodwitError } from "../../../shared/error.ts";
 import { isName } from "../../../proto/contract/ids.ts";
 import { keyHashOf } from "../../../proto/contract/join-token.ts";
 import type { State } from "../../../proto/gen/godwit/v1/log.ts";
-import { isPutOut, rewriteState } from "../../../scheduler/mod.ts";
+import { isStolen, rewriteState } from "../../../scheduler/mod.ts";
 import { ROLES, selfSigned } from "../../api/membership/authority.ts";
 import { remark, say } from "../../cli/say.ts";
 import { askApi, awaitControlPlane, listNodes } from "../cluster.ts";
@@ -44,7 +44,7 @@ async function visit(place: Place, state: State, authority: X509Certificate): Pr
   const keyHash = keyHashOf(shown);
   const isSigned =
     shown.verify(authority.publicKey) && shown.subject === `OU=${ROLES.host}\nCN=${place.name}`;
-  if (state.hostKeys[place.name] !== keyHash && (!isSigned || isPutOut(state, place.name)))
+  if (state.hostKeys[place.name] !== keyHash && (!isSigned || isStolen(state, place.name)))
     throw new GodwitError("refused", `another machine than ${place.name} answers at ${place.address}`);
   const member = { ...place, keyHash };
   return { ...(await order(member, "inventory", {})), ...member };
@@ -57,7 +57,7 @@ async function visitAll(state: State, gone: readonly string[], manifest: Manifes
   const hosts: Host[] = [];
   const silent: Place[] = [];
   let places = Object.entries(state.nodes).flatMap(([name, { info }]) =>
-    isPutOut(state, name) ? [] : { name, address: info?.underlayAddress ?? "" },
+    isStolen(state, name) ? [] : { name, address: info?.underlayAddress ?? "" },
   );
   while (
     (places = places.filter(({ name }) => isName(name) && !asked.has(name) && asked.add(name))).length > 0
