@@ -134,18 +134,11 @@ const MEANINGS: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   },
 };
 
-/** The source puts these together from two parts, so no search finds them. */
-const COMPOSED = ["secret.set", "secret.removed", "config.set", "config.removed"];
-
 /** Finds the string literals that look like a kind, in the scheduler's files that make events. */
 function kindsInSource(): Set<string> {
   const cwd = join(import.meta.dirname, "../../scheduler");
-  const kinds = globSync("**/*.ts", { cwd, exclude: ["**/*.test.ts", "**/testing/**"] }).flatMap((file) => {
-    const source = readFileSync(join(cwd, file), "utf8");
-    if (!file.endsWith("events.ts") && !source.includes("happening(")) return [];
-    return source.match(/(?<=")[a-z-]+\.[a-z-]+(?=")/g) ?? [];
-  });
-  return new Set([...kinds, ...COMPOSED]);
+  const sources = globSync("**/events.ts", { cwd }).map((file) => readFileSync(join(cwd, file), "utf8"));
+  return new Set(sources.flatMap((source) => source.match(/(?<=")[a-z-]+\.[a-z-]+(?=")/g) ?? []));
 }
 
 export function eventsPage(): string[] {
