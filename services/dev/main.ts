@@ -16,7 +16,7 @@ import { announced, createPageToken, listNodes } from "./api.ts";
 import { DevCluster } from "./cluster.ts";
 import { devDown } from "./down.ts";
 import { enterHostOrExit } from "./enter.ts";
-import { pageAddress } from "./page-relay.ts";
+import { pageAddress } from "./web-relay.ts";
 import { markerPath } from "./plan.ts";
 import { canonicalDataDir } from "./record.ts";
 import { DEFAULT_DATA_DIR, devUp } from "./up.ts";

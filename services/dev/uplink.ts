@@ -18,7 +18,7 @@ import { messageOf } from "../../shared/error.ts";
 import { lastHostPortOf } from "../../proto/contract/network.ts";
 import { changesOf, listContainers } from "./api.ts";
 import { routeOutwards } from "./ip.ts";
-import { relayPage } from "./page-relay.ts";
+import { relayPage } from "./web-relay.ts";
 import { type ClusterPlan, planCluster, UPLINK_CIDR, UPLINK_READY } from "./plan.ts";
 import { readRecord } from "./record.ts";
 

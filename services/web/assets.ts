@@ -17,8 +17,8 @@ export interface Asset {
 }
 
 const ROOT = new URL("../../", import.meta.url);
-const MAIN = new URL("./page/main.ts", import.meta.url);
-const STYLE = new URL("./page/style.css", import.meta.url);
+const MAIN = new URL("./ui/main.ts", import.meta.url);
+const STYLE = new URL("./ui/style.css", import.meta.url);
 
 const LIBRARIES = {
   preact: "preact",

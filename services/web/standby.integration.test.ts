@@ -13,7 +13,7 @@ import { LayerStore } from "../api/image/layer-store.ts";
 import { startApi } from "../api/server.ts";
 import { ApiCluster } from "../api/testing/api-cluster.ts";
 import { startSecuredApi } from "../api/testing/secured-api.ts";
-import { PageClient } from "./testing/page-client.ts";
+import { PageClient } from "./testing/ui-client.ts";
 
 test("the browser's roles hold there, and the trail names its address", async () => {
   const server = await NatsServer.start();

@@ -5,7 +5,7 @@ import { setTimeout as delay } from "node:timers/promises";
 import { parentPort, workerData } from "node:worker_threads";
 
 import type { OverviewPage } from "../../proto/gen/godwit/v1/api.ts";
-import { PageClient } from "../../services/web/testing/page-client.ts";
+import { PageClient } from "../../services/web/testing/ui-client.ts";
 
 // Real browsers have processors of their own.
 setPriority(19);

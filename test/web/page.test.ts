@@ -3,7 +3,7 @@
 import type { Page } from "playwright-core";
 import { afterAll, beforeAll, expect, test } from "vitest";
 
-import { pageAddress } from "../../services/dev/page-relay.ts";
+import { pageAddress } from "../../services/dev/web-relay.ts";
 import { REDIS_COMMAND, TestCluster } from "../e2e/cluster.ts";
 import { expectAccessible, openTab, screenshot } from "./browser.ts";
 

@@ -14,7 +14,7 @@ import { SimulatedAgent } from "../../../scheduler/testing/simulated-agent.ts";
 import { tarOf } from "../image/testing/archives.ts";
 import { ApiCluster } from "../testing/api-cluster.ts";
 import { auditLine, recordOfLine } from "../../cli/shape/audit.ts";
-import { PageClient } from "../../web/testing/page-client.ts";
+import { PageClient } from "../../web/testing/ui-client.ts";
 import { TestProvider } from "../../web/testing/provider.ts";
 import { makeCertificate, type SecuredApi, startSecuredApi } from "../testing/secured-api.ts";
 

@@ -18,7 +18,7 @@ import { SimulatedAgent } from "../../../scheduler/testing/simulated-agent.ts";
 import { tarOf } from "../image/testing/archives.ts";
 import { ApiCluster } from "../testing/api-cluster.ts";
 import { PAGE_CALLS } from "../../web/protocol.ts";
-import { PageClient } from "../../web/testing/page-client.ts";
+import { PageClient } from "../../web/testing/ui-client.ts";
 import { type SecuredApi, startSecuredApi } from "../testing/secured-api.ts";
 import type { CallName } from "./policy.ts";
 
@@ -309,7 +309,7 @@ test("every call and route answers each role as docs/rights.md says, and every c
   const routes = [
     "/",
     "/style.css",
-    "/app/services/web/page/main.ts",
+    "/app/services/web/ui/main.ts",
     "/lib/preact",
     "/login",
     "/app/services/api/main.ts",

@@ -8,7 +8,7 @@ import type { OverviewPage } from "../../../proto/gen/godwit/v1/api.ts";
 import { ContainerSpec } from "../../../proto/gen/godwit/v1/spec.ts";
 import { NatsServer } from "../../../test/support/nats-server.ts";
 import { SimulatedAgent } from "../../../scheduler/testing/simulated-agent.ts";
-import { PageClient } from "../../web/testing/page-client.ts";
+import { PageClient } from "../../web/testing/ui-client.ts";
 import { tarOf } from "../image/testing/archives.ts";
 import { ApiCluster } from "../testing/api-cluster.ts";
 import { type SecuredApi, startSecuredApi } from "../testing/secured-api.ts";

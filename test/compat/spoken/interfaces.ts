@@ -79,7 +79,7 @@ async function page(tree: string): Promise<string[]> {
   socket.terminate();
   server.closeAllConnections();
   // Only a browser can follow these links, so they are read from the page's router.
-  const router = await readFile(join(tree, "services/web/page/main.ts"), "utf8");
+  const router = await readFile(join(tree, "services/web/ui/main.ts"), "utf8");
   const views = [...router.matchAll(/view === "(\w+)"/g)].map(([, view]) => `#/${view}`);
   return [
     ...lines,
