@@ -37,41 +37,44 @@ test.each([
     "older configurations have",
     `authorization { users: [\n${USERS.map((user) => `  { user: "${user}", password: "of-${user}", permissions: {\n  publish: ["godwit.>"] } }`).join("\n")}\n] }`,
   ],
-])("a node that is put out, and no other, is disconnected, with users as %s them", async (_, users) => {
-  await using server = await NatsServer.start({
-    extra: 'include "users.conf"\n',
-    files: { "users.conf": users },
-  });
-  const file = join(server.folder, "users.conf");
-  await chmod(file, 0o640);
-  const tools = join(server.folder, "bin");
-  await mkdir(tools);
-  const [ports = ""] = (await readdir(server.folder)).filter((name) => name.endsWith(".ports"));
-  const [, pid] = /_(\d+)\.ports$/.exec(ports) ?? [];
-  await writeFile(
-    join(tools, "systemctl"),
-    `#!/bin/sh\n[ "$*" = "reload nats-server" ] && kill -HUP ${pid}\n`,
-    {
-      mode: 0o755,
-    },
-  );
-  const as = (user: string): Promise<NatsConnection> =>
-    connect({ servers: server.url, user, pass: `of-${user}`, reconnect: false });
-  const others = await Promise.all([SCHEDULER_USER, agentUser("n10")].map(as));
-  const stolen = await as(agentUser("n1"));
-  try {
-    expect(await run(`${tools}:/bin`, "n1", file)).toMatchObject({ code: 0, stderr: "" });
-    await stolen.closed();
-    await expect(as(agentUser("n1"))).rejects.toThrow(/authorization/i);
-    for (const other of others) await other.flush();
-    await (await as(agentUser("n10"))).close();
-    expect((await stat(file)).mode & 0o777).toBe(0o640);
-    // Run it again, as an operator does who is unsure whether it was done.
-    expect(await run(`${tools}:/bin`, "n1", file)).toMatchObject({ code: 0 });
-  } finally {
-    for (const connection of [...others, stolen]) await connection.close();
-  }
-});
+])(
+  "a node that is marked as stolen, and no other, is disconnected, with users as %s them",
+  async (_, users) => {
+    await using server = await NatsServer.start({
+      extra: 'include "users.conf"\n',
+      files: { "users.conf": users },
+    });
+    const file = join(server.folder, "users.conf");
+    await chmod(file, 0o640);
+    const tools = join(server.folder, "bin");
+    await mkdir(tools);
+    const [ports = ""] = (await readdir(server.folder)).filter((name) => name.endsWith(".ports"));
+    const [, pid] = /_(\d+)\.ports$/.exec(ports) ?? [];
+    await writeFile(
+      join(tools, "systemctl"),
+      `#!/bin/sh\n[ "$*" = "reload nats-server" ] && kill -HUP ${pid}\n`,
+      {
+        mode: 0o755,
+      },
+    );
+    const as = (user: string): Promise<NatsConnection> =>
+      connect({ servers: server.url, user, pass: `of-${user}`, reconnect: false });
+    const others = await Promise.all([SCHEDULER_USER, agentUser("n10")].map(as));
+    const stolen = await as(agentUser("n1"));
+    try {
+      expect(await run(`${tools}:/bin`, "n1", file)).toMatchObject({ code: 0, stderr: "" });
+      await stolen.closed();
+      await expect(as(agentUser("n1"))).rejects.toThrow(/authorization/i);
+      for (const other of others) await other.flush();
+      await (await as(agentUser("n10"))).close();
+      expect((await stat(file)).mode & 0o777).toBe(0o640);
+      // Run it again, as an operator does who is unsure whether it was done.
+      expect(await run(`${tools}:/bin`, "n1", file)).toMatchObject({ code: 0 });
+    } finally {
+      for (const connection of [...others, stolen]) await connection.close();
+    }
+  },
+);
 
 test("an unknown user or an invalid name is reported, and nothing is changed", async () => {
   await using server = await NatsServer.start();

@@ -104,7 +104,7 @@ export class JetStreamLog implements LogStore {
       ...(cluster.replicas ?? []).map(({ name, current, offline, lag }) => ({
         name,
         leads: false,
-        current: current && offline !== true,
+        current: current && !offline,
         lag: lag ?? 0,
       })),
     ].toSorted((a, b) => (a.name < b.name ? -1 : 1));

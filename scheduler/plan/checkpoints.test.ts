@@ -58,7 +58,7 @@ class Site {
     this.drive.atMs += EVERY_MS;
     const [planned] = this.plan();
     if (planned?.$case !== "checkpointStarted") throw new Error(`${planned?.$case} instead of a checkpoint`);
-    this.drive.must({ command: planned } as Command);
+    this.drive.must({ command: planned });
     return planned.value;
   }
 
@@ -69,7 +69,7 @@ class Site {
     for (const keeper of keepers) this.say(keeper, id, CheckpointPhase.STORED);
     const [planned] = this.plan();
     if (planned?.$case !== "checkpointStored") throw new Error(`${planned?.$case} instead of its end`);
-    this.drive.must({ command: planned } as Command);
+    this.drive.must({ command: planned });
     return id;
   }
 }
@@ -109,7 +109,7 @@ test("a checkpoint fails when a keeper has lost the one it builds on, and the ne
     $case: "checkpointFailed",
     value: { id: second.id, error: `n3 no longer has checkpoint ${first}, which this one builds upon` },
   });
-  site.drive.must({ command: failed } as Command);
+  site.drive.must({ command: failed });
   expect(site.begin().baseId).toBe("");
 });
 
@@ -119,7 +119,7 @@ test("a complete checkpoint replaces the old ones when the source no longer know
   const { id } = site.begin();
   site.say("n1", id, CheckpointPhase.SENT, { sizeBytes: 90 });
   for (const keeper of ["n2", "n3"]) site.say(keeper, id, CheckpointPhase.STORED);
-  for (const planned of site.plan()) site.drive.must({ command: planned } as Command);
+  for (const planned of site.plan()) site.drive.must({ command: planned });
   expect(Object.keys(site.drive.cluster.state.checkpoints)).toEqual([id]);
   // The source built upon a checkpoint that its orders did not name. The keepers may not have that one.
   const next = site.begin();

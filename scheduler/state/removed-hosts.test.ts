@@ -15,7 +15,7 @@ const join = (drive: Drive, name: string, rest: Partial<NodeInfo>): Outcome =>
 const putOut = (drive: Drive, node: string): void =>
   drive.must(command("hostBarred", { node, putOut: true }));
 
-test("a host that was put out is refused by its name, its key and its certificate, for good", () => {
+test("a host that was marked as stolen is refused by its name, its key and its certificate, for good", () => {
   const drive = new Drive("n1");
   expect(join(drive, "n2", STOLEN)).toBeUndefined();
   drive.run(1, "web", "n2");
@@ -39,12 +39,12 @@ test("a host that was put out is refused by its name, its key and its certificat
   ] as const)
     expect(join(drive, name, rest)).toMatchObject({
       code: "refused",
-      message: expect.stringContaining("put out"),
+      message: expect.stringContaining("marked as stolen"),
     });
   expect(join(drive, "n3", { streamKey: key("x") })).toBeUndefined();
 });
 
-test("a host that was put out is removed from the nodes as soon as nothing can run there", () => {
+test("a host that was marked as stolen is removed from the nodes as soon as nothing can run there", () => {
   const drive = new Drive("n1");
   join(drive, "n2", STOLEN);
   join(drive, "n3", { streamKey: key("t") });
@@ -62,7 +62,7 @@ test("a host that was put out is removed from the nodes as soon as nothing can r
   expect(isStolen(drive.cluster.state, "n2")).toBe(true);
 });
 
-test("another machine can have the name once an operator trusts its key, and can be put out in turn", () => {
+test("another machine can have the name once an operator trusts its key, and can be marked as stolen in turn", () => {
   const drive = new Drive("n1");
   join(drive, "n2", STOLEN);
   putOut(drive, "n2");
@@ -97,7 +97,7 @@ test("a host that was only removed can join again, and its certificate is rememb
   expect(drive.try(command("hostBarred", { node: "n9", putOut: true }))).toMatchObject({ code: "not-found" });
 });
 
-test("a step of a move that was planned before a host was put out does not give it the container", () => {
+test("a step of a move that was planned before a host was marked as stolen does not give it the container", () => {
   const drive = new Drive("n1", "n2");
   drive.run(1, "arriving", "n1");
   drive.run(2, "leaving", "n2");
@@ -108,6 +108,6 @@ test("a step of a move that was planned before a host was put out does not give 
     command("migrationSwitched", { id: idOf(11) }),
     command("migrationReturned", { id: idOf(12), reason: "" }),
   ])
-    expect(drive.try(step)?.message).toMatch(/n2 was put out/);
+    expect(drive.try(step)?.message).toMatch(/n2 is marked as stolen/);
   expect([1, 2].map((number) => drive.container(number).allocation?.node)).toEqual(["n1", "n1"]);
 });

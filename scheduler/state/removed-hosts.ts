@@ -67,7 +67,7 @@ export const stolenHostCheck = ({ state }: Pick<Cluster, "state">, info: NodeInf
     if (isIt)
       return reject(
         "refused",
-        `a machine that tries to join as ${name} has the key or the certificate of ${other}, which was put out: remove the user of ${other} from all nats-servers (deploy/nats/put-out.ts ${other})`,
+        `a machine that tries to join as ${name} has the key or the certificate of ${other}, which was marked as stolen: remove the user of ${other} from all nats-servers (deploy/nats/put-out.ts ${other})`,
       );
   }
   const own = state.barredHosts[name];
@@ -75,7 +75,7 @@ export const stolenHostCheck = ({ state }: Pick<Cluster, "state">, info: NodeInf
     return undefined;
   return reject(
     "refused",
-    `a machine tries to join as ${name}, which was put out: remove its user from all nats-servers (deploy/nats/put-out.ts ${name}); if this is a new machine and its agent's log shows the same key, run "godwit node trust ${name} ${formatKey(streamKey)}"`,
+    `a machine tries to join as ${name}, which was marked as stolen: remove its user from all nats-servers (deploy/nats/put-out.ts ${name}); if this is a new machine and its agent's log shows the same key, run "godwit node trust ${name} ${formatKey(streamKey)}"`,
   );
 };
 
@@ -86,7 +86,7 @@ export const allowSuccessor = ({ state }: Cluster, name: string, key: Buffer): O
   if (removed.streamKeys.some((one) => sameKey(one, key)))
     return reject(
       "refused",
-      `this key belongs to the host that was put out as ${name}, so it stays refused: remove stream-key.pem from the data folder of the new machine and restart its agent, which then makes a new key`,
+      `this key belongs to the host that was marked as stolen as ${name}, so it stays refused: remove stream-key.pem from the data folder of the new machine and restart its agent, which then makes a new key`,
     );
   state.barredHosts[name] = { ...removed, admittedKey: key };
   return undefined;

@@ -7,14 +7,14 @@ import { getPriority, setPriority } from "node:os";
 import { parentPort, workerData } from "node:worker_threads";
 
 import { messageOf } from "../../shared/error.ts";
-import { type PageOptions, pageServer } from "../web/server.ts";
+import { type UiOptions, uiServer } from "../web/server.ts";
 import type { ListenAddress } from "./config.ts";
 import { listenOn } from "./listen.ts";
 
 const NICER_BY = 5;
 const NICEST = 19;
 
-export interface WebUiOrder extends PageOptions {
+export interface WebUiOrder extends UiOptions {
   readonly listen: ListenAddress;
 }
 
@@ -28,7 +28,7 @@ const { listen, ...options } = workerData as WebUiOrder;
 // On Linux this concerns only the calling thread.
 setPriority(Math.min(getPriority() + NICER_BY, NICEST));
 try {
-  const server = pageServer(options, (reason) => tell({ kind: "warning", reason }));
+  const server = uiServer(options, (reason) => tell({ kind: "warning", reason }));
   // The server's sockets are closed when the thread is ended.
   tell({ kind: "listening", address: await listenOn(server, listen, new DisposableStack()) });
 } catch (error) {

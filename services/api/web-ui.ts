@@ -25,7 +25,7 @@ export async function startWebUi(
   if (api === undefined || webListen === undefined)
     throw new GodwitError(
       "invalid",
-      "webListen needs a unix socket in listen, through which the page calls the API",
+      "webListen needs a unix socket in listen, through which the web UI calls the API",
     );
   const files = webListen.kind === "unix" ? undefined : (webTls ?? tls);
   const pair = files && {
@@ -38,7 +38,7 @@ export async function startWebUi(
   let again: NodeJS.Timeout | undefined;
   const fail = (reason: string): void => {
     first.reject(new GodwitError("invalid", reason));
-    logger.error({ reason }, "the page is not served");
+    logger.error({ reason }, "the web UI is not served");
   };
   const start = (): void => {
     worker = new Worker(new URL("web-ui-thread.ts", import.meta.url), {
@@ -48,10 +48,10 @@ export async function startWebUi(
     });
     worker.on("message", (message: FromWebUiThread) => {
       if (message.kind === "listening") {
-        logger.info({ address: message.address }, "the page is served");
+        logger.info({ address: message.address }, "the web UI is served");
         first.resolve(message.address);
       } else if (message.kind === "failed") fail(message.reason);
-      else logger.warn({ reason: message.reason }, "a request for the page failed");
+      else logger.warn({ reason: message.reason }, "a request for the web UI failed");
     });
     worker.on("error", (error) => fail(messageOf(error)));
     // A fault of the web UI must not take the scheduler with it.

@@ -79,8 +79,8 @@ export async function listContainers(addresses: string): Promise<ContainerInfo[]
   return answer.containers;
 }
 
-/** Returns an admin's token, with which the owner of this machine opens the page. */
-export async function createPageToken(addresses: string): Promise<string> {
+/** Returns an admin's token, with which the owner of this machine opens the web UI. */
+export async function createUiToken(addresses: string): Promise<string> {
   const request = { name: "dev", grants: [...EVERYTHING], validSeconds: 0 };
   const { token } = await askInTurn<CreatedToken>(addresses, (client, options, done) =>
     client.createToken(request, new Metadata(), options, done),

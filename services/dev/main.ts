@@ -12,11 +12,11 @@ import { existsSync } from "node:fs";
 import { parseArgs } from "node:util";
 
 import { type ErrorCode, GodwitError } from "../../shared/error.ts";
-import { announced, createPageToken, listNodes } from "./api.ts";
+import { announced, createUiToken, listNodes } from "./api.ts";
 import { DevCluster } from "./cluster.ts";
 import { devDown } from "./down.ts";
 import { enterHostOrExit } from "./enter.ts";
-import { pageAddress } from "./web-relay.ts";
+import { uiAddress } from "./web-relay.ts";
 import { markerPath } from "./plan.ts";
 import { canonicalDataDir } from "./record.ts";
 import { DEFAULT_DATA_DIR, devUp } from "./up.ts";
@@ -106,12 +106,12 @@ async function up(args: string[]): Promise<void> {
   });
   const where = cluster.dataDir === DEFAULT_DATA_DIR ? "" : ` --data ${cluster.dataDir}`;
   const [first] = cluster.nodes;
-  const page = pageAddress(cluster.dataDir);
+  const webUi = uiAddress(cluster.dataDir);
   process.stdout.write(
     [
       `The cluster is up with ${cluster.nodes.length === 1 ? "1 host" : `${cluster.nodes.length} hosts`}: ${cluster.nodes.map(({ name }) => name).join(", ")}.`,
       `  API    ${cluster.api}`,
-      ...(page === undefined ? [] : [`  page   ${page}#token=${await createPageToken(cluster.api)}`]),
+      ...(webUi === undefined ? [] : [`  web UI ${webUi}#token=${await createUiToken(cluster.api)}`]),
       `  logs   ${cluster.dataDir}/logs`,
       "Next steps:",
       `  godwit ${isFoundByItself(cluster) ? "" : `--api ${cluster.api} `}status`,

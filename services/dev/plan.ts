@@ -47,7 +47,7 @@ export interface SchedulerPlan {
   readonly dataDir: string;
   readonly configPath: string;
   readonly socketPath: string;
-  readonly pageSocketPath: string;
+  readonly uiSocketPath: string;
 }
 export interface NodePlan {
   readonly name: string;
@@ -144,7 +144,7 @@ const planSchedulers = (dataDir: string, count: number): SchedulerPlan[] =>
     dataDir: join(dataDir, `api${number}`),
     configPath: join(dataDir, `api${number}.json`),
     socketPath: join(dataDir, "run", `api${number}.sock`),
-    pageSocketPath: join(dataDir, "run", `web${number}.sock`),
+    uiSocketPath: join(dataDir, "run", `web${number}.sock`),
   }));
 
 export const markerPath = (dataDir: string): string => join(dataDir, "dev.json");

@@ -55,7 +55,7 @@ export function writeConfigs(plan: ClusterPlan, settings: StartSettings): void {
   if (!existsSync(backupPasswordFile))
     writeFileSync(backupPasswordFile, randomBytes(24).toString("base64url"), { mode: 0o600 });
   const sealKey = createHash("sha256").update("seal").update(readFileSync(backupPasswordFile)).digest("hex");
-  for (const { configPath, dataDir, id, pageSocketPath, socketPath } of plan.schedulers)
+  for (const { configPath, dataDir, id, uiSocketPath, socketPath } of plan.schedulers)
     writeJson(configPath, {
       schedulerId: id,
       natsUrl: plan.natsUrl,
@@ -70,7 +70,7 @@ export function writeConfigs(plan: ClusterPlan, settings: StartSettings): void {
       ...(leaseMs === undefined ? {} : { leaseMs }),
       ...(snapshotEvery === undefined ? {} : { snapshotEvery }),
       sealKey,
-      ...(settings.uplink === true ? { webListen: `unix:${pageSocketPath}` } : {}),
+      ...(settings.uplink === true ? { webListen: `unix:${uiSocketPath}` } : {}),
       ...settings.apiSettings,
     });
   // The memory that this process may use where a cgroup limits it; 0 where none does.

@@ -1,4 +1,4 @@
-/** Makes the page answer on this machine's localhost. The APIs that serve it are in a network namespace of their own. */
+/** Makes the web UI answer on this machine's localhost. The APIs that serve it are in a network namespace of their own. */
 
 import { once } from "node:events";
 import { readFileSync, writeFileSync } from "node:fs";
@@ -12,7 +12,7 @@ import { PORTS } from "../../proto/contract/ports.ts";
 const addressFile = (dataDir: string): string => join(dataDir, "run", "page-address");
 
 /** Returns undefined for a cluster without an uplink. */
-export function pageAddress(dataDir: string): string | undefined {
+export function uiAddress(dataDir: string): string | undefined {
   try {
     return readFileSync(addressFile(dataDir), "utf8");
   } catch {
@@ -30,8 +30,8 @@ function relay(browser: Socket, [path, ...others]: readonly string[]): void {
   });
 }
 
-export async function relayPage({ dataDir, schedulers }: ClusterPlan): Promise<void> {
-  const paths = schedulers.map(({ pageSocketPath }) => pageSocketPath);
+export async function relayUi({ dataDir, schedulers }: ClusterPlan): Promise<void> {
+  const paths = schedulers.map(({ uiSocketPath }) => uiSocketPath);
   const server = createServer({ noDelay: true }, (browser) =>
     relay(
       browser.on("error", () => browser.destroy()),
@@ -40,6 +40,6 @@ export async function relayPage({ dataDir, schedulers }: ClusterPlan): Promise<v
   );
   const listen = (port: number): Promise<unknown> => once(server.listen(port, "127.0.0.1"), "listening");
   // Another cluster may have the usual port.
-  await listen(Number(URL.parse(pageAddress(dataDir) ?? "")?.port ?? PORTS.webUi)).catch(() => listen(0));
+  await listen(Number(URL.parse(uiAddress(dataDir) ?? "")?.port ?? PORTS.webUi)).catch(() => listen(0));
   writeFileSync(addressFile(dataDir), `http://127.0.0.1:${(server.address() as AddressInfo).port}/`);
 }

@@ -144,7 +144,7 @@ export async function init(flags: SetUpFlags): Promise<void> {
   await joinOwn({ ...settings, ...own });
   say(`${own.name} is ready at ${own.address}, and controls the cluster`);
   say(
-    `The page is at https://${own.address}:${PORTS.webUi}, and 'godwit token create' makes a token for it.`,
+    `The web UI is at https://${own.address}:${PORTS.webUi}, and 'godwit token create' makes a token for it.`,
   );
   sayInvitation(await invite());
 }

@@ -1,6 +1,6 @@
 /**
- * Collects the files of the page. Browsers get the source with its types removed, and the libraries as npm has
- * installed them, so there is nothing to build. Only what the page imports can be fetched.
+ * Collects the files of the web UI. Browsers get the source with its types removed, and the libraries as npm has
+ * installed them, so there is nothing to build. Only what the web UI imports can be fetched.
  */
 
 import { createHash } from "node:crypto";
@@ -34,7 +34,7 @@ const IMPORT_MAP = JSON.stringify({
 
 const digest = (data: string): string => createHash("sha256").update(data).digest("base64");
 
-/** No script runs but the page's own. xterm.js makes style elements. */
+/** No script runs but the web UI's own. xterm.js makes style elements. */
 export const CONTENT_POLICY = `default-src 'none'; script-src 'self' 'sha256-${digest(IMPORT_MAP)}'; style-src 'self' 'unsafe-inline'; connect-src 'self'; img-src data:; base-uri 'none'; form-action 'none'; frame-ancestors 'none'; require-trusted-types-for 'script'`;
 
 const pathOf = ({ href }: URL): string => `/app/${href.slice(ROOT.href.length)}`;

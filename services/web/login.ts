@@ -1,5 +1,5 @@
 /**
- * Sends a browser to the company's provider, and hands the ID token to the page when it comes back. The API checks that
+ * Sends a browser to the company's provider, and hands the ID token to the web UI when it comes back. The API checks that
  * token at every call, so this server keeps no sessions.
  */
 
@@ -38,7 +38,7 @@ export class Login {
     return { location: href, "set-cookie": cookie(url, `${state}.${verifier}`, LOGIN_SECONDS) };
   }
 
-  /** Returns the headers of a redirect to the page. Browsers do not send the part after "#" to any server. */
+  /** Returns the headers of a redirect to the web UI. Browsers do not send the part after "#" to any server. */
   async finish(url: URL, { headers }: IncomingMessage): Promise<OutgoingHttpHeaders> {
     const [, expectedState, pkceCodeVerifier] =
       new RegExp(`${COOKIE}=([\\w-]+)\\.([\\w-]+)`).exec(headers.cookie ?? "") ?? [];

@@ -1,4 +1,4 @@
-/** Serves the page: its files, the way to the provider of logins, and the WebSocket for its calls. */
+/** Serves the web UI: its files, the way to the provider of logins, and the WebSocket for its calls. */
 
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from "node:http";
 import { createServer as createTlsServer } from "node:https";
@@ -10,7 +10,7 @@ import { AnswerTexts } from "./answer-texts.ts";
 import { type Asset, CONTENT_POLICY, loadAssets } from "./assets.ts";
 import type { Login } from "./login.ts";
 import type { OidcConfig } from "./oidc.ts";
-import { type ApiPlace, PageSession } from "./session.ts";
+import { type ApiPlace, UiSession } from "./session.ts";
 
 const MAX_CONNECTIONS = 2_000;
 const MAX_MESSAGE_BYTES = 64 * 1024;
@@ -22,7 +22,7 @@ const HEADERS = {
 };
 const TEXT = { ...HEADERS, "content-type": "text/plain; charset=utf-8" };
 
-export interface PageOptions extends ApiPlace {
+export interface UiOptions extends ApiPlace {
   /** In PEM. Undefined means plain HTTP. */
   readonly pair: { readonly cert: string; readonly key: string } | undefined;
   readonly oidc: OidcConfig | undefined;
@@ -41,11 +41,11 @@ function sendAsset(
 }
 
 /**
- * Returns a server that does not listen yet. No cookie opens anything: the page sends its token on the WebSocket, which
+ * Returns a server that does not listen yet. No cookie opens anything: the web UI sends its token on the WebSocket, which
  * another site therefore cannot use in a visitor's name.
  * @param onFailed is told why a request has failed
  */
-export function pageServer(options: PageOptions, onFailed: (reason: string) => void): Server {
+export function uiServer(options: UiOptions, onFailed: (reason: string) => void): Server {
   const { oidc, pair } = options;
   let assets: ReadonlyMap<string, Asset> | undefined;
   let login: Login | undefined;
@@ -81,7 +81,7 @@ export function pageServer(options: PageOptions, onFailed: (reason: string) => v
       request,
       socket,
       head,
-      (opened) => new PageSession(opened, options, texts, request.socket.remoteAddress),
+      (opened) => new UiSession(opened, options, texts, request.socket.remoteAddress),
     ),
   );
   return server;

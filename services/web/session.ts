@@ -1,4 +1,4 @@
-/** Passes one browser's calls to the API, with that browser's token. The page's server has no rights of its own. */
+/** Passes one browser's calls to the API, with that browser's token. The web UI's server has no rights of its own. */
 
 import type { ClientDuplexStream } from "@grpc/grpc-js";
 import type { WebSocket } from "ws";
@@ -14,7 +14,7 @@ import { apiAddress } from "../client/address.ts";
 import { ApiClient, messagesOf } from "../client/api-client.ts";
 import { connectWith, type Godwit, rethrow } from "../client/calls.ts";
 import { type AnswerTexts, jsonOf } from "./answer-texts.ts";
-import { type FromPage, type Hello, PAGE_CALLS, type PageCall, type ToPage } from "./protocol.ts";
+import { type FromUi, type Hello, UI_CALLS, type UiCall, type ToUi } from "./protocol.ts";
 
 const HELLO_MS = 10_000;
 const PING_MS = 30_000;
@@ -55,7 +55,7 @@ async function logIn(place: ApiPlace, { token }: Hello, from: string | undefined
   return { api, godwit };
 }
 
-export class PageSession {
+export class UiSession {
   readonly #socket: WebSocket;
   readonly #calls = new Map<number, OpenCall>();
   readonly #texts: AnswerTexts;
@@ -77,14 +77,14 @@ export class PageSession {
     socket.on("message", (data: Buffer) => {
       try {
         const message: unknown = JSON.parse(data.toString());
-        if (this.#client !== undefined) return this.#take(message as FromPage, this.#client);
+        if (this.#client !== undefined) return this.#take(message as FromUi, this.#client);
         this.#client = logIn(place, message as Hello, from);
         this.#client.then(
           () => clearTimeout(unknown),
           (error: unknown) => this.#end(0, error).then(() => socket.close()),
         );
       } catch {
-        socket.terminate(); // the page itself sends nothing malformed
+        socket.terminate(); // the web UI itself sends nothing malformed
       }
     });
     socket.on("close", () => {
@@ -98,7 +98,7 @@ export class PageSession {
     });
   }
 
-  #take(message: FromPage, client: Promise<Client>): void {
+  #take(message: FromUi, client: Promise<Client>): void {
     const { id } = message;
     const known = this.#calls.get(id);
     if ("cancel" in message) return known?.cancelled.abort();
@@ -138,7 +138,7 @@ export class PageSession {
     return this.#send({ id, end: true, error: { code, message } });
   }
 
-  #send(message: ToPage): Promise<void> {
+  #send(message: ToUi): Promise<void> {
     return this.#write(jsonOf(message));
   }
 
@@ -150,10 +150,10 @@ export class PageSession {
 
 async function* answers(
   godwit: Godwit,
-  { call: name, request }: { readonly call: PageCall; readonly request: object },
+  { call: name, request }: { readonly call: UiCall; readonly request: object },
   call: OpenCall,
 ): AsyncGenerator {
-  if (!PAGE_CALLS.includes(name)) throw new GodwitError("invalid", "the page does not offer this call");
+  if (!UI_CALLS.includes(name)) throw new GodwitError("invalid", "the web UI does not offer this call");
   const { signal } = call.cancelled;
   if (name === "exec") {
     const start = ExecStart.create(request);

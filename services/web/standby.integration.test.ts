@@ -13,7 +13,7 @@ import { LayerStore } from "../api/image/layer-store.ts";
 import { startApi } from "../api/server.ts";
 import { ApiCluster } from "../api/testing/api-cluster.ts";
 import { startSecuredApi } from "../api/testing/secured-api.ts";
-import { PageClient } from "./testing/ui-client.ts";
+import { UiClient } from "./testing/ui-client.ts";
 
 test("the browser's roles hold there, and the trail names its address", async () => {
   const server = await NatsServer.start();
@@ -23,7 +23,7 @@ test("the browser's roles hold there, and the trail names its address", async ()
   );
   const { caFile, folder, page, token } = await startSecuredApi(cluster);
   const open = async (role: string) =>
-    await PageClient.open(`wss://${page}/calls`, await token(role, role), { ca: readFileSync(caFile) });
+    await UiClient.open(`wss://${page}/calls`, await token(role, role), { ca: readFileSync(caFile) });
   using viewer = await open("viewer");
   using operator = await open("operator");
 
@@ -59,7 +59,7 @@ test("the browser's roles hold there, and the trail names its address", async ()
     .poll(() => cluster.scheduler.schedulers())
     .toContainEqual(expect.objectContaining({ id: "s2", role: "leader" }));
 
-  const cordon = async (client: PageClient) =>
+  const cordon = async (client: UiClient) =>
     (await client.call("setSchedulable", { node: "n1" })).error?.code ?? "ok";
   await expect.poll(() => cordon(viewer)).toBe("denied");
   await expect.poll(() => cordon(operator)).toBe("ok");

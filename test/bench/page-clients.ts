@@ -5,20 +5,20 @@ import { setTimeout as delay } from "node:timers/promises";
 import { parentPort, workerData } from "node:worker_threads";
 
 import type { OverviewPage } from "../../proto/gen/godwit/v1/api.ts";
-import { PageClient } from "../../services/web/testing/ui-client.ts";
+import { UiClient } from "../../services/web/testing/ui-client.ts";
 
 // Real browsers have processors of their own.
 setPriority(19);
 
 const { page: address, tokens } = workerData as { page: string; tokens: string[] };
 /** Between the rounds the clients stay connected and ask nothing, as hidden tabs do. */
-const pages: PageClient[] = [];
+const pages: UiClient[] = [];
 const ARRIVE_WITHIN_MS = 5_000;
 
 /** Each client looks at its own part of the cluster, as often as the page does. */
 async function browse(number: number, token: string, untilMs: number, times: number[]): Promise<void> {
   await delay((number * ARRIVE_WITHIN_MS) / tokens.length);
-  const page = (pages[number] ??= await PageClient.open(`ws://${address}/calls`, token));
+  const page = (pages[number] ??= await UiClient.open(`ws://${address}/calls`, token));
   const view = number % 10 === 0 ? { search: `app${number}-` } : { skip: 24 * (number % 5) };
   let last = { version: "", pauseMs: 0 };
   const repeat = async (call: string, everyMs: number): Promise<void> => {

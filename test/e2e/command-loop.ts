@@ -14,12 +14,12 @@ const output = { stdout: [] as Buffer[], stderr: [] as Buffer[] };
 const take = (name: keyof typeof output): string => Buffer.concat(output[name].splice(0)).toString();
 let ended = Promise.withResolvers<number>();
 for (const name of ["stdout", "stderr"] as const)
-  process[name].write = ((data: Uint8Array | string, ...rest: unknown[]): boolean => {
+  process[name].write = (data: Uint8Array | string, ...rest: unknown[]): boolean => {
     output[name].push(Buffer.from(data as string));
     const done = rest.at(-1);
     if (typeof done === "function") queueMicrotask(() => (done as () => void)());
     return true;
-  }) as typeof process.stdout.write;
+  };
 process.exit = ((code: number): void => ended.resolve(code)) as typeof process.exit;
 process.setMaxListeners(0);
 process.stdout.setMaxListeners(0);

@@ -123,7 +123,7 @@ test("a rack becomes a cluster, is upgraded and is taken apart again", async () 
   ).toBe("2\n");
   await m2.sh(`godwit join ${tokenIn(await m1.sh("godwit node invite"))}`);
 
-  // The host that was put out keeps its files, and they no longer open nats-server.
+  // The host that was marked as stolen keeps its files, and they no longer open nats-server.
   const putOut = /^ +(.*put-out.*)$/m.exec(await m1.sh("godwit node rm --stolen m2"))?.[1];
   await m1.sh(putOut ?? "false");
   await until("m2 to be refused", async () =>

@@ -109,7 +109,7 @@ const hostOf = (
   // This type needs an entry for each field of the real context. If a new field is added there, the compiler
   // reports it here.
   const host: Record<keyof AgentContext, unknown> = {
-    config: { node: machine.name, stateDir: "/simulated", dataDir: "/simulated" } as AgentConfig,
+    config: { node: machine.name, stateDir: "/simulated", dataDir: "/simulated" },
     connection: bus.connect(owner).asNats(),
     streams: undefined,
     logger: loggerOf(owner.name),

@@ -354,6 +354,6 @@ export class Bus {
       },
       json: <T>() => JSON.parse(Buffer.from(data).toString()) as T,
       string: () => Buffer.from(data).toString(),
-    } as Msg;
+    };
   }
 }

@@ -8,7 +8,7 @@ import { silent } from "./requests.ts";
 const LOOK_MS = 2_000;
 
 /**
- * In some seeds, a host is put out as stolen while it may continue to run, and another machine gets its name.
+ * In some seeds, a host is marked as stolen while it may continue to run, and another machine gets its name.
  * That machine has an empty disk and its own key, which operators accept.
  */
 export const scheduleTheft = (cluster: SimCluster, operator: Operator, untilMs: number): void => {
@@ -28,9 +28,9 @@ export const scheduleTheft = (cluster: SimCluster, operator: Operator, untilMs: 
       if (barred?.putOut !== true) {
         // The host may not be a node yet, or may have been removed.
         if (nodes[name] !== undefined || barred !== undefined)
-          operator.ask("put out", () => silent((scheduler) => scheduler.nodes.markStolen(name)));
+          operator.ask("mark as stolen", () => silent((scheduler) => scheduler.nodes.markStolen(name)));
       } else if (barred.admittedKey.length > 0) return;
-      // The order to put out the host may arrive late, and affect the new machine. In that case, the new
+      // The order to mark the host as stolen may arrive late, and affect the new machine. In that case, the new
       // machine is replaced as well.
       else if (barred.streamKeys.some((key) => key.equals(keyOf(machine)))) {
         if (world.nowMs >= replacedFromMs) cluster.replace(machine);

@@ -3,7 +3,7 @@
 import type { Page } from "playwright-core";
 import { afterAll, beforeAll, expect, test } from "vitest";
 
-import { pageAddress } from "../../services/dev/web-relay.ts";
+import { uiAddress } from "../../services/dev/web-relay.ts";
 import { REDIS_COMMAND, TestCluster } from "../e2e/cluster.ts";
 import { expectAccessible, openTab, screenshot } from "./browser.ts";
 
@@ -15,7 +15,7 @@ const tokens = { admin: "", viewer: "", team: "" };
 
 beforeAll(async () => {
   cluster = await TestCluster.start(3, { uplink: true, schedulers: 3 });
-  url = pageAddress(cluster.dev.dataDir) ?? "";
+  url = uiAddress(cluster.dev.dataDir) ?? "";
   for (const [node, rack] of Object.entries({ n1: "a", n2: "a", n3: "b" }))
     await cluster.must("node", "label", node, `rack=${rack}`);
   const places = {

@@ -182,7 +182,9 @@ export const migrationStarted = (
  * is merely lost needs no such check, because the same planning rounds decide that, one after the other.
  */
 const stolenCheck = ({ state }: Cluster, node: string): Outcome =>
-  isStolen(state, node) ? reject("refused", `node ${node} was put out: it gets no container`) : undefined;
+  isStolen(state, node)
+    ? reject("refused", `node ${node} is marked as stolen and cannot run containers`)
+    : undefined;
 
 /** The switch: gives the container to the target. No other command does this. */
 export const migrationSwitched = (

@@ -115,7 +115,7 @@ export const nodeKeyTrusted = (cluster: Cluster, { node: name, key }: NodeKeyTru
     if (node !== undefined && isStolen(cluster.state, name))
       return reject(
         "refused",
-        `${name} still has containers that may run on the host that was put out: wait until "godwit status" shows that they run elsewhere`,
+        `${name} still has containers that may run on the host that was marked as stolen: wait until "godwit status" shows that they run elsewhere`,
       );
     const refused = allowSuccessor(cluster, name, key);
     if (refused !== undefined || node === undefined) return refused;
@@ -132,7 +132,7 @@ export const nodeStateChanged = (cluster: Cluster, change: NodeStateChanged): Ou
   if (change.state === NodeState.UNSPECIFIED)
     return reject("invalid", `no state given for node ${change.node}`);
   if (change.state === NodeState.READY && isStolen(cluster.state, change.node))
-    return reject("refused", `node ${change.node} was put out: it cannot become ready`);
+    return reject("refused", `node ${change.node} was marked as stolen: it cannot become ready`);
   if (change.state === NodeState.READY) becomeReady(cluster, change.node, node);
   else {
     Object.assign(node, { state: change.state, stateReason: change.reason });

@@ -14,7 +14,7 @@ import { SimulatedAgent } from "../../../scheduler/testing/simulated-agent.ts";
 import { tarOf } from "../image/testing/archives.ts";
 import { ApiCluster } from "../testing/api-cluster.ts";
 import { auditLine, recordOfLine } from "../../cli/shape/audit.ts";
-import { PageClient } from "../../web/testing/ui-client.ts";
+import { UiClient } from "../../web/testing/ui-client.ts";
 import { TestProvider } from "../../web/testing/provider.ts";
 import { makeCertificate, type SecuredApi, startSecuredApi } from "../testing/secured-api.ts";
 
@@ -96,13 +96,13 @@ describe("tokens", () => {
   test.each([undefined, "", " ", 7, "godwit_ci_00", "a b"])(
     "the page's server lets nobody in with %j",
     async (token) => {
-      using page = await PageClient.open(`wss://${api.page}/calls`, token, { ca: readFileSync(api.caFile) });
+      using page = await UiClient.open(`wss://${api.page}/calls`, token, { ca: readFileSync(api.caFile) });
       expect((await page.call("whoAmI")).error?.code).toMatch(/^(unauthenticated|closed)$/);
     },
   );
 
   test("the page offers only its own calls, and the trail has the browser's address", async () => {
-    using page = await PageClient.open(`wss://${api.page}/calls`, await api.token("browser", "admin"), {
+    using page = await UiClient.open(`wss://${api.page}/calls`, await api.token("browser", "admin"), {
       ca: readFileSync(api.caFile),
     });
     for (const call of ["createToken", "grpc", "constructor"])

@@ -17,8 +17,8 @@ import { NatsServer } from "../../../test/support/nats-server.ts";
 import { SimulatedAgent } from "../../../scheduler/testing/simulated-agent.ts";
 import { tarOf } from "../image/testing/archives.ts";
 import { ApiCluster } from "../testing/api-cluster.ts";
-import { PAGE_CALLS } from "../../web/protocol.ts";
-import { PageClient } from "../../web/testing/ui-client.ts";
+import { UI_CALLS } from "../../web/protocol.ts";
+import { UiClient } from "../../web/testing/ui-client.ts";
 import { type SecuredApi, startSecuredApi } from "../testing/secured-api.ts";
 import type { CallName } from "./policy.ts";
 
@@ -256,7 +256,7 @@ async function attempt(
 }
 
 async function attemptOnPage(call: CallName, role: string): Promise<string> {
-  using page = await PageClient.open(`wss://${api.page}/calls`, tokens.get(role), {
+  using page = await UiClient.open(`wss://${api.page}/calls`, tokens.get(role), {
     ca: readFileSync(api.caFile),
   });
   const { error } = await page.call(
@@ -286,7 +286,7 @@ test("every call and route answers each role as docs/rights.md says, and every c
   const rows: string[][] = [];
   for (const call of Object.keys(GodwitService) as CallName[]) {
     const verdicts: string[] = [];
-    const isOnPage = (PAGE_CALLS as readonly string[]).includes(call);
+    const isOnPage = (UI_CALLS as readonly string[]).includes(call);
     for (const role of ROLES) {
       const { text, verdict } = await attempt(client, call, role);
       if (role === "no token") expect(verdict, call).toBe("no");

@@ -62,7 +62,7 @@ function ofNetwork({ scheduler }: Restoring, saved: Network): Step {
 }
 
 function ofSecret({ scheduler }: Restoring, saved: Secret, keys: Keys): Step {
-  const present = scheduler.state().secrets[secretKey(saved)] as Secret | undefined;
+  const present = scheduler.state().secrets[secretKey(saved)];
   const value = valueOf(keys.ofRepository, saved);
   return {
     isSame: present && value !== undefined && valueOf(keys.ofCluster, present)?.equals(value) === true,

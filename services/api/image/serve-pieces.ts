@@ -38,7 +38,8 @@ export function servePieces(
     let answered: Partial<ImageAnswer>;
     try {
       const node = nodeOf(message.subject);
-      if (isRefused(node)) throw new GodwitError("refused", `the host of ${node} is barred from the cluster`);
+      if (isRefused(node))
+        throw new GodwitError("refused", `the host of ${node} is marked as stolen or was removed`);
       answered = await answerTo(ImageQuestion.decode(message.data), source);
     } catch (error) {
       logger.debug({ err: error }, "cannot read a piece of an image");

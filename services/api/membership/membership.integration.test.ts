@@ -135,7 +135,7 @@ test("a stranger gets nothing, and puts nothing into the log", async () => {
   expect(JSON.stringify(cluster.scheduler.state())).not.toContain(token.secret);
 });
 
-test("a host's certificate cannot serve, and opens only its own subjects until the host is put out", async () => {
+test("a host's certificate cannot serve, and opens only its own subjects until the host is marked as stolen", async () => {
   const line = await joined("web");
   const certificate = new X509Certificate(line.cert);
   expect([certificate.keyUsage, certificate.subjectAltName]).toEqual([["1.3.6.1.5.5.7.3.2"], undefined]);

@@ -8,7 +8,7 @@ import type { OverviewPage } from "../../../proto/gen/godwit/v1/api.ts";
 import { ContainerSpec } from "../../../proto/gen/godwit/v1/spec.ts";
 import { NatsServer } from "../../../test/support/nats-server.ts";
 import { SimulatedAgent } from "../../../scheduler/testing/simulated-agent.ts";
-import { PageClient } from "../../web/testing/ui-client.ts";
+import { UiClient } from "../../web/testing/ui-client.ts";
 import { tarOf } from "../image/testing/archives.ts";
 import { ApiCluster } from "../testing/api-cluster.ts";
 import { type SecuredApi, startSecuredApi } from "../testing/secured-api.ts";
@@ -34,12 +34,12 @@ beforeAll(async () => {
 });
 afterAll(() => cluster[Symbol.asyncDispose]());
 
-const browser = async (name: string, role: string): Promise<PageClient> =>
-  await PageClient.open(`wss://${api.page}/calls`, await api.token(name, role), {
+const browser = async (name: string, role: string): Promise<UiClient> =>
+  await UiClient.open(`wss://${api.page}/calls`, await api.token(name, role), {
     ca: readFileSync(api.caFile),
   });
 
-async function seenBy(page: PageClient, request: object = {}) {
+async function seenBy(page: UiClient, request: object = {}) {
   const { containersTotal, hosts } = (await page.call("overview", request)).message as OverviewPage;
   return { total: containersTotal, names: hosts.flatMap((host) => host.containers.map(({ name }) => name)) };
 }
@@ -78,7 +78,7 @@ test("a revoked token does not get the answer that others still share", async ()
 test("an answer that the caller already has is not sent again, and another team's version does not count", async () => {
   using shop = await browser("shop-again", "viewer:shop");
   using blog = await browser("blog-again", "viewer:blog");
-  const ask = async (page: PageClient, knownVersion = "") =>
+  const ask = async (page: UiClient, knownVersion = "") =>
     (await page.call("overview", { knownVersion })).message as OverviewPage;
   // A new census can come between the two calls.
   await expect

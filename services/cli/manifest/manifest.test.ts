@@ -339,8 +339,8 @@ describe("changes to a service", () => {
       name: "web",
       action: "update",
       how: ["rolling", "scale"],
-      before: readManifest("b", before).services[0]?.spec as never,
-      after: readManifest("a", after).services[0]?.spec as never,
+      before: readManifest("b", before).services[0]?.spec,
+      after: readManifest("a", after).services[0]?.spec,
       ...rest,
     });
 
@@ -373,7 +373,7 @@ describe("changes to a service", () => {
     const created = ServiceChange.fromPartial({
       name: "web",
       action: "create",
-      after: readManifest("a", body()).services[0]?.spec as never,
+      after: readManifest("a", body()).services[0]?.spec,
     });
     expect(changeLines(created)).toEqual([
       "+ web: new",

@@ -37,7 +37,7 @@ export function needRole(): Role {
       "refused",
       "run this on a control machine of a cluster that 'godwit init' has made",
     );
-  const settings = Object.entries((readJson(FILES.api) ?? role.plane.api) as object);
+  const settings = Object.entries(readJson(FILES.api) ?? role.plane.api);
   const api = Object.fromEntries(settings.filter(([key]) => !OWN_API_KEYS.includes(key)));
   return { ...role, plane: { ...role.plane, api } };
 }

@@ -1,25 +1,25 @@
-/** Speaks to the page's server as a browser does. */
+/** Speaks to the web UI's server as a browser does. */
 
 import { once } from "node:events";
 
 import { type ClientOptions, WebSocket } from "ws";
 
-import type { Failure, ToPage } from "../protocol.ts";
+import type { Failure, ToUi } from "../protocol.ts";
 
-export interface PageAnswer {
+export interface UiAnswer {
   readonly message?: unknown;
   readonly error?: Failure | undefined;
 }
 
-export class PageClient implements Disposable {
+export class UiClient implements Disposable {
   readonly #socket: WebSocket;
-  readonly #waiting = new Map<number, (answer: PageAnswer) => void>();
+  readonly #waiting = new Map<number, (answer: UiAnswer) => void>();
   #lastId = 0;
 
   private constructor(socket: WebSocket) {
     this.#socket = socket;
     socket.on("message", (data: Buffer) => {
-      const { id, ...answer } = JSON.parse(data.toString()) as ToPage;
+      const { id, ...answer } = JSON.parse(data.toString()) as ToUi;
       this.#waiting.get(id)?.(answer);
       if (this.#waiting.delete(id) && "message" in answer) socket.send(JSON.stringify({ id, cancel: true }));
     });
@@ -28,15 +28,15 @@ export class PageClient implements Disposable {
     });
   }
 
-  static async open(url: string, token: unknown, options: ClientOptions = {}): Promise<PageClient> {
+  static async open(url: string, token: unknown, options: ClientOptions = {}): Promise<UiClient> {
     const socket = new WebSocket(url, options);
     await once(socket, "open");
     socket.send(JSON.stringify({ token }));
-    return new PageClient(socket);
+    return new UiClient(socket);
   }
 
   /** Resolves with the first answer, and ends a stream there. */
-  call(call: string, request: object = {}): Promise<PageAnswer> {
+  call(call: string, request: object = {}): Promise<UiAnswer> {
     const id = (this.#lastId += 1);
     this.#socket.send(JSON.stringify({ id, call, request }));
     return new Promise((resolve) => this.#waiting.set(id, resolve));

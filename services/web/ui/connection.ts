@@ -1,13 +1,13 @@
-/** The page's connection to its server. It is opened again whenever it breaks. */
+/** The web UI's connection to its server. It is opened again whenever it breaks. */
 
 import type { GodwitService } from "../../../proto/gen/godwit/v1/api.ts";
-import type { Failure, FromPage, PageCall, ToPage } from "../protocol.ts";
+import type { Failure, FromUi, UiCall, ToUi } from "../protocol.ts";
 
 const AGAIN_MS = 1_000;
 
 type Methods = typeof GodwitService;
-export type RequestOf<C extends PageCall> = Partial<Parameters<Methods[C]["requestSerialize"]>[0]>;
-export type AnswerOf<C extends PageCall> = ReturnType<Methods[C]["responseDeserialize"]>;
+export type RequestOf<C extends UiCall> = Partial<Parameters<Methods[C]["requestSerialize"]>[0]>;
+export type AnswerOf<C extends UiCall> = ReturnType<Methods[C]["responseDeserialize"]>;
 type Input = { input: string } | { resize: { rows: number; columns: number } };
 
 export interface Stream {
@@ -40,7 +40,7 @@ export class Connection {
     this.#onRefused = onRefused;
   }
 
-  stream<C extends PageCall>(
+  stream<C extends UiCall>(
     call: C,
     request: C extends "exec" ? object : RequestOf<C>,
     onMessage: (message: AnswerOf<C>) => void,
@@ -56,7 +56,7 @@ export class Connection {
   }
 
   /** Resolves with the last answer. */
-  call<C extends Exclude<PageCall, "exec">>(call: C, request: RequestOf<C>): Promise<AnswerOf<C>> {
+  call<C extends Exclude<UiCall, "exec">>(call: C, request: RequestOf<C>): Promise<AnswerOf<C>> {
     return new Promise((resolve, reject) => {
       let last: AnswerOf<C>;
       const onEnd = (error?: Failure): void => (error ? reject(new Error(error.message)) : resolve(last));
@@ -65,7 +65,7 @@ export class Connection {
   }
 
   /** Like `call`, but an overview is not sent again if `last` still holds. */
-  async callAgain<C extends Exclude<PageCall, "exec">>(
+  async callAgain<C extends Exclude<UiCall, "exec">>(
     call: C,
     request: RequestOf<C>,
     last: AnswerOf<C> | undefined,
@@ -87,7 +87,7 @@ export class Connection {
     for (const { onEnd } of listeners) onEnd(error);
   }
 
-  #send(message: FromPage): void {
+  #send(message: FromUi): void {
     if (this.#socket?.readyState === WebSocket.OPEN) return this.#socket.send(JSON.stringify(message));
     this.#waiting.push(JSON.stringify(message));
     if (this.#waiting.length === 1)
@@ -104,11 +104,11 @@ export class Connection {
     });
     socket.addEventListener("close", () => socket === this.#socket && this.drop());
     socket.addEventListener("message", ({ data }: MessageEvent<string>) => {
-      if (socket === this.#socket) this.#take(JSON.parse(data) as ToPage);
+      if (socket === this.#socket) this.#take(JSON.parse(data) as ToUi);
     });
   }
 
-  #take(message: ToPage): void {
+  #take(message: ToUi): void {
     const listener = this.#listeners.get(message.id);
     if ("message" in message) {
       this.answeredAtMs = Date.now();

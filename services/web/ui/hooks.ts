@@ -1,11 +1,11 @@
-/** Lets the parts of the page ask the cluster. */
+/** Lets the parts of the web UI ask the cluster. */
 
 import { createContext } from "preact";
 import { useContext, useEffect, useState } from "preact/hooks";
 
 import { messageOf } from "../../../shared/error.ts";
 import type { Right } from "../../../proto/contract/rights.ts";
-import type { PageCall } from "../protocol.ts";
+import type { UiCall } from "../protocol.ts";
 import type { AnswerOf, Connection, RequestOf } from "./connection.ts";
 
 /** An answer that takes longer means that the connection is dead. */
@@ -32,10 +32,10 @@ export interface Polled<T> {
 }
 
 /**
- * Repeats a call while the page can be seen.
+ * Repeats a call while the web UI can be seen.
  * @param isDue can put the call off; it is given the age of the last answer
  */
-export function usePolled<C extends Exclude<PageCall, "exec">>(
+export function usePolled<C extends Exclude<UiCall, "exec">>(
   connection: Connection,
   call: C,
   request: RequestOf<C>,

@@ -1,4 +1,4 @@
-/** Starts the page: asks for a token, and then shows the view that the address names. */
+/** Starts the web UI: asks for a token, and then shows the view that the address names. */
 
 import { type ComponentChildren, h, render } from "preact";
 import { useEffect, useMemo, useState } from "preact/hooks";
@@ -64,7 +64,7 @@ function Views({
 }): ComponentChildren {
   const connection = useMemo(() => new Connection(token, logOut), [token]);
   useEffect(() => () => connection.drop(), [connection]);
-  // This call is also the page's heartbeat, which is not needed while the cluster answers other calls.
+  // This call is also the web UI's heartbeat, which is not needed while the cluster answers other calls.
   const isDue = (ageMs: number): boolean =>
     ageMs > ROLES_FRESH_MS || Date.now() - connection.answeredAtMs > HEARTBEAT_MS + 1.25 * connection.pauseMs;
   const { answer: identity, error } = usePolled(connection, "whoAmI", {}, () => HEARTBEAT_MS, isDue);

@@ -55,10 +55,10 @@ export async function libraryTypesOf(tree: string): Promise<string> {
 async function page(tree: string): Promise<string[]> {
   type Server = typeof import("../../../services/web/server.ts");
   type Protocol = typeof import("../../../services/web/protocol.ts");
-  const { pageServer } = await importFrom<Server>(tree, "services/web/server.ts");
-  const { PAGE_CALLS } = await importFrom<Protocol>(tree, "services/web/protocol.ts");
+  const { uiServer } = await importFrom<Server>(tree, "services/web/server.ts");
+  const { UI_CALLS } = await importFrom<Protocol>(tree, "services/web/protocol.ts");
   using provider = await TestProvider.start();
-  await using server = pageServer(
+  await using server = uiServer(
     { api: "unix:/nonexistent", caFile: undefined, oidc: provider.config, pair: undefined },
     () => undefined,
   );
@@ -83,7 +83,7 @@ async function page(tree: string): Promise<string[]> {
   const views = [...router.matchAll(/view === "(\w+)"/g)].map(([, view]) => `#/${view}`);
   return [
     ...lines,
-    ...PAGE_CALLS.map((call) => `WebSocket /calls: ${call}`),
+    ...UI_CALLS.map((call) => `WebSocket /calls: ${call}`),
     ...new Set([...views, ...(router.match(/#token=/) ?? [])]),
   ];
 }
@@ -109,7 +109,7 @@ export async function registeredMetrics(tree: string): Promise<Registered[]> {
     const monitoring = new Monitoring({ metricsListen: { kind: "tcp", host: "127.0.0.1", port: 0 } });
     await using _api = await monitoring.start({ scheduler } as never, silent);
     part = "agent";
-    using _agent = serveMetrics({ logger: silent } as never, { containers: [] } as never, "127.0.0.1:0");
+    using _agent = serveMetrics({ logger: silent } as never, { containers: [] }, "127.0.0.1:0");
   } finally {
     Object.defineProperty(Registry.prototype, "registerMetric", own);
   }

@@ -54,11 +54,11 @@ export class StreamEnd implements AsyncDisposable {
       const value = found();
       if (value !== undefined && value !== false) return value;
       const { promise, resolve } = Promise.withResolvers<void>();
-      this.#wake = resolve;
+      const wake: () => void = (this.#wake = resolve);
       using _ = setTimeout(resolve, this.#peer === undefined ? TRY_MS : 10 * TRY_MS);
-      signal.addEventListener("abort", this.#wake);
+      signal.addEventListener("abort", wake);
       await promise;
-      signal.removeEventListener("abort", resolve as () => void);
+      signal.removeEventListener("abort", wake);
     }
     throw new GodwitError("unavailable", "the other end of the stream is silent");
   }

@@ -637,7 +637,7 @@ export interface NodeSummary {
   cgroupMode?:
     | string
     | undefined;
-  /** See HostAdmitted.key_hash. Absent: the host did not use "godwit join", or was put out. */
+  /** See HostAdmitted.key_hash. Absent: the host did not use "godwit join", or was marked as stolen. */
   hostKey?: string | undefined;
 }
 
@@ -723,7 +723,7 @@ export interface RemoveNodeResponse {
   returned: string[];
   placedAnew: string[];
   /**
-   * For a host that was put out: containers that will continue elsewhere as soon as it is certain that they
+   * For a host that was marked as stolen: containers that will continue elsewhere as soon as it is certain that they
    * are frozen there.
    */
   waiting: string[];

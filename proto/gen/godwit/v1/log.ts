@@ -1349,9 +1349,9 @@ export interface State_SecretsEntry {
 export interface BarredHost {
   /** See NodeInfo.certificate_fingerprint. */
   certificateFingerprints: string[];
-  /** At least one of the hosts was put out: see HostBarred. */
+  /** At least one of the hosts was marked as stolen: see HostBarred. */
   putOut: boolean;
-  /** Stream keys of the hosts that were put out. */
+  /** Stream keys of the hosts that were marked as stolen. */
   streamKeys: Buffer[];
   /** Stream key of the one machine that may use the name since then. Empty: none may. */
   admittedKey: Buffer;
