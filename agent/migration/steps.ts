@@ -1,17 +1,18 @@
 /**
  * Names the steps of a move in their order. source/copy.ts and target/target.ts take them, `migrations --trace` shows those
- * in the blackout, and the fault matrix kills the agent after each.
+ * in the blackout, and the fault matrix kills the agent after each. The numbers are those of the eight steps in
+ * docs/live-migration.md.
  */
 
 export const SOURCE_STEPS = [
-  "prepare the copy",
+  "prepare the copy", // step 3: the container runs
   "copy files and volumes",
   "copy memory",
   "catch up",
   "wait for the turn to freeze",
   "settle",
   "let CRIU set itself up, and hold off new connections",
-  "freeze",
+  "freeze", // step 4: it is frozen
   "take the crowd aside",
   "begin the work beside the dump",
   "CRIU seizes the processes",
@@ -31,9 +32,9 @@ export const SOURCE_STEPS = [
 ] as const;
 
 export const TARGET_STEPS = [
-  "prepare the place",
-  "receive",
-  "list the pages, record the arrival, and mount",
+  "prepare the place", // step 2
+  "receive", // step 3 and 4
+  "list the pages, record the arrival, and mount", // step 5
   "check the dump",
   "verify the files",
   "restore translated connections, and wait for the pager",
@@ -43,8 +44,8 @@ export const TARGET_STEPS = [
   "verify the memory",
   "apply the settings of processes and sockets",
   "wait for the files to reach the disk",
-  "wait for the switch in the log",
-  "CRIU resumes",
+  "wait for the switch in the log", // step 6
+  "CRIU resumes", // step 7
 ] as const;
 
 export type Step = (typeof SOURCE_STEPS)[number] | (typeof TARGET_STEPS)[number];

@@ -1,6 +1,5 @@
 /** Runs one agent process on a simulated host: the real loops and decisions, with a kernel in memory. */
 
-import type { AgentConfig } from "../../agent/config.ts";
 import type { AgentContext } from "../../agent/supervisor/agent-context.ts";
 import { Blackouts } from "../../agent/migration/blackouts.ts";
 import { serveKept } from "../../agent/runtime/kept/kept-service.ts";
