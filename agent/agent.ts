@@ -13,6 +13,7 @@ import { Reporter } from "./supervisor/node/reporter.ts";
 import { Replication } from "./volumes/replication.ts";
 import { type Beginnings, openHost, warnOfLacks } from "./supervisor/node/open-host.ts";
 import { serveCommands, serveQuestions } from "./supervisor/node/requests.ts";
+import { removeEmptyFolders } from "./runtime/container/record-store.ts";
 
 export async function runAgent(beginnings: Beginnings): Promise<void> {
   const { config, fence, identity, incarnation, logger, stop } = beginnings;
@@ -50,6 +51,7 @@ export async function runAgent(beginnings: Beginnings): Promise<void> {
   await serveQuestions(host, node, stop.signal, stack);
   stack.use(returnMemoryAfterMoves(() => host.blackouts.isAnyUnderWay || node.migrationReports().length > 0));
   stack.use(new Replication(host));
+  removeEmptyFolders(config, logger);
   node.start();
   stack.use(node);
   stack.use(

@@ -1,4 +1,4 @@
-import { mkdirSync, mkdtempSync, readdirSync, rmSync, truncateSync } from "node:fs";
+import { mkdirSync, mkdtempSync, readdirSync, rmSync, truncateSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 
@@ -7,7 +7,7 @@ import { expect, onTestFinished, test, vi } from "vitest";
 import { ContainerSpec, Image } from "../../../proto/gen/godwit/v1/spec.ts";
 import type { AgentConfig } from "../../config.ts";
 import type { ContainerRecord } from "../../model/record.ts";
-import { forgetRecord, readRecord, writeRecord } from "./record-store.ts";
+import { forgetRecord, listContainers, readRecord, removeEmptyFolders, writeRecord } from "./record-store.ts";
 
 const ID = "00000000000000aa";
 
@@ -38,4 +38,23 @@ test("a record that a power cut emptied or removed is read from its copy, until 
   await forgetRecord(config, ID);
   expect(readRecord(config, ID)).toBeUndefined();
   expect(readdirSync(folder)).toEqual([]);
+});
+
+test("the folders of a container are removed at the start only if none of them has anything", () => {
+  const root = mkdtempSync(join(tmpdir(), "gw-records-"));
+  onTestFinished(() => rmSync(root, { recursive: true }));
+  const config = { stateDir: `${root}/state`, dataDir: `${root}/data` } as AgentConfig;
+  const [withFiles, withLog] = ["00000000000000bb", "00000000000000cc"];
+  for (const id of [ID, withFiles, withLog])
+    for (const folder of [
+      `state/containers/${id}/bundle`,
+      `state/containers/${id}/log`,
+      `data/containers/${id}`,
+    ])
+      mkdirSync(`${root}/${folder}`, { recursive: true });
+  mkdirSync(`${root}/data/containers/${withFiles}/upper`);
+  writeFileSync(`${root}/state/containers/${withLog}/log/log`, "");
+  removeEmptyFolders(config, { warn: () => expect.unreachable() });
+  expect(listContainers(config)).toEqual([withFiles, withLog]);
+  expect(readdirSync(`${root}/state/containers/${withFiles}`)).toEqual(["bundle", "log"]);
 });

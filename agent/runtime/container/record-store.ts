@@ -1,6 +1,8 @@
 /** Saves the records of this host's containers and reads them again. */
 
-import { readFileSync, readdirSync } from "node:fs";
+import { existsSync, readFileSync, readdirSync, rmdirSync } from "node:fs";
+
+import type { Logger } from "pino";
 
 import { isId } from "../../../proto/contract/ids.ts";
 import type { AgentConfig } from "../../config.ts";
@@ -71,4 +73,19 @@ export function listContainers(config: AgentConfig): string[] {
     }
   }
   return [...ids];
+}
+
+/** Removes the folders of containers that an agent had only just made when it died. Whatever contains a file stays. */
+export function removeEmptyFolders(config: AgentConfig, logger: Pick<Logger, "warn">): void {
+  for (const id of listContainers(config)) {
+    const { bundle, data, dir, log } = containerPaths(config, id);
+    const folders = [...new Set([bundle, log, data, dir])].filter((folder) => existsSync(folder));
+    const isEmpty = (folder: string): boolean =>
+      readdirSync(folder).every((name) => folders.includes(`${folder}/${name}`));
+    try {
+      if (folders.every(isEmpty)) for (const folder of folders) rmdirSync(folder);
+    } catch (error) {
+      logger.warn({ err: error, container: id }, "could not remove the empty folders of a container");
+    }
+  }
 }
