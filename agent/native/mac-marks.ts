@@ -4,24 +4,10 @@
  * versions disagree about the byte order of the first.
  */
 
-import { close } from "node:fs";
+import { AF_INET } from "../../shared/linux/kernel-constants.ts";
+import { bigEndian, message, nested, NLM_F_ACK, NLM_F_CREATE } from "./netlink-message.ts";
+import { commit, NFTABLES, text } from "./nftables.ts";
 
-import { GodwitError } from "../../shared/error.ts";
-import { AF_INET, NETLINK_NETFILTER } from "../../shared/linux/kernel-constants.ts";
-import {
-  acknowledgement,
-  attribute,
-  bigEndian,
-  message,
-  nested,
-  NLM_F_ACK,
-  NLM_F_CREATE,
-} from "./netlink-message.ts";
-import { openNetlinkIn, sendNetlink } from "./netlink-socket.ts";
-
-const BATCH_BEGIN = 0x10;
-const BATCH_END = 0x11;
-const NFTABLES = 10;
 const NEW_RULE = (NFTABLES << 8) | 6;
 const NLM_F_APPEND = 0x800;
 const REGISTER = 1;
@@ -31,8 +17,6 @@ const CT_MARK = 3;
 const NTOH = 0;
 /** Offset of the last four bytes of the sender's address in an Ethernet header. */
 const SOURCE_TAIL = 8;
-
-const text = (type: number, value: string): Buffer => attribute(type, Buffer.from(`${value}\0`));
 
 /** @param values by the numbers of the instruction's attributes */
 const instruction = (name: string, values: Readonly<Record<number, number>>): Buffer =>
@@ -72,21 +56,5 @@ export function appendMacRules(
       NLM_F_ACK | NLM_F_CREATE | NLM_F_APPEND,
       ...[Buffer.from([AF_INET, 0, 0, 0]), text(1, table), text(2, chain), nested(4, ...instructions)],
     );
-  const rules = [rule(chains.remember, SOURCE_TO_MARK), rule(chains.recall, MARK_TO_SECMARK)];
-  const batch = Buffer.from([0, 0, 0, NFTABLES]);
-  const descriptor = openNetlinkIn(namespacePath, NETLINK_NETFILTER);
-  try {
-    sendNetlink(
-      descriptor,
-      Buffer.concat([message(BATCH_BEGIN, 0, batch), ...rules, message(BATCH_END, 0, batch)]),
-    );
-    for (const _ of rules) {
-      const errno = acknowledgement(descriptor);
-      if (errno !== 0)
-        throw new GodwitError("internal", `the kernel refused a rule of nftables: errno ${errno}`);
-    }
-  } finally {
-    // Closing blocks until the kernel has cleaned up after all earlier changes, so do it on another thread.
-    close(descriptor);
-  }
+  commit(namespacePath, [rule(chains.remember, SOURCE_TO_MARK), rule(chains.recall, MARK_TO_SECMARK)]);
 }

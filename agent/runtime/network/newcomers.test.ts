@@ -11,7 +11,7 @@ import { RouteSocket } from "../../native/netlink.ts";
 import { withinNetwork } from "../../native/within-namespace.ts";
 import { SocketQueues } from "../../native/socket-queues.ts";
 import { noteCutOff, resetCutOff } from "./cut-off.ts";
-import { NEWCOMERS_WAIT, prepareNewcomersRule, STANDSTILL } from "./newcomers.ts";
+import { dropLoopbackTcp, NEWCOMERS_WAIT, prepareNewcomersRule, STANDSTILL } from "./newcomers.ts";
 import { Stragglers } from "./stragglers.ts";
 import { ADDRESS, MAC, TestWire } from "./testing/wire.ts";
 
@@ -88,6 +88,9 @@ test("no segment passes a loopback interface that stands still, and none is lost
   const client = run(wire.inside, CONNECT, "127.0.0.1");
   expect(await client.next()).toBe("connect");
   await wire.ip(wire.inside, [`link set lo group ${STANDSTILL}`]);
+  client.child.stdin?.write("early");
+  expect(await client.next()).toBe("data early");
+  dropLoopbackTcp(`/run/netns/${wire.inside}`);
   client.child.stdin?.write("late");
   const echo = client.next();
   expect(await Promise.race([echo, delay(300, "nothing")])).toBe("nothing");

@@ -6,7 +6,7 @@ import { RouteSocket } from "../../native/netlink.ts";
 import { type ConnectionEnds, type LocalSocket, SocketQueues } from "../../native/socket-queues.ts";
 import type { Attachment } from "./attachment.ts";
 import { hostIndexOf, LinkGroup } from "./container-links.ts";
-import { NEWCOMERS_WAIT, prepareNewcomersRule, STANDSTILL } from "./newcomers.ts";
+import { dropLoopbackTcp, NEWCOMERS_WAIT, prepareNewcomersRule, STANDSTILL } from "./newcomers.ts";
 import { BRIDGE, TUNNEL } from "./names.ts";
 import { PacketHold } from "./packet-hold.ts";
 import { Stragglers } from "./stragglers.ts";
@@ -148,13 +148,14 @@ export class NetworkPlug implements Disposable {
    * that arrives between the dumps of a connection's two ends would be in neither of them.
    */
   stopLoopback(): void {
-    this.#inside.setLink(LOOPBACK_INDEX, { group: STANDSTILL });
+    dropLoopbackTcp(this.#attachment.namespacePath);
   }
 
-  /** Keeps new connections from reaching the container until `plugIn` delivers their first packets. */
+  /** Keeps new connections from reaching the container until `plugIn` delivers their first packets. Must precede `stopLoopback`. */
   holdConnections(): void {
     this.#stragglers?.keepNewConnections();
     for (const { index } of this.#links) this.#inside.setLink(index, { group: NEWCOMERS_WAIT });
+    this.#inside.setLink(LOOPBACK_INDEX, { group: STANDSTILL });
   }
 
   /** Returns the number of complete TCP connections to the container that it has not accepted yet. */

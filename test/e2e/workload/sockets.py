@@ -104,6 +104,18 @@ def socket_options():
 
 
 @kind
+def link_watcher():
+    """Listens for changes of interfaces and addresses, as name servers and samba do."""
+    watcher = socket.socket(socket.AF_NETLINK, socket.SOCK_RAW, socket.NETLINK_ROUTE)
+    watcher.bind((0, 0x111))
+    reader = threading.Thread(target=lambda: [watcher.recv(65536) for _ in itertools.count()], daemon=True)
+    reader.start()
+    while (yield):
+        pass
+    assert reader.is_alive()
+
+
+@kind
 def multicast():
     """Receives two groups, one of them from certain senders only, but not those that other sockets have joined."""
     group, chosen, port = "239.77.1.1", "232.77.1.1", 7101

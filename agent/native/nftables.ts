@@ -1,0 +1,43 @@
+/** Changes nftables by netlink (linux/netfilter/nf_tables.h), where nft cannot or would take too long to start. */
+
+import { close } from "node:fs";
+
+import { GodwitError } from "../../shared/error.ts";
+import { NETLINK_NETFILTER } from "../../shared/linux/kernel-constants.ts";
+import { acknowledgement, attribute, message, nested, NLM_F_ACK, NLM_F_CREATE } from "./netlink-message.ts";
+import { openNetlinkIn, sendNetlink } from "./netlink-socket.ts";
+
+const BATCH_BEGIN = 0x10;
+const BATCH_END = 0x11;
+export const NFTABLES = 10;
+const NEW_ELEMENT = (NFTABLES << 8) | 12;
+const FAMILY_INET = 1;
+
+export const text = (type: number, value: string): Buffer => attribute(type, Buffer.from(`${value}\0`));
+
+/** @param table name of a table in the family inet */
+export function addToSet(namespacePath: string, table: string, set: string, key: Uint8Array): void {
+  const elements = nested(3, nested(1, nested(1, attribute(1, key))));
+  const parts = [Buffer.from([FAMILY_INET, 0, 0, 0]), text(1, table), text(2, set), elements];
+  commit(namespacePath, [message(NEW_ELEMENT, NLM_F_ACK | NLM_F_CREATE, ...parts)]);
+}
+
+/** Makes the changes in one transaction. Each must have NLM_F_ACK. */
+export function commit(namespacePath: string, changes: readonly Buffer[]): void {
+  const batch = Buffer.from([0, 0, 0, NFTABLES]);
+  const descriptor = openNetlinkIn(namespacePath, NETLINK_NETFILTER);
+  try {
+    sendNetlink(
+      descriptor,
+      Buffer.concat([message(BATCH_BEGIN, 0, batch), ...changes, message(BATCH_END, 0, batch)]),
+    );
+    for (const _ of changes) {
+      const errno = acknowledgement(descriptor);
+      if (errno !== 0)
+        throw new GodwitError("internal", `the kernel refused a change of nftables: errno ${errno}`);
+    }
+  } finally {
+    // Closing blocks until the kernel has cleaned up after all earlier changes, so do it on another thread.
+    close(descriptor);
+  }
+}
