@@ -14,7 +14,7 @@ import type { Laboratory } from "./laboratory.ts";
  * the move.
  */
 export const orderSpoil = (laboratory: Laboratory, target: string): void =>
-  orderHold(laboratory.holdFolder(target), { point: "criu network-unlock", when: "before" });
+  orderHold(laboratory.holdFolder(target), { point: "status restoring:ran", when: "before" });
 
 /**
  * Waits until the container belongs to the target. Then kills the target's CRIU, and truncates the dump from
