@@ -154,7 +154,7 @@ export async function loseHost(
   const survivor = victim === source ? target : source;
   const isSwitched = fault.endsWith("after the switch");
   const side = isSwitched ? target : source;
-  const point = isSwitched ? "criu network-unlock" : "status frozen:maybe";
+  const point = isSwitched ? "status restoring:ran" : "status frozen:maybe";
   return await heldAt(laboratory, side, point, "before", async (held) => {
     const id = await laboratory.startMove(target);
     const pid = await held();
