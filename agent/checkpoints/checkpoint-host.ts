@@ -1,4 +1,4 @@
-/** What checkpoints need of their host. */
+/** The checkpoint code declares here which parts of its host it uses. */
 
 import type { MigrationHost } from "../migration/migration-host.ts";
 import type { CheckpointStore } from "./store.ts";

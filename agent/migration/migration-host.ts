@@ -1,4 +1,4 @@
-/** What moves need of their host. */
+/** The migration code declares here which parts of its host it uses. */
 
 import type { Platform } from "../../proto/gen/godwit/v1/spec.ts";
 import type { ConcurrencyLimit } from "../../shared/async/concurrency-limit.ts";

@@ -1,4 +1,4 @@
-/** Everything on this host that the supervisor uses. Each lower layer declares the subset that it needs. */
+/** The supervisor uses all these parts of its host. Each lower layer declares the subset that it needs. */
 
 import type { KeptStore } from "../runtime/kept/kept-store.ts";
 import type { CheckpointHost } from "../checkpoints/checkpoint-host.ts";

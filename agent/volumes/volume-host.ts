@@ -1,4 +1,4 @@
-/** What volumes need of their host. */
+/** The volume code declares here which parts of its host it uses. */
 
 import type { NatsConnection } from "@nats-io/transport-node";
 import type { Logger } from "pino";

@@ -1,4 +1,4 @@
-/** What the operations of all resources share. An operation carries out a call of the API on the leader. */
+/** An operation carries out an API call on the leader. The operations of all resources share these helpers. */
 
 import { GodwitError } from "../../shared/error.ts";
 import type { Command } from "../../proto/gen/godwit/v1/log.ts";

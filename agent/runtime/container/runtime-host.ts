@@ -1,4 +1,4 @@
-/** The parts of its host that a container needs to run. */
+/** The runtime declares here which parts of its host it needs to run a container. */
 
 import type { ShimClient } from "../../shim/client.ts";
 import type { VolumeHost } from "../../volumes/volume-host.ts";

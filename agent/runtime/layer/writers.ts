@@ -33,7 +33,7 @@ export interface Writers {
   readonly isComplete: boolean;
 }
 
-/** What the crowd of a frozen container already knows, so that most of its files need not be examined. */
+/** The crowd of a frozen container already lists these files, so we need not examine most of them again. */
 export interface KnownWriters {
   /** Apart from `openFiles` and `mappedFiles`, these processes have only files that another process has too. */
   readonly siblings: readonly { readonly pid: number }[];
