@@ -2,6 +2,8 @@
 
 /** Periodic tasks are delayed by at most this, however long blackouts last and however they overlap. */
 const LONGEST_MS = 2_000;
+/** After a blackout the container answers the requests that have piled up, and needs the cores for that. */
+const AFTERMATH_MS = 250;
 
 /**
  * Keeps periodic tasks out of blackouts. Starting a program blocks the agent for about 10 ms, which clients would
@@ -9,12 +11,22 @@ const LONGEST_MS = 2_000;
  */
 export class Blackouts {
   readonly #underWay = new Set<Disposable>();
+  readonly #nowMs: () => number;
   #sinceMs = 0;
+  #endedAtMs = -Infinity;
+
+  constructor(nowMs = (): number => performance.now()) {
+    this.#nowMs = nowMs;
+  }
 
   /** Dispose of the result when this host's part of the blackout is over. */
-  begin(nowMs = performance.now()): Disposable {
-    if (this.#underWay.size === 0) this.#sinceMs = nowMs;
-    const blackout = { [Symbol.dispose]: (): void => void this.#underWay.delete(blackout) };
+  begin(): Disposable {
+    if (!this.#areClientsWaiting) this.#sinceMs = this.#nowMs();
+    const blackout = {
+      [Symbol.dispose]: (): void => {
+        if (this.#underWay.delete(blackout)) this.#endedAtMs = this.#nowMs();
+      },
+    };
     this.#underWay.add(blackout);
     return blackout;
   }
@@ -23,7 +35,11 @@ export class Blackouts {
     return this.#underWay.size > 0;
   }
 
-  shouldChoresWait(nowMs = performance.now()): boolean {
-    return this.isAnyUnderWay && nowMs - this.#sinceMs < LONGEST_MS;
+  get #areClientsWaiting(): boolean {
+    return this.isAnyUnderWay || this.#nowMs() - this.#endedAtMs < AFTERMATH_MS;
+  }
+
+  shouldChoresWait(): boolean {
+    return this.#areClientsWaiting && this.#nowMs() - this.#sinceMs < LONGEST_MS;
   }
 }

@@ -1,6 +1,7 @@
 /** Changes nftables by netlink (linux/netfilter/nf_tables.h), where nft cannot or would take too long to start. */
 
 import { close } from "node:fs";
+import { constants } from "node:os";
 
 import { GodwitError } from "../../shared/error.ts";
 import { NETLINK_NETFILTER } from "../../shared/linux/kernel-constants.ts";
@@ -10,6 +11,7 @@ import { openNetlinkIn, sendNetlink } from "./netlink-socket.ts";
 const BATCH_BEGIN = 0x10;
 const BATCH_END = 0x11;
 export const NFTABLES = 10;
+const DELETE_TABLE = (NFTABLES << 8) | 2;
 const NEW_ELEMENT = (NFTABLES << 8) | 12;
 const FAMILY_INET = 1;
 
@@ -22,8 +24,17 @@ export function addToSet(namespacePath: string, table: string, set: string, key:
   commit(namespacePath, [message(NEW_ELEMENT, NLM_F_ACK | NLM_F_CREATE, ...parts)]);
 }
 
-/** Makes the changes in one transaction. Each must have NLM_F_ACK. */
-export function commit(namespacePath: string, changes: readonly Buffer[]): void {
+/** Deletes a table of the family inet, if it exists. */
+export function deleteTable(namespacePath: string, table: string): void {
+  const deletion = message(DELETE_TABLE, NLM_F_ACK, Buffer.from([FAMILY_INET, 0, 0, 0]), text(1, table));
+  commit(namespacePath, [deletion], constants.errno.ENOENT);
+}
+
+/**
+ * Makes the changes in one transaction. Each must have NLM_F_ACK.
+ * @param harmless an errno that is no failure
+ */
+export function commit(namespacePath: string, changes: readonly Buffer[], harmless = 0): void {
   const batch = Buffer.from([0, 0, 0, NFTABLES]);
   const descriptor = openNetlinkIn(namespacePath, NETLINK_NETFILTER);
   try {
@@ -33,7 +44,7 @@ export function commit(namespacePath: string, changes: readonly Buffer[]): void 
     );
     for (const _ of changes) {
       const errno = acknowledgement(descriptor);
-      if (errno !== 0)
+      if (errno !== 0 && errno !== harmless)
         throw new GodwitError("internal", `the kernel refused a change of nftables: errno ${errno}`);
     }
   } finally {

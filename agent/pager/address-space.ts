@@ -38,6 +38,8 @@ export class AddressSpace implements Disposable {
   readonly #isForked: boolean;
   /** Where the process will probably access its memory first. */
   #likely: readonly AddressRange[];
+  /** Whether the last page that was prefetched had a mapping. */
+  #isMapped = false;
   #waiting = new Set<number>();
   /** Address at which filling continues. */
   #cursor = 0;
@@ -189,8 +191,13 @@ export class AddressSpace implements Disposable {
     const [likely, ...others] = this.#likely;
     if (likely === undefined) return "done";
     const range = this.#pending.next(likely.start, BLOCK_PAGES, this.dump.present);
-    if (range !== undefined && range.start >= likely.start && range.start < likely.end)
-      return this.#place({ ...range, end: Math.min(range.end, likely.end) }).outcome;
+    if (range !== undefined && range.start >= likely.start && range.start < likely.end) {
+      // CRIU hands over a process long before it has moved its mappings into place. One page is enough to find that out.
+      const end = this.#isMapped ? Math.min(range.end, likely.end) : range.start + PAGE_BYTES;
+      const { outcome } = this.#place({ ...range, end });
+      this.#isMapped = outcome !== "nowhere";
+      return outcome;
+    }
     this.#likely = others;
     return "done";
   }

@@ -45,6 +45,8 @@ const RESTORE_FINISHED = 0x5253_5446;
 
 /** Pause before a failed attempt is repeated. */
 const PAUSE_MS = 1;
+/** Limits the attempts to prefetch for processes that CRIU is still building, because they take the cores from it. */
+const TRIES_EACH_MS = 3;
 /**
  * Share of the dump that may be in memory twice, in its file and in place, before CRIU has released the
  * container. Above it, only page faults are answered.
@@ -203,9 +205,9 @@ class Pager {
   #anticipate(): number {
     const isAnticipating = (space: AddressSpace): boolean => space.isAnticipating;
     if (this.#isHoarding()) return patienceMs(this.#isAnyAnswerable());
-    return (
-      this.#turn(isAnticipating) ?? patienceMs(this.#isAnyAnswerable() || this.#spaces.some(isAnticipating))
-    );
+    if (this.#turn(isAnticipating) === 0) return 0;
+    if (this.#isAnyAnswerable()) return PAUSE_MS;
+    return this.#spaces.some(isAnticipating) ? Math.ceil(this.#spaces.length / TRIES_EACH_MS) : -1;
   }
 
   /** Fills one block, or tells the agent that none is left. Returns how many milliseconds to wait for events. */
@@ -339,8 +341,8 @@ try {
   isNeeded = isWanted(holder, pager);
   if (isNeeded) {
     pager.open();
-    // The optimizing compiler would take a core from CRIU, and gains little where most of the time is the kernel's.
-    setFlagsFromString("--no-turbofan");
+    // The optimizing compilers would take a core from CRIU, and gain little where most of the time is the kernel's.
+    setFlagsFromString("--no-turbofan --no-maglev");
     pager.run();
     rmSync(`${folder}/${FILLING_FILE}`, { force: true });
   }

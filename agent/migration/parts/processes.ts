@@ -67,9 +67,9 @@ export class Processes implements Part {
         keepSettings(runtime.paths.images, pids, atRest.exitCodes, spec.limits?.cpuset, makers),
       ),
     ]);
+    if (isGuest(spec)) saveCgroups(runtime.cgroup.v2Folder, runtime.paths.images);
     await dumped;
     await this.crowd?.complete();
-    if (isGuest(spec)) saveCgroups(runtime.cgroup.v2Folder, runtime.paths.images);
     return {
       containerId: runtime.id,
       criuVersion: host.criuVersion,

@@ -206,9 +206,10 @@ export class PageStore implements Disposable {
     if (!isFrozen) this.#superseded.giveBackAbove(knownBytes * SUPERSEDED_SHARE);
     // Write the pagemaps early for small memory, which CRIU restores without the pager, and for small processes, which
     // probably share much of theirs. Writing a file per process and round later would lengthen the blackout.
+    // A round that ends in the freeze continues the lists that were begun, while CRIU is still dumping.
     const isSmall = knownBytes < FILL_LATER_FROM_BYTES;
     for (const [space, { known }] of this.#image.spaces)
-      if (isSmall || (!isFrozen && pagesOf(known) * PAGE_BYTES < FILL_LATER_FROM_BYTES))
+      if (isSmall || (isFrozen ? this.#listed.has(space) : pagesOf(known) * PAGE_BYTES < FILL_LATER_FROM_BYTES))
         this.#listRounds(space);
   }
 

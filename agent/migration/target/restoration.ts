@@ -121,7 +121,6 @@ export class Restoration implements AsyncDisposable {
     const { partialStderr, partialStdout, stderrPipe, stdoutPipe } = this.#description;
     const { admission, pipes, session } = this.#place;
     this.#writePlan();
-    if (isGuest(record.spec)) shareDump(runtime.paths.images);
     // Check this before CRIU may have to wait for a page that nobody sends any more.
     signal.throwIfAborted();
     signal.addEventListener("abort", this.#abort, { once: true });
@@ -155,9 +154,11 @@ export class Restoration implements AsyncDisposable {
         onResuming: () => pause("resuming"),
       }),
     );
-    // CRIU reads the dump meanwhile. It waits for this process before it opens any file of the container.
-    if (isGuest(record.spec))
+    // CRIU reads the dump meanwhile. It waits for this process before it starts the container's first task.
+    if (isGuest(record.spec)) {
+      shareDump(runtime.paths.images);
       this.#enterCgroups = restoreCgroups(runtime.cgroup.v2Folder, runtime.paths.images);
+    }
     await this.#criu.until("restored");
   }
 

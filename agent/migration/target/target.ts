@@ -279,8 +279,8 @@ async function restoreDump(
  * Lets the container close connections again, once it runs. Returns how many connections were reset because
  * the move had cut them off.
  */
-export async function releaseNetwork(runtime: ContainerRuntime): Promise<number> {
-  await releaseClosings(runtime.attachment);
+export function releaseNetwork(runtime: ContainerRuntime): number {
+  releaseClosings(runtime.attachment);
   return resetCutOff(runtime.paths.images, runtime.attachment.namespacePath);
 }
 

@@ -1,6 +1,9 @@
 /** Keeps the connections of a container open while it is being restored. */
 
-import { mustRun, runCommand } from "../../../shared/programs/command.ts";
+import { existsSync } from "node:fs";
+
+import { mustRun } from "../../../shared/programs/command.ts";
+import { deleteTable } from "../../native/nftables.ts";
 import type { Attachment } from "./attachment.ts";
 
 const TABLE = "godwit-arrival";
@@ -30,7 +33,7 @@ export async function holdClosings(attachment: Attachment): Promise<void> {
   });
 }
 
-/** Removes the rules of `holdClosings`. Idempotent. */
-export async function releaseClosings(attachment: Attachment): Promise<void> {
-  await runCommand("ip", ["netns", "exec", attachment.namespace, "nft", "delete", "table", "inet", TABLE]);
+/** Removes the rules of `holdClosings`. Idempotent. It starts no program, because clients are waiting for their answers. */
+export function releaseClosings({ namespacePath }: Attachment): void {
+  if (existsSync(namespacePath)) deleteTable(namespacePath, TABLE);
 }

@@ -311,7 +311,7 @@ export class IncomingMigration {
 
   async #settleImage(): Promise<void> {
     const { runtime, logger } = this.#container;
-    const cutOff = await releaseNetwork(runtime);
+    const cutOff = releaseNetwork(runtime);
     if (cutOff > 0) logger.warn({ connections: cutOff }, "reset connections that did not survive the move");
     if (!(await isFilled(runtime, this.#lifetime.signal)) && !this.#isLost) {
       // The container has read no wrong data, since its accesses to the missing pages are still blocked. But

@@ -120,8 +120,8 @@ export async function restoreImage(inputs: TargetInputs): Promise<InitProcess> {
   return copy.init;
 }
 
-export async function releaseNetwork(): Promise<void> {
-  await Promise.resolve();
+export function releaseNetwork(): number {
+  return 0;
 }
 export function stopFilling(): void {
   // There is nothing to stop: filling memory ends with the container.
