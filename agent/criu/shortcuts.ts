@@ -45,7 +45,7 @@ export function logMissed(logger: Logger, shortcut: string, why: string): void {
   logger.info({ shortcut }, `a shortcut does not apply, so the move takes longer: ${why}`);
 }
 
-/** Logs what agent/c/criu/shortcuts/switches.c has noted during a dump. */
+/** Logs what agent/c/criu/shortcuts/switches.c has noted during a dump or a restore. */
 export function logMissedIn(logger: Logger, imagesDir: string): void {
   for (const [, shortcut = "", why = ""] of readText(`${imagesDir}/godwit-shortcuts.log`).matchAll(
     /^([\w-]+),(.*)$/gm,

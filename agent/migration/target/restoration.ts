@@ -9,6 +9,7 @@ import { MigrationPhase } from "../../../proto/gen/godwit/v1/agent.ts";
 import { CheckpointDescription } from "../../../proto/gen/godwit/v1/stream.ts";
 import { EXTERNAL_NETNS, restore } from "../../criu/criu.ts";
 import { markResumption } from "../../criu/resumption.ts";
+import { logMissedIn } from "../../criu/shortcuts.ts";
 import { hasCrowd } from "../crowd/crowd-note.ts";
 import { completeVdsos } from "../../criu/vdso.ts";
 import { type FilledSegments, writePlan } from "../../criu/restore-plan.ts";
@@ -257,6 +258,7 @@ export class Restoration implements AsyncDisposable {
       { migration: migrationId, heldPackets: this.#heldPackets },
       "the container is running here",
     );
+    logMissedIn(host.logger, runtime.paths.images);
     await host.runc.adoptInit(runtime.id, this.init.pid, this.init.startTicks, runtime.paths.rootfs);
     await runtime.applyLimits(record.spec);
     return this.init;

@@ -11,6 +11,7 @@
  */
 #define _GNU_SOURCE
 #include <stdio.h>
+#include <sys/auxv.h>
 #include <sys/mman.h>
 
 #include "../dump-file.h"
@@ -72,13 +73,15 @@ static void spare_provisional_places(const struct layout *layout, pid_t pid)
 		return;
 	/* Skip the header message. Mappings and runs of pages are both sorted by address. */
 	int has_run = next_message(&pagemap, run) && next_message(&pagemap, run);
-	for (size_t at = 0, spared = 0; at < layout->count && spared < MAX_IN_PLACE; at += 1) {
+	for (size_t at = 0, spared = 0; at < layout->count; at += 1) {
 		while (has_run && run[RUN_ADDRESS] + run[RUN_PAGES] * PAGE <= START(layout, at))
 			has_run = next_message(&pagemap, run);
 		if (STATUS(layout, at) != (REGULAR | FILE_PRIVATE) || (has_run && run[RUN_ADDRESS] < END(layout, at)))
 			continue;
-		STATUS(layout, at) = REGULAR | FILE_SHARED | NO_PROT_WRITE;
-		spared += 1;
+		if (spared++ < MAX_IN_PLACE)
+			STATUS(layout, at) = REGULAR | FILE_SHARED | NO_PROT_WRITE;
+		else
+			does_not_apply_in(dump_folder, IN_PLACE, "a process has very many mappings of files");
 	}
 	free(pagemap.data);
 }
@@ -90,6 +93,9 @@ static void note_gap(const struct layout *layout)
 		if (END(layout, at) + WIDE_GAP > end)
 			end = END(layout, at) + WIDE_GAP;
 	gaps_end = end > gaps_end ? end : gaps_end;
+	/* CRIU's program is its lowest mapping. */
+	if (is_on(OWN_MAPS) && gaps_end > getauxval(AT_PHDR))
+		does_not_apply_in(dump_folder, OWN_MAPS, "a process has no wide gap at low addresses");
 }
 
 void *protobuf_c_message_unpack(const void *kind, void *allocator, size_t bytes, const uint8_t *data)

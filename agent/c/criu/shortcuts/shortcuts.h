@@ -19,6 +19,8 @@ enum shortcut { SHORT_SMAPS, EPOLL, WAITS, ANSWERS, SCAN, CONNTRACK, MAPPED_FILE
 int is_on(enum shortcut shortcut);
 /* Only the first reason for each shortcut is noted. */
 void does_not_apply(enum shortcut shortcut, const char *why);
+/* A CRIU that restores has to name the dump's folder, because it has entered the container's root. */
+void does_not_apply_in(int folder, enum shortcut shortcut, const char *why);
 
 /* Tells dump files from container files of the same name: CRIU opens the latter relative to the container's root. */
 int is_dump_folder(int folder);

@@ -3,13 +3,14 @@
  * apply, a line in the dump's folder says so, which the agent logs. agent/criu/shortcuts.ts has the names.
  */
 #define _GNU_SOURCE
+#include <fcntl.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <unistd.h>
 
 #include "shortcuts.h"
 
-/* CRIU works in the folder of the dump. */
 #define LOG "godwit-shortcuts.log"
 
 static const char *const names[] = { [SHORT_SMAPS] = "smaps,", [EPOLL] = "epoll,", [WAITS] = "waits,",
@@ -29,13 +30,20 @@ int is_on(enum shortcut shortcut)
 	return (off >> shortcut & 1) == 0;
 }
 
-void does_not_apply(enum shortcut shortcut, const char *why)
+void does_not_apply_in(int folder, enum shortcut shortcut, const char *why)
 {
 	static int said;
-	FILE *log = said >> shortcut & 1 || getenv("GODWIT_ROOT") == NULL ? NULL : fopen(LOG, "ae");
+	const int log = said >> shortcut & 1 ? -1 : openat(folder, LOG, O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC, 0600);
 	said |= 1 << shortcut;
-	if (log == NULL)
+	if (log < 0)
 		return;
-	fprintf(log, "%s%s\n", names[shortcut], why);
-	fclose(log);
+	dprintf(log, "%s%s\n", names[shortcut], why);
+	close(log);
+}
+
+void does_not_apply(enum shortcut shortcut, const char *why)
+{
+	/* A CRIU that dumps works in the folder of the dump. */
+	if (getenv("GODWIT_ROOT") != NULL)
+		does_not_apply_in(AT_FDCWD, shortcut, why);
 }
