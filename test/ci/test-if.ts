@@ -19,3 +19,6 @@ export const testIf =
       { ...(timeout !== undefined && { timeout }), ...(!canRun && { skip: true, meta: { skipReason } }) },
       body,
     );
+
+/** Declares a test that takes half a minute or more, and whose feature has a shorter test as well. */
+export const longTest = testIf(process.env["GODWIT_LONG"] === "1", "it is long: npm run test:all runs it");

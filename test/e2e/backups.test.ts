@@ -15,6 +15,7 @@ import { tmpdir } from "node:os";
 
 import { expect, onTestFinished, test } from "vitest";
 
+import { longTest } from "../ci/test-if.ts";
 import { TestCluster, until } from "./cluster.ts";
 import { FS } from "./volume-kind.ts";
 
@@ -90,7 +91,7 @@ test("a snapshot has the files and volumes of one moment, for a clone and for go
   expect(await until("it to run", () => cluster.sh("db", "ls /etc/later /data/count"))).toContain("later");
 });
 
-test("a backup outlives its cluster, and one that fails says so and leaves nothing", async () => {
+longTest("a backup outlives its cluster, and one that fails says so and leaves nothing", async () => {
   const safe = mkdtempSync(`${tmpdir()}/godwit-backups-`);
   onTestFinished(() => rmSync(safe, { recursive: true }));
   const copyRepository = (from: string, to: string): void => {

@@ -8,6 +8,7 @@ import { readFileSync } from "node:fs";
 import { afterAll, afterEach, beforeAll, beforeEach, expect, onTestFinished, test } from "vitest";
 
 import type { MigrationInfo } from "../../proto/gen/godwit/v1/api.ts";
+import { longTest } from "../ci/test-if.ts";
 import { TestCluster, until } from "./cluster.ts";
 import { slowLinkTo } from "./slow-link.ts";
 
@@ -147,7 +148,7 @@ test("a move records its forecast beside the actual figures", async () => {
   expect(cpuMillis("n2")).toBe(800);
 });
 
-test("a container that writes faster than the link sends is slowed down until it has moved", async () => {
+longTest("a container that writes faster than the link sends is slowed down until it has moved", async () => {
   await slowDownLink();
   const moving = cluster.cli(["move", "writer", "n2", "--blackout-budget", "1800ms", "-o", "json"]);
   const { id: migration } = await running();

@@ -5,6 +5,7 @@ import { statSync } from "node:fs";
 
 import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
 
+import { longTest } from "../ci/test-if.ts";
 import { TestCluster, until } from "./cluster.ts";
 import { PYTHON_IMAGE, workloadCommand } from "./workload-program.ts";
 
@@ -67,7 +68,7 @@ test("a full container moves and restarts, its quota changes while it runs, and 
   await until("its loop devices to go", () => !execFileSync("losetup").toString().includes(id));
 });
 
-test("a container gets its first quota at a restart, and keeps its files", async () => {
+longTest("a container gets its first quota at a restart, and keeps its files", async () => {
   await run("later", "--system");
   await cluster.sh("later", "rm /bin/vi; rm -r /var; mkdir /var; echo kept >/var/file; chown 33 /var/file");
   expect(await refusal("update later --disk 1m")).toContain("--restart");
@@ -100,7 +101,7 @@ test("a checkpoint of a container with a quota is restored, and the replaced fil
   await untilFree("saved", 20);
 });
 
-test("open, locked, mapped and watched files move with a quota, too", async () => {
+longTest("open, locked, mapped and watched files move with a quota, too", async () => {
   await cluster.must("image", "import", "python", PYTHON_IMAGE);
   for (const [group, ...kinds] of [
     ["files", "deleted_but_open", "open_name_removed", "replaced_while_open", "locks", "attributes_of_files"],

@@ -10,6 +10,7 @@ import { dirname } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 
 import { RedisClient } from "../demo/client-process.ts";
+import { longTest } from "../ci/test-if.ts";
 import { type MoveRow, REDIS_COMMAND, REDIS_IMAGE, redisClientArgv, TestCluster, until } from "./cluster.ts";
 
 const PYTHON_IMAGE = `${dirname(REDIS_IMAGE)}/python.tar`;
@@ -152,29 +153,47 @@ describe("maintenance of nodes", () => {
     await cluster.must("rm", "-f", "b");
   });
 
-  test("rolling maintenance handles one node after the other, and stops at the first failure", async () => {
-    const folder = await mkdtemp(`${tmpdir()}/godwit-maintenance-`);
-    try {
-      const script = `echo "$GODWIT_NODE $1" >> ${folder}/done`;
-      const said = await cluster.must(
-        ...["maintenance", "run", "-o", "json", "--nodes", "n1,n2", "--", "sh", "-c", script, "sh", "{node}"],
+  longTest(
+    "rolling maintenance handles one node after the other, and stops at the first failure",
+    async () => {
+      const folder = await mkdtemp(`${tmpdir()}/godwit-maintenance-`);
+      try {
+        const script = `echo "$GODWIT_NODE $1" >> ${folder}/done`;
+        const said = await cluster.must(
+          ...[
+            "maintenance",
+            "run",
+            "-o",
+            "json",
+            "--nodes",
+            "n1,n2",
+            "--",
+            "sh",
+            "-c",
+            script,
+            "sh",
+            "{node}",
+          ],
+        );
+        const reports = JSON.parse(said) as { node: string; state: string }[];
+        expect(reports).toMatchObject([
+          { node: "n1", state: "done", evacuated: { state: "drained" }, returned: { state: "returned" } },
+          { node: "n2", state: "done", command: { exitCode: 0 } },
+        ]);
+        expect(readFileSync(`${folder}/done`, "utf8")).toBe("n1 n1\nn2 n2\n");
+        expect(await on("a")).toBe("n1");
+      } finally {
+        await rm(folder, { recursive: true });
+      }
+      const failed = await cluster.cli(["maintenance", "run", "--nodes", "n1,n2", "--command", "false"]);
+      expect(failed.code).toBe(1);
+      expect(failed.stderr).toMatch(
+        /^godwit: n1: the command ended with exit code 1 .*godwit node return n1/,
       );
-      const reports = JSON.parse(said) as { node: string; state: string }[];
-      expect(reports).toMatchObject([
-        { node: "n1", state: "done", evacuated: { state: "drained" }, returned: { state: "returned" } },
-        { node: "n2", state: "done", command: { exitCode: 0 } },
-      ]);
-      expect(readFileSync(`${folder}/done`, "utf8")).toBe("n1 n1\nn2 n2\n");
+      expect(await nodeRow("n1")).toMatchObject({ state: "drained" });
+      expect(await nodeRow("n2")).toMatchObject({ state: "ready" });
+      await cluster.must("node", "return", "n1");
       expect(await on("a")).toBe("n1");
-    } finally {
-      await rm(folder, { recursive: true });
-    }
-    const failed = await cluster.cli(["maintenance", "run", "--nodes", "n1,n2", "--command", "false"]);
-    expect(failed.code).toBe(1);
-    expect(failed.stderr).toMatch(/^godwit: n1: the command ended with exit code 1 .*godwit node return n1/);
-    expect(await nodeRow("n1")).toMatchObject({ state: "drained" });
-    expect(await nodeRow("n2")).toMatchObject({ state: "ready" });
-    await cluster.must("node", "return", "n1");
-    expect(await on("a")).toBe("n1");
-  });
+    },
+  );
 });

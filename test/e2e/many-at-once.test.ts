@@ -1,7 +1,8 @@
 /** Tests a host with more concurrent moves than its agent has threads for blocking calls. */
 
-import { afterAll, beforeAll, expect, test } from "vitest";
+import { afterAll, beforeAll, expect } from "vitest";
 
+import { longTest } from "../ci/test-if.ts";
 import { REDIS_COMMAND, TestCluster } from "./cluster.ts";
 
 const MANY = 12;
@@ -25,7 +26,7 @@ afterAll(async () => {
   await cluster[Symbol.asyncDispose]();
 });
 
-test("a drain moves all containers of a host live at the same time, and back again", async () => {
+longTest("a drain moves all containers of a host live at the same time, and back again", async () => {
   for (const [from, to] of [
     ["n1", "n2"],
     ["n2", "n1"],

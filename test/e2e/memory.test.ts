@@ -4,6 +4,7 @@ import { setTimeout as delay } from "node:timers/promises";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 
 import { RedisClient } from "../demo/client-process.ts";
+import { longTest } from "../ci/test-if.ts";
 import { type MoveRow, REDIS_COMMAND, redisClientArgv, TestCluster, until } from "./cluster.ts";
 import { PYTHON_IMAGE } from "./workload-program.ts";
 
@@ -28,50 +29,53 @@ describe("an agent that moves 1 GB", () => {
     await cluster[Symbol.asyncDispose]();
   });
 
-  test("holds little of it on either host, and frees the dump while the container is restored", async () => {
-    await cluster.must("run", "--node", "n1", "--memory", "2g", "big", "redis", "--", ...REDIS_COMMAND);
-    const { address, id } = await cluster.container("big");
-    await using client = new RedisClient(redisClientArgv(cluster, "n2", address));
-    await client.fill(1024);
-    await client.mark();
-    const pids = await Promise.all(["n1", "n2"].map((node) => cluster.dev.node(node).agentPid()));
-    const agents = pids.map((pid) => ({ pid, before: residentBytes(pid), highest: 0 }));
-    let most = 0;
-    let moving = true;
-    const watching = (async () => {
-      while (moving) {
-        for (const agent of agents) agent.highest = Math.max(agent.highest, residentBytes(agent.pid));
-        most = Math.max(
-          most,
-          imageBytes(cluster, "n2", id, pids[1] ?? 0) + containerBytes(cluster, "n2", id),
-        );
-        await delay(10);
+  longTest(
+    "holds little of it on either host, and frees the dump while the container is restored",
+    async () => {
+      await cluster.must("run", "--node", "n1", "--memory", "2g", "big", "redis", "--", ...REDIS_COMMAND);
+      const { address, id } = await cluster.container("big");
+      await using client = new RedisClient(redisClientArgv(cluster, "n2", address));
+      await client.fill(1024);
+      await client.mark();
+      const pids = await Promise.all(["n1", "n2"].map((node) => cluster.dev.node(node).agentPid()));
+      const agents = pids.map((pid) => ({ pid, before: residentBytes(pid), highest: 0 }));
+      let most = 0;
+      let moving = true;
+      const watching = (async () => {
+        while (moving) {
+          for (const agent of agents) agent.highest = Math.max(agent.highest, residentBytes(agent.pid));
+          most = Math.max(
+            most,
+            imageBytes(cluster, "n2", id, pids[1] ?? 0) + containerBytes(cluster, "n2", id),
+          );
+          await delay(10);
+        }
+      })();
+      let move: MoveRow;
+      try {
+        move = await cluster.json<MoveRow>("move", "big", "n2", "--no-verify");
+        await until("its memory to be all in place", () => imageBytes(cluster, "n2", id, pids[1] ?? 0) === 0);
+      } finally {
+        moving = false;
+        await watching;
       }
-    })();
-    let move: MoveRow;
-    try {
-      move = await cluster.json<MoveRow>("move", "big", "n2", "--no-verify");
-      await until("its memory to be all in place", () => imageBytes(cluster, "n2", id, pids[1] ?? 0) === 0);
-    } finally {
-      moving = false;
-      await watching;
-    }
-    expect(move.state).toBe("finished");
-    expect(move.memoryBytes).toBeGreaterThan(1024 * 1024 * 1024);
-    expect(await client.mark()).toMatchObject({ connections: 1, wrong: 0, lost: 0 });
-    const sizes = agents
-      .map(({ before, highest }) => `${before >> 20} to ${highest >> 20} MiB`)
-      .join(" and ");
-    process.stdout.write(
-      `resident memory of the agents: ${sizes}, of container and image: ${(most / 1048576).toFixed(0)} MiB, blackout ${move.blackoutMs.toFixed(0)} ms\n`,
-    );
-    for (const { before, highest } of agents) {
-      expect(before).toBeGreaterThan(0);
-      expect(highest - before).toBeLessThan(move.memoryBytes * MAX_GROWTH);
-    }
-    expect(most).toBeGreaterThan(move.memoryBytes);
-    expect(most).toBeLessThan(move.memoryBytes * MAX_TIMES);
-  });
+      expect(move.state).toBe("finished");
+      expect(move.memoryBytes).toBeGreaterThan(1024 * 1024 * 1024);
+      expect(await client.mark()).toMatchObject({ connections: 1, wrong: 0, lost: 0 });
+      const sizes = agents
+        .map(({ before, highest }) => `${before >> 20} to ${highest >> 20} MiB`)
+        .join(" and ");
+      process.stdout.write(
+        `resident memory of the agents: ${sizes}, of container and image: ${(most / 1048576).toFixed(0)} MiB, blackout ${move.blackoutMs.toFixed(0)} ms\n`,
+      );
+      for (const { before, highest } of agents) {
+        expect(before).toBeGreaterThan(0);
+        expect(highest - before).toBeLessThan(move.memoryBytes * MAX_GROWTH);
+      }
+      expect(most).toBeGreaterThan(move.memoryBytes);
+      expect(most).toBeLessThan(move.memoryBytes * MAX_TIMES);
+    },
+  );
 });
 
 /** Three children share 64 MB with their parent, and have 32 MB each of their own. They check both for ever. */

@@ -12,6 +12,7 @@ import {
   moveUnderLoad,
 } from "../programs/program.ts";
 import { workload } from "../programs/workload.ts";
+import { longTest } from "../ci/test-if.ts";
 import { TestCluster, until } from "./cluster.ts";
 
 const CONNECTIONS = 8;
@@ -26,7 +27,7 @@ describe("real programs, moved five times round three hosts under load", () => {
     await cluster[Symbol.asyncDispose]();
   });
 
-  test("memcached: every connection kept, every key right", async () => {
+  longTest("memcached: every connection kept, every key right", async () => {
     await cluster.must(
       ...["run", "--node", "n1", "--memory", "128m", "-u", "memcache", "mc", "memcached", "--"],
       ...["memcached", "-m", "64", "-t", "4"],
@@ -37,7 +38,7 @@ describe("real programs, moved five times round three hosts under load", () => {
     await cluster.must("rm", "-f", "mc");
   });
 
-  test("a Python server of forked workers: every connection kept, every answer right", async () => {
+  longTest("a Python server of forked workers: every connection kept, every answer right", async () => {
     await cluster.must(
       ...["run", "--node", "n1", "--memory", "256m", "-u", "nobody", "py", "python", "--"],
       ...["python3", "-c", workload("server.py")],

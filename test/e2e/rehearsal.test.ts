@@ -9,6 +9,7 @@ import { dirname } from "node:path";
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
 
 import { RedisClient } from "../demo/client-process.ts";
+import { longTest } from "../ci/test-if.ts";
 import { type MoveRow, REDIS_COMMAND, REDIS_IMAGE, redisClientArgv, TestCluster, until } from "./cluster.ts";
 
 const PYTHON_IMAGE = `${dirname(REDIS_IMAGE)}/python.tar`;
@@ -62,40 +63,43 @@ describe("a rehearsal of the dump", () => {
       .map((line) => (JSON.parse(line) as { rehearsal: Rehearsal }).rehearsal);
   }
 
-  test("finds a blocker that is on no list before anybody moves the container, until it is gone", async () => {
-    onTestFinished(async () => void (await cluster.cli(["rm", "-f", "listener"])));
-    const where = ["--node", "n1", "--memory", "64m"];
-    await cluster.must("run", ...where, "listener", "python", "--", "python3", "-c", LISTENER);
-    const [blocker] = await until(
-      "the obstacle to be found",
-      async () => {
-        const found = await blockersOf("listener");
-        return found.length > 0 && found;
-      },
-      FOUND_MS,
-    );
-    expect(blocker?.kind).toBe("criu");
-    expect(blocker?.reason).toMatch(/^CRIU cannot checkpoint it: .*nameless/);
-    expect(await cluster.must("ps")).toMatch(/^listener .* criu$/m);
-    const refused = await cluster.cli(["move", "listener", "n2"]);
-    expect(refused.code).toBe(3);
-    expect(refused.stderr).toContain(blocker?.reason);
-    expect(await cluster.json("migrations", "--container", "listener")).toEqual([]);
-    await cluster.sh("listener", "touch /let-go");
-    await until("it to be gone", async () => (await blockersOf("listener")).length === 0, FOUND_MS);
-    expect(await cluster.json<MoveRow>("move", "listener", "n2")).toMatchObject({ state: "finished" });
+  longTest(
+    "finds a blocker that is on no list before anybody moves the container, until it is gone",
+    async () => {
+      onTestFinished(async () => void (await cluster.cli(["rm", "-f", "listener"])));
+      const where = ["--node", "n1", "--memory", "64m"];
+      await cluster.must("run", ...where, "listener", "python", "--", "python3", "-c", LISTENER);
+      const [blocker] = await until(
+        "the obstacle to be found",
+        async () => {
+          const found = await blockersOf("listener");
+          return found.length > 0 && found;
+        },
+        FOUND_MS,
+      );
+      expect(blocker?.kind).toBe("criu");
+      expect(blocker?.reason).toMatch(/^CRIU cannot checkpoint it: .*nameless/);
+      expect(await cluster.must("ps")).toMatch(/^listener .* criu$/m);
+      const refused = await cluster.cli(["move", "listener", "n2"]);
+      expect(refused.code).toBe(3);
+      expect(refused.stderr).toContain(blocker?.reason);
+      expect(await cluster.json("migrations", "--container", "listener")).toEqual([]);
+      await cluster.sh("listener", "touch /let-go");
+      await until("it to be gone", async () => (await blockersOf("listener")).length === 0, FOUND_MS);
+      expect(await cluster.json<MoveRow>("move", "listener", "n2")).toMatchObject({ state: "finished" });
 
-    // The container has been dumped successfully, so it is not rehearsed again until a move is refused.
-    await cluster.sh("listener", "rm /let-go");
-    await until("it to listen again", async () => {
-      const said = await cluster.must("logs", "listener");
-      return said.split("\n").filter((line) => line === "listening").length === 2;
-    });
-    const failed = await cluster.cli(["move", "listener", "n3"]);
-    expect(failed.code).not.toBe(0);
-    expect(failed.stderr).toContain(blocker?.reason);
-    await until("MOVABLE to say so", async () => (await blockersOf("listener")).length > 0, FOUND_MS);
-  });
+      // The container has been dumped successfully, so it is not rehearsed again until a move is refused.
+      await cluster.sh("listener", "rm /let-go");
+      await until("it to listen again", async () => {
+        const said = await cluster.must("logs", "listener");
+        return said.split("\n").filter((line) => line === "listening").length === 2;
+      });
+      const failed = await cluster.cli(["move", "listener", "n3"]);
+      expect(failed.code).not.toBe(0);
+      expect(failed.stderr).toContain(blocker?.reason);
+      await until("MOVABLE to say so", async () => (await blockersOf("listener")).length > 0, FOUND_MS);
+    },
+  );
 
   test("is not noticed by redis under load, which can move afterwards", async () => {
     onTestFinished(async () => void (await cluster.cli(["rm", "-f", "cache"])));

@@ -5,6 +5,7 @@
 import { afterAll, beforeAll, expect, test } from "vitest";
 
 import { RedisClient } from "../demo/client-process.ts";
+import { longTest } from "../ci/test-if.ts";
 import {
   type ContainerRow,
   type MoveRow,
@@ -49,53 +50,56 @@ test("status lists all schedulers, and each of their addresses leads to the lead
     expect(await cluster.cli(["--api", api, "node", "ls", "-o", "json"])).toMatchObject({ code: 0 });
 });
 
-test("no container is lost when the leader and a nats-server are killed during a move and several starts", async () => {
-  await cluster.must("run", "--node", "n1", "--memory", "256m", "cache", "redis", "--", ...REDIS_COMMAND);
-  const [{ address, id } = { address: "", id: "" }] = await cluster.json<ContainerRow[]>("ps");
-  await using client = new RedisClient(redisClientArgv(cluster, "n2", address));
-  await client.fill(100);
-  await client.mark();
+longTest(
+  "no container is lost when the leader and a nats-server are killed during a move and several starts",
+  async () => {
+    await cluster.must("run", "--node", "n1", "--memory", "256m", "cache", "redis", "--", ...REDIS_COMMAND);
+    const [{ address, id } = { address: "", id: "" }] = await cluster.json<ContainerRow[]>("ps");
+    await using client = new RedisClient(redisClientArgv(cluster, "n2", address));
+    await client.fill(100);
+    await client.mark();
 
-  const { epoch, leader, servers } = await status();
-  const names = ["a", "b", "c", "d"];
-  const running = Promise.all(
-    names.map((name) => cluster.cli(["run", "--memory", "32m", name, "redis", "--", "sleep", "100000"])),
-  );
-  const moving = cluster.cli(["move", "cache", "n2", "-o", "json"]);
-  await until("the move to begin", async () => {
-    const all = await cluster.json<MoveRow[]>("migrations");
-    return all.some((one) => one.state === "running");
-  });
-  await Promise.all([
-    cluster.dev.killApi(processOf(leader)),
-    cluster.dev.killNats(servers.find((server) => server.leads)?.name),
-  ]);
+    const { epoch, leader, servers } = await status();
+    const names = ["a", "b", "c", "d"];
+    const running = Promise.all(
+      names.map((name) => cluster.cli(["run", "--memory", "32m", name, "redis", "--", "sleep", "100000"])),
+    );
+    const moving = cluster.cli(["move", "cache", "n2", "-o", "json"]);
+    await until("the move to begin", async () => {
+      const all = await cluster.json<MoveRow[]>("migrations");
+      return all.some((one) => one.state === "running");
+    });
+    await Promise.all([
+      cluster.dev.killApi(processOf(leader)),
+      cluster.dev.killNats(servers.find((server) => server.leads)?.name),
+    ]);
 
-  expect((await running).map(({ code, stderr }) => [code, stderr])).toEqual(names.map(() => [0, ""]));
-  const moved = await moving;
-  const row = JSON.parse(moved.stdout) as MoveRow;
-  expect(["finished", "aborted"]).toContain(row.state);
-  const home = row.state === "finished" ? "n2" : "n1";
-  await until(`exactly one running copy, on ${home}`, () => cluster.runningOn(id).join() === home);
-  const rows = await cluster.json<ContainerRow[]>("ps");
-  expect(rows.map(({ name, restarts, state }) => [name, state, restarts])).toEqual(
-    [...names, "cache"].toSorted().map((name) => [name, "running", 0]),
-  );
-  expect(await client.mark()).toMatchObject({ connections: 1, wrong: 0, lost: 0, error: "" });
-  const after = await status();
-  expect(after.leader).not.toBe(leader);
-  expect(after.epoch).toBeGreaterThan(epoch);
+    expect((await running).map(({ code, stderr }) => [code, stderr])).toEqual(names.map(() => [0, ""]));
+    const moved = await moving;
+    const row = JSON.parse(moved.stdout) as MoveRow;
+    expect(["finished", "aborted"]).toContain(row.state);
+    const home = row.state === "finished" ? "n2" : "n1";
+    await until(`exactly one running copy, on ${home}`, () => cluster.runningOn(id).join() === home);
+    const rows = await cluster.json<ContainerRow[]>("ps");
+    expect(rows.map(({ name, restarts, state }) => [name, state, restarts])).toEqual(
+      [...names, "cache"].toSorted().map((name) => [name, "running", 0]),
+    );
+    expect(await client.mark()).toMatchObject({ connections: 1, wrong: 0, lost: 0, error: "" });
+    const after = await status();
+    expect(after.leader).not.toBe(leader);
+    expect(after.epoch).toBeGreaterThan(epoch);
 
-  await cluster.dev.startDead();
-  await until("all to be there again", async () => {
-    const now = await status();
-    return now.schedulers.every((one) => one.role !== "silent") && now.servers.every((one) => one.current);
-  });
-  expect(await cluster.json<MoveRow>("move", "cache", home === "n1" ? "n2" : "n1")).toMatchObject({
-    state: "finished",
-  });
-  expect(await client.mark()).toMatchObject({ connections: 1, wrong: 0, lost: 0, error: "" });
-});
+    await cluster.dev.startDead();
+    await until("all to be there again", async () => {
+      const now = await status();
+      return now.schedulers.every((one) => one.role !== "silent") && now.servers.every((one) => one.current);
+    });
+    expect(await cluster.json<MoveRow>("move", "cache", home === "n1" ? "n2" : "n1")).toMatchObject({
+      state: "finished",
+    });
+    expect(await client.mark()).toMatchObject({ connections: 1, wrong: 0, lost: 0, error: "" });
+  },
+);
 
 test("a paused leader is replaced, and follows when it continues", async () => {
   const { leader, epoch } = await status();

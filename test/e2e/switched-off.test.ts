@@ -7,6 +7,7 @@ import { afterEach, beforeEach, expect, test } from "vitest";
 import { mustRun } from "../../shared/programs/command.ts";
 import { attachmentOf } from "../../agent/runtime/network/attachment.ts";
 import { RedisClient } from "../demo/client-process.ts";
+import { longTest } from "../ci/test-if.ts";
 import { REDIS_COMMAND, TestCluster, until } from "./cluster.ts";
 import { Outside, PEER, peerIn, runPeer } from "./peers.ts";
 import { PYTHON_IMAGE } from "./workload-program.ts";
@@ -146,7 +147,7 @@ test("the entry address leaves a drained host with its connections", async () =>
   expect(readFileSync(cluster.dev.node("n2").logPath, "utf8")).not.toContain("without the list");
 });
 
-test("the entry address leaves a host that is lost, and that host falls silent", async () => {
+longTest("the entry address leaves a host that is lost, and that host falls silent", async () => {
   await using client = await startEntry();
   // The host stays on the LAN, so only its fence keeps it from answering for the address.
   await killAgent("n1");
@@ -155,7 +156,7 @@ test("the entry address leaves a host that is lost, and that host falls silent",
   await expectUnbroken(client);
 });
 
-test("an IPv6 address of the LAN moves too, and a lost host no longer answers for it", async () => {
+longTest("an IPv6 address of the LAN moves too, and a lost host no longer answers for it", async () => {
   const [address, far, host] = ["fd77::a4d:c8", "fd77::250", "fd77::12"];
   const inOutside = (line: string): Promise<string> => ipIn(outside.namespace, line);
   await inOutside(`addr add ${far}/64 dev eth0 nodad`);
@@ -193,7 +194,7 @@ test("an IPv6 address of the LAN moves too, and a lost host no longer answers fo
   expect(await inOutside(`neigh show to ${address}`)).not.toContain(mac);
 });
 
-test("a download from outside goes on through two moves", async () => {
+longTest("a download from outside goes on through two moves", async () => {
   const app = await runPeer(cluster, "app", "n1");
   await app.ask(`download ${Outside.ADDRESS} 1000000 0.02`);
   for (const node of ["n2", "n3", undefined]) {

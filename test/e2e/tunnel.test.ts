@@ -9,6 +9,7 @@ import { afterEach, beforeEach, expect, test } from "vitest";
 
 import { mustRun } from "../../shared/programs/command.ts";
 import { KEY_LIFE_MS, type TunnelKey } from "../../agent/runtime/network/tunnel-keys.ts";
+import { longTest } from "../ci/test-if.ts";
 import { TestCluster, until } from "./cluster.ts";
 import { Outside, type Peer, runPeer } from "./peers.ts";
 import { PYTHON_IMAGE } from "./workload-program.ts";
@@ -92,7 +93,7 @@ test("encryption is turned on and off, and a key replaced, under a connection th
     await until(`${node} to end WireGuard`, async () => !(await on(node, "ip", "link")).includes("gwwg0"));
 });
 
-test("a download from outside goes on when its container moves behind the encrypted tunnel", async () => {
+longTest("a download from outside goes on when its container moves behind the encrypted tunnel", async () => {
   await Outside.start(cluster);
   await encrypt();
   await client.ask(`download ${Outside.ADDRESS} 1000000 0.02`);
@@ -103,7 +104,7 @@ test("a download from outside goes on when its container moves behind the encryp
   expect(await client.ask("downloaded")).not.toBe("wrong");
 });
 
-test("a path that swallows large packets is found, and kept to with and without encryption", async () => {
+longTest("a path that swallows large packets is found, and kept to with and without encryption", async () => {
   // The hosts' switch drops what is too large for n2's port, and tells nobody.
   const control = cluster.dev.node("n1").netns.replace(/n1$/, "ctl");
   const dropLarge = `table netdev narrow { chain from_n2 {

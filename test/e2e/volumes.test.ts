@@ -5,6 +5,7 @@ import { linkSync, mkdirSync, readFileSync, readdirSync, unlinkSync, writeFileSy
 
 import { afterAll, afterEach, beforeAll, expect, test } from "vitest";
 
+import { longTest } from "../ci/test-if.ts";
 import { type MoveRow, TestCluster, until } from "./cluster.ts";
 import { expectGroupToFollowInMove, expectHolesAndFullVolume, expectTakeOver } from "./replicas.ts";
 import { PYTHON_IMAGE, workloadCommand } from "./workload-program.ts";
@@ -197,37 +198,40 @@ test("a new volume gets the image's files, holds its size, moves when it is full
   expect(await fill()).toBeLessThan(306);
 });
 
-test("a host without room refuses a volume that is moved, imported or cloned to it, and keeps none of it", async () => {
-  const folder = `${cluster.dev.node("n2").dataDir}/volumes`;
-  const onHost = async (...argv: string[]): Promise<string> => {
-    const { code, stderr, stdout } = await cluster.dev.run("n2", argv);
-    if (code !== 0) throw new Error(stderr);
-    return stdout;
-  };
-  await run("large", `--node n1 --volume large:/data:size=200m${FS}`);
-  const sum = await cluster.sh("large", "dd if=/dev/urandom of=/data/big bs=1M count=60; md5sum /data/big");
-  await godwit(`volume export large ${scratch}/large.tar`);
-  // This leaves 24 MiB beside the agent's reserve.
-  await onHost("mount", "-t", "tmpfs", "-o", "size=280m", "small", folder);
-  try {
-    for (const line of [
-      `volume create copy --size 200m --node n2 --from ${scratch}/large.tar`,
-      "clone large twin --node n2",
-      "move large n2",
-    ]) {
-      expect(await refusal(line)).toContain("no room");
-      await until(`n2 to be empty after ${line}`, async () => (await onHost("ls", folder)) === "", 30_000);
+longTest(
+  "a host without room refuses a volume that is moved, imported or cloned to it, and keeps none of it",
+  async () => {
+    const folder = `${cluster.dev.node("n2").dataDir}/volumes`;
+    const onHost = async (...argv: string[]): Promise<string> => {
+      const { code, stderr, stdout } = await cluster.dev.run("n2", argv);
+      if (code !== 0) throw new Error(stderr);
+      return stdout;
+    };
+    await run("large", `--node n1 --volume large:/data:size=200m${FS}`);
+    const sum = await cluster.sh("large", "dd if=/dev/urandom of=/data/big bs=1M count=60; md5sum /data/big");
+    await godwit(`volume export large ${scratch}/large.tar`);
+    // This leaves 24 MiB beside the agent's reserve.
+    await onHost("mount", "-t", "tmpfs", "-o", "size=280m", "small", folder);
+    try {
+      for (const line of [
+        `volume create copy --size 200m --node n2 --from ${scratch}/large.tar`,
+        "clone large twin --node n2",
+        "move large n2",
+      ]) {
+        expect(await refusal(line)).toContain("no room");
+        await until(`n2 to be empty after ${line}`, async () => (await onHost("ls", folder)) === "", 30_000);
+      }
+      await godwit("rm -f large");
+      expect(await refusal("volume move large n2")).toMatch(/large stays on n1: .*no room/);
+      await until("n2 to be empty", async () => (await onHost("ls", folder)) === "", 30_000);
+    } finally {
+      await onHost("umount", "--lazy", folder);
     }
-    await godwit("rm -f large");
-    expect(await refusal("volume move large n2")).toMatch(/large stays on n1: .*no room/);
-    await until("n2 to be empty", async () => (await onHost("ls", folder)) === "", 30_000);
-  } finally {
-    await onHost("umount", "--lazy", folder);
-  }
-  await run("large", "--volume large:/data");
-  expect(await cluster.json("volume", "ls")).toMatchObject([{ name: "large", node: "n1", snapshots: [] }]);
-  expect(await cluster.sh("large", "md5sum /data/big")).toBe(sum);
-});
+    await run("large", "--volume large:/data");
+    expect(await cluster.json("volume", "ls")).toMatchObject([{ name: "large", node: "n1", snapshots: [] }]);
+    expect(await cluster.sh("large", "md5sum /data/big")).toBe(sum);
+  },
+);
 
 test("snapshots move with a volume, are restored and exported, and a tar or a folder is imported", async () => {
   mkdirSync(`${scratch}/old/sub`, { recursive: true });
