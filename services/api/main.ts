@@ -66,6 +66,7 @@ async function run(config: ApiConfig, root: Logger, logger: Logger, stop: AbortS
       provider,
       sealKey: config.sealKey,
       onCall: monitoring?.counted.onCall,
+      onLimited: monitoring?.counted.onLimited,
     });
     let isConnected = true;
     const sources = { scheduler, isConnected: () => isConnected, disks: () => ownDisks(config) };

@@ -17,6 +17,7 @@ import { LeaderGate } from "./leader-gate.ts";
 import { bind } from "./listen.ts";
 import type { HostService } from "./membership/host-service.ts";
 import { AuditWriter } from "./access/audit-writer.ts";
+import { CallLimiter, type OnLimited } from "./access/call-limiter.ts";
 import { Callers, type Door } from "./access/callers.ts";
 import { Guard } from "./access/guard.ts";
 import type { Provider } from "./access/provider.ts";
@@ -67,6 +68,7 @@ export interface ApiOptions {
   readonly sealKey?: string | undefined;
   /** Called after each call, and for each stranger that is refused, whose call is "unknown". */
   readonly onCall?: ((call: string, result: string, ms: number) => void) | undefined;
+  readonly onLimited?: OnLimited | undefined;
 }
 
 export interface Api extends AsyncDisposable {
@@ -123,7 +125,12 @@ export async function startApi(options: ApiOptions): Promise<Api> {
     },
   });
   const audit = new AuditWriter(scheduler, logger);
+  const limiter = new CallLimiter(
+    { projectOf: (name) => scheduler.state().projects[name], onLimited: options.onLimited },
+    stopping.signal,
+  );
   const guard = new Guard({
+    limiter,
     callers,
     audit,
     gate,
@@ -135,6 +142,7 @@ export async function startApi(options: ApiOptions): Promise<Api> {
   const samples = stack.use(new UsageSamples(scheduler, nowMs));
   const overview = new OverviewService(scheduler);
   stack.use(setInterval(() => callers.review(), REVIEW_MS));
+  stack.use(setInterval(() => limiter.review(), REVIEW_MS));
   const balance = new BalanceService(scheduler, connection, nowMs);
   const fetchForecasts = (): void =>
     void balance

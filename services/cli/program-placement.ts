@@ -1,6 +1,7 @@
 /** Flags of the verbs for projects and for the cluster's placement strategy. */
 
 import type { Command } from "commander";
+import { type CallLimits, DEFAULT_CALL_LIMITS } from "../../proto/contract/call-limits.ts";
 import type { SetProjectRequest } from "../../proto/gen/godwit/v1/api.ts";
 import type { OutputFormat } from "./output.ts";
 import { parseBytes, parseCount, parseCpuMillis } from "./quantity.ts";
@@ -13,7 +14,7 @@ interface Common {
   readonly api?: string;
   readonly output: OutputFormat;
 }
-interface ProjectFlags extends Common {
+interface ProjectFlags extends Common, Partial<CallLimits> {
   readonly memory?: number;
   readonly cpus?: number;
   readonly disk?: number;
@@ -64,6 +65,14 @@ function addProjectVerbs(project: Command): void {
     .option("--outbound", "let its containers open connections to the outside (default)")
     .option("--no-outbound", "let none of them do that");
   for (const option of optionsOf(RATE_LIMITS)) set.addOption(option);
+  for (const [flag, what, byDefault] of [
+    ["--call-rate", "calls of the API each second", DEFAULT_CALL_LIMITS.callRate],
+    ["--open-calls", "calls in progress at once", DEFAULT_CALL_LIMITS.openCalls],
+    ["--open-streams", "streams open at once, such as logs and exec", DEFAULT_CALL_LIMITS.openStreams],
+  ] as const)
+    set.option(`${flag} <number>`, `its members' ${what} (at first ${byDefault})`, (text: string) =>
+      parseCount(text, flag),
+    );
   set
     .addOption(outputOption())
     .addOption(apiOption())
@@ -73,6 +82,9 @@ function addProjectVerbs(project: Command): void {
       const request: SetProjectRequest = {
         name,
         ...fromFlags(RATE_LIMITS, self.opts()),
+        callRate: flags.callRate,
+        openCalls: flags.openCalls,
+        openStreams: flags.openStreams,
         ...(flags.memory === undefined ? {} : { memoryBytes: flags.memory }),
         ...(flags.cpus === undefined ? {} : { cpuMillis: flags.cpus }),
         ...(flags.disk === undefined ? {} : { diskBytes: flags.disk }),

@@ -1,6 +1,7 @@
 /** Placement: node labels, projects, the default strategy and preemption. */
 
 import { GodwitError } from "../../../shared/error.ts";
+import type { CallLimits } from "../../../proto/contract/call-limits.ts";
 import { isName } from "../../../proto/contract/ids.ts";
 import { ratesOf, type Rates } from "../../../proto/contract/rates.ts";
 import { Container } from "../../../proto/gen/godwit/v1/log.ts";
@@ -27,8 +28,11 @@ import { events } from "./events.ts";
 
 const NO_LIMITS: ProjectShare = { memoryBytes: 0, cpuMillis: 0, containers: 0, diskBytes: 0 };
 
+/** A limit that is absent has its default. */
+type OwnCallLimits = { readonly [L in keyof CallLimits]?: number | undefined };
+
 /** Resources of all containers of a project together. In limits, 0 means no limit. */
-export interface ProjectShare extends Readonly<Rates> {
+export interface ProjectShare extends Readonly<Rates>, OwnCallLimits {
   readonly memoryBytes: number;
   readonly cpuMillis: number;
   readonly containers: number;
@@ -97,7 +101,10 @@ export class PlacementOperations extends Operations {
     };
     const rates = ratesOf(rest);
     if (Object.keys(rates).length > 0 || noOutbound) this.requires(SINCE.v0_2);
-    const project = { name, containers, cpuMillis, diskBytes, memoryBytes, ...rates };
+    const { callRate, openCalls, openStreams } = rest;
+    if ((callRate ?? openCalls ?? openStreams) !== undefined) this.requires(SINCE.v0_3);
+    const calls = { callRate, openCalls, openStreams };
+    const project = { name, containers, cpuMillis, diskBytes, memoryBytes, ...rates, ...calls };
     await this.propose(command("projectSet", { project: noOutbound ? { ...project, noOutbound } : project }));
     return this.#project(name);
   }

@@ -1,4 +1,4 @@
-/** The one place that every call of the API passes: it checks the caller's right, and records the call. */
+/** The one place that every call of the API passes: it checks the caller's limits and right, and records the call. */
 
 import type { Metadata } from "@grpc/grpc-js";
 
@@ -10,6 +10,7 @@ import { withAuthor } from "../../../scheduler/mod.ts";
 import type { LeaderGate } from "../leader-gate.ts";
 import { aboutOf } from "./about.ts";
 import type { AuditWriter } from "./audit-writer.ts";
+import { type CallLimiter, weightOf } from "./call-limiter.ts";
 import type { Caller, Callers } from "./callers.ts";
 import { type CallName, isAudited, type Need, needOf } from "./policy.ts";
 import { lacking, withScope } from "./scope.ts";
@@ -28,12 +29,14 @@ const ONLY_THROUGH_LOG: ReadonlySet<string> = new Set(
 
 export interface GuardedCall {
   readonly metadata: Metadata;
+  readonly cancelled: boolean;
   getPath(): string;
 }
 
 interface Options {
   readonly callers: Callers;
   readonly audit: AuditWriter;
+  readonly limiter: CallLimiter;
   readonly gate: Pick<LeaderGate, "look">;
   readonly declaredNeed: (call: CallName) => Need;
   readonly onEnded: (call: CallName, result: string, ms: number) => void;
@@ -60,7 +63,7 @@ export class Guard {
 
   /** @param request for a stream of requests, the first one */
   async run<T>(call: GuardedCall, request: unknown, work: () => Promise<T>): Promise<T> {
-    const { callers, onEnded } = this.#options;
+    const { callers, limiter, onEnded } = this.#options;
     const name = NAMES.get(call.getPath());
     if (name === undefined) throw new GodwitError("internal", `${call.getPath()} has no policy`);
     const caller = callers.of(call.metadata);
@@ -68,7 +71,12 @@ export class Guard {
     let result = "ok";
     using _ = callers.watch(caller);
     try {
-      return await this.#checked(name, caller, request, work);
+      const { requestStream, responseStream } = GodwitService[name];
+      using _turn = await limiter.enter(caller, requestStream || responseStream, () => call.cancelled);
+      caller.revoked.signal.throwIfAborted();
+      const answer = await this.#checked(name, caller, request, work);
+      limiter.charge(caller, weightOf(answer));
+      return answer;
     } catch (error) {
       result = GodwitError.from(error).code;
       throw error;

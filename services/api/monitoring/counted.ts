@@ -2,6 +2,7 @@
 
 import { Counter, Histogram, type Registry } from "prom-client";
 
+import type { OnLimited } from "../access/call-limiter.ts";
 import { migrationInfo, type MigrationRecord } from "../view/migration.ts";
 import type { Delivery } from "./hooks.ts";
 
@@ -10,6 +11,7 @@ const SHORT_SECONDS = [0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 1, 5]
 export interface Counted {
   readonly onAppended: (ms: number) => void;
   readonly onCall: (call: string, result: string, ms: number) => void;
+  readonly onLimited: OnLimited;
   readonly onDelivery: (hook: string, result: Delivery) => void;
   readonly onMove: (move: MigrationRecord) => void;
 }
@@ -22,6 +24,13 @@ export function counted(registry: Registry, hooks: readonly string[]): Counted {
   const appends = histogram("log_append_seconds", "Time to store an entry of the log.", SHORT_SECONDS);
   const calls = counter("api_calls_total", "Calls of the API that have ended.", "call", "result");
   const callTimes = histogram("api_call_seconds", "Time of calls, with streams.", SHORT_SECONDS, "call");
+  const limited = counter(
+    "api_calls_limited_total",
+    "Calls that a project's limits have delayed or refused.",
+    "project",
+    "result",
+  );
+  const waited = counter("api_call_wait_seconds_total", "Time for which those calls have waited.", "project");
   const deliveries = counter(
     "hook_deliveries_total",
     "Attempts to hand an event to a hook.",
@@ -51,6 +60,10 @@ export function counted(registry: Registry, hooks: readonly string[]): Counted {
     onCall: (call, result, ms) => {
       calls.inc({ call, result });
       callTimes.observe({ call }, ms / 1_000);
+    },
+    onLimited: (project, result, waitedMs) => {
+      limited.inc({ project, result });
+      waited.inc({ project }, waitedMs / 1_000);
     },
     onDelivery: (hook, result) => deliveries.inc({ hook, result }),
     onMove: (move) => {

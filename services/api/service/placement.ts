@@ -17,6 +17,7 @@ import type { ProjectView, Scheduler } from "../../../scheduler/mod.ts";
 import { may } from "../access/scope.ts";
 import { authorizeSpec } from "../access/specs.ts";
 import { findNode } from "../find.ts";
+import { callLimitsOf } from "../../../proto/contract/call-limits.ts";
 import { lookUp } from "../../../proto/contract/lookup.ts";
 import { nodeSummary } from "../view/node.ts";
 import { type Handlers, inCluster, inProject } from "../access/policy.ts";
@@ -99,7 +100,7 @@ const definedOf = <T extends object>(given: T): Defined<T> =>
 const projectInfo = ({ limits, name, noOutbound, used }: ProjectView): ProjectInfo => ({
   name,
   ...(noOutbound ? { noOutbound } : {}),
-  limits: { ...limits },
+  limits: { ...limits, ...callLimitsOf(limits) },
   used: { ...used },
 });
 

@@ -71,6 +71,10 @@ const ratesCell = (project: ProjectInfo): string =>
   RATES.filter(({ of }) => project.limits?.[of])
     .map(({ flag, isBytes, of }) => `${flag.slice(2)} ${share(project, of, isBytes ? formatBytes : String)}`)
     .join(", ") || "no limit";
+const callsCell = ({ limits: { callRate, openCalls, openStreams } = NOTHING }: ProjectInfo): string =>
+  [callRate && `${callRate}/s`, openCalls && `${openCalls} open`, openStreams && `${openStreams} streams`]
+    .filter(Boolean)
+    .join(", ") || "no limit";
 
 export const PROJECT_COLUMNS: readonly Column<ProjectInfo>[] = [
   { title: "PROJECT", cell: ({ name }) => name },
@@ -80,6 +84,7 @@ export const PROJECT_COLUMNS: readonly Column<ProjectInfo>[] = [
   { title: "DISK", cell: (project) => share(project, "diskBytes", formatBytes), right: true },
   { title: "EACH SECOND", cell: ratesCell },
   { title: "OUTBOUND", cell: ({ noOutbound }) => (noOutbound === true ? "no" : "yes") },
+  { title: "CALLS", cell: callsCell },
 ];
 
 const shareDocument = (share: ProjectShare = NOTHING, none: 0 | null): Record<string, unknown> => ({
@@ -94,7 +99,12 @@ export const projectRow = ({ limits, name, noOutbound, used }: ProjectInfo): Rec
   name,
   outbound: noOutbound !== true,
   used: shareDocument(used, 0),
-  limits: shareDocument(limits, null),
+  limits: {
+    ...shareDocument(limits, null),
+    callRate: limits?.callRate || null,
+    openCalls: limits?.openCalls || null,
+    openStreams: limits?.openStreams || null,
+  },
 });
 
 /** Formats the percentage of time in which processes waited for a resource, over the last ten seconds. */

@@ -1047,7 +1047,13 @@ export interface SetProjectRequest {
   readIops?: number | undefined;
   writeIops?: number | undefined;
   netRate?: number | undefined;
-  noOutbound?: boolean | undefined;
+  noOutbound?:
+    | boolean
+    | undefined;
+  /** Limits of calls of the API: each second, and open at once. 0: no limit. */
+  callRate?: number | undefined;
+  openCalls?: number | undefined;
+  openStreams?: number | undefined;
 }
 
 export interface ProjectRef {
@@ -1071,7 +1077,13 @@ export interface ProjectShare {
   ioWriteRate?: number | undefined;
   readIops?: number | undefined;
   writeIops?: number | undefined;
-  netRate?: number | undefined;
+  netRate?:
+    | number
+    | undefined;
+  /** Only in limits: calls of the API each second, and open at once. 0: no limit. */
+  callRate?: number | undefined;
+  openCalls?: number | undefined;
+  openStreams?: number | undefined;
 }
 
 export interface GetDefaultLimitsRequest {
@@ -12955,6 +12967,9 @@ function createBaseSetProjectRequest(): SetProjectRequest {
     writeIops: undefined,
     netRate: undefined,
     noOutbound: undefined,
+    callRate: undefined,
+    openCalls: undefined,
+    openStreams: undefined,
   };
 }
 
@@ -12992,6 +13007,15 @@ export const SetProjectRequest: MessageFns<SetProjectRequest> = {
     }
     if (message.noOutbound !== undefined) {
       writer.uint32(3200).bool(message.noOutbound);
+    }
+    if (message.callRate !== undefined) {
+      writer.uint32(9600).uint32(message.callRate);
+    }
+    if (message.openCalls !== undefined) {
+      writer.uint32(9608).uint32(message.openCalls);
+    }
+    if (message.openStreams !== undefined) {
+      writer.uint32(9616).uint32(message.openStreams);
     }
     return writer;
   },
@@ -13097,6 +13121,30 @@ export const SetProjectRequest: MessageFns<SetProjectRequest> = {
             message.noOutbound = reader.bool();
             continue;
           }
+          case 1200: {
+            if (tag !== 9600) {
+              break;
+            }
+
+            message.callRate = reader.uint32();
+            continue;
+          }
+          case 1201: {
+            if (tag !== 9608) {
+              break;
+            }
+
+            message.openCalls = reader.uint32();
+            continue;
+          }
+          case 1202: {
+            if (tag !== 9616) {
+              break;
+            }
+
+            message.openStreams = reader.uint32();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -13158,6 +13206,21 @@ export const SetProjectRequest: MessageFns<SetProjectRequest> = {
         : isSet(object.no_outbound)
         ? globalThis.Boolean(object.no_outbound)
         : undefined,
+      callRate: isSet(object.callRate)
+        ? globalThis.Number(object.callRate)
+        : isSet(object.call_rate)
+        ? globalThis.Number(object.call_rate)
+        : undefined,
+      openCalls: isSet(object.openCalls)
+        ? globalThis.Number(object.openCalls)
+        : isSet(object.open_calls)
+        ? globalThis.Number(object.open_calls)
+        : undefined,
+      openStreams: isSet(object.openStreams)
+        ? globalThis.Number(object.openStreams)
+        : isSet(object.open_streams)
+        ? globalThis.Number(object.open_streams)
+        : undefined,
     };
   },
 
@@ -13196,6 +13259,15 @@ export const SetProjectRequest: MessageFns<SetProjectRequest> = {
     if (message.noOutbound !== undefined) {
       obj.noOutbound = message.noOutbound;
     }
+    if (message.callRate !== undefined) {
+      obj.callRate = Math.round(message.callRate);
+    }
+    if (message.openCalls !== undefined) {
+      obj.openCalls = Math.round(message.openCalls);
+    }
+    if (message.openStreams !== undefined) {
+      obj.openStreams = Math.round(message.openStreams);
+    }
     return obj;
   },
 
@@ -13215,6 +13287,9 @@ export const SetProjectRequest: MessageFns<SetProjectRequest> = {
     message.writeIops = object.writeIops ?? undefined;
     message.netRate = object.netRate ?? undefined;
     message.noOutbound = object.noOutbound ?? undefined;
+    message.callRate = object.callRate ?? undefined;
+    message.openCalls = object.openCalls ?? undefined;
+    message.openStreams = object.openStreams ?? undefined;
     return message;
   },
 };
@@ -13422,6 +13497,9 @@ function createBaseProjectShare(): ProjectShare {
     readIops: undefined,
     writeIops: undefined,
     netRate: undefined,
+    callRate: undefined,
+    openCalls: undefined,
+    openStreams: undefined,
   };
 }
 
@@ -13453,6 +13531,15 @@ export const ProjectShare: MessageFns<ProjectShare> = {
     }
     if (message.netRate !== undefined) {
       writer.uint32(2752).uint64(message.netRate);
+    }
+    if (message.callRate !== undefined) {
+      writer.uint32(9600).uint32(message.callRate);
+    }
+    if (message.openCalls !== undefined) {
+      writer.uint32(9608).uint32(message.openCalls);
+    }
+    if (message.openStreams !== undefined) {
+      writer.uint32(9616).uint32(message.openStreams);
     }
     return writer;
   },
@@ -13542,6 +13629,30 @@ export const ProjectShare: MessageFns<ProjectShare> = {
             message.netRate = longToNumber(reader.uint64());
             continue;
           }
+          case 1200: {
+            if (tag !== 9600) {
+              break;
+            }
+
+            message.callRate = reader.uint32();
+            continue;
+          }
+          case 1201: {
+            if (tag !== 9608) {
+              break;
+            }
+
+            message.openCalls = reader.uint32();
+            continue;
+          }
+          case 1202: {
+            if (tag !== 9616) {
+              break;
+            }
+
+            message.openStreams = reader.uint32();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -13597,6 +13708,21 @@ export const ProjectShare: MessageFns<ProjectShare> = {
         : isSet(object.net_rate)
         ? globalThis.Number(object.net_rate)
         : undefined,
+      callRate: isSet(object.callRate)
+        ? globalThis.Number(object.callRate)
+        : isSet(object.call_rate)
+        ? globalThis.Number(object.call_rate)
+        : undefined,
+      openCalls: isSet(object.openCalls)
+        ? globalThis.Number(object.openCalls)
+        : isSet(object.open_calls)
+        ? globalThis.Number(object.open_calls)
+        : undefined,
+      openStreams: isSet(object.openStreams)
+        ? globalThis.Number(object.openStreams)
+        : isSet(object.open_streams)
+        ? globalThis.Number(object.open_streams)
+        : undefined,
     };
   },
 
@@ -13629,6 +13755,15 @@ export const ProjectShare: MessageFns<ProjectShare> = {
     if (message.netRate !== undefined) {
       obj.netRate = Math.round(message.netRate);
     }
+    if (message.callRate !== undefined) {
+      obj.callRate = Math.round(message.callRate);
+    }
+    if (message.openCalls !== undefined) {
+      obj.openCalls = Math.round(message.openCalls);
+    }
+    if (message.openStreams !== undefined) {
+      obj.openStreams = Math.round(message.openStreams);
+    }
     return obj;
   },
 
@@ -13646,6 +13781,9 @@ export const ProjectShare: MessageFns<ProjectShare> = {
     message.readIops = object.readIops ?? undefined;
     message.writeIops = object.writeIops ?? undefined;
     message.netRate = object.netRate ?? undefined;
+    message.callRate = object.callRate ?? undefined;
+    message.openCalls = object.openCalls ?? undefined;
+    message.openStreams = object.openStreams ?? undefined;
     return message;
   },
 };

@@ -1413,7 +1413,13 @@ export interface Project {
   readIops?: number | undefined;
   writeIops?: number | undefined;
   netRate?: number | undefined;
-  noOutbound?: boolean | undefined;
+  noOutbound?:
+    | boolean
+    | undefined;
+  /** Limits of calls of the API: each second, and open at once. Absent: the default. 0: no limit. */
+  callRate?: number | undefined;
+  openCalls?: number | undefined;
+  openStreams?: number | undefined;
 }
 
 export interface Node {
@@ -15278,6 +15284,9 @@ function createBaseProject(): Project {
     writeIops: undefined,
     netRate: undefined,
     noOutbound: undefined,
+    callRate: undefined,
+    openCalls: undefined,
+    openStreams: undefined,
   };
 }
 
@@ -15315,6 +15324,15 @@ export const Project: MessageFns<Project> = {
     }
     if (message.noOutbound !== undefined) {
       writer.uint32(3200).bool(message.noOutbound);
+    }
+    if (message.callRate !== undefined) {
+      writer.uint32(9600).uint32(message.callRate);
+    }
+    if (message.openCalls !== undefined) {
+      writer.uint32(9608).uint32(message.openCalls);
+    }
+    if (message.openStreams !== undefined) {
+      writer.uint32(9616).uint32(message.openStreams);
     }
     return writer;
   },
@@ -15420,6 +15438,30 @@ export const Project: MessageFns<Project> = {
             message.noOutbound = reader.bool();
             continue;
           }
+          case 1200: {
+            if (tag !== 9600) {
+              break;
+            }
+
+            message.callRate = reader.uint32();
+            continue;
+          }
+          case 1201: {
+            if (tag !== 9608) {
+              break;
+            }
+
+            message.openCalls = reader.uint32();
+            continue;
+          }
+          case 1202: {
+            if (tag !== 9616) {
+              break;
+            }
+
+            message.openStreams = reader.uint32();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -15481,6 +15523,21 @@ export const Project: MessageFns<Project> = {
         : isSet(object.no_outbound)
         ? globalThis.Boolean(object.no_outbound)
         : undefined,
+      callRate: isSet(object.callRate)
+        ? globalThis.Number(object.callRate)
+        : isSet(object.call_rate)
+        ? globalThis.Number(object.call_rate)
+        : undefined,
+      openCalls: isSet(object.openCalls)
+        ? globalThis.Number(object.openCalls)
+        : isSet(object.open_calls)
+        ? globalThis.Number(object.open_calls)
+        : undefined,
+      openStreams: isSet(object.openStreams)
+        ? globalThis.Number(object.openStreams)
+        : isSet(object.open_streams)
+        ? globalThis.Number(object.open_streams)
+        : undefined,
     };
   },
 
@@ -15519,6 +15576,15 @@ export const Project: MessageFns<Project> = {
     if (message.noOutbound !== undefined) {
       obj.noOutbound = message.noOutbound;
     }
+    if (message.callRate !== undefined) {
+      obj.callRate = Math.round(message.callRate);
+    }
+    if (message.openCalls !== undefined) {
+      obj.openCalls = Math.round(message.openCalls);
+    }
+    if (message.openStreams !== undefined) {
+      obj.openStreams = Math.round(message.openStreams);
+    }
     return obj;
   },
 
@@ -15538,6 +15604,9 @@ export const Project: MessageFns<Project> = {
     message.writeIops = object.writeIops ?? undefined;
     message.netRate = object.netRate ?? undefined;
     message.noOutbound = object.noOutbound ?? undefined;
+    message.callRate = object.callRate ?? undefined;
+    message.openCalls = object.openCalls ?? undefined;
+    message.openStreams = object.openStreams ?? undefined;
     return message;
   },
 };
