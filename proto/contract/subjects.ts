@@ -4,6 +4,11 @@ export const LOG_STREAM = "GODWIT_LOG";
 export const LOG_SUBJECT = "godwit.log";
 export const EVENT_STREAM = "GODWIT_EVENTS";
 export const EVENT_SUBJECT = "godwit.events";
+export const AUDIT_STREAM = "GODWIT_AUDIT";
+/** Each segment of the audit trail has a subject of its own below this one. */
+export const AUDIT_SUBJECT = "godwit.audit";
+/** A backup answers on this subject while it copies the streams. The leader then deletes no segment. */
+export const AUDIT_HOLD_SUBJECT = "godwit.hold.audit";
 /** JetStream object stores. */
 export const SNAPSHOT_STORE = "godwit-snapshots";
 export const IMAGE_STORE = "godwit-images";

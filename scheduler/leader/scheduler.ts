@@ -40,6 +40,7 @@ import { commandForAll } from "../state/log-version.ts";
 import { Membership } from "./election/membership.ts";
 import { nodeWarnings } from "./requests/node-warnings.ts";
 import { runtimeOf } from "./requests/runtime.ts";
+import { auditWarnings } from "../resources/access/audit.ts";
 import { isBookkeeping } from "../resources/access/resource.ts";
 import { withItsAuthor, requestId, takeRequestId } from "./requests/request.ts";
 import { initialSettings } from "./election/initial-settings.ts";
@@ -296,6 +297,7 @@ export class RunningScheduler implements Scheduler {
     // Replicas' times come from the hosts' system clocks, and `machine.nowMs` ignores corrections of the system clock.
     if (this.#leader !== undefined) warnings.push(...volumeWarnings(this.#cluster, this.#seen, Date.now()));
     warnings.push(...storageWarnings(this.#cluster, this.#seen));
+    warnings.push(...auditWarnings(this.#cluster, this.#membership.logVersion));
     warnings.push(...backupWarnings(this.#cluster), ...definitionsWarnings(this.#cluster));
     warnings.push(
       ...limitsWarning(this.#cluster, this.#membership.logVersion),

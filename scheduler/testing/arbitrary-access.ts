@@ -2,7 +2,7 @@
 
 import fc from "fast-check";
 
-import { AuditRecord, Binding } from "../../proto/gen/godwit/v1/access.ts";
+import { AuditRecord, AuditSegment, Binding } from "../../proto/gen/godwit/v1/access.ts";
 import { Secret } from "../../proto/gen/godwit/v1/secret.ts";
 import { command } from "../plan/command.ts";
 
@@ -12,6 +12,7 @@ const grants = fc.array(
   { maxLength: 2 },
 );
 const id = fc.constantFrom("a", "b", "c");
+const small = fc.integer({ min: 1, max: 2 });
 const secret = fc.record({ project: fc.constantFrom("default", "shop"), name: id, config: fc.boolean() });
 
 export const accessCommands = fc.oneof(
@@ -22,7 +23,12 @@ export const accessCommands = fc.oneof(
   fc
     .record({ id, result: fc.constantFrom("", "denied") })
     .map((record) => command("callBegun", { record: AuditRecord.create(record) })),
-  id.map((one) => command("callEnded", { id: one, result: "ok", error: "" })),
+  fc
+    .record({ id, withdrawn: fc.constantFrom(undefined, true) })
+    .map((end) => command("callEnded", { ...end, result: "ok", error: "" })),
+  fc
+    .record({ first: small, last: small, revision: small })
+    .map((segment) => command("auditArchived", { segment: AuditSegment.create(segment) })),
   id.map((name) => command("hookAdvanced", { name, position: { atMs: 1, sequence: 2, index: 0 } })),
   secret.map((ref) =>
     command("secretSet", { secret: Secret.create({ ...ref, sealed: Buffer.from("sealed") }) }),

@@ -4,8 +4,7 @@ import { readFileSync } from "node:fs";
 import { BinaryReader } from "@bufbuild/protobuf/wire";
 import type { Server } from "@grpc/grpc-js";
 import { ReflectionService } from "@grpc/reflection";
-
-const DESCRIPTORS = new URL("../../proto/gen/godwit.binpb", import.meta.url);
+import { DESCRIPTORS } from "./descriptors.ts";
 
 export function addReflection(server: Server): void {
   // The service only reads the files' descriptors out of a package definition, so it is given nothing else.

@@ -16,7 +16,7 @@ import { SpoolFolder } from "./image/spool.ts";
 import { LeaderGate } from "./leader-gate.ts";
 import { bind } from "./listen.ts";
 import type { HostService } from "./membership/host-service.ts";
-import { AuditWriter } from "./access/audit-writer.ts";
+import { AuditWriter } from "./audit/writer.ts";
 import { CallLimiter, type OnLimited } from "./access/call-limiter.ts";
 import { Callers, type Door } from "./access/callers.ts";
 import { Guard } from "./access/guard.ts";

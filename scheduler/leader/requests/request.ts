@@ -34,12 +34,17 @@ export const takeRequestId = (): string | undefined => {
   return request.id;
 };
 
-const author = new AsyncLocalStorage<string>();
+const author = new AsyncLocalStorage<{ readonly name: string; readonly onChange: () => void }>();
 
-/** Runs `work` on behalf of a caller. The events of its changes carry the caller's name. */
-export const withAuthor = <T>(name: string, work: () => T): T => author.run(name, work);
+/**
+ * Runs `work` on behalf of a caller. The events of its changes carry the caller's name.
+ * @param onChange called whenever `work` proposes a change
+ */
+export const withAuthor = <T>(name: string, work: () => T, onChange: () => void = () => undefined): T =>
+  author.run({ name, onChange }, work);
 
 export const withItsAuthor = (command: Command): Command => {
   const by = author.getStore();
-  return by === undefined ? command : { ...command, by };
+  by?.onChange();
+  return by === undefined ? command : { ...command, by: by.name };
 };

@@ -1,23 +1,44 @@
-/** Commands of the audit trail. A call is open from its beginning, and joins the chain when it ends. */
+/**
+ * Commands of the audit trail. A call is open from its beginning, and joins the chain when it ends. Its record stays in
+ * the state until the leader has written it to the archive (services/api/audit). The state keeps only the archive's index.
+ */
 
 import { hashOfRecord } from "../../../proto/contract/audit-chain.ts";
-import type { AuditRecord, AuditTrail, CallBegun, CallEnded } from "../../../proto/gen/godwit/v1/access.ts";
+import { lastArchived, lastNumber, weightOf } from "../../../proto/contract/audit-trail.ts";
+import type {
+  AuditArchived,
+  AuditRecord,
+  AuditTrail,
+  CallBegun,
+  CallEnded,
+} from "../../../proto/gen/godwit/v1/access.ts";
 import type { Cluster } from "../../state/cluster.ts";
+import { SINCE } from "../../state/log-version.ts";
 import { type ApplyContext, type Outcome, reject } from "../../state/rejection.ts";
 
-/** The trail is part of every log snapshot. This many records take about 3 MB. */
-const KEPT_RECORDS = 10_000;
+/** Version 0.2 has no archive, and keeps this many records. That rule holds until the archive has its first segment. */
+const KEPT_WITHOUT_ARCHIVE = 10_000;
 const MAX_OPEN = 5_000;
+/** A working archive leaves far less than this in the state. */
+const WORRYING_BYTES = 4 * 2 ** 20;
 
-const chain = ({ ended }: AuditTrail, call: AuditRecord, endedAtMs: number): void => {
-  const last = ended.at(-1);
-  const record = { ...call, endedAtMs, number: (last?.number ?? 0) + 1, previousHash: last?.hash ?? "" };
+const chain = (trail: AuditTrail, call: AuditRecord, endedAtMs: number): void => {
+  const { archive, ended } = trail;
+  const previousHash = ended.at(-1)?.hash ?? archive?.lastHash ?? "";
+  const record = { ...call, endedAtMs, number: lastNumber(trail) + 1, previousHash };
   ended.push({ ...record, hash: hashOfRecord(record) });
-  if (ended.length > KEPT_RECORDS) ended.shift();
+  if (archive === undefined && ended.length > KEPT_WITHOUT_ARCHIVE) ended.shift();
 };
 
-const giveUp = (trail: AuditTrail, count: number, error: string, atMs: number): void => {
-  for (const call of trail.open.splice(0, count)) chain(trail, { ...call, result: "unknown", error }, atMs);
+const giveUp = (trail: AuditTrail, calls: readonly AuditRecord[], error: string, atMs: number): void => {
+  for (const call of calls) chain(trail, { ...call, result: "unknown", error }, atMs);
+};
+
+/** Finds the oldest call of the name that has the most, so that nobody can spoil the results of another's calls. */
+const oldestOfBusiest = (open: readonly AuditRecord[]): number => {
+  const byName = [...Map.groupBy(open, ({ who }) => who).values()];
+  const [oldest] = byName.reduce((most, one) => (one.length > most.length ? one : most));
+  return open.findIndex((call) => call === oldest);
 };
 
 export const callBegun = ({ state }: Cluster, { record }: CallBegun, { atMs }: ApplyContext): Outcome => {
@@ -25,24 +46,63 @@ export const callBegun = ({ state }: Cluster, { record }: CallBegun, { atMs }: A
   const trail = (state.audit ??= { ended: [], open: [] });
   if (record.result === "") trail.open.push({ ...record, atMs });
   else chain(trail, { ...record, atMs }, atMs);
-  if (trail.open.length > MAX_OPEN) giveUp(trail, 1, "too many calls were open", atMs);
+  if (trail.open.length <= MAX_OPEN) return undefined;
+  const at = trail.archive === undefined ? 0 : oldestOfBusiest(trail.open);
+  giveUp(trail, trail.open.splice(at, 1), "too many calls were open", atMs);
   return undefined;
 };
 
 export const callEnded = (
   { state }: Cluster,
-  { error, id, result }: CallEnded,
+  { error, id, result, withdrawn }: CallEnded,
   { atMs }: ApplyContext,
 ): Outcome => {
   const trail = state.audit;
   const at = trail?.open.findIndex((call) => call.id === id) ?? -1;
   if (trail === undefined || at < 0) return reject("not-found", `the call ${id} is not open`);
-  for (const call of trail.open.splice(at, 1)) chain(trail, { ...call, result, error }, atMs);
+  const [call] = trail.open.splice(at, 1);
+  if (call !== undefined && withdrawn !== true) chain(trail, { ...call, result, error }, atMs);
   return undefined;
 };
 
 /** The former leader can no longer record the results of its open calls. */
-export const closeOpenCalls = ({ state }: Cluster, atMs: number): void => {
-  if (state.audit !== undefined)
-    giveUp(state.audit, Infinity, "the leader changed before the call ended", atMs);
+export const closeOpenCalls = ({ state: { audit } }: Cluster, atMs: number): void => {
+  if (audit !== undefined)
+    giveUp(audit, audit.open.splice(0), "the leader changed before the call ended", atMs);
+};
+
+/** Each revision is taken once, so a segment that was made from an outdated index is rejected. */
+export const auditArchived = ({ state }: Cluster, { segment }: AuditArchived): Outcome => {
+  const trail = state.audit;
+  if (segment === undefined || trail === undefined) return reject("invalid", "there is nothing to archive");
+  const { first, last, revision } = segment;
+  const archive = trail.archive ?? { revision: 0, segments: [], lastHash: "" };
+  if (revision !== archive.revision + 1)
+    return reject(
+      "refused",
+      `the audit archive has revision ${archive.revision}, which ${revision} does not follow`,
+    );
+  const { segments } = archive;
+  if (first === lastArchived(trail) + 1 && first <= last && last <= lastNumber(trail)) {
+    const archived = trail.ended.splice(0, trail.ended.findLastIndex(({ number }) => number <= last) + 1);
+    archive.lastHash = archived.at(-1)?.hash ?? "";
+    segments.push(segment);
+  } else {
+    const from = segments.findIndex((one) => one.first === first);
+    const to = segments.findIndex((one) => one.last === last);
+    if (from < 0 || to < from)
+      return reject("invalid", `the records ${first} to ${last} are not whole segments of the audit archive`);
+    segments.splice(from, to - from + 1, segment);
+  }
+  trail.archive = { ...archive, revision };
+  return undefined;
+};
+
+export const auditWarnings = ({ state }: Cluster, logVersion: number): string[] => {
+  const waiting = state.audit?.ended ?? [];
+  if (logVersion < SINCE.v0_3 || waiting.reduce((sum, one) => sum + weightOf(one), 0) < WORRYING_BYTES)
+    return [];
+  return [
+    `${waiting.length} audit records wait to be archived, and their callers will soon be refused: see the journal of godwit-api`,
+  ];
 };

@@ -313,7 +313,13 @@ describe("the audit trail", () => {
     await viewer.removeContainer({ nameOrId: "seen" }).catch(() => undefined);
     await viewer.listContainers();
     expect((await Array.fromAsync(api.root.audit())).slice(-3)).toMatchObject([
-      { who: "token:audited", from: "127.0.0.1", call: "run", about: "name=seen image=base", result: "ok" },
+      {
+        who: "token:audited",
+        from: "127.0.0.1",
+        call: "run",
+        about: "name=seen image=base env={PASSWORD}",
+        result: "ok",
+      },
       { who: "token:audited", call: "run", result: "exists" },
       { who: "token:nosy", call: "removeContainer", about: "nameOrId=seen force=false", result: "denied" },
     ]);
@@ -341,6 +347,19 @@ describe("the audit trail", () => {
     const viewer = await as("flood", "viewer");
     for (let count = 0; count < 100; count += 1) await viewer.setFailover().catch(() => undefined);
     const own = (await Array.fromAsync(api.root.audit())).filter(({ who }) => who === "token:flood");
+    expect(own.length).toBeGreaterThanOrEqual(30);
+    expect(own.length).toBeLessThanOrEqual(60);
+  });
+
+  test("neither can somebody whose right is for another project, and the limit hides none of their changes", async () => {
+    const team = await as("stray", "operator:stray");
+    const ask = () =>
+      team.removeSecret({ project: "other", name: "x", config: false }).catch(() => undefined);
+    await Promise.all(Array.from({ length: 70 }, ask));
+    await team.createNetwork({ name: "own" });
+    const own = (await Array.fromAsync(api.root.audit())).filter(({ who }) => who === "token:stray");
+    expect(own.pop()).toMatchObject({ call: "createNetwork", result: "ok" });
+    expect(new Set(own.map(({ result }) => result))).toEqual(new Set(["denied"]));
     expect(own.length).toBeGreaterThanOrEqual(30);
     expect(own.length).toBeLessThanOrEqual(60);
   });

@@ -8,8 +8,8 @@ import { GodwitService } from "../../../proto/gen/godwit/v1/api.ts";
 import { REPEATABLE_CALLS } from "../../../proto/gen/godwit/v1/idempotency.ts";
 import { withAuthor } from "../../../scheduler/mod.ts";
 import type { LeaderGate } from "../leader-gate.ts";
-import { aboutOf } from "./about.ts";
-import type { AuditWriter } from "./audit-writer.ts";
+import { aboutOf } from "../audit/about.ts";
+import type { AuditWriter } from "../audit/writer.ts";
 import { type CallLimiter, weightOf } from "./call-limiter.ts";
 import type { Caller, Callers } from "./callers.ts";
 import { type CallName, isAudited, type Need, needOf } from "./policy.ts";
@@ -89,23 +89,23 @@ export class Guard {
     const { audit, declaredNeed, gate } = this.#options;
     const need = needOf(name, request, declaredNeed(name));
     const denial = denialOf(caller, need);
-    const scoped = (): Promise<T> =>
-      withScope({ ...caller, right: need.right ?? "view" }, () => withAuthor(caller.name, work));
+    const scoped = (onChange?: () => void): Promise<T> =>
+      withScope({ ...caller, right: need.right ?? "view" }, () => withAuthor(caller.name, work, onChange));
     if (!isAudited(name, request, need)) {
       if (denial !== undefined) throw denial;
       return await scoped();
     }
     gate.look();
-    const call = { who: caller.name, from: caller.from, call: name, about: aboutOf(request) };
+    const call = { who: caller.name, from: caller.from, call: name, about: aboutOf(name, request) };
     if (denial !== undefined) {
       audit.denied(call, denial);
       throw denial;
     }
-    const open = audit.begin(call);
+    const open = audit.begin(call, caller);
     try {
       // Root does not wait, so that it can still look into containers while the log's disk is full.
       if (!ONLY_THROUGH_LOG.has(name) && caller.credential.kind !== "root") await open.stored;
-      const answer = await scoped();
+      const answer = await scoped(open.onChange);
       open.end();
       return answer;
     } catch (error) {

@@ -13,7 +13,7 @@ import {
   type SetAccessRequest,
 } from "../../../proto/gen/godwit/v1/access.ts";
 import type { Scheduler } from "../../../scheduler/mod.ts";
-import type { AuditWriter } from "../access/audit-writer.ts";
+import type { AuditWriter } from "../audit/writer.ts";
 import type { Callers } from "../access/callers.ts";
 import { newToken } from "../access/credential.ts";
 import { presentScope } from "../access/scope.ts";

@@ -40,7 +40,7 @@ export interface AuditRecord {
   who: string;
   from: string;
   call: string;
-  /** The names and settings in the request, without variables and the values of secrets. */
+  /** The settings in the request, without the values of the fields that are marked `debug_redact`. */
   about: string;
   /** "ok", a code of shared/error.ts, or "unknown" if the leader changed before the call ended. */
   result: string;
@@ -48,12 +48,62 @@ export interface AuditRecord {
   /** See proto/contract/audit-chain.ts. */
   previousHash: string;
   hash: string;
+  /** An encoded AuditPage, in place of all other fields. The API sends it only if the request has `pages`. */
+  page?: Buffer | undefined;
+}
+
+/** Consecutive records that the cluster no longer has. */
+export interface AuditGap {
+  first: number;
+  last: number;
+  /** "age": they were too old. "share": their names had too many. "lost": the store lacks them, or has damaged them. */
+  reason: string;
+  /** the callers, if they are known */
+  names: string[];
+  /** none of the calls ended later */
+  untilMs: number;
+}
+
+/** A part of the trail. Both lists have the oldest first. */
+export interface AuditPage {
+  records: AuditRecord[];
+  gaps: AuditGap[];
+}
+
+/** Describes a page in the stream GODWIT_AUDIT. Each number from `first` to `last` is in one of its records or gaps. */
+export interface AuditSegment {
+  first: number;
+  last: number;
+  /** the archive's revision that added it */
+  revision: number;
+  /** SHA-256 of the page */
+  digest: string;
+  bytes: number;
+  /** when the first of its records ended; 0: it has only gaps */
+  oldestMs: number;
+  newestMs: number;
+  /** a name that is only in gaps has 0 bytes */
+  usage: AuditUsage[];
+}
+
+export interface AuditUsage {
+  name: string;
+  bytes: number;
+}
+
+export interface AuditArchive {
+  revision: number;
+  /** they cover all numbers from 1 on, oldest first */
+  segments: AuditSegment[];
+  /** the chain continues from this hash if no record waits for the archive */
+  lastHash: string;
 }
 
 export interface AuditTrail {
-  /** the newest ones, oldest first */
+  /** the records that are not in the archive yet, oldest first */
   ended: AuditRecord[];
   open: AuditRecord[];
+  archive?: AuditArchive | undefined;
 }
 
 /** The last event that a hook was given: the `index`th of the log entry `sequence`. */
@@ -81,6 +131,13 @@ export interface CallEnded {
   id: string;
   result: string;
   error: string;
+  /** The call gets no record: it was refused before it did anything, and its name has had too many refusals. */
+  withdrawn?: boolean | undefined;
+}
+
+/** The segment continues the archive, or replaces the segments that have its numbers. */
+export interface AuditArchived {
+  segment: AuditSegment | undefined;
 }
 
 export interface HookAdvanced {
@@ -132,6 +189,15 @@ export interface AuditRequest {
   sinceMs: number;
   afterNumber: number;
   follow: boolean;
+  /** A record must have exactly this caller, call and result, and this text in its `about`. */
+  who?: string | undefined;
+  call?: string | undefined;
+  result?: string | undefined;
+  about?:
+    | string
+    | undefined;
+  /** The answers are pages, which is faster and shows the gaps. */
+  pages?: boolean | undefined;
 }
 
 function createBaseGrant(): Grant {
@@ -378,6 +444,7 @@ function createBaseAuditRecord(): AuditRecord {
     error: "",
     previousHash: "",
     hash: "",
+    page: undefined,
   };
 }
 
@@ -418,6 +485,9 @@ export const AuditRecord: MessageFns<AuditRecord> = {
     }
     if (message.hash !== "") {
       writer.uint32(98).string(message.hash);
+    }
+    if (message.page !== undefined) {
+      writer.uint32(10402).bytes(message.page);
     }
     return writer;
   },
@@ -531,6 +601,14 @@ export const AuditRecord: MessageFns<AuditRecord> = {
             message.hash = reader.string();
             continue;
           }
+          case 1300: {
+            if (tag !== 10402) {
+              break;
+            }
+
+            message.page = Buffer.from(reader.bytes());
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -569,6 +647,7 @@ export const AuditRecord: MessageFns<AuditRecord> = {
         ? globalThis.String(object.previous_hash)
         : "",
       hash: isSet(object.hash) ? globalThis.String(object.hash) : "",
+      page: isSet(object.page) ? Buffer.from(bytesFromBase64(object.page)) : undefined,
     };
   },
 
@@ -610,6 +689,9 @@ export const AuditRecord: MessageFns<AuditRecord> = {
     if (message.hash !== "") {
       obj.hash = message.hash;
     }
+    if (message.page !== undefined) {
+      obj.page = base64FromBytes(message.page);
+    }
     return obj;
   },
 
@@ -630,12 +712,616 @@ export const AuditRecord: MessageFns<AuditRecord> = {
     message.error = object.error ?? "";
     message.previousHash = object.previousHash ?? "";
     message.hash = object.hash ?? "";
+    message.page = object.page ?? undefined;
+    return message;
+  },
+};
+
+function createBaseAuditGap(): AuditGap {
+  return { first: 0, last: 0, reason: "", names: [], untilMs: 0 };
+}
+
+export const AuditGap: MessageFns<AuditGap> = {
+  encode(message: AuditGap, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.first !== 0) {
+      writer.uint32(8).uint64(message.first);
+    }
+    if (message.last !== 0) {
+      writer.uint32(16).uint64(message.last);
+    }
+    if (message.reason !== "") {
+      writer.uint32(26).string(message.reason);
+    }
+    for (const v of message.names) {
+      writer.uint32(34).string(v!);
+    }
+    if (message.untilMs !== 0) {
+      writer.uint32(40).int64(message.untilMs);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): AuditGap {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseAuditGap();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 8) {
+              break;
+            }
+
+            message.first = longToNumber(reader.uint64());
+            continue;
+          }
+          case 2: {
+            if (tag !== 16) {
+              break;
+            }
+
+            message.last = longToNumber(reader.uint64());
+            continue;
+          }
+          case 3: {
+            if (tag !== 26) {
+              break;
+            }
+
+            message.reason = reader.string();
+            continue;
+          }
+          case 4: {
+            if (tag !== 34) {
+              break;
+            }
+
+            message.names.push(reader.string());
+            continue;
+          }
+          case 5: {
+            if (tag !== 40) {
+              break;
+            }
+
+            message.untilMs = longToNumber(reader.int64());
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  fromJSON(object: any): AuditGap {
+    return {
+      first: isSet(object.first) ? globalThis.Number(object.first) : 0,
+      last: isSet(object.last) ? globalThis.Number(object.last) : 0,
+      reason: isSet(object.reason) ? globalThis.String(object.reason) : "",
+      names: globalThis.Array.isArray(object?.names) ? object.names.map((e: any) => globalThis.String(e)) : [],
+      untilMs: isSet(object.untilMs)
+        ? globalThis.Number(object.untilMs)
+        : isSet(object.until_ms)
+        ? globalThis.Number(object.until_ms)
+        : 0,
+    };
+  },
+
+  toJSON(message: AuditGap): unknown {
+    const obj: any = {};
+    if (message.first !== 0) {
+      obj.first = Math.round(message.first);
+    }
+    if (message.last !== 0) {
+      obj.last = Math.round(message.last);
+    }
+    if (message.reason !== "") {
+      obj.reason = message.reason;
+    }
+    if (message.names?.length) {
+      obj.names = message.names;
+    }
+    if (message.untilMs !== 0) {
+      obj.untilMs = Math.round(message.untilMs);
+    }
+    return obj;
+  },
+
+  create(base?: DeepPartial<AuditGap>): AuditGap {
+    return AuditGap.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<AuditGap>): AuditGap {
+    const message = createBaseAuditGap();
+    message.first = object.first ?? 0;
+    message.last = object.last ?? 0;
+    message.reason = object.reason ?? "";
+    message.names = object.names?.map((e) => e) || [];
+    message.untilMs = object.untilMs ?? 0;
+    return message;
+  },
+};
+
+function createBaseAuditPage(): AuditPage {
+  return { records: [], gaps: [] };
+}
+
+export const AuditPage: MessageFns<AuditPage> = {
+  encode(message: AuditPage, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    for (const v of message.records) {
+      AuditRecord.encode(v!, writer.uint32(10).fork()).join();
+    }
+    for (const v of message.gaps) {
+      AuditGap.encode(v!, writer.uint32(18).fork()).join();
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): AuditPage {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseAuditPage();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.records.push(AuditRecord.decode(reader, reader.uint32()));
+            continue;
+          }
+          case 2: {
+            if (tag !== 18) {
+              break;
+            }
+
+            message.gaps.push(AuditGap.decode(reader, reader.uint32()));
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  fromJSON(object: any): AuditPage {
+    return {
+      records: globalThis.Array.isArray(object?.records) ? object.records.map((e: any) => AuditRecord.fromJSON(e)) : [],
+      gaps: globalThis.Array.isArray(object?.gaps) ? object.gaps.map((e: any) => AuditGap.fromJSON(e)) : [],
+    };
+  },
+
+  toJSON(message: AuditPage): unknown {
+    const obj: any = {};
+    if (message.records?.length) {
+      obj.records = message.records.map((e) => AuditRecord.toJSON(e));
+    }
+    if (message.gaps?.length) {
+      obj.gaps = message.gaps.map((e) => AuditGap.toJSON(e));
+    }
+    return obj;
+  },
+
+  create(base?: DeepPartial<AuditPage>): AuditPage {
+    return AuditPage.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<AuditPage>): AuditPage {
+    const message = createBaseAuditPage();
+    message.records = object.records?.map((e) => AuditRecord.fromPartial(e)) || [];
+    message.gaps = object.gaps?.map((e) => AuditGap.fromPartial(e)) || [];
+    return message;
+  },
+};
+
+function createBaseAuditSegment(): AuditSegment {
+  return { first: 0, last: 0, revision: 0, digest: "", bytes: 0, oldestMs: 0, newestMs: 0, usage: [] };
+}
+
+export const AuditSegment: MessageFns<AuditSegment> = {
+  encode(message: AuditSegment, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.first !== 0) {
+      writer.uint32(8).uint64(message.first);
+    }
+    if (message.last !== 0) {
+      writer.uint32(16).uint64(message.last);
+    }
+    if (message.revision !== 0) {
+      writer.uint32(24).uint64(message.revision);
+    }
+    if (message.digest !== "") {
+      writer.uint32(34).string(message.digest);
+    }
+    if (message.bytes !== 0) {
+      writer.uint32(40).uint32(message.bytes);
+    }
+    if (message.oldestMs !== 0) {
+      writer.uint32(48).int64(message.oldestMs);
+    }
+    if (message.newestMs !== 0) {
+      writer.uint32(56).int64(message.newestMs);
+    }
+    for (const v of message.usage) {
+      AuditUsage.encode(v!, writer.uint32(66).fork()).join();
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): AuditSegment {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseAuditSegment();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 8) {
+              break;
+            }
+
+            message.first = longToNumber(reader.uint64());
+            continue;
+          }
+          case 2: {
+            if (tag !== 16) {
+              break;
+            }
+
+            message.last = longToNumber(reader.uint64());
+            continue;
+          }
+          case 3: {
+            if (tag !== 24) {
+              break;
+            }
+
+            message.revision = longToNumber(reader.uint64());
+            continue;
+          }
+          case 4: {
+            if (tag !== 34) {
+              break;
+            }
+
+            message.digest = reader.string();
+            continue;
+          }
+          case 5: {
+            if (tag !== 40) {
+              break;
+            }
+
+            message.bytes = reader.uint32();
+            continue;
+          }
+          case 6: {
+            if (tag !== 48) {
+              break;
+            }
+
+            message.oldestMs = longToNumber(reader.int64());
+            continue;
+          }
+          case 7: {
+            if (tag !== 56) {
+              break;
+            }
+
+            message.newestMs = longToNumber(reader.int64());
+            continue;
+          }
+          case 8: {
+            if (tag !== 66) {
+              break;
+            }
+
+            message.usage.push(AuditUsage.decode(reader, reader.uint32()));
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  fromJSON(object: any): AuditSegment {
+    return {
+      first: isSet(object.first) ? globalThis.Number(object.first) : 0,
+      last: isSet(object.last) ? globalThis.Number(object.last) : 0,
+      revision: isSet(object.revision) ? globalThis.Number(object.revision) : 0,
+      digest: isSet(object.digest) ? globalThis.String(object.digest) : "",
+      bytes: isSet(object.bytes) ? globalThis.Number(object.bytes) : 0,
+      oldestMs: isSet(object.oldestMs)
+        ? globalThis.Number(object.oldestMs)
+        : isSet(object.oldest_ms)
+        ? globalThis.Number(object.oldest_ms)
+        : 0,
+      newestMs: isSet(object.newestMs)
+        ? globalThis.Number(object.newestMs)
+        : isSet(object.newest_ms)
+        ? globalThis.Number(object.newest_ms)
+        : 0,
+      usage: globalThis.Array.isArray(object?.usage) ? object.usage.map((e: any) => AuditUsage.fromJSON(e)) : [],
+    };
+  },
+
+  toJSON(message: AuditSegment): unknown {
+    const obj: any = {};
+    if (message.first !== 0) {
+      obj.first = Math.round(message.first);
+    }
+    if (message.last !== 0) {
+      obj.last = Math.round(message.last);
+    }
+    if (message.revision !== 0) {
+      obj.revision = Math.round(message.revision);
+    }
+    if (message.digest !== "") {
+      obj.digest = message.digest;
+    }
+    if (message.bytes !== 0) {
+      obj.bytes = Math.round(message.bytes);
+    }
+    if (message.oldestMs !== 0) {
+      obj.oldestMs = Math.round(message.oldestMs);
+    }
+    if (message.newestMs !== 0) {
+      obj.newestMs = Math.round(message.newestMs);
+    }
+    if (message.usage?.length) {
+      obj.usage = message.usage.map((e) => AuditUsage.toJSON(e));
+    }
+    return obj;
+  },
+
+  create(base?: DeepPartial<AuditSegment>): AuditSegment {
+    return AuditSegment.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<AuditSegment>): AuditSegment {
+    const message = createBaseAuditSegment();
+    message.first = object.first ?? 0;
+    message.last = object.last ?? 0;
+    message.revision = object.revision ?? 0;
+    message.digest = object.digest ?? "";
+    message.bytes = object.bytes ?? 0;
+    message.oldestMs = object.oldestMs ?? 0;
+    message.newestMs = object.newestMs ?? 0;
+    message.usage = object.usage?.map((e) => AuditUsage.fromPartial(e)) || [];
+    return message;
+  },
+};
+
+function createBaseAuditUsage(): AuditUsage {
+  return { name: "", bytes: 0 };
+}
+
+export const AuditUsage: MessageFns<AuditUsage> = {
+  encode(message: AuditUsage, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.name !== "") {
+      writer.uint32(10).string(message.name);
+    }
+    if (message.bytes !== 0) {
+      writer.uint32(16).uint32(message.bytes);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): AuditUsage {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseAuditUsage();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.name = reader.string();
+            continue;
+          }
+          case 2: {
+            if (tag !== 16) {
+              break;
+            }
+
+            message.bytes = reader.uint32();
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  fromJSON(object: any): AuditUsage {
+    return {
+      name: isSet(object.name) ? globalThis.String(object.name) : "",
+      bytes: isSet(object.bytes) ? globalThis.Number(object.bytes) : 0,
+    };
+  },
+
+  toJSON(message: AuditUsage): unknown {
+    const obj: any = {};
+    if (message.name !== "") {
+      obj.name = message.name;
+    }
+    if (message.bytes !== 0) {
+      obj.bytes = Math.round(message.bytes);
+    }
+    return obj;
+  },
+
+  create(base?: DeepPartial<AuditUsage>): AuditUsage {
+    return AuditUsage.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<AuditUsage>): AuditUsage {
+    const message = createBaseAuditUsage();
+    message.name = object.name ?? "";
+    message.bytes = object.bytes ?? 0;
+    return message;
+  },
+};
+
+function createBaseAuditArchive(): AuditArchive {
+  return { revision: 0, segments: [], lastHash: "" };
+}
+
+export const AuditArchive: MessageFns<AuditArchive> = {
+  encode(message: AuditArchive, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.revision !== 0) {
+      writer.uint32(8).uint64(message.revision);
+    }
+    for (const v of message.segments) {
+      AuditSegment.encode(v!, writer.uint32(18).fork()).join();
+    }
+    if (message.lastHash !== "") {
+      writer.uint32(26).string(message.lastHash);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): AuditArchive {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseAuditArchive();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 8) {
+              break;
+            }
+
+            message.revision = longToNumber(reader.uint64());
+            continue;
+          }
+          case 2: {
+            if (tag !== 18) {
+              break;
+            }
+
+            message.segments.push(AuditSegment.decode(reader, reader.uint32()));
+            continue;
+          }
+          case 3: {
+            if (tag !== 26) {
+              break;
+            }
+
+            message.lastHash = reader.string();
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  fromJSON(object: any): AuditArchive {
+    return {
+      revision: isSet(object.revision) ? globalThis.Number(object.revision) : 0,
+      segments: globalThis.Array.isArray(object?.segments)
+        ? object.segments.map((e: any) => AuditSegment.fromJSON(e))
+        : [],
+      lastHash: isSet(object.lastHash)
+        ? globalThis.String(object.lastHash)
+        : isSet(object.last_hash)
+        ? globalThis.String(object.last_hash)
+        : "",
+    };
+  },
+
+  toJSON(message: AuditArchive): unknown {
+    const obj: any = {};
+    if (message.revision !== 0) {
+      obj.revision = Math.round(message.revision);
+    }
+    if (message.segments?.length) {
+      obj.segments = message.segments.map((e) => AuditSegment.toJSON(e));
+    }
+    if (message.lastHash !== "") {
+      obj.lastHash = message.lastHash;
+    }
+    return obj;
+  },
+
+  create(base?: DeepPartial<AuditArchive>): AuditArchive {
+    return AuditArchive.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<AuditArchive>): AuditArchive {
+    const message = createBaseAuditArchive();
+    message.revision = object.revision ?? 0;
+    message.segments = object.segments?.map((e) => AuditSegment.fromPartial(e)) || [];
+    message.lastHash = object.lastHash ?? "";
     return message;
   },
 };
 
 function createBaseAuditTrail(): AuditTrail {
-  return { ended: [], open: [] };
+  return { ended: [], open: [], archive: undefined };
 }
 
 export const AuditTrail: MessageFns<AuditTrail> = {
@@ -645,6 +1331,9 @@ export const AuditTrail: MessageFns<AuditTrail> = {
     }
     for (const v of message.open) {
       AuditRecord.encode(v!, writer.uint32(18).fork()).join();
+    }
+    if (message.archive !== undefined) {
+      AuditArchive.encode(message.archive, writer.uint32(10402).fork()).join();
     }
     return writer;
   },
@@ -678,6 +1367,14 @@ export const AuditTrail: MessageFns<AuditTrail> = {
             message.open.push(AuditRecord.decode(reader, reader.uint32()));
             continue;
           }
+          case 1300: {
+            if (tag !== 10402) {
+              break;
+            }
+
+            message.archive = AuditArchive.decode(reader, reader.uint32());
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -694,6 +1391,7 @@ export const AuditTrail: MessageFns<AuditTrail> = {
     return {
       ended: globalThis.Array.isArray(object?.ended) ? object.ended.map((e: any) => AuditRecord.fromJSON(e)) : [],
       open: globalThis.Array.isArray(object?.open) ? object.open.map((e: any) => AuditRecord.fromJSON(e)) : [],
+      archive: isSet(object.archive) ? AuditArchive.fromJSON(object.archive) : undefined,
     };
   },
 
@@ -705,6 +1403,9 @@ export const AuditTrail: MessageFns<AuditTrail> = {
     if (message.open?.length) {
       obj.open = message.open.map((e) => AuditRecord.toJSON(e));
     }
+    if (message.archive !== undefined) {
+      obj.archive = AuditArchive.toJSON(message.archive);
+    }
     return obj;
   },
 
@@ -715,6 +1416,9 @@ export const AuditTrail: MessageFns<AuditTrail> = {
     const message = createBaseAuditTrail();
     message.ended = object.ended?.map((e) => AuditRecord.fromPartial(e)) || [];
     message.open = object.open?.map((e) => AuditRecord.fromPartial(e)) || [];
+    message.archive = (object.archive !== undefined && object.archive !== null)
+      ? AuditArchive.fromPartial(object.archive)
+      : undefined;
     return message;
   },
 };
@@ -1030,7 +1734,7 @@ export const CallBegun: MessageFns<CallBegun> = {
 };
 
 function createBaseCallEnded(): CallEnded {
-  return { id: "", result: "", error: "" };
+  return { id: "", result: "", error: "", withdrawn: undefined };
 }
 
 export const CallEnded: MessageFns<CallEnded> = {
@@ -1043,6 +1747,9 @@ export const CallEnded: MessageFns<CallEnded> = {
     }
     if (message.error !== "") {
       writer.uint32(26).string(message.error);
+    }
+    if (message.withdrawn !== undefined) {
+      writer.uint32(10400).bool(message.withdrawn);
     }
     return writer;
   },
@@ -1084,6 +1791,14 @@ export const CallEnded: MessageFns<CallEnded> = {
             message.error = reader.string();
             continue;
           }
+          case 1300: {
+            if (tag !== 10400) {
+              break;
+            }
+
+            message.withdrawn = reader.bool();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -1101,6 +1816,7 @@ export const CallEnded: MessageFns<CallEnded> = {
       id: isSet(object.id) ? globalThis.String(object.id) : "",
       result: isSet(object.result) ? globalThis.String(object.result) : "",
       error: isSet(object.error) ? globalThis.String(object.error) : "",
+      withdrawn: isSet(object.withdrawn) ? globalThis.Boolean(object.withdrawn) : undefined,
     };
   },
 
@@ -1115,6 +1831,9 @@ export const CallEnded: MessageFns<CallEnded> = {
     if (message.error !== "") {
       obj.error = message.error;
     }
+    if (message.withdrawn !== undefined) {
+      obj.withdrawn = message.withdrawn;
+    }
     return obj;
   },
 
@@ -1126,6 +1845,76 @@ export const CallEnded: MessageFns<CallEnded> = {
     message.id = object.id ?? "";
     message.result = object.result ?? "";
     message.error = object.error ?? "";
+    message.withdrawn = object.withdrawn ?? undefined;
+    return message;
+  },
+};
+
+function createBaseAuditArchived(): AuditArchived {
+  return { segment: undefined };
+}
+
+export const AuditArchived: MessageFns<AuditArchived> = {
+  encode(message: AuditArchived, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.segment !== undefined) {
+      AuditSegment.encode(message.segment, writer.uint32(10).fork()).join();
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): AuditArchived {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseAuditArchived();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.segment = AuditSegment.decode(reader, reader.uint32());
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  fromJSON(object: any): AuditArchived {
+    return { segment: isSet(object.segment) ? AuditSegment.fromJSON(object.segment) : undefined };
+  },
+
+  toJSON(message: AuditArchived): unknown {
+    const obj: any = {};
+    if (message.segment !== undefined) {
+      obj.segment = AuditSegment.toJSON(message.segment);
+    }
+    return obj;
+  },
+
+  create(base?: DeepPartial<AuditArchived>): AuditArchived {
+    return AuditArchived.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<AuditArchived>): AuditArchived {
+    const message = createBaseAuditArchived();
+    message.segment = (object.segment !== undefined && object.segment !== null)
+      ? AuditSegment.fromPartial(object.segment)
+      : undefined;
     return message;
   },
 };
@@ -1840,7 +2629,16 @@ export const ListAccessResponse: MessageFns<ListAccessResponse> = {
 };
 
 function createBaseAuditRequest(): AuditRequest {
-  return { sinceMs: 0, afterNumber: 0, follow: false };
+  return {
+    sinceMs: 0,
+    afterNumber: 0,
+    follow: false,
+    who: undefined,
+    call: undefined,
+    result: undefined,
+    about: undefined,
+    pages: undefined,
+  };
 }
 
 export const AuditRequest: MessageFns<AuditRequest> = {
@@ -1853,6 +2651,21 @@ export const AuditRequest: MessageFns<AuditRequest> = {
     }
     if (message.follow !== false) {
       writer.uint32(24).bool(message.follow);
+    }
+    if (message.who !== undefined) {
+      writer.uint32(10402).string(message.who);
+    }
+    if (message.call !== undefined) {
+      writer.uint32(10410).string(message.call);
+    }
+    if (message.result !== undefined) {
+      writer.uint32(10418).string(message.result);
+    }
+    if (message.about !== undefined) {
+      writer.uint32(10426).string(message.about);
+    }
+    if (message.pages !== undefined) {
+      writer.uint32(10432).bool(message.pages);
     }
     return writer;
   },
@@ -1894,6 +2707,46 @@ export const AuditRequest: MessageFns<AuditRequest> = {
             message.follow = reader.bool();
             continue;
           }
+          case 1300: {
+            if (tag !== 10402) {
+              break;
+            }
+
+            message.who = reader.string();
+            continue;
+          }
+          case 1301: {
+            if (tag !== 10410) {
+              break;
+            }
+
+            message.call = reader.string();
+            continue;
+          }
+          case 1302: {
+            if (tag !== 10418) {
+              break;
+            }
+
+            message.result = reader.string();
+            continue;
+          }
+          case 1303: {
+            if (tag !== 10426) {
+              break;
+            }
+
+            message.about = reader.string();
+            continue;
+          }
+          case 1304: {
+            if (tag !== 10432) {
+              break;
+            }
+
+            message.pages = reader.bool();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -1919,6 +2772,11 @@ export const AuditRequest: MessageFns<AuditRequest> = {
         ? globalThis.Number(object.after_number)
         : 0,
       follow: isSet(object.follow) ? globalThis.Boolean(object.follow) : false,
+      who: isSet(object.who) ? globalThis.String(object.who) : undefined,
+      call: isSet(object.call) ? globalThis.String(object.call) : undefined,
+      result: isSet(object.result) ? globalThis.String(object.result) : undefined,
+      about: isSet(object.about) ? globalThis.String(object.about) : undefined,
+      pages: isSet(object.pages) ? globalThis.Boolean(object.pages) : undefined,
     };
   },
 
@@ -1933,6 +2791,21 @@ export const AuditRequest: MessageFns<AuditRequest> = {
     if (message.follow !== false) {
       obj.follow = message.follow;
     }
+    if (message.who !== undefined) {
+      obj.who = message.who;
+    }
+    if (message.call !== undefined) {
+      obj.call = message.call;
+    }
+    if (message.result !== undefined) {
+      obj.result = message.result;
+    }
+    if (message.about !== undefined) {
+      obj.about = message.about;
+    }
+    if (message.pages !== undefined) {
+      obj.pages = message.pages;
+    }
     return obj;
   },
 
@@ -1944,9 +2817,22 @@ export const AuditRequest: MessageFns<AuditRequest> = {
     message.sinceMs = object.sinceMs ?? 0;
     message.afterNumber = object.afterNumber ?? 0;
     message.follow = object.follow ?? false;
+    message.who = object.who ?? undefined;
+    message.call = object.call ?? undefined;
+    message.result = object.result ?? undefined;
+    message.about = object.about ?? undefined;
+    message.pages = object.pages ?? undefined;
     return message;
   },
 };
+
+function bytesFromBase64(b64: string): Uint8Array {
+  return Uint8Array.from(globalThis.Buffer.from(b64, "base64"));
+}
+
+function base64FromBytes(arr: Uint8Array): string {
+  return globalThis.Buffer.from(arr).toString("base64");
+}
 
 type Builtin = Date | Function | Uint8Array | string | number | boolean | undefined;
 

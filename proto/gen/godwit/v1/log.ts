@@ -7,6 +7,7 @@
 /* eslint-disable */
 import { BinaryReader, BinaryWriter } from "@bufbuild/protobuf/wire";
 import {
+  AuditArchived,
   AuditTrail,
   Binding,
   BindingRemoved,
@@ -555,6 +556,7 @@ export interface Command {
     | { $case: "callBegun"; value: CallBegun }
     | { $case: "callEnded"; value: CallEnded }
     | { $case: "hookAdvanced"; value: HookAdvanced }
+    | { $case: "auditArchived"; value: AuditArchived }
     | { $case: "secretSet"; value: SecretSet }
     | { $case: "secretRemoved"; value: SecretRemoved }
     | { $case: "verifyMovesSet"; value: VerifyMovesSet }
@@ -2143,6 +2145,9 @@ export const Command: MessageFns<Command> = {
       case "hookAdvanced":
         HookAdvanced.encode(message.command.value, writer.uint32(3554).fork()).join();
         break;
+      case "auditArchived":
+        AuditArchived.encode(message.command.value, writer.uint32(10402).fork()).join();
+        break;
       case "secretSet":
         SecretSet.encode(message.command.value, writer.uint32(3562).fork()).join();
         break;
@@ -2919,6 +2924,14 @@ export const Command: MessageFns<Command> = {
             message.command = { $case: "hookAdvanced", value: HookAdvanced.decode(reader, reader.uint32()) };
             continue;
           }
+          case 1300: {
+            if (tag !== 10402) {
+              break;
+            }
+
+            message.command = { $case: "auditArchived", value: AuditArchived.decode(reader, reader.uint32()) };
+            continue;
+          }
           case 445: {
             if (tag !== 3562) {
               break;
@@ -3358,6 +3371,10 @@ export const Command: MessageFns<Command> = {
         ? { $case: "hookAdvanced", value: HookAdvanced.fromJSON(object.hookAdvanced) }
         : isSet(object.hook_advanced)
         ? { $case: "hookAdvanced", value: HookAdvanced.fromJSON(object.hook_advanced) }
+        : isSet(object.auditArchived)
+        ? { $case: "auditArchived", value: AuditArchived.fromJSON(object.auditArchived) }
+        : isSet(object.audit_archived)
+        ? { $case: "auditArchived", value: AuditArchived.fromJSON(object.audit_archived) }
         : isSet(object.secretSet)
         ? { $case: "secretSet", value: SecretSet.fromJSON(object.secretSet) }
         : isSet(object.secret_set)
@@ -3564,6 +3581,8 @@ export const Command: MessageFns<Command> = {
       obj.callEnded = CallEnded.toJSON(message.command.value);
     } else if (message.command?.$case === "hookAdvanced") {
       obj.hookAdvanced = HookAdvanced.toJSON(message.command.value);
+    } else if (message.command?.$case === "auditArchived") {
+      obj.auditArchived = AuditArchived.toJSON(message.command.value);
     } else if (message.command?.$case === "secretSet") {
       obj.secretSet = SecretSet.toJSON(message.command.value);
     } else if (message.command?.$case === "secretRemoved") {
@@ -4151,6 +4170,12 @@ export const Command: MessageFns<Command> = {
       case "hookAdvanced": {
         if (object.command?.value !== undefined && object.command?.value !== null) {
           message.command = { $case: "hookAdvanced", value: HookAdvanced.fromPartial(object.command.value) };
+        }
+        break;
+      }
+      case "auditArchived": {
+        if (object.command?.value !== undefined && object.command?.value !== null) {
+          message.command = { $case: "auditArchived", value: AuditArchived.fromPartial(object.command.value) };
         }
         break;
       }

@@ -6,20 +6,31 @@ import { setTimeout as delay } from "node:timers/promises";
 import type { Logger } from "pino";
 
 import { GodwitError } from "../../../shared/error.ts";
+import { EMPTY_TRAIL, type Trail, weightOf } from "../../../proto/contract/audit-trail.ts";
 import { AuditRecord, type CallEnded } from "../../../proto/gen/godwit/v1/access.ts";
 import type { Scheduler } from "../../../scheduler/mod.ts";
+import type { Caller } from "../access/callers.ts";
+import { cut } from "./about.ts";
 
 const RETRY_MS = 1_000;
 const FLUSH_MS = 2_000;
 const MAX_ERROR_LENGTH = 300;
-/** Without this limit, somebody without rights could push everything else out of the trail. */
+/** Refusals cost their caller nothing. Without this limit, they would soon push its own deeds out of its share. */
 const DENIALS_A_MINUTE = 30;
+/** The records of one name may take this much of the schedulers' memory while they wait for the archive. */
+const MAX_WAITING_BYTES = 8 * 2 ** 20;
+/** Beside a scheduler of 0.2, all records stay in memory, so they must be short. */
+const ABOUT_BYTES_WITHOUT_ARCHIVE = 2_000;
+
+type Writing = Pick<Scheduler, "access" | "leads" | "state">;
 
 export type Call = Pick<AuditRecord, "about" | "call" | "from" | "who">;
 
 export interface OpenCall {
   /** Resolves when the beginning is in the log. */
   readonly stored: Promise<void>;
+  /** Notes that the call has proposed a change. */
+  readonly onChange: () => void;
   end(error?: GodwitError): void;
 }
 
@@ -30,28 +41,39 @@ const outcomeOf = (error: GodwitError | undefined): Omit<CallEnded, "id"> => ({
 const newId = (): string => randomBytes(8).toString("hex");
 
 export class AuditWriter {
-  readonly #scheduler: Pick<Scheduler, "access" | "leads">;
+  readonly #scheduler: Writing;
   readonly #logger: Logger;
   readonly #ending = new Set<Promise<unknown>>();
   #denials = { minute: 0, counts: new Map<string, number>() };
 
-  constructor(scheduler: Pick<Scheduler, "access" | "leads">, logger: Logger) {
+  constructor(scheduler: Writing, logger: Logger) {
     this.#scheduler = scheduler;
     this.#logger = logger;
   }
 
-  begin(call: Call): OpenCall {
+  /** @throws GodwitError `unavailable` if the archive does not keep up with this caller, unless that is root */
+  begin(call: Call, { credential, revoked }: Pick<Caller, "credential" | "revoked">): OpenCall {
     const { access } = this.#scheduler;
+    if (credential.kind !== "root" && this.#isBehind(call.who))
+      throw new GodwitError(
+        "unavailable",
+        `the audit trail has not stored the earlier calls of ${call.who} yet; try again in a moment`,
+      );
     const id = newId();
     const isKept = access.isSupported();
-    const stored = isKept ? access.beginCall(AuditRecord.create({ ...call, id })) : Promise.resolve();
+    const stored = isKept ? this.#record({ ...call, id }) : Promise.resolve();
     stored.catch(() => undefined); // not every call waits for it
+    let hasChanged = false;
     return {
       stored,
+      onChange: () => (hasChanged = true),
       end: (error) => {
         const outcome = outcomeOf(error);
         this.#logger.info({ ...call, ...outcome }, "call");
-        if (isKept) this.#track(this.#end({ id, ...outcome }));
+        // A call that has changed something, or that lost its right half way, always keeps its record.
+        const isRefusal = error?.code === "denied" && !hasChanged && !revoked.signal.aborted;
+        const withdrawn = isRefusal && !this.#countDenial(call.who) ? true : undefined;
+        if (isKept) this.#track(this.#end({ id, ...outcome, withdrawn }));
       },
     };
   }
@@ -59,12 +81,30 @@ export class AuditWriter {
   denied(call: Call, error: GodwitError): void {
     const outcome = outcomeOf(error);
     this.#logger.info({ ...call, ...outcome }, "call");
+    if (this.#countDenial(call.who) && !this.#isBehind(call.who))
+      this.#track(this.#record({ ...call, ...outcome, id: newId() }));
+  }
+
+  /** Returns whether the refusal is still to be recorded. */
+  #countDenial(who: string): boolean {
     const minute = Math.floor(performance.now() / 60_000);
     if (minute !== this.#denials.minute) this.#denials = { minute, counts: new Map() };
-    const count = (this.#denials.counts.get(call.who) ?? 0) + 1;
-    this.#denials.counts.set(call.who, count);
-    if (count <= DENIALS_A_MINUTE)
-      this.#track(this.#scheduler.access.beginCall(AuditRecord.create({ ...call, ...outcome, id: newId() })));
+    const count = (this.#denials.counts.get(who) ?? 0) + 1;
+    this.#denials.counts.set(who, count);
+    return count <= DENIALS_A_MINUTE;
+  }
+
+  #isBehind(who: string): boolean {
+    if (!this.#scheduler.access.canArchive()) return false;
+    const { ended, open }: Trail = this.#scheduler.state().audit ?? EMPTY_TRAIL;
+    const add = (sum: number, one: AuditRecord): number => (one.who === who ? sum + weightOf(one) : sum);
+    return ended.reduce(add, open.reduce(add, 0)) > MAX_WAITING_BYTES;
+  }
+
+  #record(record: Call & Partial<AuditRecord>): Promise<void> {
+    const { access } = this.#scheduler;
+    const about = access.canArchive() ? record.about : cut(record.about, ABOUT_BYTES_WITHOUT_ARCHIVE);
+    return access.beginCall(AuditRecord.create({ ...record, about }));
   }
 
   /** Resolves when the results of the calls that have ended by now are in the log, or if that takes long. */
