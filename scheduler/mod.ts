@@ -7,7 +7,7 @@ export { hostOf, MAX_NODES, nodeAddress } from "./model/network.ts";
 export { isLan } from "./model/network-check.ts";
 export { sameValue, templateChange } from "./model/service-policy.ts";
 export { specWithDefaults } from "./resources/limits/commands.ts";
-export { someOf } from "./model/quantity.ts";
+export { formatBytes, someOf } from "./model/quantity.ts";
 export { openHoles } from "./model/runc-holes.ts";
 export { requestId, withAuthor, withRequest } from "./leader/requests/request.ts";
 export { imageOf } from "./state/image-of.ts";

@@ -192,8 +192,8 @@ const promise = (
 /** Adds the volume to the indexes or removes it from them. Its whole size is promised on both of its nodes. */
 export const indexVolume = (cluster: Cluster, volume: Volume, sign: 1 | -1): void => {
   const { index } = cluster;
-  const { copies, name, node, project, replicaNode, sizeBytes } = volume;
-  countVolume(index.placement, project, sign * sizeBytes);
+  const { copies, name, node, replicaNode, sizeBytes } = volume;
+  countVolume(index.placement, volume, sign);
   if (sign === 1 && (copies > 1 || volume.move !== undefined)) index.volumes.replicated.add(name);
   else index.volumes.replicated.delete(name);
   for (const one of [node, replicaNode].filter(Boolean)) {

@@ -8,6 +8,7 @@ import { lastHostPortOf } from "../../proto/contract/network.ts";
 import { RATES, type Rates } from "../../proto/contract/rates.ts";
 import type { Container } from "../../proto/gen/godwit/v1/log.ts";
 import type { PublishedPort } from "../../proto/gen/godwit/v1/spec.ts";
+import type { Volume } from "../../proto/gen/godwit/v1/volume.ts";
 import { labelText, matchText } from "../model/labels.ts";
 
 /** Number of containers on each node that have a label, or whose anti-affinity names it. */
@@ -18,7 +19,19 @@ export interface ProjectUse extends Rates {
   cpuMillis: number;
   diskBytes: number;
   containers: number;
+  volumes: number;
+  /** These bytes are also part of `diskBytes`. */
+  volumeBytes: number;
 }
+
+export const NO_USE: Readonly<ProjectUse> = {
+  memoryBytes: 0,
+  cpuMillis: 0,
+  diskBytes: 0,
+  containers: 0,
+  volumes: 0,
+  volumeBytes: 0,
+};
 
 export interface PlacementIndex {
   /**
@@ -109,14 +122,18 @@ export const settleOn = (
 };
 
 const countFor = ({ projects }: PlacementIndex, project: string, change: (use: ProjectUse) => void): void => {
-  const use = projects.get(project) ?? { memoryBytes: 0, cpuMillis: 0, diskBytes: 0, containers: 0 };
+  const use = projects.get(project) ?? { ...NO_USE };
   change(use);
-  if (use.containers === 0 && use.diskBytes === 0) projects.delete(project);
+  if (use.containers === 0 && use.volumes === 0) projects.delete(project);
   else projects.set(project, use);
 };
 
-export const countVolume = (index: PlacementIndex, project: string, moreBytes: number): void =>
-  countFor(index, project, (use) => void (use.diskBytes += moreBytes));
+export const countVolume = (index: PlacementIndex, { project, sizeBytes }: Volume, sign: 1 | -1): void =>
+  countFor(index, project, (use) => {
+    use.volumes += sign;
+    use.volumeBytes += sign * sizeBytes;
+    use.diskBytes += sign * sizeBytes;
+  });
 
 /** Adds a container to the indexes that do not depend on its node, or removes it from them. */
 export const countContainer = (index: PlacementIndex, container: Container, sign: 1 | -1): void => {

@@ -165,10 +165,11 @@ export const mountsCheck = (cluster: Cluster, spec: ContainerSpec, service: stri
       "refused",
       `its volumes are on different nodes: ${placed.map(({ name, node }) => `${name} on ${node}`).join(", ")}`,
     );
-  const moreBytes = created.reduce((sum, { sizeBytes }) => sum + sizeBytes, spec.limits?.diskBytes ?? 0);
+  const bytes = created.reduce((sum, { sizeBytes }) => sum + sizeBytes, 0);
+  const more = { bytes, volumes: created.length, diskBytes: spec.limits?.diskBytes };
   return (
     replicaCheck(cluster, [...existing, ...created]) ??
-    volumeQuotaCheck(cluster, spec.project || DEFAULT_PROJECT, moreBytes) ??
+    volumeQuotaCheck(cluster, spec.project || DEFAULT_PROJECT, more) ??
     writerCheck(cluster, spec)
   );
 };

@@ -9,6 +9,7 @@ import type { Scheduler } from "../../scheduler/mod.ts";
 import { Repository } from "./backup/repository.ts";
 import { Calls } from "./calls.ts";
 import type { BackupConfig, ListenAddress, TlsFiles } from "./config.ts";
+import { ProjectImports } from "./image/project-imports.ts";
 import { ImageRemoval } from "./image/image-removal.ts";
 import { LayerLedger, type LayerObjects } from "./image/layer-ledger.ts";
 import type { PieceSource } from "./image/serve-pieces.ts";
@@ -110,7 +111,8 @@ export async function startApi(options: ApiOptions): Promise<Api> {
   const volumes = new VolumeService(scheduler, connection);
   const kept = new KeptService({ scheduler, connection, volumes });
   const removal = new ImageRemoval(scheduler, () => kept.list());
-  const images = new ImageService(scheduler, settings, options.layers, removal);
+  const imports = new ProjectImports(scheduler, settings);
+  const images = new ImageService(scheduler, settings, options.layers, removal, imports);
   const gate = new LeaderGate(scheduler, stopping.signal);
   const nodes = new NodeService(scheduler, gate, {
     godwit: options.version,
@@ -150,7 +152,7 @@ export async function startApi(options: ApiOptions): Promise<Api> {
       .catch((err: unknown) => logger.warn({ err }, "could not fetch forecasts for the balancer"));
   stack.use(setInterval(fetchForecasts, FORECASTS_MS));
   stack.use(serveSecrets(connection, scheduler, sealKey, logger));
-  const copying = { connection, scheduler, settings, volumes, layers: options.layers };
+  const copying = { connection, scheduler, settings, imports, volumes, layers: options.layers };
   const repository = options.backup && new Repository(options.backup, `${options.dataDir}/backup-cache`);
   const backups = new BackupService(copying, repository, sealKey);
   const feeds = new LogFeeds();

@@ -19,6 +19,10 @@ interface ProjectFlags extends Common, Partial<CallLimits> {
   readonly cpus?: number;
   readonly disk?: number;
   readonly containers?: number;
+  readonly images?: number;
+  readonly imageSize?: number;
+  readonly volumes?: number;
+  readonly volumeSize?: number;
   readonly outbound?: boolean;
 }
 
@@ -53,15 +57,23 @@ function addProjectVerbs(project: Command): void {
   const set = project
     .command("set")
     .description(
-      "limit the total of a project's containers; limits not given stay as they are, 0 removes one",
+      "limit the total of a project's containers, images and volumes; limits not given stay as they are, 0 removes one",
     )
     .argument("<project>")
     .option("--memory <size>", "total of their memory limits, such as 10g", parseBytes)
     .option("--cpus <number>", "total of their CPU limits, such as 8", parseCpuMillis)
-    .option("--disk <size>", "total of their disk limits, such as 100g", parseBytes)
+    .option("--disk <size>", "total of their disk limits and volumes, such as 100g", parseBytes)
     .option("--containers <number>", "number of containers", (text: string) =>
       parseCount(text, "number of containers"),
     )
+    .option("--images <number>", "number of its images and snapshots", (text: string) =>
+      parseCount(text, "number of images"),
+    )
+    .option("--image-size <size>", "total size of its images and snapshots, such as 20g", parseBytes)
+    .option("--volumes <number>", "number of its volumes", (text: string) =>
+      parseCount(text, "number of volumes"),
+    )
+    .option("--volume-size <size>", "total size of its volumes, such as 100g", parseBytes)
     .option("--outbound", "let its containers open connections to the outside (default)")
     .option("--no-outbound", "let none of them do that");
   for (const option of optionsOf(RATE_LIMITS)) set.addOption(option);
@@ -89,6 +101,10 @@ function addProjectVerbs(project: Command): void {
         ...(flags.cpus === undefined ? {} : { cpuMillis: flags.cpus }),
         ...(flags.disk === undefined ? {} : { diskBytes: flags.disk }),
         ...(flags.containers === undefined ? {} : { containers: flags.containers }),
+        images: flags.images,
+        imageBytes: flags.imageSize,
+        volumes: flags.volumes,
+        volumeBytes: flags.volumeSize,
         ...(flags.outbound === undefined ? {} : { noOutbound: !flags.outbound }),
       };
       await setProject(request, flags);

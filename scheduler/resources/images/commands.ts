@@ -5,6 +5,7 @@ import type { ContainerSpec, Image } from "../../../proto/gen/godwit/v1/spec.ts"
 import { someOf } from "../../model/quantity.ts";
 import { checkImage } from "../../model/spec-check.ts";
 import { nameOf, type Cluster } from "../../state/cluster.ts";
+import { imageQuotaCheck } from "../../state/quota.ts";
 import { touchContainer } from "../../state/touched.ts";
 import { outcomeOf, reject, type Outcome } from "../../state/rejection.ts";
 import { imageOf } from "../../state/image-of.ts";
@@ -23,8 +24,8 @@ export const dropUnusedReplaced = (cluster: Cluster, digest: string): void => {
 
 export const imageAdded = (cluster: Cluster, { image, keepsImages }: ImageAdded): Outcome => {
   if (image === undefined) return reject("invalid", "no image given");
-  const invalid = outcomeOf(() => checkImage(image));
-  if (invalid !== undefined) return invalid;
+  const refused = outcomeOf(() => checkImage(image)) ?? imageQuotaCheck(cluster, image.project, image);
+  if (refused !== undefined) return refused;
   const known = cluster.state.images[image.name];
   if (keepsImages) cluster.state.keepsImages = true;
   if (known !== undefined && known.digest !== image.digest && mayBeNeeded(cluster, known.digest))

@@ -4,7 +4,8 @@ import type { Image } from "../../../proto/gen/godwit/v1/spec.ts";
 import { checkImage } from "../../model/spec-check.ts";
 import { command } from "../../plan/command.ts";
 import { imageForAll, SINCE } from "../../state/log-version.ts";
-import { Operations } from "../operations.ts";
+import { type CountedImage, imageQuotaCheck } from "../../state/quota.ts";
+import { allow, Operations } from "../operations.ts";
 import { imageAdded, imageRemoved } from "./commands.ts";
 import { events } from "./events.ts";
 
@@ -14,6 +15,14 @@ export class ImageOperations extends Operations {
     await this.propose(
       command("imageAdded", { image: imageForAll(image, this.logVersion), keepsImages: true }),
     );
+  }
+
+  /**
+   * Throws if the project's quota has no room for the image.
+   * @param arriving the project's other images that are being imported
+   */
+  checkQuota(project: string | undefined, image: CountedImage, arriving?: readonly CountedImage[]): void {
+    allow(imageQuotaCheck(this.cluster, project, image, arriving));
   }
 
   /** @param keepsContent only the name goes, and the image stays under its digest */

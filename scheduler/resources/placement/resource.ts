@@ -4,6 +4,7 @@ import { GodwitError } from "../../../shared/error.ts";
 import type { CallLimits } from "../../../proto/contract/call-limits.ts";
 import { isName } from "../../../proto/contract/ids.ts";
 import { ratesOf, type Rates } from "../../../proto/contract/rates.ts";
+import { type Stored, storedOf } from "../../../proto/contract/stored-limits.ts";
 import { Container } from "../../../proto/gen/godwit/v1/log.ts";
 import { ContainerSpec, type PlacementStrategy } from "../../../proto/gen/godwit/v1/spec.ts";
 import { resolveSpec } from "../../model/resolve-spec.ts";
@@ -12,7 +13,7 @@ import { command } from "../../plan/command.ts";
 import { viewPlacement, type PlacementView } from "../../plan/placement/view.ts";
 import { addressesCheck } from "../../state/addresses.ts";
 import { SINCE } from "../../state/log-version.ts";
-import { projectUse, quotaCheck } from "../../state/quota.ts";
+import { imageMeter, projectUse, quotaCheck } from "../../state/quota.ts";
 import { containerRested, containerResumed } from "../../state/resting.ts";
 import { allow, Operations } from "../operations.ts";
 import { unknownImage, unknownNode } from "../unknown.ts";
@@ -32,7 +33,7 @@ const NO_LIMITS: ProjectShare = { memoryBytes: 0, cpuMillis: 0, containers: 0, d
 type OwnCallLimits = { readonly [L in keyof CallLimits]?: number | undefined };
 
 /** Resources of all containers of a project together. In limits, 0 means no limit. */
-export interface ProjectShare extends Readonly<Rates>, OwnCallLimits {
+export interface ProjectShare extends Readonly<Rates>, Readonly<Stored>, OwnCallLimits {
   readonly memoryBytes: number;
   readonly cpuMillis: number;
   readonly containers: number;
@@ -72,16 +73,28 @@ export class PlacementOperations extends Operations {
     await this.propose(command("nodeLabelsSet", { node, set: { ...set }, remove: [...remove] }));
   }
 
-  #project(name: string): ProjectView {
+  #project(name: string, imagesOf = this.#imageUse()): ProjectView {
     const { noOutbound = false, ...limits } = { ...NO_LIMITS, ...this.cluster.state.projects[name] };
-    return { name, limits, noOutbound, used: { ...projectUse(this.cluster, name) } };
+    return { name, limits, noOutbound, used: { ...projectUse(this.cluster, name), ...imagesOf(name) } };
   }
 
-  /** Projects that have limits or containers, sorted by name. */
+  #imageUse(): (project: string) => Stored {
+    const all = Object.values(this.cluster.state.images);
+    const [measure, byProject] = [imageMeter(all), Map.groupBy(all, ({ project }) => project)];
+    return (project) => measure(byProject.get(project) ?? []);
+  }
+
+  /** Projects that have limits, containers, volumes or images, sorted by name. */
   projects(): ProjectView[] {
     const { index, state } = this.cluster;
-    const names = new Set([...Object.keys(state.projects), ...index.placement.projects.keys()]);
-    return [...names].sort().map((name) => this.#project(name));
+    const withImages = Object.values(state.images).flatMap(({ project }) => project ?? []);
+    const names = new Set([
+      ...Object.keys(state.projects),
+      ...index.placement.projects.keys(),
+      ...withImages,
+    ]);
+    const imagesOf = this.#imageUse();
+    return [...names].sort().map((name) => this.#project(name, imagesOf));
   }
 
   /** Sets the given limits; absent ones stay as they are. */
@@ -104,7 +117,9 @@ export class PlacementOperations extends Operations {
     const { callRate, openCalls, openStreams } = rest;
     if ((callRate ?? openCalls ?? openStreams) !== undefined) this.requires(SINCE.v0_3);
     const calls = { callRate, openCalls, openStreams };
-    const project = { name, containers, cpuMillis, diskBytes, memoryBytes, ...rates, ...calls };
+    const stored = storedOf(rest);
+    if (Object.keys(stored).length > 0) this.requires(SINCE.v0_3);
+    const project = { name, containers, cpuMillis, diskBytes, memoryBytes, ...stored, ...rates, ...calls };
     await this.propose(command("projectSet", { project: noOutbound ? { ...project, noOutbound } : project }));
     return this.#project(name);
   }

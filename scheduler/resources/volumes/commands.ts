@@ -67,7 +67,7 @@ export const volumeCreated = (
   const refused =
     outcomeOf(() => checkVolumeName(name)) ??
     outcomeOf(() => checkVolumeSettings(given)) ??
-    volumeQuotaCheck(cluster, project, sizeBytes) ??
+    volumeQuotaCheck(cluster, project, { bytes: sizeBytes, volumes: 1 }) ??
     (node === "" && !importing ? undefined : holderCheck(cluster, node, given));
   if (refused !== undefined) return refused;
   const volume = Volume.fromPartial({
@@ -85,33 +85,66 @@ export const volumeCreated = (
   return undefined;
 };
 
-export const volumeChanged = (cluster: Cluster, change: VolumeChanged, { atMs }: ApplyContext): Outcome => {
+/**
+ * Returns why the volume cannot be changed; undefined means that it can.
+ * @param earlier changes of other volumes that are made together with this one, and need room too
+ */
+export const volumeChangeCheck = (
+  cluster: Cluster,
+  change: VolumeChanged,
+  earlier: readonly VolumeChanged[] = [],
+): Outcome => {
   const volume = cluster.state.volumes[change.name];
   if (volume === undefined) return noSuchVolume(change.name);
-  const { copies = volume.copies, fileSystem, imported, sizeBytes = volume.sizeBytes } = change;
+  const { copies = volume.copies, fileSystem, sizeBytes = volume.sizeBytes } = change;
   const user = userOf(cluster, volume);
   if (user !== undefined && user.migrationId !== "")
     return reject("refused", `${nameOf(user)} is being moved: try again after the move`);
-  const moreBytes = sizeBytes - volume.sizeBytes;
-  const replicaNode = copies > 1 ? volume.replicaNode : "";
   const others = user === undefined ? [] : volumesOf(cluster, user).filter((one) => one !== volume);
   const refused =
     movingCheck(volume) ??
     outcomeOf(() => checkVolumeSettings({ copies, fileSystem, sizeBytes })) ??
-    replicaCheck(cluster, [{ ...volume, copies }, ...others]) ??
-    volumeQuotaCheck(cluster, volume.project, moreBytes) ??
-    diskCheck(cluster, volume.node, moreBytes) ??
-    diskCheck(cluster, replicaNode, moreBytes);
-  if (refused !== undefined) return refused;
+    replicaCheck(cluster, [{ ...volume, copies }, ...others]);
+  if (refused !== undefined || sizeBytes <= volume.sizeBytes) return refused;
+  const growthOf = (counts: (one: Volume) => boolean): number =>
+    earlier.reduce((sum, { name, sizeBytes: bytes }) => {
+      const one = cluster.state.volumes[name];
+      return one !== undefined && bytes !== undefined && counts(one) ? sum + bytes - one.sizeBytes : sum;
+    }, sizeBytes - volume.sizeBytes);
+  const roomCheck = (name: string): Outcome =>
+    diskCheck(
+      cluster,
+      name,
+      growthOf(({ node, replicaNode }) => node === name || replicaNode === name),
+    );
+  return (
+    volumeQuotaCheck(cluster, volume.project, {
+      bytes: growthOf(({ project }) => project === volume.project),
+    }) ??
+    roomCheck(volume.node) ??
+    roomCheck(copies > 1 ? volume.replicaNode : "")
+  );
+};
+
+/** Makes a change that `volumeChangeCheck` has allowed. */
+export const makeVolumeChange = (cluster: Cluster, change: VolumeChanged, atMs: number): void => {
+  const volume = cluster.state.volumes[change.name];
+  if (volume === undefined) return;
+  const { copies = volume.copies, fileSystem, imported, sizeBytes = volume.sizeBytes } = change;
   changeVolume(cluster, volume, {
     copies,
     sizeBytes,
-    replicaNode,
+    replicaNode: copies > 1 ? volume.replicaNode : "",
     ...(imported ? { importing: false, made: true } : {}),
     ...(fileSystem === undefined ? {} : { fileSystem }),
     ...(change.rewound ? { rewoundAtMs: atMs } : {}),
   });
-  return undefined;
+};
+
+export const volumeChanged = (cluster: Cluster, change: VolumeChanged, { atMs }: ApplyContext): Outcome => {
+  const refused = volumeChangeCheck(cluster, change);
+  if (refused === undefined) makeVolumeChange(cluster, change, atMs);
+  return refused;
 };
 
 export const volumeRemoved = (cluster: Cluster, { name }: VolumeRemoved): Outcome => {

@@ -63,7 +63,7 @@ export function volumeRestored(
     readyCheck(cluster, node) ??
     (present === undefined ? undefined : movingCheck(present)) ??
     (user === undefined ? undefined : userCheck(cluster, user, volume, epoch)) ??
-    volumeQuotaCheck(cluster, project, sizeBytes - freedBytes) ??
+    volumeQuotaCheck(cluster, project, { bytes: sizeBytes - freedBytes, volumes: present ? 0 : 1 }) ??
     diskCheck(cluster, node, sizeBytes - (isThere ? freedBytes : 0));
   if (refused !== undefined) return refused;
   if (present !== undefined) indexVolume(cluster, present, -1);

@@ -34,6 +34,8 @@ export interface ImportSettings {
   /** Largest size of all layers together, uncompressed. */
   readonly maxImageBytes: number;
   readonly nowMs: () => number;
+  /** Called with all layers of the image before any of them is stored. It throws to refuse the image. */
+  readonly admit?: (layers: readonly ImageLayer[]) => void;
 }
 
 /**
@@ -99,6 +101,7 @@ export async function importImage(
     sizeBytes += inspected.sizeBytes;
     layers.push(inspected);
   }
+  settings.admit?.([...below, ...layers]);
   using pins = settings.ledger.pin(layers.map((layer) => layer.object));
   for (const [i, layer] of layers.entries()) {
     const from = sources[i];

@@ -18,10 +18,17 @@ const RECHECK_BYTES = 64 * 2 ** 20;
 export class SpoolFolder {
   readonly #path: string;
   readonly #maxBytes: number;
+  readonly #checkSize: ((bytes: number) => void) | undefined;
 
-  private constructor(path: string, maxBytes: number) {
+  private constructor(path: string, maxBytes: number, checkSize?: (bytes: number) => void) {
     this.#path = path;
     this.#maxBytes = maxBytes;
+    this.#checkSize = checkSize;
+  }
+
+  /** Returns the same folder with a further limit. `checkSize` throws if a file must not grow to that size. */
+  limitedBy(checkSize: (bytes: number) => void): SpoolFolder {
+    return new SpoolFolder(this.#path, this.#maxBytes, checkSize);
   }
 
   /** Opens the folder and deletes what an earlier process left. `maxBytes` bounds each file. */
@@ -64,6 +71,7 @@ export class SpoolFolder {
           `${what} is larger than the limit of ${this.#maxBytes} bytes (maxImageBytes in the API's configuration)`,
         );
       }
+      this.#checkSize?.(written + chunk.length);
       if (written + chunk.length > checkAt) {
         const disk = await statfs(this.#path);
         const freeBytes = disk.bavail * disk.bsize - RESERVE_BYTES;

@@ -8,9 +8,8 @@ import { projectOfSpec } from "../../../proto/contract/rights.ts";
 import { CommitProgress, type CommitRequest } from "../../../proto/gen/godwit/v1/commit.ts";
 import { ContainerSpec, type Image } from "../../../proto/gen/godwit/v1/spec.ts";
 import { imageOf, type Scheduler } from "../../../scheduler/mod.ts";
-import { addImageTo, checkImageName } from "../access/images.ts";
 import { findContainer } from "../find.ts";
-import { importImage, type ImportSettings } from "../image/import.ts";
+import type { ProjectImports } from "../image/project-imports.ts";
 import { fetchLayer } from "../session/layer.ts";
 import { ticksUntil } from "../ticks.ts";
 
@@ -43,15 +42,14 @@ export async function* commitContainer(
   {
     connection,
     scheduler,
-    settings,
-  }: { connection: NatsConnection; scheduler: Scheduler; settings: ImportSettings },
+    imports,
+  }: { connection: NatsConnection; scheduler: Scheduler; imports: ProjectImports },
   request: CommitRequest,
   signal: AbortSignal,
   snapshot = "",
 ): AsyncGenerator<CommitProgress> {
   const { base, id, node, spec } = findCommittable(scheduler, request.nameOrId);
   const name = snapshot === "" ? ownImageName(request.image, projectOfSpec(spec)) : request.image;
-  checkImageName(scheduler, name);
   const progress = CommitProgress.create();
   async function* layer(): AsyncGenerator<Buffer> {
     for await (const { blackoutMs, data } of fetchLayer(connection, node, { containerId: id, snapshot })) {
@@ -62,13 +60,7 @@ export async function* commitContainer(
   }
   // A host is trusted no more than a user's archive, so its layer goes through the same checks.
   const header = { name, format: "tar", config: request.config, base };
-  const importing = importImage(
-    settings,
-    header,
-    layer(),
-    (image) => addImageTo(scheduler, projectOfSpec(spec), image),
-    signal,
-  );
+  const importing = imports.import(projectOfSpec(spec), header, layer(), signal);
   for await (const _ of ticksUntil(importing)) yield { ...progress };
   yield { ...progress, ...(await importing) };
 }

@@ -4,7 +4,7 @@ import { randomBytes } from "node:crypto";
 import { readdir } from "node:fs/promises";
 import { join } from "node:path";
 import { gzipSync } from "node:zlib";
-import { status } from "@grpc/grpc-js";
+import { status, type ServiceError } from "@grpc/grpc-js";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import type { ContainerInfo, ImageInfo } from "../../../proto/gen/godwit/v1/api.ts";
 import { ContainerSpec, ImageConfig } from "../../../proto/gen/godwit/v1/spec.ts";
@@ -111,5 +111,59 @@ describe("images", () => {
         .open(IMAGE_STORE)
         .then((objects) => objects.getBlob(`layer/${sha256(base)}`)),
     ).not.toBeNull();
+  });
+});
+
+describe("a project's quota", () => {
+  const MIB = 2 ** 20;
+  const spooled = (): Promise<string[]> => readdir(join(cluster.folder, "import"));
+  /** Begins an import, and leaves it to the caller to send the data. */
+  function begin(project: string, name: string) {
+    const answer = Promise.withResolvers<ServiceError | ImageInfo | undefined>();
+    const call = cluster.client.importImage((error, info) => answer.resolve(error ?? info));
+    const value = { name, project, format: "auto", config: ImageConfig.create() };
+    call.write({ part: { $case: "header", value } });
+    const send = (data: Buffer): void => {
+      for (let at = 0; at < data.length; at += MIB)
+        call.write({ part: { $case: "data", value: data.subarray(at, at + MIB) } });
+    };
+    const finish = (data: Buffer) => {
+      send(data);
+      call.end();
+      return answer.promise;
+    };
+    return { answer: answer.promise, send, finish };
+  }
+  const archive = (mib: number): Promise<Buffer> => tarOf([{ name: "f", content: randomBytes(mib * MIB) }]);
+  const refusal = (words: string) => ({
+    code: status.RESOURCE_EXHAUSTED,
+    details: expect.stringContaining(words),
+  });
+
+  test("ends an import before its archive is complete, also if it is compressed", async () => {
+    await cluster.scheduler.placement.setProject("small", { imageBytes: 2 * MIB });
+    const endless = begin("small", "endless");
+    endless.send(Buffer.alloc(4 * MIB));
+    expect(await endless.answer).toMatchObject(refusal("at most 2 MiB of images"));
+    const packed = gzipSync(await tarOf([{ name: "zeros", content: Buffer.alloc(8 * MIB) }]));
+    expect(await begin("small", "packed").finish(packed)).toMatchObject(refusal("at most 2 MiB of images"));
+    expect(await spooled()).toEqual([]);
+  });
+
+  test("counts imports that are still running", async () => {
+    await cluster.scheduler.placement.setProject("single", { images: 1 });
+    const first = begin("single", "first");
+    await cluster.until("the first import to begin", async () => (await spooled()).length === 1);
+    expect(await begin("single", "second").answer).toMatchObject(refusal("1 of at most 1 images"));
+    expect(await first.finish(base)).toMatchObject({ project: "single" });
+  });
+
+  test("admits one of several imports that do not fit together, and stores no layer of the others", async () => {
+    await cluster.scheduler.placement.setProject("busy", { imageBytes: 3 * MIB });
+    const before = await cluster.storedLayers();
+    const archives = await Promise.all([2, 2, 2].map(archive));
+    const answers = await Promise.all(archives.map((data, at) => begin("busy", `i${at}`).finish(data)));
+    expect(answers.filter((one) => one instanceof Error)).toMatchObject([refusal("3 MiB"), refusal("3 MiB")]);
+    expect(await cluster.storedLayers()).toBe(before + 1);
   });
 });

@@ -15,13 +15,14 @@ import { GodwitError } from "../../../shared/error.ts";
 import { isName } from "../../../proto/contract/ids.ts";
 import { DEFAULT_PROJECT } from "../../../proto/contract/rights.ts";
 import type { Scheduler } from "../../../scheduler/mod.ts";
-import { addImageTo, checkImageName, seesImage } from "../access/images.ts";
+import { seesImage } from "../access/images.ts";
 import { demand, may, projectFor } from "../access/scope.ts";
 import { findImage } from "../find.ts";
 import { exportImage } from "../image/export.ts";
 import type { ImageRemoval } from "../image/image-removal.ts";
 import type { PieceSource } from "../image/serve-pieces.ts";
-import { importImage, type ImportSettings } from "../image/import.ts";
+import type { ImportSettings } from "../image/import.ts";
+import type { ProjectImports } from "../image/project-imports.ts";
 import { imageInfo, type ImageRecord, referencedLayers } from "../view/image.ts";
 import { splitUpload } from "../upload.ts";
 import { type Handlers, inProject } from "../access/policy.ts";
@@ -37,8 +38,16 @@ export class ImageService {
   readonly #store: PieceSource;
   readonly #logger: Logger;
   readonly #removal: ImageRemoval;
+  readonly #imports: ProjectImports;
 
-  constructor(scheduler: Scheduler, settings: ImportSettings, store: PieceSource, removal: ImageRemoval) {
+  constructor(
+    scheduler: Scheduler,
+    settings: ImportSettings,
+    store: PieceSource,
+    removal: ImageRemoval,
+    imports: ProjectImports,
+  ) {
+    this.#imports = imports;
     this.#removal = removal;
     this.#store = store;
     this.#scheduler = scheduler;
@@ -52,18 +61,11 @@ export class ImageService {
       !given.project && may("run") ? undefined : projectFor(given.project ?? "") || DEFAULT_PROJECT;
     if (project !== undefined && !isName(project)) throw new GodwitError("invalid", "invalid project name");
     const header = { ...given, name: ownImageName(given.name, project) };
-    checkImageName(this.#scheduler, header.name);
     const before = this.#layersOf(header.name);
-    const { image, notices } = await importImage(
-      this.#settings,
-      header,
-      data,
-      (made) => addImageTo(this.#scheduler, project, made),
-      signal,
-    );
+    const { image, notices } = await this.#imports.import(project, header, data, signal);
     // If the name stood for another image before, that image's layers may be unused now.
     if (before.length > 0) await this.#removal.sweep().catch(() => undefined); // the next sweep tries again
-    await this.#collect(before);
+    await this.#imports.collect(before);
     if (hasHints(image.config) && !hasHints(this.#scheduler.state().images[image.name]?.config))
       notices.push(
         "left out its volumes, ports and health check: import it again when all schedulers are upgraded",
@@ -89,7 +91,7 @@ export class ImageService {
     demand(project);
     const layers = this.#layersOf(name);
     const notice = await this.#removal.remove(name);
-    await this.#collect(layers);
+    await this.#imports.collect(layers);
     return { notice };
   }
 
@@ -122,7 +124,7 @@ export class ImageService {
       const now = referenced();
       const released = [...before].filter((object) => !now.has(object));
       before = now;
-      if (released.length > 0 && this.#scheduler.leads) await this.#collect(released);
+      if (released.length > 0 && this.#scheduler.leads) await this.#imports.collect(released);
     }
   }
 
@@ -130,16 +132,6 @@ export class ImageService {
     const { images } = this.#scheduler.state();
     const image = Object.hasOwn(images, name) ? images[name] : undefined;
     return image?.layers.map((layer) => layer.object) ?? [];
-  }
-
-  async #collect(candidates: readonly string[]): Promise<void> {
-    try {
-      await this.#scheduler.confirm();
-      await this.#settings.ledger.collect(candidates, () => referencedLayers(this.#scheduler.state()));
-    } catch (error) {
-      // The request itself is done and recorded. The next sweep frees the space.
-      this.#logger.warn({ err: error }, "could not delete unused layers");
-    }
   }
 
   #info(image: Image): ImageInfo {

@@ -22,6 +22,7 @@ import { demand, ownName } from "../access/scope.ts";
 import { findContainer, findNode } from "../find.ts";
 import type { ImageRemoval } from "../image/image-removal.ts";
 import type { ImportSettings } from "../image/import.ts";
+import type { ProjectImports } from "../image/project-imports.ts";
 import type { PieceSource } from "../image/serve-pieces.ts";
 import { commitContainer } from "./commit.ts";
 import type { VolumeService } from "./volumes.ts";
@@ -33,6 +34,7 @@ export interface Copying {
   readonly scheduler: Scheduler;
   readonly connection: NatsConnection;
   readonly settings: ImportSettings;
+  readonly imports: ProjectImports;
   readonly layers: PieceSource;
   readonly volumes: VolumeService;
 }
@@ -166,9 +168,9 @@ export class SnapshotService {
       for await (const { data } of volumes.export({ name: mounts[at]?.name ?? "", snapshot })) yield data;
     }
     const image = `clone/${newContainer}`;
-    await volumes.fillFor(spec, tarOf, signal, () =>
-      addImageTo(scheduler, projectOfSpec(spec), { ...(structuredClone(source) as Image), name: image }),
-    );
+    const copy = { ...(structuredClone(source) as Image), name: image };
+    scheduler.images.checkQuota(projectOfSpec(spec), copy);
+    await volumes.fillFor(spec, tarOf, signal, () => addImageTo(scheduler, projectOfSpec(spec), copy));
     return { image, volumes: spec.volumes };
   }
 }

@@ -85,6 +85,10 @@ export const PROJECT_COLUMNS: readonly Column<ProjectInfo>[] = [
   { title: "EACH SECOND", cell: ratesCell },
   { title: "OUTBOUND", cell: ({ noOutbound }) => (noOutbound === true ? "no" : "yes") },
   { title: "CALLS", cell: callsCell },
+  { title: "IMAGES", cell: (project) => share(project, "images", String), right: true },
+  { title: "IMAGE SIZE", cell: (project) => share(project, "imageBytes", formatBytes), right: true },
+  { title: "VOLUMES", cell: (project) => share(project, "volumes", String), right: true },
+  { title: "VOLUME SIZE", cell: (project) => share(project, "volumeBytes", formatBytes), right: true },
 ];
 
 const shareDocument = (share: ProjectShare = NOTHING, none: 0 | null): Record<string, unknown> => ({
@@ -92,6 +96,10 @@ const shareDocument = (share: ProjectShare = NOTHING, none: 0 | null): Record<st
   memoryBytes: share.memoryBytes || none,
   cpus: share.cpuMillis === 0 ? none : share.cpuMillis / 1000,
   diskBytes: share.diskBytes || none,
+  images: share.images || none,
+  imageBytes: share.imageBytes || none,
+  volumes: share.volumes || none,
+  volumeBytes: share.volumeBytes || none,
   ...ratesOf(share),
 });
 /** Returns null for a limit that is not set. */

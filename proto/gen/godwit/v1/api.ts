@@ -1053,7 +1053,14 @@ export interface SetProjectRequest {
   /** Limits of calls of the API: each second, and open at once. 0: no limit. */
   callRate?: number | undefined;
   openCalls?: number | undefined;
-  openStreams?: number | undefined;
+  openStreams?:
+    | number
+    | undefined;
+  /** The number of its images and volumes, and their sizes. See scheduler/state/quota.ts for what counts. */
+  images?: number | undefined;
+  imageBytes?: number | undefined;
+  volumes?: number | undefined;
+  volumeBytes?: number | undefined;
 }
 
 export interface ProjectRef {
@@ -1083,7 +1090,14 @@ export interface ProjectShare {
   /** Only in limits: calls of the API each second, and open at once. 0: no limit. */
   callRate?: number | undefined;
   openCalls?: number | undefined;
-  openStreams?: number | undefined;
+  openStreams?:
+    | number
+    | undefined;
+  /** The number of its images and volumes, and their sizes. See scheduler/state/quota.ts for what counts. */
+  images?: number | undefined;
+  imageBytes?: number | undefined;
+  volumes?: number | undefined;
+  volumeBytes?: number | undefined;
 }
 
 export interface GetDefaultLimitsRequest {
@@ -12970,6 +12984,10 @@ function createBaseSetProjectRequest(): SetProjectRequest {
     callRate: undefined,
     openCalls: undefined,
     openStreams: undefined,
+    images: undefined,
+    imageBytes: undefined,
+    volumes: undefined,
+    volumeBytes: undefined,
   };
 }
 
@@ -13016,6 +13034,18 @@ export const SetProjectRequest: MessageFns<SetProjectRequest> = {
     }
     if (message.openStreams !== undefined) {
       writer.uint32(9616).uint32(message.openStreams);
+    }
+    if (message.images !== undefined) {
+      writer.uint32(8800).uint32(message.images);
+    }
+    if (message.imageBytes !== undefined) {
+      writer.uint32(8808).uint64(message.imageBytes);
+    }
+    if (message.volumes !== undefined) {
+      writer.uint32(8816).uint32(message.volumes);
+    }
+    if (message.volumeBytes !== undefined) {
+      writer.uint32(8824).uint64(message.volumeBytes);
     }
     return writer;
   },
@@ -13145,6 +13175,38 @@ export const SetProjectRequest: MessageFns<SetProjectRequest> = {
             message.openStreams = reader.uint32();
             continue;
           }
+          case 1100: {
+            if (tag !== 8800) {
+              break;
+            }
+
+            message.images = reader.uint32();
+            continue;
+          }
+          case 1101: {
+            if (tag !== 8808) {
+              break;
+            }
+
+            message.imageBytes = longToNumber(reader.uint64());
+            continue;
+          }
+          case 1102: {
+            if (tag !== 8816) {
+              break;
+            }
+
+            message.volumes = reader.uint32();
+            continue;
+          }
+          case 1103: {
+            if (tag !== 8824) {
+              break;
+            }
+
+            message.volumeBytes = longToNumber(reader.uint64());
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -13221,6 +13283,18 @@ export const SetProjectRequest: MessageFns<SetProjectRequest> = {
         : isSet(object.open_streams)
         ? globalThis.Number(object.open_streams)
         : undefined,
+      images: isSet(object.images) ? globalThis.Number(object.images) : undefined,
+      imageBytes: isSet(object.imageBytes)
+        ? globalThis.Number(object.imageBytes)
+        : isSet(object.image_bytes)
+        ? globalThis.Number(object.image_bytes)
+        : undefined,
+      volumes: isSet(object.volumes) ? globalThis.Number(object.volumes) : undefined,
+      volumeBytes: isSet(object.volumeBytes)
+        ? globalThis.Number(object.volumeBytes)
+        : isSet(object.volume_bytes)
+        ? globalThis.Number(object.volume_bytes)
+        : undefined,
     };
   },
 
@@ -13268,6 +13342,18 @@ export const SetProjectRequest: MessageFns<SetProjectRequest> = {
     if (message.openStreams !== undefined) {
       obj.openStreams = Math.round(message.openStreams);
     }
+    if (message.images !== undefined) {
+      obj.images = Math.round(message.images);
+    }
+    if (message.imageBytes !== undefined) {
+      obj.imageBytes = Math.round(message.imageBytes);
+    }
+    if (message.volumes !== undefined) {
+      obj.volumes = Math.round(message.volumes);
+    }
+    if (message.volumeBytes !== undefined) {
+      obj.volumeBytes = Math.round(message.volumeBytes);
+    }
     return obj;
   },
 
@@ -13290,6 +13376,10 @@ export const SetProjectRequest: MessageFns<SetProjectRequest> = {
     message.callRate = object.callRate ?? undefined;
     message.openCalls = object.openCalls ?? undefined;
     message.openStreams = object.openStreams ?? undefined;
+    message.images = object.images ?? undefined;
+    message.imageBytes = object.imageBytes ?? undefined;
+    message.volumes = object.volumes ?? undefined;
+    message.volumeBytes = object.volumeBytes ?? undefined;
     return message;
   },
 };
@@ -13500,6 +13590,10 @@ function createBaseProjectShare(): ProjectShare {
     callRate: undefined,
     openCalls: undefined,
     openStreams: undefined,
+    images: undefined,
+    imageBytes: undefined,
+    volumes: undefined,
+    volumeBytes: undefined,
   };
 }
 
@@ -13540,6 +13634,18 @@ export const ProjectShare: MessageFns<ProjectShare> = {
     }
     if (message.openStreams !== undefined) {
       writer.uint32(9616).uint32(message.openStreams);
+    }
+    if (message.images !== undefined) {
+      writer.uint32(8800).uint32(message.images);
+    }
+    if (message.imageBytes !== undefined) {
+      writer.uint32(8808).uint64(message.imageBytes);
+    }
+    if (message.volumes !== undefined) {
+      writer.uint32(8816).uint32(message.volumes);
+    }
+    if (message.volumeBytes !== undefined) {
+      writer.uint32(8824).uint64(message.volumeBytes);
     }
     return writer;
   },
@@ -13653,6 +13759,38 @@ export const ProjectShare: MessageFns<ProjectShare> = {
             message.openStreams = reader.uint32();
             continue;
           }
+          case 1100: {
+            if (tag !== 8800) {
+              break;
+            }
+
+            message.images = reader.uint32();
+            continue;
+          }
+          case 1101: {
+            if (tag !== 8808) {
+              break;
+            }
+
+            message.imageBytes = longToNumber(reader.uint64());
+            continue;
+          }
+          case 1102: {
+            if (tag !== 8816) {
+              break;
+            }
+
+            message.volumes = reader.uint32();
+            continue;
+          }
+          case 1103: {
+            if (tag !== 8824) {
+              break;
+            }
+
+            message.volumeBytes = longToNumber(reader.uint64());
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -13723,6 +13861,18 @@ export const ProjectShare: MessageFns<ProjectShare> = {
         : isSet(object.open_streams)
         ? globalThis.Number(object.open_streams)
         : undefined,
+      images: isSet(object.images) ? globalThis.Number(object.images) : undefined,
+      imageBytes: isSet(object.imageBytes)
+        ? globalThis.Number(object.imageBytes)
+        : isSet(object.image_bytes)
+        ? globalThis.Number(object.image_bytes)
+        : undefined,
+      volumes: isSet(object.volumes) ? globalThis.Number(object.volumes) : undefined,
+      volumeBytes: isSet(object.volumeBytes)
+        ? globalThis.Number(object.volumeBytes)
+        : isSet(object.volume_bytes)
+        ? globalThis.Number(object.volume_bytes)
+        : undefined,
     };
   },
 
@@ -13764,6 +13914,18 @@ export const ProjectShare: MessageFns<ProjectShare> = {
     if (message.openStreams !== undefined) {
       obj.openStreams = Math.round(message.openStreams);
     }
+    if (message.images !== undefined) {
+      obj.images = Math.round(message.images);
+    }
+    if (message.imageBytes !== undefined) {
+      obj.imageBytes = Math.round(message.imageBytes);
+    }
+    if (message.volumes !== undefined) {
+      obj.volumes = Math.round(message.volumes);
+    }
+    if (message.volumeBytes !== undefined) {
+      obj.volumeBytes = Math.round(message.volumeBytes);
+    }
     return obj;
   },
 
@@ -13784,6 +13946,10 @@ export const ProjectShare: MessageFns<ProjectShare> = {
     message.callRate = object.callRate ?? undefined;
     message.openCalls = object.openCalls ?? undefined;
     message.openStreams = object.openStreams ?? undefined;
+    message.images = object.images ?? undefined;
+    message.imageBytes = object.imageBytes ?? undefined;
+    message.volumes = object.volumes ?? undefined;
+    message.volumeBytes = object.volumeBytes ?? undefined;
     return message;
   },
 };
