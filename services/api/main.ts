@@ -8,6 +8,7 @@ import type { NatsConnection } from "@nats-io/transport-node";
 import { VERSION } from "../../shared/daemon/version.ts";
 import { GodwitError } from "../../shared/error.ts";
 import { logDestination } from "../../shared/daemon/log-destination.ts";
+import { loadSystemAuthorities } from "../../shared/net/outbound.ts";
 import { isStolen, startScheduler, type Scheduler } from "../../scheduler/mod.ts";
 import { parseConfig, type ApiConfig } from "./config.ts";
 import type { Counted } from "./monitoring/counted.ts";
@@ -35,6 +36,7 @@ async function run(config: ApiConfig, root: Logger, logger: Logger, stop: AbortS
     ? new (await import("./monitoring/monitoring.ts")).Monitoring(config)
     : undefined;
   const provider = config.oidc && new (await import("./access/provider.ts")).Provider(config.oidc);
+  if ((config.oidc ?? config.hooks ?? config.tracesUrl) !== undefined) loadSystemAuthorities();
   const connection = await connectNats(config, logger, stop);
   try {
     await using scheduler = await untilAvailable("the scheduler", logger, stop, () =>

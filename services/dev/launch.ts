@@ -6,6 +6,7 @@ import { join } from "node:path";
 
 import { isAlive, processStat } from "../../shared/linux/process.ts";
 import { GodwitError } from "../../shared/error.ts";
+import { outboundVariables } from "../../shared/net/outbound.ts";
 import type { CgroupHierarchy } from "./cgroups.ts";
 import { type ProcessRecord, updateRecord } from "./record.ts";
 
@@ -61,7 +62,7 @@ export function daemonEnvironment(): { [name: string]: string } {
     const value = process.env[name];
     return value === undefined ? [] : [[name, value] as const];
   });
-  return { PATH: path, ...CODE_CACHE, ...Object.fromEntries(kept) };
+  return { PATH: path, ...CODE_CACHE, ...outboundVariables(process.env), ...Object.fromEntries(kept) };
 }
 
 /** Starts a process of the cluster, appends its output to `logPath`, and records it under `name`. */

@@ -9,6 +9,7 @@ import { promisify } from "node:util";
 import type { Logger } from "pino";
 
 import { GodwitError, messageOf } from "../../../shared/error.ts";
+import { fetchOutside, outboundVariables } from "../../../shared/net/outbound.ts";
 import type { HookPosition } from "../../../proto/gen/godwit/v1/access.ts";
 import type { Event } from "../../../proto/gen/godwit/v1/api.ts";
 import type { Scheduler } from "../../../scheduler/mod.ts";
@@ -40,7 +41,7 @@ async function attempt({ target }: HookConfig, id: string, body: string, stop: A
     const running = promisify(execFile)(program, words, {
       signal,
       killSignal: "SIGKILL",
-      env: { PATH: process.env["PATH"] },
+      env: { PATH: process.env["PATH"], ...outboundVariables(process.env) },
     });
     running.child.stdin?.on("error", () => undefined).end(`${body}\n`);
     await running;
@@ -51,7 +52,7 @@ async function attempt({ target }: HookConfig, id: string, body: string, stop: A
     body: answer,
     ok,
     status,
-  } = await fetch(target.url, { method: "POST", headers, body, signal, redirect: "manual" });
+  } = await fetchOutside(target.url, { method: "POST", headers, body, signal, redirect: "manual" });
   await answer?.cancel();
   if (!ok)
     throw new GodwitError(HOPELESS.includes(status) ? "invalid" : "unavailable", `it answered ${status}`);
@@ -71,7 +72,7 @@ async function deliver(
     } catch (error) {
       signal.throwIfAborted();
       const isDropped = GodwitError.from(error).code === "invalid" || Date.now() - event.atMs > OLDEST_MS;
-      const reason = messageOf((error as Error).cause ?? error);
+      const reason = messageOf(error instanceof GodwitError ? error : ((error as Error).cause ?? error));
       parts.logger.warn({ hook: hook.name, id, reason }, isDropped ? "an event is dropped" : "a hook failed");
       parts.onDelivery(hook.name, isDropped ? "dropped" : "failed");
       if (isDropped) return;

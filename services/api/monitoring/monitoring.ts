@@ -5,6 +5,7 @@ import { Registry } from "prom-client";
 
 import { messageOf } from "../../../shared/error.ts";
 import { metricsServer } from "../../../shared/daemon/gauges.ts";
+import { fetchOutside } from "../../../shared/net/outbound.ts";
 import type { ApiConfig } from "../config.ts";
 import { listenOn } from "../listen.ts";
 import { containerMetrics } from "./container-metrics.ts";
@@ -19,7 +20,7 @@ const TRACE_MS = 10_000;
 type Config = Pick<ApiConfig, "hooks" | "metricsListen" | "tracesUrl">;
 
 async function sendTrace(url: string, trace: object): Promise<void> {
-  const { body, ok, status } = await fetch(url, {
+  const { body, ok, status } = await fetchOutside(url, {
     method: "POST",
     headers: { "content-type": "application/json" },
     body: JSON.stringify(trace),
