@@ -76,6 +76,15 @@ export function parseGrant(text: string): Grant {
 /** The subject whose binding applies to all certificates that have no binding of their own. */
 export const ANY_CERTIFICATE = "cert:*";
 
+/**
+ * Returns the form in which subjects are compared. An email address is one name whatever its case; other names, such as
+ * a provider's ids, are not. Only ASCII is folded, because Unicode would turn the Kelvin sign into another person's "k".
+ */
+export const foldedSubject = (subject: string): string =>
+  subject.startsWith("user:") && subject.includes("@")
+    ? subject.replace(/[A-Z]/g, (letter) => letter.toLowerCase())
+    : subject;
+
 export function checkSubject(subject: string): void {
   const [, kind, name = ""] = /^(token|cert|user|group):([^\p{C}]{1,200})$/u.exec(subject) ?? [];
   if (kind === undefined)

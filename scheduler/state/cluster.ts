@@ -40,6 +40,7 @@ import {
   type PlacementIndex,
   type PlacementNews,
 } from "./placement-index.ts";
+import { indexSpelling, type Spellings } from "./spellings.ts";
 
 /** Resources that are promised to the containers on a node, on their way to it, or not yet gone from it. */
 export interface NodeUse {
@@ -99,6 +100,7 @@ interface ClusterIndex {
   readonly placement: PlacementIndex;
   readonly volumes: VolumeIndex;
   readonly addresses: AddressIndex;
+  readonly spellings: Spellings;
 }
 
 interface VolumeIndex {
@@ -462,6 +464,7 @@ export const clusterOf = (given: State, templates = new Templates()): Cluster =>
       placement: emptyPlacementIndex(),
       volumes: { onNode: new Map(), users: new Map(), replicated: new Set(), writers: new Map() },
       addresses: new Map(),
+      spellings: new Map(),
     },
     touched: new Map(),
     peers: { version: 0, changed: new Set() },
@@ -476,6 +479,7 @@ export const clusterOf = (given: State, templates = new Templates()): Cluster =>
   }
   for (const checkpoint of Object.values(state.checkpoints)) indexCheckpoint(cluster, checkpoint, 1);
   for (const volume of Object.values(state.volumes)) indexVolume(cluster, volume, 1);
+  for (const subject of Object.keys(state.bindings)) indexSpelling(cluster.index.spellings, subject, 1);
   for (const name of Object.keys(state.services)) countTemplates(cluster, name, 1);
   indexAddresses(cluster.index.addresses, ENTRY_USER, { lan: state.connectivity?.entry?.lan }, 1);
   const ended: Migration[] = [];

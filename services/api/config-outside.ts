@@ -36,17 +36,28 @@ export function parseOidc(value: unknown): OidcConfig {
     "scope",
     "nameClaim",
     "groupsClaim",
+    "cliClientId",
+    "cliClientSecret",
+    "allowUnverifiedEmail",
+    "webParameters",
   ]);
   const issuer = parseUrl("oidc.issuer", read.text("issuer"));
   if (!issuer.startsWith("https:") && !isLoopback(new URL(issuer).hostname))
     throw wrong("oidc.issuer must begin with https://");
+  const publicSecret = read.optionalText("cliClientSecret");
+  if (publicSecret !== undefined && publicSecret === read.optionalText("clientSecret"))
+    throw wrong("oidc.cliClientSecret is given to anybody who asks, so it must not be oidc.clientSecret");
   return {
     issuer,
     clientId: read.text("clientId"),
     clientSecret: read.optionalText("clientSecret"),
-    scope: read.optionalText("scope") ?? "openid email",
+    scope: read.optionalText("scope"),
     nameClaim: read.optionalText("nameClaim") ?? "email",
     groupsClaim: read.optionalText("groupsClaim") ?? "groups",
+    cliClientId: read.optionalText("cliClientId"),
+    cliClientSecret: publicSecret,
+    webParameters: read.optionalText("webParameters"),
+    ...(read.flag("allowUnverifiedEmail") && { allowUnverifiedEmail: true }),
   };
 }
 

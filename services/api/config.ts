@@ -97,7 +97,7 @@ export const API_KEYS = {
   webKeyFile: "The key of that certificate. Required with `webCertFile`.",
   metricsListen: "The address at which Prometheus finds this scheduler's metrics. Default: none.",
   sealKey: "The key that encrypts secrets in the log, as 64 hexadecimal digits. All APIs need the same.",
-  oidc: "OpenID Connect logins: `issuer`, `clientId`, `clientSecret`, `scope`, `nameClaim`, `groupsClaim`.",
+  oidc: "OpenID Connect logins: `issuer`, `clientId`, `clientSecret`, `scope`, `nameClaim`, `groupsClaim`, `allowUnverifiedEmail`, `cliClientId`, `cliClientSecret`, `webParameters`.",
   hooks: "List of receivers of events, each with `name`, `events`, and `command` or `url` and `secret`.",
   tracesUrl: "The URL at which an OpenTelemetry collector takes traces over HTTP. Default: none.",
   logLevel: "trace, debug, info (the default), warn, error, fatal or silent.",

@@ -5,6 +5,7 @@ import { HealthImplementation } from "grpc-health-check";
 import type { NatsConnection } from "@nats-io/transport-node";
 import type { Logger } from "pino";
 import { GodwitError } from "../../shared/error.ts";
+import { LoginService } from "../../proto/gen/godwit/v1/login.ts";
 import type { Scheduler } from "../../scheduler/mod.ts";
 import { Repository } from "./backup/repository.ts";
 import { Calls } from "./calls.ts";
@@ -38,6 +39,7 @@ import { commitContainer } from "./service/commit.ts";
 import { ImageService, imageHandlers } from "./service/images.ts";
 import { KeptService, keptHandlers } from "./service/kept.ts";
 import { limitsHandlers } from "./service/limits.ts";
+import { loginService } from "./service/login.ts";
 import { MaintenanceService, maintenanceHandlers } from "./service/maintenance.ts";
 import { MigrationService, migrationHandlers } from "./service/migrations.ts";
 import { NodeService, nodeHandlers } from "./service/nodes.ts";
@@ -205,11 +207,13 @@ export async function startApi(options: ApiOptions): Promise<Api> {
   const implementation = Object.fromEntries(
     Object.entries(handlers).map(([call, [, handle]]) => [call, handle]),
   );
+  const login = await loginService(options);
   const health = new HealthImplementation({ "": "SERVING", [SERVICE]: "SERVING" });
   const servers = new Map<Door, Server>();
   const serverFor = (door: Door): Server => {
     const server = new Server({ ...SERVER_OPTIONS, interceptors: [callers.interceptor(door)] });
     server.addService(SERVICE_WITH_SHARED_ANSWERS, implementation);
+    server.addService(LoginService, login);
     health.addToServer(server);
     addReflection(server);
     stack.defer(() => server.forceShutdown());

@@ -86,22 +86,23 @@ export function addAccessVerbs(program: Command): void {
   verb(access, "ls", "list all names and their roles").action(async (_: unknown, self: Command) => {
     await (await verbs()).listAccess("", self.optsWithGlobals());
   });
-  for (const [name, description, run] of [
-    ["revoke", "take all rights from a name, at once", "revoke"],
-    [
-      "rm",
-      "forget a name: a certificate then has the roles of cert:*, a user those of the groups",
-      "removeAccess",
-    ],
-  ] as const)
-    access
-      .command(name)
-      .description(description)
-      .argument(...SUBJECT)
-      .addOption(apiOption())
-      .action(async (subject: string, _: unknown, self: Command) => {
-        await (await verbs())[run](subject, self.optsWithGlobals());
-      });
+  access
+    .command("revoke")
+    .description("take all rights from a name, at once")
+    .argument(...SUBJECT)
+    .option("--force", "lock the name out even if it is unknown or looks misspelt")
+    .addOption(apiOption())
+    .action(async (subject: string, _: unknown, self: Command) => {
+      await (await verbs()).revoke(subject, self.optsWithGlobals());
+    });
+  access
+    .command("rm")
+    .description("forget a name: a certificate then has the roles of cert:*, a user those of the groups")
+    .argument(...SUBJECT)
+    .addOption(apiOption())
+    .action(async (subject: string, _: unknown, self: Command) => {
+      await (await verbs()).removeAccess(subject, self.optsWithGlobals());
+    });
 
   program
     .command("audit")

@@ -133,7 +133,8 @@ export class ApiClient implements Disposable {
           continue;
         }
         const gone = isCallFailure(error) && error.code === GRPC.notFound && method.startsWith("remove");
-        if (ambiguous && gone) return Buffer.alloc(0);
+        // A misspelt token would otherwise count as revoked whenever the first scheduler is down.
+        if (ambiguous && gone && method !== "removeAccess") return Buffer.alloc(0);
         if (!isUnreachable(error) || performance.now() > giveUpMs) throw error;
         const elsewhere = leaderElsewhere(error);
         if (this.#endpoints.length === 1 && elsewhere?.length !== 0) throw error;
@@ -263,6 +264,8 @@ export class ApiClient implements Disposable {
       "grpc.keepalive_time_ms": 5_000,
       "grpc.keepalive_timeout_ms": 5_000,
       "grpc.enable_channelz": 0,
+      // https_proxy is meant for the internet. The API is always reached directly.
+      "grpc.enable_http_proxy": 0,
       "grpc.initial_reconnect_backoff_ms": RETRY_MS,
       "grpc.max_reconnect_backoff_ms": 1_000,
       ...(addressOf(target) === undefined ? {} : { "grpc.ssl_target_name_override": NO_NAME }),

@@ -30,7 +30,7 @@ export class Login {
     const [state, verifier] = [openid.randomState(), openid.randomPKCECodeVerifier()];
     const { href } = openid.buildAuthorizationUrl((this.#provider ??= await discover(this.#config)), {
       redirect_uri: `${url.origin}${RETURN_PATH}`,
-      scope: this.#config.scope,
+      scope: this.#config.scope ?? "openid email",
       state,
       code_challenge: await openid.calculatePKCECodeChallenge(verifier),
       code_challenge_method: "S256",

@@ -1,39 +1,132 @@
-/** Finds an OpenID Connect provider. */
+/** Talks to an OpenID Connect provider, for the command line, the web UI's server and the API. */
 
-import { allowInsecureRequests, type Configuration, discovery, None } from "openid-client";
+import * as openid from "openid-client";
 
 import { GodwitError, messageOf } from "../../shared/error.ts";
 import { isLoopback } from "../../shared/net/loopback.ts";
+import { fetchOutside } from "../../shared/net/outbound.ts";
 
-export interface OidcConfig {
+export interface OidcClient {
   readonly issuer: string;
   readonly clientId: string;
   readonly clientSecret?: string | undefined;
-  readonly scope: string;
+}
+
+export interface OidcConfig extends OidcClient {
+  /** Undefined leaves the choice to `scopeFor`. */
+  readonly scope?: string | undefined;
   readonly nameClaim: string;
   readonly groupsClaim: string;
+  /** The command line's client, if it is not `clientId`. */
+  readonly cliClientId?: string | undefined;
+  /** The API gives this secret to anybody who asks. */
+  readonly cliClientSecret?: string | undefined;
+  readonly allowUnverifiedEmail?: boolean;
+  /** Further parameters of the web UI's redirect to the provider, as a query string. */
+  readonly webParameters?: string | undefined;
+}
+
+export interface Tokens {
+  readonly idToken: string;
+  /** It follows from the provider's clock alone, so it holds even if this machine's clock is off. */
+  readonly lifetimeMs: number;
+  readonly refreshToken: string | undefined;
 }
 
 const PATIENCE_SECONDS = 10;
+/** These errors of OAuth say that the same request may succeed later. */
+const TRANSIENT = ["server_error", "temporarily_unavailable"];
 
-export async function discover(
-  config: Pick<OidcConfig, "clientId" | "clientSecret" | "issuer">,
-): Promise<Configuration> {
-  const { clientId, clientSecret, issuer } = config;
+/** The library's own messages leave out what the provider has said. */
+async function refusalIn(error: unknown): Promise<{ error?: unknown; error_description?: unknown }> {
+  if (error instanceof openid.ResponseBodyError || error instanceof openid.AuthorizationResponseError)
+    return error;
+  if (!(error instanceof openid.WWWAuthenticateChallengeError)) return {};
+  const body: unknown = await error.response.json().catch(() => undefined);
+  return { ...error.cause[0]?.parameters, ...Object(body) };
+}
+
+function faultIn(error: unknown): string {
+  const cause = error instanceof Error ? error.cause : undefined;
+  if (cause instanceof Response) return `${cause.url} answered with status ${cause.status}`;
+  const { body, expected } = Object(cause) as { body?: { issuer?: unknown }; expected?: unknown };
+  if (expected !== undefined && typeof body?.issuer === "string") return `it calls itself ${body.issuer}`;
+  return cause instanceof Error && !(error instanceof GodwitError) ? faultIn(cause) : messageOf(error);
+}
+
+/** @throws GodwitError with the provider's reason: `unauthenticated` if it refuses, else `refused` and retryable */
+export async function askProvider<T>(issuer: string, question: () => Promise<T>): Promise<T> {
   try {
+    return await question();
+  } catch (cause) {
+    const { error, error_description: description } = await refusalIn(cause);
+    const said = [error, description].filter((part) => typeof part === "string").join(": ");
+    const reason = (said || faultIn(cause)).replace(/[\p{C}\s]+/gu, " ").slice(0, 500);
+    throw typeof error === "string" && !TRANSIENT.includes(error)
+      ? new GodwitError("unauthenticated", `the provider ${issuer} refuses (${reason})`, { cause })
+      : new GodwitError("refused", `cannot ask the provider ${issuer}: ${reason}`, {
+          cause,
+          retryable: true,
+        });
+  }
+}
+
+/** Google calls the device flow's `verification_uri` by the name that it had in a draft of the standard. */
+const fetchFromProvider: openid.CustomFetch = async (url, options) => {
+  const response = await fetchOutside(url, options as RequestInit);
+  if (!response.ok || options.method !== "POST") return response;
+  const body: unknown = await response
+    .clone()
+    .json()
+    .catch(() => undefined);
+  const { verification_url: draftName } = Object(body) as { verification_url?: unknown };
+  return draftName === undefined ? response : Response.json({ verification_uri: draftName, ...Object(body) });
+};
+
+export const discover = ({ clientId, clientSecret, issuer }: OidcClient): Promise<openid.Configuration> =>
+  askProvider(issuer, () => {
     const url = new URL(issuer);
-    const options = {
-      timeout: PATIENCE_SECONDS,
-      execute: isLoopback(url.hostname) ? [allowInsecureRequests] : [],
-    };
-    return await discovery(
+    return openid.discovery(
       url,
       clientId,
       clientSecret,
-      clientSecret === undefined ? None() : undefined,
-      options,
+      clientSecret === undefined ? openid.None() : undefined,
+      {
+        timeout: PATIENCE_SECONDS,
+        execute: isLoopback(url.hostname) ? [openid.allowInsecureRequests] : [],
+        [openid.customFetch]: fetchFromProvider,
+      },
     );
-  } catch (cause) {
-    throw new GodwitError("refused", `cannot ask the provider ${issuer}: ${messageOf(cause)}`, { cause });
-  }
+  });
+
+/** Most providers send a refresh token only for the scope `offline_access`, and Google refuses that scope. */
+export const scopeFor = (provider: openid.Configuration, configured: string | undefined): string =>
+  configured ??
+  `openid email${provider.serverMetadata().scopes_supported?.includes("offline_access") ? " offline_access" : ""}`;
+
+export type TokenAnswer = openid.TokenEndpointResponse & openid.TokenEndpointResponseHelpers;
+
+export function tokensIn(answer: TokenAnswer): Tokens {
+  const claims = answer.claims();
+  if (answer.id_token === undefined || claims === undefined)
+    throw new GodwitError("unauthenticated", 'the provider sent no ID token; the scope needs "openid"');
+  const lifetimeMs = (claims.exp - claims.iat) * 1_000;
+  return { idToken: answer.id_token, lifetimeMs, refreshToken: answer.refresh_token };
+}
+
+/** Many providers accept a refresh token only once, and end the whole login if it comes a second time. */
+export async function refresh(provider: openid.Configuration, refreshToken: string): Promise<Tokens> {
+  const { issuer } = provider.serverMetadata();
+  const tokens = tokensIn(await askProvider(issuer, () => openid.refreshTokenGrant(provider, refreshToken)));
+  return { ...tokens, refreshToken: tokens.refreshToken ?? refreshToken };
+}
+
+/** Returns false if the provider offers no revocation (RFC 7009). */
+export async function revokeRefreshToken(provider: openid.Configuration, token: string): Promise<boolean> {
+  const { issuer, revocation_endpoint: endpoint } = provider.serverMetadata();
+  if (endpoint === undefined) return false;
+  await askProvider(issuer, () =>
+    openid.tokenRevocation(provider, token, { token_type_hint: "refresh_token" }),
+  );
+  return true;
 }

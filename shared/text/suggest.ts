@@ -4,7 +4,7 @@
  * Counts the edits (insert, delete, replace, swap neighbours) that turn one word into the other: the
  * Levenshtein distance with restricted swaps.
  */
-const distance = (a: string, b: string): number => {
+export const distance = (a: string, b: string): number => {
   let before: number[] = [];
   let last = Array.from({ length: b.length + 1 }, (_, at) => at);
   for (let i = 1; i <= a.length; i += 1) {

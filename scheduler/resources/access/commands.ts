@@ -5,11 +5,16 @@ import { checkGrant, checkSubject } from "../../../proto/contract/rights.ts";
 import type { BindingRemoved, BindingSet, HookAdvanced } from "../../../proto/gen/godwit/v1/access.ts";
 import type { Cluster } from "../../state/cluster.ts";
 import { type ApplyContext, type Outcome, outcomeOf, reject } from "../../state/rejection.ts";
+import { indexSpelling } from "../../state/spellings.ts";
 
 const MAX_BINDINGS = 10_000;
 const MAX_GRANTS = 100;
 
-export const bindingSet = ({ state }: Cluster, { binding }: BindingSet, { atMs }: ApplyContext): Outcome => {
+export const bindingSet = (
+  { index, state }: Cluster,
+  { binding }: BindingSet,
+  { atMs }: ApplyContext,
+): Outcome => {
   if (binding === undefined) return reject("invalid", "no binding given");
   const { grants, secretHash, subject } = binding;
   if (grants.length > MAX_GRANTS) return reject("invalid", `one name can have at most ${MAX_GRANTS} roles`);
@@ -27,13 +32,15 @@ export const bindingSet = ({ state }: Cluster, { binding }: BindingSet, { atMs }
     return reject("exhausted", `there are ${MAX_BINDINGS} tokens and other names already: remove some`);
   // A token keeps its secret and its expiry time when it gets other roles.
   state.bindings[subject] = { ...(known ?? binding), grants, setAtMs: atMs };
+  indexSpelling(index.spellings, subject, 1);
   return undefined;
 };
 
-export const bindingRemoved = ({ state }: Cluster, { subject }: BindingRemoved): Outcome => {
+export const bindingRemoved = ({ index, state }: Cluster, { subject }: BindingRemoved): Outcome => {
   if (state.bindings[subject] === undefined)
     return reject("not-found", `there is no ${subject}: "godwit access ls" lists all names`);
   delete state.bindings[subject];
+  indexSpelling(index.spellings, subject, -1);
   return undefined;
 };
 

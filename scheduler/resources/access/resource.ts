@@ -1,5 +1,6 @@
 /** Access: the rights of names, the audit trail, and the positions of hooks. */
 
+import { foldedSubject } from "../../../proto/contract/rights.ts";
 import type {
   AuditRecord,
   AuditSegment,
@@ -23,13 +24,41 @@ export class AccessOperations extends Operations {
     return this.logVersion >= SINCE.v0_2;
   }
 
-  /** A binding with a secret's hash must be new. */
-  set(binding: Binding): Promise<void> {
-    return this.propose(command("bindingSet", { binding }));
+  /** Returns the binding that counts for a name. If the name is stored in several spellings, that is the last one set. */
+  bindingOf(subject: string): Readonly<Binding> | undefined {
+    return this.#spellingsOf(subject).at(-1);
   }
 
-  remove(subject: string): Promise<void> {
-    return this.propose(command("bindingRemoved", { subject }));
+  /** Sets every stored spelling of the name, because schedulers of 0.2 tell them apart. A secret's binding must be new. */
+  async set(binding: Binding): Promise<void> {
+    await this.#changeAll(binding.subject, (subject) =>
+      command("bindingSet", { binding: { ...binding, subject } }),
+    );
+  }
+
+  async remove(subject: string): Promise<void> {
+    await this.#changeAll(subject, (one) => command("bindingRemoved", { subject: one }));
+  }
+
+  /** The binding that counts is changed last, so that a removal that is cut short does not bring older roles back. */
+  async #changeAll(given: string, change: (subject: string) => Command): Promise<void> {
+    if (this.isRequestDone) return;
+    const subjects = this.#spellingsOf(given).map(({ subject }) => subject);
+    const last = subjects.pop() ?? given;
+    for (const subject of subjects) await this.record(change(subject));
+    await this.propose(change(last));
+  }
+
+  /** Lists a name's bindings, oldest first. Of two that are equally old, the one with fewer roles counts as newer. */
+  #spellingsOf(subject: string): Binding[] {
+    const { index, state } = this.cluster;
+    const folded = foldedSubject(subject);
+    return [folded, ...(index.spellings.get(folded) ?? [])]
+      .flatMap((one) => state.bindings[one] ?? [])
+      .sort(
+        (a, b) =>
+          a.setAtMs - b.setAtMs || b.grants.length - a.grants.length || (a.subject < b.subject ? -1 : 1),
+      );
   }
 
   /** The record is queued before this returns, so it is in the log before any change that is made afterwards. */

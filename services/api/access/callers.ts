@@ -11,6 +11,7 @@ import {
 
 import { GodwitError } from "../../../shared/error.ts";
 import { grantsText } from "../../../proto/contract/rights.ts";
+import { LoginService } from "../../../proto/gen/godwit/v1/login.ts";
 import type { Scheduler } from "../../../scheduler/mod.ts";
 import type { LeaderGate } from "../leader-gate.ts";
 import { ROLES } from "../membership/authority.ts";
@@ -23,7 +24,10 @@ import type { Provider } from "./provider.ts";
 export interface Caller extends Standing {
   readonly name: string;
   readonly from: string;
-  readonly credential: Credential;
+  /** A newer ID token of the same client replaces it, so that an open call outlasts the token that it began with. */
+  credential: Credential;
+  /** A random id that the client sends with each call, if it renews its login. */
+  readonly client: string | undefined;
   /** Aborts when the grants no longer hold. */
   readonly revoked: AbortController;
 }
@@ -35,12 +39,14 @@ export interface Caller extends Standing {
 export type Door = "local" | "tls";
 
 interface Options {
-  readonly scheduler: Pick<Scheduler, "state">;
+  readonly scheduler: Pick<Scheduler, "access" | "state">;
   readonly gate: Pick<LeaderGate, "look">;
   readonly provider: Pick<Provider, "verify"> | undefined;
   readonly nowMs: () => number;
   readonly onRefused: (from: string, error: GodwitError) => void;
 }
+
+const MAX_REMEMBERED_NAMES = 10_000;
 
 const textOf = (metadata: Metadata, key: string): string | undefined => metadata.get(key)[0]?.toString();
 
@@ -48,22 +54,24 @@ export class Callers {
   readonly #options: Options;
   readonly #known = new WeakMap<Metadata, Caller>();
   readonly #open = new Set<Caller>();
+  readonly #seen = new Set<string>();
 
   constructor(options: Options) {
     this.#options = options;
   }
 
-  /** Refuses strangers, for health checks and reflection too. */
+  /** Refuses strangers, for health checks and reflection too. They may only ask how to log in. */
   readonly interceptor =
     (door: Door): ServerInterceptor =>
-    (_, call) =>
+    ({ path }, call) =>
       new ServerInterceptingCall(call, {
         start: (start) =>
           start({
             onReceiveMetadata: (metadata, next) => {
+              if (path === LoginService.describe.path) return next(metadata);
               const from = originOf(call, metadata);
               this.#credentialOf(door, call, metadata)
-                .then((credential) => this.#callerOf(credential, from))
+                .then((credential) => this.#callerOf(credential, from, textOf(metadata, "godwit-client")))
                 .then(
                   (caller) => {
                     this.#known.set(metadata, caller);
@@ -100,24 +108,49 @@ export class Callers {
     for (const caller of this.#open) this.#review(caller);
   }
 
+  /** Lists the users and certificates that have called lately, by which a revocation recognises a misspelt name. */
+  get seen(): string[] {
+    return [...this.#seen];
+  }
+
+  #remember(credential: Credential): void {
+    if (credential.kind !== "user" && credential.kind !== "cert") return;
+    this.#seen.add(subjectOf(credential));
+    const [oldest = ""] = this.#seen;
+    if (this.#seen.size > MAX_REMEMBERED_NAMES) this.#seen.delete(oldest);
+  }
+
+  /** Only the client's own calls are renewed. Calls that a thief has opened with the same token end when it expires. */
+  #renew(client: string, newer: Credential): void {
+    if (newer.kind !== "user") return;
+    for (const caller of this.#open) {
+      const { credential: older } = caller;
+      if (caller.client !== client || older.kind !== "user" || older.name !== newer.name) continue;
+      if (newer.expiresAtMs > older.expiresAtMs) caller.credential = newer;
+    }
+  }
+
   #review({ credential, grants, name, revoked }: Caller): void {
     const { nowMs, scheduler } = this.#options;
     try {
-      if (grantsText(standingOf(scheduler.state(), credential, nowMs()).grants) !== grantsText(grants))
+      if (grantsText(standingOf(scheduler.access, credential, nowMs()).grants) !== grantsText(grants))
         throw new GodwitError("denied", `the roles of ${name} have changed; try again`);
     } catch (error) {
       revoked.abort(error);
     }
   }
 
-  #callerOf(credential: Credential, from: string): Caller {
+  #callerOf(credential: Credential, from: string, client: string | undefined): Caller {
     const { gate, nowMs, scheduler } = this.#options;
+    this.#remember(credential);
+    if (client !== undefined) this.#renew(client, credential);
     try {
-      const { expiresAtMs, grants } = standingOf(scheduler.state(), credential, nowMs());
+      const { expiresAtMs, grants } = standingOf(scheduler.access, credential, nowMs());
       return {
         name: subjectOf(credential),
         from,
         credential,
+        client,
         grants,
         expiresAtMs,
         revoked: new AbortController(),
@@ -150,7 +183,10 @@ export class Callers {
         name: call.getConnectionInfo().remoteAddress === undefined ? "root" : "loopback",
       };
     if (certificate === undefined)
-      throw new GodwitError("unauthenticated", "the API needs a token (GODWIT_TOKEN) or a certificate");
+      throw new GodwitError(
+        "unauthenticated",
+        "the API needs a token (GODWIT_TOKEN) or a certificate; 'godwit login' gets one",
+      );
     const refusal = refusalOf(certificate, scheduler.state());
     if (refusal !== undefined) throw new GodwitError("denied", refusal);
     const name = [certificate.subject.CN ?? ""].flat().join();

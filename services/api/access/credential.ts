@@ -5,7 +5,7 @@ import { createHash, randomBytes } from "node:crypto";
 import { GodwitError } from "../../../shared/error.ts";
 import { ANY_CERTIFICATE, EVERYTHING } from "../../../proto/contract/rights.ts";
 import type { Grant } from "../../../proto/gen/godwit/v1/access.ts";
-import type { DeepReadonlyState } from "../../../scheduler/mod.ts";
+import type { Scheduler } from "../../../scheduler/mod.ts";
 
 export type Credential =
   /** The API's own socket, and control machines. They could rewrite the log anyway, so no binding limits them. */
@@ -15,7 +15,8 @@ export type Credential =
   | {
       readonly kind: "user";
       readonly name: string;
-      readonly groups: readonly string[];
+      /** Undefined means that the provider has left the groups out, because there are too many. */
+      readonly groups: readonly string[] | undefined;
       readonly expiresAtMs: number;
     };
 
@@ -43,16 +44,16 @@ export function credentialOfToken(token: string): Credential | undefined {
 
 /** @throws GodwitError `unauthenticated` if the credential is not valid, or no longer */
 export function standingOf(
-  { bindings }: Pick<DeepReadonlyState, "bindings">,
+  access: Pick<Scheduler["access"], "bindingOf">,
   credential: Credential,
   nowMs: number,
 ): Standing {
-  const own = bindings[subjectOf(credential)];
+  const own = access.bindingOf(subjectOf(credential));
   switch (credential.kind) {
     case "root":
       return { grants: EVERYTHING, expiresAtMs: 0 };
     case "cert":
-      return { grants: (own ?? bindings[ANY_CERTIFICATE])?.grants ?? EVERYTHING, expiresAtMs: 0 };
+      return { grants: (own ?? access.bindingOf(ANY_CERTIFICATE))?.grants ?? EVERYTHING, expiresAtMs: 0 };
     case "token":
       if (own?.secretHash !== credential.secretHash)
         throw new GodwitError("unauthenticated", "the token is not known, or was revoked");
@@ -64,7 +65,13 @@ export function standingOf(
       if (expiresAtMs <= nowMs)
         throw new GodwitError("unauthenticated", "the login has expired; log in again");
       // A person's own binding replaces those of the groups, so that one person can be locked out.
-      const grants = own?.grants ?? groups.flatMap((group) => bindings[`group:${group}`]?.grants ?? []);
+      if (own !== undefined) return { grants: own.grants, expiresAtMs };
+      if (groups === undefined)
+        throw new GodwitError(
+          "denied",
+          `${subjectOf(credential)} is in too many groups, so the provider sends none; an admin can make it send only those of this application, or give this name roles of its own`,
+        );
+      const grants = groups.flatMap((group) => access.bindingOf(`group:${group}`)?.grants ?? []);
       return { grants, expiresAtMs };
     }
   }

@@ -23,7 +23,7 @@ import type { Calls } from "../calls.ts";
 
 interface Parts {
   readonly scheduler: Scheduler;
-  readonly callers: Pick<Callers, "review">;
+  readonly callers: Pick<Callers, "review" | "seen">;
   readonly audit: Pick<AuditWriter, "flushed">;
   readonly nowMs: () => number;
 }
@@ -40,15 +40,16 @@ export class AccessService {
     return { name, expiresAtMs, grants: [...grants] };
   }
 
+  /** Each spelling of a name is shown with the roles that count for it. */
   #shown(subject: string): Binding {
-    const known = this.#parts.scheduler.state().bindings[subject];
+    const known = this.#parts.scheduler.access.bindingOf(subject);
     if (known === undefined) throw new GodwitError("not-found", `${subject} was removed in the meantime`);
-    return { ...known, grants: [...known.grants], secretHash: "" };
+    return { ...known, subject, grants: [...known.grants], secretHash: "" };
   }
 
   async list(): Promise<ListAccessResponse> {
     const subjects = Object.keys(this.#parts.scheduler.state().bindings).sort();
-    return { bindings: subjects.map((subject) => this.#shown(subject)) };
+    return { bindings: subjects.map((subject) => this.#shown(subject)), callers: this.#parts.callers.seen };
   }
 
   async createToken({ grants, name, validSeconds }: CreateTokenRequest): Promise<CreatedToken> {

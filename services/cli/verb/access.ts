@@ -1,9 +1,11 @@
 /** `whoami`, `token` and `access`. */
 
+import { GodwitError } from "../../../shared/error.ts";
 import { ANY_CERTIFICATE, grantsText, grantText } from "../../../proto/contract/rights.ts";
 import { Binding, type Grant } from "../../../proto/gen/godwit/v1/access.ts";
 import { type Column, type OutputFormat, printJson, printList } from "../output.ts";
 import { formatAge } from "../quantity.ts";
+import { doubtAbout, groupsWithRoles, outcomeOf, spellingsWithRoles } from "../revocation.ts";
 import { remark, say } from "../say.ts";
 import { connectApi } from "../session.ts";
 import { timeOrNull } from "../shape/words.ts";
@@ -79,19 +81,35 @@ export async function setAccess(subject: string, options: RoleOptions): Promise<
   else say(`${subject}: ${grantsText(binding.grants)}`);
 }
 
-export async function revoke(subject: string, options: Pick<Options, "api">): Promise<void> {
+export async function revoke(
+  subject: string,
+  options: Pick<Options, "api"> & { readonly force?: boolean },
+): Promise<void> {
   using api = await connectApi(options.api);
-  if (subject.startsWith("token:")) await api.call("removeAccess", { subject });
-  else await api.call("setAccess", { subject, grants: [] });
-  say(`${subject} revoked`);
+  if (subject.startsWith("token:")) {
+    await api.call("removeAccess", { subject });
+    return say(`${subject} revoked`);
+  }
+  const before = await api.call("listAccess", {});
+  const doubt = options.force === true ? undefined : doubtAbout(subject, before);
+  if (doubt !== undefined)
+    throw new GodwitError("not-found", `${doubt} Nothing was revoked; --force locks this name out anyway`);
+  const spellings = spellingsWithRoles(subject, before);
+  for (const one of spellings.length > 0 ? spellings : [subject])
+    await api.call("setAccess", { subject: one, grants: [] });
+  const { line, notes } = outcomeOf(subject, before);
+  say(line);
+  for (const note of notes) remark(note);
 }
 
 export async function removeAccess(subject: string, options: Pick<Options, "api">): Promise<void> {
   using api = await connectApi(options.api);
-  const { bindings } = await api.call("listAccess", {});
+  const access = await api.call("listAccess", {});
   await api.call("removeAccess", { subject });
-  const others = bindings.find((one) => one.subject === ANY_CERTIFICATE && one.subject !== subject);
+  const others = access.bindings.find((one) => one.subject === ANY_CERTIFICATE && one.subject !== subject);
   say(
     `${subject} removed${subject.startsWith("cert:") ? `; its roles are now: ${others ? grantsText(others.grants) : "admin"}` : ""}`,
   );
+  if (subject.startsWith("user:") && groupsWithRoles(access).length > 0)
+    remark("This person now has the roles of their groups; 'godwit access revoke' takes those too.");
 }

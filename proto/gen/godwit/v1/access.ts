@@ -182,6 +182,8 @@ export interface ListAccessRequest {
 
 export interface ListAccessResponse {
   bindings: Binding[];
+  /** The users and certificates that have called this scheduler since it started. They need not have a binding. */
+  callers: string[];
 }
 
 /** Without `follow`, the calls that have not ended yet come last. */
@@ -2560,13 +2562,16 @@ export const ListAccessRequest: MessageFns<ListAccessRequest> = {
 };
 
 function createBaseListAccessResponse(): ListAccessResponse {
-  return { bindings: [] };
+  return { bindings: [], callers: [] };
 }
 
 export const ListAccessResponse: MessageFns<ListAccessResponse> = {
   encode(message: ListAccessResponse, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
     for (const v of message.bindings) {
       Binding.encode(v!, writer.uint32(10).fork()).join();
+    }
+    for (const v of message.callers) {
+      writer.uint32(18).string(v!);
     }
     return writer;
   },
@@ -2592,6 +2597,14 @@ export const ListAccessResponse: MessageFns<ListAccessResponse> = {
             message.bindings.push(Binding.decode(reader, reader.uint32()));
             continue;
           }
+          case 2: {
+            if (tag !== 18) {
+              break;
+            }
+
+            message.callers.push(reader.string());
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -2607,6 +2620,7 @@ export const ListAccessResponse: MessageFns<ListAccessResponse> = {
   fromJSON(object: any): ListAccessResponse {
     return {
       bindings: globalThis.Array.isArray(object?.bindings) ? object.bindings.map((e: any) => Binding.fromJSON(e)) : [],
+      callers: globalThis.Array.isArray(object?.callers) ? object.callers.map((e: any) => globalThis.String(e)) : [],
     };
   },
 
@@ -2614,6 +2628,9 @@ export const ListAccessResponse: MessageFns<ListAccessResponse> = {
     const obj: any = {};
     if (message.bindings?.length) {
       obj.bindings = message.bindings.map((e) => Binding.toJSON(e));
+    }
+    if (message.callers?.length) {
+      obj.callers = message.callers;
     }
     return obj;
   },
@@ -2624,6 +2641,7 @@ export const ListAccessResponse: MessageFns<ListAccessResponse> = {
   fromPartial(object: DeepPartial<ListAccessResponse>): ListAccessResponse {
     const message = createBaseListAccessResponse();
     message.bindings = object.bindings?.map((e) => Binding.fromPartial(e)) || [];
+    message.callers = object.callers?.map((e) => e) || [];
     return message;
   },
 };
