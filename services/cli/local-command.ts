@@ -1,17 +1,11 @@
 /** Runs a user's command on this machine, for `maintenance run`. */
 
 import { spawn } from "node:child_process";
-import { constants } from "node:os";
+import { exitCodeOf } from "../../shared/programs/command.ts";
 import { EXIT, ExitWith } from "./failure.ts";
 
 /** Time that the command gets to end after SIGTERM, before it is killed. */
 const GRACE_MS = 10_000;
-
-/**
- * Returns the exit code of a child process as shells do: 128 plus the signal's number if a signal killed it.
- */
-export const exitCodeOf = (code: number | null, signal: NodeJS.Signals | null): number =>
-  code ?? 128 + (signal === null ? 0 : constants.signals[signal]);
 
 /**
  * Runs the command with this terminal, and returns its exit code.

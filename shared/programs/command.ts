@@ -1,6 +1,7 @@
 /** Runs other programs and collects their output. */
 
 import { spawn, type StdioOptions } from "node:child_process";
+import { constants } from "node:os";
 
 import { GodwitError } from "../error.ts";
 
@@ -24,6 +25,12 @@ export interface CommandOptions {
 }
 
 const CAPTURE_BYTES = 1024 * 1024;
+
+/**
+ * Returns the exit code of a child process as shells do: 128 plus the signal's number if a signal killed it.
+ */
+export const exitCodeOf = (code: number | null, signal: NodeJS.Signals | null): number =>
+  code ?? 128 + (signal === null ? 0 : constants.signals[signal]);
 
 /** Runs a program, never through a shell, and resolves whatever its exit code is. */
 export async function runCommand(
@@ -69,7 +76,7 @@ export async function runCommand(
     // descriptors of its parent.
     child.once(options.outputDescriptors === undefined ? "close" : "exit", (exit, killedBy) => {
       if (exit === null && signal.aborted) return; // the "error" event reports this
-      resolve(exit ?? 128 + (killedBy === null ? 0 : 9));
+      resolve(exitCodeOf(exit, killedBy));
     });
   });
   return { code, stdout: stdout.text, stderr: stderr.text };

@@ -3,7 +3,7 @@
 import { spawn } from "node:child_process";
 import { fileURLToPath } from "node:url";
 import { ExitWith } from "../failure.ts";
-import { exitCodeOf } from "../local-command.ts";
+import { exitCodeOf } from "../../../shared/programs/command.ts";
 
 const MAIN = fileURLToPath(new URL("../../dev/main.ts", import.meta.url));
 

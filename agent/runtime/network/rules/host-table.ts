@@ -25,7 +25,7 @@ const TCP_OR_UDP = "meta l4proto { tcp, udp }";
 const HAS_LISTENER = "socket wildcard <= 1";
 /** The usual ports of sshd and Godwit. They are never forwarded to another node's container, even if nothing listens. */
 const HOSTS_OWN = [
-  ...[22, PORTS.nats, PORTS.natsRoutes, PORTS.api, PORTS.join, PORTS.machine, PORTS.webUi].map(
+  ...[22, PORTS.nats, PORTS.direct, PORTS.natsRoutes, PORTS.api, PORTS.join, PORTS.machine, PORTS.webUi].map(
     (port) => `tcp . ${port}`,
   ),
   `udp . ${PORTS.lease}, tcp . ${PORTS.resolver}, udp . ${PORTS.resolver}`,
