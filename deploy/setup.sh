@@ -10,6 +10,7 @@
 #                   (the one that this machine uses)
 #   GODWIT_SUITES   the suites to search; the first with a good version is used  (trixie forky sid)
 #   GODWIT_CRIU     "newest" also replaces a working CRIU with another release; set it on all hosts
+#   GODWIT_NATS     "newest" replaces nats-server even if that skips a release, which its data may not survive
 #   GODWIT_NODE     the npm package's Node; its command sets this, and npm has then installed the packages already
 set -euo pipefail
 
@@ -123,6 +124,8 @@ need bzip2 bzip2 "the same"
 # --- tools from a later suite ----------------------------------------------------------------------
 # shellcheck source=deploy/private-tools.sh
 . "$repo/deploy/private-tools.sh"
+# shellcheck source=deploy/nats/releases.sh
+. "$repo/deploy/nats/releases.sh"
 # Prefers the version of Debian's package, if there is one, because it shows which fixes are included.
 runc_version() { "$1" --version 2>/dev/null | awk '/^runc version/{version = $3} /^commit:/ && index($2, version) == 1 {version = $2} END{print version}'; }
 runc_holes() {
@@ -145,21 +148,37 @@ works() {
     version=$("$2" --version 2>/dev/null | awk '/^Version:/{print $2}')
     [ -n "$version" ] && at_least "$version" "$min_criu" && timeout 20 "$2" check >/dev/null 2>&1
     ;;
-  nats-server) version=$("$2" --version 2>/dev/null | sed 's/.*v//') && at_least "$version" "$min_nats" ;;
+  nats-server) version=$(nats_version "$2") && at_least "$version" "$min_nats" ;;
   runc) version=$(runc_version "$2") && [ -n "$version" ] && [ -z "$(runc_holes "$version")" ] ;;
   esac
 }
-# Containers move only between hosts with the same release of CRIU, and a release cannot restore checkpoints
-# that another one took. So the operator decides when to change it. Updates within a release are installed
-# like those of other tools.
-may_renew() {
+# Prints why this version of nats-server may not replace the one that the machine has, or nothing.
+nats_fault() {
   local present
-  [ "$1" = criu ] && [ "${GODWIT_CRIU:-}" != newest ] || return 0
-  present=$("$tools/bin/criu" --version | awk '/^Version:/{print $2}')
-  [ "${2%%[+~-]*}" != "$present" ] || return 0
-  say "CRIU ${2%%[+~-]*} is available, but keeping $present: another release could not restore the existing checkpoints." \
-    "To change it, run 'GODWIT_CRIU=newest deploy/setup.sh' on all hosts: containers move only between hosts with the same release"
-  return 1
+  present=$(nats_version "$tools/bin/nats-server")
+  present=${present:-$(nats_version nats-server)}
+  [ -z "$present" ] || [ "${GODWIT_NATS:-}" = newest ] || nats_step_fault "$present" "${1%%[+~-]*}"
+}
+nats_anyway="If it has no data that you need, run 'GODWIT_NATS=newest deploy/setup.sh'"
+# Containers and checkpoints never go back to an older release of CRIU, so the operator decides when to change it.
+# Updates within a release are installed like those of other tools.
+may_renew() {
+  local present fault
+  case $1 in
+  criu)
+    present=$("$tools/bin/criu" --version | awk '/^Version:/{print $2}')
+    [ "${GODWIT_CRIU:-}" != newest ] && [ "${2%%[+~-]*}" != "$present" ] || return 0
+    say "CRIU ${2%%[+~-]*} is available, but keeping $present: containers could move to this host, but not back to the others." \
+      "To change it, run 'GODWIT_CRIU=newest deploy/setup.sh' on all hosts"
+    return 1
+    ;;
+  nats-server)
+    fault=$(nats_fault "$2")
+    [ -n "$fault" ] || return 0
+    say "keeping the installed nats-server: $fault. $nats_anyway"
+    return 1
+    ;;
+  esac
 }
 # agent/c/criu/limits.c explains what is different without this capability (CAP_SYS_RESOURCE).
 sees_limits() { (( 0x$(awk '/^CapEff:/{print $2}' /proc/self/status) >> 24 & 1 )); }
@@ -189,6 +208,11 @@ if [ -e "$tools/bin/criu" ] || ! { sees_limits && works criu criu; }; then
   complete criu "$(readlink -f "$tools/criu")"
 fi
 if [ -e "$tools/bin/nats-server" ] || ! works nats-server nats-server; then
+  # A server that is too old cannot be kept, but its data must not skip a release either.
+  if has_nats_data && ! works nats-server "$tools/bin/nats-server" && find_later nats-server; then
+    fault=$(nats_fault "$later_version")
+    [ -z "$fault" ] || die "$fault. $nats_anyway"
+  fi
   keep_private nats-server "earlier ones can lose acknowledged writes" || die "nats-server $min_nats or later is needed"
 fi
 if [ -e "$tools/bin/runc" ] || ! works runc runc; then

@@ -19,6 +19,7 @@ import { hostFiles } from "../../services/machine/host-files.ts";
 import { git, npmPackages, productFiles, REPOSITORY } from "./contents.ts";
 import { COMPLETION_SCRIPTS } from "../../services/cli/completion/scripts.ts";
 import { manPages } from "./manual.ts";
+import { debianFile } from "./scripts.ts";
 
 /** The private tools know their libraries by this path, so the package has them in the same place. */
 const TOOLS = "/opt/godwit/tools";
@@ -97,15 +98,13 @@ export function buildDeb(root: string, version: string, file: string): string[] 
     KILOBYTES: /^\d+/.exec(run("du", "--summarize", "--apparent-size", "-k", root))?.[0],
     // Godwit's own C code is built against this machine's C library.
     LIBC: /[\d.]+/.exec(run("getconf", "GNU_LIBC_VERSION"))?.[0],
+    NATS: /v(\S+)/.exec(run(`${TOOLS}/bin/nats-server`, "--version"))?.[1],
   };
-  write(
-    "DEBIAN/control",
-    own("debian/control").replace(/@(\w+)@/g, (_, name: string) => values[name] ?? ""),
-  );
+  write("DEBIAN/control", debianFile("control", values));
   const conffiles = hostFiles().filter(({ path }) => path.startsWith("/etc/"));
   write("DEBIAN/conffiles", conffiles.map(({ path }) => `${path}\n`).join(""));
-  for (const script of ["postinst", "prerm", "postrm"])
-    write(`DEBIAN/${script}`, own(`debian/${script}`), 0o755);
+  for (const script of ["preinst", "postinst", "prerm", "postrm"])
+    write(`DEBIAN/${script}`, debianFile(script, values), 0o755);
   run("chmod", "-R", "u=rwX,go=rX", root);
   // dpkg-deb gives all files the time of the commit, so that the same commit gives the same bytes.
   const time = `SOURCE_DATE_EPOCH=${git("log", "-1", "--format=%ct")}`;

@@ -29,6 +29,8 @@ export const Feature = {
   verify: "verified-moves",
   /** The agent restores containers that have their own boot id. */
   bootId: "boot-id",
+  /** The agent restores dumps that an older release of CRIU than its own has made. */
+  olderDumps: "older-dumps",
   /** The agent follows MigrationOrder.stoppedWith. */
   stoppedMoves: "stopped-moves",
   /** Limits that the host can enforce; see rates.ts. */

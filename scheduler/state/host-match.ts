@@ -1,5 +1,6 @@
 /** Tells whether a running container can continue on another host without a restart. Pure functions. */
 
+import { canRestore } from "../../proto/contract/criu-release.ts";
 import { platformDifference } from "../../proto/contract/platform.ts";
 import { Feature } from "../../proto/contract/sandbox.ts";
 import type { NodeInfo } from "../../proto/gen/godwit/v1/log.ts";
@@ -63,6 +64,20 @@ const otherPlatform = (from: NodeInfo, to: NodeInfo): string | undefined => {
   return difference && `unlike ${from.name}, node ${to.name} ${difference}: ${RESTART}`;
 };
 
+/**
+ * Returns why `to` cannot restore the dumps of `from`. Entries of the log from before there was the feature
+ * `olderDumps` needed the same version on both.
+ */
+export const otherCriu = (from: Pick<NodeInfo, "criuVersion" | "name">, to: NodeInfo): string | undefined => {
+  if (from.criuVersion === to.criuVersion) return undefined;
+  const both = `node ${to.name} has CRIU ${to.criuVersion}, but ${from.name} has ${from.criuVersion}`;
+  if (!canRestore(to.criuVersion, from.criuVersion))
+    return `${both}, and dumps go only to the same or a newer release: upgrade ${to.name}`;
+  return to.features.includes(Feature.olderDumps)
+    ? undefined
+    : `${both}: moves to a newer CRIU need ${UPGRADED} on ${to.name} and on all schedulers`;
+};
+
 /** Returns why a program that ran on `from` cannot even be started on `to`; undefined means that it can. */
 export const otherArchitecture = (from: NodeInfo, to: NodeInfo): string | undefined =>
   from.arch === to.arch
@@ -94,10 +109,8 @@ export const hostDifferences = (from: NodeInfo, to: NodeInfo): string[] => {
     reasons.push(
       `CRIU and the kernel of node ${to.name} (${to.criuVersion}, ${to.kernel}) are incompatible (${to.checkpointFault}): run deploy/setup.sh there`,
     );
-  if (from.criuVersion !== to.criuVersion)
-    reasons.push(
-      `node ${to.name} has CRIU ${to.criuVersion}, but ${from.name} has ${from.criuVersion}: install the same version on both (deploy/setup.sh) and restart the agent`,
-    );
+  const criu = otherCriu(from, to);
+  if (criu !== undefined) reasons.push(criu);
   return reasons;
 };
 

@@ -101,14 +101,16 @@ export const imageForAll = (image: Image, logVersion: number): Image => {
   return { ...image, project: undefined, config };
 };
 
+const FEATURES_OF_V0_3: readonly string[] = [Feature.keptVolumes, Feature.olderDumps];
+
 /**
  * Returns a node's description as the log gets it. Its platform turns on rules of placement that earlier schedulers
  * lack, so it is left out while one of them runs. Afterwards every node has one, even if its agent reports none.
- * The same holds for the feature that allows replicas of several volumes.
+ * The same holds for the features that allow replicas of several volumes, and moves to a newer CRIU.
  */
 export const infoForAll = (info: NodeInfo, logVersion: number): NodeInfo => ({
   ...info,
-  features: info.features.filter((one) => one !== Feature.keptVolumes || logVersion >= SINCE.v0_3),
+  features: info.features.filter((one) => !FEATURES_OF_V0_3.includes(one) || logVersion >= SINCE.v0_3),
   platform: logVersion < SINCE.v0_3 ? undefined : (info.platform ?? Platform.create()),
 });
 

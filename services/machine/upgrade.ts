@@ -7,12 +7,13 @@ import { globSync } from "node:fs";
 import { mustRun, runCommand } from "../../shared/programs/command.ts";
 import { GodwitError, messageOf } from "../../shared/error.ts";
 import { remark, say } from "../cli/say.ts";
-import { listMembers, listNodes, readStatus } from "./cluster.ts";
+import { askApi, listMembers, listNodes, readStatus } from "./cluster.ts";
 import { patiently } from "./control-client.ts";
 import { has, type Member, namesOf } from "./control/plane.ts";
 import { needRole } from "./control/role.ts";
-import { checksumOf, versionIn } from "./package.ts";
+import { checksumOf, natsStepFault, toolsIn, versionIn } from "./package.ts";
 import { order, orderEach } from "./remote/client.ts";
+import { planUpgrade, type Upgrade } from "./upgrade-plan.ts";
 import { workFolder } from "./work.ts";
 
 export interface UpgradeFlags {
@@ -68,21 +69,57 @@ async function versionFault(name: string, version: string, isControl: boolean): 
   return scheduler?.version === version ? undefined : "its scheduler does not run as that version";
 }
 
-/**
- * Returns the machines to upgrade, in order. Schedulers must understand their agents, so control machines come first,
- * with the leader last among them.
- */
-async function machinesFor(version: string, control: readonly Member[]): Promise<Member[]> {
-  const [members, { leader }] = [await listMembers(), await readStatus()];
-  const rank = ({ name }: Member): number => (name === leader ? 1 : has(control, name) ? 0 : 2);
-  const { answers, failures } = await orderEach(members, "describe", {});
+const nothingChanged = (why: string): GodwitError =>
+  new GodwitError("refused", `nothing was changed: ${why}`);
+
+/** Returns the machines that do not run the version yet, each with the version of its nats-server. */
+async function machinesBehind(version: string, control: readonly Member[]) {
+  const { answers, failures } = await orderEach(await listMembers(), "describe", {});
   const fault = failures[0]?.error.message ?? (await controlFault(control));
-  if (fault !== undefined) throw new GodwitError("refused", `nothing was changed: ${fault}`);
-  const behind: Member[] = [];
+  if (fault !== undefined) throw nothingChanged(fault);
+  const behind: (Member & { readonly nats: string | undefined })[] = [];
   for (const { answer, machine } of answers)
     if (answer.version !== version || (await versionFault(machine.name, version, has(control, machine.name))))
-      behind.push(machine);
-  return behind.sort((a, b) => rank(a) - rank(b) || (a.name < b.name ? -1 : 1));
+      behind.push({ ...machine, nats: answer.nats });
+  return behind;
+}
+
+/** Returns the machines to upgrade, in order. It says what the package's tools entail, and refuses what cannot work. */
+async function prepare(
+  file: string,
+  { evacuate, version }: Pick<Upgrade, "evacuate" | "version">,
+  control: readonly Member[],
+): Promise<{ machines: Member[]; noWayBack: string | undefined }> {
+  const [tools, behind] = [await toolsIn(file), await machinesBehind(version, control)];
+  const { leader, natsVersion, schedulers } = await readStatus();
+  const nats = tools.get("nats-server");
+  for (const { name, nats: present = natsVersion } of behind) {
+    const fault = nats !== undefined && has(control, name) ? await natsStepFault(present, nats) : undefined;
+    if (fault !== undefined) throw nothingChanged(`on ${name}, ${fault}`);
+  }
+  const plan = planUpgrade({
+    ...{ version, evacuate, leader, criu: tools.get("criu") },
+    machines: behind.map(({ name }) => name),
+    schedulers: schedulers.filter(({ id }) => has(control, id)),
+    nodes: await listNodes(),
+    checkpoints: (await askApi((api) => api.call("listCheckpoints", { container: "" }))).checkpoints,
+  });
+  const noWayBack = nats === undefined ? undefined : await natsStepFault(nats, natsVersion);
+  if (noWayBack !== undefined)
+    remark(`notice: this upgrade cannot be undone on control machines: ${noWayBack}`);
+  for (const notice of plan.notices) remark(`notice: ${notice}`);
+  if (plan.obstacles.length > 0)
+    throw nothingChanged(
+      `${plan.obstacles.join("; ")}. Without --evacuate, containers keep running where they are`,
+    );
+  return { machines: plan.order.flatMap((next) => behind.filter(({ name }) => name === next)), noWayBack };
+}
+
+/** Waits until the log says that the node takes dumps of an older CRIU. That follows the last scheduler's upgrade. */
+async function awaitOlderDumps(name: string, timeoutMs: number): Promise<void> {
+  await patiently("it does not take containers from an older CRIU", timeoutMs, async () => {
+    return (await listNodes()).find((one) => one.name === name)?.restoresOlderDumps;
+  });
 }
 
 /** The caller must hold the machine's lock. It can be repeated, and then goes on where it has stopped. */
@@ -91,7 +128,7 @@ export async function upgrade({ evacuate, timeout, to }: UpgradeFlags): Promise<
   using folder = workFolder("upgrade");
   const file = to ?? (await download(folder.path));
   const [version, checksum] = [await versionIn(file), await checksumOf(file)];
-  const machines = await machinesFor(version, control);
+  const { machines, noWayBack } = await prepare(file, { evacuate, version }, control);
   for (const [at, machine] of machines.entries()) {
     const { name } = machine;
     const { version: before } = await order(machine, "describe", {});
@@ -107,15 +144,20 @@ export async function upgrade({ evacuate, timeout, to }: UpgradeFlags): Promise<
         if (fault !== undefined) throw new GodwitError("unavailable", fault);
         return true;
       });
-      if (moves) await godwit("node", "return", name);
-      if (moves && !node.schedulable) await godwit("node", "cordon", name);
+      if (!moves) continue;
+      const { criuVersion } = (await listNodes()).find((one) => one.name === name) ?? node;
+      if (criuVersion !== node.criuVersion) await awaitOlderDumps(name, timeout);
+      await godwit("node", "return", name);
+      if (!node.schedulable) await godwit("node", "cordon", name);
     } catch (cause) {
       remark(
         `Upgraded: ${namesOf(machines.slice(0, at)) || "none"}. Not touched: ${namesOf(machines.slice(at + 1)) || "none"}.`,
       );
       remark(`To go on, mend ${name} (see 'journalctl -u "godwit-*"' there) and repeat this command.`);
       remark(
-        `To go back, run 'apt install --allow-downgrades ./godwit_${before}_amd64.deb' on ${name}, and then 'godwit upgrade --to' with that file here.`,
+        noWayBack && has(control, name)
+          ? `There is no way back for a control machine that has installed the package: ${noWayBack}.`
+          : `To go back, run 'apt install --allow-downgrades ./godwit_${before}_amd64.deb' on ${name}, and then 'godwit upgrade --to' with that file here.`,
       );
       if (moves) remark(`Either way, 'godwit node return ${name}' brings its containers back.`);
       throw new GodwitError("internal", `the upgrade has stopped at ${name}: ${messageOf(cause)}`, { cause });

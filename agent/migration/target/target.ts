@@ -3,6 +3,7 @@
 import { rm } from "node:fs/promises";
 
 import { GodwitError } from "../../../shared/error.ts";
+import { canRestore } from "../../../proto/contract/criu-release.ts";
 import { platformDifference } from "../../../proto/contract/platform.ts";
 import { hasRootVolume, isVolume } from "../../../proto/contract/volumes.ts";
 import { MigrationPhase, type MigrationOrder } from "../../../proto/gen/godwit/v1/agent.ts";
@@ -176,10 +177,10 @@ export async function restoreReceived(
     { migration: migrationId, memoryBytes, ownMemoryBytes, lazy },
     "received the complete dump",
   );
-  if (description.criuVersion !== host.criuVersion) {
+  if (!canRestore(host.criuVersion, description.criuVersion)) {
     throw new GodwitError(
       "refused",
-      `the dump was made by CRIU ${description.criuVersion}, and this host has CRIU ${host.criuVersion}; install the same version on both hosts (deploy/setup.sh)`,
+      `the dump was made by CRIU ${description.criuVersion}, and this host has CRIU ${host.criuVersion}, which cannot restore it: upgrade this host`,
     );
   }
   const difference = platformDifference(description.platform, host.platform);

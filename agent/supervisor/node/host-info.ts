@@ -71,6 +71,7 @@ async function featuresOf(host: AgentContext): Promise<string[]> {
     [Feature.ownNames]: true,
     [Feature.verify]: true,
     [Feature.bootId]: true,
+    [Feature.olderDumps]: true,
     [Feature.segments]: criuCorrections !== undefined && segmentsProgram !== undefined,
     [Feature.stoppedMoves]: true,
     [Feature.encryption]: await hasWireGuard(),

@@ -1,4 +1,6 @@
 import { expect, test } from "vitest";
+import { Feature } from "../../../proto/contract/sandbox.ts";
+import { Checkpoint, CheckpointState } from "../../../proto/gen/godwit/v1/checkpoint.ts";
 import { NodeState } from "../../../proto/gen/godwit/v1/log.ts";
 import type { ObservedMoves } from "../../plan/observed-cluster.ts";
 import { machineWarnings, stuckWarnings } from "./machine-warnings.ts";
@@ -59,4 +61,19 @@ test("warns about hosts whose CRIU is newer than the versions that are known to 
     drive.must(command("nodeJoined", { info: sampleNode(name, { criuVersion }), incarnation: "i" }));
   const warnings = machineWarnings(drive.cluster, UNSEEN, new Map());
   expect(warnings).toEqual([expect.stringMatching(/^the CRIU of n2 \(4\.3\) is newer/)]);
+});
+
+test("warns about checkpoints that the CRIU of none of their keepers can restore", () => {
+  const drive = new Drive();
+  for (const [name, criuVersion] of Object.entries({ n1: "4.1.1", n2: "4.2.1" })) {
+    const info = sampleNode(name, { criuVersion, features: [Feature.olderDumps] });
+    drive.must(command("nodeJoined", { info, incarnation: "i" }));
+  }
+  for (const [containerName, keepers] of Object.entries({ stuck: ["n1"], fine: ["n1", "n2"] }))
+    drive.cluster.state.checkpoints[containerName] = Checkpoint.create({
+      ...{ containerName, keepers, criuVersion: "4.2", state: CheckpointState.STORED },
+    });
+  expect(machineWarnings(drive.cluster, UNSEEN, new Map())).toEqual([
+    expect.stringMatching(/^checkpoints of stuck cannot be restored/),
+  ]);
 });

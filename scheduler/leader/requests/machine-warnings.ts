@@ -1,16 +1,18 @@
 /**
  * Warns of nearly full disks of hosts, schedulers and nats-servers, of hosts whose containers may be
  * cut off, of old NATS rights, of runc versions with known holes, and of CRIU versions that this
- * version of Godwit does not know.
+ * version of Godwit does not know or that cannot restore a checkpoint.
  */
 
 import { isBeyondKnownCriu } from "../../../proto/contract/criu-release.ts";
+import { CheckpointState } from "../../../proto/gen/godwit/v1/checkpoint.ts";
 import { NodeState } from "../../../proto/gen/godwit/v1/log.ts";
 import type { Disk } from "../../../proto/gen/godwit/v1/scheduler.ts";
 import { scarcityOf } from "../../model/disk.ts";
 import { formatSeconds, someOf } from "../../model/quantity.ts";
 import { openHoles } from "../../model/runc-holes.ts";
 import type { ObservedMoves } from "../../plan/observed-cluster.ts";
+import { otherCriu } from "../../state/host-match.ts";
 import type { Cluster } from "../../state/cluster.ts";
 
 const ADVICE = "free some space";
@@ -63,13 +65,34 @@ const criuWarning = (nodes: Cluster["state"]["nodes"]): string[] => {
       ];
 };
 
+/** Warns of checkpoints that none of their keepers can restore with the CRIU that it has now. */
+const checkpointWarning = ({ checkpoints, nodes }: Cluster["state"]): string[] => {
+  const names = new Set<string>();
+  for (const { containerName, criuVersion, keepers, source, state, superseded } of Object.values(
+    checkpoints,
+  )) {
+    if (state !== CheckpointState.STORED || superseded) continue;
+    const infos = keepers.flatMap((keeper) => nodes[keeper]?.info ?? []);
+    if (
+      infos.length > 0 &&
+      infos.every((info) => otherCriu({ name: source, criuVersion }, info) !== undefined)
+    )
+      names.add(containerName);
+  }
+  return names.size === 0
+    ? []
+    : [
+        `checkpoints of ${someOf([...names].toSorted())} cannot be restored with the CRIU of the nodes that keep them: upgrade those nodes, or remove the checkpoints ('godwit checkpoint ls' lists them)`,
+      ];
+};
+
 /** @param disks what each scheduler says of the machine that it runs on, by scheduler id */
 export const machineWarnings = (
   { state }: Cluster,
   seen: ObservedMoves,
   disks: ReadonlyMap<string, readonly Disk[]>,
 ): string[] => {
-  const warnings = [...runcWarning(state.nodes), ...criuWarning(state.nodes)];
+  const warnings = [...runcWarning(state.nodes), ...criuWarning(state.nodes), ...checkpointWarning(state)];
   const withOldRights: string[] = [];
   for (const [name, node] of Object.entries(state.nodes)) {
     const report = seen.nodes.get(name)?.report;

@@ -54,6 +54,7 @@ const infoOf = (all: Checkpoints, checkpoint: CheckpointRecord): CheckpointInfo 
   baseId: checkpoint.baseId,
   wholeBytes: checkpoint.wholeBytes,
   keptBytes: keptBytes(all, checkpoint),
+  criuVersion: checkpoint.criuVersion,
 });
 
 export class CheckpointService {

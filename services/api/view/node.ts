@@ -1,5 +1,6 @@
 /** Describes nodes as users see them. Pure. */
 
+import { Feature } from "../../../proto/contract/sandbox.ts";
 import type { NodeSummary } from "../../../proto/gen/godwit/v1/api.ts";
 import { NodeState } from "../../../proto/gen/godwit/v1/log.ts";
 import type { DeepReadonlyState, NodeRuntime } from "../../../scheduler/mod.ts";
@@ -63,6 +64,7 @@ export function nodeSummary(
     diskBytes: node.info?.diskBytes ?? 0,
     cgroupMode: node.info?.cgroupMode,
     hostKey: state.hostKeys[name],
+    restoresOlderDumps: node.info?.features.includes(Feature.olderDumps) || undefined,
     diskReservedBytes,
     standstills: node.standstills?.count ?? 0,
     stoodStillMs: node.standstills?.totalMs ?? 0,

@@ -17,7 +17,7 @@ import {
 import { examineHost } from "../doctor.ts";
 import { FILES, pairOf, store } from "../files.ts";
 import { follow, ownKeyHash } from "../host.ts";
-import { installPackage } from "../package.ts";
+import { installedNats, installPackage } from "../package.ts";
 import { takeInventory } from "../recovery/inventory.ts";
 
 const ownIn = ({ machines }: ControlPlane) => machines.find(({ keyHash }) => keyHash === ownKeyHash());
@@ -83,8 +83,10 @@ async function trust({ authority, certificate, control }: Trust): Promise<void> 
 }
 
 export const ORDERS = {
-  describe: () => ({
+  describe: async () => ({
     version: VERSION,
+    /** Machines of 0.2 leave this out. */
+    nats: await installedNats(),
     plane: readRole()?.plane,
     isChanging: [FILES.change, FILES.restore].some(existsSync),
   }),

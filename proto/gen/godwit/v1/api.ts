@@ -638,7 +638,11 @@ export interface NodeSummary {
     | string
     | undefined;
   /** See HostAdmitted.key_hash. Absent: the host did not use "godwit join", or was marked as stolen. */
-  hostKey?: string | undefined;
+  hostKey?:
+    | string
+    | undefined;
+  /** The node takes containers and checkpoints from an older release of CRIU than its own. Absent: it does not. */
+  restoresOlderDumps?: boolean | undefined;
 }
 
 export interface NodeSummary_LabelsEntry {
@@ -6825,6 +6829,7 @@ function createBaseNodeSummary(): NodeSummary {
     godwitVersion: "",
     cgroupMode: undefined,
     hostKey: undefined,
+    restoresOlderDumps: undefined,
   };
 }
 
@@ -6910,6 +6915,9 @@ export const NodeSummary: MessageFns<NodeSummary> = {
     }
     if (message.hostKey !== undefined) {
       writer.uint32(3362).string(message.hostKey);
+    }
+    if (message.restoresOlderDumps !== undefined) {
+      writer.uint32(12800).bool(message.restoresOlderDumps);
     }
     return writer;
   },
@@ -7149,6 +7157,14 @@ export const NodeSummary: MessageFns<NodeSummary> = {
             message.hostKey = reader.string();
             continue;
           }
+          case 1600: {
+            if (tag !== 12800) {
+              break;
+            }
+
+            message.restoresOlderDumps = reader.bool();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -7285,6 +7301,11 @@ export const NodeSummary: MessageFns<NodeSummary> = {
         : isSet(object.host_key)
         ? globalThis.String(object.host_key)
         : undefined,
+      restoresOlderDumps: isSet(object.restoresOlderDumps)
+        ? globalThis.Boolean(object.restoresOlderDumps)
+        : isSet(object.restores_older_dumps)
+        ? globalThis.Boolean(object.restores_older_dumps)
+        : undefined,
     };
   },
 
@@ -7383,6 +7404,9 @@ export const NodeSummary: MessageFns<NodeSummary> = {
     if (message.hostKey !== undefined) {
       obj.hostKey = message.hostKey;
     }
+    if (message.restoresOlderDumps !== undefined) {
+      obj.restoresOlderDumps = message.restoresOlderDumps;
+    }
     return obj;
   },
 
@@ -7436,6 +7460,7 @@ export const NodeSummary: MessageFns<NodeSummary> = {
     message.godwitVersion = object.godwitVersion ?? "";
     message.cgroupMode = object.cgroupMode ?? undefined;
     message.hostKey = object.hostKey ?? undefined;
+    message.restoresOlderDumps = object.restoresOlderDumps ?? undefined;
     return message;
   },
 };

@@ -324,6 +324,8 @@ export interface CheckpointInfo {
   wholeBytes: number;
   /** on each keeper, with all checkpoints on which this one builds */
   keptBytes: number;
+  /** of the CRIU that made it */
+  criuVersion?: string | undefined;
 }
 
 export interface CreateCheckpointRequest {
@@ -2252,6 +2254,7 @@ function createBaseCheckpointInfo(): CheckpointInfo {
     baseId: "",
     wholeBytes: 0,
     keptBytes: 0,
+    criuVersion: undefined,
   };
 }
 
@@ -2301,6 +2304,9 @@ export const CheckpointInfo: MessageFns<CheckpointInfo> = {
     }
     if (message.keptBytes !== 0) {
       writer.uint32(1216).uint64(message.keptBytes);
+    }
+    if (message.criuVersion !== undefined) {
+      writer.uint32(12802).string(message.criuVersion);
     }
     return writer;
   },
@@ -2438,6 +2444,14 @@ export const CheckpointInfo: MessageFns<CheckpointInfo> = {
             message.keptBytes = longToNumber(reader.uint64());
             continue;
           }
+          case 1600: {
+            if (tag !== 12802) {
+              break;
+            }
+
+            message.criuVersion = reader.string();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -2499,6 +2513,11 @@ export const CheckpointInfo: MessageFns<CheckpointInfo> = {
         : isSet(object.kept_bytes)
         ? globalThis.Number(object.kept_bytes)
         : 0,
+      criuVersion: isSet(object.criuVersion)
+        ? globalThis.String(object.criuVersion)
+        : isSet(object.criu_version)
+        ? globalThis.String(object.criu_version)
+        : undefined,
     };
   },
 
@@ -2549,6 +2568,9 @@ export const CheckpointInfo: MessageFns<CheckpointInfo> = {
     if (message.keptBytes !== 0) {
       obj.keptBytes = Math.round(message.keptBytes);
     }
+    if (message.criuVersion !== undefined) {
+      obj.criuVersion = message.criuVersion;
+    }
     return obj;
   },
 
@@ -2572,6 +2594,7 @@ export const CheckpointInfo: MessageFns<CheckpointInfo> = {
     message.baseId = object.baseId ?? "";
     message.wholeBytes = object.wholeBytes ?? 0;
     message.keptBytes = object.keptBytes ?? 0;
+    message.criuVersion = object.criuVersion ?? undefined;
     return message;
   },
 };
