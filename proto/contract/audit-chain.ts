@@ -15,7 +15,7 @@ export function hashOfRecord(record: Omit<AuditRecord, "hash">): string {
   return bytesToHex(sha256(utf8ToBytes(JSON.stringify(fields))));
 }
 
-/** Says what is wrong with a record; undefined means that it is intact and follows the one before. */
+/** Says what is wrong with a record; undefined means that it is intact, and follows `before` if that is given. */
 export function chainFault(record: AuditRecord, before: AuditRecord | undefined): string | undefined {
   if (hashOfRecord(record) !== record.hash) return `record ${record.number} was changed`;
   if (before === undefined) return undefined;

@@ -21,6 +21,7 @@ test("fills in defaults", () => {
     replicas: 1,
     snapshotEvery: 1_000,
     maxImageBytes: 32 * 2 ** 30,
+    audit: { keepDays: 365, shareBytes: 128 * 2 ** 20, maxBytes: 2 ** 30 },
     logLevel: "info",
   });
 });

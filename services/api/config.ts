@@ -4,6 +4,7 @@ import { messageOf } from "../../shared/error.ts";
 import { isIpv4 } from "../../shared/net/ipv4.ts";
 import { MAX_PORT } from "../../proto/contract/limits.ts";
 import type { OidcConfig } from "../web/oidc.ts";
+import { DEFAULT_RETENTION, type Retention } from "./audit/retention.ts";
 import {
   checkAbsolute,
   Fields,
@@ -58,6 +59,7 @@ export interface ApiConfig {
   readonly replicas: number;
   readonly snapshotEvery: number;
   readonly maxImageBytes: number;
+  readonly audit: Retention;
   readonly backup?: BackupConfig;
   readonly join?: JoinConfig;
   readonly webListen?: ListenAddress;
@@ -86,6 +88,9 @@ export const API_KEYS = {
   replicas: "How many NATS servers store the log and the images: 1 (the default), 3 or 5.",
   snapshotEvery: "Number of log entries between two snapshots of the scheduler's state. Default: 1000.",
   maxImageBytes: "Largest size of an image, uncompressed, and of an archive as it is sent. Default: 32 GiB.",
+  auditKeepDays: "Audit records are dropped after this many days. Default: 365.",
+  auditShareBytes: "A name's oldest audit records are dropped when it has more than this. Default: 128 MiB.",
+  auditMaxBytes: "Largest size of all audit records. The names with the most give way first. Default: 1 GiB.",
   backupRepository: "Where backups go, as restic names it: a folder, `sftp:…`, `s3:…` and others.",
   backupPasswordFile: "File with the repository's password. Required with `backupRepository`.",
   backupAppendOnly: "True if the repository refuses to delete, so that no backup expires. Default: false.",
@@ -153,6 +158,11 @@ export function parseConfig(text: string): ApiConfig {
     replicas,
     snapshotEvery: read.integer("snapshotEvery", 1_000, 1, 1_000_000),
     maxImageBytes: read.integer("maxImageBytes", 32 * 2 ** 30, 2 ** 20, 2 ** 50),
+    audit: {
+      keepDays: read.integer("auditKeepDays", DEFAULT_RETENTION.keepDays, 1, 36_500),
+      shareBytes: read.integer("auditShareBytes", DEFAULT_RETENTION.shareBytes, 2 ** 20, 2 ** 34),
+      maxBytes: read.integer("auditMaxBytes", DEFAULT_RETENTION.maxBytes, 2 ** 20, 2 ** 34),
+    },
     ...(backup === undefined ? {} : { backup }),
     ...(join === undefined ? {} : { join }),
     ...(webTls === undefined ? {} : { webTls }),

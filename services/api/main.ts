@@ -67,6 +67,7 @@ async function run(config: ApiConfig, root: Logger, logger: Logger, stop: AbortS
       version: VERSION,
       provider,
       sealKey: config.sealKey,
+      audit: config.audit,
       onCall: monitoring?.counted.onCall,
       onLimited: monitoring?.counted.onLimited,
     });

@@ -18,6 +18,9 @@ import { SpoolFolder } from "./image/spool.ts";
 import { LeaderGate } from "./leader-gate.ts";
 import { bind } from "./listen.ts";
 import type { HostService } from "./membership/host-service.ts";
+import { AuditArchive } from "./audit/archive.ts";
+import { DEFAULT_RETENTION, type Retention } from "./audit/retention.ts";
+import { SegmentStore } from "./audit/store.ts";
 import { AuditWriter } from "./audit/writer.ts";
 import { CallLimiter, type OnLimited } from "./access/call-limiter.ts";
 import { Callers, type Door } from "./access/callers.ts";
@@ -69,6 +72,7 @@ export interface ApiOptions {
   readonly nowMs?: () => number;
   readonly provider?: Provider | undefined;
   readonly sealKey?: string | undefined;
+  readonly audit?: Retention | undefined;
   /** Called after each call, and for each stranger that is refused, whose call is "unknown". */
   readonly onCall?: ((call: string, result: string, ms: number) => void) | undefined;
   readonly onLimited?: OnLimited | undefined;
@@ -129,6 +133,8 @@ export async function startApi(options: ApiOptions): Promise<Api> {
     },
   });
   const audit = new AuditWriter(scheduler, logger);
+  const retention = options.audit ?? DEFAULT_RETENTION;
+  const archive = new AuditArchive({ scheduler, store: new SegmentStore(connection), retention, logger });
   const limiter = new CallLimiter(
     { projectOf: (name) => scheduler.state().projects[name], onLimited: options.onLimited },
     stopping.signal,
@@ -185,7 +191,7 @@ export async function startApi(options: ApiOptions): Promise<Api> {
       inProject("logs"),
       calls.bulkStream((request, signal) => readLogs({ scheduler, connection, feeds }, request, signal)),
     ],
-    ...accessHandlers(calls, new AccessService({ scheduler, callers, audit, nowMs })),
+    ...accessHandlers(calls, new AccessService({ scheduler, callers, archive, audit, nowMs })),
     ...backupHandlers(calls, backups),
     ...balanceHandlers(calls, balance),
     ...checkpointHandlers(calls, new CheckpointService(scheduler)),
@@ -231,6 +237,7 @@ export async function startApi(options: ApiOptions): Promise<Api> {
     logger.error({ err: error }, "unused layers are no longer deleted; the next start deletes them");
   });
   void removal.keepSweeping(logger, stopping.signal);
+  void archive.keep(stopping.signal);
   const scheduling = backups.keepSchedule(() => gate.term, stopping.signal);
 
   const owned = stack.move();

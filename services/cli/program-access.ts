@@ -120,6 +120,10 @@ export function addAccessVerbs(program: Command): void {
       (text) => parseCount(text, "number of a record"),
       0,
     )
+    .option("--who <name>", "only calls of this name, such as token:ci")
+    .option("--call <call>", "only this call, such as setAccess")
+    .option("--result <result>", "only calls with this result, such as ok or denied")
+    .option("--about <text>", "only calls whose settings contain this text")
     .option(
       "--verify <file>",
       "check the chain of a file that -o json has written, and compare it with the cluster's",

@@ -13,17 +13,19 @@ import {
   type SetAccessRequest,
 } from "../../../proto/gen/godwit/v1/access.ts";
 import type { Scheduler } from "../../../scheduler/mod.ts";
+import type { AuditArchive } from "../audit/archive.ts";
+import { readTrail } from "../audit/reader.ts";
 import type { AuditWriter } from "../audit/writer.ts";
 import type { Callers } from "../access/callers.ts";
 import { newToken } from "../access/credential.ts";
 import { presentScope } from "../access/scope.ts";
-import { follow } from "../follow.ts";
 import { ANY_CALLER, type Handlers, inCluster } from "../access/policy.ts";
 import type { Calls } from "../calls.ts";
 
 interface Parts {
   readonly scheduler: Scheduler;
   readonly callers: Pick<Callers, "review" | "seen">;
+  readonly archive: AuditArchive;
   readonly audit: Pick<AuditWriter, "flushed">;
   readonly nowMs: () => number;
 }
@@ -79,18 +81,9 @@ export class AccessService {
   }
 
   async *audit(request: AuditRequest, signal: AbortSignal): AsyncGenerator<AuditRecord> {
-    const { audit, scheduler } = this.#parts;
+    const { archive, audit, scheduler } = this.#parts;
     await audit.flushed();
-    let after = request.afterNumber;
-    const isRecent = ({ atMs, endedAtMs }: AuditRecord): boolean =>
-      Math.max(atMs, endedAtMs) >= request.sinceMs;
-    const newest = (): number => scheduler.state().audit?.ended.at(-1)?.number ?? 0;
-    for await (const _ of follow(scheduler, signal, newest, { key: String, last: () => !request.follow })) {
-      const { ended = [], open = [] } = scheduler.state().audit ?? {};
-      const fresh = ended.slice(Math.max(0, after + 1 - (ended[0]?.number ?? 0)));
-      after = fresh.at(-1)?.number ?? after;
-      yield* [...fresh.filter(isRecent), ...(request.follow ? [] : open)];
-    }
+    yield* readTrail(archive, scheduler, request, signal);
   }
 }
 

@@ -1,6 +1,6 @@
 /** Writes audit records as lines of a table, JSON, CSV or syslog. Pure. */
 
-import { AuditRecord } from "../../../proto/gen/godwit/v1/access.ts";
+import { type AuditGap, AuditRecord } from "../../../proto/gen/godwit/v1/access.ts";
 import { jsonText } from "../output.ts";
 import { oneLine } from "../say.ts";
 
@@ -45,12 +45,24 @@ const cell = (value: string | number): string =>
 export const CSV_HEADER = Object.keys(rowOf(AuditRecord.create())).join();
 
 export function auditLine(format: AuditFormat, record: AuditRecord, host: string): string {
+  const { about, atMs, call, error, from, result, who } = record;
+  if (format === "table") {
+    const columns = `${time(atMs)}  ${who.padEnd(20)}  ${from.padEnd(15)}  ${(result || "open").padEnd(9)}  ${call.padEnd(16)}`;
+    return oneLine(`${columns}  ${about}${error && `  (${error})`}`).trimEnd();
+  }
   const row = rowOf(record);
   if (format === "json") return jsonText(row);
   if (format === "csv") return Object.values(row).map(cell).join();
-  const { about, at, call, error, from, result, who } = row;
-  if (format === "syslog")
-    return `<${8 * FACILITY + (result === "ok" ? NOTICE : WARNING)}>1 ${at} ${host} godwit - audit - ${jsonText(row)}`;
-  const columns = [at, who.padEnd(20), from.padEnd(15), (result || "open").padEnd(9), call.padEnd(16), about];
-  return oneLine(`${columns.join("  ")}${error && `  (${error})`}`).trimEnd();
+  return `<${8 * FACILITY + (result === "ok" ? NOTICE : WARNING)}>1 ${row.at} ${host} godwit - audit - ${jsonText(row)}`;
+}
+
+export function gapText({ first, last, names, reason }: AuditGap): string {
+  const whose = names.length > 3 ? `${names.slice(0, 3).join(", ")} and others` : names.join(", ");
+  const why =
+    reason === "lost"
+      ? "LOST, because nats-server's store lacks them or has damaged them"
+      : reason === "share"
+        ? `dropped, because the share of ${whose} was full`
+        : "dropped as the oldest";
+  return oneLine(`the cluster no longer has the records ${first} to ${last}: ${why}`);
 }

@@ -3,76 +3,119 @@
 import { open } from "node:fs/promises";
 import { hostname } from "node:os";
 
-import { chainFault } from "../../../proto/contract/audit-chain.ts";
-import type { AuditRecord } from "../../../proto/gen/godwit/v1/access.ts";
-import { messagesOf } from "../../client/api-client.ts";
+import { isWantedRecord, joinedGaps } from "../../../proto/contract/audit-trail.ts";
+import {
+  type AuditGap,
+  AuditPage,
+  type AuditRecord,
+  type AuditRequest,
+} from "../../../proto/gen/godwit/v1/access.ts";
+import type { ApiClient } from "../../client/api-client.ts";
+import { AuditExport } from "../audit-export.ts";
 import { EXIT, ExitWith } from "../failure.ts";
 import { followStream } from "../follow.ts";
 import { remark, say } from "../say.ts";
 import { connectApi, waitInterruptibly } from "../session.ts";
-import { type AuditFormat, auditLine, CSV_HEADER, recordOfLine } from "../shape/audit.ts";
+import { type AuditFormat, auditLine, CSV_HEADER, gapText } from "../shape/audit.ts";
 import { write } from "./stream.ts";
 
-interface Options {
+interface Options extends Pick<AuditRequest, "about" | "call" | "follow" | "result" | "who"> {
   readonly api?: string;
   readonly output: AuditFormat;
-  readonly follow: boolean;
   readonly since: number;
   readonly after: number;
 }
 
-export async function audit({ after, follow, output, since: sinceMs, ...options }: Options): Promise<void> {
-  using api = await connectApi(options.api);
+type Entry = AuditRecord | AuditGap;
+
+const firstOf = (entry: Entry): number => ("reason" in entry ? entry.first : entry.number);
+const lastOf = (entry: Entry): number => ("reason" in entry ? entry.last : entry.number);
+
+/** An API of 0.2 sends single records. It knows neither gaps nor most filters. */
+function pageOfRecord(record: AuditRecord, request: AuditRequest): AuditPage {
+  const { afterNumber, sinceMs } = request;
+  const hasJumped = afterNumber > 0 && sinceMs === 0 && record.number > afterNumber + 1;
+  return {
+    records: isWantedRecord(record, request) ? [record] : [],
+    gaps: hasJumped
+      ? [{ first: afterNumber + 1, last: record.number - 1, reason: "age", names: [], untilMs: 0 }]
+      : [],
+  };
+}
+
+/** Yields records and gaps in their order, many at a time. It continues where it was if the API goes away. */
+async function* entriesOf(api: ApiClient, wish: AuditRequest, signal: AbortSignal): AsyncGenerator<Entry[]> {
+  const request = { ...wish, pages: true };
+  /** A gap at the end of a page may go on in the next. */
+  let held: Entry[] = [];
+  for await (const message of followStream(() => api.stub.audit({ ...request }), signal)) {
+    const { endsAt, gaps, records } =
+      message.page === undefined ? pageOfRecord(message, request) : AuditPage.decode(message.page);
+    if (endsAt !== undefined)
+      remark(
+        `godwit: the trail ends with record ${endsAt}; if the cluster was restored, it uses later numbers again`,
+      );
+    const fresh = gaps.length === 0 ? records : [...records, ...gaps].sort((a, b) => firstOf(a) - firstOf(b));
+    request.afterNumber = Math.max(request.afterNumber, message.number, ...fresh.slice(-1).map(lastOf));
+    const [[before], [next]] = [held, fresh];
+    const both =
+      before && next && "reason" in before && "reason" in next ? joinedGaps(before, next) : undefined;
+    const entries = both === undefined ? [...held, ...fresh] : fresh.with(0, both);
+    held = !wish.follow && "reason" in (entries.at(-1) ?? {}) ? entries.splice(-1) : [];
+    yield entries;
+  }
+  yield held;
+}
+
+export async function audit({ after, api: address, output, since, ...options }: Options): Promise<void> {
+  const { about, call, follow, result, who } = options;
+  using api = await connectApi(address);
   await api.findLeader();
-  let afterNumber = after;
+  const host = hostname();
+  const lineOf = (entry: Entry): string => {
+    if (!("reason" in entry))
+      // Exports are chains, in which a call has no place before it has ended.
+      return entry.number === 0 && output !== "table" ? "" : `${auditLine(output, entry, host)}\n`;
+    if (output === "table") return `-- ${gapText(entry)}\n`;
+    // Programs read the other formats, and expect a record in each line. That a trail has a beginning is no news.
+    if (entry.first > 1 || entry.reason !== "age") remark(`godwit: ${gapText(entry)}`);
+    return "";
+  };
   if (output === "csv") say(CSV_HEADER);
+  const request = { about, afterNumber: after, call, follow, result, sinceMs: since, who };
   await waitInterruptibly(
     () => "",
     async (signal) => {
-      for await (const record of followStream(
-        () => api.stub.audit({ afterNumber, follow, sinceMs }),
-        signal,
-      )) {
-        // Exports are chains, in which a call has no place before it has ended.
-        if (record.number === 0 && output !== "table") continue;
-        if (afterNumber > 0 && sinceMs === 0 && record.number > afterNumber + 1)
-          remark(`godwit: the cluster no longer has the records ${afterNumber + 1} to ${record.number - 1}`);
-        afterNumber = Math.max(afterNumber, record.number);
-        await write(process.stdout, `${auditLine(output, record, hostname())}\n`);
-      }
+      for await (const entries of entriesOf(api, request, signal))
+        await write(process.stdout, entries.map(lineOf).join(""));
     },
   );
 }
 
 export async function verify(path: string, options: Pick<Options, "api">): Promise<void> {
-  const broken = (why: string): ExitWith => new ExitWith(EXIT.failed, `${path}: ${why}`);
-  let [first, last]: (AuditRecord | undefined)[] = [];
+  const check = (fault: string | undefined): void => {
+    if (fault !== undefined) throw new ExitWith(EXIT.failed, `${path}: ${fault}`);
+  };
+  const exported = new AuditExport();
   await using file = await open(path);
-  for await (const line of file.readLines()) {
-    if (line.trim() === "") continue;
-    let record: AuditRecord;
-    try {
-      record = recordOfLine(line);
-    } catch {
-      throw broken(`the line after record ${last?.number ?? 0} is not a record from 'godwit audit -o json'`);
-    }
-    const fault = chainFault(record, last);
-    if (fault !== undefined) throw broken(fault);
-    [first, last] = [first ?? record, record];
-  }
-  if (first === undefined || last === undefined) throw broken("it has no records");
+  for await (const line of file.readLines()) check(exported.addLine(line));
+  check(exported.first === 0 ? "it has no records" : undefined);
 
-  // Anybody can compute a new chain. Only the cluster's hash shows that this is the real one.
+  // Anybody can compute a new chain. Only the cluster's hashes show that this is the real one.
   using api = await connectApi(options.api);
   await api.findLeader();
-  const call = api.stub.audit({ afterNumber: last.number - 1, follow: false, sinceMs: 0 });
-  for await (const own of messagesOf<AuditRecord>(call)) {
-    if (own.number > last.number + 1)
-      throw broken(
-        `the chain is whole, but the cluster no longer has record ${last.number} to compare it with`,
-      );
-    if ((own.number === last.number ? own.hash : own.previousHash) !== last.hash) break;
-    return say(`the records ${first.number} to ${last.number} are complete, and are the cluster's`);
-  }
-  throw broken("the chain is whole, but it is not this cluster's");
+  const request = { afterNumber: exported.first - 1, follow: false, sinceMs: 0 };
+  await waitInterruptibly(
+    () => "",
+    async (signal) => {
+      for await (const entries of entriesOf(api, request, signal))
+        for (const own of entries) {
+          if (firstOf(own) === 0) return;
+          check(exported.compare(own));
+          if (lastOf(own) > exported.last) return;
+        }
+    },
+  );
+  check(exported.remainingFault());
+  say(exported.verdict());
 }

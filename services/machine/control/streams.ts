@@ -3,7 +3,7 @@
  * can be restored with another number of replicas.
  */
 
-import { createReadStream, writeFileSync } from "node:fs";
+import { createReadStream, existsSync, writeFileSync } from "node:fs";
 import { open, writeFile } from "node:fs/promises";
 
 import { jetstreamManager, type StreamInfo } from "@nats-io/jetstream";
@@ -14,6 +14,8 @@ import { GodwitError, messageOf } from "../../../shared/error.ts";
 import { IMAGE_STREAM } from "../../../proto/contract/image-pieces.ts";
 import { isNobody } from "../../../shared/net/nats-errors.ts";
 import {
+  AUDIT_HOLD_SUBJECT,
+  AUDIT_STREAM,
   EVENT_STREAM,
   LOG_STREAM,
   SCHEDULER_INBOX,
@@ -139,6 +141,33 @@ async function save(connection: NatsConnection, name: string, folder: string): P
 
 /** Writes two files for each stream. The files are consistent with each other even while the cluster runs. */
 export async function saveStreams(connection: NatsConnection, folder: string): Promise<void> {
+  await holdingAudit(connection, async () => {
+    await saveLog(connection, folder);
+    // The stream is made for the first segment, so a young cluster or one of 0.2 has none.
+    const { streams } = await ask<{ streams: string[] | null }>(connection, "$JS.API.STREAM.NAMES", "");
+    if (streams?.includes(AUDIT_STREAM))
+      await patiently("this machine is too busy to copy the audit trail", PATIENCE_MS, () =>
+        save(connection, AUDIT_STREAM, folder),
+      );
+  });
+  await patiently("this machine is too busy to copy the images", PATIENCE_MS, () =>
+    save(connection, IMAGE_STREAM, folder),
+  );
+}
+
+/** Keeps the leader from deleting segments of the audit trail, which the copy of the log may still name. */
+async function holdingAudit(connection: NatsConnection, work: () => Promise<void>): Promise<void> {
+  const hold = connection.subscribe(AUDIT_HOLD_SUBJECT, {
+    callback: (_, question) => void question.respond(),
+  });
+  try {
+    await work();
+  } finally {
+    hold.unsubscribe();
+  }
+}
+
+async function saveLog(connection: NatsConnection, folder: string): Promise<void> {
   await patiently("the cluster takes snapshots faster than its log is copied", PATIENCE_MS, async () => {
     await save(connection, EVENT_STREAM, folder);
     const { state } = await save(connection, SNAPSHOT_STREAM, folder);
@@ -146,9 +175,6 @@ export async function saveStreams(connection: NatsConnection, folder: string): P
     // Retry if a log snapshot was taken meanwhile, because the log is trimmed after each.
     return (await infoOf(connection, SNAPSHOT_STREAM)).state.last_seq === state.last_seq || undefined;
   });
-  await patiently("this machine is too busy to copy the images", PATIENCE_MS, () =>
-    save(connection, IMAGE_STREAM, folder),
-  );
 }
 
 async function load(
@@ -192,4 +218,5 @@ export async function loadStreams(
   replicas: number,
 ): Promise<void> {
   for (const name of STREAMS) await load(connection, name, folder, replicas);
+  if (existsSync(`${folder}/${AUDIT_STREAM}.json`)) await load(connection, AUDIT_STREAM, folder, replicas);
 }

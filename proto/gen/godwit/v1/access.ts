@@ -68,6 +68,8 @@ export interface AuditGap {
 export interface AuditPage {
   records: AuditRecord[];
   gaps: AuditGap[];
+  /** The trail's last number. It is sent only to a client that asks for the records after a higher one. */
+  endsAt?: number | undefined;
 }
 
 /** Describes a page in the stream GODWIT_AUDIT. Each number from `first` to `last` is in one of its records or gaps. */
@@ -857,7 +859,7 @@ export const AuditGap: MessageFns<AuditGap> = {
 };
 
 function createBaseAuditPage(): AuditPage {
-  return { records: [], gaps: [] };
+  return { records: [], gaps: [], endsAt: undefined };
 }
 
 export const AuditPage: MessageFns<AuditPage> = {
@@ -867,6 +869,9 @@ export const AuditPage: MessageFns<AuditPage> = {
     }
     for (const v of message.gaps) {
       AuditGap.encode(v!, writer.uint32(18).fork()).join();
+    }
+    if (message.endsAt !== undefined) {
+      writer.uint32(24).uint64(message.endsAt);
     }
     return writer;
   },
@@ -900,6 +905,14 @@ export const AuditPage: MessageFns<AuditPage> = {
             message.gaps.push(AuditGap.decode(reader, reader.uint32()));
             continue;
           }
+          case 3: {
+            if (tag !== 24) {
+              break;
+            }
+
+            message.endsAt = longToNumber(reader.uint64());
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -916,6 +929,11 @@ export const AuditPage: MessageFns<AuditPage> = {
     return {
       records: globalThis.Array.isArray(object?.records) ? object.records.map((e: any) => AuditRecord.fromJSON(e)) : [],
       gaps: globalThis.Array.isArray(object?.gaps) ? object.gaps.map((e: any) => AuditGap.fromJSON(e)) : [],
+      endsAt: isSet(object.endsAt)
+        ? globalThis.Number(object.endsAt)
+        : isSet(object.ends_at)
+        ? globalThis.Number(object.ends_at)
+        : undefined,
     };
   },
 
@@ -927,6 +945,9 @@ export const AuditPage: MessageFns<AuditPage> = {
     if (message.gaps?.length) {
       obj.gaps = message.gaps.map((e) => AuditGap.toJSON(e));
     }
+    if (message.endsAt !== undefined) {
+      obj.endsAt = Math.round(message.endsAt);
+    }
     return obj;
   },
 
@@ -937,6 +958,7 @@ export const AuditPage: MessageFns<AuditPage> = {
     const message = createBaseAuditPage();
     message.records = object.records?.map((e) => AuditRecord.fromPartial(e)) || [];
     message.gaps = object.gaps?.map((e) => AuditGap.fromPartial(e)) || [];
+    message.endsAt = object.endsAt ?? undefined;
     return message;
   },
 };
