@@ -7,6 +7,7 @@ import type { Event } from "../proto/gen/godwit/v1/api.ts";
 import type { Disk } from "../proto/gen/godwit/v1/scheduler.ts";
 import type { AllocationState, State } from "../proto/gen/godwit/v1/log.ts";
 import type { Blocker, MemoryKills } from "../proto/gen/godwit/v1/spec.ts";
+import type { EventBacklog, EventQuery } from "./log/event-log.ts";
 import type { WhyView } from "./plan/movable.ts";
 import type { ResourceOperations } from "./resources/all.ts";
 
@@ -66,6 +67,7 @@ export interface SchedulerStatus {
   readonly snapshotHash: string;
   /** How long nats-server has neither answered nor stored anything; 0 while it works. */
   readonly logStuckMs: number;
+  readonly unstoredEvents: EventBacklog;
   readonly warnings: readonly string[];
 }
 
@@ -172,5 +174,6 @@ export interface Scheduler extends AsyncDisposable, ResourceOperations {
    * aborts.
    */
   changes(signal: AbortSignal): AsyncIterable<void>;
-  events(options: { sinceMs: number; follow: boolean; signal: AbortSignal }): AsyncIterable<Event>;
+  /** Yields events in batches, oldest first. */
+  events(query: EventQuery): AsyncIterable<readonly Event[]>;
 }

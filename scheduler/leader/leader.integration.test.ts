@@ -342,8 +342,8 @@ test("watchers see changes and events as they happen", async () => {
   const kinds: string[] = [];
   let changes = 0;
   const following = (async () => {
-    for await (const event of s.events({ sinceMs: 0, follow: true, signal: stop.signal }))
-      kinds.push(event.kind);
+    for await (const batch of s.events({ sinceMs: 0, follow: true, signal: stop.signal }))
+      kinds.push(...batch.map(({ kind }) => kind));
   })();
   const watching = (async () => {
     for await (const _ of s.changes(stop.signal)) changes += 1;
@@ -362,8 +362,8 @@ test("watchers see changes and events as they happen", async () => {
   const all: string[] = [];
   await until("the newest event", async () => {
     all.length = 0;
-    for await (const event of again.events({ sinceMs: 0, follow: false, signal: AbortSignal.timeout(5_000) }))
-      all.push(event.kind);
+    for await (const batch of again.events({ sinceMs: 0, follow: false, signal: AbortSignal.timeout(5_000) }))
+      all.push(...batch.map(({ kind }) => kind));
     return all.includes("node.cordoned");
   });
   expect(all.filter((kind) => kind === "image.added")).toHaveLength(2);

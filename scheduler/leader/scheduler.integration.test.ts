@@ -85,7 +85,7 @@ test("a cluster's life: join, run, move, abort, drain, remove, restart from the 
   const signal = AbortSignal.timeout(10_000);
   await until("all events", async () => {
     const all: Event[] = [];
-    for await (const event of s.events({ sinceMs: 0, follow: false, signal })) all.push(event);
+    for await (const batch of s.events({ sinceMs: 0, follow: false, signal })) all.push(...batch);
     kinds.splice(0, kinds.length, ...all.map((event) => event.kind));
     return kinds.includes("container.removed");
   });

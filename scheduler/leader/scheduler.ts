@@ -5,6 +5,7 @@ import type { Logger } from "pino";
 import type { Event } from "../../proto/gen/godwit/v1/api.ts";
 import type { Disk } from "../../proto/gen/godwit/v1/scheduler.ts";
 import { Committer } from "../log/committer.ts";
+import type { EventQuery } from "../log/event-log.ts";
 import type { Link } from "../log/link.ts";
 import { idFrom, type Machine } from "../log/machine.ts";
 import type { OpenedLog } from "../log/open.ts";
@@ -36,7 +37,7 @@ import { Changes } from "./requests/changes.ts";
 import { limitsWarning } from "../resources/limits/resource.ts";
 import { machineWarnings, stuckWarnings } from "./requests/machine-warnings.ts";
 import { Leader } from "./leader.ts";
-import { commandForAll } from "../state/log-version.ts";
+import { commandForAll, SINCE } from "../state/log-version.ts";
 import { Membership } from "./election/membership.ts";
 import { nodeWarnings } from "./requests/node-warnings.ts";
 import { runtimeOf } from "./requests/runtime.ts";
@@ -50,6 +51,7 @@ import type { EventDraft } from "../resources/event.ts";
 
 /** Schedulers announce the entries that they append. This interval finds entries whose announcement was lost. */
 const LOOK_AT_LOG_MS = 5_000;
+const LATE_EVENTS_MS = 30_000;
 
 export interface RunningSchedulerOptions {
   readonly link: Link;
@@ -166,7 +168,7 @@ export class RunningScheduler implements Scheduler {
     // had gone on without it.
     this.#stepDownIfOvertaken();
     if (this.#leader !== undefined || this.#disposed !== undefined) return;
-    opened.events.start();
+    opened.events.start(() => this.#membership.logVersion >= SINCE.v0_3);
     this.#leader = new Leader({
       link,
       machine,
@@ -200,7 +202,8 @@ export class RunningScheduler implements Scheduler {
     const happened = this.#drafts.filter((_, position) => outcomes[position] === undefined).flat();
     this.#drafts = [];
     this.#options.opened.events.add(
-      happened.map((one) => ({ atMs: entry.atMs, sequence, ...this.#withProject(one) })),
+      { sequence, atMs: entry.atMs },
+      happened.map((one) => this.#withProject(one)),
     );
     this.#stepDownIfOvertaken();
     if (this.#committer.leading) this.#snapshotter.consider(bytes);
@@ -259,6 +262,7 @@ export class RunningScheduler implements Scheduler {
       snapshotSequence: this.#snapshotter.sequence,
       snapshotHash: this.#snapshotter.stateHash,
       logStuckMs: this.#committer.stuckMs,
+      unstoredEvents: this.#options.opened.events.backlog(),
       warnings: this.#warnings(),
     };
   }
@@ -288,6 +292,11 @@ export class RunningScheduler implements Scheduler {
       );
     warnings.push(...(this.#leader?.refusals ?? []));
     warnings.push(...stuckWarnings(this.#committer.stuckMs));
+    const { lagMs } = this.#options.opened.events.backlog();
+    if (lagMs > LATE_EVENTS_MS)
+      warnings.push(
+        `events have waited ${formatSeconds(lagMs)} to be stored, and a restart may lose them: check nats-server`,
+      );
     warnings.push(...machineWarnings(this.#cluster, this.#seen, this.#membership.disks()));
     const paused = state.balancing?.pausedReason ?? "";
     if (paused !== "") warnings.push(`the balancer has paused itself: ${paused}`);
@@ -339,7 +348,7 @@ export class RunningScheduler implements Scheduler {
     return this.#changes.watch(signal);
   }
 
-  events(options: { sinceMs: number; follow: boolean; signal: AbortSignal }): AsyncIterable<Event> {
-    return this.#options.opened.events.events(options);
+  events(query: EventQuery): AsyncIterable<readonly Event[]> {
+    return this.#options.opened.events.events(query);
   }
 }

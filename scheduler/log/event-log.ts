@@ -1,256 +1,316 @@
 /**
- * The cluster's event history for operators: a bounded JetStream stream that the leader writes after each commit.
+ * The cluster's events for operators. Every scheduler derives them from the log and lists them from its memory, so a
+ * listing never waits for the disk. The leader stores them in batches, because the log is trimmed and they outlive it.
+ *
+ * To compact the stream, the leader appends all events that are still kept once more, and purges what came before.
  */
 
-import {
-  DiscardPolicy,
-  jetstream,
-  JetStreamApiCodes,
-  JetStreamApiError,
-  jetstreamManager,
-  RetentionPolicy,
-  StorageType,
-  type JetStreamClient,
-  type JetStreamManager,
-} from "@nats-io/jetstream";
-import { nanos, type NatsConnection } from "@nats-io/transport-node";
+import { EventEmitter, once } from "node:events";
+import type { NatsConnection } from "@nats-io/transport-node";
 import type { Logger } from "pino";
+import { fairTurns } from "../../shared/async/fair-turns.ts";
 import { GodwitError } from "../../shared/error.ts";
-import { EVENT_STREAM, EVENT_SUBJECT } from "../../proto/contract/subjects.ts";
-import { Event } from "../../proto/gen/godwit/v1/api.ts";
+import type { Event } from "../../proto/gen/godwit/v1/api.ts";
+import type { EventDraft } from "../resources/event.ts";
+import { batchesOf, endOf, EventHistory, isAfter, type Place, type Placed, START } from "./event-history.ts";
+import { EventStream, gapBefore, type Tail } from "./event-stream.ts";
 import { pauseOn, thisMachine } from "./machine.ts";
-import { keepReplicas } from "./replicas.ts";
 
 const machine = thisMachine();
 
-const KEPT_EVENTS = 10_000;
-const ATTEMPT_MS = 2_000;
-/**
- * How long JetStream recognises duplicates. This covers two leaders that publish the same events at the same
- * time; a leader that comes later first reads which events there are.
- */
-const REPEAT_WINDOW_MS = 24 * 3_600_000;
 const RETRY_MS = 250;
-const READ_AHEAD = 128;
-/** How often a follower looks for new events without having been told of any. */
-const FOLLOW_MS = 1_000;
+/** Events gather for this long after a batch, because each one costs a write to the disk that the log shares. */
+const GATHER_MS = 100;
 const READ_DEADLINE_MS = 15_000;
+/** A snapshot of the log waits this long for the events that it covers. */
+const FLUSH_MS = 10_000;
+/** The stream is compacted when it has grown by one of these, which keeps the time to load it short. */
+const COMPACT_AFTER = { messages: 4_000, bytes: 16 * 2 ** 20 };
 
-/**
- * Position of an event: the sequence of its log entry, and its index among the events of that entry.
- * Everybody who derives the event from the log gets the same position.
- */
-interface Place {
+export interface EventQuery {
+  readonly sinceMs: number;
+  readonly follow: boolean;
+  readonly signal: AbortSignal;
+  readonly wanted?: (event: Event) => boolean;
+  /** Leaves out all but this many of the past events. */
+  readonly last?: number | undefined;
+}
+
+/** The events that the leader has yet to store. */
+export interface EventBacklog {
+  readonly events: number;
+  /** The time for which the oldest of them has waited. */
+  readonly lagMs: number;
+}
+
+interface Entry {
   readonly sequence: number;
-  readonly at: number;
+  readonly atMs: number;
 }
-
-interface Pending extends Place {
-  readonly event: Event;
-}
-
-const isAfter = (one: Place, other: Place): boolean =>
-  one.sequence > other.sequence || (one.sequence === other.sequence && one.at > other.at);
-
-/** Message id by which JetStream recognises duplicates. */
-const idOf = ({ at, sequence }: Place): string => `${sequence}.${at}`;
 
 /** The event history as a scheduler uses it. */
 export interface EventStore extends AsyncDisposable {
-  add(events: readonly Event[]): void;
-  start(): void;
+  /** Call this for every entry of the log, also for those without events. */
+  add(entry: Entry, events: readonly EventDraft[]): void;
+  /** Starts storing; only the leader may call this. `mayBatch` tells whether all schedulers can read batches. */
+  start(mayBatch: () => boolean): void;
   stop(): void;
-  events(options: { sinceMs: number; follow: boolean; signal: AbortSignal }): AsyncIterable<Event>;
+  backlog(): EventBacklog;
+  events(query: EventQuery): AsyncIterable<readonly Event[]>;
 }
 
-const NONE: Place = { sequence: 0, at: -1 };
-
-/** Returns the position of the newest event in the stream. */
-const newestPlace = async (manager: JetStreamManager): Promise<Place> => {
-  try {
-    const last = await manager.streams.getMessage(EVENT_STREAM, { last_by_subj: EVENT_SUBJECT });
-    if (last === null) return NONE;
-    const { sequence } = Event.decode(last.data);
-    const at = /^\d+\.(\d+)$/.exec(last.header.get("Nats-Msg-Id"))?.[1];
-    return { sequence, at: Number(at ?? -1) };
-  } catch (error) {
-    if (error instanceof JetStreamApiError && error.code === JetStreamApiCodes.NoMessageFound) return NONE;
-    throw error;
-  }
-};
+/** A time in which this scheduler leads. */
+interface Term {
+  readonly mayBatch: () => boolean;
+  readonly beganMs: number;
+  /** Undefined means that the stream has to be asked. */
+  tail?: Tail | undefined;
+  compacted: Pick<Tail, "bytes" | "messages">;
+  compaction?: { readonly batches: Placed[][]; readonly purgeThrough: number } | undefined;
+}
 
 export class EventLog implements EventStore {
-  readonly #client: JetStreamClient;
-  readonly #manager: JetStreamManager;
+  readonly #stream: EventStream;
   readonly #logger: Logger;
+  readonly #history: EventHistory;
+  readonly #compactAfter: typeof COMPACT_AFTER;
   readonly #stop = new AbortController();
-  /** The newest event in the stream, as of the last look. */
-  #newest: Place;
-  /** False when another leader may have published since `#newest` was read. */
-  #isKnown = true;
-  #pending: Pending[] = [];
-  #publishing = false;
-  #wake = Promise.withResolvers<void>();
-  #published = Promise.withResolvers<void>();
+  readonly #news = new EventEmitter().setMaxListeners(0);
+  #applied: Entry = { sequence: 0, atMs: 0 };
+  /** The first entry after a snapshot of the log, for as long as the events before it have not been loaded. */
+  #loadBefore: Entry | undefined;
+  #stored = START;
+  /** The stream has to say that it is complete up to here, even if there is no new event. */
+  #promised = START;
+  #term: Term | undefined;
   readonly #loop: Promise<void>;
 
-  private constructor(client: JetStreamClient, manager: JetStreamManager, newest: Place, logger: Logger) {
-    this.#client = client;
-    this.#manager = manager;
-    this.#newest = newest;
+  private constructor(stream: EventStream, logger: Logger, { compactAfter = COMPACT_AFTER, room }: Sizes) {
+    this.#stream = stream;
     this.#logger = logger;
+    this.#history = new EventHistory(room);
+    this.#compactAfter = compactAfter;
     this.#loop = this.#run();
   }
 
-  static async open(connection: NatsConnection, replicas: number, logger: Logger): Promise<EventLog> {
-    const manager = await jetstreamManager(connection, { timeout: ATTEMPT_MS });
-    try {
-      await manager.streams.info(EVENT_STREAM);
-    } catch (error) {
-      if (!(error instanceof JetStreamApiError) || error.code !== JetStreamApiCodes.StreamNotFound)
-        throw error;
-      await manager.streams.add({
-        name: EVENT_STREAM,
-        subjects: [EVENT_SUBJECT],
-        storage: StorageType.File,
-        retention: RetentionPolicy.Limits,
-        discard: DiscardPolicy.Old,
-        max_msgs: KEPT_EVENTS,
-        num_replicas: replicas,
-        duplicate_window: nanos(REPEAT_WINDOW_MS),
-      });
-    }
-    await keepReplicas(connection, EVENT_STREAM, replicas);
-    const newest = await newestPlace(manager);
-    return new EventLog(jetstream(connection, { timeout: ATTEMPT_MS }), manager, newest, logger);
+  static async open(
+    connection: NatsConnection,
+    replicas: number,
+    logger: Logger,
+    sizes: Sizes = {},
+  ): Promise<EventLog> {
+    return new EventLog(await EventStream.open(connection, replicas), logger, sizes);
   }
 
-  /** Queues events, which are published as soon as `start` has been called. */
-  add(events: readonly Event[]): void {
-    for (const [at, event] of events.entries()) {
-      const one = { event, sequence: event.sequence, at };
-      if (isAfter(one, this.#newest)) this.#pending.push(one);
-    }
-    // With more than this, the oldest events would be pushed out of the stream anyway.
-    if (this.#pending.length > KEPT_EVENTS) this.#pending.splice(0, this.#pending.length - KEPT_EVENTS);
-    this.#wake.resolve();
+  add({ atMs, sequence }: Entry, events: readonly EventDraft[]): void {
+    if (this.#applied.sequence === 0 || sequence > this.#applied.sequence + 1)
+      this.#loadBefore = { sequence, atMs };
+    this.#applied = { sequence, atMs };
+    this.#history.add(
+      events.map(({ by, kind, message, project, subject }, index) => {
+        return { atMs, sequence, kind, subject, message, project, by, index };
+      }),
+    );
+    if (events.length > 0 || this.#loadBefore !== undefined) this.#news.emit("news");
   }
-  /** Starts publishing; only the leader may call this. */
-  start(): void {
-    this.#publishing = true;
-    this.#isKnown = false;
-    this.#wake.resolve();
+
+  start(mayBatch: () => boolean): void {
+    this.#term = { mayBatch, beganMs: machine.nowMs(), compacted: { messages: 0, bytes: 0 } };
+    this.#news.emit("news");
   }
   stop(): void {
-    this.#publishing = false;
-    this.#pending = [];
+    this.#term = undefined;
+    this.#news.emit("stored");
+  }
+
+  backlog(): EventBacklog {
+    const { events } = this.#history;
+    const from = this.#history.positionAfter(this.#stored);
+    const oldest = events[from];
+    if (this.#term === undefined || oldest === undefined) return { events: 0, lagMs: 0 };
+    const sinceMs = Math.max(oldest.atMs, this.#term.beganMs);
+    return { events: events.length - from, lagMs: Math.max(0, machine.nowMs() - sinceMs) };
+  }
+
+  /**
+   * Resolves when the events up to this entry are stored, or when that takes too long. A snapshot must wait for this,
+   * because a scheduler that starts from it cannot derive them, and shows a gap unless the stream says that it has all.
+   */
+  async flush(sequence: number, signal: AbortSignal): Promise<void> {
+    const place = (this.#promised = endOf(sequence));
+    this.#news.emit("news");
+    const waiting = AbortSignal.any([signal, this.#stop.signal, AbortSignal.timeout(FLUSH_MS)]);
+    while (this.#term !== undefined && this.#owes(this.#term, place) && !waiting.aborted)
+      await this.#next("stored", waiting);
+  }
+
+  #owes(term: Term, place: Place): boolean {
+    if (term.mayBatch()) return isAfter(place, this.#stored);
+    return this.#history.positionAfter(place) > this.#history.positionAfter(this.#stored);
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
     this.#stop.abort();
-    this.#wake.resolve();
-    this.#published.resolve();
     await this.#loop;
+  }
+
+  /** Also resolves when the signal aborts. */
+  async #next(what: "news" | "stored", signal: AbortSignal): Promise<void> {
+    await once(this.#news, what, { signal }).catch(() => undefined);
+  }
+
+  #hasWork(term: Term): boolean {
+    if (term.tail === undefined) return true;
+    // Another leader has stored events that this scheduler has not seen yet, and that a compaction would lose.
+    if (this.#stored.sequence > this.#applied.sequence) return false;
+    return this.#hasNew(term) || this.#isLong(term, term.tail);
   }
 
   async #run(): Promise<void> {
     const { signal } = this.#stop;
     let failures = 0;
     while (!signal.aborted) {
-      const next = this.#publishing ? this.#pending[0] : undefined;
-      if (next === undefined) {
-        await this.#wake.promise;
-        this.#wake = Promise.withResolvers<void>();
-        continue;
-      }
+      const term = this.#term;
       try {
-        if (!this.#isKnown) {
-          const newest = await newestPlace(this.#manager);
-          if (isAfter(newest, this.#newest)) this.#newest = newest;
-          this.#pending = this.#pending.filter((one) => isAfter(one, this.#newest));
-          this.#isKnown = true;
-          continue;
-        }
-        await this.#client.publish(EVENT_SUBJECT, Event.encode(next.event).finish(), {
-          msgID: idOf(next),
-          timeout: ATTEMPT_MS,
-        });
-        if (this.#pending[0] === next) this.#pending.shift();
-        this.#published.resolve();
-        this.#published = Promise.withResolvers<void>();
+        if (this.#loadBefore !== undefined) await this.#load(this.#loadBefore);
+        else if (term !== undefined && this.#hasWork(term)) await this.#store(term);
+        else await this.#next("news", signal);
         failures = 0;
       } catch (error) {
-        if (failures === 0) this.#logger.warn({ err: error }, "cannot publish events; trying again");
+        if (failures === 0 && !signal.aborted)
+          this.#logger.warn({ err: error }, "cannot read or store events; trying again");
         failures += 1;
+        // A message may have been stored although no answer came.
+        if (term !== undefined) term.tail = undefined;
         await pauseOn(machine, RETRY_MS, signal);
       }
     }
   }
 
-  async #read(sequence: number): Promise<Event | undefined> {
-    try {
-      const stored = await this.#manager.streams.getMessage(EVENT_STREAM, { seq: sequence });
-      return stored === null ? undefined : Event.decode(stored.data);
-    } catch (error) {
-      if (error instanceof JetStreamApiError && error.code === JetStreamApiCodes.NoMessageFound)
-        return undefined;
-      throw error;
-    }
+  async #load(before: Entry): Promise<void> {
+    const { endsOpen, events, through } = await this.#stream.load(this.#stop.signal);
+    if (this.#loadBefore !== before) return;
+    const isLost = !endsOpen && isAfter(endOf(before.sequence - 1), through);
+    const lost = isLost
+      ? [
+          gapBefore(
+            before,
+            events.reduce((most, { atMs }) => Math.max(most, atMs), 0),
+          ),
+        ]
+      : [];
+    this.#history.restore([...events, ...lost], through);
+    this.#stored = through;
+    this.#loadBefore = undefined;
+    this.#news.emit("news");
   }
 
-  /** Skips older events by bisection, because the times of events never go back. */
-  async #firstSince(sinceMs: number, first: number, last: number): Promise<number> {
-    let [low, high] = [Math.max(first, 1), last + 1];
-    while (high - low > READ_AHEAD / 8) {
-      const middle = Math.floor((low + high) / 2);
-      if (((await this.#read(middle))?.atMs ?? sinceMs) < sinceMs) low = middle + 1;
-      else high = middle;
+  #hasNew(term: Term): boolean {
+    return this.#owes(term, this.#history.events.at(-1) ?? START) || this.#owes(term, this.#promised);
+  }
+
+  #isLong({ compacted, mayBatch }: Term, { bytes, messages }: Tail): boolean {
+    const more = this.#compactAfter;
+    return (
+      mayBatch() && (messages > compacted.messages + more.messages || bytes > compacted.bytes + more.bytes)
+    );
+  }
+
+  #reached(term: Term, tail: Tail): Tail {
+    term.tail = tail;
+    this.#stored = tail.through;
+    this.#news.emit("stored");
+    return tail;
+  }
+
+  /** Stores a batch of new events and takes a step of a compaction, so that neither holds up the other. */
+  async #store(term: Term): Promise<void> {
+    let { tail } = term;
+    if (tail === undefined) return void this.#reached(term, await this.#stream.tail());
+    if (this.#hasNew(term)) tail = this.#reached(term, await this.#appendNew(term, tail));
+    if (this.#isLong(term, tail)) await this.#compact(term, tail);
+    else if (term.mayBatch() && this.backlog().lagMs < GATHER_MS)
+      await pauseOn(machine, GATHER_MS, this.#stop.signal);
+  }
+
+  #appendNew(term: Term, tail: Tail): Promise<Tail> {
+    const { events } = this.#history;
+    const from = this.#history.positionAfter(tail.through);
+    const first = events[from];
+    if (first !== undefined && !term.mayBatch()) return this.#stream.appendSingle(tail, first);
+    const [batch = []] = batchesOf(events, { from });
+    const last = batch.at(-1);
+    return last === undefined || last === events.at(-1)
+      ? this.#stream.appendBatch(tail, batch, endOf(this.#applied.sequence), this.#applied.atMs)
+      : this.#stream.appendBatch(tail, batch, last, last.atMs);
+  }
+
+  async #compact(term: Term, tail: Tail): Promise<void> {
+    if (this.#loadBefore !== undefined) return;
+    term.compaction ??= { batches: [...batchesOf(this.#history.events)], purgeThrough: tail.last };
+    const { batches, purgeThrough } = term.compaction;
+    const [batch] = batches;
+    if (batch !== undefined) {
+      this.#reached(term, await this.#stream.appendBatch(tail, batch, tail.through, this.#applied.atMs));
+      batches.shift();
+      return;
     }
-    return low;
+    await this.#stream.purgeThrough(purgeThrough);
+    term.compacted = this.#reached(term, await this.#stream.tail());
+    term.compaction = undefined;
   }
 
   /**
-   * Yields all events not older than `sinceMs`, oldest first, and with `follow` also new ones as they come.
+   * Yields the wanted events in batches, oldest first, and with `follow` also new ones as they come.
    * Ends when the signal aborts.
    */
-  async *events(options: { sinceMs: number; follow: boolean; signal: AbortSignal }): AsyncGenerator<Event> {
-    const { sinceMs, follow } = options;
-    const signal = AbortSignal.any([options.signal, this.#stop.signal]);
-    let next = 1;
-    let failingSinceMs: number | undefined;
-    while (!signal.aborted) {
-      const published = this.#published.promise;
-      let batch: (Event | undefined)[];
-      let ended: boolean;
-      try {
-        const { first_seq: first, last_seq: last } = (await this.#manager.streams.info(EVENT_STREAM)).state;
-        next =
-          next === 1 && sinceMs > 0 ? await this.#firstSince(sinceMs, first, last) : Math.max(next, first);
-        const count = Math.min(READ_AHEAD, last - next + 1);
-        batch = await Promise.all(
-          Array.from({ length: Math.max(0, count) }, (_, offset) => this.#read(next + offset)),
-        );
-        next += batch.length;
-        ended = next > last;
-        failingSinceMs = undefined;
-      } catch (error) {
-        failingSinceMs ??= performance.now();
-        if (!follow && performance.now() - failingSinceMs > READ_DEADLINE_MS)
-          throw new GodwitError("unavailable", "cannot read the events: check nats-server and try again", {
-            cause: error,
-          });
-        await pauseOn(machine, RETRY_MS, signal);
-        continue;
-      }
-      for (const event of batch) {
+  async *events(query: EventQuery): AsyncGenerator<readonly Event[]> {
+    const { follow, sinceMs, wanted = () => true } = query;
+    const signal = AbortSignal.any([query.signal, this.#stop.signal]);
+    const turn = fairTurns();
+    let { last = Infinity } = query;
+    for (let seen = START; !signal.aborted; last = Infinity) {
+      if (this.#loadBefore !== undefined) await this.#untilLoaded(signal, follow);
+      const { events } = this.#history;
+      const to = events.length;
+      let from = this.#history.positionAfter(seen, sinceMs);
+      if (last !== Infinity) from = startOfLast(events, from, last, wanted);
+      seen = events.at(-1) ?? seen;
+      for (const batch of batchesOf(events, { from, to, wanted })) {
         if (signal.aborted) return;
-        if (event !== undefined && event.atMs >= sinceMs) yield event;
+        yield batch;
+        await turn();
       }
-      if (!ended) continue;
       if (!follow) return;
-      const timeUp = new AbortController();
-      await Promise.race([published, pauseOn(machine, FOLLOW_MS, AbortSignal.any([signal, timeUp.signal]))]);
-      timeUp.abort();
+      if (!isAfter(this.#history.events.at(-1) ?? START, seen)) await this.#next("news", signal);
     }
   }
+
+  async #untilLoaded(signal: AbortSignal, isPatient: boolean): Promise<void> {
+    const waiting = isPatient ? signal : AbortSignal.any([signal, AbortSignal.timeout(READ_DEADLINE_MS)]);
+    while (this.#loadBefore !== undefined && !waiting.aborted) await this.#next("news", waiting);
+    if (waiting.aborted && !signal.aborted)
+      throw new GodwitError("unavailable", "cannot read the events: check nats-server and try again");
+  }
+}
+
+/** Tests make these small. */
+interface Sizes {
+  readonly room?: number;
+  readonly compactAfter?: typeof COMPACT_AFTER;
+}
+
+/** Returns the position from which `count` events are wanted, but none before `from`. */
+function startOfLast(
+  events: readonly Event[],
+  from: number,
+  count: number,
+  wanted: (event: Event) => boolean,
+): number {
+  let at = events.length;
+  for (let found = 0; at > from && found < count;) {
+    const event = events[(at -= 1)];
+    if (event !== undefined && wanted(event)) found += 1;
+  }
+  return at;
 }

@@ -70,7 +70,11 @@ export const openLog = async (
     const reload = (): Promise<ReplicaStart | undefined> => newestStart(log, snapshots);
     const replica = await restoreReplica(log, snapshots);
     const events = await EventLog.open(connection, replicas, logger);
-    const makeSnapshot = snapshotThread({ settings, replicas }, logger);
+    const inThread = snapshotThread({ settings, replicas }, logger);
+    const makeSnapshot: MakeSnapshot = async (sequence, signal) => {
+      await events.flush(sequence, signal);
+      return await inThread(sequence, signal);
+    };
     return { log, snapshots, makeSnapshot, events, replica, reload };
   }, logger);
 };

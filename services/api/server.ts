@@ -37,6 +37,7 @@ import { BackupService, backupHandlers } from "./service/backups.ts";
 import { BalanceService, balanceHandlers } from "./service/balance.ts";
 import { ContainerService, containerHandlers } from "./service/containers.ts";
 import { CheckpointService, checkpointHandlers } from "./service/checkpoints.ts";
+import { eventHandlers } from "./service/events.ts";
 import { failoverHandlers } from "./service/failover.ts";
 import { commitContainer } from "./service/commit.ts";
 import { ImageService, imageHandlers } from "./service/images.ts";
@@ -196,6 +197,7 @@ export async function startApi(options: ApiOptions): Promise<Api> {
     ...balanceHandlers(calls, balance),
     ...checkpointHandlers(calls, new CheckpointService(scheduler)),
     ...containerHandlers(calls, new ContainerService(scheduler)),
+    ...eventHandlers(calls, scheduler, limiter),
     ...failoverHandlers(calls, scheduler),
     ...imageHandlers(calls, images),
     ...keptHandlers(calls, kept),

@@ -12,6 +12,14 @@ interface Common {
   readonly output: OutputFormat;
 }
 
+interface EventFlags extends Common {
+  readonly follow: boolean;
+  readonly since: number;
+  readonly project?: string;
+  readonly kind?: string[];
+  readonly subject?: string;
+}
+
 export function addClusterVerbs(program: Command): void {
   program
     .command("status")
@@ -70,12 +78,25 @@ export function addClusterVerbs(program: Command): void {
       (text: string) => parseSinceMs(text, Date.now()),
       0,
     )
+    .option("--project <name>", "only events of this project")
+    .option(
+      "--kind <kind>",
+      "only events of this kind, such as container.exited or 'node.*'; can be repeated",
+      (kind: string, earlier: string[] = []) => [...earlier, kind],
+    )
+    .option("--subject <name>", "only events of this container, service, node or the like")
     .addOption(outputOption())
     .addOption(apiOption())
     .action(async (_: unknown, self: Command) => {
-      const flags = self.optsWithGlobals<Common & { follow: boolean; since: number }>();
-      const { events } = await import("./verb/stream.ts");
-      await events({ ...flags, sinceMs: flags.since });
+      const {
+        kind: kinds = [],
+        project = "",
+        since,
+        subject = "",
+        ...flags
+      } = self.optsWithGlobals<EventFlags>();
+      const { events } = await import("./verb/events.ts");
+      await events({ ...flags, sinceMs: since, filter: { kinds, project, subject } });
     });
 }
 

@@ -116,6 +116,7 @@ const MEANINGS: Readonly<Record<string, Readonly<Record<string, string>>>> = {
     "balance.paused": "It paused itself; the message says why.",
   },
   "The cluster": {
+    "events.gap": "Events are missing here; see [which are kept](../monitoring.md#events).",
     "leader.elected": "A scheduler became the leader.",
     "voters.set": "The nodes changed that hosts ask whether they may go on without a scheduler.",
     "access.set": "A token, certificate, user or group was given roles.",

@@ -29,7 +29,8 @@ class NoEvents implements EventStore {
   add(): void {}
   start(): void {}
   stop(): void {}
-  async *events(): AsyncGenerator<Event> {}
+  readonly backlog = () => ({ events: 0, lagMs: 0 });
+  async *events(): AsyncGenerator<Event[]> {}
   async [Symbol.asyncDispose](): Promise<void> {
     await Promise.resolve();
   }

@@ -196,6 +196,50 @@ describe("projects", () => {
     expect((await Array.fromAsync(team.events())).filter(({ project }) => project !== "tea")).toEqual([]);
   });
 
+  test("events are filtered by project, kind and a team's own name, within what the caller may see", async () => {
+    const token = await api.token("sieve", "operator:sieve");
+    const team = await api.connectAs(token);
+    for (const name of ["fine", "coarse"]) await team.run(spec(name));
+    await api.root.run(spec("fine", { project: "flour" }));
+    const words = [
+      "events",
+      "--kind",
+      "node.*",
+      "--kind",
+      "container.cr*",
+      "--subject",
+      "fine",
+      "-o",
+      "json",
+    ];
+    expect(JSON.parse((await api.cli(words, { env: { GODWIT_TOKEN: token } })).stdout)).toMatchObject([
+      { kind: "container.created", subject: "fine.sieve", gap: null },
+    ]);
+    const filter = { project: "flour", kinds: ["container.created"], subject: "" };
+    expect(await Array.fromAsync(team.events({ filter }))).toEqual([]);
+    expect(await Array.fromAsync(api.root.events({ filter }))).toMatchObject([{ subject: "fine" }]);
+    const newest = { filter: { ...filter, project: "" }, last: 2, inBatches: true };
+    expect(await Array.fromAsync(api.root.events(newest))).toMatchObject([
+      { batch: { events: [{ subject: "coarse.sieve" }, { subject: "fine" }] } },
+    ]);
+  });
+
+  test("a team's stream waits at the project's limit, until an admin raises it", async () => {
+    const team = await as("narrow", "operator:narrow");
+    await team.run(spec("strait"));
+    const { limits } = await api.root.setProject({ name: "narrow", openStreams: 1 });
+    expect(limits).toMatchObject({ callRate: 50, openCalls: 256, openStreams: 1 });
+    const open = team.events({ follow: true });
+    await open.next();
+    let isListed = false;
+    const waiting = Array.fromAsync(team.events()).finally(() => (isListed = true));
+    for (let call = 0; call < 3; call += 1) await team.listContainers();
+    expect(isListed).toBe(false);
+    await api.root.setProject({ name: "narrow", openStreams: 0 });
+    expect(await waiting).not.toEqual([]);
+    await open.return(undefined);
+  });
+
   test("mistyped names suggest nothing of other projects", async () => {
     await api.root.run(spec("payroll", { project: "finance" }));
     const other = await as("curious", "operator:other");

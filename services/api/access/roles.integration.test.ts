@@ -70,7 +70,7 @@ beforeAll(async () => {
   await cluster.importTar("base", await tarOf([{ name: "bin/app", content: "app" }]));
   const { root } = api;
   for (const team of TEAMS) {
-    await root.setProject({ name: team, containers: 100 });
+    await root.setProject({ name: team, containers: 100, callRate: 0 });
     await root.run({ spec: { ...spec(`${team}-web`, team), node: "n1" } });
     await cluster.untilState(`${team}-web`, "running");
     await root.applyServices(service(`${team}-service`, team));

@@ -5,10 +5,6 @@ import { createHmac } from "node:crypto";
 import { harmless, harmlessJson } from "../../../shared/text/harmless.ts";
 import type { Event } from "../../../proto/gen/godwit/v1/api.ts";
 
-export const isWanted = (patterns: readonly string[], kind: string): boolean =>
-  patterns.length === 0 ||
-  patterns.some((one) => (one.endsWith("*") ? kind.startsWith(one.slice(0, -1)) : kind === one));
-
 /** Chats show `text` as Markdown. As code, nothing in it becomes a link or a mention, and Slack wants &, < and > escaped. */
 function chatText({ by, kind, message, subject }: Event): string {
   const line = harmless(`${kind} ${subject}${message && `: ${message}`}${by ? ` (by ${by})` : ""}`);

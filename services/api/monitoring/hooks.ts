@@ -10,13 +10,14 @@ import type { Logger } from "pino";
 
 import { GodwitError, messageOf } from "../../../shared/error.ts";
 import { fetchOutside, outboundVariables } from "../../../shared/net/outbound.ts";
+import { isWanted } from "../../../proto/contract/event-filter.ts";
 import type { HookPosition } from "../../../proto/gen/godwit/v1/access.ts";
 import type { Event } from "../../../proto/gen/godwit/v1/api.ts";
 import type { Scheduler } from "../../../scheduler/mod.ts";
 import type { HookConfig } from "../config-outside.ts";
 import { follow } from "../follow.ts";
 import { pause } from "../nats.ts";
-import { hookBody, hookHeaders, isWanted } from "./hook-message.ts";
+import { hookBody, hookHeaders } from "./hook-message.ts";
 
 const ATTEMPT_MS = 10_000;
 const FIRST_RETRY_MS = 1_000;
@@ -89,14 +90,16 @@ async function serve(parts: Parts, hook: HookConfig, signal: AbortSignal): Promi
   if (scheduler.state().hooks[hook.name] === undefined)
     await advance({ atMs: 0, sequence: scheduler.state().lastSequence + 1, index: 0 });
   const done = scheduler.state().hooks[hook.name] ?? { atMs: 0, sequence: 0, index: 0 };
-  let [sequence, index] = [0, 0];
-  for await (const event of scheduler.events({ sinceMs: done.atMs, follow: true, signal })) {
-    [sequence, index] = [event.sequence, event.sequence === sequence ? index + 1 : 1];
-    const isNew = sequence > done.sequence || (sequence === done.sequence && index > done.index);
-    if (!isNew || !isWanted(hook.events, event.kind)) continue;
-    await deliver(parts, hook, `${sequence}-${index}`, event, signal);
-    await advance({ atMs: event.atMs, sequence, index });
-  }
+  const wanted = ({ kind }: Event): boolean => isWanted(hook.events, kind);
+  for await (const batch of scheduler.events({ sinceMs: done.atMs, follow: true, signal, wanted }))
+    for (const event of batch) {
+      signal.throwIfAborted();
+      // Hooks count the events of an entry from 1.
+      const [sequence, index] = [event.sequence, (event.index ?? 0) + 1];
+      if (sequence < done.sequence || (sequence === done.sequence && index <= done.index)) continue;
+      await deliver(parts, hook, `${sequence}-${index}`, event, signal);
+      await advance({ atMs: event.atMs, sequence, index });
+    }
 }
 
 /** Resolves after `stopping` has aborted. */

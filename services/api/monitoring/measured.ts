@@ -30,6 +30,11 @@ export function measured(
     "log_stuck_seconds",
     "Time for which nats-server has answered without storing anything.",
   );
+  const eventLag = make(
+    "events_lag_seconds",
+    "Time for which the oldest event that is not stored has waited.",
+  );
+  const unstored = make("events_unstored", "Events that are listed, but not stored yet.");
   const connected = make("nats_connected", "1 if this process is connected to a nats-server.");
   const current = make("nats_server_current", "1 if the nats-server has the whole log.", "server");
   const setDisk = diskGauges(registry);
@@ -53,6 +58,8 @@ export function measured(
     connected.set(Number(isConnected()));
     for (const disk of disks()) setDisk(disk);
     if (!scheduler.leads) return;
+    eventLag.set(status.unstoredEvents.lagMs / 1_000);
+    unstored.set(status.unstoredEvents.events);
     warnings.set(status.warnings.length);
     for (const state of ["ready", "lost", "draining", "drained"]) nodes.set({ state }, 0);
     const runtime = scheduler.runtime();

@@ -3,8 +3,6 @@
 import {
   NodeSummary,
   type ClusterStatus,
-  type Event,
-  type EventsRequest,
   type ListNodesResponse,
   type RemoveNodeRequest,
   type RemoveNodeResponse,
@@ -201,12 +199,6 @@ export class NodeService {
     return Object.hasOwn(state.barredHosts, wanted) ? wanted : findNode(state, wanted).name;
   }
 
-  async *events({ follow, sinceMs }: EventsRequest, signal: AbortSignal): AsyncGenerator<Event> {
-    const sees = sight();
-    for await (const event of this.#scheduler.events({ sinceMs, follow, signal }))
-      if (sees(event.project)) yield event;
-  }
-
   #summary(name: string, containers?: readonly StateContainer[]): NodeSummary {
     const state = this.#scheduler.state();
     const node = Object.hasOwn(state.nodes, name) ? state.nodes[name] : undefined;
@@ -223,5 +215,4 @@ export const nodeHandlers = (calls: Calls, nodes: NodeService) =>
     setSchedulable: [inCluster("hosts"), calls.change((request) => nodes.setSchedulable(request))],
     setNodeZone: [inCluster("admin"), calls.change((request) => nodes.setZone(request))],
     removeNode: [inCluster("admin"), calls.change((request) => nodes.remove(request))],
-    events: [inProject("view"), calls.serverStream((request, signal) => nodes.events(request, signal))],
   }) satisfies Handlers;

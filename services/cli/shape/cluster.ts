@@ -78,16 +78,30 @@ const serverFields = ({ servers }: ClusterStatus): (readonly [string, string])[]
         return ["Server", `${name} ${state}`] as const;
       });
 
+let lastTime = { atMs: Number.NaN, text: "" };
+/** Many events in a row have the same time, and formatting it costs more than the rest of their line. */
+function timeText(atMs: number): string {
+  if (atMs !== lastTime.atMs) lastTime = { atMs, text: new Date(atMs).toISOString() };
+  return lastTime.text;
+}
+
 export const eventRow = (event: Event): Record<string, unknown> => ({
-  at: new Date(event.atMs).toISOString(),
+  at: timeText(event.atMs),
   sequence: event.sequence,
   kind: event.kind,
   subject: event.subject,
   message: event.message,
   project: event.project ?? null,
   by: event.by ?? null,
+  gap:
+    event.gap === undefined
+      ? null
+      : {
+          from: event.gap.fromMs === 0 ? null : timeText(event.gap.fromMs),
+          events: event.gap.events ?? null,
+        },
 });
 
 /** Formats an event in columns of fixed width, so that events printed one by one line up. */
 export const eventLine = (event: Event): string =>
-  `${new Date(event.atMs).toISOString()}  ${event.kind.padEnd(22)}  ${event.subject.padEnd(16)}  ${[event.message, event.by && `(by ${event.by})`].filter(Boolean).join(" ")}`.trimEnd();
+  `${timeText(event.atMs)}  ${event.kind.padEnd(22)}  ${event.subject.padEnd(16)}  ${[event.message, event.by && `(by ${event.by})`].filter(Boolean).join(" ")}`.trimEnd();

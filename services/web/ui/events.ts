@@ -22,7 +22,7 @@ export function Events(): ComponentChildren {
     let again: ReturnType<typeof setTimeout> | undefined;
     const stream = connection.stream(
       "events",
-      { follow: true, sinceMs: Date.now() - PAST_MS },
+      { follow: true, sinceMs: Date.now() - PAST_MS, last: KEPT },
       (event) => (newest = [event, ...newest.slice(0, KEPT - 1)]),
       () => (again = setTimeout(() => setAttempt(attempt + 1), AGAIN_MS)),
     );
@@ -33,9 +33,10 @@ export function Events(): ComponentChildren {
       stream.cancel();
     };
   }, [attempt]);
-  const rows = events.map(({ atMs, by, kind, message, subject }) => [
+  const rows = events.map(({ atMs, by, gap, kind, message, subject }) => [
     new Date(atMs).toLocaleTimeString(),
-    ...[kind, subject, message, by ?? ""].map(harmless),
+    gap ? h("strong", { class: "bad" }, harmless(kind)) : harmless(kind),
+    ...[subject, message, by ?? ""].map(harmless),
   ]);
   return h(
     "section",

@@ -814,6 +814,34 @@ export interface DrainItem {
 export interface EventsRequest {
   follow: boolean;
   sinceMs: number;
+  filter?:
+    | EventFilter
+    | undefined;
+  /** Leaves out all but this many of the past events. */
+  last?:
+    | number
+    | undefined;
+  /** Each answer has many events in `batch`, and no other field. Long lists are much faster that way. */
+  inBatches?: boolean | undefined;
+}
+
+/** An empty field lets all events pass. */
+export interface EventFilter {
+  project: string;
+  /** for example container.exited or node.* */
+  kinds: string[];
+  subject: string;
+}
+
+export interface EventBatch {
+  events: Event[];
+}
+
+/** Events are missing from `from_ms` (0: the beginning) to the time of the event that has this gap. */
+export interface EventGap {
+  fromMs: number;
+  /** absent: nobody knows how many, or of which projects */
+  events?: number | undefined;
 }
 
 export interface Event {
@@ -829,7 +857,19 @@ export interface Event {
     | string
     | undefined;
   /** absent: the cluster did it by itself */
-  by?: string | undefined;
+  by?:
+    | string
+    | undefined;
+  /** orders the events that have the same sequence */
+  index?:
+    | number
+    | undefined;
+  /** only in the kind events.gap */
+  gap?:
+    | EventGap
+    | undefined;
+  /** see EventsRequest.in_batches */
+  batch?: EventBatch | undefined;
 }
 
 export interface ApplyServicesRequest {
@@ -9736,7 +9776,7 @@ export const DrainItem: MessageFns<DrainItem> = {
 };
 
 function createBaseEventsRequest(): EventsRequest {
-  return { follow: false, sinceMs: 0 };
+  return { follow: false, sinceMs: 0, filter: undefined, last: undefined, inBatches: undefined };
 }
 
 export const EventsRequest: MessageFns<EventsRequest> = {
@@ -9746,6 +9786,15 @@ export const EventsRequest: MessageFns<EventsRequest> = {
     }
     if (message.sinceMs !== 0) {
       writer.uint32(16).int64(message.sinceMs);
+    }
+    if (message.filter !== undefined) {
+      EventFilter.encode(message.filter, writer.uint32(9602).fork()).join();
+    }
+    if (message.last !== undefined) {
+      writer.uint32(9608).uint32(message.last);
+    }
+    if (message.inBatches !== undefined) {
+      writer.uint32(9616).bool(message.inBatches);
     }
     return writer;
   },
@@ -9779,6 +9828,30 @@ export const EventsRequest: MessageFns<EventsRequest> = {
             message.sinceMs = longToNumber(reader.int64());
             continue;
           }
+          case 1200: {
+            if (tag !== 9602) {
+              break;
+            }
+
+            message.filter = EventFilter.decode(reader, reader.uint32());
+            continue;
+          }
+          case 1201: {
+            if (tag !== 9608) {
+              break;
+            }
+
+            message.last = reader.uint32();
+            continue;
+          }
+          case 1202: {
+            if (tag !== 9616) {
+              break;
+            }
+
+            message.inBatches = reader.bool();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -9799,6 +9872,13 @@ export const EventsRequest: MessageFns<EventsRequest> = {
         : isSet(object.since_ms)
         ? globalThis.Number(object.since_ms)
         : 0,
+      filter: isSet(object.filter) ? EventFilter.fromJSON(object.filter) : undefined,
+      last: isSet(object.last) ? globalThis.Number(object.last) : undefined,
+      inBatches: isSet(object.inBatches)
+        ? globalThis.Boolean(object.inBatches)
+        : isSet(object.in_batches)
+        ? globalThis.Boolean(object.in_batches)
+        : undefined,
     };
   },
 
@@ -9810,6 +9890,15 @@ export const EventsRequest: MessageFns<EventsRequest> = {
     if (message.sinceMs !== 0) {
       obj.sinceMs = Math.round(message.sinceMs);
     }
+    if (message.filter !== undefined) {
+      obj.filter = EventFilter.toJSON(message.filter);
+    }
+    if (message.last !== undefined) {
+      obj.last = Math.round(message.last);
+    }
+    if (message.inBatches !== undefined) {
+      obj.inBatches = message.inBatches;
+    }
     return obj;
   },
 
@@ -9820,12 +9909,285 @@ export const EventsRequest: MessageFns<EventsRequest> = {
     const message = createBaseEventsRequest();
     message.follow = object.follow ?? false;
     message.sinceMs = object.sinceMs ?? 0;
+    message.filter = (object.filter !== undefined && object.filter !== null)
+      ? EventFilter.fromPartial(object.filter)
+      : undefined;
+    message.last = object.last ?? undefined;
+    message.inBatches = object.inBatches ?? undefined;
+    return message;
+  },
+};
+
+function createBaseEventFilter(): EventFilter {
+  return { project: "", kinds: [], subject: "" };
+}
+
+export const EventFilter: MessageFns<EventFilter> = {
+  encode(message: EventFilter, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.project !== "") {
+      writer.uint32(10).string(message.project);
+    }
+    for (const v of message.kinds) {
+      writer.uint32(18).string(v!);
+    }
+    if (message.subject !== "") {
+      writer.uint32(26).string(message.subject);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): EventFilter {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseEventFilter();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.project = reader.string();
+            continue;
+          }
+          case 2: {
+            if (tag !== 18) {
+              break;
+            }
+
+            message.kinds.push(reader.string());
+            continue;
+          }
+          case 3: {
+            if (tag !== 26) {
+              break;
+            }
+
+            message.subject = reader.string();
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  fromJSON(object: any): EventFilter {
+    return {
+      project: isSet(object.project) ? globalThis.String(object.project) : "",
+      kinds: globalThis.Array.isArray(object?.kinds) ? object.kinds.map((e: any) => globalThis.String(e)) : [],
+      subject: isSet(object.subject) ? globalThis.String(object.subject) : "",
+    };
+  },
+
+  toJSON(message: EventFilter): unknown {
+    const obj: any = {};
+    if (message.project !== "") {
+      obj.project = message.project;
+    }
+    if (message.kinds?.length) {
+      obj.kinds = message.kinds;
+    }
+    if (message.subject !== "") {
+      obj.subject = message.subject;
+    }
+    return obj;
+  },
+
+  create(base?: DeepPartial<EventFilter>): EventFilter {
+    return EventFilter.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<EventFilter>): EventFilter {
+    const message = createBaseEventFilter();
+    message.project = object.project ?? "";
+    message.kinds = object.kinds?.map((e) => e) || [];
+    message.subject = object.subject ?? "";
+    return message;
+  },
+};
+
+function createBaseEventBatch(): EventBatch {
+  return { events: [] };
+}
+
+export const EventBatch: MessageFns<EventBatch> = {
+  encode(message: EventBatch, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    for (const v of message.events) {
+      Event.encode(v!, writer.uint32(10).fork()).join();
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): EventBatch {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseEventBatch();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.events.push(Event.decode(reader, reader.uint32()));
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  fromJSON(object: any): EventBatch {
+    return { events: globalThis.Array.isArray(object?.events) ? object.events.map((e: any) => Event.fromJSON(e)) : [] };
+  },
+
+  toJSON(message: EventBatch): unknown {
+    const obj: any = {};
+    if (message.events?.length) {
+      obj.events = message.events.map((e) => Event.toJSON(e));
+    }
+    return obj;
+  },
+
+  create(base?: DeepPartial<EventBatch>): EventBatch {
+    return EventBatch.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<EventBatch>): EventBatch {
+    const message = createBaseEventBatch();
+    message.events = object.events?.map((e) => Event.fromPartial(e)) || [];
+    return message;
+  },
+};
+
+function createBaseEventGap(): EventGap {
+  return { fromMs: 0, events: undefined };
+}
+
+export const EventGap: MessageFns<EventGap> = {
+  encode(message: EventGap, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.fromMs !== 0) {
+      writer.uint32(8).int64(message.fromMs);
+    }
+    if (message.events !== undefined) {
+      writer.uint32(16).uint64(message.events);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): EventGap {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseEventGap();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 8) {
+              break;
+            }
+
+            message.fromMs = longToNumber(reader.int64());
+            continue;
+          }
+          case 2: {
+            if (tag !== 16) {
+              break;
+            }
+
+            message.events = longToNumber(reader.uint64());
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  fromJSON(object: any): EventGap {
+    return {
+      fromMs: isSet(object.fromMs)
+        ? globalThis.Number(object.fromMs)
+        : isSet(object.from_ms)
+        ? globalThis.Number(object.from_ms)
+        : 0,
+      events: isSet(object.events) ? globalThis.Number(object.events) : undefined,
+    };
+  },
+
+  toJSON(message: EventGap): unknown {
+    const obj: any = {};
+    if (message.fromMs !== 0) {
+      obj.fromMs = Math.round(message.fromMs);
+    }
+    if (message.events !== undefined) {
+      obj.events = Math.round(message.events);
+    }
+    return obj;
+  },
+
+  create(base?: DeepPartial<EventGap>): EventGap {
+    return EventGap.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<EventGap>): EventGap {
+    const message = createBaseEventGap();
+    message.fromMs = object.fromMs ?? 0;
+    message.events = object.events ?? undefined;
     return message;
   },
 };
 
 function createBaseEvent(): Event {
-  return { atMs: 0, sequence: 0, kind: "", subject: "", message: "", project: undefined, by: undefined };
+  return {
+    atMs: 0,
+    sequence: 0,
+    kind: "",
+    subject: "",
+    message: "",
+    project: undefined,
+    by: undefined,
+    index: undefined,
+    gap: undefined,
+    batch: undefined,
+  };
 }
 
 export const Event: MessageFns<Event> = {
@@ -9850,6 +10212,15 @@ export const Event: MessageFns<Event> = {
     }
     if (message.by !== undefined) {
       writer.uint32(3530).string(message.by);
+    }
+    if (message.index !== undefined) {
+      writer.uint32(9600).uint32(message.index);
+    }
+    if (message.gap !== undefined) {
+      EventGap.encode(message.gap, writer.uint32(9610).fork()).join();
+    }
+    if (message.batch !== undefined) {
+      EventBatch.encode(message.batch, writer.uint32(9618).fork()).join();
     }
     return writer;
   },
@@ -9923,6 +10294,30 @@ export const Event: MessageFns<Event> = {
             message.by = reader.string();
             continue;
           }
+          case 1200: {
+            if (tag !== 9600) {
+              break;
+            }
+
+            message.index = reader.uint32();
+            continue;
+          }
+          case 1201: {
+            if (tag !== 9610) {
+              break;
+            }
+
+            message.gap = EventGap.decode(reader, reader.uint32());
+            continue;
+          }
+          case 1202: {
+            if (tag !== 9618) {
+              break;
+            }
+
+            message.batch = EventBatch.decode(reader, reader.uint32());
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -9948,6 +10343,9 @@ export const Event: MessageFns<Event> = {
       message: isSet(object.message) ? globalThis.String(object.message) : "",
       project: isSet(object.project) ? globalThis.String(object.project) : undefined,
       by: isSet(object.by) ? globalThis.String(object.by) : undefined,
+      index: isSet(object.index) ? globalThis.Number(object.index) : undefined,
+      gap: isSet(object.gap) ? EventGap.fromJSON(object.gap) : undefined,
+      batch: isSet(object.batch) ? EventBatch.fromJSON(object.batch) : undefined,
     };
   },
 
@@ -9974,6 +10372,15 @@ export const Event: MessageFns<Event> = {
     if (message.by !== undefined) {
       obj.by = message.by;
     }
+    if (message.index !== undefined) {
+      obj.index = Math.round(message.index);
+    }
+    if (message.gap !== undefined) {
+      obj.gap = EventGap.toJSON(message.gap);
+    }
+    if (message.batch !== undefined) {
+      obj.batch = EventBatch.toJSON(message.batch);
+    }
     return obj;
   },
 
@@ -9989,6 +10396,11 @@ export const Event: MessageFns<Event> = {
     message.message = object.message ?? "";
     message.project = object.project ?? undefined;
     message.by = object.by ?? undefined;
+    message.index = object.index ?? undefined;
+    message.gap = (object.gap !== undefined && object.gap !== null) ? EventGap.fromPartial(object.gap) : undefined;
+    message.batch = (object.batch !== undefined && object.batch !== null)
+      ? EventBatch.fromPartial(object.batch)
+      : undefined;
     return message;
   },
 };

@@ -1,0 +1,73 @@
+/** `events`: prints what happened in the cluster. */
+
+import type { ClientReadableStream } from "@grpc/grpc-js";
+import { passes } from "../../../proto/contract/event-filter.ts";
+import type { Event, EventFilter } from "../../../proto/gen/godwit/v1/api.ts";
+import type { ApiClient } from "../../client/api-client.ts";
+import { followStream } from "../follow.ts";
+import { jsonText, type OutputFormat } from "../output.ts";
+import { oneLine } from "../say.ts";
+import { connectApi, waitInterruptibly } from "../session.ts";
+import { eventLine, eventRow } from "../shape/cluster.ts";
+import { write } from "./stream.ts";
+
+export interface EventsOptions {
+  readonly api?: string;
+  readonly output: OutputFormat;
+  readonly follow: boolean;
+  readonly sinceMs: number;
+  readonly filter: EventFilter;
+}
+
+/** Yields each event once, also when another scheduler has to continue the stream. */
+async function* batchesOf(
+  api: ApiClient,
+  options: EventsOptions,
+  signal: AbortSignal,
+): AsyncGenerator<Event[]> {
+  const { filter, follow, sinceMs } = options;
+  const last = { atMs: sinceMs, sequence: 0, shown: 0 };
+  /** This many events with the last sequence come again after the stream was reopened. */
+  let again = 0;
+  const open = (): ClientReadableStream<Event> => {
+    again = last.shown;
+    return api.stub.events({ follow, sinceMs: last.atMs, filter, inBatches: true });
+  };
+  const isNew = ({ atMs, gap, sequence }: Event): boolean => {
+    if (sequence < last.sequence) return false;
+    if (sequence === last.sequence && again > 0) {
+      again -= 1;
+      // A gap may stand for more than the event whose place it has taken.
+      return gap?.events !== undefined;
+    }
+    last.shown = sequence === last.sequence ? last.shown + 1 : 1;
+    last.atMs = atMs;
+    last.sequence = sequence;
+    return true;
+  };
+  // A scheduler of an earlier version sends single events, and ignores the filter.
+  for await (const message of followStream(open, signal))
+    yield (message.batch?.events ?? [message]).filter((event) => passes(filter, event) && isNew(event));
+}
+
+/** Prints events as lines. As JSON they are one array, or one document a line with --follow. */
+export async function events(options: EventsOptions): Promise<void> {
+  using api = await connectApi(options.api);
+  await api.findLeader();
+  const isJson = options.output === "json";
+  const isArray = isJson && !options.follow;
+  const lineOf = (event: Event): string => (isJson ? jsonText(eventRow(event)) : oneLine(eventLine(event)));
+  // The array is printed at the end, so that a failure leaves no half of a document.
+  const parts: string[] = [];
+  await waitInterruptibly(
+    () => "",
+    async (signal) => {
+      for await (const batch of batchesOf(api, options, signal)) {
+        if (batch.length === 0) continue;
+        if (isArray) parts.push(jsonText(batch.map(eventRow), 2).slice("[\n".length, -"\n]".length));
+        else await write(process.stdout, `${batch.map(lineOf).join("\n")}\n`);
+      }
+    },
+  );
+  if (isArray) await write(process.stdout, parts.length === 0 ? "[]\n" : `[\n${parts.join(",\n")}\n]\n`);
+}
