@@ -1,5 +1,7 @@
 /** The scheduler's interface to the rest of Godwit; see mod.ts. */
 
+import type { Expiries } from "../shared/net/certificate-expiry.ts";
+import type { Certificate } from "./leader/requests/certificates.ts";
 import type { NatsConnection, NodeConnectionOptions } from "@nats-io/transport-node";
 import type { Logger } from "pino";
 import type { Load, MigrationReport } from "../proto/gen/godwit/v1/agent.ts";
@@ -45,6 +47,8 @@ export interface SchedulerOptions {
   readonly addresses?: readonly string[];
   /** Disks of this machine that hold the cluster's own state. */
   readonly disks?: () => readonly Disk[];
+  /** Says when the certificates that this scheduler uses expire. */
+  readonly expiries?: () => Expiries;
   /** The version of Godwit that this scheduler tells the others. */
   readonly version?: string;
   /** Log entries between two log snapshots. Default 1,000. */
@@ -144,6 +148,8 @@ export interface Scheduler extends AsyncDisposable, ResourceOperations {
   /** Whether this scheduler leads, as far as it knows; see `confirm`. */
   readonly leads: boolean;
   status(): SchedulerStatus;
+  /** Lists the certificates of schedulers, nats-servers and nodes. Only the leader knows those of nodes. */
+  certificates(): readonly Certificate[];
   /**
    * SHA-256 in hexadecimal of the present canonical state. Walks all of it, which takes seconds when it is
    * large.

@@ -1,8 +1,10 @@
-import { writeFileSync } from "node:fs";
+import { mkdtempDisposableSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
 import { join } from "node:path";
 
 import { expect, test } from "vitest";
 
+import { certificateFor } from "../../test/support/certificates.ts";
 import { until } from "../../test/support/until.ts";
 import { NatsServer } from "../../test/support/nats-server.ts";
 import { connectToNats } from "./connection.ts";
@@ -37,5 +39,28 @@ test("a connection keeps trying while the server refuses its user, and uses a ne
     await connection.flush();
   } finally {
     await connection.close();
+  }
+});
+
+test("an agent says that its certificate has expired, and connects as soon as it is renewed", async () => {
+  using folder = mkdtempDisposableSync(`${tmpdir()}/godwit-expiry-`);
+  const { caFile, certFile, keyFile } = await certificateFor(folder.path, "nats", 100);
+  const files = `cert_file: "${certFile}", key_file: "${keyFile}", ca_file: "${caFile}"`;
+  await using server = await NatsServer.start({
+    extra: `tls { ${files}, verify: true, handshake_first: true }`,
+  });
+  const natsTls = await certificateFor(folder.path, "n1", 0);
+  const said: string[] = [];
+  const say = (text: unknown): void => void said.push(String(text));
+  const connecting = connectToNats({ node: "n1", natsUrl: server.url, natsTls }, "agent", {
+    info: say,
+    warn: say,
+  });
+  try {
+    await until("the agent to say why", () => said.length > 0);
+    expect(said[0]).toMatch(/^cannot connect to NATS: the certificate \S+n1.crt expired on [\d-]+: see/);
+  } finally {
+    await certificateFor(folder.path, "n1", 100);
+    await (await connecting).close();
   }
 });

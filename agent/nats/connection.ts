@@ -6,6 +6,7 @@ import { connect, type NatsConnection, usernamePasswordAuthenticator } from "@na
 import type { Logger } from "pino";
 
 import { nodeInbox } from "../../proto/contract/subjects.ts";
+import { ExpiryAlarm } from "../../shared/net/expiry-alarm.ts";
 import { type AgentConfig, readSecret } from "../config.ts";
 import type { NatsAccess } from "../stream/nats-line.ts";
 
@@ -25,6 +26,8 @@ export async function connectToNats(
 ): Promise<NatsConnection> {
   const { natsTls, natsUrl, natsUser } = config;
   const currentPassword = passwordOf(config, logger);
+  const alarm = new ExpiryAlarm(config, (message) => logger.warn(message));
+  alarm.setConnected(false);
   const connection = await connect({
     servers: natsUrl.split(","),
     name: `godwit-${name}-${config.node}`,
@@ -42,8 +45,8 @@ export async function connectToNats(
     reconnectJitter: 100,
     pingInterval: 5_000,
     maxPingOut: 2,
-  });
-  void tellOfChanges(connection, natsUrl, logger);
+  }).finally(() => alarm.setConnected(true));
+  void tellOfChanges(connection, natsUrl, alarm, logger);
   return connection;
 }
 
@@ -82,10 +85,14 @@ function passwordOf({ natsPasswordFile }: NatsOptions, logger: Pick<Logger, "war
 async function tellOfChanges(
   connection: NatsConnection,
   server: string,
+  alarm: ExpiryAlarm,
   logger: Pick<Logger, "info" | "warn">,
 ): Promise<void> {
+  using _ = alarm;
   let refusal = "";
   for await (const status of connection.status()) {
+    if (status.type === "disconnect" || status.type === "reconnect")
+      alarm.setConnected(status.type === "reconnect");
     if (status.type === "disconnect") logger.warn({ server }, "lost the connection to NATS");
     if (status.type === "reconnect") {
       refusal = "";

@@ -13,6 +13,8 @@ import type { NatsConnection } from "@nats-io/transport-node";
 import type { Logger } from "pino";
 
 import { GodwitError, messageOf } from "../../shared/error.ts";
+import { expiredAmong, expiriesOf } from "../../shared/net/certificate-expiry.ts";
+import { withExpiryExplained } from "../../shared/net/expiry-words.ts";
 import {
   closeGently,
   type LineListener,
@@ -207,7 +209,7 @@ export class NatsLine implements Disposable {
     this.#socket = undefined;
     this.#state = "connecting";
     if (this.#user === undefined && this.#subscription > 0) return this[Symbol.dispose]();
-    const why = messageOf(failure);
+    const why = expiredAmong(expiriesOf(this.#access.tls)) ?? withExpiryExplained(messageOf(failure));
     if (why !== this.#trouble)
       this.#logger.warn({ server: this.#server, why }, "a stream has no connection to NATS; trying again");
     this.#trouble = why;

@@ -43,6 +43,12 @@ groups:
         annotations:
           summary: "{{ $labels.path }} on {{ $labels.instance }} is almost full."
           description: godwit image prune and godwit kept ls show what can go.
+      - alert: GodwitCertificateExpires
+        expr: godwit_certificate_expiry_timestamp_seconds - time() < 30 * 86400
+        labels: { severity: warning }
+        annotations:
+          summary: "The certificate of {{ $labels.holder }} expires within 30 days, or has expired."
+          description: See "Certificates" in docs/upgrades.md.
       - alert: GodwitNodeLost
         expr: godwit_nodes{state="lost"} > 0
         for: 10s

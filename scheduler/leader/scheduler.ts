@@ -1,5 +1,6 @@
 /** One scheduler process: its replica of the state and, while it leads, the leader's work. */
 
+import type { Expiries } from "../../shared/net/certificate-expiry.ts";
 import { setTimeout as delay } from "node:timers/promises";
 import type { Logger } from "pino";
 import type { Event } from "../../proto/gen/godwit/v1/api.ts";
@@ -35,6 +36,7 @@ import { forgetTouched } from "../state/touched.ts";
 import { UNSEEN, whyOf, type WhyView } from "../plan/movable.ts";
 import { Changes } from "./requests/changes.ts";
 import { limitsWarning } from "../resources/limits/resource.ts";
+import { type Certificate, certificatesOf, certificateWarnings } from "./requests/certificates.ts";
 import { machineWarnings, stuckWarnings } from "./requests/machine-warnings.ts";
 import { Leader } from "./leader.ts";
 import { commandForAll, SINCE } from "../state/log-version.ts";
@@ -62,6 +64,7 @@ export interface RunningSchedulerOptions {
   readonly leaderLeaseMs: number;
   readonly addresses: readonly string[];
   readonly disks: () => readonly Disk[];
+  readonly expiries: () => Expiries;
   readonly version?: string | undefined;
   readonly onAppended?: ((ms: number) => void) | undefined;
   /** How a leader makes sure that it leads; see Committer. */
@@ -251,6 +254,9 @@ export class RunningScheduler implements Scheduler {
   get leads(): boolean {
     return this.#leader !== undefined && this.#committer.leading && this.#disposed === undefined;
   }
+  certificates(): readonly Certificate[] {
+    return certificatesOf(this.#cluster, this.#seen, this.#membership.expiries());
+  }
   status(): SchedulerStatus {
     const { replica } = this.#options.opened;
     const { state } = replica.cluster;
@@ -298,6 +304,7 @@ export class RunningScheduler implements Scheduler {
         `events have waited ${formatSeconds(lagMs)} to be stored, and a restart may lose them: check nats-server`,
       );
     warnings.push(...machineWarnings(this.#cluster, this.#seen, this.#membership.disks()));
+    warnings.push(...certificateWarnings(this.certificates(), Date.now()));
     const paused = state.balancing?.pausedReason ?? "";
     if (paused !== "") warnings.push(`the balancer has paused itself: ${paused}`);
     const stranded = strandedWarning(this.#cluster);

@@ -24,6 +24,7 @@ export const startScheduler = async (options: SchedulerOptions): Promise<Schedul
     leaderLeaseMs = Math.min(LEADER_LEASE_MS, leaseMs),
     addresses = [],
     disks = () => [],
+    expiries = () => ({}),
     snapshotEvery = SNAPSHOT_EVERY,
     settings,
   } = options;
@@ -52,6 +53,7 @@ export const startScheduler = async (options: SchedulerOptions): Promise<Schedul
     leaderLeaseMs,
     addresses,
     disks,
+    expiries,
     version: options.version,
     onAppended: options.onAppended,
     confirmBy: replicas === 1 ? "read" : "append",

@@ -10,7 +10,7 @@ export interface NodeSeen {
     Report,
     "fenceClosed" | "fenceFault" | "fenceMs" | "load" | "networkFault" | "oldNatsRights" | "standstills"
   > &
-    Pick<Report, "entryId" | "translated"> & {
+    Pick<Report, "certificateExpiresAtMs" | "entryId" | "translated"> & {
       /** The host is up, but its agent has not reported for longer than a lease and follows no orders. */
       readonly isMuted?: true;
       readonly replicas?: Report["replicas"];
@@ -118,6 +118,9 @@ export class NodePicture implements NodeSeen {
       networkFault,
       oldNatsRights,
       ...(fenceMs === undefined ? {} : { fenceMs }),
+      ...(report.certificateExpiresAtMs === undefined
+        ? {}
+        : { certificateExpiresAtMs: report.certificateExpiresAtMs }),
       ...(report.entryId === undefined ? {} : { entryId: report.entryId }),
       ...(report.translated === undefined ? {} : { translated: report.translated }),
       ...(report.replicas.length === 0 ? {} : { replicas: report.replicas }),

@@ -12,6 +12,7 @@ import { dirname } from "node:path";
 import { ServerCredentials, type Server } from "@grpc/grpc-js";
 import { GodwitError, messageOf } from "../../shared/error.ts";
 import type { ListenAddress, TlsFiles } from "./config.ts";
+import { turnAway } from "./expired-client.ts";
 
 /** Binds `server` to `address`. Returns the address as clients write it, with the real port where 0 was asked for. */
 export async function bind(
@@ -70,7 +71,7 @@ async function tlsServer(server: Server, tls: TlsFiles): Promise<NetServer> {
   };
   return createServer({ ...options, noDelay: true }, (socket) => {
     if (socket.authorized || socket.getPeerX509Certificate() === undefined) injector.injectConnection(socket);
-    else socket.destroy();
+    else turnAway(socket);
   });
 }
 

@@ -9,7 +9,9 @@ import { VERSION } from "../../shared/daemon/version.ts";
 import { GodwitError } from "../../shared/error.ts";
 import { logDestination } from "../../shared/daemon/log-destination.ts";
 import { loadSystemAuthorities } from "../../shared/net/outbound.ts";
+import { ExpiryAlarm } from "../../shared/net/expiry-alarm.ts";
 import { isStolen, startScheduler, type Scheduler } from "../../scheduler/mod.ts";
+import { CertificateWatch } from "./certificate-watch.ts";
 import { parseConfig, type ApiConfig } from "./config.ts";
 import type { Counted } from "./monitoring/counted.ts";
 import { LayerStore } from "./image/layer-store.ts";
@@ -39,8 +41,15 @@ async function run(config: ApiConfig, root: Logger, logger: Logger, stop: AbortS
   if ((config.oidc ?? config.hooks ?? config.tracesUrl) !== undefined) loadSystemAuthorities();
   const connection = await connectNats(config, logger, stop);
   try {
+    using certificates = new CertificateWatch(config);
     await using scheduler = await untilAvailable("the scheduler", logger, stop, () =>
-      startingScheduler(config, connection, root.child({ part: "scheduler" }), monitoring?.counted),
+      startingScheduler(
+        config,
+        connection,
+        certificates,
+        root.child({ part: "scheduler" }),
+        monitoring?.counted,
+      ),
     );
     const layers = await untilAvailable("the image store", logger, stop, () =>
       LayerStore.open(connection, config.replicas),
@@ -77,7 +86,11 @@ async function run(config: ApiConfig, root: Logger, logger: Logger, stop: AbortS
     await using _page =
       config.webListen && (await (await import("./web-ui.ts")).startWebUi(config, api.addresses, logger));
     flushCompileCache();
-    const watching = watchNats(connection, logger, (connected) => api.setServing((isConnected = connected)));
+    using alarm = new ExpiryAlarm(config, (message) => logger.error(message));
+    const watching = watchNats(connection, logger, (connected) => {
+      api.setServing((isConnected = connected));
+      alarm.setConnected(connected);
+    });
     const { promise: stopped, resolve } = Promise.withResolvers<void>();
     if (stop.aborted) resolve();
     stop.addEventListener("abort", () => resolve(), { once: true });
@@ -95,6 +108,7 @@ const ownDisks = ({ dataDir }: ApiConfig) =>
 async function startingScheduler(
   config: ApiConfig,
   connection: NatsConnection,
+  certificates: CertificateWatch,
   logger: Logger,
   counted: Counted | undefined,
 ): Promise<Scheduler> {
@@ -110,6 +124,7 @@ async function startingScheduler(
     addresses: advertise,
     version: VERSION,
     disks: () => ownDisks(config),
+    expiries: certificates.expiries,
     ...(counted === undefined ? {} : { onAppended: counted.onAppended }),
     snapshotEvery,
   });

@@ -4,6 +4,7 @@ import { readFile } from "node:fs/promises";
 import { connect, type NatsConnection, type NodeConnectionOptions } from "@nats-io/transport-node";
 import type { Logger } from "pino";
 import { GodwitError, messageOf } from "../../shared/error.ts";
+import { expiredForNats } from "../../shared/net/certificate-expiry.ts";
 import { SCHEDULER_INBOX } from "../../proto/contract/subjects.ts";
 import { connectionOptions } from "../../scheduler/mod.ts";
 import type { ApiConfig } from "./config.ts";
@@ -47,7 +48,7 @@ export async function connectNats(
       const nowMs = performance.now();
       if (nowMs - saidAtMs >= REPEAT_MS) {
         saidAtMs = nowMs;
-        const reason = oneLine(messageOf(error));
+        const reason = (await expiredForNats(config.natsUrl, config.natsTls)) ?? oneLine(messageOf(error));
         logger.error(`cannot reach NATS at ${config.natsUrl} (${reason}); retrying every second`);
       }
     }

@@ -1,6 +1,7 @@
 /** Turns a failure into one line on standard error and an exit code that scripts can rely on. */
 
 import { GodwitError } from "../../shared/error.ts";
+import { withExpiryExplained } from "../../shared/net/expiry-words.ts";
 import { type CallFailure, fromApi, GRPC, isCallFailure } from "../client/call-failure.ts";
 
 export const EXIT = {
@@ -41,7 +42,10 @@ function callEnding(failure: CallFailure, address: string | undefined): { exitCo
     const reason = details
       .replace(/^No connection established\. Last error: (Error: )?/, "")
       .replace(/[.\s]*(Resolution note:\s*)?$/, "");
-    const line = `cannot reach the API at ${address?.replaceAll(",", " or ") ?? "its address"} (${reason}); is the cluster up? 'godwit dev up' starts one on this machine, 'godwit dev start' restarts its dead parts, --api names another`;
+    const what = `cannot reach the API at ${address?.replaceAll(",", " or ") ?? "its address"}`;
+    const explained = withExpiryExplained(reason);
+    if (explained !== reason) return { exitCode: EXIT.failed, line: `${what}: ${explained}` };
+    const line = `${what} (${reason}); is the cluster up? 'godwit dev up' starts one on this machine, 'godwit dev start' restarts its dead parts, --api names another`;
     return { exitCode: EXIT.failed, line };
   }
   if (code === GRPC.unimplemented && !fromApi(failure)) {

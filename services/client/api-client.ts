@@ -74,6 +74,8 @@ export function requestMetadata(): Metadata {
 }
 
 export class ApiClient implements Disposable {
+  /** The file of the certificate that this client shows, if it has one. */
+  readonly certFile: string | undefined;
   readonly #endpoints: Endpoint[];
   readonly #env: Environment;
   readonly #forAddress: string | undefined;
@@ -84,6 +86,7 @@ export class ApiClient implements Disposable {
    * @param forAddress the address of the browser on whose behalf the calls are made
    */
   constructor(addresses: readonly ApiAddress[], env: Environment = process.env, forAddress?: string) {
+    this.certFile = addresses.find(({ tls }) => tls?.cert !== undefined)?.tls?.cert;
     this.#env = env;
     this.#forAddress = forAddress;
     this.#endpoints = addresses.map((address) => this.#endpoint(address));

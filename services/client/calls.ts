@@ -3,9 +3,10 @@
 import type { ClientReadableStream, Metadata } from "@grpc/grpc-js";
 
 import { GodwitError, isErrorCode } from "../../shared/error.ts";
+import { withExpiryExplained } from "../../shared/net/expiry-words.ts";
 import { type GodwitClient, GodwitService } from "../../proto/gen/godwit/v1/api.ts";
 import { type ApiClient, messagesOf, requestMetadata } from "./api-client.ts";
-import { isCallFailure, isUnreachable } from "./call-failure.ts";
+import { fromApi, isCallFailure, isUnreachable } from "./call-failure.ts";
 
 type Methods = typeof GodwitService;
 type RequestOf<M extends keyof Methods> = Partial<Parameters<Methods[M]["requestSerialize"]>[0]>;
@@ -31,7 +32,7 @@ export function rethrow(cause: unknown): never {
   const code = String(cause.metadata?.get("godwit-code")[0]);
   throw new GodwitError(
     isErrorCode(code) ? code : isUnreachable(cause) ? "unavailable" : "internal",
-    cause.details,
+    isUnreachable(cause) && !fromApi(cause) ? withExpiryExplained(cause.details) : cause.details,
     { cause },
   );
 }

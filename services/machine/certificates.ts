@@ -4,6 +4,7 @@ import { createPublicKey, X509Certificate } from "node:crypto";
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 
 import { GodwitError } from "../../shared/error.ts";
+import { DAY_MS, HOW_TO_RENEW } from "../../shared/net/expiry-words.ts";
 import { isName } from "../../proto/contract/ids.ts";
 import { CERTIFICATE_DAYS, newKey, sign } from "../api/membership/authority.ts";
 import { ask, patiently } from "./control-client.ts";
@@ -12,11 +13,10 @@ import { isControlMachine, pairOf, readMembership, store } from "./files.ts";
 import { lineOf } from "./host.ts";
 import { systemctl } from "./units.ts";
 
-const DAY_MS = 24 * 3_600_000;
 export const API_BACK_WITHIN_MS = 120_000;
 
 const certificateIn = (file: string): X509Certificate => new X509Certificate(readFileSync(file));
-export const daysLeft = (file: string): number =>
+const daysLeft = (file: string): number =>
   Math.floor((certificateIn(file).validToDate.getTime() - Date.now()) / DAY_MS);
 
 /** Returns the files that were renewed. The keys stay, because the cluster knows a host by its key. */
@@ -25,7 +25,7 @@ export async function renew(isForced: boolean): Promise<string[]> {
   if (membership === undefined)
     throw new GodwitError(
       "refused",
-      "only machines that 'godwit init' or 'godwit join' has set up can renew their certificates",
+      `only machines that 'godwit init' or 'godwit join' has set up can renew their certificates: ${HOW_TO_RENEW}`,
     );
   const isDue = (file: string): boolean => isForced || daysLeft(file) < CERTIFICATE_DAYS / 2;
   const renewed: string[] = [];

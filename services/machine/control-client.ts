@@ -9,6 +9,7 @@ import { setTimeout as delay } from "node:timers/promises";
 import { connect } from "node:tls";
 
 import { GodwitError, messageOf } from "../../shared/error.ts";
+import { withExpiryExplained } from "../../shared/net/expiry-words.ts";
 import {
   type HostAnswers,
   type HostRequest,
@@ -32,9 +33,13 @@ export interface Line {
 }
 
 const unreachable = ({ host, port }: Pick<JoinToken, "host" | "port">, cause: unknown): GodwitError =>
-  new GodwitError("unavailable", `cannot reach the control machine at ${host}:${port}: ${messageOf(cause)}`, {
-    cause,
-  });
+  new GodwitError(
+    "unavailable",
+    `cannot reach the control machine at ${host}:${port}: ${withExpiryExplained(messageOf(cause))}`,
+    {
+      cause,
+    },
+  );
 
 /** Fetches the CA certificate that a token names, and this machine's address on that connection. Sends no secret. */
 export async function meet(token: JoinToken): Promise<{ authority: X509Certificate; ownAddress: string }> {

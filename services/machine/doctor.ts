@@ -23,9 +23,10 @@ import { forwardChains } from "../../agent/runtime/network/forward-chains.ts";
 import { findPathMtu, pinging } from "../../agent/runtime/network/path-mtu.ts";
 import { HOST_TABLE } from "../../agent/runtime/network/rules/host-table.ts";
 import { messageOf } from "../../shared/error.ts";
+import { expiriesOf, natsExpiries } from "../../shared/net/certificate-expiry.ts";
+import { DAY_MS, HOW_TO_RENEW, WARN_BEFORE_MS } from "../../shared/net/expiry-words.ts";
 import { openHoles } from "../../scheduler/mod.ts";
 import { formatBytes } from "../cli/quantity.ts";
-import { daysLeft } from "./certificates.ts";
 import { ask } from "./control-client.ts";
 import { DATA_DIR, FILES, pairOf, readMembership } from "./files.ts";
 import { lineOf } from "./host.ts";
@@ -56,7 +57,6 @@ const failed = (found: string, cure: string): Verdict => ({ result: "failed", fo
 const SLOW_SYNC_MS = 50;
 const LITTLE_BYTES = 5 * 2 ** 30;
 const SKEW_MS = 2_000;
-const FEW_DAYS = 30;
 
 /** Tests the kernel features in a temporary network namespace. */
 async function kernel(): Promise<Verdict> {
@@ -206,17 +206,27 @@ function freeSpace(): Verdict {
     : warning(found, "make room for images and the files of containers");
 }
 
-function certificates(): Verdict | undefined {
-  const all = globSync(`${dirname(pairOf("ca").certFile)}/*.crt`).map((file) => ({
-    file,
-    days: daysLeft(file),
-  }));
-  const [first] = all.sort((a, b) => a.days - b.days);
+/** Covers the usual folder, the files that the agent's configuration names, and the agent's nats-servers. */
+async function certificates(): Promise<Verdict | undefined> {
+  const { natsTls, natsUrl = "" } = existsSync(FILES.agent) ? readAgentConfig(FILES.agent) : {};
+  const caFile = pairOf("ca").certFile;
+  const files = globSync(`${dirname(caFile)}/*.crt`).map((path) =>
+    path === caFile ? { caFile } : { certFile: path },
+  );
+  const all = [
+    ...[...files, natsTls].map(expiriesOf),
+    natsTls === undefined ? {} : await natsExpiries(natsUrl, natsTls),
+  ];
+  const [first] = all.flatMap((some) => Object.entries(some)).sort(([, a], [, b]) => a - b);
   if (first === undefined) return undefined;
-  const cure = "run 'godwit certificate renew', and see why godwit-renew.timer has not";
-  if (first.days < 0) return failed(`${basename(first.file)} has expired`, cure);
-  const found = `${basename(first.file)} ends first, in ${first.days} days`;
-  return first.days < FEW_DAYS ? warning(found, cure) : ok(found);
+  const [[name, atMs], nowMs] = [first, Date.now()];
+  const renewsItself = readMembership() !== undefined && name !== caFile && name.startsWith("/");
+  const cure = renewsItself
+    ? "run 'godwit certificate renew', and see why godwit-renew.timer has not"
+    : HOW_TO_RENEW;
+  if (atMs <= nowMs) return failed(`${basename(name)} has expired`, cure);
+  const found = `${basename(name)} ends first, in ${Math.floor((atMs - nowMs) / DAY_MS)} days`;
+  return atMs < nowMs + WARN_BEFORE_MS ? warning(found, cure) : ok(found);
 }
 
 const CHECKS: Record<string, (around: Surroundings) => Promise<Verdict | undefined> | Verdict | undefined> = {

@@ -93,6 +93,7 @@ export class SimScheduler {
           leaderLeaseMs,
           addresses: [],
           disks: () => [],
+          expiries: () => ({}),
           confirmBy,
           snapshotEvery,
           opened: {

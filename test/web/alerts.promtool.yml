@@ -11,6 +11,7 @@ tests:
       - { series: "godwit_log_stuck_seconds", values: 0x12 10+10x12 }
       - { series: "godwit_disk_free_bytes", values: 50x12 1x12 }
       - { series: "godwit_disk_bytes", values: 100x25 }
+      - { series: "godwit_certificate_expiry_timestamp_seconds", values: 2592125x25 }
       - { series: 'godwit_nodes{state="lost"}', values: 0x12 1x12 }
       - { series: "godwit_agent_fence_closed", values: 0x12 1x12 }
       - { series: 'godwit_containers{state="failed"}', values: 0x12 1x12 }
@@ -29,6 +30,7 @@ tests:
           - { labels: '{alertname="GodwitLogCopyBehind"}', value: 1 }
           - { labels: '{alertname="GodwitLogStuck"}', value: 1 }
           - { labels: '{alertname="GodwitDiskLow"}', value: 1 }
+          - { labels: '{alertname="GodwitCertificateExpires"}', value: 1 }
           - { labels: '{alertname="GodwitNodeLost"}', value: 1 }
           - { labels: '{alertname="GodwitHostFrozen"}', value: 1 }
           - { labels: '{alertname="GodwitContainersDown"}', value: 1 }

@@ -11,6 +11,7 @@ import { parse, stringify } from "yaml";
 import { connect, type Godwit } from "../../services/client/mod.ts";
 import { CONTROL_ADDRESS, planCluster } from "../../services/dev/plan.ts";
 import { REDIS_COMMAND, TestCluster, until } from "../e2e/cluster.ts";
+import { certificateFor } from "../support/certificates.ts";
 
 const BIN = `${process.env["GODWIT_PREFIX"] ?? "/opt/godwit"}/prometheus/usr/bin`;
 const MONITORING = `${import.meta.dirname}/../../deploy/monitoring`;
@@ -201,6 +202,17 @@ test("all nats-servers and the leader die", async () => {
     await cluster.dev.killApi(leader);
   });
   await cluster.dev.startDead();
+});
+
+test("a certificate will expire", async () => {
+  using folder = mkdtempDisposableSync(`${tmpdir()}/godwit-certificates-`);
+  const { configPath = "", name = "" } = planCluster(cluster.dev.dataDir, 3, 3).schedulers[0] ?? {};
+  await expectAlerts(["GodwitCertificateExpires"], async () => {
+    editJson(configPath, { tls: await certificateFor(folder.path, "api", 10) });
+    await cluster.dev.killApi(name);
+    await cluster.dev.startApi(undefined, name);
+  });
+  editJson(configPath, { tls: undefined });
 });
 
 test("an API's disk fills up", async () => {

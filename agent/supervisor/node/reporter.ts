@@ -4,6 +4,7 @@ import type { NatsConnection } from "@nats-io/transport-node";
 import type { Logger } from "pino";
 
 import { GodwitError, messageOf } from "../../../shared/error.ts";
+import { expiriesOf } from "../../../shared/net/certificate-expiry.ts";
 import { checkLabels } from "../../../proto/contract/node-labels.ts";
 import { ReportBook } from "../../../proto/contract/report-book.ts";
 import { reportSubject } from "../../../proto/contract/subjects.ts";
@@ -161,6 +162,7 @@ export class Reporter implements AsyncDisposable {
       ...this.#host.volumes.report(),
       silentStorages: node.silentStorages(),
       oldNatsRights: this.#rights.areOld(),
+      certificateExpiresAtMs: Object.values(expiriesOf(this.#host.config.natsTls)).sort((a, b) => a - b)[0],
     });
     // The lease begins when the report is sent. If it began with the answer, it would end later than the
     // scheduler expects.

@@ -3,6 +3,7 @@
  * and leads when its turn comes.
  */
 
+import type { Expiries } from "../../../shared/net/certificate-expiry.ts";
 import type { Logger } from "pino";
 import type { Disk, SchedulerBeat } from "../../../proto/gen/godwit/v1/scheduler.ts";
 import type { Committer } from "../../log/committer.ts";
@@ -22,6 +23,7 @@ export interface MembershipOptions {
   readonly id: string;
   readonly addresses: readonly string[];
   readonly disks: () => readonly Disk[];
+  readonly expiries: () => Expiries;
   readonly version?: string | undefined;
   readonly leaderLeaseMs: number;
   readonly committer: Committer;
@@ -110,6 +112,12 @@ export class Membership implements AsyncDisposable {
     return new Map([...heard, [this.#options.id, this.#options.disks()]]);
   }
 
+  /** Returns when the certificates of each scheduler expire, as it reports them, by scheduler id. */
+  expiries(): ReadonlyMap<string, Expiries> {
+    const heard = [...this.#beats.peers].map(([id, { beat }]) => [id, beat.certificateExpiries] as const);
+    return new Map([...heard, [this.#options.id, this.#options.expiries()]]);
+  }
+
   /** Finds the leader, to which calls go that only it can answer; undefined while it is not known. */
   leader(): SchedulerMember | undefined {
     return this.schedulers().find(({ role }) => role === "leader");
@@ -147,6 +155,7 @@ export class Membership implements AsyncDisposable {
       server: link.serverName,
       logVersion: LOG_VERSION,
       disks: [...disks()],
+      certificateExpiries: this.#options.expiries(),
       version: this.#options.version,
     };
   }

@@ -39,6 +39,11 @@ export function measured(
   const current = make("nats_server_current", "1 if the nats-server has the whole log.", "server");
   const setDisk = diskGauges(registry);
   const warnings = make("warnings", "Number of the scheduler's warnings in 'godwit status'.");
+  const expiry = make(
+    "certificate_expiry_timestamp_seconds",
+    "When the certificate of a scheduler, a nats-server or a node expires.",
+    "holder",
+  );
   const nodes = make("nodes", "Nodes in each state.", "state");
   const lease = make("node_lease_seconds", "Time left of a node's lease; negative after its end.", "node");
   const cpu = make("node_cpu_ratio", "Share of a node's CPU that its containers use.", "node");
@@ -61,6 +66,8 @@ export function measured(
     eventLag.set(status.unstoredEvents.lagMs / 1_000);
     unstored.set(status.unstoredEvents.events);
     warnings.set(status.warnings.length);
+    for (const { expiresAtMs, holder } of scheduler.certificates())
+      expiry.set({ holder }, expiresAtMs / 1_000);
     for (const state of ["ready", "lost", "draining", "drained"]) nodes.set({ state }, 0);
     const runtime = scheduler.runtime();
     for (const [node, record] of Object.entries(scheduler.state().nodes)) {

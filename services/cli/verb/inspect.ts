@@ -1,6 +1,8 @@
 /** Verbs that show what exists: `ps`, `inspect`, `status`, `node ls`, `image ls` and `migrations`. */
 
 import type { ClusterStatus, MigrationInfo } from "../../../proto/gen/godwit/v1/api.ts";
+import { expiriesOf } from "../../../shared/net/certificate-expiry.ts";
+import { expiryText, HOW_TO_RENEW, WARN_BEFORE_MS } from "../../../shared/net/expiry-words.ts";
 import type { ApiClient } from "../../client/api-client.ts";
 import { isUnreachable } from "../../client/call-failure.ts";
 import { EXIT, ExitWith } from "../failure.ts";
@@ -33,6 +35,9 @@ export async function inspect(nameOrId: string, options: ListOptions): Promise<v
 export async function status(options: ListOptions & { readonly check: boolean }): Promise<void> {
   using api = await connectApi(options.api);
   const answer = await clusterStatus(api);
+  for (const [file, atMs] of Object.entries(expiriesOf({ certFile: api.certFile })))
+    if (atMs < Date.now() + WARN_BEFORE_MS)
+      answer.warnings.push(`your certificate ${file} ${expiryText(atMs, Date.now())}: ${HOW_TO_RENEW}`);
   if (options.output === "json") printJson(statusDocument(answer));
   else await printFields(statusFields(answer));
   if (options.check && !isWell(answer)) throw new ExitWith(EXIT.unwell);

@@ -9,6 +9,7 @@ import { connect, type TLSSocket } from "node:tls";
 
 import { ConcurrencyLimit } from "../../../shared/async/concurrency-limit.ts";
 import { GodwitError, isErrorCode, messageOf } from "../../../shared/error.ts";
+import { expiredAmong, expiriesOf } from "../../../shared/net/certificate-expiry.ts";
 import { keyHashOf } from "../../../proto/contract/join-token.ts";
 import type { Member } from "../control/plane.ts";
 import { pairOf, readText } from "../files.ts";
@@ -33,6 +34,9 @@ export interface OrderOptions {
 /** Resolves after the TLS handshake. The machine's certificate has not been verified, and no secret has been sent. */
 async function reach({ address }: Pick<Member, "address">, { identity }: OrderOptions): Promise<TLSSocket> {
   const { certFile, keyFile } = pairOf("control");
+  // The other machine would close the connection without a reason.
+  const expired = identity === undefined ? expiredAmong(expiriesOf({ certFile })) : undefined;
+  if (expired !== undefined) throw new GodwitError("unauthenticated", expired);
   const own = identity ?? { cert: readText(certFile), key: readText(keyFile) };
   const socket = connect({ host: address, port: PORTS.machine, rejectUnauthorized: false, ...own });
   try {

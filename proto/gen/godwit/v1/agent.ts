@@ -390,7 +390,11 @@ export interface Report {
     | string
     | undefined;
   /** Absent: none. */
-  translated?: TranslatedConnections | undefined;
+  translated?:
+    | TranslatedConnections
+    | undefined;
+  /** When the host's certificate expires, or its copy of the authority's if that is earlier. Absent: it has none. */
+  certificateExpiresAtMs?: number | undefined;
 }
 
 /**
@@ -938,6 +942,7 @@ function createBaseReport(): Report {
     directory: undefined,
     entryId: undefined,
     translated: undefined,
+    certificateExpiresAtMs: undefined,
   };
 }
 
@@ -1045,6 +1050,9 @@ export const Report: MessageFns<Report> = {
     }
     if (message.translated !== undefined) {
       TranslatedConnections.encode(message.translated, writer.uint32(3218).fork()).join();
+    }
+    if (message.certificateExpiresAtMs !== undefined) {
+      writer.uint32(12800).uint64(message.certificateExpiresAtMs);
     }
     return writer;
   },
@@ -1336,6 +1344,14 @@ export const Report: MessageFns<Report> = {
             message.translated = TranslatedConnections.decode(reader, reader.uint32());
             continue;
           }
+          case 1600: {
+            if (tag !== 12800) {
+              break;
+            }
+
+            message.certificateExpiresAtMs = longToNumber(reader.uint64());
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -1459,6 +1475,11 @@ export const Report: MessageFns<Report> = {
         ? globalThis.String(object.entry_id)
         : undefined,
       translated: isSet(object.translated) ? TranslatedConnections.fromJSON(object.translated) : undefined,
+      certificateExpiresAtMs: isSet(object.certificateExpiresAtMs)
+        ? globalThis.Number(object.certificateExpiresAtMs)
+        : isSet(object.certificate_expires_at_ms)
+        ? globalThis.Number(object.certificate_expires_at_ms)
+        : undefined,
     };
   },
 
@@ -1563,6 +1584,9 @@ export const Report: MessageFns<Report> = {
     if (message.translated !== undefined) {
       obj.translated = TranslatedConnections.toJSON(message.translated);
     }
+    if (message.certificateExpiresAtMs !== undefined) {
+      obj.certificateExpiresAtMs = Math.round(message.certificateExpiresAtMs);
+    }
     return obj;
   },
 
@@ -1610,6 +1634,7 @@ export const Report: MessageFns<Report> = {
     message.translated = (object.translated !== undefined && object.translated !== null)
       ? TranslatedConnections.fromPartial(object.translated)
       : undefined;
+    message.certificateExpiresAtMs = object.certificateExpiresAtMs ?? undefined;
     return message;
   },
 };

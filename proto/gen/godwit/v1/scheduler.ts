@@ -34,7 +34,19 @@ export interface SchedulerBeat {
   /** Disks of the scheduler's machine: those with its own files and with the files of a nats-server beside it. */
   disks: Disk[];
   /** of Godwit */
-  version?: string | undefined;
+  version?:
+    | string
+    | undefined;
+  /**
+   * When the certificates that the scheduler uses expire, in milliseconds since 1970. The key is a file's path, or
+   * "nats-server HOST:PORT".
+   */
+  certificateExpiries: { [key: string]: number };
+}
+
+export interface SchedulerBeat_CertificateExpiriesEntry {
+  key: string;
+  value: number;
 }
 
 export interface Disk {
@@ -56,6 +68,7 @@ function createBaseSchedulerBeat(): SchedulerBeat {
     logVersion: 0,
     disks: [],
     version: undefined,
+    certificateExpiries: {},
   };
 }
 
@@ -94,6 +107,9 @@ export const SchedulerBeat: MessageFns<SchedulerBeat> = {
     if (message.version !== undefined) {
       writer.uint32(3362).string(message.version);
     }
+    globalThis.Object.entries(message.certificateExpiries).forEach(([key, value]: [string, number]) => {
+      SchedulerBeat_CertificateExpiriesEntry.encode({ key: key as any, value }, writer.uint32(12802).fork()).join();
+    });
     return writer;
   },
 
@@ -198,6 +214,17 @@ export const SchedulerBeat: MessageFns<SchedulerBeat> = {
             message.version = reader.string();
             continue;
           }
+          case 1600: {
+            if (tag !== 12802) {
+              break;
+            }
+
+            const entry1600 = SchedulerBeat_CertificateExpiriesEntry.decode(reader, reader.uint32());
+            if (entry1600.value !== undefined) {
+              message.certificateExpiries[entry1600.key] = entry1600.value;
+            }
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -235,6 +262,33 @@ export const SchedulerBeat: MessageFns<SchedulerBeat> = {
         ? object.disks.map((e: any) => Disk.fromJSON(e))
         : [],
       version: isSet(object.version) ? globalThis.String(object.version) : undefined,
+      certificateExpiries: isObject(object.certificateExpiries)
+        ? (globalThis.Object.entries(object.certificateExpiries) as [string, any][]).reduce(
+          (acc: { [key: string]: number }, [key, value]: [string, any]) => {
+            globalThis.Object.defineProperty(acc, key, {
+              value: globalThis.Number(value),
+              enumerable: true,
+              configurable: true,
+              writable: true,
+            });
+            return acc;
+          },
+          {},
+        )
+        : isObject(object.certificate_expiries)
+        ? (globalThis.Object.entries(object.certificate_expiries) as [string, any][]).reduce(
+          (acc: { [key: string]: number }, [key, value]: [string, any]) => {
+            globalThis.Object.defineProperty(acc, key, {
+              value: globalThis.Number(value),
+              enumerable: true,
+              configurable: true,
+              writable: true,
+            });
+            return acc;
+          },
+          {},
+        )
+        : {},
     };
   },
 
@@ -273,6 +327,15 @@ export const SchedulerBeat: MessageFns<SchedulerBeat> = {
     if (message.version !== undefined) {
       obj.version = message.version;
     }
+    if (message.certificateExpiries) {
+      const entries = globalThis.Object.entries(message.certificateExpiries) as [string, number][];
+      if (entries.length > 0) {
+        obj.certificateExpiries = {};
+        entries.forEach(([k, v]) => {
+          obj.certificateExpiries[k] = Math.round(v);
+        });
+      }
+    }
     return obj;
   },
 
@@ -292,6 +355,98 @@ export const SchedulerBeat: MessageFns<SchedulerBeat> = {
     message.logVersion = object.logVersion ?? 0;
     message.disks = object.disks?.map((e) => Disk.fromPartial(e)) || [];
     message.version = object.version ?? undefined;
+    message.certificateExpiries = (globalThis.Object.entries(object.certificateExpiries ?? {}) as [string, number][])
+      .reduce((acc: { [key: string]: number }, [key, value]: [string, number]) => {
+        if (value !== undefined) {
+          acc[key] = globalThis.Number(value);
+        }
+        return acc;
+      }, {});
+    return message;
+  },
+};
+
+function createBaseSchedulerBeat_CertificateExpiriesEntry(): SchedulerBeat_CertificateExpiriesEntry {
+  return { key: "", value: 0 };
+}
+
+export const SchedulerBeat_CertificateExpiriesEntry: MessageFns<SchedulerBeat_CertificateExpiriesEntry> = {
+  encode(message: SchedulerBeat_CertificateExpiriesEntry, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.key !== "") {
+      writer.uint32(10).string(message.key);
+    }
+    if (message.value !== 0) {
+      writer.uint32(16).uint64(message.value);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): SchedulerBeat_CertificateExpiriesEntry {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseSchedulerBeat_CertificateExpiriesEntry();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.key = reader.string();
+            continue;
+          }
+          case 2: {
+            if (tag !== 16) {
+              break;
+            }
+
+            message.value = longToNumber(reader.uint64());
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  fromJSON(object: any): SchedulerBeat_CertificateExpiriesEntry {
+    return {
+      key: isSet(object.key) ? globalThis.String(object.key) : "",
+      value: isSet(object.value) ? globalThis.Number(object.value) : 0,
+    };
+  },
+
+  toJSON(message: SchedulerBeat_CertificateExpiriesEntry): unknown {
+    const obj: any = {};
+    if (message.key !== "") {
+      obj.key = message.key;
+    }
+    if (message.value !== 0) {
+      obj.value = Math.round(message.value);
+    }
+    return obj;
+  },
+
+  create(base?: DeepPartial<SchedulerBeat_CertificateExpiriesEntry>): SchedulerBeat_CertificateExpiriesEntry {
+    return SchedulerBeat_CertificateExpiriesEntry.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<SchedulerBeat_CertificateExpiriesEntry>): SchedulerBeat_CertificateExpiriesEntry {
+    const message = createBaseSchedulerBeat_CertificateExpiriesEntry();
+    message.key = object.key ?? "";
+    message.value = object.value ?? 0;
     return message;
   },
 };
@@ -419,6 +574,10 @@ function longToNumber(int64: { toString(): string }): number {
     throw new globalThis.Error("Value is smaller than Number.MIN_SAFE_INTEGER");
   }
   return num;
+}
+
+function isObject(value: any): boolean {
+  return typeof value === "object" && value !== null;
 }
 
 function isSet(value: any): boolean {
