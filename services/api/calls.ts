@@ -18,6 +18,7 @@ import type {
 import type { Logger } from "pino";
 import { GodwitError } from "../../shared/error.ts";
 import { withRequest } from "../../scheduler/mod.ts";
+import { inTurn, metered } from "./access/call-meter.ts";
 import type { Guard, GuardedCall } from "./access/guard.ts";
 import type { LeaderGate } from "./leader-gate.ts";
 import { statusOf } from "./status.ts";
@@ -47,7 +48,7 @@ export class Calls {
   unary<Q, R>(handler: Unary<Q, R>): handleUnaryCall<Q, R> {
     return this.anywhere(async (request, signal) => {
       await this.#gate.enter(signal);
-      return handler(request, signal);
+      return inTurn(signal, () => handler(request, signal));
     });
   }
 
@@ -60,7 +61,7 @@ export class Calls {
     return this.anywhere(async (request, signal) => {
       this.#gate.look();
       try {
-        return await handler(request, signal);
+        return await metered(() => handler(request, signal));
       } catch (error) {
         if (GodwitError.from(error).code !== "unavailable") await this.#gate.enter(signal);
         throw error;
@@ -76,7 +77,7 @@ export class Calls {
     return (call, callback) =>
       this.#answer(call, callback, () => {
         this.#gate.look();
-        return handler(call.request);
+        return metered(() => handler(call.request));
       });
   }
 

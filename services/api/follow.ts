@@ -2,6 +2,7 @@
 
 import { GodwitError } from "../../shared/error.ts";
 import type { Scheduler } from "../../scheduler/mod.ts";
+import { inTurn, metered } from "./access/call-meter.ts";
 
 /** The part of the scheduler that following needs. */
 export type Changing = Pick<Scheduler, "changes">;
@@ -21,9 +22,9 @@ export async function* follow<T>(
   const changes = scheduler.changes(AbortSignal.any([signal, own.signal]))[Symbol.asyncIterator]();
   try {
     for (let before: string | undefined; !signal.aborted;) {
-      const value = read();
+      const value = await inTurn(signal, read);
       if (value === undefined) return;
-      const key = options.key(value);
+      const key = metered(() => options.key(value));
       if (key !== before) {
         before = key;
         yield value;

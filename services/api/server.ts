@@ -197,7 +197,7 @@ export async function startApi(options: ApiOptions): Promise<Api> {
     ...balanceHandlers(calls, balance),
     ...checkpointHandlers(calls, new CheckpointService(scheduler)),
     ...containerHandlers(calls, new ContainerService(scheduler)),
-    ...eventHandlers(calls, scheduler, limiter),
+    ...eventHandlers(calls, scheduler),
     ...failoverHandlers(calls, scheduler),
     ...imageHandlers(calls, images),
     ...keptHandlers(calls, kept),

@@ -4,6 +4,7 @@ import { GodwitError } from "../../../shared/error.ts";
 import { parseGrant } from "../../../proto/contract/rights.ts";
 import { Project } from "../../../proto/gen/godwit/v1/log.ts";
 import { CallLimiter, weightOf } from "./call-limiter.ts";
+import { inTurn, withMeter } from "./call-meter.ts";
 
 beforeEach(() => void vi.useFakeTimers());
 afterEach(() => void vi.useRealTimers());
@@ -56,13 +57,32 @@ test("the names in a project take turns", async () => {
 });
 
 test("a long list counts as many calls", async () => {
-  const { began, call, limiter } = limited({ callRate: 50 });
-  limiter.charge(ANNA, weightOf({ containers: Array.from({ length: 5_000 }), text: "x" }));
+  const { began, call, limiter } = limited({ callRate: 10 });
+  using open = await limiter.enter(ANNA, false, () => false);
+  open?.charge(weightOf({ containers: Array.from({ length: 4_750 }), text: "x" }));
   await call(BEN);
   await vi.advanceTimersByTimeAsync(1_700);
   expect(began).toEqual([]);
   await vi.advanceTimersByTimeAsync(100);
   expect(began).toEqual(["ben"]);
+});
+
+test("open calls that all want to work do so one by one, as the rate pays for their processor time", async () => {
+  const { limiter } = limited({ callRate: 10 });
+  using open = await limiter.enter(ANNA, true, () => false);
+  using _ = vi.spyOn(process, "threadCpuUsage").mockReturnValue({ user: 30_000, system: 10_000 });
+  const leaving = new AbortController();
+  let done = 0;
+  const all = Array.from({ length: 4 }, () =>
+    withMeter(open, () => inTurn(leaving.signal, () => (done += 1))),
+  );
+  expect(done).toBe(1);
+  await vi.advanceTimersByTimeAsync(950);
+  expect(done).toBe(2);
+  await vi.advanceTimersByTimeAsync(1_000);
+  expect(done).toBe(3);
+  leaving.abort();
+  expect(await Promise.all(all)).toEqual([1, 2, 3, 4]);
 });
 
 test("open streams leave room for calls, and the end of one lets the next begin", async () => {

@@ -7,14 +7,15 @@ import { GodwitError } from "../../../shared/error.ts";
 import { type CallLimits, callLimitsOf } from "../../../proto/contract/call-limits.ts";
 import { hasRight, projectsWith } from "../../../proto/contract/rights.ts";
 import type { Project } from "../../../proto/gen/godwit/v1/log.ts";
+import type { Meter } from "./call-meter.ts";
 import type { Caller } from "./callers.ts";
 
 const PATIENCE_MS = 60_000;
 const MAX_WAITING = 10_000;
 /** A project saves up its rate for this long. The time is short, because a call's cost is known only afterwards. */
 const BURST_MS = 200;
-/** Making this many entries of a list takes about as long as a small change. */
-const ENTRIES_A_CALL = 50;
+/** Encoding this many entries of a list counts as one call. It happens after the handler, so it is not measured. */
+const ENTRIES_A_CALL = 250;
 
 type Who = Pick<Caller, "grants" | "name">;
 type Kind = "openCalls" | "openStreams";
@@ -29,8 +30,11 @@ interface Options {
   readonly onLimited?: OnLimited | undefined;
 }
 
+export type OpenCall = Disposable & Meter;
+
 interface Waiter {
-  readonly kind: Kind;
+  /** Undefined stands for a call that is open already, and wants to do more work. */
+  readonly kind: Kind | undefined;
   readonly isGone: () => boolean;
   /** Takes the call out of its queue. Without an error, the call goes ahead. */
   readonly end: (error?: GodwitError) => void;
@@ -48,7 +52,6 @@ class Account {
   readonly #open = { openCalls: 0, openStreams: 0 };
   /** Each name has a queue for each kind. The queue whose turn it is comes first. */
   readonly #queues = new Map<string, Set<Waiter>>();
-  #waiting = 0;
   /** The time at which the rate will have paid for all calls so far. */
   #paidAtMs = -Infinity;
   #timer: NodeJS.Timeout | undefined;
@@ -66,14 +69,16 @@ class Account {
     );
   }
 
-  charge(calls: number): void {
+  #charge(calls: number): void {
     this.#paidAtMs = Math.max(this.#paidAtMs, performance.now()) + (calls * 1_000) / this.#limit("callRate");
   }
 
-  async enter(name: string, kind: Kind, isGone: () => boolean): Promise<Disposable> {
-    if (this.#waiting === 0 && this.#hasRoom(kind) && this.#dueInMs() <= 0) this.#take(kind);
+  async enter(name: string, kind: Kind, isGone: () => boolean): Promise<OpenCall> {
+    if (this.#queues.size === 0 && this.#hasRoom(kind) && this.#dueInMs() <= 0) this.#take(kind);
     else await this.#wait(name, kind, isGone);
     return {
+      charge: (calls) => this.#charge(calls),
+      turn: (signal) => (this.#dueInMs() <= 0 ? undefined : this.#waitToContinue(name, signal)),
       [Symbol.dispose]: () => {
         this.#open[kind] -= 1;
         this.admit();
@@ -86,13 +91,23 @@ class Account {
 
   #take(kind: Kind): void {
     this.#open[kind] += 1;
-    this.charge(1);
+    this.#charge(1);
+  }
+
+  #join(key: string, waiter: Waiter): void {
+    this.#queues.set(key, (this.#queues.get(key) ?? new Set<Waiter>()).add(waiter));
+    this.admit();
+  }
+
+  #leave(key: string, waiter: Waiter): void {
+    const queue = this.#queues.get(key);
+    queue?.delete(waiter);
+    if (queue?.size === 0) this.#queues.delete(key);
   }
 
   #wait(name: string, kind: Kind, isGone: () => boolean): Promise<void> {
     const key = `${kind} ${name}`;
-    const queue = this.#queues.get(key) ?? new Set();
-    if (queue.size >= MAX_WAITING)
+    if ((this.#queues.get(key)?.size ?? 0) >= MAX_WAITING)
       throw this.#refusal(name, kind, `${MAX_WAITING} calls of ${name} are waiting already`, 0);
     const { promise, resolve, reject } = Promise.withResolvers<void>();
     const beganMs = performance.now();
@@ -102,26 +117,31 @@ class Account {
       isGone,
       end: (error) => {
         clearTimeout(timeout);
-        queue.delete(waiter);
-        if (queue.size === 0) this.#queues.delete(key);
-        this.#waiting -= 1;
+        this.#leave(key, waiter);
         if (error !== undefined) return reject(error);
         this.#take(kind);
         if (isDelayed) this.#report("delayed", performance.now() - beganMs);
         resolve();
       },
     };
-    const timeout = setTimeout(
-      () =>
-        waiter.end(
-          this.#refusal(name, kind, `this call has waited for ${PATIENCE_MS / 1_000} s`, PATIENCE_MS),
-        ),
-      PATIENCE_MS,
-    );
-    this.#queues.set(key, queue.add(waiter));
-    this.#waiting += 1;
-    this.admit();
+    const why = `this call has waited for ${PATIENCE_MS / 1_000} s`;
+    const timeout = setTimeout(() => waiter.end(this.#refusal(name, kind, why, PATIENCE_MS)), PATIENCE_MS);
+    this.#join(key, waiter);
     isDelayed = true;
+    return promise;
+  }
+
+  /** A call that has begun is never refused, so this wait has no error. */
+  #waitToContinue(name: string, signal: AbortSignal): Promise<void> {
+    const { promise, resolve } = Promise.withResolvers<void>();
+    const end = (): void => {
+      signal.removeEventListener("abort", end);
+      this.#leave(name, waiter);
+      resolve();
+    };
+    const waiter: Waiter = { kind: undefined, isGone: () => signal.aborted, end };
+    signal.addEventListener("abort", end);
+    this.#join(name, waiter);
     return promise;
   }
 
@@ -133,14 +153,17 @@ class Account {
       const [waiter] = queue;
       if (waiter === undefined) continue;
       if (waiter.isGone()) waiter.end(new GodwitError("cancelled", "the client went away"));
-      else if (!this.#hasRoom(waiter.kind)) continue;
-      else if (this.#dueInMs() <= 0) waiter.end();
-      else {
-        this.#timer = setTimeout(() => this.admit(), Math.ceil(this.#dueInMs()));
-        return;
-      }
+      else if (waiter.kind !== undefined && !this.#hasRoom(waiter.kind)) continue;
+      else if (this.#dueInMs() > 0) return this.#admitLater();
+      else waiter.end();
       if (this.#queues.delete(key)) this.#queues.set(key, queue);
+      // The work that an open call does now has to be charged before the next one is let in.
+      if (waiter.kind === undefined) return this.#admitLater();
     }
+  }
+
+  #admitLater(): void {
+    this.#timer = setTimeout(() => this.admit(), Math.max(0, Math.ceil(this.#dueInMs())));
   }
 
   rejectAll(error: GodwitError): void {
@@ -186,13 +209,8 @@ export class CallLimiter {
    * @param isGone tells whether the client has stopped waiting
    * @throws GodwitError `exhausted` when the call has waited for a minute
    */
-  async enter(who: Who, isStream: boolean, isGone: () => boolean): Promise<Disposable | undefined> {
+  async enter(who: Who, isStream: boolean, isGone: () => boolean): Promise<OpenCall | undefined> {
     return await this.#accountOf(who)?.enter(who.name, isStream ? "openStreams" : "openCalls", isGone);
-  }
-
-  /** Counts work that was larger than a call usually is. The project's next calls wait for it. */
-  charge(who: Who, calls: number): void {
-    if (calls > 0) this.#accountOf(who)?.charge(calls);
   }
 
   /** Call this as time passes, because limits may have been raised and clients may have left. */

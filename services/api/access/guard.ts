@@ -11,6 +11,7 @@ import type { LeaderGate } from "../leader-gate.ts";
 import { aboutOf } from "../audit/about.ts";
 import type { AuditWriter } from "../audit/writer.ts";
 import { type CallLimiter, weightOf } from "./call-limiter.ts";
+import { withMeter } from "./call-meter.ts";
 import type { Caller, Callers } from "./callers.ts";
 import { type CallName, isAudited, type Need, needOf } from "./policy.ts";
 import { lacking, withScope } from "./scope.ts";
@@ -72,10 +73,10 @@ export class Guard {
     using _ = callers.watch(caller);
     try {
       const { requestStream, responseStream } = GodwitService[name];
-      using _turn = await limiter.enter(caller, requestStream || responseStream, () => call.cancelled);
+      using meter = await limiter.enter(caller, requestStream || responseStream, () => call.cancelled);
       caller.revoked.signal.throwIfAborted();
-      const answer = await this.#checked(name, caller, request, work);
-      limiter.charge(caller, weightOf(answer));
+      const answer = await withMeter(meter, () => this.#checked(name, caller, request, work));
+      meter?.charge(weightOf(answer));
       return answer;
     } catch (error) {
       result = GodwitError.from(error).code;

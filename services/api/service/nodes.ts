@@ -16,6 +16,7 @@ import { GodwitError } from "../../../shared/error.ts";
 import { agentUser } from "../../../proto/contract/subjects.ts";
 import { projectOfSpec } from "../../../proto/contract/rights.ts";
 import { type LogServer, type Scheduler, someOf } from "../../../scheduler/mod.ts";
+import { inTurn } from "../access/call-meter.ts";
 import { may, sight } from "../access/scope.ts";
 import { findNode, projectOfContainer } from "../find.ts";
 import type { LeaderGate } from "../leader-gate.ts";
@@ -61,6 +62,10 @@ export class NodeService {
       }
     }
     const servers = await this.#servers();
+    return await inTurn(signal, () => this.#statusOf(servers, doubts));
+  }
+
+  #statusOf(servers: readonly LogServer[], doubts: readonly string[]): ClusterStatus {
     const status = this.#scheduler.status();
     const state = this.#scheduler.state();
     const nodes = Object.entries(state.nodes);
