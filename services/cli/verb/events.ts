@@ -69,5 +69,7 @@ export async function events(options: EventsOptions): Promise<void> {
       }
     },
   );
-  if (isArray) await write(process.stdout, parts.length === 0 ? "[]\n" : `[\n${parts.join(",\n")}\n]\n`);
+  if (!isArray) return;
+  for (const [at, part] of parts.entries()) await write(process.stdout, `${at === 0 ? "[" : ","}\n${part}`);
+  await write(process.stdout, parts.length === 0 ? "[]\n" : "\n]\n");
 }
