@@ -14,6 +14,8 @@ import type { SnapshotSaved } from "./snapshots.ts";
 
 const MIB = 1024 ** 2;
 
+const cancelled = (): GodwitError => new GodwitError("cancelled", "the scheduler is shutting down");
+
 export interface SnapshotThreadOptions {
   /** Connection options as plain data, because the thread opens its own connection. */
   readonly settings: NodeConnectionOptions;
@@ -31,7 +33,7 @@ export type FromSnapshotThread =
 export const snapshotThread =
   (options: SnapshotThreadOptions, logger: Pick<Logger, "warn">): MakeSnapshot =>
   async (sequence, signal) => {
-    signal.throwIfAborted();
+    if (signal.aborted) throw cancelled();
     const worker = new Worker(new URL("snapshot-program.ts", import.meta.url), {
       name: "snapshot",
       workerData: { ...options, sequence },
@@ -44,7 +46,7 @@ export const snapshotThread =
       else answer.reject(new GodwitError(message.code, message.message));
     });
     worker.on("error", (error) => answer.reject(error));
-    const giveUp = (): void => answer.reject(new GodwitError("cancelled", "the scheduler is shutting down"));
+    const giveUp = (): void => answer.reject(cancelled());
     signal.addEventListener("abort", giveUp, { once: true });
     const ended = once(worker, "exit").then(() =>
       answer.reject(new GodwitError("internal", "the snapshot thread ended without a result")),

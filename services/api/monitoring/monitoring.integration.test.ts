@@ -124,6 +124,7 @@ test("a move is counted and traced, and containers are summed by project and ser
   const metrics = await scrape();
   expect(metrics).toContain("godwit_move_blackout_seconds_count 1");
   expect(metrics).not.toContain("forged");
+  await expect.poll(scrape).toMatch(/^godwit_events_lag_seconds 0$.*^godwit_events_unstored 0$/ms);
 
   await expect.poll(() => collector.got.length).toBe(1);
   const { resourceSpans } = JSON.parse(collector.got[0]?.body ?? "") as {
