@@ -18,3 +18,6 @@ plugins:
   - local: [../node_modules/.bin/node, idempotency-plugin.ts]
     out: gen
     strategy: all
+  - local: [../node_modules/.bin/node, openapi-plugin.ts]
+    out: gen
+    strategy: all

@@ -87,3 +87,5 @@ export const CONTAINER_GONE_SUBJECT = "godwit.migration.held.gone";
 export const SCHEDULER_BEAT_SUBJECT = "godwit.scheduler.beat";
 /** Takes requests that only the leader answers. */
 export const SCHEDULER_LEADER_SUBJECT = "godwit.scheduler.leader";
+/** Takes the leader's questions about the tickets of one API; see services/api/access/tickets.ts. */
+export const ticketSubject = (issuer: string): string => `godwit.scheduler.ticket.${issuer}`;

@@ -1,12 +1,18 @@
 /**
  * Opens the sockets that the API listens on: unix sockets that only their owner may open, and
- * TCP with TLS.
+ * TCP with TLS. Each of them takes both gRPC and HTTP.
  */
 
 import { lstatSync } from "node:fs";
 import { chmod, lstat, mkdir, readFile, rm } from "node:fs/promises";
 import { once } from "node:events";
-import { type AddressInfo, connect, type Server as NetServer, type Socket } from "node:net";
+import {
+  type AddressInfo,
+  connect,
+  createServer as createPlainServer,
+  type Server as NetServer,
+  type Socket,
+} from "node:net";
 import { createServer } from "node:tls";
 import { dirname } from "node:path";
 import { ServerCredentials, type Server } from "@grpc/grpc-js";
@@ -14,34 +20,53 @@ import { GodwitError, messageOf } from "../../shared/error.ts";
 import type { ListenAddress, TlsFiles } from "./config.ts";
 import { turnAway } from "./expired-client.ts";
 
-/** Binds `server` to `address`. Returns the address as clients write it, with the real port where 0 was asked for. */
+const HTTP2_WORD = "PRI";
+
+/** The two servers that share each of the API's addresses. */
+export interface Protocols {
+  readonly grpc: Server;
+  readonly http: (socket: Socket) => void;
+}
+
+/** Listens on `address`. Returns the address as clients write it, with the real port where 0 was asked for. */
 export async function bind(
-  server: Server,
+  { grpc, http }: Protocols,
   address: ListenAddress,
   tls: TlsFiles | undefined,
   stack: DisposableStack,
 ): Promise<string> {
+  const injector = grpc.createConnectionInjector(ServerCredentials.createInsecure());
+  const take: Take = (socket, isGrpc) => (isGrpc ? injector.injectConnection(socket) : http(socket));
   if (address.kind === "unix") {
-    await makeRoom(address.path);
-    const target = `unix:${address.path}`;
-    await bindTarget(server, target, ServerCredentials.createInsecure());
+    const target = await listenOn(plainServer(take), address, stack);
     await chmod(address.path, 0o600);
     return target;
   }
-  if (tls !== undefined) return await listenOn(await tlsServer(server, tls), address, stack);
-  return targetOf({
-    ...address,
-    port: await bindTarget(server, targetOf(address), ServerCredentials.createInsecure()),
-  });
+  if (tls !== undefined) return await listenOn(await tlsServer(take, tls), address, stack);
+  if (address.host !== "localhost") return await listenOn(plainServer(take), address, stack);
+  // Clients take the name for either of its addresses, but a machine may have no IPv6.
+  const first = plainServer(take);
+  await listenOn(first, { ...address, host: "127.0.0.1" }, stack);
+  const { port } = first.address() as AddressInfo;
+  await listenOn(plainServer(take), { ...address, host: "::1", port }, stack).catch(() => undefined);
+  return targetOf({ ...address, port });
 }
 
-function bindTarget(server: Server, target: string, credentials: ServerCredentials): Promise<number> {
-  const { promise, resolve, reject } = Promise.withResolvers<number>();
-  server.bindAsync(target, credentials, (error, port) => {
-    if (error === null) resolve(port);
-    else reject(new GodwitError("invalid", `cannot listen on ${target}: ${error.message}`, { cause: error }));
-  });
-  return promise;
+type Take = (socket: Socket, isGrpc: boolean) => void;
+
+const plainServer = (take: Take): NetServer =>
+  createPlainServer({ noDelay: true }, (socket) => byFirstWord(socket, take));
+
+/** Where no handshake has named a protocol, a gRPC client is known by the first word of HTTP/2. */
+function byFirstWord(socket: Socket, take: Take): void {
+  const onReadable = (): void => {
+    const word = socket.read(HTTP2_WORD.length) as Buffer | null;
+    if (word === null) return;
+    if (word.length < HTTP2_WORD.length) return void socket.destroy();
+    socket.off("readable", onReadable).unshift(word);
+    take(socket, word.toString() === HTTP2_WORD);
+  };
+  socket.on("error", () => socket.destroy()).on("readable", onReadable);
 }
 
 export async function readTls(tls: TlsFiles): Promise<{ ca: Buffer; key: Buffer; cert: Buffer }> {
@@ -61,17 +86,22 @@ export async function readTls(tls: TlsFiles): Promise<{ ca: Buffer; key: Buffer;
  * A client with a token has no certificate, but one that shows a certificate must have it from the authority. grpc-js
  * cannot tell these cases apart, so it gets the connections after the handshake.
  */
-async function tlsServer(server: Server, tls: TlsFiles): Promise<NetServer> {
-  const injector = server.createConnectionInjector(ServerCredentials.createInsecure());
+async function tlsServer(take: Take, tls: TlsFiles): Promise<NetServer> {
+  const offeredOnlyHttp2 = new WeakSet<Socket>();
   const options = {
     ...(await readTls(tls)),
     requestCert: true,
     rejectUnauthorized: false,
-    ALPNProtocols: ["h2"],
+    // grpc-js cannot share a connection, so the handshake decides: gRPC clients do not offer HTTP/1.1, and others do.
+    ALPNCallback(this: Socket, { protocols }: { protocols: string[] }) {
+      if (protocols.includes("h2") && !protocols.includes("http/1.1")) offeredOnlyHttp2.add(this);
+      return ["h2", "http/1.1"].find((one) => protocols.includes(one));
+    },
   };
   return createServer({ ...options, noDelay: true }, (socket) => {
-    if (socket.authorized || socket.getPeerX509Certificate() === undefined) injector.injectConnection(socket);
-    else turnAway(socket);
+    if (!socket.authorized && socket.getPeerX509Certificate() !== undefined) turnAway(socket);
+    else if (socket.alpnProtocol === false) byFirstWord(socket, take);
+    else take(socket, offeredOnlyHttp2.has(socket));
   });
 }
 

@@ -1,16 +1,19 @@
-/** The gRPC server in front of a scheduler: the public API, health checks and reflection. */
+/** The gRPC server in front of a scheduler: the public API, also over HTTP, health checks and reflection. */
 
+import { join } from "node:path";
 import { Server } from "@grpc/grpc-js";
 import { HealthImplementation } from "grpc-health-check";
 import type { NatsConnection } from "@nats-io/transport-node";
 import type { Logger } from "pino";
 import { GodwitError } from "../../shared/error.ts";
 import { LoginService } from "../../proto/gen/godwit/v1/login.ts";
+import { MAX_REQUEST_BYTES } from "../../proto/contract/request-size.ts";
 import type { Scheduler } from "../../scheduler/mod.ts";
 import { Repository } from "./backup/repository.ts";
 import { Calls } from "./calls.ts";
 import type { BackupConfig, ListenAddress, TlsFiles } from "./config.ts";
 import { ProjectImports } from "./image/project-imports.ts";
+import { HttpFront } from "./http/front.ts";
 import { ImageRemoval } from "./image/image-removal.ts";
 import { LayerLedger, type LayerObjects } from "./image/layer-ledger.ts";
 import type { PieceSource } from "./image/serve-pieces.ts";
@@ -26,6 +29,7 @@ import { CallLimiter, type OnLimited } from "./access/call-limiter.ts";
 import { Callers, type Door } from "./access/callers.ts";
 import { Guard } from "./access/guard.ts";
 import type { Provider } from "./access/provider.ts";
+import { Tickets } from "./access/tickets.ts";
 import { UsageSamples } from "./monitoring/usage-samples.ts";
 import { serveSecrets } from "./secrets/serve-secrets.ts";
 import { AccessService, accessHandlers } from "./service/access.ts";
@@ -86,8 +90,6 @@ export interface Api extends AsyncDisposable {
   setServing(serving: boolean): void;
 }
 
-/** Largest size of a request. Archives and input come in pieces. */
-const MAX_REQUEST_BYTES = 4 * 2 ** 20;
 /** How long a stop waits for calls that are nearly done, in milliseconds. */
 const DRAIN_MS = 2_000;
 /** How long a stop waits for the last answer to go out, in milliseconds. */
@@ -126,8 +128,10 @@ export async function startApi(options: ApiOptions): Promise<Api> {
     nats: () => connection.info?.version ?? "",
   });
   const { onCall = () => undefined, provider, sealKey } = options;
+  using stack = new DisposableStack();
+  const tickets = stack.use(new Tickets(connection));
   const callers = new Callers({
-    ...{ scheduler, gate, provider, nowMs },
+    ...{ scheduler, gate, provider, tickets, nowMs },
     onRefused: (from, { code, message }) => {
       logger.warn({ from, reason: message }, "a caller was refused");
       onCall("unknown", code, 0);
@@ -149,7 +153,6 @@ export async function startApi(options: ApiOptions): Promise<Api> {
     onEnded: onCall,
   });
   const calls = new Calls(logger, stopping.signal, gate, guard);
-  using stack = new DisposableStack();
   const samples = stack.use(new UsageSamples(scheduler, nowMs));
   const overview = new OverviewService(scheduler);
   stack.use(setInterval(() => callers.review(), REVIEW_MS));
@@ -229,11 +232,20 @@ export async function startApi(options: ApiOptions): Promise<Api> {
     return server;
   };
 
-  const addresses: string[] = [];
-  for (const address of options.listen) {
+  // The HTTP thread calls the API on a unix socket, so it gets one if the configuration has none.
+  const inRun = (name: string): string => join(options.dataDir, "run", name);
+  const named = options.listen.find((address) => address.kind === "unix");
+  const socket = named ?? { kind: "unix", path: inRun("grpc.sock") };
+  const place = { api: `unix:${socket.path}`, caFile: options.tls?.caFile };
+  const front = new HttpFront({ ...place, socket: inRun("http.sock") }, tickets, logger);
+  const open = (address: ListenAddress): Promise<string> => {
     const door = address.kind === "tcp" && options.tls !== undefined ? "tls" : "local";
-    addresses.push(await bind(servers.get(door) ?? serverFor(door), address, options.tls, stack));
-  }
+    const grpc = servers.get(door) ?? serverFor(door);
+    return bind({ grpc, http: (client) => front.take(client) }, address, options.tls, stack);
+  };
+  if (named === undefined) await open(socket);
+  const addresses: string[] = [];
+  for (const address of options.listen) addresses.push(await open(address));
   logger.info({ addresses }, "the API listens");
   const collecting = images.collectUnused(stopping.signal).catch((error: unknown) => {
     logger.error({ err: error }, "unused layers are no longer deleted; the next start deletes them");
@@ -256,7 +268,7 @@ export async function startApi(options: ApiOptions): Promise<Api> {
         servers.values(),
         (server) => new Promise((done) => server.tryShutdown(done)),
       );
-      void Promise.all(closing).then(() => resolve());
+      void Promise.all([...closing, front.closed()]).then(() => resolve());
       stopping.abort(new GodwitError("unavailable", "the API is stopping"));
       const timer = setTimeout(resolve, DRAIN_MS);
       // Clients keep idle connections open, so the stop does not wait for these, but only for the last answer
@@ -265,7 +277,7 @@ export async function startApi(options: ApiOptions): Promise<Api> {
       await drained;
       clearTimeout(timer);
       owned.dispose();
-      await Promise.all([collecting, scheduling, audit.flushed()]);
+      await Promise.all([collecting, scheduling, audit.flushed(), front[Symbol.asyncDispose]()]);
       await gate.watching;
     },
   };

@@ -3,16 +3,13 @@
  * only the calls that reach the API.
  */
 
-import { getPriority, setPriority } from "node:os";
 import { parentPort, workerData } from "node:worker_threads";
 
+import { lowerThreadPriority } from "../../shared/daemon/thread-priority.ts";
 import { messageOf } from "../../shared/error.ts";
 import { type UiOptions, uiServer } from "../web/server.ts";
 import type { ListenAddress } from "./config.ts";
 import { listenOn } from "./listen.ts";
-
-const NICER_BY = 5;
-const NICEST = 19;
 
 export interface WebUiOrder extends UiOptions {
   readonly listen: ListenAddress;
@@ -25,8 +22,7 @@ export type FromWebUiThread =
 const tell = (message: FromWebUiThread): void => parentPort?.postMessage(message);
 const { listen, ...options } = workerData as WebUiOrder;
 
-// On Linux this concerns only the calling thread.
-setPriority(Math.min(getPriority() + NICER_BY, NICEST));
+lowerThreadPriority();
 try {
   const server = uiServer(options, (reason) => tell({ kind: "warning", reason }));
   // The server's sockets are closed when the thread is ended.

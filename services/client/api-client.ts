@@ -111,20 +111,21 @@ export class ApiClient implements Disposable {
     return definitionOf(method).responseDeserialize(await this.callEncoded(method, request, patienceMs));
   }
 
-  /** Like `call`, but returns the answer undecoded. */
+  /** Like `call`, but returns the answer undecoded. The signal cancels the call. */
   async callEncoded<M extends UnaryName>(
     method: M,
     request: RequestOf<M>,
     patienceMs = PATIENCE_MS,
+    { metadata = requestMetadata(), signal }: { metadata?: Metadata; signal?: AbortSignal } = {},
   ): Promise<Buffer> {
-    const metadata = requestMetadata();
     const giveUpMs = performance.now() + patienceMs;
     /** True once an earlier attempt may have succeeded although its answer never arrived. */
     let ambiguous = false;
     let unanswered = 0;
     for (;;) {
+      signal?.throwIfAborted();
       try {
-        return await this.#once(method, request, metadata, giveUpMs);
+        return await this.#once(method, request, metadata, giveUpMs, signal);
       } catch (error) {
         if (error instanceof LeftBehind) {
           if (!REPEATABLE.has(method))
@@ -190,6 +191,7 @@ export class ApiClient implements Disposable {
     request: RequestOf<M>,
     metadata: Metadata,
     giveUpMs: number,
+    signal: AbortSignal | undefined,
   ): Promise<Buffer> {
     const from = this.#endpoints[this.#at];
     const where = `the scheduler at ${from?.target ?? "its address"}`;
@@ -197,6 +199,7 @@ export class ApiClient implements Disposable {
     let isLeft = false;
     let isSilent = false;
     const { answer, cancel } = send(this.stub, method, request, metadata);
+    signal?.addEventListener("abort", cancel);
     const watch = setInterval(() => {
       // The kernel accepts connections for a paused process. Once the process has answered, keepalive notices
       // the pause.
@@ -220,6 +223,7 @@ export class ApiClient implements Disposable {
       throw error;
     } finally {
       clearInterval(watch);
+      signal?.removeEventListener("abort", cancel);
     }
   }
 

@@ -16,9 +16,10 @@ import type { Scheduler } from "../../../scheduler/mod.ts";
 import type { LeaderGate } from "../leader-gate.ts";
 import { ROLES } from "../membership/authority.ts";
 import { statusOf } from "../status.ts";
-import { refusalOf } from "./certificates.ts";
+import { type Identity, refusalOf } from "./certificates.ts";
 import { type Credential, credentialOfToken, type Standing, standingOf, subjectOf } from "./credential.ts";
 import type { Provider } from "./provider.ts";
+import { isTicket, type Tickets } from "./tickets.ts";
 
 /** The one who has made one call. */
 export interface Caller extends Standing {
@@ -39,7 +40,8 @@ export interface Caller extends Standing {
 export type Door = "local" | "tls";
 
 interface Options {
-  readonly scheduler: Pick<Scheduler, "access" | "state">;
+  readonly scheduler: Pick<Scheduler, "access" | "leads" | "schedulers" | "state">;
+  readonly tickets: Pick<Tickets, "certificateOf">;
   readonly gate: Pick<LeaderGate, "look">;
   readonly provider: Pick<Provider, "verify"> | undefined;
   readonly nowMs: () => number;
@@ -168,26 +170,38 @@ export class Callers {
     call: ServerInterceptingCallInterface,
     metadata: Metadata,
   ): Promise<Credential> {
-    const { provider, scheduler } = this.#options;
+    const { provider, tickets } = this.#options;
+    if (textOf(metadata, "godwit-for") !== undefined) this.#checkLeaderKnowsTokens();
     const header = textOf(metadata, "authorization");
     if (header !== undefined) {
       const token = /^Bearer (\S+)$/i.exec(header)?.[1] ?? "";
+      if (isTicket(token)) return this.#credentialOfCertificate(await tickets.certificateOf(token));
       const credential = credentialOfToken(token) ?? (await provider?.verify(token));
       if (credential !== undefined) return credential;
       throw new GodwitError("unauthenticated", "that is not a token; 'godwit token create' makes one");
     }
-    const { sslPeerCertificate: certificate } = call.getAuthContext();
     if (door === "local")
       return {
         kind: "root",
         name: call.getConnectionInfo().remoteAddress === undefined ? "root" : "loopback",
       };
+    return this.#credentialOfCertificate(call.getAuthContext().sslPeerCertificate);
+  }
+
+  /** The web UI and the HTTP thread follow a standby to the leader's socket, where version 0.1 takes anybody for root. */
+  #checkLeaderKnowsTokens(): void {
+    const { scheduler } = this.#options;
+    if (!scheduler.leads && scheduler.schedulers().some((one) => one.role === "leader" && !one.version))
+      throw new GodwitError("refused", "the leader runs version 0.1, which has no tokens; upgrade it first");
+  }
+
+  #credentialOfCertificate(certificate: Identity | undefined): Credential {
     if (certificate === undefined)
       throw new GodwitError(
         "unauthenticated",
-        "the API needs a token (GODWIT_TOKEN) or a certificate; 'godwit login' gets one",
+        "the API needs a token (GODWIT_TOKEN, or the header Authorization) or a certificate; 'godwit login' gets one",
       );
-    const refusal = refusalOf(certificate, scheduler.state());
+    const refusal = refusalOf(certificate, this.#options.scheduler.state());
     if (refusal !== undefined) throw new GodwitError("denied", refusal);
     const name = [certificate.subject.CN ?? ""].flat().join();
     return [certificate.subject.OU].flat().includes(ROLES.control)
@@ -196,7 +210,7 @@ export class Callers {
   }
 }
 
-/** The web UI's server names the browser's address. Any client could claim one, so the real peer is kept too. */
+/** The web UI's server and the HTTP thread name their client's address. Any client could claim one, so the real peer is kept too. */
 function originOf(call: ServerInterceptingCallInterface, metadata: Metadata): string {
   const peer = call.getConnectionInfo().remoteAddress ?? "socket";
   const claimed = textOf(metadata, "godwit-for") ?? "";

@@ -13,7 +13,9 @@ import { ROLES } from "../membership/authority.ts";
 
 const NATS_NAME = /^nats(-[a-z0-9-]+|[0-9]+)?$/;
 
-type Identity = Pick<PeerCertificate, "fingerprint256" | "subject"> & { readonly subjectaltname?: string };
+export type Identity = Pick<PeerCertificate, "fingerprint256" | "subject"> & {
+  readonly subjectaltname?: string;
+};
 
 /** Says why this certificate is not an operator's; undefined when it is. */
 export function refusalOf(

@@ -1,0 +1,146 @@
+/**
+ * Makes the gRPC call that an HTTP request stands for, as its caller and at the leader. The thread has no rights of its
+ * own, so the API checks, limits and records the call like any other.
+ */
+
+import { type DescMethod, fromBinary, type Message, toBinary } from "@bufbuild/protobuf";
+import { Code, ConnectError } from "@connectrpc/connect";
+import { Metadata, type MethodDefinition } from "@grpc/grpc-js";
+
+import { GodwitError, messageOf } from "../../../shared/error.ts";
+import { GodwitService } from "../../../proto/gen/godwit/v1/api.ts";
+import { apiAddress } from "../../client/address.ts";
+import { ApiClient, messagesOf, requestMetadata, untilWritable } from "../../client/api-client.ts";
+import { isCallFailure } from "../../client/call-failure.ts";
+import type { ApiPlace } from "../../web/session.ts";
+import type { CallName } from "../access/policy.ts";
+import { statusOf } from "../status.ts";
+
+/** The other end of an HTTP connection. */
+export interface Peer {
+  /** See access/tickets.ts. */
+  readonly ticket: string;
+  readonly hasCertificate: boolean;
+  /** It is empty for a unix socket. */
+  readonly address: string;
+  readonly isHttp2: boolean;
+}
+
+export function connectErrorOf(thrown: unknown): ConnectError {
+  if (thrown instanceof ConnectError) return thrown;
+  const { code, details, metadata } = isCallFailure(thrown) ? thrown : statusOf(GodwitError.from(thrown));
+  // Connect's codes have the numbers of gRPC's.
+  const error = new ConnectError(details, code as number as Code);
+  for (const [name, value] of Object.entries(metadata instanceof Metadata ? metadata.getMap() : {}))
+    if (name.startsWith("godwit-")) error.metadata.set(name, String(value));
+  if (error.code === Code.Unauthenticated) error.metadata.set("www-authenticate", "Bearer");
+  return error;
+}
+
+/** Only the token and the certificate say who is calling. Cookies are never read. */
+function tokenOf(headers: Headers, peer: Peer): string {
+  const header = headers.get("authorization");
+  if (header === null) {
+    // A browser shows its certificate for any page that asks it to.
+    if (!headers.has("origin") && !headers.has("sec-fetch-site")) return peer.ticket;
+    throw new GodwitError("unauthenticated", "a browser must send the header 'Authorization: Bearer TOKEN'");
+  }
+  const token = /^Bearer +([!-~]+)$/i.exec(header)?.[1];
+  if (token !== undefined) return token;
+  throw new GodwitError("unauthenticated", "the header Authorization must have the form 'Bearer TOKEN'");
+}
+
+function metadataOf(headers: Headers): Metadata {
+  const metadata = requestMetadata();
+  const id = headers.get("godwit-request");
+  if (id === null) return metadata;
+  if (!/^[0-9a-f]{16}$/.test(id))
+    throw new GodwitError("invalid", "the header Godwit-Request must be 16 hexadecimal digits in lower case");
+  metadata.set("godwit-request", id);
+  return metadata;
+}
+
+export class Forwarder implements Disposable {
+  readonly #method: DescMethod;
+  readonly #definition: MethodDefinition<unknown, unknown>;
+  readonly #api: ApiClient;
+  readonly #metadata: Metadata;
+  readonly #usesCertificate: boolean;
+
+  constructor(place: ApiPlace, peer: Peer, method: DescMethod, headers: Headers) {
+    const env = { GODWIT_TOKEN: tokenOf(headers, peer), GODWIT_TLS_CA: place.caFile };
+    this.#method = method;
+    this.#definition = GodwitService[method.localName as CallName] as MethodDefinition<unknown, unknown>;
+    this.#metadata = metadataOf(headers);
+    this.#usesCertificate = peer.hasCertificate && env.GODWIT_TOKEN === peer.ticket;
+    this.#api = new ApiClient([apiAddress(place.api, env)], env, peer.address);
+  }
+
+  /** Call this before a stream. It also refuses strangers. */
+  async findLeader(): Promise<void> {
+    await this.#api.findLeader().catch((error: unknown) => this.#fail(error));
+  }
+
+  async unary(request: Message, signal: AbortSignal): Promise<Message> {
+    try {
+      const name = this.#method.localName as "status";
+      const options = { metadata: this.#metadata, signal };
+      const answer = await this.#api.callEncoded(name, this.#decoded(request) as never, undefined, options);
+      return fromBinary(this.#method.output, answer);
+    } catch (error) {
+      return this.#fail(error, signal);
+    }
+  }
+
+  /** On the wire, each kind of streaming call is a stream in both directions. */
+  async *stream(
+    requests: AsyncIterable<Message> | Iterable<Message>,
+    signal: AbortSignal,
+  ): AsyncGenerator<Message> {
+    const { path, requestSerialize } = this.#definition;
+    const call = this.#api.stub.makeBidiStreamRequest(
+      path,
+      requestSerialize,
+      (bytes) => bytes,
+      this.#metadata,
+    );
+    const ended = new AbortController();
+    const send = async (): Promise<void> => {
+      for await (const request of requests) {
+        if (ended.signal.aborted) return;
+        if (!call.write(this.#decoded(request))) await untilWritable(call);
+      }
+      call.end();
+    };
+    // A broken body cancels the call. If it ended the call, the API would take half an upload for the whole.
+    send().catch((error: unknown) => ended.abort(error));
+    const until = AbortSignal.any([signal, ended.signal]);
+    try {
+      for await (const bytes of messagesOf(call, until)) yield fromBinary(this.#method.output, bytes);
+    } catch (error) {
+      this.#fail(error, until);
+    } finally {
+      ended.abort();
+    }
+  }
+
+  /** JSON allows more than the API's decoder does, such as numbers beyond 2^53 and unknown numbers of an enum. */
+  #decoded(request: Message): unknown {
+    try {
+      return this.#definition.requestDeserialize(Buffer.from(toBinary(this.#method.input, request)));
+    } catch (cause) {
+      throw new GodwitError("invalid", `cannot decode ${request.$typeName}: ${messageOf(cause)}`, { cause });
+    }
+  }
+
+  #fail(thrown: unknown, signal?: AbortSignal): never {
+    const error = connectErrorOf(signal?.aborted === true ? signal.reason : thrown);
+    if (error.code !== Code.Unauthenticated || !this.#usesCertificate) throw error;
+    const why = "the leader runs an earlier version, to which a certificate cannot be passed on";
+    throw connectErrorOf(new GodwitError("unavailable", `${why}; use a token until it is upgraded`));
+  }
+
+  [Symbol.dispose](): void {
+    this.#api[Symbol.dispose]();
+  }
+}
