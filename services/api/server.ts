@@ -243,7 +243,10 @@ export async function startApi(options: ApiOptions): Promise<Api> {
     const grpc = servers.get(door) ?? serverFor(door);
     return bind({ grpc, http: (client) => front.take(client) }, address, options.tls, stack);
   };
-  if (named === undefined) await open(socket);
+  if (named === undefined)
+    await open(socket).catch((err: unknown) =>
+      logger.error({ err }, "HTTP calls will fail; add a unix socket to listen"),
+    );
   const addresses: string[] = [];
   for (const address of options.listen) addresses.push(await open(address));
   logger.info({ addresses }, "the API listens");

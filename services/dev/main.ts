@@ -16,7 +16,7 @@ import { announced, createUiToken, listNodes } from "./api.ts";
 import { DevCluster } from "./cluster.ts";
 import { devDown } from "./down.ts";
 import { enterHostOrExit } from "./enter.ts";
-import { uiAddress } from "./web-relay.ts";
+import { httpAddress, uiAddress } from "./web-relay.ts";
 import { markerPath } from "./plan.ts";
 import { canonicalDataDir } from "./record.ts";
 import { DEFAULT_DATA_DIR, devUp } from "./up.ts";
@@ -106,11 +106,12 @@ async function up(args: string[]): Promise<void> {
   });
   const where = cluster.dataDir === DEFAULT_DATA_DIR ? "" : ` --data ${cluster.dataDir}`;
   const [first] = cluster.nodes;
-  const webUi = uiAddress(cluster.dataDir);
+  const [webUi, http] = [uiAddress(cluster.dataDir), httpAddress(cluster.dataDir)];
   process.stdout.write(
     [
       `The cluster is up with ${cluster.nodes.length === 1 ? "1 host" : `${cluster.nodes.length} hosts`}: ${cluster.nodes.map(({ name }) => name).join(", ")}.`,
       `  API    ${cluster.api}`,
+      ...(http === undefined ? [] : [`  HTTP   ${http}`]),
       ...(webUi === undefined ? [] : [`  web UI ${webUi}#token=${await createUiToken(cluster.api)}`]),
       `  logs   ${cluster.dataDir}/logs`,
       "Next steps:",

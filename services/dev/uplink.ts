@@ -18,7 +18,7 @@ import { messageOf } from "../../shared/error.ts";
 import { lastHostPortOf } from "../../proto/contract/network.ts";
 import { changesOf, listContainers } from "./api.ts";
 import { routeOutwards } from "./ip.ts";
-import { relayUi } from "./web-relay.ts";
+import { relayToApis } from "./web-relay.ts";
 import { type ClusterPlan, planCluster, UPLINK_CIDR, UPLINK_READY } from "./plan.ts";
 import { readRecord } from "./record.ts";
 
@@ -103,7 +103,7 @@ if (record === undefined) throw new Error("the cluster is down");
 const plan = planCluster(record.dataDir, record.nodeCount, record.schedulerCount);
 await startSlirp(plan);
 await routeOutwards(plan);
-await relayUi(plan);
+await relayToApis(plan);
 say(UPLINK_READY);
 const open = new Map<string, number | undefined>();
 for (let fault = ""; ; await delay(AGAIN_MS))

@@ -1,4 +1,7 @@
-/** Makes the web UI answer on this machine's localhost. The APIs that serve it are in a network namespace of their own. */
+/**
+ * Makes the web UI and the API's HTTP routes answer on this machine's localhost. The APIs that serve them are in a network
+ * namespace of their own.
+ */
 
 import { once } from "node:events";
 import { readFileSync, writeFileSync } from "node:fs";
@@ -9,37 +12,59 @@ import { pipeline } from "node:stream";
 import type { ClusterPlan } from "./plan.ts";
 import { PORTS } from "../../proto/contract/ports.ts";
 
-const addressFile = (dataDir: string): string => join(dataDir, "run", "page-address");
+type AddressFile = "page-address" | "http-address";
+
+/**
+ * Every user of this machine can reach localhost, and the API's socket takes a gRPC client for root. After an empty line,
+ * which HTTP/1.1 ignores, a connection can only be HTTP, and that always needs a token.
+ */
+const ONLY_HTTP = "\r\n";
 
 /** Returns undefined for a cluster without an uplink. */
-export function uiAddress(dataDir: string): string | undefined {
+function addressIn(dataDir: string, file: AddressFile): string | undefined {
   try {
-    return readFileSync(addressFile(dataDir), "utf8");
+    return readFileSync(join(dataDir, "run", file), "utf8");
   } catch {
     return undefined;
   }
 }
 
-function relay(browser: Socket, [path, ...others]: readonly string[]): void {
-  if (path === undefined) return void browser.destroy();
+export const uiAddress = (dataDir: string): string | undefined => addressIn(dataDir, "page-address");
+export const httpAddress = (dataDir: string): string | undefined => addressIn(dataDir, "http-address");
+
+function relay(client: Socket, [path, ...others]: readonly string[], prefix: string): void {
+  if (path === undefined) return void client.destroy();
   const api = connect(path);
-  const tryNext = (): void => relay(browser, others);
+  const tryNext = (): void => relay(client, others, prefix);
   api.once("error", tryNext).once("connect", () => {
-    api.off("error", tryNext);
-    pipeline(browser, api, browser, () => [browser, api].forEach((socket) => socket.destroy()));
+    api.off("error", tryNext).write(prefix);
+    pipeline(client, api, client, () => [client, api].forEach((socket) => socket.destroy()));
   });
 }
 
-export async function relayUi({ dataDir, schedulers }: ClusterPlan): Promise<void> {
-  const paths = schedulers.map(({ uiSocketPath }) => uiSocketPath);
-  const server = createServer({ noDelay: true }, (browser) =>
-    relay(
-      browser.on("error", () => browser.destroy()),
-      paths,
-    ),
+export async function relayToApis({ dataDir, schedulers }: ClusterPlan): Promise<void> {
+  const open = async (file: AddressFile, usualPort: number, paths: string[], prefix = ""): Promise<void> => {
+    const server = createServer({ noDelay: true }, (client) =>
+      relay(
+        client.on("error", () => client.destroy()),
+        paths,
+        prefix,
+      ),
+    );
+    const listen = (port: number): Promise<unknown> => once(server.listen(port, "127.0.0.1"), "listening");
+    // Another cluster may have the usual port.
+    await listen(Number(URL.parse(addressIn(dataDir, file) ?? "")?.port ?? usualPort)).catch(() => listen(0));
+    writeFileSync(join(dataDir, "run", file), `http://127.0.0.1:${(server.address() as AddressInfo).port}/`);
+  };
+  await open(
+    "page-address",
+    PORTS.webUi,
+    schedulers.map(({ uiSocketPath }) => uiSocketPath),
   );
-  const listen = (port: number): Promise<unknown> => once(server.listen(port, "127.0.0.1"), "listening");
-  // Another cluster may have the usual port.
-  await listen(Number(URL.parse(uiAddress(dataDir) ?? "")?.port ?? PORTS.webUi)).catch(() => listen(0));
-  writeFileSync(addressFile(dataDir), `http://127.0.0.1:${(server.address() as AddressInfo).port}/`);
+  await open(
+    "http-address",
+    PORTS.api,
+    schedulers.map(({ socketPath }) => socketPath),
+    ONLY_HTTP,
+  );
 }

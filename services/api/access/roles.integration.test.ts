@@ -9,6 +9,7 @@ import { get } from "node:https";
 import { Client, credentials, Metadata, type ServiceError } from "@grpc/grpc-js";
 import { afterAll, beforeAll, expect, test } from "vitest";
 
+import { ExecExit } from "../../../proto/gen/godwit/v1/agent.ts";
 import { GodwitService } from "../../../proto/gen/godwit/v1/api.ts";
 import { READING_CALLS } from "../../../proto/gen/godwit/v1/idempotency.ts";
 import { ServiceSpec } from "../../../proto/gen/godwit/v1/service.ts";
@@ -17,6 +18,8 @@ import { NatsServer } from "../../../test/support/nats-server.ts";
 import { SimulatedAgent } from "../../../scheduler/testing/simulated-agent.ts";
 import { tarOf } from "../image/testing/archives.ts";
 import { ApiCluster } from "../testing/api-cluster.ts";
+import { checkAnswer, HttpClient, jsonRequest } from "../testing/http-client.ts";
+import { serveExec, serveLogs } from "../testing/scripted-sessions.ts";
 import { UI_CALLS } from "../../web/protocol.ts";
 import { UiClient } from "../../web/testing/ui-client.ts";
 import { type SecuredApi, startSecuredApi } from "../testing/secured-api.ts";
@@ -69,6 +72,15 @@ beforeAll(async () => {
   api = await startSecuredApi(cluster);
   await cluster.importTar("base", await tarOf([{ name: "bin/app", content: "app" }]));
   const { root } = api;
+  cluster.stack.use(
+    serveLogs(
+      cluster,
+      () => "o 2026-01-01T00:00:00.000Z shop-output\n",
+      100,
+      () => "done",
+    ),
+  );
+  cluster.stack.use(serveExec(cluster, "n2", (_, send) => send({ $case: "exit", value: ExecExit.create() })));
   for (const team of TEAMS) {
     await root.setProject({ name: team, containers: 100, callRate: 0 });
     await root.run({ spec: { ...spec(`${team}-web`, team), node: "n1" } });
@@ -255,6 +267,23 @@ async function attempt(
   }
 }
 
+/** Each answer, also an error, is checked against the OpenAPI document. */
+async function attemptOverHttp(
+  http: HttpClient,
+  call: CallName,
+  role: string,
+): Promise<{ verdict: string; text: string }> {
+  const request = jsonRequest(call, await requestOf(call));
+  const firstOnly = call.startsWith("watch");
+  const { headers, json, status } = await http.call(call, request, { token: tokens.get(role), firstOnly });
+  checkAnswer(call, status, json);
+  const error = status === 200 ? [json].flat().at(-1)?.error : json;
+  if (typeof error !== "object") return { verdict: "yes", text: JSON.stringify(json) };
+  expect(error.code, `${call} as ${role} over HTTP: ${error.message}`).not.toMatch(/unknown|internal/);
+  expect(error.message).not.toMatch(/cannot decode/);
+  return { verdict: verdictOf(String(headers["godwit-code"]), error.message), text: "" };
+}
+
 async function attemptOnPage(call: CallName, role: string): Promise<string> {
   using page = await UiClient.open(`wss://${api.page}/calls`, tokens.get(role), {
     ca: readFileSync(api.caFile),
@@ -283,7 +312,9 @@ test("every call and route answers each role as docs/rights.md says, and every c
     name,
   );
   cluster.stack.defer(() => client.close());
+  const http = cluster.stack.use(new HttpClient(api.address, { ca: readFileSync(api.caFile) }));
   const rows: string[][] = [];
+  let afterNumber = 0;
   for (const call of Object.keys(GodwitService) as CallName[]) {
     const verdicts: string[] = [];
     const isOnPage = (UI_CALLS as readonly string[]).includes(call);
@@ -297,14 +328,24 @@ test("every call and route answers each role as docs/rights.md says, and every c
         verdict === "yes"
       )
         expect(text, call).toContain(OF_SHOP);
+      const overHttp = await attemptOverHttp(http, call, role);
+      expect(overHttp.verdict, `${call} as ${role} over HTTP`).toBe(verdict);
+      if (role === "operator:blog") expect(overHttp.text, call).not.toContain(OF_SHOP);
       if (isOnPage) expect(await attemptOnPage(call, role), `${call} as ${role} on the page`).toBe(verdict);
       verdicts.push(verdict);
     }
-    const records = await Array.fromAsync(api.root.audit());
-    const isAudited = records.some((one) => one.call === call && one.who === "token:admin");
+    const records = await Array.fromAsync(api.root.audit({ afterNumber }));
+    afterNumber = Math.max(afterNumber, ...records.map(({ number }) => number));
+    const origins = records
+      .filter((one) => one.call === call && one.who === "token:admin")
+      .map(({ from }) => from);
+    const isAudited = origins.length > 0;
+    if (isAudited)
+      expect(origins, call).toEqual(["127.0.0.1", ...Array(isOnPage ? 2 : 1).fill("127.0.0.1 via socket")]);
     expect(isAudited || (READING_CALLS as readonly string[]).includes(call), `${call} is audited`).toBe(true);
-    const title = GodwitService[call].path.split("/").at(-1) ?? "";
-    rows.push([title, ...verdicts, isAudited ? "yes" : "", isOnPage ? "yes" : ""]);
+    const { path } = GodwitService[call];
+    const title = path.split("/").at(-1) ?? "";
+    rows.push([title, ...verdicts, isAudited ? "yes" : "", isOnPage ? "yes" : "", `\`POST ${path}\``]);
   }
   const routes = [
     "/",
@@ -327,7 +368,10 @@ test("every call and route answers each role as docs/rights.md says, and every c
 something of the project \`shop\`, or about the cluster. "hidden" means that the API answers as if the thing did not exist. Lists show only
 the caller's projects. [access.md](access.md) explains the roles.
 
-${table(["call", ...ROLES, "audited", "on the page"], rows)}
+${table(["call", ...ROLES, "audited", "on the page", "HTTP route"], rows)}
+
+Each role has tried each call twice, with gRPC and on its [HTTP route](http.md), with the same result. The API has one more route,
+\`GET /openapi.json\`, which answers anybody (status ${(await http.send("GET", "/openapi.json")).status}).
 
 The page makes its calls on the WebSocket \`/calls\`, with the same results. Its other routes have nothing of the cluster in them, and answer
 anybody. [Metrics](monitoring.md) have a port of their own.

@@ -7,6 +7,7 @@ import { codeToHttpStatus, errorToJson } from "@connectrpc/connect/protocol-conn
 
 import { GodwitError } from "../../../shared/error.ts";
 import { MAX_REQUEST_BYTES } from "../../../proto/contract/request-size.ts";
+import { connectErrorOf } from "./forward.ts";
 
 /** A misspelt field must not be ignored, and an exit code of 0 or an empty list must not be left out. */
 export const JSON_OPTIONS: Partial<JsonReadOptions & JsonWriteOptions> = {
@@ -14,10 +15,12 @@ export const JSON_OPTIONS: Partial<JsonReadOptions & JsonWriteOptions> = {
   alwaysEmitImplicit: true,
 };
 
-export const tooLarge = (what: string): GodwitError =>
-  new GodwitError(
-    "invalid",
-    `${what} is larger than ${MAX_REQUEST_BYTES / 2 ** 20} MiB; send archives and input in pieces, as application/jsonl`,
+export const tooLarge = (what: string): ConnectError =>
+  connectErrorOf(
+    new GodwitError(
+      "invalid",
+      `${what} is larger than ${MAX_REQUEST_BYTES / 2 ** 20} MiB; send archives and input in pieces, as application/jsonl`,
+    ),
   );
 
 /** Connect has such a limit too, but its status 429 would tell clients to try again. */

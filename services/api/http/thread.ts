@@ -45,7 +45,7 @@ function serveHttp2(socket: Socket, peer: Peer): void {
   );
   // Streams that are open continue when their session is closed.
   server.on("session", (session: ServerHttp2Session) => session.setTimeout(IDLE_MS, () => session.close()));
-  server.setTimeout(0).emit("connection", socket);
+  server.emit("connection", socket);
 }
 
 function greet(socket: Socket): void {

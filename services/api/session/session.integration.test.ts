@@ -1,22 +1,13 @@
 /** Tests exec and logs over the API. What agents say follows a script. */
 
-import { randomBytes } from "node:crypto";
 import { status } from "@grpc/grpc-js";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { execSubject, logsSubject } from "../../../proto/contract/subjects.ts";
-import {
-  ExecFrame,
-  ExecOpen,
-  ExecOpened,
-  LogChunk,
-  LogsOpen,
-  LogsOpened,
-} from "../../../proto/gen/godwit/v1/agent.ts";
 import type { ExecRequest, ExecResponse, LogsResponse } from "../../../proto/gen/godwit/v1/api.ts";
 import { MigrationMode } from "../../../proto/gen/godwit/v1/spec.ts";
 import { NatsServer } from "../../../test/support/nats-server.ts";
 import { SimulatedAgent } from "../../../scheduler/testing/simulated-agent.ts";
 import { tarOf } from "../image/testing/archives.ts";
+import { serveExec, serveLogs } from "../testing/scripted-sessions.ts";
 import { ApiCluster, ask, messages } from "../testing/api-cluster.ts";
 
 let cluster: ApiCluster;
@@ -30,38 +21,6 @@ beforeAll(async () => {
 afterAll(async () => {
   await cluster[Symbol.asyncDispose]();
 });
-
-/** An agent's exec service. `script` is called with each frame from the client. */
-function serveExec(
-  node: string,
-  script: (
-    frame: ExecFrame["frame"],
-    send: (frame: NonNullable<ExecFrame["frame"]>) => void,
-    open: ExecOpen,
-  ) => void,
-): Disposable {
-  const opens = cluster.connection.subscribe(execSubject(node), {
-    callback: (_, message) => {
-      const open = ExecOpen.decode(message.data);
-      const inputSubject = `test.input.${randomBytes(6).toString("hex")}`;
-      let sequence = 0;
-      const send = (frame: NonNullable<ExecFrame["frame"]>): void =>
-        cluster.connection.publish(
-          open.outputSubject,
-          ExecFrame.encode({ sequence: (sequence += 1), frame }).finish(),
-        );
-      inputs.push(
-        cluster.connection.subscribe(inputSubject, {
-          callback: (__, input) => script(ExecFrame.decode(input.data).frame, send, open),
-        }),
-      );
-      message.respond(ExecOpened.encode({ inputSubject, error: "", passing: false }).finish());
-      script(undefined, send, open);
-    },
-  });
-  const inputs = [opens];
-  return { [Symbol.dispose]: () => inputs.forEach((input) => input.unsubscribe()) };
-}
 
 function exec(
   nameOrId: string,
@@ -96,7 +55,7 @@ describe("exec", () => {
     let credit = 0;
     let sent = 0;
     let input = Buffer.alloc(0);
-    using _service = serveExec("n1", (frame, send) => {
+    using _service = serveExec(cluster, "n1", (frame, send) => {
       if (frame?.$case === "credit") credit += frame.value;
       if (frame?.$case === "stdin") input = Buffer.concat([input, frame.value]);
       if (frame?.$case !== "credit" && frame?.$case !== "stdinClosed") return;
@@ -136,7 +95,7 @@ describe("exec", () => {
       details: expect.stringContaining("agent of n1 is not connected"),
     });
     {
-      using _service = serveExec("n1", (frame, send) => {
+      using _service = serveExec(cluster, "n1", (frame, send) => {
         if (frame === undefined) send({ $case: "exit", value: { code: 127, error: "no such program" } });
       });
       expect(await Array.fromAsync(exec("shell", ["nope"]))).toMatchObject([
@@ -146,7 +105,7 @@ describe("exec", () => {
     }
     {
       const killed = Promise.withResolvers<void>();
-      using _service = serveExec("n1", (frame, send) => {
+      using _service = serveExec(cluster, "n1", (frame, send) => {
         if (frame === undefined) send({ $case: "stdout", value: Buffer.from("tick") });
         if (frame?.$case === "kill") killed.resolve();
       });
@@ -169,7 +128,7 @@ describe("exec", () => {
 
   test("ends with a clear error when the container moves", async () => {
     await cluster.run("shell", "n1");
-    using _service = serveExec("n1", (frame, send) => {
+    using _service = serveExec(cluster, "n1", (frame, send) => {
       if (frame === undefined) send({ $case: "stdout", value: Buffer.from("begun") });
     });
     const session = exec("shell", ["sleep"])[Symbol.asyncIterator]();
@@ -195,33 +154,6 @@ describe("exec", () => {
   });
 });
 
-/** Serves the log of one container on both nodes, as agents keep it: the same bytes wherever the container is. */
-function serveLogs(
-  text: () => string,
-  chunkBytes: number,
-  reason: (open: LogsOpen, node: string) => string | undefined,
-): Disposable {
-  const subscriptions = ["n1", "n2"].map((node) =>
-    cluster.connection.subscribe(logsSubject(node), {
-      callback: (_, message) => {
-        const open = LogsOpen.decode(message.data);
-        message.respond(LogsOpened.encode({ error: "", stopSubject: "" }).finish());
-        const send = (chunk: Partial<LogChunk>): void =>
-          cluster.connection.publish(
-            open.outputSubject,
-            LogChunk.encode(LogChunk.fromPartial(chunk)).finish(),
-          );
-        const data = Buffer.from(text());
-        for (let offset = open.fromOffset; offset < data.length; offset += chunkBytes)
-          send({ offset, data: data.subarray(offset, offset + chunkBytes) });
-        const why = reason(open, node);
-        if (why !== undefined) send({ offset: data.length, end: true, reason: why });
-      },
-    }),
-  );
-  return { [Symbol.dispose]: () => subscriptions.forEach((subscription) => subscription.unsubscribe()) };
-}
-
 const textOf = (parts: readonly LogsResponse[]): string =>
   parts.map((part) => `${part.stdout.toString()}${part.stderr.toString()}`).join("");
 
@@ -232,6 +164,7 @@ describe("logs", () => {
   test("are separated into stdout and stderr, with times on request", async () => {
     await cluster.run("writer", "n1");
     using _service = serveLogs(
+      cluster,
       () => [1, 2, 3].map(line).join(""),
       7,
       () => "done",
@@ -258,6 +191,7 @@ describe("logs", () => {
     await cluster.run("writer", "n1");
     let lines = 50;
     using _service = serveLogs(
+      cluster,
       () => Array.from({ length: lines }, (_, i) => line(i)).join(""),
       333,
       (_, node) => (node === "n1" ? "moved" : "done"),

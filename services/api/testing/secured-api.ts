@@ -8,6 +8,9 @@ import { promisify } from "node:util";
 import { pino } from "pino";
 
 import { parseGrant } from "../../../proto/contract/rights.ts";
+import { type Scheduler, startScheduler } from "../../../scheduler/mod.ts";
+import { freePort } from "../../../test/support/free-port.ts";
+import type { NatsServer } from "../../../test/support/nats-server.ts";
 import { runCommand } from "../../cli/testing/run-command.ts";
 import { connect, type Godwit } from "../../client/mod.ts";
 import { TestProvider } from "../../web/testing/provider.ts";
@@ -65,3 +68,34 @@ export async function startSecuredApi(cluster: ApiCluster) {
 }
 
 export type SecuredApi = Awaited<ReturnType<typeof startSecuredApi>>;
+
+/** Starts the scheduler s2 with an API that has only TLS, and lets it lead. The secured API then belongs to a standby. */
+export async function startOtherLeader(
+  cluster: ApiCluster,
+  server: NatsServer,
+  { caFile, folder }: Pick<SecuredApi, "caFile" | "folder">,
+): Promise<Scheduler> {
+  const [connection, logger, port] = [await server.connect(), pino({ level: "silent" }), await freePort()];
+  cluster.stack.defer(() => connection.close());
+  const scheduler = cluster.stack.use(
+    await startScheduler({
+      ...{ connection, logger, settings: server.settings, id: "s2", version: "1.2.3" },
+      addresses: [`127.0.0.1:${port}`],
+      leaderLeaseMs: 15_000,
+    }),
+  );
+  cluster.stack.use(
+    await startApi({
+      ...{ scheduler, connection, logger, maxImageBytes: 2 ** 30, version: "1.2.3" },
+      dataDir: join(cluster.folder, "s2"),
+      layers: await LayerStore.open(connection, 1),
+      listen: [{ kind: "tcp", host: "127.0.0.1", port }],
+      tls: { caFile, certFile: `${folder}/api.crt`, keyFile: `${folder}/api.key` },
+    }),
+  );
+  await scheduler.lead();
+  await cluster.until("s2 to lead", () =>
+    cluster.scheduler.schedulers().some(({ id, role }) => id === "s2" && role === "leader"),
+  );
+  return scheduler;
+}
