@@ -133,15 +133,18 @@ const REQUEST_ID = {
 };
 
 function operationOf(method: DescMethod): object {
-  const { idempotency, input, methodKind, name, output } = method;
+  const { idempotency, input, methodKind, name, output, parent } = method;
+  const isMain = parent.name === "Godwit";
   const sends = methodKind === "client_streaming" || methodKind === "bidi_streaming";
   const gets = methodKind === "server_streaming" || methodKind === "bidi_streaming";
   const answer = content(gets ? entryOf(output) : ofMessage(output), gets);
   return {
-    operationId: name,
+    operationId: isMain ? name : `${name}${parent.name}`,
+    ...(parent.name === "Login" && { security: [] }),
     tags: ["calls"],
     ...described(
       commentOf(method),
+      !isMain && commentOf(parent),
       idempotency === Level.NO_SIDE_EFFECTS && "It changes nothing.",
       (sends || gets) && LINES,
     ),
@@ -154,9 +157,9 @@ function operationOf(method: DescMethod): object {
   };
 }
 
-const service = registry.getService("godwit.v1.Godwit");
-if (service === undefined) throw new Error("the .proto files do not have the service godwit.v1.Godwit");
-const paths = service.methods.map((one) => [`/${service.typeName}/${one.name}`, { post: operationOf(one) }]);
+const paths = [...registry]
+  .flatMap((one) => (one.kind === "service" ? one.methods : []))
+  .map((one) => [`/${one.parent.typeName}/${one.name}`, { post: operationOf(one) }]);
 
 const document = {
   openapi: "3.1.0",

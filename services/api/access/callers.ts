@@ -210,7 +210,7 @@ export class Callers {
   }
 }
 
-/** The web UI's server and the HTTP thread name their client's address. Any client could claim one, so the real peer is kept too. */
+/** The web UI and the HTTP thread name their client's address. Anybody could claim one, so the real peer is kept too. */
 function originOf(call: ServerInterceptingCallInterface, metadata: Metadata): string {
   const peer = call.getConnectionInfo().remoteAddress ?? "socket";
   const claimed = textOf(metadata, "godwit-for") ?? "";

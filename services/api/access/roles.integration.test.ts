@@ -12,6 +12,7 @@ import { afterAll, beforeAll, expect, test } from "vitest";
 import { ExecExit } from "../../../proto/gen/godwit/v1/agent.ts";
 import { GodwitService } from "../../../proto/gen/godwit/v1/api.ts";
 import { READING_CALLS } from "../../../proto/gen/godwit/v1/idempotency.ts";
+import { LoginService } from "../../../proto/gen/godwit/v1/login.ts";
 import { ServiceSpec } from "../../../proto/gen/godwit/v1/service.ts";
 import { ContainerSpec } from "../../../proto/gen/godwit/v1/spec.ts";
 import { NatsServer } from "../../../test/support/nats-server.ts";
@@ -276,7 +277,7 @@ async function attemptOverHttp(
   const request = jsonRequest(call, await requestOf(call));
   const firstOnly = call.startsWith("watch");
   const { headers, json, status } = await http.call(call, request, { token: tokens.get(role), firstOnly });
-  checkAnswer(call, status, json);
+  checkAnswer(GodwitService[call].path, status, json);
   const error = status === 200 ? [json].flat().at(-1)?.error : json;
   if (typeof error !== "object") return { verdict: "yes", text: JSON.stringify(json) };
   expect(error.code, `${call} as ${role} over HTTP: ${error.message}`).not.toMatch(/unknown|internal/);
@@ -347,6 +348,28 @@ test("every call and route answers each role as docs/rights.md says, and every c
     const title = path.split("/").at(-1) ?? "";
     rows.push([title, ...verdicts, isAudited ? "yes" : "", isOnPage ? "yes" : "", `\`POST ${path}\``]);
   }
+  for (const [method, path] of [
+    ["POST", LoginService.describe.path],
+    ["GET", "/openapi.json"],
+  ] as const) {
+    const verdicts: string[] = [];
+    for (const role of ROLES) {
+      const isCall = method === "POST";
+      const { json, status } = await http.send(method, path, isCall ? "{}" : undefined, {
+        token: tokens.get(role),
+      });
+      if (isCall) checkAnswer(path, status, json);
+      expect(JSON.stringify(json), path).not.toContain(OF_SHOP);
+      verdicts.push(status === 200 ? "yes" : "no");
+    }
+    rows.push([
+      method === "POST" ? "Login.Describe" : "the OpenAPI document",
+      ...verdicts,
+      "",
+      "",
+      `\`${method} ${path}\``,
+    ]);
+  }
   const routes = [
     "/",
     "/style.css",
@@ -370,8 +393,7 @@ the caller's projects. [access.md](access.md) explains the roles.
 
 ${table(["call", ...ROLES, "audited", "on the page", "HTTP route"], rows)}
 
-Each role has tried each call twice, with gRPC and on its [HTTP route](http.md), with the same result. The API has one more route,
-\`GET /openapi.json\`, which answers anybody (status ${(await http.send("GET", "/openapi.json")).status}).
+Each role has tried each [HTTP route](http.md), and has got the same result as with gRPC.
 
 The page makes its calls on the WebSocket \`/calls\`, with the same results. Its other routes have nothing of the cluster in them, and answer
 anybody. [Metrics](monitoring.md) have a port of their own.

@@ -13,8 +13,12 @@ import { apiAddress } from "../../client/address.ts";
 import { ApiClient, messagesOf, requestMetadata, untilWritable } from "../../client/api-client.ts";
 import { isCallFailure } from "../../client/call-failure.ts";
 import type { ApiPlace } from "../../web/session.ts";
-import type { CallName } from "../access/policy.ts";
+
 import { statusOf } from "../status.ts";
+
+const LEADERS_CALLS = new Map(
+  Object.values(GodwitService).map((one) => [one.path as string, one as MethodDefinition<unknown, unknown>]),
+);
 
 /** The other end of an HTTP connection. */
 export interface Peer {
@@ -25,6 +29,8 @@ export interface Peer {
   readonly address: string;
   readonly isHttp2: boolean;
 }
+
+type Requests = AsyncIterable<Message> | Iterable<Message>;
 
 export function connectErrorOf(thrown: unknown): ConnectError {
   if (thrown instanceof ConnectError) return thrown;
@@ -62,7 +68,9 @@ function metadataOf(headers: Headers): Metadata {
 
 export class Forwarder implements Disposable {
   readonly #method: DescMethod;
-  readonly #definition: MethodDefinition<unknown, unknown>;
+  readonly #path: string;
+  /** It is undefined for the other services, which every scheduler answers by itself. */
+  readonly #definition: MethodDefinition<unknown, unknown> | undefined;
   readonly #api: ApiClient;
   readonly #metadata: Metadata;
   readonly #usesCertificate: boolean;
@@ -70,7 +78,8 @@ export class Forwarder implements Disposable {
   constructor(place: ApiPlace, peer: Peer, method: DescMethod, headers: Headers) {
     const env = { GODWIT_TOKEN: tokenOf(headers, peer), GODWIT_TLS_CA: place.caFile };
     this.#method = method;
-    this.#definition = GodwitService[method.localName as CallName] as MethodDefinition<unknown, unknown>;
+    this.#path = `/${method.parent.typeName}/${method.name}`;
+    this.#definition = LEADERS_CALLS.get(this.#path);
     this.#metadata = metadataOf(headers);
     this.#usesCertificate = peer.hasCertificate && env.GODWIT_TOKEN === peer.ticket;
     this.#api = new ApiClient([apiAddress(place.api, env)], env, peer.address);
@@ -82,33 +91,37 @@ export class Forwarder implements Disposable {
   }
 
   async unary(request: Message, signal: AbortSignal): Promise<Message> {
+    if (this.#definition === undefined) return await this.single([request], signal);
     try {
       const name = this.#method.localName as "status";
       const options = { metadata: this.#metadata, signal };
-      const answer = await this.#api.callEncoded(name, this.#decoded(request) as never, undefined, options);
+      const answer = await this.#api.callEncoded(
+        name,
+        this.#checked(request).decoded as never,
+        undefined,
+        options,
+      );
       return fromBinary(this.#method.output, answer);
     } catch (error) {
       return this.#fail(error, signal);
     }
   }
 
-  /** On the wire, each kind of streaming call is a stream in both directions. */
-  async *stream(
-    requests: AsyncIterable<Message> | Iterable<Message>,
-    signal: AbortSignal,
-  ): AsyncGenerator<Message> {
-    const { path, requestSerialize } = this.#definition;
-    const call = this.#api.stub.makeBidiStreamRequest(
-      path,
-      requestSerialize,
-      (bytes) => bytes,
-      this.#metadata,
-    );
+  /** Makes a streaming call that has one answer. */
+  async single(requests: Requests, signal: AbortSignal): Promise<Message> {
+    const [answer] = await Array.fromAsync(this.stream(requests, signal));
+    return answer ?? this.#fail(new GodwitError("internal", `the API sent no answer to ${this.#path}`));
+  }
+
+  /** On the wire, each kind of call is a stream in both directions. */
+  async *stream(requests: Requests, signal: AbortSignal): AsyncGenerator<Message> {
+    const same = (bytes: Buffer): Buffer => bytes;
+    const call = this.#api.stub.makeBidiStreamRequest(this.#path, same, same, this.#metadata);
     const ended = new AbortController();
     const send = async (): Promise<void> => {
       for await (const request of requests) {
         if (ended.signal.aborted) return;
-        if (!call.write(this.#decoded(request))) await untilWritable(call);
+        if (!call.write(this.#checked(request).bytes)) await untilWritable(call);
       }
       call.end();
     };
@@ -125,9 +138,10 @@ export class Forwarder implements Disposable {
   }
 
   /** JSON allows more than the API's decoder does, such as numbers beyond 2^53 and unknown numbers of an enum. */
-  #decoded(request: Message): unknown {
+  #checked(request: Message): { bytes: Buffer; decoded: unknown } {
     try {
-      return this.#definition.requestDeserialize(Buffer.from(toBinary(this.#method.input, request)));
+      const bytes = Buffer.from(toBinary(this.#method.input, request));
+      return { bytes, decoded: this.#definition?.requestDeserialize(bytes) };
     } catch (cause) {
       throw new GodwitError("invalid", `cannot decode ${request.$typeName}: ${messageOf(cause)}`, { cause });
     }

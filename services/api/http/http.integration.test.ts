@@ -12,6 +12,7 @@ import { afterAll, beforeAll, describe, expect, test } from "vitest";
 
 import { ExecExit } from "../../../proto/gen/godwit/v1/agent.ts";
 import { GodwitService } from "../../../proto/gen/godwit/v1/api.ts";
+import { LoginService } from "../../../proto/gen/godwit/v1/login.ts";
 import { SimulatedAgent } from "../../../scheduler/testing/simulated-agent.ts";
 import { NatsServer } from "../../../test/support/nats-server.ts";
 import type { CallName } from "../access/policy.ts";
@@ -105,7 +106,7 @@ test.for<[string, string, string, number, RegExp, Record<string, string>?]>([
 ])("%s is refused with its reason", async ([, call, body, status, reason, headers = {}]) => {
   const answer = await http.send("POST", `/godwit.v1.Godwit/${call}`, body, { token, headers });
   expect(answer).toMatchObject({ status, json: { message: expect.stringMatching(reason) } });
-  checkAnswer("why", status, answer.json);
+  checkAnswer(GodwitService.why.path, status, answer.json);
 });
 
 test("a stranger's large body is not read, and GET changes nothing", async () => {
@@ -123,13 +124,15 @@ test("a request with an id is carried out once", async () => {
 
 test("the document is served with the comments of the .proto files, and wrong answers do not fit it", async () => {
   const { json } = await http.send("GET", "/openapi.json");
-  expect(Object.keys(json.paths)).toEqual(Object.values(GodwitService).map(({ path }) => path));
+  expect(Object.keys(json.paths)).toEqual(
+    [...Object.values(GodwitService), ...Object.values(LoginService)].map(({ path }) => path),
+  );
   expect(json.paths[GodwitService.run.path].post.description).toMatch(/^Records a container/);
   expect(json.components.schemas.MoveRequest.properties.node.description).toBe(
     "empty: the scheduler chooses",
   );
   for (const wrong of [{ id: 1 }, { spec: { other: "" } }, { epoch: 1 }])
-    expect(() => checkAnswer("run", 200, wrong)).toThrow("does not fit");
+    expect(() => checkAnswer(GodwitService.run.path, 200, wrong)).toThrow("does not fit");
 });
 
 describe("the caller", () => {

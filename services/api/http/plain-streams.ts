@@ -75,12 +75,11 @@ export async function plainStream(
   { body, signal, type }: { readonly body: Body; readonly signal: AbortSignal; readonly type: PlainType },
 ): Promise<UniversalServerResponse> {
   await forwarder.findLeader();
-  const answers = forwarder.stream(requestsOf(method, type, body), signal);
+  const requests = requestsOf(method, type, body);
   const jsonOf = (answer: Message): JsonValue => toJson(method.output, answer, JSON_OPTIONS);
-  if (method.methodKind === "client_streaming") {
-    const [answer] = await Array.fromAsync(answers, jsonOf);
-    return jsonResponse(200, JSON.stringify(answer));
-  }
+  if (method.methodKind === "client_streaming")
+    return jsonResponse(200, JSON.stringify(jsonOf(await forwarder.single(requests, signal))));
+  const answers = forwarder.stream(requests, signal);
   const first = await answers.next();
   const { between, close, open } = FRAMING[type];
   async function* pieces(): AsyncGenerator<Uint8Array> {

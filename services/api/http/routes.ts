@@ -25,7 +25,6 @@ import { connectErrorOf, Forwarder, type Peer } from "./forward.ts";
 import { errorResponse, JSON_OPTIONS, jsonResponse, limited } from "./json.ts";
 import { isPlainType, plainStream } from "./plain-streams.ts";
 
-const SERVICE = "godwit.v1.Godwit";
 const DOCUMENT = "/openapi.json";
 /** A larger body is read only when the API knows the caller, so that strangers cannot fill the memory. */
 const SMALL_BYTES = 16 * 1024;
@@ -40,8 +39,8 @@ const IMPLEMENTATIONS = {
   unary: (request: Message, context: HandlerContext) => forwarderOf(context).unary(request, context.signal),
   server_streaming: (request: Message, context: HandlerContext) =>
     forwarderOf(context).stream([request], context.signal),
-  client_streaming: async (requests: AsyncIterable<Message>, context: HandlerContext) =>
-    (await Array.fromAsync(forwarderOf(context).stream(requests, context.signal)))[0],
+  client_streaming: (requests: AsyncIterable<Message>, context: HandlerContext) =>
+    forwarderOf(context).single(requests, context.signal),
   bidi_streaming: (requests: AsyncIterable<Message>, context: HandlerContext) =>
     forwarderOf(context).stream(requests, context.signal),
 };
@@ -49,20 +48,22 @@ const IMPLEMENTATIONS = {
 const router = createConnectRouter({
   ...{ grpc: false, grpcWeb: false, jsonOptions: JSON_OPTIONS, readMaxBytes: MAX_REQUEST_BYTES },
   requestGate: async (context) => {
-    const isSmall = Number(context.requestHeader.get("content-length") ?? Infinity) <= SMALL_BYTES;
+    const isSmall =
+      context.requestMethod === "GET" ||
+      Number(context.requestHeader.get("content-length") ?? Infinity) <= SMALL_BYTES;
     if (context.method.methodKind !== "unary" || !isSmall) await forwarderOf(context).findLeader();
   },
 });
 const registry = createFileRegistry(fromBinary(FileDescriptorSetSchema, generated("godwit.binpb")));
-for (const method of registry.getService(SERVICE)?.methods ?? [])
+for (const method of [...registry].flatMap((one) => (one.kind === "service" ? one.methods : [])))
   router.rpc(method, IMPLEMENTATIONS[method.methodKind] as never);
 const HANDLERS = new Map(router.handlers.map((handler) => [handler.requestPath, handler]));
 const document = generated("openapi.json").toString();
 
 function notFound(path: string): UniversalServerResponse {
-  const names = router.handlers.map(({ method }) => method.name);
-  const nearest = nearestWord(path.split("/").at(-1) ?? "", names);
-  const hint = nearest === undefined ? `${DOCUMENT} lists them` : `did you mean /${SERVICE}/${nearest}?`;
+  const paths = new Map(router.handlers.map(({ method, requestPath }) => [method.name, requestPath]));
+  const nearest = paths.get(nearestWord(path.split("/").at(-1) ?? "", [...paths.keys()]) ?? "");
+  const hint = nearest === undefined ? `${DOCUMENT} lists them` : `did you mean ${nearest}?`;
   return errorResponse(new ConnectError(`there is no such call; ${hint}`, Code.Unimplemented), 404);
 }
 

@@ -39,20 +39,19 @@ function check(place: string, json: unknown): void {
     throw new Error(`${JSON.stringify(json)} does not fit ${place}: ${JSON.stringify(ajv.errors)}`);
 }
 
-const operationOf = (call: CallName): string =>
-  `paths/${GodwitService[call].path.replaceAll("/", "~1")}/post`;
+const operationOf = (path: string): string => `paths/${path.replaceAll("/", "~1")}/post`;
 
-export const checkAnswer = (call: CallName, status: number, json: unknown): void =>
-  check(status === 200 ? `${operationOf(call)}/responses/200` : "components/responses/Error", json);
+export const checkAnswer = (path: string, status: number, json: unknown): void =>
+  check(status === 200 ? `${operationOf(path)}/responses/200` : "components/responses/Error", json);
 
 /** Turns a request as the gRPC client takes it into the JSON that the document describes. */
 export function jsonRequest(call: CallName, given: object): unknown {
-  const { requestDeserialize, requestSerialize, requestStream } = GodwitService[call];
+  const { path, requestDeserialize, requestSerialize, requestStream } = GodwitService[call];
   const bytes = requestSerialize({ ...requestDeserialize(Buffer.alloc(0)), ...given } as never);
   const { input } = methodOf(call);
   const message = toJson(input, fromBinary(input, bytes));
   const json = requestStream ? [message] : message;
-  check(`${operationOf(call)}/requestBody`, json);
+  check(`${operationOf(path)}/requestBody`, json);
   return json;
 }
 
