@@ -34,7 +34,7 @@ const bytesOf = ({ by = "", kind, message, project = "", subject }: Event): numb
 /** Yields the wanted events in lists that each fit into a message. */
 export function* batchesOf(
   events: readonly Placed[],
-  { from = 0, to = events.length, wanted = (_: Event): boolean => true } = {},
+  { from = 0, to = events.length, wanted = (_event: Event): boolean => true } = {},
 ): Generator<Placed[], void> {
   let batch: Placed[] = [];
   let bytes = 0;

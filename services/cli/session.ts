@@ -3,6 +3,7 @@
 import type { ApiClient } from "../client/api-client.ts";
 import { apiAddresses } from "../client/address.ts";
 import { EXIT, ExitWith } from "./failure.ts";
+import { remark } from "./say.ts";
 
 /** Address at which the API was last looked for, named in the error that says it cannot be reached. */
 export const lastAddress: { value: string | undefined } = { value: undefined };
@@ -11,7 +12,12 @@ export async function connectApi(flag: string | undefined): Promise<ApiClient> {
   const addresses = apiAddresses(flag, process.env);
   lastAddress.value = addresses.map(({ target }) => target).join();
   const { ApiClient } = await import("../client/api-client.ts");
-  return new ApiClient(addresses);
+  const api = new ApiClient(addresses);
+  api.onWaiting = (reason) => {
+    api.onWaiting = undefined;
+    remark(`godwit: waiting, because ${reason}`);
+  };
+  return api;
 }
 
 /**

@@ -76,6 +76,8 @@ export function requestMetadata(): Metadata {
 export class ApiClient implements Disposable {
   /** The file of the certificate that this client shows, if it has one. */
   readonly certFile: string | undefined;
+  /** It is told why the API makes a call wait. */
+  onWaiting: ((reason: string) => void) | undefined;
   readonly #endpoints: Endpoint[];
   readonly #env: Environment;
   readonly #forAddress: string | undefined;
@@ -258,6 +260,10 @@ export class ApiClient implements Disposable {
           if (token !== undefined) metadata.set("authorization", `Bearer ${token}`);
           if (this.#forAddress !== undefined) metadata.set("godwit-for", this.#forAddress);
           begin(metadata, {
+            onReceiveMetadata: (header, pass) => {
+              for (const reason of header.get("godwit-waiting")) this.onWaiting?.(String(reason));
+              pass(header);
+            },
             onReceiveStatus: (status, pass) => {
               if (status.code === GRPC.unavailable) this.#leave(target, status.metadata);
               pass(status);

@@ -12,6 +12,8 @@ import { ContainerSpec, type Image } from "../../../proto/gen/godwit/v1/spec.ts"
 import { NatsServer } from "../../../test/support/nats-server.ts";
 import { SimulatedAgent } from "../../../scheduler/testing/simulated-agent.ts";
 import { tarOf } from "../image/testing/archives.ts";
+import { apiAddresses } from "../../client/address.ts";
+import { ApiClient, messagesOf } from "../../client/api-client.ts";
 import { ApiCluster } from "../testing/api-cluster.ts";
 import { auditLine, recordOfLine } from "../../cli/shape/audit.ts";
 import { UiClient } from "../../web/testing/ui-client.ts";
@@ -225,16 +227,18 @@ describe("projects", () => {
   });
 
   test("a team's stream waits at the project's limit, until an admin raises it", async () => {
-    const team = await as("narrow", "operator:narrow");
+    const token = await api.token("narrow", "operator:narrow");
+    const team = await api.connectAs(token);
     await team.run(spec("strait"));
     const { limits } = await api.root.setProject({ name: "narrow", openStreams: 1 });
     expect(limits).toMatchObject({ callRate: 50, openCalls: 256, openStreams: 1 });
     const open = team.events({ follow: true });
     await open.next();
-    let isListed = false;
-    const waiting = Array.fromAsync(team.events()).finally(() => (isListed = true));
-    for (let call = 0; call < 3; call += 1) await team.listContainers();
-    expect(isListed).toBe(false);
+    using client = new ApiClient(apiAddresses(api.socket, { GODWIT_TOKEN: token }));
+    const told = new Promise((resolve) => (client.onWaiting = resolve));
+    const waiting = Array.fromAsync(messagesOf(client.stub.events({ follow: false, sinceMs: 0 })));
+    expect(await told).toBe("project narrow is at its limit of 1 open streams");
+    expect((await team.listContainers()).containers).toHaveLength(1);
     await api.root.setProject({ name: "narrow", openStreams: 0 });
     expect(await waiting).not.toEqual([]);
     await open.return(undefined);

@@ -11,11 +11,13 @@ afterEach(() => void vi.useRealTimers());
 
 const who = (name: string, ...roles: string[]) => ({ name: `token:${name}`, grants: roles.map(parseGrant) });
 const [ANNA, BEN, CARL] = [who("anna", "operator:shop"), who("ben", "viewer:shop"), who("carl", "run:blog")];
+const PATIENT = { isGone: () => false, tellWhy: () => undefined };
 
 function limited(shop: Partial<Project>) {
   const projects = new Map([["shop", Project.create(shop)]]);
   const stopping = new AbortController();
   const [began, failed, counted]: [string[], GodwitError[], string[]] = [[], [], []];
+  const told: string[] = [];
   const open: (Disposable | undefined)[] = [];
   const limiter = new CallLimiter(
     {
@@ -26,13 +28,13 @@ function limited(shop: Partial<Project>) {
   );
   const call = (caller: typeof ANNA, times = 1, { isStream = false, isGone = (): boolean => false } = {}) => {
     for (let at = 0; at < times; at += 1)
-      limiter.enter(caller, isStream, isGone).then(
+      limiter.enter(caller, isStream, { isGone, tellWhy: (reason) => told.push(reason) }).then(
         (turn) => void (began.push(caller.name.slice("token:".length)), open.push(turn)),
         (error: GodwitError) => failed.push(error),
       );
     return vi.advanceTimersByTimeAsync(0);
   };
-  return { limiter, projects, stopping, began, failed, counted, open, call };
+  return { limiter, projects, stopping, began, failed, counted, told, open, call };
 }
 
 test("calls beyond the rate wait, and other projects and the cluster's operators do not", async () => {
@@ -58,7 +60,7 @@ test("the names in a project take turns", async () => {
 
 test("a long list counts as many calls", async () => {
   const { began, call, limiter } = limited({ callRate: 10 });
-  using open = await limiter.enter(ANNA, false, () => false);
+  using open = await limiter.enter(ANNA, false, PATIENT);
   open?.charge(weightOf({ containers: Array.from({ length: 4_750 }), text: "x" }));
   await call(BEN);
   await vi.advanceTimersByTimeAsync(1_700);
@@ -69,7 +71,7 @@ test("a long list counts as many calls", async () => {
 
 test("open calls that all want to work do so one by one, as the rate pays for their processor time", async () => {
   const { limiter } = limited({ callRate: 10 });
-  using open = await limiter.enter(ANNA, true, () => false);
+  using open = await limiter.enter(ANNA, true, PATIENT);
   using _ = vi.spyOn(process, "threadCpuUsage").mockReturnValue({ user: 30_000, system: 10_000 });
   const leaving = new AbortController();
   let done = 0;
@@ -96,12 +98,12 @@ test("open streams leave room for calls, and the end of one lets the next begin"
 });
 
 test("a call is refused after a minute, with the limit and the remedy", async () => {
-  const { call, counted, failed } = limited({ openCalls: 2 });
+  const { call, counted, failed, told } = limited({ openCalls: 2 });
   await call(ANNA, 3);
   await vi.advanceTimersByTimeAsync(60_000);
   expect(failed).toMatchObject([{ code: "exhausted", retryable: true }]);
   expect(failed[0]?.message).toMatch(/^project shop is at its limit of 2 open calls.*set shop --open-calls/);
-  expect(counted).toEqual(["shop refused"]);
+  expect([told, counted]).toEqual([["project shop is at its limit of 2 open calls"], ["shop refused"]]);
 });
 
 test("a name's queue is bounded, and a stop empties it", async () => {

@@ -10,6 +10,7 @@ import type { Project } from "../../../proto/gen/godwit/v1/log.ts";
 import type { Meter } from "./call-meter.ts";
 import type { Caller } from "./callers.ts";
 
+const NOTICE_MS = 2_000;
 const PATIENCE_MS = 60_000;
 const MAX_WAITING = 10_000;
 /** A project saves up its rate for this long. The time is short, because a call's cost is known only afterwards. */
@@ -28,6 +29,12 @@ export type OnLimited = (project: string, result: "delayed" | "refused", waitedM
 interface Options {
   readonly projectOf: (name: string) => Readonly<Project> | undefined;
   readonly onLimited?: OnLimited | undefined;
+}
+
+interface Client {
+  readonly isGone: () => boolean;
+  /** Called once, when the call has waited for a while. */
+  readonly tellWhy: (reason: string) => void;
 }
 
 export type OpenCall = Disposable & Meter;
@@ -73,9 +80,9 @@ class Account {
     this.#paidAtMs = Math.max(this.#paidAtMs, performance.now()) + (calls * 1_000) / this.#limit("callRate");
   }
 
-  async enter(name: string, kind: Kind, isGone: () => boolean): Promise<OpenCall> {
+  async enter(name: string, kind: Kind, client: Client): Promise<OpenCall> {
     if (this.#queues.size === 0 && this.#hasRoom(kind) && this.#dueInMs() <= 0) this.#take(kind);
-    else await this.#wait(name, kind, isGone);
+    else await this.#wait(name, kind, client);
     return {
       charge: (calls) => this.#charge(calls),
       turn: (signal) => (this.#dueInMs() <= 0 ? undefined : this.#waitToContinue(name, signal)),
@@ -105,7 +112,7 @@ class Account {
     if (queue?.size === 0) this.#queues.delete(key);
   }
 
-  #wait(name: string, kind: Kind, isGone: () => boolean): Promise<void> {
+  #wait(name: string, kind: Kind, client: Client): Promise<void> {
     const key = `${kind} ${name}`;
     if ((this.#queues.get(key)?.size ?? 0) >= MAX_WAITING)
       throw this.#refusal(name, kind, `${MAX_WAITING} calls of ${name} are waiting already`, 0);
@@ -114,8 +121,9 @@ class Account {
     let isDelayed = false;
     const waiter: Waiter = {
       kind,
-      isGone,
+      isGone: client.isGone,
       end: (error) => {
+        clearTimeout(notice);
         clearTimeout(timeout);
         this.#leave(key, waiter);
         if (error !== undefined) return reject(error);
@@ -124,6 +132,7 @@ class Account {
         resolve();
       },
     };
+    const notice = setTimeout(() => client.tellWhy(this.#reason(name, kind)), NOTICE_MS);
     const why = `this call has waited for ${PATIENCE_MS / 1_000} s`;
     const timeout = setTimeout(() => waiter.end(this.#refusal(name, kind, why, PATIENCE_MS)), PATIENCE_MS);
     this.#join(key, waiter);
@@ -175,18 +184,23 @@ class Account {
     this.#options.onLimited?.(this.#projects.join("+"), result, waitedMs);
   }
 
+  #reason(name: string, kind: Kind): string {
+    const which = this.#hasRoom(kind) ? "callRate" : kind;
+    const whose = this.#projects.length === 0 ? name : `project ${this.#projects.join("+")}`;
+    return `${whose} is at its limit of ${this.#limit(which)} ${UNITS[which]}`;
+  }
+
   #refusal(name: string, kind: Kind, why: string, waitedMs: number): GodwitError {
     this.#report("refused", waitedMs);
     const which = this.#hasRoom(kind) ? "callRate" : kind;
     const [project] = this.#projects;
-    const whose = project === undefined ? name : `project ${this.#projects.join("+")}`;
     const remedy =
       project === undefined
         ? "give it a role in a project with a higher limit"
         : `raise the limit with "godwit project set ${project} ${FLAGS[which]} N"`;
     return new GodwitError(
       "exhausted",
-      `${whose} is at its limit of ${this.#limit(which)} ${UNITS[which]}, and ${why}; nothing was changed: try again later, or have an admin ${remedy}`,
+      `${this.#reason(name, kind)}, and ${why}; nothing was changed: try again later, or have an admin ${remedy}`,
       { retryable: true },
     );
   }
@@ -206,11 +220,10 @@ export class CallLimiter {
 
   /**
    * Resolves when the call may go ahead. It counts as open until the result is disposed of.
-   * @param isGone tells whether the client has stopped waiting
    * @throws GodwitError `exhausted` when the call has waited for a minute
    */
-  async enter(who: Who, isStream: boolean, isGone: () => boolean): Promise<OpenCall | undefined> {
-    return await this.#accountOf(who)?.enter(who.name, isStream ? "openStreams" : "openCalls", isGone);
+  async enter(who: Who, isStream: boolean, client: Client): Promise<OpenCall | undefined> {
+    return await this.#accountOf(who)?.enter(who.name, isStream ? "openStreams" : "openCalls", client);
   }
 
   /** Call this as time passes, because limits may have been raised and clients may have left. */

@@ -1,6 +1,6 @@
 /** The one place that every call of the API passes: it checks the caller's limits and right, and records the call. */
 
-import type { Metadata } from "@grpc/grpc-js";
+import { Metadata } from "@grpc/grpc-js";
 
 import { GodwitError } from "../../../shared/error.ts";
 import { hasRight, projectsWith } from "../../../proto/contract/rights.ts";
@@ -32,6 +32,14 @@ export interface GuardedCall {
   readonly metadata: Metadata;
   readonly cancelled: boolean;
   getPath(): string;
+  sendMetadata(metadata: Metadata): void;
+}
+
+/** The header goes out ahead of the answer. A name may have characters that a header cannot. */
+function tellWhy(call: GuardedCall, reason: string): void {
+  const header = new Metadata();
+  header.set("godwit-waiting", reason.replace(/[^ -~]/g, "?"));
+  if (!call.cancelled) call.sendMetadata(header);
 }
 
 interface Options {
@@ -73,7 +81,10 @@ export class Guard {
     using _ = callers.watch(caller);
     try {
       const { requestStream, responseStream } = GodwitService[name];
-      using meter = await limiter.enter(caller, requestStream || responseStream, () => call.cancelled);
+      using meter = await limiter.enter(caller, requestStream || responseStream, {
+        isGone: () => call.cancelled,
+        tellWhy: (reason) => tellWhy(call, reason),
+      });
       caller.revoked.signal.throwIfAborted();
       const answer = await withMeter(meter, () => this.#checked(name, caller, request, work));
       meter?.charge(weightOf(answer));
