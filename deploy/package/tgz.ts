@@ -17,13 +17,14 @@ export function buildTgz(root: string, version: string, file: string): void {
   compile(join(root, "lib"), version);
   for (const name of ["README.md", "LICENSE", "docs"])
     cpSync(join(REPOSITORY, name), join(root, name), { recursive: true });
-  const { devDependencies: _, scripts: __, ...manifest } = read("package.json");
+  // Only an installation from git needs to bundle the dependencies; see prepare.sh.
+  const { bundleDependencies: _, devDependencies: __, scripts: ___, ...manifest } = read("package.json");
   write("package.json", { ...manifest, version });
   // With this file, npm installs the versions that were tested and that the bill of materials lists.
   const lock = read("package-lock.json");
   const packages = Object.entries(lock["packages"] as Record<string, Json>)
     .filter(([, one]) => one["dev"] !== true)
-    .map(([path, one]) => [path, path === "" ? { ...one, version, devDependencies: undefined } : one]);
+    .map(([path, one]) => [path, path === "" ? { ...one, version, bundleDependencies: undefined, devDependencies: undefined } : { ...one, inBundle: undefined }]);
   write("npm-shrinkwrap.json", { ...lock, version, packages: Object.fromEntries(packages) });
   execFileSync("chmod", ["-R", "u=rwX,go=rX", root]);
   const made = execFileSync("npm", ["pack", "--silent", "--ignore-scripts"], { cwd: root, encoding: "utf8" });
