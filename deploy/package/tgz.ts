@@ -24,7 +24,12 @@ export function buildTgz(root: string, version: string, file: string): void {
   const lock = read("package-lock.json");
   const packages = Object.entries(lock["packages"] as Record<string, Json>)
     .filter(([, one]) => one["dev"] !== true)
-    .map(([path, one]) => [path, path === "" ? { ...one, version, bundleDependencies: undefined, devDependencies: undefined } : { ...one, inBundle: undefined }]);
+    .map(([path, one]) => [
+      path,
+      path === ""
+        ? { ...one, version, bundleDependencies: undefined, devDependencies: undefined }
+        : { ...one, inBundle: undefined },
+    ]);
   write("npm-shrinkwrap.json", { ...lock, version, packages: Object.fromEntries(packages) });
   execFileSync("chmod", ["-R", "u=rwX,go=rX", root]);
   const made = execFileSync("npm", ["pack", "--silent", "--ignore-scripts"], { cwd: root, encoding: "utf8" });

@@ -16,9 +16,9 @@ import {
   readHierarchies,
   removeGroups,
 } from "../../services/dev/cgroups.ts";
-import { until } from "../e2e/cluster.ts";
+import { PREFIX, until } from "../e2e/cluster.ts";
 
-const ROOT_TAR = "/opt/godwit/rack/bookworm.tar";
+const ROOT_TAR = `${PREFIX}/rack/bookworm.tar`;
 const SLOW = { timeoutMs: 900_000 };
 const PATH = "PATH=/usr/sbin:/usr/bin:/sbin:/bin";
 

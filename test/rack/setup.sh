@@ -3,7 +3,7 @@
 # no Node, no compiler and nothing of Godwit.
 set -euo pipefail
 repo=$(cd "$(dirname "${BASH_SOURCE[0]}")/../.." && pwd)
-rack=/opt/godwit/rack suite=bookworm
+rack=${GODWIT_PREFIX:-/opt/godwit}/rack suite=bookworm
 packages=systemd-sysv,$(sed -n 's/^Depends: //p' "$repo/deploy/package/debian/control" | sed 's/ ([^)]*)//g; s/ //g')
 [ "$(cat "$rack/$suite.recipe" 2>/dev/null)" != "$packages" ] || exit 0
 command -v mmdebstrap >/dev/null || DEBIAN_FRONTEND=noninteractive apt-get install -y --no-install-recommends mmdebstrap

@@ -1,9 +1,9 @@
-/** Installs the npm package outside any checkout, and does the demo's main job with nothing else. */
+/** Installs Godwit in each of its three forms outside any checkout, and does the demo's main job with nothing else. */
 
 import { execFileSync } from "node:child_process";
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { copyFileSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { delimiter } from "node:path";
+import { basename, delimiter } from "node:path";
 
 import { expect, onTestFinished, test } from "vitest";
 
@@ -11,6 +11,7 @@ import { mustRun } from "../../shared/programs/command.ts";
 import { REPOSITORY } from "../../deploy/package/contents.ts";
 import { VERSION } from "../../shared/daemon/version.ts";
 import { REDIS_COMMAND, REDIS_IMAGE } from "../e2e/cluster.ts";
+import { INSTALL, json, PACKAGE, rackForTest, startCache, tokenIn } from "./operator.ts";
 
 const EXAMPLE = /```js\n(.*?)```/s.exec(readFileSync(`${REPOSITORY}/docs/library.md`, "utf8"))?.[1] ?? "";
 /** This checkout's programs must not stand in for anything that the package lacks. */
@@ -19,9 +20,21 @@ const PATH = (process.env["PATH"] ?? "")
   .filter((folder) => !folder.includes("node_modules"))
   .join(delimiter);
 
+test("from the .deb, a redis moves and keeps its client", async () => {
+  const rack = rackForTest();
+  const [m1, m2] = await Promise.all([rack.boot(1), rack.boot(2)]);
+  for (const { root } of [m1, m2]) copyFileSync(PACKAGE, `${root}/root/${basename(PACKAGE)}`);
+  await Promise.all([m1, m2].map((one) => one.sh(`cd; ${INSTALL}`)));
+  await m2.sh(`godwit join ${tokenIn(await m1.sh("godwit init"))}`);
+  const expectClientToGoOn = await startCache(m1, "m1", m1);
+  await expectClientToGoOn();
+  expect(await json(m1, "move cache m2")).toMatchObject({ state: "finished", to: "m2" });
+  await expectClientToGoOn();
+});
+
 test.each([
-  ["its file", `${REPOSITORY}/dist/godwit-${VERSION}.tgz`],
-  ["git", `--install-links git+file://${REPOSITORY}`],
+  ["the .tgz", `${REPOSITORY}/dist/godwit-${VERSION}.tgz`],
+  ["git", `git+file://${REPOSITORY}`],
 ])("from %s, a redis moves and keeps its client, and the manual's program runs", async (_, source) => {
   const folder = mkdtempSync(`${tmpdir()}/godwit-npm-`);
   const environment = {
