@@ -118,6 +118,7 @@ type Case = NonNullable<Command["command"]>;
 
 /** Fields without which a command still works, each with the version that first knew it. */
 const NEWER_FIELDS: { readonly [C in Case as C["$case"]]?: readonly [keyof C["value"], number] } = {
+  callBegun: ["archives", SINCE.v0_3],
   callEnded: ["withdrawn", SINCE.v0_3],
   migrationFinished: ["trace", SINCE.v0_2],
   allocationObserved: ["restorePending", SINCE.v0_2],

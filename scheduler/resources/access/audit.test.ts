@@ -78,11 +78,11 @@ test.each([
 
 test("with an archive, the state drops no record, and too many open calls cost only their own name its results", () => {
   const of = (who: string, result = ""): Command =>
-    command("callBegun", { record: AuditRecord.create({ who, result }) });
+    command("callBegun", { record: AuditRecord.create({ who, result }), archives: true });
   const { ended, open } = trailAfter([
-    ...[of("root", "ok"), archived(1, 1, 1), of("anna")],
+    of("anna"),
     ...Array.from({ length: 10_000 }, () => of("flood", "ok")),
     ...Array.from({ length: 5_001 }, () => of("flood")),
   ]);
-  expect([ended.length, ended[0]?.number, open.length, open[0]?.who]).toEqual([10_002, 2, 5_000, "anna"]);
+  expect([ended.length, ended[0]?.number, open.length, open[0]?.who]).toEqual([10_002, 1, 5_000, "anna"]);
 });

@@ -6,6 +6,7 @@
 import { hashOfRecord } from "../../../proto/contract/audit-chain.ts";
 import { lastArchived, lastNumber, weightOf } from "../../../proto/contract/audit-trail.ts";
 import type {
+  AuditArchive,
   AuditArchived,
   AuditRecord,
   AuditTrail,
@@ -16,11 +17,13 @@ import type { Cluster } from "../../state/cluster.ts";
 import { SINCE } from "../../state/log-version.ts";
 import { type ApplyContext, type Outcome, reject } from "../../state/rejection.ts";
 
-/** Version 0.2 has no archive, and keeps this many records. That rule holds until the archive has its first segment. */
+/** Version 0.2 has no archive, and keeps this many records. That rule holds until all schedulers know the archive. */
 const KEPT_WITHOUT_ARCHIVE = 10_000;
 const MAX_OPEN = 5_000;
 /** A working archive leaves far less than this in the state. */
 const WORRYING_BYTES = 4 * 2 ** 20;
+
+const emptyArchive = (): AuditArchive => ({ revision: 0, segments: [], lastHash: "" });
 
 const chain = (trail: AuditTrail, call: AuditRecord, endedAtMs: number): void => {
   const { archive, ended } = trail;
@@ -41,9 +44,14 @@ const oldestOfBusiest = (open: readonly AuditRecord[]): number => {
   return open.findIndex((call) => call === oldest);
 };
 
-export const callBegun = ({ state }: Cluster, { record }: CallBegun, { atMs }: ApplyContext): Outcome => {
+export const callBegun = (
+  { state }: Cluster,
+  { archives, record }: CallBegun,
+  { atMs }: ApplyContext,
+): Outcome => {
   if (record === undefined) return reject("invalid", "no record given");
   const trail = (state.audit ??= { ended: [], open: [] });
+  if (archives === true) trail.archive ??= emptyArchive();
   if (record.result === "") trail.open.push({ ...record, atMs });
   else chain(trail, { ...record, atMs }, atMs);
   if (trail.open.length <= MAX_OPEN) return undefined;
@@ -76,7 +84,7 @@ export const auditArchived = ({ state }: Cluster, { segment }: AuditArchived): O
   const trail = state.audit;
   if (segment === undefined || trail === undefined) return reject("invalid", "there is nothing to archive");
   const { first, last, revision } = segment;
-  const archive = trail.archive ?? { revision: 0, segments: [], lastHash: "" };
+  const archive = trail.archive ?? emptyArchive();
   if (revision !== archive.revision + 1)
     return reject(
       "refused",

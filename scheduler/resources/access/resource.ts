@@ -63,7 +63,7 @@ export class AccessOperations extends Operations {
 
   /** The record is queued before this returns, so it is in the log before any change that is made afterwards. */
   beginCall(record: AuditRecord): Promise<void> {
-    return this.record(command("callBegun", { record }));
+    return this.record(command("callBegun", { record, archives: true }));
   }
 
   endCall(end: CallEnded): Promise<void> {

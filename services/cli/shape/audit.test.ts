@@ -1,3 +1,4 @@
+import fc from "fast-check";
 import { expect, test } from "vitest";
 
 import { AuditRecord } from "../../../proto/gen/godwit/v1/access.ts";
@@ -29,5 +30,18 @@ test("JSON keeps the text exactly, and syslog has the header of RFC 5424", () =>
   expect(recordOfLine(auditLine("json", record, "host"))).toEqual(record);
   expect(auditLine("syslog", record, "host")).toMatch(
     /^<108>1 1970-01-01T00:00:00.000Z host godwit - audit - \{"number":7,/,
+  );
+});
+
+test("times are those of toISOString", () => {
+  const times = fc.record({ atMs: fc.integer({ min: 0, max: 4e12 }), lastedMs: fc.nat(7_200_000) });
+  fc.assert(
+    fc.property(times, ({ atMs, lastedMs }) => {
+      const endedAtMs = atMs + lastedMs;
+      expect(JSON.parse(auditLine("json", { ...record, atMs, endedAtMs }, ""))).toMatchObject({
+        at: new Date(atMs).toISOString(),
+        endedAt: new Date(endedAtMs).toISOString(),
+      });
+    }),
   );
 });

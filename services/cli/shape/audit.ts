@@ -10,10 +10,20 @@ export type AuditFormat = "table" | "json" | "csv" | "syslog";
 const FACILITY = 13;
 const [WARNING, NOTICE] = [4, 5];
 
-const time = (ms: number): string => new Date(ms).toISOString();
+const HOUR_MS = 3_600_000;
+let hour = { ms: NaN, text: "" };
 
-function rowOf({ atMs, endedAtMs, ...record }: AuditRecord) {
-  const { about, call, error, from, hash, id, number, previousHash, result, who } = record;
+/** Does the same as `toISOString`, which would take a third of the time of a long list. */
+function time(ms: number): string {
+  const rest = ms % HOUR_MS;
+  if (ms - rest !== hour.ms) hour = { ms: ms - rest, text: new Date(ms).toISOString().slice(0, -10) };
+  // The leading 1 keeps the zeros, and is cut off.
+  const digits = String(1e7 + Math.floor(rest / 60_000) * 1e5 + (rest % 60_000));
+  return `${hour.text}${digits.slice(1, 3)}:${digits.slice(3, 5)}.${digits.slice(5)}Z`;
+}
+
+function rowOf(record: AuditRecord) {
+  const { about, atMs, call, endedAtMs, error, from, hash, id, number, previousHash, result, who } = record;
   return {
     number,
     at: time(atMs),

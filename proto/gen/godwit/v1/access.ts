@@ -126,7 +126,11 @@ export interface BindingRemoved {
 
 /** A record with a result ends at once. */
 export interface CallBegun {
-  record: AuditRecord | undefined;
+  record:
+    | AuditRecord
+    | undefined;
+  /** All schedulers know the archive, so from now on the state drops no record that is not in it. */
+  archives?: boolean | undefined;
 }
 
 export interface CallEnded {
@@ -1689,13 +1693,16 @@ export const BindingRemoved: MessageFns<BindingRemoved> = {
 };
 
 function createBaseCallBegun(): CallBegun {
-  return { record: undefined };
+  return { record: undefined, archives: undefined };
 }
 
 export const CallBegun: MessageFns<CallBegun> = {
   encode(message: CallBegun, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
     if (message.record !== undefined) {
       AuditRecord.encode(message.record, writer.uint32(10).fork()).join();
+    }
+    if (message.archives !== undefined) {
+      writer.uint32(10400).bool(message.archives);
     }
     return writer;
   },
@@ -1721,6 +1728,14 @@ export const CallBegun: MessageFns<CallBegun> = {
             message.record = AuditRecord.decode(reader, reader.uint32());
             continue;
           }
+          case 1300: {
+            if (tag !== 10400) {
+              break;
+            }
+
+            message.archives = reader.bool();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -1734,13 +1749,19 @@ export const CallBegun: MessageFns<CallBegun> = {
   },
 
   fromJSON(object: any): CallBegun {
-    return { record: isSet(object.record) ? AuditRecord.fromJSON(object.record) : undefined };
+    return {
+      record: isSet(object.record) ? AuditRecord.fromJSON(object.record) : undefined,
+      archives: isSet(object.archives) ? globalThis.Boolean(object.archives) : undefined,
+    };
   },
 
   toJSON(message: CallBegun): unknown {
     const obj: any = {};
     if (message.record !== undefined) {
       obj.record = AuditRecord.toJSON(message.record);
+    }
+    if (message.archives !== undefined) {
+      obj.archives = message.archives;
     }
     return obj;
   },
@@ -1753,6 +1774,7 @@ export const CallBegun: MessageFns<CallBegun> = {
     message.record = (object.record !== undefined && object.record !== null)
       ? AuditRecord.fromPartial(object.record)
       : undefined;
+    message.archives = object.archives ?? undefined;
     return message;
   },
 };
