@@ -1,6 +1,7 @@
 /** Shows the cluster's status and events as JSON and as lines. Pure. */
 
 import type { ClusterStatus, Event } from "../../../proto/gen/godwit/v1/api.ts";
+import { summedUp } from "./warnings.ts";
 
 export function statusDocument(status: ClusterStatus): Record<string, unknown> {
   return {
@@ -50,7 +51,7 @@ export function statusFields(status: ClusterStatus): (readonly [string, string])
     ["Failover", status.failoverOff ? "off" : "on"],
     ["Verify moves", status.verifyMoves ? "on" : "off"],
     ["Direct moves", status.directMoves ? "on" : "off"],
-    ...status.warnings.map((warning) => ["Warning", warning] as const),
+    ...summedUp(status.warnings).map((warning) => ["Warning", warning] as const),
   ];
 }
 
