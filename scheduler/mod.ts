@@ -4,6 +4,7 @@ export { connectionOptions } from "./log/connection.ts";
 export { keepReplicas } from "./log/replicas.ts";
 export { rewriteState } from "./log/rewrite.ts";
 export { hostOf, MAX_NODES, nodeAddress } from "./model/network.ts";
+export { portText } from "./model/placement-check.ts";
 export { isLan } from "./model/network-check.ts";
 export { sameValue, templateChange } from "./model/service-policy.ts";
 export { specWithDefaults } from "./resources/limits/commands.ts";
@@ -27,7 +28,7 @@ export type {
   SchedulerOptions,
 } from "./public.ts";
 export type { Stranding } from "./plan/stranded.ts";
-export type { ServicePlan } from "./resources/services/resource.ts";
+export type { ServicePlan, ServiceWait } from "./resources/services/resource.ts";
 export type { DrainProgress } from "./resources/maintenance/progress.ts";
 export type { ProjectView } from "./resources/placement/resource.ts";
 export type { MovePlan } from "./resources/migrations/resource.ts";

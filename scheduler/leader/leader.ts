@@ -241,6 +241,7 @@ export class Leader implements AsyncDisposable {
         newId: () => idFrom(machine),
         waiting: this.#waiting,
         ...(this.#options.logVersion() >= SINCE.v0_2 ? { voters: this.#voters } : {}),
+        settlesPorts: this.#options.logVersion() >= SINCE.v0_3,
         newKey: () => Buffer.from(machine.randomHex(32), "hex"),
       });
       this.#isTick = false;

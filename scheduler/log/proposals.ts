@@ -3,7 +3,7 @@
 import { encoded } from "../../proto/encoded.ts";
 import { GodwitError } from "../../shared/error.ts";
 import { Command } from "../../proto/gen/godwit/v1/log.ts";
-import { formatBytes } from "../model/quantity.ts";
+import { checkCommandSize } from "../model/command-size.ts";
 import type { Outcome } from "../state/rejection.ts";
 import type { Machine } from "./machine.ts";
 
@@ -12,7 +12,6 @@ import type { Machine } from "./machine.ts";
  * keep single commands much smaller.
  */
 const MAX_BATCH_BYTES = 768 * 1024;
-const MAX_COMMAND_BYTES = 512 * 1024;
 const MAX_BATCH_COMMANDS = 1_000;
 
 export class Proposal {
@@ -35,11 +34,7 @@ export class Proposal {
   ) {
     this.command = command;
     this.encoded = encoded(Command, command);
-    if (this.bytes > MAX_COMMAND_BYTES)
-      throw new GodwitError(
-        "invalid",
-        `the change is too large for the log: it takes ${formatBytes(this.bytes)} of at most ${formatBytes(MAX_COMMAND_BYTES)}`,
-      );
+    checkCommandSize(this.encoded);
     this.#timer = machine.after(deadlineMs, () => {
       this.reject(
         new GodwitError(

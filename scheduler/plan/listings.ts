@@ -9,17 +9,21 @@ import { addressesOf } from "../state/addresses.ts";
 import { isAvailable } from "../state/availability.ts";
 import { nameOf, type Cluster } from "../state/cluster.ts";
 import { projectOf } from "../state/placement-index.ts";
+import { grantedParts } from "../state/port-owners.ts";
 import type { Relisted } from "../state/touched.ts";
 
 const containerItem = (cluster: Cluster, id: string): Listing["item"] => {
   const container = cluster.state.containers[id];
   if (container?.spec === undefined) return undefined;
   const { address, createdAtMs, desired, removing, service, spec } = container;
+  const withheld = cluster.state.withheldPorts?.list ?? [];
+  const granted = spec.ports.flatMap((port) => grantedParts(withheld, projectOf(container), port));
   const value = {
     ...{ id, name: nameOf(container), project: projectOf(container), service, address, createdAtMs },
     networking: spec.networking,
     addresses: addressesOf(cluster, container),
-    ports: desired === DesiredState.RUNNING && !removing ? spec.ports : [],
+    ports: desired === DesiredState.RUNNING && !removing ? granted : [],
+    ...(spec.ports.some((port) => !granted.includes(port)) && { hasWithheldPorts: true }),
     serves: service !== "" && isAvailable(cluster, container),
   };
   return { $case: "container", value };

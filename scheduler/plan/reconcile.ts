@@ -5,6 +5,8 @@
 
 import type { Command } from "../../proto/gen/godwit/v1/log.ts";
 import type { Cluster } from "../state/cluster.ts";
+import { arePortsSettled } from "../state/port-owners.ts";
+import { command } from "./command.ts";
 import { planDrains } from "./drain.ts";
 import { planCheckpoints } from "./checkpoints.ts";
 import { planEntry } from "./entry.ts";
@@ -39,6 +41,8 @@ export interface ReconcileOptions {
   readonly waiting?: WaitingRoom;
   /** Absent while some scheduler is too old to read log entries about voters and frozen containers. */
   readonly voters?: VoterPlanner;
+  /** False while some scheduler is too old to read log entries about the owners of ports. */
+  readonly settlesPorts?: boolean;
   /** Creates an AES-256 key for a checkpoint. */
   readonly newKey: () => Uint8Array;
 }
@@ -91,6 +95,7 @@ export const reconcile = (
     ...planCheckpoints(cluster, observed, options),
     ...(isTick ? planReplicas(cluster, observed, nowMs) : []),
     ...planEntry(cluster, options.newId),
+    ...(options.settlesPorts === true && !arePortsSettled(cluster) ? [command("portsSettled", {})] : []),
     ...planRemovals(cluster, observed),
     ...planServices(cluster, {
       planned: disruptions,

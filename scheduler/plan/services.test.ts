@@ -2,12 +2,15 @@
 
 import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
-import { NodeState, RolloutState, State } from "../../proto/gen/godwit/v1/log.ts";
+import { NodeState, Project, RolloutState, State } from "../../proto/gen/godwit/v1/log.ts";
 import { OnFailure, UpdateOrder, type UpdatePolicy } from "../../proto/gen/godwit/v1/service.ts";
 import { budgetOf } from "../model/service-policy.ts";
+import { operationsOf } from "../resources/all.ts";
 import { clusterOf } from "../state/cluster.ts";
 import { idOf } from "../testing/drive.ts";
+import { contextOf } from "../testing/operations-context.ts";
 import { ENDED, ServiceWorld, webSpec, type Behaviour } from "../testing/service-world.ts";
+import type { LeaderReports } from "../resources/operations.ts";
 import { command } from "./command.ts";
 
 const update = (rest: Partial<UpdatePolicy>): { update: UpdatePolicy } => ({
@@ -33,6 +36,12 @@ const steady = (rest: Parameters<typeof webSpec>[1] = {}): ServiceWorld => {
   world.beganAtMs = world.drive.atMs;
   return world;
 };
+
+const servicesOf = ({ drive }: ServiceWorld) =>
+  operationsOf(contextOf(drive, { reports: () => ({ leaderSinceMs: 0 }) as LeaderReports })).services;
+
+const limitTo = ({ drive }: ServiceWorld, containers: number): void =>
+  drive.must(command("projectSet", { project: Project.fromPartial({ name: "default", containers }) }));
 
 describe("a service", () => {
   test("creates all containers at once in its first roll-out", () => {
@@ -222,6 +231,10 @@ describe("a service", () => {
     // One container is missing already, which uses up the budget: no working container is stopped.
     expect(world.trace).toEqual([]);
     expect(world.service.rollout?.state).toBe(RolloutState.RUNNING);
+    expect(servicesOf(world).waitOf("web")).toMatchObject({
+      reason: "web-3 is on n3, which is lost",
+      overdue: true,
+    });
     world.drive.must(command("nodeStateChanged", { node: "n3", state: NodeState.READY, reason: "" }));
     world.settle();
     expect(world.summary).toBe("web-1:b web-2:b web-3:b");
@@ -243,6 +256,69 @@ describe("a service", () => {
     world.settle();
     expect(world.containers).toHaveLength(3);
     expect(world.service.rollout?.state).toBe(RolloutState.DONE);
+  });
+
+  test("names the quota while start-first has no room, and goes back after the timeout", () => {
+    const terms = update({ order: UpdateOrder.START_FIRST });
+    const world = steady(terms);
+    limitTo(world, 3);
+    const reason = /^start-first needs room for one more container: project default has 3 of at most 3/;
+    expect(
+      servicesOf(world)
+        .plan([{ spec: webSpec("b", terms) }])[0]
+        ?.notices.join(),
+    ).toContain("at most 3");
+    world.apply(webSpec("b", terms));
+    expect(servicesOf(world).waitOf("web")?.reason).toMatch(reason);
+    expect(servicesOf(world).warnings()).toMatchObject([{ projects: ["default"] }]);
+    world.settle();
+    expect(world.trace[0]).toMatch(/^60000: r2 failed/);
+    expect(world.service.rollout).toMatchObject({
+      state: RolloutState.ROLLED_BACK,
+      failure: expect.stringMatching(reason),
+    });
+    expect([world.summary, servicesOf(world).waitOf("web")]).toEqual(["web-1:a web-2:a web-3:a", undefined]);
+  });
+
+  test.each([
+    [UpdateOrder.STOP_FIRST, 3],
+    [UpdateOrder.START_FIRST, 4],
+  ])("takes longer than its timeout in all, if each step just fits the quota (order %i)", (order, most) => {
+    const terms = update({ order, pauseMs: 20_000, timeoutMs: 5_000 });
+    const world = steady(terms);
+    limitTo(world, most);
+    world.apply(webSpec("b", terms));
+    for (let second = 0; second < 80; second += 1) {
+      world.settle(1);
+      expect(servicesOf(world).waitOf("web")?.overdue).not.toBe(true);
+    }
+    expect(world.service).toMatchObject({ revision: 2, rollout: { state: RolloutState.DONE } });
+  });
+
+  test("names an old container that does not stop, and is overdue after its grace period and the timeout", () => {
+    const world = steady(update({}));
+    world.apply(webSpec("b", update({})));
+    world.plan();
+    const after = (ms: number) => {
+      world.drive.atMs += ms;
+      expect(world.plan()).toEqual([]);
+      return servicesOf(world).waitOf("web");
+    };
+    expect(after(69_000)).toEqual({
+      reason: "web-1 has not stopped yet",
+      overdue: false,
+      needsAttention: false,
+    });
+    expect(after(1_000)).toMatchObject({ overdue: true, needsAttention: true });
+  });
+
+  test("names the lost node that its removal waits for", () => {
+    const world = steady();
+    world.drive.must(command("nodeStateChanged", { node: "n2", state: NodeState.LOST, reason: "" }));
+    world.drive.must(command("serviceRemoveRequested", { name: "web" }));
+    expect(servicesOf(world).warnings()[0]?.text).toBe(
+      "service web is waiting: web-2 is on n2, which is lost",
+    );
   });
 
   test("stops all containers when it is removed, and is then gone", () => {

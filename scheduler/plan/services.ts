@@ -3,12 +3,10 @@
  * up. Pure functions. All their inputs are in the log, so that another leader can continue at any point.
  */
 
-import { derivedName, shortName } from "../../proto/contract/full-names.ts";
-import { isVolume } from "../../proto/contract/volumes.ts";
+import { shortName } from "../../proto/contract/full-names.ts";
 import {
   AllocationState,
   DesiredState,
-  NodeState,
   RolloutState,
   type Command,
   type Container,
@@ -18,12 +16,19 @@ import { HealthState } from "../../proto/gen/godwit/v1/spec.ts";
 import { formatSeconds } from "../model/quantity.ts";
 import { budgetOf, updateRules, type UpdateRules } from "../model/service-policy.ts";
 import { isAvailable } from "../state/availability.ts";
-import { creationCheck } from "../resources/containers/commands.ts";
 import { byName, nameOf, type Cluster } from "../state/cluster.ts";
-import { mountsCheck } from "../state/volumes.ts";
 import { command } from "./command.ts";
 import { disruptionCheck, needsStandIn, type PlannedDisruptions } from "./disruption.ts";
 import { membersOf, type Members } from "./service-members.ts";
+import {
+  creationRefusal,
+  freeNames,
+  hasVolumes,
+  holdUpOf,
+  isOnLostNode,
+  isOverdue,
+  isRollingOut,
+} from "./service-waits.ts";
 
 /** Number of containers created in one round. Keeps a log entry well below the maximum message size. */
 const CREATED_A_ROUND = 200;
@@ -54,8 +59,7 @@ const isGood = ({ cluster, options, rules }: Look, container: Container): boolea
   isAvailable(cluster, container) &&
   options.nowMs - (container.allocation?.readyAtMs ?? 0) >= rules.monitorMs;
 
-const isLost = ({ cluster }: Look, { allocation }: Container): boolean =>
-  allocation !== undefined && cluster.state.nodes[allocation.node]?.state === NodeState.LOST;
+const isLost = ({ cluster }: Look, container: Container): boolean => isOnLostNode(cluster, container);
 
 /** Since when a container of the present revision has had the chance to become available. */
 const waitedSinceMs = ({ options, service }: Look, { allocation, createdAtMs }: Container): number =>
@@ -103,47 +107,26 @@ const faultOf = ({ service }: Look, container: Container): string | undefined =>
   return allocation.restarts > restartGeneration ? `${name} ended and was restarted` : undefined;
 };
 
-/** Why no container of the service can be created at all; undefined when one can. The reason may pass. */
-export const creationRefusal = (cluster: Cluster, service: Service): string | undefined => {
-  const template = service.spec?.template;
-  if (template === undefined) return undefined;
-  const [name = ""] = freeNames(cluster, service.spec?.name ?? "");
-  return (
-    creationCheck(cluster, template) ?? mountsCheck(cluster, { ...template, name }, service.spec?.name ?? "")
-  )?.message;
-};
-
-/** Yields the names for new containers, lowest number first. */
-function* freeNames({ index }: Cluster, service: string): Generator<string> {
-  for (let number = 1; ; number += 1)
-    if (!index.idByName.has(derivedName(service, number))) yield derivedName(service, number);
-}
-
-/** A volume goes with its container's name, so such a service must keep the names from 1 up. */
-const hasVolumes = ({ spec }: Service): boolean => spec?.template?.volumes.some(isVolume) === true;
-
-/** Like `creationRefusal`, but only once the reason has lasted too long. */
-const blockedFor = ({ cluster, members, options, rules, service, wanted }: Look): string | undefined => {
-  const sinceMs = Math.max(service.rollout?.startedAtMs ?? 0, options.leaderSinceMs);
-  if (members.active.length >= wanted || options.nowMs - sinceMs < rules.timeoutMs) return undefined;
-  return creationRefusal(cluster, service);
-};
-
 /**
  * Why the roll-out has failed. A roll-back fails only when it takes too long, because there is no other
  * revision to go to.
  */
 const failureOf = (look: Look): string | undefined => {
-  const state = look.service.rollout?.state;
-  if (state !== RolloutState.RUNNING && state !== RolloutState.ROLLING_BACK) return undefined;
-  const blocked = blockedFor(look);
-  if (blocked !== undefined) return blocked;
-  for (const container of look.members.current.toSorted(byName)) {
-    const why =
-      (state === RolloutState.RUNNING ? faultOf(look, container) : undefined) ?? overdue(look, container);
-    if (why !== undefined) return why;
+  const { isRolling, members, service } = look;
+  if (!isRolling) return undefined;
+  for (const container of members.current.toSorted(byName)) {
+    const fault = service.rollout?.state === RolloutState.RUNNING ? faultOf(look, container) : undefined;
+    const failure = fault ?? overdue(look, container);
+    if (failure !== undefined) return failure;
   }
   return undefined;
+};
+
+/** Gives up a roll-out that has had nothing to do for too long, if the revision may be the cause. */
+const stallOf = ({ cluster, isRolling, members, options, service }: Look): string | undefined => {
+  const holdUp =
+    isRolling && isOverdue(service, members, options) ? holdUpOf(cluster, service, members) : undefined;
+  return holdUp?.isOfRevision === true ? holdUp.reason : undefined;
 };
 
 const isDone = (look: Look): boolean => {
@@ -217,7 +200,7 @@ const shrink = (look: Look): Command[] => {
 const create = (look: Look, count: number): Command[] => {
   const { cluster, name, options, service } = look;
   const commands: Command[] = [];
-  if (count <= 0 || creationRefusal(cluster, service) !== undefined) return commands;
+  if (count <= 0 || creationRefusal(cluster, name, service.spec?.template) !== undefined) return commands;
   for (const free of freeNames(cluster, name)) {
     if (commands.length === Math.min(count, CREATED_A_ROUND)) break;
     const { revision } = service;
@@ -296,7 +279,9 @@ const planService = (look: Look): Command[] => {
     : [];
   const fitted = members.active.length > wanted ? shrink(look) : grow(look);
   const replaced = isRolling && fitted.length === 0 ? nextBatch(look) : [];
-  return [...cleared, ...amended, ...fitted, ...replaced];
+  const steps = [...cleared, ...amended, ...fitted, ...replaced];
+  const stall = steps.length === 0 ? stallOf(look) : undefined;
+  return stall === undefined ? steps : [command("serviceRolloutEnded", { name, revision, failure: stall })];
 };
 
 /**
@@ -326,7 +311,7 @@ export const planServices = (cluster: Cluster, options: ServiceOptions): Command
       continue;
     }
     const state = service.rollout?.state;
-    const isRolling = state === RolloutState.RUNNING || state === RolloutState.ROLLING_BACK;
+    const isRolling = isRollingOut(service);
     const members = membersOf(cluster, name, service);
     const extra = isRolling ? 0 : standIns(cluster, service, members, options.nowMs);
     const wanted = service.removing ? 0 : service.spec.replicas + extra;

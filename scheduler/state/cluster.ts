@@ -22,6 +22,7 @@ import { type AddressIndex, ENTRY_USER, indexAddresses } from "./address-index.t
 import { CompactContainer } from "./compact-container.ts";
 import { Templates } from "./compact-spec.ts";
 import { isHomeless, isResting, needsItsFiles, unfencedStorage } from "./failover.ts";
+import { countClaims, type PortIndex, type Publisher } from "./port-claims.ts";
 import {
   nothingRelisted,
   type Relisted,
@@ -101,6 +102,7 @@ interface ClusterIndex {
   readonly volumes: VolumeIndex;
   readonly addresses: AddressIndex;
   readonly spellings: Spellings;
+  readonly ports: PortIndex;
 }
 
 interface VolumeIndex {
@@ -157,6 +159,8 @@ export const limitsOf = (container: Container): Resources => container.spec?.lim
 export const nextEpoch = ({ allocation, releasedEpoch }: Container): number =>
   Math.max(allocation?.epoch ?? 0, releasedEpoch) + 1;
 export const nameOf = (container: Container): string => container.spec?.name ?? container.id;
+export const publisherOf = ({ id, service }: Pick<Container, "id" | "service">): Publisher =>
+  service === "" ? { kind: "container", id } : { kind: "service", id: service };
 export const byName = (a: Container, b: Container): number => (nameOf(a) < nameOf(b) ? -1 : 1);
 
 const reserve = (
@@ -237,6 +241,7 @@ const indexContainer = (cluster: Cluster, container: Container, sign: 1 | -1): v
     countUser(index.imageUsers, spec.imageDigest, sign);
     index.templates.count(spec, sign);
     indexMounts(cluster, container, sign);
+    if (spec.ports.length > 0) countClaims(index.ports, publisherOf(container), spec, sign);
   }
   cluster.relisted.containers.add(id);
   if (container.addresses !== undefined) indexAddresses(index.addresses, id, container.addresses, sign);
@@ -344,8 +349,10 @@ const templatesOf = ({ history, revision, stableRevision }: Service): ContainerS
 
 const countTemplates = (cluster: Cluster, name: string, sign: 1 | -1): void => {
   const service = cluster.state.services[name];
-  for (const { imageDigest } of service === undefined ? [] : templatesOf(service))
-    countUser(cluster.index.imageUsers, imageDigest, sign);
+  for (const template of service === undefined ? [] : templatesOf(service)) {
+    countUser(cluster.index.imageUsers, template.imageDigest, sign);
+    countClaims(cluster.index.ports, { kind: "service", id: name }, template, sign);
+  }
   cluster.unsettled.add(name);
   cluster.relisted.services.add(name);
 };
@@ -465,6 +472,7 @@ export const clusterOf = (given: State, templates = new Templates()): Cluster =>
       volumes: { onNode: new Map(), users: new Map(), replicated: new Set(), writers: new Map() },
       addresses: new Map(),
       spellings: new Map(),
+      ports: { claims: new Map(), examined: undefined },
     },
     touched: new Map(),
     peers: { version: 0, changed: new Set() },

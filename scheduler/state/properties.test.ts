@@ -15,10 +15,12 @@ import { emptyCluster, type Cluster } from "./cluster.ts";
 import { decodeCluster, decodeFirstFormat } from "./decode.ts";
 import { canonicalPieces, firstFormatPieces } from "./hash.ts";
 import { portKeys } from "./placement-index.ts";
+import { portsToWithhold } from "./port-owners.ts";
 import { userOf } from "./volumes.ts";
 
 /** Returns everything in the index as text, in a fixed order. */
-const indexAsText = ({ index }: Cluster): string => {
+const indexAsText = (cluster: Cluster): string => {
+  const { index } = cluster;
   const sets = (map: ReadonlyMap<string, ReadonlySet<string>>): string[] =>
     [...map].map(([key, set]) => `${key}:${[...set].toSorted().join()}`).toSorted();
   const counts = (map: ReadonlyMap<string, ReadonlyMap<string | number, string | number>>): string[] =>
@@ -60,6 +62,8 @@ const indexAsText = ({ index }: Cluster): string => {
     labelled: counts(index.placement.labelled),
     repelling: counts(index.placement.repelling),
     ports: counts(index.placement.ports),
+    claims: [...index.ports.claims].map(([key, { count }]) => `${key}:${count}`).toSorted(),
+    withheld: portsToWithhold(cluster),
     projects: [...index.placement.projects].map((pair) => JSON.stringify(pair)).toSorted(),
     priorities: [...index.placement.priorities].map((pair) => pair.join()).toSorted(),
     preempted: [...index.placement.preempted].toSorted(),

@@ -29,6 +29,7 @@ export const anyRules: fc.Arbitrary<Partial<ContainerSpec>> = fc
       { constraints: [{ key: "zone", value: "a", unequal: false }] },
       { constraints: [{ key: "zone", value: "a", unequal: true }] },
       { project: "team" },
+      { project: "team", ports: [port("")] },
     ),
     priority: fc.constantFrom(0, 0, 1, 2),
     preemption: fc.constantFrom(PreemptionPolicy.MOVE, PreemptionPolicy.STOP, PreemptionPolicy.NEVER),
@@ -51,6 +52,7 @@ export const placementCommands: fc.Arbitrary<Command>[] = [
   fc
     .record({ containers: fc.constantFrom(0, 1, 2), memoryBytes: fc.constantFrom(0, 1 << 20) })
     .map((limits) => command("projectSet", { project: Project.fromPartial({ name: "team", ...limits }) })),
+  fc.constant(command("portsSettled", {})),
   fc.constant(command("projectRemoved", { name: "team" })),
   fc
     .constantFrom(PlacementStrategy.PACK, PlacementStrategy.SPREAD)

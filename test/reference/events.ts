@@ -122,6 +122,8 @@ const MEANINGS: Readonly<Record<string, Readonly<Record<string, string>>>> = {
     "access.set": "A token, certificate, user or group was given roles.",
     "access.removed": "Its roles were removed.",
     "project.set": "A project was created, or its quota changed.",
+    "project.port-withheld":
+      "A port that it publishes no longer leads to it, because another project had it first.",
     "project.removed": "A project was removed.",
     "limits.set": "The default limits of containers were set.",
     "placement.default": "The default strategy of placement changed.",

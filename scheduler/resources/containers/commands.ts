@@ -41,6 +41,7 @@ import {
 } from "../../state/cluster.ts";
 import { touchContainer } from "../../state/touched.ts";
 import { targetCheck } from "../../state/move-check.ts";
+import { portsCheck } from "../../state/port-owners.ts";
 import { quotaCheck } from "../../state/quota.ts";
 import { outcomeOf, reject, type ApplyContext, type Outcome } from "../../state/rejection.ts";
 import {
@@ -82,11 +83,11 @@ export const creationCheck = (cluster: Cluster, spec: ContainerSpec): Outcome =>
     : reject("exhausted", "all addresses of the container network are in use: remove containers first");
 };
 
-export const containerCreated = (
+/** Returns why `containerCreated` would be rejected; undefined means that it would take effect. */
+export const newContainerCheck = (
   cluster: Cluster,
-  { id, keptCopy, spec }: ContainerCreated,
-  { atMs }: ApplyContext,
-  membership?: { readonly service: string; readonly revision: number },
+  { checksPorts, id, spec }: ContainerCreated,
+  service = "",
 ): Outcome => {
   if (!isId(id)) return reject("invalid", `${id} is not a valid container id`);
   if (spec === undefined) return reject("invalid", "no specification given");
@@ -99,8 +100,22 @@ export const containerCreated = (
       "exists",
       `there is a container named ${spec.name} already: remove it or choose another name`,
     );
-  const refused = creationCheck(cluster, spec) ?? mountsCheck(cluster, spec, membership?.service ?? "");
-  if (refused !== undefined) return refused;
+  return (
+    creationCheck(cluster, spec) ??
+    mountsCheck(cluster, spec, service) ??
+    (checksPorts ? portsCheck(cluster, { kind: "container", id }, spec) : undefined)
+  );
+};
+
+export const containerCreated = (
+  cluster: Cluster,
+  created: ContainerCreated,
+  { atMs }: ApplyContext,
+  membership?: { readonly service: string; readonly revision: number },
+): Outcome => {
+  const { id, keptCopy, spec } = created;
+  const refused = newContainerCheck(cluster, created, membership?.service);
+  if (refused !== undefined || spec === undefined) return refused;
   const host = takeHost(cluster) ?? FIRST_HOST;
   const container = new CompactContainer(
     {

@@ -5,6 +5,7 @@ import {
   AllocationState,
   Container,
   DesiredState,
+  type ContainerCreated,
   type ContainerUpdated,
 } from "../../../proto/gen/godwit/v1/log.ts";
 import { ContainerSpec, FailoverPolicy } from "../../../proto/gen/godwit/v1/spec.ts";
@@ -12,8 +13,9 @@ import { formatBytes, formatCpus } from "../../model/quantity.ts";
 import { resolveSpec, withLxcfs } from "../../model/resolve-spec.ts";
 import { checkSpec } from "../../model/spec-check.ts";
 import { command } from "../../plan/command.ts";
+import { type PlacementView, viewPlacement } from "../../plan/placement/view.ts";
 import { NODE_PIDS } from "../../state/capacity.ts";
-import type { Cluster } from "../../state/cluster.ts";
+import { type Cluster, publisherOf } from "../../state/cluster.ts";
 import {
   checkKnownToAll,
   hasSandboxes,
@@ -21,7 +23,8 @@ import {
   withDiskQuota,
   withNetworking,
 } from "../../state/log-version.ts";
-import { Operations } from "../operations.ts";
+import { portNotices, portsCheck } from "../../state/port-owners.ts";
+import { allow, Operations } from "../operations.ts";
 import { unknownImage, unknownNode, knownContainer } from "../unknown.ts";
 import {
   allocationObserved,
@@ -30,6 +33,7 @@ import {
   containerDesiredSet,
   containerRemoved,
   containerRemoveRequested,
+  newContainerCheck,
 } from "./commands.ts";
 import { events } from "./events.ts";
 import { containerUpdated } from "./update.ts";
@@ -56,8 +60,6 @@ export class ContainerOperations extends Operations {
    * waits.
    */
   async create(given: ContainerSpec): Promise<Pick<Container, "id">> {
-    checkSpec(given);
-    checkKnownToAll(given, this.logVersion);
     const { state, index } = this.cluster;
     const request = this.context.takeRequestId();
     const id = request ?? this.context.newId();
@@ -67,6 +69,28 @@ export class ContainerOperations extends Operations {
         "not-found",
         `${given.name} was created by this request and has since been removed`,
       );
+    await this.propose(command("containerCreated", this.#creation(id, given)), request);
+    return { id };
+  }
+
+  /** Returns where `create` would place the container now, or throws what `create` would throw. */
+  plan(given: ContainerSpec): PlacementView & { readonly notices: string[] } {
+    const { id, spec } = this.#creation(this.context.newId(), given);
+    const notices = portNotices(this.cluster, { kind: "container", id }, spec);
+    return { ...viewPlacement(this.cluster, this.seen, Container.fromPartial({ spec })), notices };
+  }
+
+  /** Says who else publishes the container's ports. */
+  portNotices(id: string): string[] {
+    const container = knownContainer(this.cluster, id);
+    return portNotices(this.cluster, publisherOf(container), container.spec);
+  }
+
+  /** Returns the command that creates the container, or throws what the log would reject it with now. */
+  #creation(id: string, given: ContainerSpec): ContainerCreated {
+    checkSpec(given);
+    checkKnownToAll(given, this.logVersion);
+    const { state, index } = this.cluster;
     const image = state.images[given.image];
     if (image === undefined) throw unknownImage(given.image);
     if (index.idByName.has(given.name))
@@ -82,8 +106,9 @@ export class ContainerOperations extends Operations {
       image,
       hasSandboxes(this.cluster, this.logVersion),
     );
-    await this.propose(command("containerCreated", { id, spec: withLxcfs(spec, state.nodes) }), request);
-    return { id };
+    const created = { id, spec: withLxcfs(spec, state.nodes), checksPorts: true };
+    allow(newContainerCheck(this.cluster, created));
+    return created;
   }
 
   /** Refuses a container that no node can ever hold: waiting for room would not help. */
@@ -142,10 +167,18 @@ export class ContainerOperations extends Operations {
     checkKnownToAll(after, this.logVersion);
     // This also keeps oversized specs out of the log.
     [before, after].forEach(checkSpec);
+    // The log checks the ports only once all schedulers are upgraded.
+    allow(portsCheck(this.cluster, publisherOf(knownContainer(this.cluster, id)), after));
     const failoverSaid =
       after.failover === before.failover ? before.failoverSaid : after.failover === FailoverPolicy.AUTO;
     await this.propose(
-      command("containerUpdated", { id, before, after: { ...after, failoverSaid }, restart }),
+      command("containerUpdated", {
+        id,
+        before,
+        after: { ...after, failoverSaid },
+        restart,
+        checksPorts: true,
+      }),
     );
   }
 

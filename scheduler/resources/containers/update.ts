@@ -9,13 +9,14 @@ import { checkSpec } from "../../model/spec-check.ts";
 import { changedSettings } from "../../model/spec-update.ts";
 import { addressesCheck, takeAddresses } from "../../state/addresses.ts";
 import { containerDesiredSet } from "./commands.ts";
-import { limitsOf, nameOf, reindex, type Cluster } from "../../state/cluster.ts";
+import { limitsOf, nameOf, publisherOf, reindex, type Cluster } from "../../state/cluster.ts";
 import { CPUSET } from "../../state/fit/cpuset.ts";
 import { demandOf, hasLabel } from "../../state/fit/demand.ts";
 import { spotOf } from "../../state/fit/fit.ts";
 import { ANTI_AFFINITY, PORTS } from "../../state/fit/neighbours.ts";
 import { ROOM } from "../../state/fit/room.ts";
 import { missingFeatures } from "../../state/host-match.ts";
+import { portsCheck } from "../../state/port-owners.ts";
 import { quotaCheck } from "../../state/quota.ts";
 import { outcomeOf, reject, type ApplyContext, type Outcome } from "../../state/rejection.ts";
 
@@ -90,7 +91,7 @@ const networksCheck = (cluster: Cluster, { id }: Container, after: ContainerSpec
 
 export const containerUpdated = (
   cluster: Cluster,
-  { after, before, id, restart }: ContainerUpdated,
+  { after, before, checksPorts, id, restart }: ContainerUpdated,
   context: ApplyContext,
 ): Outcome => {
   const container = cluster.state.containers[id];
@@ -104,6 +105,7 @@ export const containerUpdated = (
     stateCheck(container) ??
     specCheck(cluster, before, after) ??
     quotaCheck(cluster, after, before) ??
+    (checksPorts ? portsCheck(cluster, publisherOf(container), after) : undefined) ??
     (hasOtherNetworks ? networksCheck(cluster, container, after) : undefined) ??
     nodeCheck(cluster, container, after);
   if (refused !== undefined) return refused;

@@ -1,11 +1,13 @@
 /** Kept files: the files of replaced copies of containers, which hosts keep for some days. */
 
 import { GodwitError } from "../../../shared/error.ts";
-import type { ContainerSpec } from "../../../proto/gen/godwit/v1/spec.ts";
+import type { ContainerSpec, PublishedPort } from "../../../proto/gen/godwit/v1/spec.ts";
+import { portText } from "../../model/placement-check.ts";
 import { checkSpec } from "../../model/spec-check.ts";
 import { command } from "../../plan/command.ts";
 import { nextEpoch } from "../../state/cluster.ts";
 import { imageOf } from "../../state/image-of.ts";
+import { portsCheck } from "../../state/port-owners.ts";
 import { Operations } from "../operations.ts";
 import { knownContainer } from "../unknown.ts";
 import { keepSeconds, keepSet, keptCopyRestored } from "./commands.ts";
@@ -35,8 +37,21 @@ export class KeptOperations extends Operations {
         `the image of these files, ${spec.image} (${spec.imageDigest}), was removed: import it again`,
       );
     const id = this.context.requestId() ?? this.context.newId();
-    await this.propose(command("containerCreated", { id, spec, keptCopy: copy }));
+    const [lost] = this.lostPorts(spec);
+    if (lost !== undefined)
+      throw new GodwitError(
+        "refused",
+        `port ${portText(lost)} belongs to another project: --name restores the container without it`,
+      );
+    await this.propose(command("containerCreated", { id, spec, keptCopy: copy, checksPorts: true }));
     return id;
+  }
+
+  /** Returns those ports of a kept container that another project has taken since. */
+  lostPorts(spec: ContainerSpec): PublishedPort[] {
+    const isLost = (port: PublishedPort): boolean =>
+      portsCheck(this.cluster, { kind: "container", id: "" }, { ...spec, ports: [port] }) !== undefined;
+    return spec.ports.filter(isLost);
   }
 
   /** Restarts a stopped container with the kept files and their image, on the node that has them. */

@@ -14,16 +14,25 @@ import { noSuchNode, reject, type ApplyContext, type Outcome } from "../../state
 /** Returns the reason for which a move is aborted when its target begins to be drained. */
 export const drainAbortReason = (node: string): string => `node ${node} is being drained`;
 
+/** Returns why a drain of the node cannot begin now; undefined means that it can. */
+export const drainCheck = ({ state }: Cluster, name: string): Outcome => {
+  const node = state.nodes[name];
+  if (node === undefined) return noSuchNode(name);
+  if (node.drain?.outcome === "") return reject("refused", `node ${name} is being drained already`);
+  if (node.return?.outcome === "")
+    return reject(
+      "refused",
+      `node ${name} is getting its containers back: run "godwit node return --cancel ${name}" first`,
+    );
+  return undefined;
+};
+
 export const drainStarted = (cluster: Cluster, started: DrainStarted, { atMs }: ApplyContext): Outcome => {
   const node = cluster.state.nodes[started.node];
   if (node === undefined) return noSuchNode(started.node);
   if (started.drainId === "") return reject("invalid", "the drain has no id");
-  if (node.drain?.outcome === "") return reject("refused", `node ${started.node} is being drained already`);
-  if (node.return?.outcome === "")
-    return reject(
-      "refused",
-      `node ${started.node} is getting its containers back: run "godwit node return --cancel ${started.node}" first`,
-    );
+  const refused = drainCheck(cluster, started.node);
+  if (refused !== undefined) return refused;
   node.schedulable = false;
   cluster.altered.add(started.node);
   node.drain = {
@@ -71,17 +80,26 @@ export const drainEnded = (cluster: Cluster, ended: DrainEnded, { atMs }: ApplyC
   return undefined;
 };
 
+/** Returns why a return to the node cannot begin now; undefined means that it can. */
+export const returnCheck = ({ state }: Cluster, name: string): Outcome => {
+  const node = state.nodes[name];
+  if (node === undefined) return noSuchNode(name);
+  if (node.drain?.outcome === "")
+    return reject(
+      "refused",
+      `node ${name} is being drained: wait for the end, or run "godwit node drain --cancel ${name}"`,
+    );
+  if (node.return?.outcome === "")
+    return reject("refused", `node ${name} is getting its containers back already`);
+  return undefined;
+};
+
 export const returnStarted = (cluster: Cluster, started: ReturnStarted, { atMs }: ApplyContext): Outcome => {
   const node = cluster.state.nodes[started.node];
   if (node === undefined) return noSuchNode(started.node);
   if (started.returnId === "") return reject("invalid", "the return has no id");
-  if (node.drain?.outcome === "")
-    return reject(
-      "refused",
-      `node ${started.node} is being drained: wait for the end, or run "godwit node drain --cancel ${started.node}"`,
-    );
-  if (node.return?.outcome === "")
-    return reject("refused", `node ${started.node} is getting its containers back already`);
+  const refused = returnCheck(cluster, started.node);
+  if (refused !== undefined) return refused;
   node.schedulable = true;
   cluster.altered.add(started.node);
   node.return = {

@@ -5,9 +5,9 @@ import { NodeState, type PlannedMove } from "../../../proto/gen/godwit/v1/log.ts
 import { command } from "../../plan/command.ts";
 import { MOVES_PER_LINK } from "../../plan/move-limits.ts";
 import { SINCE } from "../../state/log-version.ts";
-import { Operations } from "../operations.ts";
+import { allow, Operations } from "../operations.ts";
 import { unknownNode } from "../unknown.ts";
-import { drainEnded, drainStarted, returnEnded, returnStarted } from "./commands.ts";
+import { drainCheck, drainEnded, drainStarted, returnCheck, returnEnded, returnStarted } from "./commands.ts";
 import { events } from "./events.ts";
 import {
   drainProgressOf,
@@ -55,11 +55,23 @@ export interface ReturnOptions {
 }
 
 export class MaintenanceOperations extends Operations {
-  planDrain(
-    node: string,
-    options: Partial<Pick<DrainOptions, "all" | "deadlineMs" | "force">> = {},
-  ): DrainProgress {
-    this.#checkNode(node);
+  #checkDrain(node: string, { all, deadlineMs = 0, waitConnectionsMs }: Partial<DrainOptions>): void {
+    this.#checkReports(node, "nothing can be moved off it until it reports again");
+    if (deadlineMs < 0 || !Number.isSafeInteger(deadlineMs))
+      throw new GodwitError("invalid", `invalid deadline: ${deadlineMs} ms`);
+    if (waitConnectionsMs !== undefined) this.requires(SINCE.v0_2);
+    if (all) this.requires(SINCE.v0_3);
+    allow(drainCheck(this.cluster, node));
+  }
+
+  #checkReturn(node: string): void {
+    this.#checkReports(node, "nothing can be moved to it until it reports again");
+    allow(returnCheck(this.cluster, node));
+  }
+
+  /** Throws what `startDrain` would throw. */
+  planDrain(node: string, options: Partial<DrainOptions> = {}): DrainProgress {
+    if (!this.isRequestDone) this.#checkDrain(node, options);
     const { all = false, deadlineMs = 0, force = false } = options;
     return plannedDrain(this.cluster, this.seen, node, {
       all,
@@ -82,11 +94,7 @@ export class MaintenanceOperations extends Operations {
       waitConnectionsMs,
     } = options;
     if (this.isRequestDone) return;
-    this.#checkReports(node, "nothing can be moved off it until it reports again");
-    if (deadlineMs < 0 || !Number.isSafeInteger(deadlineMs))
-      throw new GodwitError("invalid", `invalid deadline: ${deadlineMs} ms`);
-    if (waitConnectionsMs !== undefined) this.requires(SINCE.v0_2);
-    if (all) this.requires(SINCE.v0_3);
+    this.#checkDrain(node, options);
     await this.propose(
       command("drainStarted", {
         node,
@@ -121,15 +129,16 @@ export class MaintenanceOperations extends Operations {
     return drainProgressOf(this.cluster, this.seen, node, this.context.nowMs());
   }
 
+  /** Throws what `startReturn` would throw. */
   planReturn(node: string): DrainProgress {
-    this.#checkNode(node);
+    if (!this.isRequestDone) this.#checkReturn(node);
     return plannedReturn(this.cluster, this.seen, node);
   }
 
   /** Uncordons the node and moves back what was evacuated from it. */
   async startReturn({ node, parallel, perLink }: ReturnOptions): Promise<void> {
     if (this.isRequestDone) return;
-    this.#checkReports(node, "nothing can be moved to it until it reports again");
+    this.#checkReturn(node);
     await this.propose(
       command("returnStarted", {
         node,

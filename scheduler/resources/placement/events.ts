@@ -1,6 +1,9 @@
 /** The events of placement, labels and projects. */
 
 import { PlacementStrategy } from "../../../proto/gen/godwit/v1/spec.ts";
+import { portText } from "../../model/placement-check.ts";
+import { sameValue } from "../../model/service-policy.ts";
+import { portsToWithhold } from "../../state/port-owners.ts";
 import { containerName, event, type Events } from "../event.ts";
 
 export const events: Events = {
@@ -10,6 +13,17 @@ export const events: Events = {
   },
   projectSet: ({ project }) => event("project.set", project?.name ?? ""),
   projectRemoved: ({ name }) => event("project.removed", name),
+  portsSettled: (_, cluster) =>
+    portsToWithhold(cluster)
+      .filter((one) => !cluster.state.withheldPorts?.list.some((known) => sameValue(known, one)))
+      .map(({ owner, port, project }) => ({
+        ...event(
+          "project.port-withheld",
+          project,
+          `port ${port && portText(port)} belongs to the project ${owner}`,
+        ),
+        project,
+      })),
   placementDefaultSet: ({ strategy }) =>
     event("placement.default", strategy === PlacementStrategy.PACK ? "pack" : "spread"),
   containerPreempted({ containerId, forContainerId, node }, cluster) {

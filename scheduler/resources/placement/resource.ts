@@ -5,18 +5,14 @@ import type { CallLimits } from "../../../proto/contract/call-limits.ts";
 import { isName } from "../../../proto/contract/ids.ts";
 import { ratesOf, type Rates } from "../../../proto/contract/rates.ts";
 import { type Stored, storedOf } from "../../../proto/contract/stored-limits.ts";
-import { Container } from "../../../proto/gen/godwit/v1/log.ts";
-import { ContainerSpec, type PlacementStrategy } from "../../../proto/gen/godwit/v1/spec.ts";
-import { resolveSpec } from "../../model/resolve-spec.ts";
-import { checkSpec } from "../../model/spec-check.ts";
+import type { PlacementStrategy } from "../../../proto/gen/godwit/v1/spec.ts";
 import { command } from "../../plan/command.ts";
-import { viewPlacement, type PlacementView } from "../../plan/placement/view.ts";
-import { addressesCheck } from "../../state/addresses.ts";
 import { SINCE } from "../../state/log-version.ts";
-import { imageMeter, projectUse, quotaCheck } from "../../state/quota.ts";
+import { portsSettled, portWarnings } from "../../state/port-owners.ts";
+import { imageMeter, projectUse } from "../../state/quota.ts";
 import { containerRested, containerResumed } from "../../state/resting.ts";
-import { allow, Operations } from "../operations.ts";
-import { unknownImage, unknownNode } from "../unknown.ts";
+import { Operations } from "../operations.ts";
+import { unknownNode } from "../unknown.ts";
 import {
   allocationReleased,
   containerPreempted,
@@ -47,21 +43,9 @@ export interface ProjectView {
 }
 
 export class PlacementOperations extends Operations {
-  /** Returns where `containers.create` would place the container now. Throws what `containers.create` would throw. */
-  planPlacement(given: ContainerSpec): PlacementView {
-    checkSpec(given);
-    const { index, state } = this.cluster;
-    const image = state.images[given.image];
-    if (image === undefined) throw unknownImage(given.image);
-    if (given.node !== "" && state.nodes[given.node] === undefined) throw unknownNode(given.node);
-    if (index.idByName.has(given.name))
-      throw new GodwitError(
-        "exists",
-        `a container named ${given.name} already exists: remove it or choose another name`,
-      );
-    allow(quotaCheck(this.cluster, given) ?? addressesCheck(this.cluster, given));
-    const spec = resolveSpec(ContainerSpec.fromPartial(given), image, false);
-    return viewPlacement(this.cluster, this.seen, Container.fromPartial({ spec }));
+  /** Warns of ports that several projects publish. Each warning is for the projects that it names. */
+  portWarnings(): ReturnType<typeof portWarnings> {
+    return portWarnings(this.cluster);
   }
 
   async setNodeLabels(
@@ -140,6 +124,7 @@ export const placement = {
     containerPreempted,
     nodeLabelsSet,
     placementDefaultSet,
+    portsSettled,
     projectRemoved,
     projectSet,
     containerRested,

@@ -14,17 +14,17 @@ import {
 } from "../../../proto/gen/godwit/v1/log.ts";
 import type { ServiceSpec } from "../../../proto/gen/godwit/v1/service.ts";
 import type { ContainerSpec } from "../../../proto/gen/godwit/v1/spec.ts";
-import type { VolumeChanged } from "../../../proto/gen/godwit/v1/volume.ts";
 import { checkServiceSpec } from "../../model/service-check.ts";
 import { sameValue, templateChange, updateRules } from "../../model/service-policy.ts";
 import { giveServiceAddress, networksCheck } from "../../state/addresses.ts";
 import { imageOf } from "../../state/image-of.ts";
 import { dropUnusedReplaced } from "../images/commands.ts";
-import { volumeChanged } from "../volumes/commands.ts";
+import { makeVolumeChange, volumeChangeCheck } from "../volumes/commands.ts";
 import { reindexService, type Cluster } from "../../state/cluster.ts";
+import { claimKey, claimsOf, type PortClaim } from "../../state/port-claims.ts";
+import { portsCheck } from "../../state/port-owners.ts";
 import { outcomeOf, reject, type ApplyContext, type Outcome } from "../../state/rejection.ts";
 import { adoptRestored, restoredCheck } from "../../state/restored-replicas.ts";
-import { changeVolume } from "../../state/volumes.ts";
 
 /** Number of revisions that are kept, so that a service can be rolled back to them. */
 const MAX_HISTORY = 10;
@@ -124,46 +124,49 @@ const create = (cluster: Cluster, spec: ServiceSpec, atMs: number): void => {
   });
 };
 
-/** Makes all of the changes or none. None may drop a replica, which could not be undone. */
-const changeVolumes = (
+/** Returns why `servicesApplied` would be rejected; undefined means that it would take effect. */
+export const servicesCheck = (
   cluster: Cluster,
-  changes: readonly VolumeChanged[],
-  context: ApplyContext,
+  { checksPorts, services, volumes }: ServicesApplied,
 ): Outcome => {
-  const undo: (() => void)[] = [];
-  for (const change of changes) {
-    const volume = cluster.state.volumes[change.name];
-    const { copies = 0, sizeBytes = 0 } = volume ?? {};
-    const refused = volumeChanged(cluster, change, context);
-    if (refused !== undefined) {
-      for (const step of undo.toReversed()) step();
-      return reject(refused.code, `cannot change the volume ${change.name}: ${refused.message}`);
-    }
-    if (volume !== undefined) undo.push(() => changeVolume(cluster, volume, { copies, sizeBytes }));
+  if (services.length === 0) return reject("invalid", "no service given");
+  const names = new Set<string>();
+  const claims: PortClaim[] = [];
+  for (const one of services) {
+    const { name = "", template } = one.spec ?? {};
+    const publisher = { kind: "service", id: name } as const;
+    const refused =
+      applicationCheck(cluster, one) ??
+      restoredCheck(cluster, one) ??
+      (checksPorts ? portsCheck(cluster, publisher, template, claims) : undefined);
+    if (refused !== undefined) return refused;
+    if (names.has(name)) return reject("invalid", `the service ${name} is given twice`);
+    names.add(name);
+    claims.push(
+      ...claimsOf(publisher, template).filter((claim) => !cluster.index.ports.claims.has(claimKey(claim))),
+    );
+  }
+  const added = services.filter(({ spec }) => cluster.state.services[spec?.name ?? ""] === undefined);
+  if (Object.keys(cluster.state.services).length + added.length > MAX_SERVICES)
+    return reject("exhausted", `a cluster can have at most ${MAX_SERVICES} services`);
+  const changes = volumes?.list ?? [];
+  for (const [at, one] of changes.entries()) {
+    const refused = volumeChangeCheck(cluster, one, changes.slice(0, at));
+    if (refused !== undefined)
+      return reject(refused.code, `cannot change the volume ${one.name}: ${refused.message}`);
   }
   return undefined;
 };
 
 export const servicesApplied = (
   cluster: Cluster,
-  { services, volumes }: ServicesApplied,
-  context: ApplyContext,
+  applied: ServicesApplied,
+  { atMs }: ApplyContext,
 ): Outcome => {
-  const { atMs } = context;
-  if (services.length === 0) return reject("invalid", "no service given");
-  const names = new Set<string>();
-  for (const one of services) {
-    const refused = applicationCheck(cluster, one) ?? restoredCheck(cluster, one);
-    if (refused !== undefined) return refused;
-    const name = one.spec?.name ?? "";
-    if (names.has(name)) return reject("invalid", `the service ${name} is given twice`);
-    names.add(name);
-  }
-  const added = services.filter(({ spec }) => cluster.state.services[spec?.name ?? ""] === undefined);
-  if (Object.keys(cluster.state.services).length + added.length > MAX_SERVICES)
-    return reject("exhausted", `a cluster can have at most ${MAX_SERVICES} services`);
-  const refused = changeVolumes(cluster, volumes?.list ?? [], context);
+  const { services, volumes } = applied;
+  const refused = servicesCheck(cluster, applied);
   if (refused !== undefined) return refused;
+  for (const one of volumes?.list ?? []) makeVolumeChange(cluster, one, atMs);
   for (const { restored, spec } of services) {
     if (spec === undefined) continue;
     const service = cluster.state.services[spec.name];
@@ -200,7 +203,7 @@ const goBack = (service: Service, revision: number, template: ContainerSpec, nex
 
 export const serviceRolledBack = (
   cluster: Cluster,
-  { name, revision }: ServiceRolledBack,
+  { checksPorts, name, revision }: ServiceRolledBack,
   { atMs }: ApplyContext,
 ): Outcome => {
   const service = cluster.state.services[name];
@@ -219,6 +222,8 @@ export const serviceRolledBack = (
       "not-found",
       `the image ${template.image} of revision ${revision} of ${name} no longer exists: import it again, then apply`,
     );
+  const refused = checksPorts ? portsCheck(cluster, { kind: "service", id: name }, template) : undefined;
+  if (refused !== undefined) return refused;
   change(cluster, service, () => goBack(service, revision, template, rollout(RolloutState.RUNNING, atMs)));
   return undefined;
 };

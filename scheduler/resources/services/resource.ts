@@ -1,16 +1,26 @@
 /** Services: sets of containers with one template, and their roll-outs. */
 
 import { GodwitError } from "../../../shared/error.ts";
-import { RolloutState, type Service, type RestoredReplica } from "../../../proto/gen/godwit/v1/log.ts";
+import { DEFAULT_PROJECT, projectOfSpec } from "../../../proto/contract/rights.ts";
+import { encoded } from "../../../proto/encoded.ts";
+import {
+  Command,
+  RolloutState,
+  type Service,
+  type ServicesApplied,
+  type RestoredReplica,
+} from "../../../proto/gen/godwit/v1/log.ts";
 import { ServiceSpec } from "../../../proto/gen/godwit/v1/service.ts";
 import { ContainerSpec, Networking } from "../../../proto/gen/godwit/v1/spec.ts";
+import { checkCommandSize } from "../../model/command-size.ts";
 import { resolveSpec } from "../../model/resolve-spec.ts";
 import { checkServiceSpec } from "../../model/service-check.ts";
-import { sameValue, templateChange } from "../../model/service-policy.ts";
+import { sameValue, templateChange, updateRules } from "../../model/service-policy.ts";
 import { command } from "../../plan/command.ts";
 import { disruptionsAllowed, PlannedDisruptions } from "../../plan/disruption.ts";
 import { planVolumes, type VolumePlan } from "../../plan/service-volumes.ts";
-import { creationRefusal } from "../../plan/services.ts";
+import { creationRefusal, holdUpOf, isOverdue, isRollingOut } from "../../plan/service-waits.ts";
+import { membersOf } from "../../plan/service-members.ts";
 import { isAvailable } from "../../state/availability.ts";
 import {
   checkKnownToAll,
@@ -19,6 +29,8 @@ import {
   withDiskQuota,
   withNetworking,
 } from "../../state/log-version.ts";
+import { claimsOf } from "../../state/port-claims.ts";
+import { portNotices, portsCheck } from "../../state/port-owners.ts";
 import { allow, Operations } from "../operations.ts";
 import { secretsCheck } from "../secrets/commands.ts";
 import {
@@ -28,6 +40,7 @@ import {
   serviceRolloutEnded,
   servicesApplied,
   serviceScaled,
+  servicesCheck,
 } from "./commands.ts";
 import {
   serviceContainerAmended,
@@ -74,6 +87,14 @@ export interface ServicePlan extends VolumePlan {
   readonly after: ServiceSpec;
 }
 
+export interface ServiceWait {
+  readonly reason: string;
+  /** See ServiceInfo.overdue. */
+  readonly overdue: boolean;
+  /** False for the waits that every roll-out has, until they are overdue. */
+  readonly needsAttention: boolean;
+}
+
 export class ServiceOperations extends Operations {
   #service(name: string): Service {
     const service = this.cluster.state.services[name];
@@ -115,8 +136,7 @@ export class ServiceOperations extends Operations {
     return ServiceSpec.fromPartial({ ...given, template });
   }
 
-  /** Returns what `apply` would change. Throws what `apply` would throw. */
-  plan(applications: readonly ServiceApplication[]): ServicePlan[] {
+  #changes(applications: readonly ServiceApplication[]): ServicePlan[] {
     return applications.map(({ spec }) => {
       const after = this.#resolved(spec);
       const service = this.cluster.state.services[spec.name];
@@ -136,9 +156,12 @@ export class ServiceOperations extends Operations {
     });
   }
 
-  /** Applies all of them or none. */
-  async apply(applications: readonly ServiceApplication[]): Promise<ServicePlan[]> {
-    const plans = this.plan(applications);
+  /** Returns the plans and the command that carries them out, or throws what the log would reject it with now. */
+  #application(applications: readonly ServiceApplication[]): {
+    plans: ServicePlan[];
+    applied: ServicesApplied;
+  } {
+    const plans = this.#changes(applications);
     const services = plans.flatMap(({ action, after, version, volumes }, at) => {
       const expectedVersion = applications[at]?.expectedVersion ?? version;
       const replicas = [...(applications[at]?.restored ?? [])];
@@ -151,10 +174,43 @@ export class ServiceOperations extends Operations {
         : [{ spec: after, expectedVersion, ...(replicas.length > 0 && { restored }) }];
     });
     const list = plans.flatMap(({ volumes }) => volumes);
-    if (services.length > 0)
-      await this.propose(
-        command("servicesApplied", { services, ...(list.length > 0 && { volumes: { list } }) }),
-      );
+    const applied = { services, ...(list.length > 0 && { volumes: { list } }), checksPorts: true };
+    // A repeated request would be refused because of the versions that it has raised itself.
+    if (services.length > 0 && !this.isRequestDone) {
+      checkCommandSize(encoded(Command, command("servicesApplied", applied)));
+      allow(servicesCheck(this.cluster, applied));
+    }
+    const claims = plans.flatMap(({ after, name }) =>
+      claimsOf({ kind: "service", id: name }, after.template),
+    );
+    for (const plan of plans) {
+      const { after, name, notices } = plan;
+      const said = [
+        ...portNotices(this.cluster, { kind: "service", id: name }, after.template, claims),
+        ...this.#holdUp(plan),
+      ];
+      notices.push(...said.map((notice) => `${name}: ${notice}`));
+    }
+    return { plans, applied };
+  }
+
+  /** Says why a roll-out that begins with one more container will have to wait. It is not refused, as room may come. */
+  #holdUp({ after, before, how, name }: ServicePlan): string[] {
+    const isSurge = how.includes("rolling") && updateRules(after).startFirst && after.replicas > 0;
+    const grows = after.replicas > (before?.replicas ?? 0) && !how.includes("rolling");
+    const refusal = isSurge || grows ? creationRefusal(this.cluster, name, after.template) : undefined;
+    return refusal === undefined ? [] : [`no container can be made now: ${refusal}`];
+  }
+
+  /** Returns what `apply` would change. Throws what `apply` would throw. */
+  plan(applications: readonly ServiceApplication[]): ServicePlan[] {
+    return this.#application(applications).plans;
+  }
+
+  /** Applies all of them or none. */
+  async apply(applications: readonly ServiceApplication[]): Promise<ServicePlan[]> {
+    const { applied, plans } = this.#application(applications);
+    if (applied.services.length > 0) await this.propose(command("servicesApplied", applied));
     return plans;
   }
 
@@ -171,7 +227,10 @@ export class ServiceOperations extends Operations {
     const earlier = service.history.findLast((one) => one.revision < service.revision)?.revision;
     const to = revision === 0 ? earlier : revision;
     if (to === undefined) throw new GodwitError("refused", `the service ${name} has no earlier revision`);
-    await this.propose(command("serviceRolledBack", { name, revision: to }));
+    // The log checks the ports only once all schedulers are upgraded.
+    const template = service.history.find((one) => one.revision === to)?.template;
+    allow(portsCheck(this.cluster, { kind: "service", id: name }, template));
+    await this.propose(command("serviceRolledBack", { name, revision: to, checksPorts: true }));
   }
 
   /** Resolves when the removal is recorded; the service is gone once its containers are. */
@@ -191,13 +250,33 @@ export class ServiceOperations extends Operations {
     return Math.min(disruptionsAllowed(this.cluster, planned, name), planned.availableOf(name).size);
   }
 
-  /** Why missing containers of the service cannot be created at all; empty when they can. */
-  obstacle(name: string): string {
-    const service = this.cluster.state.services[name];
-    const { ofService } = this.cluster.index;
-    if (service?.spec === undefined || service.removing) return "";
-    if ((ofService.get(name)?.size ?? 0) >= service.spec.replicas) return "";
-    return creationRefusal(this.cluster, service) ?? "";
+  /** Says what the service waits for, apart from its new containers coming up. */
+  waitOf(name: string): ServiceWait | undefined {
+    const { cluster } = this;
+    const service = cluster.state.services[name];
+    if (service === undefined) return undefined;
+    const members = membersOf(cluster, name, service);
+    const holdUp = holdUpOf(cluster, service, members);
+    if (holdUp === undefined) return undefined;
+    const { isOfRevision, reason } = holdUp;
+    // In the other case the planner ends the roll-out.
+    const mayLast = !isOfRevision && isRollingOut(service) && !service.removing;
+    const clock = {
+      leaderSinceMs: this.context.reports()?.leaderSinceMs ?? Infinity,
+      nowMs: this.context.nowMs(),
+    };
+    const overdue = mayLast && isOverdue(service, members, clock);
+    return { reason, overdue, needsAttention: overdue || !mayLast };
+  }
+
+  /** Warns of services that wait for something that an operator has to mend. */
+  warnings(): { projects: string[]; text: string }[] {
+    return [...this.cluster.unsettled].sort().flatMap((name) => {
+      const wait = this.waitOf(name);
+      if (wait?.needsAttention !== true) return [];
+      const project = projectOfSpec(this.cluster.state.services[name]?.spec?.template);
+      return { projects: [project ?? DEFAULT_PROJECT], text: `service ${name} is waiting: ${wait.reason}` };
+    });
   }
 
   /** Whether the container does its work, as far as the log knows, and is meant to continue. */

@@ -325,7 +325,7 @@ test("every call and route answers each role as docs/rights.md says, and every c
       if (role === "operator:blog") expect(text, call).not.toContain(OF_SHOP);
       if (
         role === "viewer:shop" &&
-        /^(list(?!Nodes|Projects)|events|overview)/.test(call) &&
+        /^(list(?!Nodes|Projects|Backups)|events|overview)/.test(call) &&
         verdict === "yes"
       )
         expect(text, call).toContain(OF_SHOP);

@@ -54,6 +54,7 @@ export function tagsOf(backup: BackupInfo, part: string): string[] {
       `bytes=${backup.bytes}`,
       `at=${backup.takenAtMs}`,
       `identity=${backup.identity}`,
+      ...(backup.project === undefined ? [] : [`project=${backup.project}`]),
       ...backup.volumes.map((name) => `volume=${name}`),
       ...(backup.scheduled ? [SCHEDULED] : []),
     );
@@ -92,6 +93,7 @@ function backupOf(id: string, parts: readonly ResticSnapshot[], isWhole: boolean
     bytes: Number(valueOf(manifest, "bytes")) || 0,
     scheduled: manifest.tags?.some((tag) => tag === SCHEDULED || tag === "scheduled") === true,
     identity: valueOf(manifest, "identity"),
+    project: valueOf(manifest, "project") || undefined,
     volumes,
     verifiedAtMs: Number(valueOf(verdict, "at")) || 0,
     damage:

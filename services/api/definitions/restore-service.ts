@@ -132,9 +132,7 @@ async function restoreVolumes(
   if (found.length === mounts.length) return found.length === 0;
 
   const spec = { ...work.template, name, volumes: saved.volumes };
-  const fitting = scheduler.placement
-    .planPlacement(spec)
-    .nodes.flatMap(({ fits, node }) => (fits ? node : []));
+  const fitting = scheduler.containers.plan(spec).nodes.flatMap(({ fits, node }) => (fits ? node : []));
   const place = (node: string, label: string) => placeOf(node, nodes[node] as Node | undefined, label);
   const node = emptiestNode(fitting, work.nodes, work.spec.spread, place) ?? "";
   const parts = saved.volumes.map(volumePart);

@@ -8,9 +8,11 @@ import {
   noticesOn,
   unreadableWords,
 } from "../../../proto/contract/backup-choice.ts";
+import { projectInName } from "../../../proto/contract/full-names.ts";
 import { DEFAULT_KEEP } from "../../../proto/contract/backups.ts";
 import { GodwitError, messageOf } from "../../../shared/error.ts";
 import { lookUp } from "../../../proto/contract/lookup.ts";
+import { projectOfSpec } from "../../../proto/contract/rights.ts";
 import { isVolume, mountOfPath } from "../../../proto/contract/volumes.ts";
 import {
   BackupInfo,
@@ -24,6 +26,7 @@ import {
   type VerifyBackupsRequest,
   VerifyProgress,
 } from "../../../proto/gen/godwit/v1/backup.ts";
+import { ownName, sight } from "../access/scope.ts";
 import { type Catalog, FILES, volumePart } from "../backup/catalog.ts";
 import { fileOf } from "../backup/one-file.ts";
 import { BackupReader } from "../backup/parts.ts";
@@ -51,6 +54,7 @@ export class BackupService {
   readonly definitions: DefinitionService;
   readonly #copying: Copying;
   readonly #configured: Repository | undefined;
+  #jobs = 0;
   #last: Promise<unknown> = Promise.resolve();
 
   constructor(copying: Copying, repository: Repository | undefined, sealKey?: string) {
@@ -74,9 +78,17 @@ export class BackupService {
 
   /** Runs one job at a time, because deleting a backup rewrites data that others share. */
   #inTurn<T>(job: () => Promise<T>): Promise<T> {
-    const result = this.#last.then(job);
+    this.#jobs += 1;
+    const result = this.#last.then(job).finally(() => (this.#jobs -= 1));
     this.#last = result.catch(() => undefined);
     return result;
+  }
+
+  /** Call this before a job is added. */
+  #waitNotices(): string[] {
+    return this.#jobs === 0
+      ? []
+      : [`waiting: the backup repository has ${this.#jobs} earlier job${this.#jobs === 1 ? "" : "s"}`];
   }
 
   async init(signal: AbortSignal): Promise<void> {
@@ -84,8 +96,11 @@ export class BackupService {
   }
 
   async list({ container, withVolumes }: ListBackupsRequest, signal: AbortSignal): Promise<Catalog> {
-    const { backups: all, unreadable } = await this.#repository.list(signal);
-    const backups = all.filter((backup) => container === "" || backup.container === container);
+    const catalog = await this.#repository.list(signal);
+    const sees = sight();
+    const all = catalog.backups.filter((backup) => sees(backup.project ?? projectInName(backup.container)));
+    const name = ownName(container, (own) => all.some((backup) => backup.container === own));
+    const backups = all.filter((backup) => container === "" || backup.container === name);
     for (const backup of withVolumes ? backups : []) {
       if (backup.identity !== "" || backup !== newestNamed(backups, backup.container)) continue;
       const reader = new BackupReader(this.#repository, backup.id, signal);
@@ -95,7 +110,7 @@ export class BackupService {
         if (reader.damage === undefined) throw error; // otherwise its restore reports it
       }
     }
-    return { backups, unreadable };
+    return { backups, unreadable: catalog.unreadable };
   }
 
   /** A container's name selects its newest backup, and notices mention the others. */
@@ -113,6 +128,7 @@ export class BackupService {
     const backup = BackupInfo.fromPartial({
       id: randomBytes(6).toString("hex"),
       container: spec?.name ?? "",
+      project: projectOfSpec(spec),
       scheduled,
     });
     const noteEnd = (backupId: string, error: string): Promise<void> =>
@@ -136,8 +152,10 @@ export class BackupService {
   }
 
   async *create(container: string, signal: AbortSignal): AsyncGenerator<BackupProgress> {
+    const waits = this.#waitNotices();
     const { backup, done } = this.#begin(container, false, signal);
-    for await (const _ of ticksUntil(done)) yield { bytes: backup.bytes, backup: undefined, notices: [] };
+    for await (const _ of ticksUntil(done))
+      yield { bytes: backup.bytes, backup: undefined, notices: waits.splice(0) };
     yield { bytes: backup.bytes, backup, notices: [] };
   }
 
@@ -146,6 +164,7 @@ export class BackupService {
     const { backup, notices } = await this.#find(request.backup, signal);
     yield { bytes: 0, backup: undefined, notices };
     const reader = new BackupReader(this.#repository, backup.id, signal);
+    const waits = this.#waitNotices();
     const done = this.#inTurn(async () => {
       try {
         await restoreBackup(this.#copying, reader, { ...request, node }, signal);
@@ -156,7 +175,8 @@ export class BackupService {
         throw error;
       }
     });
-    for await (const _ of ticksUntil(done)) yield { bytes: reader.bytes, backup: undefined, notices: [] };
+    for await (const _ of ticksUntil(done))
+      yield { bytes: reader.bytes, backup: undefined, notices: waits.splice(0) };
     yield { bytes: reader.bytes, backup, notices: [] };
   }
 
@@ -330,7 +350,7 @@ export const backupHandlers = (calls: Calls, backups: BackupService) =>
       inProject("files"),
       calls.leaderStream(({ container }, signal) => backups.create(container, signal)),
     ],
-    listBackups: [inCluster("view"), calls.unary((request, signal) => backups.list(request, signal))],
+    listBackups: [inProject("view"), calls.unary((request, signal) => backups.list(request, signal))],
     verifyBackups: [
       inCluster("files"),
       calls.leaderStream((request, signal) => backups.verify(request, signal)),

@@ -39,7 +39,11 @@ export class ContainerService {
     // The client chooses its request's id, and may have named the request that made another project's container.
     const info = this.#info(container.id);
     demand(projectOfSpec(info.spec));
-    return info;
+    return this.#withNotice(info);
+  }
+
+  #withNotice(info: ContainerInfo): ContainerInfo {
+    return { ...info, notice: this.#scheduler.containers.portNotices(info.id).join("; ") || undefined };
   }
 
   async list(request: ListContainersRequest): Promise<ListContainersResponse> {
@@ -129,7 +133,7 @@ export class ContainerService {
       ...change,
       after: change.after && withFullNames(this.#scheduler, change.after, spec, false),
     });
-    return this.#info(id);
+    return this.#withNotice(this.#info(id));
   }
 
   async remove(request: RemoveContainerRequest): Promise<RemoveContainerResponse> {

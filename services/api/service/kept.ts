@@ -19,7 +19,7 @@ import {
   type SetKeepResponse,
 } from "../../../proto/gen/godwit/v1/kept.ts";
 import { NodeState } from "../../../proto/gen/godwit/v1/log.ts";
-import { requestId, type Scheduler } from "../../../scheduler/mod.ts";
+import { portText, requestId, type Scheduler } from "../../../scheduler/mod.ts";
 import { findContainer } from "../find.ts";
 import { askAgent } from "../session/agent-request.ts";
 import { describeVolume, type KeptMeans, restoreVolume } from "./kept-volumes.ts";
@@ -103,9 +103,13 @@ export class KeptService {
         "refused",
         `the settings of the container of ${copy.id} are lost, so it cannot be started; copy its files from kept/${copy.id} in the agent's data folder on ${node}`,
       );
-    const spec = { ...copy.spec, name: name || copy.spec.name };
+    const lost = name === "" ? [] : this.#scheduler.kept.lostPorts(copy.spec);
+    const ports = copy.spec.ports.filter((port) => !lost.includes(port));
+    const spec = { ...copy.spec, name: name || copy.spec.name, ports };
+    const notice =
+      lost[0] && `${name} does not publish ${lost.map(portText).join(", ")}, which another project has`;
     const containerId = await this.#scheduler.kept.createFrom(copy.id, node, spec);
-    return { containerId, container: spec.name, node, volume: "" };
+    return { containerId, container: spec.name, node, volume: "", notice };
   }
 
   async setKeep({ seconds }: SetKeepRequest): Promise<SetKeepResponse> {

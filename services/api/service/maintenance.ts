@@ -42,9 +42,9 @@ export class MaintenanceService {
     const { all = false, deadlineSeconds, dryRun, evacuate = false, force, parallel, perLink = 0 } = request;
     const { name } = findNode(this.#scheduler.state(), request.node);
     if (request.follow !== true) {
-      const deadlineMs = deadlineSeconds * 1000;
+      const [deadlineMs, waitConnectionsMs] = [deadlineSeconds * 1000, request.waitConnectionsMs];
       const plan = await this.#withForecasts(
-        this.#scheduler.maintenance.planDrain(name, { all, deadlineMs, force }),
+        this.#scheduler.maintenance.planDrain(name, { all, deadlineMs, force, waitConnectionsMs }),
         signal,
       );
       yield plan;
@@ -52,7 +52,7 @@ export class MaintenanceService {
       signal.throwIfAborted();
       await this.#scheduler.maintenance.startDrain({
         ...{ node: name, all, deadlineMs, parallel, perLink, force, evacuate },
-        waitConnectionsMs: request.waitConnectionsMs,
+        waitConnectionsMs,
         plan: plan.plan
           .filter(({ containerId, to }) => containerId !== "" && to !== "")
           .map(({ containerId, to }) => ({ containerId, to })),

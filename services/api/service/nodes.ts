@@ -87,6 +87,9 @@ export class NodeService {
       );
       warnings.push(`the nodes run different versions of Godwit: ${each.sort().join("; ")}`);
     }
+    const { placement, services } = this.#scheduler;
+    for (const { projects, text } of [...placement.portWarnings(), ...services.warnings()])
+      if (projects.some(sees)) warnings.push(text);
     for (const container of containers) {
       if (container.placementFailure === "" || container.allocation !== undefined) continue;
       warnings.push(

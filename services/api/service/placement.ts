@@ -32,10 +32,11 @@ export class PlacementService {
 
   async planRun(request: RunRequest): Promise<PlacementReport> {
     if (request.spec === undefined) throw new GodwitError("invalid", "the request has no spec");
-    const view = this.#scheduler.placement.planPlacement(authorizeSpec(this.#scheduler, request.spec));
+    const view = this.#scheduler.containers.plan(authorizeSpec(this.#scheduler, request.spec));
     return {
       node: view.node ?? "",
       why: view.why,
+      notice: view.notices.join("; ") || undefined,
       nodes: view.nodes.map(({ fits, node, reasons, remark }) => ({
         node,
         canMove: fits,

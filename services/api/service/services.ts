@@ -142,7 +142,7 @@ export class ServiceService {
     });
     return serviceInfo(service, members, {
       disruptionsAllowed: services.disruptionsAllowed(name),
-      obstacle: services.obstacle(name),
+      wait: services.waitOf(name),
     });
   }
 

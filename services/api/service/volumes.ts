@@ -174,7 +174,7 @@ export class VolumeService {
     signal: AbortSignal,
     finish: () => Promise<void>,
   ): Promise<void> {
-    const { node, why } = this.#scheduler.placement.planPlacement(spec);
+    const { node, why } = this.#scheduler.containers.plan(spec);
     const made: string[] = [];
     try {
       for (const [at, mount] of spec.volumes.entries()) {

@@ -3,7 +3,7 @@
 import type { ContainerInfo, ServiceChange, ServiceInfo } from "../../../proto/gen/godwit/v1/api.ts";
 import { RolloutState } from "../../../proto/gen/godwit/v1/log.ts";
 import type { ServiceSpec } from "../../../proto/gen/godwit/v1/service.ts";
-import type { DeepReadonlyState, ServicePlan } from "../../../scheduler/mod.ts";
+import type { DeepReadonlyState, ServicePlan, ServiceWait } from "../../../scheduler/mod.ts";
 
 type ServiceRecord = DeepReadonlyState["services"][string];
 
@@ -36,8 +36,12 @@ const stateOf = (service: ServiceRecord, available: number): string => {
  */
 const messageOf = (service: ServiceRecord, members: readonly ServiceMember[], obstacle: string): string => {
   const { failedRevision = 0, failure = "" } = service.rollout ?? {};
-  if (failure !== "") return `revision ${failedRevision}: ${failure}`;
-  if (obstacle !== "") return `no container can be made: ${obstacle}`;
+  if (service.removing) return obstacle;
+  if (failure !== "") {
+    const also = obstacle === "" || failure.includes(obstacle) ? "" : `; now ${obstacle}`;
+    return `revision ${failedRevision}: ${failure}${also}`;
+  }
+  if (obstacle !== "") return obstacle;
   for (const { info, isAvailable, isLeaving } of members) {
     if (isAvailable || isLeaving) continue;
     const name = info.spec?.name ?? info.id;
@@ -50,7 +54,10 @@ const messageOf = (service: ServiceRecord, members: readonly ServiceMember[], ob
 export function serviceInfo(
   service: ServiceRecord,
   members: readonly ServiceMember[],
-  { disruptionsAllowed, obstacle }: { readonly disruptionsAllowed: number; readonly obstacle: string },
+  {
+    disruptionsAllowed,
+    wait,
+  }: { readonly disruptionsAllowed: number; readonly wait: ServiceWait | undefined },
 ): ServiceInfo {
   const sorted = members.toSorted((a, b) => compare(a.info.spec?.name ?? "", b.info.spec?.name ?? ""));
   const available = sorted.filter(({ isAvailable }) => isAvailable).length;
@@ -63,7 +70,8 @@ export function serviceInfo(
     revision: service.revision,
     stableRevision: service.stableRevision,
     state: stateOf(service, available),
-    message: messageOf(service, sorted, obstacle),
+    message: messageOf(service, sorted, wait?.reason ?? ""),
+    ...(wait?.overdue === true && { overdue: true }),
     available,
     updated: sorted.filter(({ info, isLeaving }) => !isLeaving && info.serviceRevision === service.revision)
       .length,

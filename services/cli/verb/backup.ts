@@ -77,7 +77,9 @@ export async function initBackups(options: Pick<Options, "api">): Promise<void> 
 
 export async function createBackup(container: string, options: Options): Promise<void> {
   using api = await connectApi(options.api);
-  const last = await lastOf<BackupProgress>(api, container, (stub) => stub.createBackup({ container }));
+  const last = await lastOf<BackupProgress>(api, container, (stub) =>
+    withNotices(stub.createBackup({ container })),
+  );
   const backup = required(last.backup);
   if (options.output === "json") printJson(rowOf(backup));
   else say(`backup ${backup.id} of ${backup.container} stored: ${formatBytes(backup.bytes)}`);

@@ -7,7 +7,7 @@ import type { BalanceSettings } from "../../../proto/gen/godwit/v1/spec.ts";
 import type { MigrationInfo } from "../../../proto/gen/godwit/v1/api.ts";
 import type { ApiClient } from "../../client/api-client.ts";
 import { EXIT, ExitWith } from "../failure.ts";
-import { followStream } from "../follow.ts";
+import { untilMoved } from "./move.ts";
 import { printFields, printJson, printList, table, type OutputFormat } from "../output.ts";
 import { connectApi, waitInterruptibly } from "../session.ts";
 import {
@@ -104,7 +104,7 @@ async function run(api: ApiClient, options: BalanceOptions): Promise<void> {
   const ended = options.detach
     ? await Promise.all(migrationIds.map((id) => look(api, id)))
     : await waitInterruptibly(hint, (signal) =>
-        Promise.all(migrationIds.map((id) => watch(api, id, signal))),
+        Promise.all(migrationIds.map((id) => untilMoved(api, id, signal))),
       );
   if (options.output === "json")
     printJson({ ...planDocument(moves, idleBecause), moves: ended.map(migrationDetail) });
@@ -129,16 +129,4 @@ async function look(api: ApiClient, id: string): Promise<MigrationInfo> {
   const [info] = migrations;
   if (info === undefined) throw new ExitWith(EXIT.failed, `migration ${id} is no longer listed`);
   return info;
-}
-
-async function watch(api: ApiClient, id: string, signal: AbortSignal): Promise<MigrationInfo> {
-  let last: MigrationInfo | undefined;
-  for await (const info of followStream(() => api.stub.watchMigration({ id }), signal)) {
-    last = info;
-    if (info.state === "finished" || info.state === "aborted") return info;
-  }
-  throw new ExitWith(
-    EXIT.failed,
-    `lost track of migration ${id} while it was ${last?.state ?? "new"}; check it with 'godwit migrations ${id}'`,
-  );
 }

@@ -6,6 +6,7 @@ import { requestMetadata, type ApiClient } from "../../client/api-client.ts";
 import { EXIT, ExitWith } from "../failure.ts";
 import { followStream } from "../follow.ts";
 import { printJson, table, type OutputFormat } from "../output.ts";
+import { patiently, PATIENCE_MS, type WaitsFor } from "../patience.ts";
 import { formatDuration } from "../quantity.ts";
 import { connectApi, isWatched, waitInterruptibly } from "../session.ts";
 import { DRAIN_COLUMNS, drainDocument, drainLines, PLAN_COLUMNS } from "../shape/drain.ts";
@@ -37,6 +38,8 @@ export interface DrainOptions extends MoveManyOptions {
  */
 export interface MovingMany {
   readonly verb: "drain" | "evacuate" | "return";
+  /** The user has asked for waits of this length, by a deadline or for connections. */
+  readonly grantedMs: number;
   /**
    * Opens the stream of status messages.
    * @param follow True when the operation has already begun. The metadata's request id makes the scheduler
@@ -67,7 +70,12 @@ export const drainOf = (
     evacuate,
     waitConnectionsMs,
   };
-  return { verb, open: (api, follow, metadata) => api.stub.drain({ ...request, follow }, metadata) };
+  const grantedMs = deadlineMs + (waitConnectionsMs ?? 0);
+  return {
+    verb,
+    grantedMs,
+    open: (api, follow, metadata) => api.stub.drain({ ...request, follow }, metadata),
+  };
 };
 
 export const returnOf = (
@@ -75,6 +83,7 @@ export const returnOf = (
   { dryRun, parallel, perLink }: Pick<MoveManyOptions, "parallel" | "perLink" | "dryRun">,
 ): MovingMany => ({
   verb: "return",
+  grantedMs: 0,
   open: (api, follow, metadata) => api.stub.returnNode({ node, parallel, perLink, dryRun, follow }, metadata),
 });
 
@@ -88,15 +97,33 @@ function tell({ notices }: DrainStatus): void {
   for (const notice of notices) remark(`notice: ${notice}`);
 }
 
+/** Says why nothing is on its way; undefined means that something is. */
+function waitOf({ notices, remaining }: DrainStatus): string | undefined {
+  if (remaining.some(({ to }) => to !== "")) return undefined;
+  const reasons = [...remaining.map(({ container, reason }) => `${container} (${reason})`), ...notices];
+  const rest = reasons.length > 3 ? ` and ${reasons.length - 3} more` : "";
+  return reasons.length === 0 ? undefined : reasons.slice(0, 3).join(", ") + rest;
+}
+
+interface FollowOptions {
+  readonly signal: AbortSignal;
+  readonly detach?: boolean;
+  readonly showPlan?: (plan: readonly DrainPlanItem[]) => Promise<void>;
+}
+
 /** Shows the plan, reports each container that has moved, and resolves when the operation is over. */
-export async function followMoves(
+export function followMoves(api: ApiClient, moving: MovingMany, options: FollowOptions): Promise<Followed> {
+  const hint = (): string => `it continues until 'godwit node ${moving.verb} --cancel' ends it`;
+  return patiently({ hint, limitMs: PATIENCE_MS + moving.grantedMs }, options.signal, (signal, waitsFor) =>
+    follow(api, moving, { ...options, signal }, waitsFor),
+  );
+}
+
+async function follow(
   api: ApiClient,
   { open }: MovingMany,
-  options: {
-    readonly signal: AbortSignal;
-    readonly detach?: boolean;
-    readonly showPlan?: (plan: readonly DrainPlanItem[]) => Promise<void>;
-  },
+  options: FollowOptions,
+  waitsFor: WaitsFor,
 ): Promise<Followed> {
   const { detach, showPlan, signal } = options;
   let plan: readonly DrainPlanItem[] = [];
@@ -115,6 +142,7 @@ export async function followMoves(
     }
     isBegun = true;
     if (detach === true) break;
+    waitsFor(waitOf(status));
     for (const item of status.moved) {
       const move = item.migrationId || item.container;
       if (isWatched() && !said.has(move))

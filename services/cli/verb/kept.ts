@@ -28,11 +28,12 @@ export async function listKept(options: Options): Promise<void> {
 
 export async function restoreKept(id: string, options: Options & { readonly name: string }): Promise<void> {
   using api = await connectApi(options.api);
-  const { container, node, volume } = await api.call(
+  const { container, node, notice, volume } = await api.call(
     "restoreKept",
     { id, name: options.name },
     LONGEST_RESTORE_MS,
   );
+  if (notice !== undefined) remark(`notice: ${notice}`);
   if (options.output === "json") printJson({ container, node, ...(volume === "" ? {} : { volume }) });
   else if (volume === "") say(`${container} starts on ${node} with the kept files`);
   else {

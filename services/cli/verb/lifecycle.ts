@@ -5,6 +5,7 @@ import type { ApiClient } from "../../client/api-client.ts";
 import { GRPC, isCallFailure } from "../../client/call-failure.ts";
 import { ending, EXIT, ExitWith } from "../failure.ts";
 import { followStream } from "../follow.ts";
+import { waitForContainer } from "../patience.ts";
 import { connectApi, lastAddress, waitInterruptibly } from "../session.ts";
 import { say } from "../say.ts";
 
@@ -109,11 +110,20 @@ export async function act(action: Action, names: readonly string[], options: Wai
  * Waits until the action has taken effect.
  * @throws ExitWith when it cannot.
  */
-export async function settled(
+export const settled = (
   api: ApiClient,
   action: Action,
   before: ContainerInfo,
   interrupted: AbortSignal,
+): Promise<ContainerInfo> =>
+  waitForContainer(before, interrupted, (signal, see) => untilSettled(api, action, before, signal, see));
+
+async function untilSettled(
+  api: ApiClient,
+  action: Action,
+  before: ContainerInfo,
+  interrupted: AbortSignal,
+  see: (info: ContainerInfo) => void,
 ): Promise<ContainerInfo> {
   const name = nameOf(before);
   const patience = new AbortController();
@@ -127,6 +137,7 @@ export async function settled(
     const signal = AbortSignal.any([interrupted, patience.signal]);
     for await (const info of followStream(() => api.stub.watchContainer({ nameOrId: before.id }), signal)) {
       last = info;
+      see(info);
       if (info.state === "lost") {
         const message = `${name}: ${info.message}; the ${action} happens when the node is back`;
         throw new ExitWith(EXIT.failed, message);
@@ -141,7 +152,7 @@ export async function settled(
     // The container may have stopped and started, or started and ended, between two status messages.
     if (!patience.signal.aborted || interrupted.aborted) throw error;
     if (isUpOrOver(last, name)) return last;
-    return await settled(api, "start", last, interrupted);
+    return await untilSettled(api, "start", last, interrupted, see);
   } finally {
     clearTimeout(timer);
   }
@@ -168,17 +179,24 @@ export async function remove(
   const work: Work = {
     what: "removal",
     ask: ({ id }) => api.call("removeContainer", { nameOrId: id, force: options.force }),
-    settle: async (container, signal) => {
-      await gone(api, container.id, nameOf(container), signal);
+    settle: async (container, interrupted) => {
+      await waitForContainer(container, interrupted, (signal, see) => gone(api, container, signal, see));
       return `${nameOf(container)} removed`;
     },
   };
   await together(await found(api, names), work, options.detach);
 }
 
-async function gone(api: ApiClient, id: string, name: string, signal: AbortSignal): Promise<void> {
+async function gone(
+  api: ApiClient,
+  container: ContainerInfo,
+  signal: AbortSignal,
+  see: (info: ContainerInfo) => void,
+): Promise<void> {
+  const [id, name] = [container.id, nameOf(container)];
   try {
     for await (const info of followStream(() => api.stub.watchContainer({ nameOrId: id }), signal)) {
+      see(info);
       if (info.state === "lost")
         throw new ExitWith(
           EXIT.failed,

@@ -6,6 +6,7 @@ import type { ApiClient } from "../../client/api-client.ts";
 import { EXIT, ExitWith } from "../failure.ts";
 import { followStream } from "../follow.ts";
 import { printJson, type OutputFormat } from "../output.ts";
+import { patiently } from "../patience.ts";
 import { startProgress } from "../progress.ts";
 import { connectApi, waitInterruptibly } from "../session.ts";
 import { copyWords, migrationRow, migrationSummary } from "../shape/migration.ts";
@@ -69,19 +70,31 @@ const isOver = ({ state }: MigrationInfo): boolean =>
 
 async function ended(api: ApiClient, started: MigrationInfo, signal: AbortSignal): Promise<MigrationInfo> {
   using progress = await startProgress();
-  let last = started;
-  for await (const info of followStream(() => api.stub.watchMigration({ id: started.id }), signal)) {
-    last = info;
-    if (isOver(info)) break;
+  return await untilMoved(api, started.id, signal, (info) => {
     const phase = info.phase === "" ? info.state : info.phase;
     const label = `${info.from} → ${info.to} ${phase}${info.copy === undefined ? "" : `: ${copyWords(info.copy)}`}`;
     progress.update(info.bytesDone, info.bytesTotal, label);
-  }
-  if (isOver(last)) return last;
-  throw new ExitWith(
-    EXIT.failed,
-    `lost track of migration ${started.id} while it was ${last.state}; check it with 'godwit migrations ${started.id}'`,
-  );
+  });
+}
+
+/** Returns the move when it has ended. The scheduler aborts one that makes no progress, unless it has been switched. */
+export function untilMoved(
+  api: ApiClient,
+  id: string,
+  interrupted: AbortSignal,
+  show?: (info: MigrationInfo) => void,
+): Promise<MigrationInfo> {
+  const hint = (): string => `check it with 'godwit migrations ${id}'`;
+  return patiently({ hint }, interrupted, async (signal, waitsFor) => {
+    let state = "new";
+    for await (const info of followStream(() => api.stub.watchMigration({ id }), signal)) {
+      if (isOver(info)) return info;
+      ({ state } = info);
+      waitsFor(info.error || undefined);
+      show?.(info);
+    }
+    throw new ExitWith(EXIT.failed, `lost track of migration ${id} while it was ${state}; ${hint()}`);
+  });
 }
 
 export interface CancelOptions {

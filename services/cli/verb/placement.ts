@@ -9,7 +9,7 @@ import { connectApi } from "../session.ts";
 import { placementDocument, placementLines, PROJECT_COLUMNS, projectRow } from "../shape/placement.ts";
 import { strategyWord } from "../shape/words.ts";
 import { WHY_COLUMNS } from "../shape/why.ts";
-import { say } from "../say.ts";
+import { remark, say } from "../say.ts";
 
 interface Common {
   readonly api?: string;
@@ -20,6 +20,7 @@ interface Common {
 export async function planRun(spec: ContainerSpec, options: Common): Promise<void> {
   using api = await connectApi(options.api);
   const report = await api.call("planRun", { spec });
+  if (report.notice !== undefined) remark(`notice: ${report.notice}`);
   if (options.output === "json") printJson(placementDocument(report));
   else {
     for (const line of placementLines(spec.name, report)) say(line);

@@ -5,9 +5,11 @@
 
 import { GodwitError } from "../../../shared/error.ts";
 import { isVolume } from "../../../proto/contract/volumes.ts";
+import type { ContainerInfo } from "../../../proto/gen/godwit/v1/api.ts";
 import type { ApiClient } from "../../client/api-client.ts";
 import { EXIT, ExitWith } from "../failure.ts";
 import { followStream } from "../follow.ts";
+import { waitForContainer } from "../patience.ts";
 import { connectApi, waitInterruptibly } from "../session.ts";
 import { say } from "../say.ts";
 
@@ -17,7 +19,8 @@ export async function restartFromImage(
 ): Promise<void> {
   using api = await connectApi(options.api);
   for (const nameOrId of names) {
-    const { epoch, id, node, spec } = await api.call("inspectContainer", { nameOrId });
+    const before = await api.call("inspectContainer", { nameOrId });
+    const { epoch, id, node, spec } = before;
     const name = spec?.name ?? id;
     if (nameOrId !== name && nameOrId !== id)
       throw new GodwitError("invalid", `${nameOrId} is not the full name; did you mean ${name}?`);
@@ -30,7 +33,11 @@ export async function restartFromImage(
       continue;
     }
     const hint = (): string => `${name} restarts in the background; 'godwit ps' shows where`;
-    const home = await waitInterruptibly(hint, (signal) => untilRestarted(api, { epoch, id, name }, signal));
+    const home = await waitInterruptibly(hint, (interrupted) =>
+      waitForContainer(before, interrupted, (signal, see) =>
+        untilRestarted(api, { epoch, id, name }, signal, see),
+      ),
+    );
     say(`${name} restarted from its image on ${home}; ${loss}`);
   }
 }
@@ -39,8 +46,10 @@ async function untilRestarted(
   api: ApiClient,
   { epoch, id, name }: { readonly epoch: number; readonly id: string; readonly name: string },
   signal: AbortSignal,
+  see: (info: ContainerInfo) => void,
 ): Promise<string> {
   for await (const info of followStream(() => api.stub.watchContainer({ nameOrId: id }), signal)) {
+    see(info);
     if (info.epoch === epoch) continue;
     if (info.state === "running" || (info.state === "exited" && info.exitCode === 0)) return info.node;
     if (info.state === "failed" || info.state === "exited")

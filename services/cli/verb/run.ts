@@ -8,6 +8,7 @@ import { EXIT, ExitWith } from "../failure.ts";
 import { followStream } from "../follow.ts";
 import { remarkOnLimits } from "../limit-notices.ts";
 import { printJson, type OutputFormat } from "../output.ts";
+import { waitForContainer } from "../patience.ts";
 import { formatBytes } from "../quantity.ts";
 import { connectApi, waitInterruptibly } from "../session.ts";
 import { sizeText } from "../settings/plain.ts";
@@ -34,6 +35,7 @@ export async function run(spec: ContainerSpec, options: RunOptions): Promise<voi
 export async function reportRun(api: ApiClient, recorded: ContainerInfo, options: RunOptions): Promise<void> {
   const { limits, name, volumes = [] } = recorded.spec ?? {};
   const sized = volumes.filter(({ sizeBytes }) => sizeBytes > 0);
+  if (recorded.notice !== undefined) remark(`notice: ${recorded.notice}`);
   await remarkOnLimits(api, limits);
   await remarkOnVolumes(api, sized);
   try {
@@ -77,7 +79,9 @@ export async function reportStart(
     `${name} starts in the background; check it with 'godwit ps' and 'godwit logs ${name}'`;
   const info = options.detach
     ? recorded
-    : await waitInterruptibly(hint, (signal) => untilStarted(api, recorded, signal));
+    : await waitInterruptibly(hint, (interrupted) =>
+        waitForContainer(recorded, interrupted, (signal, see) => untilStarted(api, recorded, signal, see)),
+      );
   if (options.output === "json") printJson(containerDetail(info));
   else if (options.detach) say(`${name} created (${info.id})`);
   else say(`${name} ${info.state} on ${info.node} at ${info.address.split("/", 1)[0] ?? ""}`);
@@ -91,6 +95,7 @@ async function untilStarted(
   api: ApiClient,
   recorded: ContainerInfo,
   interrupted: AbortSignal,
+  see: (info: ContainerInfo) => void,
 ): Promise<ContainerInfo> {
   const name = recorded.spec?.name ?? recorded.id;
   const noRoom = new AbortController();
@@ -101,6 +106,7 @@ async function untilStarted(
     const signal = AbortSignal.any([interrupted, noRoom.signal]);
     for await (const info of followStream(() => api.stub.watchContainer({ nameOrId: recorded.id }), signal)) {
       last = info;
+      see(info);
       if (info.state === "running") return info;
       if (info.state === "exited" && info.exitCode === 0) return info;
       if (info.state === "failed" || info.state === "exited")

@@ -1,11 +1,14 @@
 /** `service ls`, `inspect`, `rm`, `rollback` and `scale`. */
 
+import { stopGraceMs } from "../../../proto/contract/stop-grace.ts";
 import { isVolume } from "../../../proto/contract/volumes.ts";
 import type { ServiceInfo } from "../../../proto/gen/godwit/v1/api.ts";
+import type { ApiClient } from "../../client/api-client.ts";
 import { GRPC, isCallFailure } from "../../client/call-failure.ts";
 import { EXIT, ExitWith } from "../failure.ts";
 import { followStream } from "../follow.ts";
 import { printFields, printJson, printList, type OutputFormat } from "../output.ts";
+import { patiently, type WaitsFor } from "../patience.ts";
 import { connectApi, waitInterruptibly } from "../session.ts";
 import { lookUpAll } from "../several-names.ts";
 import { containerColumns } from "../shape/container.ts";
@@ -94,14 +97,25 @@ export async function remove(
     }
     const hint = (): string =>
       `the removal of ${name} continues in the background; check it with 'godwit service ls'`;
-    await waitInterruptibly(hint, async (signal) => {
-      try {
-        for await (const info of followStream(() => api.stub.watchService({ name }), signal)) void info;
-      } catch (error) {
-        // The service was gone before it could be watched.
-        if (!isCallFailure(error) || error.code !== GRPC.notFound) throw error;
-      }
-    });
+    const terms = { hint, expectedMs: stopGraceMs(spec?.template) };
+    await waitInterruptibly(hint, (interrupted) =>
+      patiently(terms, interrupted, (signal, waitsFor) => untilGone(api, name, signal, waitsFor)),
+    );
     say(`${name} removed`);
+  }
+}
+
+async function untilGone(
+  api: ApiClient,
+  name: string,
+  signal: AbortSignal,
+  waitsFor: WaitsFor,
+): Promise<void> {
+  try {
+    for await (const { containers, message } of followStream(() => api.stub.watchService({ name }), signal))
+      waitsFor(message || `${containers.length} of the containers of ${name} are still there`);
+  } catch (error) {
+    // The service was gone before it could be watched.
+    if (!isCallFailure(error) || error.code !== GRPC.notFound) throw error;
   }
 }

@@ -2,7 +2,7 @@
 
 import { ContainerSpec } from "../../../proto/gen/godwit/v1/spec.ts";
 import { remarkOnLimits } from "../limit-notices.ts";
-import { say } from "../say.ts";
+import { remark, say } from "../say.ts";
 import { connectApi, waitInterruptibly } from "../session.ts";
 import { settled } from "./lifecycle.ts";
 
@@ -15,7 +15,8 @@ export async function update(
   const container = await api.call("inspectContainer", { nameOrId });
   const { id, spec: before = ContainerSpec.create() } = container;
   const after = change(before);
-  const { desired } = await api.call("updateContainer", { nameOrId: id, before, after, restart });
+  const { desired, notice } = await api.call("updateContainer", { nameOrId: id, before, after, restart });
+  if (notice !== undefined) remark(`notice: ${notice}`);
   await remarkOnLimits(api, after.limits);
   if (restart && desired === "running") {
     await waitInterruptibly(

@@ -15,11 +15,13 @@ import { tarOf } from "../local-tar.ts";
 import { type OutputFormat, printFields, printJson, printList } from "../output.ts";
 import { formatBytes, formatDuration } from "../quantity.ts";
 import { remark, say } from "../say.ts";
+import { patiently } from "../patience.ts";
 import { connectApi, waitInterruptibly } from "../session.ts";
 import { lookUpAll } from "../several-names.ts";
 import { snapshotColumns, snapshotRow, volumeColumns, volumeFields, volumeRow } from "../shape/volume.ts";
 import { openFile, upload } from "../upload.ts";
 
+const LONGEST_MOVE_MS = 6 * 3_600_000;
 const LOOK_EVERY_MS = 500;
 
 interface Options {
@@ -85,12 +87,15 @@ export async function moveVolume(request: MoveVolumeRequest, options: Options): 
   let info = await api.call("moveVolume", request);
   const name = info.volume?.name ?? "";
   const hint = (): string => `the move continues; 'godwit volume move ${name} --cancel' calls it off`;
-  await waitInterruptibly(hint, async (signal) => {
-    while (info.volume?.move !== undefined) {
-      await delay(LOOK_EVERY_MS, undefined, { signal });
-      info = await api.call("inspectVolume", { name });
-    }
-  });
+  await waitInterruptibly(hint, (interrupted) =>
+    patiently({ hint, limitMs: LONGEST_MOVE_MS }, interrupted, async (signal, waitsFor) => {
+      while (info.volume?.move !== undefined) {
+        waitsFor(`${name} is being copied from ${info.volume.node} to ${info.volume.replicaNode}`);
+        await delay(LOOK_EVERY_MS, undefined, { signal });
+        info = await api.call("inspectVolume", { name });
+      }
+    }),
+  );
   const { moveError = "", node = "" } = info.volume ?? {};
   if (request.node === "") return tell(info, options, `${name} stays on ${node}`);
   if (moveError !== "") throw new GodwitError("refused", `${name} stays on ${node}: ${moveError}`);

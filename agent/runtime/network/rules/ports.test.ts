@@ -39,6 +39,19 @@ test("an invalid port or address never becomes a rule", () => {
   expect(ownRules(odd(0), odd(70_000), odd(80, "10.88.0.2; drop"), odd(80, ""))).toEqual([]);
 });
 
+test("a port that belongs to another project does not lead to a host's own container", () => {
+  const other = { ...WEB, hostPort: 8081 };
+  const value = ListedContainer.create({
+    id: "a",
+    address: "10.88.0.2",
+    ports: [other],
+    hasWithheldPorts: true,
+  });
+  const directory = new Directory().take([{ key: "a", item: { $case: "container", value } }]);
+  const own = ownForwards([allocation({ containerId: "a", spec: { ports: [WEB, other] } })], directory);
+  expect(forwardRules(own)).toEqual(["tcp dport 8081 dnat to 10.88.0.2:80"]);
+});
+
 test("equal ports make equal rules, whatever the order", () => {
   const dns = allocation({
     address: "10.88.0.3/16",

@@ -44,7 +44,7 @@ const byAddress = (a: { address: string }, b: { address: string }): number =>
 
 /**
  * Returns the ports of this host's own containers, which come before all others. A replica that is not healthy is
- * left out, so that its port leads to the rest of its service.
+ * left out, so that its port leads to the rest of its service. So are ports that belong to another project.
  */
 export const ownForwards = (allocations: readonly DesiredAllocation[], directory: Directory): Forward[] =>
   allocations
@@ -55,7 +55,7 @@ export const ownForwards = (allocations: readonly DesiredAllocation[], directory
       const address = withoutPrefix(given);
       const isReplaced = listed?.networking !== undefined && listed.service !== "" && !listed.serves;
       if (isReplaced || !isIpv4(address)) return [];
-      return (spec?.ports ?? [])
+      return (listed?.hasWithheldPorts === true ? listed.ports : (spec?.ports ?? []))
         .filter(({ containerPort, hostPort }) => isPort(hostPort) && isPort(containerPort))
         .map((port) => ({ port, targets: [{ address, containerPort: port.containerPort }] }));
     });

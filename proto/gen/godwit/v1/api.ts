@@ -294,6 +294,8 @@ export interface PlacementReport {
   reasons: ReasonCount[];
   /** Steps that would make room for the container. */
   preemption: PreemptionStep[];
+  /** see ContainerInfo */
+  notice?: string | undefined;
 }
 
 export interface ReasonCount {
@@ -368,7 +370,11 @@ export interface ContainerInfo {
     | undefined;
   /** Absent: it has no disk quota. */
   diskUsedBytes?: number | undefined;
-  addresses?: Addresses | undefined;
+  addresses?:
+    | Addresses
+    | undefined;
+  /** Only in the answers to Run and UpdateContainer: says who else publishes its ports. */
+  notice?: string | undefined;
 }
 
 export interface WhyReport {
@@ -907,7 +913,7 @@ export interface ServiceChange {
     | undefined;
   /** Changes to the volumes of its replicas, whatever `action` says. */
   volumes: VolumeChanged[];
-  /** Each names a volume that keeps more than the service asks for. */
+  /** Each names a volume that keeps more than the service asks for, a shared port, or what will hold the roll-out up. */
   notices: string[];
 }
 
@@ -952,7 +958,14 @@ export interface ServiceInfo {
   /** how many more containers may be unavailable now */
   disruptionsAllowed: number;
   createdAtMs: number;
-  address?: string | undefined;
+  address?:
+    | string
+    | undefined;
+  /**
+   * The roll-out has waited for longer than its timeout for something that a rollback would not mend, such as a lost
+   * node. `message` names it. The roll-out continues when that is over.
+   */
+  overdue?: boolean | undefined;
 }
 
 export interface ServiceRevisionInfo {
@@ -2935,7 +2948,7 @@ export const RunRequest: MessageFns<RunRequest> = {
 };
 
 function createBasePlacementReport(): PlacementReport {
-  return { node: "", why: "", nodes: [], reasons: [], preemption: [] };
+  return { node: "", why: "", nodes: [], reasons: [], preemption: [], notice: undefined };
 }
 
 export const PlacementReport: MessageFns<PlacementReport> = {
@@ -2954,6 +2967,9 @@ export const PlacementReport: MessageFns<PlacementReport> = {
     }
     for (const v of message.preemption) {
       PreemptionStep.encode(v!, writer.uint32(42).fork()).join();
+    }
+    if (message.notice !== undefined) {
+      writer.uint32(8802).string(message.notice);
     }
     return writer;
   },
@@ -3011,6 +3027,14 @@ export const PlacementReport: MessageFns<PlacementReport> = {
             message.preemption.push(PreemptionStep.decode(reader, reader.uint32()));
             continue;
           }
+          case 1100: {
+            if (tag !== 8802) {
+              break;
+            }
+
+            message.notice = reader.string();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -3032,6 +3056,7 @@ export const PlacementReport: MessageFns<PlacementReport> = {
       preemption: globalThis.Array.isArray(object?.preemption)
         ? object.preemption.map((e: any) => PreemptionStep.fromJSON(e))
         : [],
+      notice: isSet(object.notice) ? globalThis.String(object.notice) : undefined,
     };
   },
 
@@ -3052,6 +3077,9 @@ export const PlacementReport: MessageFns<PlacementReport> = {
     if (message.preemption?.length) {
       obj.preemption = message.preemption.map((e) => PreemptionStep.toJSON(e));
     }
+    if (message.notice !== undefined) {
+      obj.notice = message.notice;
+    }
     return obj;
   },
 
@@ -3065,6 +3093,7 @@ export const PlacementReport: MessageFns<PlacementReport> = {
     message.nodes = object.nodes?.map((e) => WhyNode.fromPartial(e)) || [];
     message.reasons = object.reasons?.map((e) => ReasonCount.fromPartial(e)) || [];
     message.preemption = object.preemption?.map((e) => PreemptionStep.fromPartial(e)) || [];
+    message.notice = object.notice ?? undefined;
     return message;
   },
 };
@@ -3372,6 +3401,7 @@ function createBaseContainerInfo(): ContainerInfo {
     memoryKills: undefined,
     diskUsedBytes: undefined,
     addresses: undefined,
+    notice: undefined,
   };
 }
 
@@ -3454,6 +3484,9 @@ export const ContainerInfo: MessageFns<ContainerInfo> = {
     }
     if (message.addresses !== undefined) {
       Addresses.encode(message.addresses, writer.uint32(3202).fork()).join();
+    }
+    if (message.notice !== undefined) {
+      writer.uint32(8802).string(message.notice);
     }
     return writer;
   },
@@ -3679,6 +3712,14 @@ export const ContainerInfo: MessageFns<ContainerInfo> = {
             message.addresses = Addresses.decode(reader, reader.uint32());
             continue;
           }
+          case 1100: {
+            if (tag !== 8802) {
+              break;
+            }
+
+            message.notice = reader.string();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -3769,6 +3810,7 @@ export const ContainerInfo: MessageFns<ContainerInfo> = {
         ? globalThis.Number(object.disk_used_bytes)
         : undefined,
       addresses: isSet(object.addresses) ? Addresses.fromJSON(object.addresses) : undefined,
+      notice: isSet(object.notice) ? globalThis.String(object.notice) : undefined,
     };
   },
 
@@ -3852,6 +3894,9 @@ export const ContainerInfo: MessageFns<ContainerInfo> = {
     if (message.addresses !== undefined) {
       obj.addresses = Addresses.toJSON(message.addresses);
     }
+    if (message.notice !== undefined) {
+      obj.notice = message.notice;
+    }
     return obj;
   },
 
@@ -3894,6 +3939,7 @@ export const ContainerInfo: MessageFns<ContainerInfo> = {
     message.addresses = (object.addresses !== undefined && object.addresses !== null)
       ? Addresses.fromPartial(object.addresses)
       : undefined;
+    message.notice = object.notice ?? undefined;
     return message;
   },
 };
@@ -11221,6 +11267,7 @@ function createBaseServiceInfo(): ServiceInfo {
     disruptionsAllowed: 0,
     createdAtMs: 0,
     address: undefined,
+    overdue: undefined,
   };
 }
 
@@ -11267,6 +11314,9 @@ export const ServiceInfo: MessageFns<ServiceInfo> = {
     }
     if (message.address !== undefined) {
       writer.uint32(3202).string(message.address);
+    }
+    if (message.overdue !== undefined) {
+      writer.uint32(8800).bool(message.overdue);
     }
     return writer;
   },
@@ -11396,6 +11446,14 @@ export const ServiceInfo: MessageFns<ServiceInfo> = {
             message.address = reader.string();
             continue;
           }
+          case 1100: {
+            if (tag !== 8800) {
+              break;
+            }
+
+            message.overdue = reader.bool();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -11440,6 +11498,7 @@ export const ServiceInfo: MessageFns<ServiceInfo> = {
         ? globalThis.Number(object.created_at_ms)
         : 0,
       address: isSet(object.address) ? globalThis.String(object.address) : undefined,
+      overdue: isSet(object.overdue) ? globalThis.Boolean(object.overdue) : undefined,
     };
   },
 
@@ -11487,6 +11546,9 @@ export const ServiceInfo: MessageFns<ServiceInfo> = {
     if (message.address !== undefined) {
       obj.address = message.address;
     }
+    if (message.overdue !== undefined) {
+      obj.overdue = message.overdue;
+    }
     return obj;
   },
 
@@ -11511,6 +11573,7 @@ export const ServiceInfo: MessageFns<ServiceInfo> = {
     message.disruptionsAllowed = object.disruptionsAllowed ?? 0;
     message.createdAtMs = object.createdAtMs ?? 0;
     message.address = object.address ?? undefined;
+    message.overdue = object.overdue ?? undefined;
     return message;
   },
 };

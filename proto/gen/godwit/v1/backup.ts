@@ -158,6 +158,8 @@ export interface BackupInfo {
   verifiedAtMs: number;
   /** The names of its volumes. For a backup of version 0.2, see ListBackupsRequest. */
   volumes: string[];
+  /** The project of its container. Absent: version 0.2 took it. */
+  project?: string | undefined;
 }
 
 export interface InitBackupsRequest {
@@ -2034,6 +2036,7 @@ function createBaseBackupInfo(): BackupInfo {
     damage: "",
     verifiedAtMs: 0,
     volumes: [],
+    project: undefined,
   };
 }
 
@@ -2065,6 +2068,9 @@ export const BackupInfo: MessageFns<BackupInfo> = {
     }
     for (const v of message.volumes) {
       writer.uint32(74).string(v!);
+    }
+    if (message.project !== undefined) {
+      writer.uint32(8802).string(message.project);
     }
     return writer;
   },
@@ -2154,6 +2160,14 @@ export const BackupInfo: MessageFns<BackupInfo> = {
             message.volumes.push(reader.string());
             continue;
           }
+          case 1100: {
+            if (tag !== 8802) {
+              break;
+            }
+
+            message.project = reader.string();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -2187,6 +2201,7 @@ export const BackupInfo: MessageFns<BackupInfo> = {
       volumes: globalThis.Array.isArray(object?.volumes)
         ? object.volumes.map((e: any) => globalThis.String(e))
         : [],
+      project: isSet(object.project) ? globalThis.String(object.project) : undefined,
     };
   },
 
@@ -2219,6 +2234,9 @@ export const BackupInfo: MessageFns<BackupInfo> = {
     if (message.volumes?.length) {
       obj.volumes = message.volumes;
     }
+    if (message.project !== undefined) {
+      obj.project = message.project;
+    }
     return obj;
   },
 
@@ -2236,6 +2254,7 @@ export const BackupInfo: MessageFns<BackupInfo> = {
     message.damage = object.damage ?? "";
     message.verifiedAtMs = object.verifiedAtMs ?? 0;
     message.volumes = object.volumes?.map((e) => e) || [];
+    message.project = object.project ?? undefined;
     return message;
   },
 };

@@ -189,6 +189,8 @@ export interface RestoreKeptResponse {
   container: string;
   node: string;
   volume: string;
+  /** Names the published ports that were left out. */
+  notice?: string | undefined;
 }
 
 /** 0: the default time. */
@@ -1298,7 +1300,7 @@ export const RestoreKeptRequest: MessageFns<RestoreKeptRequest> = {
 };
 
 function createBaseRestoreKeptResponse(): RestoreKeptResponse {
-  return { containerId: "", container: "", node: "", volume: "" };
+  return { containerId: "", container: "", node: "", volume: "", notice: undefined };
 }
 
 export const RestoreKeptResponse: MessageFns<RestoreKeptResponse> = {
@@ -1314,6 +1316,9 @@ export const RestoreKeptResponse: MessageFns<RestoreKeptResponse> = {
     }
     if (message.volume !== "") {
       writer.uint32(4322).string(message.volume);
+    }
+    if (message.notice !== undefined) {
+      writer.uint32(8802).string(message.notice);
     }
     return writer;
   },
@@ -1363,6 +1368,14 @@ export const RestoreKeptResponse: MessageFns<RestoreKeptResponse> = {
             message.volume = reader.string();
             continue;
           }
+          case 1100: {
+            if (tag !== 8802) {
+              break;
+            }
+
+            message.notice = reader.string();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -1385,6 +1398,7 @@ export const RestoreKeptResponse: MessageFns<RestoreKeptResponse> = {
       container: isSet(object.container) ? globalThis.String(object.container) : "",
       node: isSet(object.node) ? globalThis.String(object.node) : "",
       volume: isSet(object.volume) ? globalThis.String(object.volume) : "",
+      notice: isSet(object.notice) ? globalThis.String(object.notice) : undefined,
     };
   },
 
@@ -1402,6 +1416,9 @@ export const RestoreKeptResponse: MessageFns<RestoreKeptResponse> = {
     if (message.volume !== "") {
       obj.volume = message.volume;
     }
+    if (message.notice !== undefined) {
+      obj.notice = message.notice;
+    }
     return obj;
   },
 
@@ -1414,6 +1431,7 @@ export const RestoreKeptResponse: MessageFns<RestoreKeptResponse> = {
     message.container = object.container ?? "";
     message.node = object.node ?? "";
     message.volume = object.volume ?? "";
+    message.notice = object.notice ?? undefined;
     return message;
   },
 };

@@ -62,6 +62,7 @@ import {
   placementStrategyToJSON,
   placementStrategyToNumber,
   Platform,
+  PublishedPort,
 } from "./spec.ts";
 import {
   Volume,
@@ -562,6 +563,7 @@ export interface Command {
     | { $case: "verifyMovesSet"; value: VerifyMovesSet }
     | { $case: "directMovesSet"; value: DirectMovesSet }
     | { $case: "backupHealthNoted"; value: BackupHealthNoted }
+    | { $case: "portsSettled"; value: PortsSettled }
     | undefined;
   /**
    * Id of the client's request that this command belongs to. A second command with the same request changes
@@ -756,7 +758,25 @@ export interface NodeZoneSet {
   zone: string;
 }
 
-/** Replaces the project's limits. */
+/**
+ * Replaces the project's limits.
+ * Earlier versions let two projects publish the same port. It leads only to the one that had it first.
+ */
+export interface WithheldPort {
+  project: string;
+  /** The part of the project's port or range that it does not get. `container_port` is 0. */
+  port: PublishedPort | undefined;
+  owner: string;
+}
+
+export interface WithheldPorts {
+  list: WithheldPort[];
+}
+
+/** Brings State.withheld_ports up to date. */
+export interface PortsSettled {
+}
+
 export interface ProjectSet {
   project: Project | undefined;
 }
@@ -864,7 +884,11 @@ export interface KeptCopyRestored {
 export interface ContainerCreated {
   id: string;
   spec: ContainerSpec | undefined;
-  keptCopy?: string | undefined;
+  keptCopy?:
+    | string
+    | undefined;
+  /** Refuses ports that belong to another project. Earlier versions did not. */
+  checksPorts?: boolean | undefined;
 }
 
 /** restart_generation: a higher value than before means "stop and start again". */
@@ -1055,7 +1079,11 @@ export interface MigrationLost {
  */
 export interface ServicesApplied {
   services: ServiceApplied[];
-  volumes?: VolumeChanges | undefined;
+  volumes?:
+    | VolumeChanges
+    | undefined;
+  /** see ContainerCreated */
+  checksPorts?: boolean | undefined;
 }
 
 export interface VolumeChanges {
@@ -1115,6 +1143,8 @@ export interface ServiceScaled {
 export interface ServiceRolledBack {
   name: string;
   revision: number;
+  /** see ContainerCreated */
+  checksPorts?: boolean | undefined;
 }
 
 /**
@@ -1264,7 +1294,11 @@ export interface State {
     | boolean
     | undefined;
   /** Absent: the definitions were never stored or restored. */
-  definitions?: DefinitionsRecord | undefined;
+  definitions?:
+    | DefinitionsRecord
+    | undefined;
+  /** Absent: no two projects publish the same port. */
+  withheldPorts?: WithheldPorts | undefined;
 }
 
 export interface State_NodesEntry {
@@ -1741,6 +1775,8 @@ export interface ContainerUpdated {
   before: ContainerSpec | undefined;
   after: ContainerSpec | undefined;
   restart: boolean;
+  /** see ContainerCreated */
+  checksPorts?: boolean | undefined;
 }
 
 function createBaseLogEntry(): LogEntry {
@@ -2169,6 +2205,9 @@ export const Command: MessageFns<Command> = {
         break;
       case "backupHealthNoted":
         BackupHealthNoted.encode(message.command.value, writer.uint32(4002).fork()).join();
+        break;
+      case "portsSettled":
+        PortsSettled.encode(message.command.value, writer.uint32(8802).fork()).join();
         break;
     }
     if (message.requestId !== undefined) {
@@ -2979,6 +3018,14 @@ export const Command: MessageFns<Command> = {
             message.command = { $case: "backupHealthNoted", value: BackupHealthNoted.decode(reader, reader.uint32()) };
             continue;
           }
+          case 1100: {
+            if (tag !== 8802) {
+              break;
+            }
+
+            message.command = { $case: "portsSettled", value: PortsSettled.decode(reader, reader.uint32()) };
+            continue;
+          }
           case 100: {
             if (tag !== 802) {
               break;
@@ -3402,6 +3449,10 @@ export const Command: MessageFns<Command> = {
         ? { $case: "backupHealthNoted", value: BackupHealthNoted.fromJSON(object.backupHealthNoted) }
         : isSet(object.backup_health_noted)
         ? { $case: "backupHealthNoted", value: BackupHealthNoted.fromJSON(object.backup_health_noted) }
+        : isSet(object.portsSettled)
+        ? { $case: "portsSettled", value: PortsSettled.fromJSON(object.portsSettled) }
+        : isSet(object.ports_settled)
+        ? { $case: "portsSettled", value: PortsSettled.fromJSON(object.ports_settled) }
         : undefined,
       requestId: isSet(object.requestId)
         ? globalThis.String(object.requestId)
@@ -3600,6 +3651,8 @@ export const Command: MessageFns<Command> = {
       obj.directMovesSet = DirectMovesSet.toJSON(message.command.value);
     } else if (message.command?.$case === "backupHealthNoted") {
       obj.backupHealthNoted = BackupHealthNoted.toJSON(message.command.value);
+    } else if (message.command?.$case === "portsSettled") {
+      obj.portsSettled = PortsSettled.toJSON(message.command.value);
     }
     if (message.requestId !== undefined) {
       obj.requestId = message.requestId;
@@ -4213,6 +4266,12 @@ export const Command: MessageFns<Command> = {
       case "backupHealthNoted": {
         if (object.command?.value !== undefined && object.command?.value !== null) {
           message.command = { $case: "backupHealthNoted", value: BackupHealthNoted.fromPartial(object.command.value) };
+        }
+        break;
+      }
+      case "portsSettled": {
+        if (object.command?.value !== undefined && object.command?.value !== null) {
+          message.command = { $case: "portsSettled", value: PortsSettled.fromPartial(object.command.value) };
         }
         break;
       }
@@ -6510,6 +6569,230 @@ export const NodeZoneSet: MessageFns<NodeZoneSet> = {
   },
 };
 
+function createBaseWithheldPort(): WithheldPort {
+  return { project: "", port: undefined, owner: "" };
+}
+
+export const WithheldPort: MessageFns<WithheldPort> = {
+  encode(message: WithheldPort, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.project !== "") {
+      writer.uint32(10).string(message.project);
+    }
+    if (message.port !== undefined) {
+      PublishedPort.encode(message.port, writer.uint32(18).fork()).join();
+    }
+    if (message.owner !== "") {
+      writer.uint32(26).string(message.owner);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): WithheldPort {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseWithheldPort();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.project = reader.string();
+            continue;
+          }
+          case 2: {
+            if (tag !== 18) {
+              break;
+            }
+
+            message.port = PublishedPort.decode(reader, reader.uint32());
+            continue;
+          }
+          case 3: {
+            if (tag !== 26) {
+              break;
+            }
+
+            message.owner = reader.string();
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  fromJSON(object: any): WithheldPort {
+    return {
+      project: isSet(object.project) ? globalThis.String(object.project) : "",
+      port: isSet(object.port) ? PublishedPort.fromJSON(object.port) : undefined,
+      owner: isSet(object.owner) ? globalThis.String(object.owner) : "",
+    };
+  },
+
+  toJSON(message: WithheldPort): unknown {
+    const obj: any = {};
+    if (message.project !== "") {
+      obj.project = message.project;
+    }
+    if (message.port !== undefined) {
+      obj.port = PublishedPort.toJSON(message.port);
+    }
+    if (message.owner !== "") {
+      obj.owner = message.owner;
+    }
+    return obj;
+  },
+
+  create(base?: DeepPartial<WithheldPort>): WithheldPort {
+    return WithheldPort.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<WithheldPort>): WithheldPort {
+    const message = createBaseWithheldPort();
+    message.project = object.project ?? "";
+    message.port = (object.port !== undefined && object.port !== null)
+      ? PublishedPort.fromPartial(object.port)
+      : undefined;
+    message.owner = object.owner ?? "";
+    return message;
+  },
+};
+
+function createBaseWithheldPorts(): WithheldPorts {
+  return { list: [] };
+}
+
+export const WithheldPorts: MessageFns<WithheldPorts> = {
+  encode(message: WithheldPorts, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    for (const v of message.list) {
+      WithheldPort.encode(v!, writer.uint32(10).fork()).join();
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): WithheldPorts {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseWithheldPorts();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.list.push(WithheldPort.decode(reader, reader.uint32()));
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  fromJSON(object: any): WithheldPorts {
+    return {
+      list: globalThis.Array.isArray(object?.list) ? object.list.map((e: any) => WithheldPort.fromJSON(e)) : [],
+    };
+  },
+
+  toJSON(message: WithheldPorts): unknown {
+    const obj: any = {};
+    if (message.list?.length) {
+      obj.list = message.list.map((e) => WithheldPort.toJSON(e));
+    }
+    return obj;
+  },
+
+  create(base?: DeepPartial<WithheldPorts>): WithheldPorts {
+    return WithheldPorts.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<WithheldPorts>): WithheldPorts {
+    const message = createBaseWithheldPorts();
+    message.list = object.list?.map((e) => WithheldPort.fromPartial(e)) || [];
+    return message;
+  },
+};
+
+function createBasePortsSettled(): PortsSettled {
+  return {};
+}
+
+export const PortsSettled: MessageFns<PortsSettled> = {
+  encode(_: PortsSettled, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): PortsSettled {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBasePortsSettled();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  fromJSON(_: any): PortsSettled {
+    return {};
+  },
+
+  toJSON(_: PortsSettled): unknown {
+    const obj: any = {};
+    return obj;
+  },
+
+  create(base?: DeepPartial<PortsSettled>): PortsSettled {
+    return PortsSettled.fromPartial(base ?? {});
+  },
+  fromPartial(_: DeepPartial<PortsSettled>): PortsSettled {
+    const message = createBasePortsSettled();
+    return message;
+  },
+};
+
 function createBaseProjectSet(): ProjectSet {
   return { project: undefined };
 }
@@ -7924,7 +8207,7 @@ export const KeptCopyRestored: MessageFns<KeptCopyRestored> = {
 };
 
 function createBaseContainerCreated(): ContainerCreated {
-  return { id: "", spec: undefined, keptCopy: undefined };
+  return { id: "", spec: undefined, keptCopy: undefined, checksPorts: undefined };
 }
 
 export const ContainerCreated: MessageFns<ContainerCreated> = {
@@ -7937,6 +8220,9 @@ export const ContainerCreated: MessageFns<ContainerCreated> = {
     }
     if (message.keptCopy !== undefined) {
       writer.uint32(1842).string(message.keptCopy);
+    }
+    if (message.checksPorts !== undefined) {
+      writer.uint32(8800).bool(message.checksPorts);
     }
     return writer;
   },
@@ -7978,6 +8264,14 @@ export const ContainerCreated: MessageFns<ContainerCreated> = {
             message.keptCopy = reader.string();
             continue;
           }
+          case 1100: {
+            if (tag !== 8800) {
+              break;
+            }
+
+            message.checksPorts = reader.bool();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -7999,6 +8293,11 @@ export const ContainerCreated: MessageFns<ContainerCreated> = {
         : isSet(object.kept_copy)
         ? globalThis.String(object.kept_copy)
         : undefined,
+      checksPorts: isSet(object.checksPorts)
+        ? globalThis.Boolean(object.checksPorts)
+        : isSet(object.checks_ports)
+        ? globalThis.Boolean(object.checks_ports)
+        : undefined,
     };
   },
 
@@ -8013,6 +8312,9 @@ export const ContainerCreated: MessageFns<ContainerCreated> = {
     if (message.keptCopy !== undefined) {
       obj.keptCopy = message.keptCopy;
     }
+    if (message.checksPorts !== undefined) {
+      obj.checksPorts = message.checksPorts;
+    }
     return obj;
   },
 
@@ -8026,6 +8328,7 @@ export const ContainerCreated: MessageFns<ContainerCreated> = {
       ? ContainerSpec.fromPartial(object.spec)
       : undefined;
     message.keptCopy = object.keptCopy ?? undefined;
+    message.checksPorts = object.checksPorts ?? undefined;
     return message;
   },
 };
@@ -10293,7 +10596,7 @@ export const MigrationLost: MessageFns<MigrationLost> = {
 };
 
 function createBaseServicesApplied(): ServicesApplied {
-  return { services: [], volumes: undefined };
+  return { services: [], volumes: undefined, checksPorts: undefined };
 }
 
 export const ServicesApplied: MessageFns<ServicesApplied> = {
@@ -10303,6 +10606,9 @@ export const ServicesApplied: MessageFns<ServicesApplied> = {
     }
     if (message.volumes !== undefined) {
       VolumeChanges.encode(message.volumes, writer.uint32(4162).fork()).join();
+    }
+    if (message.checksPorts !== undefined) {
+      writer.uint32(8800).bool(message.checksPorts);
     }
     return writer;
   },
@@ -10336,6 +10642,14 @@ export const ServicesApplied: MessageFns<ServicesApplied> = {
             message.volumes = VolumeChanges.decode(reader, reader.uint32());
             continue;
           }
+          case 1100: {
+            if (tag !== 8800) {
+              break;
+            }
+
+            message.checksPorts = reader.bool();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -10354,6 +10668,11 @@ export const ServicesApplied: MessageFns<ServicesApplied> = {
         ? object.services.map((e: any) => ServiceApplied.fromJSON(e))
         : [],
       volumes: isSet(object.volumes) ? VolumeChanges.fromJSON(object.volumes) : undefined,
+      checksPorts: isSet(object.checksPorts)
+        ? globalThis.Boolean(object.checksPorts)
+        : isSet(object.checks_ports)
+        ? globalThis.Boolean(object.checks_ports)
+        : undefined,
     };
   },
 
@@ -10364,6 +10683,9 @@ export const ServicesApplied: MessageFns<ServicesApplied> = {
     }
     if (message.volumes !== undefined) {
       obj.volumes = VolumeChanges.toJSON(message.volumes);
+    }
+    if (message.checksPorts !== undefined) {
+      obj.checksPorts = message.checksPorts;
     }
     return obj;
   },
@@ -10377,6 +10699,7 @@ export const ServicesApplied: MessageFns<ServicesApplied> = {
     message.volumes = (object.volumes !== undefined && object.volumes !== null)
       ? VolumeChanges.fromPartial(object.volumes)
       : undefined;
+    message.checksPorts = object.checksPorts ?? undefined;
     return message;
   },
 };
@@ -11085,7 +11408,7 @@ export const ServiceScaled: MessageFns<ServiceScaled> = {
 };
 
 function createBaseServiceRolledBack(): ServiceRolledBack {
-  return { name: "", revision: 0 };
+  return { name: "", revision: 0, checksPorts: undefined };
 }
 
 export const ServiceRolledBack: MessageFns<ServiceRolledBack> = {
@@ -11095,6 +11418,9 @@ export const ServiceRolledBack: MessageFns<ServiceRolledBack> = {
     }
     if (message.revision !== 0) {
       writer.uint32(16).uint32(message.revision);
+    }
+    if (message.checksPorts !== undefined) {
+      writer.uint32(8800).bool(message.checksPorts);
     }
     return writer;
   },
@@ -11128,6 +11454,14 @@ export const ServiceRolledBack: MessageFns<ServiceRolledBack> = {
             message.revision = reader.uint32();
             continue;
           }
+          case 1100: {
+            if (tag !== 8800) {
+              break;
+            }
+
+            message.checksPorts = reader.bool();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -11144,6 +11478,11 @@ export const ServiceRolledBack: MessageFns<ServiceRolledBack> = {
     return {
       name: isSet(object.name) ? globalThis.String(object.name) : "",
       revision: isSet(object.revision) ? globalThis.Number(object.revision) : 0,
+      checksPorts: isSet(object.checksPorts)
+        ? globalThis.Boolean(object.checksPorts)
+        : isSet(object.checks_ports)
+        ? globalThis.Boolean(object.checks_ports)
+        : undefined,
     };
   },
 
@@ -11155,6 +11494,9 @@ export const ServiceRolledBack: MessageFns<ServiceRolledBack> = {
     if (message.revision !== 0) {
       obj.revision = Math.round(message.revision);
     }
+    if (message.checksPorts !== undefined) {
+      obj.checksPorts = message.checksPorts;
+    }
     return obj;
   },
 
@@ -11165,6 +11507,7 @@ export const ServiceRolledBack: MessageFns<ServiceRolledBack> = {
     const message = createBaseServiceRolledBack();
     message.name = object.name ?? "";
     message.revision = object.revision ?? 0;
+    message.checksPorts = object.checksPorts ?? undefined;
     return message;
   },
 };
@@ -12029,6 +12372,7 @@ function createBaseState(): State {
     backupHealth: undefined,
     keepsImages: undefined,
     definitions: undefined,
+    withheldPorts: undefined,
   };
 }
 
@@ -12151,6 +12495,9 @@ export const State: MessageFns<State> = {
     }
     if (message.definitions !== undefined) {
       DefinitionsRecord.encode(message.definitions, writer.uint32(4642).fork()).join();
+    }
+    if (message.withheldPorts !== undefined) {
+      WithheldPorts.encode(message.withheldPorts, writer.uint32(8802).fork()).join();
     }
     return writer;
   },
@@ -12530,6 +12877,14 @@ export const State: MessageFns<State> = {
             message.definitions = DefinitionsRecord.decode(reader, reader.uint32());
             continue;
           }
+          case 1100: {
+            if (tag !== 8802) {
+              break;
+            }
+
+            message.withheldPorts = WithheldPorts.decode(reader, reader.uint32());
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -12889,6 +13244,11 @@ export const State: MessageFns<State> = {
         ? globalThis.Boolean(object.keeps_images)
         : undefined,
       definitions: isSet(object.definitions) ? DefinitionsRecord.fromJSON(object.definitions) : undefined,
+      withheldPorts: isSet(object.withheldPorts)
+        ? WithheldPorts.fromJSON(object.withheldPorts)
+        : isSet(object.withheld_ports)
+        ? WithheldPorts.fromJSON(object.withheld_ports)
+        : undefined,
     };
   },
 
@@ -13104,6 +13464,9 @@ export const State: MessageFns<State> = {
     if (message.definitions !== undefined) {
       obj.definitions = DefinitionsRecord.toJSON(message.definitions);
     }
+    if (message.withheldPorts !== undefined) {
+      obj.withheldPorts = WithheldPorts.toJSON(message.withheldPorts);
+    }
     return obj;
   },
 
@@ -13291,6 +13654,9 @@ export const State: MessageFns<State> = {
     message.keepsImages = object.keepsImages ?? undefined;
     message.definitions = (object.definitions !== undefined && object.definitions !== null)
       ? DefinitionsRecord.fromPartial(object.definitions)
+      : undefined;
+    message.withheldPorts = (object.withheldPorts !== undefined && object.withheldPorts !== null)
+      ? WithheldPorts.fromPartial(object.withheldPorts)
       : undefined;
     return message;
   },
@@ -19621,7 +19987,7 @@ export const Migration: MessageFns<Migration> = {
 };
 
 function createBaseContainerUpdated(): ContainerUpdated {
-  return { id: "", before: undefined, after: undefined, restart: false };
+  return { id: "", before: undefined, after: undefined, restart: false, checksPorts: undefined };
 }
 
 export const ContainerUpdated: MessageFns<ContainerUpdated> = {
@@ -19637,6 +20003,9 @@ export const ContainerUpdated: MessageFns<ContainerUpdated> = {
     }
     if (message.restart !== false) {
       writer.uint32(32).bool(message.restart);
+    }
+    if (message.checksPorts !== undefined) {
+      writer.uint32(8800).bool(message.checksPorts);
     }
     return writer;
   },
@@ -19686,6 +20055,14 @@ export const ContainerUpdated: MessageFns<ContainerUpdated> = {
             message.restart = reader.bool();
             continue;
           }
+          case 1100: {
+            if (tag !== 8800) {
+              break;
+            }
+
+            message.checksPorts = reader.bool();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -19704,6 +20081,11 @@ export const ContainerUpdated: MessageFns<ContainerUpdated> = {
       before: isSet(object.before) ? ContainerSpec.fromJSON(object.before) : undefined,
       after: isSet(object.after) ? ContainerSpec.fromJSON(object.after) : undefined,
       restart: isSet(object.restart) ? globalThis.Boolean(object.restart) : false,
+      checksPorts: isSet(object.checksPorts)
+        ? globalThis.Boolean(object.checksPorts)
+        : isSet(object.checks_ports)
+        ? globalThis.Boolean(object.checks_ports)
+        : undefined,
     };
   },
 
@@ -19721,6 +20103,9 @@ export const ContainerUpdated: MessageFns<ContainerUpdated> = {
     if (message.restart !== false) {
       obj.restart = message.restart;
     }
+    if (message.checksPorts !== undefined) {
+      obj.checksPorts = message.checksPorts;
+    }
     return obj;
   },
 
@@ -19737,6 +20122,7 @@ export const ContainerUpdated: MessageFns<ContainerUpdated> = {
       ? ContainerSpec.fromPartial(object.after)
       : undefined;
     message.restart = object.restart ?? false;
+    message.checksPorts = object.checksPorts ?? undefined;
     return message;
   },
 };

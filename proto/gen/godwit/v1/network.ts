@@ -161,6 +161,8 @@ export interface ListedContainer {
   /** It belongs to a service, runs, and is healthy. */
   serves: boolean;
   createdAtMs: number;
+  /** Another project owns some of its ports. `ports` has only the rest, and also applies on its own node. */
+  hasWithheldPorts?: boolean | undefined;
 }
 
 export interface ListedService {
@@ -1712,6 +1714,7 @@ function createBaseListedContainer(): ListedContainer {
     ports: [],
     serves: false,
     createdAtMs: 0,
+    hasWithheldPorts: undefined,
   };
 }
 
@@ -1746,6 +1749,9 @@ export const ListedContainer: MessageFns<ListedContainer> = {
     }
     if (message.createdAtMs !== 0) {
       writer.uint32(80).int64(message.createdAtMs);
+    }
+    if (message.hasWithheldPorts !== undefined) {
+      writer.uint32(8800).bool(message.hasWithheldPorts);
     }
     return writer;
   },
@@ -1843,6 +1849,14 @@ export const ListedContainer: MessageFns<ListedContainer> = {
             message.createdAtMs = longToNumber(reader.int64());
             continue;
           }
+          case 1100: {
+            if (tag !== 8800) {
+              break;
+            }
+
+            message.hasWithheldPorts = reader.bool();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -1871,6 +1885,11 @@ export const ListedContainer: MessageFns<ListedContainer> = {
         : isSet(object.created_at_ms)
         ? globalThis.Number(object.created_at_ms)
         : 0,
+      hasWithheldPorts: isSet(object.hasWithheldPorts)
+        ? globalThis.Boolean(object.hasWithheldPorts)
+        : isSet(object.has_withheld_ports)
+        ? globalThis.Boolean(object.has_withheld_ports)
+        : undefined,
     };
   },
 
@@ -1906,6 +1925,9 @@ export const ListedContainer: MessageFns<ListedContainer> = {
     if (message.createdAtMs !== 0) {
       obj.createdAtMs = Math.round(message.createdAtMs);
     }
+    if (message.hasWithheldPorts !== undefined) {
+      obj.hasWithheldPorts = message.hasWithheldPorts;
+    }
     return obj;
   },
 
@@ -1928,6 +1950,7 @@ export const ListedContainer: MessageFns<ListedContainer> = {
     message.ports = object.ports?.map((e) => PublishedPort.fromPartial(e)) || [];
     message.serves = object.serves ?? false;
     message.createdAtMs = object.createdAtMs ?? 0;
+    message.hasWithheldPorts = object.hasWithheldPorts ?? undefined;
     return message;
   },
 };
