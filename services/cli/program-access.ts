@@ -33,15 +33,6 @@ export function addAccessVerbs(program: Command): void {
   verb(program, "whoami", "show your name and your roles").action(async (_: unknown, self: Command) => {
     await (await verbs()).whoAmI(self.optsWithGlobals());
   });
-  program
-    .command("login")
-    .description("log in at your company's OpenID Connect provider, and print a value for GODWIT_TOKEN")
-    .requiredOption("--issuer <url>", "the provider, as in the API's configuration")
-    .requiredOption("--client-id <id>", "Godwit's id there")
-    .option("--scope <scopes>", 'what to ask the provider for (default "openid email")', "openid email")
-    .action(async (_: unknown, self: Command) => {
-      await (await import("./verb/login.ts")).logIn(self.opts());
-    });
 
   const token = program
     .command("token")
@@ -72,7 +63,7 @@ export function addAccessVerbs(program: Command): void {
 
   const access = program
     .command("access")
-    .description("manage the roles of certificates, users and groups: set, ls, revoke, rm");
+    .description("manage the roles of certificates, users and groups: set, ls, revoke, rm, invite");
   const SUBJECT = [
     "<subject>",
     "cert:NAME, cert:* for all other certificates, user:NAME, group:NAME or token:NAME",
@@ -102,6 +93,13 @@ export function addAccessVerbs(program: Command): void {
     .addOption(apiOption())
     .action(async (subject: string, _: unknown, self: Command) => {
       await (await verbs()).removeAccess(subject, self.optsWithGlobals());
+    });
+  access
+    .command("invite")
+    .description("print the command with which people log in to this cluster; it contains no secret")
+    .addOption(apiOption())
+    .action(async (_: unknown, self: Command) => {
+      await (await import("./verb/login.ts")).invite(self.optsWithGlobals());
     });
 
   program

@@ -8,6 +8,7 @@ import { addSecretVerbs } from "./program-secrets.ts";
 import { addShellVerbs } from "./program-shell.ts";
 import { addBalanceVerbs } from "./program-balance.ts";
 import { addContainerVerbs } from "./program-containers.ts";
+import { addContextFlag, addContextVerbs } from "./program-contexts.ts";
 import { addChangeVerbs } from "./program-changes.ts";
 import { addCheckpointVerbs } from "./program-checkpoints.ts";
 import { addClusterVerbs } from "./program-cluster.ts";
@@ -32,7 +33,7 @@ const GROUPS = {
   "Networks and secrets": [addNetworkVerbs, addSecretVerbs],
   "Cluster and nodes": [addClusterVerbs],
   "Load and policies": [addBalanceVerbs, addPlacementVerbs, addLimitVerbs, addSwitchVerbs],
-  Access: [addAccessVerbs],
+  Access: [addContextVerbs, addAccessVerbs],
   "Setting up machines": [addMachineVerbs],
   "This command": [addShellVerbs],
 };
@@ -54,6 +55,7 @@ export function makeProgram(): Command {
     program.commandsGroup(`${heading}:`);
     for (const add of adders) add(program);
   }
+  addContextFlag(program);
   program.helpCommand(true);
   quieten(program);
   return program;

@@ -1,7 +1,7 @@
 /** Connects to the API and handles Ctrl-C, for all verbs. */
 
 import type { ApiClient } from "../client/api-client.ts";
-import { apiAddresses } from "../client/address.ts";
+import { findCluster, openCluster } from "../client/find-cluster.ts";
 import { EXIT, ExitWith } from "./failure.ts";
 import { remark } from "./say.ts";
 
@@ -9,10 +9,11 @@ import { remark } from "./say.ts";
 export const lastAddress: { value: string | undefined } = { value: undefined };
 
 export async function connectApi(flag: string | undefined): Promise<ApiClient> {
-  const addresses = apiAddresses(flag, process.env);
-  lastAddress.value = addresses.map(({ target }) => target).join();
-  const { ApiClient } = await import("../client/api-client.ts");
-  const api = new ApiClient(addresses);
+  const cluster = findCluster(flag, process.env);
+  lastAddress.value = cluster.addresses.map(({ target }) => target).join();
+  // Commands that this one starts stay with its cluster, even if the user switches contexts meanwhile.
+  if (cluster.name !== undefined) process.env["GODWIT_CONTEXT"] = cluster.name;
+  const api = await openCluster(cluster);
   api.onWaiting = (reason) => {
     api.onWaiting = undefined;
     remark(`godwit: waiting, because ${reason}`);

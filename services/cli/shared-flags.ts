@@ -6,7 +6,7 @@ import { parseFormat } from "./output.ts";
 export const apiOption = (): Option =>
   new Option(
     "--api <address>",
-    "address of the API: unix:/PATH or HOST:PORT, several separated by commas (default: $GODWIT_API, then the cluster of 'godwit dev up')",
+    "address of the API: unix:/PATH or HOST:PORT, several separated by commas (default: $GODWIT_API, then the current context, then the cluster of 'godwit dev up')",
   );
 export const outputOption = (): Option =>
   new Option("-o, --output <format>", "table (default), wide or json")

@@ -1,5 +1,5 @@
 /**
- * Finds the API's address: --api, else $GODWIT_API, else the cluster in the folder $GODWIT_DEV_DATA, else the cluster
+ * Finds the API's address where no context is used: --api, else $GODWIT_API, else the cluster in the folder $GODWIT_DEV_DATA, else the cluster
  * that `godwit dev up` recorded, else the API on this control machine. If the named API is not up, that is an error:
  * the command never falls back to another cluster.
  */
@@ -8,6 +8,7 @@ import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
 import { GodwitError } from "../../shared/error.ts";
 import { isLoopback } from "../../shared/net/loopback.ts";
+import type { Environment } from "./contexts.ts";
 
 /** Written by `godwit dev up`, removed by `godwit dev down`. */
 const ADDRESS_FILE = "/run/godwit/api";
@@ -24,6 +25,7 @@ const CONTROL_TLS = {
 const isControlRoot = (): boolean => process.getuid?.() === 0 && existsSync(CONTROL_ADDRESSES_FILE);
 
 interface TlsFiles {
+  /** A path, or the certificates themselves as PEM. */
   readonly ca: string;
   /** A client with a token needs no certificate. */
   readonly cert?: string;
@@ -33,10 +35,6 @@ export interface ApiAddress {
   readonly target: string;
   readonly tls?: TlsFiles;
   readonly token?: string;
-}
-
-export interface Environment {
-  readonly [name: string]: string | undefined;
 }
 
 /**
@@ -76,7 +74,7 @@ export function apiAddress(text: string, env: Environment): ApiAddress {
   if (isControlRoot()) return { target, tls: CONTROL_TLS };
   throw new GodwitError(
     "invalid",
-    `${target} is on another host and needs TLS; set GODWIT_TLS_CA, GODWIT_TLS_CERT and GODWIT_TLS_KEY to the files of your certificate, or GODWIT_TLS_CA and GODWIT_TOKEN`,
+    `${target} is on another host and needs TLS; run 'godwit login' and leave out --api and GODWIT_API, or set GODWIT_TLS_CA, GODWIT_TLS_CERT and GODWIT_TLS_KEY to the files of your certificate, or GODWIT_TLS_CA and GODWIT_TOKEN`,
   );
 }
 
@@ -91,7 +89,7 @@ function withToken(target: string, token: string, ca: string | undefined): ApiAd
 }
 
 const nonEmpty = (text: string | undefined): string | undefined => (text === "" ? undefined : text);
-const isOwn = (target: string): boolean =>
+export const isOwn = (target: string): boolean =>
   target.startsWith("unix:") || isLoopback(target.replace(/:\d+$/, ""));
 
 /** Lists the API sockets of a `godwit dev` cluster's schedulers, which lie below its data folder. */
@@ -128,11 +126,11 @@ function fromFile(file: string): string | undefined {
 function noAddress(file: string): never {
   throw new GodwitError(
     "unavailable",
-    `no cluster found (${file} does not exist); start one on this machine with 'godwit dev up', or name another with --api or $GODWIT_API`,
+    `no cluster found (${file} does not exist); start one on this machine with 'godwit dev up', or name another with --api or $GODWIT_API, or run 'godwit login ADDRESS'`,
   );
 }
 
-function checkTarget(text: string): string {
+export function checkTarget(text: string): string {
   // People type a bare path when they mean a socket.
   const target = text.startsWith("/") ? `unix:${text}` : text;
   if (/^unix:\/[^,]+$/.test(target) || /^(\[[0-9a-fA-F:]+\]|[A-Za-z0-9._-]+):[0-9]{1,5}$/.test(target))

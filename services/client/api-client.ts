@@ -1,16 +1,12 @@
 /** The API as async functions and iterables. With several schedulers, calls find the one that leads. */
 
 import { randomBytes } from "node:crypto";
-import { existsSync, readFileSync } from "node:fs";
-import { isIP } from "node:net";
+import { existsSync } from "node:fs";
 import { setTimeout as delay } from "node:timers/promises";
-import { checkServerIdentity, type PeerCertificate } from "node:tls";
 import {
   connectivityState,
-  credentials,
   InterceptingCall,
   Metadata,
-  type ChannelCredentials,
   type ClientDuplexStream,
   type ClientReadableStream,
   type Interceptor,
@@ -19,22 +15,22 @@ import {
 import { GodwitClient, GodwitService } from "../../proto/gen/godwit/v1/api.ts";
 import { READING_CALLS, REPEATABLE_CALLS } from "../../proto/gen/godwit/v1/idempotency.ts";
 import { GodwitError } from "../../shared/error.ts";
-import { apiAddress, type ApiAddress, type Environment } from "./address.ts";
+import { apiAddress, type ApiAddress } from "./address.ts";
 import { fromApi, GRPC, isCallFailure, isUnreachable, leaderElsewhere } from "./call-failure.ts";
+import { channelCredentials, channelOptions, RETRY_MS } from "./channel.ts";
+import type { Environment } from "./contexts.ts";
+import type { Renewal } from "./renewal.ts";
 
-/**
- * Largest accepted answer. A list of very many containers may be large, and the API limits its size itself.
- */
-const MAX_ANSWER_BYTES = 256 * 2 ** 20;
 /** Timeout of a call. A change of leader takes seconds, and nats-server's own elections add a few. */
 const PATIENCE_MS = 30_000;
-const RETRY_MS = 250;
 /**
  * Time without an answer after which the other schedulers are asked who leads, because this one may be paused.
  */
 const STALL_MS = 2_000;
 /** Number of times that each scheduler is tried while none of them answers. */
 const ROUNDS = 4;
+/** Time in which a scheduler must acknowledge a new token. It may have to ask the provider for its keys first. */
+const SHOW_TOKEN_MS = 10_000;
 
 type Methods = typeof GodwitService;
 type UnaryName = {
@@ -45,21 +41,6 @@ type ResponseOf<M extends UnaryName> = ReturnType<Methods[M]["responseDeserializ
 
 /** Calls that are safe to retry when no answer came. The .proto file marks each of them. */
 const REPEATABLE: ReadonlySet<string> = new Set([...READING_CALLS, ...REPEATABLE_CALLS]);
-
-/**
- * Server name for TLS connections to an IP address. TLS allows only host names there (RFC 6066), and Node
- * refuses to send an address. No server looks at this name.
- */
-const NO_NAME = "api.godwit.invalid";
-
-/**
- * Returns the IP address in "10.0.0.1:7443" or "[fd00::1]:7443"; undefined means that the target has a host
- * name.
- */
-function addressOf(target: string): string | undefined {
-  const host = target.replace(/:[0-9]+$/, "").replace(/^\[(.*)\]$/, "$1");
-  return isIP(host) === 0 ? undefined : host;
-}
 
 interface Endpoint {
   readonly target: string;
@@ -78,8 +59,13 @@ export class ApiClient implements Disposable {
   readonly certFile: string | undefined;
   /** It is told why the API makes a call wait. */
   onWaiting: ((reason: string) => void) | undefined;
+  /** Keeps a stored login fresh. The client owns it. */
+  renewal: Renewal | undefined;
   readonly #endpoints: Endpoint[];
-  readonly #env: Environment;
+  /** The API recognises this client's open calls by it, when a new token arrives. */
+  readonly #id = randomBytes(16).toString("hex");
+  #env: Environment;
+  #newerToken: string | undefined;
   readonly #forAddress: string | undefined;
   #at = 0;
 
@@ -125,6 +111,7 @@ export class ApiClient implements Disposable {
     let ambiguous = false;
     let unanswered = 0;
     for (;;) {
+      await this.renewal?.ensure();
       signal?.throwIfAborted();
       try {
         return await this.#once(method, request, metadata, giveUpMs, signal);
@@ -173,6 +160,7 @@ export class ApiClient implements Disposable {
   /** Collects the answers of all schedulers that can be reached. */
   async callEach<M extends UnaryName>(method: M, request: RequestOf<M>): Promise<ResponseOf<M>[]> {
     const answers: ResponseOf<M>[] = [];
+    await this.renewal?.ensure();
     for (const { target } of [...this.#endpoints]) {
       using one = new ApiClient([apiAddress(target, this.#env)], this.#env);
       try {
@@ -184,7 +172,28 @@ export class ApiClient implements Disposable {
     return answers;
   }
 
+  /**
+   * Uses a newer ID token from now on, and shows it to the schedulers that may have open calls of this client, which then
+   * continue beyond the old token's time. Returns false if one of them has not seen it.
+   */
+  async useToken(token: string): Promise<boolean> {
+    this.#newerToken = token;
+    this.#env = { ...this.#env, GODWIT_TOKEN: token };
+    const connected = this.#endpoints.filter(
+      ({ stub }) => stub.getChannel().getConnectivityState(false) === connectivityState.READY,
+    );
+    const seen = connected.map(({ stub }) =>
+      send(stub, "whoAmI", {}, new Metadata(), SHOW_TOKEN_MS).answer.then(
+        () => true,
+        // A standby refuses the call only after it has taken the token.
+        (error: unknown) => leaderElsewhere(error) !== undefined,
+      ),
+    );
+    return !(await Promise.all(seen)).includes(false);
+  }
+
   [Symbol.dispose](): void {
+    this.renewal?.[Symbol.dispose]();
     for (const { stub } of this.#endpoints) stub.close();
   }
 
@@ -257,7 +266,10 @@ export class ApiClient implements Disposable {
     const observer: Interceptor = (options, next) =>
       new InterceptingCall(next(options), {
         start: (metadata, _, begin) => {
-          if (token !== undefined) metadata.set("authorization", `Bearer ${token}`);
+          if (token !== undefined) {
+            metadata.set("authorization", `Bearer ${this.#newerToken ?? token}`);
+            metadata.set("godwit-client", this.#id);
+          }
           if (this.#forAddress !== undefined) metadata.set("godwit-for", this.#forAddress);
           begin(metadata, {
             onReceiveMetadata: (header, pass) => {
@@ -266,22 +278,14 @@ export class ApiClient implements Disposable {
             },
             onReceiveStatus: (status, pass) => {
               if (status.code === GRPC.unavailable) this.#leave(target, status.metadata);
-              pass(status);
+              const why = status.code === GRPC.unauthenticated ? this.renewal?.failure : undefined;
+              pass(why === undefined ? status : { ...status, details: why.message });
             },
           });
         },
       });
     const stub = new GodwitClient(target, channelCredentials(address), {
-      "grpc.max_receive_message_length": MAX_ANSWER_BYTES,
-      // Notices a host that vanished, or a laptop that slept, while a stream is followed.
-      "grpc.keepalive_time_ms": 5_000,
-      "grpc.keepalive_timeout_ms": 5_000,
-      "grpc.enable_channelz": 0,
-      // https_proxy is meant for the internet. The API is always reached directly.
-      "grpc.enable_http_proxy": 0,
-      "grpc.initial_reconnect_backoff_ms": RETRY_MS,
-      "grpc.max_reconnect_backoff_ms": 1_000,
-      ...(addressOf(target) === undefined ? {} : { "grpc.ssl_target_name_override": NO_NAME }),
+      ...channelOptions(target),
       interceptors: [observer],
     });
     return { target, stub };
@@ -370,29 +374,6 @@ export async function* messagesOf<R, Q = never>(
       call.on("error", () => undefined);
       call.cancel();
     }
-  }
-}
-
-function channelCredentials(address: ApiAddress): ChannelCredentials {
-  const { target, tls } = address;
-  if (tls === undefined) return credentials.createInsecure();
-  const ip = addressOf(target);
-  // TLS would check the certificate against NO_NAME; check it against the IP address instead.
-  const verify =
-    ip === undefined
-      ? {}
-      : { checkServerIdentity: (_: string, seen: PeerCertificate) => checkServerIdentity(ip, seen) };
-  try {
-    const [ca, key, cert] = [tls.ca, tls.key, tls.cert].map((path) =>
-      path === undefined ? null : readFileSync(path),
-    );
-    return credentials.createSsl(ca, key, cert, verify);
-  } catch (error) {
-    throw new GodwitError(
-      "invalid",
-      `cannot load the files named by GODWIT_TLS_CA, GODWIT_TLS_CERT and GODWIT_TLS_KEY: ${error instanceof Error ? error.message : String(error)}`,
-      { cause: error },
-    );
   }
 }
 

@@ -3,9 +3,10 @@
  * does.
  */
 
-import { apiAddresses } from "./address.ts";
-import { ApiClient } from "./api-client.ts";
+import { GodwitError } from "../../shared/error.ts";
 import { connectWith, type Godwit } from "./calls.ts";
+import { selectContext } from "./contexts.ts";
+import { findCluster, openCluster } from "./find-cluster.ts";
 
 export type { Calls, Godwit } from "./calls.ts";
 export { type ErrorCode, GodwitError } from "../../shared/error.ts";
@@ -20,11 +21,17 @@ export interface ConnectOptions {
   readonly tls?: { readonly ca: string; readonly cert?: string; readonly key?: string };
   /** Used instead of a certificate. Default: $GODWIT_TOKEN. */
   readonly token?: string;
+  /** A context of `godwit context`, instead of an address. Default: $GODWIT_CONTEXT, then the current one. */
+  readonly context?: string;
 }
 
 /** Resolves when a scheduler has answered. It and all calls throw a GodwitError, whose `code` says why. */
-export async function connect({ address, tls, token }: ConnectOptions = {}): Promise<Godwit> {
+export async function connect({ address, context, tls, token }: ConnectOptions = {}): Promise<Godwit> {
+  if (address !== undefined && context !== undefined)
+    throw new GodwitError("invalid", "address and context each name a cluster; give only one");
+  const inherited = { ...process.env };
+  if (context !== undefined) selectContext(context, inherited);
   const files = tls && { GODWIT_TLS_CA: tls.ca, GODWIT_TLS_CERT: tls.cert, GODWIT_TLS_KEY: tls.key };
-  const env = { ...process.env, ...files, ...(token !== undefined && { GODWIT_TOKEN: token }) };
-  return await connectWith(new ApiClient(apiAddresses(address, env), env));
+  const env = { ...inherited, ...files, ...(token !== undefined && { GODWIT_TOKEN: token }) };
+  return await connectWith(await openCluster(findCluster(address, env)));
 }

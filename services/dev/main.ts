@@ -12,6 +12,7 @@ import { existsSync } from "node:fs";
 import { parseArgs } from "node:util";
 
 import { type ErrorCode, GodwitError } from "../../shared/error.ts";
+import { chosenContext } from "../client/contexts.ts";
 import { announced, createUiToken, listNodes } from "./api.ts";
 import { DevCluster } from "./cluster.ts";
 import { devDown } from "./down.ts";
@@ -53,11 +54,12 @@ const data = {
 } as const;
 
 /**
- * Returns true when other commands go to this cluster without --api. services/client/address.ts
+ * Returns true when other commands go to this cluster without --api. services/client/find-cluster.ts
  * decides that in the same way.
  */
 function isFoundByItself({ api, dataDir }: DevCluster): boolean {
   if (named("GODWIT_API") !== undefined) return named("GODWIT_API") === api;
+  if (chosenContext(process.env) !== undefined) return false;
   const folder = named("GODWIT_DEV_DATA");
   return folder === undefined ? announced() === api : canonicalDataDir(folder) === dataDir;
 }

@@ -11,6 +11,7 @@ import { askApi, listMembers, listNodes, readStatus } from "./cluster.ts";
 import { patiently } from "./control-client.ts";
 import { has, type Member, namesOf } from "./control/plane.ts";
 import { needRole } from "./control/role.ts";
+import { FILES, readText } from "./files.ts";
 import { checksumOf, natsStepFault, toolsIn, versionIn } from "./package.ts";
 import { order, orderEach } from "./remote/client.ts";
 import { planUpgrade, type Upgrade } from "./upgrade-plan.ts";
@@ -38,7 +39,8 @@ async function download(folder: string): Promise<string> {
 
 /** Runs another verb, whose progress the operator then sees as usual. */
 async function godwit(...words: string[]): Promise<void> {
-  const environment = { ...process.env, GODWIT_API: "", GODWIT_DEV_DATA: "" };
+  // Root's current context may be another cluster than this machine's.
+  const environment = { ...process.env, GODWIT_API: readText(FILES.apiAddresses) };
   const child = spawn(process.execPath, [...process.execArgv, process.argv[1] ?? "", ...words], {
     stdio: "inherit",
     env: environment,

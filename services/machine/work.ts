@@ -1,30 +1,18 @@
 /** Provides the lock and the temporary folders on this machine for cluster-wide operations. */
 
-import { spawn } from "node:child_process";
-import { once } from "node:events";
 import { mkdirSync, readFileSync, rmSync } from "node:fs";
 
 import { GodwitError } from "../../shared/error.ts";
+import { lockFile } from "../../shared/files/lock.ts";
 import { FILES, storeOnce, WORK_DIR } from "./files.ts";
 
 /** The kernel releases the lock when this process ends, however it ends. */
 export async function takeLock({ waits = false } = {}): Promise<Disposable> {
   await storeOnce(FILES.lock, () => "");
-  const holder = spawn(
-    "flock",
-    [...(waits ? [] : ["--wait", "10"]), FILES.lock, "sh", "-c", "echo; exec cat"],
-    {
-      stdio: ["pipe", "pipe", "inherit"],
-      detached: true,
-    },
-  );
-  const isTaken = await Promise.race([
-    once(holder.stdout, "data").then(() => true),
-    once(holder, "exit").then(() => false),
-  ]);
-  if (!isTaken)
+  const held = await lockFile(FILES.lock, waits ? Infinity : 10);
+  if (held === undefined)
     throw new GodwitError("refused", "another command is working on the cluster from this machine");
-  return { [Symbol.dispose]: () => void holder.stdin.end() };
+  return held;
 }
 
 /** Returns an empty folder, and so removes what a crash has left there. The caller must hold the lock. */

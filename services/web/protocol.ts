@@ -1,6 +1,6 @@
 /**
- * The messages on the WebSocket between the web UI and its server, as JSON. The first one from the web UI is a `Hello`.
- * Bytes travel to the web UI in base64.
+ * The messages on the WebSocket between the web UI and its server, as JSON. The first one from the web UI is a `Hello`,
+ * and it sends another after each refresh of its login. Bytes travel to the web UI in base64.
  */
 
 export const UI_CALLS = [
@@ -11,6 +11,21 @@ export type UiCall = (typeof UI_CALLS)[number];
 
 export interface Hello {
   readonly token: string;
+}
+
+/** The web UI posts a `RefreshRequest` to these. A refusal by the provider has the status 401, and its reason as text. */
+export const REFRESH_PATH = "/login/refresh";
+export const LOGOUT_PATH = "/login/end";
+
+export interface RefreshRequest {
+  /** If it is absent, the server takes it from the cookie that the login has left. Without one, it answers 204. */
+  readonly refreshToken?: string | undefined;
+}
+
+export interface Refreshed {
+  readonly idToken: string;
+  readonly lifetimeMs: number;
+  readonly refreshToken: string;
 }
 
 /** The web UI chooses the id of each call. */

@@ -5,7 +5,7 @@ import { createServer as createTlsServer } from "node:https";
 
 import { WebSocketServer } from "ws";
 
-import { messageOf } from "../../shared/error.ts";
+import { GodwitError, messageOf } from "../../shared/error.ts";
 import { AnswerTexts } from "./answer-texts.ts";
 import { type Asset, CONTENT_POLICY, loadAssets } from "./assets.ts";
 import type { Login } from "./login.ts";
@@ -41,7 +41,7 @@ function sendAsset(
 }
 
 /**
- * Returns a server that does not listen yet. No cookie opens anything: the web UI sends its token on the WebSocket, which
+ * Returns a server that does not listen yet. No cookie opens a call: the web UI sends its token on the WebSocket, which
  * another site therefore cannot use in a visitor's name.
  * @param onFailed is told why a request has failed
  */
@@ -53,13 +53,15 @@ export function uiServer(options: UiOptions, onFailed: (reason: string) => void)
   async function answer(request: IncomingMessage, response: ServerResponse): Promise<void> {
     const isSecure = pair !== undefined || request.headers["x-forwarded-proto"] === "https";
     const url = new URL(request.url ?? "/", `${isSecure ? "https" : "http"}://${request.headers.host}`);
-    if (request.method !== "GET" && request.method !== "HEAD")
+    const isLogin = oidc !== undefined && url.pathname.startsWith("/login");
+    if (!["GET", "HEAD", ...(isLogin ? ["POST"] : [])].includes(request.method ?? ""))
       return void response.writeHead(405, TEXT).end();
-    if (oidc !== undefined && url.pathname.startsWith("/login")) {
-      const { Login, RETURN_PATH } = await import("./login.ts");
-      login ??= new Login(oidc);
-      const redirect = await (url.pathname === RETURN_PATH ? login.finish(url, request) : login.begin(url));
-      return void response.writeHead(302, { ...HEADERS, ...redirect, "cache-control": "no-store" }).end();
+    if (isLogin) {
+      const { Login } = await import("./login.ts");
+      const { body, headers, status } = await (login ??= new Login(oidc, onFailed)).answer(url, request);
+      return void response
+        .writeHead(status, { ...HEADERS, ...headers, "cache-control": "no-store" })
+        .end(body);
     }
     const asset = (assets ??= loadAssets(oidc !== undefined)).get(url.pathname);
     if (asset === undefined) response.writeHead(404, TEXT).end("There is no such page.\n");
@@ -71,7 +73,8 @@ export function uiServer(options: UiOptions, onFailed: (reason: string) => void)
   server.on("request", (request: IncomingMessage, response: ServerResponse) => {
     answer(request, response).catch((error: unknown) => {
       onFailed(messageOf(error));
-      response.writeHead(400, TEXT).end(`That did not work: ${messageOf(error)}\n`);
+      const isRefused = request.method === "POST" && GodwitError.from(error).code === "unauthenticated";
+      response.writeHead(isRefused ? 401 : 400, TEXT).end(`That did not work: ${messageOf(error)}\n`);
     });
   });
   const texts = new AnswerTexts();

@@ -41,10 +41,13 @@ interface Client {
 
 const MESSAGE_END = Buffer.from("}");
 
-async function logIn(place: ApiPlace, { token }: Hello, from: string | undefined): Promise<Client> {
-  if (typeof token !== "string" || !/^[!-~]+$/.test(token))
-    throw new GodwitError("unauthenticated", "that is not a token");
-  const env = { GODWIT_TOKEN: token, GODWIT_TLS_CA: place.caFile };
+function tokenIn({ token }: Hello): string {
+  if (typeof token === "string" && /^[!-~]+$/.test(token)) return token;
+  throw new GodwitError("unauthenticated", "that is not a token");
+}
+
+async function logIn(place: ApiPlace, hello: Hello, from: string | undefined): Promise<Client> {
+  const env = { GODWIT_TOKEN: tokenIn(hello), GODWIT_TLS_CA: place.caFile };
   const api = new ApiClient([apiAddress(place.api, env)], env, from);
   const godwit = await connectWith(api);
   // A leader of an earlier version would ignore the token. It does not know this call either.
@@ -60,6 +63,7 @@ export class UiSession {
   readonly #calls = new Map<number, OpenCall>();
   readonly #texts: AnswerTexts;
   #client: Promise<Client> | undefined;
+  #newestToken: string | undefined;
 
   /** @param from the browser's address */
   constructor(socket: WebSocket, place: ApiPlace, texts: AnswerTexts, from: string | undefined) {
@@ -77,7 +81,7 @@ export class UiSession {
     socket.on("message", (data: Buffer) => {
       try {
         const message: unknown = JSON.parse(data.toString());
-        if (this.#client !== undefined) return this.#take(message as FromUi, this.#client);
+        if (this.#client !== undefined) return this.#take(message as FromUi | Hello, this.#client);
         this.#client = logIn(place, message as Hello, from);
         this.#client.then(
           () => clearTimeout(unknown),
@@ -98,7 +102,23 @@ export class UiSession {
     });
   }
 
-  #take(message: FromUi, client: Promise<Client>): void {
+  /** Only the newest token waits, so that a browser cannot pile up calls. */
+  #renew(token: string, client: Promise<Client>): void {
+    const isRunning = this.#newestToken !== undefined;
+    this.#newestToken = token;
+    if (isRunning) return;
+    const show = async ({ api }: Client): Promise<void> => {
+      // If a scheduler misses the token here, it gets it with the page's next heartbeat.
+      for (let shown; this.#newestToken !== undefined && shown !== this.#newestToken;)
+        await api.useToken((shown = this.#newestToken));
+      this.#newestToken = undefined;
+    };
+    // A failed login or a closed client has ended the socket already.
+    client.then(show).catch(() => undefined);
+  }
+
+  #take(message: FromUi | Hello, client: Promise<Client>): void {
+    if ("token" in message) return this.#renew(tokenIn(message), client);
     const { id } = message;
     const known = this.#calls.get(id);
     if ("cancel" in message) return known?.cancelled.abort();

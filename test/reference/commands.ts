@@ -40,7 +40,8 @@ function sectionsOf(command: Command): string[] {
   if (nameOf(command) === "godwit dev") return [heading, fenced(devHelp())];
   const help = command.createHelp();
   const children = childrenOf(command);
-  const isApi = ({ long }: { long?: string | undefined }): boolean => long === "--api";
+  const isApi = ({ long }: { long?: string | undefined }): boolean =>
+    long === "--api" || (long === "--context" && command.options.some((one) => one.long === "--api"));
   const rows = [
     ...command.registeredArguments
       .filter(({ description }) => description !== "")
@@ -76,7 +77,7 @@ export function commandsPage(): string[] {
       ["group", "commands"],
       groups.map(([group, commands]) => [group, commands.map(link).join(", ")]),
     ),
-    "These flags go before any command. Commands that call the API also take `--api` after their name, and all take `--help`.",
+    "These flags go before any command. Commands that call the API also take `--api` and `--context` after their name, and all take `--help`.",
     table(
       ["flag", "meaning"],
       program.options.map(({ description, flags }) => [code(flags), description]),

@@ -3,6 +3,7 @@
 import type { Command } from "commander";
 
 import type { ApiClient } from "../../client/api-client.ts";
+import { contextNames, selectContext } from "../../client/contexts.ts";
 import { say } from "../say.ts";
 import { connectApi } from "../session.ts";
 import { expectedAfter, type NameKind } from "./expected.ts";
@@ -15,7 +16,7 @@ const names = (items: readonly ({ readonly name: string } | undefined)[]): strin
 const secrets = (config: boolean) => async (api: ApiClient) =>
   names((await api.call("listSecrets", { config })).secrets.map(({ secret }) => secret));
 
-const LISTS: Readonly<Record<NameKind, (api: ApiClient) => Promise<string[]>>> = {
+const LISTS: Readonly<Record<Exclude<NameKind, "context">, (api: ApiClient) => Promise<string[]>>> = {
   container: async (api) =>
     names((await api.call("listContainers", { node: "" })).containers.map(({ spec }) => spec)),
   node: async (api) => names((await api.call("listNodes", {})).nodes),
@@ -33,13 +34,18 @@ const LISTS: Readonly<Record<NameKind, (api: ApiClient) => Promise<string[]>>> =
 };
 
 async function namesOf(kind: NameKind, address: string | undefined): Promise<string[]> {
-  using api = await connectApi(address);
+  if (kind === "context") return contextNames(process.env);
+  const ask = async (): Promise<string[]> => {
+    using api = await connectApi(address);
+    return await LISTS[kind](api);
+  };
   const late = new Promise<string[]>((resolve) => setTimeout(resolve, PATIENCE_MS, []));
-  return await Promise.race([LISTS[kind](api), late]);
+  return await Promise.race([ask(), late]);
 }
 
 export async function complete(program: Command, words: readonly string[]): Promise<void> {
-  const { api, expected } = expectedAfter(program, words);
+  const { api, context, expected } = expectedAfter(program, words);
+  if (context !== undefined) selectContext(context, process.env);
   const all = typeof expected === "string" ? await namesOf(expected, api) : expected;
   // Bash puts a word into the line without quoting it.
   for (const word of new Set(all))

@@ -3,16 +3,16 @@
 import type { Command, Option } from "commander";
 
 export type NameKind =
-  | "container" | "node" | "image" | "service" | "volume" | "network" | "project" | "secret" | "config" | "token"; // prettier-ignore
+  | "container" | "node" | "image" | "service" | "volume" | "network" | "project" | "secret" | "config" | "token" | "context"; // prettier-ignore
 
-/** Either fixed words, or names that the cluster knows. */
+/** Either fixed words, or names that the cluster or the user's contexts know. */
 export type Expected = readonly string[] | NameKind;
 
 const KINDS: ReadonlySet<string> = new Set<NameKind>([
-  "container", "node", "image", "service", "volume", "network", "project", "secret", "config", "token",
+  "container", "node", "image", "service", "volume", "network", "project", "secret", "config", "token", "context",
 ]); // prettier-ignore
 /** The first argument of these verbs is a name that does not exist yet. */
-const MAKING = new Set(["run", "create", "import", "init", "join"]);
+const MAKING = new Set(["run", "create", "import", "init", "join", "add"]);
 
 const kindNamed = (word: string): NameKind | undefined =>
   [word, word.replace(/s$/, "")].find((one): one is NameKind => KINDS.has(one));
@@ -37,17 +37,19 @@ function ofArgument(command: Command, position: number): Expected {
 export function expectedAfter(
   program: Command,
   words: readonly string[],
-): { expected: Expected; api?: string | undefined } {
+): { expected: Expected; api?: string | undefined; context?: string | undefined } {
   let [command, position] = [program, 0];
   let flag: Option | undefined;
-  let api: string | undefined;
+  const cluster: { api?: string; context?: string } = {};
   for (const word of words.slice(0, -1)) {
     if (word === "--") return { expected: [] };
     if (flag !== undefined) {
-      if (flag.name() === "api") api = word;
+      const name = flag.name();
+      if (name === "api" || name === "context") cluster[name] = word;
       flag = undefined;
     } else if (word.startsWith("-")) {
-      if (word.startsWith("--api=")) api = word.slice("--api=".length);
+      for (const name of ["api", "context"] as const)
+        if (word.startsWith(`--${name}=`)) cluster[name] = word.slice(`--${name}=`.length);
       flag = command.options.find(
         ({ long, required, short }) => required && (long === word || short === word),
       );
@@ -57,10 +59,10 @@ export function expectedAfter(
       else command = verb;
     }
   }
-  if (flag !== undefined) return { api, expected: ofFlag(flag) };
+  if (flag !== undefined) return { ...cluster, expected: ofFlag(flag) };
   const help = command.createHelp();
   if (words.at(-1)?.startsWith("-") === true)
     return { expected: help.visibleOptions(command).flatMap(({ long }) => long ?? []) };
   const verbs = help.visibleCommands(command).flatMap((one) => [one.name(), ...one.aliases()]);
-  return { api, expected: verbs.length > 0 ? verbs : ofArgument(command, position) };
+  return { ...cluster, expected: verbs.length > 0 ? verbs : ofArgument(command, position) };
 }

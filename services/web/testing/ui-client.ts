@@ -42,6 +42,24 @@ export class UiClient implements Disposable {
     return new Promise((resolve) => this.#waiting.set(id, resolve));
   }
 
+  /** Opens a stream that stays open. Resolves with its end. */
+  follow(call: string, request: object, onMessage: (message: unknown) => void): Promise<UiAnswer> {
+    const id = (this.#lastId += 1);
+    this.#socket.send(JSON.stringify({ id, call, request }));
+    return new Promise((resolve) =>
+      this.#socket.on("message", (data: Buffer) => {
+        const answer = JSON.parse(data.toString()) as ToUi;
+        if (answer.id !== id) return;
+        if ("message" in answer) onMessage(answer.message);
+        else resolve(answer);
+      }),
+    );
+  }
+
+  renew(token: string): void {
+    this.#socket.send(JSON.stringify({ token }));
+  }
+
   [Symbol.dispose](): void {
     this.#socket.terminate();
   }

@@ -2,6 +2,7 @@
 
 import type { GodwitService } from "../../../proto/gen/godwit/v1/api.ts";
 import type { Failure, FromUi, UiCall, ToUi } from "../protocol.ts";
+import type { Login } from "./login.ts";
 
 const AGAIN_MS = 1_000;
 
@@ -26,7 +27,7 @@ export class Connection {
   answeredAtMs = 0;
   /** The cluster asks for this much more time between repeated calls while many are watching. */
   pauseMs = 0;
-  readonly #token: string;
+  readonly #login: Login;
   readonly #onRefused: (why: string) => void;
   readonly #listeners = new Map<number, Listener>();
   #socket: WebSocket | undefined;
@@ -35,8 +36,11 @@ export class Connection {
   #openedAtMs = -Infinity;
 
   /** @param onRefused is called when the token is not valid, or no longer */
-  constructor(token: string, onRefused: (why: string) => void) {
-    this.#token = token;
+  constructor(login: Login, onRefused: (why: string) => void) {
+    this.#login = login;
+    login.onRenewed = () => {
+      if (this.#socket?.readyState === WebSocket.OPEN) this.#socket.send(this.#hello());
+    };
     this.#onRefused = onRefused;
   }
 
@@ -91,7 +95,14 @@ export class Connection {
     if (this.#socket?.readyState === WebSocket.OPEN) return this.#socket.send(JSON.stringify(message));
     this.#waiting.push(JSON.stringify(message));
     if (this.#waiting.length === 1)
-      setTimeout(() => this.#open(), this.#openedAtMs + AGAIN_MS - performance.now());
+      setTimeout(
+        () => void this.#login.ensure().then(() => this.#open()),
+        this.#openedAtMs + AGAIN_MS - performance.now(),
+      );
+  }
+
+  #hello(): string {
+    return JSON.stringify({ token: this.#login.token });
   }
 
   #open(): void {
@@ -99,8 +110,7 @@ export class Connection {
     this.#openedAtMs = performance.now();
     const socket = (this.#socket = new WebSocket("/calls"));
     socket.addEventListener("open", () => {
-      for (const text of [JSON.stringify({ token: this.#token }), ...this.#waiting.splice(0)])
-        socket.send(text);
+      for (const text of [this.#hello(), ...this.#waiting.splice(0)]) socket.send(text);
     });
     socket.addEventListener("close", () => socket === this.#socket && this.drop());
     socket.addEventListener("message", ({ data }: MessageEvent<string>) => {
@@ -115,7 +125,8 @@ export class Connection {
       return listener?.onMessage(message.message as never);
     }
     this.#listeners.delete(message.id);
-    if (message.error?.code === "unauthenticated") this.#onRefused(message.error.message);
+    if (message.error?.code === "unauthenticated" && !this.#login.isRenewing)
+      this.#onRefused(this.#login.refusal ?? message.error.message);
     if (message.id === 0) this.drop(message.error);
     else listener?.onEnd(message.error);
   }

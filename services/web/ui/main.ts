@@ -10,18 +10,21 @@ import { ContainerPanel } from "./container.ts";
 import { Events } from "./events.ts";
 import { usePolled, type Visit, VisitContext } from "./hooks.ts";
 import { HostPanel } from "./host.ts";
+import { Login } from "./login.ts";
 import { button } from "./parts.ts";
 
-/** The token lasts as long as the browser's tab. */
-const TOKEN_KEY = "godwit-token";
 const HEARTBEAT_MS = 2_000;
 /** Roles only decide which buttons are shown, so they may be this old. */
 const ROLES_FRESH_MS = 15_000;
 
-function takeTokenFromAddress(): void {
-  if (!location.hash.startsWith("#token=")) return;
-  sessionStorage.setItem(TOKEN_KEY, location.hash.slice("#token=".length));
+/** Returns the login that the address brings, in place of `former`. */
+function loginFromAddress(former: Login | undefined): Login | undefined {
+  if (!location.hash.startsWith("#token=")) return undefined;
+  const token = location.hash.slice("#token=".length);
   history.replaceState(null, "", "#/");
+  void former?.end();
+  const isFromProvider = "provider" in document.documentElement.dataset && !token.startsWith("godwit_");
+  return Login.begin(token, { isFromProvider });
 }
 
 function LoginForm({ onToken, why }: { why: string; onToken: (token: string) => void }): ComponentChildren {
@@ -54,15 +57,15 @@ function LoginForm({ onToken, why }: { why: string; onToken: (token: string) => 
 }
 
 function Views({
+  login,
   logOut,
   route,
-  token,
 }: {
-  token: string;
+  login: Login;
   route: string;
   logOut: (why: string) => void;
 }): ComponentChildren {
-  const connection = useMemo(() => new Connection(token, logOut), [token]);
+  const connection = useMemo(() => new Connection(login, logOut), [login]);
   useEffect(() => () => connection.drop(), [connection]);
   // This call is also the web UI's heartbeat, which is not needed while the cluster answers other calls.
   const isDue = (ageMs: number): boolean =>
@@ -101,22 +104,25 @@ function Views({
 }
 
 function App(): ComponentChildren {
-  const read = () => {
-    takeTokenFromAddress();
-    return { route: location.hash, token: sessionStorage.getItem(TOKEN_KEY) };
-  };
-  const [{ route, token }, setPlace] = useState(read);
+  const [login, setLogin] = useState(() => loginFromAddress(undefined) ?? Login.resume());
+  const [route, setRoute] = useState(location.hash);
   const [why, setWhy] = useState("");
-  useEffect(() => addEventListener("hashchange", () => setPlace(read())), []);
-  const setToken = (next: string | undefined, reason = ""): void => {
-    if (next === undefined) sessionStorage.removeItem(TOKEN_KEY);
-    else sessionStorage.setItem(TOKEN_KEY, next);
+  useEffect(() => {
+    const onChange = (): void => {
+      setLogin(loginFromAddress(login) ?? login);
+      setRoute(location.hash);
+    };
+    addEventListener("hashchange", onChange);
+    return () => removeEventListener("hashchange", onChange);
+  }, [login]);
+  const logOut = (reason: string): void => {
     setWhy(reason);
-    setPlace(read());
+    setLogin(undefined);
+    void login?.end().then((failure) => failure && setWhy(reason || `The provider was not told. ${failure}`));
   };
-  return token === null
-    ? h(LoginForm, { why, onToken: setToken })
-    : h(Views, { key: token, token, route, logOut: (reason) => setToken(undefined, reason) });
+  return login === undefined
+    ? h(LoginForm, { why, onToken: (token) => setLogin(Login.begin(token)) })
+    : h(Views, { key: login, login, route, logOut });
 }
 
 document.body.replaceChildren();
