@@ -30,7 +30,7 @@ export const configurationPage = (): string[] => [
   table(["key", "meaning"], agentRows()),
   `The shortcuts are ${SHORTCUTS.map(code).join(", ")}.`,
   "## api.json",
-  "Each control machine has one, for `godwit-api`, which does not start with an unknown key. [Access](../access.md) explains `oidc`, and\n[monitoring](../monitoring.md) explains `hooks`.",
+  "Each control machine has one, for `godwit-api`, which does not start with an unknown key. [Logins](../logins.md) explains `oidc`, and\n[monitoring](../monitoring.md) explains `hooks`.",
   table(
     ["key", "meaning"],
     Object.entries(API_KEYS).map(([key, meaning]) => [code(key), meaning]),

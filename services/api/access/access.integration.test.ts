@@ -7,9 +7,13 @@ import { afterAll, beforeAll, describe, expect, test } from "vitest";
 
 import { hashOfRecord } from "../../../proto/contract/audit-chain.ts";
 import { LOG_STREAM } from "../../../proto/contract/subjects.ts";
+import { Binding } from "../../../proto/gen/godwit/v1/access.ts";
 import { ServiceSpec } from "../../../proto/gen/godwit/v1/service.ts";
 import { ContainerSpec, type Image } from "../../../proto/gen/godwit/v1/spec.ts";
 import { NatsServer } from "../../../test/support/nats-server.ts";
+import { bindingSet } from "../../../scheduler/resources/access/commands.ts";
+import type { Cluster } from "../../../scheduler/state/cluster.ts";
+import type { ApplyContext } from "../../../scheduler/state/rejection.ts";
 import { SimulatedAgent } from "../../../scheduler/testing/simulated-agent.ts";
 import { tarOf } from "../image/testing/archives.ts";
 import { apiAddresses } from "../../client/address.ts";
@@ -175,6 +179,47 @@ describe("logins", () => {
     const unsigned = `${Buffer.from('{"alg":"none"}').toString("base64url")}.${forged.split(".")[1]}.`;
     for (const token of [forged, unsigned])
       await expect(api.connectAs(token)).rejects.toMatchObject({ code: "unauthenticated" });
+  });
+});
+
+describe("revocations", () => {
+  const rolesOf = async (email: string) =>
+    (await (await api.connectAs(await api.provider.token({ email }))).whoAmI()).grants.map(
+      ({ role }) => role,
+    );
+  const viewer = [{ role: "viewer", project: "" }];
+
+  test("an address is one name whatever its case, but a letter that only looks alike is another", async () => {
+    await api.root.setAccess({ subject: "user:Kim@Example.org", grants: viewer });
+    expect(await rolesOf("kim@example.ORG")).toEqual(["viewer"]);
+    expect(await rolesOf("\u212aim@example.org")).toEqual([]);
+    await api.root.setAccess({ subject: "user:kim@example.org" });
+    expect(await rolesOf("Kim@Example.org")).toEqual([]);
+  });
+
+  test("of the spellings that 0.2 has stored, the last one counts, and all are removed together", async () => {
+    // The operations no longer store a second spelling, so the commands are applied as an old log's would be.
+    const { cluster: state } = cluster.scheduler.access as unknown as { cluster: Cluster };
+    for (const [atMs, subject, grants] of [
+      [1, "user:Lou@Example.org", viewer],
+      [2, "user:lou@example.org", []],
+    ] as const)
+      bindingSet(state, { binding: Binding.create({ subject, grants: [...grants] }) }, {
+        atMs,
+      } as ApplyContext);
+    expect(await rolesOf("Lou@Example.org")).toEqual([]);
+    await api.root.removeAccess({ subject: "user:LOU@example.org" });
+    expect(Object.keys(cluster.scheduler.state().bindings).join()).not.toMatch(/lou@/i);
+  });
+
+  test("a misspelt token is not taken for revoked when the first scheduler is down", async () => {
+    using client = new ApiClient(
+      [{ target: `unix:${cluster.folder}/down.sock` }, { target: api.socket }],
+      {},
+    );
+    await expect(client.call("removeAccess", { subject: "token:typo" })).rejects.toThrow(
+      "there is no token:typo",
+    );
   });
 });
 

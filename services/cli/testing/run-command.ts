@@ -21,6 +21,8 @@ export async function runCommand(
     readonly env?: { readonly [name: string]: string };
     readonly stdin?: Buffer;
     readonly timeoutMs: number;
+    /** Gets each piece of standard error while the command runs. */
+    readonly onRemark?: (text: string) => void;
   },
 ): Promise<CommandResult> {
   const { api, env, stdin, timeoutMs } = options;
@@ -28,11 +30,15 @@ export async function runCommand(
     env: { ...process.env, ...env, ...(api === undefined ? {} : { GODWIT_API: api }) },
     timeout: timeoutMs,
   });
-  const read = async (stream: AsyncIterable<Buffer>): Promise<string> =>
-    Buffer.concat(await Array.fromAsync(stream)).toString();
+  const read = async (stream: AsyncIterable<Buffer>, onPiece?: (text: string) => void): Promise<string> =>
+    Buffer.concat(await Array.fromAsync(stream, (piece) => (onPiece?.(piece.toString()), piece))).toString();
   const { promise: closed, resolve } = Promise.withResolvers<number | null>();
   child.on("close", resolve);
   child.stdin.on("error", () => undefined).end(stdin);
-  const [stdout, stderr, code] = await Promise.all([read(child.stdout), read(child.stderr), closed]);
+  const [stdout, stderr, code] = await Promise.all([
+    read(child.stdout),
+    read(child.stderr, options.onRemark),
+    closed,
+  ]);
   return { code, stdout, stderr };
 }
