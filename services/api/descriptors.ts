@@ -2,20 +2,13 @@
 
 import { readFileSync } from "node:fs";
 
-import { createFileRegistry, type DescService, fromBinary } from "@bufbuild/protobuf";
+import { createFileRegistry, type FileRegistry, fromBinary } from "@bufbuild/protobuf";
 import { FileDescriptorSetSchema } from "@bufbuild/protobuf/wkt";
-
-import { GodwitError } from "../../shared/error.ts";
 
 export const DESCRIPTORS = new URL("../../proto/gen/godwit.binpb", import.meta.url);
 
-let service: DescService | undefined;
+let registry: FileRegistry | undefined;
 
 /** The file is parsed at the first call, so that it does not delay the start. */
-export function describedService(): DescService {
-  service ??= createFileRegistry(fromBinary(FileDescriptorSetSchema, readFileSync(DESCRIPTORS))).getService(
-    "godwit.v1.Godwit",
-  );
-  if (service === undefined) throw new GodwitError("internal", `${DESCRIPTORS.pathname} lacks the API`);
-  return service;
-}
+export const descriptors = (): FileRegistry =>
+  (registry ??= createFileRegistry(fromBinary(FileDescriptorSetSchema, readFileSync(DESCRIPTORS))));

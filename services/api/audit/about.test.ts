@@ -4,8 +4,7 @@ import { expect, test } from "vitest";
 import { GodwitService } from "../../../proto/gen/godwit/v1/api.ts";
 import { ContainerSpec } from "../../../proto/gen/godwit/v1/spec.ts";
 import type { CallName } from "../access/policy.ts";
-import { describedService } from "../descriptors.ts";
-import { aboutOf, MAX_ABOUT_BYTES } from "./about.ts";
+import { aboutOf, MAX_ABOUT_BYTES, requestTypeOf } from "./about.ts";
 
 const spec = (more: Parameters<typeof ContainerSpec.create>[0] = {}) =>
   ContainerSpec.create({ name: "web", image: "nginx", ...more });
@@ -38,9 +37,7 @@ function messageWith([field, ...rest]: readonly DescField[], sample: unknown): u
 test("every field of every call is shown, or is declared secret and has its value hidden", () => {
   const secrets = new Set<string>();
   for (const call of Object.keys(GodwitService) as CallName[]) {
-    const input = describedService().method[call]?.input;
-    expect(input, call).toBeDefined();
-    for (const path of input === undefined ? [] : pathsIn(input)) {
+    for (const path of pathsIn(requestTypeOf(call))) {
       const field = path.at(-1) as DescField;
       const [sample, text] = sampleOf(field);
       const about = aboutOf(call, messageWith(path, sample));

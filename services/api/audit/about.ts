@@ -9,7 +9,7 @@ import type { DescField, DescMessage } from "@bufbuild/protobuf";
 
 import { GodwitError } from "../../../shared/error.ts";
 import type { CallName } from "../access/policy.ts";
-import { describedService } from "../descriptors.ts";
+import { descriptors } from "../descriptors.ts";
 
 export const MAX_ABOUT_BYTES = 64 * 1024;
 /** These fields only wrap the subject of a call, so their own fields are shown in their place. */
@@ -122,10 +122,15 @@ class Description {
 export const cut = (text: string, bytes: number): string =>
   Buffer.byteLength(text) > bytes ? `${Buffer.from(text).toString("utf8", 0, bytes)}…` : text;
 
+export function requestTypeOf(call: CallName): DescMessage {
+  const type = descriptors().getService("godwit.v1.Godwit")?.method[call]?.input;
+  if (type === undefined) throw new GodwitError("internal", `the call ${call} is not described`);
+  return type;
+}
+
 /** @param request for a stream of requests, the first one; undefined if there was none */
 export function aboutOf(call: CallName, request: unknown): string {
-  const type = describedService().method[call]?.input;
-  if (type === undefined) throw new GodwitError("internal", `the call ${call} is not described`);
+  const type = requestTypeOf(call);
   let text = "";
   for (const allowance of ALLOWANCES) {
     const description = new Description(allowance);

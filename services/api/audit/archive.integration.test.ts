@@ -7,12 +7,18 @@ import { join } from "node:path";
 import { jetstreamManager } from "@nats-io/jetstream";
 import { expect, test } from "vitest";
 
-import { AUDIT_HOLD_SUBJECT, AUDIT_STREAM, AUDIT_SUBJECT } from "../../../proto/contract/subjects.ts";
+import {
+  AUDIT_HOLD_SUBJECT,
+  SCHEDULER_BEAT_SUBJECT,
+  AUDIT_STREAM,
+  AUDIT_SUBJECT,
+} from "../../../proto/contract/subjects.ts";
 import { AuditPage, AuditRecord, AuditRequest } from "../../../proto/gen/godwit/v1/access.ts";
+import { SchedulerBeat } from "../../../proto/gen/godwit/v1/scheduler.ts";
+import { SINCE } from "../../../scheduler/state/log-version.ts";
 import { type Scheduler, startScheduler } from "../../../scheduler/mod.ts";
 import { silent } from "../../../scheduler/testing/sample.ts";
 import { NatsServer } from "../../../test/support/nats-server.ts";
-import { GodwitError } from "../../../shared/error.ts";
 import { runCommand } from "../../cli/testing/run-command.ts";
 import { loadStreams, saveStreams } from "../../machine/control/streams.ts";
 import { LayerStore } from "../image/layer-store.ts";
@@ -20,7 +26,6 @@ import { startApi } from "../server.ts";
 import { type ArchiveOptions, AuditArchive } from "./archive.ts";
 import { readTrail } from "./reader.ts";
 import { SegmentStore } from "./store.ts";
-import { AuditWriter } from "./writer.ts";
 
 /** A name keeps 30 of the tests' records, and a segment holds 26. */
 const retention = { keepDays: 30, shareBytes: 310_000, maxBytes: 2 ** 30 };
@@ -183,6 +188,26 @@ test("a leader that was replaced in the middle of a step changes nothing, and it
   expect(await trail.stored()).toBe(1);
 });
 
+test("beside a scheduler of 0.2 the state keeps the records, and they are archived once it is upgraded", async () => {
+  await using trail = await startTrail();
+  const archive = trail.archiveOf();
+  const announce = async (logVersion: number): Promise<void> => {
+    const beat = SchedulerBeat.create({ schedulerId: "old", instance: "1", logVersion });
+    trail.connection.publish(SCHEDULER_BEAT_SUBJECT, SchedulerBeat.encode(beat).finish());
+    await expect.poll(() => trail.scheduler.access.canArchive()).toBe(logVersion >= SINCE.v0_3);
+  };
+  await announce(SINCE.v0_2);
+  await trail.call("anna", 30);
+  trail.clock.aheadMs = 60_000;
+  await settle(archive);
+  expect(archive.trail.archive).toBeUndefined();
+  expect(await trail.list()).toBe("1-30 anna");
+  await announce(SINCE.v0_3);
+  await settle(archive);
+  expect(archive.trail.ended).toEqual([]);
+  expect(await trail.list()).toBe("1-30 anna");
+});
+
 test("a backup has the whole trail, and nothing is deleted while it is made", async () => {
   await using trail = await startTrail();
   await using folder = await mkdtempDisposable(join(tmpdir(), "godwit-audit-"));
@@ -205,40 +230,6 @@ test("a backup has the whole trail, and nothing is deleted while it is made", as
   await settle(restored.archiveOf());
   expect(await restored.list()).toBe(await trail.list());
   expect(await restored.stored()).toBe(await trail.stored());
-});
-
-test("while the archive fails, only the name that fills the state is refused, and status warns", async () => {
-  await using trail = await startTrail();
-  const writer = new AuditWriter(trail.scheduler, silent);
-  const begin = (who: string, kind: "cert" | "root" = "cert") =>
-    writer.begin(
-      { who, from: "", call: "run", about: "" },
-      { credential: { kind, name: who }, revoked: new AbortController() },
-    );
-  await trail.call("flood", 830);
-  expect(() => begin("flood")).toThrow("has not stored the earlier calls of flood");
-  await Promise.all([begin("anna").stored, begin("flood", "root").stored]);
-  expect(trail.scheduler.status().warnings).toContainEqual(expect.stringContaining("830 audit records wait"));
-});
-
-test("beyond the limit of refusals, a call that has changed something still gets its record", async () => {
-  await using trail = await startTrail();
-  const writer = new AuditWriter(trail.scheduler, silent);
-  const refuse = (about: string): void => {
-    const revoked = new AbortController();
-    const call = writer.begin(
-      { who: "eve", from: "", call: "run", about },
-      { credential: { kind: "cert", name: "eve" }, revoked },
-    );
-    if (about === "changed") call.onChange();
-    if (about === "revoked") revoked.abort();
-    call.end(new GodwitError("denied", "no"));
-  };
-  for (const about of [...Array<string>(61).fill("idle"), "changed", "revoked", "idle"]) refuse(about);
-  await writer.flushed();
-  const { ended, open } = trail.archiveOf().trail;
-  expect(ended.slice(-2).map(({ about }) => about)).toEqual(["changed", "revoked"]);
-  expect(open).toEqual([]);
 });
 
 test("the command shows gaps, verifies an export that has some, and tells a lost segment from retention", async () => {

@@ -62,7 +62,9 @@ export class AuditWriter {
     const id = newId();
     const isKept = access.isSupported();
     const stored = isKept ? this.#record({ ...call, id }) : Promise.resolve();
-    stored.catch(() => undefined); // not every call waits for it
+    const { epoch } = this.#scheduler.state();
+    let isUnsure = false;
+    stored.catch(() => (isUnsure = true)); // not every call waits for it
     let hasChanged = false;
     return {
       stored,
@@ -73,7 +75,14 @@ export class AuditWriter {
         // A call that has changed something, or that lost its right half way, always keeps its record.
         const isRefusal = error?.code === "denied" && !hasChanged && !revoked.signal.aborted;
         const withdrawn = isRefusal && !this.#countDenial(call.who) ? true : undefined;
-        if (isKept) this.#track(this.#end({ id, ...outcome, withdrawn }));
+        if (!isKept) return;
+        const ending = this.#end({ id, ...outcome, withdrawn }).catch((failure: unknown) => {
+          // The log has come back without the beginning. After an election, the record may have been closed instead.
+          const isMissing = isUnsure && GodwitError.from(failure).code === "not-found";
+          if (!isMissing || this.#scheduler.state().epoch !== epoch) throw failure;
+          return this.#record({ ...call, ...outcome, id });
+        });
+        this.#track(ending);
       },
     };
   }

@@ -4,8 +4,7 @@ import { readFileSync } from "node:fs";
 import type { IncomingMessage, ServerResponse } from "node:http";
 import type { Http2ServerRequest, Http2ServerResponse } from "node:http2";
 
-import { createFileRegistry, type DescMethod, fromBinary, type Message } from "@bufbuild/protobuf";
-import { FileDescriptorSetSchema } from "@bufbuild/protobuf/wkt";
+import type { DescMethod, Message } from "@bufbuild/protobuf";
 import {
   Code,
   ConnectError,
@@ -21,6 +20,7 @@ import { GodwitError } from "../../../shared/error.ts";
 import { nearestWord } from "../../../shared/text/suggest.ts";
 import { MAX_REQUEST_BYTES } from "../../../proto/contract/request-size.ts";
 import type { ApiPlace } from "../../web/session.ts";
+import { descriptors } from "../descriptors.ts";
 import { connectErrorOf, Forwarder, type Peer } from "./forward.ts";
 import { errorResponse, JSON_OPTIONS, jsonResponse, limited } from "./json.ts";
 import { isPlainType, plainStream } from "./plain-streams.ts";
@@ -54,8 +54,7 @@ const router = createConnectRouter({
     if (context.method.methodKind !== "unary" || !isSmall) await forwarderOf(context).findLeader();
   },
 });
-const registry = createFileRegistry(fromBinary(FileDescriptorSetSchema, generated("godwit.binpb")));
-for (const method of [...registry].flatMap((one) => (one.kind === "service" ? one.methods : [])))
+for (const method of [...descriptors()].flatMap((one) => (one.kind === "service" ? one.methods : [])))
   router.rpc(method, IMPLEMENTATIONS[method.methodKind] as never);
 const HANDLERS = new Map(router.handlers.map((handler) => [handler.requestPath, handler]));
 const document = generated("openapi.json").toString();
