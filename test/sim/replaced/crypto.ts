@@ -2,7 +2,7 @@
 
 import { world } from "../world.ts";
 
-export { createHash, createHmac, hash, timingSafeEqual } from "node:crypto";
+export { createHash, createHmac, hash, timingSafeEqual, X509Certificate } from "node:crypto";
 
 export const randomBytes = (length: number): Buffer => {
   const bytes = Buffer.alloc(length);
