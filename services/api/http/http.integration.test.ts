@@ -3,7 +3,9 @@
 import { once } from "node:events";
 import { readFileSync } from "node:fs";
 import { type ClientRequest, type IncomingMessage, request } from "node:http";
+import { connect as connectSocket } from "node:net";
 import { createInterface } from "node:readline";
+import { text } from "node:stream/consumers";
 import { connect } from "node:tls";
 
 import { Code } from "@connectrpc/connect";
@@ -169,7 +171,30 @@ describe("the caller", () => {
   });
 });
 
+test("after an empty line a connection cannot be gRPC, on which the relay of `dev up` relies", async () => {
+  const socket = connectSocket(cluster.unixAddress.slice("unix:".length));
+  socket.write("\r\nPRI * HTTP/2.0\r\n\r\nSM\r\n\r\n");
+  expect(await text(socket)).toMatch(/^HTTP\/1.1 400/);
+});
+
 describe("a stream", () => {
+  test("counts against its project's limit until its client leaves", async () => {
+    await api.root.setProject({ name: "shop", openStreams: 1 });
+    // A stream is answered when it has its first entry, which is the event of this network.
+    await api.root.createNetwork({ name: "net", project: "shop" });
+    const team = await api.token("team", "viewer:shop");
+    const follow = () => openLines("events", team).end('{"follow":true}');
+    const first = follow();
+    await once(first, "response");
+    const second = follow();
+    const answered = once(second, "response");
+    for (let call = 0; call < 5; call += 1) await http.call("listNodes", {}, { token: team });
+    expect(await Promise.race([answered, Promise.resolve("waiting")])).toBe("waiting");
+    first.destroy();
+    expect(await answered).toMatchObject([{ statusCode: 200 }]);
+    second.destroy();
+  });
+
   test("is sent as it comes, and ends with an error when its token is revoked", async () => {
     const entries = entriesOf(
       openLines("watchContainer", await api.token("brief", "viewer")).end('{"nameOrId":"web"}'),
@@ -265,4 +290,10 @@ test("a standby passes calls to the leader, where tokens and certificates have t
   await expect
     .poll(async () => (await http.call("audit", {}, { token })).json.at(-1).result)
     .toMatchObject({ who: "cert:anna", from: "127.0.0.1 via 127.0.0.1", result: "ok" });
+});
+
+test("a standby passes nothing to a leader that would ignore the token", async () => {
+  await startOtherLeader(cluster, server, api, { id: "old" });
+  const { json } = await http.call("listNodes", {}, { token });
+  expect(json).toEqual({ code: "failed_precondition", message: expect.stringContaining("version 0.1") });
 });

@@ -39,7 +39,7 @@ export function jsonResponse(status: number, text: string, headers?: Headers): U
   const header = new Headers(headers);
   header.set("content-type", "application/json");
   async function* body(): AsyncGenerator<Uint8Array> {
-    yield Buffer.from(text);
+    if (text !== "") yield Buffer.from(text);
   }
   return { status, header, body: body() };
 }

@@ -83,7 +83,8 @@ async function respond(
 ): Promise<UniversalServerResponse> {
   const { header, signal } = request;
   const { pathname } = new URL(request.url);
-  if (pathname === DOCUMENT && ["GET", "HEAD"].includes(request.method)) return jsonResponse(200, document);
+  if (pathname === DOCUMENT && ["GET", "HEAD"].includes(request.method))
+    return jsonResponse(200, request.method === "GET" ? document : "");
   const handler = HANDLERS.get(pathname);
   if (handler === undefined) return notFound(pathname);
   const { method } = handler;

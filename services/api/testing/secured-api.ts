@@ -69,17 +69,18 @@ export async function startSecuredApi(cluster: ApiCluster) {
 
 export type SecuredApi = Awaited<ReturnType<typeof startSecuredApi>>;
 
-/** Starts the scheduler s2 with an API that has only TLS, and lets it lead. The secured API then belongs to a standby. */
+/** Starts another scheduler with an API that has only TLS, and lets it lead. The secured API then belongs to a standby. */
 export async function startOtherLeader(
   cluster: ApiCluster,
   server: NatsServer,
   { caFile, folder }: Pick<SecuredApi, "caFile" | "folder">,
+  who: { id: string; version?: string } = { id: "s2", version: "1.2.3" },
 ): Promise<Scheduler> {
   const [connection, logger, port] = [await server.connect(), pino({ level: "silent" }), await freePort()];
   cluster.stack.defer(() => connection.close());
   const scheduler = cluster.stack.use(
     await startScheduler({
-      ...{ connection, logger, settings: server.settings, id: "s2", version: "1.2.3" },
+      ...{ connection, logger, settings: server.settings, ...who },
       addresses: [`127.0.0.1:${port}`],
       leaderLeaseMs: 15_000,
     }),
@@ -87,15 +88,15 @@ export async function startOtherLeader(
   cluster.stack.use(
     await startApi({
       ...{ scheduler, connection, logger, maxImageBytes: 2 ** 30, version: "1.2.3" },
-      dataDir: join(cluster.folder, "s2"),
+      dataDir: join(cluster.folder, who.id),
       layers: await LayerStore.open(connection, 1),
       listen: [{ kind: "tcp", host: "127.0.0.1", port }],
       tls: { caFile, certFile: `${folder}/api.crt`, keyFile: `${folder}/api.key` },
     }),
   );
   await scheduler.lead();
-  await cluster.until("s2 to lead", () =>
-    cluster.scheduler.schedulers().some(({ id, role }) => id === "s2" && role === "leader"),
+  await cluster.until(`${who.id} to lead`, () =>
+    cluster.scheduler.schedulers().some(({ id, role }) => id === who.id && role === "leader"),
   );
   return scheduler;
 }
