@@ -21,9 +21,23 @@ test("fills in defaults", () => {
     replicas: 1,
     snapshotEvery: 1_000,
     maxImageBytes: 32 * 2 ** 30,
-    audit: { keepDays: 365, shareBytes: 128 * 2 ** 20, maxBytes: 2 ** 30 },
     logLevel: "info",
   });
+});
+
+test("each limit of the audit trail can be set alone, but not so low that it wipes the trail", () => {
+  expect(parse({ auditKeepDays: 30 }).audit).toEqual({
+    keepDays: 30,
+    shareBytes: 2 ** 27,
+    maxBytes: 2 ** 30,
+  });
+  expect(parse({ auditShareBytes: 2 ** 21, auditMaxBytes: 2 ** 22 }).audit).toEqual({
+    keepDays: 365,
+    shareBytes: 2 ** 21,
+    maxBytes: 2 ** 22,
+  });
+  for (const key of ["auditKeepDays", "auditShareBytes", "auditMaxBytes"])
+    expect(() => parse({ [key]: 0 })).toThrow(`${key} must be a whole number from`);
 });
 
 test("reads every setting", () => {

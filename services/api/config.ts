@@ -59,7 +59,7 @@ export interface ApiConfig {
   readonly replicas: number;
   readonly snapshotEvery: number;
   readonly maxImageBytes: number;
-  readonly audit: Retention;
+  readonly audit?: Retention;
   readonly backup?: BackupConfig;
   readonly join?: JoinConfig;
   readonly webListen?: ListenAddress;
@@ -158,11 +158,7 @@ export function parseConfig(text: string): ApiConfig {
     replicas,
     snapshotEvery: read.integer("snapshotEvery", 1_000, 1, 1_000_000),
     maxImageBytes: read.integer("maxImageBytes", 32 * 2 ** 30, 2 ** 20, 2 ** 50),
-    audit: {
-      keepDays: read.integer("auditKeepDays", DEFAULT_RETENTION.keepDays, 1, 36_500),
-      shareBytes: read.integer("auditShareBytes", DEFAULT_RETENTION.shareBytes, 2 ** 20, 2 ** 34),
-      maxBytes: read.integer("auditMaxBytes", DEFAULT_RETENTION.maxBytes, 2 ** 20, 2 ** 34),
-    },
+    ...([...fields.keys()].some((key) => key.startsWith("audit")) ? { audit: parseRetention(read) } : {}),
     ...(backup === undefined ? {} : { backup }),
     ...(join === undefined ? {} : { join }),
     ...(webTls === undefined ? {} : { webTls }),
@@ -187,6 +183,12 @@ function checkUrl(text: string): string {
   }
   return text;
 }
+
+const parseRetention = (read: Fields): Retention => ({
+  keepDays: read.integer("auditKeepDays", DEFAULT_RETENTION.keepDays, 1, 36_500),
+  shareBytes: read.integer("auditShareBytes", DEFAULT_RETENTION.shareBytes, 2 ** 20, 2 ** 34),
+  maxBytes: read.integer("auditMaxBytes", DEFAULT_RETENTION.maxBytes, 2 ** 20, 2 ** 34),
+});
 
 function parseBackup(read: Fields): BackupConfig | undefined {
   const [repository, passwordFile] = ["backupRepository", "backupPasswordFile"].map((name) =>
