@@ -36,7 +36,7 @@ export function connectErrorOf(thrown: unknown): ConnectError {
   if (thrown instanceof ConnectError) return thrown;
   const { code, details, metadata } = isCallFailure(thrown) ? thrown : statusOf(GodwitError.from(thrown));
   // Connect's codes have the numbers of gRPC's.
-  const error = new ConnectError(details, code as number as Code);
+  const error = new ConnectError(details, code);
   for (const [name, value] of Object.entries(metadata instanceof Metadata ? metadata.getMap() : {}))
     if (name.startsWith("godwit-")) error.metadata.set(name, String(value));
   if (error.code === Code.Unauthenticated) error.metadata.set("www-authenticate", "Bearer");
