@@ -6,7 +6,7 @@ import { expect, test } from "vitest";
 
 import { natsStepFault, toolsIn } from "../../services/machine/package.ts";
 import { mustRun, runCommand } from "../../shared/programs/command.ts";
-import { debianFile } from "../package/scripts.ts";
+import { debianFile, natsVersionOf } from "../package/scripts.ts";
 
 test.each([
   ["2.14.3", "2.14.8", ""],
@@ -40,6 +40,7 @@ test("the package refuses a step only on a machine with data of nats-server", as
     stderr: expect.stringContaining("cannot go back"),
   });
   expect(await install("2.17.0")).toMatchObject({ code: 1, stderr: expect.stringContaining("cannot skip") });
+  expect(await install(natsVersionOf(`${bin}/nats-server`))).toMatchObject({ code: 0 });
   expect(await install("2.16.0")).toMatchObject({ code: 0 });
   expect(await install("2.14.8", "1")).toMatchObject({ code: 0 });
 });

@@ -19,7 +19,7 @@ import { hostFiles } from "../../services/machine/host-files.ts";
 import { git, npmPackages, productFiles, REPOSITORY } from "./contents.ts";
 import { COMPLETION_SCRIPTS } from "../../services/cli/completion/scripts.ts";
 import { manPages } from "./manual.ts";
-import { debianFile } from "./scripts.ts";
+import { debianFile, natsVersionOf } from "./scripts.ts";
 
 /** The private tools know their libraries by this path, so the package has them in the same place. */
 const TOOLS = "/opt/godwit/tools";
@@ -98,7 +98,7 @@ export function buildDeb(root: string, version: string, file: string): string[] 
     KILOBYTES: /^\d+/.exec(run("du", "--summarize", "--apparent-size", "-k", root))?.[0],
     // Godwit's own C code is built against this machine's C library.
     LIBC: /[\d.]+/.exec(run("getconf", "GNU_LIBC_VERSION"))?.[0],
-    NATS: /v(\S+)/.exec(run(`${TOOLS}/bin/nats-server`, "--version"))?.[1],
+    NATS: natsVersionOf(`${TOOLS}/bin/nats-server`),
   };
   write("DEBIAN/control", debianFile("control", values));
   const conffiles = hostFiles().filter(({ path }) => path.startsWith("/etc/"));
