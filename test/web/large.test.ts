@@ -2,6 +2,7 @@
 
 import { afterAll, beforeAll, expect, test } from "vitest";
 
+import { startCompanyProvider } from "../../services/web/testing/company-provider.ts";
 import { TestProvider } from "../../services/web/testing/provider.ts";
 import { LargeCluster } from "../bench/large-cluster.ts";
 import { expectAccessible, openTab } from "./browser.ts";
@@ -51,4 +52,31 @@ test("a return from the provider that this browser has not begun is refused", as
     400,
     expect.stringContaining("not begun in this browser"),
   ]);
+});
+
+test("a tab refreshes its login, also after a reload, and a copy of the tab gets a login of its own", async () => {
+  const scopes = { openid: ["sub"], email: ["email"], offline_access: [] };
+  using provider = await startCompanyProvider({
+    scopes,
+    claims: { email: "ada@example.org" },
+    refreshes: "always",
+  });
+  provider.idTokenSeconds = 8;
+  await using small = await LargeCluster.start(1, 0, {
+    oidc: { issuer: provider.issuer, clientId: "godwit" },
+  });
+  await small.root.setAccess({ subject: "user:ada@example.org", grants: [{ role: "viewer", project: "" }] });
+  await using tab = await openTab(`http://${small.page}/`);
+  const { page } = tab;
+  await page.getByRole("link", { name: "Log in with your company's account" }).click();
+  await expect.poll(() => provider.refreshes).toBeGreaterThanOrEqual(2);
+  await page.reload();
+  const [copy] = await Promise.all([page.waitForEvent("popup"), page.evaluate("void window.open('/')")]);
+  // The provider would end the login if both tabs used the same refresh token.
+  await expect.poll(() => provider.refreshes).toBeGreaterThanOrEqual(8);
+  for (const one of [page, copy]) await one.getByText("user:ada@example.org (viewer)").waitFor();
+  expect(tab.faults).toEqual([]);
+
+  provider.isDisabled = true;
+  await page.getByRole("alert").getByText("refuses (invalid_grant").waitFor();
 });
