@@ -127,7 +127,7 @@ async function company(manner: Manner, settings: object = {}) {
     visit: () => visitor.open(`http://${page}/login`),
     refreshOnPage: async (token?: string) => JSON.parse((await post(REFRESH_PATH, token)).text) as Refreshed,
     /** Makes the stored ID token look older; by default, expired. */
-    age(times: object = { receivedAtMs: 0 }): void {
+    age: (times: object = { receivedAtMs: 0 }): void => {
       const aged = { ...stored(), login: { ...stored().login, ...times } };
       writeFileSync(join(home, "godwit/contexts/work.json"), JSON.stringify(aged));
     },
