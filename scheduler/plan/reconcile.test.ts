@@ -23,11 +23,24 @@ const setup = (
       reconcile(drive.cluster, observed, {
         leaseMs: 15_000,
         nowMs,
+        settlesPorts: true,
         newId: () => idOf((next += 1)),
         newKey: () => Buffer.alloc(32, 1),
       }).map((one) => one.command),
   };
 };
+
+test("a port that two projects publish is settled once", () => {
+  const { drive, round } = setup("n1", "n2");
+  const ports = [{ hostPort: 80, containerPort: 80, protocol: "tcp" }];
+  const settles = (): boolean => round().some((one) => one?.$case === "portsSettled");
+  drive.run(1, "a", "n1", { project: "shop", ports });
+  expect(settles()).toBe(false);
+  drive.run(2, "b", "n2", { project: "blog", ports });
+  expect(settles()).toBe(true);
+  drive.must(command("portsSettled", {}));
+  expect(settles()).toBe(false);
+});
 
 describe("leases", () => {
   test("a node is lost when its lease ends, and ready when it reports again", () => {
