@@ -4,7 +4,6 @@
  */
 
 import { once } from "node:events";
-import { setPriority } from "node:os";
 
 import { GodwitError } from "../../shared/error.ts";
 import { ServiceSpec } from "../../proto/gen/godwit/v1/service.ts";
@@ -12,9 +11,6 @@ import { connect } from "../../services/client/mod.ts";
 
 const CALLERS_OF_EACH = 8;
 const REPLICAS = 5_000;
-
-// A real team's script has processors of its own.
-setPriority(19);
 
 using loud = await connect();
 const counts: Record<string, number> = {};
