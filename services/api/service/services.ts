@@ -22,8 +22,12 @@ import { projectOfSpec } from "../../../proto/contract/rights.ts";
 import { containerInfo } from "../view/container.ts";
 import { serviceChange, serviceInfo } from "../view/service.ts";
 import type { VolumeService } from "./volumes.ts";
+import { charge } from "../access/call-meter.ts";
 import { type Handlers, inProject } from "../access/policy.ts";
 import type { Calls } from "../calls.ts";
+
+/** The scheduler makes and removes replicas after the call. This many of them count as one call against the project's rate. */
+const REPLICAS_A_CALL = 50;
 
 export class ServiceService {
   readonly #scheduler: Scheduler;
@@ -48,8 +52,24 @@ export class ServiceService {
     const planned = this.#scheduler.services.plan(applications);
     for (const { name, sizeBytes } of planned.flatMap(({ volumes }) => volumes))
       await this.#volumes.checkSize(name, sizeBytes);
-    const plans = dryRun ? planned : await this.#scheduler.services.apply(applications);
+    if (dryRun) return { services: planned.map(serviceChange) };
+    const specs = applications.map(({ spec }) => spec);
+    const plans = await this.#charged(specs, () => this.#scheduler.services.apply(applications));
     return { services: plans.map(serviceChange) };
+  }
+
+  /** Charges the caller's project for the replicas that a successful change adds or removes. */
+  async #charged<T>(
+    wanted: readonly Pick<ServiceSpec, "name" | "replicas">[],
+    change: () => Promise<T>,
+  ): Promise<T> {
+    const { services } = this.#scheduler.state();
+    const changed = wanted.map(({ name, replicas }) =>
+      Math.abs(replicas - (services[name]?.spec?.replicas ?? 0)),
+    );
+    const result = await change();
+    for (const replicas of changed) charge(replicas / REPLICAS_A_CALL);
+    return result;
   }
 
   #projectOf(name: string): string | undefined {
@@ -98,7 +118,7 @@ export class ServiceService {
 
   async scale({ name, replicas }: ScaleServiceRequest): Promise<ServiceInfo> {
     const found = this.#find(name);
-    await this.#scheduler.services.scale(found, replicas);
+    await this.#charged([{ name: found, replicas }], () => this.#scheduler.services.scale(found, replicas));
     return this.#info(found);
   }
 
@@ -114,7 +134,7 @@ export class ServiceService {
   async remove({ name }: ServiceRef): Promise<ServiceInfo> {
     const found = this.#find(name);
     const before = this.#info(found);
-    await this.#scheduler.services.remove(found);
+    await this.#charged([{ name: found, replicas: 0 }], () => this.#scheduler.services.remove(found));
     return this.#view(found) ?? before;
   }
 
