@@ -4,7 +4,7 @@
  */
 
 import type { Event } from "../../proto/gen/godwit/v1/api.ts";
-import { gapEvent } from "../resources/events.ts";
+import { gapEvent } from "./events.ts";
 
 const KEPT_EVENTS = 100_000;
 /** A batch goes into one message of NATS or gRPC, and encoding it must not hold up the scheduler. */

@@ -18,7 +18,7 @@ import { nanos, type NatsConnection } from "@nats-io/transport-node";
 import { EVENT_STREAM, EVENT_SUBJECT } from "../../proto/contract/subjects.ts";
 import { encoded } from "../../proto/encoded.ts";
 import { Event } from "../../proto/gen/godwit/v1/api.ts";
-import { gapEvent } from "../resources/events.ts";
+import { gapEvent } from "./events.ts";
 import { endOf, isAfter, type Place, type Placed, START } from "./event-history.ts";
 import { keepReplicas } from "./replicas.ts";
 

@@ -1,7 +1,6 @@
 /** Translates commands of the log into events for operators. */
 
 import { projectOfSpec } from "../../proto/contract/rights.ts";
-import type { Event, EventGap } from "../../proto/gen/godwit/v1/api.ts";
 import type { Command } from "../../proto/gen/godwit/v1/log.ts";
 import type { Cluster } from "../state/cluster.ts";
 import { EVENTS } from "./all.ts";
@@ -15,16 +14,6 @@ export const eventsOf = (cluster: Cluster, { command }: Command): EventDraft[] =
   const describe = EVENTS[command.$case] as Describe<unknown> | undefined;
   return [describe?.(command.value, cluster) ?? []].flat();
 };
-
-/** Describes events that are missing. It is the only event that no command makes. */
-export function gapEvent(gap: EventGap, project?: string): Omit<Event, "atMs" | "sequence"> {
-  const since = gap.fromMs === 0 ? "before this" : `since ${new Date(gap.fromMs).toISOString()}`;
-  if (gap.events === undefined)
-    return { ...event("events.gap", "all", `events ${since} may be missing`), gap };
-  const whose = project === undefined ? "the cluster and its hosts" : `project ${project}`;
-  const message = `${gap.events} events of ${whose} ${since} were dropped to make room for newer ones`;
-  return { ...event("events.gap", project ?? "cluster", message), project, gap };
-}
 
 /** Returns undefined for events of the cluster and its hosts, and if the event's subject does not exist. */
 export const projectOfEvent = (

@@ -82,7 +82,7 @@ export function addClusterVerbs(program: Command): void {
     .option(
       "--kind <kind>",
       "only events of this kind, such as container.exited or 'node.*'; can be repeated",
-      (kind: string, earlier: string[] = []) => [...earlier, kind],
+      (kind: string, earlier: string[] | undefined) => [...(earlier ?? []), kind],
     )
     .option("--subject <name>", "only events of this container, service, node or the like")
     .addOption(outputOption())
