@@ -418,6 +418,17 @@ describe("the audit trail", () => {
     ]);
   });
 
+  test("names a container that a call gives by its id", async () => {
+    const { id, spec: before } = await api.root.run(spec("opened"));
+    const after = ContainerSpec.create({ ...before, ports: [{ hostPort: 19086, containerPort: 80 }] });
+    await api.root.updateContainer({ nameOrId: id, before, after, restart: true });
+    await api.root.removeContainer({ nameOrId: id, force: true });
+    expect((await Array.fromAsync(api.root.audit({ about: "(opened)" }))).map(({ about }) => about)).toEqual([
+      `nameOrId=${id} (opened) before={} after={ports={hostPort=19086 containerPort=80}} restart=true`,
+      `nameOrId=${id} (opened) force=true`,
+    ]);
+  });
+
   test("an export shows changed and missing records, and a chain that was computed anew", async () => {
     for (const name of ["one", "two", "three"]) await api.token(name, "viewer");
     const lines = (await api.cli(["audit", "-o", "json"])).stdout.trimEnd().split("\n");

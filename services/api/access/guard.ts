@@ -8,7 +8,6 @@ import { GodwitService } from "../../../proto/gen/godwit/v1/api.ts";
 import { REPEATABLE_CALLS } from "../../../proto/gen/godwit/v1/idempotency.ts";
 import { withAuthor } from "../../../scheduler/mod.ts";
 import type { LeaderGate } from "../leader-gate.ts";
-import { aboutOf } from "../audit/about.ts";
 import type { AuditWriter } from "../audit/writer.ts";
 import { type CallLimiter, weightOf } from "./call-limiter.ts";
 import { withMeter } from "./call-meter.ts";
@@ -108,7 +107,7 @@ export class Guard {
       return await scoped();
     }
     gate.look();
-    const call = { who: caller.name, from: caller.from, call: name, about: aboutOf(name, request) };
+    const call = { who: caller.name, from: caller.from, call: name, about: audit.describe(name, request) };
     if (denial !== undefined) {
       audit.denied(call, denial);
       throw denial;

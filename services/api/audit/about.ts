@@ -18,7 +18,11 @@ const WRAPPERS = new Set(["spec", "header", "start", "secret"]);
 const ALLOWANCES = [16_384, 1_024, 256, 64, 16, 4];
 const MIN_CHARACTERS = 256;
 
+/** Commands often put a container's id into these fields. It says nothing once the container is gone. */
+const REFERENCES = new Set(["nameOrId", "container"]);
+
 type Fields = Record<string, unknown>;
+type NameOf = (containerId: string) => string | undefined;
 
 const isBlank = (value: unknown): boolean =>
   value === "" ||
@@ -37,10 +41,12 @@ function valueOf(message: Fields, { localName, oneof }: DescField): unknown {
 /** Each field has an allowance of its own, so that a caller cannot hide one setting behind thousands of another. */
 class Description {
   readonly #allowance: number;
+  readonly #nameOf: NameOf;
   readonly #shown = new Map<DescField, number>();
   leftOut = 0;
 
-  constructor(allowance: number) {
+  constructor(allowance: number, nameOf: NameOf) {
+    this.#nameOf = nameOf;
     this.#allowance = allowance;
   }
 
@@ -89,6 +95,8 @@ class Description {
     const items: unknown[] = Array.isArray(value) ? value : [value];
     if (items.length === 0) return [];
     if (isSecret) return this.#allowed(field, [`${name}=(hidden)`]);
+    const container = REFERENCES.has(name) && typeof value === "string" ? this.#nameOf(value) : undefined;
+    if (container !== undefined) return this.#allowed(field, [`${name}=${this.#word(value)} (${container})`]);
     if (message === undefined) {
       const words = this.#allowed(field, items).map((item) => this.#word(item));
       return words.length === 0
@@ -129,11 +137,11 @@ export function requestTypeOf(call: CallName): DescMessage {
 }
 
 /** @param request for a stream of requests, the first one; undefined if there was none */
-export function aboutOf(call: CallName, request: unknown): string {
+export function aboutOf(call: CallName, request: unknown, nameOf: NameOf = () => undefined): string {
   const type = requestTypeOf(call);
   let text = "";
   for (const allowance of ALLOWANCES) {
-    const description = new Description(allowance);
+    const description = new Description(allowance, nameOf);
     const words = description.ofRequest(type, fieldsOf(request));
     if (description.leftOut > 0) words.push(`… and ${description.leftOut} more values`);
     text = words.join(" ").toWellFormed();

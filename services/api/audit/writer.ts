@@ -10,7 +10,8 @@ import { EMPTY_TRAIL, type Trail, weightOf } from "../../../proto/contract/audit
 import { AuditRecord, type CallEnded } from "../../../proto/gen/godwit/v1/access.ts";
 import type { Scheduler } from "../../../scheduler/mod.ts";
 import type { Caller } from "../access/callers.ts";
-import { cut } from "./about.ts";
+import type { CallName } from "../access/policy.ts";
+import { aboutOf, cut } from "./about.ts";
 
 const RETRY_MS = 1_000;
 const FLUSH_MS = 2_000;
@@ -49,6 +50,10 @@ export class AuditWriter {
   constructor(scheduler: Writing, logger: Logger) {
     this.#scheduler = scheduler;
     this.#logger = logger;
+  }
+
+  describe(call: CallName, request: unknown): string {
+    return aboutOf(call, request, (id) => this.#scheduler.state().containers[id]?.spec?.name);
   }
 
   /** @throws GodwitError `unavailable` if the archive does not keep up with this caller, unless that is root */
