@@ -1,5 +1,7 @@
 /** The scheduler's interface to the rest of Godwit; see mod.ts. */
 
+import type { Expiries } from "../shared/net/certificate-expiry.ts";
+import type { Certificate } from "./leader/requests/certificates.ts";
 import type { NatsConnection, NodeConnectionOptions } from "@nats-io/transport-node";
 import type { Logger } from "pino";
 import type { Load, MigrationReport } from "../proto/gen/godwit/v1/agent.ts";
@@ -7,6 +9,7 @@ import type { Event } from "../proto/gen/godwit/v1/api.ts";
 import type { Disk } from "../proto/gen/godwit/v1/scheduler.ts";
 import type { AllocationState, State } from "../proto/gen/godwit/v1/log.ts";
 import type { Blocker, MemoryKills } from "../proto/gen/godwit/v1/spec.ts";
+import type { EventBacklog, EventQuery } from "./log/event-log.ts";
 import type { WhyView } from "./plan/movable.ts";
 import type { ResourceOperations } from "./resources/all.ts";
 
@@ -44,6 +47,8 @@ export interface SchedulerOptions {
   readonly addresses?: readonly string[];
   /** Disks of this machine that hold the cluster's own state. */
   readonly disks?: () => readonly Disk[];
+  /** Says when the certificates that this scheduler uses expire. */
+  readonly expiries?: () => Expiries;
   /** The version of Godwit that this scheduler tells the others. */
   readonly version?: string;
   /** Log entries between two log snapshots. Default 1,000. */
@@ -66,6 +71,7 @@ export interface SchedulerStatus {
   readonly snapshotHash: string;
   /** How long nats-server has neither answered nor stored anything; 0 while it works. */
   readonly logStuckMs: number;
+  readonly unstoredEvents: EventBacklog;
   readonly warnings: readonly string[];
 }
 
@@ -142,6 +148,8 @@ export interface Scheduler extends AsyncDisposable, ResourceOperations {
   /** Whether this scheduler leads, as far as it knows; see `confirm`. */
   readonly leads: boolean;
   status(): SchedulerStatus;
+  /** Lists the certificates of schedulers, nats-servers and nodes. Only the leader knows those of nodes. */
+  certificates(): readonly Certificate[];
   /**
    * SHA-256 in hexadecimal of the present canonical state. Walks all of it, which takes seconds when it is
    * large.
@@ -172,5 +180,6 @@ export interface Scheduler extends AsyncDisposable, ResourceOperations {
    * aborts.
    */
   changes(signal: AbortSignal): AsyncIterable<void>;
-  events(options: { sinceMs: number; follow: boolean; signal: AbortSignal }): AsyncIterable<Event>;
+  /** Yields events in batches, oldest first. */
+  events(query: EventQuery): AsyncIterable<readonly Event[]>;
 }

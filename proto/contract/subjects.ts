@@ -4,6 +4,11 @@ export const LOG_STREAM = "GODWIT_LOG";
 export const LOG_SUBJECT = "godwit.log";
 export const EVENT_STREAM = "GODWIT_EVENTS";
 export const EVENT_SUBJECT = "godwit.events";
+export const AUDIT_STREAM = "GODWIT_AUDIT";
+/** Each segment of the audit trail has a subject of its own below this one. */
+export const AUDIT_SUBJECT = "godwit.audit";
+/** A backup answers on this subject while it copies the streams. The leader then deletes no segment. */
+export const AUDIT_HOLD_SUBJECT = "godwit.hold.audit";
 /** JetStream object stores. */
 export const SNAPSHOT_STORE = "godwit-snapshots";
 export const IMAGE_STORE = "godwit-images";
@@ -82,3 +87,5 @@ export const CONTAINER_GONE_SUBJECT = "godwit.migration.held.gone";
 export const SCHEDULER_BEAT_SUBJECT = "godwit.scheduler.beat";
 /** Takes requests that only the leader answers. */
 export const SCHEDULER_LEADER_SUBJECT = "godwit.scheduler.leader";
+/** Takes the leader's questions about the tickets of one API; see services/api/access/tickets.ts. */
+export const ticketSubject = (issuer: string): string => `godwit.scheduler.ticket.${issuer}`;

@@ -1,10 +1,12 @@
 /** One scheduler process: its replica of the state and, while it leads, the leader's work. */
 
+import type { Expiries } from "../../shared/net/certificate-expiry.ts";
 import { setTimeout as delay } from "node:timers/promises";
 import type { Logger } from "pino";
 import type { Event } from "../../proto/gen/godwit/v1/api.ts";
 import type { Disk } from "../../proto/gen/godwit/v1/scheduler.ts";
 import { Committer } from "../log/committer.ts";
+import type { EventQuery } from "../log/event-log.ts";
 import type { Link } from "../log/link.ts";
 import { idFrom, type Machine } from "../log/machine.ts";
 import type { OpenedLog } from "../log/open.ts";
@@ -34,12 +36,14 @@ import { forgetTouched } from "../state/touched.ts";
 import { UNSEEN, whyOf, type WhyView } from "../plan/movable.ts";
 import { Changes } from "./requests/changes.ts";
 import { limitsWarning } from "../resources/limits/resource.ts";
+import { type Certificate, certificatesOf, certificateWarnings } from "./requests/certificates.ts";
 import { machineWarnings, stuckWarnings } from "./requests/machine-warnings.ts";
 import { Leader } from "./leader.ts";
-import { commandForAll } from "../state/log-version.ts";
+import { commandForAll, SINCE } from "../state/log-version.ts";
 import { Membership } from "./election/membership.ts";
 import { nodeWarnings } from "./requests/node-warnings.ts";
 import { runtimeOf } from "./requests/runtime.ts";
+import { auditWarnings } from "../resources/access/audit.ts";
 import { isBookkeeping } from "../resources/access/resource.ts";
 import { withItsAuthor, requestId, takeRequestId } from "./requests/request.ts";
 import { initialSettings } from "./election/initial-settings.ts";
@@ -49,6 +53,7 @@ import type { EventDraft } from "../resources/event.ts";
 
 /** Schedulers announce the entries that they append. This interval finds entries whose announcement was lost. */
 const LOOK_AT_LOG_MS = 5_000;
+const LATE_EVENTS_MS = 30_000;
 
 export interface RunningSchedulerOptions {
   readonly link: Link;
@@ -59,6 +64,7 @@ export interface RunningSchedulerOptions {
   readonly leaderLeaseMs: number;
   readonly addresses: readonly string[];
   readonly disks: () => readonly Disk[];
+  readonly expiries: () => Expiries;
   readonly version?: string | undefined;
   readonly onAppended?: ((ms: number) => void) | undefined;
   /** How a leader makes sure that it leads; see Committer. */
@@ -165,7 +171,7 @@ export class RunningScheduler implements Scheduler {
     // had gone on without it.
     this.#stepDownIfOvertaken();
     if (this.#leader !== undefined || this.#disposed !== undefined) return;
-    opened.events.start();
+    opened.events.start(() => this.#membership.logVersion >= SINCE.v0_3);
     this.#leader = new Leader({
       link,
       machine,
@@ -199,7 +205,8 @@ export class RunningScheduler implements Scheduler {
     const happened = this.#drafts.filter((_, position) => outcomes[position] === undefined).flat();
     this.#drafts = [];
     this.#options.opened.events.add(
-      happened.map((one) => ({ atMs: entry.atMs, sequence, ...this.#withProject(one) })),
+      { sequence, atMs: entry.atMs },
+      happened.map((one) => this.#withProject(one)),
     );
     this.#stepDownIfOvertaken();
     if (this.#committer.leading) this.#snapshotter.consider(bytes);
@@ -247,6 +254,9 @@ export class RunningScheduler implements Scheduler {
   get leads(): boolean {
     return this.#leader !== undefined && this.#committer.leading && this.#disposed === undefined;
   }
+  certificates(): readonly Certificate[] {
+    return certificatesOf(this.#cluster, this.#seen, this.#membership.expiries());
+  }
   status(): SchedulerStatus {
     const { replica } = this.#options.opened;
     const { state } = replica.cluster;
@@ -258,6 +268,7 @@ export class RunningScheduler implements Scheduler {
       snapshotSequence: this.#snapshotter.sequence,
       snapshotHash: this.#snapshotter.stateHash,
       logStuckMs: this.#committer.stuckMs,
+      unstoredEvents: this.#options.opened.events.backlog(),
       warnings: this.#warnings(),
     };
   }
@@ -287,7 +298,13 @@ export class RunningScheduler implements Scheduler {
       );
     warnings.push(...(this.#leader?.refusals ?? []));
     warnings.push(...stuckWarnings(this.#committer.stuckMs));
+    const { lagMs } = this.#options.opened.events.backlog();
+    if (lagMs > LATE_EVENTS_MS)
+      warnings.push(
+        `events have waited ${formatSeconds(lagMs)} to be stored, and a restart may lose them: check nats-server`,
+      );
     warnings.push(...machineWarnings(this.#cluster, this.#seen, this.#membership.disks()));
+    warnings.push(...certificateWarnings(this.certificates(), Date.now()));
     const paused = state.balancing?.pausedReason ?? "";
     if (paused !== "") warnings.push(`the balancer has paused itself: ${paused}`);
     const stranded = strandedWarning(this.#cluster);
@@ -296,6 +313,7 @@ export class RunningScheduler implements Scheduler {
     // Replicas' times come from the hosts' system clocks, and `machine.nowMs` ignores corrections of the system clock.
     if (this.#leader !== undefined) warnings.push(...volumeWarnings(this.#cluster, this.#seen, Date.now()));
     warnings.push(...storageWarnings(this.#cluster, this.#seen));
+    warnings.push(...auditWarnings(this.#cluster, this.#membership.logVersion));
     warnings.push(...backupWarnings(this.#cluster), ...definitionsWarnings(this.#cluster));
     warnings.push(
       ...limitsWarning(this.#cluster, this.#membership.logVersion),
@@ -337,7 +355,7 @@ export class RunningScheduler implements Scheduler {
     return this.#changes.watch(signal);
   }
 
-  events(options: { sinceMs: number; follow: boolean; signal: AbortSignal }): AsyncIterable<Event> {
-    return this.#options.opened.events.events(options);
+  events(query: EventQuery): AsyncIterable<readonly Event[]> {
+    return this.#options.opened.events.events(query);
   }
 }

@@ -22,6 +22,7 @@ import { type AddressIndex, ENTRY_USER, indexAddresses } from "./address-index.t
 import { CompactContainer } from "./compact-container.ts";
 import { Templates } from "./compact-spec.ts";
 import { isHomeless, isResting, needsItsFiles, unfencedStorage } from "./failover.ts";
+import { countClaims, type PortIndex, type Publisher } from "./port-claims.ts";
 import {
   nothingRelisted,
   type Relisted,
@@ -40,6 +41,7 @@ import {
   type PlacementIndex,
   type PlacementNews,
 } from "./placement-index.ts";
+import { indexSpelling, type Spellings } from "./spellings.ts";
 
 /** Resources that are promised to the containers on a node, on their way to it, or not yet gone from it. */
 export interface NodeUse {
@@ -99,6 +101,8 @@ interface ClusterIndex {
   readonly placement: PlacementIndex;
   readonly volumes: VolumeIndex;
   readonly addresses: AddressIndex;
+  readonly spellings: Spellings;
+  readonly ports: PortIndex;
 }
 
 interface VolumeIndex {
@@ -155,6 +159,8 @@ export const limitsOf = (container: Container): Resources => container.spec?.lim
 export const nextEpoch = ({ allocation, releasedEpoch }: Container): number =>
   Math.max(allocation?.epoch ?? 0, releasedEpoch) + 1;
 export const nameOf = (container: Container): string => container.spec?.name ?? container.id;
+export const publisherOf = ({ id, service }: Pick<Container, "id" | "service">): Publisher =>
+  service === "" ? { kind: "container", id } : { kind: "service", id: service };
 export const byName = (a: Container, b: Container): number => (nameOf(a) < nameOf(b) ? -1 : 1);
 
 const reserve = (
@@ -192,8 +198,8 @@ const promise = (
 /** Adds the volume to the indexes or removes it from them. Its whole size is promised on both of its nodes. */
 export const indexVolume = (cluster: Cluster, volume: Volume, sign: 1 | -1): void => {
   const { index } = cluster;
-  const { copies, name, node, project, replicaNode, sizeBytes } = volume;
-  countVolume(index.placement, project, sign * sizeBytes);
+  const { copies, name, node, replicaNode, sizeBytes } = volume;
+  countVolume(index.placement, volume, sign);
   if (sign === 1 && (copies > 1 || volume.move !== undefined)) index.volumes.replicated.add(name);
   else index.volumes.replicated.delete(name);
   for (const one of [node, replicaNode].filter(Boolean)) {
@@ -235,6 +241,7 @@ const indexContainer = (cluster: Cluster, container: Container, sign: 1 | -1): v
     countUser(index.imageUsers, spec.imageDigest, sign);
     index.templates.count(spec, sign);
     indexMounts(cluster, container, sign);
+    if (spec.ports.length > 0) countClaims(index.ports, publisherOf(container), spec, sign);
   }
   cluster.relisted.containers.add(id);
   if (container.addresses !== undefined) indexAddresses(index.addresses, id, container.addresses, sign);
@@ -342,8 +349,10 @@ const templatesOf = ({ history, revision, stableRevision }: Service): ContainerS
 
 const countTemplates = (cluster: Cluster, name: string, sign: 1 | -1): void => {
   const service = cluster.state.services[name];
-  for (const { imageDigest } of service === undefined ? [] : templatesOf(service))
-    countUser(cluster.index.imageUsers, imageDigest, sign);
+  for (const template of service === undefined ? [] : templatesOf(service)) {
+    countUser(cluster.index.imageUsers, template.imageDigest, sign);
+    countClaims(cluster.index.ports, { kind: "service", id: name }, template, sign);
+  }
   cluster.unsettled.add(name);
   cluster.relisted.services.add(name);
 };
@@ -462,6 +471,8 @@ export const clusterOf = (given: State, templates = new Templates()): Cluster =>
       placement: emptyPlacementIndex(),
       volumes: { onNode: new Map(), users: new Map(), replicated: new Set(), writers: new Map() },
       addresses: new Map(),
+      spellings: new Map(),
+      ports: { claims: new Map(), examined: undefined },
     },
     touched: new Map(),
     peers: { version: 0, changed: new Set() },
@@ -476,6 +487,7 @@ export const clusterOf = (given: State, templates = new Templates()): Cluster =>
   }
   for (const checkpoint of Object.values(state.checkpoints)) indexCheckpoint(cluster, checkpoint, 1);
   for (const volume of Object.values(state.volumes)) indexVolume(cluster, volume, 1);
+  for (const subject of Object.keys(state.bindings)) indexSpelling(cluster.index.spellings, subject, 1);
   for (const name of Object.keys(state.services)) countTemplates(cluster, name, 1);
   indexAddresses(cluster.index.addresses, ENTRY_USER, { lan: state.connectivity?.entry?.lan }, 1);
   const ended: Migration[] = [];

@@ -101,14 +101,16 @@ export const imageForAll = (image: Image, logVersion: number): Image => {
   return { ...image, project: undefined, config };
 };
 
+const FEATURES_OF_V0_3: readonly string[] = [Feature.keptVolumes, Feature.olderDumps];
+
 /**
  * Returns a node's description as the log gets it. Its platform turns on rules of placement that earlier schedulers
  * lack, so it is left out while one of them runs. Afterwards every node has one, even if its agent reports none.
- * The same holds for the feature that allows replicas of several volumes.
+ * The same holds for the features that allow replicas of several volumes, and moves to a newer CRIU.
  */
 export const infoForAll = (info: NodeInfo, logVersion: number): NodeInfo => ({
   ...info,
-  features: info.features.filter((one) => one !== Feature.keptVolumes || logVersion >= SINCE.v0_3),
+  features: info.features.filter((one) => !FEATURES_OF_V0_3.includes(one) || logVersion >= SINCE.v0_3),
   platform: logVersion < SINCE.v0_3 ? undefined : (info.platform ?? Platform.create()),
 });
 
@@ -116,6 +118,8 @@ type Case = NonNullable<Command["command"]>;
 
 /** Fields without which a command still works, each with the version that first knew it. */
 const NEWER_FIELDS: { readonly [C in Case as C["$case"]]?: readonly [keyof C["value"], number] } = {
+  callBegun: ["archives", SINCE.v0_3],
+  callEnded: ["withdrawn", SINCE.v0_3],
   migrationFinished: ["trace", SINCE.v0_2],
   allocationObserved: ["restorePending", SINCE.v0_2],
   migrationStarted: ["settingsAtMs", SINCE.v0_2],
@@ -125,6 +129,10 @@ const NEWER_FIELDS: { readonly [C in Case as C["$case"]]?: readonly [keyof C["va
   imageAdded: ["keepsImages", SINCE.v0_3],
   containerRemoved: ["keepsImages", SINCE.v0_3],
   serviceContainerAmended: ["amendsVolumes", SINCE.v0_3],
+  containerCreated: ["checksPorts", SINCE.v0_3],
+  containerUpdated: ["checksPorts", SINCE.v0_3],
+  servicesApplied: ["checksPorts", SINCE.v0_3],
+  serviceRolledBack: ["checksPorts", SINCE.v0_3],
   containerRestored: ["checksRoom", SINCE.v0_2],
   containerReverted: ["checksRoom", SINCE.v0_2],
   keptCopyRestored: ["checksRoom", SINCE.v0_2],

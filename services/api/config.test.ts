@@ -25,6 +25,21 @@ test("fills in defaults", () => {
   });
 });
 
+test("each limit of the audit trail can be set alone, but not so low that it wipes the trail", () => {
+  expect(parse({ auditKeepDays: 30 }).audit).toEqual({
+    keepDays: 30,
+    shareBytes: 2 ** 27,
+    maxBytes: 2 ** 30,
+  });
+  expect(parse({ auditShareBytes: 2 ** 21, auditMaxBytes: 2 ** 22 }).audit).toEqual({
+    keepDays: 365,
+    shareBytes: 2 ** 21,
+    maxBytes: 2 ** 22,
+  });
+  for (const key of ["auditKeepDays", "auditShareBytes", "auditMaxBytes"])
+    expect(() => parse({ [key]: 0 })).toThrow(`${key} must be a whole number from`);
+});
+
 test("reads every setting", () => {
   const config = parse({
     natsUser: "u",

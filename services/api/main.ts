@@ -8,7 +8,10 @@ import type { NatsConnection } from "@nats-io/transport-node";
 import { VERSION } from "../../shared/daemon/version.ts";
 import { GodwitError } from "../../shared/error.ts";
 import { logDestination } from "../../shared/daemon/log-destination.ts";
+import { loadSystemAuthorities } from "../../shared/net/outbound.ts";
+import { ExpiryAlarm } from "../../shared/net/expiry-alarm.ts";
 import { isStolen, startScheduler, type Scheduler } from "../../scheduler/mod.ts";
+import { CertificateWatch } from "./certificate-watch.ts";
 import { parseConfig, type ApiConfig } from "./config.ts";
 import type { Counted } from "./monitoring/counted.ts";
 import { LayerStore } from "./image/layer-store.ts";
@@ -35,10 +38,18 @@ async function run(config: ApiConfig, root: Logger, logger: Logger, stop: AbortS
     ? new (await import("./monitoring/monitoring.ts")).Monitoring(config)
     : undefined;
   const provider = config.oidc && new (await import("./access/provider.ts")).Provider(config.oidc);
+  if ((config.oidc ?? config.hooks ?? config.tracesUrl) !== undefined) loadSystemAuthorities();
   const connection = await connectNats(config, logger, stop);
   try {
+    using certificates = new CertificateWatch(config);
     await using scheduler = await untilAvailable("the scheduler", logger, stop, () =>
-      startingScheduler(config, connection, root.child({ part: "scheduler" }), monitoring?.counted),
+      startingScheduler(
+        config,
+        connection,
+        certificates,
+        root.child({ part: "scheduler" }),
+        monitoring?.counted,
+      ),
     );
     const layers = await untilAvailable("the image store", logger, stop, () =>
       LayerStore.open(connection, config.replicas),
@@ -65,7 +76,9 @@ async function run(config: ApiConfig, root: Logger, logger: Logger, stop: AbortS
       version: VERSION,
       provider,
       sealKey: config.sealKey,
+      audit: config.audit,
       onCall: monitoring?.counted.onCall,
+      onLimited: monitoring?.counted.onLimited,
     });
     let isConnected = true;
     const sources = { scheduler, isConnected: () => isConnected, disks: () => ownDisks(config) };
@@ -73,7 +86,11 @@ async function run(config: ApiConfig, root: Logger, logger: Logger, stop: AbortS
     await using _page =
       config.webListen && (await (await import("./web-ui.ts")).startWebUi(config, api.addresses, logger));
     flushCompileCache();
-    const watching = watchNats(connection, logger, (connected) => api.setServing((isConnected = connected)));
+    using alarm = new ExpiryAlarm(config, (message) => logger.error(message));
+    const watching = watchNats(connection, logger, (connected) => {
+      api.setServing((isConnected = connected));
+      alarm.setConnected(connected);
+    });
     const { promise: stopped, resolve } = Promise.withResolvers<void>();
     if (stop.aborted) resolve();
     stop.addEventListener("abort", () => resolve(), { once: true });
@@ -91,6 +108,7 @@ const ownDisks = ({ dataDir }: ApiConfig) =>
 async function startingScheduler(
   config: ApiConfig,
   connection: NatsConnection,
+  certificates: CertificateWatch,
   logger: Logger,
   counted: Counted | undefined,
 ): Promise<Scheduler> {
@@ -106,6 +124,7 @@ async function startingScheduler(
     addresses: advertise,
     version: VERSION,
     disks: () => ownDisks(config),
+    expiries: certificates.expiries,
     ...(counted === undefined ? {} : { onAppended: counted.onAppended }),
     snapshotEvery,
   });

@@ -1,14 +1,19 @@
-/** The gRPC server in front of a scheduler: the public API, health checks and reflection. */
+/** The gRPC server in front of a scheduler: the public API, also over HTTP, health checks and reflection. */
 
+import { join } from "node:path";
 import { Server } from "@grpc/grpc-js";
 import { HealthImplementation } from "grpc-health-check";
 import type { NatsConnection } from "@nats-io/transport-node";
 import type { Logger } from "pino";
 import { GodwitError } from "../../shared/error.ts";
+import { LoginService } from "../../proto/gen/godwit/v1/login.ts";
+import { MAX_REQUEST_BYTES } from "../../proto/contract/request-size.ts";
 import type { Scheduler } from "../../scheduler/mod.ts";
 import { Repository } from "./backup/repository.ts";
 import { Calls } from "./calls.ts";
 import type { BackupConfig, ListenAddress, TlsFiles } from "./config.ts";
+import { ProjectImports } from "./image/project-imports.ts";
+import { HttpFront } from "./http/front.ts";
 import { ImageRemoval } from "./image/image-removal.ts";
 import { LayerLedger, type LayerObjects } from "./image/layer-ledger.ts";
 import type { PieceSource } from "./image/serve-pieces.ts";
@@ -16,10 +21,15 @@ import { SpoolFolder } from "./image/spool.ts";
 import { LeaderGate } from "./leader-gate.ts";
 import { bind } from "./listen.ts";
 import type { HostService } from "./membership/host-service.ts";
-import { AuditWriter } from "./access/audit-writer.ts";
+import { AuditArchive } from "./audit/archive.ts";
+import { DEFAULT_RETENTION, type Retention } from "./audit/retention.ts";
+import { SegmentStore } from "./audit/store.ts";
+import { AuditWriter } from "./audit/writer.ts";
+import { CallLimiter, type OnLimited } from "./access/call-limiter.ts";
 import { Callers, type Door } from "./access/callers.ts";
 import { Guard } from "./access/guard.ts";
 import type { Provider } from "./access/provider.ts";
+import { Tickets } from "./access/tickets.ts";
 import { UsageSamples } from "./monitoring/usage-samples.ts";
 import { serveSecrets } from "./secrets/serve-secrets.ts";
 import { AccessService, accessHandlers } from "./service/access.ts";
@@ -31,11 +41,13 @@ import { BackupService, backupHandlers } from "./service/backups.ts";
 import { BalanceService, balanceHandlers } from "./service/balance.ts";
 import { ContainerService, containerHandlers } from "./service/containers.ts";
 import { CheckpointService, checkpointHandlers } from "./service/checkpoints.ts";
+import { eventHandlers } from "./service/events.ts";
 import { failoverHandlers } from "./service/failover.ts";
 import { commitContainer } from "./service/commit.ts";
 import { ImageService, imageHandlers } from "./service/images.ts";
 import { KeptService, keptHandlers } from "./service/kept.ts";
 import { limitsHandlers } from "./service/limits.ts";
+import { loginService } from "./service/login.ts";
 import { MaintenanceService, maintenanceHandlers } from "./service/maintenance.ts";
 import { MigrationService, migrationHandlers } from "./service/migrations.ts";
 import { NodeService, nodeHandlers } from "./service/nodes.ts";
@@ -65,8 +77,10 @@ export interface ApiOptions {
   readonly nowMs?: () => number;
   readonly provider?: Provider | undefined;
   readonly sealKey?: string | undefined;
+  readonly audit?: Retention | undefined;
   /** Called after each call, and for each stranger that is refused, whose call is "unknown". */
   readonly onCall?: ((call: string, result: string, ms: number) => void) | undefined;
+  readonly onLimited?: OnLimited | undefined;
 }
 
 export interface Api extends AsyncDisposable {
@@ -76,8 +90,6 @@ export interface Api extends AsyncDisposable {
   setServing(serving: boolean): void;
 }
 
-/** Largest size of a request. Archives and input come in pieces. */
-const MAX_REQUEST_BYTES = 4 * 2 ** 20;
 /** How long a stop waits for calls that are nearly done, in milliseconds. */
 const DRAIN_MS = 2_000;
 /** How long a stop waits for the last answer to go out, in milliseconds. */
@@ -108,22 +120,32 @@ export async function startApi(options: ApiOptions): Promise<Api> {
   const volumes = new VolumeService(scheduler, connection);
   const kept = new KeptService({ scheduler, connection, volumes });
   const removal = new ImageRemoval(scheduler, () => kept.list());
-  const images = new ImageService(scheduler, settings, options.layers, removal);
+  const imports = new ProjectImports(scheduler, settings);
+  const images = new ImageService(scheduler, settings, options.layers, removal, imports);
   const gate = new LeaderGate(scheduler, stopping.signal);
   const nodes = new NodeService(scheduler, gate, {
     godwit: options.version,
     nats: () => connection.info?.version ?? "",
   });
   const { onCall = () => undefined, provider, sealKey } = options;
+  using stack = new DisposableStack();
+  const tickets = stack.use(new Tickets(connection));
   const callers = new Callers({
-    ...{ scheduler, gate, provider, nowMs },
+    ...{ scheduler, gate, provider, tickets, nowMs },
     onRefused: (from, { code, message }) => {
       logger.warn({ from, reason: message }, "a caller was refused");
       onCall("unknown", code, 0);
     },
   });
   const audit = new AuditWriter(scheduler, logger);
+  const retention = options.audit ?? DEFAULT_RETENTION;
+  const archive = new AuditArchive({ scheduler, store: new SegmentStore(connection), retention, logger });
+  const limiter = new CallLimiter(
+    { projectOf: (name) => scheduler.state().projects[name], onLimited: options.onLimited },
+    stopping.signal,
+  );
   const guard = new Guard({
+    limiter,
     callers,
     audit,
     gate,
@@ -131,10 +153,10 @@ export async function startApi(options: ApiOptions): Promise<Api> {
     onEnded: onCall,
   });
   const calls = new Calls(logger, stopping.signal, gate, guard);
-  using stack = new DisposableStack();
   const samples = stack.use(new UsageSamples(scheduler, nowMs));
   const overview = new OverviewService(scheduler);
   stack.use(setInterval(() => callers.review(), REVIEW_MS));
+  stack.use(setInterval(() => limiter.review(), REVIEW_MS));
   const balance = new BalanceService(scheduler, connection, nowMs);
   const fetchForecasts = (): void =>
     void balance
@@ -142,7 +164,7 @@ export async function startApi(options: ApiOptions): Promise<Api> {
       .catch((err: unknown) => logger.warn({ err }, "could not fetch forecasts for the balancer"));
   stack.use(setInterval(fetchForecasts, FORECASTS_MS));
   stack.use(serveSecrets(connection, scheduler, sealKey, logger));
-  const copying = { connection, scheduler, settings, volumes, layers: options.layers };
+  const copying = { connection, scheduler, settings, imports, volumes, layers: options.layers };
   const repository = options.backup && new Repository(options.backup, `${options.dataDir}/backup-cache`);
   const backups = new BackupService(copying, repository, sealKey);
   const feeds = new LogFeeds();
@@ -173,11 +195,12 @@ export async function startApi(options: ApiOptions): Promise<Api> {
       inProject("logs"),
       calls.bulkStream((request, signal) => readLogs({ scheduler, connection, feeds }, request, signal)),
     ],
-    ...accessHandlers(calls, new AccessService({ scheduler, callers, audit, nowMs })),
+    ...accessHandlers(calls, new AccessService({ scheduler, callers, archive, audit, nowMs })),
     ...backupHandlers(calls, backups),
     ...balanceHandlers(calls, balance),
     ...checkpointHandlers(calls, new CheckpointService(scheduler)),
     ...containerHandlers(calls, new ContainerService(scheduler)),
+    ...eventHandlers(calls, scheduler),
     ...failoverHandlers(calls, scheduler),
     ...imageHandlers(calls, images),
     ...keptHandlers(calls, kept),
@@ -195,11 +218,13 @@ export async function startApi(options: ApiOptions): Promise<Api> {
   const implementation = Object.fromEntries(
     Object.entries(handlers).map(([call, [, handle]]) => [call, handle]),
   );
+  const login = await loginService(options);
   const health = new HealthImplementation({ "": "SERVING", [SERVICE]: "SERVING" });
   const servers = new Map<Door, Server>();
   const serverFor = (door: Door): Server => {
     const server = new Server({ ...SERVER_OPTIONS, interceptors: [callers.interceptor(door)] });
     server.addService(SERVICE_WITH_SHARED_ANSWERS, implementation);
+    server.addService(LoginService, login);
     health.addToServer(server);
     addReflection(server);
     stack.defer(() => server.forceShutdown());
@@ -207,16 +232,29 @@ export async function startApi(options: ApiOptions): Promise<Api> {
     return server;
   };
 
-  const addresses: string[] = [];
-  for (const address of options.listen) {
+  // The HTTP thread calls the API on a unix socket, so it gets one if the configuration has none.
+  const inRun = (name: string): string => join(options.dataDir, "run", name);
+  const named = options.listen.find((address) => address.kind === "unix");
+  const socket = named ?? { kind: "unix", path: inRun("grpc.sock") };
+  const place = { api: `unix:${socket.path}`, caFile: options.tls?.caFile };
+  const front = new HttpFront({ ...place, socket: inRun("http.sock") }, tickets, logger);
+  const open = (address: ListenAddress): Promise<string> => {
     const door = address.kind === "tcp" && options.tls !== undefined ? "tls" : "local";
-    addresses.push(await bind(servers.get(door) ?? serverFor(door), address, options.tls, stack));
-  }
+    const grpc = servers.get(door) ?? serverFor(door);
+    return bind({ grpc, http: (client) => front.take(client) }, address, options.tls, stack);
+  };
+  if (named === undefined)
+    await open(socket).catch((err: unknown) =>
+      logger.error({ err }, "HTTP calls will fail; add a unix socket to listen"),
+    );
+  const addresses: string[] = [];
+  for (const address of options.listen) addresses.push(await open(address));
   logger.info({ addresses }, "the API listens");
   const collecting = images.collectUnused(stopping.signal).catch((error: unknown) => {
     logger.error({ err: error }, "unused layers are no longer deleted; the next start deletes them");
   });
   void removal.keepSweeping(logger, stopping.signal);
+  void archive.keep(stopping.signal);
   const scheduling = backups.keepSchedule(() => gate.term, stopping.signal);
 
   const owned = stack.move();
@@ -233,7 +271,7 @@ export async function startApi(options: ApiOptions): Promise<Api> {
         servers.values(),
         (server) => new Promise((done) => server.tryShutdown(done)),
       );
-      void Promise.all(closing).then(() => resolve());
+      void Promise.all([...closing, front.closed()]).then(() => resolve());
       stopping.abort(new GodwitError("unavailable", "the API is stopping"));
       const timer = setTimeout(resolve, DRAIN_MS);
       // Clients keep idle connections open, so the stop does not wait for these, but only for the last answer
@@ -242,7 +280,7 @@ export async function startApi(options: ApiOptions): Promise<Api> {
       await drained;
       clearTimeout(timer);
       owned.dispose();
-      await Promise.all([collecting, scheduling, audit.flushed()]);
+      await Promise.all([collecting, scheduling, audit.flushed(), front[Symbol.asyncDispose]()]);
       await gate.watching;
     },
   };

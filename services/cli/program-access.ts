@@ -33,15 +33,6 @@ export function addAccessVerbs(program: Command): void {
   verb(program, "whoami", "show your name and your roles").action(async (_: unknown, self: Command) => {
     await (await verbs()).whoAmI(self.optsWithGlobals());
   });
-  program
-    .command("login")
-    .description("log in at your company's OpenID Connect provider, and print a value for GODWIT_TOKEN")
-    .requiredOption("--issuer <url>", "the provider, as in the API's configuration")
-    .requiredOption("--client-id <id>", "Godwit's id there")
-    .option("--scope <scopes>", 'what to ask the provider for (default "openid email")', "openid email")
-    .action(async (_: unknown, self: Command) => {
-      await (await import("./verb/login.ts")).logIn(self.opts());
-    });
 
   const token = program
     .command("token")
@@ -72,7 +63,7 @@ export function addAccessVerbs(program: Command): void {
 
   const access = program
     .command("access")
-    .description("manage the roles of certificates, users and groups: set, ls, revoke, rm");
+    .description("manage the roles of certificates, users and groups: set, ls, revoke, rm, invite");
   const SUBJECT = [
     "<subject>",
     "cert:NAME, cert:* for all other certificates, user:NAME, group:NAME or token:NAME",
@@ -86,22 +77,30 @@ export function addAccessVerbs(program: Command): void {
   verb(access, "ls", "list all names and their roles").action(async (_: unknown, self: Command) => {
     await (await verbs()).listAccess("", self.optsWithGlobals());
   });
-  for (const [name, description, run] of [
-    ["revoke", "take all rights from a name, at once", "revoke"],
-    [
-      "rm",
-      "forget a name: a certificate then has the roles of cert:*, a user those of the groups",
-      "removeAccess",
-    ],
-  ] as const)
-    access
-      .command(name)
-      .description(description)
-      .argument(...SUBJECT)
-      .addOption(apiOption())
-      .action(async (subject: string, _: unknown, self: Command) => {
-        await (await verbs())[run](subject, self.optsWithGlobals());
-      });
+  access
+    .command("revoke")
+    .description("take all rights from a name, at once")
+    .argument(...SUBJECT)
+    .option("--force", "lock the name out even if it is unknown or looks misspelt")
+    .addOption(apiOption())
+    .action(async (subject: string, _: unknown, self: Command) => {
+      await (await verbs()).revoke(subject, self.optsWithGlobals());
+    });
+  access
+    .command("rm")
+    .description("forget a name: a certificate then has the roles of cert:*, a user those of the groups")
+    .argument(...SUBJECT)
+    .addOption(apiOption())
+    .action(async (subject: string, _: unknown, self: Command) => {
+      await (await verbs()).removeAccess(subject, self.optsWithGlobals());
+    });
+  access
+    .command("invite")
+    .description("print the command with which people log in to this cluster; it contains no secret")
+    .addOption(apiOption())
+    .action(async (_: unknown, self: Command) => {
+      await (await import("./verb/login.ts")).invite(self.optsWithGlobals());
+    });
 
   program
     .command("audit")
@@ -119,6 +118,10 @@ export function addAccessVerbs(program: Command): void {
       (text) => parseCount(text, "number of a record"),
       0,
     )
+    .option("--who <name>", "only calls of this name, such as token:ci")
+    .option("--call <call>", "only this call, such as setAccess")
+    .option("--result <result>", "only calls with this result, such as ok or denied")
+    .option("--about <text>", "only calls whose settings contain this text")
     .option(
       "--verify <file>",
       "check the chain of a file that -o json has written, and compare it with the cluster's",

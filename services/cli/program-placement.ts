@@ -1,6 +1,7 @@
 /** Flags of the verbs for projects and for the cluster's placement strategy. */
 
 import type { Command } from "commander";
+import { type CallLimits, DEFAULT_CALL_LIMITS } from "../../proto/contract/call-limits.ts";
 import type { SetProjectRequest } from "../../proto/gen/godwit/v1/api.ts";
 import type { OutputFormat } from "./output.ts";
 import { parseBytes, parseCount, parseCpuMillis } from "./quantity.ts";
@@ -13,11 +14,15 @@ interface Common {
   readonly api?: string;
   readonly output: OutputFormat;
 }
-interface ProjectFlags extends Common {
+interface ProjectFlags extends Common, Partial<CallLimits> {
   readonly memory?: number;
   readonly cpus?: number;
   readonly disk?: number;
   readonly containers?: number;
+  readonly images?: number;
+  readonly imageSize?: number;
+  readonly volumes?: number;
+  readonly volumeSize?: number;
   readonly outbound?: boolean;
 }
 
@@ -52,18 +57,34 @@ function addProjectVerbs(project: Command): void {
   const set = project
     .command("set")
     .description(
-      "limit the total of a project's containers; limits not given stay as they are, 0 removes one",
+      "limit the total of a project's containers, images and volumes; limits not given stay as they are, 0 removes one",
     )
     .argument("<project>")
     .option("--memory <size>", "total of their memory limits, such as 10g", parseBytes)
     .option("--cpus <number>", "total of their CPU limits, such as 8", parseCpuMillis)
-    .option("--disk <size>", "total of their disk limits, such as 100g", parseBytes)
+    .option("--disk <size>", "total of their disk limits and volumes, such as 100g", parseBytes)
     .option("--containers <number>", "number of containers", (text: string) =>
       parseCount(text, "number of containers"),
     )
+    .option("--images <number>", "number of its images and snapshots", (text: string) =>
+      parseCount(text, "number of images"),
+    )
+    .option("--image-size <size>", "total size of its images and snapshots, such as 20g", parseBytes)
+    .option("--volumes <number>", "number of its volumes", (text: string) =>
+      parseCount(text, "number of volumes"),
+    )
+    .option("--volume-size <size>", "total size of its volumes, such as 100g", parseBytes)
     .option("--outbound", "let its containers open connections to the outside (default)")
     .option("--no-outbound", "let none of them do that");
   for (const option of optionsOf(RATE_LIMITS)) set.addOption(option);
+  for (const [flag, what, byDefault] of [
+    ["--call-rate", "calls of the API each second", DEFAULT_CALL_LIMITS.callRate],
+    ["--open-calls", "calls in progress at once", DEFAULT_CALL_LIMITS.openCalls],
+    ["--open-streams", "streams open at once, such as logs and exec", DEFAULT_CALL_LIMITS.openStreams],
+  ] as const)
+    set.option(`${flag} <number>`, `its members' ${what} (at first ${byDefault})`, (text: string) =>
+      parseCount(text, flag),
+    );
   set
     .addOption(outputOption())
     .addOption(apiOption())
@@ -73,10 +94,17 @@ function addProjectVerbs(project: Command): void {
       const request: SetProjectRequest = {
         name,
         ...fromFlags(RATE_LIMITS, self.opts()),
+        callRate: flags.callRate,
+        openCalls: flags.openCalls,
+        openStreams: flags.openStreams,
         ...(flags.memory === undefined ? {} : { memoryBytes: flags.memory }),
         ...(flags.cpus === undefined ? {} : { cpuMillis: flags.cpus }),
         ...(flags.disk === undefined ? {} : { diskBytes: flags.disk }),
         ...(flags.containers === undefined ? {} : { containers: flags.containers }),
+        images: flags.images,
+        imageBytes: flags.imageSize,
+        volumes: flags.volumes,
+        volumeBytes: flags.volumeSize,
         ...(flags.outbound === undefined ? {} : { noOutbound: !flags.outbound }),
       };
       await setProject(request, flags);

@@ -12,11 +12,12 @@ import { existsSync } from "node:fs";
 import { parseArgs } from "node:util";
 
 import { type ErrorCode, GodwitError } from "../../shared/error.ts";
+import { chosenContext } from "../client/contexts.ts";
 import { announced, createUiToken, listNodes } from "./api.ts";
 import { DevCluster } from "./cluster.ts";
 import { devDown } from "./down.ts";
 import { enterHostOrExit } from "./enter.ts";
-import { uiAddress } from "./web-relay.ts";
+import { httpAddress, uiAddress } from "./web-relay.ts";
 import { markerPath } from "./plan.ts";
 import { canonicalDataDir } from "./record.ts";
 import { DEFAULT_DATA_DIR, devUp } from "./up.ts";
@@ -53,11 +54,12 @@ const data = {
 } as const;
 
 /**
- * Returns true when other commands go to this cluster without --api. services/client/address.ts
+ * Returns true when other commands go to this cluster without --api. services/client/find-cluster.ts
  * decides that in the same way.
  */
 function isFoundByItself({ api, dataDir }: DevCluster): boolean {
   if (named("GODWIT_API") !== undefined) return named("GODWIT_API") === api;
+  if (chosenContext(process.env) !== undefined) return false;
   const folder = named("GODWIT_DEV_DATA");
   return folder === undefined ? announced() === api : canonicalDataDir(folder) === dataDir;
 }
@@ -106,11 +108,12 @@ async function up(args: string[]): Promise<void> {
   });
   const where = cluster.dataDir === DEFAULT_DATA_DIR ? "" : ` --data ${cluster.dataDir}`;
   const [first] = cluster.nodes;
-  const webUi = uiAddress(cluster.dataDir);
+  const [webUi, http] = [uiAddress(cluster.dataDir), httpAddress(cluster.dataDir)];
   process.stdout.write(
     [
       `The cluster is up with ${cluster.nodes.length === 1 ? "1 host" : `${cluster.nodes.length} hosts`}: ${cluster.nodes.map(({ name }) => name).join(", ")}.`,
       `  API    ${cluster.api}`,
+      ...(http === undefined ? [] : [`  HTTP   ${http}`]),
       ...(webUi === undefined ? [] : [`  web UI ${webUi}#token=${await createUiToken(cluster.api)}`]),
       `  logs   ${cluster.dataDir}/logs`,
       "Next steps:",

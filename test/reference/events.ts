@@ -116,11 +116,14 @@ const MEANINGS: Readonly<Record<string, Readonly<Record<string, string>>>> = {
     "balance.paused": "It paused itself; the message says why.",
   },
   "The cluster": {
+    "events.gap": "Events are missing here; see [which are kept](../monitoring.md#events).",
     "leader.elected": "A scheduler became the leader.",
     "voters.set": "The nodes changed that hosts ask whether they may go on without a scheduler.",
     "access.set": "A token, certificate, user or group was given roles.",
     "access.removed": "Its roles were removed.",
     "project.set": "A project was created, or its quota changed.",
+    "project.port-withheld":
+      "A port that it publishes no longer leads to it, because another project had it first.",
     "project.removed": "A project was removed.",
     "limits.set": "The default limits of containers were set.",
     "placement.default": "The default strategy of placement changed.",

@@ -1,11 +1,18 @@
 /** Access: the rights of names, the audit trail, and the positions of hooks. */
 
-import type { AuditRecord, Binding, CallEnded, HookAdvanced } from "../../../proto/gen/godwit/v1/access.ts";
+import { foldedSubject } from "../../../proto/contract/rights.ts";
+import type {
+  AuditRecord,
+  AuditSegment,
+  Binding,
+  CallEnded,
+  HookAdvanced,
+} from "../../../proto/gen/godwit/v1/access.ts";
 import type { Command } from "../../../proto/gen/godwit/v1/log.ts";
 import { command } from "../../plan/command.ts";
 import { SINCE } from "../../state/log-version.ts";
 import { Operations } from "../operations.ts";
-import { callBegun, callEnded } from "./audit.ts";
+import { auditArchived, callBegun, callEnded } from "./audit.ts";
 import { bindingRemoved, bindingSet, hookAdvanced } from "./commands.ts";
 import { events } from "./events.ts";
 
@@ -17,22 +24,66 @@ export class AccessOperations extends Operations {
     return this.logVersion >= SINCE.v0_2;
   }
 
-  /** A binding with a secret's hash must be new. */
-  set(binding: Binding): Promise<void> {
-    return this.propose(command("bindingSet", { binding }));
+  /** Returns the binding that counts for a name. If the name is stored in several spellings, that is the last one set. */
+  bindingOf(subject: string): Readonly<Binding> | undefined {
+    return this.#spellingsOf(subject).at(-1);
   }
 
-  remove(subject: string): Promise<void> {
-    return this.propose(command("bindingRemoved", { subject }));
+  /** Sets every stored spelling of the name, because schedulers of 0.2 tell them apart. A secret's binding must be new. */
+  async set(binding: Binding): Promise<void> {
+    await this.#changeAll(binding.subject, (subject) =>
+      command("bindingSet", { binding: { ...binding, subject } }),
+    );
+  }
+
+  async remove(subject: string): Promise<void> {
+    await this.#changeAll(subject, (one) => command("bindingRemoved", { subject: one }));
+  }
+
+  /** The binding that counts is changed last, so that a removal that is cut short does not bring older roles back. */
+  async #changeAll(given: string, change: (subject: string) => Command): Promise<void> {
+    if (this.isRequestDone) return;
+    const subjects = this.#spellingsOf(given).map(({ subject }) => subject);
+    const last = subjects.pop() ?? given;
+    for (const subject of subjects) await this.record(change(subject));
+    await this.propose(change(last));
+  }
+
+  /** Lists a name's bindings, oldest first. Of two that are equally old, the one with fewer roles counts as newer. */
+  #spellingsOf(subject: string): Binding[] {
+    const { index, state } = this.cluster;
+    const folded = foldedSubject(subject);
+    return [folded, ...(index.spellings.get(folded) ?? [])]
+      .flatMap((one) => state.bindings[one] ?? [])
+      .sort(
+        (a, b) =>
+          a.setAtMs - b.setAtMs || b.grants.length - a.grants.length || (a.subject < b.subject ? -1 : 1),
+      );
   }
 
   /** The record is queued before this returns, so it is in the log before any change that is made afterwards. */
   beginCall(record: AuditRecord): Promise<void> {
-    return this.record(command("callBegun", { record }));
+    return this.record(command("callBegun", { record, archives: true }));
   }
 
   endCall(end: CallEnded): Promise<void> {
     return this.record(command("callEnded", end));
+  }
+
+  /** False while a scheduler of an earlier version runs. The state keeps the audit trail's newest records then. */
+  canArchive(): boolean {
+    return this.logVersion >= SINCE.v0_3;
+  }
+
+  /** The segment's page must be in the stream already. */
+  async archive(segment: AuditSegment): Promise<void> {
+    this.requires(SINCE.v0_3);
+    await this.record(command("auditArchived", { segment }));
+  }
+
+  /** Returns the time by the clock that dates the records. */
+  nowMs(): number {
+    return this.context.nowMs();
   }
 
   advanceHook(advance: HookAdvanced): Promise<void> {
@@ -40,12 +91,13 @@ export class AccessOperations extends Operations {
   }
 }
 
+const BOOKKEEPING = new Set(["auditArchived", "callBegun", "callEnded", "hookAdvanced"]);
+
 /** Whether a command only keeps records, so that the planners need not look at it. */
-export const isBookkeeping = ({ command: one }: Command): boolean =>
-  one?.$case === "callBegun" || one?.$case === "callEnded" || one?.$case === "hookAdvanced";
+export const isBookkeeping = ({ command: one }: Command): boolean => BOOKKEEPING.has(one?.$case ?? "");
 
 export const access = {
-  commands: { bindingRemoved, bindingSet, hookAdvanced, callBegun, callEnded },
+  commands: { bindingRemoved, bindingSet, hookAdvanced, callBegun, callEnded, auditArchived },
   events,
   Operations: AccessOperations,
 };

@@ -1,20 +1,18 @@
 /** Placement: node labels, projects, the default strategy and preemption. */
 
 import { GodwitError } from "../../../shared/error.ts";
+import type { CallLimits } from "../../../proto/contract/call-limits.ts";
 import { isName } from "../../../proto/contract/ids.ts";
 import { ratesOf, type Rates } from "../../../proto/contract/rates.ts";
-import { Container } from "../../../proto/gen/godwit/v1/log.ts";
-import { ContainerSpec, type PlacementStrategy } from "../../../proto/gen/godwit/v1/spec.ts";
-import { resolveSpec } from "../../model/resolve-spec.ts";
-import { checkSpec } from "../../model/spec-check.ts";
+import { type Stored, storedOf } from "../../../proto/contract/stored-limits.ts";
+import type { PlacementStrategy } from "../../../proto/gen/godwit/v1/spec.ts";
 import { command } from "../../plan/command.ts";
-import { viewPlacement, type PlacementView } from "../../plan/placement/view.ts";
-import { addressesCheck } from "../../state/addresses.ts";
 import { SINCE } from "../../state/log-version.ts";
-import { projectUse, quotaCheck } from "../../state/quota.ts";
+import { portsSettled, portWarnings } from "../../state/port-owners.ts";
+import { imageMeter, projectUse } from "../../state/quota.ts";
 import { containerRested, containerResumed } from "../../state/resting.ts";
-import { allow, Operations } from "../operations.ts";
-import { unknownImage, unknownNode } from "../unknown.ts";
+import { Operations } from "../operations.ts";
+import { unknownNode } from "../unknown.ts";
 import {
   allocationReleased,
   containerPreempted,
@@ -27,8 +25,11 @@ import { events } from "./events.ts";
 
 const NO_LIMITS: ProjectShare = { memoryBytes: 0, cpuMillis: 0, containers: 0, diskBytes: 0 };
 
+/** A limit that is absent has its default. */
+type OwnCallLimits = { readonly [L in keyof CallLimits]?: number | undefined };
+
 /** Resources of all containers of a project together. In limits, 0 means no limit. */
-export interface ProjectShare extends Readonly<Rates> {
+export interface ProjectShare extends Readonly<Rates>, Readonly<Stored>, OwnCallLimits {
   readonly memoryBytes: number;
   readonly cpuMillis: number;
   readonly containers: number;
@@ -42,21 +43,9 @@ export interface ProjectView {
 }
 
 export class PlacementOperations extends Operations {
-  /** Returns where `containers.create` would place the container now. Throws what `containers.create` would throw. */
-  planPlacement(given: ContainerSpec): PlacementView {
-    checkSpec(given);
-    const { index, state } = this.cluster;
-    const image = state.images[given.image];
-    if (image === undefined) throw unknownImage(given.image);
-    if (given.node !== "" && state.nodes[given.node] === undefined) throw unknownNode(given.node);
-    if (index.idByName.has(given.name))
-      throw new GodwitError(
-        "exists",
-        `a container named ${given.name} already exists: remove it or choose another name`,
-      );
-    allow(quotaCheck(this.cluster, given) ?? addressesCheck(this.cluster, given));
-    const spec = resolveSpec(ContainerSpec.fromPartial(given), image, false);
-    return viewPlacement(this.cluster, this.seen, Container.fromPartial({ spec }));
+  /** Warns of ports that several projects publish. Each warning is for the projects that it names. */
+  portWarnings(): ReturnType<typeof portWarnings> {
+    return portWarnings(this.cluster);
   }
 
   async setNodeLabels(
@@ -68,16 +57,28 @@ export class PlacementOperations extends Operations {
     await this.propose(command("nodeLabelsSet", { node, set: { ...set }, remove: [...remove] }));
   }
 
-  #project(name: string): ProjectView {
+  #project(name: string, imagesOf = this.#imageUse()): ProjectView {
     const { noOutbound = false, ...limits } = { ...NO_LIMITS, ...this.cluster.state.projects[name] };
-    return { name, limits, noOutbound, used: { ...projectUse(this.cluster, name) } };
+    return { name, limits, noOutbound, used: { ...projectUse(this.cluster, name), ...imagesOf(name) } };
   }
 
-  /** Projects that have limits or containers, sorted by name. */
+  #imageUse(): (project: string) => Stored {
+    const all = Object.values(this.cluster.state.images);
+    const [measure, byProject] = [imageMeter(all), Map.groupBy(all, ({ project }) => project)];
+    return (project) => measure(byProject.get(project) ?? []);
+  }
+
+  /** Projects that have limits, containers, volumes or images, sorted by name. */
   projects(): ProjectView[] {
     const { index, state } = this.cluster;
-    const names = new Set([...Object.keys(state.projects), ...index.placement.projects.keys()]);
-    return [...names].sort().map((name) => this.#project(name));
+    const withImages = Object.values(state.images).flatMap(({ project }) => project ?? []);
+    const names = new Set([
+      ...Object.keys(state.projects),
+      ...index.placement.projects.keys(),
+      ...withImages,
+    ]);
+    const imagesOf = this.#imageUse();
+    return [...names].sort().map((name) => this.#project(name, imagesOf));
   }
 
   /** Sets the given limits; absent ones stay as they are. */
@@ -97,7 +98,12 @@ export class PlacementOperations extends Operations {
     };
     const rates = ratesOf(rest);
     if (Object.keys(rates).length > 0 || noOutbound) this.requires(SINCE.v0_2);
-    const project = { name, containers, cpuMillis, diskBytes, memoryBytes, ...rates };
+    const { callRate, openCalls, openStreams } = rest;
+    if ((callRate ?? openCalls ?? openStreams) !== undefined) this.requires(SINCE.v0_3);
+    const calls = { callRate, openCalls, openStreams };
+    const stored = storedOf(rest);
+    if (Object.keys(stored).length > 0) this.requires(SINCE.v0_3);
+    const project = { name, containers, cpuMillis, diskBytes, memoryBytes, ...stored, ...rates, ...calls };
     await this.propose(command("projectSet", { project: noOutbound ? { ...project, noOutbound } : project }));
     return this.#project(name);
   }
@@ -118,6 +124,7 @@ export const placement = {
     containerPreempted,
     nodeLabelsSet,
     placementDefaultSet,
+    portsSettled,
     projectRemoved,
     projectSet,
     containerRested,

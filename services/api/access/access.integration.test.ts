@@ -7,11 +7,17 @@ import { afterAll, beforeAll, describe, expect, test } from "vitest";
 
 import { hashOfRecord } from "../../../proto/contract/audit-chain.ts";
 import { LOG_STREAM } from "../../../proto/contract/subjects.ts";
+import { Binding } from "../../../proto/gen/godwit/v1/access.ts";
 import { ServiceSpec } from "../../../proto/gen/godwit/v1/service.ts";
 import { ContainerSpec, type Image } from "../../../proto/gen/godwit/v1/spec.ts";
 import { NatsServer } from "../../../test/support/nats-server.ts";
+import { bindingSet } from "../../../scheduler/resources/access/commands.ts";
+import type { Cluster } from "../../../scheduler/state/cluster.ts";
+import type { ApplyContext } from "../../../scheduler/state/rejection.ts";
 import { SimulatedAgent } from "../../../scheduler/testing/simulated-agent.ts";
 import { tarOf } from "../image/testing/archives.ts";
+import { apiAddresses } from "../../client/address.ts";
+import { ApiClient, messagesOf } from "../../client/api-client.ts";
 import { ApiCluster } from "../testing/api-cluster.ts";
 import { auditLine, recordOfLine } from "../../cli/shape/audit.ts";
 import { UiClient } from "../../web/testing/ui-client.ts";
@@ -176,6 +182,47 @@ describe("logins", () => {
   });
 });
 
+describe("revocations", () => {
+  const rolesOf = async (email: string) =>
+    (await (await api.connectAs(await api.provider.token({ email }))).whoAmI()).grants.map(
+      ({ role }) => role,
+    );
+  const viewer = [{ role: "viewer", project: "" }];
+
+  test("an address is one name whatever its case, but a letter that only looks alike is another", async () => {
+    await api.root.setAccess({ subject: "user:Kim@Example.org", grants: viewer });
+    expect(await rolesOf("kim@example.ORG")).toEqual(["viewer"]);
+    expect(await rolesOf("\u212aim@example.org")).toEqual([]);
+    await api.root.setAccess({ subject: "user:kim@example.org" });
+    expect(await rolesOf("Kim@Example.org")).toEqual([]);
+  });
+
+  test("of the spellings that 0.2 has stored, the last one counts, and all are removed together", async () => {
+    // The operations no longer store a second spelling, so the commands are applied as an old log's would be.
+    const { cluster: state } = cluster.scheduler.access as unknown as { cluster: Cluster };
+    for (const [atMs, subject, grants] of [
+      [1, "user:Lou@Example.org", viewer],
+      [2, "user:lou@example.org", []],
+    ] as const)
+      bindingSet(state, { binding: Binding.create({ subject, grants: [...grants] }) }, {
+        atMs,
+      } as ApplyContext);
+    expect(await rolesOf("Lou@Example.org")).toEqual([]);
+    await api.root.removeAccess({ subject: "user:LOU@example.org" });
+    expect(Object.keys(cluster.scheduler.state().bindings).join()).not.toMatch(/lou@/i);
+  });
+
+  test("a misspelt token is not taken for revoked when the first scheduler is down", async () => {
+    using client = new ApiClient(
+      [{ target: `unix:${cluster.folder}/down.sock` }, { target: api.socket }],
+      {},
+    );
+    await expect(client.call("removeAccess", { subject: "token:typo" })).rejects.toThrow(
+      "there is no token:typo",
+    );
+  });
+});
+
 describe("projects", () => {
   test("a team's things go into its project, and its events name who did it", async () => {
     const team = await as("tea", "operator:tea");
@@ -194,6 +241,52 @@ describe("projects", () => {
         }),
       );
     expect((await Array.fromAsync(team.events())).filter(({ project }) => project !== "tea")).toEqual([]);
+  });
+
+  test("events are filtered by project, kind and a team's own name, within what the caller may see", async () => {
+    const token = await api.token("sieve", "operator:sieve");
+    const team = await api.connectAs(token);
+    for (const name of ["fine", "coarse"]) await team.run(spec(name));
+    await api.root.run(spec("fine", { project: "flour" }));
+    const words = [
+      "events",
+      "--kind",
+      "node.*",
+      "--kind",
+      "container.cr*",
+      "--subject",
+      "fine",
+      "-o",
+      "json",
+    ];
+    expect(JSON.parse((await api.cli(words, { env: { GODWIT_TOKEN: token } })).stdout)).toMatchObject([
+      { kind: "container.created", subject: "fine.sieve", gap: null },
+    ]);
+    const filter = { project: "flour", kinds: ["container.created"], subject: "" };
+    expect(await Array.fromAsync(team.events({ filter }))).toEqual([]);
+    expect(await Array.fromAsync(api.root.events({ filter }))).toMatchObject([{ subject: "fine" }]);
+    const newest = { filter: { ...filter, project: "" }, last: 2, inBatches: true };
+    expect(await Array.fromAsync(api.root.events(newest))).toMatchObject([
+      { batch: { events: [{ subject: "coarse.sieve" }, { subject: "fine" }] } },
+    ]);
+  });
+
+  test("a team's stream waits at the project's limit, until an admin raises it", async () => {
+    const token = await api.token("narrow", "operator:narrow");
+    const team = await api.connectAs(token);
+    await team.run(spec("strait"));
+    const { limits } = await api.root.setProject({ name: "narrow", openStreams: 1 });
+    expect(limits).toMatchObject({ callRate: 50, openCalls: 256, openStreams: 1 });
+    const open = team.events({ follow: true });
+    await open.next();
+    using client = new ApiClient(apiAddresses(api.socket, { GODWIT_TOKEN: token }));
+    const told = new Promise((resolve) => (client.onWaiting = resolve));
+    const waiting = Array.fromAsync(messagesOf(client.stub.events({ follow: false, sinceMs: 0 })));
+    expect(await told).toBe("project narrow is at its limit of 1 open streams");
+    expect((await team.listContainers()).containers).toHaveLength(1);
+    await api.root.setProject({ name: "narrow", openStreams: 0 });
+    expect(await waiting).not.toEqual([]);
+    await open.return(undefined);
   });
 
   test("mistyped names suggest nothing of other projects", async () => {
@@ -313,9 +406,26 @@ describe("the audit trail", () => {
     await viewer.removeContainer({ nameOrId: "seen" }).catch(() => undefined);
     await viewer.listContainers();
     expect((await Array.fromAsync(api.root.audit())).slice(-3)).toMatchObject([
-      { who: "token:audited", from: "127.0.0.1", call: "run", about: "name=seen image=base", result: "ok" },
+      {
+        who: "token:audited",
+        from: "127.0.0.1",
+        call: "run",
+        about: "name=seen image=base env={PASSWORD}",
+        result: "ok",
+      },
       { who: "token:audited", call: "run", result: "exists" },
       { who: "token:nosy", call: "removeContainer", about: "nameOrId=seen force=false", result: "denied" },
+    ]);
+  });
+
+  test("names a container that a call gives by its id", async () => {
+    const { id, spec: before } = await api.root.run(spec("opened"));
+    const after = ContainerSpec.create({ ...before, ports: [{ hostPort: 19086, containerPort: 80 }] });
+    await api.root.updateContainer({ nameOrId: id, before, after, restart: true });
+    await api.root.removeContainer({ nameOrId: id, force: true });
+    expect((await Array.fromAsync(api.root.audit({ about: "(opened)" }))).map(({ about }) => about)).toEqual([
+      `nameOrId=${id} (opened) before={} after={ports={hostPort=19086 containerPort=80}} restart=true`,
+      `nameOrId=${id} (opened) force=true`,
     ]);
   });
 
@@ -341,6 +451,19 @@ describe("the audit trail", () => {
     const viewer = await as("flood", "viewer");
     for (let count = 0; count < 100; count += 1) await viewer.setFailover().catch(() => undefined);
     const own = (await Array.fromAsync(api.root.audit())).filter(({ who }) => who === "token:flood");
+    expect(own.length).toBeGreaterThanOrEqual(30);
+    expect(own.length).toBeLessThanOrEqual(60);
+  });
+
+  test("neither can somebody whose right is for another project, and the limit hides none of their changes", async () => {
+    const team = await as("stray", "operator:stray");
+    const ask = () =>
+      team.removeSecret({ project: "other", name: "x", config: false }).catch(() => undefined);
+    await Promise.all(Array.from({ length: 70 }, ask));
+    await team.createNetwork({ name: "own" });
+    const own = (await Array.fromAsync(api.root.audit())).filter(({ who }) => who === "token:stray");
+    expect(own.pop()).toMatchObject({ call: "createNetwork", result: "ok" });
+    expect(new Set(own.map(({ result }) => result))).toEqual(new Set(["denied"]));
     expect(own.length).toBeGreaterThanOrEqual(30);
     expect(own.length).toBeLessThanOrEqual(60);
   });

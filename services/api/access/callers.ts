@@ -11,19 +11,24 @@ import {
 
 import { GodwitError } from "../../../shared/error.ts";
 import { grantsText } from "../../../proto/contract/rights.ts";
+import { LoginService } from "../../../proto/gen/godwit/v1/login.ts";
 import type { Scheduler } from "../../../scheduler/mod.ts";
 import type { LeaderGate } from "../leader-gate.ts";
 import { ROLES } from "../membership/authority.ts";
 import { statusOf } from "../status.ts";
-import { refusalOf } from "./certificates.ts";
+import { type Identity, refusalOf } from "./certificates.ts";
 import { type Credential, credentialOfToken, type Standing, standingOf, subjectOf } from "./credential.ts";
 import type { Provider } from "./provider.ts";
+import { isTicket, type Tickets } from "./tickets.ts";
 
 /** The one who has made one call. */
 export interface Caller extends Standing {
   readonly name: string;
   readonly from: string;
-  readonly credential: Credential;
+  /** A newer ID token of the same client replaces it, so that an open call outlasts the token that it began with. */
+  credential: Credential;
+  /** A random id that the client sends with each call, if it renews its login. */
+  readonly client: string | undefined;
   /** Aborts when the grants no longer hold. */
   readonly revoked: AbortController;
 }
@@ -35,12 +40,15 @@ export interface Caller extends Standing {
 export type Door = "local" | "tls";
 
 interface Options {
-  readonly scheduler: Pick<Scheduler, "state">;
+  readonly scheduler: Pick<Scheduler, "access" | "leads" | "schedulers" | "state">;
+  readonly tickets: Pick<Tickets, "certificateOf">;
   readonly gate: Pick<LeaderGate, "look">;
   readonly provider: Pick<Provider, "verify"> | undefined;
   readonly nowMs: () => number;
   readonly onRefused: (from: string, error: GodwitError) => void;
 }
+
+const MAX_REMEMBERED_NAMES = 10_000;
 
 const textOf = (metadata: Metadata, key: string): string | undefined => metadata.get(key)[0]?.toString();
 
@@ -48,22 +56,24 @@ export class Callers {
   readonly #options: Options;
   readonly #known = new WeakMap<Metadata, Caller>();
   readonly #open = new Set<Caller>();
+  readonly #seen = new Set<string>();
 
   constructor(options: Options) {
     this.#options = options;
   }
 
-  /** Refuses strangers, for health checks and reflection too. */
+  /** Refuses strangers, for health checks and reflection too. They may only ask how to log in. */
   readonly interceptor =
     (door: Door): ServerInterceptor =>
-    (_, call) =>
+    ({ path }, call) =>
       new ServerInterceptingCall(call, {
         start: (start) =>
           start({
             onReceiveMetadata: (metadata, next) => {
+              if (path === LoginService.describe.path) return next(metadata);
               const from = originOf(call, metadata);
               this.#credentialOf(door, call, metadata)
-                .then((credential) => this.#callerOf(credential, from))
+                .then((credential) => this.#callerOf(credential, from, textOf(metadata, "godwit-client")))
                 .then(
                   (caller) => {
                     this.#known.set(metadata, caller);
@@ -100,24 +110,49 @@ export class Callers {
     for (const caller of this.#open) this.#review(caller);
   }
 
+  /** Lists the users and certificates that have called lately, by which a revocation recognises a misspelt name. */
+  get seen(): string[] {
+    return [...this.#seen];
+  }
+
+  #remember(credential: Credential): void {
+    if (credential.kind !== "user" && credential.kind !== "cert") return;
+    this.#seen.add(subjectOf(credential));
+    const [oldest = ""] = this.#seen;
+    if (this.#seen.size > MAX_REMEMBERED_NAMES) this.#seen.delete(oldest);
+  }
+
+  /** Only the client's own calls are renewed. Calls that a thief has opened with the same token end when it expires. */
+  #renew(client: string, newer: Credential): void {
+    if (newer.kind !== "user") return;
+    for (const caller of this.#open) {
+      const { credential: older } = caller;
+      if (caller.client !== client || older.kind !== "user" || older.name !== newer.name) continue;
+      if (newer.expiresAtMs > older.expiresAtMs) caller.credential = newer;
+    }
+  }
+
   #review({ credential, grants, name, revoked }: Caller): void {
     const { nowMs, scheduler } = this.#options;
     try {
-      if (grantsText(standingOf(scheduler.state(), credential, nowMs()).grants) !== grantsText(grants))
+      if (grantsText(standingOf(scheduler.access, credential, nowMs()).grants) !== grantsText(grants))
         throw new GodwitError("denied", `the roles of ${name} have changed; try again`);
     } catch (error) {
       revoked.abort(error);
     }
   }
 
-  #callerOf(credential: Credential, from: string): Caller {
+  #callerOf(credential: Credential, from: string, client: string | undefined): Caller {
     const { gate, nowMs, scheduler } = this.#options;
+    this.#remember(credential);
+    if (client !== undefined) this.#renew(client, credential);
     try {
-      const { expiresAtMs, grants } = standingOf(scheduler.state(), credential, nowMs());
+      const { expiresAtMs, grants } = standingOf(scheduler.access, credential, nowMs());
       return {
         name: subjectOf(credential),
         from,
         credential,
+        client,
         grants,
         expiresAtMs,
         revoked: new AbortController(),
@@ -135,23 +170,38 @@ export class Callers {
     call: ServerInterceptingCallInterface,
     metadata: Metadata,
   ): Promise<Credential> {
-    const { provider, scheduler } = this.#options;
+    const { provider, tickets } = this.#options;
+    if (textOf(metadata, "godwit-for") !== undefined) this.#checkLeaderKnowsTokens();
     const header = textOf(metadata, "authorization");
     if (header !== undefined) {
       const token = /^Bearer (\S+)$/i.exec(header)?.[1] ?? "";
+      if (isTicket(token)) return this.#credentialOfCertificate(await tickets.certificateOf(token));
       const credential = credentialOfToken(token) ?? (await provider?.verify(token));
       if (credential !== undefined) return credential;
       throw new GodwitError("unauthenticated", "that is not a token; 'godwit token create' makes one");
     }
-    const { sslPeerCertificate: certificate } = call.getAuthContext();
     if (door === "local")
       return {
         kind: "root",
         name: call.getConnectionInfo().remoteAddress === undefined ? "root" : "loopback",
       };
+    return this.#credentialOfCertificate(call.getAuthContext().sslPeerCertificate);
+  }
+
+  /** The web UI and the HTTP thread follow a standby to the leader's socket, where version 0.1 takes anybody for root. */
+  #checkLeaderKnowsTokens(): void {
+    const { scheduler } = this.#options;
+    if (!scheduler.leads && scheduler.schedulers().some((one) => one.role === "leader" && !one.version))
+      throw new GodwitError("refused", "the leader runs version 0.1, which has no tokens; upgrade it first");
+  }
+
+  #credentialOfCertificate(certificate: Identity | undefined): Credential {
     if (certificate === undefined)
-      throw new GodwitError("unauthenticated", "the API needs a token (GODWIT_TOKEN) or a certificate");
-    const refusal = refusalOf(certificate, scheduler.state());
+      throw new GodwitError(
+        "unauthenticated",
+        "the API needs a token (GODWIT_TOKEN, or the header Authorization) or a certificate; 'godwit login' gets one",
+      );
+    const refusal = refusalOf(certificate, this.#options.scheduler.state());
     if (refusal !== undefined) throw new GodwitError("denied", refusal);
     const name = [certificate.subject.CN ?? ""].flat().join();
     return [certificate.subject.OU].flat().includes(ROLES.control)
@@ -160,7 +210,7 @@ export class Callers {
   }
 }
 
-/** The web UI's server names the browser's address. Any client could claim one, so the real peer is kept too. */
+/** The web UI and the HTTP thread name their client's address. Anybody could claim one, so the real peer is kept too. */
 function originOf(call: ServerInterceptingCallInterface, metadata: Metadata): string {
   const peer = call.getConnectionInfo().remoteAddress ?? "socket";
   const claimed = textOf(metadata, "godwit-for") ?? "";

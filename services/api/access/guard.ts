@@ -1,6 +1,6 @@
-/** The one place that every call of the API passes: it checks the caller's right, and records the call. */
+/** The one place that every call of the API passes: it checks the caller's limits and right, and records the call. */
 
-import type { Metadata } from "@grpc/grpc-js";
+import { Metadata } from "@grpc/grpc-js";
 
 import { GodwitError } from "../../../shared/error.ts";
 import { hasRight, projectsWith } from "../../../proto/contract/rights.ts";
@@ -8,8 +8,9 @@ import { GodwitService } from "../../../proto/gen/godwit/v1/api.ts";
 import { REPEATABLE_CALLS } from "../../../proto/gen/godwit/v1/idempotency.ts";
 import { withAuthor } from "../../../scheduler/mod.ts";
 import type { LeaderGate } from "../leader-gate.ts";
-import { aboutOf } from "./about.ts";
-import type { AuditWriter } from "./audit-writer.ts";
+import type { AuditWriter } from "../audit/writer.ts";
+import { type CallLimiter, weightOf } from "./call-limiter.ts";
+import { withMeter } from "./call-meter.ts";
 import type { Caller, Callers } from "./callers.ts";
 import { type CallName, isAudited, type Need, needOf } from "./policy.ts";
 import { lacking, withScope } from "./scope.ts";
@@ -28,12 +29,22 @@ const ONLY_THROUGH_LOG: ReadonlySet<string> = new Set(
 
 export interface GuardedCall {
   readonly metadata: Metadata;
+  readonly cancelled: boolean;
   getPath(): string;
+  sendMetadata(metadata: Metadata): void;
+}
+
+/** The header goes out ahead of the answer. A name may have characters that a header cannot. */
+function tellWhy(call: GuardedCall, reason: string): void {
+  const header = new Metadata();
+  header.set("godwit-waiting", reason.replace(/[^ -~]/g, "?"));
+  if (!call.cancelled) call.sendMetadata(header);
 }
 
 interface Options {
   readonly callers: Callers;
   readonly audit: AuditWriter;
+  readonly limiter: CallLimiter;
   readonly gate: Pick<LeaderGate, "look">;
   readonly declaredNeed: (call: CallName) => Need;
   readonly onEnded: (call: CallName, result: string, ms: number) => void;
@@ -60,7 +71,7 @@ export class Guard {
 
   /** @param request for a stream of requests, the first one */
   async run<T>(call: GuardedCall, request: unknown, work: () => Promise<T>): Promise<T> {
-    const { callers, onEnded } = this.#options;
+    const { callers, limiter, onEnded } = this.#options;
     const name = NAMES.get(call.getPath());
     if (name === undefined) throw new GodwitError("internal", `${call.getPath()} has no policy`);
     const caller = callers.of(call.metadata);
@@ -68,7 +79,15 @@ export class Guard {
     let result = "ok";
     using _ = callers.watch(caller);
     try {
-      return await this.#checked(name, caller, request, work);
+      const { requestStream, responseStream } = GodwitService[name];
+      using meter = await limiter.enter(caller, requestStream || responseStream, {
+        isGone: () => call.cancelled,
+        tellWhy: (reason) => tellWhy(call, reason),
+      });
+      caller.revoked.signal.throwIfAborted();
+      const answer = await withMeter(meter, () => this.#checked(name, caller, request, work));
+      meter?.charge(weightOf(answer));
+      return answer;
     } catch (error) {
       result = GodwitError.from(error).code;
       throw error;
@@ -81,23 +100,23 @@ export class Guard {
     const { audit, declaredNeed, gate } = this.#options;
     const need = needOf(name, request, declaredNeed(name));
     const denial = denialOf(caller, need);
-    const scoped = (): Promise<T> =>
-      withScope({ ...caller, right: need.right ?? "view" }, () => withAuthor(caller.name, work));
+    const scoped = (onChange?: () => void): Promise<T> =>
+      withScope({ ...caller, right: need.right ?? "view" }, () => withAuthor(caller.name, work, onChange));
     if (!isAudited(name, request, need)) {
       if (denial !== undefined) throw denial;
       return await scoped();
     }
     gate.look();
-    const call = { who: caller.name, from: caller.from, call: name, about: aboutOf(request) };
+    const call = { who: caller.name, from: caller.from, call: name, about: audit.describe(name, request) };
     if (denial !== undefined) {
       audit.denied(call, denial);
       throw denial;
     }
-    const open = audit.begin(call);
+    const open = audit.begin(call, caller);
     try {
       // Root does not wait, so that it can still look into containers while the log's disk is full.
       if (!ONLY_THROUGH_LOG.has(name) && caller.credential.kind !== "root") await open.stored;
-      const answer = await scoped();
+      const answer = await scoped(open.onChange);
       open.end();
       return answer;
     } catch (error) {

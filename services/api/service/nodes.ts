@@ -3,8 +3,6 @@
 import {
   NodeSummary,
   type ClusterStatus,
-  type Event,
-  type EventsRequest,
   type ListNodesResponse,
   type RemoveNodeRequest,
   type RemoveNodeResponse,
@@ -18,6 +16,7 @@ import { GodwitError } from "../../../shared/error.ts";
 import { agentUser } from "../../../proto/contract/subjects.ts";
 import { projectOfSpec } from "../../../proto/contract/rights.ts";
 import { type LogServer, type Scheduler, someOf } from "../../../scheduler/mod.ts";
+import { inTurn } from "../access/call-meter.ts";
 import { may, sight } from "../access/scope.ts";
 import { findNode, projectOfContainer } from "../find.ts";
 import type { LeaderGate } from "../leader-gate.ts";
@@ -63,6 +62,10 @@ export class NodeService {
       }
     }
     const servers = await this.#servers();
+    return await inTurn(signal, () => this.#statusOf(servers, doubts));
+  }
+
+  #statusOf(servers: readonly LogServer[], doubts: readonly string[]): ClusterStatus {
     const status = this.#scheduler.status();
     const state = this.#scheduler.state();
     const nodes = Object.entries(state.nodes);
@@ -84,6 +87,9 @@ export class NodeService {
       );
       warnings.push(`the nodes run different versions of Godwit: ${each.sort().join("; ")}`);
     }
+    const { placement, services } = this.#scheduler;
+    for (const { projects, text } of [...placement.portWarnings(), ...services.warnings()])
+      if (projects.some(sees)) warnings.push(text);
     for (const container of containers) {
       if (container.placementFailure === "" || container.allocation !== undefined) continue;
       warnings.push(
@@ -201,12 +207,6 @@ export class NodeService {
     return Object.hasOwn(state.barredHosts, wanted) ? wanted : findNode(state, wanted).name;
   }
 
-  async *events({ follow, sinceMs }: EventsRequest, signal: AbortSignal): AsyncGenerator<Event> {
-    const sees = sight();
-    for await (const event of this.#scheduler.events({ sinceMs, follow, signal }))
-      if (sees(event.project)) yield event;
-  }
-
   #summary(name: string, containers?: readonly StateContainer[]): NodeSummary {
     const state = this.#scheduler.state();
     const node = Object.hasOwn(state.nodes, name) ? state.nodes[name] : undefined;
@@ -223,5 +223,4 @@ export const nodeHandlers = (calls: Calls, nodes: NodeService) =>
     setSchedulable: [inCluster("hosts"), calls.change((request) => nodes.setSchedulable(request))],
     setNodeZone: [inCluster("admin"), calls.change((request) => nodes.setZone(request))],
     removeNode: [inCluster("admin"), calls.change((request) => nodes.remove(request))],
-    events: [inProject("view"), calls.serverStream((request, signal) => nodes.events(request, signal))],
   }) satisfies Handlers;

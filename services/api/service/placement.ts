@@ -17,6 +17,7 @@ import type { ProjectView, Scheduler } from "../../../scheduler/mod.ts";
 import { may } from "../access/scope.ts";
 import { authorizeSpec } from "../access/specs.ts";
 import { findNode } from "../find.ts";
+import { callLimitsOf } from "../../../proto/contract/call-limits.ts";
 import { lookUp } from "../../../proto/contract/lookup.ts";
 import { nodeSummary } from "../view/node.ts";
 import { type Handlers, inCluster, inProject } from "../access/policy.ts";
@@ -31,10 +32,11 @@ export class PlacementService {
 
   async planRun(request: RunRequest): Promise<PlacementReport> {
     if (request.spec === undefined) throw new GodwitError("invalid", "the request has no spec");
-    const view = this.#scheduler.placement.planPlacement(authorizeSpec(this.#scheduler, request.spec));
+    const view = this.#scheduler.containers.plan(authorizeSpec(this.#scheduler, request.spec));
     return {
       node: view.node ?? "",
       why: view.why,
+      notice: view.notices.join("; ") || undefined,
       nodes: view.nodes.map(({ fits, node, reasons, remark }) => ({
         node,
         canMove: fits,
@@ -99,7 +101,7 @@ const definedOf = <T extends object>(given: T): Defined<T> =>
 const projectInfo = ({ limits, name, noOutbound, used }: ProjectView): ProjectInfo => ({
   name,
   ...(noOutbound ? { noOutbound } : {}),
-  limits: { ...limits },
+  limits: { ...limits, ...callLimitsOf(limits) },
   used: { ...used },
 });
 

@@ -1,6 +1,6 @@
 /** Writes audit records as lines of a table, JSON, CSV or syslog. Pure. */
 
-import { AuditRecord } from "../../../proto/gen/godwit/v1/access.ts";
+import { type AuditGap, AuditRecord } from "../../../proto/gen/godwit/v1/access.ts";
 import { jsonText } from "../output.ts";
 import { oneLine } from "../say.ts";
 
@@ -10,10 +10,20 @@ export type AuditFormat = "table" | "json" | "csv" | "syslog";
 const FACILITY = 13;
 const [WARNING, NOTICE] = [4, 5];
 
-const time = (ms: number): string => new Date(ms).toISOString();
+const HOUR_MS = 3_600_000;
+let hour = { ms: NaN, text: "" };
 
-function rowOf({ atMs, endedAtMs, ...record }: AuditRecord) {
-  const { about, call, error, from, hash, id, number, previousHash, result, who } = record;
+/** Does the same as `toISOString`, which would take a third of the time of a long list. */
+function time(ms: number): string {
+  const rest = ms % HOUR_MS;
+  if (ms - rest !== hour.ms) hour = { ms: ms - rest, text: new Date(ms).toISOString().slice(0, -10) };
+  // The leading 1 keeps the zeros, and is cut off.
+  const digits = String(1e7 + Math.floor(rest / 60_000) * 1e5 + (rest % 60_000));
+  return `${hour.text}${digits.slice(1, 3)}:${digits.slice(3, 5)}.${digits.slice(5)}Z`;
+}
+
+function rowOf(record: AuditRecord) {
+  const { about, atMs, call, endedAtMs, error, from, hash, id, number, previousHash, result, who } = record;
   return {
     number,
     at: time(atMs),
@@ -45,12 +55,24 @@ const cell = (value: string | number): string =>
 export const CSV_HEADER = Object.keys(rowOf(AuditRecord.create())).join();
 
 export function auditLine(format: AuditFormat, record: AuditRecord, host: string): string {
+  const { about, atMs, call, error, from, result, who } = record;
+  if (format === "table") {
+    const columns = `${time(atMs)}  ${who.padEnd(20)}  ${from.padEnd(15)}  ${(result || "open").padEnd(9)}  ${call.padEnd(16)}`;
+    return oneLine(`${columns}  ${about}${error && `  (${error})`}`).trimEnd();
+  }
   const row = rowOf(record);
   if (format === "json") return jsonText(row);
   if (format === "csv") return Object.values(row).map(cell).join();
-  const { about, at, call, error, from, result, who } = row;
-  if (format === "syslog")
-    return `<${8 * FACILITY + (result === "ok" ? NOTICE : WARNING)}>1 ${at} ${host} godwit - audit - ${jsonText(row)}`;
-  const columns = [at, who.padEnd(20), from.padEnd(15), (result || "open").padEnd(9), call.padEnd(16), about];
-  return oneLine(`${columns.join("  ")}${error && `  (${error})`}`).trimEnd();
+  return `<${8 * FACILITY + (result === "ok" ? NOTICE : WARNING)}>1 ${row.at} ${host} godwit - audit - ${jsonText(row)}`;
+}
+
+export function gapText({ first, last, names, reason }: AuditGap): string {
+  const whose = names.length > 3 ? `${names.slice(0, 3).join(", ")} and others` : names.join(", ");
+  const why =
+    reason === "lost"
+      ? "LOST, because nats-server's store lacks them or has damaged them"
+      : reason === "share"
+        ? `dropped, because the share of ${whose} was full`
+        : "dropped as the oldest";
+  return oneLine(`the cluster no longer has the records ${first} to ${last}: ${why}`);
 }

@@ -294,6 +294,8 @@ export interface PlacementReport {
   reasons: ReasonCount[];
   /** Steps that would make room for the container. */
   preemption: PreemptionStep[];
+  /** see ContainerInfo */
+  notice?: string | undefined;
 }
 
 export interface ReasonCount {
@@ -368,7 +370,11 @@ export interface ContainerInfo {
     | undefined;
   /** Absent: it has no disk quota. */
   diskUsedBytes?: number | undefined;
-  addresses?: Addresses | undefined;
+  addresses?:
+    | Addresses
+    | undefined;
+  /** Only in the answers to Run and UpdateContainer: says who else publishes its ports. */
+  notice?: string | undefined;
 }
 
 export interface WhyReport {
@@ -638,7 +644,11 @@ export interface NodeSummary {
     | string
     | undefined;
   /** See HostAdmitted.key_hash. Absent: the host did not use "godwit join", or was marked as stolen. */
-  hostKey?: string | undefined;
+  hostKey?:
+    | string
+    | undefined;
+  /** The node takes containers and checkpoints from an older release of CRIU than its own. Absent: it does not. */
+  restoresOlderDumps?: boolean | undefined;
 }
 
 export interface NodeSummary_LabelsEntry {
@@ -810,6 +820,34 @@ export interface DrainItem {
 export interface EventsRequest {
   follow: boolean;
   sinceMs: number;
+  filter?:
+    | EventFilter
+    | undefined;
+  /** Leaves out all but this many of the past events. */
+  last?:
+    | number
+    | undefined;
+  /** Each answer has many events in `batch`, and no other field. Long lists are much faster that way. */
+  inBatches?: boolean | undefined;
+}
+
+/** An empty field lets all events pass. */
+export interface EventFilter {
+  project: string;
+  /** for example container.exited or node.* */
+  kinds: string[];
+  subject: string;
+}
+
+export interface EventBatch {
+  events: Event[];
+}
+
+/** Events are missing from `from_ms` (0: the beginning) to the time of the event that has this gap. */
+export interface EventGap {
+  fromMs: number;
+  /** absent: nobody knows how many, or of which projects */
+  events?: number | undefined;
 }
 
 export interface Event {
@@ -825,7 +863,19 @@ export interface Event {
     | string
     | undefined;
   /** absent: the cluster did it by itself */
-  by?: string | undefined;
+  by?:
+    | string
+    | undefined;
+  /** orders the events that have the same sequence */
+  index?:
+    | number
+    | undefined;
+  /** only in the kind events.gap */
+  gap?:
+    | EventGap
+    | undefined;
+  /** see EventsRequest.in_batches */
+  batch?: EventBatch | undefined;
 }
 
 export interface ApplyServicesRequest {
@@ -863,7 +913,7 @@ export interface ServiceChange {
     | undefined;
   /** Changes to the volumes of its replicas, whatever `action` says. */
   volumes: VolumeChanged[];
-  /** Each names a volume that keeps more than the service asks for. */
+  /** Each names a volume that keeps more than the service asks for, a shared port, or what will hold the roll-out up. */
   notices: string[];
 }
 
@@ -908,7 +958,14 @@ export interface ServiceInfo {
   /** how many more containers may be unavailable now */
   disruptionsAllowed: number;
   createdAtMs: number;
-  address?: string | undefined;
+  address?:
+    | string
+    | undefined;
+  /**
+   * The roll-out has waited for longer than its timeout for something that a rollback would not mend, such as a lost
+   * node. `message` names it. The roll-out continues when that is over.
+   */
+  overdue?: boolean | undefined;
 }
 
 export interface ServiceRevisionInfo {
@@ -1047,7 +1104,20 @@ export interface SetProjectRequest {
   readIops?: number | undefined;
   writeIops?: number | undefined;
   netRate?: number | undefined;
-  noOutbound?: boolean | undefined;
+  noOutbound?:
+    | boolean
+    | undefined;
+  /** Limits of calls of the API: each second, and open at once. 0: no limit. */
+  callRate?: number | undefined;
+  openCalls?: number | undefined;
+  openStreams?:
+    | number
+    | undefined;
+  /** The number of its images and volumes, and their sizes. See scheduler/state/quota.ts for what counts. */
+  images?: number | undefined;
+  imageBytes?: number | undefined;
+  volumes?: number | undefined;
+  volumeBytes?: number | undefined;
 }
 
 export interface ProjectRef {
@@ -1071,7 +1141,20 @@ export interface ProjectShare {
   ioWriteRate?: number | undefined;
   readIops?: number | undefined;
   writeIops?: number | undefined;
-  netRate?: number | undefined;
+  netRate?:
+    | number
+    | undefined;
+  /** Only in limits: calls of the API each second, and open at once. 0: no limit. */
+  callRate?: number | undefined;
+  openCalls?: number | undefined;
+  openStreams?:
+    | number
+    | undefined;
+  /** The number of its images and volumes, and their sizes. See scheduler/state/quota.ts for what counts. */
+  images?: number | undefined;
+  imageBytes?: number | undefined;
+  volumes?: number | undefined;
+  volumeBytes?: number | undefined;
 }
 
 export interface GetDefaultLimitsRequest {
@@ -2865,7 +2948,7 @@ export const RunRequest: MessageFns<RunRequest> = {
 };
 
 function createBasePlacementReport(): PlacementReport {
-  return { node: "", why: "", nodes: [], reasons: [], preemption: [] };
+  return { node: "", why: "", nodes: [], reasons: [], preemption: [], notice: undefined };
 }
 
 export const PlacementReport: MessageFns<PlacementReport> = {
@@ -2884,6 +2967,9 @@ export const PlacementReport: MessageFns<PlacementReport> = {
     }
     for (const v of message.preemption) {
       PreemptionStep.encode(v!, writer.uint32(42).fork()).join();
+    }
+    if (message.notice !== undefined) {
+      writer.uint32(8802).string(message.notice);
     }
     return writer;
   },
@@ -2941,6 +3027,14 @@ export const PlacementReport: MessageFns<PlacementReport> = {
             message.preemption.push(PreemptionStep.decode(reader, reader.uint32()));
             continue;
           }
+          case 1100: {
+            if (tag !== 8802) {
+              break;
+            }
+
+            message.notice = reader.string();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -2962,6 +3056,7 @@ export const PlacementReport: MessageFns<PlacementReport> = {
       preemption: globalThis.Array.isArray(object?.preemption)
         ? object.preemption.map((e: any) => PreemptionStep.fromJSON(e))
         : [],
+      notice: isSet(object.notice) ? globalThis.String(object.notice) : undefined,
     };
   },
 
@@ -2982,6 +3077,9 @@ export const PlacementReport: MessageFns<PlacementReport> = {
     if (message.preemption?.length) {
       obj.preemption = message.preemption.map((e) => PreemptionStep.toJSON(e));
     }
+    if (message.notice !== undefined) {
+      obj.notice = message.notice;
+    }
     return obj;
   },
 
@@ -2995,6 +3093,7 @@ export const PlacementReport: MessageFns<PlacementReport> = {
     message.nodes = object.nodes?.map((e) => WhyNode.fromPartial(e)) || [];
     message.reasons = object.reasons?.map((e) => ReasonCount.fromPartial(e)) || [];
     message.preemption = object.preemption?.map((e) => PreemptionStep.fromPartial(e)) || [];
+    message.notice = object.notice ?? undefined;
     return message;
   },
 };
@@ -3302,6 +3401,7 @@ function createBaseContainerInfo(): ContainerInfo {
     memoryKills: undefined,
     diskUsedBytes: undefined,
     addresses: undefined,
+    notice: undefined,
   };
 }
 
@@ -3384,6 +3484,9 @@ export const ContainerInfo: MessageFns<ContainerInfo> = {
     }
     if (message.addresses !== undefined) {
       Addresses.encode(message.addresses, writer.uint32(3202).fork()).join();
+    }
+    if (message.notice !== undefined) {
+      writer.uint32(8802).string(message.notice);
     }
     return writer;
   },
@@ -3609,6 +3712,14 @@ export const ContainerInfo: MessageFns<ContainerInfo> = {
             message.addresses = Addresses.decode(reader, reader.uint32());
             continue;
           }
+          case 1100: {
+            if (tag !== 8802) {
+              break;
+            }
+
+            message.notice = reader.string();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -3699,6 +3810,7 @@ export const ContainerInfo: MessageFns<ContainerInfo> = {
         ? globalThis.Number(object.disk_used_bytes)
         : undefined,
       addresses: isSet(object.addresses) ? Addresses.fromJSON(object.addresses) : undefined,
+      notice: isSet(object.notice) ? globalThis.String(object.notice) : undefined,
     };
   },
 
@@ -3782,6 +3894,9 @@ export const ContainerInfo: MessageFns<ContainerInfo> = {
     if (message.addresses !== undefined) {
       obj.addresses = Addresses.toJSON(message.addresses);
     }
+    if (message.notice !== undefined) {
+      obj.notice = message.notice;
+    }
     return obj;
   },
 
@@ -3824,6 +3939,7 @@ export const ContainerInfo: MessageFns<ContainerInfo> = {
     message.addresses = (object.addresses !== undefined && object.addresses !== null)
       ? Addresses.fromPartial(object.addresses)
       : undefined;
+    message.notice = object.notice ?? undefined;
     return message;
   },
 };
@@ -6799,6 +6915,7 @@ function createBaseNodeSummary(): NodeSummary {
     godwitVersion: "",
     cgroupMode: undefined,
     hostKey: undefined,
+    restoresOlderDumps: undefined,
   };
 }
 
@@ -6884,6 +7001,9 @@ export const NodeSummary: MessageFns<NodeSummary> = {
     }
     if (message.hostKey !== undefined) {
       writer.uint32(3362).string(message.hostKey);
+    }
+    if (message.restoresOlderDumps !== undefined) {
+      writer.uint32(12800).bool(message.restoresOlderDumps);
     }
     return writer;
   },
@@ -7123,6 +7243,14 @@ export const NodeSummary: MessageFns<NodeSummary> = {
             message.hostKey = reader.string();
             continue;
           }
+          case 1600: {
+            if (tag !== 12800) {
+              break;
+            }
+
+            message.restoresOlderDumps = reader.bool();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -7259,6 +7387,11 @@ export const NodeSummary: MessageFns<NodeSummary> = {
         : isSet(object.host_key)
         ? globalThis.String(object.host_key)
         : undefined,
+      restoresOlderDumps: isSet(object.restoresOlderDumps)
+        ? globalThis.Boolean(object.restoresOlderDumps)
+        : isSet(object.restores_older_dumps)
+        ? globalThis.Boolean(object.restores_older_dumps)
+        : undefined,
     };
   },
 
@@ -7357,6 +7490,9 @@ export const NodeSummary: MessageFns<NodeSummary> = {
     if (message.hostKey !== undefined) {
       obj.hostKey = message.hostKey;
     }
+    if (message.restoresOlderDumps !== undefined) {
+      obj.restoresOlderDumps = message.restoresOlderDumps;
+    }
     return obj;
   },
 
@@ -7410,6 +7546,7 @@ export const NodeSummary: MessageFns<NodeSummary> = {
     message.godwitVersion = object.godwitVersion ?? "";
     message.cgroupMode = object.cgroupMode ?? undefined;
     message.hostKey = object.hostKey ?? undefined;
+    message.restoresOlderDumps = object.restoresOlderDumps ?? undefined;
     return message;
   },
 };
@@ -9685,7 +9822,7 @@ export const DrainItem: MessageFns<DrainItem> = {
 };
 
 function createBaseEventsRequest(): EventsRequest {
-  return { follow: false, sinceMs: 0 };
+  return { follow: false, sinceMs: 0, filter: undefined, last: undefined, inBatches: undefined };
 }
 
 export const EventsRequest: MessageFns<EventsRequest> = {
@@ -9695,6 +9832,15 @@ export const EventsRequest: MessageFns<EventsRequest> = {
     }
     if (message.sinceMs !== 0) {
       writer.uint32(16).int64(message.sinceMs);
+    }
+    if (message.filter !== undefined) {
+      EventFilter.encode(message.filter, writer.uint32(9602).fork()).join();
+    }
+    if (message.last !== undefined) {
+      writer.uint32(9608).uint32(message.last);
+    }
+    if (message.inBatches !== undefined) {
+      writer.uint32(9616).bool(message.inBatches);
     }
     return writer;
   },
@@ -9728,6 +9874,30 @@ export const EventsRequest: MessageFns<EventsRequest> = {
             message.sinceMs = longToNumber(reader.int64());
             continue;
           }
+          case 1200: {
+            if (tag !== 9602) {
+              break;
+            }
+
+            message.filter = EventFilter.decode(reader, reader.uint32());
+            continue;
+          }
+          case 1201: {
+            if (tag !== 9608) {
+              break;
+            }
+
+            message.last = reader.uint32();
+            continue;
+          }
+          case 1202: {
+            if (tag !== 9616) {
+              break;
+            }
+
+            message.inBatches = reader.bool();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -9748,6 +9918,13 @@ export const EventsRequest: MessageFns<EventsRequest> = {
         : isSet(object.since_ms)
         ? globalThis.Number(object.since_ms)
         : 0,
+      filter: isSet(object.filter) ? EventFilter.fromJSON(object.filter) : undefined,
+      last: isSet(object.last) ? globalThis.Number(object.last) : undefined,
+      inBatches: isSet(object.inBatches)
+        ? globalThis.Boolean(object.inBatches)
+        : isSet(object.in_batches)
+        ? globalThis.Boolean(object.in_batches)
+        : undefined,
     };
   },
 
@@ -9759,6 +9936,15 @@ export const EventsRequest: MessageFns<EventsRequest> = {
     if (message.sinceMs !== 0) {
       obj.sinceMs = Math.round(message.sinceMs);
     }
+    if (message.filter !== undefined) {
+      obj.filter = EventFilter.toJSON(message.filter);
+    }
+    if (message.last !== undefined) {
+      obj.last = Math.round(message.last);
+    }
+    if (message.inBatches !== undefined) {
+      obj.inBatches = message.inBatches;
+    }
     return obj;
   },
 
@@ -9769,12 +9955,285 @@ export const EventsRequest: MessageFns<EventsRequest> = {
     const message = createBaseEventsRequest();
     message.follow = object.follow ?? false;
     message.sinceMs = object.sinceMs ?? 0;
+    message.filter = (object.filter !== undefined && object.filter !== null)
+      ? EventFilter.fromPartial(object.filter)
+      : undefined;
+    message.last = object.last ?? undefined;
+    message.inBatches = object.inBatches ?? undefined;
+    return message;
+  },
+};
+
+function createBaseEventFilter(): EventFilter {
+  return { project: "", kinds: [], subject: "" };
+}
+
+export const EventFilter: MessageFns<EventFilter> = {
+  encode(message: EventFilter, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.project !== "") {
+      writer.uint32(10).string(message.project);
+    }
+    for (const v of message.kinds) {
+      writer.uint32(18).string(v!);
+    }
+    if (message.subject !== "") {
+      writer.uint32(26).string(message.subject);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): EventFilter {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseEventFilter();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.project = reader.string();
+            continue;
+          }
+          case 2: {
+            if (tag !== 18) {
+              break;
+            }
+
+            message.kinds.push(reader.string());
+            continue;
+          }
+          case 3: {
+            if (tag !== 26) {
+              break;
+            }
+
+            message.subject = reader.string();
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  fromJSON(object: any): EventFilter {
+    return {
+      project: isSet(object.project) ? globalThis.String(object.project) : "",
+      kinds: globalThis.Array.isArray(object?.kinds) ? object.kinds.map((e: any) => globalThis.String(e)) : [],
+      subject: isSet(object.subject) ? globalThis.String(object.subject) : "",
+    };
+  },
+
+  toJSON(message: EventFilter): unknown {
+    const obj: any = {};
+    if (message.project !== "") {
+      obj.project = message.project;
+    }
+    if (message.kinds?.length) {
+      obj.kinds = message.kinds;
+    }
+    if (message.subject !== "") {
+      obj.subject = message.subject;
+    }
+    return obj;
+  },
+
+  create(base?: DeepPartial<EventFilter>): EventFilter {
+    return EventFilter.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<EventFilter>): EventFilter {
+    const message = createBaseEventFilter();
+    message.project = object.project ?? "";
+    message.kinds = object.kinds?.map((e) => e) || [];
+    message.subject = object.subject ?? "";
+    return message;
+  },
+};
+
+function createBaseEventBatch(): EventBatch {
+  return { events: [] };
+}
+
+export const EventBatch: MessageFns<EventBatch> = {
+  encode(message: EventBatch, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    for (const v of message.events) {
+      Event.encode(v!, writer.uint32(10).fork()).join();
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): EventBatch {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseEventBatch();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.events.push(Event.decode(reader, reader.uint32()));
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  fromJSON(object: any): EventBatch {
+    return { events: globalThis.Array.isArray(object?.events) ? object.events.map((e: any) => Event.fromJSON(e)) : [] };
+  },
+
+  toJSON(message: EventBatch): unknown {
+    const obj: any = {};
+    if (message.events?.length) {
+      obj.events = message.events.map((e) => Event.toJSON(e));
+    }
+    return obj;
+  },
+
+  create(base?: DeepPartial<EventBatch>): EventBatch {
+    return EventBatch.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<EventBatch>): EventBatch {
+    const message = createBaseEventBatch();
+    message.events = object.events?.map((e) => Event.fromPartial(e)) || [];
+    return message;
+  },
+};
+
+function createBaseEventGap(): EventGap {
+  return { fromMs: 0, events: undefined };
+}
+
+export const EventGap: MessageFns<EventGap> = {
+  encode(message: EventGap, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.fromMs !== 0) {
+      writer.uint32(8).int64(message.fromMs);
+    }
+    if (message.events !== undefined) {
+      writer.uint32(16).uint64(message.events);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): EventGap {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseEventGap();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 8) {
+              break;
+            }
+
+            message.fromMs = longToNumber(reader.int64());
+            continue;
+          }
+          case 2: {
+            if (tag !== 16) {
+              break;
+            }
+
+            message.events = longToNumber(reader.uint64());
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  fromJSON(object: any): EventGap {
+    return {
+      fromMs: isSet(object.fromMs)
+        ? globalThis.Number(object.fromMs)
+        : isSet(object.from_ms)
+        ? globalThis.Number(object.from_ms)
+        : 0,
+      events: isSet(object.events) ? globalThis.Number(object.events) : undefined,
+    };
+  },
+
+  toJSON(message: EventGap): unknown {
+    const obj: any = {};
+    if (message.fromMs !== 0) {
+      obj.fromMs = Math.round(message.fromMs);
+    }
+    if (message.events !== undefined) {
+      obj.events = Math.round(message.events);
+    }
+    return obj;
+  },
+
+  create(base?: DeepPartial<EventGap>): EventGap {
+    return EventGap.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<EventGap>): EventGap {
+    const message = createBaseEventGap();
+    message.fromMs = object.fromMs ?? 0;
+    message.events = object.events ?? undefined;
     return message;
   },
 };
 
 function createBaseEvent(): Event {
-  return { atMs: 0, sequence: 0, kind: "", subject: "", message: "", project: undefined, by: undefined };
+  return {
+    atMs: 0,
+    sequence: 0,
+    kind: "",
+    subject: "",
+    message: "",
+    project: undefined,
+    by: undefined,
+    index: undefined,
+    gap: undefined,
+    batch: undefined,
+  };
 }
 
 export const Event: MessageFns<Event> = {
@@ -9799,6 +10258,15 @@ export const Event: MessageFns<Event> = {
     }
     if (message.by !== undefined) {
       writer.uint32(3530).string(message.by);
+    }
+    if (message.index !== undefined) {
+      writer.uint32(9600).uint32(message.index);
+    }
+    if (message.gap !== undefined) {
+      EventGap.encode(message.gap, writer.uint32(9610).fork()).join();
+    }
+    if (message.batch !== undefined) {
+      EventBatch.encode(message.batch, writer.uint32(9618).fork()).join();
     }
     return writer;
   },
@@ -9872,6 +10340,30 @@ export const Event: MessageFns<Event> = {
             message.by = reader.string();
             continue;
           }
+          case 1200: {
+            if (tag !== 9600) {
+              break;
+            }
+
+            message.index = reader.uint32();
+            continue;
+          }
+          case 1201: {
+            if (tag !== 9610) {
+              break;
+            }
+
+            message.gap = EventGap.decode(reader, reader.uint32());
+            continue;
+          }
+          case 1202: {
+            if (tag !== 9618) {
+              break;
+            }
+
+            message.batch = EventBatch.decode(reader, reader.uint32());
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -9897,6 +10389,9 @@ export const Event: MessageFns<Event> = {
       message: isSet(object.message) ? globalThis.String(object.message) : "",
       project: isSet(object.project) ? globalThis.String(object.project) : undefined,
       by: isSet(object.by) ? globalThis.String(object.by) : undefined,
+      index: isSet(object.index) ? globalThis.Number(object.index) : undefined,
+      gap: isSet(object.gap) ? EventGap.fromJSON(object.gap) : undefined,
+      batch: isSet(object.batch) ? EventBatch.fromJSON(object.batch) : undefined,
     };
   },
 
@@ -9923,6 +10418,15 @@ export const Event: MessageFns<Event> = {
     if (message.by !== undefined) {
       obj.by = message.by;
     }
+    if (message.index !== undefined) {
+      obj.index = Math.round(message.index);
+    }
+    if (message.gap !== undefined) {
+      obj.gap = EventGap.toJSON(message.gap);
+    }
+    if (message.batch !== undefined) {
+      obj.batch = EventBatch.toJSON(message.batch);
+    }
     return obj;
   },
 
@@ -9938,6 +10442,11 @@ export const Event: MessageFns<Event> = {
     message.message = object.message ?? "";
     message.project = object.project ?? undefined;
     message.by = object.by ?? undefined;
+    message.index = object.index ?? undefined;
+    message.gap = (object.gap !== undefined && object.gap !== null) ? EventGap.fromPartial(object.gap) : undefined;
+    message.batch = (object.batch !== undefined && object.batch !== null)
+      ? EventBatch.fromPartial(object.batch)
+      : undefined;
     return message;
   },
 };
@@ -10758,6 +11267,7 @@ function createBaseServiceInfo(): ServiceInfo {
     disruptionsAllowed: 0,
     createdAtMs: 0,
     address: undefined,
+    overdue: undefined,
   };
 }
 
@@ -10804,6 +11314,9 @@ export const ServiceInfo: MessageFns<ServiceInfo> = {
     }
     if (message.address !== undefined) {
       writer.uint32(3202).string(message.address);
+    }
+    if (message.overdue !== undefined) {
+      writer.uint32(8800).bool(message.overdue);
     }
     return writer;
   },
@@ -10933,6 +11446,14 @@ export const ServiceInfo: MessageFns<ServiceInfo> = {
             message.address = reader.string();
             continue;
           }
+          case 1100: {
+            if (tag !== 8800) {
+              break;
+            }
+
+            message.overdue = reader.bool();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -10977,6 +11498,7 @@ export const ServiceInfo: MessageFns<ServiceInfo> = {
         ? globalThis.Number(object.created_at_ms)
         : 0,
       address: isSet(object.address) ? globalThis.String(object.address) : undefined,
+      overdue: isSet(object.overdue) ? globalThis.Boolean(object.overdue) : undefined,
     };
   },
 
@@ -11024,6 +11546,9 @@ export const ServiceInfo: MessageFns<ServiceInfo> = {
     if (message.address !== undefined) {
       obj.address = message.address;
     }
+    if (message.overdue !== undefined) {
+      obj.overdue = message.overdue;
+    }
     return obj;
   },
 
@@ -11048,6 +11573,7 @@ export const ServiceInfo: MessageFns<ServiceInfo> = {
     message.disruptionsAllowed = object.disruptionsAllowed ?? 0;
     message.createdAtMs = object.createdAtMs ?? 0;
     message.address = object.address ?? undefined;
+    message.overdue = object.overdue ?? undefined;
     return message;
   },
 };
@@ -12955,6 +13481,13 @@ function createBaseSetProjectRequest(): SetProjectRequest {
     writeIops: undefined,
     netRate: undefined,
     noOutbound: undefined,
+    callRate: undefined,
+    openCalls: undefined,
+    openStreams: undefined,
+    images: undefined,
+    imageBytes: undefined,
+    volumes: undefined,
+    volumeBytes: undefined,
   };
 }
 
@@ -12992,6 +13525,27 @@ export const SetProjectRequest: MessageFns<SetProjectRequest> = {
     }
     if (message.noOutbound !== undefined) {
       writer.uint32(3200).bool(message.noOutbound);
+    }
+    if (message.callRate !== undefined) {
+      writer.uint32(9600).uint32(message.callRate);
+    }
+    if (message.openCalls !== undefined) {
+      writer.uint32(9608).uint32(message.openCalls);
+    }
+    if (message.openStreams !== undefined) {
+      writer.uint32(9616).uint32(message.openStreams);
+    }
+    if (message.images !== undefined) {
+      writer.uint32(8800).uint32(message.images);
+    }
+    if (message.imageBytes !== undefined) {
+      writer.uint32(8808).uint64(message.imageBytes);
+    }
+    if (message.volumes !== undefined) {
+      writer.uint32(8816).uint32(message.volumes);
+    }
+    if (message.volumeBytes !== undefined) {
+      writer.uint32(8824).uint64(message.volumeBytes);
     }
     return writer;
   },
@@ -13097,6 +13651,62 @@ export const SetProjectRequest: MessageFns<SetProjectRequest> = {
             message.noOutbound = reader.bool();
             continue;
           }
+          case 1200: {
+            if (tag !== 9600) {
+              break;
+            }
+
+            message.callRate = reader.uint32();
+            continue;
+          }
+          case 1201: {
+            if (tag !== 9608) {
+              break;
+            }
+
+            message.openCalls = reader.uint32();
+            continue;
+          }
+          case 1202: {
+            if (tag !== 9616) {
+              break;
+            }
+
+            message.openStreams = reader.uint32();
+            continue;
+          }
+          case 1100: {
+            if (tag !== 8800) {
+              break;
+            }
+
+            message.images = reader.uint32();
+            continue;
+          }
+          case 1101: {
+            if (tag !== 8808) {
+              break;
+            }
+
+            message.imageBytes = longToNumber(reader.uint64());
+            continue;
+          }
+          case 1102: {
+            if (tag !== 8816) {
+              break;
+            }
+
+            message.volumes = reader.uint32();
+            continue;
+          }
+          case 1103: {
+            if (tag !== 8824) {
+              break;
+            }
+
+            message.volumeBytes = longToNumber(reader.uint64());
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -13158,6 +13768,33 @@ export const SetProjectRequest: MessageFns<SetProjectRequest> = {
         : isSet(object.no_outbound)
         ? globalThis.Boolean(object.no_outbound)
         : undefined,
+      callRate: isSet(object.callRate)
+        ? globalThis.Number(object.callRate)
+        : isSet(object.call_rate)
+        ? globalThis.Number(object.call_rate)
+        : undefined,
+      openCalls: isSet(object.openCalls)
+        ? globalThis.Number(object.openCalls)
+        : isSet(object.open_calls)
+        ? globalThis.Number(object.open_calls)
+        : undefined,
+      openStreams: isSet(object.openStreams)
+        ? globalThis.Number(object.openStreams)
+        : isSet(object.open_streams)
+        ? globalThis.Number(object.open_streams)
+        : undefined,
+      images: isSet(object.images) ? globalThis.Number(object.images) : undefined,
+      imageBytes: isSet(object.imageBytes)
+        ? globalThis.Number(object.imageBytes)
+        : isSet(object.image_bytes)
+        ? globalThis.Number(object.image_bytes)
+        : undefined,
+      volumes: isSet(object.volumes) ? globalThis.Number(object.volumes) : undefined,
+      volumeBytes: isSet(object.volumeBytes)
+        ? globalThis.Number(object.volumeBytes)
+        : isSet(object.volume_bytes)
+        ? globalThis.Number(object.volume_bytes)
+        : undefined,
     };
   },
 
@@ -13196,6 +13833,27 @@ export const SetProjectRequest: MessageFns<SetProjectRequest> = {
     if (message.noOutbound !== undefined) {
       obj.noOutbound = message.noOutbound;
     }
+    if (message.callRate !== undefined) {
+      obj.callRate = Math.round(message.callRate);
+    }
+    if (message.openCalls !== undefined) {
+      obj.openCalls = Math.round(message.openCalls);
+    }
+    if (message.openStreams !== undefined) {
+      obj.openStreams = Math.round(message.openStreams);
+    }
+    if (message.images !== undefined) {
+      obj.images = Math.round(message.images);
+    }
+    if (message.imageBytes !== undefined) {
+      obj.imageBytes = Math.round(message.imageBytes);
+    }
+    if (message.volumes !== undefined) {
+      obj.volumes = Math.round(message.volumes);
+    }
+    if (message.volumeBytes !== undefined) {
+      obj.volumeBytes = Math.round(message.volumeBytes);
+    }
     return obj;
   },
 
@@ -13215,6 +13873,13 @@ export const SetProjectRequest: MessageFns<SetProjectRequest> = {
     message.writeIops = object.writeIops ?? undefined;
     message.netRate = object.netRate ?? undefined;
     message.noOutbound = object.noOutbound ?? undefined;
+    message.callRate = object.callRate ?? undefined;
+    message.openCalls = object.openCalls ?? undefined;
+    message.openStreams = object.openStreams ?? undefined;
+    message.images = object.images ?? undefined;
+    message.imageBytes = object.imageBytes ?? undefined;
+    message.volumes = object.volumes ?? undefined;
+    message.volumeBytes = object.volumeBytes ?? undefined;
     return message;
   },
 };
@@ -13422,6 +14087,13 @@ function createBaseProjectShare(): ProjectShare {
     readIops: undefined,
     writeIops: undefined,
     netRate: undefined,
+    callRate: undefined,
+    openCalls: undefined,
+    openStreams: undefined,
+    images: undefined,
+    imageBytes: undefined,
+    volumes: undefined,
+    volumeBytes: undefined,
   };
 }
 
@@ -13453,6 +14125,27 @@ export const ProjectShare: MessageFns<ProjectShare> = {
     }
     if (message.netRate !== undefined) {
       writer.uint32(2752).uint64(message.netRate);
+    }
+    if (message.callRate !== undefined) {
+      writer.uint32(9600).uint32(message.callRate);
+    }
+    if (message.openCalls !== undefined) {
+      writer.uint32(9608).uint32(message.openCalls);
+    }
+    if (message.openStreams !== undefined) {
+      writer.uint32(9616).uint32(message.openStreams);
+    }
+    if (message.images !== undefined) {
+      writer.uint32(8800).uint32(message.images);
+    }
+    if (message.imageBytes !== undefined) {
+      writer.uint32(8808).uint64(message.imageBytes);
+    }
+    if (message.volumes !== undefined) {
+      writer.uint32(8816).uint32(message.volumes);
+    }
+    if (message.volumeBytes !== undefined) {
+      writer.uint32(8824).uint64(message.volumeBytes);
     }
     return writer;
   },
@@ -13542,6 +14235,62 @@ export const ProjectShare: MessageFns<ProjectShare> = {
             message.netRate = longToNumber(reader.uint64());
             continue;
           }
+          case 1200: {
+            if (tag !== 9600) {
+              break;
+            }
+
+            message.callRate = reader.uint32();
+            continue;
+          }
+          case 1201: {
+            if (tag !== 9608) {
+              break;
+            }
+
+            message.openCalls = reader.uint32();
+            continue;
+          }
+          case 1202: {
+            if (tag !== 9616) {
+              break;
+            }
+
+            message.openStreams = reader.uint32();
+            continue;
+          }
+          case 1100: {
+            if (tag !== 8800) {
+              break;
+            }
+
+            message.images = reader.uint32();
+            continue;
+          }
+          case 1101: {
+            if (tag !== 8808) {
+              break;
+            }
+
+            message.imageBytes = longToNumber(reader.uint64());
+            continue;
+          }
+          case 1102: {
+            if (tag !== 8816) {
+              break;
+            }
+
+            message.volumes = reader.uint32();
+            continue;
+          }
+          case 1103: {
+            if (tag !== 8824) {
+              break;
+            }
+
+            message.volumeBytes = longToNumber(reader.uint64());
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -13597,6 +14346,33 @@ export const ProjectShare: MessageFns<ProjectShare> = {
         : isSet(object.net_rate)
         ? globalThis.Number(object.net_rate)
         : undefined,
+      callRate: isSet(object.callRate)
+        ? globalThis.Number(object.callRate)
+        : isSet(object.call_rate)
+        ? globalThis.Number(object.call_rate)
+        : undefined,
+      openCalls: isSet(object.openCalls)
+        ? globalThis.Number(object.openCalls)
+        : isSet(object.open_calls)
+        ? globalThis.Number(object.open_calls)
+        : undefined,
+      openStreams: isSet(object.openStreams)
+        ? globalThis.Number(object.openStreams)
+        : isSet(object.open_streams)
+        ? globalThis.Number(object.open_streams)
+        : undefined,
+      images: isSet(object.images) ? globalThis.Number(object.images) : undefined,
+      imageBytes: isSet(object.imageBytes)
+        ? globalThis.Number(object.imageBytes)
+        : isSet(object.image_bytes)
+        ? globalThis.Number(object.image_bytes)
+        : undefined,
+      volumes: isSet(object.volumes) ? globalThis.Number(object.volumes) : undefined,
+      volumeBytes: isSet(object.volumeBytes)
+        ? globalThis.Number(object.volumeBytes)
+        : isSet(object.volume_bytes)
+        ? globalThis.Number(object.volume_bytes)
+        : undefined,
     };
   },
 
@@ -13629,6 +14405,27 @@ export const ProjectShare: MessageFns<ProjectShare> = {
     if (message.netRate !== undefined) {
       obj.netRate = Math.round(message.netRate);
     }
+    if (message.callRate !== undefined) {
+      obj.callRate = Math.round(message.callRate);
+    }
+    if (message.openCalls !== undefined) {
+      obj.openCalls = Math.round(message.openCalls);
+    }
+    if (message.openStreams !== undefined) {
+      obj.openStreams = Math.round(message.openStreams);
+    }
+    if (message.images !== undefined) {
+      obj.images = Math.round(message.images);
+    }
+    if (message.imageBytes !== undefined) {
+      obj.imageBytes = Math.round(message.imageBytes);
+    }
+    if (message.volumes !== undefined) {
+      obj.volumes = Math.round(message.volumes);
+    }
+    if (message.volumeBytes !== undefined) {
+      obj.volumeBytes = Math.round(message.volumeBytes);
+    }
     return obj;
   },
 
@@ -13646,6 +14443,13 @@ export const ProjectShare: MessageFns<ProjectShare> = {
     message.readIops = object.readIops ?? undefined;
     message.writeIops = object.writeIops ?? undefined;
     message.netRate = object.netRate ?? undefined;
+    message.callRate = object.callRate ?? undefined;
+    message.openCalls = object.openCalls ?? undefined;
+    message.openStreams = object.openStreams ?? undefined;
+    message.images = object.images ?? undefined;
+    message.imageBytes = object.imageBytes ?? undefined;
+    message.volumes = object.volumes ?? undefined;
+    message.volumeBytes = object.volumeBytes ?? undefined;
     return message;
   },
 };

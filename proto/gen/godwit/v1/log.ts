@@ -7,6 +7,7 @@
 /* eslint-disable */
 import { BinaryReader, BinaryWriter } from "@bufbuild/protobuf/wire";
 import {
+  AuditArchived,
   AuditTrail,
   Binding,
   BindingRemoved,
@@ -61,6 +62,7 @@ import {
   placementStrategyToJSON,
   placementStrategyToNumber,
   Platform,
+  PublishedPort,
 } from "./spec.ts";
 import {
   Volume,
@@ -555,11 +557,13 @@ export interface Command {
     | { $case: "callBegun"; value: CallBegun }
     | { $case: "callEnded"; value: CallEnded }
     | { $case: "hookAdvanced"; value: HookAdvanced }
+    | { $case: "auditArchived"; value: AuditArchived }
     | { $case: "secretSet"; value: SecretSet }
     | { $case: "secretRemoved"; value: SecretRemoved }
     | { $case: "verifyMovesSet"; value: VerifyMovesSet }
     | { $case: "directMovesSet"; value: DirectMovesSet }
     | { $case: "backupHealthNoted"; value: BackupHealthNoted }
+    | { $case: "portsSettled"; value: PortsSettled }
     | undefined;
   /**
    * Id of the client's request that this command belongs to. A second command with the same request changes
@@ -754,7 +758,25 @@ export interface NodeZoneSet {
   zone: string;
 }
 
-/** Replaces the project's limits. */
+/**
+ * Replaces the project's limits.
+ * Earlier versions let two projects publish the same port. It leads only to the one that had it first.
+ */
+export interface WithheldPort {
+  project: string;
+  /** The part of the project's port or range that it does not get. `container_port` is 0. */
+  port: PublishedPort | undefined;
+  owner: string;
+}
+
+export interface WithheldPorts {
+  list: WithheldPort[];
+}
+
+/** Brings State.withheld_ports up to date. */
+export interface PortsSettled {
+}
+
 export interface ProjectSet {
   project: Project | undefined;
 }
@@ -862,7 +884,11 @@ export interface KeptCopyRestored {
 export interface ContainerCreated {
   id: string;
   spec: ContainerSpec | undefined;
-  keptCopy?: string | undefined;
+  keptCopy?:
+    | string
+    | undefined;
+  /** Refuses ports that belong to another project. Earlier versions did not. */
+  checksPorts?: boolean | undefined;
 }
 
 /** restart_generation: a higher value than before means "stop and start again". */
@@ -1053,7 +1079,11 @@ export interface MigrationLost {
  */
 export interface ServicesApplied {
   services: ServiceApplied[];
-  volumes?: VolumeChanges | undefined;
+  volumes?:
+    | VolumeChanges
+    | undefined;
+  /** see ContainerCreated */
+  checksPorts?: boolean | undefined;
 }
 
 export interface VolumeChanges {
@@ -1113,6 +1143,8 @@ export interface ServiceScaled {
 export interface ServiceRolledBack {
   name: string;
   revision: number;
+  /** see ContainerCreated */
+  checksPorts?: boolean | undefined;
 }
 
 /**
@@ -1262,7 +1294,11 @@ export interface State {
     | boolean
     | undefined;
   /** Absent: the definitions were never stored or restored. */
-  definitions?: DefinitionsRecord | undefined;
+  definitions?:
+    | DefinitionsRecord
+    | undefined;
+  /** Absent: no two projects publish the same port. */
+  withheldPorts?: WithheldPorts | undefined;
 }
 
 export interface State_NodesEntry {
@@ -1413,7 +1449,20 @@ export interface Project {
   readIops?: number | undefined;
   writeIops?: number | undefined;
   netRate?: number | undefined;
-  noOutbound?: boolean | undefined;
+  noOutbound?:
+    | boolean
+    | undefined;
+  /** Limits of calls of the API: each second, and open at once. Absent: the default. 0: no limit. */
+  callRate?: number | undefined;
+  openCalls?: number | undefined;
+  openStreams?:
+    | number
+    | undefined;
+  /** The number of its images and volumes, and their sizes. See scheduler/state/quota.ts for what counts. */
+  images?: number | undefined;
+  imageBytes?: number | undefined;
+  volumes?: number | undefined;
+  volumeBytes?: number | undefined;
 }
 
 export interface Node {
@@ -1726,6 +1775,8 @@ export interface ContainerUpdated {
   before: ContainerSpec | undefined;
   after: ContainerSpec | undefined;
   restart: boolean;
+  /** see ContainerCreated */
+  checksPorts?: boolean | undefined;
 }
 
 function createBaseLogEntry(): LogEntry {
@@ -2137,6 +2188,9 @@ export const Command: MessageFns<Command> = {
       case "hookAdvanced":
         HookAdvanced.encode(message.command.value, writer.uint32(3554).fork()).join();
         break;
+      case "auditArchived":
+        AuditArchived.encode(message.command.value, writer.uint32(10402).fork()).join();
+        break;
       case "secretSet":
         SecretSet.encode(message.command.value, writer.uint32(3562).fork()).join();
         break;
@@ -2151,6 +2205,9 @@ export const Command: MessageFns<Command> = {
         break;
       case "backupHealthNoted":
         BackupHealthNoted.encode(message.command.value, writer.uint32(4002).fork()).join();
+        break;
+      case "portsSettled":
+        PortsSettled.encode(message.command.value, writer.uint32(8802).fork()).join();
         break;
     }
     if (message.requestId !== undefined) {
@@ -2913,6 +2970,14 @@ export const Command: MessageFns<Command> = {
             message.command = { $case: "hookAdvanced", value: HookAdvanced.decode(reader, reader.uint32()) };
             continue;
           }
+          case 1300: {
+            if (tag !== 10402) {
+              break;
+            }
+
+            message.command = { $case: "auditArchived", value: AuditArchived.decode(reader, reader.uint32()) };
+            continue;
+          }
           case 445: {
             if (tag !== 3562) {
               break;
@@ -2951,6 +3016,14 @@ export const Command: MessageFns<Command> = {
             }
 
             message.command = { $case: "backupHealthNoted", value: BackupHealthNoted.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 1100: {
+            if (tag !== 8802) {
+              break;
+            }
+
+            message.command = { $case: "portsSettled", value: PortsSettled.decode(reader, reader.uint32()) };
             continue;
           }
           case 100: {
@@ -3352,6 +3425,10 @@ export const Command: MessageFns<Command> = {
         ? { $case: "hookAdvanced", value: HookAdvanced.fromJSON(object.hookAdvanced) }
         : isSet(object.hook_advanced)
         ? { $case: "hookAdvanced", value: HookAdvanced.fromJSON(object.hook_advanced) }
+        : isSet(object.auditArchived)
+        ? { $case: "auditArchived", value: AuditArchived.fromJSON(object.auditArchived) }
+        : isSet(object.audit_archived)
+        ? { $case: "auditArchived", value: AuditArchived.fromJSON(object.audit_archived) }
         : isSet(object.secretSet)
         ? { $case: "secretSet", value: SecretSet.fromJSON(object.secretSet) }
         : isSet(object.secret_set)
@@ -3372,6 +3449,10 @@ export const Command: MessageFns<Command> = {
         ? { $case: "backupHealthNoted", value: BackupHealthNoted.fromJSON(object.backupHealthNoted) }
         : isSet(object.backup_health_noted)
         ? { $case: "backupHealthNoted", value: BackupHealthNoted.fromJSON(object.backup_health_noted) }
+        : isSet(object.portsSettled)
+        ? { $case: "portsSettled", value: PortsSettled.fromJSON(object.portsSettled) }
+        : isSet(object.ports_settled)
+        ? { $case: "portsSettled", value: PortsSettled.fromJSON(object.ports_settled) }
         : undefined,
       requestId: isSet(object.requestId)
         ? globalThis.String(object.requestId)
@@ -3558,6 +3639,8 @@ export const Command: MessageFns<Command> = {
       obj.callEnded = CallEnded.toJSON(message.command.value);
     } else if (message.command?.$case === "hookAdvanced") {
       obj.hookAdvanced = HookAdvanced.toJSON(message.command.value);
+    } else if (message.command?.$case === "auditArchived") {
+      obj.auditArchived = AuditArchived.toJSON(message.command.value);
     } else if (message.command?.$case === "secretSet") {
       obj.secretSet = SecretSet.toJSON(message.command.value);
     } else if (message.command?.$case === "secretRemoved") {
@@ -3568,6 +3651,8 @@ export const Command: MessageFns<Command> = {
       obj.directMovesSet = DirectMovesSet.toJSON(message.command.value);
     } else if (message.command?.$case === "backupHealthNoted") {
       obj.backupHealthNoted = BackupHealthNoted.toJSON(message.command.value);
+    } else if (message.command?.$case === "portsSettled") {
+      obj.portsSettled = PortsSettled.toJSON(message.command.value);
     }
     if (message.requestId !== undefined) {
       obj.requestId = message.requestId;
@@ -4148,6 +4233,12 @@ export const Command: MessageFns<Command> = {
         }
         break;
       }
+      case "auditArchived": {
+        if (object.command?.value !== undefined && object.command?.value !== null) {
+          message.command = { $case: "auditArchived", value: AuditArchived.fromPartial(object.command.value) };
+        }
+        break;
+      }
       case "secretSet": {
         if (object.command?.value !== undefined && object.command?.value !== null) {
           message.command = { $case: "secretSet", value: SecretSet.fromPartial(object.command.value) };
@@ -4175,6 +4266,12 @@ export const Command: MessageFns<Command> = {
       case "backupHealthNoted": {
         if (object.command?.value !== undefined && object.command?.value !== null) {
           message.command = { $case: "backupHealthNoted", value: BackupHealthNoted.fromPartial(object.command.value) };
+        }
+        break;
+      }
+      case "portsSettled": {
+        if (object.command?.value !== undefined && object.command?.value !== null) {
+          message.command = { $case: "portsSettled", value: PortsSettled.fromPartial(object.command.value) };
         }
         break;
       }
@@ -6472,6 +6569,230 @@ export const NodeZoneSet: MessageFns<NodeZoneSet> = {
   },
 };
 
+function createBaseWithheldPort(): WithheldPort {
+  return { project: "", port: undefined, owner: "" };
+}
+
+export const WithheldPort: MessageFns<WithheldPort> = {
+  encode(message: WithheldPort, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.project !== "") {
+      writer.uint32(10).string(message.project);
+    }
+    if (message.port !== undefined) {
+      PublishedPort.encode(message.port, writer.uint32(18).fork()).join();
+    }
+    if (message.owner !== "") {
+      writer.uint32(26).string(message.owner);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): WithheldPort {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseWithheldPort();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.project = reader.string();
+            continue;
+          }
+          case 2: {
+            if (tag !== 18) {
+              break;
+            }
+
+            message.port = PublishedPort.decode(reader, reader.uint32());
+            continue;
+          }
+          case 3: {
+            if (tag !== 26) {
+              break;
+            }
+
+            message.owner = reader.string();
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  fromJSON(object: any): WithheldPort {
+    return {
+      project: isSet(object.project) ? globalThis.String(object.project) : "",
+      port: isSet(object.port) ? PublishedPort.fromJSON(object.port) : undefined,
+      owner: isSet(object.owner) ? globalThis.String(object.owner) : "",
+    };
+  },
+
+  toJSON(message: WithheldPort): unknown {
+    const obj: any = {};
+    if (message.project !== "") {
+      obj.project = message.project;
+    }
+    if (message.port !== undefined) {
+      obj.port = PublishedPort.toJSON(message.port);
+    }
+    if (message.owner !== "") {
+      obj.owner = message.owner;
+    }
+    return obj;
+  },
+
+  create(base?: DeepPartial<WithheldPort>): WithheldPort {
+    return WithheldPort.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<WithheldPort>): WithheldPort {
+    const message = createBaseWithheldPort();
+    message.project = object.project ?? "";
+    message.port = (object.port !== undefined && object.port !== null)
+      ? PublishedPort.fromPartial(object.port)
+      : undefined;
+    message.owner = object.owner ?? "";
+    return message;
+  },
+};
+
+function createBaseWithheldPorts(): WithheldPorts {
+  return { list: [] };
+}
+
+export const WithheldPorts: MessageFns<WithheldPorts> = {
+  encode(message: WithheldPorts, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    for (const v of message.list) {
+      WithheldPort.encode(v!, writer.uint32(10).fork()).join();
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): WithheldPorts {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseWithheldPorts();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.list.push(WithheldPort.decode(reader, reader.uint32()));
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  fromJSON(object: any): WithheldPorts {
+    return {
+      list: globalThis.Array.isArray(object?.list) ? object.list.map((e: any) => WithheldPort.fromJSON(e)) : [],
+    };
+  },
+
+  toJSON(message: WithheldPorts): unknown {
+    const obj: any = {};
+    if (message.list?.length) {
+      obj.list = message.list.map((e) => WithheldPort.toJSON(e));
+    }
+    return obj;
+  },
+
+  create(base?: DeepPartial<WithheldPorts>): WithheldPorts {
+    return WithheldPorts.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<WithheldPorts>): WithheldPorts {
+    const message = createBaseWithheldPorts();
+    message.list = object.list?.map((e) => WithheldPort.fromPartial(e)) || [];
+    return message;
+  },
+};
+
+function createBasePortsSettled(): PortsSettled {
+  return {};
+}
+
+export const PortsSettled: MessageFns<PortsSettled> = {
+  encode(_: PortsSettled, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): PortsSettled {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBasePortsSettled();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  fromJSON(_: any): PortsSettled {
+    return {};
+  },
+
+  toJSON(_: PortsSettled): unknown {
+    const obj: any = {};
+    return obj;
+  },
+
+  create(base?: DeepPartial<PortsSettled>): PortsSettled {
+    return PortsSettled.fromPartial(base ?? {});
+  },
+  fromPartial(_: DeepPartial<PortsSettled>): PortsSettled {
+    const message = createBasePortsSettled();
+    return message;
+  },
+};
+
 function createBaseProjectSet(): ProjectSet {
   return { project: undefined };
 }
@@ -7886,7 +8207,7 @@ export const KeptCopyRestored: MessageFns<KeptCopyRestored> = {
 };
 
 function createBaseContainerCreated(): ContainerCreated {
-  return { id: "", spec: undefined, keptCopy: undefined };
+  return { id: "", spec: undefined, keptCopy: undefined, checksPorts: undefined };
 }
 
 export const ContainerCreated: MessageFns<ContainerCreated> = {
@@ -7899,6 +8220,9 @@ export const ContainerCreated: MessageFns<ContainerCreated> = {
     }
     if (message.keptCopy !== undefined) {
       writer.uint32(1842).string(message.keptCopy);
+    }
+    if (message.checksPorts !== undefined) {
+      writer.uint32(8800).bool(message.checksPorts);
     }
     return writer;
   },
@@ -7940,6 +8264,14 @@ export const ContainerCreated: MessageFns<ContainerCreated> = {
             message.keptCopy = reader.string();
             continue;
           }
+          case 1100: {
+            if (tag !== 8800) {
+              break;
+            }
+
+            message.checksPorts = reader.bool();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -7961,6 +8293,11 @@ export const ContainerCreated: MessageFns<ContainerCreated> = {
         : isSet(object.kept_copy)
         ? globalThis.String(object.kept_copy)
         : undefined,
+      checksPorts: isSet(object.checksPorts)
+        ? globalThis.Boolean(object.checksPorts)
+        : isSet(object.checks_ports)
+        ? globalThis.Boolean(object.checks_ports)
+        : undefined,
     };
   },
 
@@ -7975,6 +8312,9 @@ export const ContainerCreated: MessageFns<ContainerCreated> = {
     if (message.keptCopy !== undefined) {
       obj.keptCopy = message.keptCopy;
     }
+    if (message.checksPorts !== undefined) {
+      obj.checksPorts = message.checksPorts;
+    }
     return obj;
   },
 
@@ -7988,6 +8328,7 @@ export const ContainerCreated: MessageFns<ContainerCreated> = {
       ? ContainerSpec.fromPartial(object.spec)
       : undefined;
     message.keptCopy = object.keptCopy ?? undefined;
+    message.checksPorts = object.checksPorts ?? undefined;
     return message;
   },
 };
@@ -10255,7 +10596,7 @@ export const MigrationLost: MessageFns<MigrationLost> = {
 };
 
 function createBaseServicesApplied(): ServicesApplied {
-  return { services: [], volumes: undefined };
+  return { services: [], volumes: undefined, checksPorts: undefined };
 }
 
 export const ServicesApplied: MessageFns<ServicesApplied> = {
@@ -10265,6 +10606,9 @@ export const ServicesApplied: MessageFns<ServicesApplied> = {
     }
     if (message.volumes !== undefined) {
       VolumeChanges.encode(message.volumes, writer.uint32(4162).fork()).join();
+    }
+    if (message.checksPorts !== undefined) {
+      writer.uint32(8800).bool(message.checksPorts);
     }
     return writer;
   },
@@ -10298,6 +10642,14 @@ export const ServicesApplied: MessageFns<ServicesApplied> = {
             message.volumes = VolumeChanges.decode(reader, reader.uint32());
             continue;
           }
+          case 1100: {
+            if (tag !== 8800) {
+              break;
+            }
+
+            message.checksPorts = reader.bool();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -10316,6 +10668,11 @@ export const ServicesApplied: MessageFns<ServicesApplied> = {
         ? object.services.map((e: any) => ServiceApplied.fromJSON(e))
         : [],
       volumes: isSet(object.volumes) ? VolumeChanges.fromJSON(object.volumes) : undefined,
+      checksPorts: isSet(object.checksPorts)
+        ? globalThis.Boolean(object.checksPorts)
+        : isSet(object.checks_ports)
+        ? globalThis.Boolean(object.checks_ports)
+        : undefined,
     };
   },
 
@@ -10326,6 +10683,9 @@ export const ServicesApplied: MessageFns<ServicesApplied> = {
     }
     if (message.volumes !== undefined) {
       obj.volumes = VolumeChanges.toJSON(message.volumes);
+    }
+    if (message.checksPorts !== undefined) {
+      obj.checksPorts = message.checksPorts;
     }
     return obj;
   },
@@ -10339,6 +10699,7 @@ export const ServicesApplied: MessageFns<ServicesApplied> = {
     message.volumes = (object.volumes !== undefined && object.volumes !== null)
       ? VolumeChanges.fromPartial(object.volumes)
       : undefined;
+    message.checksPorts = object.checksPorts ?? undefined;
     return message;
   },
 };
@@ -11047,7 +11408,7 @@ export const ServiceScaled: MessageFns<ServiceScaled> = {
 };
 
 function createBaseServiceRolledBack(): ServiceRolledBack {
-  return { name: "", revision: 0 };
+  return { name: "", revision: 0, checksPorts: undefined };
 }
 
 export const ServiceRolledBack: MessageFns<ServiceRolledBack> = {
@@ -11057,6 +11418,9 @@ export const ServiceRolledBack: MessageFns<ServiceRolledBack> = {
     }
     if (message.revision !== 0) {
       writer.uint32(16).uint32(message.revision);
+    }
+    if (message.checksPorts !== undefined) {
+      writer.uint32(8800).bool(message.checksPorts);
     }
     return writer;
   },
@@ -11090,6 +11454,14 @@ export const ServiceRolledBack: MessageFns<ServiceRolledBack> = {
             message.revision = reader.uint32();
             continue;
           }
+          case 1100: {
+            if (tag !== 8800) {
+              break;
+            }
+
+            message.checksPorts = reader.bool();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -11106,6 +11478,11 @@ export const ServiceRolledBack: MessageFns<ServiceRolledBack> = {
     return {
       name: isSet(object.name) ? globalThis.String(object.name) : "",
       revision: isSet(object.revision) ? globalThis.Number(object.revision) : 0,
+      checksPorts: isSet(object.checksPorts)
+        ? globalThis.Boolean(object.checksPorts)
+        : isSet(object.checks_ports)
+        ? globalThis.Boolean(object.checks_ports)
+        : undefined,
     };
   },
 
@@ -11117,6 +11494,9 @@ export const ServiceRolledBack: MessageFns<ServiceRolledBack> = {
     if (message.revision !== 0) {
       obj.revision = Math.round(message.revision);
     }
+    if (message.checksPorts !== undefined) {
+      obj.checksPorts = message.checksPorts;
+    }
     return obj;
   },
 
@@ -11127,6 +11507,7 @@ export const ServiceRolledBack: MessageFns<ServiceRolledBack> = {
     const message = createBaseServiceRolledBack();
     message.name = object.name ?? "";
     message.revision = object.revision ?? 0;
+    message.checksPorts = object.checksPorts ?? undefined;
     return message;
   },
 };
@@ -11991,6 +12372,7 @@ function createBaseState(): State {
     backupHealth: undefined,
     keepsImages: undefined,
     definitions: undefined,
+    withheldPorts: undefined,
   };
 }
 
@@ -12113,6 +12495,9 @@ export const State: MessageFns<State> = {
     }
     if (message.definitions !== undefined) {
       DefinitionsRecord.encode(message.definitions, writer.uint32(4642).fork()).join();
+    }
+    if (message.withheldPorts !== undefined) {
+      WithheldPorts.encode(message.withheldPorts, writer.uint32(8802).fork()).join();
     }
     return writer;
   },
@@ -12492,6 +12877,14 @@ export const State: MessageFns<State> = {
             message.definitions = DefinitionsRecord.decode(reader, reader.uint32());
             continue;
           }
+          case 1100: {
+            if (tag !== 8802) {
+              break;
+            }
+
+            message.withheldPorts = WithheldPorts.decode(reader, reader.uint32());
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -12851,6 +13244,11 @@ export const State: MessageFns<State> = {
         ? globalThis.Boolean(object.keeps_images)
         : undefined,
       definitions: isSet(object.definitions) ? DefinitionsRecord.fromJSON(object.definitions) : undefined,
+      withheldPorts: isSet(object.withheldPorts)
+        ? WithheldPorts.fromJSON(object.withheldPorts)
+        : isSet(object.withheld_ports)
+        ? WithheldPorts.fromJSON(object.withheld_ports)
+        : undefined,
     };
   },
 
@@ -13066,6 +13464,9 @@ export const State: MessageFns<State> = {
     if (message.definitions !== undefined) {
       obj.definitions = DefinitionsRecord.toJSON(message.definitions);
     }
+    if (message.withheldPorts !== undefined) {
+      obj.withheldPorts = WithheldPorts.toJSON(message.withheldPorts);
+    }
     return obj;
   },
 
@@ -13253,6 +13654,9 @@ export const State: MessageFns<State> = {
     message.keepsImages = object.keepsImages ?? undefined;
     message.definitions = (object.definitions !== undefined && object.definitions !== null)
       ? DefinitionsRecord.fromPartial(object.definitions)
+      : undefined;
+    message.withheldPorts = (object.withheldPorts !== undefined && object.withheldPorts !== null)
+      ? WithheldPorts.fromPartial(object.withheldPorts)
       : undefined;
     return message;
   },
@@ -15278,6 +15682,13 @@ function createBaseProject(): Project {
     writeIops: undefined,
     netRate: undefined,
     noOutbound: undefined,
+    callRate: undefined,
+    openCalls: undefined,
+    openStreams: undefined,
+    images: undefined,
+    imageBytes: undefined,
+    volumes: undefined,
+    volumeBytes: undefined,
   };
 }
 
@@ -15315,6 +15726,27 @@ export const Project: MessageFns<Project> = {
     }
     if (message.noOutbound !== undefined) {
       writer.uint32(3200).bool(message.noOutbound);
+    }
+    if (message.callRate !== undefined) {
+      writer.uint32(9600).uint32(message.callRate);
+    }
+    if (message.openCalls !== undefined) {
+      writer.uint32(9608).uint32(message.openCalls);
+    }
+    if (message.openStreams !== undefined) {
+      writer.uint32(9616).uint32(message.openStreams);
+    }
+    if (message.images !== undefined) {
+      writer.uint32(8800).uint32(message.images);
+    }
+    if (message.imageBytes !== undefined) {
+      writer.uint32(8808).uint64(message.imageBytes);
+    }
+    if (message.volumes !== undefined) {
+      writer.uint32(8816).uint32(message.volumes);
+    }
+    if (message.volumeBytes !== undefined) {
+      writer.uint32(8824).uint64(message.volumeBytes);
     }
     return writer;
   },
@@ -15420,6 +15852,62 @@ export const Project: MessageFns<Project> = {
             message.noOutbound = reader.bool();
             continue;
           }
+          case 1200: {
+            if (tag !== 9600) {
+              break;
+            }
+
+            message.callRate = reader.uint32();
+            continue;
+          }
+          case 1201: {
+            if (tag !== 9608) {
+              break;
+            }
+
+            message.openCalls = reader.uint32();
+            continue;
+          }
+          case 1202: {
+            if (tag !== 9616) {
+              break;
+            }
+
+            message.openStreams = reader.uint32();
+            continue;
+          }
+          case 1100: {
+            if (tag !== 8800) {
+              break;
+            }
+
+            message.images = reader.uint32();
+            continue;
+          }
+          case 1101: {
+            if (tag !== 8808) {
+              break;
+            }
+
+            message.imageBytes = longToNumber(reader.uint64());
+            continue;
+          }
+          case 1102: {
+            if (tag !== 8816) {
+              break;
+            }
+
+            message.volumes = reader.uint32();
+            continue;
+          }
+          case 1103: {
+            if (tag !== 8824) {
+              break;
+            }
+
+            message.volumeBytes = longToNumber(reader.uint64());
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -15481,6 +15969,33 @@ export const Project: MessageFns<Project> = {
         : isSet(object.no_outbound)
         ? globalThis.Boolean(object.no_outbound)
         : undefined,
+      callRate: isSet(object.callRate)
+        ? globalThis.Number(object.callRate)
+        : isSet(object.call_rate)
+        ? globalThis.Number(object.call_rate)
+        : undefined,
+      openCalls: isSet(object.openCalls)
+        ? globalThis.Number(object.openCalls)
+        : isSet(object.open_calls)
+        ? globalThis.Number(object.open_calls)
+        : undefined,
+      openStreams: isSet(object.openStreams)
+        ? globalThis.Number(object.openStreams)
+        : isSet(object.open_streams)
+        ? globalThis.Number(object.open_streams)
+        : undefined,
+      images: isSet(object.images) ? globalThis.Number(object.images) : undefined,
+      imageBytes: isSet(object.imageBytes)
+        ? globalThis.Number(object.imageBytes)
+        : isSet(object.image_bytes)
+        ? globalThis.Number(object.image_bytes)
+        : undefined,
+      volumes: isSet(object.volumes) ? globalThis.Number(object.volumes) : undefined,
+      volumeBytes: isSet(object.volumeBytes)
+        ? globalThis.Number(object.volumeBytes)
+        : isSet(object.volume_bytes)
+        ? globalThis.Number(object.volume_bytes)
+        : undefined,
     };
   },
 
@@ -15519,6 +16034,27 @@ export const Project: MessageFns<Project> = {
     if (message.noOutbound !== undefined) {
       obj.noOutbound = message.noOutbound;
     }
+    if (message.callRate !== undefined) {
+      obj.callRate = Math.round(message.callRate);
+    }
+    if (message.openCalls !== undefined) {
+      obj.openCalls = Math.round(message.openCalls);
+    }
+    if (message.openStreams !== undefined) {
+      obj.openStreams = Math.round(message.openStreams);
+    }
+    if (message.images !== undefined) {
+      obj.images = Math.round(message.images);
+    }
+    if (message.imageBytes !== undefined) {
+      obj.imageBytes = Math.round(message.imageBytes);
+    }
+    if (message.volumes !== undefined) {
+      obj.volumes = Math.round(message.volumes);
+    }
+    if (message.volumeBytes !== undefined) {
+      obj.volumeBytes = Math.round(message.volumeBytes);
+    }
     return obj;
   },
 
@@ -15538,6 +16074,13 @@ export const Project: MessageFns<Project> = {
     message.writeIops = object.writeIops ?? undefined;
     message.netRate = object.netRate ?? undefined;
     message.noOutbound = object.noOutbound ?? undefined;
+    message.callRate = object.callRate ?? undefined;
+    message.openCalls = object.openCalls ?? undefined;
+    message.openStreams = object.openStreams ?? undefined;
+    message.images = object.images ?? undefined;
+    message.imageBytes = object.imageBytes ?? undefined;
+    message.volumes = object.volumes ?? undefined;
+    message.volumeBytes = object.volumeBytes ?? undefined;
     return message;
   },
 };
@@ -19444,7 +19987,7 @@ export const Migration: MessageFns<Migration> = {
 };
 
 function createBaseContainerUpdated(): ContainerUpdated {
-  return { id: "", before: undefined, after: undefined, restart: false };
+  return { id: "", before: undefined, after: undefined, restart: false, checksPorts: undefined };
 }
 
 export const ContainerUpdated: MessageFns<ContainerUpdated> = {
@@ -19460,6 +20003,9 @@ export const ContainerUpdated: MessageFns<ContainerUpdated> = {
     }
     if (message.restart !== false) {
       writer.uint32(32).bool(message.restart);
+    }
+    if (message.checksPorts !== undefined) {
+      writer.uint32(8800).bool(message.checksPorts);
     }
     return writer;
   },
@@ -19509,6 +20055,14 @@ export const ContainerUpdated: MessageFns<ContainerUpdated> = {
             message.restart = reader.bool();
             continue;
           }
+          case 1100: {
+            if (tag !== 8800) {
+              break;
+            }
+
+            message.checksPorts = reader.bool();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -19527,6 +20081,11 @@ export const ContainerUpdated: MessageFns<ContainerUpdated> = {
       before: isSet(object.before) ? ContainerSpec.fromJSON(object.before) : undefined,
       after: isSet(object.after) ? ContainerSpec.fromJSON(object.after) : undefined,
       restart: isSet(object.restart) ? globalThis.Boolean(object.restart) : false,
+      checksPorts: isSet(object.checksPorts)
+        ? globalThis.Boolean(object.checksPorts)
+        : isSet(object.checks_ports)
+        ? globalThis.Boolean(object.checks_ports)
+        : undefined,
     };
   },
 
@@ -19544,6 +20103,9 @@ export const ContainerUpdated: MessageFns<ContainerUpdated> = {
     if (message.restart !== false) {
       obj.restart = message.restart;
     }
+    if (message.checksPorts !== undefined) {
+      obj.checksPorts = message.checksPorts;
+    }
     return obj;
   },
 
@@ -19560,6 +20122,7 @@ export const ContainerUpdated: MessageFns<ContainerUpdated> = {
       ? ContainerSpec.fromPartial(object.after)
       : undefined;
     message.restart = object.restart ?? false;
+    message.checksPorts = object.checksPorts ?? undefined;
     return message;
   },
 };
