@@ -16,6 +16,8 @@ const containerItem = (cluster: Cluster, id: string): Listing["item"] => {
   const container = cluster.state.containers[id];
   if (container?.spec === undefined) return undefined;
   const { address, createdAtMs, desired, removing, service, spec } = container;
+  // Nobody can reach a replica that waits for a node, and one project's thousands of them would keep all hosts busy.
+  if (service !== "" && container.allocation === undefined) return undefined;
   const withheld = cluster.state.withheldPorts?.list ?? [];
   const granted = spec.ports.flatMap((port) => grantedParts(withheld, projectOf(container), port));
   const value = {

@@ -12,7 +12,7 @@ import {
 import { BRIDGE, HAIRPIN_OUT, WIREGUARD } from "../names.ts";
 import { QUESTIONS_PER_SECOND } from "../resolver/rations.ts";
 import { type Forward, forwardRules, portsOf, servingOf } from "./ports.ts";
-import { type Chain, oneOf, setOf, spread, type Table } from "./table.ts";
+import { type Chain, chosenBy, oneOf, setOf, type Table } from "./table.ts";
 import type { HostView } from "./view.ts";
 import { PORTS } from "../../../../proto/contract/ports.ts";
 
@@ -139,8 +139,10 @@ function toHosts({ directory }: HostView): string[] {
 /** The host's own connections to a service use DNAT, because it has no container namespace that would steer them. */
 function serviceChains({ directory }: HostView): (readonly [name: string, Chain, address: string])[] {
   return [...directory.services.values().filter(({ address }) => address !== "")].map(({ address, name }) => {
-    const actions = servingOf(directory.replicas.get(name) ?? []).map((one) => `dnat to ${one.address}`);
-    return [`service_${name}`, { rules: spread(TCP_OR_UDP, "ip saddr . th sport", actions) }, address];
+    const serving = servingOf(directory.replicas.get(name) ?? []).map((one) => one.address);
+    const rules =
+      serving.length === 0 ? [] : [`${TCP_OR_UDP} dnat to ${chosenBy("ip saddr . th sport", serving)}`];
+    return [`service_${name}`, { rules }, address];
   });
 }
 

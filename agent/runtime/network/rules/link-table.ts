@@ -28,7 +28,7 @@ import {
   SENDER_PREFIX,
 } from "./frames.ts";
 import { portsOf, servingOf } from "./ports.ts";
-import { type Chain, type NamedSet, oneOf, setOf, spread, type Table } from "./table.ts";
+import { type Chain, chosenBy, type NamedSet, oneOf, setOf, type Table } from "./table.ts";
 import type { HostView } from "./view.ts";
 
 export const LINK_TABLE = "godwit-links";
@@ -131,13 +131,14 @@ function receiving(directory: Directory, container: ListedContainer): string[] {
 /** A replica is chosen only for the first packet of a connection. Later packets are already addressed to it. */
 function serviceChain(replicas: readonly ListedContainer[]): Chain {
   const macs = replicas.filter(({ networking }) => networking).map(({ address }) => macOfAddress(address));
-  const actions = servingOf(replicas).map(({ address }) => `ether daddr set ${macOfAddress(address)} accept`);
+  const serving = servingOf(replicas).map(({ address }) => macOfAddress(address));
+  if (macs.length === 0) return { rules: [] };
   return {
     rules: [
-      ...(macs.length === 0 ? [] : [`ether daddr ${oneOf(macs.sort())} accept`]),
-      ...spread("meta l4proto tcp", "ip saddr . tcp sport", actions),
+      `ether daddr ${oneOf(macs.sort())} accept`,
+      `meta l4proto tcp ether daddr set ${chosenBy("ip saddr . tcp sport", serving)} accept`,
       // All fragments of a datagram must reach the same replica, and only the first has ports.
-      ...spread("meta protocol ip", "ip saddr", actions),
+      `meta protocol ip ether daddr set ${chosenBy("ip saddr", serving)} accept`,
     ],
   };
 }

@@ -39,6 +39,15 @@ export const spread = (match: string, key: string, actions: readonly string[]): 
       : `${match} jhash ${key} mod ${actions.length} seed 1 == ${at} ${action}`,
   );
 
+/**
+ * Returns an expression for one of the values, which is the one whose action `spread` would take. It needs a single
+ * rule however many values there are. There must be at least one.
+ */
+export const chosenBy = (key: string, values: readonly string[]): string =>
+  values.length === 1
+    ? (values[0] ?? "")
+    : `jhash ${key} mod ${values.length} seed 1 map ${oneOf(values.map((value, at) => `${at} : ${value}`))}`;
+
 const NONE: ReadonlySet<string> = new Set();
 const kindOf = ({ declaration }: NamedSet): string => (declaration.includes(" : ") ? "map" : "set");
 const isSame = (a: Chain, b: Chain | undefined): boolean =>
