@@ -4,7 +4,9 @@ import { harmless } from "../../shared/text/harmless.ts";
 
 export { harmless, harmlessJson } from "../../shared/text/harmless.ts";
 
-export const oneLine = (text: string): string => harmless(text).replace(/[\n\t]+/g, " ");
+/** Most text is printable ASCII, and a list may have 100,000 lines, so that is checked first. */
+export const oneLine = (text: string): string =>
+  /[^ -~]/.test(text) ? harmless(text).replace(/[\n\t]+/g, " ") : text;
 
 /** Prints a result on standard output. */
 export function say(text: string): void {

@@ -209,7 +209,10 @@ export class PageStore implements Disposable {
     // A round that ends in the freeze continues the lists that were begun, while CRIU is still dumping.
     const isSmall = knownBytes < FILL_LATER_FROM_BYTES;
     for (const [space, { known }] of this.#image.spaces)
-      if (isSmall || (isFrozen ? this.#listed.has(space) : pagesOf(known) * PAGE_BYTES < FILL_LATER_FROM_BYTES))
+      if (
+        isSmall ||
+        (isFrozen ? this.#listed.has(space) : pagesOf(known) * PAGE_BYTES < FILL_LATER_FROM_BYTES)
+      )
         this.#listRounds(space);
   }
 

@@ -3,6 +3,7 @@
 import { open } from "node:fs/promises";
 import { hostname } from "node:os";
 
+import { BulkReader } from "../../../proto/bulk-reader.ts";
 import { isWantedRecord, joinedGaps } from "../../../proto/contract/audit-trail.ts";
 import {
   type AuditGap,
@@ -50,7 +51,9 @@ async function* entriesOf(api: ApiClient, wish: AuditRequest, signal: AbortSigna
   let held: Entry[] = [];
   for await (const message of followStream(() => api.stub.audit({ ...request }), signal)) {
     const { endsAt, gaps, records } =
-      message.page === undefined ? pageOfRecord(message, request) : AuditPage.decode(message.page);
+      message.page === undefined
+        ? pageOfRecord(message, request)
+        : AuditPage.decode(new BulkReader(message.page));
     if (endsAt !== undefined)
       remark(
         `godwit: the trail ends with record ${endsAt}; if the cluster was restored, it uses later numbers again`,

@@ -1,8 +1,9 @@
 /** `events`: prints what happened in the cluster. */
 
 import type { ClientReadableStream } from "@grpc/grpc-js";
+import { BulkReader } from "../../../proto/bulk-reader.ts";
 import { passes } from "../../../proto/contract/event-filter.ts";
-import type { Event, EventFilter } from "../../../proto/gen/godwit/v1/api.ts";
+import { Event, type EventFilter, GodwitService } from "../../../proto/gen/godwit/v1/api.ts";
 import type { ApiClient } from "../../client/api-client.ts";
 import { followStream } from "../follow.ts";
 import { jsonText, type OutputFormat } from "../output.ts";
@@ -19,6 +20,8 @@ export interface EventsOptions {
   readonly filter: EventFilter;
 }
 
+const decodeBatch = (bytes: Buffer): Event => Event.decode(new BulkReader(bytes));
+
 /** Yields each event once, also when another scheduler has to continue the stream. */
 async function* batchesOf(
   api: ApiClient,
@@ -31,7 +34,9 @@ async function* batchesOf(
   let again = 0;
   const open = (): ClientReadableStream<Event> => {
     again = last.shown;
-    return api.stub.events({ follow, sinceMs: last.atMs, filter, inBatches: true });
+    const { path, requestSerialize } = GodwitService.events;
+    const request = { follow, sinceMs: last.atMs, filter, inBatches: true };
+    return api.stub.makeServerStreamRequest(path, requestSerialize, decodeBatch, request);
   };
   const isNew = ({ atMs, gap, sequence }: Event): boolean => {
     if (sequence < last.sequence) return false;
