@@ -38,8 +38,6 @@ export class AddressSpace implements Disposable {
   readonly #isForked: boolean;
   /** Where the process will probably access its memory first. */
   #likely: readonly AddressRange[];
-  /** Whether the last page that was prefetched had a mapping. */
-  #isMapped = false;
   #waiting = new Set<number>();
   /** Address at which filling continues. */
   #cursor = 0;
@@ -193,10 +191,10 @@ export class AddressSpace implements Disposable {
     const range = this.#pending.next(likely.start, BLOCK_PAGES, this.dump.present);
     if (range !== undefined && range.start >= likely.start && range.start < likely.end) {
       // CRIU hands over a process long before it has moved its mappings into place. One page is enough to find that out.
-      const end = this.#isMapped ? Math.min(range.end, likely.end) : range.start + PAGE_BYTES;
-      const { outcome } = this.#place({ ...range, end });
-      this.#isMapped = outcome !== "nowhere";
-      return outcome;
+      const first = this.#place({ ...range, end: range.start + PAGE_BYTES });
+      const end = Math.min(range.end, likely.end);
+      if (first.outcome !== "done" || first.end === end) return first.outcome;
+      return this.#place({ start: first.end, end, page: range.page + 1 }).outcome;
     }
     this.#likely = others;
     return "done";

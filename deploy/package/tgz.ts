@@ -20,7 +20,8 @@ export function buildTgz(root: string, version: string, file: string): void {
   // Only an installation from git needs to bundle the dependencies; see prepare.sh.
   const { bundleDependencies: _, devDependencies: __, scripts: ___, ...manifest } = read("package.json");
   write("package.json", { ...manifest, version });
-  // With this file, npm installs the versions that were tested and that the bill of materials lists.
+  // This file names the versions that were tested and that the bill of materials lists. npm 11 ignores it when it
+  // installs the .tgz from a path, and takes the newest versions that package.json allows.
   const lock = read("package-lock.json");
   const packages = Object.entries(lock["packages"] as Record<string, Json>)
     .filter(([, one]) => one["dev"] !== true)
