@@ -256,7 +256,7 @@ describe("commands that change something refuse an incomplete name", () => {
     "access rm": BY_KEY,
     logout: BY_KEY,
     "context use": BY_KEY,
-    "context unset": "takes no name",
+    "context unset": NAMES_NOTHING,
     "context add": BY_KEY,
     "context rm": BY_KEY,
     "secret rm": BY_KEY,
