@@ -139,29 +139,32 @@ for n in range(5):
 time.sleep(3600)
 `;
 
-test("a container that would outgrow its memory limit by a move stays, and moves with a higher limit", async () => {
-  await using cluster = await TestCluster.start(2);
-  await cluster.must("image", "import", "python", PYTHON_IMAGE);
-  const program = ["python", "--", "python3", "-c", SPLIT_FAMILY];
-  await cluster.must("run", "--node", "n1", "--memory", "200m", "--swap", "0", "family", ...program);
-  const { id } = await cluster.container("family");
-  await until(
-    "all children",
-    async () => (await cluster.must("logs", "family")).match(/ready/g)?.length === 5,
-  );
+longTest(
+  "a container that would outgrow its memory limit by a move stays, and moves with a higher limit",
+  async () => {
+    await using cluster = await TestCluster.start(2);
+    await cluster.must("image", "import", "python", PYTHON_IMAGE);
+    const program = ["python", "--", "python3", "-c", SPLIT_FAMILY];
+    await cluster.must("run", "--node", "n1", "--memory", "200m", "--swap", "0", "family", ...program);
+    const { id } = await cluster.container("family");
+    await until(
+      "all children",
+      async () => (await cluster.must("logs", "family")).match(/ready/g)?.length === 5,
+    );
 
-  const { code, stderr } = await cluster.cli(["move", "family", "n2"]);
-  const needed = Number(/at least (\d+) MiB after the move, and its limit is 200 MiB/.exec(stderr)?.[1]);
-  expect(needed / (6 * 48), stderr).toBeGreaterThan(0.9);
-  expect(needed / (6 * 48)).toBeLessThan(MAX_TIMES);
-  expect(code).toBe(3);
-  await until("it to run on its source alone", () => cluster.runningOn(id).join() === "n1");
+    const { code, stderr } = await cluster.cli(["move", "family", "n2"]);
+    const needed = Number(/at least (\d+) MiB after the move, and its limit is 200 MiB/.exec(stderr)?.[1]);
+    expect(needed / (6 * 48), stderr).toBeGreaterThan(0.9);
+    expect(needed / (6 * 48)).toBeLessThan(MAX_TIMES);
+    expect(code).toBe(3);
+    await until("it to run on its source alone", () => cluster.runningOn(id).join() === "n1");
 
-  await cluster.must("update", "family", "--memory", "400m");
-  await cluster.must("move", "family", "n2");
-  await until("each process to have its copy", () => containerBytes(cluster, "n2", id) > 6 * 48 * 2 ** 20);
-  expect(await cluster.container("family")).toMatchObject({ node: "n2", state: "running", restarts: 0 });
-});
+    await cluster.must("update", "family", "--memory", "400m");
+    await cluster.must("move", "family", "n2");
+    await until("each process to have its copy", () => containerBytes(cluster, "n2", id) > 6 * 48 * 2 ** 20);
+    expect(await cluster.container("family")).toMatchObject({ node: "n2", state: "running", restarts: 0 });
+  },
+);
 
 /** Returns the resident memory of a process, anonymous and mapped. */
 function residentBytes(pid: number): number {

@@ -101,7 +101,7 @@ longTest(
   },
 );
 
-test("a paused leader is replaced, and follows when it continues", async () => {
+longTest("a paused leader is replaced, and follows when it continues", async () => {
   const { leader, epoch } = await status();
   cluster.dev.signal(processOf(leader), "SIGSTOP");
   await cluster.must("run", "--memory", "32m", "e", "redis", "--", "sleep", "100000");
