@@ -3,6 +3,7 @@
 import { type AuditGap, AuditRecord } from "../../../proto/gen/godwit/v1/access.ts";
 import { jsonText } from "../output.ts";
 import { oneLine } from "../say.ts";
+import { isoTime } from "./iso-time.ts";
 
 export type AuditFormat = "table" | "json" | "csv" | "syslog";
 
@@ -10,24 +11,12 @@ export type AuditFormat = "table" | "json" | "csv" | "syslog";
 const FACILITY = 13;
 const [WARNING, NOTICE] = [4, 5];
 
-const HOUR_MS = 3_600_000;
-let hour = { ms: NaN, text: "" };
-
-/** Does the same as `toISOString`, which would take a third of the time of a long list. */
-function time(ms: number): string {
-  const rest = ms % HOUR_MS;
-  if (ms - rest !== hour.ms) hour = { ms: ms - rest, text: new Date(ms).toISOString().slice(0, -10) };
-  // The leading 1 keeps the zeros, and is cut off.
-  const digits = String(1e7 + Math.floor(rest / 60_000) * 1e5 + (rest % 60_000));
-  return `${hour.text}${digits.slice(1, 3)}:${digits.slice(3, 5)}.${digits.slice(5)}Z`;
-}
-
 function rowOf(record: AuditRecord) {
   const { about, atMs, call, endedAtMs, error, from, hash, id, number, previousHash, result, who } = record;
   return {
     number,
-    at: time(atMs),
-    endedAt: time(endedAtMs),
+    at: isoTime(atMs),
+    endedAt: isoTime(endedAtMs),
     who,
     from,
     call,
@@ -57,7 +46,7 @@ export const CSV_HEADER = Object.keys(rowOf(AuditRecord.create())).join();
 export function auditLine(format: AuditFormat, record: AuditRecord, host: string): string {
   const { about, atMs, call, error, from, result, who } = record;
   if (format === "table") {
-    const columns = `${time(atMs)}  ${who.padEnd(20)}  ${from.padEnd(15)}  ${(result || "open").padEnd(9)}  ${call.padEnd(16)}`;
+    const columns = `${isoTime(atMs)}  ${who.padEnd(20)}  ${from.padEnd(15)}  ${(result || "open").padEnd(9)}  ${call.padEnd(16)}`;
     return oneLine(`${columns}  ${about}${error && `  (${error})`}`).trimEnd();
   }
   const row = rowOf(record);

@@ -2,6 +2,7 @@
 
 import type { ClusterStatus, Event } from "../../../proto/gen/godwit/v1/api.ts";
 import { summedUp } from "./warnings.ts";
+import { isoTime } from "./iso-time.ts";
 
 export function statusDocument(status: ClusterStatus): Record<string, unknown> {
   return {
@@ -79,15 +80,8 @@ const serverFields = ({ servers }: ClusterStatus): (readonly [string, string])[]
         return ["Server", `${name} ${state}`] as const;
       });
 
-let lastTime = { atMs: Number.NaN, text: "" };
-/** Many events in a row have the same time, and formatting it costs more than the rest of their line. */
-function timeText(atMs: number): string {
-  if (atMs !== lastTime.atMs) lastTime = { atMs, text: new Date(atMs).toISOString() };
-  return lastTime.text;
-}
-
 export const eventRow = (event: Event): Record<string, unknown> => ({
-  at: timeText(event.atMs),
+  at: isoTime(event.atMs),
   sequence: event.sequence,
   kind: event.kind,
   subject: event.subject,
@@ -98,11 +92,11 @@ export const eventRow = (event: Event): Record<string, unknown> => ({
     event.gap === undefined
       ? null
       : {
-          from: event.gap.fromMs === 0 ? null : timeText(event.gap.fromMs),
+          from: event.gap.fromMs === 0 ? null : isoTime(event.gap.fromMs),
           events: event.gap.events ?? null,
         },
 });
 
 /** Formats an event in columns of fixed width, so that events printed one by one line up. */
 export const eventLine = (event: Event): string =>
-  `${timeText(event.atMs)}  ${event.kind.padEnd(22)}  ${event.subject.padEnd(16)}  ${[event.message, event.by && `(by ${event.by})`].filter(Boolean).join(" ")}`.trimEnd();
+  `${isoTime(event.atMs)}  ${event.kind.padEnd(22)}  ${event.subject.padEnd(16)}  ${[event.message, event.by && `(by ${event.by})`].filter(Boolean).join(" ")}`.trimEnd();
