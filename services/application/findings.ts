@@ -1,0 +1,43 @@
+/** Turns the problems of a YAML file into findings, and findings into lines for people. Pure. */
+
+import type { Source } from "../cli/manifest/source.ts";
+import type { Finding, Place } from "./model.ts";
+
+/** No more findings than this are shown. */
+const SHOWN = 100;
+/** No more characters than this are shown of a line. */
+const MAX_WIDTH = 160;
+
+export const placeText = ({ file, line }: Place): string => `${file}:${line}`;
+
+export function findingsOf({ name, problems, text }: Source): Finding[] {
+  const lines = problems.length === 0 ? [] : text.split("\n");
+  return problems.map(({ column, line, message }) => ({
+    place: { file: name, line },
+    column,
+    message,
+    excerpt: (lines[line - 1] ?? "").slice(0, MAX_WIDTH),
+  }));
+}
+
+/** Sorts by line within each file, and keeps the files in the order in which they first appear. */
+export const inOrder = (findings: readonly Finding[]): Finding[] =>
+  [...Map.groupBy(findings, ({ place }) => place.file).values()].flatMap((ofFile) =>
+    ofFile.sort((a, b) => a.place.line - b.place.line || (a.column ?? 0) - (b.column ?? 0)),
+  );
+
+function linesOf({ column, excerpt, message, place }: Finding): string[] {
+  const head = `${placeText(place)}${column === undefined ? "" : `:${column}`}: ${message}`;
+  if (column === undefined || excerpt === undefined || column > MAX_WIDTH) return [head];
+  return [
+    head,
+    `${String(place.line).padStart(5)} | ${excerpt.replaceAll("\t", " ")}`,
+    `${" ".repeat(5)} | ${" ".repeat(column - 1)}^`,
+  ];
+}
+
+/** Returns each finding as "web.yaml:7:3: …", followed by the line of the file and a mark under the column. */
+export function describeFindings(findings: readonly Finding[]): string[] {
+  const shown = inOrder(findings).slice(0, SHOWN).flatMap(linesOf);
+  return findings.length > SHOWN ? [...shown, `and ${findings.length - SHOWN} more`] : shown;
+}
