@@ -24,6 +24,13 @@ export const featureOfVolume = (volume: HasFileSystem): string =>
 
 export const isVolume = ({ folder }: Pick<VolumeMount, "folder">): boolean => folder === "";
 
+/** Whether the mount is of a volume that no other container may mount. In a service, each replica has its own. */
+export const isOwnVolume = (mount: Pick<VolumeMount, "folder" | "shared">): boolean =>
+  isVolume(mount) && !mount.shared;
+
+export const hasSharedVolume = (spec: Pick<ContainerSpec, "volumes"> | undefined): boolean =>
+  spec?.volumes.some(({ shared }) => shared) === true;
+
 /** A volume at "/" holds the container's writable layer. */
 export const isRootVolume = (mount: Pick<VolumeMount, "folder" | "path">): boolean =>
   isVolume(mount) && mount.path === "/";
@@ -76,5 +83,7 @@ interface User {
 }
 
 /** Returns the name of the volume that a container's mount stands for. */
-export const volumeNameOf = ({ service, spec }: User, { name }: Pick<VolumeMount, "name">): string =>
-  service === "" ? name : derivedName(spec?.name ?? "", name);
+export const volumeNameOf = (
+  { service, spec }: User,
+  { name, shared }: Pick<VolumeMount, "name" | "shared">,
+): string => (service === "" || shared ? name : derivedName(spec?.name ?? "", name));

@@ -1,6 +1,6 @@
 /** Checks the specification of a service. */
 
-import { isVolume } from "../../proto/contract/volumes.ts";
+import { isOwnVolume } from "../../proto/contract/volumes.ts";
 import { OnFailure, ServiceSpec, UpdateOrder, type UpdatePolicy } from "../../proto/gen/godwit/v1/service.ts";
 import { ContainerSpec } from "../../proto/gen/godwit/v1/spec.ts";
 import { budgetOf } from "./service-policy.ts";
@@ -28,8 +28,8 @@ const checkUpdate = (update: UpdatePolicy): void => {
 };
 
 const checkVolumes = (name: string, { volumes }: ContainerSpec, update: UpdatePolicy | undefined): void => {
-  for (const mount of volumes) {
-    if (isVolume(mount) && mount.sizeBytes === 0)
+  for (const mount of volumes.filter(({ shared }) => !shared)) {
+    if (isOwnVolume(mount) && mount.sizeBytes === 0)
       throw invalid(
         `each replica of ${name} gets a volume of its own, so ${mount.name} needs a size: add ":size=10g"`,
       );
@@ -37,7 +37,7 @@ const checkVolumes = (name: string, { volumes }: ContainerSpec, update: UpdatePo
       throw invalid(
         `each replica of ${name} gets a volume of its own, so ${mount.name} cannot name a project`,
       );
-    if (isVolume(mount) && update?.order === UpdateOrder.START_FIRST)
+    if (isOwnVolume(mount) && update?.order === UpdateOrder.START_FIRST)
       throw invalid(`a new replica of ${name} takes over the volume of an old one, so it cannot start first`);
   }
 };

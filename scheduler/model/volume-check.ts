@@ -45,6 +45,8 @@ const checkMount = (mount: VolumeMount): void => {
   if (path !== "/") checkMountPoint(path, name, "/data");
   else if (!isVolume(mount))
     throw invalid(`cannot mount the storage ${name} at /: only a volume can hold a container's own files`);
+  if (mount.shared && !isVolume(mount))
+    throw invalid(`a folder of the storage ${name} cannot be "shared": only a volume can`);
   const hasSettings = sizeBytes + copies > 0 || fileSystem !== undefined;
   if (!hasSettings && (isVolume(mount) || folder === "/" || isPlainPath(folder))) return;
   if (isVolume(mount)) return checkVolumeSettings({ sizeBytes, copies: copies || 1, fileSystem });
@@ -60,6 +62,7 @@ const checkRootVolume = ({ limits, sandbox, volumes }: ContainerSpec): void => {
   if (root === undefined) return;
   if (second !== undefined) throw invalid(`cannot mount both ${root.name} and ${second.name} at /`);
   const holds = `the volume ${root.name} at / holds what the container writes`;
+  if (root.shared) throw invalid(`${holds}, so it cannot be shared`);
   if (root.readOnly) throw invalid(`${holds}: leave out ":ro"`);
   if (sandbox?.readOnly === true) throw invalid(`${holds}: leave out --read-only`);
   if (limits?.diskBytes) throw invalid(`${holds}, and its size is the limit: leave out --disk`);

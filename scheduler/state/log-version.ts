@@ -83,7 +83,7 @@ export const checkKnownToAll = (
   if (isOfV0_2) checkUpgraded(logVersion, SINCE.v0_2);
   const isOfV0_3 =
     hasRootVolume({ volumes }) ||
-    volumes.some(({ fileSystem }) => fileSystem !== undefined) ||
+    volumes.some(({ fileSystem, shared }) => fileSystem !== undefined || shared !== undefined) ||
     rest.verifyMoves !== undefined;
   if (isOfV0_3) checkUpgraded(logVersion, SINCE.v0_3);
   const unknown = logVersion < SINCE.v0_2 ? constraints.find(needsOperatorLabel) : undefined;

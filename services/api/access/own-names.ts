@@ -38,7 +38,7 @@ export const ownImageName = (given: string, project: string | undefined): string
 
 /**
  * Replaces the names by which a specification refers to other things. An update leaves those alone that it had before.
- * @param isTemplate the volumes of a service's template have no names of their own
+ * @param isTemplate only the shared volumes of a service's template have names of their own
  */
 export function withFullNames(
   names: Names,
@@ -66,7 +66,9 @@ export function withFullNames(
         ? `${project}/${spec.image}`
         : spec.image,
     volumes: spec.volumes.map((one) =>
-      isVolume(one) && !isTemplate ? { ...one, name: fullName(names, "volume", one.name, project) } : one,
+      isVolume(one) && (!isTemplate || one.shared)
+        ? { ...one, name: fullName(names, "volume", one.name, project) }
+        : one,
     ),
     networking: spec.networking && {
       ...spec.networking,

@@ -753,7 +753,10 @@ export interface Allowance {
 
 /** Mounts a volume, or a folder of storage that hosts provide. */
 export interface VolumeMount {
-  /** Name of the volume or the storage. Each replica of a service has a volume of its own, "<container>-<name>". */
+  /**
+   * Name of the volume or the storage. Unless `shared` is set, each replica of a service has a volume of its own,
+   * "<container>-<name>".
+   */
   name: string;
   path: string;
   readOnly: boolean;
@@ -765,6 +768,8 @@ export interface VolumeMount {
     | undefined;
   /** Absolute path of the folder within the storage. Empty: `name` is a volume. */
   folder: string;
+  /** Other containers may mount the volume too, if all of them say this. They run on one node, and move together. */
+  shared?: boolean | undefined;
 }
 
 /** Gives the container a secret of its project as /run/secrets/NAME, or a configuration file as /run/configs/NAME. */
@@ -3115,7 +3120,16 @@ export const Allowance: MessageFns<Allowance> = {
 };
 
 function createBaseVolumeMount(): VolumeMount {
-  return { name: "", path: "", readOnly: false, sizeBytes: 0, copies: 0, fileSystem: undefined, folder: "" };
+  return {
+    name: "",
+    path: "",
+    readOnly: false,
+    sizeBytes: 0,
+    copies: 0,
+    fileSystem: undefined,
+    folder: "",
+    shared: undefined,
+  };
 }
 
 export const VolumeMount: MessageFns<VolumeMount> = {
@@ -3140,6 +3154,9 @@ export const VolumeMount: MessageFns<VolumeMount> = {
     }
     if (message.folder !== "") {
       writer.uint32(50).string(message.folder);
+    }
+    if (message.shared !== undefined) {
+      writer.uint32(64).bool(message.shared);
     }
     return writer;
   },
@@ -3213,6 +3230,14 @@ export const VolumeMount: MessageFns<VolumeMount> = {
             message.folder = reader.string();
             continue;
           }
+          case 8: {
+            if (tag !== 64) {
+              break;
+            }
+
+            message.shared = reader.bool();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -3246,6 +3271,7 @@ export const VolumeMount: MessageFns<VolumeMount> = {
         ? globalThis.String(object.file_system)
         : undefined,
       folder: isSet(object.folder) ? globalThis.String(object.folder) : "",
+      shared: isSet(object.shared) ? globalThis.Boolean(object.shared) : undefined,
     };
   },
 
@@ -3272,6 +3298,9 @@ export const VolumeMount: MessageFns<VolumeMount> = {
     if (message.folder !== "") {
       obj.folder = message.folder;
     }
+    if (message.shared !== undefined) {
+      obj.shared = message.shared;
+    }
     return obj;
   },
 
@@ -3287,6 +3316,7 @@ export const VolumeMount: MessageFns<VolumeMount> = {
     message.copies = object.copies ?? 0;
     message.fileSystem = object.fileSystem ?? undefined;
     message.folder = object.folder ?? "";
+    message.shared = object.shared ?? undefined;
     return message;
   },
 };
