@@ -4,8 +4,9 @@ import { Option, type Command } from "commander";
 import { GodwitError } from "../../shared/error.ts";
 import { MigrationMode } from "../../proto/gen/godwit/v1/spec.ts";
 import { addAssignment } from "./assignment.ts";
+import { logOptions } from "./log-flags.ts";
 import type { OutputFormat } from "./output.ts";
-import { parseCount, parseDurationMs, parseRate } from "./quantity.ts";
+import { parseDurationMs, parseRate } from "./quantity.ts";
 import { containerOptions, specFromFlags } from "./settings/container.ts";
 import type { GivenFlags } from "./settings/field.ts";
 import { flagsInOrder } from "./settings/order.ts";
@@ -127,24 +128,15 @@ export function addContainerVerbs(program: Command): void {
       const { copy } = await import("./verb/cp.ts");
       await copy(source, destination, self.optsWithGlobals());
     });
-  program
+  const logs = program
     .command("logs")
     .description("print the output of a container, including that from before a move")
     .argument("<name>")
-    .option("-f, --follow", "keep printing new output", false)
-    .option(
-      "--tail <lines>",
-      "print only this many of the last lines",
-      (text: string) => parseCount(text, "number of lines"),
-      -1,
-    )
-    .option("--timestamps", "print the time of each line", false)
-    .option("--raw", "on a terminal, pass on all escape sequences, and not only colours", false)
-    .addOption(apiOption())
     .action(async (name: string, _: unknown, self: Command) => {
       const { logs } = await import("./verb/stream.ts");
       await logs(name, self.optsWithGlobals());
     });
+  for (const option of [...logOptions(), apiOption()]) logs.addOption(option);
   for (const [action, text] of [
     ["stop", "stop containers (stop signal, then SIGKILL) without removing them"],
     ["start", "start stopped containers"],

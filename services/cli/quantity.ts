@@ -108,11 +108,14 @@ export function parseCount(text: string, what: string, least = 0): number {
   return count;
 }
 
-/** Parses an RFC 3339 time, or a duration before `nowMs`. Returns milliseconds since 1970. */
+/** Parses an RFC 3339 time, seconds since 1970, or a duration before `nowMs`. Returns milliseconds since 1970. */
 export function parseSinceMs(text: string, nowMs: number): number {
   if (/^[0-9]{4}-[0-9]{2}-[0-9]{2}/.test(text)) {
     const ms = Date.parse(text);
     if (!Number.isNaN(ms)) return ms;
+  } else if (/^[0-9]{9,10}(\.[0-9]+)?$/.test(text)) {
+    // A shorter number is more likely a duration without its unit.
+    return Math.round(Number(text) * 1_000);
   } else if (/^[0-9.]+\s*[smhd]/i.test(text.trim())) {
     return nowMs - parseDurationMs(text);
   }

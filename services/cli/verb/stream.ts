@@ -5,57 +5,72 @@ import type { ClientReadableStream } from "@grpc/grpc-js";
 import type { LogsResponse } from "../../../proto/gen/godwit/v1/api.ts";
 import type { ApiClient } from "../../client/api-client.ts";
 import { followStream } from "../follow.ts";
+import type { LogFlags } from "../log-flags.ts";
+import { periodFilter } from "../log-period.ts";
 import { connectApi, waitInterruptibly } from "../session.ts";
 import { terminalFilter } from "../terminal-log.ts";
 import { memoryKillsText } from "../shape/container.ts";
 import { oneLine, remark } from "../say.ts";
 
-export interface LogsOptions {
+export interface LogsOptions extends LogFlags {
   readonly api?: string;
-  readonly follow: boolean;
-  /** Number of last lines to show; a negative number means all. */
-  readonly tail: number;
-  readonly timestamps: boolean;
-  readonly raw: boolean;
+}
+
+/** A piece of a container's output. It may end within a line. */
+export interface LogOutput {
+  readonly stream: "stdout" | "stderr";
+  readonly bytes: Buffer;
 }
 
 export async function logs(nameOrId: string, options: LogsOptions): Promise<void> {
   using api = await connectApi(options.api);
   await api.findLeader();
-  const { follow, tail, timestamps } = options;
   const filterFor = ({ isTTY }: NodeJS.WriteStream) =>
     isTTY && !options.raw ? terminalFilter() : (piece: Buffer) => piece;
   const filters = { stdout: filterFor(process.stdout), stderr: filterFor(process.stderr) };
   // Remarks are easiest to notice after the log. A followed log has no end, so they come first there.
-  if (follow) await remarkKills(api, nameOrId);
+  if (options.follow) await remarkKills(api, nameOrId);
   await waitInterruptibly(
     () => "",
     async (signal) => {
-      // Offset from which another scheduler continues, and the bytes after it that were already shown.
-      let fromOffset: number | undefined;
-      const shown = { stdout: 0, stderr: 0 };
-      let again = { stdout: 0, stderr: 0 };
-      const open = (): ClientReadableStream<LogsResponse> => {
-        again = { ...shown };
-        return api.stub.logs({
-          ...{ nameOrId, follow, tail, timestamps },
-          ...(fromOffset === undefined ? {} : { fromOffset }),
-        });
-      };
-      for await (const message of followStream(open, signal)) {
-        for (const name of ["stdout", "stderr"] as const) {
-          const fresh = message[name].subarray(again[name]);
-          again[name] -= message[name].length - fresh.length;
-          shown[name] += fresh.length;
-          if (fresh.length > 0) await write(process[name], filters[name](fresh));
-        }
-        if (message.nextOffset === undefined) continue;
-        fromOffset = message.nextOffset;
-        Object.assign(shown, again);
-      }
+      for await (const { bytes, stream } of readLog(api, nameOrId, options, signal))
+        await write(process[stream], filters[stream](bytes));
     },
   );
-  if (!follow) await remarkKills(api, nameOrId);
+  if (!options.follow) await remarkKills(api, nameOrId);
+}
+
+/** Yields each byte of a container's log once, also when another scheduler has to continue the stream. */
+export async function* readLog(
+  api: ApiClient,
+  nameOrId: string,
+  flags: Omit<LogFlags, "raw">,
+  signal: AbortSignal,
+): AsyncGenerator<LogOutput> {
+  const { follow, since, tail, until } = flags;
+  // The period is applied here, so that it also holds with schedulers and agents of earlier versions.
+  const hasPeriod = since !== undefined || until !== undefined;
+  const filters = hasPeriod ? { stdout: periodFilter(flags), stderr: periodFilter(flags) } : undefined;
+  // Offset from which another scheduler continues, and the bytes after it that were already shown.
+  let fromOffset: number | undefined;
+  const shown = { stdout: 0, stderr: 0 };
+  let again = { stdout: 0, stderr: 0 };
+  const open = (): ClientReadableStream<LogsResponse> => {
+    again = { ...shown };
+    return api.stub.logs({ nameOrId, follow, tail, timestamps: flags.timestamps || hasPeriod, fromOffset });
+  };
+  for await (const message of followStream(open, signal)) {
+    for (const stream of ["stdout", "stderr"] as const) {
+      const fresh = message[stream].subarray(again[stream]);
+      again[stream] -= message[stream].length - fresh.length;
+      shown[stream] += fresh.length;
+      const bytes = filters?.[stream](fresh) ?? fresh;
+      if (bytes.length > 0) yield { stream, bytes };
+    }
+    if (message.nextOffset === undefined) continue;
+    fromOffset = message.nextOffset;
+    Object.assign(shown, again);
+  }
 }
 
 /** Says on standard error if the kernel has killed processes of the container, which cannot log that themselves. */
