@@ -78,6 +78,7 @@ test("a service stays in the zone of its first container, unless its template na
               replicas: 2,
               template: { ...template, ...rest },
               spread: [],
+              after: [],
               update: undefined,
               disruption: undefined,
             },

@@ -6,6 +6,7 @@
 
 /* eslint-disable */
 import { BinaryReader, BinaryWriter } from "@bufbuild/protobuf/wire";
+import { Dependency } from "./job.ts";
 import { ContainerSpec } from "./spec.ts";
 
 export const protobufPackage = "godwit.v1";
@@ -133,7 +134,11 @@ export interface ServiceSpec {
   template: ContainerSpec | undefined;
   spread: SpreadRule[];
   update: UpdatePolicy | undefined;
-  disruption: DisruptionBudget | undefined;
+  disruption:
+    | DisruptionBudget
+    | undefined;
+  /** No container of a new revision starts before these hold. */
+  after: Dependency[];
 }
 
 export interface SpreadRule {
@@ -167,7 +172,15 @@ export interface DisruptionBudget {
 }
 
 function createBaseServiceSpec(): ServiceSpec {
-  return { name: "", replicas: 0, template: undefined, spread: [], update: undefined, disruption: undefined };
+  return {
+    name: "",
+    replicas: 0,
+    template: undefined,
+    spread: [],
+    update: undefined,
+    disruption: undefined,
+    after: [],
+  };
 }
 
 export const ServiceSpec: MessageFns<ServiceSpec> = {
@@ -189,6 +202,9 @@ export const ServiceSpec: MessageFns<ServiceSpec> = {
     }
     if (message.disruption !== undefined) {
       DisruptionBudget.encode(message.disruption, writer.uint32(50).fork()).join();
+    }
+    for (const v of message.after) {
+      Dependency.encode(v!, writer.uint32(14402).fork()).join();
     }
     return writer;
   },
@@ -254,6 +270,14 @@ export const ServiceSpec: MessageFns<ServiceSpec> = {
             message.disruption = DisruptionBudget.decode(reader, reader.uint32());
             continue;
           }
+          case 1800: {
+            if (tag !== 14402) {
+              break;
+            }
+
+            message.after.push(Dependency.decode(reader, reader.uint32()));
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -274,6 +298,7 @@ export const ServiceSpec: MessageFns<ServiceSpec> = {
       spread: globalThis.Array.isArray(object?.spread) ? object.spread.map((e: any) => SpreadRule.fromJSON(e)) : [],
       update: isSet(object.update) ? UpdatePolicy.fromJSON(object.update) : undefined,
       disruption: isSet(object.disruption) ? DisruptionBudget.fromJSON(object.disruption) : undefined,
+      after: globalThis.Array.isArray(object?.after) ? object.after.map((e: any) => Dependency.fromJSON(e)) : [],
     };
   },
 
@@ -297,6 +322,9 @@ export const ServiceSpec: MessageFns<ServiceSpec> = {
     if (message.disruption !== undefined) {
       obj.disruption = DisruptionBudget.toJSON(message.disruption);
     }
+    if (message.after?.length) {
+      obj.after = message.after.map((e) => Dependency.toJSON(e));
+    }
     return obj;
   },
 
@@ -317,6 +345,7 @@ export const ServiceSpec: MessageFns<ServiceSpec> = {
     message.disruption = (object.disruption !== undefined && object.disruption !== null)
       ? DisruptionBudget.fromPartial(object.disruption)
       : undefined;
+    message.after = object.after?.map((e) => Dependency.fromPartial(e)) || [];
     return message;
   },
 };
