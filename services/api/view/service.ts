@@ -81,6 +81,8 @@ export function serviceInfo(
       atMs,
       image: template?.image ?? "",
       imageDigest: template?.imageDigest ?? "",
+      secrets: (template?.secrets ?? []).map((mount) => ({ ...mount })),
+      changes: [],
     })),
     disruptionsAllowed,
     createdAtMs: service.createdAtMs,

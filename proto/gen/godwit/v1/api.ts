@@ -110,7 +110,7 @@ import {
   SecretRef,
   SetSecretRequest,
 } from "./secret.ts";
-import { ServiceSpec } from "./service.ts";
+import { FailureOutput, RevisionFailure, ServiceSpec } from "./service.ts";
 import {
   BalanceAdvice,
   BalanceForecast,
@@ -134,6 +134,7 @@ import {
   placementStrategyToJSON,
   placementStrategyToNumber,
   Pressure,
+  SecretMount,
 } from "./spec.ts";
 import {
   CreateVolumeRequest,
@@ -973,6 +974,29 @@ export interface ServiceRevisionInfo {
   atMs: number;
   image: string;
   imageDigest: string;
+  /** Its last failure. Absent: it has never failed. ReadServiceFailure returns the container's last lines. */
+  failure?:
+    | RevisionFailure
+    | undefined;
+  /** Its secrets and configuration files, with their versions. */
+  secrets: SecretMount[];
+  /**
+   * Names the settings in which it differs from the revision before it, such as "image", "env" or "config app.conf".
+   * A revision that RestartService has made has "restart".
+   */
+  changes: string[];
+}
+
+/** revision 0: the one that has failed last. */
+export interface ServiceFailureRequest {
+  name: string;
+  revision: number;
+}
+
+export interface ServiceFailure {
+  revision: number;
+  failure: RevisionFailure | undefined;
+  output: FailureOutput | undefined;
 }
 
 export interface BalanceStatusRequest {
@@ -11579,7 +11603,7 @@ export const ServiceInfo: MessageFns<ServiceInfo> = {
 };
 
 function createBaseServiceRevisionInfo(): ServiceRevisionInfo {
-  return { revision: 0, atMs: 0, image: "", imageDigest: "" };
+  return { revision: 0, atMs: 0, image: "", imageDigest: "", failure: undefined, secrets: [], changes: [] };
 }
 
 export const ServiceRevisionInfo: MessageFns<ServiceRevisionInfo> = {
@@ -11595,6 +11619,15 @@ export const ServiceRevisionInfo: MessageFns<ServiceRevisionInfo> = {
     }
     if (message.imageDigest !== "") {
       writer.uint32(34).string(message.imageDigest);
+    }
+    if (message.failure !== undefined) {
+      RevisionFailure.encode(message.failure, writer.uint32(16002).fork()).join();
+    }
+    for (const v of message.secrets) {
+      SecretMount.encode(v!, writer.uint32(16010).fork()).join();
+    }
+    for (const v of message.changes) {
+      writer.uint32(16018).string(v!);
     }
     return writer;
   },
@@ -11644,6 +11677,30 @@ export const ServiceRevisionInfo: MessageFns<ServiceRevisionInfo> = {
             message.imageDigest = reader.string();
             continue;
           }
+          case 2000: {
+            if (tag !== 16002) {
+              break;
+            }
+
+            message.failure = RevisionFailure.decode(reader, reader.uint32());
+            continue;
+          }
+          case 2001: {
+            if (tag !== 16010) {
+              break;
+            }
+
+            message.secrets.push(SecretMount.decode(reader, reader.uint32()));
+            continue;
+          }
+          case 2002: {
+            if (tag !== 16018) {
+              break;
+            }
+
+            message.changes.push(reader.string());
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -11670,6 +11727,11 @@ export const ServiceRevisionInfo: MessageFns<ServiceRevisionInfo> = {
         : isSet(object.image_digest)
         ? globalThis.String(object.image_digest)
         : "",
+      failure: isSet(object.failure) ? RevisionFailure.fromJSON(object.failure) : undefined,
+      secrets: globalThis.Array.isArray(object?.secrets)
+        ? object.secrets.map((e: any) => SecretMount.fromJSON(e))
+        : [],
+      changes: globalThis.Array.isArray(object?.changes) ? object.changes.map((e: any) => globalThis.String(e)) : [],
     };
   },
 
@@ -11687,6 +11749,15 @@ export const ServiceRevisionInfo: MessageFns<ServiceRevisionInfo> = {
     if (message.imageDigest !== "") {
       obj.imageDigest = message.imageDigest;
     }
+    if (message.failure !== undefined) {
+      obj.failure = RevisionFailure.toJSON(message.failure);
+    }
+    if (message.secrets?.length) {
+      obj.secrets = message.secrets.map((e) => SecretMount.toJSON(e));
+    }
+    if (message.changes?.length) {
+      obj.changes = message.changes;
+    }
     return obj;
   },
 
@@ -11699,6 +11770,201 @@ export const ServiceRevisionInfo: MessageFns<ServiceRevisionInfo> = {
     message.atMs = object.atMs ?? 0;
     message.image = object.image ?? "";
     message.imageDigest = object.imageDigest ?? "";
+    message.failure = (object.failure !== undefined && object.failure !== null)
+      ? RevisionFailure.fromPartial(object.failure)
+      : undefined;
+    message.secrets = object.secrets?.map((e) => SecretMount.fromPartial(e)) || [];
+    message.changes = object.changes?.map((e) => e) || [];
+    return message;
+  },
+};
+
+function createBaseServiceFailureRequest(): ServiceFailureRequest {
+  return { name: "", revision: 0 };
+}
+
+export const ServiceFailureRequest: MessageFns<ServiceFailureRequest> = {
+  encode(message: ServiceFailureRequest, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.name !== "") {
+      writer.uint32(10).string(message.name);
+    }
+    if (message.revision !== 0) {
+      writer.uint32(16).uint32(message.revision);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): ServiceFailureRequest {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseServiceFailureRequest();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.name = reader.string();
+            continue;
+          }
+          case 2: {
+            if (tag !== 16) {
+              break;
+            }
+
+            message.revision = reader.uint32();
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  fromJSON(object: any): ServiceFailureRequest {
+    return {
+      name: isSet(object.name) ? globalThis.String(object.name) : "",
+      revision: isSet(object.revision) ? globalThis.Number(object.revision) : 0,
+    };
+  },
+
+  toJSON(message: ServiceFailureRequest): unknown {
+    const obj: any = {};
+    if (message.name !== "") {
+      obj.name = message.name;
+    }
+    if (message.revision !== 0) {
+      obj.revision = Math.round(message.revision);
+    }
+    return obj;
+  },
+
+  create(base?: DeepPartial<ServiceFailureRequest>): ServiceFailureRequest {
+    return ServiceFailureRequest.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<ServiceFailureRequest>): ServiceFailureRequest {
+    const message = createBaseServiceFailureRequest();
+    message.name = object.name ?? "";
+    message.revision = object.revision ?? 0;
+    return message;
+  },
+};
+
+function createBaseServiceFailure(): ServiceFailure {
+  return { revision: 0, failure: undefined, output: undefined };
+}
+
+export const ServiceFailure: MessageFns<ServiceFailure> = {
+  encode(message: ServiceFailure, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.revision !== 0) {
+      writer.uint32(8).uint32(message.revision);
+    }
+    if (message.failure !== undefined) {
+      RevisionFailure.encode(message.failure, writer.uint32(18).fork()).join();
+    }
+    if (message.output !== undefined) {
+      FailureOutput.encode(message.output, writer.uint32(26).fork()).join();
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): ServiceFailure {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseServiceFailure();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 8) {
+              break;
+            }
+
+            message.revision = reader.uint32();
+            continue;
+          }
+          case 2: {
+            if (tag !== 18) {
+              break;
+            }
+
+            message.failure = RevisionFailure.decode(reader, reader.uint32());
+            continue;
+          }
+          case 3: {
+            if (tag !== 26) {
+              break;
+            }
+
+            message.output = FailureOutput.decode(reader, reader.uint32());
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  fromJSON(object: any): ServiceFailure {
+    return {
+      revision: isSet(object.revision) ? globalThis.Number(object.revision) : 0,
+      failure: isSet(object.failure) ? RevisionFailure.fromJSON(object.failure) : undefined,
+      output: isSet(object.output) ? FailureOutput.fromJSON(object.output) : undefined,
+    };
+  },
+
+  toJSON(message: ServiceFailure): unknown {
+    const obj: any = {};
+    if (message.revision !== 0) {
+      obj.revision = Math.round(message.revision);
+    }
+    if (message.failure !== undefined) {
+      obj.failure = RevisionFailure.toJSON(message.failure);
+    }
+    if (message.output !== undefined) {
+      obj.output = FailureOutput.toJSON(message.output);
+    }
+    return obj;
+  },
+
+  create(base?: DeepPartial<ServiceFailure>): ServiceFailure {
+    return ServiceFailure.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<ServiceFailure>): ServiceFailure {
+    const message = createBaseServiceFailure();
+    message.revision = object.revision ?? 0;
+    message.failure = (object.failure !== undefined && object.failure !== null)
+      ? RevisionFailure.fromPartial(object.failure)
+      : undefined;
+    message.output = (object.output !== undefined && object.output !== null)
+      ? FailureOutput.fromPartial(object.output)
+      : undefined;
     return message;
   },
 };

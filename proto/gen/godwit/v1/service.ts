@@ -158,7 +158,10 @@ export interface UpdatePolicy {
   pauseMs: number;
   order: UpdateOrder;
   onFailure: OnFailure;
-  /** Time for which a new container must stay up (and healthy) before it counts. */
+  /**
+   * Time for which a new container must stay up (and healthy) before it counts. 0: one of them must stay up for
+   * 5 seconds, and the others then count at once.
+   */
   monitorMs: number;
   /** Time within which a new container must be up (and healthy), or it has failed. 0: 300,000. */
   timeoutMs: number;
@@ -169,6 +172,26 @@ export interface DisruptionBudget {
   limit: { $case: "maxUnavailable"; value: number } | //
   /** Percentage of the replicas, rounded up. */
   { $case: "maxUnavailablePercent"; value: number } | undefined;
+}
+
+/** Says why the roll-out of a revision has failed. */
+export interface RevisionFailure {
+  reason: string;
+  atMs: number;
+  /** Version of the service when it failed. */
+  version: number;
+  /** Name of the container that has failed. Empty: the roll-out could not create one. */
+  container: string;
+  /** Absent: the container had not exited. */
+  exitCode?: number | undefined;
+}
+
+/** The last lines of a container that has made a roll-out fail. */
+export interface FailureOutput {
+  /** Standard output and standard error, in the order in which they were written. */
+  lines: Buffer;
+  /** Says why there are no lines, unless the container wrote none. */
+  problem: string;
 }
 
 function createBaseServiceSpec(): ServiceSpec {
@@ -716,6 +739,240 @@ export const DisruptionBudget: MessageFns<DisruptionBudget> = {
   },
 };
 
+function createBaseRevisionFailure(): RevisionFailure {
+  return { reason: "", atMs: 0, version: 0, container: "", exitCode: undefined };
+}
+
+export const RevisionFailure: MessageFns<RevisionFailure> = {
+  encode(message: RevisionFailure, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.reason !== "") {
+      writer.uint32(10).string(message.reason);
+    }
+    if (message.atMs !== 0) {
+      writer.uint32(16).int64(message.atMs);
+    }
+    if (message.version !== 0) {
+      writer.uint32(24).uint64(message.version);
+    }
+    if (message.container !== "") {
+      writer.uint32(34).string(message.container);
+    }
+    if (message.exitCode !== undefined) {
+      writer.uint32(40).int32(message.exitCode);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): RevisionFailure {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseRevisionFailure();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.reason = reader.string();
+            continue;
+          }
+          case 2: {
+            if (tag !== 16) {
+              break;
+            }
+
+            message.atMs = longToNumber(reader.int64());
+            continue;
+          }
+          case 3: {
+            if (tag !== 24) {
+              break;
+            }
+
+            message.version = longToNumber(reader.uint64());
+            continue;
+          }
+          case 4: {
+            if (tag !== 34) {
+              break;
+            }
+
+            message.container = reader.string();
+            continue;
+          }
+          case 5: {
+            if (tag !== 40) {
+              break;
+            }
+
+            message.exitCode = reader.int32();
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  fromJSON(object: any): RevisionFailure {
+    return {
+      reason: isSet(object.reason) ? globalThis.String(object.reason) : "",
+      atMs: isSet(object.atMs)
+        ? globalThis.Number(object.atMs)
+        : isSet(object.at_ms)
+        ? globalThis.Number(object.at_ms)
+        : 0,
+      version: isSet(object.version) ? globalThis.Number(object.version) : 0,
+      container: isSet(object.container) ? globalThis.String(object.container) : "",
+      exitCode: isSet(object.exitCode)
+        ? globalThis.Number(object.exitCode)
+        : isSet(object.exit_code)
+        ? globalThis.Number(object.exit_code)
+        : undefined,
+    };
+  },
+
+  toJSON(message: RevisionFailure): unknown {
+    const obj: any = {};
+    if (message.reason !== "") {
+      obj.reason = message.reason;
+    }
+    if (message.atMs !== 0) {
+      obj.atMs = Math.round(message.atMs);
+    }
+    if (message.version !== 0) {
+      obj.version = Math.round(message.version);
+    }
+    if (message.container !== "") {
+      obj.container = message.container;
+    }
+    if (message.exitCode !== undefined) {
+      obj.exitCode = Math.round(message.exitCode);
+    }
+    return obj;
+  },
+
+  create(base?: DeepPartial<RevisionFailure>): RevisionFailure {
+    return RevisionFailure.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<RevisionFailure>): RevisionFailure {
+    const message = createBaseRevisionFailure();
+    message.reason = object.reason ?? "";
+    message.atMs = object.atMs ?? 0;
+    message.version = object.version ?? 0;
+    message.container = object.container ?? "";
+    message.exitCode = object.exitCode ?? undefined;
+    return message;
+  },
+};
+
+function createBaseFailureOutput(): FailureOutput {
+  return { lines: Buffer.alloc(0), problem: "" };
+}
+
+export const FailureOutput: MessageFns<FailureOutput> = {
+  encode(message: FailureOutput, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.lines.length !== 0) {
+      writer.uint32(10).bytes(message.lines);
+    }
+    if (message.problem !== "") {
+      writer.uint32(18).string(message.problem);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): FailureOutput {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseFailureOutput();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.lines = Buffer.from(reader.bytes());
+            continue;
+          }
+          case 2: {
+            if (tag !== 18) {
+              break;
+            }
+
+            message.problem = reader.string();
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  fromJSON(object: any): FailureOutput {
+    return {
+      lines: isSet(object.lines) ? Buffer.from(bytesFromBase64(object.lines)) : Buffer.alloc(0),
+      problem: isSet(object.problem) ? globalThis.String(object.problem) : "",
+    };
+  },
+
+  toJSON(message: FailureOutput): unknown {
+    const obj: any = {};
+    if (message.lines.length !== 0) {
+      obj.lines = base64FromBytes(message.lines);
+    }
+    if (message.problem !== "") {
+      obj.problem = message.problem;
+    }
+    return obj;
+  },
+
+  create(base?: DeepPartial<FailureOutput>): FailureOutput {
+    return FailureOutput.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<FailureOutput>): FailureOutput {
+    const message = createBaseFailureOutput();
+    message.lines = object.lines ?? Buffer.alloc(0);
+    message.problem = object.problem ?? "";
+    return message;
+  },
+};
+
+function bytesFromBase64(b64: string): Uint8Array {
+  return Uint8Array.from(globalThis.Buffer.from(b64, "base64"));
+}
+
+function base64FromBytes(arr: Uint8Array): string {
+  return globalThis.Buffer.from(arr).toString("base64");
+}
+
 type Builtin = Date | Function | Uint8Array | string | number | boolean | undefined;
 
 export type DeepPartial<T> = T extends Builtin ? T
@@ -724,6 +981,17 @@ export type DeepPartial<T> = T extends Builtin ? T
   : T extends { $case: string; value: unknown } ? { $case: T["$case"]; value?: DeepPartial<T["value"]> }
   : T extends {} ? { [K in keyof T]?: DeepPartial<T[K]> }
   : Partial<T>;
+
+function longToNumber(int64: { toString(): string }): number {
+  const num = globalThis.Number(int64.toString());
+  if (num > globalThis.Number.MAX_SAFE_INTEGER) {
+    throw new globalThis.Error("Value is larger than Number.MAX_SAFE_INTEGER");
+  }
+  if (num < globalThis.Number.MIN_SAFE_INTEGER) {
+    throw new globalThis.Error("Value is smaller than Number.MIN_SAFE_INTEGER");
+  }
+  return num;
+}
 
 function isSet(value: any): boolean {
   return value !== null && value !== undefined;

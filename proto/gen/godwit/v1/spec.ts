@@ -776,8 +776,29 @@ export interface VolumeMount {
 export interface SecretMount {
   name: string;
   config: boolean;
-  /** A symbolic link to the file is made here. Empty: none. */
+  /**
+   * The file is also at this path. Empty: nowhere else. As in Docker, a relative path of a secret begins at
+   * /run/secrets, and that of a configuration file at the root.
+   */
   path: string;
+  /** Permission bits. Absent: 0444. */
+  mode?:
+    | number
+    | undefined;
+  /** The file's owner and group in the container. Absent: root. */
+  uid?: number | undefined;
+  gid?:
+    | number
+    | undefined;
+  /**
+   * The scheduler sets this in the template of a service, whose revision keeps that version. Absent: the container
+   * gets the present value at each start.
+   */
+  version?:
+    | number
+    | undefined;
+  /** The scheduler sets this once all hosts can mount a file at `path`. Absent: a symbolic link is made there. */
+  bound?: boolean | undefined;
 }
 
 /** The privileges, mounts and kernel settings of a container. */
@@ -3322,7 +3343,16 @@ export const VolumeMount: MessageFns<VolumeMount> = {
 };
 
 function createBaseSecretMount(): SecretMount {
-  return { name: "", config: false, path: "" };
+  return {
+    name: "",
+    config: false,
+    path: "",
+    mode: undefined,
+    uid: undefined,
+    gid: undefined,
+    version: undefined,
+    bound: undefined,
+  };
 }
 
 export const SecretMount: MessageFns<SecretMount> = {
@@ -3335,6 +3365,21 @@ export const SecretMount: MessageFns<SecretMount> = {
     }
     if (message.path !== "") {
       writer.uint32(26).string(message.path);
+    }
+    if (message.mode !== undefined) {
+      writer.uint32(32).uint32(message.mode);
+    }
+    if (message.uid !== undefined) {
+      writer.uint32(40).uint32(message.uid);
+    }
+    if (message.gid !== undefined) {
+      writer.uint32(48).uint32(message.gid);
+    }
+    if (message.version !== undefined) {
+      writer.uint32(56).uint32(message.version);
+    }
+    if (message.bound !== undefined) {
+      writer.uint32(64).bool(message.bound);
     }
     return writer;
   },
@@ -3376,6 +3421,46 @@ export const SecretMount: MessageFns<SecretMount> = {
             message.path = reader.string();
             continue;
           }
+          case 4: {
+            if (tag !== 32) {
+              break;
+            }
+
+            message.mode = reader.uint32();
+            continue;
+          }
+          case 5: {
+            if (tag !== 40) {
+              break;
+            }
+
+            message.uid = reader.uint32();
+            continue;
+          }
+          case 6: {
+            if (tag !== 48) {
+              break;
+            }
+
+            message.gid = reader.uint32();
+            continue;
+          }
+          case 7: {
+            if (tag !== 56) {
+              break;
+            }
+
+            message.version = reader.uint32();
+            continue;
+          }
+          case 8: {
+            if (tag !== 64) {
+              break;
+            }
+
+            message.bound = reader.bool();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -3393,6 +3478,11 @@ export const SecretMount: MessageFns<SecretMount> = {
       name: isSet(object.name) ? globalThis.String(object.name) : "",
       config: isSet(object.config) ? globalThis.Boolean(object.config) : false,
       path: isSet(object.path) ? globalThis.String(object.path) : "",
+      mode: isSet(object.mode) ? globalThis.Number(object.mode) : undefined,
+      uid: isSet(object.uid) ? globalThis.Number(object.uid) : undefined,
+      gid: isSet(object.gid) ? globalThis.Number(object.gid) : undefined,
+      version: isSet(object.version) ? globalThis.Number(object.version) : undefined,
+      bound: isSet(object.bound) ? globalThis.Boolean(object.bound) : undefined,
     };
   },
 
@@ -3407,6 +3497,21 @@ export const SecretMount: MessageFns<SecretMount> = {
     if (message.path !== "") {
       obj.path = message.path;
     }
+    if (message.mode !== undefined) {
+      obj.mode = Math.round(message.mode);
+    }
+    if (message.uid !== undefined) {
+      obj.uid = Math.round(message.uid);
+    }
+    if (message.gid !== undefined) {
+      obj.gid = Math.round(message.gid);
+    }
+    if (message.version !== undefined) {
+      obj.version = Math.round(message.version);
+    }
+    if (message.bound !== undefined) {
+      obj.bound = message.bound;
+    }
     return obj;
   },
 
@@ -3418,6 +3523,11 @@ export const SecretMount: MessageFns<SecretMount> = {
     message.name = object.name ?? "";
     message.config = object.config ?? false;
     message.path = object.path ?? "";
+    message.mode = object.mode ?? undefined;
+    message.uid = object.uid ?? undefined;
+    message.gid = object.gid ?? undefined;
+    message.version = object.version ?? undefined;
+    message.bound = object.bound ?? undefined;
     return message;
   },
 };
