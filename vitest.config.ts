@@ -5,7 +5,8 @@ import { CODE_CACHE } from "./services/dev/mod.ts";
 /** On a busy machine everything takes longer, and a limit that is not reached costs nothing. */
 const SHARED = {
   expect: { poll: { timeout: 60_000 } },
-  env: CODE_CACHE,
+  // A test that names a missing image must not ask Docker Hub for it.
+  env: { ...CODE_CACHE, GODWIT_PULL: "never" },
   // Node runs the TypeScript itself, as in production. That is faster than what Vite makes of it.
   experimental: { viteModuleRunner: false, nodeLoader: false },
   setupFiles: ["test/ci/equal-buffers.ts", "test/ci/property-seed.ts"],

@@ -1,7 +1,59 @@
-/** Recognises valid names and digests of images. */
+/** Recognises valid names and digests of images, and the different spellings of one name. Pure. */
 
 const NAME = /^[a-z0-9]([a-z0-9._/:@-]{0,253}[a-z0-9])?$/;
 const DIGEST = /^sha256:[0-9a-f]{64}$/;
 
 export const isImageName = (text: string): boolean => NAME.test(text);
 export const isImageDigest = (text: string): boolean => DIGEST.test(text);
+
+/** Godwit gives these names to images that hold a container's files. No registry has them. */
+export const isImageOfContainer = (name: string): boolean =>
+  /^(snapshot\/|clone\/|restored\/|sha256:)/.test(name);
+
+/** Beside a digest a tag means nothing, as for Docker. */
+export const withoutTagIfPinned = (reference: string): string => reference.replace(/:[^:/@]+(?=@)/, "");
+
+const withoutDefaultTag = (name: string): string => withoutTagIfPinned(name).replace(/:latest$/, "");
+
+/** Leaves out all that Docker adds by default, so that "docker.io/library/redis:latest" becomes "redis". */
+export const shortestImageName = (name: string): string =>
+  withoutDefaultTag(name.toLowerCase())
+    .replace(/^(index\.|registry-1\.)?docker\.io\//, "")
+    .replace(/^library\/(?=[^/]+$)/, "");
+
+interface NamedImage {
+  readonly name: string;
+  readonly project?: string | undefined;
+  readonly importedAtMs: number;
+}
+
+/**
+ * Finds the image that a name stands for. The exact name wins over other spellings, a project's own image over a
+ * shared one, and a later import over an earlier one.
+ * @param projects Their images are also found without the project before their names.
+ */
+export function imageCalled<T extends NamedImage>(
+  images: readonly T[],
+  given: string,
+  projects: readonly string[],
+): T | undefined {
+  const shortest = shortestImageName(given);
+  const isOwn = ({ project }: T): boolean => project !== undefined && projects.includes(project);
+  const withinProject = ({ name, project }: T): string =>
+    name.startsWith(`${project}/`) ? name.slice(`${project}/`.length) : name;
+  const rules: ((image: T) => boolean)[] = [
+    (image) => isOwn(image) && image.name === `${image.project}/${given}`,
+    (image) => image.name === given,
+    (image) => isOwn(image) && shortestImageName(withinProject(image)) === shortest,
+    (image) => image.project === undefined && shortestImageName(image.name) === shortest,
+    // A project that is called "library" must not supply everybody's "redis", so only the tag may differ here.
+    (image) =>
+      (isOwn(image) || withinProject(image) !== image.name) &&
+      withoutDefaultTag(image.name) === withoutDefaultTag(given),
+  ];
+  for (const rule of rules) {
+    const [latest] = images.filter(rule).sort((a, b) => b.importedAtMs - a.importedAtMs);
+    if (latest !== undefined) return latest;
+  }
+  return undefined;
+}

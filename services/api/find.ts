@@ -7,7 +7,7 @@
 import type { DeepReadonlyState } from "../../scheduler/mod.ts";
 import { lookUp, type LookUpOptions } from "../../proto/contract/lookup.ts";
 import { projectOfSpec } from "../../proto/contract/rights.ts";
-import { isShared, seesImage } from "./access/images.ts";
+import { isShared, seesImage, storedImageName } from "./access/images.ts";
 import { demand, lookUpOwn, ownAmong, ownProjects } from "./access/scope.ts";
 import type { StateContainer } from "./view/container.ts";
 import type { ImageRecord } from "./view/image.ts";
@@ -70,12 +70,8 @@ export function findImage(state: DeepReadonlyState, wanted: string): ImageRecord
     }));
   const own = ownProjects().map((project) => `${project}/${wanted}`);
   const hint = "'godwit image ls' lists them, 'godwit image import NAME PATH' adds one";
-  const { record } = lookUp(
-    named,
-    ownAmong(wanted, own, (name) => state.images[name]?.project === name.split("/", 1)[0]),
-    "image",
-    hint,
-  );
+  const full = ownAmong(wanted, own, (name) => state.images[name]?.project === name.split("/", 1)[0]);
+  const { record } = lookUp(named, storedImageName(state, full, ownProjects()), "image", hint);
   if (!isShared(record)) demand(record.project);
   return record;
 }

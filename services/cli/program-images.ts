@@ -75,8 +75,8 @@ export function addImageVerbs(program: Command): void {
     .addOption(outputOption())
     .addOption(apiOption())
     .action(async (reference: string, _: unknown, self: Command) => {
-      const { pullImage } = await import("./verb/pull.ts");
-      await pullImage(reference, self.optsWithGlobals());
+      const { pull } = await import("./verb/image.ts");
+      await pull(reference, self.optsWithGlobals());
     });
   image
     .command("ls")

@@ -1,19 +1,32 @@
 /** Decides who may see and replace an image. An image that holds a container's files belongs to its project. */
 
 import { GodwitError } from "../../../shared/error.ts";
+import { imageCalled, isImageOfContainer } from "../../../proto/contract/image-name.ts";
 import { snapshotOfImage } from "../../../proto/contract/snapshots.ts";
 import type { Image } from "../../../proto/gen/godwit/v1/spec.ts";
-import type { Scheduler } from "../../../scheduler/mod.ts";
+import type { DeepReadonlyState, Scheduler } from "../../../scheduler/mod.ts";
 import type { ImageRecord } from "../view/image.ts";
 import { demand, may } from "./scope.ts";
 
-/** Earlier versions gave no project to these images, although they have a container's files. */
-const OF_CONTAINER = /^(snapshot\/|clone\/|restored\/|sha256:)/;
-
+/** Earlier versions gave no project to images that have a container's files. */
 export const isShared = ({ name, project }: ImageRecord): boolean =>
-  project === undefined && !OF_CONTAINER.test(name);
+  project === undefined && !isImageOfContainer(name);
 
 export const seesImage = (image: ImageRecord): boolean => isShared(image) || may("view", image.project);
+
+/** Returns the name under which the cluster has the image, or the given one if the caller sees no such image. */
+export function storedImageName(
+  { images }: Pick<DeepReadonlyState, "images">,
+  given: string,
+  projects: readonly string[],
+): string {
+  // Most calls give the exact name, which needs no search.
+  const own = projects.find((project) => images[`${project}/${given}`]?.project === project);
+  if (own !== undefined) return `${own}/${given}`;
+  const exact = Object.hasOwn(images, given) ? images[given] : undefined;
+  if (exact !== undefined && seesImage(exact)) return given;
+  return imageCalled(Object.values(images).filter(seesImage), given, projects)?.name ?? given;
+}
 
 /** Throws if the name stands for an image that the caller may not replace. */
 export function checkImageName(scheduler: Pick<Scheduler, "state">, name: string): void {

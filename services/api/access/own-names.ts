@@ -9,6 +9,7 @@ import { isVolume } from "../../../proto/contract/volumes.ts";
 import type { ContainerSpec, Membership } from "../../../proto/gen/godwit/v1/spec.ts";
 import type { Scheduler } from "../../../scheduler/mod.ts";
 import type { StateContainer } from "../view/container.ts";
+import { storedImageName } from "./images.ts";
 import { may } from "./scope.ts";
 
 export type Names = Pick<Scheduler, "idOf" | "state">;
@@ -47,7 +48,7 @@ export function withFullNames(
   isTemplate: boolean,
 ): ContainerSpec {
   const project = spec.project || DEFAULT_PROJECT;
-  const { images, networks } = names.state();
+  const { networks } = names.state();
   const ofNetwork = (one: Membership): Membership =>
     one.network === "default" || networks[one.network]?.project === ""
       ? one
@@ -61,10 +62,7 @@ export function withFullNames(
   return {
     ...spec,
     name: fullName(names, "container", spec.name, project),
-    image:
-      isNew && images[`${project}/${spec.image}`]?.project === project
-        ? `${project}/${spec.image}`
-        : spec.image,
+    image: isNew ? storedImageName(names.state(), spec.image, [project]) : spec.image,
     volumes: spec.volumes.map((one) =>
       isVolume(one) && (!isTemplate || one.shared)
         ? { ...one, name: fullName(names, "volume", one.name, project) }

@@ -13,6 +13,7 @@ import type { ExportImageRequest, ExportImageResponse } from "../../../proto/gen
 import type { Image } from "../../../proto/gen/godwit/v1/spec.ts";
 import { GodwitError } from "../../../shared/error.ts";
 import { isName } from "../../../proto/contract/ids.ts";
+import { shortestImageName } from "../../../proto/contract/image-name.ts";
 import { DEFAULT_PROJECT } from "../../../proto/contract/rights.ts";
 import type { Scheduler } from "../../../scheduler/mod.ts";
 import { seesImage } from "../access/images.ts";
@@ -70,6 +71,14 @@ export class ImageService {
       notices.push(
         "left out its volumes, ports and health check: import it again when all schedulers are upgraded",
       );
+    const twins = Object.values(this.#scheduler.state().images).filter(
+      (one) =>
+        one.project === project &&
+        one.digest !== image.digest &&
+        shortestImageName(one.name) === shortestImageName(image.name),
+    );
+    for (const { name } of twins)
+      notices.push(`the image ${name} stays as it is, and those who give exactly that name still get it`);
     return { ...this.#info(image), notices };
   }
 

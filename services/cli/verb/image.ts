@@ -1,14 +1,15 @@
-/** `image import` and `image rm`. */
+/** `image import`, `image pull` and `image rm`. */
 
 import { createReadStream } from "node:fs";
 import { readdir } from "node:fs/promises";
 import { text } from "node:stream/consumers";
+import { imageCalled } from "../../../proto/contract/image-name.ts";
 import type { ImageInfo, ImportImageHeader } from "../../../proto/gen/godwit/v1/api.ts";
 import type { ImageConfig } from "../../../proto/gen/godwit/v1/spec.ts";
 import { GodwitError } from "../../../shared/error.ts";
 import { printJson, type OutputFormat } from "../output.ts";
 import { formatBytes } from "../quantity.ts";
-import { connectApi } from "../session.ts";
+import { connectApi, waitInterruptibly } from "../session.ts";
 import { lookUpAll } from "../several-names.ts";
 import { imageRow } from "../shape/image.ts";
 import { remark, say } from "../say.ts";
@@ -36,8 +37,25 @@ export async function importImage(name: string, path: string, options: ImportOpt
     header,
     source,
   );
+  reportImport(image, options.output);
+}
+
+export async function pull(
+  reference: string,
+  options: Pick<ImportOptions, "api" | "output" | "project"> & { name?: string; insecure: boolean },
+): Promise<void> {
+  const { pullImage } = await import("../../application/pull.ts");
+  using api = await connectApi(options.api);
+  const image = await waitInterruptibly(
+    () => "nothing was imported",
+    (signal) => pullImage(api, reference, { ...options, signal }),
+  );
+  reportImport(image, options.output);
+}
+
+function reportImport(image: ImageInfo, output: OutputFormat): void {
   for (const notice of image.notices) remark(`notice: ${notice}`);
-  if (options.output === "json") printJson(imageRow(image));
+  if (output === "json") printJson(imageRow(image));
   else
     say(
       `${image.name} imported: ${image.digest.slice(0, 19)}, ${formatBytes(image.sizeBytes)} in ${image.layers} layer${image.layers === 1 ? "" : "s"}`,
@@ -72,10 +90,19 @@ export async function removeImages(
   options: { readonly api?: string },
 ): Promise<void> {
   using api = await connectApi(options.api);
-  const found = await lookUpAll(names, {
+  const images = names.length < 2 ? [] : (await api.call("listImages", {})).images;
+  const projects = images.flatMap(({ project }) => project ?? []);
+  const spelled = (given: string): string => {
+    const image = imageCalled(images, given, []);
+    if (image !== undefined) return image.name;
+    // Only the API knows which projects are the caller's own.
+    const own = imageCalled(images, given, projects);
+    return own?.name.replace(`${own.project}/`, "") ?? given;
+  };
+  const found = await lookUpAll(names.map(spelled), {
     kind: "image",
     hint: "'godwit image ls' lists them",
-    list: async () => (await api.call("listImages", {})).images.map(({ digest: id, name }) => ({ id, name })),
+    list: async () => images.map(({ digest: id, name }) => ({ id, name })),
     label: ({ name }) => name,
   });
   for (const name of found) {
