@@ -33,6 +33,9 @@ import { Tickets } from "./access/tickets.ts";
 import { UsageSamples } from "./monitoring/usage-samples.ts";
 import { serveSecrets } from "./secrets/serve-secrets.ts";
 import { AccessService, accessHandlers } from "./service/access.ts";
+import { findContainer } from "./find.ts";
+import { ContainerSamples } from "./monitoring/container-samples.ts";
+import { BackupTimes } from "./overview/backup-times.ts";
 import { OverviewService } from "./overview/overview.ts";
 import { SERVICE_WITH_SHARED_ANSWERS } from "./overview/shared-answers.ts";
 import { SecretService, secretHandlers } from "./service/secrets.ts";
@@ -154,7 +157,7 @@ export async function startApi(options: ApiOptions): Promise<Api> {
   });
   const calls = new Calls(logger, stopping.signal, gate, guard);
   const samples = stack.use(new UsageSamples(scheduler, nowMs));
-  const overview = new OverviewService(scheduler);
+  const containerSamples = stack.use(new ContainerSamples(scheduler, nowMs));
   stack.use(setInterval(() => callers.review(), REVIEW_MS));
   stack.use(setInterval(() => limiter.review(), REVIEW_MS));
   const balance = new BalanceService(scheduler, connection, nowMs);
@@ -167,6 +170,7 @@ export async function startApi(options: ApiOptions): Promise<Api> {
   const copying = { connection, scheduler, settings, imports, volumes, layers: options.layers };
   const repository = options.backup && new Repository(options.backup, `${options.dataDir}/backup-cache`);
   const backups = new BackupService(copying, repository, sealKey);
+  const overview = new OverviewService(scheduler, new BackupTimes(repository, stopping.signal, nowMs));
   const feeds = new LogFeeds();
   // The compiler names a call that is missing here, so no call can be served without a right.
   const handlers: Required<Handlers> = {
@@ -186,6 +190,12 @@ export async function startApi(options: ApiOptions): Promise<Api> {
     ],
     overview: [inProject("view"), calls.glance((request) => overview.overview(request))],
     history: [inCluster("view"), calls.glance(async () => samples.history())],
+    containerHistory: [
+      inProject("view"),
+      calls.glance(async ({ nameOrId }) =>
+        containerSamples.history(findContainer(scheduler.state(), nameOrId, { byPrefix: true }).id),
+      ),
+    ],
     leader: [ANY_CALLER, calls.unary(() => Promise.resolve({ id: scheduler.id }))],
     exec: [
       inProject("exec"),

@@ -434,6 +434,7 @@ describe("API calls that change something refuse an incomplete name, as older co
     readConfig: READS,
     overview: READS,
     history: READS,
+    containerHistory: READS,
     createToken: NAMES_NOTHING,
     setSecret: NAMES_NOTHING,
     setAccess: BY_KEY,

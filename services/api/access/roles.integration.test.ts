@@ -131,6 +131,7 @@ const REQUESTS: Record<CallName, object | (() => object | Promise<object>)> = {
   },
   ...{ listProjects: {}, listAccess: {}, listSecrets: {}, getPlacementDefault: {}, getDefaultLimits: {} },
   ...{ inspectContainer: web, watchContainer: web, why: web, logs: web, updateContainer: web },
+  containerHistory: web,
   importImage: header({ name: "shop-new", format: "tar", project: "shop" }),
   exportImage: { name: "shop-image" },
   commitContainer: { ...web, image: "shop-commit" },

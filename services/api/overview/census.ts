@@ -26,7 +26,7 @@ export interface Census {
 
 type StateNode = DeepReadonlyState["nodes"][string];
 
-const byNumbers = new Intl.Collator("en", { numeric: true }).compare;
+export const byNumbers = new Intl.Collator("en", { numeric: true }).compare;
 
 export const rackOf = (node: StateNode | undefined): string =>
   node?.labels["rack"] ?? node?.info?.labels["rack"] ?? "";

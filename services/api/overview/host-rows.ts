@@ -13,6 +13,7 @@ import { NodeState } from "../../../proto/gen/godwit/v1/log.ts";
 import type { Scheduler } from "../../../scheduler/mod.ts";
 import { sight } from "../access/scope.ts";
 import { containerState, type StateContainer } from "../view/container.ts";
+import { nodeSummary } from "../view/node.ts";
 import { nodeStats } from "../view/stats.ts";
 import { type Census, rackOf, SLICE } from "./census.ts";
 
@@ -20,7 +21,19 @@ const HOSTS_PER_SCREEN = 24;
 const TILES_PER_HOST = 24;
 const TILES_OF_ONE_HOST = 1_000;
 
-export type HostRows = Omit<OverviewPage, "migrations" | "pauseMs" | "unchanged" | "version">;
+type Totals = Pick<OverviewPage, "containersRunning" | "containersTotal" | "hostsReady" | "hostsTotal">;
+type HostRows = Pick<OverviewPage, "hosts" | "hostsMatching" | "hostsPerPage" | "waiting" | "waitingTotal">;
+
+export function totalsOf({ nodes, nodesReady, ofProject }: Census): Totals {
+  const sees = sight();
+  const counts = [...ofProject].filter(([project]) => sees(project)).map(([, ofOne]) => ofOne);
+  return {
+    hostsReady: nodesReady,
+    hostsTotal: nodes.length,
+    containersRunning: counts.reduce((sum, { running }) => sum + running, 0),
+    containersTotal: counts.reduce((sum, { total }) => sum + total, 0),
+  };
+}
 
 /** Returns the first tiles. Those that are not simply running come first. */
 function tilesOf(containers: readonly StateContainer[], isLost: boolean, count: number): ContainerTile[] {
@@ -40,7 +53,7 @@ function tilesOf(containers: readonly StateContainer[], isLost: boolean, count: 
 /** @param request with its search in lower case */
 export async function hostRows(
   scheduler: Pick<Scheduler, "balancing" | "runtime" | "state">,
-  { namesOn, nodes, nodesReady, ofProject, onNode }: Census,
+  { namesOn, nodes, ofProject, onNode }: Census,
   { node: only, search, skip }: Omit<OverviewRequest, "knownVersion">,
 ): Promise<HostRows> {
   const [state, runtime, sees] = [scheduler.state(), scheduler.runtime(), sight()];
@@ -85,18 +98,17 @@ export async function hostRows(
       rack: rackOf(node),
       containers: tilesOf(found, node.state === NodeState.LOST, most),
       containersMatching: found.length,
+      address: node.info?.underlayAddress,
+      godwitVersion: node.info?.godwitVersion,
+      details:
+        only === "" ? undefined : nodeSummary(state, name, node, runtime.node(name), onNode.get(name) ?? []),
     });
   }
   const waiting = foundOn("").found;
-  const counts = [...ofProject].filter(([project]) => sees(project)).map(([, ofOne]) => ofOne);
   return {
     hosts,
     hostsMatching: matching.length,
     hostsPerPage: HOSTS_PER_SCREEN,
-    hostsReady: nodesReady,
-    hostsTotal: nodes.length,
-    containersRunning: counts.reduce((sum, { running }) => sum + running, 0),
-    containersTotal: counts.reduce((sum, { total }) => sum + total, 0),
     waiting: tilesOf(waiting.slice(0, TILES_OF_ONE_HOST), false, TILES_PER_HOST),
     waitingTotal: waiting.length,
   };

@@ -5,6 +5,7 @@ import { readFileSync } from "node:fs";
 import { afterAll, beforeAll, expect, test } from "vitest";
 
 import type { OverviewPage } from "../../../proto/gen/godwit/v1/api.ts";
+import { ServiceSpec, UpdateOrder } from "../../../proto/gen/godwit/v1/service.ts";
 import { ContainerSpec } from "../../../proto/gen/godwit/v1/spec.ts";
 import { NatsServer } from "../../../test/support/nats-server.ts";
 import { SimulatedAgent } from "../../../scheduler/testing/simulated-agent.ts";
@@ -85,4 +86,69 @@ test("an answer that the caller already has is not sent again, and another team'
     .poll(async () => await ask(shop, (await ask(shop)).version))
     .toMatchObject({ unchanged: true, hosts: [] });
   expect(await ask(blog, (await ask(shop)).version)).toMatchObject({ unchanged: false, containersTotal: 1 });
+});
+
+test("failed roll-outs, warnings, services and volumes are listed only for those who may see them", async () => {
+  using all = await browser("all-lists", "viewer");
+  using shop = await browser("shop-lists", "viewer:shop");
+  using blog = await browser("blog-lists", "viewer:blog");
+  const apply = (template: object) =>
+    api.root.applyServices({
+      services: [
+        {
+          spec: ServiceSpec.create({
+            ...{
+              name: "front",
+              replicas: 1,
+              update: { monitorMs: 1, timeoutMs: 1_000, order: UpdateOrder.START_FIRST },
+            },
+            template: { image: "base", project: "shop", ...template },
+          }),
+        },
+      ],
+    });
+  const ask = async (page: UiClient, request: object = {}) =>
+    (await page.call("overview", request)).message as OverviewPage;
+  const nowhere = { constraints: [{ key: "rack", value: "none" }] };
+  await apply({});
+  await cluster.until(
+    "front to be steady",
+    async () => (await api.root.inspectService({ name: "front" })).state === "steady",
+  );
+  await apply(nowhere);
+  await api.root.run({
+    spec: ContainerSpec.create({ name: "stuck", project: "blog", image: "base", ...nowhere }),
+  });
+  await api.root.createVolume({ name: "orders", project: "shop", sizeBytes: 2 ** 30, copies: 1 });
+  await cluster.until(
+    "the rollback",
+    async () => (await ask(shop)).attention?.troubled[0]?.state === "rolled-back",
+  );
+
+  const failure = { name: "front", available: 1, message: expect.stringMatching(/^revision 2: /) };
+  const warning = expect.stringMatching(/^container stuck is waiting for a node/);
+  expect((await ask(shop)).attention).toMatchObject({
+    troubled: [failure],
+    warnings: [],
+    servicesSteady: 0,
+    servicesTotal: 1,
+  });
+  expect((await ask(blog)).attention).toMatchObject({ troubled: [], warnings: [warning], servicesTotal: 0 });
+  expect((await ask(all)).attention).toMatchObject({
+    troubled: [failure],
+    warnings: (await api.root.status()).warnings,
+  });
+
+  const names = (request: object) =>
+    Promise.all(
+      [all, shop, blog].map(async (page) => {
+        const { volumes, workloads } = await ask(page, request);
+        return (volumes ?? workloads)?.rows.map(({ name }) => name);
+      }),
+    );
+  expect(await names({ list: "workloads" })).toEqual([["front"], ["front"], []]);
+  expect(await names({ list: "volumes" })).toEqual([["orders"], ["orders"], []]);
+  expect(await names({ list: "volumes", search: "front" })).toEqual([[], [], []]);
+  expect(await names({ list: "workloads", skip: 1 })).toEqual([[], [], []]);
+  expect(await all.call("overview", { list: "pods" })).toMatchObject({ error: { code: "invalid" } });
 });

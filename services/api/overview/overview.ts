@@ -1,6 +1,6 @@
 /**
  * Handles the call that feeds the web UI. Many browsers ask every second. Those who may see the same projects and ask
- * for the same hosts get the very same object, so that it is also encoded only once.
+ * for the same list get the very same object, so that it is also encoded only once.
  */
 
 import { randomUUID } from "node:crypto";
@@ -8,14 +8,22 @@ import { isDeepStrictEqual } from "node:util";
 
 import { projectsWith } from "../../../proto/contract/rights.ts";
 import { type MigrationInfo, OverviewPage, type OverviewRequest } from "../../../proto/gen/godwit/v1/api.ts";
+import type { Attention, WorkloadRow } from "../../../proto/gen/godwit/v1/overview.ts";
 import type { Scheduler } from "../../../scheduler/mod.ts";
+import { GodwitError } from "../../../shared/error.ts";
 import { presentScope, sight } from "../access/scope.ts";
 import { projectOfContainer } from "../find.ts";
 import { migrationInfo, runningThenNewest } from "../view/migration.ts";
+import { type Warning, warningsOf } from "../warnings.ts";
+import { attentionOf, silentSchedulers } from "./attention.ts";
+import type { BackupTimes } from "./backup-times.ts";
 import { type Census, takeCensus } from "./census.ts";
-import { type HostRows, hostRows } from "./host-rows.ts";
+import { hostRows, totalsOf } from "./host-rows.ts";
 import { Pace } from "./pace.ts";
+import { volumeList } from "./volume-rows.ts";
+import { takeWorkloads, workloadList } from "./workloads.ts";
 
+const LISTS = new Set([undefined, "workloads", "volumes"]);
 const MAX_MOVES = 12;
 const MAX_KEPT_VIEWS = 256;
 const MOVES_FRESH_MS = 200;
@@ -25,32 +33,40 @@ const FRESH_MS_PER_CONTAINER = 0.2;
 /** While such a census is under way, the one before is shown, unless it has been due for longer than this. */
 const OVERDUE_MS = 5_000;
 
-type Source = Pick<Scheduler, "balancing" | "containerIds" | "runtime" | "state">;
+type Wanted = Omit<OverviewRequest, "knownVersion">;
 
 interface SharedView {
-  readonly hosts: Promise<HostRows>;
+  readonly content: Promise<OverviewPage>;
   answer?: OverviewPage;
   movesUntilMs: number;
 }
 
 interface Round {
   readonly census: Census;
+  readonly workloads: readonly WorkloadRow[];
+  readonly warnings: readonly Warning[];
+  /** The key is the list of projects that a caller may see. */
+  readonly attention: Map<string, Attention>;
   readonly untilMs: number;
   readonly isLarge: boolean;
   readonly views: Map<string, SharedView>;
 }
 
 export class OverviewService {
-  readonly #scheduler: Source;
+  readonly #scheduler: Scheduler;
+  readonly #backups: BackupTimes;
   readonly #pace = new Pace();
   #round: Round | undefined;
   #next: Promise<Round> | undefined;
 
-  constructor(scheduler: Source) {
+  constructor(scheduler: Scheduler, backups: BackupTimes) {
+    this.#backups = backups;
     this.#scheduler = scheduler;
   }
 
   async overview(request: OverviewRequest): Promise<OverviewPage> {
+    if (!LISTS.has(request.list))
+      throw new GodwitError("invalid", 'the list must be "workloads" or "volumes", or absent for the hosts');
     const pauseMs = this.#pace.pauseMs(performance.now());
     const answer = await this.#shared(request, pauseMs);
     const { version } = answer;
@@ -59,19 +75,31 @@ export class OverviewService {
       : answer;
   }
 
-  async #shared({ node, search, skip }: OverviewRequest, pauseMs: number): Promise<OverviewPage> {
-    const { census, views } = await this.#present();
-    const wanted = { node: node.slice(0, 64), search: search.trim().toLowerCase().slice(0, 64), skip };
-    const key = JSON.stringify([wanted, projectsWith(presentScope().grants, "view")]);
-    const view = views.get(key) ?? { hosts: hostRows(this.#scheduler, census, wanted), movesUntilMs: 0 };
+  async #shared({ list, node, search, skip }: OverviewRequest, pauseMs: number): Promise<OverviewPage> {
+    const round = await this.#present();
+    const { views } = round;
+    const wanted = { list, node: node.slice(0, 64), search: search.trim().toLowerCase().slice(0, 64), skip };
+    const projects = JSON.stringify(projectsWith(presentScope().grants, "view"));
+    const key = JSON.stringify(wanted) + projects;
+    const view = views.get(key) ?? { content: this.#content(round, wanted, projects), movesUntilMs: 0 };
     if (views.size < MAX_KEPT_VIEWS) views.set(key, view);
-    const hosts = await view.hosts;
+    const content = await view.content;
     if (view.answer !== undefined && performance.now() < view.movesUntilMs) return view.answer;
     view.movesUntilMs = performance.now() + MOVES_FRESH_MS;
     const migrations = this.#moves();
     if (view.answer === undefined || !isDeepStrictEqual(migrations, view.answer.migrations))
-      view.answer = { ...hosts, migrations, pauseMs, version: randomUUID(), unchanged: false };
+      view.answer = { ...content, migrations, pauseMs, version: randomUUID(), unchanged: false };
     return view.answer;
+  }
+
+  async #content(round: Round, wanted: Wanted, projects: string): Promise<OverviewPage> {
+    const attention = round.attention.get(projects) ?? attentionOf(round.workloads, round.warnings);
+    round.attention.set(projects, attention);
+    const page = { ...OverviewPage.create(), ...totalsOf(round.census), attention };
+    if (wanted.list === "workloads") return { ...page, workloads: workloadList(round.workloads, wanted) };
+    if (wanted.list === "volumes")
+      return { ...page, volumes: volumeList(this.#scheduler, this.#backups.known(), wanted) };
+    return { ...page, ...(await hostRows(this.#scheduler, round.census, wanted)) };
   }
 
   async #present(): Promise<Round> {
@@ -84,11 +112,17 @@ export class OverviewService {
 
   async #begin(): Promise<Round> {
     const census = await takeCensus(this.#scheduler, this.#round?.census);
+    const workloads = await takeWorkloads(this.#scheduler);
+    const warnings = [
+      ...silentSchedulers(this.#scheduler.schedulers()),
+      ...warningsOf(this.#scheduler, census.onNode.get("") ?? []),
+    ];
     const keptMs = census.ofProject
       .values()
       .reduce((sum, { total }) => sum + total * FRESH_MS_PER_CONTAINER, 0);
     const untilMs = performance.now() + Math.max(FRESH_MS, keptMs);
-    return (this.#round = { census, untilMs, isLarge: keptMs > FRESH_MS, views: new Map() });
+    const found = { census, workloads, warnings, untilMs, isLarge: keptMs > FRESH_MS };
+    return (this.#round = { ...found, attention: new Map(), views: new Map() });
   }
 
   #moves(): MigrationInfo[] {

@@ -15,14 +15,15 @@ import { NodeState } from "../../../proto/gen/godwit/v1/log.ts";
 import { GodwitError } from "../../../shared/error.ts";
 import { agentUser } from "../../../proto/contract/subjects.ts";
 import { projectOfSpec } from "../../../proto/contract/rights.ts";
-import { type LogServer, type Scheduler, someOf } from "../../../scheduler/mod.ts";
+import { type LogServer, type Scheduler } from "../../../scheduler/mod.ts";
 import { inTurn } from "../access/call-meter.ts";
-import { may, sight } from "../access/scope.ts";
+import { sight } from "../access/scope.ts";
 import { findNode, projectOfContainer } from "../find.ts";
 import type { LeaderGate } from "../leader-gate.ts";
 import { containerState, type StateContainer } from "../view/container.ts";
 import { migrationEnded } from "../view/migration.ts";
 import { nodeSummary } from "../view/node.ts";
+import { visibleTexts, warningsOf } from "../warnings.ts";
 import { type Handlers, inCluster, inProject } from "../access/policy.ts";
 import type { Calls } from "../calls.ts";
 
@@ -76,26 +77,7 @@ export class NodeService {
       const name = containerState(container, lost.includes(container.allocation?.node ?? ""));
       return name === "running" || name === "migrating";
     });
-    // The scheduler's warnings name containers of all projects.
-    const warnings = [...doubts, ...(may("view") ? status.warnings : [])];
-    if (nodes.length === 0) warnings.push("no node has joined yet");
-    const versions = Map.groupBy(nodes, ([, node]) => node.info?.godwitVersion ?? "");
-    if (versions.size > 1) {
-      const each = Array.from(
-        versions,
-        ([version, some]) => `${version} on ${someOf(some.map(([name]) => name).sort())}`,
-      );
-      warnings.push(`the nodes run different versions of Godwit: ${each.sort().join("; ")}`);
-    }
-    const { placement, services } = this.#scheduler;
-    for (const { projects, text } of [...placement.portWarnings(), ...services.warnings()])
-      if (projects.some(sees)) warnings.push(text);
-    for (const container of containers) {
-      if (container.placementFailure === "" || container.allocation !== undefined) continue;
-      warnings.push(
-        `container ${container.spec?.name ?? container.id} is waiting for a node: ${container.placementFailure}`,
-      );
-    }
+    const warnings = [...doubts, ...visibleTexts(warningsOf(this.#scheduler, containers, status))];
     return {
       leader: status.leaderId,
       epoch: status.epoch,

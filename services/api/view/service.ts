@@ -14,7 +14,7 @@ export interface ServiceMember {
   readonly isLeaving: boolean;
 }
 
-const stateOf = (service: ServiceRecord, available: number): string => {
+export const serviceState = (service: ServiceRecord, available: number): string => {
   if (service.removing) return "removing";
   switch (service.rollout?.state) {
     case RolloutState.RUNNING:
@@ -34,7 +34,11 @@ const stateOf = (service: ServiceRecord, available: number): string => {
  * Says why the rollout was rolled back or paused, or else the first thing that is wrong with
  * one of its containers.
  */
-const messageOf = (service: ServiceRecord, members: readonly ServiceMember[], obstacle: string): string => {
+export const serviceMessage = (
+  service: ServiceRecord,
+  members: readonly ServiceMember[],
+  obstacle: string,
+): string => {
   const { failedRevision = 0, failure = "" } = service.rollout ?? {};
   if (service.removing) return obstacle;
   if (failure !== "") {
@@ -69,8 +73,8 @@ export function serviceInfo(
     version: service.version,
     revision: service.revision,
     stableRevision: service.stableRevision,
-    state: stateOf(service, available),
-    message: messageOf(service, sorted, wait?.reason ?? ""),
+    state: serviceState(service, available),
+    message: serviceMessage(service, sorted, wait?.reason ?? ""),
     ...(wait?.overdue === true && { overdue: true }),
     available,
     updated: sorted.filter(({ info, isLeaving }) => !isLeaving && info.serviceRevision === service.revision)

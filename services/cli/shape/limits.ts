@@ -8,7 +8,7 @@ import {
 } from "../../../proto/contract/limits-in-force.ts";
 import { diskQuotaOf, RATES, ratesOf } from "../../../proto/contract/rates.ts";
 import type { ContainerInfo } from "../../../proto/gen/godwit/v1/api.ts";
-import { type DefaultLimits, Resources } from "../../../proto/gen/godwit/v1/spec.ts";
+import type { DefaultLimits, Resources } from "../../../proto/gen/godwit/v1/spec.ts";
 import { formatBytes } from "../quantity.ts";
 
 const ofContainer = ({ defaultLimits, spec }: ContainerInfo): LimitsInForce =>
@@ -65,17 +65,17 @@ export const processLimitFields = (info: ContainerInfo): (readonly [string, stri
 };
 
 /** Returns the limits that most containers lack, without those that are not set. */
-export const furtherLimitsDocument = (limits = Resources.create()): Record<string, unknown> => {
+export const furtherLimitsDocument = (limits: Partial<Resources> = {}): Record<string, unknown> => {
   const { cpuset, cpuWeight, diskEnforced, ioWeight, swapBytes } = limits;
   return { diskEnforced, ioWeight, cpuWeight, cpuset, swapBytes, ...ratesOf(limits) };
 };
 
 export const diskAndRateFields = ({ diskUsedBytes, spec }: ContainerInfo): (readonly [string, string])[] => {
-  const limits = spec?.limits ?? Resources.create();
-  const { cpuset, cpuWeight, diskBytes, ioWeight, swapBytes } = limits;
+  const limits: Partial<Resources> = spec?.limits ?? {};
+  const { cpuset, cpuWeight, diskBytes = 0, ioWeight, swapBytes } = limits;
   const used = diskUsedBytes === undefined ? "" : `${formatBytes(diskUsedBytes)}, `;
   const size = formatBytes(diskBytes);
-  const disk = diskQuotaOf(limits) > 0 ? `${used}limit ${size}` : `${size} reserved, not enforced`;
+  const disk = diskQuotaOf(spec?.limits) > 0 ? `${used}limit ${size}` : `${size} reserved, not enforced`;
   const rates = RATES.flatMap(({ isBytes, of, what }) =>
     limits[of] ? `${what} ${isBytes ? `${formatBytes(limits[of])}/s` : limits[of]}` : [],
   );

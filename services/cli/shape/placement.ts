@@ -8,7 +8,7 @@ import type {
   ReasonCount,
 } from "../../../proto/gen/godwit/v1/api.ts";
 import type { Constraint, LabelMatch, Pressure, PublishedPort } from "../../../proto/gen/godwit/v1/spec.ts";
-import { type Column } from "../output.ts";
+import type { Column } from "../output.ts";
 import { formatBytes, formatCpus } from "../quantity.ts";
 import { textOrNull } from "./words.ts";
 import { oneLine } from "../say.ts";

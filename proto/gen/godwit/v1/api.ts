@@ -102,6 +102,7 @@ import {
   NetworkInfo,
   NetworkRef,
 } from "./network.ts";
+import { Attention, ContainerUsageHistory, VolumeList, WorkloadList } from "./overview.ts";
 import {
   ConfigContent,
   ListSecretsRequest,
@@ -1220,6 +1221,8 @@ export interface OverviewRequest {
    * and `pause_ms`.
    */
   knownVersion: string;
+  /** "workloads" or "volumes" asks for those instead of hosts. `search` and `skip` then apply to them. */
+  list?: string | undefined;
 }
 
 export interface OverviewPage {
@@ -1239,6 +1242,12 @@ export interface OverviewPage {
   unchanged: boolean;
   /** While many are watching, callers are asked to wait this much longer than usual before they ask again. */
   pauseMs: number;
+  attention?:
+    | Attention
+    | undefined;
+  /** See OverviewRequest.list. */
+  workloads?: WorkloadList | undefined;
+  volumes?: VolumeList | undefined;
 }
 
 export interface HostOverview {
@@ -1249,6 +1258,12 @@ export interface HostOverview {
   /** those that are not simply running come first */
   containers: ContainerTile[];
   containersMatching: number;
+  address?: string | undefined;
+  godwitVersion?:
+    | string
+    | undefined;
+  /** Only for OverviewRequest.node. */
+  details?: NodeSummary | undefined;
 }
 
 export interface ContainerTile {
@@ -15135,7 +15150,7 @@ export const PlacementDefault: MessageFns<PlacementDefault> = {
 };
 
 function createBaseOverviewRequest(): OverviewRequest {
-  return { search: "", skip: 0, node: "", knownVersion: "" };
+  return { search: "", skip: 0, node: "", knownVersion: "", list: undefined };
 }
 
 export const OverviewRequest: MessageFns<OverviewRequest> = {
@@ -15151,6 +15166,9 @@ export const OverviewRequest: MessageFns<OverviewRequest> = {
     }
     if (message.knownVersion !== "") {
       writer.uint32(34).string(message.knownVersion);
+    }
+    if (message.list !== undefined) {
+      writer.uint32(17602).string(message.list);
     }
     return writer;
   },
@@ -15200,6 +15218,14 @@ export const OverviewRequest: MessageFns<OverviewRequest> = {
             message.knownVersion = reader.string();
             continue;
           }
+          case 2200: {
+            if (tag !== 17602) {
+              break;
+            }
+
+            message.list = reader.string();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -15222,6 +15248,7 @@ export const OverviewRequest: MessageFns<OverviewRequest> = {
         : isSet(object.known_version)
         ? globalThis.String(object.known_version)
         : "",
+      list: isSet(object.list) ? globalThis.String(object.list) : undefined,
     };
   },
 
@@ -15239,6 +15266,9 @@ export const OverviewRequest: MessageFns<OverviewRequest> = {
     if (message.knownVersion !== "") {
       obj.knownVersion = message.knownVersion;
     }
+    if (message.list !== undefined) {
+      obj.list = message.list;
+    }
     return obj;
   },
 
@@ -15251,6 +15281,7 @@ export const OverviewRequest: MessageFns<OverviewRequest> = {
     message.skip = object.skip ?? 0;
     message.node = object.node ?? "";
     message.knownVersion = object.knownVersion ?? "";
+    message.list = object.list ?? undefined;
     return message;
   },
 };
@@ -15270,6 +15301,9 @@ function createBaseOverviewPage(): OverviewPage {
     version: "",
     unchanged: false,
     pauseMs: 0,
+    attention: undefined,
+    workloads: undefined,
+    volumes: undefined,
   };
 }
 
@@ -15313,6 +15347,15 @@ export const OverviewPage: MessageFns<OverviewPage> = {
     }
     if (message.pauseMs !== 0) {
       writer.uint32(104).uint32(message.pauseMs);
+    }
+    if (message.attention !== undefined) {
+      Attention.encode(message.attention, writer.uint32(17602).fork()).join();
+    }
+    if (message.workloads !== undefined) {
+      WorkloadList.encode(message.workloads, writer.uint32(17610).fork()).join();
+    }
+    if (message.volumes !== undefined) {
+      VolumeList.encode(message.volumes, writer.uint32(17618).fork()).join();
     }
     return writer;
   },
@@ -15434,6 +15477,30 @@ export const OverviewPage: MessageFns<OverviewPage> = {
             message.pauseMs = reader.uint32();
             continue;
           }
+          case 2200: {
+            if (tag !== 17602) {
+              break;
+            }
+
+            message.attention = Attention.decode(reader, reader.uint32());
+            continue;
+          }
+          case 2201: {
+            if (tag !== 17610) {
+              break;
+            }
+
+            message.workloads = WorkloadList.decode(reader, reader.uint32());
+            continue;
+          }
+          case 2202: {
+            if (tag !== 17618) {
+              break;
+            }
+
+            message.volumes = VolumeList.decode(reader, reader.uint32());
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -15497,6 +15564,9 @@ export const OverviewPage: MessageFns<OverviewPage> = {
         : isSet(object.pause_ms)
         ? globalThis.Number(object.pause_ms)
         : 0,
+      attention: isSet(object.attention) ? Attention.fromJSON(object.attention) : undefined,
+      workloads: isSet(object.workloads) ? WorkloadList.fromJSON(object.workloads) : undefined,
+      volumes: isSet(object.volumes) ? VolumeList.fromJSON(object.volumes) : undefined,
     };
   },
 
@@ -15541,6 +15611,15 @@ export const OverviewPage: MessageFns<OverviewPage> = {
     if (message.pauseMs !== 0) {
       obj.pauseMs = Math.round(message.pauseMs);
     }
+    if (message.attention !== undefined) {
+      obj.attention = Attention.toJSON(message.attention);
+    }
+    if (message.workloads !== undefined) {
+      obj.workloads = WorkloadList.toJSON(message.workloads);
+    }
+    if (message.volumes !== undefined) {
+      obj.volumes = VolumeList.toJSON(message.volumes);
+    }
     return obj;
   },
 
@@ -15562,12 +15641,30 @@ export const OverviewPage: MessageFns<OverviewPage> = {
     message.version = object.version ?? "";
     message.unchanged = object.unchanged ?? false;
     message.pauseMs = object.pauseMs ?? 0;
+    message.attention = (object.attention !== undefined && object.attention !== null)
+      ? Attention.fromPartial(object.attention)
+      : undefined;
+    message.workloads = (object.workloads !== undefined && object.workloads !== null)
+      ? WorkloadList.fromPartial(object.workloads)
+      : undefined;
+    message.volumes = (object.volumes !== undefined && object.volumes !== null)
+      ? VolumeList.fromPartial(object.volumes)
+      : undefined;
     return message;
   },
 };
 
 function createBaseHostOverview(): HostOverview {
-  return { stats: undefined, schedulable: false, rack: "", containers: [], containersMatching: 0 };
+  return {
+    stats: undefined,
+    schedulable: false,
+    rack: "",
+    containers: [],
+    containersMatching: 0,
+    address: undefined,
+    godwitVersion: undefined,
+    details: undefined,
+  };
 }
 
 export const HostOverview: MessageFns<HostOverview> = {
@@ -15586,6 +15683,15 @@ export const HostOverview: MessageFns<HostOverview> = {
     }
     if (message.containersMatching !== 0) {
       writer.uint32(40).uint32(message.containersMatching);
+    }
+    if (message.address !== undefined) {
+      writer.uint32(17602).string(message.address);
+    }
+    if (message.godwitVersion !== undefined) {
+      writer.uint32(17610).string(message.godwitVersion);
+    }
+    if (message.details !== undefined) {
+      NodeSummary.encode(message.details, writer.uint32(17618).fork()).join();
     }
     return writer;
   },
@@ -15643,6 +15749,30 @@ export const HostOverview: MessageFns<HostOverview> = {
             message.containersMatching = reader.uint32();
             continue;
           }
+          case 2200: {
+            if (tag !== 17602) {
+              break;
+            }
+
+            message.address = reader.string();
+            continue;
+          }
+          case 2201: {
+            if (tag !== 17610) {
+              break;
+            }
+
+            message.godwitVersion = reader.string();
+            continue;
+          }
+          case 2202: {
+            if (tag !== 17618) {
+              break;
+            }
+
+            message.details = NodeSummary.decode(reader, reader.uint32());
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -15668,6 +15798,13 @@ export const HostOverview: MessageFns<HostOverview> = {
         : isSet(object.containers_matching)
         ? globalThis.Number(object.containers_matching)
         : 0,
+      address: isSet(object.address) ? globalThis.String(object.address) : undefined,
+      godwitVersion: isSet(object.godwitVersion)
+        ? globalThis.String(object.godwitVersion)
+        : isSet(object.godwit_version)
+        ? globalThis.String(object.godwit_version)
+        : undefined,
+      details: isSet(object.details) ? NodeSummary.fromJSON(object.details) : undefined,
     };
   },
 
@@ -15688,6 +15825,15 @@ export const HostOverview: MessageFns<HostOverview> = {
     if (message.containersMatching !== 0) {
       obj.containersMatching = Math.round(message.containersMatching);
     }
+    if (message.address !== undefined) {
+      obj.address = message.address;
+    }
+    if (message.godwitVersion !== undefined) {
+      obj.godwitVersion = message.godwitVersion;
+    }
+    if (message.details !== undefined) {
+      obj.details = NodeSummary.toJSON(message.details);
+    }
     return obj;
   },
 
@@ -15703,6 +15849,11 @@ export const HostOverview: MessageFns<HostOverview> = {
     message.rack = object.rack ?? "";
     message.containers = object.containers?.map((e) => ContainerTile.fromPartial(e)) || [];
     message.containersMatching = object.containersMatching ?? 0;
+    message.address = object.address ?? undefined;
+    message.godwitVersion = object.godwitVersion ?? undefined;
+    message.details = (object.details !== undefined && object.details !== null)
+      ? NodeSummary.fromPartial(object.details)
+      : undefined;
     return message;
   },
 };
@@ -17085,7 +17236,10 @@ export const GodwitService = {
     responseSerialize: (value: SecretRef): Buffer => Buffer.from(SecretRef.encode(value).finish()),
     responseDeserialize: (value: Buffer): SecretRef => SecretRef.decode(value),
   },
-  /** Describes some hosts and their containers. The size of the answer does not depend on that of the cluster. */
+  /**
+   * Describes some hosts and their containers, some services and jobs, or some volumes. The size of the answer does
+   * not depend on that of the cluster.
+   */
   overview: {
     path: "/godwit.v1.Godwit/Overview" as const,
     requestStream: false as const,
@@ -17104,6 +17258,17 @@ export const GodwitService = {
     requestDeserialize: (value: Buffer): HistoryRequest => HistoryRequest.decode(value),
     responseSerialize: (value: UsageHistory): Buffer => Buffer.from(UsageHistory.encode(value).finish()),
     responseDeserialize: (value: Buffer): UsageHistory => UsageHistory.decode(value),
+  },
+  /** The leader keeps an hour of each container's samples in the same way. */
+  containerHistory: {
+    path: "/godwit.v1.Godwit/ContainerHistory" as const,
+    requestStream: false as const,
+    responseStream: false as const,
+    requestSerialize: (value: ContainerRef): Buffer => Buffer.from(ContainerRef.encode(value).finish()),
+    requestDeserialize: (value: Buffer): ContainerRef => ContainerRef.decode(value),
+    responseSerialize: (value: ContainerUsageHistory): Buffer =>
+      Buffer.from(ContainerUsageHistory.encode(value).finish()),
+    responseDeserialize: (value: Buffer): ContainerUsageHistory => ContainerUsageHistory.decode(value),
   },
 } as const;
 
@@ -17254,10 +17419,15 @@ export interface GodwitServer extends UntypedServiceImplementation {
   listSecrets: handleUnaryCall<ListSecretsRequest, ListSecretsResponse>;
   readConfig: handleUnaryCall<SecretRef, ConfigContent>;
   removeSecret: handleUnaryCall<SecretRef, SecretRef>;
-  /** Describes some hosts and their containers. The size of the answer does not depend on that of the cluster. */
+  /**
+   * Describes some hosts and their containers, some services and jobs, or some volumes. The size of the answer does
+   * not depend on that of the cluster.
+   */
   overview: handleUnaryCall<OverviewRequest, OverviewPage>;
   /** The leader keeps a day of samples in memory, from the time at which it began to lead. */
   history: handleUnaryCall<HistoryRequest, UsageHistory>;
+  /** The leader keeps an hour of each container's samples in the same way. */
+  containerHistory: handleUnaryCall<ContainerRef, ContainerUsageHistory>;
 }
 
 export interface GodwitClient extends Client {
@@ -18705,7 +18875,10 @@ export interface GodwitClient extends Client {
     options: Partial<CallOptions>,
     callback: (error: ServiceError | null, response: SecretRef) => void,
   ): ClientUnaryCall;
-  /** Describes some hosts and their containers. The size of the answer does not depend on that of the cluster. */
+  /**
+   * Describes some hosts and their containers, some services and jobs, or some volumes. The size of the answer does
+   * not depend on that of the cluster.
+   */
   overview(
     request: OverviewRequest,
     callback: (error: ServiceError | null, response: OverviewPage) => void,
@@ -18736,6 +18909,22 @@ export interface GodwitClient extends Client {
     metadata: Metadata,
     options: Partial<CallOptions>,
     callback: (error: ServiceError | null, response: UsageHistory) => void,
+  ): ClientUnaryCall;
+  /** The leader keeps an hour of each container's samples in the same way. */
+  containerHistory(
+    request: ContainerRef,
+    callback: (error: ServiceError | null, response: ContainerUsageHistory) => void,
+  ): ClientUnaryCall;
+  containerHistory(
+    request: ContainerRef,
+    metadata: Metadata,
+    callback: (error: ServiceError | null, response: ContainerUsageHistory) => void,
+  ): ClientUnaryCall;
+  containerHistory(
+    request: ContainerRef,
+    metadata: Metadata,
+    options: Partial<CallOptions>,
+    callback: (error: ServiceError | null, response: ContainerUsageHistory) => void,
   ): ClientUnaryCall;
 }
 

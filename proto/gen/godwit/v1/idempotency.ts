@@ -4,6 +4,7 @@
 export const READING_CALLS = [
   "audit",
   "balanceStatus",
+  "containerHistory",
   "events",
   "exportImage",
   "exportVolume",

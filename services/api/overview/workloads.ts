@@ -1,0 +1,88 @@
+/** Makes a short row for each service and job, and one screen of those that the caller may see. */
+
+import { setImmediate as turn } from "node:timers/promises";
+
+import { projectOfSpec } from "../../../proto/contract/rights.ts";
+import type { OverviewRequest } from "../../../proto/gen/godwit/v1/api.ts";
+import { type WorkloadList, WorkloadRow } from "../../../proto/gen/godwit/v1/overview.ts";
+import type { Scheduler } from "../../../scheduler/mod.ts";
+import { sight } from "../access/scope.ts";
+import { containerInfo } from "../view/container.ts";
+import { serviceMessage, serviceState } from "../view/service.ts";
+import { byNumbers, SLICE } from "./census.ts";
+
+const ROWS_PER_SCREEN = 100;
+/** A row's message comes from the first few containers that are not available. */
+const MAX_EXAMINED = 5;
+const TROUBLES = new Set(["degraded", "paused", "rolled-back", "rolling-back"]);
+
+function serviceRow(scheduler: Scheduler, name: string): WorkloadRow | undefined {
+  const [{ services }, state] = [scheduler, scheduler.state()];
+  const service = state.services[name];
+  if (service === undefined) return undefined;
+  const project = projectOfSpec(service.spec?.template) ?? "";
+  const ids = services.containersOf(name);
+  const down = ids.filter((id) => !services.isAvailable(id));
+  const available = ids.length - down.length;
+  const examined = down
+    .values()
+    .flatMap((id) => [state.containers[id]].filter((container) => container !== undefined))
+    // A container of an earlier revision may be in another project.
+    .filter(({ removing, retiring, spec }) => !removing && !retiring && projectOfSpec(spec) === project)
+    .take(MAX_EXAMINED)
+    .map((container) => containerInfo(state, container, scheduler.runtime().container(container.id)))
+    .map((info) => ({ info, isAvailable: false, isLeaving: false }));
+  const word = serviceState(service, available);
+  const wait = word === "steady" ? undefined : services.waitOf(name);
+  return WorkloadRow.create({
+    kind: "service",
+    name,
+    project,
+    state: word,
+    message: serviceMessage(service, [...examined], wait?.reason ?? ""),
+    troubled: TROUBLES.has(word) || wait?.overdue === true,
+    image: service.spec?.template?.image ?? "",
+    revision: service.revision,
+    available,
+    replicas: service.spec?.replicas ?? 0,
+    startedAtMs: service.rollout?.startedAtMs ?? 0,
+  });
+}
+
+/** Services and jobs without an application are grouped by their project. */
+const groupOf = ({ application, project }: WorkloadRow): string => `${project}/${application}`;
+
+/** Works in slices, between which the scheduler does its own work. */
+export async function takeWorkloads(scheduler: Scheduler): Promise<WorkloadRow[]> {
+  const rows: WorkloadRow[] = [];
+  let looked = 0;
+  for (const name of Object.keys(scheduler.state().services)) {
+    const row = serviceRow(scheduler, name);
+    if (row === undefined) continue;
+    rows.push(row);
+    if ((looked += 1 + row.replicas) < SLICE) continue;
+    looked = 0;
+    await turn();
+  }
+  return [...Map.groupBy(rows, groupOf)]
+    .map(([key, own]) => ({ key, own, isCalm: !own.some(({ troubled }) => troubled) }))
+    .sort((a, b) => Number(a.isCalm) - Number(b.isCalm) || byNumbers(a.key, b.key))
+    .flatMap(({ own }) => own.sort((a, b) => byNumbers(b.kind, a.kind) || byNumbers(a.name, b.name)));
+}
+
+/** @param request with its search in lower case */
+export function workloadList(
+  all: readonly WorkloadRow[],
+  { search, skip }: Pick<OverviewRequest, "search" | "skip">,
+): WorkloadList {
+  const sees = sight();
+  const found = all.filter(
+    ({ application, name, project }) =>
+      sees(project) && [name, application, project].some((text) => text.includes(search)),
+  );
+  return {
+    rows: found.slice(skip, skip + ROWS_PER_SCREEN),
+    matching: found.length,
+    perPage: ROWS_PER_SCREEN,
+  };
+}
