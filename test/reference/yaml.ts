@@ -15,6 +15,8 @@ import { code, table } from "./markdown.ts";
 const MEANINGS: Readonly<Record<string, string>> = {
   name: "the service's name: 1 to 56 lower-case letters, digits and dashes (required)",
   replicas: "how many containers the scheduler keeps running (default 1)",
+  after:
+    "services that must have `started` or be `healthy`, and jobs that must have `succeeded`, before a new revision [starts](../jobs.md#order)",
   update: "how containers are replaced when the template changes",
   "update.batch": "how many containers are replaced at a time (default 1)",
   "update.pause": "time between two batches",

@@ -1,13 +1,16 @@
 /**
- * Lists the differences between two versions of a service, field by field, with the names used in its file.
+ * Lists the differences between two versions of a service or a job, field by field, with the names used in its file.
  * Pure.
  */
 
 import type { ServiceChange } from "../../../proto/gen/godwit/v1/api.ts";
+import type { JobChange, JobSpec } from "../../../proto/gen/godwit/v1/job.ts";
+import type { ServiceSpec } from "../../../proto/gen/godwit/v1/service.ts";
 import type { VolumeChanged } from "../../../proto/gen/godwit/v1/volume.ts";
 import { formatBytes } from "../quantity.ts";
-import type { Plain } from "../settings/plain.ts";
+import type { Fields, Plain } from "../settings/plain.ts";
 import { serviceFields } from "./document.ts";
+import { jobFields } from "./job.ts";
 
 export interface FieldChange {
   readonly sign: "+" | "-" | "~";
@@ -28,9 +31,12 @@ function* leaves(value: Plain | undefined, path: string): Generator<[string, Pla
     yield* leaves(inner, path === "" ? key : `${path}.${key}`);
 }
 
-export const fieldChanges = ({ after, before }: ServiceChange): FieldChange[] => {
-  const old = new Map(before === undefined ? [] : leaves(serviceFields(before), ""));
-  const now = new Map(after === undefined ? [] : leaves(serviceFields(after), ""));
+function changesOf<Spec extends ServiceSpec | JobSpec>(
+  { after, before }: { readonly after: Spec | undefined; readonly before: Spec | undefined },
+  fieldsOf: (spec: Spec) => Fields,
+): FieldChange[] {
+  const old = new Map(leaves(before && fieldsOf(before), ""));
+  const now = new Map(leaves(after && fieldsOf(after), ""));
   const changes: FieldChange[] = [];
   for (const [field, value] of now) {
     const was = old.get(field);
@@ -44,7 +50,9 @@ export const fieldChanges = ({ after, before }: ServiceChange): FieldChange[] =>
   const isNamed = changes.some(({ field }) => field === "container.image");
   if (content !== undefined && !isNamed) changes.push(content);
   return changes.toSorted((a, b) => (a.field < b.field ? -1 : a.field > b.field ? 1 : 0));
-};
+}
+
+export const fieldChanges = (change: ServiceChange): FieldChange[] => changesOf(change, serviceFields);
 
 /** Returns a change when the image's name now refers to another image. */
 const contentChange = (before: string | undefined, after: string | undefined): FieldChange | undefined =>
@@ -102,4 +110,23 @@ export const changeDocument = (change: ServiceChange): Record<string, unknown> =
   version: change.version,
   fields: change.action === "none" ? [] : fieldChanges(change),
   volumes: change.volumes.map(({ copies = null, name, sizeBytes = null }) => ({ name, sizeBytes, copies })),
+});
+
+/** Returns "~ job migrate: changed, runs once" and a line for each changed field. */
+export function jobChangeLines(change: JobChange): string[] {
+  const { action, name, runs } = change;
+  if (action === "none") return [`= job ${name}: no change`];
+  const lines = changesOf(change, jobFields).map((one) => `    ${changeText(one)}`);
+  if (action === "update" && lines.length === 0 && runs)
+    return [`~ job ${name}: has not succeeded, runs again`];
+  const head = action === "create" ? `+ job ${name}: new` : `~ job ${name}: changed`;
+  return [runs ? `${head}, runs once` : head, ...lines];
+}
+
+export const jobChangeDocument = (change: JobChange): Record<string, unknown> => ({
+  name: change.name,
+  action: change.action,
+  runs: change.runs,
+  version: change.version,
+  fields: changesOf(change, jobFields),
 });

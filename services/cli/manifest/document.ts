@@ -8,6 +8,7 @@ import {
 } from "../../../proto/gen/godwit/v1/service.ts";
 import { containerFields } from "../settings/container.ts";
 import { compact, durationText, unlessZero, type Fields, type Plain } from "../settings/plain.ts";
+import { afterFields } from "./after.ts";
 
 const spreadFields = ({ label, maxSkew }: SpreadRule): Plain => ({
   over: label === "" ? "node" : label,
@@ -20,6 +21,7 @@ export const serviceFields = (spec: ServiceSpec): Fields => {
   return {
     name: spec.name,
     replicas: spec.replicas,
+    after: afterFields(spec.after),
     spread: spread.length === 0 ? undefined : spread.map(spreadFields),
     update: compact({
       batch: unlessZero(update?.batch ?? 0),

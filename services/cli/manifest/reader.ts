@@ -83,6 +83,10 @@ export class MapReader {
     return this.#pairs.has(key);
   }
 
+  keys(): string[] {
+    return [...this.#pairs.keys()];
+  }
+
   /** Returns the offset of the key, or of the mapping if the key is missing. */
   offsetOf(key: string): number {
     return offsetOf(this.#pairs.get(key)?.key, this.offset);

@@ -11,6 +11,7 @@ import {
   type UpdatePolicy,
 } from "../../../proto/gen/godwit/v1/service.ts";
 import { specFromFile } from "../settings/container.ts";
+import { afterOf } from "./after.ts";
 import { blameOddCharacters, foreignKind } from "./likely-cause.ts";
 import { MapReader } from "./reader.ts";
 import { shapeFault } from "./shape-limits.ts";
@@ -93,6 +94,7 @@ export const serviceOf = (map: MapReader): ServiceSpec => {
   return ServiceSpec.fromPartial({
     name,
     replicas,
+    after: afterOf(map),
     spread: map.each("spread", "a list such as [{over: node}]", spread) ?? [],
     ...(updates === undefined ? {} : { update: updates }),
     ...(budget === undefined ? {} : { disruption: budget }),

@@ -1,0 +1,56 @@
+/**
+ * Calculates the times of a job's schedule. It reads no clock. The result depends on this machine's table of time
+ * zones, so the state machine must not use it: the leader writes the times into the log.
+ */
+
+import { Cron } from "croner";
+import { messageOf } from "../../shared/error.ts";
+import type { JobSpec } from "../gen/godwit/v1/job.ts";
+
+type Schedule = Pick<JobSpec, "schedule" | "timeZone">;
+
+const WORDS = ["@hourly", "@daily", "@midnight", "@weekly", "@monthly", "@yearly", "@annually"];
+/** The library reads more than this, such as seconds and dates. Godwit does not promise that. */
+const FIVE_FIELDS = /^[\w*,/#-]+( +[\w*,/#-]+){4}$/;
+const MAX_LENGTH = 256;
+const MINUTE_MS = 60_000;
+
+/** Returns the first time after `afterMs`, or undefined if there is none. */
+export function nextTime({ schedule, timeZone }: Schedule, afterMs: number): number | undefined {
+  if (schedule === "") return undefined;
+  return new Cron(schedule, { timezone: timeZone || "UTC" }).nextRun(new Date(afterMs))?.getTime();
+}
+
+/** Returns the last time up to `nowMs`, given one that is not later. Bisection keeps this quick after a long outage. */
+export function lastTime(schedule: Schedule, knownMs: number, nowMs: number): number {
+  let last = knownMs;
+  for (let limit = nowMs; limit - last >= MINUTE_MS;) {
+    const middle = last + Math.floor((limit - last) / 2);
+    const next = nextTime(schedule, middle) ?? Infinity;
+    if (next <= limit) last = next;
+    else limit = middle;
+  }
+  return last;
+}
+
+/** Says what is wrong with a schedule, or returns undefined. */
+export function scheduleFault(schedule: string): string | undefined {
+  const shown = JSON.stringify(schedule.slice(0, 60));
+  if (schedule.length > MAX_LENGTH || !(WORDS.includes(schedule) || FIVE_FIELDS.test(schedule)))
+    return `expected minute, hour, day, month and weekday such as "30 2 * * *", or a word such as @daily, found ${shown}`;
+  try {
+    return nextTime({ schedule, timeZone: "" }, 0) === undefined ? `${shown} never comes` : undefined;
+  } catch (error) {
+    return `${shown} is invalid: ${messageOf(error).replace(/^CronPattern: /, "")}`;
+  }
+}
+
+/** Says what is wrong with a time zone, or returns undefined. */
+export function timeZoneFault(timeZone: string): string | undefined {
+  try {
+    Intl.DateTimeFormat("en", { timeZone });
+    return undefined;
+  } catch {
+    return `there is no time zone ${JSON.stringify(timeZone.slice(0, 60))}: use a name such as Europe/Berlin`;
+  }
+}
