@@ -4,6 +4,7 @@
  */
 
 import type { SetProjectRequest } from "../../proto/gen/godwit/v1/api.ts";
+import type { JobSpec } from "../../proto/gen/godwit/v1/job.ts";
 import type { ServiceSpec } from "../../proto/gen/godwit/v1/service.ts";
 
 export interface Place {
@@ -20,6 +21,7 @@ export interface Application {
   readonly project: string | undefined;
   readonly quota?: DeclaredQuota;
   readonly services: readonly Declared<ServiceSpec>[];
+  readonly jobs: readonly Declared<JobSpec>[];
   readonly volumes: readonly DeclaredVolume[];
   readonly networks: readonly DeclaredNetwork[];
   readonly configs: readonly DeclaredValue[];
@@ -92,6 +94,7 @@ export const EMPTY_APPLICATION: Application = {
   name: undefined,
   project: undefined,
   services: [],
+  jobs: [],
   volumes: [],
   networks: [],
   configs: [],
