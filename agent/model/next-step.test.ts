@@ -3,7 +3,13 @@ import { describe, expect, test } from "vitest";
 
 import { DesiredAllocation, Role } from "../../proto/gen/godwit/v1/agent.ts";
 import { DesiredState } from "../../proto/gen/godwit/v1/log.ts";
-import { ContainerSpec, Image, MigrationMode, RestartPolicy } from "../../proto/gen/godwit/v1/spec.ts";
+import {
+  ContainerSpec,
+  HealthState,
+  Image,
+  MigrationMode,
+  RestartPolicy,
+} from "../../proto/gen/godwit/v1/spec.ts";
 import { interruption, isLeftAlone, nextStep, type Step } from "./next-step.ts";
 import type { ContainerRecord, RecordStatus } from "./record.ts";
 
@@ -74,11 +80,20 @@ const step = (
   }).kind;
 
 describe("nextStep", () => {
+  const unhealthy = { health: HealthState.UNHEALTHY };
   const m1 = { migration: { id: "m1" } };
   const switched = { migration: { id: "m1", switched: true } };
   const copy = { migration: { id: "m1", copy: true } };
   const cold = { migration: { id: "m1", switched: true, mode: MigrationMode.COLD } };
   test.each<[string, Step["kind"], Step["kind"]]>([
+    ["unhealthy", step(order(Role.OWNER), running, { record: unhealthy }), "give-up"],
+    [
+      "unhealthy, and to be kept",
+      step(order(Role.OWNER), running, {
+        record: { ...unhealthy, spec: ContainerSpec.create({ keepUnhealthy: true }) },
+      }),
+      "none",
+    ],
     // A migration that was returned: the target does nothing more, and the source takes over its copy under a
     // new epoch.
     ["given up after the switch", step(order(Role.OWNER, switched), restoring("given-up")), "none"],

@@ -166,7 +166,11 @@ function ownerStep(desired: DesiredAllocation, observed: Observation, migrationI
       if (desired.desired === DesiredState.STOPPED) return { kind: "stop" };
       if (desired.restartGeneration > record.restartGeneration) return { kind: "stop" };
       if (desired.spec !== undefined && isAmended(record.spec, desired.spec)) return { kind: "amend" };
-      if (record.health === HealthState.UNHEALTHY && record.spec.restart !== RestartPolicy.NEVER)
+      if (
+        record.health === HealthState.UNHEALTHY &&
+        record.spec.restart !== RestartPolicy.NEVER &&
+        record.spec.keepUnhealthy !== true
+      )
         return { kind: "give-up" };
       return desired.checkpoint === undefined || desired.checkpoint.id === observed.begunCheckpoint
         ? NONE

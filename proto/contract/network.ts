@@ -58,11 +58,21 @@ export const featuresOfConnectivity = (connectivity: Connectivity | undefined): 
 
 export const lastHostPortOf = ({ hostPort, lastHostPort }: PublishedPort): number => lastHostPort ?? hostPort;
 
+export const LOOPBACK = "127.0.0.1";
+/** Only the programs of the nodes reach such a port. */
+export const isLoopbackPort = ({ hostAddress }: PublishedPort): boolean => hostAddress === LOOPBACK;
+
+/** Aliases may have underscores, because the names of compose files do. */
+export const isAlias = (text: string): boolean =>
+  text.length <= 253 && /^[a-z0-9_-]{1,63}(\.[a-z0-9_-]{1,63})*$/.test(text);
+
 /** Whether earlier versions would misread the port. */
 export const isNewerPort = ({ hostAddress, lastHostPort }: PublishedPort): boolean =>
   lastHostPort !== undefined || hostAddress !== undefined;
 
 export const featuresOfNetworking = (
   spec: Pick<ContainerSpec, "networking" | "ports"> | undefined,
-): string[] =>
-  spec?.networking !== undefined || spec?.ports.some(isNewerPort) === true ? [Feature.networks] : [];
+): string[] => [
+  ...(spec?.networking !== undefined || spec?.ports.some(isNewerPort) === true ? [Feature.networks] : []),
+  ...(spec?.ports.some(isLoopbackPort) === true ? [Feature.loopbackPorts] : []),
+];

@@ -27,6 +27,10 @@ export const Feature = {
   lan6: "lan-ipv6",
   /** The agent follows MigrationOrder.verify and CheckpointOrder.verify. */
   verify: "verified-moves",
+  /** The agent follows ContainerSpec.keepUnhealthy. */
+  keepUnhealthy: "keep-unhealthy",
+  /** The agent forwards ports that are published at 127.0.0.1. */
+  loopbackPorts: "loopback-ports",
   /** The agent restores containers that have their own boot id. */
   bootId: "boot-id",
   /** The agent restores dumps that an older release of CRIU than its own has made. */

@@ -4,13 +4,14 @@ import { foreignName, isFullName } from "../../proto/contract/full-names.ts";
 import { isName } from "../../proto/contract/ids.ts";
 import { isIpv4, overlap, parseRange, rangeOf } from "../../shared/net/ipv4.ts";
 import { MAX_PORT } from "../../proto/contract/limits.ts";
-import { CONTAINER_CIDR, DEFAULT_NETWORK, SERVICE_CIDR } from "../../proto/contract/network.ts";
+import { CONTAINER_CIDR, DEFAULT_NETWORK, isAlias, SERVICE_CIDR } from "../../proto/contract/network.ts";
 import type { Network } from "../../proto/gen/godwit/v1/network.ts";
 import type { Allowance, Membership, Networking } from "../../proto/gen/godwit/v1/spec.ts";
 import { invalid, quoted } from "./invalid.ts";
 
 const MAX_NETWORKS = 8;
 const MAX_ALLOWANCES = 64;
+const MAX_ALIASES = 32;
 const MAX_ADDRESSES = 65_536;
 /** Godwit's own ranges, and those that mean something else: this host, loopback, link-local, multicast. */
 const RESERVED = [CONTAINER_CIDR, SERVICE_CIDR, "0.0.0.0/8", "127.0.0.0/8", "169.254.0.0/16", "224.0.0.0/3"];
@@ -78,7 +79,11 @@ const checkAllowance = ({ from, lastPort, port, protocol, toHosts }: Allowance):
     throw invalid(`unknown protocol ${quoted(protocol)} in a rule: use tcp or udp`);
 };
 
-export const checkNetworking = ({ allow, lan, networks, noOutbound }: Networking): void => {
+export const checkNetworking = ({ aliases, allow, lan, networks, noOutbound }: Networking): void => {
+  if (aliases.length > MAX_ALIASES) throw invalid(`a container can have at most ${MAX_ALIASES} aliases`);
+  const wrong = aliases.find((alias) => !isAlias(alias));
+  if (wrong !== undefined)
+    throw invalid(`${quoted(wrong)} is not a valid alias: use lower-case letters, digits, "-", "_" and "."`);
   if (networks.length > MAX_NETWORKS) throw invalid(`a container can be in at most ${MAX_NETWORKS} networks`);
   if (allow.length > MAX_ALLOWANCES) throw invalid(`a container can have at most ${MAX_ALLOWANCES} rules`);
   [...networks, ...(lan === undefined ? [] : [lan])].forEach(checkMembership);

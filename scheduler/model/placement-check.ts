@@ -3,7 +3,7 @@
 import { isName } from "../../proto/contract/ids.ts";
 import { isIpv4 } from "../../shared/net/ipv4.ts";
 import { MAX_PORT } from "../../proto/contract/limits.ts";
-import { lastHostPortOf } from "../../proto/contract/network.ts";
+import { isLoopbackPort, lastHostPortOf, LOOPBACK } from "../../proto/contract/network.ts";
 import type { Constraint, ContainerSpec, LabelMatch, PublishedPort } from "../../proto/gen/godwit/v1/spec.ts";
 import { invalid, quoted } from "./invalid.ts";
 import { isLabelKey, MAX_LABEL_VALUE } from "../../proto/contract/node-labels.ts";
@@ -52,9 +52,13 @@ const checkPort = (port: PublishedPort): void => {
   if (more < 0) throw invalid(`the range of ports ${portText(port)} ends before it begins`);
   if (protocol !== "" && protocol !== "tcp" && protocol !== "udp")
     throw invalid(`unknown protocol ${quoted(protocol)} for a published port: use tcp or udp`);
-  if (hostAddress !== undefined && (!isIpv4(hostAddress) || /^(0|127)\./.test(hostAddress)))
+  if (
+    hostAddress !== undefined &&
+    !isLoopbackPort(port) &&
+    (!isIpv4(hostAddress) || /^(0|127)\./.test(hostAddress))
+  )
     throw invalid(
-      `${quoted(hostAddress)} cannot lead to a container: use an IPv4 address that is not loopback`,
+      `${quoted(hostAddress)} cannot lead to a container: use an IPv4 address of a node, or ${LOOPBACK}`,
     );
   if (portsOverlap(port, TUNNEL))
     throw invalid(`host port ${portText(TUNNEL)} is reserved for the container network: choose another one`);

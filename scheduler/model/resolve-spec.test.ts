@@ -19,6 +19,7 @@ test.each([
   [{ command: ["--fast"], keepEntrypoint: true }, 7],
   [{ health: { retries: 2 } }, 2],
   [{ command: ["sleep"] }, undefined],
+  [{ command: ["sleep"], keepUnhealthy: true }, 7],
   [{ sandbox: { system: true } }, undefined],
   [{ noHealthcheck: true }, undefined],
 ])("the image's health check is only for its own program: %j", (given, retries) => {

@@ -35,8 +35,8 @@ const exposedPortsOf = ({ image, ports }: ContainerSpec, { exposedPorts }: Image
 const withImage = (given: ContainerSpec, { config = ImageConfig.create(), digest }: Image): ContainerSpec => {
   const hasCommand = given.command.length > 0;
   // The image's check is meant for the image's own program. Any other would be restarted over and over.
-  const isChecked =
-    !given.noHealthcheck && given.sandbox?.system !== true && (given.keepEntrypoint || !hasCommand);
+  const fitsCheck = given.keepEntrypoint || !hasCommand || given.keepUnhealthy === true;
+  const isChecked = !given.noHealthcheck && given.sandbox?.system !== true && fitsCheck;
   return {
     ...given,
     imageDigest: digest,

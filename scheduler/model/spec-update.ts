@@ -35,6 +35,7 @@ const CHANGES: Readonly<Record<keyof ContainerSpec | Part, Change>> = {
   workingDir: "restart",
   user: "restart",
   health: "restart",
+  keepUnhealthy: "restart",
   networks: "restart",
   openFiles: "restart",
   logBytes: "restart",

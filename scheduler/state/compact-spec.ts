@@ -81,6 +81,9 @@ export class CompactSpec implements ContainerSpec {
   get stopGraceSeconds(): ContainerSpec["stopGraceSeconds"] {
     return this.#template.spec.stopGraceSeconds;
   }
+  get keepUnhealthy(): ContainerSpec["keepUnhealthy"] {
+    return this.#template.spec.keepUnhealthy;
+  }
   get noCures(): ContainerSpec["noCures"] {
     return this.#template.spec.noCures;
   }

@@ -139,6 +139,8 @@ const OTHER_CGROUPS = "has another version of cgroups than the container sees: m
 const UPGRADED = "this version of Godwit";
 const LACKS: ReadonlyMap<string, string> = new Map([
   [Feature.nameServers, `cannot follow --dns, which needs ${UPGRADED}`],
+  [Feature.keepUnhealthy, `cannot follow --keep-unhealthy, which needs ${UPGRADED}`],
+  [Feature.loopbackPorts, `cannot publish ports at 127.0.0.1, which needs ${UPGRADED}`],
   [Feature.networks, `cannot follow the container's network settings, which need ${UPGRADED}`],
   [Feature.encryption, `cannot encrypt the container network, which needs ${UPGRADED} and WireGuard`],
   [Feature.lan6, `cannot give IPv6 addresses of a LAN, which need ${UPGRADED} and IPv6`],

@@ -4,7 +4,7 @@
  */
 
 import { GodwitError } from "../../shared/error.ts";
-import { isNewerPort } from "../../proto/contract/network.ts";
+import { isLoopbackPort, isNewerPort } from "../../proto/contract/network.ts";
 import { RATES } from "../../proto/contract/rates.ts";
 import { Feature } from "../../proto/contract/sandbox.ts";
 import { hasRootVolume } from "../../proto/contract/volumes.ts";
@@ -84,6 +84,9 @@ export const checkKnownToAll = (
   const isOfV0_3 =
     hasRootVolume({ volumes }) ||
     volumes.some(({ fileSystem, shared }) => fileSystem !== undefined || shared !== undefined) ||
+    rest.keepUnhealthy !== undefined ||
+    rest.networking?.aliases[0] !== undefined ||
+    rest.ports?.some(isLoopbackPort) ||
     rest.verifyMoves !== undefined;
   if (isOfV0_3) checkUpgraded(logVersion, SINCE.v0_3);
   const unknown = logVersion < SINCE.v0_2 ? constraints.find(needsOperatorLabel) : undefined;

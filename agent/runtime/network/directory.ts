@@ -15,6 +15,9 @@ import {
 export const privateKey = (network: string, address: string): string =>
   `${network}/${withoutPrefix(address)}`;
 
+/** An alias holds only within its project. */
+export const aliasKey = (project: string, alias: string): string => `${project}/${alias}`;
+
 const addressKeysOf = ({ address, addresses }: ListedContainer): string[] => [
   address,
   ...(addresses?.links ?? []).flatMap((link) =>
@@ -63,6 +66,8 @@ export class Directory {
   readonly byName = new Map<string, ListedContainer>();
   /** By their addresses on the container network, and by `privateKey`. */
   readonly byAddress = new Map<string, ListedContainer>();
+  /** By `aliasKey`. */
+  readonly byAlias = new Map<string, Set<ListedContainer>>();
   readonly services = new Map<string, ListedService>();
   readonly servicesByAddress = new Map<string, ListedService>();
   /** The containers of each service. */
@@ -110,6 +115,8 @@ export class Directory {
     file(this.containers, container.id, container, isThere);
     file(this.byName, container.name, container, isThere);
     for (const key of addressKeysOf(container)) file(this.byAddress, key, container, isThere);
+    for (const alias of container.networking?.aliases ?? [])
+      join(this.byAlias, aliasKey(container.project, alias), container, isThere);
     file(this.notable, container.id, container, isThere && isNotable(container));
     if (container.service !== "") join(this.replicas, container.service, container, isThere);
     for (const group of [...groupsOf(container), wholeProject(container.project)])

@@ -43,7 +43,7 @@ import { PacketFilter } from "./packet-filter.ts";
 import { NetworkRepair } from "./repair.ts";
 import { Resolver } from "./resolver/resolver.ts";
 import { Upstream } from "./resolver/upstream.ts";
-import { hostTable } from "./rules/host-table.ts";
+import { hostTable, isLoopback } from "./rules/host-table.ts";
 import { lan6Table } from "./rules/lan6-table.ts";
 import { linkTable } from "./rules/link-table.ts";
 import { clusterForwards, ownForwards } from "./rules/ports.ts";
@@ -54,6 +54,7 @@ import { Upkeep } from "./upkeep.ts";
 import { WireGuard } from "./wireguard.ts";
 import type { StreamHost } from "../../stream/stream-host.ts";
 
+const LOOPBACK_ROUTING = settingFact(`net/ipv4/conf/${BRIDGE}/route_localnet`, "1");
 const FORWARDING = settingFact("net/ipv4/ip_forward", "1");
 const TICK_MS = 1_000;
 /** The host's own listeners and the addresses of nats-servers are looked up again after this many ticks. */
@@ -396,8 +397,13 @@ export class HostNetwork implements Disposable {
       own.length > 0 ||
       directory.connectivity.entry ||
       directory.containers.values().some(({ networking }) => networking);
-    if (forwards) await writeFile(...FORWARDING);
-    this.#forwarding = forwards ? [FORWARDING] : [];
+    // These settings follow the rules, which make them safe.
+    const settings = [
+      ...(forwards ? [FORWARDING] : []),
+      ...([...own, ...all].some(isLoopback) ? [LOOPBACK_ROUTING] : []),
+    ];
+    for (const setting of settings) await writeFile(...setting);
+    this.#forwarding = settings;
   }
 
   async #setRoutes(): Promise<void> {

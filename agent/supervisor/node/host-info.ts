@@ -70,6 +70,8 @@ async function featuresOf(host: AgentContext): Promise<string[]> {
     [Feature.secrets]: true,
     [Feature.ownNames]: true,
     [Feature.verify]: true,
+    [Feature.keepUnhealthy]: true,
+    [Feature.loopbackPorts]: true,
     [Feature.bootId]: true,
     [Feature.olderDumps]: true,
     [Feature.segments]: criuCorrections !== undefined && segmentsProgram !== undefined,

@@ -168,6 +168,7 @@ export const demandOf = (cluster: Cluster, container: Container, context: Demand
       ...volumes.map(featureOfVolume).filter((feature) => feature !== Feature.volumes),
       ...(spec?.secrets[0] === undefined ? [] : [Feature.secrets]),
       ...(spec?.name.includes(".") === true ? [Feature.ownNames] : []),
+      ...(spec?.keepUnhealthy === true ? [Feature.keepUnhealthy] : []),
       ...featuresOfNetworking(spec),
       ...featuresOfAddresses(container.addresses),
       ...featuresOfConnectivity(cluster.state.connectivity),

@@ -1,6 +1,7 @@
 /** Checks that a caller may run what a specification describes. */
 
 import { GodwitError } from "../../../shared/error.ts";
+import { isLoopbackPort, lastHostPortOf, LOOPBACK } from "../../../proto/contract/network.ts";
 import { DEFAULT_PROJECT } from "../../../proto/contract/rights.ts";
 import { isVolume } from "../../../proto/contract/volumes.ts";
 import type { ContainerSpec } from "../../../proto/gen/godwit/v1/spec.ts";
@@ -31,6 +32,10 @@ const privilegesOf = (spec: Spec): string[] => {
         ({ hostPort, lastHostPort }) =>
           `publishing port ${hostPort}${lastHostPort ? `-${lastHostPort}` : ""}`,
       ),
+    // The programs of a host trust what answers there.
+    ...ports
+      .filter(isLoopbackPort)
+      .map((port) => `publishing ports ${port.hostPort}-${lastHostPortOf(port)} at ${LOOPBACK}`),
     ...(publishExposed ? ["publishing all ports of the image"] : []),
     ...(priority > 0 ? [`the priority ${priority}`] : []),
     ...(networking?.allow ?? [])

@@ -220,6 +220,15 @@ export const CONTAINER: Table<Settings> = {
     absent: FailoverPolicy.UNSPECIFIED,
   },
   health,
+  keepUnhealthy: {
+    flag: bareFlag("--keep-unhealthy", "do not restart it when its health check fails", true),
+    key: key<boolean | undefined>(
+      "keepUnhealthy",
+      (map, name) => map.flag(name) || undefined,
+      (isOn) => isOn,
+    ),
+    absent: undefined,
+  },
   backupEverySeconds: {
     flag: flag("--backup-every <duration>", "back it up this often, such as 6h; 0 for never", parseSeconds),
     key: secondsKey("backupEvery"),

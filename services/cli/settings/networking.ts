@@ -60,6 +60,8 @@ const addAllowance = (text: string, before: readonly Allowance[] = []): Allowanc
   parseAllowance(text),
 ];
 
+const addAlias = (text: string, before: readonly string[] = []): string[] => [...before, text.toLowerCase()];
+
 const NETWORKING: Table<Networking> = {
   networks: {
     flag: flag<Membership[]>(
@@ -101,6 +103,15 @@ const NETWORKING: Table<Networking> = {
     key: listKey("allow", "a list of rules such as from=project:web,port=5432", addAllowance, allowanceText),
     absent: [],
   },
+  aliases: {
+    flag: flag<string[]>(
+      "--network-alias <name>",
+      "a further name under which its project finds it; can be repeated",
+      addAlias,
+    ),
+    key: listKey("aliases", "a list of names", addAlias, String),
+    absent: [],
+  },
 };
 
 /** Returns the settings that differ from the defaults, as a file has them; undefined if there are none. */
@@ -132,7 +143,7 @@ const NO_ADDRESS = bareFlag("--unset-address", "take its address of a LAN away",
 /** The flags that only `update` has. */
 export const networkingChanges = [OUTBOUND, DISALLOW, NO_ADDRESS];
 
-/** Returns the settings with the changes that the flags of `update` ask for. Networks are replaced, rules added. */
+/** Returns the settings with the changes that the flags of `update` ask for. Networks and aliases are replaced, rules added. */
 export function changedNetworking(before: Networking | undefined, given: GivenFlags): Networking | undefined {
   const asked = networking.flag?.value(given);
   if (asked === undefined && networkingChanges.every((one) => one.value(given) === undefined)) return before;
@@ -145,5 +156,6 @@ export function changedNetworking(before: Networking | undefined, given: GivenFl
     lan: NO_ADDRESS.value(given) ? undefined : (asked?.lan ?? now.lan),
     noOutbound: OUTBOUND.value(given) ? false : asked?.noOutbound === true || now.noOutbound,
     allow: [...rules.values()],
+    aliases: NETWORKING.aliases.flag?.value(given) ?? now.aliases,
   };
 }

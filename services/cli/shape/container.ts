@@ -154,6 +154,7 @@ export function containerDetail(info: ContainerInfo): Record<string, unknown> {
             secrets: byKind(spec.secrets).secrets.map(secretText),
             configs: byKind(spec.secrets).configs.map(secretText),
             health: writtenContainer(spec)["health"] ?? null,
+            keepUnhealthy: spec.keepUnhealthy === true,
             backoff: spec.backoff ?? null,
             constraints: spec.constraints.map(constraintText),
             affinity: spec.affinity.map(matchText),
@@ -198,6 +199,7 @@ const ruleFields = (spec: ContainerSpec): (readonly [string, string])[] =>
       ["Affinity", spec.affinity.map(matchText)],
       ["Anti-affinity", spec.antiAffinity.map(matchText)],
       ["Published", spec.ports.map(portText)],
+      ["Aliases", spec.networking?.aliases ?? []],
       ["Allowed", [(spec.networking?.allow ?? []).map(allowanceText).join("; ")].filter(Boolean)],
       ["Outbound", spec.networking?.noOutbound === true ? ["no"] : []],
     ] as const

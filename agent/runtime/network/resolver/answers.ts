@@ -8,7 +8,7 @@ import { shortName } from "../../../../proto/contract/full-names.ts";
 import { contains, isIpv4, numberOf, rangeOf, withoutPrefix } from "../../../../shared/net/ipv4.ts";
 import { CONTAINER_CIDR, SERVICE_CIDR } from "../../../../proto/contract/network.ts";
 import type { ListedContainer } from "../../../../proto/gen/godwit/v1/network.ts";
-import { type Directory, privateKey } from "../directory.ts";
+import { aliasKey, type Directory, privateKey } from "../directory.ts";
 
 /** A short TTL: a container keeps its addresses for life, but its name may soon belong to another container. */
 const TTL_SECONDS = 5;
@@ -46,6 +46,14 @@ function addressesOf(
   return directory.mayReach(asker, container) ? addressesFor(asker, container) : undefined;
 }
 
+/** Several containers and services of a project may have the same alias. */
+function addressesOfAlias(directory: Directory, asker: ListedContainer, alias: string): string[] | undefined {
+  const bearers = directory.byAlias.get(aliasKey(asker.project, alias)) ?? [];
+  const names = new Set(Array.from(bearers, ({ name, service }) => service || name));
+  const found = [...names].flatMap((name) => addressesOf(directory, asker, name, asker.project) ?? []);
+  return found.length === 0 ? undefined : found;
+}
+
 /** Returns the address that a reverse name stands for, in its shortest form. */
 function reversed(labels: readonly string[]): string | undefined {
   const zone = labels.slice(-2).join(".");
@@ -81,12 +89,13 @@ export function answersTo(directory: Directory, asker: ListedContainer, { name, 
       : "outside";
   }
   const [short = "", project] = labels;
-  // A project-qualified name takes precedence over a plain one.
+  const named = (full: string, owner?: string): string[] | undefined =>
+    labels.length > 2 ? undefined : addressesOf(directory, asker, full, owner);
+  // A plain name comes last, because it may belong to any project.
   const found =
-    labels.length > 2
-      ? undefined
-      : (addressesOf(directory, asker, `${short}.${project ?? asker.project}`) ??
-        addressesOf(directory, asker, short, project));
+    named(`${short}.${project ?? asker.project}`) ??
+    addressesOfAlias(directory, asker, labels.join(".")) ??
+    named(short, project);
   if (type !== "A" && type !== "AAAA") return found === undefined ? "outside" : [];
   // A name without a dot was meant for a container, so it is not forwarded upstream.
   if (found === undefined) return labels.length === 1 ? "no such name" : "outside";

@@ -3,10 +3,20 @@ import { expect, test } from "vitest";
 import { mustRun } from "../../../../shared/programs/command.ts";
 import { Directory } from "../directory.ts";
 import { BRIDGE } from "../names.ts";
-import { TestWire } from "../testing/wire.ts";
+import { ADDRESS, TestWire } from "../testing/wire.ts";
 import { hostTable } from "./host-table.ts";
 import { creationOf } from "./table.ts";
 import { PORTS } from "../../../../proto/contract/ports.ts";
+
+const VIEW = {
+  nodeAddress: "10.80.0.2",
+  directory: new Directory(),
+  allocations: [],
+  links: new Map(),
+  hosts: [],
+  listening: [],
+  vni: 1,
+};
 
 test("a container's packets do not reach the tunnel port of its host", async () => {
   await using wire = await TestWire.make();
@@ -15,20 +25,36 @@ test("a container's packets do not reach the tunnel port of its host", async () 
   await wire.send(wire.inside, "10.80.0.2", "without rules");
   await expect.poll(() => host.heard).toEqual(["without rules"]);
 
-  const view = {
-    nodeAddress: "10.80.0.2",
-    directory: new Directory(),
-    allocations: [],
-    links: new Map(),
-    hosts: [],
-    listening: [],
-    vni: 1,
-  };
-  const input = creationOf(hostTable(view, [], []))
+  const input = creationOf(hostTable(VIEW, [], []))
     .replaceAll(BRIDGE, "br0")
     .replaceAll(`${PORTS.vxlan}`, "5000");
   await mustRun("ip", ["netns", "exec", wire.host, "nft", "-f", "-"], { input });
   await wire.send(wire.inside, "10.80.0.2", "of a container");
   await wire.send(wire.host, "10.80.0.2", "not of a container");
   await expect.poll(() => host.heard).toEqual(["without rules", "not of a container"]);
+});
+
+test("a port at 127.0.0.1 leads the host's programs to the container, and opens nothing to containers", async () => {
+  await using wire = await TestWire.make();
+  await wire.ip(wire.host, ["link set lo up", "link set inner master br0", "addr add 10.80.0.2/24 dev br0"]);
+  const routeLoopback = (namespace: string, link: string) =>
+    mustRun("ip", ["netns", "exec", namespace, "sysctl", `net.ipv4.conf.${link}.route_localnet=1`]);
+  await routeLoopback(wire.host, "br0");
+  // The second container sends its packets for 127.0.0.1 to the host.
+  await wire.ip(wire.far, ["route add 127.0.0.1 via 10.80.0.2 dev br0"]);
+  await routeLoopback(wire.far, "br0");
+  await using host = await wire.listen(wire.host);
+  await using container = await wire.listen(wire.inside);
+  await wire.send(wire.far, "127.0.0.1", "without rules");
+  await expect.poll(() => host.heard).toEqual(["without rules"]);
+
+  const port = { hostPort: 5000, containerPort: 5000, protocol: "udp", hostAddress: "127.0.0.1" };
+  const forward = { port, targets: [{ address: ADDRESS, containerPort: 5000 }] };
+  const input = creationOf(hostTable(VIEW, [], [forward])).replaceAll(BRIDGE, "br0");
+  await mustRun("ip", ["netns", "exec", wire.host, "nft", "-f", "-"], { input });
+  await wire.send(wire.far, "127.0.0.1", "of a container");
+  await wire.send(wire.host, "127.0.0.1", "to the port");
+  await wire.send(wire.host, "10.80.0.2", "to another address");
+  await expect.poll(() => host.heard).toEqual(["without rules", "to another address"]);
+  await expect.poll(() => container.heard).toEqual(["to the port"]);
 });

@@ -4,6 +4,8 @@ import { withoutPrefix } from "../../../../shared/net/ipv4.ts";
 import {
   CONTAINER_CIDR,
   ENTRY_GATEWAY,
+  isLoopbackPort,
+  LOOPBACK,
   macOfAddress,
   NODE_CIDR,
   RESOLVER_ADDRESS,
@@ -37,6 +39,9 @@ const isTunnel = (vni: number): string => `udp dport ${PORTS.vxlan} @th,96,24 ${
 const untrackedTunnel = ({ vni }: HostView): string => `${isTunnel(vni)} notrack accept`;
 
 const early = ({ nodeAddress }: HostView): string[] => [
+  // For ports at 127.0.0.1, the bridge has route_localnet. It must not open the host's loopback to containers.
+  `${FROM} ip daddr 127.0.0.0/8 drop`,
+  `${FROM} ip saddr 127.0.0.0/8 drop`,
   // With br_netfilter, which Docker loads, these hooks also see frames that are only bridged.
   `${FROM} ether daddr != ${macOfAddress(nodeAddress)} notrack accept`,
   // A packet that the host routed from one container to another would appear to come from the host itself.
@@ -60,15 +65,17 @@ const arriving = ({ directory, nodeAddress }: HostView): string[] => [
 
 const LOCALLY_SENT = [
   "ip daddr vmap @services",
-  // The kernel does not route connections to the loopback address to other interfaces.
+  // Only the ports that name the loopback address answer there.
   `ip daddr != 127.0.0.0/8 ${LOCAL} jump own_ports`,
   "meta l4proto . th dport @listening accept",
   `ip daddr != 127.0.0.0/8 ${LOCAL} meta l4proto . th dport != { ${HOSTS_OWN} } jump all_ports`,
+  `ip daddr ${LOOPBACK} meta l4proto . th dport != { ${HOSTS_OWN} } jump loopback_ports`,
 ];
 
 const leaving = ({ nodeAddress }: HostView): string[] => [
   // Without source NAT, a container would reply to its neighbour directly, bypassing the DNAT.
   `oifname "${HAIRPIN_OUT}" snat to ${nodeAddress}`,
+  `${TO} ip saddr 127.0.0.0/8 snat to ${nodeAddress}`,
   `${FROM} oifname != "${BRIDGE}" masquerade`,
   `${TO} ct status dnat ip saddr ${CONTAINER_CIDR} masquerade`,
   `${TO} ct status dnat ip daddr @without_gateway masquerade`,
@@ -164,6 +171,8 @@ function addressSets({ allocations, directory, hosts, links }: HostView) {
   };
 }
 
+export const isLoopback = ({ port }: Forward): boolean => isLoopbackPort(port);
+
 export function hostTable(view: HostView, own: readonly Forward[], all: readonly Forward[]): Table {
   const services = serviceChains(view);
   return {
@@ -197,8 +206,10 @@ export function hostTable(view: HostView, own: readonly Forward[], all: readonly
       ["sending", { hook: "filter hook output priority filter", rules: unencrypted(view, "oifname") }],
       ["outwards", { rules: OUTWARDS }],
       ["to_hosts", { rules: toHosts(view) }],
-      ["own_ports", { rules: forwardRules(own) }],
-      ["all_ports", { rules: forwardRules(all) }],
+      ["own_ports", { rules: forwardRules(own.filter((one) => !isLoopback(one))) }],
+      ["all_ports", { rules: forwardRules(all.filter((one) => !isLoopback(one))) }],
+      // No packet from outside gets here, even if its sender has addressed it to 127.0.0.1.
+      ["loopback_ports", { rules: forwardRules([...own, ...all].filter(isLoopback)) }],
       ...services.map(([name, chain]) => [name, chain] as const),
     ]),
   };

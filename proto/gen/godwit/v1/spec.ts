@@ -677,6 +677,10 @@ export interface ContainerSpec {
   verifyMoves?:
     | boolean
     | undefined;
+  /** A failing health check marks the container as unhealthy, but does not restart it. */
+  keepUnhealthy?:
+    | boolean
+    | undefined;
   /** All constraints must hold for the node on which the container runs. */
   constraints: Constraint[];
   /**
@@ -730,6 +734,8 @@ export interface Networking {
   lan: Membership | undefined;
   noOutbound: boolean;
   allow: Allowance[];
+  /** Further names under which its own project finds the container, or its service. They are in lower case. */
+  aliases: string[];
 }
 
 export interface Membership {
@@ -918,7 +924,10 @@ export interface PublishedPort {
   lastHostPort?:
     | number
     | undefined;
-  /** Only this IPv4 address of a node, or the entry address, leads to the container. Absent: all do. */
+  /**
+   * Only this IPv4 address of a node, or the entry address, leads to the container. Absent: all do. With 127.0.0.1,
+   * only the nodes' own programs reach it.
+   */
   hostAddress?: string | undefined;
 }
 
@@ -1776,6 +1785,7 @@ function createBaseContainerSpec(): ContainerSpec {
     networking: undefined,
     secrets: [],
     verifyMoves: undefined,
+    keepUnhealthy: undefined,
     constraints: [],
     affinity: [],
     antiAffinity: [],
@@ -1874,6 +1884,9 @@ export const ContainerSpec: MessageFns<ContainerSpec> = {
     }
     if (message.verifyMoves !== undefined) {
       writer.uint32(216).bool(message.verifyMoves);
+    }
+    if (message.keepUnhealthy !== undefined) {
+      writer.uint32(19200).bool(message.keepUnhealthy);
     }
     for (const v of message.constraints) {
       Constraint.encode(v!, writer.uint32(882).fork()).join();
@@ -2152,6 +2165,14 @@ export const ContainerSpec: MessageFns<ContainerSpec> = {
             message.verifyMoves = reader.bool();
             continue;
           }
+          case 2400: {
+            if (tag !== 19200) {
+              break;
+            }
+
+            message.keepUnhealthy = reader.bool();
+            continue;
+          }
           case 110: {
             if (tag !== 882) {
               break;
@@ -2375,6 +2396,11 @@ export const ContainerSpec: MessageFns<ContainerSpec> = {
         : isSet(object.verify_moves)
         ? globalThis.Boolean(object.verify_moves)
         : undefined,
+      keepUnhealthy: isSet(object.keepUnhealthy)
+        ? globalThis.Boolean(object.keepUnhealthy)
+        : isSet(object.keep_unhealthy)
+        ? globalThis.Boolean(object.keep_unhealthy)
+        : undefined,
       constraints: globalThis.Array.isArray(object?.constraints)
         ? object.constraints.map((e: any) => Constraint.fromJSON(e))
         : [],
@@ -2504,6 +2530,9 @@ export const ContainerSpec: MessageFns<ContainerSpec> = {
     if (message.verifyMoves !== undefined) {
       obj.verifyMoves = message.verifyMoves;
     }
+    if (message.keepUnhealthy !== undefined) {
+      obj.keepUnhealthy = message.keepUnhealthy;
+    }
     if (message.constraints?.length) {
       obj.constraints = message.constraints.map((e) => Constraint.toJSON(e));
     }
@@ -2600,6 +2629,7 @@ export const ContainerSpec: MessageFns<ContainerSpec> = {
       : undefined;
     message.secrets = object.secrets?.map((e) => SecretMount.fromPartial(e)) || [];
     message.verifyMoves = object.verifyMoves ?? undefined;
+    message.keepUnhealthy = object.keepUnhealthy ?? undefined;
     message.constraints = object.constraints?.map((e) => Constraint.fromPartial(e)) || [];
     message.affinity = object.affinity?.map((e) => LabelMatch.fromPartial(e)) || [];
     message.antiAffinity = object.antiAffinity?.map((e) => LabelMatch.fromPartial(e)) || [];
@@ -2792,7 +2822,7 @@ export const ContainerSpec_LabelsEntry: MessageFns<ContainerSpec_LabelsEntry> = 
 };
 
 function createBaseNetworking(): Networking {
-  return { networks: [], lan: undefined, noOutbound: false, allow: [] };
+  return { networks: [], lan: undefined, noOutbound: false, allow: [], aliases: [] };
 }
 
 export const Networking: MessageFns<Networking> = {
@@ -2808,6 +2838,9 @@ export const Networking: MessageFns<Networking> = {
     }
     for (const v of message.allow) {
       Allowance.encode(v!, writer.uint32(34).fork()).join();
+    }
+    for (const v of message.aliases) {
+      writer.uint32(19202).string(v!);
     }
     return writer;
   },
@@ -2857,6 +2890,14 @@ export const Networking: MessageFns<Networking> = {
             message.allow.push(Allowance.decode(reader, reader.uint32()));
             continue;
           }
+          case 2400: {
+            if (tag !== 19202) {
+              break;
+            }
+
+            message.aliases.push(reader.string());
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -2881,6 +2922,7 @@ export const Networking: MessageFns<Networking> = {
         ? globalThis.Boolean(object.no_outbound)
         : false,
       allow: globalThis.Array.isArray(object?.allow) ? object.allow.map((e: any) => Allowance.fromJSON(e)) : [],
+      aliases: globalThis.Array.isArray(object?.aliases) ? object.aliases.map((e: any) => globalThis.String(e)) : [],
     };
   },
 
@@ -2898,6 +2940,9 @@ export const Networking: MessageFns<Networking> = {
     if (message.allow?.length) {
       obj.allow = message.allow.map((e) => Allowance.toJSON(e));
     }
+    if (message.aliases?.length) {
+      obj.aliases = message.aliases;
+    }
     return obj;
   },
 
@@ -2910,6 +2955,7 @@ export const Networking: MessageFns<Networking> = {
     message.lan = (object.lan !== undefined && object.lan !== null) ? Membership.fromPartial(object.lan) : undefined;
     message.noOutbound = object.noOutbound ?? false;
     message.allow = object.allow?.map((e) => Allowance.fromPartial(e)) || [];
+    message.aliases = object.aliases?.map((e) => e) || [];
     return message;
   },
 };
