@@ -1,5 +1,7 @@
 /** What a reader of applications is given. */
 
+import type { ComposeOptions } from "./compose/options.ts";
+
 export interface Input {
   /** Messages call the file by this name. */
   readonly name: string;
@@ -18,6 +20,7 @@ export interface ReadOptions {
   readonly project?: string | undefined;
   /** Readers see these variables and no others. */
   readonly environment?: Readonly<Record<string, string | undefined>>;
+  readonly compose?: ComposeOptions;
 }
 
 /** Removes a byte order mark, and makes all line ends "\n". */

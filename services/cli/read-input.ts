@@ -28,11 +28,13 @@ function encodingOf([first, second]: Buffer): string {
   return (first === 0xfe && second === 0xff) || (first === 0 && second !== 0) ? "utf-16be" : "utf-8";
 }
 
-export async function readText(file: string, mostBytes: number): Promise<string> {
-  const bytes = await readInput(file, mostBytes);
+export const readText = async (file: string, mostBytes: number): Promise<string> =>
+  decodeText(await readInput(file, mostBytes), inputName(file));
+
+export function decodeText(bytes: Buffer, name: string): string {
   try {
     return new TextDecoder(encodingOf(bytes), { fatal: true }).decode(bytes);
   } catch {
-    throw new GodwitError("invalid", `${inputName(file)} is not UTF-8 text, and not UTF-16`);
+    throw new GodwitError("invalid", `${name} is not UTF-8 text, and not UTF-16`);
   }
 }

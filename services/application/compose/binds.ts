@@ -1,0 +1,133 @@
+/** Turns bind mounts into what can move between hosts: a file becomes a config, and a folder a volume. */
+
+import { isAbsolute, relative } from "node:path";
+
+import { MAX_SECRET_BYTES } from "../../../proto/contract/secrets.ts";
+import { SecretMount, VolumeMount } from "../../../proto/gen/godwit/v1/spec.ts";
+import { formatBytes } from "../../cli/quantity.ts";
+import type { DeclaredVolume } from "../model.ts";
+import type { Declarations } from "./declarations.ts";
+import { NO_FILES, pathOf, whyMissing } from "./files.ts";
+import { nameOfPath } from "./names.ts";
+import type { Value } from "./section.ts";
+
+export interface Bind {
+  readonly value: Value;
+  readonly source: string;
+  readonly path: string;
+  readonly readOnly: boolean;
+  /** Docker makes an empty folder of a source that is missing, unless the file forbids that. */
+  readonly creates: boolean;
+  readonly settings: Pick<DeclaredVolume, "sizeBytes" | "copies" | "fileSystem">;
+}
+
+export type Mounted = { readonly volume: VolumeMount } | { readonly file: SecretMount };
+
+/** A container that mounts one of these wants the running host, so a copy would be of no use. */
+const OF_THE_HOST =
+  /^\/(|etc|var|usr|var\/log|(dev|proc|sys|run|boot|var\/run|var\/lib\/docker|(usr\/)?lib\/modules|usr\/src)(\/.*)?|.*\.sock(et)?)$/s;
+const TIME_ZONE = /^\/etc\/(localtime|timezone)$/;
+
+export const isWithin = (path: string, folder: string): boolean =>
+  folder === "/" || `${path}/`.startsWith(`${folder}/`);
+
+export class Binds {
+  readonly #declarations: Declarations;
+  readonly #folder: string;
+  /** Says of each folder whether some container may write to it. */
+  readonly #folders = new Map<string, { readonly value: Value; readonly isWritten: boolean }>();
+
+  /** @param folder Names are made of the paths from here, so that they are the same on every machine. */
+  constructor(declarations: Declarations, folder: string | undefined) {
+    this.#declarations = declarations;
+    this.#folder = folder ?? "/";
+  }
+
+  mount(bind: Bind): Mounted | undefined {
+    const { source, value } = bind;
+    const { files } = this.#declarations;
+    const local = pathOf(files, value.origin, source);
+    const isOutside = /^[/~]/.test(source) && (files === NO_FILES || !isWithin(local, this.#folder));
+    if (isOutside && OF_THE_HOST.test(local))
+      return value.lose(`${source} belongs to one host, and a container that moves cannot take it along`);
+    const found = value.attempt(() => files.look(local));
+    const title = isOutside ? (isAbsolute(source) ? local : source) : `./${relative(this.#folder, local)}`;
+    if (found === undefined) return undefined;
+    if (found.kind === "special") return value.lose(`${source} is neither a file nor a folder`);
+    if (TIME_ZONE.test(local)) {
+      if (found.kind !== "file")
+        return value.remark(`${whyMissing(files, source)}, so the image's time zone holds`);
+      value.remark(`${source} is copied from this machine, whose time zone so holds on every node`);
+      return this.#config({ ...bind, readOnly: true }, local, title, false);
+    }
+    if (found.kind === "file" && found.bytes > MAX_SECRET_BYTES)
+      return value.lose(
+        `${source} is larger than the ${formatBytes(MAX_SECRET_BYTES)} of a config; mount its folder`,
+      );
+    if (found.kind === "missing" && (files === NO_FILES || !bind.creates))
+      value.lose(whyMissing(files, source), "it becomes an empty volume");
+    else if (found.kind !== "missing" && isOutside)
+      value.lose(
+        `${source} is outside the application's folder, and would no longer be shared with this machine`,
+        "it is copied",
+      );
+    return found.kind === "file"
+      ? this.#config(bind, local, title, found.isExecutable)
+      : this.#volume(bind, local, title, found.kind === "folder");
+  }
+
+  #config(
+    { path, readOnly, source, value }: Bind,
+    local: string,
+    title: string,
+    isExecutable: boolean,
+  ): Mounted {
+    const name = title
+      .replaceAll("../", "up/")
+      .replaceAll(/[^\w.-]+/g, "-")
+      .slice(-127)
+      .replace(/^[\W_]+/, "");
+    const declarations = this.#declarations;
+    declarations.configs.claim(name, title, value, () => ({
+      name,
+      ...declarations.fileContent(local, value),
+      place: value.place,
+    }));
+    if (!readOnly) value.remark(`${source} becomes the config ${name}, which the container cannot change`);
+    return {
+      file: SecretMount.fromPartial({ name, config: true, path, ...(isExecutable && { mode: 0o555 }) }),
+    };
+  }
+
+  #volume(
+    { path, readOnly, settings, source, value }: Bind,
+    local: string,
+    title: string,
+    exists: boolean,
+  ): Mounted {
+    const name = title === "./" ? "folder" : nameOfPath(title.replaceAll("../", "up/").replace(/^~/, "home"));
+    this.#declarations.volumes.claim(name, title.replace(/(?<=..)\/+$/, ""), value, () => {
+      value.remark(
+        exists
+          ? `${source} becomes the volume ${name}, which gets a copy of its files once, when it is created`
+          : `${source} is not on this machine, and becomes the new volume ${name}`,
+      );
+      return { name, external: false, ...settings, fillFrom: exists ? local : undefined, place: value.place };
+    });
+    this.#folders.set(local, { value, isWritten: !readOnly || this.#folders.get(local)?.isWritten === true });
+    return { volume: VolumeMount.fromPartial({ name, path, readOnly, shared: true }) };
+  }
+
+  /** Reports folders inside each other: as two volumes, neither would show what is written to the other. */
+  finish(): void {
+    for (const [path, inner] of this.#folders)
+      for (let end = path.lastIndexOf("/"); end > 0; end = path.lastIndexOf("/", end - 1)) {
+        const outer = this.#folders.get(path.slice(0, end));
+        if (outer !== undefined && (outer.isWritten || inner.isWritten))
+          inner.value.lose(
+            `this folder lies in one that ${outer.value.owner} mounts`,
+            "they become separate volumes",
+          );
+      }
+  }
+}

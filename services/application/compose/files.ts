@@ -1,0 +1,77 @@
+/** The reader's only way to the files of this machine. */
+
+import { readFileSync, statSync } from "node:fs";
+import { isAbsolute, join, relative, resolve } from "node:path";
+
+import { GodwitError } from "../../../shared/error.ts";
+import { MAX_MANIFEST_BYTES } from "../../cli/manifest/service.ts";
+import { formatBytes } from "../../cli/quantity.ts";
+import { decodeText } from "../../cli/read-input.ts";
+import { cleanText } from "../input.ts";
+import type { Origin } from "./report.ts";
+
+export type Found =
+  | { readonly kind: "file"; readonly bytes: number; readonly isExecutable: boolean }
+  | { readonly kind: "folder" | "special" | "missing" };
+
+/** Paths are absolute. Both methods throw a GodwitError if the file cannot be read. */
+export interface Files {
+  /** "~" stands for this folder. */
+  readonly home: string | undefined;
+  look(path: string): Found;
+  read(path: string): Buffer;
+}
+
+function attempt<T>(path: string, work: () => T): T {
+  try {
+    return work();
+  } catch (cause) {
+    throw new GodwitError("invalid", `cannot read ${path}: ${(cause as NodeJS.ErrnoException).code}`, {
+      cause,
+    });
+  }
+}
+
+export const localFiles = (home: string | undefined): Files => ({
+  home,
+  look(path) {
+    const stats = attempt(path, () => statSync(path, { throwIfNoEntry: false }));
+    if (stats?.isFile()) return { kind: "file", bytes: stats.size, isExecutable: (stats.mode & 0o111) !== 0 };
+    return { kind: stats === undefined ? "missing" : stats.isDirectory() ? "folder" : "special" };
+  },
+  read: (path) => attempt(path, () => readFileSync(path)),
+});
+
+/** Texts that somebody else has sent get these. */
+export const NO_FILES: Files = {
+  home: undefined,
+  look: () => ({ kind: "missing" }),
+  read(path) {
+    throw new GodwitError("invalid", `cannot read ${path}`);
+  },
+};
+
+/** Returns the absolute path that a value of a compose file stands for. */
+export const pathOf = ({ home = "/~" }: Files, { file }: Origin, given: string): string =>
+  /^~(\/|$)/.test(given) ? resolve(join(home, given.slice(1))) : resolve(file.folder ?? "/", given);
+
+/** Messages name a file below the working directory by its relative path. */
+export function shownPath(path: string): string {
+  const short = relative(".", path);
+  return short === "" || short.startsWith("..") || isAbsolute(short) ? path : short;
+}
+
+/** Returns undefined if the file is missing. */
+export function readTextFile(files: Files, path: string): { name: string; text: string } | undefined {
+  const [found, name] = [files.look(path), shownPath(path)];
+  if (found.kind === "missing") return undefined;
+  // Compose files often say /dev/null to mean no file.
+  if (path === "/dev/null") return { name, text: "" };
+  if (found.kind !== "file") throw new GodwitError("invalid", `${name} is not a file`);
+  if (found.bytes > MAX_MANIFEST_BYTES)
+    throw new GodwitError("invalid", `${name} is larger than ${formatBytes(MAX_MANIFEST_BYTES)}`);
+  return { name, text: cleanText(decodeText(files.read(path), name)) };
+}
+
+export const whyMissing = (files: Files, given: string): string =>
+  files === NO_FILES ? `${given} cannot be read, because only this text was sent` : `${given} does not exist`;

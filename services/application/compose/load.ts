@@ -1,0 +1,209 @@
+/** Makes one tree of compose files: it replaces variables, follows `extends` and `include`, and merges. */
+
+import { basename, dirname, join, resolve } from "node:path";
+
+import { GodwitError } from "../../../shared/error.ts";
+import { Source } from "../../cli/manifest/source.ts";
+import type { Input } from "../input.ts";
+import { parseEnvFile } from "./env-file.ts";
+import { type Files, pathOf, readTextFile, whyMissing } from "./files.ts";
+import { merged } from "./merge.ts";
+import type { ComposeOptions } from "./options.ts";
+import { type ComposeFile, placeOf, type Report, type Variables } from "./report.ts";
+import { Value } from "./section.ts";
+import { childOf, entriesOf, mapTexts, parseTrees, type Tree } from "./tree.ts";
+import { interpolate } from "./variables.ts";
+
+/** No more files than this are read for `extends` and `include`. */
+const MAX_FILES = 100;
+const MAX_EXTENDS = 32;
+const KINDS_OF_THINGS = ["services", "volumes", "networks", "configs", "secrets"];
+
+export interface Loaded {
+  /** This is undefined if no file could be parsed, or all are empty. */
+  readonly tree: Tree | undefined;
+  /** The name is as the user has spelled it. */
+  readonly name: string | undefined;
+  readonly variables: Variables;
+}
+
+const withEntries = (tree: Tree, changes: Iterable<readonly [string, Tree]>): Tree =>
+  tree.kind === "map" ? { ...tree, entries: new Map([...tree.entries, ...changes]) } : tree;
+
+export class Loader {
+  readonly #files: Files;
+  readonly #report: Report;
+  /** The files that `extends` names, for each set of variables. */
+  readonly #bases = new Map<Variables, Map<string, Tree | undefined>>();
+  #opened = 0;
+
+  constructor(files: Files, report: Report) {
+    this.#files = files;
+    this.#report = report;
+  }
+
+  /**
+   * Relative paths of all inputs start at the folder of the first.
+   * @throws GodwitError if a file of variables cannot be read
+   */
+  load(inputs: readonly Input[], environment: Variables, { envFiles, projectName }: ComposeOptions): Loaded {
+    const folder = inputs[0]?.folder;
+    const variables = this.#variables(environment, folder, envFiles?.map((path) => resolve(path)) ?? []);
+    const trees = inputs.flatMap(({ name, text }) =>
+      this.#parse({ source: new Source(name, text), folder, variables }),
+    );
+    const given = trees.map((tree) => childOf(tree, "name")).findLast(Boolean);
+    const name =
+      projectName ||
+      variables.get("COMPOSE_PROJECT_NAME") ||
+      (given && this.#value(this.#interpolated(given), "name").text()) ||
+      (folder && basename(folder));
+    if (name) variables.set("COMPOSE_PROJECT_NAME", name.toLowerCase().replaceAll(/^[\W_]+|[^\w-]/g, ""));
+    return { tree: this.#combined(trees, []), name, variables };
+  }
+
+  #value(tree: Tree, key: string, owner = ""): Value {
+    return new Value(tree, { key, owner, origin: tree.origin, report: this.#report });
+  }
+
+  /** The variables of the files yield to the outer ones. Without any file, the folder's .env is read. */
+  #variables(outer: Variables, folder: string | undefined, paths: readonly string[]): Variables {
+    const own: Variables = new Map();
+    const usual = folder === undefined ? [] : [join(folder, ".env")];
+    // Python's users may have a folder of that name.
+    for (const path of paths.length > 0
+      ? paths
+      : usual.filter((one) => this.#files.look(one).kind === "file")) {
+      const file = readTextFile(this.#files, path);
+      if (file === undefined) throw new GodwitError("not-found", whyMissing(this.#files, path));
+      parseEnvFile(file, (name) => outer.get(name), own, this.#report);
+    }
+    return new Map([...own, ...outer]);
+  }
+
+  #parse(file: ComposeFile): Tree[] {
+    return parseTrees(file, this.#report).filter(
+      ({ kind, origin }) =>
+        kind === "map" || this.#report.mistake(origin, 'expected a mapping with "services"'),
+    );
+  }
+
+  #open(by: Value, path: string, folder: string, variables: Variables): Tree[] {
+    this.#opened += 1;
+    if (this.#opened > MAX_FILES)
+      this.#report.stop(by.place, `more than ${MAX_FILES} files are extended or included`);
+    const found = by.attempt(
+      () => readTextFile(this.#files, path) ?? by.lose(whyMissing(this.#files, by.text() ?? "")),
+    );
+    if (found === undefined) return [];
+    this.#report.spend(by.place, found.text.length);
+    return this.#parse({ source: new Source(found.name, found.text), folder, variables });
+  }
+
+  #interpolated(tree: Tree): Tree {
+    return mapTexts(tree, this.#report, (text, origin) =>
+      text.includes("$")
+        ? interpolate(text, (name) => origin.file.variables.get(name), placeOf(origin), this.#report)
+        : text,
+    );
+  }
+
+  /** @param including The files that have led to these by `include`. */
+  #combined(trees: readonly Tree[], including: readonly string[]): Tree | undefined {
+    let result: Tree | undefined;
+    for (const given of trees) {
+      const tree = this.#withIncluded(this.#withExtended(this.#interpolated(given)), including);
+      result = merged(result, tree);
+      // Each merge copies the mappings that it changes.
+      const things = KINDS_OF_THINGS.flatMap((kind) => entriesOf(childOf(result, kind)));
+      this.#report.spend(placeOf(tree.origin), things.length);
+    }
+    return result;
+  }
+
+  #withExtended(root: Tree): Tree {
+    const services = childOf(root, "services");
+    if (services === undefined) return root;
+    const all = entriesOf(services).map(
+      ([name, tree]) => [name, this.#extended(root, tree, name, [])] as const,
+    );
+    return withEntries(root, [["services", withEntries(services, all)]]);
+  }
+
+  /** @param chain The services that extend this one. */
+  #extended(root: Tree, service: Tree, owner: string, chain: readonly Tree[]): Tree {
+    const given = childOf(service, "extends");
+    if (given === undefined) return service;
+    const value = this.#value(given, "extends", owner);
+    const long = given.kind === "text" ? undefined : value.section();
+    const [name, file] = [(long?.get("service") ?? value).text(), long?.get("file")];
+    value.finish();
+    const other = file?.text() ? this.#baseFile(file) : root;
+    if (other === undefined) return service;
+    const base = entriesOf(childOf(other, "services")).find(([one]) => one === name)?.[1];
+    if (base === undefined)
+      value.mistake(name === undefined ? '"service" is missing' : `there is no service ${name}`);
+    else if (chain.includes(base)) value.mistake(`${name} extends itself in the end`);
+    else if (chain.length >= MAX_EXTENDS)
+      value.mistake(`more than ${MAX_EXTENDS} services extend each other`);
+    else {
+      const whole = this.#extended(other, base, name ?? "", [...chain, service]);
+      return merged(mapTexts(whole, this.#report, String), service, ["services", owner]);
+    }
+    return service;
+  }
+
+  #baseFile(file: Value): Tree | undefined {
+    const { variables } = file.origin.file;
+    const path = pathOf(this.#files, file.origin, file.text() ?? "");
+    const known = this.#bases.get(variables) ?? new Map<string, Tree | undefined>();
+    this.#bases.set(variables, known);
+    if (!known.has(path)) {
+      const trees = this.#open(file, path, dirname(path), variables).map((tree) => this.#interpolated(tree));
+      known.set(
+        path,
+        trees.reduce<Tree | undefined>((base, over) => merged(base, over), undefined),
+      );
+    }
+    return known.get(path);
+  }
+
+  #withIncluded(root: Tree, including: readonly string[]): Tree {
+    const given = childOf(root, "include");
+    if (given === undefined) return root;
+    const value = this.#value(given, "include");
+    let result = root;
+    for (const item of value.items()) {
+      const included = item.attempt(() => this.#included(item, including));
+      for (const kind of KINDS_OF_THINGS) {
+        const [own, others] = [childOf(result, kind), childOf(included, kind)];
+        if (others === undefined) continue;
+        for (const [name, tree] of entriesOf(others)) {
+          const earlier = childOf(own, name);
+          // Two files may include the same third one.
+          const [here, there] = [tree, earlier ?? tree].map(({ origin }) => JSON.stringify(placeOf(origin)));
+          if (here !== there && tree.kind !== "null")
+            item.mistake(`${kind}.${name} is defined here and in the included file`);
+        }
+        const added = entriesOf(others).filter(([name]) => childOf(own, name) === undefined);
+        result = withEntries(result, [[kind, withEntries(own ?? others, added)]]);
+      }
+    }
+    value.finish();
+    return result;
+  }
+
+  #included(item: Value, including: readonly string[]): Tree | undefined {
+    const long = item.tree?.kind === "map" ? item.section() : undefined;
+    const located = (one: Value): string => pathOf(this.#files, one.origin, one.text() ?? "");
+    const paths = long?.get("path").items() ?? [item];
+    const [directory, envFiles] = [long?.get("project_directory"), long?.get("env_file").items() ?? []];
+    if (paths[0] === undefined) return item.mistake('"path" is missing');
+    const first = located(paths[0]);
+    if (including.includes(first)) return item.mistake(`${paths[0].text()} includes itself in the end`);
+    const folder = directory?.isGiven ? located(directory) : dirname(first);
+    const variables = this.#variables(item.origin.file.variables, folder, envFiles.map(located));
+    const trees = paths.flatMap((path) => this.#open(path, located(path), folder, variables));
+    return this.#combined(trees, [...including, first]);
+  }
+}

@@ -1,0 +1,36 @@
+/** Merges an override file, or a service that extends another, as the Compose specification says. Pure. */
+
+import { asMapping, childOf, itemsOf, type Tree } from "./tree.ts";
+
+/** These rules name keys of a service. */
+const REPLACED =
+  /^(command|entrypoint|healthcheck\.test|ulimits\.[^.]+|(environment|(deploy\.)?labels)\..+)$/s;
+const LISTS_OR_MAPPINGS = /^(environment|(deploy\.)?labels|annotations|sysctls|depends_on|networks)$/;
+const TEXTS_OR_LISTS = /^(dns|dns_search|env_file|label_file|tmpfs)$/;
+
+function hasOtherDriver(base: Tree, over: Tree): boolean {
+  const [before, after] = [base, over].map((tree) => childOf(tree, "driver"));
+  return before?.kind === "text" && after?.kind === "text" && before.text !== after.text;
+}
+
+/**
+ * Lists are only joined here. Of their entries with the same target or port, the readers of these take the last.
+ * @param path The keys that lead to the two values.
+ */
+export function merged(base: Tree | undefined, over: Tree, path: readonly string[] = []): Tree {
+  if (base === undefined || base.tag === "!reset" || over.tag === "!reset" || over.tag === "!override")
+    return over;
+  const key = path[0] === "services" ? path.slice(2).join(".") : "";
+  if (REPLACED.test(key) || (key === "logging" && hasOtherDriver(base, over))) return over;
+  if (over.kind === "null") return base;
+  const [first, second] = LISTS_OR_MAPPINGS.test(key) ? [asMapping(base), asMapping(over)] : [base, over];
+  if (first.kind === "map" && second.kind === "map") {
+    const entries = new Map(first.entries);
+    for (const [name, tree] of second.entries)
+      entries.set(name, merged(entries.get(name), tree, [...path, name]));
+    return { kind: "map", entries, origin: first.origin };
+  }
+  if (TEXTS_OR_LISTS.test(key) || (first.kind === "list" && second.kind === "list"))
+    return { kind: "list", items: [...itemsOf(first), ...itemsOf(second)], origin: second.origin };
+  return over;
+}

@@ -1,0 +1,107 @@
+/** Collects what the reader has to say about compose files, and bounds its work. Pure. */
+
+import type { Source } from "../../cli/manifest/source.ts";
+import type { Finding, Place } from "../model.ts";
+import { WAIVE_ALL } from "./options.ts";
+
+export type Variables = Map<string, string>;
+
+/** A compose file, with all that its values depend on. */
+export interface ComposeFile {
+  readonly source: Source;
+  /** Relative paths start here. A text without a folder cannot refer to files. */
+  readonly folder: string | undefined;
+  readonly variables: Variables;
+}
+
+/** A value remembers its file, because merging brings those of several files together. */
+export interface Origin {
+  readonly file: ComposeFile;
+  readonly offset: number;
+}
+
+/** Anchors, `extends`, variables and other files may not add up to more than this. */
+const MAX_EXPANDED_BYTES = 16 * 2 ** 20;
+/** Each value counts as this many bytes besides its text. */
+export const BYTES_OF_A_VALUE = 128;
+const MAX_FINDINGS = 2_000;
+const MAX_EXCERPT = 160;
+
+/** Ends the reading. The report has the reason among its mistakes. */
+export class TooLarge extends Error {
+  override readonly name = "TooLarge";
+}
+
+export const placeOf = ({ file: { source }, offset }: Origin): Place => ({
+  file: source.name,
+  line: source.lineOf(offset),
+});
+
+export const quoted = (text: string): string =>
+  JSON.stringify(text.length > 60 ? `${text.slice(0, 60)}…` : text);
+
+export class Report {
+  readonly mistakes: Finding[] = [];
+  readonly remarks: Finding[] = [];
+  /** Nothing is made of the other files then, because its mistakes would only mislead. */
+  hasInvalidYaml = false;
+  readonly #waived: readonly string[];
+  readonly #said = new Set<string>();
+  #bytes = 0;
+
+  constructor(waived: readonly string[]) {
+    this.#waived = waived;
+  }
+
+  mistake(origin: Origin, message: string): undefined {
+    const { counter, text } = origin.file.source;
+    const column = Math.max(1, counter.linePos(origin.offset).col);
+    const start = origin.offset - column + 1;
+    const [excerpt = ""] = text.slice(start, start + MAX_EXCERPT).split("\n", 1);
+    this.#add(this.mistakes, { place: placeOf(origin), message, column, excerpt });
+  }
+
+  /** Reports a mistake without showing its line, which may hold a password. */
+  mistakeAt(place: Place, message: string): undefined {
+    this.#add(this.mistakes, { place, message });
+  }
+
+  remark(place: Place, message: string): undefined {
+    this.#add(this.remarks, { place, message });
+  }
+
+  /**
+   * Reports something that Godwit cannot keep. It is a mistake unless the user has waived the key.
+   * @param key A key such as "deploy.mode", which "deploy" waives too.
+   * @param instead The sentence says what a waiver leads to.
+   */
+  loss(origin: Origin, key: string, message: string, instead: string): undefined {
+    const isWaived = this.#waived.some((one) => one === WAIVE_ALL || `${key}.`.startsWith(`${one}.`));
+    if (isWaived) this.remark(placeOf(origin), `${message}; ${instead}`);
+    else this.mistake(origin, `${message}; with --waive ${key}, ${instead}`);
+  }
+
+  /** @throws TooLarge */
+  spend(place: Place, bytes: number): void {
+    this.#bytes += bytes;
+    if (this.#bytes <= MAX_EXPANDED_BYTES) return;
+    const size = `${MAX_EXPANDED_BYTES / 2 ** 20} MiB`;
+    this.stop(place, `anchors, extends, variables and other files add up to more than ${size}`);
+  }
+
+  /** @throws TooLarge always */
+  stop(place: Place, message: string): never {
+    this.mistakes.push({ place, message });
+    throw new TooLarge(message);
+  }
+
+  #add(list: Finding[], finding: Finding): void {
+    const { message, place } = finding;
+    this.spend(place, BYTES_OF_A_VALUE);
+    const key = `${place.file}:${place.line}:${message}`;
+    if (this.#said.has(key)) return;
+    if (this.#said.add(key).size > MAX_FINDINGS)
+      this.stop(place, `more than ${MAX_FINDINGS} mistakes and remarks`);
+    list.push(finding);
+  }
+}

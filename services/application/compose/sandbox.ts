@@ -1,0 +1,100 @@
+/** Reads a service's privileges and kernel settings. Pure. */
+
+import { ALL_CAPABILITIES } from "../../../proto/contract/sandbox.ts";
+import { Sandbox, type Tmpfs, type Ulimit } from "../../../proto/gen/godwit/v1/spec.ts";
+import { isIpv4 } from "../../../shared/net/ipv4.ts";
+import { sandboxFields } from "../../cli/settings/sandbox.ts";
+import { quoted } from "./report.ts";
+import type { Section, Value } from "./section.ts";
+
+const TUNNELS = "/dev/net/tun";
+const OF_A_HOST = "a container that moves cannot have a device of its host";
+
+/** Returns what `read` makes of each entry, without repetitions. */
+const each = (list: Value, read: (text: string, value: Value) => string | undefined): string[] => [
+  ...new Set(list.items().flatMap((value) => value.parsed((text) => read(text, value)) ?? [])),
+];
+
+const capabilityOf = (text: string): string => text.toUpperCase().replace(/^CAP_/, "");
+
+function ulimitOf([name, value]: readonly [string, Value]): Ulimit | undefined {
+  if (name === "nice" || name === "rtprio")
+    return value.lose(`${name} would let a container take the CPU from its host`);
+  const limit = (one: Value): number | undefined => {
+    const text = one.text() ?? one.required();
+    if (!/^(-1|\d+|)$/.test(text)) one.mistake(`expected a number or -1 for ${name}, found ${quoted(text)}`);
+    return /^\d{1,15}$/.test(text) ? Number(text) : undefined;
+  };
+  const [soft, hard] = ["soft", "hard"].map((key) =>
+    limit(value.tree?.kind === "map" ? value.section().get(key) : value),
+  );
+  return { name, soft, hard };
+}
+
+function devicesOf(list: Value): string[] {
+  const paths = list.items().flatMap((value) => {
+    const long = value.tree?.kind === "map" ? value.section() : undefined;
+    long?.ignore("permissions");
+    const [source, target = source] = long
+      ? [long.get("source").text(), long.get("target").text()]
+      : (value.text() ?? "").split(":");
+    return source === TUNNELS && target === TUNNELS ? TUNNELS : (value.lose(OF_A_HOST) ?? []);
+  });
+  return [...new Set(paths)];
+}
+
+function forbidsNewPrivileges(options: Value): boolean {
+  const said = each(options, (text, value) => {
+    const [, flag = "true"] = /^no-new-privileges(?:[:=](true|false))?$/.exec(text) ?? [undefined, ""];
+    // Containers have no profile of AppArmor and no label of SELinux anyway.
+    if (flag !== "" || /^(apparmor[:=]unconfined|label[:=]disable)$/.test(text)) return flag;
+    return value.lose(
+      text.startsWith("seccomp")
+        ? "every container has Godwit's seccomp filter"
+        : `Godwit has no option ${quoted(text)}`,
+    );
+  });
+  return said.includes("true");
+}
+
+/** Docker's resolver passes other names on to these servers, but in Godwit they replace the resolver. */
+const nameServersOf = (list: Value, hasNeighbours: boolean): string[] =>
+  each(list, (text, value) => {
+    if (hasNeighbours)
+      return value.lose("with name servers of its own, the container would not find the other services");
+    return isIpv4(text) ? text : value.lose("name servers need an IPv4 address");
+  });
+
+/** Returns undefined if all settings are the defaults. */
+export function sandboxOf(service: Section, tmpfs: Tmpfs[], hasNeighbours: boolean): Sandbox | undefined {
+  service.refuse(["privileged"], "no container is privileged; cap_add gives single capabilities", ["false"]);
+  service.refuse(["device_cgroup_rules", "gpus"], OF_A_HOST);
+  service.refuse(
+    ["pid", "ipc", "uts", "cgroup", "cgroup_parent"],
+    "each container has its own namespaces and cgroup",
+    ["private", "shareable"],
+  );
+  service.refuse(["userns_mode"], "a container has the users of its host", ["host"]);
+  const capAdd = each(service.get("cap_add"), (text, value) =>
+    capabilityOf(text) === ALL_CAPABILITIES ? value.lose("name each capability") : capabilityOf(text),
+  );
+  const sandbox = Sandbox.fromPartial({
+    init: service.get("init").flag() ?? false,
+    readOnly: service.get("read_only").flag() ?? false,
+    tmpfs,
+    capAdd,
+    capDrop: [...new Set(each(service.get("cap_drop"), capabilityOf)).difference(new Set(capAdd))],
+    noNewPrivileges: forbidsNewPrivileges(service.get("security_opt")),
+    ulimits: service
+      .get("ulimits")
+      .entries()
+      .flatMap((entry) => ulimitOf(entry) ?? []),
+    sysctls: service
+      .get("sysctls")
+      .entries()
+      .map(([name, value]) => ({ name, value: value.text() ?? value.required() })),
+    devices: devicesOf(service.get("devices")),
+    nameServers: nameServersOf(service.get("dns"), hasNeighbours),
+  });
+  return sandboxFields(sandbox) === undefined ? undefined : sandbox;
+}
