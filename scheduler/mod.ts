@@ -12,6 +12,7 @@ export { formatBytes, someOf } from "./model/quantity.ts";
 export { openHoles } from "./model/runc-holes.ts";
 export { requestId, withAuthor, withRequest } from "./leader/requests/request.ts";
 export { imageOf } from "./state/image-of.ts";
+export { isReplicaVolume, ownerOf } from "./state/ownership.ts";
 export { placeOf } from "./state/fit/spread-demand.ts";
 export { isStolen } from "./state/removed-hosts.ts";
 export { beginsAnew, isResting, whyItWaits } from "./state/failover.ts";
@@ -24,6 +25,8 @@ export type {
   LogServer,
   MigrationRuntime,
   NodeRuntime,
+  Operable,
+  Rehearsal,
   Scheduler,
   SchedulerOptions,
 } from "./public.ts";

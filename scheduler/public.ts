@@ -143,6 +143,15 @@ export interface Runtime {
 }
 
 /** The scheduler. It has the operations of each resource under its name, such as `scheduler.volumes.create`. */
+/** The part of a scheduler that a rehearsal has too. */
+export type Operable = ResourceOperations & Pick<Scheduler, "changes" | "idOf" | "runtime" | "state">;
+
+/** See scheduler/resources/rehearsal.ts. */
+export interface Rehearsal extends Operable {
+  /** Goes on as if the image had been imported. */
+  assumeImage(name: string): void;
+}
+
 export interface Scheduler extends AsyncDisposable, ResourceOperations {
   readonly id: string;
   /** Whether this scheduler leads, as far as it knows; see `confirm`. */
@@ -169,6 +178,8 @@ export interface Scheduler extends AsyncDisposable, ResourceOperations {
   /** Takes leadership, whichever scheduler has it. */
   lead(): Promise<void>;
   runtime(): Runtime;
+  /** Returns a stand-in for this scheduler on which changes can be tried. */
+  rehearse(): Rehearsal;
   /** Returns the id of the container with this full name. */
   idOf(name: string): string | undefined;
   /** With many containers this is far quicker than listing the keys of the state. */

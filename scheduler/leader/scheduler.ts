@@ -24,6 +24,7 @@ import { strandedWarning } from "../plan/stranded.ts";
 import type {
   DeepReadonlyState,
   LogServer,
+  Rehearsal,
   Runtime,
   Scheduler,
   SchedulerMember,
@@ -49,6 +50,7 @@ import { withItsAuthor, requestId, takeRequestId } from "./requests/request.ts";
 import { initialSettings } from "./election/initial-settings.ts";
 import { operationsOf, type ResourceOperations } from "../resources/all.ts";
 import type { OperationsContext } from "../resources/operations.ts";
+import { rehearsalOf } from "../resources/rehearsal.ts";
 import type { EventDraft } from "../resources/event.ts";
 
 /** Schedulers announce the entries that they append. This interval finds entries whose announcement was lost. */
@@ -82,6 +84,7 @@ export class RunningScheduler implements Scheduler {
   readonly #committer: Committer;
   readonly #snapshotter: Snapshotter;
   readonly #membership: Membership;
+  readonly #context: OperationsContext;
   readonly #changes = new Changes();
   readonly #cleanup = new DisposableStack();
   /** Events of the entry that is being applied, one list for each command. */
@@ -146,6 +149,7 @@ export class RunningScheduler implements Scheduler {
       newKey: () => Buffer.from(machine.randomHex(32), "hex"),
       sleep: (ms) => delay(ms),
     };
+    this.#context = context;
     Object.assign(this, operationsOf(context));
     this.#cleanup.use(log.onForeignAppend(() => this.#committer.catchUp()));
     this.#cleanup.use(machine.every(LOOK_AT_LOG_MS, () => this.#committer.catchUp()));
@@ -333,6 +337,14 @@ export class RunningScheduler implements Scheduler {
   }
   state(): DeepReadonlyState {
     return this.#cluster.state;
+  }
+  rehearse(): Rehearsal {
+    return {
+      ...rehearsalOf(this.#context),
+      changes: (signal) => this.changes(signal),
+      idOf: (name) => this.idOf(name),
+      runtime: () => this.runtime(),
+    };
   }
   idOf(name: string): string | undefined {
     return this.#cluster.index.idByName.get(name);

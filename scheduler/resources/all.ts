@@ -9,6 +9,7 @@ import type { ApplyContext, Outcome } from "../state/rejection.ts";
 import type { Events } from "./event.ts";
 import type { OperationsContext } from "./operations.ts";
 import { access } from "./access/resource.ts";
+import { applications } from "./applications/resource.ts";
 import { backups } from "./backups/resource.ts";
 import { balancing } from "./balancing/resource.ts";
 import { checkpoints } from "./checkpoints/resource.ts";
@@ -29,6 +30,7 @@ import { volumes } from "./volumes/resource.ts";
 
 export const RESOURCES = {
   access,
+  applications,
   backups,
   balancing,
   checkpoints,

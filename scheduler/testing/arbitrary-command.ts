@@ -15,6 +15,7 @@ import { balanceCommands } from "./arbitrary-balance.ts";
 import { command } from "../plan/command.ts";
 import { nextEpoch } from "../state/cluster.ts";
 import { accessCommands } from "./arbitrary-access.ts";
+import { applicationCommands } from "./arbitrary-applications.ts";
 import { networkCommands } from "./arbitrary-networks.ts";
 import { anyRules, fitPlacement, placementCommands } from "./arbitrary-placement.ts";
 import { volumeCommands } from "./arbitrary-volumes.ts";
@@ -81,6 +82,7 @@ const serviceCommands = [
 const plainCommand = fc.oneof(
   { weight: 3, arbitrary: networkCommands },
   accessCommands,
+  applicationCommands,
   hash.map((secretHash) => command("hostInvited", { secretHash, validSeconds: 60 })),
   fc
     .record({ secretHash: hash, keyHash: hash, node: fc.constantFrom("n1", "n9") })

@@ -40,6 +40,7 @@ import { OverviewService } from "./overview/overview.ts";
 import { SERVICE_WITH_SHARED_ANSWERS } from "./overview/shared-answers.ts";
 import { SecretService, secretHandlers } from "./service/secrets.ts";
 import { addReflection } from "./reflection.ts";
+import { ApplicationService, applicationHandlers } from "./service/applications.ts";
 import { BackupService, backupHandlers } from "./service/backups.ts";
 import { BalanceService, balanceHandlers } from "./service/balance.ts";
 import { ContainerService, containerHandlers } from "./service/containers.ts";
@@ -206,6 +207,7 @@ export async function startApi(options: ApiOptions): Promise<Api> {
       calls.bulkStream((request, signal) => readLogs({ scheduler, connection, feeds }, request, signal)),
     ],
     ...accessHandlers(calls, new AccessService({ scheduler, callers, archive, audit, nowMs })),
+    ...applicationHandlers(calls, new ApplicationService({ scheduler, volumes, sealKey })),
     ...backupHandlers(calls, backups),
     ...balanceHandlers(calls, balance),
     ...checkpointHandlers(calls, new CheckpointService(scheduler)),
@@ -221,7 +223,11 @@ export async function startApi(options: ApiOptions): Promise<Api> {
     ...nodeHandlers(calls, nodes),
     ...placementHandlers(calls, new PlacementService(scheduler)),
     ...secretHandlers(calls, new SecretService(scheduler, sealKey)),
-    ...serviceHandlers(calls, new ServiceService(scheduler, volumes)),
+    ...serviceHandlers(calls, new ServiceService(scheduler, volumes), (assumed) => {
+      const rehearsal = scheduler.rehearse();
+      for (const name of assumed) rehearsal.assumeImage(name);
+      return new ServiceService(rehearsal, volumes);
+    }),
     ...snapshotHandlers(calls, new SnapshotService(copying, removal)),
     ...volumeHandlers(calls, volumes),
   };

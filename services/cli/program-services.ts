@@ -19,7 +19,7 @@ interface Waiting extends Common {
  * block the command forever.
  */
 const TIMEOUT_MS = 30 * 60_000;
-const TIMEOUT = [
+export const TIMEOUT = [
   "--timeout <duration>",
   "how long to wait for the roll-out (default 30m)",
   parseDurationMs,
@@ -27,30 +27,6 @@ const TIMEOUT = [
 ] as const;
 
 export function addServiceVerbs(program: Command): void {
-  program
-    .command("apply")
-    .description("create or update services from a YAML file, and wait for the roll-out")
-    .argument("<file>", "YAML file with one document for each service; - for standard input")
-    .option("--dry-run", "only show what would change", false)
-    .option(...TIMEOUT)
-    .addOption(detachOption())
-    .addOption(outputOption())
-    .addOption(apiOption())
-    .action(async (file: string, _: unknown, self: Command) => {
-      const flags = self.optsWithGlobals<Waiting & { dryRun: boolean }>();
-      const { apply } = await import("./verb/apply.ts");
-      await apply(file, { ...flags, timeoutMs: flags.timeout });
-    });
-  program
-    .command("diff")
-    .description("show what 'apply' would change, field by field; exit code 0: nothing, 4: something")
-    .argument("<file>", "YAML file with one document for each service; - for standard input")
-    .addOption(outputOption())
-    .addOption(apiOption())
-    .action(async (file: string, _: unknown, self: Command) => {
-      const { diff } = await import("./verb/apply.ts");
-      await diff(file, self.optsWithGlobals<Common>());
-    });
   program
     .command("convert")
     .description("print Godwit's services for a docker-compose file, and say what is left out")

@@ -4,6 +4,7 @@ import { Command, CommanderError } from "commander";
 import { EXIT, ExitWith } from "./failure.ts";
 import { VERSION } from "../../shared/daemon/version.ts";
 import { addAccessVerbs } from "./program-access.ts";
+import { addApplicationVerbs } from "./program-applications.ts";
 import { addSecretVerbs } from "./program-secrets.ts";
 import { addShellVerbs } from "./program-shell.ts";
 import { addBalanceVerbs } from "./program-balance.ts";
@@ -27,7 +28,7 @@ import { apiOption } from "./shared-flags.ts";
 /** The headings of `godwit --help`, each with the functions that add its verbs. */
 const GROUPS = {
   Containers: [addContainerVerbs, addChangeVerbs],
-  Services: [addServiceVerbs],
+  Services: [addApplicationVerbs, addServiceVerbs],
   Images: [addImageVerbs],
   "Volumes and backups": [addVolumeVerbs, addSnapshotVerbs, addBackupVerbs, addCheckpointVerbs, addKeptVerbs],
   "Networks and secrets": [addNetworkVerbs, addSecretVerbs],

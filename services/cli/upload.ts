@@ -3,8 +3,10 @@
 import { createReadStream } from "node:fs";
 import { stat } from "node:fs/promises";
 import type { ClientWritableStream } from "@grpc/grpc-js";
+import type { CreateVolumeRequest, VolumeInfo } from "../../proto/gen/godwit/v1/volume.ts";
 import { GodwitError, messageOf } from "../../shared/error.ts";
-import { untilWritable } from "../client/api-client.ts";
+import { type ApiClient, untilWritable } from "../client/api-client.ts";
+import { tarOf } from "./local-tar.ts";
 import { startProgress } from "./progress.ts";
 
 /** Size of one message's data, well below the API's limit for a message. */
@@ -68,4 +70,26 @@ export async function upload<Header extends { readonly name: string }, Answer>(
   // If reading the local file failed, report that error rather than the API's: it explains more.
   await sending;
   return await answered;
+}
+
+/** Creates a volume with the files of a folder or a tar. */
+export async function importVolume(
+  api: ApiClient,
+  request: CreateVolumeRequest,
+  path: string,
+  signal?: AbortSignal,
+): Promise<VolumeInfo> {
+  const flags = ["--one-file-system", "--sparse", "--acls", "--xattrs", "--xattrs-include=*"];
+  const source = (await openFile(path)) ?? { chunks: tarOf(path, ".", flags), totalBytes: 0 };
+  async function* chunks(): AsyncGenerator<Buffer> {
+    for await (const chunk of source.chunks) {
+      signal?.throwIfAborted();
+      yield chunk;
+    }
+  }
+  await api.findLeader();
+  return await upload<CreateVolumeRequest, VolumeInfo>((done) => api.stub.importVolume(done), request, {
+    ...source,
+    chunks: chunks(),
+  });
 }

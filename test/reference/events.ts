@@ -97,6 +97,10 @@ const MEANINGS: Readonly<Record<string, Readonly<Record<string, string>>>> = {
     "backup.unverified": "Not all backups could be verified.",
     "backup.damaged": "A verification found a damaged backup.",
   },
+  Applications: {
+    "application.applied": "An application was created or changed. Its parts have events of their own.",
+    "application.down": "Somebody began to take an application down.",
+  },
   "Images, networks and secrets": {
     "image.added": "An image was added.",
     "image.removed": "An image was removed.",

@@ -16,6 +16,7 @@ import { someOf } from "../../model/quantity.ts";
 import { ENTRY_USER, indexAddresses } from "../../state/address-index.ts";
 import { addressCheck, noSuchNetwork, takeLanAddress } from "../../state/addresses.ts";
 import type { Cluster } from "../../state/cluster.ts";
+import { disown } from "../../state/ownership.ts";
 import { noSuchNode, outcomeOf, reject, type ApplyContext, type Outcome } from "../../state/rejection.ts";
 
 const MAX_NETWORKS = 10_000;
@@ -58,6 +59,7 @@ export const networkRemoved = ({ index, state }: Cluster, { name }: NetworkRemov
   });
   const users = [...containers, ...services].sort();
   if (users.length > 0) return reject("refused", `the network ${name} is in use by ${someOf(users)}`);
+  disown({ state }, state.networks[name].project, { kind: "network", name });
   delete state.networks[name];
   return undefined;
 };

@@ -7,6 +7,7 @@ import type { SecretRef, SecretRemoved, SecretSet } from "../../../proto/gen/god
 import type { ContainerSpec } from "../../../proto/gen/godwit/v1/spec.ts";
 import { formatBytes, someOf } from "../../model/quantity.ts";
 import { type Cluster, nameOf } from "../../state/cluster.ts";
+import { disown } from "../../state/ownership.ts";
 import { type ApplyContext, type Outcome, outcomeOf, reject } from "../../state/rejection.ts";
 
 /** Secrets are limited, because every scheduler keeps all of them in memory. */
@@ -68,5 +69,6 @@ export const secretRemoved = ({ index, state }: Cluster, { secret }: SecretRemov
   if (users.length > 0)
     return reject("refused", `the ${kindOf(secret)} ${secret.name} is used by ${someOf(users.toSorted())}`);
   delete state.secrets[key];
+  disown({ state }, secret.project, { kind: kindOf(secret), name: secret.name });
   return undefined;
 };

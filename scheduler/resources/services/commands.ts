@@ -1,5 +1,6 @@
 /** Commands about services as a whole; those about their containers are in container-commands.ts. */
 
+import { projectOfSpec } from "../../../proto/contract/rights.ts";
 import {
   RolloutState,
   type Rollout,
@@ -21,6 +22,7 @@ import { imageOf } from "../../state/image-of.ts";
 import { dropUnusedReplaced } from "../images/commands.ts";
 import { makeVolumeChange, volumeChangeCheck } from "../volumes/commands.ts";
 import { reindexService, type Cluster } from "../../state/cluster.ts";
+import { disown } from "../../state/ownership.ts";
 import { claimKey, claimsOf, type PortClaim } from "../../state/port-claims.ts";
 import { portsCheck } from "../../state/port-owners.ts";
 import { outcomeOf, reject, type ApplyContext, type Outcome } from "../../state/rejection.ts";
@@ -303,5 +305,7 @@ export const serviceRemoved = (cluster: Cluster, { name }: ServiceRemoved): Outc
     delete cluster.state.services[name];
   });
   cluster.unsettled.delete(name);
+  const mounts = service.history.flatMap(({ template }) => template?.volumes ?? []);
+  disown(cluster, projectOfSpec(service.spec?.template), { kind: "service", name }, mounts);
   return undefined;
 };

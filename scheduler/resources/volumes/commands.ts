@@ -20,6 +20,7 @@ import { type Cluster, indexVolume, nameOf } from "../../state/cluster.ts";
 import { demandOf } from "../../state/fit/demand.ts";
 import { obstaclesOf, spotOf } from "../../state/fit/fit.ts";
 import { missingFeatures } from "../../state/host-match.ts";
+import { disown } from "../../state/ownership.ts";
 import { volumeQuotaCheck } from "../../state/quota.ts";
 import { type ApplyContext, noSuchNode, type Outcome, outcomeOf, reject } from "../../state/rejection.ts";
 import { changeVolume, movingCheck, replicaCheck, userOf, volumesOf } from "../../state/volumes.ts";
@@ -51,12 +52,9 @@ export const holderCheck = (
   return lack === undefined ? diskCheck(cluster, name, volume.sizeBytes) : reject("refused", lack);
 };
 
-export const volumeCreated = (
-  cluster: Cluster,
-  { volume: given = Volume.create() }: VolumeCreated,
-  { atMs }: ApplyContext,
-): Outcome => {
-  const { copies, fileSystem, id, importing, name, node, sizeBytes } = given;
+/** Returns why the volume cannot be created; undefined means that it can. */
+export const newVolumeCheck = (cluster: Cluster, given: Volume): Outcome => {
+  const { id, importing, name, node, sizeBytes } = given;
   const project = given.project || DEFAULT_PROJECT;
   if (!isId(id)) return reject("invalid", `${id} is not a valid volume id`);
   if (!isName(project)) return reject("invalid", "invalid project name");
@@ -64,12 +62,23 @@ export const volumeCreated = (
   if (foreign !== undefined) return reject("invalid", foreign);
   if (cluster.state.volumes[name] !== undefined)
     return reject("exists", `there is a volume named ${name} already`);
-  const refused =
+  return (
     outcomeOf(() => checkVolumeName(name)) ??
     outcomeOf(() => checkVolumeSettings(given)) ??
     volumeQuotaCheck(cluster, project, { bytes: sizeBytes, volumes: 1 }) ??
-    (node === "" && !importing ? undefined : holderCheck(cluster, node, given));
+    (node === "" && !importing ? undefined : holderCheck(cluster, node, given))
+  );
+};
+
+export const volumeCreated = (
+  cluster: Cluster,
+  { volume: given = Volume.create() }: VolumeCreated,
+  { atMs }: ApplyContext,
+): Outcome => {
+  const refused = newVolumeCheck(cluster, given);
   if (refused !== undefined) return refused;
+  const { copies, fileSystem, id, importing, name, node, sizeBytes } = given;
+  const project = given.project || DEFAULT_PROJECT;
   const volume = Volume.fromPartial({
     id,
     name,
@@ -155,6 +164,7 @@ export const volumeRemoved = (cluster: Cluster, { name }: VolumeRemoved): Outcom
     return reject("refused", `${name} is used by ${nameOf(user)}: remove that container first`);
   indexVolume(cluster, volume, -1);
   delete cluster.state.volumes[name];
+  disown(cluster, volume.project, { kind: "volume", name });
   return undefined;
 };
 

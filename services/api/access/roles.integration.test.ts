@@ -10,7 +10,7 @@ import { Client, credentials, Metadata, type ServiceError } from "@grpc/grpc-js"
 import { afterAll, beforeAll, expect, test } from "vitest";
 
 import { ExecExit } from "../../../proto/gen/godwit/v1/agent.ts";
-import { GodwitService } from "../../../proto/gen/godwit/v1/api.ts";
+import { ApplicationRequest, GodwitService } from "../../../proto/gen/godwit/v1/api.ts";
 import { READING_CALLS } from "../../../proto/gen/godwit/v1/idempotency.ts";
 import { LoginService } from "../../../proto/gen/godwit/v1/login.ts";
 import { ServiceSpec } from "../../../proto/gen/godwit/v1/service.ts";
@@ -49,6 +49,8 @@ const volume = (name: string, project = "shop") => ({
   node: "",
 });
 const secret = (name: string, config = false, project = "shop") => ({ name, config, project });
+const application = (name: string, project = "shop") =>
+  ApplicationRequest.create({ name, project, networks: [{ name }] });
 const fresh = (): string => `${OF_SHOP}${(made += 1)}`;
 
 async function addImage(name: string, project = "shop"): Promise<void> {
@@ -89,6 +91,7 @@ beforeAll(async () => {
     await root.applyServices(service(`${team}-service`, team));
     await root.createVolume(volume(`${team}-volume`, team));
     await root.createNetwork({ name: `${team}-net`, project: team });
+    await root.applyApplication({ application: application(`${team}-app`, team) });
     await addImage(`${team}-image`, team);
     await addImage(`snapshot/${team}-web:old`, team);
     for (const config of [false, true])
@@ -203,6 +206,11 @@ const REQUESTS: Record<CallName, object | (() => object | Promise<object>)> = {
     const { checkpoints } = await api.root.listCheckpoints(ofWeb);
     return { id: checkpoints[0]?.id ?? (ids.checkpoint = (await api.root.createCheckpoint(ofWeb)).id) };
   },
+  planApplication: application("shop-planned"),
+  applyApplication: () => ({ application: application(fresh()) }),
+  pruneApplication: { name: "shop-app", project: "shop", expectedVersion: 1 },
+  listApplications: {},
+  inspectApplication: { name: "shop-app" },
   applyServices: () => service(fresh()),
   ...{ inspectService: { name: "shop-service" }, watchService: { name: "shop-service" } },
   ...{ scaleService: { name: "shop-service" }, rollBackService: { name: "shop-service" } },
@@ -230,7 +238,7 @@ const requestOf = async (call: CallName): Promise<object> => {
   return typeof given === "function" ? await (given as () => Promise<object>)() : given;
 };
 
-const HIDDEN = /^(there is )?no (container|volume|service|network|image|migration|checkpoint) '/;
+const HIDDEN = /^(there is )?no (application|container|volume|service|network|image|migration|checkpoint) '/;
 const verdictOf = (code: string | undefined, message = ""): string =>
   code === "denied" || code === "unauthenticated" ? "no" : HIDDEN.test(message) ? "hidden" : "yes";
 

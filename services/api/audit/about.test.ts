@@ -56,6 +56,7 @@ test("every field of every call is shown, or is declared secret and has its valu
     }
   }
   expect([...secrets].sort()).toEqual([
+    "ApplicationValue.value",
     "ContainerSpec.command",
     "ContainerSpec.env",
     "ExecRequest.stdin",

@@ -12,7 +12,7 @@ import {
   SecretRef,
   type SetSecretRequest,
 } from "../../../proto/gen/godwit/v1/secret.ts";
-import type { DeepReadonlyState, Scheduler } from "../../../scheduler/mod.ts";
+import type { DeepReadonlyState, Operable } from "../../../scheduler/mod.ts";
 import { projectFor, sight } from "../access/scope.ts";
 import { seal, unseal } from "../secrets/seal.ts";
 import { type Handlers, inProject } from "../access/policy.ts";
@@ -28,10 +28,10 @@ const infoOf = ({ config, name, project, setAtMs, sizeBytes, version }: Stored):
 const own = (ref: SecretRef): SecretRef => ({ ...ref, project: projectFor(ref.project) || DEFAULT_PROJECT });
 
 export class SecretService {
-  readonly #scheduler: Scheduler;
+  readonly #scheduler: Operable;
   readonly #sealKey: string | undefined;
 
-  constructor(scheduler: Scheduler, sealKey: string | undefined) {
+  constructor(scheduler: Operable, sealKey: string | undefined) {
     this.#scheduler = scheduler;
     this.#sealKey = sealKey;
   }

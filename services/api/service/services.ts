@@ -12,8 +12,9 @@ import type {
 } from "../../../proto/gen/godwit/v1/api.ts";
 import type { ServiceSpec } from "../../../proto/gen/godwit/v1/service.ts";
 import { GodwitError } from "../../../shared/error.ts";
+import { shortName } from "../../../proto/contract/full-names.ts";
 import { MAX_SERVICES_APPLIED } from "../../../proto/contract/limits.ts";
-import type { Scheduler } from "../../../scheduler/mod.ts";
+import type { Operable } from "../../../scheduler/mod.ts";
 import { follow } from "../follow.ts";
 import { demand, lookUpOwn, may, projectFor } from "../access/scope.ts";
 import { authorizeSpec } from "../access/specs.ts";
@@ -30,10 +31,10 @@ import type { Calls } from "../calls.ts";
 const REPLICAS_A_CALL = 50;
 
 export class ServiceService {
-  readonly #scheduler: Scheduler;
+  readonly #scheduler: Operable;
   readonly #volumes: Pick<VolumeService, "checkSize">;
 
-  constructor(scheduler: Scheduler, volumes: Pick<VolumeService, "checkSize">) {
+  constructor(scheduler: Operable, volumes: Pick<VolumeService, "checkSize">) {
     this.#volumes = volumes;
     this.#scheduler = scheduler;
   }
@@ -84,12 +85,16 @@ export class ServiceService {
       projectFor(template?.project ?? "", "run", spec.name),
     );
     const before = this.#scheduler.state().services[name]?.spec?.template;
-    if (before !== undefined) demand(projectOfSpec(before));
-    return {
-      ...spec,
-      name,
-      template: template && authorizeSpec(this.#scheduler, template, { name, before }),
-    };
+    const was = projectOfSpec(before);
+    if (was !== undefined) demand(was);
+    const after = template && authorizeSpec(this.#scheduler, template, { name, before });
+    const project = projectOfSpec(after) ?? was;
+    if (was !== undefined && project !== was)
+      throw new GodwitError(
+        "refused",
+        `the service ${name} belongs to the project ${was}: call this one ${shortName(name)}.${project}, or remove the other first`,
+      );
+    return { ...spec, name, template: after };
   }
 
   async list(): Promise<ListServicesResponse> {
@@ -173,8 +178,16 @@ export class ServiceService {
   }
 }
 
-export const serviceHandlers = (calls: Calls, services: ServiceService) => {
-  const planned = calls.unary((request: ApplyServicesRequest) => services.apply(request));
+/** @param assuming returns the service of a rehearsal in which these images exist */
+export const serviceHandlers = (
+  calls: Calls,
+  services: ServiceService,
+  assuming: (images: readonly string[]) => ServiceService,
+) => {
+  const planned = calls.unary((request: ApplyServicesRequest) => {
+    const images = request.assumed?.images.slice(0, MAX_SERVICES_APPLIED) ?? [];
+    return (images.length === 0 ? services : assuming(images)).apply(request);
+  });
   const applied = calls.change((request: ApplyServicesRequest) => services.apply(request));
   return {
     // A dry run only reads, and what it reads must not be stale.

@@ -44,6 +44,8 @@ const LOOKS_AT_A_TIME = 64;
 export class VolumeService {
   readonly #scheduler: Scheduler;
   readonly #connection: NatsConnection;
+  /** Ids of the volumes that this process is importing. */
+  readonly #filling = new Set<string>();
 
   constructor(scheduler: Scheduler, connection: NatsConnection) {
     this.#scheduler = scheduler;
@@ -145,6 +147,7 @@ export class VolumeService {
     signal: AbortSignal,
   ): Promise<VolumeInfo> {
     const volume = await this.#create(request, true);
+    this.#filling.add(volume.id);
     try {
       await this.#unpack(volume, tar, signal);
       await this.#scheduler.volumes.change({ name: volume.name, imported: true });
@@ -159,8 +162,15 @@ export class VolumeService {
         `cannot import the files: ${message}${left}`,
         { cause: error },
       );
+    } finally {
+      this.#filling.delete(volume.id);
     }
     return await this.#info(this.find(volume.name));
+  }
+
+  /** A volume that is marked as importing and is not being filled was left behind by a scheduler that died. */
+  isFilling(id: string): boolean {
+    return this.#filling.has(id);
   }
 
   /**

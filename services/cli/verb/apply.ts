@@ -1,24 +1,32 @@
-/** `apply` and `diff`: bring services to what a file describes, or show the differences. */
+/** `apply` and `diff`: bring the cluster to what files describe, or show the differences. */
 
 import type { ServiceChange, ServiceInfo } from "../../../proto/gen/godwit/v1/api.ts";
 import type { ContainerSpec } from "../../../proto/gen/godwit/v1/spec.ts";
+import { carryOut, PlanRefused } from "../../application/carry-out.ts";
+import { planDocument, planLines } from "../../application/describe-plan.ts";
+import { prune } from "../../application/down.ts";
+import { describeFindings } from "../../application/findings.ts";
+import type { ReadOptions } from "../../application/input.ts";
+import type { Application } from "../../application/model.ts";
+import { changesAnything, type Plan, planApplication, refusalText } from "../../application/plan.ts";
+import { readApplication } from "../../application/read.ts";
 import type { ApiClient } from "../../client/api-client.ts";
-import { isCallFailure, isUnreachable } from "../../client/call-failure.ts";
 import { EXIT, ExitWith } from "../failure.ts";
 import { remarkOnLimits } from "../limit-notices.ts";
-import { changeDocument, changeLines } from "../manifest/compare.ts";
-import { MAX_MANIFEST_BYTES, readManifest, type Manifest } from "../manifest/service.ts";
 import { printJson, type OutputFormat } from "../output.ts";
-import { inputName, readText } from "../read-input.ts";
+import { remark, say } from "../say.ts";
 import { connectApi, waitInterruptibly } from "../session.ts";
 import { containerFields } from "../settings/container.ts";
 import { serviceDetail } from "../shape/service.ts";
+import { removeParts } from "./remove-parts.ts";
 import { untilRolledOut } from "./roll-out.ts";
-import { remark, say } from "../say.ts";
 
 interface FileOptions {
   readonly api?: string;
   readonly output: OutputFormat;
+  readonly reading: ReadOptions;
+  readonly prune: boolean;
+  readonly adopt: boolean;
 }
 export interface ApplyOptions extends FileOptions {
   readonly dryRun: boolean;
@@ -26,33 +34,36 @@ export interface ApplyOptions extends FileOptions {
   readonly timeoutMs: number;
 }
 
-export async function diff(file: string, options: FileOptions): Promise<void> {
-  const manifest = await load(file);
+export async function diff(paths: readonly string[], options: FileOptions): Promise<void> {
+  const application = await load(paths, options.reading);
   using api = await connectApi(options.api);
-  const changes = await planned(api, manifest);
-  show(changes, options.output);
-  if (changes.some(changesAnything)) throw new ExitWith(EXIT.changes);
+  const plan = await planned(api, application, options);
+  show(plan, options.output);
+  if (changesAnything(plan)) throw new ExitWith(EXIT.changes);
 }
 
-export async function apply(file: string, options: ApplyOptions): Promise<void> {
-  const manifest = await load(file);
+export async function apply(paths: readonly string[], options: ApplyOptions): Promise<void> {
+  const application = await load(paths, options.reading);
   using api = await connectApi(options.api);
-  const changes = await planned(api, manifest);
-  if (options.output !== "json" || options.dryRun) show(changes, options.output);
+  const shown = await planned(api, application, options);
+  const isJson = options.output === "json";
+  if (!isJson || options.dryRun) show(shown, options.output);
   if (options.dryRun) return;
-  const services = manifest.services.map(({ spec }, at) => ({
-    spec,
-    // Apply only if the service still has the version that was shown, so that a concurrent change is not
-    // overwritten.
-    expectedVersion: changes[at]?.version ?? 0,
-  }));
-  await api.call("applyServices", { services, dryRun: false });
-  const changed = changes.filter(({ action }) => action !== "none");
+  const plan = await waitInterruptibly(
+    () => "interrupted; apply again to finish",
+    (signal) => carryOut(api, shown, { signal, onStep: remark }),
+  ).catch((error: unknown) => {
+    throw error instanceof PlanRefused ? refusal(error.plan) : error;
+  });
+  const changed = plan.changes.flatMap(({ service }) => (service?.action === "none" ? [] : (service ?? [])));
   await remarkOnLimits(api, ...changed.map(({ after }) => after?.template?.limits));
-  if (options.detach) {
-    if (options.output === "json") printJson(changes.map(changeDocument));
-    return;
-  }
+  if (!options.detach) await untilApplied(api, changed, options);
+  else if (isJson) printJson(planDocument(plan));
+  await removeParts(options, "apply --prune", (removal) => prune(api, plan, removal));
+  if (!changesAnything(plan) && !isJson && !options.detach) say("nothing to change");
+}
+
+async function untilApplied(api: ApiClient, changed: ServiceChange[], options: ApplyOptions): Promise<void> {
   const hint = (): string => `the roll-out continues in the background; check it with 'godwit service ls'`;
   const infos = await waitInterruptibly(hint, (signal) =>
     Promise.all(
@@ -69,7 +80,6 @@ export async function apply(file: string, options: ApplyOptions): Promise<void> 
       EXIT.failed,
       failed.map((info) => `${info.name} is ${info.state}: ${info.message}`).join("; "),
     );
-  if (!changes.some(changesAnything) && options.output !== "json") say("nothing to change");
 }
 
 /**
@@ -82,53 +92,40 @@ const isAsApplied = ({ spec }: ServiceInfo, change: ServiceChange | undefined): 
   return written(spec?.template) === written(change?.after?.template);
 };
 
-const changesAnything = ({ action, volumes }: ServiceChange): boolean =>
-  action !== "none" || volumes.length > 0;
-
 const summary = (info: ServiceInfo): string =>
   `${info.name} is ${info.state} at revision ${info.revision}: ${info.available} of ${info.spec?.replicas ?? 0} available`;
 
-function show(changes: readonly ServiceChange[], format: OutputFormat): void {
-  if (format === "json") printJson(changes.map(changeDocument));
-  else for (const line of changes.flatMap(changeLines)) say(line);
+function show(plan: Plan, format: OutputFormat): void {
+  if (format === "json") printJson(planDocument(plan));
+  else for (const line of planLines(plan)) say(line);
 }
 
-/** Reads the file. If it has errors, prints them with their positions on standard error and throws. */
-async function load(file: string): Promise<Manifest> {
-  const name = inputName(file);
-  const manifest = readManifest(name, await readText(file, MAX_MANIFEST_BYTES));
-  const { problems } = manifest.source;
-  if (problems.length === 0) return manifest;
-  remark(manifest.source.describe().join("\n"));
+/** Reads the files. If they have errors, prints them with their positions on standard error and throws. */
+async function load(paths: readonly string[], options: ReadOptions): Promise<Application> {
+  const { application, mistakes } = await readApplication(paths, options);
+  for (const line of describeFindings(application.remarks)) remark(line);
+  if (mistakes.length === 0) return application;
+  remark(describeFindings(mistakes).join("\n"));
+  const [file, other] = new Set(mistakes.map(({ place }) => place.file));
+  const count = mistakes.length === 1 ? "an error" : `${mistakes.length} errors`;
   throw new ExitWith(
     EXIT.usage,
-    `${name} has ${problems.length === 1 ? "an error" : `${problems.length} errors`}; nothing was changed`,
+    `${other === undefined ? `${file} has` : "the files have"} ${count}; nothing was changed`,
   );
 }
 
-/**
- * Asks the API what would change. If it refuses a service, the error names the service's line in the file.
- */
-async function planned(api: ApiClient, { services, source }: Manifest): Promise<ServiceChange[]> {
-  const request = (those: Manifest["services"]) => ({
-    services: those.map(({ spec }) => ({ spec, expectedVersion: undefined })),
-    dryRun: true,
-  });
-  try {
-    const changes = (await api.call("applyServices", request(services))).services;
-    for (const notice of changes.flatMap(({ notices }) => notices)) remark(`notice: ${notice}`);
-    return changes;
-  } catch (error) {
-    if (!isCallFailure(error) || isUnreachable(error) || services.length === 0) throw error;
-    for (const service of services) {
-      try {
-        await api.call("applyServices", request([service]));
-      } catch (own) {
-        if (isCallFailure(own) && own.code === error.code)
-          own.details = `${source.name}:${own.details.startsWith("there is no image") ? service.imageLine : service.line}: ${own.details}`;
-        throw own;
-      }
-    }
-    throw error;
-  }
+/** Prints all refusals but a single one, which is the error's message. The first one decides the exit code. */
+function refusal({ refusals }: Plan): ExitWith {
+  const [first, second] = refusals;
+  const exitCode = first?.byRule === true ? EXIT.refused : EXIT.failed;
+  if (first !== undefined && second === undefined) return new ExitWith(exitCode, refusalText(first));
+  for (const one of refusals) remark(refusalText(one));
+  return new ExitWith(exitCode, `the cluster refuses ${refusals.length} things; nothing was changed`);
+}
+
+async function planned(api: ApiClient, application: Application, options: FileOptions): Promise<Plan> {
+  const plan = await planApplication(api, application, { ...options, pull: true });
+  if (plan.refusals.length > 0) throw refusal(plan);
+  for (const notice of plan.notices) remark(`notice: ${notice}`);
+  return plan;
 }

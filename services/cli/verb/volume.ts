@@ -10,8 +10,6 @@ import type {
   VolumeInfo,
   VolumeSnapshotRequest,
 } from "../../../proto/gen/godwit/v1/volume.ts";
-import type { ApiClient } from "../../client/api-client.ts";
-import { tarOf } from "../local-tar.ts";
 import { type OutputFormat, printFields, printJson, printList } from "../output.ts";
 import { formatBytes, formatDuration } from "../quantity.ts";
 import { remark, say } from "../say.ts";
@@ -19,7 +17,7 @@ import { patiently } from "../patience.ts";
 import { connectApi, waitInterruptibly } from "../session.ts";
 import { lookUpAll } from "../several-names.ts";
 import { snapshotColumns, snapshotRow, volumeColumns, volumeFields, volumeRow } from "../shape/volume.ts";
-import { openFile, upload } from "../upload.ts";
+import { importVolume } from "../upload.ts";
 
 const LONGEST_MOVE_MS = 6 * 3_600_000;
 const LOOK_EVERY_MS = 500;
@@ -35,17 +33,6 @@ function tell(info: VolumeInfo, { output }: Options, text: string): void {
   for (const notice of info.notices) remark(`notice: ${notice}`);
 }
 
-async function imported(api: ApiClient, request: CreateVolumeRequest, path: string): Promise<VolumeInfo> {
-  const flags = ["--one-file-system", "--sparse", "--acls", "--xattrs", "--xattrs-include=*"];
-  const source = (await openFile(path)) ?? { chunks: tarOf(path, ".", flags), totalBytes: 0 };
-  await api.findLeader();
-  return await upload<CreateVolumeRequest, VolumeInfo>(
-    (done) => api.stub.importVolume(done),
-    request,
-    source,
-  );
-}
-
 export async function createVolume(
   request: CreateVolumeRequest,
   options: Options & { readonly from?: string },
@@ -54,7 +41,7 @@ export async function createVolume(
   const info =
     options.from === undefined
       ? await api.call("createVolume", request)
-      : await imported(api, request, options.from);
+      : await importVolume(api, request, options.from);
   const node = info.volume?.node ? ` on ${info.volume.node}` : "";
   tell(info, options, `${info.volume?.name} created${node}: ${formatBytes(request.sizeBytes)}`);
 }

@@ -38,6 +38,15 @@ import {
   WhoAmIRequest,
 } from "./access.ts";
 import {
+  ApplicationInfo,
+  ApplicationPart,
+  ApplicationRef,
+  ListApplicationsRequest,
+  ListApplicationsResponse,
+  PruneApplicationRequest,
+  PruneApplicationResponse,
+} from "./application.ts";
+import {
   BackupProgress,
   CopySnapshotRequest,
   CopySnapshotResponse,
@@ -81,6 +90,7 @@ import {
   RestoreDefinitionsRequest,
   SaveDefinitionsRequest,
 } from "./definitions.ts";
+import { JobChange, JobSpec } from "./job.ts";
 import {
   ListKeptRequest,
   ListKeptResponse,
@@ -883,6 +893,12 @@ export interface Event {
 export interface ApplyServicesRequest {
   services: ServiceApplication[];
   dryRun: boolean;
+  /** A dry run goes on as if these images existed, because the client is going to pull them. */
+  assumed?: AssumedImages | undefined;
+}
+
+export interface AssumedImages {
+  images: string[];
 }
 
 export interface ServiceApplication {
@@ -1143,6 +1159,117 @@ export interface SetProjectRequest {
   imageBytes?: number | undefined;
   volumes?: number | undefined;
   volumeBytes?: number | undefined;
+}
+
+/** All names are given without the project's suffix, also where one part refers to another. */
+export interface ApplicationRequest {
+  name: string;
+  /** Empty: the caller's only project, or else the application's name. */
+  project: string;
+  services: ServiceSpec[];
+  jobs: JobSpec[];
+  volumes: ApplicationVolume[];
+  networks: ApplicationNetwork[];
+  values: ApplicationValue[];
+  /** Limits of the project. Its name is ignored. */
+  quota:
+    | SetProjectRequest
+    | undefined;
+  /** Takes over parts that exist in the project and belong to no application. */
+  adopt: boolean;
+}
+
+/** An external part must exist. The application uses it without owning it. */
+export interface ApplicationVolume {
+  name: string;
+  external: boolean;
+  /** 0: the default for a new volume, and any for an existing one */
+  sizeBytes: number;
+  copies: number;
+  fileSystem?:
+    | string
+    | undefined;
+  /** The client creates it with ImportVolume if it does not exist. */
+  filled: boolean;
+}
+
+export interface ApplicationNetwork {
+  name: string;
+  external: boolean;
+  range: string;
+  range6: string;
+}
+
+/** A config or a secret. */
+export interface ApplicationValue {
+  name: string;
+  external: boolean;
+  config: boolean;
+  value: Buffer;
+}
+
+export interface ApplyApplicationRequest {
+  application:
+    | ApplicationRequest
+    | undefined;
+  /** The plan's basis. The call is refused if somebody has changed the application since. Absent: any. */
+  basis?:
+    | string
+    | undefined;
+  /**
+   * Only records the parts as the application's, and removes what broken imports have left, so that the client can fill
+   * its volumes.
+   */
+  claimOnly: boolean;
+}
+
+export interface ApplicationPlan {
+  name: string;
+  project: string;
+  /** The answer to ApplyApplication has the version and the basis after the change. */
+  version: number;
+  basis: string;
+  /** They are in the order in which they are made. */
+  changes: PartChange[];
+  refusals: PartRemark[];
+  notices: PartRemark[];
+  /** The application owns these, and the request no longer has them. */
+  leftovers: ApplicationPart[];
+}
+
+export interface PartChange {
+  /** as in ApplicationPart, or quota, or image */
+  kind: string;
+  name: string;
+  /** create|update|none. The client has to pull an image that is to be created. */
+  action: string;
+  /** It exists, and becomes the application's. */
+  adopted: boolean;
+  /** Services and jobs have their own messages instead. */
+  settings: SettingChange[];
+  service: ServiceChange | undefined;
+  job:
+    | JobChange
+    | undefined;
+  /** The client has to send this to ImportVolume. With the action "update", an earlier import has broken off. */
+  fill: CreateVolumeRequest | undefined;
+}
+
+/** An empty text means that the setting is absent. */
+export interface SettingChange {
+  name: string;
+  before: string;
+  after: string;
+}
+
+/** An empty kind stands for the whole application. */
+export interface PartRemark {
+  kind: string;
+  /** as in the request */
+  name: string;
+  message: string;
+  /** only for refusals: invalid, not-found, refused, denied, … */
+  code: string;
 }
 
 export interface ProjectRef {
@@ -10491,7 +10618,7 @@ export const Event: MessageFns<Event> = {
 };
 
 function createBaseApplyServicesRequest(): ApplyServicesRequest {
-  return { services: [], dryRun: false };
+  return { services: [], dryRun: false, assumed: undefined };
 }
 
 export const ApplyServicesRequest: MessageFns<ApplyServicesRequest> = {
@@ -10501,6 +10628,9 @@ export const ApplyServicesRequest: MessageFns<ApplyServicesRequest> = {
     }
     if (message.dryRun !== false) {
       writer.uint32(16).bool(message.dryRun);
+    }
+    if (message.assumed !== undefined) {
+      AssumedImages.encode(message.assumed, writer.uint32(13602).fork()).join();
     }
     return writer;
   },
@@ -10534,6 +10664,14 @@ export const ApplyServicesRequest: MessageFns<ApplyServicesRequest> = {
             message.dryRun = reader.bool();
             continue;
           }
+          case 1700: {
+            if (tag !== 13602) {
+              break;
+            }
+
+            message.assumed = AssumedImages.decode(reader, reader.uint32());
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -10556,6 +10694,7 @@ export const ApplyServicesRequest: MessageFns<ApplyServicesRequest> = {
         : isSet(object.dry_run)
         ? globalThis.Boolean(object.dry_run)
         : false,
+      assumed: isSet(object.assumed) ? AssumedImages.fromJSON(object.assumed) : undefined,
     };
   },
 
@@ -10567,6 +10706,9 @@ export const ApplyServicesRequest: MessageFns<ApplyServicesRequest> = {
     if (message.dryRun !== false) {
       obj.dryRun = message.dryRun;
     }
+    if (message.assumed !== undefined) {
+      obj.assumed = AssumedImages.toJSON(message.assumed);
+    }
     return obj;
   },
 
@@ -10577,6 +10719,78 @@ export const ApplyServicesRequest: MessageFns<ApplyServicesRequest> = {
     const message = createBaseApplyServicesRequest();
     message.services = object.services?.map((e) => ServiceApplication.fromPartial(e)) || [];
     message.dryRun = object.dryRun ?? false;
+    message.assumed = (object.assumed !== undefined && object.assumed !== null)
+      ? AssumedImages.fromPartial(object.assumed)
+      : undefined;
+    return message;
+  },
+};
+
+function createBaseAssumedImages(): AssumedImages {
+  return { images: [] };
+}
+
+export const AssumedImages: MessageFns<AssumedImages> = {
+  encode(message: AssumedImages, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    for (const v of message.images) {
+      writer.uint32(10).string(v!);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): AssumedImages {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseAssumedImages();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.images.push(reader.string());
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  fromJSON(object: any): AssumedImages {
+    return {
+      images: globalThis.Array.isArray(object?.images) ? object.images.map((e: any) => globalThis.String(e)) : [],
+    };
+  },
+
+  toJSON(message: AssumedImages): unknown {
+    const obj: any = {};
+    if (message.images?.length) {
+      obj.images = message.images;
+    }
+    return obj;
+  },
+
+  create(base?: DeepPartial<AssumedImages>): AssumedImages {
+    return AssumedImages.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<AssumedImages>): AssumedImages {
+    const message = createBaseAssumedImages();
+    message.images = object.images?.map((e) => e) || [];
     return message;
   },
 };
@@ -14165,6 +14379,1320 @@ export const SetProjectRequest: MessageFns<SetProjectRequest> = {
   },
 };
 
+function createBaseApplicationRequest(): ApplicationRequest {
+  return {
+    name: "",
+    project: "",
+    services: [],
+    jobs: [],
+    volumes: [],
+    networks: [],
+    values: [],
+    quota: undefined,
+    adopt: false,
+  };
+}
+
+export const ApplicationRequest: MessageFns<ApplicationRequest> = {
+  encode(message: ApplicationRequest, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.name !== "") {
+      writer.uint32(10).string(message.name);
+    }
+    if (message.project !== "") {
+      writer.uint32(18).string(message.project);
+    }
+    for (const v of message.services) {
+      ServiceSpec.encode(v!, writer.uint32(26).fork()).join();
+    }
+    for (const v of message.jobs) {
+      JobSpec.encode(v!, writer.uint32(34).fork()).join();
+    }
+    for (const v of message.volumes) {
+      ApplicationVolume.encode(v!, writer.uint32(42).fork()).join();
+    }
+    for (const v of message.networks) {
+      ApplicationNetwork.encode(v!, writer.uint32(50).fork()).join();
+    }
+    for (const v of message.values) {
+      ApplicationValue.encode(v!, writer.uint32(58).fork()).join();
+    }
+    if (message.quota !== undefined) {
+      SetProjectRequest.encode(message.quota, writer.uint32(66).fork()).join();
+    }
+    if (message.adopt !== false) {
+      writer.uint32(72).bool(message.adopt);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): ApplicationRequest {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseApplicationRequest();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.name = reader.string();
+            continue;
+          }
+          case 2: {
+            if (tag !== 18) {
+              break;
+            }
+
+            message.project = reader.string();
+            continue;
+          }
+          case 3: {
+            if (tag !== 26) {
+              break;
+            }
+
+            message.services.push(ServiceSpec.decode(reader, reader.uint32()));
+            continue;
+          }
+          case 4: {
+            if (tag !== 34) {
+              break;
+            }
+
+            message.jobs.push(JobSpec.decode(reader, reader.uint32()));
+            continue;
+          }
+          case 5: {
+            if (tag !== 42) {
+              break;
+            }
+
+            message.volumes.push(ApplicationVolume.decode(reader, reader.uint32()));
+            continue;
+          }
+          case 6: {
+            if (tag !== 50) {
+              break;
+            }
+
+            message.networks.push(ApplicationNetwork.decode(reader, reader.uint32()));
+            continue;
+          }
+          case 7: {
+            if (tag !== 58) {
+              break;
+            }
+
+            message.values.push(ApplicationValue.decode(reader, reader.uint32()));
+            continue;
+          }
+          case 8: {
+            if (tag !== 66) {
+              break;
+            }
+
+            message.quota = SetProjectRequest.decode(reader, reader.uint32());
+            continue;
+          }
+          case 9: {
+            if (tag !== 72) {
+              break;
+            }
+
+            message.adopt = reader.bool();
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  fromJSON(object: any): ApplicationRequest {
+    return {
+      name: isSet(object.name) ? globalThis.String(object.name) : "",
+      project: isSet(object.project) ? globalThis.String(object.project) : "",
+      services: globalThis.Array.isArray(object?.services)
+        ? object.services.map((e: any) => ServiceSpec.fromJSON(e))
+        : [],
+      jobs: globalThis.Array.isArray(object?.jobs) ? object.jobs.map((e: any) => JobSpec.fromJSON(e)) : [],
+      volumes: globalThis.Array.isArray(object?.volumes)
+        ? object.volumes.map((e: any) => ApplicationVolume.fromJSON(e))
+        : [],
+      networks: globalThis.Array.isArray(object?.networks)
+        ? object.networks.map((e: any) => ApplicationNetwork.fromJSON(e))
+        : [],
+      values: globalThis.Array.isArray(object?.values)
+        ? object.values.map((e: any) => ApplicationValue.fromJSON(e))
+        : [],
+      quota: isSet(object.quota) ? SetProjectRequest.fromJSON(object.quota) : undefined,
+      adopt: isSet(object.adopt) ? globalThis.Boolean(object.adopt) : false,
+    };
+  },
+
+  toJSON(message: ApplicationRequest): unknown {
+    const obj: any = {};
+    if (message.name !== "") {
+      obj.name = message.name;
+    }
+    if (message.project !== "") {
+      obj.project = message.project;
+    }
+    if (message.services?.length) {
+      obj.services = message.services.map((e) => ServiceSpec.toJSON(e));
+    }
+    if (message.jobs?.length) {
+      obj.jobs = message.jobs.map((e) => JobSpec.toJSON(e));
+    }
+    if (message.volumes?.length) {
+      obj.volumes = message.volumes.map((e) => ApplicationVolume.toJSON(e));
+    }
+    if (message.networks?.length) {
+      obj.networks = message.networks.map((e) => ApplicationNetwork.toJSON(e));
+    }
+    if (message.values?.length) {
+      obj.values = message.values.map((e) => ApplicationValue.toJSON(e));
+    }
+    if (message.quota !== undefined) {
+      obj.quota = SetProjectRequest.toJSON(message.quota);
+    }
+    if (message.adopt !== false) {
+      obj.adopt = message.adopt;
+    }
+    return obj;
+  },
+
+  create(base?: DeepPartial<ApplicationRequest>): ApplicationRequest {
+    return ApplicationRequest.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<ApplicationRequest>): ApplicationRequest {
+    const message = createBaseApplicationRequest();
+    message.name = object.name ?? "";
+    message.project = object.project ?? "";
+    message.services = object.services?.map((e) => ServiceSpec.fromPartial(e)) || [];
+    message.jobs = object.jobs?.map((e) => JobSpec.fromPartial(e)) || [];
+    message.volumes = object.volumes?.map((e) => ApplicationVolume.fromPartial(e)) || [];
+    message.networks = object.networks?.map((e) => ApplicationNetwork.fromPartial(e)) || [];
+    message.values = object.values?.map((e) => ApplicationValue.fromPartial(e)) || [];
+    message.quota = (object.quota !== undefined && object.quota !== null)
+      ? SetProjectRequest.fromPartial(object.quota)
+      : undefined;
+    message.adopt = object.adopt ?? false;
+    return message;
+  },
+};
+
+function createBaseApplicationVolume(): ApplicationVolume {
+  return { name: "", external: false, sizeBytes: 0, copies: 0, fileSystem: undefined, filled: false };
+}
+
+export const ApplicationVolume: MessageFns<ApplicationVolume> = {
+  encode(message: ApplicationVolume, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.name !== "") {
+      writer.uint32(10).string(message.name);
+    }
+    if (message.external !== false) {
+      writer.uint32(16).bool(message.external);
+    }
+    if (message.sizeBytes !== 0) {
+      writer.uint32(24).uint64(message.sizeBytes);
+    }
+    if (message.copies !== 0) {
+      writer.uint32(32).uint32(message.copies);
+    }
+    if (message.fileSystem !== undefined) {
+      writer.uint32(42).string(message.fileSystem);
+    }
+    if (message.filled !== false) {
+      writer.uint32(48).bool(message.filled);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): ApplicationVolume {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseApplicationVolume();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.name = reader.string();
+            continue;
+          }
+          case 2: {
+            if (tag !== 16) {
+              break;
+            }
+
+            message.external = reader.bool();
+            continue;
+          }
+          case 3: {
+            if (tag !== 24) {
+              break;
+            }
+
+            message.sizeBytes = longToNumber(reader.uint64());
+            continue;
+          }
+          case 4: {
+            if (tag !== 32) {
+              break;
+            }
+
+            message.copies = reader.uint32();
+            continue;
+          }
+          case 5: {
+            if (tag !== 42) {
+              break;
+            }
+
+            message.fileSystem = reader.string();
+            continue;
+          }
+          case 6: {
+            if (tag !== 48) {
+              break;
+            }
+
+            message.filled = reader.bool();
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  fromJSON(object: any): ApplicationVolume {
+    return {
+      name: isSet(object.name) ? globalThis.String(object.name) : "",
+      external: isSet(object.external) ? globalThis.Boolean(object.external) : false,
+      sizeBytes: isSet(object.sizeBytes)
+        ? globalThis.Number(object.sizeBytes)
+        : isSet(object.size_bytes)
+        ? globalThis.Number(object.size_bytes)
+        : 0,
+      copies: isSet(object.copies) ? globalThis.Number(object.copies) : 0,
+      fileSystem: isSet(object.fileSystem)
+        ? globalThis.String(object.fileSystem)
+        : isSet(object.file_system)
+        ? globalThis.String(object.file_system)
+        : undefined,
+      filled: isSet(object.filled) ? globalThis.Boolean(object.filled) : false,
+    };
+  },
+
+  toJSON(message: ApplicationVolume): unknown {
+    const obj: any = {};
+    if (message.name !== "") {
+      obj.name = message.name;
+    }
+    if (message.external !== false) {
+      obj.external = message.external;
+    }
+    if (message.sizeBytes !== 0) {
+      obj.sizeBytes = Math.round(message.sizeBytes);
+    }
+    if (message.copies !== 0) {
+      obj.copies = Math.round(message.copies);
+    }
+    if (message.fileSystem !== undefined) {
+      obj.fileSystem = message.fileSystem;
+    }
+    if (message.filled !== false) {
+      obj.filled = message.filled;
+    }
+    return obj;
+  },
+
+  create(base?: DeepPartial<ApplicationVolume>): ApplicationVolume {
+    return ApplicationVolume.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<ApplicationVolume>): ApplicationVolume {
+    const message = createBaseApplicationVolume();
+    message.name = object.name ?? "";
+    message.external = object.external ?? false;
+    message.sizeBytes = object.sizeBytes ?? 0;
+    message.copies = object.copies ?? 0;
+    message.fileSystem = object.fileSystem ?? undefined;
+    message.filled = object.filled ?? false;
+    return message;
+  },
+};
+
+function createBaseApplicationNetwork(): ApplicationNetwork {
+  return { name: "", external: false, range: "", range6: "" };
+}
+
+export const ApplicationNetwork: MessageFns<ApplicationNetwork> = {
+  encode(message: ApplicationNetwork, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.name !== "") {
+      writer.uint32(10).string(message.name);
+    }
+    if (message.external !== false) {
+      writer.uint32(16).bool(message.external);
+    }
+    if (message.range !== "") {
+      writer.uint32(26).string(message.range);
+    }
+    if (message.range6 !== "") {
+      writer.uint32(34).string(message.range6);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): ApplicationNetwork {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseApplicationNetwork();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.name = reader.string();
+            continue;
+          }
+          case 2: {
+            if (tag !== 16) {
+              break;
+            }
+
+            message.external = reader.bool();
+            continue;
+          }
+          case 3: {
+            if (tag !== 26) {
+              break;
+            }
+
+            message.range = reader.string();
+            continue;
+          }
+          case 4: {
+            if (tag !== 34) {
+              break;
+            }
+
+            message.range6 = reader.string();
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  fromJSON(object: any): ApplicationNetwork {
+    return {
+      name: isSet(object.name) ? globalThis.String(object.name) : "",
+      external: isSet(object.external) ? globalThis.Boolean(object.external) : false,
+      range: isSet(object.range) ? globalThis.String(object.range) : "",
+      range6: isSet(object.range6) ? globalThis.String(object.range6) : "",
+    };
+  },
+
+  toJSON(message: ApplicationNetwork): unknown {
+    const obj: any = {};
+    if (message.name !== "") {
+      obj.name = message.name;
+    }
+    if (message.external !== false) {
+      obj.external = message.external;
+    }
+    if (message.range !== "") {
+      obj.range = message.range;
+    }
+    if (message.range6 !== "") {
+      obj.range6 = message.range6;
+    }
+    return obj;
+  },
+
+  create(base?: DeepPartial<ApplicationNetwork>): ApplicationNetwork {
+    return ApplicationNetwork.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<ApplicationNetwork>): ApplicationNetwork {
+    const message = createBaseApplicationNetwork();
+    message.name = object.name ?? "";
+    message.external = object.external ?? false;
+    message.range = object.range ?? "";
+    message.range6 = object.range6 ?? "";
+    return message;
+  },
+};
+
+function createBaseApplicationValue(): ApplicationValue {
+  return { name: "", external: false, config: false, value: Buffer.alloc(0) };
+}
+
+export const ApplicationValue: MessageFns<ApplicationValue> = {
+  encode(message: ApplicationValue, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.name !== "") {
+      writer.uint32(10).string(message.name);
+    }
+    if (message.external !== false) {
+      writer.uint32(16).bool(message.external);
+    }
+    if (message.config !== false) {
+      writer.uint32(24).bool(message.config);
+    }
+    if (message.value.length !== 0) {
+      writer.uint32(34).bytes(message.value);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): ApplicationValue {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseApplicationValue();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.name = reader.string();
+            continue;
+          }
+          case 2: {
+            if (tag !== 16) {
+              break;
+            }
+
+            message.external = reader.bool();
+            continue;
+          }
+          case 3: {
+            if (tag !== 24) {
+              break;
+            }
+
+            message.config = reader.bool();
+            continue;
+          }
+          case 4: {
+            if (tag !== 34) {
+              break;
+            }
+
+            message.value = Buffer.from(reader.bytes());
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  fromJSON(object: any): ApplicationValue {
+    return {
+      name: isSet(object.name) ? globalThis.String(object.name) : "",
+      external: isSet(object.external) ? globalThis.Boolean(object.external) : false,
+      config: isSet(object.config) ? globalThis.Boolean(object.config) : false,
+      value: isSet(object.value) ? Buffer.from(bytesFromBase64(object.value)) : Buffer.alloc(0),
+    };
+  },
+
+  toJSON(message: ApplicationValue): unknown {
+    const obj: any = {};
+    if (message.name !== "") {
+      obj.name = message.name;
+    }
+    if (message.external !== false) {
+      obj.external = message.external;
+    }
+    if (message.config !== false) {
+      obj.config = message.config;
+    }
+    if (message.value.length !== 0) {
+      obj.value = base64FromBytes(message.value);
+    }
+    return obj;
+  },
+
+  create(base?: DeepPartial<ApplicationValue>): ApplicationValue {
+    return ApplicationValue.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<ApplicationValue>): ApplicationValue {
+    const message = createBaseApplicationValue();
+    message.name = object.name ?? "";
+    message.external = object.external ?? false;
+    message.config = object.config ?? false;
+    message.value = object.value ?? Buffer.alloc(0);
+    return message;
+  },
+};
+
+function createBaseApplyApplicationRequest(): ApplyApplicationRequest {
+  return { application: undefined, basis: undefined, claimOnly: false };
+}
+
+export const ApplyApplicationRequest: MessageFns<ApplyApplicationRequest> = {
+  encode(message: ApplyApplicationRequest, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.application !== undefined) {
+      ApplicationRequest.encode(message.application, writer.uint32(10).fork()).join();
+    }
+    if (message.basis !== undefined) {
+      writer.uint32(18).string(message.basis);
+    }
+    if (message.claimOnly !== false) {
+      writer.uint32(24).bool(message.claimOnly);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): ApplyApplicationRequest {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseApplyApplicationRequest();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.application = ApplicationRequest.decode(reader, reader.uint32());
+            continue;
+          }
+          case 2: {
+            if (tag !== 18) {
+              break;
+            }
+
+            message.basis = reader.string();
+            continue;
+          }
+          case 3: {
+            if (tag !== 24) {
+              break;
+            }
+
+            message.claimOnly = reader.bool();
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  fromJSON(object: any): ApplyApplicationRequest {
+    return {
+      application: isSet(object.application) ? ApplicationRequest.fromJSON(object.application) : undefined,
+      basis: isSet(object.basis) ? globalThis.String(object.basis) : undefined,
+      claimOnly: isSet(object.claimOnly)
+        ? globalThis.Boolean(object.claimOnly)
+        : isSet(object.claim_only)
+        ? globalThis.Boolean(object.claim_only)
+        : false,
+    };
+  },
+
+  toJSON(message: ApplyApplicationRequest): unknown {
+    const obj: any = {};
+    if (message.application !== undefined) {
+      obj.application = ApplicationRequest.toJSON(message.application);
+    }
+    if (message.basis !== undefined) {
+      obj.basis = message.basis;
+    }
+    if (message.claimOnly !== false) {
+      obj.claimOnly = message.claimOnly;
+    }
+    return obj;
+  },
+
+  create(base?: DeepPartial<ApplyApplicationRequest>): ApplyApplicationRequest {
+    return ApplyApplicationRequest.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<ApplyApplicationRequest>): ApplyApplicationRequest {
+    const message = createBaseApplyApplicationRequest();
+    message.application = (object.application !== undefined && object.application !== null)
+      ? ApplicationRequest.fromPartial(object.application)
+      : undefined;
+    message.basis = object.basis ?? undefined;
+    message.claimOnly = object.claimOnly ?? false;
+    return message;
+  },
+};
+
+function createBaseApplicationPlan(): ApplicationPlan {
+  return { name: "", project: "", version: 0, basis: "", changes: [], refusals: [], notices: [], leftovers: [] };
+}
+
+export const ApplicationPlan: MessageFns<ApplicationPlan> = {
+  encode(message: ApplicationPlan, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.name !== "") {
+      writer.uint32(10).string(message.name);
+    }
+    if (message.project !== "") {
+      writer.uint32(18).string(message.project);
+    }
+    if (message.version !== 0) {
+      writer.uint32(24).uint64(message.version);
+    }
+    if (message.basis !== "") {
+      writer.uint32(34).string(message.basis);
+    }
+    for (const v of message.changes) {
+      PartChange.encode(v!, writer.uint32(42).fork()).join();
+    }
+    for (const v of message.refusals) {
+      PartRemark.encode(v!, writer.uint32(50).fork()).join();
+    }
+    for (const v of message.notices) {
+      PartRemark.encode(v!, writer.uint32(58).fork()).join();
+    }
+    for (const v of message.leftovers) {
+      ApplicationPart.encode(v!, writer.uint32(66).fork()).join();
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): ApplicationPlan {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseApplicationPlan();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.name = reader.string();
+            continue;
+          }
+          case 2: {
+            if (tag !== 18) {
+              break;
+            }
+
+            message.project = reader.string();
+            continue;
+          }
+          case 3: {
+            if (tag !== 24) {
+              break;
+            }
+
+            message.version = longToNumber(reader.uint64());
+            continue;
+          }
+          case 4: {
+            if (tag !== 34) {
+              break;
+            }
+
+            message.basis = reader.string();
+            continue;
+          }
+          case 5: {
+            if (tag !== 42) {
+              break;
+            }
+
+            message.changes.push(PartChange.decode(reader, reader.uint32()));
+            continue;
+          }
+          case 6: {
+            if (tag !== 50) {
+              break;
+            }
+
+            message.refusals.push(PartRemark.decode(reader, reader.uint32()));
+            continue;
+          }
+          case 7: {
+            if (tag !== 58) {
+              break;
+            }
+
+            message.notices.push(PartRemark.decode(reader, reader.uint32()));
+            continue;
+          }
+          case 8: {
+            if (tag !== 66) {
+              break;
+            }
+
+            message.leftovers.push(ApplicationPart.decode(reader, reader.uint32()));
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  fromJSON(object: any): ApplicationPlan {
+    return {
+      name: isSet(object.name) ? globalThis.String(object.name) : "",
+      project: isSet(object.project) ? globalThis.String(object.project) : "",
+      version: isSet(object.version) ? globalThis.Number(object.version) : 0,
+      basis: isSet(object.basis) ? globalThis.String(object.basis) : "",
+      changes: globalThis.Array.isArray(object?.changes) ? object.changes.map((e: any) => PartChange.fromJSON(e)) : [],
+      refusals: globalThis.Array.isArray(object?.refusals)
+        ? object.refusals.map((e: any) => PartRemark.fromJSON(e))
+        : [],
+      notices: globalThis.Array.isArray(object?.notices) ? object.notices.map((e: any) => PartRemark.fromJSON(e)) : [],
+      leftovers: globalThis.Array.isArray(object?.leftovers)
+        ? object.leftovers.map((e: any) => ApplicationPart.fromJSON(e))
+        : [],
+    };
+  },
+
+  toJSON(message: ApplicationPlan): unknown {
+    const obj: any = {};
+    if (message.name !== "") {
+      obj.name = message.name;
+    }
+    if (message.project !== "") {
+      obj.project = message.project;
+    }
+    if (message.version !== 0) {
+      obj.version = Math.round(message.version);
+    }
+    if (message.basis !== "") {
+      obj.basis = message.basis;
+    }
+    if (message.changes?.length) {
+      obj.changes = message.changes.map((e) => PartChange.toJSON(e));
+    }
+    if (message.refusals?.length) {
+      obj.refusals = message.refusals.map((e) => PartRemark.toJSON(e));
+    }
+    if (message.notices?.length) {
+      obj.notices = message.notices.map((e) => PartRemark.toJSON(e));
+    }
+    if (message.leftovers?.length) {
+      obj.leftovers = message.leftovers.map((e) => ApplicationPart.toJSON(e));
+    }
+    return obj;
+  },
+
+  create(base?: DeepPartial<ApplicationPlan>): ApplicationPlan {
+    return ApplicationPlan.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<ApplicationPlan>): ApplicationPlan {
+    const message = createBaseApplicationPlan();
+    message.name = object.name ?? "";
+    message.project = object.project ?? "";
+    message.version = object.version ?? 0;
+    message.basis = object.basis ?? "";
+    message.changes = object.changes?.map((e) => PartChange.fromPartial(e)) || [];
+    message.refusals = object.refusals?.map((e) => PartRemark.fromPartial(e)) || [];
+    message.notices = object.notices?.map((e) => PartRemark.fromPartial(e)) || [];
+    message.leftovers = object.leftovers?.map((e) => ApplicationPart.fromPartial(e)) || [];
+    return message;
+  },
+};
+
+function createBasePartChange(): PartChange {
+  return {
+    kind: "",
+    name: "",
+    action: "",
+    adopted: false,
+    settings: [],
+    service: undefined,
+    job: undefined,
+    fill: undefined,
+  };
+}
+
+export const PartChange: MessageFns<PartChange> = {
+  encode(message: PartChange, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.kind !== "") {
+      writer.uint32(10).string(message.kind);
+    }
+    if (message.name !== "") {
+      writer.uint32(18).string(message.name);
+    }
+    if (message.action !== "") {
+      writer.uint32(26).string(message.action);
+    }
+    if (message.adopted !== false) {
+      writer.uint32(32).bool(message.adopted);
+    }
+    for (const v of message.settings) {
+      SettingChange.encode(v!, writer.uint32(42).fork()).join();
+    }
+    if (message.service !== undefined) {
+      ServiceChange.encode(message.service, writer.uint32(50).fork()).join();
+    }
+    if (message.job !== undefined) {
+      JobChange.encode(message.job, writer.uint32(58).fork()).join();
+    }
+    if (message.fill !== undefined) {
+      CreateVolumeRequest.encode(message.fill, writer.uint32(66).fork()).join();
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): PartChange {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBasePartChange();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.kind = reader.string();
+            continue;
+          }
+          case 2: {
+            if (tag !== 18) {
+              break;
+            }
+
+            message.name = reader.string();
+            continue;
+          }
+          case 3: {
+            if (tag !== 26) {
+              break;
+            }
+
+            message.action = reader.string();
+            continue;
+          }
+          case 4: {
+            if (tag !== 32) {
+              break;
+            }
+
+            message.adopted = reader.bool();
+            continue;
+          }
+          case 5: {
+            if (tag !== 42) {
+              break;
+            }
+
+            message.settings.push(SettingChange.decode(reader, reader.uint32()));
+            continue;
+          }
+          case 6: {
+            if (tag !== 50) {
+              break;
+            }
+
+            message.service = ServiceChange.decode(reader, reader.uint32());
+            continue;
+          }
+          case 7: {
+            if (tag !== 58) {
+              break;
+            }
+
+            message.job = JobChange.decode(reader, reader.uint32());
+            continue;
+          }
+          case 8: {
+            if (tag !== 66) {
+              break;
+            }
+
+            message.fill = CreateVolumeRequest.decode(reader, reader.uint32());
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  fromJSON(object: any): PartChange {
+    return {
+      kind: isSet(object.kind) ? globalThis.String(object.kind) : "",
+      name: isSet(object.name) ? globalThis.String(object.name) : "",
+      action: isSet(object.action) ? globalThis.String(object.action) : "",
+      adopted: isSet(object.adopted) ? globalThis.Boolean(object.adopted) : false,
+      settings: globalThis.Array.isArray(object?.settings)
+        ? object.settings.map((e: any) => SettingChange.fromJSON(e))
+        : [],
+      service: isSet(object.service) ? ServiceChange.fromJSON(object.service) : undefined,
+      job: isSet(object.job) ? JobChange.fromJSON(object.job) : undefined,
+      fill: isSet(object.fill) ? CreateVolumeRequest.fromJSON(object.fill) : undefined,
+    };
+  },
+
+  toJSON(message: PartChange): unknown {
+    const obj: any = {};
+    if (message.kind !== "") {
+      obj.kind = message.kind;
+    }
+    if (message.name !== "") {
+      obj.name = message.name;
+    }
+    if (message.action !== "") {
+      obj.action = message.action;
+    }
+    if (message.adopted !== false) {
+      obj.adopted = message.adopted;
+    }
+    if (message.settings?.length) {
+      obj.settings = message.settings.map((e) => SettingChange.toJSON(e));
+    }
+    if (message.service !== undefined) {
+      obj.service = ServiceChange.toJSON(message.service);
+    }
+    if (message.job !== undefined) {
+      obj.job = JobChange.toJSON(message.job);
+    }
+    if (message.fill !== undefined) {
+      obj.fill = CreateVolumeRequest.toJSON(message.fill);
+    }
+    return obj;
+  },
+
+  create(base?: DeepPartial<PartChange>): PartChange {
+    return PartChange.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<PartChange>): PartChange {
+    const message = createBasePartChange();
+    message.kind = object.kind ?? "";
+    message.name = object.name ?? "";
+    message.action = object.action ?? "";
+    message.adopted = object.adopted ?? false;
+    message.settings = object.settings?.map((e) => SettingChange.fromPartial(e)) || [];
+    message.service = (object.service !== undefined && object.service !== null)
+      ? ServiceChange.fromPartial(object.service)
+      : undefined;
+    message.job = (object.job !== undefined && object.job !== null) ? JobChange.fromPartial(object.job) : undefined;
+    message.fill = (object.fill !== undefined && object.fill !== null)
+      ? CreateVolumeRequest.fromPartial(object.fill)
+      : undefined;
+    return message;
+  },
+};
+
+function createBaseSettingChange(): SettingChange {
+  return { name: "", before: "", after: "" };
+}
+
+export const SettingChange: MessageFns<SettingChange> = {
+  encode(message: SettingChange, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.name !== "") {
+      writer.uint32(10).string(message.name);
+    }
+    if (message.before !== "") {
+      writer.uint32(18).string(message.before);
+    }
+    if (message.after !== "") {
+      writer.uint32(26).string(message.after);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): SettingChange {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseSettingChange();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.name = reader.string();
+            continue;
+          }
+          case 2: {
+            if (tag !== 18) {
+              break;
+            }
+
+            message.before = reader.string();
+            continue;
+          }
+          case 3: {
+            if (tag !== 26) {
+              break;
+            }
+
+            message.after = reader.string();
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  fromJSON(object: any): SettingChange {
+    return {
+      name: isSet(object.name) ? globalThis.String(object.name) : "",
+      before: isSet(object.before) ? globalThis.String(object.before) : "",
+      after: isSet(object.after) ? globalThis.String(object.after) : "",
+    };
+  },
+
+  toJSON(message: SettingChange): unknown {
+    const obj: any = {};
+    if (message.name !== "") {
+      obj.name = message.name;
+    }
+    if (message.before !== "") {
+      obj.before = message.before;
+    }
+    if (message.after !== "") {
+      obj.after = message.after;
+    }
+    return obj;
+  },
+
+  create(base?: DeepPartial<SettingChange>): SettingChange {
+    return SettingChange.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<SettingChange>): SettingChange {
+    const message = createBaseSettingChange();
+    message.name = object.name ?? "";
+    message.before = object.before ?? "";
+    message.after = object.after ?? "";
+    return message;
+  },
+};
+
+function createBasePartRemark(): PartRemark {
+  return { kind: "", name: "", message: "", code: "" };
+}
+
+export const PartRemark: MessageFns<PartRemark> = {
+  encode(message: PartRemark, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.kind !== "") {
+      writer.uint32(10).string(message.kind);
+    }
+    if (message.name !== "") {
+      writer.uint32(18).string(message.name);
+    }
+    if (message.message !== "") {
+      writer.uint32(26).string(message.message);
+    }
+    if (message.code !== "") {
+      writer.uint32(34).string(message.code);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): PartRemark {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBasePartRemark();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.kind = reader.string();
+            continue;
+          }
+          case 2: {
+            if (tag !== 18) {
+              break;
+            }
+
+            message.name = reader.string();
+            continue;
+          }
+          case 3: {
+            if (tag !== 26) {
+              break;
+            }
+
+            message.message = reader.string();
+            continue;
+          }
+          case 4: {
+            if (tag !== 34) {
+              break;
+            }
+
+            message.code = reader.string();
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  fromJSON(object: any): PartRemark {
+    return {
+      kind: isSet(object.kind) ? globalThis.String(object.kind) : "",
+      name: isSet(object.name) ? globalThis.String(object.name) : "",
+      message: isSet(object.message) ? globalThis.String(object.message) : "",
+      code: isSet(object.code) ? globalThis.String(object.code) : "",
+    };
+  },
+
+  toJSON(message: PartRemark): unknown {
+    const obj: any = {};
+    if (message.kind !== "") {
+      obj.kind = message.kind;
+    }
+    if (message.name !== "") {
+      obj.name = message.name;
+    }
+    if (message.message !== "") {
+      obj.message = message.message;
+    }
+    if (message.code !== "") {
+      obj.code = message.code;
+    }
+    return obj;
+  },
+
+  create(base?: DeepPartial<PartRemark>): PartRemark {
+    return PartRemark.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<PartRemark>): PartRemark {
+    const message = createBasePartRemark();
+    message.kind = object.kind ?? "";
+    message.name = object.name ?? "";
+    message.message = object.message ?? "";
+    message.code = object.code ?? "";
+    return message;
+  },
+};
+
 function createBaseProjectRef(): ProjectRef {
   return { name: "" };
 }
@@ -17143,6 +18671,62 @@ export const GodwitService = {
     responseSerialize: (value: DefaultLimitsInfo): Buffer => Buffer.from(DefaultLimitsInfo.encode(value).finish()),
     responseDeserialize: (value: Buffer): DefaultLimitsInfo => DefaultLimitsInfo.decode(value),
   },
+  /** Says what ApplyApplication would change, and everything that it would refuse. */
+  planApplication: {
+    path: "/godwit.v1.Godwit/PlanApplication" as const,
+    requestStream: false as const,
+    responseStream: false as const,
+    requestSerialize: (value: ApplicationRequest): Buffer => Buffer.from(ApplicationRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): ApplicationRequest => ApplicationRequest.decode(value),
+    responseSerialize: (value: ApplicationPlan): Buffer => Buffer.from(ApplicationPlan.encode(value).finish()),
+    responseDeserialize: (value: Buffer): ApplicationPlan => ApplicationPlan.decode(value),
+  },
+  /**
+   * Creates and changes the parts of an application, and returns when all is recorded. It changes nothing if the plan has
+   * a refusal, an image to pull or a volume to fill. If it ends half way, the next call completes it.
+   */
+  applyApplication: {
+    path: "/godwit.v1.Godwit/ApplyApplication" as const,
+    requestStream: false as const,
+    responseStream: false as const,
+    requestSerialize: (value: ApplyApplicationRequest): Buffer =>
+      Buffer.from(ApplyApplicationRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): ApplyApplicationRequest => ApplyApplicationRequest.decode(value),
+    responseSerialize: (value: ApplicationPlan): Buffer => Buffer.from(ApplicationPlan.encode(value).finish()),
+    responseDeserialize: (value: Buffer): ApplicationPlan => ApplicationPlan.decode(value),
+  },
+  /** Removes those of the parts that can go now. The caller repeats it while some are being removed. */
+  pruneApplication: {
+    path: "/godwit.v1.Godwit/PruneApplication" as const,
+    requestStream: false as const,
+    responseStream: false as const,
+    requestSerialize: (value: PruneApplicationRequest): Buffer =>
+      Buffer.from(PruneApplicationRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): PruneApplicationRequest => PruneApplicationRequest.decode(value),
+    responseSerialize: (value: PruneApplicationResponse): Buffer =>
+      Buffer.from(PruneApplicationResponse.encode(value).finish()),
+    responseDeserialize: (value: Buffer): PruneApplicationResponse => PruneApplicationResponse.decode(value),
+  },
+  listApplications: {
+    path: "/godwit.v1.Godwit/ListApplications" as const,
+    requestStream: false as const,
+    responseStream: false as const,
+    requestSerialize: (value: ListApplicationsRequest): Buffer =>
+      Buffer.from(ListApplicationsRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): ListApplicationsRequest => ListApplicationsRequest.decode(value),
+    responseSerialize: (value: ListApplicationsResponse): Buffer =>
+      Buffer.from(ListApplicationsResponse.encode(value).finish()),
+    responseDeserialize: (value: Buffer): ListApplicationsResponse => ListApplicationsResponse.decode(value),
+  },
+  inspectApplication: {
+    path: "/godwit.v1.Godwit/InspectApplication" as const,
+    requestStream: false as const,
+    responseStream: false as const,
+    requestSerialize: (value: ApplicationRef): Buffer => Buffer.from(ApplicationRef.encode(value).finish()),
+    requestDeserialize: (value: Buffer): ApplicationRef => ApplicationRef.decode(value),
+    responseSerialize: (value: ApplicationInfo): Buffer => Buffer.from(ApplicationInfo.encode(value).finish()),
+    responseDeserialize: (value: Buffer): ApplicationInfo => ApplicationInfo.decode(value),
+  },
   whoAmI: {
     path: "/godwit.v1.Godwit/WhoAmI" as const,
     requestStream: false as const,
@@ -17406,6 +18990,17 @@ export interface GodwitServer extends UntypedServiceImplementation {
    */
   getDefaultLimits: handleUnaryCall<GetDefaultLimitsRequest, DefaultLimitsInfo>;
   setDefaultLimits: handleUnaryCall<SetDefaultLimitsRequest, DefaultLimitsInfo>;
+  /** Says what ApplyApplication would change, and everything that it would refuse. */
+  planApplication: handleUnaryCall<ApplicationRequest, ApplicationPlan>;
+  /**
+   * Creates and changes the parts of an application, and returns when all is recorded. It changes nothing if the plan has
+   * a refusal, an image to pull or a volume to fill. If it ends half way, the next call completes it.
+   */
+  applyApplication: handleUnaryCall<ApplyApplicationRequest, ApplicationPlan>;
+  /** Removes those of the parts that can go now. The caller repeats it while some are being removed. */
+  pruneApplication: handleUnaryCall<PruneApplicationRequest, PruneApplicationResponse>;
+  listApplications: handleUnaryCall<ListApplicationsRequest, ListApplicationsResponse>;
+  inspectApplication: handleUnaryCall<ApplicationRef, ApplicationInfo>;
   whoAmI: handleUnaryCall<WhoAmIRequest, Identity>;
   /** The answer is the only place where the token ever appears. */
   createToken: handleUnaryCall<CreateTokenRequest, CreatedToken>;
@@ -18737,6 +20332,87 @@ export interface GodwitClient extends Client {
     metadata: Metadata,
     options: Partial<CallOptions>,
     callback: (error: ServiceError | null, response: DefaultLimitsInfo) => void,
+  ): ClientUnaryCall;
+  /** Says what ApplyApplication would change, and everything that it would refuse. */
+  planApplication(
+    request: ApplicationRequest,
+    callback: (error: ServiceError | null, response: ApplicationPlan) => void,
+  ): ClientUnaryCall;
+  planApplication(
+    request: ApplicationRequest,
+    metadata: Metadata,
+    callback: (error: ServiceError | null, response: ApplicationPlan) => void,
+  ): ClientUnaryCall;
+  planApplication(
+    request: ApplicationRequest,
+    metadata: Metadata,
+    options: Partial<CallOptions>,
+    callback: (error: ServiceError | null, response: ApplicationPlan) => void,
+  ): ClientUnaryCall;
+  /**
+   * Creates and changes the parts of an application, and returns when all is recorded. It changes nothing if the plan has
+   * a refusal, an image to pull or a volume to fill. If it ends half way, the next call completes it.
+   */
+  applyApplication(
+    request: ApplyApplicationRequest,
+    callback: (error: ServiceError | null, response: ApplicationPlan) => void,
+  ): ClientUnaryCall;
+  applyApplication(
+    request: ApplyApplicationRequest,
+    metadata: Metadata,
+    callback: (error: ServiceError | null, response: ApplicationPlan) => void,
+  ): ClientUnaryCall;
+  applyApplication(
+    request: ApplyApplicationRequest,
+    metadata: Metadata,
+    options: Partial<CallOptions>,
+    callback: (error: ServiceError | null, response: ApplicationPlan) => void,
+  ): ClientUnaryCall;
+  /** Removes those of the parts that can go now. The caller repeats it while some are being removed. */
+  pruneApplication(
+    request: PruneApplicationRequest,
+    callback: (error: ServiceError | null, response: PruneApplicationResponse) => void,
+  ): ClientUnaryCall;
+  pruneApplication(
+    request: PruneApplicationRequest,
+    metadata: Metadata,
+    callback: (error: ServiceError | null, response: PruneApplicationResponse) => void,
+  ): ClientUnaryCall;
+  pruneApplication(
+    request: PruneApplicationRequest,
+    metadata: Metadata,
+    options: Partial<CallOptions>,
+    callback: (error: ServiceError | null, response: PruneApplicationResponse) => void,
+  ): ClientUnaryCall;
+  listApplications(
+    request: ListApplicationsRequest,
+    callback: (error: ServiceError | null, response: ListApplicationsResponse) => void,
+  ): ClientUnaryCall;
+  listApplications(
+    request: ListApplicationsRequest,
+    metadata: Metadata,
+    callback: (error: ServiceError | null, response: ListApplicationsResponse) => void,
+  ): ClientUnaryCall;
+  listApplications(
+    request: ListApplicationsRequest,
+    metadata: Metadata,
+    options: Partial<CallOptions>,
+    callback: (error: ServiceError | null, response: ListApplicationsResponse) => void,
+  ): ClientUnaryCall;
+  inspectApplication(
+    request: ApplicationRef,
+    callback: (error: ServiceError | null, response: ApplicationInfo) => void,
+  ): ClientUnaryCall;
+  inspectApplication(
+    request: ApplicationRef,
+    metadata: Metadata,
+    callback: (error: ServiceError | null, response: ApplicationInfo) => void,
+  ): ClientUnaryCall;
+  inspectApplication(
+    request: ApplicationRef,
+    metadata: Metadata,
+    options: Partial<CallOptions>,
+    callback: (error: ServiceError | null, response: ApplicationInfo) => void,
   ): ClientUnaryCall;
   whoAmI(request: WhoAmIRequest, callback: (error: ServiceError | null, response: Identity) => void): ClientUnaryCall;
   whoAmI(

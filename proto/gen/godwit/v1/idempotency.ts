@@ -11,12 +11,14 @@ export const READING_CALLS = [
   "getDefaultLimits",
   "getPlacementDefault",
   "history",
+  "inspectApplication",
   "inspectContainer",
   "inspectNetwork",
   "inspectService",
   "inspectVolume",
   "leader",
   "listAccess",
+  "listApplications",
   "listBackups",
   "listCheckpoints",
   "listContainers",
@@ -34,6 +36,7 @@ export const READING_CALLS = [
   "listVolumes",
   "logs",
   "overview",
+  "planApplication",
   "planBalance",
   "planRun",
   "readBackup",
@@ -48,6 +51,7 @@ export const READING_CALLS = [
 
 /** Calls that change something once, however often one request is sent. */
 export const REPEATABLE_CALLS = [
+  "applyApplication",
   "applyServices",
   "cancelDrain",
   "cancelMigration",
@@ -56,6 +60,7 @@ export const REPEATABLE_CALLS = [
   "createNetwork",
   "createVolume",
   "move",
+  "pruneApplication",
   "removeAccess",
   "removeCheckpoint",
   "removeContainer",

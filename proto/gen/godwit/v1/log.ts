@@ -17,6 +17,7 @@ import {
   HookAdvanced,
   HookPosition,
 } from "./access.ts";
+import { ApplicationPartsDropped, ApplicationRecord, ApplicationSet } from "./application.ts";
 import { BackupEnded, BackupHealth, BackupHealthNoted, ContainerReverted, LastBackup } from "./backup.ts";
 import {
   Checkpoint,
@@ -546,6 +547,8 @@ export interface Command {
     | { $case: "volumeMoveEnded"; value: VolumeMoveEnded }
     | { $case: "volumeRestored"; value: VolumeRestored }
     | { $case: "volumeTakenOver"; value: VolumeTakenOver }
+    | { $case: "applicationSet"; value: ApplicationSet }
+    | { $case: "applicationPartsDropped"; value: ApplicationPartsDropped }
     | { $case: "networkCreated"; value: NetworkCreated }
     | { $case: "networkRemoved"; value: NetworkRemoved }
     | { $case: "connectivitySet"; value: ConnectivitySet }
@@ -1256,6 +1259,8 @@ export interface State {
   formerZones: { [key: string]: string };
   /** by name */
   volumes: { [key: string]: Volume };
+  /** by "name.project" */
+  applications: { [key: string]: ApplicationRecord };
   /** by name */
   networks: { [key: string]: Network };
   /** Absent: never set, as in clusters that were made by an earlier version. */
@@ -1349,6 +1354,11 @@ export interface State_FormerZonesEntry {
 export interface State_VolumesEntry {
   key: string;
   value: Volume | undefined;
+}
+
+export interface State_ApplicationsEntry {
+  key: string;
+  value: ApplicationRecord | undefined;
 }
 
 export interface State_NetworksEntry {
@@ -2155,6 +2165,12 @@ export const Command: MessageFns<Command> = {
       case "volumeTakenOver":
         VolumeTakenOver.encode(message.command.value, writer.uint32(4330).fork()).join();
         break;
+      case "applicationSet":
+        ApplicationSet.encode(message.command.value, writer.uint32(13602).fork()).join();
+        break;
+      case "applicationPartsDropped":
+        ApplicationPartsDropped.encode(message.command.value, writer.uint32(13610).fork()).join();
+        break;
       case "networkCreated":
         NetworkCreated.encode(message.command.value, writer.uint32(3202).fork()).join();
         break;
@@ -2882,6 +2898,25 @@ export const Command: MessageFns<Command> = {
             message.command = { $case: "volumeTakenOver", value: VolumeTakenOver.decode(reader, reader.uint32()) };
             continue;
           }
+          case 1700: {
+            if (tag !== 13602) {
+              break;
+            }
+
+            message.command = { $case: "applicationSet", value: ApplicationSet.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 1701: {
+            if (tag !== 13610) {
+              break;
+            }
+
+            message.command = {
+              $case: "applicationPartsDropped",
+              value: ApplicationPartsDropped.decode(reader, reader.uint32()),
+            };
+            continue;
+          }
           case 400: {
             if (tag !== 3202) {
               break;
@@ -3381,6 +3416,17 @@ export const Command: MessageFns<Command> = {
         ? { $case: "volumeTakenOver", value: VolumeTakenOver.fromJSON(object.volumeTakenOver) }
         : isSet(object.volume_taken_over)
         ? { $case: "volumeTakenOver", value: VolumeTakenOver.fromJSON(object.volume_taken_over) }
+        : isSet(object.applicationSet)
+        ? { $case: "applicationSet", value: ApplicationSet.fromJSON(object.applicationSet) }
+        : isSet(object.application_set)
+        ? { $case: "applicationSet", value: ApplicationSet.fromJSON(object.application_set) }
+        : isSet(object.applicationPartsDropped)
+        ? { $case: "applicationPartsDropped", value: ApplicationPartsDropped.fromJSON(object.applicationPartsDropped) }
+        : isSet(object.application_parts_dropped)
+        ? {
+          $case: "applicationPartsDropped",
+          value: ApplicationPartsDropped.fromJSON(object.application_parts_dropped),
+        }
         : isSet(object.networkCreated)
         ? { $case: "networkCreated", value: NetworkCreated.fromJSON(object.networkCreated) }
         : isSet(object.network_created)
@@ -3617,6 +3663,10 @@ export const Command: MessageFns<Command> = {
       obj.volumeRestored = VolumeRestored.toJSON(message.command.value);
     } else if (message.command?.$case === "volumeTakenOver") {
       obj.volumeTakenOver = VolumeTakenOver.toJSON(message.command.value);
+    } else if (message.command?.$case === "applicationSet") {
+      obj.applicationSet = ApplicationSet.toJSON(message.command.value);
+    } else if (message.command?.$case === "applicationPartsDropped") {
+      obj.applicationPartsDropped = ApplicationPartsDropped.toJSON(message.command.value);
     } else if (message.command?.$case === "networkCreated") {
       obj.networkCreated = NetworkCreated.toJSON(message.command.value);
     } else if (message.command?.$case === "networkRemoved") {
@@ -4164,6 +4214,21 @@ export const Command: MessageFns<Command> = {
       case "volumeTakenOver": {
         if (object.command?.value !== undefined && object.command?.value !== null) {
           message.command = { $case: "volumeTakenOver", value: VolumeTakenOver.fromPartial(object.command.value) };
+        }
+        break;
+      }
+      case "applicationSet": {
+        if (object.command?.value !== undefined && object.command?.value !== null) {
+          message.command = { $case: "applicationSet", value: ApplicationSet.fromPartial(object.command.value) };
+        }
+        break;
+      }
+      case "applicationPartsDropped": {
+        if (object.command?.value !== undefined && object.command?.value !== null) {
+          message.command = {
+            $case: "applicationPartsDropped",
+            value: ApplicationPartsDropped.fromPartial(object.command.value),
+          };
         }
         break;
       }
@@ -12358,6 +12423,7 @@ function createBaseState(): State {
     zoned: false,
     formerZones: {},
     volumes: {},
+    applications: {},
     networks: {},
     connectivity: undefined,
     lastServiceAddress: 0,
@@ -12453,6 +12519,9 @@ export const State: MessageFns<State> = {
     });
     globalThis.Object.entries(message.volumes).forEach(([key, value]: [string, Volume]) => {
       State_VolumesEntry.encode({ key: key as any, value }, writer.uint32(2882).fork()).join();
+    });
+    globalThis.Object.entries(message.applications).forEach(([key, value]: [string, ApplicationRecord]) => {
+      State_ApplicationsEntry.encode({ key: key as any, value }, writer.uint32(13602).fork()).join();
     });
     globalThis.Object.entries(message.networks).forEach(([key, value]: [string, Network]) => {
       State_NetworksEntry.encode({ key: key as any, value }, writer.uint32(3202).fork()).join();
@@ -12744,6 +12813,17 @@ export const State: MessageFns<State> = {
             const entry360 = State_VolumesEntry.decode(reader, reader.uint32());
             if (entry360.value !== undefined) {
               message.volumes[entry360.key] = entry360.value;
+            }
+            continue;
+          }
+          case 1700: {
+            if (tag !== 13602) {
+              break;
+            }
+
+            const entry1700 = State_ApplicationsEntry.decode(reader, reader.uint32());
+            if (entry1700.value !== undefined) {
+              message.applications[entry1700.key] = entry1700.value;
             }
             continue;
           }
@@ -13119,6 +13199,20 @@ export const State: MessageFns<State> = {
           {},
         )
         : {},
+      applications: isObject(object.applications)
+        ? (globalThis.Object.entries(object.applications) as [string, any][]).reduce(
+          (acc: { [key: string]: ApplicationRecord }, [key, value]: [string, any]) => {
+            globalThis.Object.defineProperty(acc, key, {
+              value: ApplicationRecord.fromJSON(value),
+              enumerable: true,
+              configurable: true,
+              writable: true,
+            });
+            return acc;
+          },
+          {},
+        )
+        : {},
       networks: isObject(object.networks)
         ? (globalThis.Object.entries(object.networks) as [string, any][]).reduce(
           (acc: { [key: string]: Network }, [key, value]: [string, any]) => {
@@ -13386,6 +13480,15 @@ export const State: MessageFns<State> = {
         });
       }
     }
+    if (message.applications) {
+      const entries = globalThis.Object.entries(message.applications) as [string, ApplicationRecord][];
+      if (entries.length > 0) {
+        obj.applications = {};
+        entries.forEach(([k, v]) => {
+          obj.applications[k] = ApplicationRecord.toJSON(v);
+        });
+      }
+    }
     if (message.networks) {
       const entries = globalThis.Object.entries(message.networks) as [string, Network][];
       if (entries.length > 0) {
@@ -13585,6 +13688,13 @@ export const State: MessageFns<State> = {
       },
       {},
     );
+    message.applications = (globalThis.Object.entries(object.applications ?? {}) as [string, ApplicationRecord][])
+      .reduce((acc: { [key: string]: ApplicationRecord }, [key, value]: [string, ApplicationRecord]) => {
+        if (value !== undefined) {
+          acc[key] = ApplicationRecord.fromPartial(value);
+        }
+        return acc;
+      }, {});
     message.networks = (globalThis.Object.entries(object.networks ?? {}) as [string, Network][]).reduce(
       (acc: { [key: string]: Network }, [key, value]: [string, Network]) => {
         if (value !== undefined) {
@@ -14521,6 +14631,93 @@ export const State_VolumesEntry: MessageFns<State_VolumesEntry> = {
     message.key = object.key ?? "";
     message.value = (object.value !== undefined && object.value !== null)
       ? Volume.fromPartial(object.value)
+      : undefined;
+    return message;
+  },
+};
+
+function createBaseState_ApplicationsEntry(): State_ApplicationsEntry {
+  return { key: "", value: undefined };
+}
+
+export const State_ApplicationsEntry: MessageFns<State_ApplicationsEntry> = {
+  encode(message: State_ApplicationsEntry, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.key !== "") {
+      writer.uint32(10).string(message.key);
+    }
+    if (message.value !== undefined) {
+      ApplicationRecord.encode(message.value, writer.uint32(18).fork()).join();
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): State_ApplicationsEntry {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseState_ApplicationsEntry();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.key = reader.string();
+            continue;
+          }
+          case 2: {
+            if (tag !== 18) {
+              break;
+            }
+
+            message.value = ApplicationRecord.decode(reader, reader.uint32());
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  fromJSON(object: any): State_ApplicationsEntry {
+    return {
+      key: isSet(object.key) ? globalThis.String(object.key) : "",
+      value: isSet(object.value) ? ApplicationRecord.fromJSON(object.value) : undefined,
+    };
+  },
+
+  toJSON(message: State_ApplicationsEntry): unknown {
+    const obj: any = {};
+    if (message.key !== "") {
+      obj.key = message.key;
+    }
+    if (message.value !== undefined) {
+      obj.value = ApplicationRecord.toJSON(message.value);
+    }
+    return obj;
+  },
+
+  create(base?: DeepPartial<State_ApplicationsEntry>): State_ApplicationsEntry {
+    return State_ApplicationsEntry.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<State_ApplicationsEntry>): State_ApplicationsEntry {
+    const message = createBaseState_ApplicationsEntry();
+    message.key = object.key ?? "";
+    message.value = (object.value !== undefined && object.value !== null)
+      ? ApplicationRecord.fromPartial(object.value)
       : undefined;
     return message;
   },

@@ -1,0 +1,55 @@
+/** Commands that record which application owns what. The parts themselves have their own commands. */
+
+import { applicationKey, PART_KINDS, partKey, partsWithout } from "../../../proto/contract/applications.ts";
+import { isName } from "../../../proto/contract/ids.ts";
+import type { ApplicationPartsDropped, ApplicationSet } from "../../../proto/gen/godwit/v1/application.ts";
+import { quoted } from "../../model/invalid.ts";
+import type { Cluster } from "../../state/cluster.ts";
+import { storeApplication } from "../../state/ownership.ts";
+import { type ApplyContext, type Outcome, reject } from "../../state/rejection.ts";
+
+/** Every scheduler keeps all records in memory. */
+const MAX_OF_PROJECT = 1_000;
+const MAX_PARTS = 2_000;
+/** The longest names are those of secrets. */
+const MAX_NAME_LENGTH = 127;
+
+export const applicationSet = ({ state }: Cluster, set: ApplicationSet, { atMs }: ApplyContext): Outcome => {
+  const { down, expectedVersion, name, project, requestId } = set;
+  const invalid = [name, project].find((one) => !isName(one));
+  if (invalid !== undefined)
+    return reject(
+      "invalid",
+      `${quoted(invalid)} is not a valid name of an application or project: use 1 to 63 lower-case letters, digits and dashes`,
+    );
+  const odd = set.parts.find(
+    (part) => !PART_KINDS.some((kind) => kind === part.kind) || part.name.length > MAX_NAME_LENGTH,
+  );
+  if (odd !== undefined) return reject("invalid", `an application cannot own ${quoted(partKey(odd))}`);
+  const known = state.applications[applicationKey(set)];
+  if ((known?.version ?? 0) !== expectedVersion)
+    return reject("refused", `the application ${name} was just changed by somebody else`);
+  const others = Object.values(state.applications).filter((one) => one.project === project && one !== known);
+  if (others.length >= MAX_OF_PROJECT)
+    return reject("exhausted", `a project can have at most ${MAX_OF_PROJECT} applications`);
+  const parts = new Map([...(known?.parts ?? []), ...set.parts].map((part) => [partKey(part), part]));
+  if (partsWithout(set.parts, known?.parts ?? []).length > 0 && parts.size > MAX_PARTS)
+    return reject("exhausted", `an application can have at most ${MAX_PARTS} parts`);
+  const taken = others.flatMap((other) => other.parts.map(partKey)).filter((key) => parts.has(key));
+  if (taken.length > 0) return reject("refused", `the ${taken.sort()[0]} belongs to another application`);
+  storeApplication(
+    { state },
+    {
+      ...{ name, project, parts: [...parts.values()], version: expectedVersion + 1 },
+      ...{ createdAtMs: known?.createdAtMs ?? atMs, changedAtMs: atMs, down, requestId },
+    },
+  );
+  return undefined;
+};
+
+export const applicationPartsDropped = ({ state }: Cluster, dropped: ApplicationPartsDropped): Outcome => {
+  const known = state.applications[applicationKey(dropped)];
+  if (known === undefined) return reject("not-found", `there is no application ${dropped.name}`);
+  storeApplication({ state }, { ...known, parts: partsWithout(known.parts, dropped.parts) });
+  return undefined;
+};

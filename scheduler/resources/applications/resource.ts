@@ -1,0 +1,34 @@
+/** Applications, and the parts that they own. */
+
+import type { ApplicationPartsDropped, ApplicationSet } from "../../../proto/gen/godwit/v1/application.ts";
+import { command } from "../../plan/command.ts";
+import { SINCE } from "../../state/log-version.ts";
+import { Operations } from "../operations.ts";
+import { applicationPartsDropped, applicationSet } from "./commands.ts";
+import { events } from "./events.ts";
+
+export class ApplicationOperations extends Operations {
+  protected override readonly since = SINCE.v0_3;
+
+  /**
+   * Begins a request that makes several changes. If it is repeated, it makes those that are still missing, so none of
+   * them may be skipped for having the request's id. Returns that id.
+   */
+  beginRequest(): string {
+    return this.context.takeRequestId() ?? "";
+  }
+
+  async set(set: ApplicationSet): Promise<void> {
+    await this.record(command("applicationSet", set));
+  }
+
+  async drop(dropped: ApplicationPartsDropped): Promise<void> {
+    await this.record(command("applicationPartsDropped", dropped));
+  }
+}
+
+export const applications = {
+  commands: { applicationPartsDropped, applicationSet },
+  events,
+  Operations: ApplicationOperations,
+};

@@ -1,0 +1,92 @@
+/**
+ * A rehearsal runs the real operations against a copy of the state, so that a dry run can check a service whose
+ * network, volume and secret do not exist yet. A copy of everything would take seconds in a large cluster. So it copies
+ * only the definitions, shares the indexes, and accepts only commands that leave those alone.
+ */
+
+import { GodwitError } from "../../shared/error.ts";
+import type { Command, State } from "../../proto/gen/godwit/v1/log.ts";
+import { Image } from "../../proto/gen/godwit/v1/spec.ts";
+import { Volume, type VolumeChanged } from "../../proto/gen/godwit/v1/volume.ts";
+import type { Cluster } from "../state/cluster.ts";
+import { volumeQuotaCheck } from "../state/quota.ts";
+import type { Outcome } from "../state/rejection.ts";
+import { nothingRelisted } from "../state/touched.ts";
+import { type Apply, COMMANDS, operationsOf, type ResourceOperations } from "./all.ts";
+import type { OperationsContext } from "./operations.ts";
+import { newVolumeCheck, volumeChangeCheck } from "./volumes/commands.ts";
+
+const COPIED = ["applications", "images", "networks", "projects", "secrets", "volumes"] as const;
+
+function copyOf(cluster: Cluster): Cluster {
+  const maps = COPIED.map((name) => [name, Object.assign(Object.create(null), cluster.state[name])]);
+  const state = { ...cluster.state, ...Object.fromEntries(maps) } as State;
+  return { ...cluster, state, relisted: nothingRelisted(), unsettled: new Set() };
+}
+
+export function rehearsalOf(
+  real: OperationsContext,
+): ResourceOperations & { state(): State; assumeImage(name: string): void } {
+  const cluster = copyOf(real.cluster);
+  const { state } = cluster;
+  const changes: VolumeChanged[] = [];
+  // The indexes do not count these volumes against the quota.
+  const more = { bytes: 0, volumes: 0 };
+
+  function createVolume(volume: Volume): Outcome {
+    const total = { bytes: more.bytes + volume.sizeBytes, volumes: more.volumes + 1 };
+    const refused = newVolumeCheck(cluster, volume) ?? volumeQuotaCheck(cluster, volume.project, total);
+    if (refused !== undefined) return refused;
+    Object.assign(more, total);
+    state.volumes[volume.name] = volume;
+    return undefined;
+  }
+
+  function changeVolume(change: VolumeChanged): Outcome {
+    const volume = state.volumes[change.name];
+    const growth = Math.max(0, (change.sizeBytes ?? 0) - (volume?.sizeBytes ?? 0));
+    const total = { ...more, bytes: more.bytes + growth };
+    const refused =
+      volumeChangeCheck(cluster, change, changes) ??
+      (growth > 0 ? volumeQuotaCheck(cluster, volume?.project ?? "", total) : undefined);
+    if (refused !== undefined) return refused;
+    Object.assign(more, total);
+    changes.push(change);
+    if (volume !== undefined && change.imported) state.volumes[volume.name] = { ...volume, importing: false };
+    return undefined;
+  }
+
+  function rehearse({ command }: Command): Outcome {
+    switch (command?.$case) {
+      case "volumeCreated":
+        return createVolume(command.value.volume ?? Volume.create());
+      case "volumeChanged":
+        return changeVolume(command.value);
+      case "applicationSet":
+      case "networkCreated":
+      case "networkRemoved":
+      case "projectSet":
+      case "secretSet":
+        return (COMMANDS[command.$case] as Apply<unknown>)(cluster, command.value, {
+          atMs: real.nowMs(),
+          epoch: state.epoch,
+        });
+      default:
+        throw new GodwitError("internal", `the command ${command?.$case} cannot be rehearsed`);
+    }
+  }
+
+  return {
+    ...operationsOf({
+      ...real,
+      cluster,
+      append: async (command) => rehearse(command),
+      requestId: () => undefined,
+      takeRequestId: () => undefined,
+    }),
+    state: () => state,
+    assumeImage(name) {
+      state.images[name] = Image.fromPartial({ name, digest: `sha256:${"0".repeat(64)}` });
+    },
+  };
+}

@@ -1,0 +1,69 @@
+/** Decides whether an application may have a part. Pure. */
+
+import { shortName } from "../../../proto/contract/full-names.ts";
+import { projectOfSpec } from "../../../proto/contract/rights.ts";
+import { secretKey } from "../../../proto/contract/secrets.ts";
+import { isVolume } from "../../../proto/contract/volumes.ts";
+import type { ApplicationPart } from "../../../proto/gen/godwit/v1/application.ts";
+import type { ContainerSpec } from "../../../proto/gen/godwit/v1/spec.ts";
+import { type DeepReadonlyState, isReplicaVolume, ownerOf } from "../../../scheduler/mod.ts";
+import { GodwitError } from "../../../shared/error.ts";
+import type { Wanted } from "./wanted.ts";
+
+type Application = Pick<Wanted, "adopt" | "name" | "project">;
+
+/** Returns undefined if the project has no such part. The version is 0 for kinds that have none. */
+export function versionOf(
+  state: DeepReadonlyState,
+  project: string,
+  { kind, name }: ApplicationPart,
+): number | undefined {
+  if (kind === "config" || kind === "secret")
+    return state.secrets[secretKey({ project, name, config: kind === "config" })]?.version;
+  if (kind === "network" || kind === "volume")
+    return state[`${kind}s`][name]?.project === project ? 0 : undefined;
+  const workload = kind === "service" ? state.services[name] : undefined;
+  return projectOfSpec(workload?.spec?.template) === project ? workload?.version : undefined;
+}
+
+/** Returns true if the application takes the part over from nobody. Throws if it must not have it. */
+export function isAdopted(state: DeepReadonlyState, wanted: Application, part: ApplicationPart): boolean {
+  const { adopt, name, project } = wanted;
+  const owner = ownerOf(state, project, part)?.name;
+  if (owner === name) return false;
+  if (owner !== undefined)
+    throw new GodwitError(
+      "refused",
+      `the ${part.kind} ${part.name} belongs to the application ${owner}: give this one another name or project`,
+    );
+  if (versionOf(state, project, part) === undefined) return false;
+  if (adopt) return true;
+  throw new GodwitError(
+    "refused",
+    `the ${part.kind} ${part.name} exists and is not part of ${name}: give this one another name, or take it over with --adopt`,
+  );
+}
+
+/** Throws if a replica would get the files that somebody else's service of this name has left behind. */
+export function checkReplicaVolumes(
+  state: DeepReadonlyState,
+  wanted: Application,
+  service: string,
+  template: ContainerSpec | undefined,
+): void {
+  const mounts = template?.volumes.filter((mount) => isVolume(mount) && mount.shared !== true) ?? [];
+  if (mounts.length === 0) return;
+  const isOwn = ownerOf(state, wanted.project, { kind: "service", name: service })?.name === wanted.name;
+  for (const name of Object.keys(state.volumes)) {
+    if (!mounts.some((mount) => isReplicaVolume(name, service, mount.name))) continue;
+    const volume = { kind: "volume", name };
+    // The volumes of a service's replicas are not listed while the service is.
+    if (isOwn && ownerOf(state, wanted.project, volume) === undefined) continue;
+    try {
+      isAdopted(state, wanted, volume);
+    } catch (error) {
+      const { code, message } = GodwitError.from(error);
+      throw new GodwitError(code, `${shortName(service)} would mount other data: ${message}`);
+    }
+  }
+}

@@ -1,0 +1,68 @@
+/**
+ * One pass over an application's parts. The first pass of every call runs on a rehearsal, and collects all refusals.
+ * The second runs the same steps on the scheduler, so a dry run refuses what the real one would.
+ */
+
+import { partKey } from "../../../proto/contract/applications.ts";
+import { PartChange, type PartRemark } from "../../../proto/gen/godwit/v1/api.ts";
+import type { ApplicationPart } from "../../../proto/gen/godwit/v1/application.ts";
+import type { Operable, Rehearsal } from "../../../scheduler/mod.ts";
+import { GodwitError } from "../../../shared/error.ts";
+import type { VolumeService } from "../service/volumes.ts";
+import type { Wanted, WantedPart } from "./wanted.ts";
+
+export interface Means {
+  readonly volumes: Pick<VolumeService, "checkSize" | "isFilling">;
+  readonly sealKey: string | undefined;
+}
+
+type Subject = Pick<WantedPart, "given" | "kind">;
+export const WHOLE: Subject = { kind: "", given: "" };
+
+export class Pass {
+  readonly target: Operable;
+  readonly wanted: Wanted;
+  readonly means: Means;
+  readonly changes: PartChange[] = [];
+  readonly refusals: PartRemark[] = [];
+  readonly notices: PartRemark[] = [];
+  readonly adopted = new Set<string>();
+  /** The versions that the parts had when the call began. */
+  readonly versions: ReadonlyMap<string, number>;
+
+  constructor(target: Operable, wanted: Wanted, means: Means, versions: ReadonlyMap<string, number>) {
+    this.target = target;
+    this.wanted = wanted;
+    this.means = means;
+    this.versions = versions;
+  }
+
+  get rehearsal(): Rehearsal | undefined {
+    return "assumeImage" in this.target ? (this.target as Rehearsal) : undefined;
+  }
+
+  /** A rehearsal notes a refusal and goes on. It takes no further steps for that part. */
+  async attempt({ given: name, kind }: Subject, step: () => Promise<unknown> | void): Promise<void> {
+    if (this.isRefused({ given: name, kind })) return;
+    try {
+      await step();
+    } catch (error) {
+      const { code, message } = GodwitError.from(error);
+      if (this.rehearsal === undefined || code === "internal" || code === "unavailable") throw error;
+      this.refusals.push({ kind, name, message, code });
+    }
+  }
+
+  isRefused({ given, kind }: Subject): boolean {
+    return this.refusals.some((one) => one.kind === kind && one.name === given);
+  }
+
+  notice({ given: name, kind }: Subject, message: string): void {
+    this.notices.push({ kind, name, message, code: "" });
+  }
+
+  change({ kind, name }: ApplicationPart, action: string, details: Partial<PartChange> = {}): void {
+    const adopted = this.adopted.has(partKey({ kind, name }));
+    this.changes.push({ ...PartChange.create({ kind, name, action, adopted }), ...details });
+  }
+}

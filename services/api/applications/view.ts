@@ -1,0 +1,28 @@
+/** Sums up the states of an application's parts. Pure. */
+
+import type { ApplicationInfo, ApplicationPartInfo } from "../../../proto/gen/godwit/v1/application.ts";
+
+/** The first line that a part fits gives the application its state. */
+const STATES: readonly (readonly [application: string, parts: readonly string[]])[] = [
+  ["failed", ["paused", "rolled-back", "rolling-back", "failed"]],
+  ["incomplete", ["missing"]],
+  ["updating", ["rolling-out", "removing", "waiting", "starting"]],
+  ["degraded", ["degraded"]],
+];
+
+export function stateOf(
+  parts: readonly ApplicationPartInfo[],
+  isDown: boolean,
+): Pick<ApplicationInfo, "message" | "state"> {
+  const about = ({ kind, message, name, state }: ApplicationPartInfo): string =>
+    `${kind} ${name} is ${state}${message && `: ${message}`}`;
+  if (isDown) {
+    const left = parts.find(({ kind }) => kind !== "volume");
+    return left === undefined ? { state: "down", message: "" } : { state: "removing", message: about(left) };
+  }
+  for (const [state, ofParts] of STATES) {
+    const reason = parts.find((part) => ofParts.includes(part.state));
+    if (reason !== undefined) return { state, message: about(reason) };
+  }
+  return { state: "running", message: "" };
+}

@@ -1,0 +1,125 @@
+/** Gives the parts of an application their project and their full names. */
+
+import { isName } from "../../../proto/contract/ids.ts";
+import { projectsWith } from "../../../proto/contract/rights.ts";
+import { kindOf } from "../../../proto/contract/secrets.ts";
+import { isVolume } from "../../../proto/contract/volumes.ts";
+import {
+  type ApplicationNetwork,
+  type ApplicationRequest,
+  type ApplicationValue,
+  ApplicationVolume,
+  type SetProjectRequest,
+} from "../../../proto/gen/godwit/v1/api.ts";
+import type { ApplicationPart } from "../../../proto/gen/godwit/v1/application.ts";
+import type { JobSpec } from "../../../proto/gen/godwit/v1/job.ts";
+import type { ServiceSpec } from "../../../proto/gen/godwit/v1/service.ts";
+import { ContainerSpec } from "../../../proto/gen/godwit/v1/spec.ts";
+import { GodwitError } from "../../../shared/error.ts";
+import { fullName, type Names } from "../access/own-names.ts";
+import { demand, presentScope } from "../access/scope.ts";
+
+export interface WantedPart<T = unknown> extends ApplicationPart {
+  /** The name in the request. */
+  readonly given: string;
+  readonly external: boolean;
+  readonly spec: T;
+}
+
+export interface Wanted {
+  readonly name: string;
+  readonly project: string;
+  readonly adopt: boolean;
+  readonly quota: SetProjectRequest | undefined;
+  readonly networks: readonly WantedPart<ApplicationNetwork>[];
+  readonly values: readonly WantedPart<ApplicationValue>[];
+  readonly volumes: readonly WantedPart<ApplicationVolume>[];
+  readonly jobs: readonly WantedPart<JobSpec>[];
+  readonly services: readonly WantedPart<ServiceSpec>[];
+}
+
+export const partsOf = ({ jobs, networks, services, values, volumes }: Wanted): WantedPart[] => [
+  ...networks,
+  ...values,
+  ...volumes,
+  ...jobs,
+  ...services,
+];
+
+/** Returns the application's project, or throws if the caller may not run anything there. */
+export function projectOf({ name, project: given }: Pick<ApplicationRequest, "name" | "project">): string {
+  const own = projectsWith(presentScope().grants, "run");
+  const project = given || (own.length === 1 ? own[0] : "") || name;
+  const invalid = [name, project].find((one) => !isName(one));
+  if (invalid !== undefined)
+    throw new GodwitError(
+      "invalid",
+      `${JSON.stringify(invalid.slice(0, 80))} is not a valid name of an application or project: use 1 to 63 lower-case letters, digits and dashes`,
+    );
+  demand(project, "run");
+  return project;
+}
+
+/** A shared volume that only a mount describes is the application's too. */
+function volumesOf({ jobs, services, volumes }: ApplicationRequest): ApplicationVolume[] {
+  const mounts = [...services, ...jobs].flatMap(({ template }) => template?.volumes ?? []);
+  const all = [...volumes];
+  for (const mount of mounts.toSorted((a, b) => b.sizeBytes - a.sizeBytes))
+    if (isVolume(mount) && mount.shared === true && !all.some(({ name }) => name === mount.name))
+      all.push(ApplicationVolume.fromPartial({ ...mount, external: mount.sizeBytes === 0 }));
+  return all;
+}
+
+export function wantedOf(names: Names, request: ApplicationRequest): Wanted {
+  const project = projectOf(request);
+  // Something that the project has had under its plain name keeps that name, and so its volumes.
+  const own = (kind: Parameters<typeof fullName>[1], given: string): string =>
+    fullName(names, kind, given.includes(".") ? given : `${given}.${project}`, project);
+  const ownNetwork = (given: string): string =>
+    names.state().networks[given]?.project === "" &&
+    !request.networks.some(({ external, name }) => name === given && !external)
+      ? given
+      : own("network", given);
+  const ofRule = (from: string): string =>
+    from.replace(/^(container|service):(.+)$/s, (_, kind: "container" | "service", name: string) =>
+      [kind, own(kind, name)].join(":"),
+    );
+
+  const templateOf = ({ networking, volumes, ...rest } = ContainerSpec.create()): ContainerSpec => ({
+    ...rest,
+    project: rest.project || project,
+    volumes: volumes.map((mount) =>
+      isVolume(mount) && mount.shared === true ? { ...mount, name: own("volume", mount.name) } : mount,
+    ),
+    networking: networking && {
+      ...networking,
+      networks: networking.networks.map((one) =>
+        one.network === "default" ? one : { ...one, network: ownNetwork(one.network) },
+      ),
+      allow: networking.allow.map((rule) => ({ ...rule, from: ofRule(rule.from) })),
+    },
+  });
+  const part = <T extends { name: string; external?: boolean }>(
+    kind: string,
+    name: string,
+    spec: T,
+  ): WantedPart<T> => ({
+    ...{ kind, name, given: spec.name },
+    ...{ external: spec.external ?? false, spec: { ...spec, name } },
+  });
+  const workload = <T extends ServiceSpec | JobSpec>(kind: "service" | "job", spec: T): WantedPart<T> =>
+    part(kind, own("service", spec.name), {
+      ...spec,
+      template: templateOf(spec.template),
+      after: spec.after.map((one) => ({ ...one, name: own("service", one.name) })),
+    });
+
+  return {
+    ...{ name: request.name, project, adopt: request.adopt, quota: request.quota },
+    networks: request.networks.map((one) => part("network", ownNetwork(one.name), one)),
+    values: request.values.map((one) => part(kindOf(one), one.name, one)),
+    volumes: volumesOf(request).map((one) => part("volume", own("volume", one.name), one)),
+    jobs: request.jobs.map((one) => workload("job", one)),
+    services: request.services.map((one) => workload("service", one)),
+  };
+}

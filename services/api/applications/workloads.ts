@@ -1,0 +1,71 @@
+/** Applies the jobs and services of an application, through the same handlers as their own calls. */
+
+import { partKey } from "../../../proto/contract/applications.ts";
+import type { ContainerSpec } from "../../../proto/gen/godwit/v1/spec.ts";
+import { GodwitError } from "../../../shared/error.ts";
+import { seesImage } from "../access/images.ts";
+import { withFullNames } from "../access/own-names.ts";
+import { ServiceService } from "../service/services.ts";
+import { type Pass, WHOLE } from "./pass.ts";
+import type { WantedPart } from "./wanted.ts";
+
+type Workload = { readonly template: ContainerSpec | undefined };
+
+/** Lists the images that the client has to pull, and goes on as if it had. */
+export function assumeImages(pass: Pass): void {
+  const { rehearsal, wanted } = pass;
+  if (rehearsal === undefined) return;
+  for (const { spec } of [...wanted.jobs, ...wanted.services]) {
+    if (spec.template === undefined || spec.template.image === "") continue;
+    const { image: name } = withFullNames(rehearsal, spec.template, undefined, true);
+    const image = rehearsal.state().images[name];
+    if (image !== undefined && seesImage(image)) continue;
+    rehearsal.assumeImage(name);
+    pass.change({ kind: "image", name: spec.template.image }, "create");
+  }
+}
+
+/** Nobody knows yet which ports an image exposes that is still to be pulled. */
+function withKnownPorts<T extends Workload>({ changes }: Pass, spec: T): T {
+  const isPulled = changes.some(({ kind, name }) => kind === "image" && name === spec.template?.image);
+  return isPulled ? { ...spec, template: { ...spec.template, publishExposed: false } } : spec;
+}
+
+/** Applies all of the parts in one request. If a rehearsal refuses that, it tries each alone to find all refusals. */
+async function together<T extends Workload, C>(
+  pass: Pass,
+  all: readonly WantedPart<T>[],
+  apply: (list: { spec: T; expectedVersion: number }[], dryRun: boolean) => Promise<C[]>,
+  note: (part: WantedPart<T>, change: C) => void,
+): Promise<void> {
+  const applySome = async (parts: readonly WantedPart<T>[]): Promise<void> => {
+    const list = parts.map((part) => ({
+      spec: withKnownPorts(pass, part.spec),
+      expectedVersion: pass.versions.get(partKey(part)) ?? 0,
+    }));
+    const changes = list.length === 0 ? [] : await apply(list, pass.rehearsal !== undefined);
+    for (const [at, change] of changes.entries()) if (parts[at] !== undefined) note(parts[at], change);
+  };
+  const parts = all.filter((part) => !pass.isRefused(part));
+  try {
+    await applySome(parts);
+  } catch (error) {
+    if (pass.rehearsal === undefined || !(error instanceof GodwitError)) throw error;
+    for (const part of parts) await pass.attempt(part, () => applySome([part]));
+    if (!parts.some((part) => pass.isRefused(part))) await pass.attempt(WHOLE, () => Promise.reject(error));
+  }
+}
+
+export async function convergeWorkloads(pass: Pass): Promise<void> {
+  const { means, target, wanted } = pass;
+  const services = new ServiceService(target, means.volumes);
+  await together(
+    pass,
+    wanted.services,
+    async (list, dryRun) => (await services.apply({ services: list, dryRun })).services,
+    (part, service) => {
+      pass.change(part, service.action, { service });
+      for (const notice of service.notices) pass.notice(part, notice);
+    },
+  );
+}

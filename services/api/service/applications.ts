@@ -1,0 +1,248 @@
+/** Handles the API's calls about applications. */
+
+import { createHash } from "node:crypto";
+import { applicationKey, PART_KINDS, partKey, partsWithout } from "../../../proto/contract/applications.ts";
+import type {
+  ApplicationPlan,
+  ApplicationRequest,
+  ApplyApplicationRequest,
+  PartChange,
+} from "../../../proto/gen/godwit/v1/api.ts";
+import type {
+  ApplicationInfo,
+  ApplicationPart,
+  ApplicationPartInfo,
+  ApplicationRef,
+  ListApplicationsResponse,
+  PruneApplicationRequest,
+  PruneApplicationResponse,
+} from "../../../proto/gen/godwit/v1/application.ts";
+import { type DeepReadonlyState, isReplicaVolume, type Scheduler } from "../../../scheduler/mod.ts";
+import { GodwitError, isErrorCode } from "../../../shared/error.ts";
+import { type Handlers, inProject } from "../access/policy.ts";
+import { demand, may } from "../access/scope.ts";
+import { claim, converge } from "../applications/converge.ts";
+import { versionOf } from "../applications/ownership.ts";
+import { type Means, Pass } from "../applications/pass.ts";
+import { stateOf } from "../applications/view.ts";
+import { partsOf, projectOf, type Wanted, wantedOf } from "../applications/wanted.ts";
+import type { Calls } from "../calls.ts";
+import { ServiceService } from "./services.ts";
+import type { VolumeService } from "./volumes.ts";
+
+type ApplicationRecord = DeepReadonlyState["applications"][string];
+
+interface Options extends Means {
+  readonly scheduler: Scheduler;
+  readonly volumes: VolumeService;
+}
+
+const changedMeanwhile = (name: string): GodwitError =>
+  new GodwitError(
+    "refused",
+    `the application ${name} was just changed by somebody else: check "godwit diff" and try again`,
+  );
+
+const changesAnything = ({ action, adopted, job, service }: PartChange): boolean =>
+  action !== "none" || adopted || job?.runs === true || (service?.volumes.length ?? 0) > 0;
+
+export class ApplicationService {
+  readonly #options: Options;
+  readonly #scheduler: Scheduler;
+  readonly #services: ServiceService;
+  /** The last change of each project that has not ended. */
+  readonly #turns = new Map<string, Promise<unknown>>();
+
+  constructor(options: Options) {
+    this.#options = options;
+    this.#scheduler = options.scheduler;
+    this.#services = new ServiceService(options.scheduler, options.volumes);
+  }
+
+  /**
+   * A change takes several entries of the log, which must not mix with those of another. A queue in this process is
+   * enough for that, because the log rejects the entries of a former leader.
+   */
+  async #inTurn<T>(project: string, change: () => Promise<T>): Promise<T> {
+    const turn = Promise.allSettled([this.#turns.get(project)]).then(change);
+    this.#turns.set(project, turn);
+    try {
+      return await turn;
+    } finally {
+      if (this.#turns.get(project) === turn) this.#turns.delete(project);
+    }
+  }
+
+  #record(ref: ApplicationRef): ApplicationRecord | undefined {
+    return this.#scheduler.state().applications[applicationKey(ref)];
+  }
+
+  #versions(wanted: Wanted): Map<string, number> {
+    const state = this.#scheduler.state();
+    const parts = partsOf(wanted).filter(({ external }) => !external);
+    return new Map(parts.map((part) => [partKey(part), versionOf(state, wanted.project, part) ?? 0]));
+  }
+
+  /** The basis changes with everything that a change would overwrite. */
+  #standing(wanted: Wanted): Pick<ApplicationPlan, "basis" | "version"> {
+    const { createdAtMs = 0, version = 0 } = this.#record(wanted) ?? {};
+    const all = JSON.stringify([createdAtMs, version, ...this.#versions(wanted)]);
+    return { version, basis: createHash("sha256").update(all).digest("hex").slice(0, 32) };
+  }
+
+  #leftovers(wanted: Wanted): ApplicationPart[] {
+    const isMounted = ({ kind, name }: ApplicationPart): boolean =>
+      kind === "volume" &&
+      wanted.services.some((service) =>
+        service.spec.template?.volumes.some((mount) => isReplicaVolume(name, service.name, mount.name)),
+      );
+    return partsWithout(this.#record(wanted)?.parts ?? [], partsOf(wanted)).filter((one) => !isMounted(one));
+  }
+
+  async #rehearse(wanted: Wanted, versions: ReadonlyMap<string, number>): Promise<ApplicationPlan> {
+    const standing = { ...this.#standing(wanted), leftovers: this.#leftovers(wanted) };
+    const pass = new Pass(this.#scheduler.rehearse(), wanted, this.#options, versions);
+    await converge(pass, "");
+    const { changes, notices, refusals } = pass;
+    return { name: wanted.name, project: wanted.project, ...standing, changes, notices, refusals };
+  }
+
+  async plan(request: ApplicationRequest): Promise<ApplicationPlan> {
+    return await this.#inTurn(projectOf(request), () => {
+      const wanted = wantedOf(this.#scheduler, request);
+      return this.#rehearse(wanted, this.#versions(wanted));
+    });
+  }
+
+  async apply({ application, basis, claimOnly }: ApplyApplicationRequest): Promise<ApplicationPlan> {
+    if (application === undefined) throw new GodwitError("invalid", "the request has no application");
+    const requestId = this.#scheduler.applications.beginRequest();
+    return await this.#inTurn(projectOf(application), async () => {
+      const wanted = wantedOf(this.#scheduler, application);
+      const versions = this.#versions(wanted);
+      const plan = await this.#rehearse(wanted, versions);
+      const record = this.#record(wanted);
+      const isRepeated = requestId !== "" && record?.requestId === requestId;
+      if ((basis ?? plan.basis) !== plan.basis && !isRepeated) throw changedMeanwhile(wanted.name);
+      const [refusal] = plan.refusals;
+      if (refusal !== undefined)
+        throw new GodwitError(isErrorCode(refusal.code) ? refusal.code : "refused", refusal.message);
+      const pass = new Pass(this.#scheduler, wanted, this.#options, versions);
+      const undone = plan.changes.find(({ fill, kind }) => kind === "image" || fill !== undefined);
+      if (claimOnly) {
+        for (const { action, fill, name } of plan.changes)
+          if (fill !== undefined && action === "update")
+            await this.#options.volumes.remove({ name, now: true });
+        await claim(pass, requestId);
+      } else if (undone !== undefined)
+        throw new GodwitError("not-found", `the ${partKey(undone)} has to be imported first`);
+      else if (plan.changes.some(changesAnything) || record?.down === true) await converge(pass, requestId);
+      return { ...plan, ...this.#standing(wanted) };
+    });
+  }
+
+  async prune(request: PruneApplicationRequest): Promise<PruneApplicationResponse> {
+    const { name, project } = request;
+    demand(project, "run");
+    const requestId = this.#scheduler.applications.beginRequest();
+    return await this.#inTurn(project, async () => {
+      const record = this.#record(request);
+      if (record === undefined) return { version: 0, left: [], notices: [] };
+      if (record.version !== request.expectedVersion && (requestId === "" || record.requestId !== requestId))
+        throw changedMeanwhile(name);
+      const keys = new Set(request.parts.map(partKey));
+      const parts = PART_KINDS.flatMap((kind) =>
+        record.parts.filter((part) => part.kind === kind && keys.has(partKey(part))),
+      );
+      if (parts.some(({ kind }) => kind === "config" || kind === "secret"))
+        demand(project, "secrets", "removing its configs and secrets");
+      if (request.down && !record.down) {
+        const set = { name, project, parts: [], expectedVersion: record.version, down: true, requestId };
+        await this.#scheduler.applications.set(set);
+      }
+      const version = this.#record(request)?.version ?? 0;
+      const answer: PruneApplicationResponse = { version, left: [], notices: [] };
+      const missing = parts.filter((part) => versionOf(this.#scheduler.state(), project, part) === undefined);
+      if (missing.length > 0) await this.#scheduler.applications.drop({ name, project, parts: missing });
+      for (const part of partsWithout(parts, missing)) await this.#remove(project, part, answer);
+      return answer;
+    });
+  }
+
+  async #remove(project: string, part: ApplicationPart, answer: PruneApplicationResponse): Promise<void> {
+    const { kind, name } = part;
+    const scheduler = this.#scheduler;
+    try {
+      if (kind === "service") {
+        if (scheduler.state().services[name]?.removing === false) await this.#services.remove({ name });
+      } else if (kind === "network") await scheduler.networks.remove(name);
+      else if (kind === "volume") {
+        const { keptCopy, notices } = await this.#options.volumes.remove({ name, now: false });
+        answer.notices.push(...notices);
+        if (keptCopy !== "")
+          answer.notices.push(`'godwit kept restore ${keptCopy}' brings the files of ${name} back`);
+      } else await scheduler.secrets.remove({ project, name, config: kind === "config" });
+    } catch (error) {
+      const { code, message } = GodwitError.from(error);
+      if (code === "refused") answer.left.push({ kind, name, state: "in-use", message });
+      else if (code !== "not-found") throw error;
+      return;
+    }
+    const info = await this.#partInfo(project, part);
+    if (info.state !== "missing") answer.left.push(info);
+  }
+
+  async #partInfo(project: string, part: ApplicationPart): Promise<ApplicationPartInfo> {
+    if (versionOf(this.#scheduler.state(), project, part) === undefined)
+      return { ...part, state: "missing", message: "" };
+    if (part.kind !== "service") return { ...part, state: "present", message: "" };
+    const { message, state } = await this.#services.inspect(part);
+    return { ...part, state, message };
+  }
+
+  async #info(record: ApplicationRecord): Promise<ApplicationInfo> {
+    const { changedAtMs, createdAtMs, down, name, project, version } = record;
+    const sorted = PART_KINDS.flatMap((kind) =>
+      record.parts.filter((part) => part.kind === kind).sort((a, b) => (a.name < b.name ? -1 : 1)),
+    );
+    const parts = await Promise.all(sorted.map((part) => this.#partInfo(project, part)));
+    return { name, project, version, createdAtMs, changedAtMs, parts, ...stateOf(parts, down) };
+  }
+
+  #visible(): ApplicationRecord[] {
+    return Object.values(this.#scheduler.state().applications)
+      .filter(({ project }) => may("view", project))
+      .sort((a, b) => (applicationKey(a) < applicationKey(b) ? -1 : 1));
+  }
+
+  async list(): Promise<ListApplicationsResponse> {
+    return { applications: await Promise.all(this.#visible().map((record) => this.#info(record))) };
+  }
+
+  async inspect({ name, project }: ApplicationRef): Promise<ApplicationInfo> {
+    const found = this.#visible().filter(
+      (one) => [one.name, applicationKey(one)].includes(name) && (project || one.project) === one.project,
+    );
+    const [first, second] = found;
+    if (first === undefined)
+      throw new GodwitError(
+        "not-found",
+        `there is no application '${name.slice(0, 127)}': 'godwit app ls' lists them`,
+      );
+    if (second !== undefined)
+      throw new GodwitError(
+        "invalid",
+        `'${name}' could be ${found.map(applicationKey).join(" or ")}; use the full name`,
+      );
+    return await this.#info(first);
+  }
+}
+
+export const applicationHandlers = (calls: Calls, applications: ApplicationService) =>
+  ({
+    planApplication: [inProject("run"), calls.unary((request) => applications.plan(request))],
+    applyApplication: [inProject("run"), calls.change((request) => applications.apply(request))],
+    pruneApplication: [inProject("run"), calls.change((request) => applications.prune(request))],
+    listApplications: [inProject("view"), calls.unary(() => applications.list())],
+    inspectApplication: [inProject("view"), calls.unary((request) => applications.inspect(request))],
+  }) satisfies Handlers;

@@ -1,0 +1,289 @@
+/** Plans, applies, prunes and takes down applications, with a real API and simulated agents. */
+
+import { mkdir, writeFile } from "node:fs/promises";
+import { afterAll, beforeAll, expect, test, vi } from "vitest";
+import { Feature } from "../../proto/contract/sandbox.ts";
+import { volumeSubject } from "../../proto/contract/subjects.ts";
+import { ServiceSpec } from "../../proto/gen/godwit/v1/service.ts";
+import type { ContainerSpec } from "../../proto/gen/godwit/v1/spec.ts";
+import { VolumeAnswer, VolumeQuestion } from "../../proto/gen/godwit/v1/volume.ts";
+import { sampleImage } from "../../scheduler/testing/sample.ts";
+import { SimulatedAgent } from "../../scheduler/testing/simulated-agent.ts";
+import { NatsServer } from "../../test/support/nats-server.ts";
+import { ApiCluster } from "../api/testing/api-cluster.ts";
+import { type SecuredApi, startSecuredApi } from "../api/testing/secured-api.ts";
+import { apiAddress } from "../client/address.ts";
+import { ApiClient, requestMetadata } from "../client/api-client.ts";
+import { carryOut } from "./carry-out.ts";
+import { planDocument, planLines } from "./describe-plan.ts";
+import { findApplication, prune, takeDown } from "./down.ts";
+import { type Application, type DeclaredVolume, EMPTY_APPLICATION } from "./model.ts";
+import { changesAnything, planApplication, type PlanOptions, refusalText, requestOf } from "./plan.ts";
+
+let cluster: ApiCluster;
+let secured: SecuredApi;
+let root: ApiClient;
+/** The ids of the volumes whose import has been completed. */
+const filled: string[] = [];
+const progress = { signal: AbortSignal.timeout(120_000) };
+
+beforeAll(async () => {
+  const features = Object.values(Feature);
+  cluster = await ApiCluster.start(
+    () => NatsServer.start(),
+    (url, name) => SimulatedAgent.start(url, name, { info: { features } }),
+  );
+  secured = await startSecuredApi(cluster);
+  root = cluster.stack.use(new ApiClient([apiAddress(secured.socket, {})], {}));
+  await cluster.scheduler.images.add(sampleImage());
+  for (const node of ["n1", "n2"])
+    cluster.connection.subscribe(volumeSubject(node), {
+      callback(_, message) {
+        const { action, volumeId } = VolumeQuestion.decode(message.data);
+        if (action?.$case === "unpack" && action.value.data.length === 0) filled.push(volumeId);
+        message.respond(VolumeAnswer.encode(VolumeAnswer.create()).finish());
+      },
+    });
+});
+afterAll(() => cluster[Symbol.asyncDispose]());
+
+const at = (line: number) => ({ file: "app.yaml", line });
+type Template = Parameters<typeof ContainerSpec.fromPartial>[0];
+const service = (name: string, template: Template = {}, replicas = 0, line = 1) => ({
+  spec: ServiceSpec.fromPartial({ name, replicas, template: { image: "redis", ...template } }),
+  ...{ place: at(line), imagePlace: at(line + 1) },
+});
+const volume = (name: string, rest: Partial<DeclaredVolume> = {}): DeclaredVolume => ({
+  ...{ name, external: false, sizeBytes: 2 ** 27, copies: 0, fileSystem: undefined, fillFrom: undefined },
+  ...{ place: at(30), ...rest },
+});
+const value = (name: string, text: string) => ({ name, value: Buffer.from(text), place: at(40) });
+const network = (name: string, range = "") => ({ name, external: false, range, range6: "", place: at(50) });
+const app = (name: string, parts: Partial<Application>): Application => ({
+  ...EMPTY_APPLICATION,
+  name,
+  ...parts,
+});
+
+const whole = (name: string, password = "hunter2"): Application =>
+  app(name, {
+    services: [
+      service("db", {
+        volumes: [{ name: "data", path: "/data", shared: true }],
+        secrets: [{ name: "password" }, { name: "db.conf", config: true }],
+        networking: { networks: [{ network: "back" }] },
+      }),
+    ],
+    volumes: [volume("data")],
+    networks: [network("back")],
+    configs: [value("db.conf", "port 1")],
+    secrets: [value("password", password)],
+  });
+
+const apply = async (application: Application, options: PlanOptions = {}, api = root) =>
+  await carryOut(api, await planApplication(api, application, options), progress);
+const refusalsOf = async (application: Application, options: PlanOptions = {}, api = root) =>
+  (await planApplication(api, application, options)).refusals.map(refusalText);
+const heads = async (application: Application, options: PlanOptions = {}) =>
+  planLines(await planApplication(root, application, options)).filter((line) => !line.startsWith(" "));
+const partsOf = async (name: string) =>
+  (await root.call("inspectApplication", { name, project: "" })).parts.map(
+    (one) => `${one.kind} ${one.name}`,
+  );
+async function clientOf(name: string, ...roles: string[]): Promise<ApiClient> {
+  const env = { GODWIT_TOKEN: await secured.token(name, ...roles), GODWIT_TLS_CA: secured.caFile };
+  return cluster.stack.use(new ApiClient([apiAddress(secured.address, env)], env));
+}
+const definitions = (): string => {
+  const { applications, images, networks, projects, secrets, services, volumes } = cluster.scheduler.state();
+  return JSON.stringify({ applications, images, networks, projects, secrets, services, volumes });
+};
+
+test("a plan works before anything exists and changes nothing, and a second apply has nothing to do", async () => {
+  const blog = { ...whole("blog"), quota: { limits: { containers: 5 }, place: at(2) } };
+  const before = definitions();
+  expect(await heads(blog)).toEqual([
+    "~ quota blog: changed",
+    "+ network back.blog: new",
+    "+ config db.conf: new",
+    "+ secret password: new",
+    "+ volume data.blog: new",
+    "+ db.blog: new",
+  ]);
+  expect(definitions()).toBe(before);
+  await apply(blog);
+  expect(await partsOf("blog")).toEqual([
+    "service db.blog",
+    "config db.conf",
+    "secret password",
+    "network back.blog",
+    "volume data.blog",
+  ]);
+  expect(cluster.scheduler.state().projects["blog"]?.containers).toBe(5);
+  expect(changesAnything(await planApplication(root, blog))).toBe(false);
+  expect((await apply(blog)).version).toBe(1);
+});
+
+test("a changed secret is a change, and neither the plan nor the audit trail has its value", async () => {
+  await apply(whole("bank"));
+  const plan = await planApplication(root, whole("bank", "swordfish"));
+  expect(planLines(plan)).toContain("~ secret password: changed");
+  await carryOut(root, plan, progress);
+  const audit = await Array.fromAsync(secured.root.audit({}));
+  const about = audit.filter(({ call }) => call === "applyApplication").map((one) => one.about);
+  expect(about.at(-1)).toContain("value=(hidden)");
+  const hex = Buffer.from("swordfish").toString("hex");
+  expect(JSON.stringify([planLines(plan), planDocument(plan), plan.changes, about])).not.toMatch(
+    new RegExp(`swordfish|hunter2|${hex}`),
+  );
+});
+
+test("all refusals come at once with their lines, and the real call refuses too", async () => {
+  const broken = app("broken", {
+    quota: { limits: { volumes: 1 }, place: at(2) },
+    services: [
+      service("a", { secrets: [{ name: "nowhere" }] }, 0, 10),
+      service("b", { image: "absent" }, 0, 20),
+      service("c", { project: "other" }, 0, 25),
+    ],
+    volumes: [volume("one"), volume("two", { place: at(31) })],
+    secrets: [{ name: "outside", value: "external", place: at(40) }],
+    networks: [network("back", "nonsense")],
+  });
+  const before = definitions();
+  expect((await refusalsOf(broken)).sort()).toEqual([
+    expect.stringMatching(/^app.yaml:10: the project broken has no secret nowhere/),
+    expect.stringMatching(/^app.yaml:21: there is no image absent/),
+    expect.stringMatching(/^app.yaml:25: c names another project/),
+    expect.stringMatching(/^app.yaml:31: .*volumes/),
+    expect.stringMatching(/^app.yaml:40: the external secret outside does not exist/),
+    expect.stringMatching(/^app.yaml:50: .*nonsense/),
+  ]);
+  const request = { application: requestOf(broken, {}), claimOnly: false };
+  await expect(root.call("applyApplication", request)).rejects.toThrow(/outside does not exist/);
+  expect(definitions()).toBe(before);
+});
+
+test("of two applies from the same state one wins whole, and a repeated request is not refused", async () => {
+  await apply(whole("race"));
+  const rivals = ["one", "two"].map((word) => ({
+    ...whole("race", word),
+    configs: [value("db.conf", word)],
+  }));
+  const plans = await Promise.all(rivals.map((one) => planApplication(root, one)));
+  const results = await Promise.allSettled(plans.map((plan) => carryOut(root, plan, progress)));
+  expect(results.map(({ status }) => status).sort()).toEqual(["fulfilled", "rejected"]);
+  for (const [index, result] of results.entries()) {
+    const plan = await planApplication(root, rivals[index] ?? EMPTY_APPLICATION);
+    expect(changesAnything(plan)).toBe(result.status === "rejected");
+    if (result.status === "rejected") expect(String(result.reason)).toMatch(/changed by somebody else/);
+  }
+  const { basis } = await planApplication(root, whole("race"));
+  const request = { application: requestOf(whole("race"), {}), basis, claimOnly: false };
+  const metadata = requestMetadata();
+  for (const _ of [1, 2]) await root.callEncoded("applyApplication", request, 10_000, { metadata });
+  expect((await root.call("inspectApplication", { name: "race", project: "" })).version).toBe(3);
+});
+
+test("an apply that broke off owns what it made, and the next one completes it", async () => {
+  vi.spyOn(cluster.scheduler.volumes, "create").mockRejectedValueOnce(new Error("the disk is full"));
+  await expect(apply(whole("half"))).rejects.toThrow(/disk is full/);
+  expect(await root.call("inspectApplication", { name: "half", project: "" })).toMatchObject({
+    state: "incomplete",
+  });
+  expect((await heads(whole("half"))).filter((line) => !line.startsWith("="))).toEqual([
+    "+ volume data.half: new",
+    "+ db.half: new",
+  ]);
+  await apply(whole("half"));
+  expect(changesAnything(await planApplication(root, whole("half")))).toBe(false);
+});
+
+test("volumes of one service are filled once and on one node, and again after an import that broke off", async () => {
+  const fillFrom = `${cluster.folder}/site`;
+  await mkdir(fillFrom);
+  await writeFile(`${fillFrom}/index.html`, "hello");
+  const mounts = ["a", "b"].map((name) => ({ name, path: `/${name}`, shared: true }));
+  const site = app("site", {
+    services: [service("web", { volumes: mounts })],
+    volumes: [volume("a", { fillFrom }), volume("b", { fillFrom })],
+  });
+  await root.call("applyApplication", { application: requestOf(site, {}), claimOnly: true });
+  const left = { name: "a.site", project: "site", sizeBytes: 2 ** 27, copies: 1, node: "n2" };
+  await cluster.scheduler.volumes.create(left, true);
+  expect(await heads(site)).toContain("~ volume a.site: filled again, because its import broke off");
+  await apply(site);
+  await apply(site);
+  const volumes = ["a.site", "b.site"].map((name) => cluster.scheduler.state().volumes[name]);
+  expect(volumes).toMatchObject(filled.map((id) => ({ id, node: "n2", importing: false })));
+});
+
+test("an application takes nothing of another one, not even the volumes that its replicas have left", async () => {
+  const team = await clientOf("team", "operator:shop");
+  const db = service("db", { volumes: [{ name: "data", path: "/data", sizeBytes: 2 ** 27 }] }, 1);
+  const [first, second] = [app("first", { services: [db] }), app("second", { services: [db] })];
+  expect((await apply(first, {}, team)).project).toBe("shop");
+  await cluster.until("its volume", () => "db-1-data.shop" in cluster.scheduler.state().volumes);
+  expect(await refusalsOf(second, { adopt: true }, team)).toEqual([
+    expect.stringMatching(/service db.shop belongs to the application first/),
+  ]);
+  await takeDown(team, await findApplication(team, first), progress);
+  expect(await partsOf("first")).toEqual(["volume db-1-data.shop"]);
+  expect(await refusalsOf(second, { adopt: true }, team)).toEqual([
+    expect.stringMatching(
+      /db would mount other data: the volume db-1-data.shop belongs to the application first/,
+    ),
+  ]);
+  expect(await planApplication(team, first)).toMatchObject({ refusals: [], notices: [] });
+  await takeDown(team, await findApplication(team, first), { ...progress, volumes: true });
+  expect((await team.call("listApplications", {})).applications).toEqual([]);
+  expect(await refusalsOf(second, {}, team)).toEqual([]);
+});
+
+test("a service file cannot replace a service of another project, and an application only adopts it when told to", async () => {
+  const fileOf = (project: string) => ({ ...EMPTY_APPLICATION, services: [service("cache", { project })] });
+  await apply(fileOf("news"));
+  for (const project of ["wiki", ""])
+    expect(await refusalsOf(fileOf(project))).toEqual([
+      expect.stringMatching(/^app.yaml:1: the service cache belongs to the project news/),
+    ]);
+  const news = app("news", { services: [service("cache")] });
+  expect(await refusalsOf(news)).toEqual([expect.stringMatching(/exists and is not part of news.*--adopt/)]);
+  expect(await heads(news, { adopt: true })).toEqual(["~ cache: adopted"]);
+  await apply(news, { adopt: true });
+  expect(await partsOf("news")).toEqual(["service cache"]);
+});
+
+test("what has left the files stays until it is pruned, and volumes stay even then", async () => {
+  await apply(whole("old"));
+  const lean = app("old", { services: [service("web")] });
+  expect((await apply(lean)).notices).toHaveLength(5);
+  const plan = await apply(lean, { prune: true });
+  expect(plan.notices).toEqual([
+    expect.stringMatching(/volume data.old is no longer in the files, and stays/),
+  ]);
+  expect(await prune(root, plan, progress)).toEqual({ left: [], notices: [] });
+  expect(await partsOf("old")).toEqual(["service web.old", "volume data.old"]);
+  expect(Object.keys(cluster.scheduler.state().secrets).filter((key) => key.startsWith("old/"))).toEqual([]);
+});
+
+test("a removal stops when somebody has applied the application since", async () => {
+  await apply(whole("back"));
+  const plan = await apply(app("back", { services: [service("web")] }), { prune: true });
+  await apply(whole("back", "another"));
+  await expect(prune(root, plan, progress)).rejects.toThrow(/changed by somebody else/);
+  expect(await partsOf("back")).toContain("service db.back");
+});
+
+test("secrets and quotas need their own rights, also in a plan", async () => {
+  const runner = await clientOf("runner", "run:ci");
+  const wanted = { ...whole("tool"), quota: { limits: { containers: 1_000 }, place: at(2) } };
+  expect(await refusalsOf({ ...wanted, services: [] }, {}, runner)).toEqual([
+    expect.stringMatching(/^app.yaml:2: .*lacks the right "admin"/),
+    expect.stringMatching(/lacks the right "secrets".*config db.conf/),
+    expect.stringMatching(/lacks the right "secrets".*secret password/),
+  ]);
+  await expect(planApplication(runner, { ...wanted, project: "blog" })).rejects.toThrow(
+    /lacks the right "run"/,
+  );
+});

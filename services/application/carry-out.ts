@@ -1,0 +1,82 @@
+/** Brings a cluster to a plan. Only the steps that need this machine's files or network run here. */
+
+import { shortName } from "../../proto/contract/full-names.ts";
+import type { CreateVolumeRequest } from "../../proto/gen/godwit/v1/volume.ts";
+import { GodwitError } from "../../shared/error.ts";
+import { importVolume } from "../cli/upload.ts";
+import type { ApiClient } from "../client/api-client.ts";
+import { type Plan, planApplication, refusalText, requestOf } from "./plan.ts";
+import { pullMissingImages } from "./pull.ts";
+
+export interface Progress {
+  readonly signal: AbortSignal;
+  /** It is told about each step that may take long, in a line for people. */
+  readonly onStep?: (line: string) => void;
+}
+
+/** The plan has refusals. Nothing but images was added to the cluster. */
+export class PlanRefused extends GodwitError {
+  readonly plan: Plan;
+
+  constructor(plan: Plan) {
+    super("refused", plan.refusals.map(refusalText).join("\n"));
+    this.plan = plan;
+  }
+}
+
+/** Some checks need the image, so the plan is made again afterwards. */
+async function withImages(api: ApiClient, plan: Plan, { onStep, signal }: Progress): Promise<Plan> {
+  const { application, changes, options } = plan;
+  if (!changes.some(({ kind }) => kind === "image")) return plan;
+  const templates = [...application.jobs, ...application.services].flatMap(({ spec }) => spec.template ?? []);
+  for (const [project, list] of Map.groupBy(templates, (one) => plan.project || one.project || undefined))
+    await pullMissingImages(
+      api,
+      list.map(({ image }) => image),
+      { project, signal, onPull: (name) => onStep?.(`pulling ${name}`) },
+    );
+  const again = await planApplication(api, application, { ...options, pull: false });
+  if (again.refusals.length > 0) throw new PlanRefused(again);
+  if (again.basis === plan.basis) return again;
+  throw new GodwitError(
+    "refused",
+    `${plan.name || "a service"} was changed by somebody else while the images were pulled: check "godwit diff" and apply again`,
+  );
+}
+
+async function fill(api: ApiClient, plan: Plan, request: CreateVolumeRequest, progress: Progress) {
+  const { name } = request;
+  const folder = plan.application.volumes.find((one) => shortName(one.name) === shortName(name))?.fillFrom;
+  if (folder === undefined) throw new GodwitError("internal", `no folder is known for the volume ${name}`);
+  progress.signal.throwIfAborted();
+  progress.onStep?.(`filling the volume ${name} from ${folder}`);
+  await importVolume(api, request, folder, progress.signal);
+}
+
+/**
+ * Makes the plan's changes, and returns when the cluster has recorded them. Roll-outs and jobs continue there. The
+ * removals are left to `prune`, because the old containers may need those parts until they are replaced.
+ * @returns The plan as it was carried out, with the application's new version.
+ * @throws PlanRefused, or an error that says that somebody has changed the application since the plan was made.
+ */
+export async function carryOut(api: ApiClient, shown: Plan, progress: Progress): Promise<Plan> {
+  if (shown.refusals.length > 0) throw new PlanRefused(shown);
+  const plan = await withImages(api, shown, progress);
+  progress.signal.throwIfAborted();
+  if (plan.application.name === undefined) {
+    const services = plan.application.services.map(({ spec }, at) => ({
+      spec,
+      expectedVersion: plan.changes[at]?.service?.version ?? 0,
+    }));
+    await api.call("applyServices", { services, dryRun: false });
+    return plan;
+  }
+  const application = requestOf(plan.application, plan.options);
+  let { basis } = plan;
+  const fills = plan.changes.flatMap((change) => change.fill ?? []);
+  if (fills.length > 0)
+    ({ basis } = await api.call("applyApplication", { application, basis, claimOnly: true }));
+  for (const request of fills) await fill(api, plan, request, progress);
+  const done = await api.call("applyApplication", { application, basis, claimOnly: false });
+  return { ...plan, basis: done.basis, version: done.version };
+}

@@ -1,0 +1,48 @@
+/** Turns a plan into the lines of `diff`, and into its JSON. Neither ever has the value of a secret. Pure. */
+
+import type { PartChange, SettingChange } from "../../proto/gen/godwit/v1/api.ts";
+import { changeDocument, changeLines, jobChangeDocument, jobChangeLines } from "../cli/manifest/compare.ts";
+import type { Plan } from "./plan.ts";
+
+const signOf = ({ after, before }: SettingChange): string => (before === "" ? "+" : after === "" ? "-" : "~");
+
+const settingLine = (one: SettingChange): string =>
+  `    ${signOf(one)} ${one.name}: ${[one.before, one.after].filter(Boolean).join(" → ")}`;
+
+function headOf({ action, fill, kind, name }: PartChange): string {
+  if (kind === "image") return `+ image ${name}: pulled`;
+  if (action === "create") return `+ ${kind} ${name}: new${fill ? ", filled from its folder" : ""}`;
+  if (fill !== undefined) return `~ ${kind} ${name}: filled again, because its import broke off`;
+  return action === "none" ? `= ${kind} ${name}: no change` : `~ ${kind} ${name}: changed`;
+}
+
+function linesOf(change: PartChange): string[] {
+  const { adopted, job, service, settings } = change;
+  const ofWorkload = (service && changeLines(service)) ?? (job && jobChangeLines(job));
+  const [head = "", ...rest] = ofWorkload ?? [headOf(change), ...settings.map(settingLine)];
+  if (!adopted) return [head, ...rest];
+  return [
+    `~${head.slice(1).replace(/: (no change$)?/, (_, same) => (same ? ": adopted" : ": adopted, "))}`,
+    ...rest,
+  ];
+}
+
+export const planLines = ({ changes, removals }: Plan): string[] => [
+  ...changes.flatMap(linesOf),
+  ...removals.map(({ kind, name }) => `- ${kind} ${name}: removed`),
+];
+
+function documentOf(change: PartChange): Record<string, unknown> {
+  const { action, adopted, job, kind, name, service, settings } = change;
+  const fields = settings.map((one) => ({
+    ...{ sign: signOf(one), field: one.name },
+    ...{ before: one.before || null, after: one.after || null },
+  }));
+  const ofWorkload = (service && changeDocument(service)) ?? (job && jobChangeDocument(job));
+  return { ...(ofWorkload ?? { name, action, fields }), kind, ...(adopted && { adopted }) };
+}
+
+export const planDocument = ({ changes, removals }: Plan): Record<string, unknown>[] => [
+  ...changes.map(documentOf),
+  ...removals.map(({ kind, name }) => ({ name, action: "remove", fields: [], kind })),
+];

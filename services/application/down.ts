@@ -1,0 +1,93 @@
+/** Removes parts of an application: those that have left its files, or all. */
+
+import { setTimeout as delay } from "node:timers/promises";
+import { partKey, partsWithout } from "../../proto/contract/applications.ts";
+import { projectsWith } from "../../proto/contract/rights.ts";
+import type {
+  ApplicationInfo,
+  ApplicationPart,
+  ApplicationPartInfo,
+} from "../../proto/gen/godwit/v1/application.ts";
+import { GodwitError } from "../../shared/error.ts";
+import type { ApiClient } from "../client/api-client.ts";
+import type { Progress } from "./carry-out.ts";
+import type { Application } from "./model.ts";
+import type { Plan } from "./plan.ts";
+
+const LOOK_EVERY_MS = 500;
+
+export interface RemovalOptions extends Progress {
+  /** Returns after the first call. What the stopping containers still use then stays until the next removal. */
+  readonly detach?: boolean;
+  /** It is told about each part that is gone. */
+  readonly onRemoved?: (part: ApplicationPart) => void;
+}
+
+export interface Removal {
+  /** These are still there, each with the reason. */
+  readonly left: readonly ApplicationPartInfo[];
+  readonly notices: readonly string[];
+}
+
+async function remove(
+  api: ApiClient,
+  { name, project, version }: Pick<ApplicationInfo, "name" | "project" | "version">,
+  all: readonly ApplicationPart[],
+  { detach = false, down, onRemoved, onStep, signal }: RemovalOptions & { readonly down: boolean },
+): Promise<Removal> {
+  const notices: string[] = [];
+  const said = new Set<string>();
+  let [parts, expectedVersion] = [all.map(({ kind, name }) => ({ kind, name })), version];
+  for (;;) {
+    const answer = await api.call("pruneApplication", { name, project, expectedVersion, parts, down });
+    const { left } = answer;
+    notices.push(...answer.notices);
+    for (const part of partsWithout(parts, left)) onRemoved?.(part);
+    const going = left.filter(({ state }) => state !== "in-use");
+    if (detach || going.length === 0) return { left, notices };
+    for (const part of going) {
+      const line = `removing the ${partKey(part)}${part.message && `: ${part.message}`}`;
+      if (!said.has(line)) onStep?.(line);
+      said.add(line);
+    }
+    [parts, expectedVersion] = [left, answer.version];
+    await delay(LOOK_EVERY_MS, undefined, { signal });
+  }
+}
+
+/** @param plan What `carryOut` has returned. */
+export async function prune(api: ApiClient, plan: Plan, options: RemovalOptions): Promise<Removal> {
+  if (plan.removals.length === 0) return { left: [], notices: [] };
+  return await remove(api, plan, plan.removals, { ...options, down: false });
+}
+
+/** Finds the application that these files were applied as. */
+export async function findApplication(
+  api: ApiClient,
+  { name, project }: Application,
+): Promise<ApplicationInfo> {
+  if (name === undefined)
+    throw new GodwitError("invalid", `service files belong to no application: use "godwit service rm"`);
+  const own = project === undefined ? projectsWith((await api.call("whoAmI", {})).grants, "run") : [project];
+  return await api.call("inspectApplication", { name, project: (own.length === 1 && own[0]) || name });
+}
+
+/** Removes all that the application owns, whatever its files say now. The volumes stay unless `volumes` is set. */
+export async function takeDown(
+  api: ApiClient,
+  application: ApplicationInfo,
+  options: RemovalOptions & { readonly volumes?: boolean },
+): Promise<Removal> {
+  const others = application.parts.filter(({ kind }) => kind !== "volume");
+  const first = await remove(api, application, others, { ...options, down: true });
+  if (options.volumes !== true || first.left.length > 0) return first;
+  // The volumes of replicas are listed only now that their services are gone.
+  const { applications } = await api.call("listApplications", {});
+  const rest = applications.find(
+    (one) => one.name === application.name && one.project === application.project,
+  );
+  if (rest === undefined) return first;
+  if (rest.state !== "down")
+    throw new GodwitError("refused", `somebody has just applied ${rest.name} again, so its volumes stay`);
+  return await remove(api, rest, rest.parts, { ...options, down: true });
+}

@@ -1,0 +1,193 @@
+/** Compares an application with a cluster. The API decides what would change; this adds the places in the files. */
+
+import { MAX_REQUEST_BYTES } from "../../proto/contract/request-size.ts";
+import {
+  ApplicationPlan,
+  ApplicationRequest,
+  PartChange,
+  type PartRemark,
+  type ServiceChange,
+} from "../../proto/gen/godwit/v1/api.ts";
+import type { ApplicationPart } from "../../proto/gen/godwit/v1/application.ts";
+import { GodwitError } from "../../shared/error.ts";
+import { formatBytes } from "../cli/quantity.ts";
+import type { ApiClient } from "../client/api-client.ts";
+import { GRPC, isCallFailure, isUnreachable } from "../client/call-failure.ts";
+import type { Application, DeclaredValue, Place } from "./model.ts";
+import { mayPull, missingImages } from "./pull.ts";
+
+export interface PlanOptions {
+  /** Removes what has left the files, except volumes. */
+  readonly prune?: boolean;
+  /** Takes over what exists in the project and belongs to no application. */
+  readonly adopt?: boolean;
+  /** Missing images are pulled on this machine. Without this option they are refused. */
+  readonly pull?: boolean;
+}
+
+export interface Refusal {
+  /** A refusal of the whole application has no place. */
+  readonly place: Place | undefined;
+  readonly message: string;
+  /** True if a safety rule or a budget forbids it, and false if something is wrong or missing. */
+  readonly byRule: boolean;
+}
+
+export interface Plan {
+  readonly application: Application;
+  readonly options: PlanOptions;
+  /** Both are empty for service files. */
+  readonly name: string;
+  readonly project: string;
+  /** These are in the order in which they are made, and include what stays as it is. */
+  readonly changes: readonly PartChange[];
+  /** `prune` in down.ts removes these. */
+  readonly removals: readonly ApplicationPart[];
+  /** The plan cannot be carried out while there are any. */
+  readonly refusals: readonly Refusal[];
+  readonly notices: readonly string[];
+  /** Two plans with the same basis were made of the same versions of everything that they would overwrite. */
+  readonly basis: string;
+  readonly version: number;
+}
+
+export const isChange = ({ action, adopted, job, service }: PartChange): boolean =>
+  action !== "none" || adopted || job?.runs === true || (service?.volumes.length ?? 0) > 0;
+
+export const changesAnything = ({ changes, removals }: Plan): boolean =>
+  changes.some(isChange) || removals.length > 0;
+
+export const refusalText = ({ message, place }: Refusal): string =>
+  place === undefined ? message : `${place.file}:${place.line}: ${message}`;
+
+const workloadsOf = ({ jobs, services }: Application) => [...jobs, ...services];
+
+export function requestOf(application: Application, { adopt = false }: PlanOptions): ApplicationRequest {
+  const { configs, jobs, name, networks, project, quota, secrets, services, volumes } = application;
+  const valueOf = (config: boolean) => (one: DeclaredValue) => ({
+    ...{ name: one.name, config },
+    ...(one.value === "external" ? { external: true } : { value: one.value }),
+  });
+  const request = ApplicationRequest.fromPartial({
+    ...{ name: name ?? "", project: project ?? "", adopt, networks: [...networks], quota: quota?.limits },
+    services: services.map(({ spec }) => spec),
+    jobs: jobs.map(({ spec }) => spec),
+    volumes: volumes.map((one) => ({ ...one, filled: one.fillFrom !== undefined })),
+    values: [...configs.map(valueOf(true)), ...secrets.map(valueOf(false))],
+  });
+  const { length } = ApplicationRequest.encode(request).finish();
+  // The request that applies it has a few more fields.
+  const most = MAX_REQUEST_BYTES - 1_024;
+  if (length <= most) return request;
+  throw new GodwitError(
+    "invalid",
+    `the application takes ${formatBytes(length)} of at most ${formatBytes(most)}: put large configs into a volume, or make them external`,
+  );
+}
+
+function placeOf(application: Application, { kind, message, name }: PartRemark): Place | undefined {
+  const { configs, jobs, networks, quota, secrets, services, volumes } = application;
+  if (kind === "quota") return quota?.place;
+  if (kind === "service" || kind === "job") {
+    const found = [...(kind === "job" ? jobs : services)].find(({ spec }) => spec.name === name);
+    return message.startsWith("there is no image") ? found?.imagePlace : found?.place;
+  }
+  const lists: Record<string, readonly { name: string; place: Place }[]> = {
+    config: configs,
+    secret: secrets,
+    network: networks,
+    volume: volumes,
+  };
+  const mounting = workloadsOf(application).find(({ spec }) =>
+    spec.template?.volumes.some((mount) => kind === "volume" && mount.name === name),
+  );
+  return (lists[kind]?.find((one) => one.name === name) ?? mounting)?.place;
+}
+
+/** Service files go through ApplyServices, which released versions of the API have too. */
+async function planServices(api: ApiClient, application: Application, pull: boolean) {
+  const { services } = application;
+  const assumedImages = new Set<string>();
+  for (const [project, list] of Map.groupBy(pull ? services : [], ({ spec }) => spec.template?.project)) {
+    const names = list.map(({ spec }) => spec.template?.image ?? "").filter(mayPull);
+    for (const name of await missingImages(api, names, project)) assumedImages.add(name);
+  }
+  const dryRun = async (some: typeof services): Promise<ServiceChange[]> => {
+    const list = some.map(({ spec }) => ({ spec, expectedVersion: undefined }));
+    const request = { services: list, dryRun: true, assumed: { images: [...assumedImages] } };
+    return (await api.call("applyServices", request)).services;
+  };
+  const plan = ApplicationPlan.create();
+  const refuse = (name: string, error: unknown): void => {
+    if (!isCallFailure(error) || isUnreachable(error) || error.code === GRPC.unauthenticated) throw error;
+    const isRule = error.code === GRPC.failedPrecondition || error.code === GRPC.resourceExhausted;
+    plan.refusals.push({
+      kind: "service",
+      name,
+      message: error.details,
+      code: isRule ? "refused" : "invalid",
+    });
+  };
+  try {
+    const changes = await dryRun(services);
+    plan.changes = [
+      ...[...assumedImages].map((name) => PartChange.create({ kind: "image", name, action: "create" })),
+      ...changes.map((service) => ({ ...PartChange.create({ ...service, kind: "service" }), service })),
+    ];
+    plan.notices = changes.flatMap(({ name, notices }) =>
+      notices.map((message) => ({ kind: "service", name, message, code: "" })),
+    );
+    plan.basis = changes.map(({ name, version }) => `${name}@${version}`).join();
+  } catch (error) {
+    if (!isCallFailure(error) || isUnreachable(error)) throw error;
+    for (const one of services) await dryRun([one]).catch((own: unknown) => refuse(one.spec.name, own));
+    if (plan.refusals.length === 0) refuse("", error);
+  }
+  return plan;
+}
+
+/**
+ * Says what `carryOut` would do, and changes nothing.
+ * @throws The API's error if it refuses the whole call. Refusals of parts are returned.
+ */
+export async function planApplication(
+  api: ApiClient,
+  application: Application,
+  options: PlanOptions = {},
+): Promise<Plan> {
+  const { prune = false, pull = false } = options;
+  if (application.name === undefined && (prune || options.adopt === true))
+    throw new GodwitError(
+      "invalid",
+      `--${prune ? "prune" : "adopt"} needs an application, and service files belong to none`,
+    );
+  const answer =
+    application.name === undefined
+      ? await planServices(api, application, pull)
+      : await api.call("planApplication", requestOf(application, options));
+  const { basis, changes, leftovers, name, project, version } = answer;
+  const unpullable = changes.filter((one) => one.kind === "image" && !(pull && mayPull(one.name)));
+  const refusals: Refusal[] = [
+    ...answer.refusals.map((one) => ({
+      place: placeOf(application, one),
+      message: one.message,
+      byRule: one.code === "refused" || one.code === "exhausted",
+    })),
+    ...unpullable.map((image) => ({
+      place: workloadsOf(application).find(({ spec }) => spec.template?.image === image.name)?.imagePlace,
+      message: `there is no image ${image.name}: "godwit image pull" or "godwit image import" adds it`,
+      byRule: false,
+    })),
+  ];
+  const removals = prune ? leftovers.filter(({ kind }) => kind !== "volume") : [];
+  const notices = [
+    ...answer.notices.map(({ message }) => message),
+    ...leftovers
+      .filter((part) => !removals.includes(part))
+      .map(
+        (part) =>
+          `the ${part.kind} ${part.name} is no longer in the files, and stays: ${part.kind === "volume" ? `"godwit volume rm ${part.name}"` : "--prune"} removes it`,
+      ),
+  ];
+  return { application, options, name, project, changes, removals, refusals, notices, basis, version };
+}

@@ -1,0 +1,119 @@
+/** `down`, `app ls` and `app inspect`. */
+
+import { existsSync } from "node:fs";
+import { applicationKey, partKey } from "../../../proto/contract/applications.ts";
+import { isFullName } from "../../../proto/contract/full-names.ts";
+import type { ApplicationInfo, ApplicationPartInfo } from "../../../proto/gen/godwit/v1/application.ts";
+import { findApplication, takeDown } from "../../application/down.ts";
+import { describeFindings } from "../../application/findings.ts";
+import type { ReadOptions } from "../../application/input.ts";
+import { readApplication } from "../../application/read.ts";
+import type { ApiClient } from "../../client/api-client.ts";
+import { EXIT, ExitWith } from "../failure.ts";
+import { type Column, type OutputFormat, printFields, printJson, printList } from "../output.ts";
+import { formatAge } from "../quantity.ts";
+import { remark, say } from "../say.ts";
+import { connectApi } from "../session.ts";
+import { timeOrNull } from "../shape/words.ts";
+import { removeParts, type RemovingOptions } from "./remove-parts.ts";
+
+interface Options {
+  readonly api?: string;
+  readonly output: OutputFormat;
+}
+interface DownOptions extends Options, RemovingOptions {
+  readonly reading: ReadOptions;
+  readonly volumes: boolean;
+  readonly dryRun: boolean;
+}
+
+const row = ({ changedAtMs, createdAtMs, ...rest }: ApplicationInfo) => ({
+  ...rest,
+  ...{ createdAt: timeOrNull(createdAtMs), changedAt: timeOrNull(changedAtMs) },
+});
+
+const countOf = (title: string, kind: string): Column<ApplicationInfo> => ({
+  title,
+  cell: ({ parts }) => String(parts.filter((part) => part.kind === kind).length),
+  right: true,
+});
+
+const COLUMNS: Column<ApplicationInfo>[] = [
+  { title: "NAME", cell: ({ name }) => name },
+  { title: "PROJECT", cell: ({ project }) => project },
+  { title: "STATE", cell: ({ state }) => state },
+  countOf("SERVICES", "service"),
+  countOf("JOBS", "job"),
+  countOf("VOLUMES", "volume"),
+  { title: "CHANGED", cell: ({ changedAtMs }) => formatAge(Date.now() - changedAtMs), right: true },
+  { title: "MESSAGE", cell: ({ message }) => message },
+];
+
+const PART_COLUMNS: Column<ApplicationPartInfo>[] = (["kind", "name", "state", "message"] as const).map(
+  (key) => ({ title: key.toUpperCase(), cell: (part) => part[key] }),
+);
+
+export async function list(options: Options): Promise<void> {
+  using api = await connectApi(options.api);
+  await printList(options.output, (await api.call("listApplications", {})).applications, COLUMNS, row);
+}
+
+export async function inspect(name: string, options: Options): Promise<void> {
+  using api = await connectApi(options.api);
+  const info = await api.call("inspectApplication", { name, project: "" });
+  if (options.output === "json") return printJson(row(info));
+  await printFields([
+    ["name", info.name],
+    ["project", info.project],
+    ["state", info.state],
+    ["version", String(info.version)],
+    ["changed", `${formatAge(Date.now() - info.changedAtMs)} ago`],
+  ]);
+  process.stdout.write("\n");
+  await printList(options.output, info.parts, PART_COLUMNS, () => undefined);
+}
+
+/**
+ * A single word is an application's name unless a file or folder has it. Only the files' name and project count, so
+ * mistakes elsewhere in them, such as a secret's variable that is not set, do not matter.
+ */
+async function find(
+  api: ApiClient,
+  given: readonly string[],
+  reading: ReadOptions,
+): Promise<ApplicationInfo> {
+  const [name = "", second] = given;
+  if (second === undefined && isFullName(name) && !/\.(ya?ml|json)$/.test(name) && !existsSync(name))
+    return await api.call("inspectApplication", { name, project: reading.project ?? "" });
+  const { application, mistakes } = await readApplication(given, reading);
+  const isAboutName = mistakes.some(({ excerpt = "" }) => /^["']?(name|application|project)\b/.test(excerpt));
+  if (mistakes.length === 0 || (application.name !== undefined && !isAboutName))
+    return await findApplication(api, application);
+  remark(describeFindings(mistakes).join("\n"));
+  throw new ExitWith(EXIT.usage, "the files do not say which application they are: give its name instead");
+}
+
+export async function down(given: readonly string[], options: DownOptions): Promise<void> {
+  if (options.volumes && options.detach)
+    throw new ExitWith(EXIT.usage, "--volumes has to wait for the containers: leave out --detach");
+  using api = await connectApi(options.api);
+  const info = await find(api, given, options.reading);
+  const isJson = options.output === "json";
+  const doomed = info.parts.filter(({ kind }) => options.volumes || kind !== "volume");
+  if (options.dryRun) {
+    if (!isJson) for (const part of doomed) say(`- ${partKey(part)}: removed`);
+    if (options.volumes) remark("notice: the volumes of its services' replicas would be removed too");
+  } else
+    await removeParts(options, "godwit down", (removal) =>
+      takeDown(api, info, { ...removal, volumes: options.volumes }),
+    );
+  if (isJson) printJson(doomed.map(({ kind, name }) => ({ kind, name })));
+  if (options.dryRun || options.detach) return;
+  const { applications } = await api.call("listApplications", {});
+  const kept = applications.find((one) => applicationKey(one) === applicationKey(info))?.parts ?? [];
+  if (!isJson) say(`${info.name} is down`);
+  if (kept.length > 0)
+    remark(
+      `notice: its volumes stay (${kept.map(({ name }) => name).join(", ")}); 'godwit down --volumes ${applicationKey(info)}' removes them`,
+    );
+}
