@@ -43,16 +43,21 @@ function devicesOf(list: Value): string[] {
   return [...new Set(paths)];
 }
 
-function forbidsNewPrivileges(options: Value): boolean {
+/** Without further capabilities, most calls that Godwit's filter denies would fail anyway. */
+function keepFilter(value: Value, hasCapabilities: boolean): undefined {
+  const always = "every container has Godwit's seccomp filter";
+  if (hasCapabilities || !/^seccomp[:=]unconfined$/.test(value.text() ?? "")) return value.lose(always);
+  value.remark(`${always}, so its programs cannot use io_uring, keyrings or namespaces of their own`);
+}
+
+function forbidsNewPrivileges(options: Value, hasCapabilities: boolean): boolean {
   const said = each(options, (text, value) => {
-    const [, flag = "true"] = /^no-new-privileges(?:[:=](true|false))?$/.exec(text) ?? [undefined, ""];
+    if (/^no-new-privileges([:=](true|false))?$/.test(text)) return String(!text.endsWith("false"));
+    if (text.startsWith("seccomp")) return keepFilter(value, hasCapabilities);
     // Containers have no profile of AppArmor and no label of SELinux anyway.
-    if (flag !== "" || /^(apparmor[:=]unconfined|label[:=]disable)$/.test(text)) return flag;
-    return value.lose(
-      text.startsWith("seccomp")
-        ? "every container has Godwit's seccomp filter"
-        : `Godwit has no option ${quoted(text)}`,
-    );
+    if (!/^(apparmor[:=]unconfined|label[:=]disable)$/.test(text))
+      value.lose(`Godwit has no option ${quoted(text)}`);
+    return undefined;
   });
   return said.includes("true");
 }
@@ -84,7 +89,7 @@ export function sandboxOf(service: Section, tmpfs: Tmpfs[], hasNeighbours: boole
     tmpfs,
     capAdd,
     capDrop: [...new Set(each(service.get("cap_drop"), capabilityOf)).difference(new Set(capAdd))],
-    noNewPrivileges: forbidsNewPrivileges(service.get("security_opt")),
+    noNewPrivileges: forbidsNewPrivileges(service.get("security_opt"), capAdd.length > 0),
     ulimits: service
       .get("ulimits")
       .entries()
