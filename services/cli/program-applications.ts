@@ -55,7 +55,7 @@ function pathsOf(given: readonly string[], { file = [] }: Files): string[] {
 const readingOf = (flags: Files, deploys = true): ReadOptions => ({
   name: flags.projectName,
   project: flags.project,
-  ...composeOptions(flags, { deploys }),
+  compose: composeOptions(flags, { deploys }),
 });
 
 export function addApplicationVerbs(program: Command): void {
