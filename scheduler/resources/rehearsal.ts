@@ -8,7 +8,7 @@ import { GodwitError } from "../../shared/error.ts";
 import type { Command, State } from "../../proto/gen/godwit/v1/log.ts";
 import { Image } from "../../proto/gen/godwit/v1/spec.ts";
 import { Volume, type VolumeChanged } from "../../proto/gen/godwit/v1/volume.ts";
-import type { Cluster } from "../state/cluster.ts";
+import { type Cluster, mapsOf } from "../state/cluster.ts";
 import { volumeQuotaCheck } from "../state/quota.ts";
 import type { Outcome } from "../state/rejection.ts";
 import { nothingRelisted } from "../state/touched.ts";
@@ -16,11 +16,14 @@ import { type Apply, COMMANDS, operationsOf, type ResourceOperations } from "./a
 import type { OperationsContext } from "./operations.ts";
 import { newVolumeCheck, volumeChangeCheck } from "./volumes/commands.ts";
 
-const COPIED = ["applications", "images", "networks", "projects", "secrets", "volumes"] as const;
+/** These maps can be large, and no command of a rehearsal changes them. */
+const SHARED: readonly string[] = ["checkpoints", "containers", "migrations", "nodes"];
 
 function copyOf(cluster: Cluster): Cluster {
-  const maps = COPIED.map((name) => [name, Object.assign(Object.create(null), cluster.state[name])]);
-  const state = { ...cluster.state, ...Object.fromEntries(maps) } as State;
+  const maps = mapsOf(cluster.state, (map, name) =>
+    SHARED.includes(name) ? map : Object.assign(Object.create(null) as object, map),
+  );
+  const state = { ...cluster.state, ...maps };
   return { ...cluster, state, relisted: nothingRelisted(), unsettled: new Set() };
 }
 
