@@ -6,7 +6,7 @@ export { rewriteState } from "./log/rewrite.ts";
 export { hostOf, MAX_NODES, nodeAddress } from "./model/network.ts";
 export { portText } from "./model/placement-check.ts";
 export { isLan } from "./model/network-check.ts";
-export { sameValue, templateChange } from "./model/service-policy.ts";
+export { changedFields, sameValue, templateChange } from "./model/service-policy.ts";
 export { specWithDefaults } from "./resources/limits/commands.ts";
 export { formatBytes, someOf } from "./model/quantity.ts";
 export { openHoles } from "./model/runc-holes.ts";
@@ -14,6 +14,14 @@ export { requestId, withAuthor, withRequest } from "./leader/requests/request.ts
 export { imageOf } from "./state/image-of.ts";
 export { isReplicaVolume, ownerOf } from "./state/ownership.ts";
 export { placeOf } from "./state/fit/spread-demand.ts";
+export {
+  refOf,
+  refsOf,
+  secretOf,
+  versionKey,
+  withoutVersions,
+  withVersions,
+} from "./state/secret-versions.ts";
 export { isStolen } from "./state/removed-hosts.ts";
 export { beginsAnew, isResting, whyItWaits } from "./state/failover.ts";
 export { verificationOf } from "./state/verification.ts";

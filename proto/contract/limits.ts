@@ -10,3 +10,6 @@ export const LONGEST_LIST = 4_096;
  */
 export const MAX_ARGUMENT_BYTES = 128 * 1_024;
 export const MAX_PORT = 65_535;
+
+/** A failed revision keeps this much of its container's output. */
+export const MAX_FAILURE_OUTPUT_BYTES = 4096;

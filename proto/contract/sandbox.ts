@@ -17,6 +17,8 @@ export const Feature = {
   /** The host has volumes, also with XFS. */
   xfsVolumes: "xfs-volumes",
   secrets: "secrets",
+  /** The agent follows SecretMount.bound, with the mode and the owner. */
+  secretFiles: "secret-files",
   /** The agent resolves project-qualified names; see full-names.ts. */
   ownNames: "project-names",
   /** The agent follows ContainerSpec.networking, and can hold the entry address. */

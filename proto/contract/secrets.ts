@@ -12,8 +12,27 @@ type Kind = Pick<SecretMount, "config">;
 
 export const kindOf = ({ config }: Kind): string => (config ? "config" : "secret");
 export const secretFolder = ({ config }: Kind): string => (config ? "/run/configs" : "/run/secrets");
-export const secretFolders = (mounts: readonly Kind[]): string[] => [...new Set(mounts.map(secretFolder))];
 export const secretKey = (ref: SecretRef): string => `${ref.project}/${kindOf(ref)}/${ref.name}`;
+
+/** Returns the absolute path at which the container wants the file. Relative paths begin where they do in Docker. */
+export const targetOf = ({ config, name, path }: SecretMount): string => {
+  if (path === "") return `${secretFolder({ config })}/${name}`;
+  return path.startsWith("/") ? path : `${config ? "" : secretFolder({ config })}/${path}`;
+};
+
+/** Returns /run/secrets or /run/configs if the path is below it. */
+export const secretFolderAbove = (path: string): string | undefined =>
+  [false, true].map((config) => secretFolder({ config })).find((folder) => path.startsWith(`${folder}/`));
+
+/** Lists which of /run/secrets and /run/configs a container has. */
+export const secretFolders = (mounts: readonly SecretMount[]): string[] => [
+  ...new Set(
+    mounts.flatMap((mount) => [
+      secretFolder(mount),
+      (mount.bound === true && secretFolderAbove(targetOf(mount))) || secretFolder(mount),
+    ]),
+  ),
+];
 
 /** The name is also used as the file name. */
 export function checkSecretName(secret: Pick<SecretRef, "config" | "name">): void {

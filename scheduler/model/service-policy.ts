@@ -9,6 +9,8 @@ import {
 import type { ContainerSpec } from "../../proto/gen/godwit/v1/spec.ts";
 
 const TIMEOUT_MS = 300_000;
+/** Without a `monitor`, one new container must stay up for this long. The others then count as soon as they are up. */
+export const TRIAL_MS = 5_000;
 
 export interface UpdateRules {
   readonly batch: number;
@@ -52,10 +54,9 @@ export const sameValue = (a: unknown, b: unknown): boolean => {
 };
 
 /** Returns the names of the top-level fields in which two templates differ. */
-const changedFields = (before: ContainerSpec, after: ContainerSpec): string[] => {
+export const changedFields = (before: object, after: object): string[] => {
   const keys = new Set([...Object.keys(before), ...Object.keys(after)]);
-  const field = (spec: ContainerSpec, key: string): unknown =>
-    (spec as unknown as Record<string, unknown>)[key];
+  const field = (spec: object, key: string): unknown => (spec as Record<string, unknown>)[key];
   return [...keys].filter((key) => !sameValue(field(before, key), field(after, key))).sort();
 };
 

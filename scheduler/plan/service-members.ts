@@ -43,7 +43,9 @@ export const membersOf = ({ index, state }: Cluster, name: string, service: Serv
         current.push(container);
         continue;
       }
-      let change = changes.get(serviceRevision);
+      const restart = service.restartRevision ?? 0;
+      let change =
+        serviceRevision < restart === service.revision < restart ? changes.get(serviceRevision) : "rolling";
       if (change === undefined && spec !== undefined && template !== undefined)
         changes.set(serviceRevision, (change = templateChange(asMadeOfTemplate(service, spec), template)));
       (change === "rolling" ? old : amendable).push(container);

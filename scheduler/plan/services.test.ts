@@ -4,7 +4,7 @@ import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { NodeState, Project, RolloutState, State } from "../../proto/gen/godwit/v1/log.ts";
 import { OnFailure, UpdateOrder, type UpdatePolicy } from "../../proto/gen/godwit/v1/service.ts";
-import { budgetOf } from "../model/service-policy.ts";
+import { budgetOf, TRIAL_MS } from "../model/service-policy.ts";
 import { operationsOf } from "../resources/all.ts";
 import { clusterOf } from "../state/cluster.ts";
 import { idOf } from "../testing/drive.ts";
@@ -19,7 +19,7 @@ const update = (rest: Partial<UpdatePolicy>): { update: UpdatePolicy } => ({
     pauseMs: 0,
     order: UpdateOrder.STOP_FIRST,
     onFailure: OnFailure.ROLLBACK,
-    monitorMs: 0,
+    monitorMs: 1,
     timeoutMs: 60_000,
     ...rest,
   },
@@ -52,7 +52,7 @@ describe("a service", () => {
       "0: create web-1 of r1",
       "0: create web-2 of r1",
       "0: create web-3 of r1",
-      "2000: r1 is out",
+      "6000: r1 is out",
     ]);
     expect(world.summary).toBe("web-1:a web-2:a web-3:a");
   });
@@ -65,13 +65,13 @@ describe("a service", () => {
       "0: retire web-1",
       "1000: remove web-1",
       "2000: create web-1 of r2",
-      "6000: retire web-2",
-      "7000: remove web-2",
-      "8000: create web-2 of r2",
-      "12000: retire web-3",
-      "13000: remove web-3",
-      "14000: create web-3 of r2",
-      "16000: r2 is out",
+      "7000: retire web-2",
+      "8000: remove web-2",
+      "9000: create web-2 of r2",
+      "14000: retire web-3",
+      "15000: remove web-3",
+      "16000: create web-3 of r2",
+      "18000: r2 is out",
     ]);
     expect(world.summary).toBe("web-1:b web-2:b web-3:b");
     expect(world.fewest).toBe(2);
@@ -147,6 +147,7 @@ describe("a service", () => {
     expect(world.service.rollout).toMatchObject({ state: RolloutState.PAUSED });
     world.behaviour.delete("a");
     world.act();
+    world.drive.atMs += TRIAL_MS;
     world.settle();
     expect(world.service).toMatchObject({ stableRevision: 1, rollout: { state: RolloutState.DONE } });
   });

@@ -14,7 +14,7 @@ import {
 } from "../../proto/gen/godwit/v1/log.ts";
 import { HealthState } from "../../proto/gen/godwit/v1/spec.ts";
 import { formatSeconds } from "../model/quantity.ts";
-import { budgetOf, updateRules, type UpdateRules } from "../model/service-policy.ts";
+import { budgetOf, TRIAL_MS, updateRules, type UpdateRules } from "../model/service-policy.ts";
 import { isAvailable } from "../state/availability.ts";
 import { byName, nameOf, type Cluster } from "../state/cluster.ts";
 import { command } from "./command.ts";
@@ -32,6 +32,8 @@ import {
 
 /** Number of containers created in one round. Keeps a log entry well below the maximum message size. */
 const CREATED_A_ROUND = 200;
+/** A failed container stays for at most this long while its last lines are being read. */
+const OUTPUT_WAIT_MS = 5_000;
 
 export interface ServiceOptions {
   readonly planned: PlannedDisruptions;
@@ -52,12 +54,16 @@ interface Look {
   readonly wanted: number;
   /** Whether a roll-out is in progress, forward or back. */
   readonly isRolling: boolean;
+  /** Whether no container of the revision has passed the trial yet, which it needs without a `monitor`. */
+  readonly isOnTrial: boolean;
 }
 
+const hasLasted = (cluster: Cluster, container: Container, ms: number, nowMs: number): boolean =>
+  isAvailable(cluster, container) && nowMs - (container.allocation?.readyAtMs ?? 0) >= ms;
+
 /** Whether the container has been available for long enough to count. */
-const isGood = ({ cluster, options, rules }: Look, container: Container): boolean =>
-  isAvailable(cluster, container) &&
-  options.nowMs - (container.allocation?.readyAtMs ?? 0) >= rules.monitorMs;
+const isGood = ({ cluster, isOnTrial, options, rules }: Look, container: Container): boolean =>
+  !isOnTrial && hasLasted(cluster, container, rules.monitorMs, options.nowMs);
 
 const isLost = ({ cluster }: Look, container: Container): boolean => isOnLostNode(cluster, container);
 
@@ -74,8 +80,8 @@ const overdue = (look: Look, container: Container): string | undefined => {
   const { options, rules } = look;
   // A lost node is not the revision's fault.
   if (isLost(look, container)) return undefined;
-  if (isGood(look, container) || options.nowMs - waitedSinceMs(look, container) < rules.timeoutMs)
-    return undefined;
+  const isUp = hasLasted(look.cluster, container, rules.monitorMs, options.nowMs);
+  if (isUp || options.nowMs - waitedSinceMs(look, container) < rules.timeoutMs) return undefined;
   const { allocation, desired, placementFailure } = container;
   const why =
     desired === DesiredState.STOPPED
@@ -111,13 +117,13 @@ const faultOf = ({ service }: Look, container: Container): string | undefined =>
  * Why the roll-out has failed. A roll-back fails only when it takes too long, because there is no other
  * revision to go to.
  */
-const failureOf = (look: Look): string | undefined => {
+const failureOf = (look: Look): { failure: string; failedContainer: string } | undefined => {
   const { isRolling, members, service } = look;
   if (!isRolling) return undefined;
   for (const container of members.current.toSorted(byName)) {
     const fault = service.rollout?.state === RolloutState.RUNNING ? faultOf(look, container) : undefined;
     const failure = fault ?? overdue(look, container);
-    if (failure !== undefined) return failure;
+    if (failure !== undefined) return { failure, failedContainer: container.id };
   }
   return undefined;
 };
@@ -248,6 +254,13 @@ const nextBatch = (look: Look): Command[] => {
   );
 };
 
+const isOutputAwaited = ({ options, service }: Look, { id }: Container): boolean =>
+  service.history.some(
+    ({ awaitedContainer, failure }) =>
+      awaitedContainer === id &&
+      options.nowMs - Math.max(failure?.atMs ?? 0, options.leaderSinceMs) < OUTPUT_WAIT_MS,
+  );
+
 /** Removes retired containers that have stopped. */
 const removeRetired = (look: Look): Command[] =>
   look.members.retiring
@@ -259,6 +272,7 @@ const removeRetired = (look: Look): Command[] =>
         state === AllocationState.FROZEN;
       return !mayRun && !isLost(look, container) && container.migrationId === "";
     })
+    .filter((container) => !isOutputAwaited(look, container))
     .map(({ id }) => command("containerRemoveRequested", { id, force: false }));
 
 const planService = (look: Look): Command[] => {
@@ -269,8 +283,9 @@ const planService = (look: Look): Command[] => {
     return [...cleared, ...retire(look, members.active, members.active.length)];
   }
   const { revision } = service;
-  const failure = failureOf(look);
-  if (failure !== undefined) return [...cleared, command("serviceRolloutEnded", { name, revision, failure })];
+  const failed = failureOf(look);
+  if (failed !== undefined)
+    return [...cleared, command("serviceRolloutEnded", { name, revision, ...failed })];
   if (isDone(look)) return [...cleared, command("serviceRolloutEnded", { name, revision, failure: "" })];
   const amended = isRolling
     ? members.amendable
@@ -281,7 +296,9 @@ const planService = (look: Look): Command[] => {
   const replaced = isRolling && fitted.length === 0 ? nextBatch(look) : [];
   const steps = [...cleared, ...amended, ...fitted, ...replaced];
   const stall = steps.length === 0 ? stallOf(look) : undefined;
-  return stall === undefined ? steps : [command("serviceRolloutEnded", { name, revision, failure: stall })];
+  return stall === undefined
+    ? steps
+    : [command("serviceRolloutEnded", { name, revision, failure: stall, failedContainer: "" })];
 };
 
 /**
@@ -316,7 +333,21 @@ export const planServices = (cluster: Cluster, options: ServiceOptions): Command
     const extra = isRolling ? 0 : standIns(cluster, service, members, options.nowMs);
     const wanted = service.removing ? 0 : service.spec.replicas + extra;
     const rules = updateRules(service.spec);
-    const next = planService({ cluster, options, name, service, rules, members, wanted, isRolling });
+    const isOnTrial =
+      rules.monitorMs === 0 &&
+      (state === RolloutState.RUNNING || state === RolloutState.PAUSED) &&
+      !members.current.some((container) => hasLasted(cluster, container, TRIAL_MS, options.nowMs));
+    const next = planService({
+      cluster,
+      options,
+      name,
+      service,
+      rules,
+      members,
+      wanted,
+      isRolling,
+      isOnTrial,
+    });
     commands.push(...next);
     const { active, retiring } = members;
     const isSettled =
@@ -324,6 +355,7 @@ export const planServices = (cluster: Cluster, options: ServiceOptions): Command
       extra === 0 &&
       !active.some((container) => isLeaving(cluster, container)) &&
       retiring.length === 0 &&
+      service.history.every(({ awaitedContainer }) => awaitedContainer === undefined) &&
       active.length === wanted &&
       (state === RolloutState.DONE || state === RolloutState.ROLLED_BACK);
     if (isSettled) cluster.unsettled.delete(name);

@@ -174,6 +174,11 @@ export class Templates {
     for (const { spec } of this.#byKey.values()) yield spec;
   }
 
+  /** Leaves out the templates that only a plan has made, which other schedulers do not have. */
+  *usedSpecs(): Generator<ContainerSpec> {
+    for (const { spec, users } of this.#byKey.values()) if (users > 0) yield spec;
+  }
+
   /** Returns the compact form of a specification. Register it with `count` when its container enters the index. */
   compact(given: ContainerSpec): CompactSpec {
     return given instanceof CompactSpec ? given : new CompactSpec(given.name, this.#template(given));

@@ -11,6 +11,7 @@ import { hasRootVolume } from "../../proto/contract/volumes.ts";
 import type { Command, NodeInfo } from "../../proto/gen/godwit/v1/log.ts";
 import { type ContainerSpec, type Image, Networking, Platform } from "../../proto/gen/godwit/v1/spec.ts";
 import { constraintText, needsOperatorLabel } from "../model/labels.ts";
+import { needsBoundFiles } from "../model/secret-check.ts";
 import type { Cluster } from "./cluster.ts";
 
 /**
@@ -51,6 +52,23 @@ export const withNetworking = (spec: ContainerSpec, { index }: Cluster, logVersi
   spec.networking === undefined && logVersion >= SINCE.v0_2 && index.nodesWithoutNetworks.size === 0
     ? { ...spec, networking: Networking.create() }
     : spec;
+
+/** Gives a new container files instead of links for its secrets, if it needs them or once every host can mount them. */
+export const withSecretFiles = (
+  spec: ContainerSpec,
+  { state }: Cluster,
+  logVersion: number,
+): ContainerSpec => {
+  if (spec.secrets.length === 0) return spec;
+  const isNeeded = needsBoundFiles(spec);
+  if (isNeeded) checkUpgraded(logVersion, SINCE.v0_3);
+  const isBound =
+    isNeeded ||
+    (logVersion >= SINCE.v0_3 &&
+      spec.secrets.some(({ path }) => path !== "") &&
+      Object.values(state.nodes).every(({ info }) => info?.features.includes(Feature.secretFiles)));
+  return { ...spec, secrets: spec.secrets.map((mount) => ({ ...mount, bound: isBound || undefined })) };
+};
 
 const NEWER_LIMITS = [
   ...RATES.map(({ of }) => of),
@@ -135,6 +153,7 @@ const NEWER_FIELDS: { readonly [C in Case as C["$case"]]?: readonly [keyof C["va
   containerCreated: ["checksPorts", SINCE.v0_3],
   containerUpdated: ["checksPorts", SINCE.v0_3],
   servicesApplied: ["checksPorts", SINCE.v0_3],
+  serviceRolloutEnded: ["failedContainer", SINCE.v0_3],
   serviceRolledBack: ["checksPorts", SINCE.v0_3],
   containerRestored: ["checksRoom", SINCE.v0_2],
   containerReverted: ["checksRoom", SINCE.v0_2],

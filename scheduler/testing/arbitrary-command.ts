@@ -65,8 +65,20 @@ const serviceCommands = [
   fc.record({ name: service, replicas: fc.integer({ min: 0, max: 4 }) }).map(make("serviceScaled")),
   fc.record({ name: service, revision }).map(make("serviceRolledBack")),
   fc
-    .record({ name: service, revision, failure: fc.constantFrom("", "ill") })
+    .record({
+      name: service,
+      revision,
+      failure: fc.constantFrom("", "ill"),
+      failedContainer: fc.option(id, { nil: undefined }),
+    })
     .map(make("serviceRolloutEnded")),
+  fc
+    .record({
+      name: service,
+      containerId: id,
+      output: fc.constant({ lines: Buffer.from("why"), problem: "" }),
+    })
+    .map(make("serviceOutputKept")),
   fc.record({ name: service }).map(make("serviceRemoveRequested")),
   fc.record({ name: service }).map(make("serviceRemoved")),
   {

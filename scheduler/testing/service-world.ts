@@ -43,6 +43,8 @@ export class ServiceWorld {
   fewest = Infinity;
   /** The times in the trace are relative to this one. */
   beganAtMs = 1_000;
+  /** Whether the last lines of a failed container arrive. */
+  readsOutput = true;
   #ids = 0;
 
   constructor(...nodes: readonly string[]) {
@@ -102,6 +104,13 @@ export class ServiceWorld {
 
   /** Lets the nodes take one step with each container: place, start, stop or remove it. */
   act(): void {
+    for (const { awaitedContainer: containerId } of this.readsOutput
+      ? (this.cluster.state.services["web"]?.history ?? [])
+      : []) {
+      const output = { lines: Buffer.from(`output of ${containerId}`), problem: "" };
+      if (containerId !== undefined)
+        this.drive.must(command("serviceOutputKept", { name: "web", containerId, output }));
+    }
     for (const container of this.containers) {
       const { allocation, id } = container;
       if (container.removing) this.drive.must(command("containerRemoved", { id }));

@@ -61,6 +61,7 @@ import { SnapshotService, snapshotHandlers } from "./service/snapshots.ts";
 import { NetworkService, networkHandlers } from "./service/networks.ts";
 import { VolumeService, volumeHandlers } from "./service/volumes.ts";
 import { runExec } from "./session/exec.ts";
+import { keepFailureOutputs } from "./session/failure-output.ts";
 import { LogFeeds } from "./session/log-feed.ts";
 import { readLogs } from "./session/logs.ts";
 import { ANY_CALLER, type Handlers, inCluster, inProject } from "./access/policy.ts";
@@ -270,6 +271,7 @@ export async function startApi(options: ApiOptions): Promise<Api> {
     logger.error({ err: error }, "unused layers are no longer deleted; the next start deletes them");
   });
   void removal.keepSweeping(logger, stopping.signal);
+  void keepFailureOutputs({ scheduler, connection, logger }, stopping.signal);
   void archive.keep(stopping.signal);
   const scheduling = backups.keepSchedule(() => gate.term, stopping.signal);
 

@@ -419,6 +419,8 @@ describe("API calls that change something refuse an incomplete name, as older co
     watchService: READS,
     scaleService: [{ name: service, replicas: 3 }],
     rollBackService: [{ name: service, revision: 0 }],
+    restartService: [{ name: service }],
+    readServiceFailure: READS,
     removeService: [{ name: service }],
     balanceStatus: READS,
     setBalance: NAMES_NOTHING,

@@ -25,7 +25,10 @@ export function addSecretVerbs(program: Command): void {
       project: self.opts<{ project: string }>().project,
     });
 
-    named("set", `create or replace a ${what}; containers get the new value at their next start`)
+    named(
+      "set",
+      `create or replace a ${what}; containers get the new value at their next start, services with their next revision`,
+    )
       .argument("[file]", "the file with its value (default: standard input)", "-")
       .addOption(outputOption())
       .action(async (name: string, file: string, _: unknown, self: Command) => {
@@ -40,9 +43,11 @@ export function addSecretVerbs(program: Command): void {
         await (await verbs()).listSecrets(config, self.optsWithGlobals());
       });
     if (config)
-      named("cat", "print a configuration file").action(async (name: string, _: unknown, self: Command) => {
-        await (await verbs()).printConfig(refOf(name, self), self.optsWithGlobals());
-      });
+      named("cat", "print a configuration file; NAME@VERSION is one that a revision keeps").action(
+        async (name: string, _: unknown, self: Command) => {
+          await (await verbs()).printConfig(refOf(name, self), self.optsWithGlobals());
+        },
+      );
     named("rm", `remove a ${what} that no container uses`).action(
       async (name: string, _: unknown, self: Command) => {
         await (await verbs()).removeSecret(refOf(name, self), self.optsWithGlobals());

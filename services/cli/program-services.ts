@@ -1,6 +1,7 @@
 /** Flags of the verbs for services. */
 
-import type { Command } from "commander";
+import { type Command, Option } from "commander";
+import { logOptions } from "./log-flags.ts";
 import type { OutputFormat } from "./output.ts";
 import { apiOption, detachOption, outputOption } from "./shared-flags.ts";
 import { parseCount, parseDurationMs } from "./quantity.ts";
@@ -34,7 +35,9 @@ export function addServiceVerbs(program: Command): void {
     .action(async (file: string) => {
       await (await import("./verb/convert.ts")).convert(file);
     });
-  const service = program.command("service").description("manage services: ls, inspect, scale, rollback, rm");
+  const service = program
+    .command("service")
+    .description("manage services: ls, inspect, ps, logs, history, scale, restart, rollback, rm");
   service
     .command("ls")
     .description("list services")
@@ -53,6 +56,46 @@ export function addServiceVerbs(program: Command): void {
     .action(async (name: string, _: unknown, self: Command) => {
       const { inspect } = await import("./verb/service.ts");
       await inspect(name, self.optsWithGlobals<Common>());
+    });
+  for (const [verb, description] of [
+    ["ps", "list the containers of a service, with their revisions"],
+    ["history", "list the revisions of a service: what has changed in each, and why it has failed"],
+  ] as const)
+    service
+      .command(verb)
+      .description(description)
+      .argument("<name>")
+      .addOption(outputOption())
+      .addOption(apiOption())
+      .action(async (name: string, _: unknown, self: Command) => {
+        await (await import("./verb/service.ts"))[verb](name, self.optsWithGlobals<Common>());
+      });
+  const logs = service
+    .command("logs")
+    .description("print the output of all containers of a service, each line with its container's name")
+    .argument("<name>")
+    .option("--no-prefix", "leave out the names of the containers")
+    .addOption(
+      new Option("--failed [revision]", "print the last lines of a failed revision (default: the last one)")
+        .argParser((text) => parseCount(text, "revision", 1))
+        .conflicts(["follow", "tail", "since", "until", "timestamps"]),
+    )
+    .action(async (name: string, _: unknown, self: Command) => {
+      await (await import("./verb/service-logs.ts")).serviceLogs(name, self.optsWithGlobals());
+    });
+  for (const option of [...logOptions(), apiOption()]) logs.addOption(option);
+  service
+    .command("restart")
+    .description("replace the containers as an update does, with the present configs and secrets")
+    .argument("<name>")
+    .option(...TIMEOUT)
+    .addOption(detachOption())
+    .addOption(outputOption())
+    .addOption(apiOption())
+    .action(async (name: string, _: unknown, self: Command) => {
+      const flags = self.optsWithGlobals<Waiting>();
+      const { restart } = await import("./verb/service.ts");
+      await restart(name, { ...flags, timeoutMs: flags.timeout });
     });
   service
     .command("scale")
@@ -74,7 +117,7 @@ export function addServiceVerbs(program: Command): void {
     .argument("<name>")
     .option(
       "--to <revision>",
-      "revision to return to (default: the previous one)",
+      "revision to return to, from 'service history' (default: the previous one)",
       (text: string) => parseCount(text, "revision", 1),
       0,
     )

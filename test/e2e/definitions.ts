@@ -8,6 +8,7 @@ type Shell = (script: string) => Promise<string>;
 export const SECRET = "only-the-replicas-know";
 const SERVICES = `name: store
 replicas: 2
+update: {monitor: 0s}
 container:
   image: redis
   command: [sleep, "9999"]

@@ -235,7 +235,12 @@ test("private networks may have the same addresses, do not see each other, and m
 
 test("a service's address spreads connections, which outlast moves of both ends and new replicas", async () => {
   const file = (replicas: number): string =>
-    JSON.stringify({ name: "api", replicas, container: { image: "python", init: true, command: PEER } });
+    JSON.stringify({
+      name: "api",
+      replicas,
+      update: { monitor: "0s" },
+      container: { image: "python", init: true, command: PEER },
+    });
   expect(await cluster.cli(["apply", "-"], file(2))).toMatchObject({ code: 0 });
   const client = await runPeer(cluster, "client", "n1");
   const service = await cluster.json<{ address: string; containers: { name: string; node: string }[] }>(

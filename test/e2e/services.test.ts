@@ -113,7 +113,10 @@ describe("a service", () => {
     // A new revision replaces the first, and every request is still answered.
     const second = file(manifest("two"));
     const updated = await underLoad(cluster.cli(["apply", second]));
-    expect(updated.result).toMatchObject({ code: 0, stderr: "" });
+    expect(updated.result).toMatchObject({
+      code: 0,
+      stderr: expect.stringContaining("web: rolling-out, 2 of 3 at revision 2"),
+    });
     expect(updated).toMatchObject({ unserved: 0, fewest: 2 });
     expect(updated.requests).toBeGreaterThan(20);
     const [moved, ...others] = (await detail()).containers;

@@ -125,7 +125,10 @@ test("the entry address leaves a drained host with its connections", async () =>
   const apply = async (replicas: number): Promise<void> => {
     const container = { image: "python", init: true, command: PEER, publish: ["8000:7000"] };
     expect(
-      await cluster.cli(["apply", "-"], JSON.stringify({ name: "api", replicas, container })),
+      await cluster.cli(
+        ["apply", "-"],
+        JSON.stringify({ name: "api", replicas, update: { monitor: "0s" }, container }),
+      ),
     ).toMatchObject({ code: 0 });
   };
   await apply(1);

@@ -7,6 +7,7 @@ import { CODE_CACHE } from "../../services/dev/mod.ts";
 import { REDIS_COMMAND, TestCluster, until } from "./cluster.ts";
 
 const FILE = `name: db
+update: {monitor: 0s}
 container:
   image: redis
   command: ${JSON.stringify(REDIS_COMMAND)}

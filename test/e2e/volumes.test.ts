@@ -286,7 +286,7 @@ test("snapshots move with a volume, are restored and exported, and a tar or a fo
 test("each replica of a service has a volume of its own, which its successor gets", async () => {
   const apply = async (version: number): Promise<void> => {
     const container = `image: redis, command: [sleep, "9999"], stopSignal: KILL, env: {V: "${version}"}, volumes: ["data:/data:size=64m"]`;
-    const yaml = `name: store\nreplicas: 2\ncontainer: {${container}}\n`;
+    const yaml = `name: store\nreplicas: 2\nupdate: {monitor: 0s}\ncontainer: {${container}}\n`;
     writeFileSync(`${scratch}/store.yaml`, yaml);
     await godwit(`apply ${scratch}/store.yaml`);
   };

@@ -147,7 +147,7 @@ const service = (from: Drawing): ServiceSpec => {
       pauseMs: random.pick([0, 500]),
       order: random.pick([UpdateOrder.STOP_FIRST, UpdateOrder.START_FIRST]),
       onFailure: random.pick([OnFailure.ROLLBACK, OnFailure.PAUSE]),
-      monitorMs: random.pick([0, 300]),
+      monitorMs: random.pick([1, 300]),
       timeoutMs: random.pick([0, 5_000]),
     },
     disruption: { limit: { $case: "maxUnavailable", value: random.pick([0, 1, 2]) } },

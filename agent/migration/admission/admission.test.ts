@@ -12,6 +12,7 @@ import { tmpdir } from "node:os";
 
 import { afterEach, beforeEach, expect, test } from "vitest";
 
+import { ContainerSpec } from "../../../proto/gen/godwit/v1/spec.ts";
 import { CheckpointDescription } from "../../../proto/gen/godwit/v1/stream.ts";
 import { ARCHIVE } from "../../criu/dump-files/archive.ts";
 import { imageEntries, words } from "../../criu/dump-files/image-entries.ts";
@@ -39,7 +40,7 @@ beforeEach(() => {
 afterEach(() => rmSync(folder, { recursive: true }));
 
 const prepare = (criuVersion = "4.2.1"): Admission =>
-  Admission.prepare(paths, process.pid, criuVersion, { noCures: false, volumes: [] });
+  Admission.prepare(paths, process.pid, criuVersion, ContainerSpec.create());
 const edit = (file: string, field: readonly number[], value: number): void =>
   writeFileSync(
     `${paths.images}/${file}`,

@@ -4,12 +4,13 @@
  * to which one of their containers is moved.
  */
 
-import { existsSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
+import { existsSync, lstatSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 
 import { isBeyondKnownCriu } from "../../../proto/contract/criu-release.ts";
 import { GodwitError } from "../../../shared/error.ts";
 import type { ContainerSpec } from "../../../proto/gen/godwit/v1/spec.ts";
 import type { CheckpointDescription } from "../../../proto/gen/godwit/v1/stream.ts";
+import { boundFilesOf } from "../../runtime/container/bound-files.ts";
 import { BOOT_ID } from "../../runtime/container/bundle.ts";
 import type { ContainerPaths } from "../../runtime/container/paths.ts";
 import { stagedPath } from "../../runtime/guest/staging.ts";
@@ -23,7 +24,7 @@ import { storagePathsOf } from "../../volumes/shared-storage.ts";
 import { askStorage } from "../../volumes/storage-process.ts";
 import { checkImage } from "./check-image.ts";
 import { adaptCovers } from "./covers.ts";
-import { type HostRules, hostRules, labelIn, type RuntimeConfig } from "./host-rules.ts";
+import { type HostRules, hostRules, labelIn, mountRule, type RuntimeConfig } from "./host-rules.ts";
 import { type Image, isImageFile, readImage } from "./image.ts";
 import { familiesToSeparate } from "./inheritance.ts";
 import { checkDescription, checkSettings } from "./notes.ts";
@@ -33,7 +34,8 @@ import { belongsToImage, isTmpfsArchive } from "./sent-files.ts";
 
 export class Admission {
   readonly #paths: ContainerPaths;
-  readonly #rules: HostRules;
+  readonly #spec: ContainerSpec;
+  #rules: HostRules;
   /**
    * Whether unknown fields are accepted. The releases of CRIU that Godwit knows ignore fields that later ones have
    * added, so a dump has no use for such fields, and they are refused. A later release writes them into every dump,
@@ -42,13 +44,9 @@ export class Admission {
   readonly #passesUnknown: boolean;
   readonly #storagePaths: readonly string[];
 
-  private constructor(
-    paths: ContainerPaths,
-    rules: HostRules,
-    passesUnknown: boolean,
-    storagePaths: readonly string[],
-  ) {
-    this.#storagePaths = storagePaths;
+  private constructor(paths: ContainerPaths, rules: HostRules, passesUnknown: boolean, spec: ContainerSpec) {
+    this.#spec = spec;
+    this.#storagePaths = storagePathsOf(spec.volumes);
     this.#paths = paths;
     this.#rules = rules;
     this.#passesUnknown = passesUnknown;
@@ -65,7 +63,7 @@ export class Admission {
     paths: ContainerPaths,
     labelledPid: number,
     criuVersion: string,
-    { noCures, volumes }: Pick<ContainerSpec, "noCures" | "volumes">,
+    spec: ContainerSpec,
   ): Admission {
     const config = JSON.parse(readFileSync(`${paths.bundle}/config.json`, "utf8")) as RuntimeConfig;
     const own = { nice: hardLimit("nice priority"), realtime: hardLimit("realtime priority") };
@@ -75,8 +73,8 @@ export class Admission {
     // The agent mounts this one itself, so runc's configuration lacks it.
     const source = isGuest ? stagedPath(paths, paths.bootId) : paths.bootId;
     const mounts = [...config.mounts, { destination: BOOT_ID, type: "bind", source, options: ["ro"] }];
-    const rules = hostRules({ ...config, mounts }, { ioUring: noCures, label, limits: own });
-    return new Admission(paths, rules, isBeyondKnownCriu(criuVersion), storagePathsOf(volumes));
+    const rules = hostRules({ ...config, mounts }, { ioUring: spec.noCures, label, limits: own });
+    return new Admission(paths, rules, isBeyondKnownCriu(criuVersion), spec);
   }
 
   /** Lists the mounts that this host provides. A masked file is covered with /dev/null. */
@@ -122,7 +120,20 @@ export class Admission {
     );
   }
 
+  /** Adds the mounts of secrets, whose paths and files are known only when the container's files have arrived. */
+  #allowBoundFiles(): void {
+    const mounts = new Map(this.#rules.mounts);
+    for (const file of boundFilesOf(this.#spec, this.#paths)) {
+      // CRIU would follow a link, and mount a file of this host.
+      if (lstatSync(file.source, { throwIfNoEntry: false })?.isFile() !== true)
+        refuse(`the source of '${file.destination}' is not a regular file`);
+      mounts.set(file.destination, mountRule({ ...file, type: "bind" }));
+    }
+    this.#rules = { ...this.#rules, mounts };
+  }
+
   async #check(names: readonly string[], networkKey: string): Promise<Image> {
+    this.#allowBoundFiles();
     const { images } = this.#paths;
     const archive = names.find(isTmpfsArchive);
     if (archive !== undefined && !this.#rules.mayMount) refuse(`unexpected file '${archive}'`);

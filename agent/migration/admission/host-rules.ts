@@ -72,6 +72,13 @@ const READ_ONLY = 1;
 const FLAGS: Readonly<Record<string, number>> = { ro: READ_ONLY, nosuid: 2, nodev: 4, noexec: 8 };
 const PROC = "/proc";
 
+export const mountRule = ({ options = [], source, type }: RuntimeConfig["mounts"][number]): MountRule => ({
+  type: MOUNT_TYPES[type],
+  ...(type === "bind" ? { source } : {}),
+  root: "/",
+  flags: options.reduce((sum, option) => sum | (FLAGS[option] ?? 0), 0),
+});
+
 export function hostRules(
   { linux, mounts, process, root }: RuntimeConfig,
   rest: Pick<HostRules, "ioUring" | "label" | "limits">,
@@ -80,13 +87,7 @@ export function hostRules(
   const rules = new Map<string, MountRule>([
     ["/", { type: OVERLAY, root: "/", flags: root.readonly ? READ_ONLY : 0 }],
   ]);
-  for (const { destination, options = [], source, type } of mounts)
-    rules.set(destination, {
-      type: MOUNT_TYPES[type],
-      ...(type === "bind" ? { source } : {}),
-      root: "/",
-      flags: options.reduce((sum, option) => sum | (FLAGS[option] ?? 0), 0),
-    });
+  for (const mount of mounts) rules.set(mount.destination, mountRule(mount));
   for (const path of readonlyPaths)
     rules.set(path, { type: MOUNT_TYPES["proc"], root: path.slice(PROC.length), flags: READ_ONLY });
   for (const path of maskedPaths) rules.set(path, { type: undefined, root: "/", flags: 0 });

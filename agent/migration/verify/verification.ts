@@ -14,7 +14,7 @@ import { dumpReader } from "../../criu/dump-files/archive.ts";
 import { fieldsOf, imageEntries } from "../../criu/dump-files/image-entries.ts";
 import { kernelRanges } from "../../criu/dump-files/pagemap-image.ts";
 import { innerId, readText } from "../../../shared/linux/proc.ts";
-import { memoryMountsOf } from "../../runtime/container/memory-mounts.ts";
+import { memoryTreesOf } from "../../runtime/container/memory-mounts.ts";
 import { type ContainerPaths, volumeFolder } from "../../runtime/container/paths.ts";
 import { layerInVolume } from "../../volumes/root-volume.ts";
 import { readCrowdNote } from "../crowd/crowd-note.ts";
@@ -67,7 +67,7 @@ function refuse(difference: string | undefined): void {
 
 /** Shared storage is left out: it is not copied, and others may write to it. */
 function filesOf({ paths, signal, spec }: Verified): Promise<FileDigest[]> {
-  const inMemory = memoryMountsOf(spec, paths).map(({ destination, folder }) => ({
+  const inMemory = memoryTreesOf(spec, paths).map(({ destination, folder }) => ({
     folder,
     place: destination,
   }));

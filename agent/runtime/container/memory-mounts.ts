@@ -69,6 +69,9 @@ const LINKS: readonly (readonly [name: string, target: string])[] = [
 ];
 const MOUNT_POINTS = ["pts", "shm", "mqueue"];
 const DEV_BYTES = 64 * 1024 * 1024;
+const SECRETS_BYTES = MAX_SECRET_MOUNTS * MAX_SECRET_BYTES;
+/** Messages call the folder of bound files by this name. No container can have a file there. */
+const BOUND_FILES = "/proc/secrets";
 
 /**
  * Returns the size of a tmpfs: half of the memory limit, but at least 64 MiB. Without a limit it is 1 GiB,
@@ -89,7 +92,9 @@ export function memoryMountsOf(
   const sizes = new Map([
     ...(isGuest(spec) ? GUEST_MOUNTS : []).map((path) => [path, 0] as const),
     ...(spec.sandbox?.tmpfs ?? []).map(({ path, sizeBytes }) => [path, sizeBytes] as const),
-    ...secretFolders(spec.secrets).map((path) => [path, MAX_SECRET_MOUNTS * MAX_SECRET_BYTES] as const),
+    ...secretFolders(spec.secrets).map(
+      (path) => [path, spec.secrets[0]?.bound === true ? 2 * SECRETS_BYTES : SECRETS_BYTES] as const,
+    ),
   ]);
   return [
     { name: "dev", destination: "/dev", folder: paths.dev, sizeBytes: DEV_BYTES, options: ["nosuid"] },
@@ -109,6 +114,28 @@ export function memoryMountsOf(
     })),
   ];
 }
+
+/** Returns the folder with the files that are bound at the paths of secrets; see bound-files.ts. */
+export const boundFolder = ({ tmpfs }: Pick<ContainerPaths, "tmpfs">): string => `${tmpfs}/files`;
+
+/** Lists all file systems in memory that move with the container. It sees only single files of the last one. */
+export const memoryTreesOf = (
+  spec: ContainerSpec,
+  paths: Pick<ContainerPaths, "dev" | "shm" | "tmpfs">,
+): MemoryMount[] => [
+  ...memoryMountsOf(spec, paths),
+  ...(spec.secrets[0]?.bound === true
+    ? [
+        {
+          name: "files",
+          destination: BOUND_FILES,
+          folder: boundFolder(paths),
+          sizeBytes: SECRETS_BYTES,
+          options: ["nosuid", "nodev"],
+        } as const,
+      ]
+    : []),
+];
 
 /**
  * Refuses mount points behind symbolic links. runc would follow them, and other hosts would then find a mount
@@ -135,10 +162,12 @@ export function checkMountPoints(spec: ContainerSpec, rootfs: string): void {
 export async function makeMemoryMounts(spec: ContainerSpec, paths: ContainerPaths): Promise<void> {
   await dropMemoryMounts(paths);
   const root = rootIdOf(spec);
-  for (const { destination, folder, name, options, sizeBytes } of memoryMountsOf(spec, paths)) {
+  for (const { destination, folder, name, options, sizeBytes } of memoryTreesOf(spec, paths)) {
     const isGuestsRun = isGuest(spec) && destination === "/run";
     const mode =
-      isGuestsRun || ["/dev", ...secretFolders(spec.secrets)].includes(destination) ? "755" : "1777";
+      isGuestsRun || ["/dev", BOUND_FILES, ...secretFolders(spec.secrets)].includes(destination)
+        ? "755"
+        : "1777";
     const flags = flagsOf(options);
     mkdirSync(folder, { recursive: true, mode: 0o700 });
     mount(`godwit-${name}`, folder, "tmpfs", flags, `mode=${mode},size=${sizeBytes},uid=${root},gid=${root}`);
@@ -191,7 +220,7 @@ export function fitMemoryMounts(spec: ContainerSpec, paths: ContainerPaths): voi
  * Until `fitMemoryMounts`, they are large enough for data that was written before the memory limit was lowered.
  */
 export async function keepMemoryMounts(spec: ContainerSpec, paths: ContainerPaths): Promise<void> {
-  const mounts = memoryMountsOf(spec, paths);
+  const mounts = memoryTreesOf(spec, paths);
   if (mounts.every(isMounted)) return;
   await makeMemoryMounts(spec, paths);
   const limitBytes = spec.limits?.memoryBytes ?? 0;

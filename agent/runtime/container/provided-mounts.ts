@@ -14,7 +14,7 @@ import { reachablePath, stage } from "../guest/staging.ts";
 import { CGROUP_MOUNT, type ProvidedMount } from "./bundle.ts";
 import type { ContainerCgroup } from "./cgroup.ts";
 import { LXCFS, LXCFS_FILES } from "./lxcfs.ts";
-import { memoryMountsOf } from "./memory-mounts.ts";
+import { memoryMountsOf, memoryTreesOf } from "./memory-mounts.ts";
 import { type ContainerPaths, volumeFolder } from "./paths.ts";
 
 interface Place {
@@ -72,7 +72,7 @@ export function providedMountsOf(spec: ContainerSpec, place: Place): ProvidedMou
 export async function prepareProvidedMounts(spec: ContainerSpec, { cgroup, paths }: Place): Promise<void> {
   if (isGuest(spec)) {
     await unmountBelow(paths.staging);
-    for (const { folder } of memoryMountsOf(spec, paths)) stage(paths, folder);
+    for (const { folder } of memoryTreesOf(spec, paths)) stage(paths, folder);
     delegateCgroup(cgroup.v2Folder);
   } else if (spec.sandbox !== undefined) {
     for (const controller of cgroup.v1LimitFolders.keys())

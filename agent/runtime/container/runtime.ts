@@ -35,6 +35,7 @@ import {
   placeholderOf,
 } from "../../volumes/root-volume.ts";
 import { expectBootId, renewBootId } from "./boot-id.ts";
+import { type BoundFile, boundFilesOf } from "./bound-files.ts";
 import { commandOf, ociConfig, ociJson, stopSignalOf } from "./bundle.ts";
 import { allowsSetuid, capabilitiesOf } from "./confinement.ts";
 import {
@@ -128,7 +129,7 @@ export class ContainerRuntime {
     if (isGuest(spec) && run !== undefined) prepareSystemd(this.paths.rootfs, run.folder);
     if (allowsSetuid(spec) && !capabilitiesOf(spec).includes("CAP_NET_RAW"))
       dropPingCapability(this.paths.rootfs);
-    await this.writeBundle(record, this.paths.rootfs);
+    await this.writeBundle(record, this.paths.rootfs, boundFilesOf(spec, this.paths));
     signal.throwIfAborted();
     using pipes = new OutputPipes();
     const launcher = isGuest(spec) ? ["nsenter", `--time=${this.paths.timeNamespace}`] : [];
@@ -280,7 +281,12 @@ export class ContainerRuntime {
     this.#plug = undefined;
   }
 
-  async writeBundle(record: ContainerRecord, rootfs: string): Promise<void> {
+  /** @param files a placeholder has none, because they and their mount points have not arrived yet */
+  async writeBundle(
+    record: ContainerRecord,
+    rootfs: string,
+    files: readonly BoundFile[] = [],
+  ): Promise<void> {
     const config = record.image.config ?? ImageConfig.create();
     if (commandOf(record.spec, config).length === 0) {
       throw new GodwitError(
@@ -292,7 +298,10 @@ export class ContainerRuntime {
       spec: record.spec,
       image: config,
       rootfs: reachablePath(record.spec, this.paths, rootfs),
-      provided: providedMountsOf(record.spec, this),
+      provided: [
+        ...providedMountsOf(record.spec, this),
+        ...files.map(({ destination, options, source }) => ({ destination, options, source })),
+      ],
       usernsPath: this.paths.userNamespace,
       netnsPath: this.attachment.namespacePath,
       cgroupsPath: this.#host.cgroups.runcPath(this.paths.cgroup),

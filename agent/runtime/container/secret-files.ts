@@ -11,7 +11,13 @@ import { TimeoutError } from "@nats-io/transport-node";
 
 import { GodwitError, isErrorCode, messageOf } from "../../../shared/error.ts";
 import { isNobody } from "../../../shared/net/nats-errors.ts";
-import { checkSecretName, kindOf, secretFolder } from "../../../proto/contract/secrets.ts";
+import {
+  checkSecretName,
+  kindOf,
+  secretFolder,
+  secretFolderAbove,
+  targetOf,
+} from "../../../proto/contract/secrets.ts";
 import { secretSubject } from "../../../proto/contract/subjects.ts";
 import { SecretAnswer, SecretQuestion } from "../../../proto/gen/godwit/v1/secret.ts";
 import type { SecretMount } from "../../../proto/gen/godwit/v1/spec.ts";
@@ -19,7 +25,8 @@ import type { RuntimeHost } from "./runtime-host.ts";
 import { rootIdOf } from "../../model/guest.ts";
 import type { ContainerRecord } from "../../model/record.ts";
 import { folderInside } from "../../native/read-inside.ts";
-import { memoryMountsOf } from "./memory-mounts.ts";
+import { boundFilesOf, makeFolders, makeMountPoint } from "./bound-files.ts";
+import { boundFolder, memoryMountsOf } from "./memory-mounts.ts";
 import type { ContainerPaths } from "./paths.ts";
 
 const ANSWER_MS = 3_000;
@@ -56,6 +63,7 @@ async function fetchValue(
   }
 }
 
+/** Containers that were made while a host of version 0.2 was in the cluster have a link instead of a mount. */
 function link(rootfs: string, mount: SecretMount, owner: number): void {
   using folder = folderInside(rootfs, dirname(mount.path));
   const wrong = (why: string): GodwitError =>
@@ -71,23 +79,43 @@ function link(rootfs: string, mount: SecretMount, owner: number): void {
   lchownSync(path, owner, owner);
 }
 
-/** The container must not be running yet. Its root file system and tmpfs mounts must be mounted. */
+function write(path: string, value: Buffer, { gid = 0, mode, uid = 0 }: SecretMount, root: number): void {
+  writeFileSync(path, value, { flag: "wx" });
+  lchownSync(path, root + uid, root + gid);
+  // It is world-readable by default, because programs often switch to another user before they read the file.
+  chmodSync(path, mode ?? 0o444);
+}
+
+/** The container must not be running yet. Its root file system, its volumes and its tmpfs mounts must be mounted. */
 export async function provideSecrets(
   host: Host,
   { containerId, spec }: ContainerRecord,
   paths: ContainerPaths,
   signal: AbortSignal,
 ): Promise<void> {
-  const owner = rootIdOf(spec);
+  const root = rootIdOf(spec);
+  const bound = boundFilesOf(spec, paths);
+  const targets = spec.secrets.map(targetOf);
+  const written = new Set<string>();
   for (const mount of spec.secrets) {
     checkSecretName(mount);
-    const place = memoryMountsOf(spec, paths).find(({ destination }) => destination === secretFolder(mount));
-    if (place === undefined) throw new GodwitError("internal", `${secretFolder(mount)} is not mounted`);
-    const path = `${place.folder}/${mount.name}`;
-    writeFileSync(path, await fetchValue(host, containerId, mount, signal), { flag: "wx" });
-    // World-readable, because programs often switch to another user before they read the file.
-    chmodSync(path, 0o444);
-    lchownSync(path, owner, owner);
-    if (mount.path !== "") link(paths.rootfs, mount, owner);
+    const value = await fetchValue(host, containerId, mount, signal);
+    // The file is also there under its own name, unless another one was given that path.
+    const usual = `${secretFolder(mount)}/${mount.name}`;
+    const isFree = !written.has(usual) && !targets.some((one) => `${one}/`.startsWith(`${usual}/`));
+    const wanted = mount.bound === true ? [targetOf(mount), ...(isFree ? [usual] : [])] : [usual];
+    for (const path of wanted) {
+      const above = secretFolderAbove(path);
+      if (above === undefined) continue;
+      const place = memoryMountsOf(spec, paths).find(({ destination }) => destination === above);
+      if (place === undefined) throw new GodwitError("internal", `${above} is not mounted`);
+      using folder = makeFolders(place.folder, dirname(path.slice(above.length)), root, mount);
+      write(`${folder.path}/${basename(path)}`, value, mount, root);
+      written.add(path);
+    }
+    const file = bound.find((one) => one.mount === mount);
+    if (file !== undefined) write(`${boundFolder(paths)}/${file.name}`, value, mount, root);
+    if (mount.bound !== true && mount.path !== "") link(paths.rootfs, mount, root);
   }
+  for (const file of bound) makeMountPoint(spec, paths, file);
 }

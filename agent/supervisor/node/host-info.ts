@@ -68,6 +68,7 @@ async function featuresOf(host: AgentContext): Promise<string[]> {
     [Feature.nameServers]: true,
     [Feature.networks]: true,
     [Feature.secrets]: true,
+    [Feature.secretFiles]: true,
     [Feature.ownNames]: true,
     [Feature.verify]: true,
     [Feature.keepUnhealthy]: true,

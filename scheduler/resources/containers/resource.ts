@@ -22,7 +22,9 @@ import {
   SINCE,
   withDiskQuota,
   withNetworking,
+  withSecretFiles,
 } from "../../state/log-version.ts";
+import { withoutVersions } from "../../state/secret-versions.ts";
 import { portNotices, portsCheck } from "../../state/port-owners.ts";
 import { allow, Operations } from "../operations.ts";
 import { unknownImage, unknownNode, knownContainer } from "../unknown.ts";
@@ -106,7 +108,8 @@ export class ContainerOperations extends Operations {
       image,
       hasSandboxes(this.cluster, this.logVersion),
     );
-    const created = { id, spec: withLxcfs(spec, state.nodes), checksPorts: true };
+    const withFiles = withSecretFiles(withoutVersions(spec), this.cluster, this.logVersion);
+    const created = { id, spec: withLxcfs(withFiles, state.nodes), checksPorts: true };
     allow(newContainerCheck(this.cluster, created));
     return created;
   }

@@ -8,6 +8,7 @@ import { command } from "../../plan/command.ts";
 import { nextEpoch } from "../../state/cluster.ts";
 import { imageOf } from "../../state/image-of.ts";
 import { portsCheck } from "../../state/port-owners.ts";
+import { withoutVersions } from "../../state/secret-versions.ts";
 import { Operations } from "../operations.ts";
 import { knownContainer } from "../unknown.ts";
 import { keepSeconds, keepSet, keptCopyRestored } from "./commands.ts";
@@ -28,7 +29,7 @@ export class KeptOperations extends Operations {
    * its id.
    */
   async createFrom(copy: string, node: string, given: ContainerSpec): Promise<string> {
-    const spec = { ...given, node };
+    const spec = { ...withoutVersions(given), node };
     checkSpec(spec);
     // The kept files are changes to this image, not to a later one of the same name.
     if (imageOf(this.cluster, spec) === undefined)

@@ -1,25 +1,24 @@
 /** Commands of secrets and configuration files. Their values are sealed, and mean nothing to the scheduler. */
 
 import { isName } from "../../../proto/contract/ids.ts";
-import { DEFAULT_PROJECT } from "../../../proto/contract/rights.ts";
 import { checkSecretName, kindOf, secretKey } from "../../../proto/contract/secrets.ts";
-import type { SecretRef, SecretRemoved, SecretSet } from "../../../proto/gen/godwit/v1/secret.ts";
+import type { Secret, SecretRef, SecretRemoved, SecretSet } from "../../../proto/gen/godwit/v1/secret.ts";
 import type { ContainerSpec } from "../../../proto/gen/godwit/v1/spec.ts";
 import { formatBytes, someOf } from "../../model/quantity.ts";
 import { type Cluster, nameOf } from "../../state/cluster.ts";
 import { disown } from "../../state/ownership.ts";
 import { type ApplyContext, type Outcome, outcomeOf, reject } from "../../state/rejection.ts";
+import {
+  dropUnneededVersions,
+  neededVersions,
+  refsOf,
+  secretOf,
+  versionKey,
+} from "../../state/secret-versions.ts";
 
 /** Secrets are limited, because every scheduler keeps all of them in memory. */
 const PROJECT_BYTES = 8 * 2 ** 20;
 const MAX_OF_PROJECT = 1_000;
-
-const refsOf = (spec: ContainerSpec | undefined): SecretRef[] =>
-  (spec?.secrets ?? []).map(({ config, name }) => ({
-    config,
-    name,
-    project: spec?.project || DEFAULT_PROJECT,
-  }));
 
 const missing = (ref: SecretRef): Outcome =>
   reject(
@@ -29,34 +28,70 @@ const missing = (ref: SecretRef): Outcome =>
 
 /** Returns why a container cannot have the files that it names; undefined means that it can. */
 export const secretsCheck = ({ state }: Cluster, spec: ContainerSpec | undefined): Outcome => {
-  const unknown = refsOf(spec).find((ref) => state.secrets[secretKey(ref)] === undefined);
-  return unknown && missing(unknown);
+  const unknown = refsOf(spec).find((ref) => secretOf(state, ref) === undefined);
+  if (unknown?.version === undefined) return unknown && missing(unknown);
+  return reject(
+    "not-found",
+    `version ${unknown.version} of the ${kindOf(unknown)} ${unknown.name} is no longer kept: apply the service with the value that it needs`,
+  );
 };
 
-export const secretSet = ({ state }: Cluster, { secret }: SecretSet, { atMs }: ApplyContext): Outcome => {
+/** Returns the number that the next value gets. A number that a revision names is never given out again. */
+export const nextVersion = (cluster: Cluster, ref: SecretRef): number => {
+  const { earlierSecrets, secrets } = cluster.state;
+  const named = Array.from(neededVersions(cluster, ref.project).values(), (need) => need.ref);
+  const all = [...named, ...Object.values(earlierSecrets)].filter((one) => secretKey(one) === secretKey(ref));
+  return (
+    all.reduce((most, { version = 0 }) => Math.max(most, version), secrets[secretKey(ref)]?.version ?? 0) + 1
+  );
+};
+
+const fits = (all: readonly Secret[]): boolean =>
+  all.length <= MAX_OF_PROJECT && all.reduce((sum, one) => sum + one.sealed.length, 0) <= PROJECT_BYTES;
+
+export const secretSet = (
+  cluster: Cluster,
+  { earlier, secret }: SecretSet,
+  { atMs }: ApplyContext,
+): Outcome => {
   if (secret === undefined || !isName(secret.project)) return reject("invalid", "invalid project name");
   const invalid = outcomeOf(() => checkSecretName(secret));
   if (invalid !== undefined) return invalid;
-  const known = state.secrets[secretKey(secret)];
-  const others = Object.values(state.secrets).filter(
-    (one) => one.project === secret.project && one !== known,
-  );
-  const bytes = others.reduce((sum, one) => sum + one.sealed.length, secret.sealed.length);
-  if (others.length >= MAX_OF_PROJECT || bytes > PROJECT_BYTES)
+  const { earlierSecrets, secrets } = cluster.state;
+  const isOwn = ({ project }: Secret): boolean => project === secret.project;
+  const replaced = earlier === true ? undefined : secrets[secretKey(secret)];
+  const needs = neededVersions(cluster, secret.project);
+  const former = [...Object.values(earlierSecrets).filter(isOwn), ...(replaced ? [replaced] : [])];
+  const inUse = former.filter((one) => needs.get(versionKey(one))?.isInUse === true);
+  const firm = [secret, ...Object.values(secrets).filter((one) => isOwn(one) && one !== replaced), ...inUse];
+  if (!fits(firm))
     return reject(
       "exhausted",
-      `a project can have ${MAX_OF_PROJECT} secrets and configs with ${formatBytes(PROJECT_BYTES)} in all: remove some`,
+      `a project can have ${MAX_OF_PROJECT} secrets and configs with ${formatBytes(PROJECT_BYTES)} in all${inUse.length === 0 ? "" : ", and earlier versions that its services use count too"}: remove some`,
     );
   // Decoded bytes are a view of the whole log entry, which must not stay in memory.
   const sealed = Buffer.from(secret.sealed);
-  state.secrets[secretKey(secret)] = { ...secret, sealed, version: (known?.version ?? 0) + 1, setAtMs: atMs };
+  const added = { ...secret, sealed, version: nextVersion(cluster, secret), setAtMs: atMs };
+  if (replaced !== undefined) earlierSecrets[versionKey(replaced)] = replaced;
+  // The values of old revisions give way to new ones, the oldest first.
+  const spare = former
+    .filter((one) => needs.get(versionKey(one))?.isInUse === false)
+    .sort((a, b) => b.setAtMs - a.setAtMs || (versionKey(a) < versionKey(b) ? 1 : -1));
+  while (!fits([...firm, ...spare])) delete earlierSecrets[versionKey(spare.pop() ?? secret)];
+  if (earlier === true) earlierSecrets[versionKey(added)] = added;
+  else {
+    secrets[secretKey(secret)] = added;
+    dropUnneededVersions(cluster, secret.project);
+  }
   return undefined;
 };
 
-export const secretRemoved = ({ index, state }: Cluster, { secret }: SecretRemoved): Outcome => {
+export const secretRemoved = (cluster: Cluster, { secret }: SecretRemoved): Outcome => {
+  const { index, state } = cluster;
   if (secret === undefined) return reject("invalid", "no secret given");
   const key = secretKey(secret);
-  if (state.secrets[key] === undefined) return missing(secret);
+  const known = state.secrets[key];
+  if (known === undefined) return missing(secret);
   const uses = (spec: ContainerSpec | undefined): boolean =>
     refsOf(spec).some((ref) => secretKey(ref) === key);
   const containers = [...index.templates.specs()].some(uses) ? Object.values(state.containers) : [];
@@ -70,5 +105,7 @@ export const secretRemoved = ({ index, state }: Cluster, { secret }: SecretRemov
     return reject("refused", `the ${kindOf(secret)} ${secret.name} is used by ${someOf(users.toSorted())}`);
   delete state.secrets[key];
   disown({ state }, secret.project, { kind: kindOf(secret), name: secret.name });
+  state.earlierSecrets[versionKey(known)] = known;
+  dropUnneededVersions(cluster, secret.project);
   return undefined;
 };

@@ -7,6 +7,7 @@ const about = (secret: SecretRef | undefined, kind: string): EventDraft[] =>
   secret === undefined ? [] : [{ ...event(kind, secret.name), project: secret.project }];
 
 export const events: Events = {
-  secretSet: ({ secret }) => about(secret, secret?.config ? "config.set" : "secret.set"),
+  secretSet: ({ earlier, secret }) =>
+    earlier === true ? [] : about(secret, secret?.config ? "config.set" : "secret.set"),
   secretRemoved: ({ secret }) => about(secret, secret?.config ? "config.removed" : "secret.removed"),
 };

@@ -27,6 +27,9 @@ import { claimKey, claimsOf, type PortClaim } from "../../state/port-claims.ts";
 import { portsCheck } from "../../state/port-owners.ts";
 import { outcomeOf, reject, type ApplyContext, type Outcome } from "../../state/rejection.ts";
 import { adoptRestored, restoredCheck } from "../../state/restored-replicas.ts";
+import { dropUnneededVersions, refsOf } from "../../state/secret-versions.ts";
+import { secretsCheck } from "../secrets/commands.ts";
+import { recordFailure } from "./failure-commands.ts";
 
 /** Number of revisions that are kept, so that a service can be rolled back to them. */
 const MAX_HISTORY = 10;
@@ -48,16 +51,19 @@ const rollout = (state: RolloutState, atMs: number, rest: Partial<Rollout> = {})
   ...rest,
 });
 
-/** Changes an existing service, and drops images that only its former revisions needed. */
+/** Changes an existing service, and drops images and secrets that only its former revisions needed. */
 const change = (cluster: Cluster, service: Service, how: () => void): void => {
   const name = service.spec?.name ?? "";
   const digests = service.history.map(({ template }) => template?.imageDigest ?? "");
+  const projects = service.history.flatMap(({ template }) => refsOf(template)[0]?.project ?? []);
   reindexService(cluster, name, how);
+  for (const project of new Set(projects)) dropUnneededVersions(cluster, project);
   for (const digest of new Set(digests)) dropUnusedReplaced(cluster, digest);
 };
 
-const remember = (service: Service, template: ContainerSpec, atMs: number): void => {
-  service.history.push({ revision: service.revision, template, atMs });
+const remember = (service: Service, template: ContainerSpec, atMs: number, restarts: boolean): void => {
+  service.history.push({ revision: service.revision, template, atMs, ...(restarts && { restarts }) });
+  if (restarts) service.restartRevision = service.revision;
   while (service.history.length > MAX_HISTORY) {
     const oldest = service.history.findIndex(
       ({ revision }) => revision !== service.revision && revision !== service.stableRevision,
@@ -65,6 +71,10 @@ const remember = (service: Service, template: ContainerSpec, atMs: number): void
     service.history.splice(oldest, 1);
   }
 };
+
+/** Templates without versions are left alone, because the log has accepted those whose secrets were gone. */
+const versionsCheck = (cluster: Cluster, template: ContainerSpec): Outcome =>
+  template.secrets[0]?.version === undefined ? undefined : secretsCheck(cluster, template);
 
 /** Returns why the specification cannot be applied, or undefined; changes nothing. */
 const applicationCheck = (cluster: Cluster, { spec, expectedVersion }: ServiceApplied): Outcome => {
@@ -84,16 +94,22 @@ const applicationCheck = (cluster: Cluster, { spec, expectedVersion }: ServiceAp
     );
   if (template === undefined || imageOf(cluster, template) === undefined)
     return reject("not-found", `there is no image ${template?.image ?? ""}: "godwit image ls" lists them`);
-  return networksCheck(cluster, template);
+  return networksCheck(cluster, template) ?? versionsCheck(cluster, template);
 };
 
 /** Applies a specification to an existing service. */
-const update = (cluster: Cluster, service: Service, spec: ServiceSpec, atMs: number): void => {
+const update = (
+  cluster: Cluster,
+  service: Service,
+  spec: ServiceSpec,
+  atMs: number,
+  restarts: boolean,
+): void => {
   const { template } = spec;
   const before = service.spec?.template;
   if (template === undefined || before === undefined) return;
   change(cluster, service, () => {
-    const isNew = templateChange(before, template) !== "none";
+    const isNew = restarts || templateChange(before, template) !== "none";
     const isStuck = service.rollout?.state === RolloutState.PAUSED;
     if (!isNew && !isStuck && service.spec !== undefined && sameValue(service.spec, spec)) return;
     service.spec = spec;
@@ -101,7 +117,7 @@ const update = (cluster: Cluster, service: Service, spec: ServiceSpec, atMs: num
     if (isNew) {
       service.lastRevision += 1;
       service.revision = service.lastRevision;
-      remember(service, template, atMs);
+      remember(service, template, atMs, restarts);
     }
     // Applying a service restarts its paused roll-out: somebody has looked at it and wants it to continue.
     if (isNew || isStuck) service.rollout = rollout(RolloutState.RUNNING, atMs);
@@ -169,11 +185,11 @@ export const servicesApplied = (
   const refused = servicesCheck(cluster, applied);
   if (refused !== undefined) return refused;
   for (const one of volumes?.list ?? []) makeVolumeChange(cluster, one, atMs);
-  for (const { restored, spec } of services) {
+  for (const { restarts = false, restored, spec } of services) {
     if (spec === undefined) continue;
     const service = cluster.state.services[spec.name];
     if (service === undefined) create(cluster, spec, atMs);
-    else update(cluster, service, spec, atMs);
+    else update(cluster, service, spec, atMs, restarts);
     if (restored !== undefined) adoptRestored(cluster, spec.name, restored);
     giveServiceAddress(cluster, spec.name);
   }
@@ -217,14 +233,16 @@ export const serviceRolledBack = (
   if (template === undefined)
     return reject(
       "not-found",
-      `the service ${name} has no revision ${revision}: "godwit service inspect ${name}" lists those that it can return to`,
+      `the service ${name} has no revision ${revision}: "godwit service history ${name}" lists those that it can return to`,
     );
   if (imageOf(cluster, template) === undefined)
     return reject(
       "not-found",
       `the image ${template.image} of revision ${revision} of ${name} no longer exists: import it again, then apply`,
     );
-  const refused = checksPorts ? portsCheck(cluster, { kind: "service", id: name }, template) : undefined;
+  const refused =
+    versionsCheck(cluster, template) ??
+    (checksPorts ? portsCheck(cluster, { kind: "service", id: name }, template) : undefined);
   if (refused !== undefined) return refused;
   change(cluster, service, () => goBack(service, revision, template, rollout(RolloutState.RUNNING, atMs)));
   return undefined;
@@ -232,7 +250,7 @@ export const serviceRolledBack = (
 
 export const serviceRolloutEnded = (
   cluster: Cluster,
-  { failure, name, revision }: ServiceRolloutEnded,
+  { failedContainer, failure, name, revision }: ServiceRolloutEnded,
   { atMs }: ApplyContext,
 ): Outcome => {
   const service = cluster.state.services[name];
@@ -264,6 +282,7 @@ export const serviceRolloutEnded = (
     stable?.template !== undefined &&
     stable.revision !== revision &&
     imageOf(cluster, stable.template) !== undefined;
+  if (failedContainer !== undefined) recordFailure(cluster, service, failure, failedContainer, atMs);
   change(cluster, service, () => {
     if (isRolledBack && stable?.template !== undefined)
       goBack(

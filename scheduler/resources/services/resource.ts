@@ -10,7 +10,7 @@ import {
   type ServicesApplied,
   type RestoredReplica,
 } from "../../../proto/gen/godwit/v1/log.ts";
-import { ServiceSpec } from "../../../proto/gen/godwit/v1/service.ts";
+import { type FailureOutput, ServiceSpec } from "../../../proto/gen/godwit/v1/service.ts";
 import { ContainerSpec, Networking } from "../../../proto/gen/godwit/v1/spec.ts";
 import { checkCommandSize } from "../../model/command-size.ts";
 import { resolveSpec } from "../../model/resolve-spec.ts";
@@ -20,6 +20,7 @@ import { command } from "../../plan/command.ts";
 import { disruptionsAllowed, PlannedDisruptions } from "../../plan/disruption.ts";
 import { planVolumes, type VolumePlan } from "../../plan/service-volumes.ts";
 import { creationRefusal, holdUpOf, isOverdue, isRollingOut } from "../../plan/service-waits.ts";
+import { outageOf } from "../../plan/service-outage.ts";
 import { membersOf } from "../../plan/service-members.ts";
 import { isAvailable } from "../../state/availability.ts";
 import {
@@ -28,9 +29,11 @@ import {
   SINCE,
   withDiskQuota,
   withNetworking,
+  withSecretFiles,
 } from "../../state/log-version.ts";
 import { claimsOf } from "../../state/port-claims.ts";
 import { portNotices, portsCheck } from "../../state/port-owners.ts";
+import { secretOf, versionKey, withoutVersions, withVersions } from "../../state/secret-versions.ts";
 import { allow, Operations } from "../operations.ts";
 import { secretsCheck } from "../secrets/commands.ts";
 import {
@@ -47,6 +50,7 @@ import {
   serviceContainerCreated,
   serviceContainerRetired,
 } from "./container-commands.ts";
+import { serviceOutputKept } from "./failure-commands.ts";
 import { events } from "./events.ts";
 
 const changeKinds = (service: Service, before: ServiceSpec, after: ServiceSpec): ServiceChangeKind[] => {
@@ -72,6 +76,8 @@ export interface ServiceApplication {
   readonly expectedVersion?: number;
   /** The files with which the replicas of a new service begin. */
   readonly restored?: readonly RestoredReplica[];
+  /** The versions that a restored service gets instead of the present ones, by the `versionKey` of its backup. */
+  readonly versions?: ReadonlyMap<string, number>;
 }
 
 export type ServiceChangeKind = "scale" | "in-place" | "rolling" | "resume";
@@ -103,11 +109,28 @@ export class ServiceOperations extends Operations {
     return service;
   }
 
-  /** Checks the service and adds the digest that its image's name stands for now. */
-  #resolved(given: ServiceSpec): ServiceSpec {
+  /** Gives the template the present versions of its secrets, once all schedulers would keep them. */
+  #pinned(template: ContainerSpec, versions?: ServiceApplication["versions"]): ContainerSpec {
+    if (this.logVersion < SINCE.v0_3) return withoutVersions(template);
+    return withVersions(
+      template,
+      (ref) =>
+        versions?.get(versionKey(ref)) ??
+        secretOf(this.cluster.state, { ...ref, version: undefined })?.version ??
+        ref.version,
+    );
+  }
+
+  /** Checks the service, and adds the digest of its image and the versions of its secrets as they are now. */
+  #resolved({ spec: given, versions }: ServiceApplication): ServiceSpec {
     checkServiceSpec(given);
     checkKnownToAll({ ...given.template, name: given.name }, this.logVersion);
-    allow(secretsCheck(this.cluster, given.template));
+    allow(
+      secretsCheck(
+        this.cluster,
+        given.template && withVersions(given.template, (ref) => versions?.get(versionKey(ref))),
+      ),
+    );
     const image = this.cluster.state.images[given.template?.image ?? ""];
     if (image === undefined)
       throw new GodwitError(
@@ -115,18 +138,27 @@ export class ServiceOperations extends Operations {
         `there is no image ${given.template?.image ?? ""}, which the service ${given.name} needs: import it first ("godwit image import")`,
       );
     const templateOf = (withSandbox: boolean): ContainerSpec =>
-      resolveSpec(ContainerSpec.fromPartial(given.template ?? {}), image, withSandbox);
+      this.#pinned(
+        resolveSpec(ContainerSpec.fromPartial(given.template ?? {}), image, withSandbox),
+        versions,
+      );
     const before = this.cluster.state.services[given.name]?.spec?.template;
     const asBefore = templateOf(before?.sandbox !== undefined);
     if (asBefore.limits !== undefined) asBefore.limits.diskEnforced ??= before?.limits?.diskEnforced;
     if (before?.networking !== undefined) asBefore.networking ??= Networking.create();
+    const { bound, version } = before?.secrets[0] ?? {};
+    asBefore.secrets = asBefore.secrets.map((one) => ({ ...one, bound, version: version && one.version }));
     // Containers are never replaced only because the cluster was upgraded since the file was last applied.
     const isKept = before !== undefined && templateChange(before, asBefore) !== "rolling";
     const template = isKept
       ? asBefore
       : withDiskQuota(
           withNetworking(
-            templateOf(hasSandboxes(this.cluster, this.logVersion)),
+            withSecretFiles(
+              templateOf(hasSandboxes(this.cluster, this.logVersion)),
+              this.cluster,
+              this.logVersion,
+            ),
             this.cluster,
             this.logVersion,
           ),
@@ -137,8 +169,9 @@ export class ServiceOperations extends Operations {
   }
 
   #changes(applications: readonly ServiceApplication[]): ServicePlan[] {
-    return applications.map(({ spec }) => {
-      const after = this.#resolved(spec);
+    return applications.map((application) => {
+      const { spec } = application;
+      const after = this.#resolved(application);
       const service = this.cluster.state.services[spec.name];
       const ofVolumes = planVolumes(this.cluster, service?.spec, after);
       if (ofVolumes.volumes.length > 0) this.requires(SINCE.v0_3);
@@ -233,6 +266,30 @@ export class ServiceOperations extends Operations {
     await this.propose(command("serviceRolledBack", { name, revision: to, checksPorts: true }));
   }
 
+  /** Makes a revision that replaces all containers, and has the present secrets. */
+  async restart(name: string): Promise<void> {
+    const { spec, version } = this.#service(name);
+    this.requires(SINCE.v0_3);
+    if (this.isRequestDone || spec?.template === undefined) return;
+    const template = this.#pinned(spec.template);
+    const services = [{ spec: { ...spec, template }, expectedVersion: version, restarts: true }];
+    await this.propose(command("servicesApplied", { services }));
+  }
+
+  /** Lists the failed containers whose last lines are still to be kept. */
+  awaitedOutputs(): { name: string; containerId: string }[] {
+    return [...this.cluster.unsettled].flatMap((name) =>
+      (this.cluster.state.services[name]?.history ?? []).flatMap(({ awaitedContainer: containerId }) =>
+        containerId === undefined ? [] : { name, containerId },
+      ),
+    );
+  }
+
+  async keepOutput(name: string, containerId: string, output: FailureOutput): Promise<void> {
+    this.requires(SINCE.v0_3);
+    await this.record(command("serviceOutputKept", { name, containerId, output }));
+  }
+
   /** Resolves when the removal is recorded; the service is gone once its containers are. */
   async remove(name: string): Promise<void> {
     this.#service(name);
@@ -269,14 +326,22 @@ export class ServiceOperations extends Operations {
     return { reason, overdue, needsAttention: overdue || !mayLast };
   }
 
-  /** Warns of services that wait for something that an operator has to mend. */
+  /** Warns of services that have no replica, or wait for something that an operator has to mend. */
   warnings(): { projects: string[]; text: string }[] {
-    return [...this.cluster.unsettled].sort().flatMap((name) => {
-      const wait = this.waitOf(name);
-      if (wait?.needsAttention !== true) return [];
-      const project = projectOfSpec(this.cluster.state.services[name]?.spec?.template);
-      return { projects: [project ?? DEFAULT_PROJECT], text: `service ${name} is waiting: ${wait.reason}` };
-    });
+    const { cluster } = this;
+    return Object.keys(cluster.state.services)
+      .sort()
+      .flatMap((name) => {
+        const wait = cluster.unsettled.has(name) ? this.waitOf(name) : undefined;
+        const outage = outageOf(cluster, name, this.context.nowMs());
+        const project = projectOfSpec(cluster.state.services[name]?.spec?.template);
+        return [
+          ...(wait?.needsAttention === true ? [`service ${name} is waiting: ${wait.reason}`] : []),
+          ...(outage === undefined
+            ? []
+            : [`service ${name} has no available replica${outage && `: ${outage}`}`]),
+        ].map((text) => ({ projects: [project ?? DEFAULT_PROJECT], text }));
+      });
   }
 
   /** Whether the container does its work, as far as the log knows, and is meant to continue. */
@@ -291,6 +356,7 @@ export const services = {
     serviceContainerAmended,
     serviceContainerCreated,
     serviceContainerRetired,
+    serviceOutputKept,
     serviceRemoved,
     serviceRemoveRequested,
     serviceRolledBack,

@@ -167,6 +167,7 @@ export const demandOf = (cluster: Cluster, container: Container, context: Demand
       ...featuresOfMounts(spec?.volumes),
       ...volumes.map(featureOfVolume).filter((feature) => feature !== Feature.volumes),
       ...(spec?.secrets[0] === undefined ? [] : [Feature.secrets]),
+      ...(spec?.secrets[0]?.bound === true ? [Feature.secretFiles] : []),
       ...(spec?.name.includes(".") === true ? [Feature.ownNames] : []),
       ...(spec?.keepUnhealthy === true ? [Feature.keepUnhealthy] : []),
       ...featuresOfNetworking(spec),

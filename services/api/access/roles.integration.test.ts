@@ -214,6 +214,7 @@ const REQUESTS: Record<CallName, object | (() => object | Promise<object>)> = {
   applyServices: () => service(fresh()),
   ...{ inspectService: { name: "shop-service" }, watchService: { name: "shop-service" } },
   ...{ scaleService: { name: "shop-service" }, rollBackService: { name: "shop-service" } },
+  ...{ restartService: { name: "shop-service" }, readServiceFailure: { name: "shop-service" } },
   removeService: async () => ({ name: await victim((name) => api.root.applyServices(service(name))) }),
   ...{
     balanceStatus: {},

@@ -6,7 +6,7 @@ import { isVolume, volumeNameOf } from "../../../proto/contract/volumes.ts";
 import { Definitions, type DefinitionsInfo } from "../../../proto/gen/godwit/v1/definitions.ts";
 import type { Service } from "../../../proto/gen/godwit/v1/log.ts";
 import { Network } from "../../../proto/gen/godwit/v1/network.ts";
-import { type DeepReadonlyState, imageOf } from "../../../scheduler/mod.ts";
+import { type DeepReadonlyState, imageOf, refsOf, versionKey } from "../../../scheduler/mod.ts";
 
 export const FORMAT_VERSION = 1;
 
@@ -45,11 +45,13 @@ export function definitionsOf(state: DeepReadonlyState): Definitions {
         .filter(isVolume)
         .flatMap((mount) => state.volumes[volumeNameOf(container, mount)]?.id ?? []),
     );
+  const inUse = new Set(services.flatMap(({ spec }) => refsOf(spec?.template).map(versionKey)));
   return Definitions.fromPartial({
     formatVersion: FORMAT_VERSION,
     projects: inOrder(state.projects),
     networks: inOrder(state.networks).map(definedNetwork),
     secrets: inOrder(state.secrets).map((secret) => ({ ...secret, version: 0, setAtMs: 0 })),
+    earlierSecrets: inOrder(state.earlierSecrets).filter((secret) => inUse.has(versionKey(secret))),
     services: services.map(({ spec }) => ({
       spec,
       imageProject: spec?.template && imageOf({ state }, spec.template)?.project,
@@ -84,7 +86,7 @@ export function byPrecedence<T extends Pick<DefinitionsInfo, "series" | "own" | 
   return [...Map.groupBy(sorted, ({ series }) => series).values()];
 }
 
-type Kind = Exclude<keyof Definitions, "formatVersion">;
+type Kind = Exclude<keyof Definitions, "formatVersion" | "earlierSecrets">;
 export type Merged<S> = {
   readonly [K in Kind]: {
     readonly name: string;

@@ -9,9 +9,10 @@ import { isVolume } from "../../../proto/contract/volumes.ts";
 import type { BackupInfo } from "../../../proto/gen/godwit/v1/backup.ts";
 import type { SavedService } from "../../../proto/gen/godwit/v1/definitions.ts";
 import type { Node, RestoredReplica } from "../../../proto/gen/godwit/v1/log.ts";
+import type { Secret } from "../../../proto/gen/godwit/v1/secret.ts";
 import { ServiceSpec } from "../../../proto/gen/godwit/v1/service.ts";
 import { ContainerSpec, type Image } from "../../../proto/gen/godwit/v1/spec.ts";
-import { placeOf, sameValue } from "../../../scheduler/mod.ts";
+import { placeOf, sameValue, versionKey } from "../../../scheduler/mod.ts";
 import { isShared } from "../access/images.ts";
 import { demand } from "../access/scope.ts";
 import { checkPrivileges } from "../access/specs.ts";
@@ -45,10 +46,12 @@ interface Work extends Restoring {
   readonly nodes: string[];
 }
 
-/** An image may have come back under another name. */
+/** An image may have come back under another name, and the versions of secrets are counted anew. */
 export function isSameService(present: ServiceSpec, saved: SavedService): boolean {
-  const plain = (spec: ServiceSpec | undefined) =>
-    ServiceSpec.fromPartial({ ...spec, template: { ...spec?.template, image: "" } });
+  const plain = (spec: ServiceSpec | undefined) => {
+    const secrets = spec?.template?.secrets.map((one) => ({ ...one, version: 0, bound: false })) ?? [];
+    return ServiceSpec.fromPartial({ ...spec, template: { ...spec?.template, image: "", secrets } });
+  };
   return sameValue(plain(present), plain(saved.spec));
 }
 
@@ -221,6 +224,7 @@ export async function restoreService(
   restoring: Restoring,
   saved: SavedService,
   stored: StoredDefinitions,
+  earlierSecrets: readonly Secret[],
 ): Promise<string[]> {
   const { scheduler } = restoring;
   const former = saved.spec?.template ?? ContainerSpec.create();
@@ -245,8 +249,13 @@ export async function restoreService(
   };
   await restoreReplicas(work, saved);
   restoring.signal.throwIfAborted();
+  const versions = new Map<string, number>();
+  for (const secret of earlierSecrets) {
+    versions.set(versionKey(secret), await scheduler.secrets.keepEarlier(secret));
+    notes.push(`it gets the earlier value of ${secret.name} that its revision had`);
+  }
   try {
-    await scheduler.services.apply([{ spec, expectedVersion: 0, restored: work.restored }]);
+    await scheduler.services.apply([{ spec, versions, expectedVersion: 0, restored: work.restored }]);
   } catch (error) {
     // If the outcome is unknown, the service may come into being, and must then find its data.
     if (GodwitError.from(error).retryable || scheduler.state().services[spec.name] !== undefined) undo.move();

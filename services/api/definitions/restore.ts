@@ -6,12 +6,13 @@ import {
   type DefinitionOutcome,
   DefinitionResult,
   type Definitions,
+  type SavedService,
 } from "../../../proto/gen/godwit/v1/definitions.ts";
 import type { Project } from "../../../proto/gen/godwit/v1/log.ts";
 import type { Network } from "../../../proto/gen/godwit/v1/network.ts";
 import type { Secret } from "../../../proto/gen/godwit/v1/secret.ts";
 import type { ServiceSpec } from "../../../proto/gen/godwit/v1/service.ts";
-import { isLan, sameValue } from "../../../scheduler/mod.ts";
+import { isLan, refsOf, sameValue, versionKey } from "../../../scheduler/mod.ts";
 import { demand } from "../access/scope.ts";
 import { seal } from "../secrets/seal.ts";
 import { definedNetwork, merged } from "./content.ts";
@@ -67,17 +68,31 @@ function ofSecret({ scheduler }: Restoring, saved: Secret, keys: Keys): Step {
   return {
     isSame: present && value !== undefined && valueOf(keys.ofCluster, present)?.equals(value) === true,
     async create() {
-      demand(saved.project, "secrets");
-      if (value === undefined)
-        throw new GodwitError(
-          "refused",
-          saved.sealed.length === 0
-            ? "its value is not in the backup, because the API had another sealKey than its own: set it anew"
-            : "it was sealed with another of the repository's passwords: give the API the one that the lost cluster had",
-        );
-      await scheduler.secrets.set({ ...saved, sealed: seal(keys.ofCluster, saved, value) });
+      await scheduler.secrets.set(forCluster(saved, keys));
     },
   };
+}
+
+/** Returns a secret of the backup as the log needs it. */
+function forCluster(saved: Secret, keys: Keys): Secret {
+  demand(saved.project, "secrets");
+  const value = valueOf(keys.ofRepository, saved);
+  if (value === undefined)
+    throw new GodwitError(
+      "refused",
+      saved.sealed.length === 0
+        ? "its value is not in the backup, because the API had another sealKey than its own: set it anew"
+        : "it was sealed with another of the repository's passwords: give the API the one that the lost cluster had",
+    );
+  return { ...saved, sealed: seal(keys.ofCluster, saved, value) };
+}
+
+/** Lists the values that a service used instead of the present ones, as it does after a rollback. */
+function earlierSecretsOf({ spec }: SavedService, { definitions }: Source, keys: Keys): Secret[] {
+  const used = new Set(refsOf(spec?.template).map(versionKey));
+  return definitions.earlierSecrets
+    .filter((one) => used.has(versionKey(one)))
+    .map((one) => forCluster(one, keys));
 }
 
 /** @param sources where two have the same name, the earlier one counts */
@@ -118,7 +133,7 @@ export async function* restoreDefinitions(
     const present = restoring.scheduler.state().services[name]?.spec as ServiceSpec | undefined;
     const outcome = await take("service", name, source, {
       isSame: present && isSameService(present, saved),
-      create: () => restoreService(restoring, saved, source.stored),
+      create: () => restoreService(restoring, saved, source.stored, earlierSecretsOf(saved, source, keys)),
     });
     yield { ...outcome, replicas: replicaBackups(restoring.backups, saved).map((one) => one.container) };
   }

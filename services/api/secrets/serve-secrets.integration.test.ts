@@ -23,10 +23,19 @@ test("a host gets only what a container of its own mounts, and only under the na
     containers: {
       c: {
         allocation: { node: "n1" },
-        spec: { project: "shop", secrets: [{ name: "own" }, { name: "swapped" }] },
+        spec: {
+          project: "shop",
+          secrets: [{ name: "own" }, { name: "swapped" }, { name: "pinned", version: 3 }],
+        },
       },
     },
-    secrets: Object.fromEntries([stored("own"), stored("other"), stored("swapped", "other")]),
+    secrets: Object.fromEntries([
+      stored("own"),
+      stored("other"),
+      stored("swapped", "other"),
+      stored("pinned", "other"),
+    ]),
+    earlierSecrets: { "shop/secret/pinned@3": { ...stored("pinned")[1], version: 3 } },
   });
   using _served = serveSecrets(connection, { leads: true, state: () => state }, KEY, {
     error: () => undefined,
@@ -43,6 +52,7 @@ test("a host gets only what a container of its own mounts, and only under the na
     ask("n2", "own"),
     ask("n1", "other"),
     ask("n1", "swapped"),
+    ask("n1", "pinned"),
   ]);
-  expect(answers).toEqual(["value of own", "denied", "denied", "corrupt"]);
+  expect(answers).toEqual(["value of own", "denied", "denied", "corrupt", "value of pinned"]);
 });

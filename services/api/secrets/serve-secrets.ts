@@ -4,11 +4,10 @@ import type { NatsConnection } from "@nats-io/transport-node";
 import type { Logger } from "pino";
 
 import { GodwitError } from "../../../shared/error.ts";
-import { kindOf, secretKey } from "../../../proto/contract/secrets.ts";
+import { kindOf } from "../../../proto/contract/secrets.ts";
 import { isInbox, nodeOf, secretSubject } from "../../../proto/contract/subjects.ts";
-import { projectOfSpec } from "../../../proto/contract/rights.ts";
 import { SecretAnswer, SecretQuestion } from "../../../proto/gen/godwit/v1/secret.ts";
-import { type DeepReadonlyState, isStolen, type Scheduler } from "../../../scheduler/mod.ts";
+import { type DeepReadonlyState, isStolen, refOf, type Scheduler, secretOf } from "../../../scheduler/mod.ts";
 import { unseal } from "./seal.ts";
 
 function valueFor(
@@ -25,8 +24,8 @@ function valueFor(
   );
   if (mount === undefined || !hosts.includes(node) || isStolen(state, node))
     throw new GodwitError("denied", `${node} has no container that mounts this`);
-  const ref = { ...mount, project: projectOfSpec(spec) ?? "" };
-  const secret = state.secrets[secretKey(ref)];
+  const ref = refOf({ project: spec?.project ?? "" }, mount);
+  const secret = secretOf(state, ref);
   if (secret === undefined) throw new GodwitError("not-found", `there is no ${kindOf(ref)} ${ref.name}`);
   return unseal(key, ref, secret.sealed);
 }

@@ -120,7 +120,8 @@ export class DefinitionService {
     if (last?.fingerprint !== fingerprint) await this.#backups.repository().unlock(signal);
     let failure = await this.#writeImages(shelf, series, definitions, signal);
     const secrets = definitions.secrets.map((secret) => resealed(secret, this.#sealKey, key));
-    const closed = secrets.find(({ sealed }) => sealed.length === 0);
+    const earlierSecrets = definitions.earlierSecrets.map((secret) => resealed(secret, this.#sealKey, key));
+    const closed = [...secrets, ...earlierSecrets].find(({ sealed }) => sealed.length === 0);
     if (closed !== undefined)
       failure ??= `the API's sealKey does not open ${closed.name} of the project ${closed.project}`;
     // The newest must stay the newest if another leader's clock is behind.
@@ -129,7 +130,7 @@ export class DefinitionService {
       last?.fingerprint === fingerprint
         ? last
         : { id: newId(), series, own: true, takenAtMs, fingerprint, ...countsOf(definitions) };
-    if (info !== last) await this.#store.write(info, { ...definitions, secrets }, signal);
+    if (info !== last) await this.#store.write(info, { ...definitions, secrets, earlierSecrets }, signal);
     if (failure !== undefined) throw new GodwitError("refused", `${info.id} is incomplete: ${failure}`);
     if (info !== last) await this.#expire(shelf, info, signal);
     return DefinitionsInfo.fromPartial(info);

@@ -12,8 +12,9 @@ import {
   SecretRef,
   type SetSecretRequest,
 } from "../../../proto/gen/godwit/v1/secret.ts";
-import type { DeepReadonlyState, Operable } from "../../../scheduler/mod.ts";
+import { type DeepReadonlyState, type Operable, secretOf } from "../../../scheduler/mod.ts";
 import { projectFor, sight } from "../access/scope.ts";
+import { valueOf } from "../definitions/seal.ts";
 import { seal, unseal } from "../secrets/seal.ts";
 import { type Handlers, inProject } from "../access/policy.ts";
 import type { Calls } from "../calls.ts";
@@ -25,7 +26,11 @@ const infoOf = ({ config, name, project, setAtMs, sizeBytes, version }: Stored):
   ...{ sizeBytes, version, setAtMs },
 });
 
-const own = (ref: SecretRef): SecretRef => ({ ...ref, project: projectFor(ref.project) || DEFAULT_PROJECT });
+const own = ({ config, name, project }: SecretRef): SecretRef => ({
+  project: projectFor(project) || DEFAULT_PROJECT,
+  name,
+  config,
+});
 
 export class SecretService {
   readonly #scheduler: Operable;
@@ -37,11 +42,11 @@ export class SecretService {
   }
 
   #find(ref: SecretRef): Stored {
-    const found = this.#scheduler.state().secrets[secretKey(ref)];
+    const found = secretOf(this.#scheduler.state(), ref);
     if (found !== undefined) return found;
     throw new GodwitError(
       "not-found",
-      `the project ${ref.project} has no ${kindOf(ref)} ${ref.name.slice(0, 127)}`,
+      `the project ${ref.project} has no ${kindOf(ref)} ${ref.name.slice(0, 127)}${ref.version === undefined ? "" : ` of version ${ref.version}`}`,
     );
   }
 
@@ -49,8 +54,12 @@ export class SecretService {
     const ref = own(secret);
     if (value.length > MAX_SECRET_BYTES)
       throw new GodwitError("invalid", `a ${kindOf(ref)} can have at most ${MAX_SECRET_BYTES / 1024} KiB`);
+    // A new version would replace the containers of services at their next apply.
+    const present = secretOf(this.#scheduler.state(), ref);
+    if (present !== undefined && valueOf(this.#sealKey, present)?.equals(value) === true)
+      return infoOf(present);
     const sealed = seal(this.#sealKey, ref, value);
-    await this.#scheduler.secrets.set(Secret.create({ ...ref, sealed, sizeBytes: value.length }));
+    await this.#scheduler.secrets.set(Secret.create({ ...ref, version: 0, sealed, sizeBytes: value.length }));
     return infoOf(this.#find(ref));
   }
 
@@ -63,7 +72,7 @@ export class SecretService {
   }
 
   async readConfig(given: SecretRef): Promise<ConfigContent> {
-    const ref = own({ ...given, config: true });
+    const ref = { ...own({ ...given, config: true }), version: given.version };
     return { value: unseal(this.#sealKey, ref, this.#find(ref).sealed) };
   }
 

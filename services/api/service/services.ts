@@ -7,15 +7,18 @@ import type {
   ListServicesResponse,
   RollBackServiceRequest,
   ScaleServiceRequest,
+  ServiceFailureRequest,
   ServiceInfo,
   ServiceRef,
 } from "../../../proto/gen/godwit/v1/api.ts";
+import { ServiceFailure } from "../../../proto/gen/godwit/v1/api.ts";
+import type { ServiceRevision } from "../../../proto/gen/godwit/v1/log.ts";
 import type { ServiceSpec } from "../../../proto/gen/godwit/v1/service.ts";
 import { GodwitError } from "../../../shared/error.ts";
 import { shortName } from "../../../proto/contract/full-names.ts";
 import { MAX_SERVICES_APPLIED } from "../../../proto/contract/limits.ts";
 import type { Operable } from "../../../scheduler/mod.ts";
-import { follow } from "../follow.ts";
+import { follow, waitFor } from "../follow.ts";
 import { demand, lookUpOwn, may, projectFor } from "../access/scope.ts";
 import { authorizeSpec } from "../access/specs.ts";
 import type { LookUpOptions } from "../../../proto/contract/lookup.ts";
@@ -29,6 +32,8 @@ import type { Calls } from "../calls.ts";
 
 /** The scheduler makes and removes replicas after the call. This many of them count as one call against the project's rate. */
 const REPLICAS_A_CALL = 50;
+/** A failure is recorded a moment before its output. A call waits this long for that. */
+const OUTPUT_MS = 10_000;
 
 export class ServiceService {
   readonly #scheduler: Operable;
@@ -136,6 +141,34 @@ export class ServiceService {
     return this.#info(found);
   }
 
+  async restart({ name }: ServiceRef): Promise<ServiceInfo> {
+    const found = this.#find(name);
+    await this.#scheduler.services.restart(found);
+    charge((this.#scheduler.state().services[found]?.spec?.replicas ?? 0) / REPLICAS_A_CALL);
+    return this.#info(found);
+  }
+
+  async readFailure(request: ServiceFailureRequest, signal: AbortSignal): Promise<ServiceFailure> {
+    const name = this.#find(request.name, { byPrefix: true });
+    const read = (): ServiceFailure | undefined => {
+      const [failed] = (this.#scheduler.state().services[name]?.history ?? [])
+        .filter(({ failure, revision }) => failure !== undefined && [0, revision].includes(request.revision))
+        .sort((a, b) => (b.failure?.version ?? 0) - (a.failure?.version ?? 0));
+      if (failed === undefined)
+        throw new GodwitError(
+          "not-found",
+          `the service ${name} has no failed revision${request.revision === 0 ? "" : ` ${request.revision}`}: 'godwit service history ${name}' lists its revisions`,
+        );
+      // An earlier revision may have been in another project.
+      demand(projectOfSpec(failed.template));
+      return failed.awaitedContainer === undefined
+        ? ServiceFailure.fromPartial(failed as ServiceRevision)
+        : undefined;
+    };
+    const late = (): string => `the last lines of ${name} have not been read yet; try again`;
+    return await waitFor(this.#scheduler, signal, OUTPUT_MS, late, read);
+  }
+
   async remove({ name }: ServiceRef): Promise<ServiceInfo> {
     const found = this.#find(name);
     const before = this.#info(found);
@@ -203,6 +236,11 @@ export const serviceHandlers = (
     ],
     scaleService: [inProject("run"), calls.change((request) => services.scale(request))],
     rollBackService: [inProject("run"), calls.change((request) => services.rollBack(request))],
+    restartService: [inProject("run"), calls.change((request) => services.restart(request))],
+    readServiceFailure: [
+      inProject("logs"),
+      calls.unary((request, signal) => services.readFailure(request, signal)),
+    ],
     removeService: [inProject("run"), calls.change((request) => services.remove(request))],
   } satisfies Handlers;
 };

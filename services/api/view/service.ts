@@ -1,11 +1,24 @@
 /** Describes services as users see them. Pure. */
 
-import type { ContainerInfo, ServiceChange, ServiceInfo } from "../../../proto/gen/godwit/v1/api.ts";
+import { kindOf } from "../../../proto/contract/secrets.ts";
+import type {
+  ContainerInfo,
+  ServiceChange,
+  ServiceInfo,
+  ServiceRevisionInfo,
+} from "../../../proto/gen/godwit/v1/api.ts";
 import { RolloutState } from "../../../proto/gen/godwit/v1/log.ts";
 import type { ServiceSpec } from "../../../proto/gen/godwit/v1/service.ts";
-import type { DeepReadonlyState, ServicePlan, ServiceWait } from "../../../scheduler/mod.ts";
+import {
+  changedFields,
+  type DeepReadonlyState,
+  sameValue,
+  type ServicePlan,
+  type ServiceWait,
+} from "../../../scheduler/mod.ts";
 
 type ServiceRecord = DeepReadonlyState["services"][string];
+type Revision = ServiceRecord["history"][number];
 
 export interface ServiceMember {
   readonly info: ContainerInfo;
@@ -55,6 +68,39 @@ export const serviceMessage = (
   return "";
 };
 
+/** Names the settings in which a revision differs from the one before it. */
+function changesOf({ restarts, template: after }: Revision, earlier: Revision | undefined): string[] {
+  const before = earlier?.template;
+  if (before === undefined || after === undefined) return [];
+  const otherFiles = (of: typeof after, than: typeof after): string[] =>
+    of.secrets
+      .filter(
+        (mount) => !than.secrets.some((other) => sameValue({ ...mount, bound: 0 }, { ...other, bound: 0 })),
+      )
+      .map((mount) => `${kindOf(mount)} ${mount.name}`);
+  const fields = changedFields(before, after)
+    .filter((field) => field !== "secrets")
+    .map((field) => (field === "imageDigest" ? "image" : field));
+  return [
+    ...new Set([
+      ...(restarts ? ["restart"] : []),
+      ...fields,
+      ...otherFiles(after, before),
+      ...otherFiles(before, after),
+    ]),
+  ];
+}
+
+const revisionInfo = (one: Revision, earlier: Revision | undefined): ServiceRevisionInfo => ({
+  revision: one.revision,
+  atMs: one.atMs,
+  image: one.template?.image ?? "",
+  imageDigest: one.template?.imageDigest ?? "",
+  failure: one.failure && { ...one.failure },
+  secrets: (one.template?.secrets ?? []).map((mount) => ({ ...mount })),
+  changes: changesOf(one, earlier),
+});
+
 export function serviceInfo(
   service: ServiceRecord,
   members: readonly ServiceMember[],
@@ -80,14 +126,7 @@ export function serviceInfo(
     updated: sorted.filter(({ info, isLeaving }) => !isLeaving && info.serviceRevision === service.revision)
       .length,
     containers: sorted.map(({ info }) => info),
-    revisions: service.history.map(({ atMs, revision, template }) => ({
-      revision,
-      atMs,
-      image: template?.image ?? "",
-      imageDigest: template?.imageDigest ?? "",
-      secrets: (template?.secrets ?? []).map((mount) => ({ ...mount })),
-      changes: [],
-    })),
+    revisions: service.history.map((one, at) => revisionInfo(one, service.history[at - 1])),
     disruptionsAllowed,
     createdAtMs: service.createdAtMs,
   };

@@ -3,9 +3,11 @@
  * Pure.
  */
 
+import { kindOf } from "../../../proto/contract/secrets.ts";
 import type { ServiceChange } from "../../../proto/gen/godwit/v1/api.ts";
 import type { JobChange, JobSpec } from "../../../proto/gen/godwit/v1/job.ts";
 import type { ServiceSpec } from "../../../proto/gen/godwit/v1/service.ts";
+import type { ContainerSpec } from "../../../proto/gen/godwit/v1/spec.ts";
 import type { VolumeChanged } from "../../../proto/gen/godwit/v1/volume.ts";
 import { formatBytes } from "../quantity.ts";
 import type { Fields, Plain } from "../settings/plain.ts";
@@ -49,10 +51,27 @@ function changesOf<Spec extends ServiceSpec | JobSpec>(
   const content = contentChange(before?.template?.imageDigest, after?.template?.imageDigest);
   const isNamed = changes.some(({ field }) => field === "container.image");
   if (content !== undefined && !isNamed) changes.push(content);
+  changes.push(...versionChanges(before?.template, after?.template));
   return changes.toSorted((a, b) => (a.field < b.field ? -1 : a.field > b.field ? 1 : 0));
 }
 
 export const fieldChanges = (change: ServiceChange): FieldChange[] => changesOf(change, serviceFields);
+
+/** Returns a change for each config and secret that has another value than in the revision before. */
+export function versionChanges(
+  before: ContainerSpec | undefined,
+  after: ContainerSpec | undefined,
+): FieldChange[] {
+  const versionsOf = (spec: ContainerSpec | undefined) =>
+    new Map(spec?.secrets.map((one) => [`container.${kindOf(one)}s.${one.name}.version`, one.version]));
+  const old = versionsOf(before);
+  return [...versionsOf(after)].flatMap(([field, version]) => {
+    const was = old.get(field);
+    return was === undefined || version === undefined || was === version
+      ? []
+      : { sign: "~", field, before: was, after: version };
+  });
+}
 
 /** Returns a change when the image's name now refers to another image. */
 const contentChange = (before: string | undefined, after: string | undefined): FieldChange | undefined =>

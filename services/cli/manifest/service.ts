@@ -46,7 +46,8 @@ const update = (map: MapReader): UpdatePolicy => ({
   pauseMs: map.durationMs("pause") ?? 0,
   order: map.choice("order", ORDERS) ?? UpdateOrder.UNSPECIFIED,
   onFailure: map.choice("onFailure", FAILURES) ?? OnFailure.UNSPECIFIED,
-  monitorMs: map.durationMs("monitor") ?? 0,
+  // In the API, 0 stands for the default.
+  monitorMs: Math.max(map.durationMs("monitor") ?? 0, Number(map.has("monitor"))),
   timeoutMs: map.durationMs("timeout") ?? 0,
 });
 

@@ -1,10 +1,12 @@
 /** Shows services as JSON and as tables. Pure. */
 
-import type { ServiceInfo } from "../../../proto/gen/godwit/v1/api.ts";
+import { kindOf } from "../../../proto/contract/secrets.ts";
+import type { ContainerInfo, ServiceInfo, ServiceRevisionInfo } from "../../../proto/gen/godwit/v1/api.ts";
+import type { FailureOutput } from "../../../proto/gen/godwit/v1/service.ts";
 import { serviceFields } from "../manifest/document.ts";
 import type { Column } from "../output.ts";
 import { formatAge } from "../quantity.ts";
-import { containerRow } from "./container.ts";
+import { containerColumns, containerRow } from "./container.ts";
 import { textOrNull, timeOrNull } from "./words.ts";
 
 export const serviceRow = (info: ServiceInfo): Record<string, unknown> => ({
@@ -23,15 +25,75 @@ export const serviceRow = (info: ServiceInfo): Record<string, unknown> => ({
   createdAt: timeOrNull(info.createdAtMs),
 });
 
+/** Lists the revisions that have failed after this version of the service, in the order of their failures. */
+export const failedSince = ({ revisions }: ServiceInfo, version: number): ServiceRevisionInfo[] =>
+  revisions
+    .filter(({ failure }) => (failure?.version ?? 0) > version)
+    .sort((a, b) => (a.failure?.version ?? 0) - (b.failure?.version ?? 0));
+
+export const noOutputText = (container: string, output: FailureOutput | undefined): string =>
+  output?.problem
+    ? `the last lines of ${container} are missing: ${output.problem}`
+    : `${container} has printed nothing`;
+
+export const replicaRow = (one: ContainerInfo): Record<string, unknown> => ({
+  ...containerRow(one),
+  revision: one.serviceRevision,
+});
+
+export const replicaColumns = (nowMs: number): Column<ContainerInfo>[] => [
+  ...containerColumns(nowMs),
+  { title: "REVISION", cell: (one) => String(one.serviceRevision), right: true },
+];
+
+const revisionState = (info: ServiceInfo, { failure, revision }: ServiceRevisionInfo): string => {
+  if (revision === info.revision) return info.state === "paused" ? "current, failed" : "current";
+  if (revision === info.stableRevision) return "last stable";
+  return failure === undefined ? "replaced" : "failed";
+};
+
+export const revisionRow = (info: ServiceInfo, one: ServiceRevisionInfo): Record<string, unknown> => ({
+  revision: one.revision,
+  at: timeOrNull(one.atMs),
+  image: one.image,
+  imageDigest: one.imageDigest,
+  state: revisionState(info, one),
+  changes: one.changes,
+  files: one.secrets.map((mount) => ({
+    kind: kindOf(mount),
+    name: mount.name,
+    version: mount.version ?? null,
+  })),
+  failure:
+    one.failure === undefined
+      ? null
+      : {
+          reason: one.failure.reason,
+          at: timeOrNull(one.failure.atMs),
+          container: textOrNull(one.failure.container),
+          exitCode: one.failure.exitCode ?? null,
+        },
+});
+
+export const revisionColumns = (info: ServiceInfo, nowMs: number): Column<ServiceRevisionInfo>[] => [
+  { title: "REVISION", cell: ({ revision }) => String(revision), right: true },
+  { title: "STATE", cell: (one) => revisionState(info, one) },
+  { title: "AGE", cell: ({ atMs }) => formatAge(nowMs - atMs), right: true },
+  { title: "IMAGE", cell: ({ image }) => image },
+  { title: "CHANGES", cell: ({ changes }) => changes.join(", ") || "-" },
+  {
+    title: "FILES",
+    cell: ({ secrets }) =>
+      secrets.map(({ name, version }) => `${name}@${version ?? "present"}`).join(" ") || "-",
+    wide: true,
+  },
+  { title: "FAILURE", cell: ({ failure }) => failure?.reason ?? "" },
+];
+
 export const serviceDetail = (info: ServiceInfo): Record<string, unknown> => ({
   ...serviceRow(info),
-  containers: info.containers.map((one) => ({ ...containerRow(one), revision: one.serviceRevision })),
-  revisions: info.revisions.map(({ atMs, image, imageDigest, revision }) => ({
-    revision,
-    at: timeOrNull(atMs),
-    image,
-    imageDigest,
-  })),
+  containers: info.containers.map(replicaRow),
+  revisions: info.revisions.map((one) => revisionRow(info, one)),
   spec: info.spec === undefined ? null : serviceFields(info.spec),
 });
 
@@ -69,4 +131,13 @@ export const serviceSummary = (info: ServiceInfo, nowMs: number): (readonly [str
       .map(({ atMs, image, revision }) => `${revision} (${image}, ${formatAge(nowMs - atMs)} ago)`)
       .join(", "),
   ],
+  ...failedSince(info, 0)
+    .slice(-1)
+    .map(
+      ({ failure, revision }) =>
+        [
+          "Last failure",
+          `revision ${revision}, ${formatAge(nowMs - (failure?.atMs ?? 0))} ago: ${failure?.reason}${failure?.container ? `; 'godwit service logs ${info.name} --failed' prints its last lines` : ""}`,
+        ] as const,
+    ),
 ];

@@ -13,6 +13,7 @@ import { readApplication } from "../../application/read.ts";
 import type { ApiClient } from "../../client/api-client.ts";
 import { EXIT, ExitWith } from "../failure.ts";
 import { remarkOnLimits } from "../limit-notices.ts";
+import { versionChanges } from "../manifest/compare.ts";
 import { printJson, type OutputFormat } from "../output.ts";
 import { remark, say } from "../say.ts";
 import { connectApi, waitInterruptibly } from "../session.ts";
@@ -89,7 +90,8 @@ async function untilApplied(api: ApiClient, changed: ServiceChange[], options: A
 const isAsApplied = ({ spec }: ServiceInfo, change: ServiceChange | undefined): boolean => {
   const written = (template: ContainerSpec | undefined): string =>
     template === undefined ? "" : JSON.stringify([containerFields(template), template.imageDigest]);
-  return written(spec?.template) === written(change?.after?.template);
+  const wanted = change?.after?.template;
+  return written(spec?.template) === written(wanted) && versionChanges(spec?.template, wanted).length === 0;
 };
 
 const summary = (info: ServiceInfo): string =>

@@ -1,13 +1,16 @@
 /** Follows a service until its roll-out is complete or has failed. */
 
-import type { ServiceInfo } from "../../../proto/gen/godwit/v1/api.ts";
+import type { ServiceInfo, ServiceRevisionInfo } from "../../../proto/gen/godwit/v1/api.ts";
 import type { ApiClient } from "../../client/api-client.ts";
+import { isCallFailure } from "../../client/call-failure.ts";
 import { EXIT, ExitWith } from "../failure.ts";
 import { followStream } from "../follow.ts";
-import { patiently, type WaitsFor } from "../patience.ts";
 import { formatDuration } from "../quantity.ts";
-import { isWatched } from "../session.ts";
 import { remark } from "../say.ts";
+import { failedSince, noOutputText } from "../shape/service.ts";
+
+// oxlint-disable-next-line no-control-regex
+const COLOUR = /\u001b\[[0-9;]*m/g;
 
 export interface RollOutOptions {
   /** Only states of the service with a later version than this count. */
@@ -43,38 +46,58 @@ const progress = (info: ServiceInfo): string => {
 const continues = (name: string): string =>
   `it continues in the background, check it with 'godwit service inspect ${name}'`;
 
-/**
- * Returns the service when its roll-out is over.
- * @throws ExitWith when the service is removed meanwhile, or when the time is up.
- */
-export function untilRolledOut(
+/** Prints why a revision has failed, and the last lines of its container. */
+async function remarkFailure(
   api: ApiClient,
   name: string,
-  options: RollOutOptions,
-  interrupted: AbortSignal,
-): Promise<ServiceInfo> {
-  // The timeout of a roll-out also counts the time in which there is progress.
-  const terms = { hint: () => continues(name), limitMs: Infinity };
-  return patiently(terms, interrupted, (signal, waitsFor) => follow(api, name, options, signal, waitsFor));
+  { failure, revision }: ServiceRevisionInfo,
+): Promise<void> {
+  const lines = [`${name}: revision ${revision} has failed: ${failure?.reason}`];
+  if (failure !== undefined && failure.container !== "")
+    try {
+      const { output } = await api.call("readServiceFailure", { name, revision });
+      const text = output?.lines.toString().trimEnd() ?? "";
+      if (text === "") lines.push(noOutputText(failure.container, output));
+      else
+        lines.push(
+          `the last lines of ${failure.container} ('godwit service logs ${name} --failed ${revision}' prints them again):`,
+          ...text
+            .replaceAll(COLOUR, "")
+            .split("\n")
+            .map((line) => `  | ${line}`),
+        );
+    } catch (error) {
+      // The roll-out is followed to its end, also by somebody who may not read logs.
+      if (!isCallFailure(error)) throw error;
+      lines.push(`cannot show the last lines of ${failure.container}: ${error.details}`);
+    }
+  remark(lines.join("\n"));
 }
 
-async function follow(
+/**
+ * Returns the service when its roll-out is over. It prints the progress, and the evidence of a failure.
+ * @throws ExitWith when the service is removed meanwhile, or when the time is up.
+ */
+export async function untilRolledOut(
   api: ApiClient,
   name: string,
   { afterVersion, timeoutMs }: RollOutOptions,
   interrupted: AbortSignal,
-  waitsFor: WaitsFor,
 ): Promise<ServiceInfo> {
   const late = AbortSignal.timeout(timeoutMs);
   let last: ServiceInfo | undefined;
   let said = "";
+  let toldVersion = afterVersion;
   try {
     const signal = AbortSignal.any([interrupted, late]);
     for await (const info of followStream(() => api.stub.watchService({ name }), signal)) {
       if (info.version <= afterVersion) continue;
       last = info;
+      const failed = failedSince(info, toldVersion);
+      for (const revision of failed) await remarkFailure(api, name, revision);
+      toldVersion = failed.at(-1)?.failure?.version ?? toldVersion;
       const line = progress(info);
-      if (isWatched() && line !== said) remark(line);
+      if (line !== said) remark(line);
       said = line;
       if (isOver(info)) return info;
       if (info.overdue === true)
@@ -82,7 +105,6 @@ async function follow(
           EXIT.failed,
           `the roll-out of ${name} has timed out: ${info.message}; ${continues(name)}`,
         );
-      if (!isWatched()) waitsFor(info.message === "" ? undefined : line);
     }
   } catch (error) {
     if (!late.aborted || interrupted.aborted) throw error;

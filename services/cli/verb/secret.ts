@@ -41,7 +41,7 @@ export async function setSecret(secret: SecretRef, file: string, options: Option
   else if (info.version === 1) say(`${kindOf(secret)} ${secret.name} created in ${info.secret?.project}`);
   else
     say(
-      `${kindOf(secret)} ${secret.name} is at version ${info.version}; containers get it at their next start`,
+      `${kindOf(secret)} ${secret.name} is at version ${info.version}; containers get it at their next start, services with 'godwit apply' or 'godwit service restart'`,
     );
 }
 
@@ -52,7 +52,11 @@ export async function listSecrets(config: boolean, options: Options): Promise<vo
 
 export async function printConfig(ref: SecretRef, options: Pick<Options, "api">): Promise<void> {
   using api = await connectApi(options.api);
-  const { value } = await api.call("readConfig", ref);
+  const [, name, version] = /^(.+)@([0-9]{1,9})$/.exec(ref.name) ?? [];
+  const { value } = await api.call(
+    "readConfig",
+    name === undefined ? ref : { ...ref, name, version: Number(version) },
+  );
   process.stdout.write(process.stdout.isTTY ? harmless(value.toString()) : value);
 }
 

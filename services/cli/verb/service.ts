@@ -1,4 +1,4 @@
-/** `service ls`, `inspect`, `rm`, `rollback` and `scale`. */
+/** `service ls`, `inspect`, `ps`, `history`, `scale`, `restart`, `rollback` and `rm`. */
 
 import { stopGraceMs } from "../../../proto/contract/stop-grace.ts";
 import { isVolume } from "../../../proto/contract/volumes.ts";
@@ -12,7 +12,17 @@ import { patiently, type WaitsFor } from "../patience.ts";
 import { connectApi, waitInterruptibly } from "../session.ts";
 import { lookUpAll } from "../several-names.ts";
 import { containerColumns } from "../shape/container.ts";
-import { serviceColumns, serviceDetail, serviceRow, serviceSummary } from "../shape/service.ts";
+import {
+  failedSince,
+  replicaColumns,
+  replicaRow,
+  revisionColumns,
+  revisionRow,
+  serviceColumns,
+  serviceDetail,
+  serviceRow,
+  serviceSummary,
+} from "../shape/service.ts";
 import { untilRolledOut } from "./roll-out.ts";
 import { remark, say } from "../say.ts";
 
@@ -44,6 +54,25 @@ export async function inspect(name: string, options: ListOptions): Promise<void>
   await printList(options.output, info.containers, containerColumns(Date.now()), () => undefined);
 }
 
+export async function ps(name: string, options: ListOptions): Promise<void> {
+  using api = await connectApi(options.api);
+  const { containers } = await api.call("inspectService", { name });
+  await printList(options.output, containers, replicaColumns(Date.now()), replicaRow);
+}
+
+export async function history(name: string, options: ListOptions): Promise<void> {
+  using api = await connectApi(options.api);
+  const info = await api.call("inspectService", { name });
+  await printList(options.output, info.revisions, revisionColumns(info, Date.now()), (one) =>
+    revisionRow(info, one),
+  );
+}
+
+export async function restart(name: string, options: ChangeOptions): Promise<void> {
+  using api = await connectApi(options.api);
+  await follow(await api.call("restartService", { name }), options);
+}
+
 export async function scale(name: string, replicas: number, options: ChangeOptions): Promise<void> {
   using api = await connectApi(options.api);
   const info = await api.call("scaleService", { name, replicas });
@@ -72,7 +101,8 @@ async function follow(changed: ServiceInfo, options: ChangeOptions): Promise<voi
     say(
       `${info.name} is ${info.state} at revision ${info.revision}: ${info.available} of ${info.spec?.replicas ?? 0} available`,
     );
-  if (!options.detach && info.state === "paused")
+  const isRolledBack = info.revision !== changed.revision && failedSince(info, terms.afterVersion).length > 0;
+  if (!options.detach && (info.state === "paused" || isRolledBack))
     throw new ExitWith(EXIT.failed, `${info.name} is ${info.state}: ${info.message}`);
 }
 

@@ -13,7 +13,14 @@ import {
   type State,
 } from "../../../proto/gen/godwit/v1/log.ts";
 import { type ContainerSpec, DefaultLimits, Resources } from "../../../proto/gen/godwit/v1/spec.ts";
-import { hostOf, imageOf, specWithDefaults } from "../../../scheduler/mod.ts";
+import {
+  hostOf,
+  imageOf,
+  refsOf,
+  secretOf,
+  specWithDefaults,
+  withoutVersions,
+} from "../../../scheduler/mod.ts";
 import type { Copy, Findings } from "./findings.ts";
 
 type Settings = Pick<Container, "defaultLimits" | "spec">;
@@ -147,6 +154,15 @@ export function adoptContainers(state: State, findings: Findings, notes: string[
     if (epoch > record.epoch && inheritsEpoch !== record.epoch && known?.migrationId === "") continue;
     const service = known?.service ?? listed?.service ?? "";
     const settings = newerSettings(record, state, known, service);
+    const lost = refsOf(settings?.spec).find(
+      (ref) => ref.version !== undefined && secretOf(state, ref) === undefined,
+    );
+    if (lost !== undefined && settings?.spec !== undefined) {
+      settings.spec = withoutVersions(settings.spec);
+      notes.push(
+        `the value of ${lost.name} in container ${record.spec.name} is newer than the backup: set it again`,
+      );
+    }
     const createdAtMs = known?.createdAtMs ?? listed?.createdAtMs ?? nowMs;
     state.containers[id] = { ...adopted(copy, known, nowMs), ...settings, service, createdAtMs };
     adoptImage(state, record, nowMs, notes);

@@ -143,7 +143,7 @@ export const STORAGE_DRAWS: typeof DRAWS = {
     0.5,
     (_, { random }) => {
       const template = { ...spec("", ["data"], random), env: { version: String(random.below(3)) } };
-      const update = { order: UpdateOrder.STOP_FIRST };
+      const update = { order: UpdateOrder.STOP_FIRST, monitorMs: 1 };
       const wanted = ServiceSpec.fromPartial({
         name: "db",
         replicas: random.pick([0, 1, 1]),

@@ -18542,6 +18542,27 @@ export const GodwitService = {
     responseSerialize: (value: ServiceInfo): Buffer => Buffer.from(ServiceInfo.encode(value).finish()),
     responseDeserialize: (value: Buffer): ServiceInfo => ServiceInfo.decode(value),
   },
+  /** Replaces the service's containers as an update does. The new revision has the present secrets and configuration files. */
+  restartService: {
+    path: "/godwit.v1.Godwit/RestartService" as const,
+    requestStream: false as const,
+    responseStream: false as const,
+    requestSerialize: (value: ServiceRef): Buffer => Buffer.from(ServiceRef.encode(value).finish()),
+    requestDeserialize: (value: Buffer): ServiceRef => ServiceRef.decode(value),
+    responseSerialize: (value: ServiceInfo): Buffer => Buffer.from(ServiceInfo.encode(value).finish()),
+    responseDeserialize: (value: Buffer): ServiceInfo => ServiceInfo.decode(value),
+  },
+  /** Says why a revision has failed, with the last lines of its container. */
+  readServiceFailure: {
+    path: "/godwit.v1.Godwit/ReadServiceFailure" as const,
+    requestStream: false as const,
+    responseStream: false as const,
+    requestSerialize: (value: ServiceFailureRequest): Buffer =>
+      Buffer.from(ServiceFailureRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): ServiceFailureRequest => ServiceFailureRequest.decode(value),
+    responseSerialize: (value: ServiceFailure): Buffer => Buffer.from(ServiceFailure.encode(value).finish()),
+    responseDeserialize: (value: Buffer): ServiceFailure => ServiceFailure.decode(value),
+  },
   /** Stops and removes the service's containers. The service is removed with the last of them. */
   removeService: {
     path: "/godwit.v1.Godwit/RemoveService" as const,
@@ -18783,7 +18804,10 @@ export const GodwitService = {
     responseSerialize: (value: AuditRecord): Buffer => Buffer.from(AuditRecord.encode(value).finish()),
     responseDeserialize: (value: Buffer): AuditRecord => AuditRecord.decode(value),
   },
-  /** Containers get the new value at their next start. */
+  /**
+   * Containers get the new value at their next start, and services with their next revision. The same value again
+   * makes no new version.
+   */
   setSecret: {
     path: "/godwit.v1.Godwit/SetSecret" as const,
     requestStream: false as const,
@@ -18969,6 +18993,10 @@ export interface GodwitServer extends UntypedServiceImplementation {
   watchService: handleServerStreamingCall<ServiceRef, ServiceInfo>;
   scaleService: handleUnaryCall<ScaleServiceRequest, ServiceInfo>;
   rollBackService: handleUnaryCall<RollBackServiceRequest, ServiceInfo>;
+  /** Replaces the service's containers as an update does. The new revision has the present secrets and configuration files. */
+  restartService: handleUnaryCall<ServiceRef, ServiceInfo>;
+  /** Says why a revision has failed, with the last lines of its container. */
+  readServiceFailure: handleUnaryCall<ServiceFailureRequest, ServiceFailure>;
   /** Stops and removes the service's containers. The service is removed with the last of them. */
   removeService: handleUnaryCall<ServiceRef, ServiceInfo>;
   balanceStatus: handleUnaryCall<BalanceStatusRequest, BalanceReport>;
@@ -19009,7 +19037,10 @@ export interface GodwitServer extends UntypedServiceImplementation {
   removeAccess: handleUnaryCall<AccessRef, AccessRef>;
   listAccess: handleUnaryCall<ListAccessRequest, ListAccessResponse>;
   audit: handleServerStreamingCall<AuditRequest, AuditRecord>;
-  /** Containers get the new value at their next start. */
+  /**
+   * Containers get the new value at their next start, and services with their next revision. The same value again
+   * makes no new version.
+   */
   setSecret: handleUnaryCall<SetSecretRequest, SecretInfo>;
   listSecrets: handleUnaryCall<ListSecretsRequest, ListSecretsResponse>;
   readConfig: handleUnaryCall<SecretRef, ConfigContent>;
@@ -20130,6 +20161,38 @@ export interface GodwitClient extends Client {
     options: Partial<CallOptions>,
     callback: (error: ServiceError | null, response: ServiceInfo) => void,
   ): ClientUnaryCall;
+  /** Replaces the service's containers as an update does. The new revision has the present secrets and configuration files. */
+  restartService(
+    request: ServiceRef,
+    callback: (error: ServiceError | null, response: ServiceInfo) => void,
+  ): ClientUnaryCall;
+  restartService(
+    request: ServiceRef,
+    metadata: Metadata,
+    callback: (error: ServiceError | null, response: ServiceInfo) => void,
+  ): ClientUnaryCall;
+  restartService(
+    request: ServiceRef,
+    metadata: Metadata,
+    options: Partial<CallOptions>,
+    callback: (error: ServiceError | null, response: ServiceInfo) => void,
+  ): ClientUnaryCall;
+  /** Says why a revision has failed, with the last lines of its container. */
+  readServiceFailure(
+    request: ServiceFailureRequest,
+    callback: (error: ServiceError | null, response: ServiceFailure) => void,
+  ): ClientUnaryCall;
+  readServiceFailure(
+    request: ServiceFailureRequest,
+    metadata: Metadata,
+    callback: (error: ServiceError | null, response: ServiceFailure) => void,
+  ): ClientUnaryCall;
+  readServiceFailure(
+    request: ServiceFailureRequest,
+    metadata: Metadata,
+    options: Partial<CallOptions>,
+    callback: (error: ServiceError | null, response: ServiceFailure) => void,
+  ): ClientUnaryCall;
   /** Stops and removes the service's containers. The service is removed with the last of them. */
   removeService(
     request: ServiceRef,
@@ -20490,7 +20553,10 @@ export interface GodwitClient extends Client {
   ): ClientUnaryCall;
   audit(request: AuditRequest, options?: Partial<CallOptions>): ClientReadableStream<AuditRecord>;
   audit(request: AuditRequest, metadata?: Metadata, options?: Partial<CallOptions>): ClientReadableStream<AuditRecord>;
-  /** Containers get the new value at their next start. */
+  /**
+   * Containers get the new value at their next start, and services with their next revision. The same value again
+   * makes no new version.
+   */
   setSecret(
     request: SetSecretRequest,
     callback: (error: ServiceError | null, response: SecretInfo) => void,

@@ -102,6 +102,8 @@ export interface Definitions {
    */
   secrets: Secret[];
   services: SavedService[];
+  /** The versions that services use instead of the present ones. They are sealed like `secrets`. */
+  earlierSecrets: Secret[];
 }
 
 export interface SavedService {
@@ -175,7 +177,7 @@ export interface DefinitionOutcome {
 }
 
 function createBaseDefinitions(): Definitions {
-  return { formatVersion: 0, projects: [], networks: [], secrets: [], services: [] };
+  return { formatVersion: 0, projects: [], networks: [], secrets: [], services: [], earlierSecrets: [] };
 }
 
 export const Definitions: MessageFns<Definitions> = {
@@ -194,6 +196,9 @@ export const Definitions: MessageFns<Definitions> = {
     }
     for (const v of message.services) {
       SavedService.encode(v!, writer.uint32(42).fork()).join();
+    }
+    for (const v of message.earlierSecrets) {
+      Secret.encode(v!, writer.uint32(16002).fork()).join();
     }
     return writer;
   },
@@ -251,6 +256,14 @@ export const Definitions: MessageFns<Definitions> = {
             message.services.push(SavedService.decode(reader, reader.uint32()));
             continue;
           }
+          case 2000: {
+            if (tag !== 16002) {
+              break;
+            }
+
+            message.earlierSecrets.push(Secret.decode(reader, reader.uint32()));
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -276,6 +289,11 @@ export const Definitions: MessageFns<Definitions> = {
       services: globalThis.Array.isArray(object?.services)
         ? object.services.map((e: any) => SavedService.fromJSON(e))
         : [],
+      earlierSecrets: globalThis.Array.isArray(object?.earlierSecrets)
+        ? object.earlierSecrets.map((e: any) => Secret.fromJSON(e))
+        : globalThis.Array.isArray(object?.earlier_secrets)
+        ? object.earlier_secrets.map((e: any) => Secret.fromJSON(e))
+        : [],
     };
   },
 
@@ -296,6 +314,9 @@ export const Definitions: MessageFns<Definitions> = {
     if (message.services?.length) {
       obj.services = message.services.map((e) => SavedService.toJSON(e));
     }
+    if (message.earlierSecrets?.length) {
+      obj.earlierSecrets = message.earlierSecrets.map((e) => Secret.toJSON(e));
+    }
     return obj;
   },
 
@@ -309,6 +330,7 @@ export const Definitions: MessageFns<Definitions> = {
     message.networks = object.networks?.map((e) => Network.fromPartial(e)) || [];
     message.secrets = object.secrets?.map((e) => Secret.fromPartial(e)) || [];
     message.services = object.services?.map((e) => SavedService.fromPartial(e)) || [];
+    message.earlierSecrets = object.earlierSecrets?.map((e) => Secret.fromPartial(e)) || [];
     return message;
   },
 };

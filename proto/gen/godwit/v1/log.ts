@@ -38,7 +38,7 @@ import {
   NetworkRemoved,
 } from "./network.ts";
 import { Secret, SecretRemoved, SecretSet } from "./secret.ts";
-import { ServiceSpec } from "./service.ts";
+import { FailureOutput, RevisionFailure, ServiceSpec } from "./service.ts";
 import {
   BalanceAdvice,
   BalanceForecast,
@@ -561,6 +561,7 @@ export interface Command {
     | { $case: "callEnded"; value: CallEnded }
     | { $case: "hookAdvanced"; value: HookAdvanced }
     | { $case: "auditArchived"; value: AuditArchived }
+    | { $case: "serviceOutputKept"; value: ServiceOutputKept }
     | { $case: "secretSet"; value: SecretSet }
     | { $case: "secretRemoved"; value: SecretRemoved }
     | { $case: "verifyMovesSet"; value: VerifyMovesSet }
@@ -1096,11 +1097,13 @@ export interface VolumeChanges {
 /**
  * expected_version: the service's version when the change was decided. 0: the service did not exist.
  * restored: only for a service that this command creates.
+ * restarts: the service gets a new revision that replaces its containers, even if the template is the same.
  */
 export interface ServiceApplied {
   spec: ServiceSpec | undefined;
   expectedVersion: number;
   restored?: RestoredReplicas | undefined;
+  restarts?: boolean | undefined;
 }
 
 /** Replicas that begin with the files of their backups. Each has an image of its own: the template's, and those files. */
@@ -1158,6 +1161,15 @@ export interface ServiceRolloutEnded {
   name: string;
   revision: number;
   failure: string;
+  /** Id of the container that has failed, or empty if there is none. Absent: the revision does not record the failure. */
+  failedContainer?: string | undefined;
+}
+
+/** Adds the last lines of the failed container to its revision. */
+export interface ServiceOutputKept {
+  name: string;
+  containerId: string;
+  output: FailureOutput | undefined;
 }
 
 export interface ServiceRemoveRequested {
@@ -1282,6 +1294,8 @@ export interface State {
   hooks: { [key: string]: HookPosition };
   /** see secretKey in proto/contract/secrets.ts */
   secrets: { [key: string]: Secret };
+  /** Replaced and removed values that revisions still need; see scheduler/state/secret-versions.ts. */
+  earlierSecrets: { [key: string]: Secret };
   /** See VerifyMovesSet. Absent: never set, which means off. */
   verifyMoves?:
     | boolean
@@ -1387,6 +1401,11 @@ export interface State_HooksEntry {
 }
 
 export interface State_SecretsEntry {
+  key: string;
+  value: Secret | undefined;
+}
+
+export interface State_EarlierSecretsEntry {
   key: string;
   value: Secret | undefined;
 }
@@ -1717,13 +1736,28 @@ export interface Service {
     | undefined;
   /** Absent: it has never had a template with `networking`. */
   address?: string | undefined;
-  restored?: RestoredReplicas | undefined;
+  restored?:
+    | RestoredReplicas
+    | undefined;
+  /** The last revision that was made by a restart. No container passes from one side of it to the other. */
+  restartRevision?: number | undefined;
 }
 
 export interface ServiceRevision {
   revision: number;
   template: ContainerSpec | undefined;
   atMs: number;
+  /** Its last failure. */
+  failure?:
+    | RevisionFailure
+    | undefined;
+  /** Id of the failed container, until its last lines are in `output`. */
+  awaitedContainer?: string | undefined;
+  output?:
+    | FailureOutput
+    | undefined;
+  /** See ServiceApplied.restarts. */
+  restarts?: boolean | undefined;
 }
 
 export interface Rollout {
@@ -2206,6 +2240,9 @@ export const Command: MessageFns<Command> = {
         break;
       case "auditArchived":
         AuditArchived.encode(message.command.value, writer.uint32(10402).fork()).join();
+        break;
+      case "serviceOutputKept":
+        ServiceOutputKept.encode(message.command.value, writer.uint32(16002).fork()).join();
         break;
       case "secretSet":
         SecretSet.encode(message.command.value, writer.uint32(3562).fork()).join();
@@ -3013,6 +3050,14 @@ export const Command: MessageFns<Command> = {
             message.command = { $case: "auditArchived", value: AuditArchived.decode(reader, reader.uint32()) };
             continue;
           }
+          case 2000: {
+            if (tag !== 16002) {
+              break;
+            }
+
+            message.command = { $case: "serviceOutputKept", value: ServiceOutputKept.decode(reader, reader.uint32()) };
+            continue;
+          }
           case 445: {
             if (tag !== 3562) {
               break;
@@ -3475,6 +3520,10 @@ export const Command: MessageFns<Command> = {
         ? { $case: "auditArchived", value: AuditArchived.fromJSON(object.auditArchived) }
         : isSet(object.audit_archived)
         ? { $case: "auditArchived", value: AuditArchived.fromJSON(object.audit_archived) }
+        : isSet(object.serviceOutputKept)
+        ? { $case: "serviceOutputKept", value: ServiceOutputKept.fromJSON(object.serviceOutputKept) }
+        : isSet(object.service_output_kept)
+        ? { $case: "serviceOutputKept", value: ServiceOutputKept.fromJSON(object.service_output_kept) }
         : isSet(object.secretSet)
         ? { $case: "secretSet", value: SecretSet.fromJSON(object.secretSet) }
         : isSet(object.secret_set)
@@ -3691,6 +3740,8 @@ export const Command: MessageFns<Command> = {
       obj.hookAdvanced = HookAdvanced.toJSON(message.command.value);
     } else if (message.command?.$case === "auditArchived") {
       obj.auditArchived = AuditArchived.toJSON(message.command.value);
+    } else if (message.command?.$case === "serviceOutputKept") {
+      obj.serviceOutputKept = ServiceOutputKept.toJSON(message.command.value);
     } else if (message.command?.$case === "secretSet") {
       obj.secretSet = SecretSet.toJSON(message.command.value);
     } else if (message.command?.$case === "secretRemoved") {
@@ -4301,6 +4352,12 @@ export const Command: MessageFns<Command> = {
       case "auditArchived": {
         if (object.command?.value !== undefined && object.command?.value !== null) {
           message.command = { $case: "auditArchived", value: AuditArchived.fromPartial(object.command.value) };
+        }
+        break;
+      }
+      case "serviceOutputKept": {
+        if (object.command?.value !== undefined && object.command?.value !== null) {
+          message.command = { $case: "serviceOutputKept", value: ServiceOutputKept.fromPartial(object.command.value) };
         }
         break;
       }
@@ -10839,7 +10896,7 @@ export const VolumeChanges: MessageFns<VolumeChanges> = {
 };
 
 function createBaseServiceApplied(): ServiceApplied {
-  return { spec: undefined, expectedVersion: 0, restored: undefined };
+  return { spec: undefined, expectedVersion: 0, restored: undefined, restarts: undefined };
 }
 
 export const ServiceApplied: MessageFns<ServiceApplied> = {
@@ -10852,6 +10909,9 @@ export const ServiceApplied: MessageFns<ServiceApplied> = {
     }
     if (message.restored !== undefined) {
       RestoredReplicas.encode(message.restored, writer.uint32(4642).fork()).join();
+    }
+    if (message.restarts !== undefined) {
+      writer.uint32(16000).bool(message.restarts);
     }
     return writer;
   },
@@ -10893,6 +10953,14 @@ export const ServiceApplied: MessageFns<ServiceApplied> = {
             message.restored = RestoredReplicas.decode(reader, reader.uint32());
             continue;
           }
+          case 2000: {
+            if (tag !== 16000) {
+              break;
+            }
+
+            message.restarts = reader.bool();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -10914,6 +10982,7 @@ export const ServiceApplied: MessageFns<ServiceApplied> = {
         ? globalThis.Number(object.expected_version)
         : 0,
       restored: isSet(object.restored) ? RestoredReplicas.fromJSON(object.restored) : undefined,
+      restarts: isSet(object.restarts) ? globalThis.Boolean(object.restarts) : undefined,
     };
   },
 
@@ -10927,6 +10996,9 @@ export const ServiceApplied: MessageFns<ServiceApplied> = {
     }
     if (message.restored !== undefined) {
       obj.restored = RestoredReplicas.toJSON(message.restored);
+    }
+    if (message.restarts !== undefined) {
+      obj.restarts = message.restarts;
     }
     return obj;
   },
@@ -10943,6 +11015,7 @@ export const ServiceApplied: MessageFns<ServiceApplied> = {
     message.restored = (object.restored !== undefined && object.restored !== null)
       ? RestoredReplicas.fromPartial(object.restored)
       : undefined;
+    message.restarts = object.restarts ?? undefined;
     return message;
   },
 };
@@ -11578,7 +11651,7 @@ export const ServiceRolledBack: MessageFns<ServiceRolledBack> = {
 };
 
 function createBaseServiceRolloutEnded(): ServiceRolloutEnded {
-  return { name: "", revision: 0, failure: "" };
+  return { name: "", revision: 0, failure: "", failedContainer: undefined };
 }
 
 export const ServiceRolloutEnded: MessageFns<ServiceRolloutEnded> = {
@@ -11591,6 +11664,9 @@ export const ServiceRolloutEnded: MessageFns<ServiceRolloutEnded> = {
     }
     if (message.failure !== "") {
       writer.uint32(26).string(message.failure);
+    }
+    if (message.failedContainer !== undefined) {
+      writer.uint32(16002).string(message.failedContainer);
     }
     return writer;
   },
@@ -11632,6 +11708,14 @@ export const ServiceRolloutEnded: MessageFns<ServiceRolloutEnded> = {
             message.failure = reader.string();
             continue;
           }
+          case 2000: {
+            if (tag !== 16002) {
+              break;
+            }
+
+            message.failedContainer = reader.string();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -11649,6 +11733,11 @@ export const ServiceRolloutEnded: MessageFns<ServiceRolloutEnded> = {
       name: isSet(object.name) ? globalThis.String(object.name) : "",
       revision: isSet(object.revision) ? globalThis.Number(object.revision) : 0,
       failure: isSet(object.failure) ? globalThis.String(object.failure) : "",
+      failedContainer: isSet(object.failedContainer)
+        ? globalThis.String(object.failedContainer)
+        : isSet(object.failed_container)
+        ? globalThis.String(object.failed_container)
+        : undefined,
     };
   },
 
@@ -11663,6 +11752,9 @@ export const ServiceRolloutEnded: MessageFns<ServiceRolloutEnded> = {
     if (message.failure !== "") {
       obj.failure = message.failure;
     }
+    if (message.failedContainer !== undefined) {
+      obj.failedContainer = message.failedContainer;
+    }
     return obj;
   },
 
@@ -11674,6 +11766,114 @@ export const ServiceRolloutEnded: MessageFns<ServiceRolloutEnded> = {
     message.name = object.name ?? "";
     message.revision = object.revision ?? 0;
     message.failure = object.failure ?? "";
+    message.failedContainer = object.failedContainer ?? undefined;
+    return message;
+  },
+};
+
+function createBaseServiceOutputKept(): ServiceOutputKept {
+  return { name: "", containerId: "", output: undefined };
+}
+
+export const ServiceOutputKept: MessageFns<ServiceOutputKept> = {
+  encode(message: ServiceOutputKept, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.name !== "") {
+      writer.uint32(10).string(message.name);
+    }
+    if (message.containerId !== "") {
+      writer.uint32(18).string(message.containerId);
+    }
+    if (message.output !== undefined) {
+      FailureOutput.encode(message.output, writer.uint32(26).fork()).join();
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): ServiceOutputKept {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseServiceOutputKept();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.name = reader.string();
+            continue;
+          }
+          case 2: {
+            if (tag !== 18) {
+              break;
+            }
+
+            message.containerId = reader.string();
+            continue;
+          }
+          case 3: {
+            if (tag !== 26) {
+              break;
+            }
+
+            message.output = FailureOutput.decode(reader, reader.uint32());
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  fromJSON(object: any): ServiceOutputKept {
+    return {
+      name: isSet(object.name) ? globalThis.String(object.name) : "",
+      containerId: isSet(object.containerId)
+        ? globalThis.String(object.containerId)
+        : isSet(object.container_id)
+        ? globalThis.String(object.container_id)
+        : "",
+      output: isSet(object.output) ? FailureOutput.fromJSON(object.output) : undefined,
+    };
+  },
+
+  toJSON(message: ServiceOutputKept): unknown {
+    const obj: any = {};
+    if (message.name !== "") {
+      obj.name = message.name;
+    }
+    if (message.containerId !== "") {
+      obj.containerId = message.containerId;
+    }
+    if (message.output !== undefined) {
+      obj.output = FailureOutput.toJSON(message.output);
+    }
+    return obj;
+  },
+
+  create(base?: DeepPartial<ServiceOutputKept>): ServiceOutputKept {
+    return ServiceOutputKept.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<ServiceOutputKept>): ServiceOutputKept {
+    const message = createBaseServiceOutputKept();
+    message.name = object.name ?? "";
+    message.containerId = object.containerId ?? "";
+    message.output = (object.output !== undefined && object.output !== null)
+      ? FailureOutput.fromPartial(object.output)
+      : undefined;
     return message;
   },
 };
@@ -12433,6 +12633,7 @@ function createBaseState(): State {
     audit: undefined,
     hooks: {},
     secrets: {},
+    earlierSecrets: {},
     verifyMoves: undefined,
     directMoves: undefined,
     backupHealth: undefined,
@@ -12549,6 +12750,9 @@ export const State: MessageFns<State> = {
     });
     globalThis.Object.entries(message.secrets).forEach(([key, value]: [string, Secret]) => {
       State_SecretsEntry.encode({ key: key as any, value }, writer.uint32(3546).fork()).join();
+    });
+    globalThis.Object.entries(message.earlierSecrets).forEach(([key, value]: [string, Secret]) => {
+      State_EarlierSecretsEntry.encode({ key: key as any, value }, writer.uint32(16002).fork()).join();
     });
     if (message.verifyMoves !== undefined) {
       writer.uint32(3840).bool(message.verifyMoves);
@@ -12914,6 +13118,17 @@ export const State: MessageFns<State> = {
             const entry443 = State_SecretsEntry.decode(reader, reader.uint32());
             if (entry443.value !== undefined) {
               message.secrets[entry443.key] = entry443.value;
+            }
+            continue;
+          }
+          case 2000: {
+            if (tag !== 16002) {
+              break;
+            }
+
+            const entry2000 = State_EarlierSecretsEntry.decode(reader, reader.uint32());
+            if (entry2000.value !== undefined) {
+              message.earlierSecrets[entry2000.key] = entry2000.value;
             }
             continue;
           }
@@ -13317,6 +13532,33 @@ export const State: MessageFns<State> = {
           {},
         )
         : {},
+      earlierSecrets: isObject(object.earlierSecrets)
+        ? (globalThis.Object.entries(object.earlierSecrets) as [string, any][]).reduce(
+          (acc: { [key: string]: Secret }, [key, value]: [string, any]) => {
+            globalThis.Object.defineProperty(acc, key, {
+              value: Secret.fromJSON(value),
+              enumerable: true,
+              configurable: true,
+              writable: true,
+            });
+            return acc;
+          },
+          {},
+        )
+        : isObject(object.earlier_secrets)
+        ? (globalThis.Object.entries(object.earlier_secrets) as [string, any][]).reduce(
+          (acc: { [key: string]: Secret }, [key, value]: [string, any]) => {
+            globalThis.Object.defineProperty(acc, key, {
+              value: Secret.fromJSON(value),
+              enumerable: true,
+              configurable: true,
+              writable: true,
+            });
+            return acc;
+          },
+          {},
+        )
+        : {},
       verifyMoves: isSet(object.verifyMoves)
         ? globalThis.Boolean(object.verifyMoves)
         : isSet(object.verify_moves)
@@ -13552,6 +13794,15 @@ export const State: MessageFns<State> = {
         });
       }
     }
+    if (message.earlierSecrets) {
+      const entries = globalThis.Object.entries(message.earlierSecrets) as [string, Secret][];
+      if (entries.length > 0) {
+        obj.earlierSecrets = {};
+        entries.forEach(([k, v]) => {
+          obj.earlierSecrets[k] = Secret.toJSON(v);
+        });
+      }
+    }
     if (message.verifyMoves !== undefined) {
       obj.verifyMoves = message.verifyMoves;
     }
@@ -13748,6 +13999,15 @@ export const State: MessageFns<State> = {
       {},
     );
     message.secrets = (globalThis.Object.entries(object.secrets ?? {}) as [string, Secret][]).reduce(
+      (acc: { [key: string]: Secret }, [key, value]: [string, Secret]) => {
+        if (value !== undefined) {
+          acc[key] = Secret.fromPartial(value);
+        }
+        return acc;
+      },
+      {},
+    );
+    message.earlierSecrets = (globalThis.Object.entries(object.earlierSecrets ?? {}) as [string, Secret][]).reduce(
       (acc: { [key: string]: Secret }, [key, value]: [string, Secret]) => {
         if (value !== undefined) {
           acc[key] = Secret.fromPartial(value);
@@ -15233,6 +15493,93 @@ export const State_SecretsEntry: MessageFns<State_SecretsEntry> = {
   },
   fromPartial(object: DeepPartial<State_SecretsEntry>): State_SecretsEntry {
     const message = createBaseState_SecretsEntry();
+    message.key = object.key ?? "";
+    message.value = (object.value !== undefined && object.value !== null)
+      ? Secret.fromPartial(object.value)
+      : undefined;
+    return message;
+  },
+};
+
+function createBaseState_EarlierSecretsEntry(): State_EarlierSecretsEntry {
+  return { key: "", value: undefined };
+}
+
+export const State_EarlierSecretsEntry: MessageFns<State_EarlierSecretsEntry> = {
+  encode(message: State_EarlierSecretsEntry, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.key !== "") {
+      writer.uint32(10).string(message.key);
+    }
+    if (message.value !== undefined) {
+      Secret.encode(message.value, writer.uint32(18).fork()).join();
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): State_EarlierSecretsEntry {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseState_EarlierSecretsEntry();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.key = reader.string();
+            continue;
+          }
+          case 2: {
+            if (tag !== 18) {
+              break;
+            }
+
+            message.value = Secret.decode(reader, reader.uint32());
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  fromJSON(object: any): State_EarlierSecretsEntry {
+    return {
+      key: isSet(object.key) ? globalThis.String(object.key) : "",
+      value: isSet(object.value) ? Secret.fromJSON(object.value) : undefined,
+    };
+  },
+
+  toJSON(message: State_EarlierSecretsEntry): unknown {
+    const obj: any = {};
+    if (message.key !== "") {
+      obj.key = message.key;
+    }
+    if (message.value !== undefined) {
+      obj.value = Secret.toJSON(message.value);
+    }
+    return obj;
+  },
+
+  create(base?: DeepPartial<State_EarlierSecretsEntry>): State_EarlierSecretsEntry {
+    return State_EarlierSecretsEntry.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<State_EarlierSecretsEntry>): State_EarlierSecretsEntry {
+    const message = createBaseState_EarlierSecretsEntry();
     message.key = object.key ?? "";
     message.value = (object.value !== undefined && object.value !== null)
       ? Secret.fromPartial(object.value)
@@ -19046,6 +19393,7 @@ function createBaseService(): Service {
     releasedZone: undefined,
     address: undefined,
     restored: undefined,
+    restartRevision: undefined,
   };
 }
 
@@ -19086,6 +19434,9 @@ export const Service: MessageFns<Service> = {
     }
     if (message.restored !== undefined) {
       RestoredReplicas.encode(message.restored, writer.uint32(4642).fork()).join();
+    }
+    if (message.restartRevision !== undefined) {
+      writer.uint32(16000).uint32(message.restartRevision);
     }
     return writer;
   },
@@ -19199,6 +19550,14 @@ export const Service: MessageFns<Service> = {
             message.restored = RestoredReplicas.decode(reader, reader.uint32());
             continue;
           }
+          case 2000: {
+            if (tag !== 16000) {
+              break;
+            }
+
+            message.restartRevision = reader.uint32();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -19243,6 +19602,11 @@ export const Service: MessageFns<Service> = {
         : undefined,
       address: isSet(object.address) ? globalThis.String(object.address) : undefined,
       restored: isSet(object.restored) ? RestoredReplicas.fromJSON(object.restored) : undefined,
+      restartRevision: isSet(object.restartRevision)
+        ? globalThis.Number(object.restartRevision)
+        : isSet(object.restart_revision)
+        ? globalThis.Number(object.restart_revision)
+        : undefined,
     };
   },
 
@@ -19284,6 +19648,9 @@ export const Service: MessageFns<Service> = {
     if (message.restored !== undefined) {
       obj.restored = RestoredReplicas.toJSON(message.restored);
     }
+    if (message.restartRevision !== undefined) {
+      obj.restartRevision = Math.round(message.restartRevision);
+    }
     return obj;
   },
 
@@ -19310,12 +19677,21 @@ export const Service: MessageFns<Service> = {
     message.restored = (object.restored !== undefined && object.restored !== null)
       ? RestoredReplicas.fromPartial(object.restored)
       : undefined;
+    message.restartRevision = object.restartRevision ?? undefined;
     return message;
   },
 };
 
 function createBaseServiceRevision(): ServiceRevision {
-  return { revision: 0, template: undefined, atMs: 0 };
+  return {
+    revision: 0,
+    template: undefined,
+    atMs: 0,
+    failure: undefined,
+    awaitedContainer: undefined,
+    output: undefined,
+    restarts: undefined,
+  };
 }
 
 export const ServiceRevision: MessageFns<ServiceRevision> = {
@@ -19328,6 +19704,18 @@ export const ServiceRevision: MessageFns<ServiceRevision> = {
     }
     if (message.atMs !== 0) {
       writer.uint32(24).int64(message.atMs);
+    }
+    if (message.failure !== undefined) {
+      RevisionFailure.encode(message.failure, writer.uint32(16002).fork()).join();
+    }
+    if (message.awaitedContainer !== undefined) {
+      writer.uint32(16010).string(message.awaitedContainer);
+    }
+    if (message.output !== undefined) {
+      FailureOutput.encode(message.output, writer.uint32(16018).fork()).join();
+    }
+    if (message.restarts !== undefined) {
+      writer.uint32(16024).bool(message.restarts);
     }
     return writer;
   },
@@ -19369,6 +19757,38 @@ export const ServiceRevision: MessageFns<ServiceRevision> = {
             message.atMs = longToNumber(reader.int64());
             continue;
           }
+          case 2000: {
+            if (tag !== 16002) {
+              break;
+            }
+
+            message.failure = RevisionFailure.decode(reader, reader.uint32());
+            continue;
+          }
+          case 2001: {
+            if (tag !== 16010) {
+              break;
+            }
+
+            message.awaitedContainer = reader.string();
+            continue;
+          }
+          case 2002: {
+            if (tag !== 16018) {
+              break;
+            }
+
+            message.output = FailureOutput.decode(reader, reader.uint32());
+            continue;
+          }
+          case 2003: {
+            if (tag !== 16024) {
+              break;
+            }
+
+            message.restarts = reader.bool();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -19390,6 +19810,14 @@ export const ServiceRevision: MessageFns<ServiceRevision> = {
         : isSet(object.at_ms)
         ? globalThis.Number(object.at_ms)
         : 0,
+      failure: isSet(object.failure) ? RevisionFailure.fromJSON(object.failure) : undefined,
+      awaitedContainer: isSet(object.awaitedContainer)
+        ? globalThis.String(object.awaitedContainer)
+        : isSet(object.awaited_container)
+        ? globalThis.String(object.awaited_container)
+        : undefined,
+      output: isSet(object.output) ? FailureOutput.fromJSON(object.output) : undefined,
+      restarts: isSet(object.restarts) ? globalThis.Boolean(object.restarts) : undefined,
     };
   },
 
@@ -19404,6 +19832,18 @@ export const ServiceRevision: MessageFns<ServiceRevision> = {
     if (message.atMs !== 0) {
       obj.atMs = Math.round(message.atMs);
     }
+    if (message.failure !== undefined) {
+      obj.failure = RevisionFailure.toJSON(message.failure);
+    }
+    if (message.awaitedContainer !== undefined) {
+      obj.awaitedContainer = message.awaitedContainer;
+    }
+    if (message.output !== undefined) {
+      obj.output = FailureOutput.toJSON(message.output);
+    }
+    if (message.restarts !== undefined) {
+      obj.restarts = message.restarts;
+    }
     return obj;
   },
 
@@ -19417,6 +19857,14 @@ export const ServiceRevision: MessageFns<ServiceRevision> = {
       ? ContainerSpec.fromPartial(object.template)
       : undefined;
     message.atMs = object.atMs ?? 0;
+    message.failure = (object.failure !== undefined && object.failure !== null)
+      ? RevisionFailure.fromPartial(object.failure)
+      : undefined;
+    message.awaitedContainer = object.awaitedContainer ?? undefined;
+    message.output = (object.output !== undefined && object.output !== null)
+      ? FailureOutput.fromPartial(object.output)
+      : undefined;
+    message.restarts = object.restarts ?? undefined;
     return message;
   },
 };

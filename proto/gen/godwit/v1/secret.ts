@@ -28,11 +28,17 @@ export interface SecretRef {
   project: string;
   name: string;
   config: boolean;
+  /** Only ReadConfig looks at this. Absent: the present version. */
+  version?: number | undefined;
 }
 
-/** ---- commands of the log ---- */
+/**
+ * ---- commands of the log ----
+ * earlier: the value is only kept for a service that is being restored, and does not replace the present one.
+ */
 export interface SecretSet {
   secret: Secret | undefined;
+  earlier?: boolean | undefined;
 }
 
 export interface SecretRemoved {
@@ -253,7 +259,7 @@ export const Secret: MessageFns<Secret> = {
 };
 
 function createBaseSecretRef(): SecretRef {
-  return { project: "", name: "", config: false };
+  return { project: "", name: "", config: false, version: undefined };
 }
 
 export const SecretRef: MessageFns<SecretRef> = {
@@ -266,6 +272,9 @@ export const SecretRef: MessageFns<SecretRef> = {
     }
     if (message.config !== false) {
       writer.uint32(24).bool(message.config);
+    }
+    if (message.version !== undefined) {
+      writer.uint32(16000).uint32(message.version);
     }
     return writer;
   },
@@ -307,6 +316,14 @@ export const SecretRef: MessageFns<SecretRef> = {
             message.config = reader.bool();
             continue;
           }
+          case 2000: {
+            if (tag !== 16000) {
+              break;
+            }
+
+            message.version = reader.uint32();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -324,6 +341,7 @@ export const SecretRef: MessageFns<SecretRef> = {
       project: isSet(object.project) ? globalThis.String(object.project) : "",
       name: isSet(object.name) ? globalThis.String(object.name) : "",
       config: isSet(object.config) ? globalThis.Boolean(object.config) : false,
+      version: isSet(object.version) ? globalThis.Number(object.version) : undefined,
     };
   },
 
@@ -338,6 +356,9 @@ export const SecretRef: MessageFns<SecretRef> = {
     if (message.config !== false) {
       obj.config = message.config;
     }
+    if (message.version !== undefined) {
+      obj.version = Math.round(message.version);
+    }
     return obj;
   },
 
@@ -349,18 +370,22 @@ export const SecretRef: MessageFns<SecretRef> = {
     message.project = object.project ?? "";
     message.name = object.name ?? "";
     message.config = object.config ?? false;
+    message.version = object.version ?? undefined;
     return message;
   },
 };
 
 function createBaseSecretSet(): SecretSet {
-  return { secret: undefined };
+  return { secret: undefined, earlier: undefined };
 }
 
 export const SecretSet: MessageFns<SecretSet> = {
   encode(message: SecretSet, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
     if (message.secret !== undefined) {
       Secret.encode(message.secret, writer.uint32(10).fork()).join();
+    }
+    if (message.earlier !== undefined) {
+      writer.uint32(16000).bool(message.earlier);
     }
     return writer;
   },
@@ -386,6 +411,14 @@ export const SecretSet: MessageFns<SecretSet> = {
             message.secret = Secret.decode(reader, reader.uint32());
             continue;
           }
+          case 2000: {
+            if (tag !== 16000) {
+              break;
+            }
+
+            message.earlier = reader.bool();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -399,13 +432,19 @@ export const SecretSet: MessageFns<SecretSet> = {
   },
 
   fromJSON(object: any): SecretSet {
-    return { secret: isSet(object.secret) ? Secret.fromJSON(object.secret) : undefined };
+    return {
+      secret: isSet(object.secret) ? Secret.fromJSON(object.secret) : undefined,
+      earlier: isSet(object.earlier) ? globalThis.Boolean(object.earlier) : undefined,
+    };
   },
 
   toJSON(message: SecretSet): unknown {
     const obj: any = {};
     if (message.secret !== undefined) {
       obj.secret = Secret.toJSON(message.secret);
+    }
+    if (message.earlier !== undefined) {
+      obj.earlier = message.earlier;
     }
     return obj;
   },
@@ -418,6 +457,7 @@ export const SecretSet: MessageFns<SecretSet> = {
     message.secret = (object.secret !== undefined && object.secret !== null)
       ? Secret.fromPartial(object.secret)
       : undefined;
+    message.earlier = object.earlier ?? undefined;
     return message;
   },
 };
