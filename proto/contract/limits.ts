@@ -2,6 +2,10 @@
 
 /** Largest number of services in one `apply`, because one log entry changes all of them. */
 export const MAX_SERVICES_APPLIED = 200;
+/**
+ * A container's name is the service's name, a dash, and a number of up to 6 digits. The whole must be a DNS label.
+ */
+export const MAX_SERVICE_NAME = 56;
 /** Largest number of a container's arguments, of its variables and of its labels. */
 export const LONGEST_LIST = 4_096;
 /**

@@ -1,5 +1,6 @@
 /** Checks the specification of a service. */
 
+import { MAX_SERVICE_NAME } from "../../proto/contract/limits.ts";
 import { isOwnVolume } from "../../proto/contract/volumes.ts";
 import { OnFailure, ServiceSpec, UpdateOrder, type UpdatePolicy } from "../../proto/gen/godwit/v1/service.ts";
 import { ContainerSpec } from "../../proto/gen/godwit/v1/spec.ts";
@@ -8,10 +9,6 @@ import { invalid, quoted } from "./invalid.ts";
 import { checkLabelKey, checkSpec } from "./spec-check.ts";
 
 const MAX_REPLICAS = 10_000;
-/**
- * A container's name is the service's name, a dash, and a number of up to 6 digits. The whole must be a DNS label.
- */
-const MAX_NAME = 56;
 const MAX_SPREAD_RULES = 8;
 const DAY_MS = 86_400_000;
 
@@ -53,8 +50,8 @@ export const checkServiceSpec = (spec: ServiceSpec): void => {
     throw invalid(`the template of ${name} must not have a name: Godwit names the containers`);
   if (template.node !== "")
     throw invalid(`the template of ${name} is pinned to a node: use a constraint instead`);
-  if (name.length > MAX_NAME)
-    throw invalid(`the service name ${quoted(name)} is longer than ${MAX_NAME} characters`);
+  if (name.length > MAX_SERVICE_NAME)
+    throw invalid(`the service name ${quoted(name)} is longer than ${MAX_SERVICE_NAME} characters`);
   checkSpec(ContainerSpec.fromPartial({ ...template, name }));
   if (!Number.isSafeInteger(replicas) || replicas < 0 || replicas > MAX_REPLICAS)
     throw invalid(`${name} cannot have ${replicas} replicas: use 0 to ${MAX_REPLICAS}`);

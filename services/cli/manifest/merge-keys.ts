@@ -2,6 +2,7 @@
 
 import { type Document, isAlias, isMap, isScalar, isSeq, type Node, type Pair, type YAMLMap } from "yaml";
 
+import { targetOf } from "./aliases.ts";
 import type { Source } from "./source.ts";
 
 export type Entry = Pair<Node, Node | null>;
@@ -13,7 +14,7 @@ const nameOf = ({ key }: Entry): unknown => (isScalar(key) ? String(key.value) :
 
 /** Returns the mapping's own entries, and those merged ones that it does not replace. The first merged one wins. */
 export function entriesOf(source: Source, document: Document.Parsed, map: YAMLMap): Entry[] {
-  const resolve = (node: unknown): unknown => (isAlias(node) ? node.resolve(document) : node);
+  const resolve = (node: unknown): unknown => (isAlias(node) ? targetOf(document, node) : node);
   const entries: Entry[] = [];
   const names = new Set<unknown>();
   // Each mapping is visited once, so neither a cycle nor a chain of doublings takes long.

@@ -1,10 +1,12 @@
 /** Reads a YAML mapping key by key, and reports each wrong value at its position in the file. */
 
-import { isAlias, isMap, isScalar, isSeq, type Document, type Node, type YAMLMap } from "yaml";
+import { isAlias, isMap, isScalar, isSeq, type Document, type Node, YAMLMap } from "yaml";
 import { GodwitError } from "../../../shared/error.ts";
 import { parseBytes, parseCpuMillis, parseDurationMs } from "../quantity.ts";
+import { targetOf } from "./aliases.ts";
 import { entriesOf } from "./merge-keys.ts";
-import { unknownKey, type Source } from "./source.ts";
+import { Source } from "./source.ts";
+import { unknownKey } from "./unknown-key.ts";
 import { formatList } from "../../../shared/text/suggest.ts";
 import { listOf } from "../shape/words.ts";
 
@@ -56,6 +58,9 @@ const parsed = <T>(node: Node, parse: (text: string) => T): T => {
   }
 };
 
+/** A path leads from a mapping to something within it, by keys and by indexes of lists. */
+export type KeyPath = readonly (string | number)[];
+
 export class MapReader {
   readonly #source: Source;
   readonly #document: Document.Parsed;
@@ -73,7 +78,8 @@ export class MapReader {
         source.report(offsetOf(pair.key, this.offset), "a key must be a word");
         continue;
       }
-      const key = String(pair.key.value);
+      // A name such as 007 or 1.10 keeps its spelling.
+      const key = typeof pair.key.value === "string" ? pair.key.value : (pair.key.source ?? "");
       if (this.#pairs.has(key)) source.report(offsetOf(pair.key, this.offset), duplicate(key));
       else this.#pairs.set(key, { key: pair.key, value: pair.value });
     }
@@ -96,6 +102,37 @@ export class MapReader {
     this.#source.report(this.offsetOf(key), message);
   }
 
+  /** Follows the path as far as the file has it, and returns where that key or item begins and ends. */
+  #spanOf([first, ...rest]: KeyPath): [begin: number, end: number] {
+    const pair = this.#pairs.get(String(first));
+    let [begin, node] = [this.offsetOf(String(first)), pair?.value];
+    for (const step of rest) {
+      const outer = isAlias(node) ? targetOf(this.#document, node) : node;
+      const entry = isMap(outer)
+        ? entriesOf(new Source("", ""), this.#document, outer).find(
+            ({ key }) => isScalar(key) && String(key.value) === step,
+          )
+        : undefined;
+      const item = isSeq(outer) ? (outer.items[Number(step)] as Node | undefined) : undefined;
+      if (entry === undefined && item === undefined) break;
+      [begin, node] = [offsetOf(entry?.key ?? item, begin), entry?.value ?? item];
+    }
+    return [begin, node?.range?.[1] ?? begin];
+  }
+
+  lineAt(path: KeyPath): number {
+    return this.#source.lineOf(this.#spanOf(path)[0]);
+  }
+
+  reportAt(path: KeyPath, message: string): void {
+    this.#source.report(this.#spanOf(path)[0], message);
+  }
+
+  hasProblemAt(path: KeyPath): boolean {
+    const [begin, end] = this.#spanOf(path);
+    return this.#source.problems.some(({ offset }) => begin <= offset && offset <= end);
+  }
+
   /**
    * Converts the value of a key. Undefined means that the key is missing, or that its value was wrong and has
    * been reported.
@@ -109,17 +146,21 @@ export class MapReader {
       if (node === undefined) throw new Mismatch("found nothing");
       return convert(node);
     } catch (error) {
-      if (!(error instanceof Mismatch)) throw error;
-      const at = offsetOf(error.node ?? pair.value, offsetOf(pair.key, this.offset));
-      this.#source.report(at, `${key}: expected ${expected}, ${error.message}`);
+      this.#reportMismatch(key, expected, error);
       return undefined;
     }
+  }
+
+  #reportMismatch(key: string, expected: string, error: unknown): void {
+    if (!(error instanceof Mismatch)) throw error;
+    const at = offsetOf(error.node ?? this.#pairs.get(key)?.value, this.offsetOf(key));
+    this.#source.report(at, `${key}: expected ${expected}, ${error.message}`);
   }
 
   /** Follows an alias to the node that it stands for. */
   #resolve(node: Node | null): Node | undefined {
     if (!isAlias(node)) return node ?? undefined;
-    const target = node.resolve(this.#document);
+    const target = targetOf(this.#document, node);
     if (target === undefined)
       throw new Mismatch(`found *${node.source}, which is not defined in this document`, node);
     return target;
@@ -175,12 +216,17 @@ export class MapReader {
     return this.value(key, expected, (node) => {
       if (!isSeq(node)) throw new Mismatch(`found ${shown(node)}`, node);
       let list: T[] = [];
-      for (const item of node.items as (Node | null)[]) {
-        const resolved = this.#resolve(item);
-        if (resolved === undefined) throw new Mismatch("found nothing in it", node);
-        list = parsed(resolved, (text) => add(text, list));
-      }
-      return list;
+      let isWhole = true;
+      for (const item of node.items as (Node | null)[])
+        try {
+          const resolved = this.#resolve(item);
+          if (resolved === undefined) throw new Mismatch("found nothing in it", node);
+          list = parsed(resolved, (text) => add(text, list));
+        } catch (error) {
+          this.#reportMismatch(key, expected, error);
+          isWhole = false;
+        }
+      return isWhole ? list : undefined;
     });
   }
   /** Reads a text with one of the command line's parsers. */
@@ -220,6 +266,14 @@ export class MapReader {
   /** Reads the mapping under the key with `read`, and reports keys that `read` does not ask for. */
   within<T>(key: string, expected: string, read: (map: MapReader) => T): T | undefined {
     return this.value(key, expected, (node) => this.#mapOf(node, read));
+  }
+  /** Like `within`, but a key without a value stands for an empty mapping. */
+  withinOrEmpty<T>(key: string, expected: string, read: (map: MapReader) => T): T | undefined {
+    const pair = this.#pairs.get(key);
+    const isEmpty = pair?.value === null || (isScalar(pair?.value) && pair.value.value === null);
+    if (!isEmpty) return this.within(key, expected, read);
+    this.#known.push(key);
+    return this.#mapOf(Object.assign(new YAMLMap(), { range: pair?.key.range }), read);
   }
   /** Reads either a single word or a mapping. */
   wordOrWithin<T>(

@@ -27,7 +27,7 @@ export interface ManifestService {
   readonly spec: ServiceSpec;
   /** Line on which its document begins. */
   readonly line: number;
-  readonly imageLine: number;
+  readonly map: MapReader;
 }
 
 export interface Manifest {
@@ -77,11 +77,12 @@ const disruption = (map: MapReader): DisruptionBudget => {
   return { limit: undefined };
 };
 
-export const serviceOf = (map: MapReader): ServiceSpec => {
-  map.require("name", "what the service is called");
+/** @param given the service's name, if the file has it as the key of this mapping */
+export const serviceOf = (map: MapReader, given?: string): ServiceSpec => {
+  if (given === undefined) map.require("name", "what the service is called");
   map.require("container", "what its containers are made of");
-  const name = map.text("name", "a name") ?? "";
-  if (map.has("name") && !NAME.test(name))
+  const name = given ?? map.text("name", "a name") ?? "";
+  if (given === undefined && map.has("name") && !NAME.test(name))
     map.report("name", "name: expected 1 to 56 lower-case letters, digits and dashes, no dash at either end");
   const replicas = map.count("replicas", "how many containers to keep", 0, 10_000) ?? 1;
   const updates = map.within("update", "a mapping with batch, pause, order and onFailure", update);
@@ -163,8 +164,7 @@ export function readManifest(name: string, text: string): Manifest {
     if (before !== undefined && spec.name !== "")
       map.report("name", `service ${spec.name} is already defined in line ${before}`);
     lines.set(spec.name, line);
-    const image = contents.getIn(["container", "image"], true);
-    services.push({ spec, line, imageLine: source.lineOf((isScalar(image) && image.range?.[0]) || offset) });
+    services.push({ spec, line, map });
   }
   if (source.problems.length > 0) blameOddCharacters(source);
   if (services.length === 0 && source.problems.length === 0) source.report(0, "the file contains no service");

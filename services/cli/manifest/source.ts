@@ -1,11 +1,9 @@
 /** Collects the problems of a file by line and column, and shows them with the lines concerned. Pure. */
 
 import { LineCounter } from "yaml";
-import { formatList } from "../../../shared/text/suggest.ts";
-import { keyNamesOf } from "../settings/field.ts";
-import { LIMITS } from "../settings/limits.ts";
 
 export interface Problem {
+  readonly offset: number;
   /** Counts from 1, as does the column. */
   readonly line: number;
   readonly column: number;
@@ -34,7 +32,7 @@ export class Source {
 
   report(offset: number, message: string): void {
     const { col, line } = this.counter.linePos(Math.min(offset, this.text.length));
-    this.problems.push({ line: Math.max(1, line), column: Math.max(1, col), message });
+    this.problems.push({ offset, line: Math.max(1, line), column: Math.max(1, col), message });
   }
 
   /** Returns each problem as "web.yaml:7:3: …", followed by the source line and a mark under the column. */
@@ -52,21 +50,3 @@ export class Source {
     return rest > 0 ? [...shown, `and ${rest} more`] : shown;
   }
 }
-
-/** Keys that users often write one level too high, with the mapping that they belong to. */
-const INSIDE: Readonly<Record<string, string>> = {
-  ...Object.fromEntries(keyNamesOf(LIMITS).map((name) => [name, "limits"])),
-  ...{ image: "container", command: "container", env: "container", health: "container", limits: "container" },
-  ...{ batch: "update", monitor: "update", onFailure: "update", maxUnavailable: "disruption" },
-};
-
-/** Describes an unknown key and suggests what may have been meant. */
-export const unknownKey = (key: string, known: readonly string[]): string => {
-  const outer = Object.hasOwn(INSIDE, key) ? INSIDE[key] : undefined;
-  if (outer !== undefined && known.includes(outer))
-    return `unknown key ${JSON.stringify(key)}: it belongs under ${JSON.stringify(outer)}`;
-  const { nearest, all } = formatList(key, known);
-  return nearest === undefined
-    ? `unknown key ${JSON.stringify(key)}: valid keys are ${all}`
-    : `unknown key ${JSON.stringify(key)}: did you mean ${JSON.stringify(nearest)}?`;
-};

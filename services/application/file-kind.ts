@@ -1,0 +1,28 @@
+/** Tells the kinds of files apart by their top-level keys. Pure. */
+
+import { isMap } from "yaml";
+import { documentsOf } from "../cli/manifest/service.ts";
+import { Source } from "../cli/manifest/source.ts";
+import type { Input } from "./input.ts";
+
+export type FileKind = "application" | "service" | "compose";
+
+/** Returns undefined if the file does not show its kind. One that has only volumes, for example, could be of two. */
+export function kindOf({ name, text }: Input): FileKind | undefined {
+  for (const { contents } of documentsOf(new Source(name, text))) {
+    if (!isMap(contents)) continue;
+    const withContainers = (key: string): boolean => {
+      const section = contents.get(key);
+      return isMap(section) && section.items.some(({ value }) => isMap(value) && value.has("container"));
+    };
+    if (contents.has("container")) return "service";
+    if (
+      typeof contents.get("application") === "string" ||
+      withContainers("services") ||
+      withContainers("jobs")
+    )
+      return "application";
+    if (isMap(contents.get("services")) || contents.has("include")) return "compose";
+  }
+  return undefined;
+}

@@ -1,0 +1,37 @@
+/** Reads service files, in which each document is one service. They belong to no application. Pure. */
+
+import { MAX_SERVICES_APPLIED } from "../../proto/contract/limits.ts";
+import type { ServiceSpec } from "../../proto/gen/godwit/v1/service.ts";
+import { readManifest } from "../cli/manifest/service.ts";
+import { findingsOf, placeText } from "./findings.ts";
+import type { Input } from "./input.ts";
+import { type Declared, EMPTY_APPLICATION, type Finding, type Reading } from "./model.ts";
+import { reportServiceRefusals } from "./refusals.ts";
+
+export function readServiceFiles(inputs: readonly Input[]): Reading {
+  const services: Declared<ServiceSpec>[] = [];
+  const mistakes: Finding[] = [];
+  for (const { name: file, text } of inputs) {
+    const { services: found, source } = readManifest(file, text);
+    const isRefusal = source.problems.length === 0;
+    const earlier = new Map(services.map(({ place, spec }) => [spec.name, place]));
+    for (const { line, map, spec } of found) {
+      reportServiceRefusals(spec, map);
+      const other = spec.name === "" ? undefined : earlier.get(spec.name);
+      if (other !== undefined)
+        map.report("name", `service ${spec.name} is already defined in ${placeText(other)}`);
+      if (services.length === MAX_SERVICES_APPLIED)
+        map.report(
+          "name",
+          `the files have more than ${MAX_SERVICES_APPLIED} services; apply them separately`,
+        );
+      services.push({
+        spec,
+        place: { file, line },
+        imagePlace: { file, line: map.lineAt(["container", "image"]) },
+      });
+    }
+    for (const finding of findingsOf(source)) mistakes.push({ ...finding, isRefusal });
+  }
+  return { application: { ...EMPTY_APPLICATION, services }, mistakes };
+}
