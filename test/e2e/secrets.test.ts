@@ -4,6 +4,7 @@ import { spawnSync } from "node:child_process";
 
 import { afterAll, beforeAll, expect, test } from "vitest";
 
+import { longTest } from "../ci/test-if.ts";
 import { TestCluster, until } from "./cluster.ts";
 
 let cluster: TestCluster;
@@ -42,6 +43,7 @@ test("they are in memory, travel with a move, and are replaced at the next start
   );
   const read = () => cluster.sh("app", "cat /etc/app.conf /run/secrets/password");
   expect(await read()).toBe("port 80\nfirst-s3cr3t");
+  expect(await cluster.sh("app", "stat -c %F /etc/app.conf")).toBe("regular file\n");
   expect(await cluster.sh("app", "grep ' /run/secrets ' /proc/mounts")).toContain(" tmpfs ");
 
   await set("secret", "password", "second-s3cr3t");
@@ -73,18 +75,38 @@ test("a system container has them below its own /run, before and after a move", 
 
 test("a path that cannot be made says why", async () => {
   await set("config", "lost", "x");
-  const { stderr } = await cluster.cli([
-    "run",
-    "--restart",
-    "never",
-    "--config",
-    "lost:/no/folder/x",
-    "wrong",
-    "redis",
-    "--",
-    "true",
-  ]);
-  expect(stderr).toContain("cannot put lost at /no/folder/x: the container has no folder /no/folder");
+  const flags = ["--restart", "never", "--config", "lost:/etc"];
+  const { stderr } = await cluster.cli(["run", ...flags, "wrong", "redis", "--", "true"]);
+  expect(stderr).toContain("cannot put lost at /etc: it is a folder");
+});
+
+longTest("paths work as in Docker, before and after a verified move, and a commit has no value", async () => {
+  await set("secret", "token", "t0k3n");
+  const paths = [
+    "/data/sub/token:mode=0440,uid=7,gid=8",
+    "/new/folder/token",
+    "/lib/token",
+    "/scratch/token",
+    "db/token",
+  ];
+  await cluster.must(
+    ...["run", "--node", "n1", "--stop-signal", "KILL", "-v", "files:/data:size=64m", "--tmpfs", "/scratch"],
+    ...paths.flatMap((path) => ["--secret", `token:${path}`]),
+    ...["files", "redis", "--", "sh", "-c", "exec 3</data/sub/token; exec sleep 9999"],
+  );
+  const read = () =>
+    cluster.sh(
+      "files",
+      "stat -c '%F %a %u:%g' /data/sub/token; cat /data/sub/token /new/folder/token /lib/token /scratch/token /run/secrets/db/token",
+    );
+  const expected = `regular file 440 7:8\n${"t0k3n".repeat(paths.length)}`;
+  expect(await read()).toBe(expected);
+  await cluster.must("move", "files", "n2", "--verify");
+  expect(await read()).toBe(expected);
+
+  await cluster.must("commit", "files", "copy");
+  await cluster.must("run", "--stop-signal", "KILL", "clone", "copy", "--", "sleep", "9999");
+  expect(await cluster.sh("clone", "cat /new/folder/token /lib/token")).toBe("");
 });
 
 test("a restart without a scheduler waits for it", async () => {

@@ -22,7 +22,8 @@ const MEANINGS: Readonly<Record<string, string>> = {
   "update.pause": "time between two batches",
   "update.order": "whether the old container stops (the default) or the new one starts first",
   "update.onFailure": "whether a failed update returns to the last good revision (the default) or stops",
-  "update.monitor": "how long a new container must stay up and healthy before it counts",
+  "update.monitor":
+    "how long a new container must stay up and healthy before it counts (default: 5s for the first one, and no time for the others)",
   "update.timeout": "a new container that is not up and healthy within this time has failed (default 5m)",
   disruption: "the disruption budget for planned changes (default: one container)",
   "disruption.maxUnavailable": "how many containers may be unavailable at a time; a share is rounded up",
