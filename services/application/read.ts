@@ -68,6 +68,10 @@ class Inputs {
  * @throws GodwitError when one of the paths cannot be read. Mistakes in the files are returned instead.
  */
 export async function readApplication(paths: readonly string[], options: ReadOptions = {}): Promise<Reading> {
+  return await readInputs(await inputsAt(paths), { environment: process.env, ...options });
+}
+
+export async function inputsAt(paths: readonly string[]): Promise<KnownInput[]> {
   const inputs = new Inputs();
   const found: KnownInput[] = [];
   for (const path of new Set(paths)) {
@@ -75,7 +79,7 @@ export async function readApplication(paths: readonly string[], options: ReadOpt
     found.push(...(isFolder ? await inputs.ofFolder(path) : [await inputs.ofFile(path)]));
   }
   const once = new Map(found.map((input) => [resolve(input.name), input]));
-  return await readInputs([...once.values()], { environment: process.env, ...options });
+  return [...once.values()];
 }
 
 /** Reads texts that come from somebody else. It never looks at this machine's files or environment. */

@@ -2,6 +2,7 @@
 
 import { type Command, Option } from "commander";
 import { logOptions } from "./log-flags.ts";
+import { addComposeFlags, type ComposeFlags, composeOptions } from "./compose-flags.ts";
 import type { OutputFormat } from "./output.ts";
 import { apiOption, detachOption, outputOption } from "./shared-flags.ts";
 import { parseCount, parseDurationMs } from "./quantity.ts";
@@ -28,12 +29,11 @@ export const TIMEOUT = [
 ] as const;
 
 export function addServiceVerbs(program: Command): void {
-  program
-    .command("convert")
-    .description("print Godwit's services for a docker-compose file, and say what is left out")
-    .argument("<file>", "or - for standard input")
-    .action(async (file: string) => {
-      await (await import("./verb/convert.ts")).convert(file);
+  addComposeFlags(program.command("convert"), { deploys: false })
+    .description("print Godwit's application file for compose files, and say what is left out")
+    .argument("<file...>", "a compose file and its override files, or their folder; - for standard input")
+    .action(async (files: string[], flags: ComposeFlags) => {
+      await (await import("./verb/convert.ts")).convert(files, composeOptions(flags, { deploys: false }));
     });
   const service = program
     .command("service")

@@ -25,6 +25,7 @@ const TARGETS: Readonly<Record<string, () => Promise<{ readonly target: Target }
   report: () => import("./targets/report.ts"),
   orders: () => import("./targets/orders.ts"),
   manifest: () => import("./targets/manifest.ts"),
+  compose: () => import("./targets/compose.ts"),
   words: () => import("./targets/words.ts"),
   spec: () => import("./targets/spec.ts"),
 };

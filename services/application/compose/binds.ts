@@ -4,6 +4,7 @@ import { isAbsolute, relative } from "node:path";
 
 import { MAX_SECRET_BYTES } from "../../../proto/contract/secrets.ts";
 import { SecretMount, VolumeMount } from "../../../proto/gen/godwit/v1/spec.ts";
+import { isWithin } from "../../../scheduler/model/volume-check.ts";
 import { formatBytes } from "../../cli/quantity.ts";
 import type { DeclaredVolume } from "../model.ts";
 import type { Declarations } from "./declarations.ts";
@@ -27,9 +28,6 @@ export type Mounted = { readonly volume: VolumeMount } | { readonly file: Secret
 const OF_THE_HOST =
   /^\/(|etc|var|usr|var\/log|(dev|proc|sys|run|boot|var\/run|var\/lib\/docker|(usr\/)?lib\/modules|usr\/src)(\/.*)?|.*\.sock(et)?)$/s;
 const TIME_ZONE = /^\/etc\/(localtime|timezone)$/;
-
-export const isWithin = (path: string, folder: string): boolean =>
-  folder === "/" || `${path}/`.startsWith(`${folder}/`);
 
 export class Binds {
   readonly #declarations: Declarations;

@@ -1,5 +1,6 @@
 /** Reads the volumes, networks, configs and secrets at the top of a compose file, as far as services use them. */
 
+import { isFullName } from "../../../proto/contract/full-names.ts";
 import { MAX_SECRET_BYTES } from "../../../proto/contract/secrets.ts";
 import { DEFAULT_NETWORK } from "../../../proto/contract/network.ts";
 import { formatBytes } from "../../cli/quantity.ts";
@@ -33,6 +34,8 @@ export function volumeSettings(of: Section): Pick<DeclaredVolume, "sizeBytes" | 
     fileSystem: own.get("fs").text(),
   };
 }
+
+const externalName = (given: string): string => (isFullName(given) ? given : plainName(given));
 
 function identityOf(title: string, declared: Section): { name: string; external: boolean } {
   const external = declared.get("external");
@@ -73,7 +76,7 @@ export class Declarations {
   volume(title: string, by: Value): string {
     const declared = this.#find("volume", title, by);
     const { external, name: given } = identityOf(title, declared);
-    const name = plainName(given);
+    const name = external ? externalName(given) : plainName(given);
     return this.volumes.claim(name, given, by, () => {
       declared.refuse(["driver", "driver_opts"], "volumes are Godwit's own file systems", ["local"]);
       if (!external && declared.get("name").isGiven)
@@ -95,7 +98,7 @@ export class Declarations {
     const { external, name: given } = identityOf(title, declared);
     const isInternal = declared.get("internal").flag() === true;
     const isDefault = title === DEFAULT_NETWORK && !external;
-    const name = isDefault ? PRIVATE_DEFAULT : plainName(given);
+    const name = isDefault ? PRIVATE_DEFAULT : external ? externalName(given) : plainName(given);
     const describe = (): DeclaredNetwork => ({
       name,
       external,

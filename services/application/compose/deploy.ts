@@ -130,5 +130,5 @@ export function updateOf(
     monitorMs: update.get("monitor").durationMs() ?? 0,
     timeoutMs: healthyMs > USUAL_TIMEOUT_MS ? Math.min(healthyMs, 86_400_000) : 0,
   });
-  return Object.values(policy).some(Boolean) ? policy : undefined;
+  return UpdatePolicy.encode(policy).finish().length === 0 ? undefined : policy;
 }

@@ -2,9 +2,11 @@
 
 import { posix } from "node:path";
 
+import { DEFAULT_VOLUME_BYTES } from "../../../proto/contract/applications.ts";
 import { SecretMount, type Tmpfs, VolumeMount } from "../../../proto/gen/godwit/v1/spec.ts";
+import { isWithin } from "../../../scheduler/model/volume-check.ts";
 import { parseBytes } from "../../cli/quantity.ts";
-import { type Binds, isWithin } from "./binds.ts";
+import type { Binds } from "./binds.ts";
 import { type Declarations, volumeSettings } from "./declarations.ts";
 import { nameOfPath } from "./names.ts";
 import { quoted } from "./report.ts";
@@ -32,8 +34,6 @@ interface Entry {
   readonly readOnly: boolean;
 }
 
-/** The volumes of a service's replicas get their size from the mount, and Compose names none. */
-const REPLICA_VOLUME_BYTES = 10 * 2 ** 30;
 /** These options concern SELinux, or the file sharing of Docker Desktop. */
 const WITHOUT_EFFECT = ["rw", "z", "Z", "cached", "delegated", "consistent", "private", "rprivate"];
 const NO_COPY = "a new volume begins with the files that the image has at its path";
@@ -95,7 +95,7 @@ function volumeOf(
       path,
       readOnly,
       ...settings,
-      sizeBytes: settings.sizeBytes || REPLICA_VOLUME_BYTES,
+      sizeBytes: settings.sizeBytes || DEFAULT_VOLUME_BYTES,
     });
   const own = nameOfPath(`${name}${path}`);
   const declared = { name: own, external: false, ...settings, fillFrom: undefined, place: value.place };

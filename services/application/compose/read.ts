@@ -3,6 +3,7 @@
 import { basename, join } from "node:path";
 
 import { isName } from "../../../proto/contract/ids.ts";
+import { foreignKind } from "../../cli/manifest/likely-cause.ts";
 import type { Input, ReadOptions } from "../input.ts";
 import { type Application, EMPTY_APPLICATION, type Reading } from "../model.ts";
 import { Binds } from "./binds.ts";
@@ -113,7 +114,8 @@ export function readCompose(
     else if (report.mistakes.length === 0)
       report.mistakeAt(
         { file: inputs[0]?.name ?? "", line: 1 },
-        'this is not a compose file: it has no "services"',
+        foreignKind({ has: (key) => childOf(tree, String(key)) !== undefined }) ??
+          'this is not a compose file: it has no "services"',
       );
   } catch (error) {
     if (!(error instanceof TooLarge)) throw error;

@@ -51,7 +51,7 @@ test.each<[string, object]>([
     },
   ],
   [
-    "cap_add: [cap_kill], cap_drop: [ALL, KILL], security_opt: ['no-new-privileges:true'], ulimits: {nofile: {soft: 1, hard: 2}, core: -1}, sysctls: [net.a=1], dns: 9.9.9.9, devices: [/dev/net/tun]",
+    "cap_add: [cap_kill], cap_drop: [ALL, KILL], security_opt: ['no-new-privileges:true'], ulimits: {nproc: {soft: 1, hard: 2}, core: -1}, sysctls: [net.a=1], dns: 9.9.9.9, devices: [/dev/net/tun]",
     {
       sandbox: {
         ...{
@@ -149,6 +149,11 @@ test("all mistakes are reported at once, with their lines, and no waiver hides t
     expect.stringContaining('5: A: "image" is missing'),
     "compose.yaml:5: A: a and A would both be named a; rename one",
     "compose.yaml:5: A: image: expected a text, found a list",
+  ]));
+
+test("a value that the scheduler would refuse is a mistake of its service", () =>
+  expect(web("working_dir: here").mistakes).toEqual([
+    'compose.yaml:1: web: the working directory "here" is not an absolute path',
   ]));
 
 describe("order", () => {

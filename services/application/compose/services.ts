@@ -1,6 +1,8 @@
 /** Makes Godwit's services and jobs of the services of a compose file. */
 
+import { MAX_RETRIES } from "../../../proto/contract/jobs.ts";
 import { MAX_SERVICES_APPLIED } from "../../../proto/contract/limits.ts";
+import { cycleFrom } from "../../../proto/contract/order.ts";
 import { Condition, type Dependency, JobSpec } from "../../../proto/gen/godwit/v1/job.ts";
 import { ServiceSpec } from "../../../proto/gen/godwit/v1/service.ts";
 import {
@@ -9,6 +11,7 @@ import {
   MigrationPolicy,
   RestartPolicy,
 } from "../../../proto/gen/godwit/v1/spec.ts";
+import { checkSpec } from "../../../scheduler/model/spec-check.ts";
 import type { Application, Declared } from "../model.ts";
 import type { Binds } from "./binds.ts";
 import type { Declarations } from "./declarations.ts";
@@ -19,6 +22,7 @@ import { plainName, Register } from "./names.ts";
 import { type Member, Neighbourhood } from "./networking.ts";
 import { portsOf } from "./ports.ts";
 import { commandOf, environmentOf, healthOf, labelsOf } from "./process.ts";
+import { BYTES_OF_A_VALUE } from "./report.ts";
 import { sandboxOf } from "./sandbox.ts";
 import type { Section, Value } from "./section.ts";
 
@@ -50,8 +54,6 @@ const CONDITIONS = {
   service_healthy: Condition.HEALTHY,
   service_completed_successfully: Condition.SUCCEEDED,
 };
-/** A job has at most this many retries, and Compose's on-failure has no limit. */
-const MOST_RETRIES = 100;
 
 function refuseTheRest(service: Section): void {
   service.ignore("extends", "expose", "attach", "develop", "annotations");
@@ -190,29 +192,23 @@ class Services {
 
   /** Reports one circle among services that wait for each other. */
   #isWithoutCircles(): boolean {
-    const done = new Set<Service>();
-    const visit = (service: Service, path: readonly Service[]): boolean =>
-      done.has(service) ||
-      (service.waitsFor.every(({ on, value }) => {
-        const circle = [...path, service].slice([...path, service].indexOf(on));
-        if (circle[0] !== on) return visit(on, [...path, service]);
-        return value.mistake(`${[...circle, on].map(({ name }) => name).join(" waits for ")}`);
-      }) &&
-        done.add(service).has(service));
-    return this.#byTitle.values().every((service) => visit(service, []));
+    const circle = cycleFrom(this.#byTitle.values(), ({ waitsFor }) => waitsFor.map(({ on }) => on));
+    const wish = circle?.[0]?.waitsFor.find(({ on }) => on === circle[1]);
+    wish?.value.mistake(`none of these can start: ${circle?.map(({ name }) => name).join(" waits for ")}`);
+    return circle === undefined;
   }
 
   #volumesOf(service: Service): Mount[] {
     const borrowed = service.borrows.flatMap(({ from, readOnly, value }) =>
       this.#volumesOf(from).flatMap((mount): Mount | [] => {
-        value.report.spend(value.place, 128);
+        value.report.spend(value.place, BYTES_OF_A_VALUE);
         if (!("volume" in mount)) return "file" in mount ? { ...mount, value } : [];
         if (!mount.volume.shared)
           return value.lose(`each replica of ${from.name} has its own ${mount.path}`) ?? [];
         return { ...mount, value, volume: { ...mount.volume, readOnly: readOnly || mount.volume.readOnly } };
       }),
     );
-    service.section.value.report.spend(service.section.value.place, 128);
+    service.section.value.report.spend(service.section.value.place, BYTES_OF_A_VALUE);
     return [...borrowed, ...service.volumes];
   }
 
@@ -273,11 +269,14 @@ class Services {
     const { name, replicas, section } = service;
     const { attempts, policy, value } = restartsOf(section);
     if (policy === RestartPolicy.ALWAYS) value.lose("a job runs to its end", "it runs once");
-    if (replicas > 1) section.get("scale").lose("a job has one container");
+    if (replicas > 1)
+      (section.get("scale").isGiven ? section.get("scale") : section.within("deploy").get("replicas")).lose(
+        "a job has one container",
+      );
     section.within("deploy").ignore("update_config", "rollback_config");
     section.within("deploy").within("placement").ignore("preferences", "max_replicas_per_node");
-    const retries = policy === RestartPolicy.ON_FAILURE ? Math.min(attempts || Infinity, MOST_RETRIES) : 0;
-    if (retries === MOST_RETRIES) value.remark(`the job is tried again at most ${MOST_RETRIES} times`);
+    const retries = policy === RestartPolicy.ON_FAILURE ? Math.min(attempts || Infinity, MAX_RETRIES) : 0;
+    if (retries === MAX_RETRIES) value.remark(`the job is tried again at most ${MAX_RETRIES} times`);
     return JobSpec.fromPartial({
       name,
       template: { ...template, restart: RestartPolicy.NEVER },
@@ -309,7 +308,12 @@ class Services {
     const [services, jobs]: [Declared<ServiceSpec>[], Declared<JobSpec>[]] = [[], []];
     for (const service of this.#byTitle.values()) {
       const places = { place: service.section.value.place, imagePlace: service.section.get("image").place };
+      const before = service.section.value.report.mistakes.length;
       const template = this.#template(service, hasOrder);
+      const { value } = service.section;
+      // The scheduler's words for a value that was reported already would only confuse.
+      if (value.report.mistakes.length === before)
+        value.attempt(() => checkSpec({ ...template, name: "any" }));
       if (this.#jobs.has(service)) jobs.push({ spec: this.#job(service, template), ...places });
       else services.push({ spec: this.#replicated(service, template), ...places });
     }

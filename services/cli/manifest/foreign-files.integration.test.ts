@@ -1,7 +1,13 @@
 /** Gives `apply` and `convert` files as people really have them. */
 
+import { mkdir, mkdtempDisposable, writeFile } from "node:fs/promises";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+
 import { expect, test } from "vitest";
 
+import { requestOf } from "../../application/plan.ts";
+import { readApplication } from "../../application/read.ts";
 import { addPort } from "../placement-flags.ts";
 import { parseBytes, parseCpuMillis, parseDurationMs } from "../quantity.ts";
 import { runCommand } from "../testing/run-command.ts";
@@ -46,10 +52,6 @@ container:
 test.each([
   ["name: a\ncontainer: &c {image: b, <<: *c}", []],
   ["name: a\ncontainer:\n  image: b\n  <<: *none", [expect.stringContaining("4: <<: expected a mapping")]],
-  [
-    "services: {web: {image: redis}}",
-    [expect.stringContaining("docker-compose file; 'godwit convert f.yaml'")],
-  ],
   ["apiVersion: apps/v1\nkind: Deployment", [expect.stringContaining("Kubernetes")]],
   ["name: a\ncontainer:\n\u00a0\u00a0image: b", [expect.stringContaining("3: U+00A0 looks like a space")]],
 ])("%j has the problems %j", (text, problems) => {
@@ -61,13 +63,14 @@ x-common: &common {restart: unless-stopped, init: true}
 services:
   web_app:
     <<: *common
-    build: .
+    privileged: true
     image: shop:1
     command: serve --greeting "hello world" --match *.html
     environment: [VERSION=1.10, PRICE=$$5, HOME, "DB=\${DB}"]
     ports: ["8080:80", 9000, "127.0.0.1:1:1", {target: 53, published: 53, protocol: udp}]
     volumes: [./src:/src]
-    depends_on: [db]
+    depends_on: {db: , migrate: {condition: service_completed_successfully}}
+    networks: [default, back]
     deploy: {replicas: 2, resources: {limits: {cpus: .5, memory: 256M}, reservations: {memory: 1M}}}
     healthcheck: {test: curl -f localhost, interval: 1m30s, retries: 3}
     cap_drop: [ALL]
@@ -80,55 +83,49 @@ services:
     environment: {PGPORT: 5432, RATIO: 1.10}
     volumes: ["data:/var/lib/data"]
     secrets: [password]
-    configs: [{source: pg.conf, target: /etc/pg.conf}]
-volumes: {data: {}}
+    configs: [{source: settings, target: /etc/pg.conf, mode: 0440}]
+    networks: [back]
+  migrate: {image: shop:1, restart: "on-failure:2", command: [migrate, ""], volumes: [./pg.conf:/pg.conf]}
+volumes: {data: {x-godwit: {size: 1g, fs: xfs}}}
+networks: {back: {internal: true}}
+secrets: {password: {file: password}}
+configs: {settings: {content: "b = $DB"}}
 `;
 
-test("convert makes services that apply accepts, and names all that it leaves out", async () => {
-  const { code, stderr, stdout } = await convert(COMPOSE);
-  const { services, source } = readManifest("converted", stdout);
-  expect({ code, problems: source.problems }).toEqual({ code: 0, problems: [] });
-  expect(services.map(({ spec }) => spec)).toMatchObject([
-    {
-      name: "web-app",
-      replicas: 2,
-      template: {
-        project: "shop",
-        command: ["serve", "--greeting", "hello world", "--match", "*.html"],
-        keepEntrypoint: true,
-        env: { VERSION: "1.10", PRICE: "$5" },
-        ports: [{ hostPort: 8080 }, { hostPort: 53, protocol: "udp" }],
-        limits: { cpuMillis: 500, memoryBytes: 2 ** 28 },
-        health: {
-          probe: { value: { arguments: ["/bin/sh", "-c", "curl -f localhost"] } },
-          intervalMs: 90_000,
-        },
-        sandbox: { init: true, readOnly: true, capDrop: ["ALL"], tmpfs: [{ path: "/tmp" }] },
-      },
-    },
-    {
-      name: "db",
-      template: {
-        command: ["tini", "--", "postgres"],
-        keepEntrypoint: false,
-        env: { RATIO: "1.10" },
-        volumes: [{ name: "data", path: "/var/lib/data" }],
-        secrets: [{ name: "password" }, { name: "pg.conf", config: true, path: "/etc/pg.conf" }],
-      },
-    },
-  ]);
-  for (const part of [
-    "renamed to web-app",
-    "build: left out",
-    "depends_on: left out",
-    "HOME: left out",
-    "DB: a variable",
-    "9000 is left out",
-    "127.0.0.1:1:1 is left out",
-    "./src is left out",
-    "deploy.resources.reservations: left out",
-  ])
-    expect(stderr).toContain(part);
+test("convert prints a file that means what the compose file does, and names all that it leaves out", async () => {
+  await using made = await mkdtempDisposable(join(tmpdir(), "godwit-compose-"));
+  const folder = made.path;
+  await mkdir(join(folder, "src"));
+  const files = { "compose.yaml": COMPOSE, ".env": "DB=shop", "pg.conf": "a = 1", password: "apple" };
+  for (const [name, text] of Object.entries(files)) await writeFile(join(folder, name), text);
+
+  const { code, stderr, stdout } = await runCommand(["convert", folder], { timeoutMs: 60_000 });
+  expect(code).toBe(0);
+  expect(stdout).not.toContain("apple");
+  expect(stderr).toContain("compose.yaml:6: web_app: privileged: no container is privileged");
+  await writeFile(join(folder, "own.yaml"), stdout);
+  const meaningOf = async (name: string): Promise<unknown> => {
+    const { application, mistakes } = await readApplication([join(folder, name)], {
+      compose: { waived: ["privileged"] },
+    });
+    expect(mistakes).toEqual([]);
+    return requestOf(application, {});
+  };
+  const meant = await meaningOf("compose.yaml");
+  expect(meant).toMatchObject({
+    name: "shop",
+    services: [{ name: "web-app" }, { name: "db" }],
+    jobs: [{ name: "migrate" }],
+  });
+  expect(await meaningOf("own.yaml")).toEqual(meant);
+});
+
+test.each([
+  ["services: [", 2, "standard input:1:"],
+  ["apiVersion: apps/v1\nkind: Deployment", 2, "Kubernetes"],
+  ["services: {web: {image: redis, ports: [x]}}", 1, "correct the result by hand"],
+])("convert ends for %j with %i", async (text, code, said) => {
+  expect(await convert(text)).toMatchObject({ code, stderr: expect.stringContaining(said) });
 });
 
 test("UTF-16 is read in both orders, with and without its mark", async () => {

@@ -1,18 +1,14 @@
 /** Names the one cause behind what would otherwise be many confusing errors in a file. Pure. */
 
-import { isMap, type YAMLMap } from "yaml";
+import type { YAMLMap } from "yaml";
 
 import type { Source } from "./source.ts";
 
 /** Returns undefined unless the document is meant for another tool. */
-export function foreignKind(document: YAMLMap, file: string): string | undefined {
-  if (document.has("container")) return undefined;
-  if (document.has("apiVersion") && document.has("kind"))
-    return "this is a file for Kubernetes; docs/services.md shows Godwit's form, in which a Deployment is a service";
-  return isMap(document.get("services"))
-    ? `this is a docker-compose file; 'godwit convert ${file === "standard input" ? "-" : file}' makes Godwit's services of it`
+export const foreignKind = (document: Pick<YAMLMap, "has">): string | undefined =>
+  !document.has("container") && document.has("apiVersion") && document.has("kind")
+    ? "this is a file for Kubernetes; docs/services.md shows Godwit's form, in which a Deployment is a service"
     : undefined;
-}
 
 /** Copying from a web page or a word processor brings spaces that YAML takes for letters. */
 const ODD_SPACE = /(?:^[ -]*|:)([\u00a0\u2002-\u200b\u202f\u3000])/dm;

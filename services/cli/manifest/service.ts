@@ -110,7 +110,7 @@ const template = (map: MapReader): Pick<ServiceSpec, "template"> | object => {
 };
 
 /** Yields the documents one by one, and stops with a report at the first that is too deep or too wide. */
-export function* documentsOf(source: Source, { merge = false } = {}): Generator<Document.Parsed> {
+export function* documentsOf(source: Source): Generator<Document.Parsed> {
   function* bounded(tokens: Iterable<CST.Token>): Generator<CST.Token> {
     for (const token of tokens) {
       const fault = token.type === "document" ? shapeFault(token) : undefined;
@@ -119,7 +119,7 @@ export function* documentsOf(source: Source, { merge = false } = {}): Generator<
     }
   }
   // The composer's own search for duplicate keys takes quadratic time; MapReader reports them instead.
-  const composer = new Composer({ prettyErrors: false, uniqueKeys: false, merge });
+  const composer = new Composer({ prettyErrors: false, uniqueKeys: false });
   yield* composer.compose(bounded(new Parser(source.counter.addNewLine).parse(source.text)));
 }
 
@@ -150,7 +150,7 @@ export function readManifest(name: string, text: string): Manifest {
       source.report(offset, "expected a service: a mapping with name, replicas and container");
       continue;
     }
-    const foreign = foreignKind(contents, name);
+    const foreign = foreignKind(contents);
     if (foreign !== undefined) {
       source.report(offset, foreign);
       break;

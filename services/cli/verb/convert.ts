@@ -1,50 +1,39 @@
-/** `convert`: prints Godwit's services for a docker-compose file. It needs no cluster. */
+/** `convert`: prints Godwit's application file for compose files. It needs no cluster. */
 
-import { isMap, stringify, visit } from "yaml";
-
-import { GodwitError } from "../../../shared/error.ts";
+import type { ComposeOptions } from "../../application/compose/options.ts";
+import { readCompose } from "../../application/compose/read.ts";
+import { applicationText } from "../../application/compose/write.ts";
+import { describeFindings } from "../../application/findings.ts";
+import type { Finding } from "../../application/model.ts";
+import { inputsAt } from "../../application/read.ts";
 import { EXIT, ExitWith } from "../failure.ts";
-import { convertCompose } from "../manifest/compose.ts";
-import { blameOddCharacters, foreignKind } from "../manifest/likely-cause.ts";
-import { documentsOf, MAX_MANIFEST_BYTES, readManifest } from "../manifest/service.ts";
-import { Source } from "../manifest/source.ts";
-import { inputName, readText } from "../read-input.ts";
 import { harmlessJson, oneLine, remark } from "../say.ts";
 
-function parse(source: Source): unknown {
-  const [document] = documentsOf(source, { merge: true });
-  for (const { message, pos } of document?.errors ?? []) source.report(pos[0], message);
-  if (source.problems.length > 0) {
-    blameOddCharacters(source);
-    remark(source.describe().join("\n"));
-    throw new ExitWith(EXIT.usage, `${source.name} is not valid YAML`);
-  }
-  if (document === undefined) return undefined;
-  const { contents } = document;
-  const foreign =
-    isMap(contents) && !contents.has("services") ? foreignKind(contents, source.name) : undefined;
-  if (foreign !== undefined) throw new GodwitError("invalid", foreign);
-  // Numbers keep their spelling, so that the version 1.10 does not become 1.1.
-  visit(document, {
-    Scalar(_, node) {
-      if (typeof node.value === "number") node.value = node.source;
-    },
-  });
-  return document.toJS();
+function say(findings: readonly Finding[]): void {
+  for (const line of describeFindings(findings)) remark(oneLine(line));
 }
 
-export async function convert(file: string): Promise<void> {
-  const source = new Source(inputName(file), await readText(file, MAX_MANIFEST_BYTES));
-  const { remarks, services } = convertCompose(parse(source));
-  const documents = services.map((service) =>
-    stringify(service, { lineWidth: 0, aliasDuplicateObjects: false }),
-  );
+export async function convert(paths: readonly string[], compose: ComposeOptions): Promise<void> {
+  const inputs = await inputsAt(paths);
+  const own = inputs.find(({ kind }) => kind === "application" || kind === "service");
+  if (own !== undefined)
+    throw new ExitWith(EXIT.usage, `${own.name} is not a compose file, but one of Godwit's own`);
+  const { application, isReadable, mistakes } = readCompose(inputs, { environment: process.env, compose });
+  if (!isReadable) {
+    say(mistakes);
+    throw new ExitWith(EXIT.usage, `cannot convert ${inputs.map(({ name }) => name).join(" and ")}`);
+  }
   // YAML has quoted the texts with control characters, and its escapes are those of JSON.
-  const text = harmlessJson(documents.join("---\n"));
-  process.stdout.write(text);
-  for (const one of remarks) remark(oneLine(one));
-  const { source: result } = readManifest("the result", text);
-  if (result.problems.length === 0) return;
-  remark(result.describe().join("\n"));
-  throw new ExitWith(EXIT.failed, "correct the result by hand before you apply it");
+  process.stdout.write(harmlessJson(applicationText(application)));
+  const unset = application.secrets.flatMap(({ from, name, place }) =>
+    from !== undefined && "environment" in from && process.env[from.environment] === undefined
+      ? {
+          place,
+          message: `secret ${name}: Godwit's own files read no .env, so export ${from.environment} before you apply`,
+        }
+      : [],
+  );
+  say([...application.remarks, ...unset]);
+  say(mistakes);
+  if (mistakes.length > 0) throw new ExitWith(EXIT.failed, "correct the result by hand before you apply it");
 }

@@ -1,0 +1,63 @@
+/** Writes what compose files mean as one of Godwit's own application files. Pure. */
+
+import { stringify } from "yaml";
+
+import { serviceFields } from "../../cli/manifest/document.ts";
+import { jobFields } from "../../cli/manifest/job.ts";
+import { compact, type Fields, sizeText, unlessEmpty, unlessZero } from "../../cli/settings/plain.ts";
+import type { DeclaredNetwork, DeclaredVolume } from "../model.ts";
+import type { SourcedValue } from "./declarations.ts";
+import type { ComposeApplication } from "./read.ts";
+
+const EXTERNAL = { external: true };
+
+const byName = <T extends { readonly name: string }>(list: readonly T[], fieldsOf: (one: T) => Fields) =>
+  compact(Object.fromEntries(list.map((one) => [one.name, fieldsOf(one)])));
+
+function workloadFields({ name: _, ...fields }: Fields): Fields {
+  const container = fields["container"] as Fields;
+  const { policy, ...delays } = (container["restart"] ?? {}) as Fields;
+  return compact(delays) === undefined ? { ...fields, container: { ...container, restart: policy } } : fields;
+}
+
+const volumeFields = ({ copies, external, fileSystem, fillFrom, sizeBytes }: DeclaredVolume): Fields =>
+  external
+    ? EXTERNAL
+    : { size: sizeText(sizeBytes), copies: unlessZero(copies), fs: fileSystem, from: fillFrom };
+
+const networkFields = ({ external, range, range6 }: DeclaredNetwork): Fields =>
+  external ? EXTERNAL : { range: unlessEmpty(range), range6: unlessEmpty(range6) };
+
+function valueFields({ from, value }: SourcedValue, isSecret: boolean): Fields {
+  if (value === "external") return EXTERNAL;
+  if (from !== undefined && "file" in from) return from;
+  return isSecret ? { env: from?.environment } : { text: value.toString() };
+}
+
+/** The paths in the result are absolute, so it means the same wherever it is saved. It holds no secret's value. */
+export function applicationText({
+  configs,
+  jobs,
+  name,
+  networks,
+  secrets,
+  services,
+  volumes,
+}: ComposeApplication): string {
+  const fields = {
+    application: name,
+    services: byName(
+      services.map(({ spec }) => spec),
+      (spec) => workloadFields(serviceFields(spec)),
+    ),
+    jobs: byName(
+      jobs.map(({ spec }) => spec),
+      (spec) => workloadFields(jobFields(spec)),
+    ),
+    volumes: byName(volumes, volumeFields),
+    networks: byName(networks, networkFields),
+    configs: byName(configs, (config) => valueFields(config, false)),
+    secrets: byName(secrets, (secret) => valueFields(secret, true)),
+  };
+  return stringify(fields, { lineWidth: 0, aliasDuplicateObjects: false });
+}
