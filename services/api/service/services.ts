@@ -7,12 +7,11 @@ import type {
   ListServicesResponse,
   RollBackServiceRequest,
   ScaleServiceRequest,
+  ServiceFailure,
   ServiceFailureRequest,
   ServiceInfo,
   ServiceRef,
 } from "../../../proto/gen/godwit/v1/api.ts";
-import { ServiceFailure } from "../../../proto/gen/godwit/v1/api.ts";
-import type { ServiceRevision } from "../../../proto/gen/godwit/v1/log.ts";
 import type { ServiceSpec } from "../../../proto/gen/godwit/v1/service.ts";
 import { GodwitError } from "../../../shared/error.ts";
 import { shortName } from "../../../proto/contract/full-names.ts";
@@ -161,9 +160,8 @@ export class ServiceService {
         );
       // An earlier revision may have been in another project.
       demand(projectOfSpec(failed.template));
-      return failed.awaitedContainer === undefined
-        ? ServiceFailure.fromPartial(failed as ServiceRevision)
-        : undefined;
+      const { awaitedContainer, failure, output, revision } = failed;
+      return awaitedContainer === undefined ? { revision, failure, output } : undefined;
     };
     const late = (): string => `the last lines of ${name} have not been read yet; try again`;
     return await waitFor(this.#scheduler, signal, OUTPUT_MS, late, read);
