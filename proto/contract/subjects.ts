@@ -9,6 +9,9 @@ export const AUDIT_STREAM = "GODWIT_AUDIT";
 export const AUDIT_SUBJECT = "godwit.audit";
 /** A backup answers on this subject while it copies the streams. The leader then deletes no segment. */
 export const AUDIT_HOLD_SUBJECT = "godwit.hold.audit";
+export const JOB_OUTPUT_STREAM = "GODWIT_JOB_OUTPUT";
+/** The output of each ended attempt of a job has a subject of its own below this one. */
+export const JOB_OUTPUT_SUBJECT = "godwit.output";
 /** JetStream object stores. */
 export const SNAPSHOT_STORE = "godwit-snapshots";
 export const IMAGE_STORE = "godwit-images";

@@ -238,6 +238,7 @@ export class Leader implements AsyncDisposable {
         leaseMs,
         isTick: this.#isTick,
         nowMs: this.nowMs(),
+        timeOfDayMs: machine.nowMs(),
         newId: () => idFrom(machine),
         waiting: this.#waiting,
         ...(this.#options.logVersion() >= SINCE.v0_2 ? { voters: this.#voters } : {}),

@@ -6,6 +6,7 @@ import { OnFailure, ServiceSpec, UpdateOrder, type UpdatePolicy } from "../../pr
 import { ContainerSpec } from "../../proto/gen/godwit/v1/spec.ts";
 import { budgetOf } from "./service-policy.ts";
 import { invalid, quoted } from "./invalid.ts";
+import { checkDependencies } from "./job-check.ts";
 import { checkLabelKey, checkSpec } from "./spec-check.ts";
 
 const MAX_REPLICAS = 10_000;
@@ -60,6 +61,7 @@ export const checkServiceSpec = (spec: ServiceSpec): void => {
   for (const { label } of spread) if (label !== "") checkLabelKey(label);
   if (update !== undefined) checkUpdate(update);
   checkVolumes(name, template, update);
+  checkDependencies(name, spec.after);
   const { limit } = disruption ?? {};
   if (limit?.$case === "maxUnavailablePercent" && limit.value > 100)
     throw invalid(`maxUnavailable of ${name} is ${limit.value} %: use at most 100 %`);

@@ -11,6 +11,7 @@ import {
   type Migration,
 } from "../../proto/gen/godwit/v1/log.ts";
 import { MigrationMode, MigrationPolicy } from "../../proto/gen/godwit/v1/spec.ts";
+import { isOver } from "../model/allocation-state.ts";
 import type { Cluster } from "../state/cluster.ts";
 import { isResting } from "../state/failover.ts";
 import { leaveCheck, staysStopped } from "../state/move-check.ts";
@@ -72,6 +73,8 @@ export const idleness = (
   const allocation = container.allocation;
   const stopping = container.desired === DesiredState.STOPPED;
   if (container.removing) return { kind: "wait", why: "is being removed" };
+  if (container.job !== undefined && allocation !== undefined && isOver(allocation.state))
+    return { kind: "wait", why: "has ended, and is removed once its output is stored" };
   if (isResting(container)) return { kind: "stay", why: `stopped to make room for others: ${STAYS}` };
   switch (allocation?.state) {
     case AllocationState.RUNNING:

@@ -11,6 +11,7 @@ import { planDrains } from "./drain.ts";
 import { planCheckpoints } from "./checkpoints.ts";
 import { planEntry } from "./entry.ts";
 import { planFences, planStandstills } from "./failover.ts";
+import { planJobs } from "./jobs.ts";
 import { MoveLimits } from "./move-limits.ts";
 import { planMigrations } from "./migrations.ts";
 import { planLeases, planObserved } from "./observe.ts";
@@ -35,6 +36,8 @@ export interface ReconcileOptions {
    */
   readonly isTick?: boolean;
   readonly nowMs: number;
+  /** Schedules follow this clock, which may have been set since `nowMs` began to count. Default: `nowMs`. */
+  readonly timeOfDayMs?: number;
   /** Creates ids for migrations and containers. */
   readonly newId: () => string;
   /** Remembers containers that no node has room for. Without it, all of them are tried. */
@@ -96,6 +99,11 @@ export const reconcile = (
     ...(isTick ? planReplicas(cluster, observed, nowMs) : []),
     ...planEntry(cluster, options.newId),
     ...(options.settlesPorts === true && !arePortsSettled(cluster) ? [command("portsSettled", {})] : []),
+    ...planJobs(
+      cluster,
+      { nowMs: options.timeOfDayMs ?? nowMs, leaderSinceMs: observed.leaderSinceMs },
+      options.newId,
+    ),
     ...planRemovals(cluster, observed),
     ...planServices(cluster, {
       planned: disruptions,

@@ -19,6 +19,7 @@ import { isAvailable } from "../state/availability.ts";
 import { byName, nameOf, type Cluster } from "../state/cluster.ts";
 import { command } from "./command.ts";
 import { disruptionCheck, needsStandIn, type PlannedDisruptions } from "./disruption.ts";
+import { planGate } from "./service-gate.ts";
 import { membersOf, type Members } from "./service-members.ts";
 import {
   creationRefusal,
@@ -282,6 +283,8 @@ const planService = (look: Look): Command[] => {
     if (members.count === 0) return [command("serviceRemoved", { name })];
     return [...cleared, ...retire(look, members.active, members.active.length)];
   }
+  const gated = planGate(look.cluster, service, look.options);
+  if (gated !== undefined) return [...cleared, ...gated];
   const { revision } = service;
   const failed = failureOf(look);
   if (failed !== undefined)

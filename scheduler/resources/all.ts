@@ -17,6 +17,7 @@ import { containers } from "./containers/resource.ts";
 import { failover } from "./failover/resource.ts";
 import { images } from "./images/resource.ts";
 import { invitations } from "./invitations/resource.ts";
+import { jobs } from "./jobs/resource.ts";
 import { kept } from "./kept/resource.ts";
 import { limits } from "./limits/resource.ts";
 import { maintenance } from "./maintenance/resource.ts";
@@ -38,6 +39,7 @@ export const RESOURCES = {
   failover,
   images,
   invitations,
+  jobs,
   kept,
   limits,
   maintenance,

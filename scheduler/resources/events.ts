@@ -28,6 +28,8 @@ export const projectOfEvent = (
       return projectOfSpec(state.containers[index.idByName.get(subject) ?? ""]?.spec);
     case "service":
       return projectOfSpec(state.services[subject]?.spec?.template);
+    case "job":
+      return projectOfSpec(state.jobs[subject]?.spec?.template);
     case "volume":
       return state.volumes[subject]?.project;
     case "network":

@@ -81,7 +81,7 @@ interface ClusterIndex {
   readonly draining: Set<string>;
   /** Nodes that are getting back what was evacuated from them. */
   readonly returning: Set<string>;
-  /** Number of users of each image, by digest: containers, and templates of services. */
+  /** Number of users of each image, by digest: containers, and templates of services and jobs. */
   readonly imageUsers: Map<string, number>;
   readonly templates: Templates;
   /** Ids of checkpoints by the node that keeps them. */
@@ -364,6 +364,18 @@ export const reindexService = (cluster: Cluster, name: string, change: () => voi
   countTemplates(cluster, name, 1);
 };
 
+const countJob = ({ index, state }: Cluster, name: string, sign: 1 | -1): void => {
+  const template = state.jobs[name]?.spec?.template;
+  if (template !== undefined) countUser(index.imageUsers, template.imageDigest, sign);
+};
+
+/** Runs a change that creates or deletes a job, or replaces its template, and updates the indexes. */
+export const reindexJob = (cluster: Cluster, name: string, change: () => void): void => {
+  countJob(cluster, name, -1);
+  change();
+  countJob(cluster, name, 1);
+};
+
 /** Marks the container as no longer waiting, because it has a node (again). Call this within `reindex`. */
 export const endWaiting = ({ news }: Pick<Cluster, "news">, container: Container, atMs: number): void => {
   container.placementFailure = "";
@@ -489,6 +501,7 @@ export const clusterOf = (given: State, templates = new Templates()): Cluster =>
   for (const volume of Object.values(state.volumes)) indexVolume(cluster, volume, 1);
   for (const subject of Object.keys(state.bindings)) indexSpelling(cluster.index.spellings, subject, 1);
   for (const name of Object.keys(state.services)) countTemplates(cluster, name, 1);
+  for (const name of Object.keys(state.jobs)) countJob(cluster, name, 1);
   indexAddresses(cluster.index.addresses, ENTRY_USER, { lan: state.connectivity?.entry?.lan }, 1);
   const ended: Migration[] = [];
   for (const migration of Object.values(state.migrations)) {

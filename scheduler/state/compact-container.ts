@@ -16,6 +16,7 @@ type Exceptional = Required<
     | "migrationId"
     | "placementFailure"
     | "retiring"
+    | "job"
     | "origins"
     | "preemption"
     | "releasedEpoch"
@@ -36,6 +37,7 @@ const ORDINARY: Readonly<Exceptional> = Object.freeze({
   migrationId: "",
   placementFailure: "",
   retiring: false,
+  job: undefined,
   origins: undefined,
   preemption: undefined,
   releasedEpoch: 0,
@@ -139,6 +141,12 @@ export class CompactContainer implements Container {
   }
   set retiring(value) {
     this.#set("retiring", value);
+  }
+  get job(): Exceptional["job"] {
+    return this.#exceptional.job;
+  }
+  set job(value) {
+    this.#set("job", value);
   }
   get origins(): Exceptional["origins"] {
     return this.#exceptional.origins;

@@ -5,6 +5,7 @@
  */
 
 import { BinaryWriter } from "@bufbuild/protobuf/wire";
+import type { Job } from "../../proto/gen/godwit/v1/job.ts";
 import { State, StoredContainer, type Node, type Service } from "../../proto/gen/godwit/v1/log.ts";
 import { ContainerSpec } from "../../proto/gen/godwit/v1/spec.ts";
 import { compacted, mapsOf, type Cluster } from "./cluster.ts";
@@ -25,6 +26,11 @@ const sortedService = (service: Service): Service => ({
   spec:
     service.spec === undefined ? undefined : { ...service.spec, template: sortedSpec(service.spec.template) },
   history: service.history.map((one) => ({ ...one, template: sortedSpec(one.template) })),
+});
+
+const sortedJob = (job: Job): Job => ({
+  ...job,
+  spec: job.spec && { ...job.spec, template: sortedSpec(job.spec.template) },
 });
 
 const withSortedLabels = (node: Node): Node => ({
@@ -57,6 +63,7 @@ const LARGE_MAPS = new Set([
   "containers",
   "migrations",
   "services",
+  "jobs",
   "checkpoints",
   "volumes",
 ]);
@@ -71,6 +78,7 @@ function* statePieces({ state }: Pick<Cluster, "state">, withContainers: boolean
   if (withContainers) yield* pieces(state.containers, (containers) => ({ containers }));
   yield* pieces(state.migrations, (migrations) => ({ migrations }));
   yield* pieces(state.services, (services) => ({ services }), sortedService);
+  yield* pieces(state.jobs, (jobs) => ({ jobs }), sortedJob);
   yield* pieces(state.checkpoints, (checkpoints) => ({ checkpoints }));
   yield* pieces(state.volumes, (volumes) => ({ volumes }));
 }

@@ -16,6 +16,7 @@ import { command } from "../plan/command.ts";
 import { nextEpoch } from "../state/cluster.ts";
 import { accessCommands } from "./arbitrary-access.ts";
 import { applicationCommands } from "./arbitrary-applications.ts";
+import { jobCommands } from "./arbitrary-jobs.ts";
 import { networkCommands } from "./arbitrary-networks.ts";
 import { anyRules, fitPlacement, placementCommands } from "./arbitrary-placement.ts";
 import { volumeCommands } from "./arbitrary-volumes.ts";
@@ -279,6 +280,7 @@ const plainCommand = fc.oneof(
   ...serviceCommands,
   ...placementCommands,
   ...volumeCommands,
+  { weight: 3, arbitrary: jobCommands },
 );
 
 /** Some of the commands belong to one of a few requests. */

@@ -49,6 +49,8 @@ import { eventHandlers } from "./service/events.ts";
 import { failoverHandlers } from "./service/failover.ts";
 import { commitContainer } from "./service/commit.ts";
 import { ImageService, imageHandlers } from "./service/images.ts";
+import { jobHandlers } from "./service/jobs.ts";
+import { OutputKeeper, outputShelf } from "./job-output/keeper.ts";
 import { KeptService, keptHandlers } from "./service/kept.ts";
 import { limitsHandlers } from "./service/limits.ts";
 import { loginService } from "./service/login.ts";
@@ -174,6 +176,7 @@ export async function startApi(options: ApiOptions): Promise<Api> {
   const backups = new BackupService(copying, repository, sealKey);
   const overview = new OverviewService(scheduler, new BackupTimes(repository, stopping.signal, nowMs));
   const feeds = new LogFeeds();
+  const jobOutput = { scheduler, connection, shelf: outputShelf(connection) };
   // The compiler names a call that is missing here, so no call can be served without a right.
   const handlers: Required<Handlers> = {
     commitContainer: [
@@ -216,6 +219,7 @@ export async function startApi(options: ApiOptions): Promise<Api> {
     ...eventHandlers(calls, scheduler),
     ...failoverHandlers(calls, scheduler),
     ...imageHandlers(calls, images),
+    ...jobHandlers(calls, jobOutput),
     ...keptHandlers(calls, kept),
     ...limitsHandlers(calls, scheduler),
     ...maintenanceHandlers(calls, new MaintenanceService(scheduler, connection)),
@@ -273,6 +277,7 @@ export async function startApi(options: ApiOptions): Promise<Api> {
   void removal.keepSweeping(logger, stopping.signal);
   void keepFailureOutputs({ scheduler, connection, logger }, stopping.signal);
   void archive.keep(stopping.signal);
+  void new OutputKeeper(jobOutput, logger).keep(stopping.signal);
   const scheduling = backups.keepSchedule(() => gate.term, stopping.signal);
 
   const owned = stack.move();

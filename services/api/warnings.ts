@@ -13,7 +13,7 @@ export interface Warning {
 
 /** @param containers those that may be waiting for a node */
 export function warningsOf(
-  scheduler: Pick<Scheduler, "placement" | "services" | "state" | "status">,
+  scheduler: Pick<Scheduler, "jobs" | "placement" | "services" | "state" | "status">,
   containers: readonly StateContainer[],
   status = scheduler.status(),
 ): Warning[] {
@@ -35,7 +35,13 @@ export function warningsOf(
       text: `container ${spec?.name ?? id} is waiting for a node: ${placementFailure}`,
       projects: [projectOfSpec(spec) ?? ""],
     }));
-  return [...warnings, ...scheduler.placement.portWarnings(), ...scheduler.services.warnings(), ...waiting];
+  return [
+    ...warnings,
+    ...scheduler.placement.portWarnings(),
+    ...scheduler.services.warnings(),
+    ...scheduler.jobs.warnings(),
+    ...waiting,
+  ];
 }
 
 /** Returns the warnings that the caller may read. */

@@ -9,6 +9,7 @@ import { Client, credentials, Metadata, status } from "@grpc/grpc-js";
 import type { Command } from "commander";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { GodwitService } from "../../proto/gen/godwit/v1/api.ts";
+import { JobSpec } from "../../proto/gen/godwit/v1/job.ts";
 import { Network } from "../../proto/gen/godwit/v1/network.ts";
 import { ServiceSpec } from "../../proto/gen/godwit/v1/service.ts";
 import { ContainerSpec, MigrationMode, RestartPolicy } from "../../proto/gen/godwit/v1/spec.ts";
@@ -28,6 +29,7 @@ const SLIP = {
   node: "worker-1",
   image: "bas",
   service: "sho",
+  job: "repor",
   project: "tea",
   volume: "dat",
   network: "bac",
@@ -59,6 +61,9 @@ beforeAll(async () => {
     { spec: ServiceSpec.fromPartial({ name: "shop", replicas: 1, template }), expectedVersion: 0 },
   ];
   await ask((done) => client.applyServices({ services, dryRun: false }, done));
+  await cluster.scheduler.jobs.apply([
+    { spec: JobSpec.create({ name: "report", manual: true, template: { image: "base" } }) },
+  ]);
   await ask((done) => client.setProject({ name: "team", containers: 5 }, done));
   const volume = { name: "data", project: "", sizeBytes: 2 ** 30, copies: 1, node: "" };
   await ask((done) => client.createVolume(volume, done));
@@ -99,6 +104,7 @@ const decided = (): string => {
     kept: [checkpoints, images, networks, projects, services].map((all) => Object.keys(all)),
     connectivity,
     volumes,
+    jobs: cluster.scheduler.state().jobs,
     versions: Object.values(services).map(({ version }) => version),
   });
 };
@@ -106,7 +112,7 @@ const decided = (): string => {
 describe("commands that change something refuse an incomplete name", () => {
   const READS = "reads";
   const NAMES_NOTHING = "names nothing that is there already";
-  const { container, image, network, node, project, service, volume } = SLIP;
+  const { container, image, job, network, node, project, service, volume } = SLIP;
   const NEEDS_TERMINAL = "needs a terminal, and is an exec otherwise";
   const NEEDS_MACHINE = "needs a control machine, and compares whole names itself";
   const VERBS: {
@@ -159,6 +165,8 @@ describe("commands that change something refuse an incomplete name", () => {
     "move --cancel": ["--cancel", container],
     apply: NAMES_NOTHING,
     diff: READS,
+    ...{ "job ls": READS, "job inspect": READS, "job wait": READS, "job logs": READS },
+    ...{ "job run": [job], "job stop": [job], "job suspend": [job], "job resume": [job], "job rm": [job] },
     "service ls": READS,
     "service inspect": READS,
     "service ps": READS,
@@ -303,7 +311,7 @@ describe("commands that change something refuse an incomplete name", () => {
 describe("API calls that change something refuse an incomplete name, as older commands rely on it", () => {
   const READS = "reads";
   const NAMES_NOTHING = "names nothing that is there already";
-  const { container, image, network, node, project, service, volume } = SLIP;
+  const { container, image, job, network, node, project, service, volume } = SLIP;
   const move = {
     nameOrId: "web-db",
     node: "n2",
@@ -417,6 +425,11 @@ describe("API calls that change something refuse an incomplete name, as older co
     returnNode: [{ node, parallel: 0, perLink: 0, dryRun: false, follow: false }],
     cancelReturn: [{ node }],
     events: READS,
+    ...{ applyJobs: NAMES_NOTHING, listJobs: READS, inspectJob: READS, watchJob: READS, jobLogs: READS },
+    runJob: [{ name: job }],
+    stopJob: [{ name: job, run: 0 }],
+    suspendJob: [{ name: job, suspended: true }],
+    removeJob: [{ name: job }],
     applyServices: NAMES_NOTHING,
     listServices: READS,
     inspectService: READS,

@@ -17,6 +17,7 @@ import { addImageVerbs } from "./program-images.ts";
 import { addKeptVerbs } from "./program-kept.ts";
 import { addLimitVerbs } from "./program-limits.ts";
 import { addMachineVerbs } from "./program-machine.ts";
+import { addJobVerbs } from "./program-jobs.ts";
 import { addServiceVerbs } from "./program-services.ts";
 import { addSwitchVerbs } from "./program-switches.ts";
 import { addPlacementVerbs } from "./program-placement.ts";
@@ -28,7 +29,7 @@ import { apiOption } from "./shared-flags.ts";
 /** The headings of `godwit --help`, each with the functions that add its verbs. */
 const GROUPS = {
   Containers: [addContainerVerbs, addChangeVerbs],
-  Services: [addApplicationVerbs, addServiceVerbs],
+  Services: [addApplicationVerbs, addServiceVerbs, addJobVerbs],
   Images: [addImageVerbs],
   "Volumes and backups": [addVolumeVerbs, addSnapshotVerbs, addBackupVerbs, addCheckpointVerbs, addKeptVerbs],
   "Networks and secrets": [addNetworkVerbs, addSecretVerbs],

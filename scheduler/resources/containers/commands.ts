@@ -27,6 +27,7 @@ import { secretsCheck } from "../secrets/commands.ts";
 import { takeOverCheck, takeOverReplicas } from "../volumes/commands.ts";
 import { isWell } from "../../state/availability.ts";
 import { hasRun, isFenced, isHomeless, observeState } from "../../state/failover.ts";
+import { noteAttempt } from "../../state/jobs.ts";
 import { CompactContainer } from "../../state/compact-container.ts";
 import { defaultsFor, settleLimits } from "../limits/commands.ts";
 import {
@@ -156,6 +157,8 @@ export const containerDesiredSet = (
       "refused",
       `${nameOf(container)} is being removed: its service ${container.service} no longer needs it`,
     );
+  if (container.job !== undefined && (set.desired !== DesiredState.STOPPED || set.restartGeneration > 0))
+    return reject("refused", `${nameOf(container)} runs only once: use "godwit job run ${container.job}"`);
   if (set.desired === DesiredState.UNSPECIFIED) return reject("invalid", "no desired state given");
   if (set.restartGeneration < container.restartGeneration)
     return reject("refused", `${nameOf(container)} was restarted by somebody else just now: try again`);
@@ -247,6 +250,8 @@ export const allocationPlaced = (
   if (current !== undefined && !isHomeless(state.nodes, container))
     return reject("refused", `${nameOf(container)} already has a node: ${current.node}`);
   if (container.migrationId !== "") return reject("refused", `${nameOf(container)} is being moved`);
+  if (current !== undefined && container.job !== undefined)
+    return reject("refused", `${nameOf(container)} runs only once: its job decides about a retry`);
   // Epochs only rise, even after a node was removed together with its copy.
   if (placed.epoch !== nextEpoch(container))
     return reject("refused", `epoch ${placed.epoch} is not the next one of ${nameOf(container)}`);
@@ -316,6 +321,7 @@ export const allocationObserved = (
   const node = cluster.state.nodes[seen.node];
   if (node !== undefined && isFenced(node)) return reject("refused", `node ${seen.node} is lost`);
   observeState(allocation, seen);
+  noteAttempt(cluster, container, atMs);
   if (hasRun(allocation)) noteVolumesMade(cluster, container);
   if (container.heldBack !== undefined && hasRun(allocation)) container.heldBack = undefined;
   // The container has started from the checkpoint or failed to; from now on it is started like any other.

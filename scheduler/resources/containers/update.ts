@@ -27,6 +27,8 @@ const stateCheck = (container: Container): Outcome => {
       "refused",
       `${name} belongs to the service ${container.service}: change that with "godwit apply"`,
     );
+  if (container.job !== undefined)
+    return reject("refused", `${name} belongs to the job ${container.job}: change that with "godwit apply"`);
   if (container.removing) return reject("refused", `${name} is being removed`);
   if (container.migrationId !== "") return reject("refused", `${name} is being moved: try again afterwards`);
   return undefined;

@@ -58,6 +58,8 @@ const usersOf = (cluster: Cluster, image: Image): string[] => {
   for (const name in services)
     if (services[name]?.history.some(({ template }) => uses(template)) === true)
       names.push(`the service ${name}`);
+  for (const [name, { spec }] of Object.entries(cluster.state.jobs))
+    if (uses(spec?.template)) names.push(`the job ${name}`);
   if (![...cluster.index.templates.specs()].some(uses)) return names;
   for (const container of Object.values(containers)) if (uses(container.spec)) names.push(nameOf(container));
   return names;

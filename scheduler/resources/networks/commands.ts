@@ -53,11 +53,13 @@ export const networkRemoved = ({ index, state }: Cluster, { name }: NetworkRemov
   const containers = [...(index.addresses.get(name)?.values() ?? [])].map(
     (id) => state.containers[id]?.spec?.name ?? "the entry address",
   );
-  const services = Object.entries(state.services).flatMap(([service, { spec }]) => {
-    const { lan, networks = [] } = spec?.template?.networking ?? {};
-    return [...networks, lan].some((one) => one?.network === name) ? `the service ${service}` : [];
-  });
-  const users = [...containers, ...services].sort();
+  const templates = (["service", "job"] as const).flatMap((kind) =>
+    Object.entries(state[`${kind}s`]).flatMap(([user, { spec }]) => {
+      const { lan, networks = [] } = spec?.template?.networking ?? {};
+      return [...networks, lan].some((one) => one?.network === name) ? `the ${kind} ${user}` : [];
+    }),
+  );
+  const users = [...containers, ...templates].sort();
   if (users.length > 0) return reject("refused", `the network ${name} is in use by ${someOf(users)}`);
   disown({ state }, state.networks[name].project, { kind: "network", name });
   delete state.networks[name];

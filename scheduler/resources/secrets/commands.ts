@@ -99,6 +99,7 @@ export const secretRemoved = (cluster: Cluster, { secret }: SecretRemoved): Outc
     ...Object.values(state.services).flatMap(({ spec }) =>
       uses(spec?.template) ? `the service ${spec?.name}` : [],
     ),
+    ...Object.values(state.jobs).flatMap(({ spec }) => (uses(spec?.template) ? `the job ${spec?.name}` : [])),
     ...containers.filter(({ spec }) => uses(spec)).map(nameOf),
   ];
   if (users.length > 0)

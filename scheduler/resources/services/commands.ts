@@ -23,6 +23,7 @@ import { dropUnusedReplaced } from "../images/commands.ts";
 import { makeVolumeChange, volumeChangeCheck } from "../volumes/commands.ts";
 import { reindexService, type Cluster } from "../../state/cluster.ts";
 import { disown } from "../../state/ownership.ts";
+import { cycleCheck } from "../../state/order.ts";
 import { claimKey, claimsOf, type PortClaim } from "../../state/port-claims.ts";
 import { portsCheck } from "../../state/port-owners.ts";
 import { outcomeOf, reject, type ApplyContext, type Outcome } from "../../state/rejection.ts";
@@ -164,6 +165,12 @@ export const servicesCheck = (
       ...claimsOf(publisher, template).filter((claim) => !cluster.index.ports.claims.has(claimKey(claim))),
     );
   }
+  const cycle = cycleCheck(
+    cluster,
+    "service",
+    services.flatMap(({ spec }) => spec ?? []),
+  );
+  if (cycle !== undefined) return cycle;
   const added = services.filter(({ spec }) => cluster.state.services[spec?.name ?? ""] === undefined);
   if (Object.keys(cluster.state.services).length + added.length > MAX_SERVICES)
     return reject("exhausted", `a cluster can have at most ${MAX_SERVICES} services`);

@@ -9,6 +9,7 @@ import {
 import { sameValue, templateChange } from "../../model/service-policy.ts";
 import { containerCreated, touch } from "../containers/commands.ts";
 import { nameOf, reindex, type Cluster } from "../../state/cluster.ts";
+import { isGated } from "../../state/order.ts";
 import { reject, type ApplyContext, type Outcome } from "../../state/rejection.ts";
 import { asMadeOfTemplate, awaitedReplica } from "../../state/restored-replicas.ts";
 
@@ -22,7 +23,7 @@ export const serviceContainerCreated = (
 ): Outcome => {
   const service = cluster.state.services[serviceName];
   if (service === undefined) return reject("not-found", `there is no service ${serviceName}`);
-  if (service.removing || service.revision !== revision) return overtaken(serviceName);
+  if (service.removing || service.revision !== revision || isGated(service)) return overtaken(serviceName);
   const template = service.spec?.template;
   if (template === undefined) return reject("invalid", `the service ${serviceName} has no template`);
   const restored = awaitedReplica(cluster, service, name);

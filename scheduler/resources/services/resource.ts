@@ -21,6 +21,7 @@ import { disruptionsAllowed, PlannedDisruptions } from "../../plan/disruption.ts
 import { planVolumes, type VolumePlan } from "../../plan/service-volumes.ts";
 import { creationRefusal, holdUpOf, isOverdue, isRollingOut } from "../../plan/service-waits.ts";
 import { outageOf } from "../../plan/service-outage.ts";
+import { gateOf } from "../../plan/service-gate.ts";
 import { membersOf } from "../../plan/service-members.ts";
 import { isAvailable } from "../../state/availability.ts";
 import {
@@ -58,7 +59,7 @@ const changeKinds = (service: Service, before: ServiceSpec, after: ServiceSpec):
     before.template === undefined || after.template === undefined
       ? "rolling"
       : templateChange(before.template, after.template);
-  const policies = ({ disruption, spread, update }: ServiceSpec): unknown => ({ disruption, spread, update });
+  const policies = (spec: ServiceSpec): unknown => ({ ...spec, replicas: 0, template: undefined });
   const kinds: ServiceChangeKind[] = [];
   if (before.replicas !== after.replicas) kinds.push("scale");
   if (template === "in-place" || !sameValue(policies(before), policies(after))) kinds.push("in-place");
@@ -124,6 +125,7 @@ export class ServiceOperations extends Operations {
   /** Checks the service, and adds the digest of its image and the versions of its secrets as they are now. */
   #resolved({ spec: given, versions }: ServiceApplication): ServiceSpec {
     checkServiceSpec(given);
+    if (given.after.length > 0) this.requires(SINCE.v0_3);
     checkKnownToAll({ ...given.template, name: given.name }, this.logVersion);
     allow(
       secretsCheck(
@@ -312,6 +314,9 @@ export class ServiceOperations extends Operations {
     const { cluster } = this;
     const service = cluster.state.services[name];
     if (service === undefined) return undefined;
+    const gate = gateOf(cluster, service);
+    if (gate !== undefined)
+      return { reason: gate.reason, overdue: false, needsAttention: gate.outlook !== "coming" };
     const members = membersOf(cluster, name, service);
     const holdUp = holdUpOf(cluster, service, members);
     if (holdUp === undefined) return undefined;

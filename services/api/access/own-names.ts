@@ -13,13 +13,13 @@ import { storedImageName } from "./images.ts";
 import { may } from "./scope.ts";
 
 export type Names = Pick<Scheduler, "idOf" | "state">;
-type Kind = "container" | "service" | "volume" | "network";
+type Kind = "container" | "service" | "job" | "volume" | "network";
 
 /** Returns the project of the thing with this full name, or undefined if there is none. */
 function ownerOf(names: Names, kind: Kind, name: string): string | undefined {
   const state = names.state();
   if (kind === "container") return projectOfSpec(state.containers[names.idOf(name) ?? ""]?.spec);
-  if (kind === "service") return projectOfSpec(state.services[name]?.spec?.template);
+  if (kind === "service" || kind === "job") return projectOfSpec(state[`${kind}s`][name]?.spec?.template);
   return state[`${kind}s`][name]?.project;
 }
 
@@ -46,6 +46,7 @@ export function withFullNames(
   spec: ContainerSpec,
   before: StateContainer["spec"],
   isTemplate: boolean,
+  isJob = false,
 ): ContainerSpec {
   const project = spec.project || DEFAULT_PROJECT;
   const { networks } = names.state();
@@ -64,7 +65,7 @@ export function withFullNames(
     name: fullName(names, "container", spec.name, project),
     image: isNew ? storedImageName(names.state(), spec.image, [project]) : spec.image,
     volumes: spec.volumes.map((one) =>
-      isVolume(one) && (!isTemplate || one.shared)
+      isVolume(one) && (!isTemplate || isJob || one.shared)
         ? { ...one, name: fullName(names, "volume", one.name, project) }
         : one,
     ),

@@ -13,6 +13,7 @@ import { ExecExit } from "../../../proto/gen/godwit/v1/agent.ts";
 import { ApplicationRequest, GodwitService } from "../../../proto/gen/godwit/v1/api.ts";
 import { READING_CALLS } from "../../../proto/gen/godwit/v1/idempotency.ts";
 import { LoginService } from "../../../proto/gen/godwit/v1/login.ts";
+import { JobSpec } from "../../../proto/gen/godwit/v1/job.ts";
 import { ServiceSpec } from "../../../proto/gen/godwit/v1/service.ts";
 import { ContainerSpec } from "../../../proto/gen/godwit/v1/spec.ts";
 import { NatsServer } from "../../../test/support/nats-server.ts";
@@ -40,6 +41,9 @@ let made = 0;
 const spec = (name: string, project = "shop") => ContainerSpec.create({ name, project, image: "base" });
 const service = (name: string, project = "shop") => ({
   services: [{ spec: ServiceSpec.create({ name, replicas: 0, template: spec("", project) }) }],
+});
+const job = (name: string, project = "shop") => ({
+  jobs: [{ spec: JobSpec.create({ name, manual: true, template: spec("", project) }) }],
 });
 const volume = (name: string, project = "shop") => ({
   name,
@@ -89,6 +93,7 @@ beforeAll(async () => {
     await root.run({ spec: { ...spec(`${team}-web`, team), node: "n1" } });
     await cluster.untilState(`${team}-web`, "running");
     await root.applyServices(service(`${team}-service`, team));
+    await root.applyJobs(job(`${team}-job`, team));
     await root.createVolume(volume(`${team}-volume`, team));
     await root.createNetwork({ name: `${team}-net`, project: team });
     await root.applyApplication({ application: application(`${team}-app`, team) });
@@ -108,6 +113,7 @@ beforeAll(async () => {
 afterAll(() => cluster[Symbol.asyncDispose]());
 
 const web = { nameOrId: "shop-web" };
+const ofJob = { name: "shop-job" };
 const ofWeb = { container: "shop-web" };
 const snapshot = { name: "shop-volume", snapshot: "old" };
 const header = (value: object) => ({ part: { $case: "header", value } });
@@ -211,6 +217,17 @@ const REQUESTS: Record<CallName, object | (() => object | Promise<object>)> = {
   pruneApplication: { name: "shop-app", project: "shop", expectedVersion: 1 },
   listApplications: {},
   inspectApplication: { name: "shop-app" },
+  applyJobs: () => job(fresh()),
+  ...{
+    listJobs: {},
+    inspectJob: ofJob,
+    watchJob: ofJob,
+    runJob: ofJob,
+    stopJob: ofJob,
+    suspendJob: ofJob,
+    jobLogs: ofJob,
+  },
+  removeJob: async () => ({ name: await victim((name) => api.root.applyJobs(job(name))) }),
   applyServices: () => service(fresh()),
   ...{ inspectService: { name: "shop-service" }, watchService: { name: "shop-service" } },
   ...{ scaleService: { name: "shop-service" }, rollBackService: { name: "shop-service" } },
@@ -239,7 +256,8 @@ const requestOf = async (call: CallName): Promise<object> => {
   return typeof given === "function" ? await (given as () => Promise<object>)() : given;
 };
 
-const HIDDEN = /^(there is )?no (application|container|volume|service|network|image|migration|checkpoint) '/;
+const HIDDEN =
+  /^(there is )?no (application|container|volume|service|job|network|image|migration|checkpoint) '/;
 const verdictOf = (code: string | undefined, message = ""): string =>
   code === "denied" || code === "unauthenticated" ? "no" : HIDDEN.test(message) ? "hidden" : "yes";
 

@@ -56,15 +56,21 @@ export function checkPrivileges(spec: Spec, before: Spec): void {
 
 /**
  * Returns the specification with full names, and with the caller's project if it names none.
- * @param service if it is a template: the service's name, and its present template
+ * @param service if it is a template: the name of its service or job, and its present template
  */
 export function authorizeSpec(
   names: Names,
   given: ContainerSpec,
-  service?: { name: string; before: Spec },
+  service?: { name: string; before: Spec; isJob?: boolean },
 ): ContainerSpec {
   const project = projectFor(given.project, "run", service?.name ?? given.name);
-  const spec = withFullNames(names, { ...given, project }, service?.before, service !== undefined);
+  const spec = withFullNames(
+    names,
+    { ...given, project },
+    service?.before,
+    service !== undefined,
+    service?.isJob,
+  );
   checkPrivileges(spec, service?.before);
   const image = names.state().images[spec.image];
   if (image === undefined || isShared(image) || image.project === (spec.project || DEFAULT_PROJECT))

@@ -36,10 +36,12 @@ export class ImageRemoval {
 
   /** Returns why images are needed by containers and services, by the images' names. */
   #users(): Map<string | undefined, string> {
-    const { containers, services } = this.#scheduler.state();
+    const { containers, jobs, services } = this.#scheduler.state();
     const users = new Map<string | undefined, string>();
     for (const [name, { history }] of Object.entries(services))
       for (const { template } of history) users.set(this.#nameOf(template), `a rollback of ${name} needs it`);
+    for (const [name, { spec }] of Object.entries(jobs))
+      users.set(this.#nameOf(spec?.template), `the job ${name} needs it`);
     for (const { spec } of Object.values(containers)) users.set(this.#nameOf(spec), `${spec?.name} uses it`);
     return users;
   }

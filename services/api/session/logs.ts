@@ -55,13 +55,13 @@ export async function* readLogs(
 }
 
 /** One client's place in the log. */
-class LogReader {
+export class LogReader {
   readonly #timestamps: boolean;
   #lines: LineState = BETWEEN_LINES;
   /** Offset of the next byte; undefined until the first piece. */
   next: number | undefined;
 
-  constructor({ fromOffset, timestamps }: LogsRequest) {
+  constructor({ fromOffset, timestamps }: Pick<LogsRequest, "fromOffset" | "timestamps">) {
     this.#timestamps = timestamps;
     this.next = fromOffset;
   }

@@ -153,6 +153,7 @@ export function containerInfo(
     healthOutput: runtime?.healthOutput ?? "",
     restartInMs: runtime?.restartInMs ?? 0,
     service: container.service,
+    ...(container.job !== undefined && { job: container.job }),
     serviceRevision: container.serviceRevision,
     desired: container.desired === DesiredState.STOPPED ? "stopped" : "running",
   };

@@ -22,6 +22,7 @@ const LISTS: Readonly<Record<Exclude<NameKind, "context">, (api: ApiClient) => P
   node: async (api) => names((await api.call("listNodes", {})).nodes),
   image: async (api) => names((await api.call("listImages", {})).images),
   service: async (api) => names((await api.call("listServices", {})).services),
+  job: async (api) => names((await api.call("listJobs", {})).jobs),
   volume: async (api) => names((await api.call("listVolumes", {})).volumes.map(({ volume }) => volume)),
   network: async (api) => names((await api.call("listNetworks", {})).networks.map(({ network }) => network)),
   project: async (api) => names((await api.call("listProjects", {})).projects),

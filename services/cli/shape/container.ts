@@ -288,6 +288,7 @@ export function containerFields(info: ContainerInfo, nowMs: number): (readonly [
   const kills = memoryKillsText(info);
   if (kills !== undefined) rows.push(["Killed", kills]);
   if (info.restartInMs > 0) rows.push(["Restarting", `in ${Math.ceil(info.restartInMs / 1_000)} s`]);
+  if (info.job !== undefined) rows.push(["Job", info.job]);
   if (info.service !== "") rows.push(["Service", `${info.service}, revision ${info.serviceRevision}`]);
   if (spec !== undefined) rows.push(...ruleFields(spec));
   if (info.zone !== undefined) rows.push(["Zone", `${info.zone}; it moves only within this zone`]);

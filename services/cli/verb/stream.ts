@@ -2,7 +2,7 @@
 
 import type { Writable } from "node:stream";
 import type { ClientReadableStream } from "@grpc/grpc-js";
-import type { LogsResponse } from "../../../proto/gen/godwit/v1/api.ts";
+import type { LogsRequest, LogsResponse } from "../../../proto/gen/godwit/v1/api.ts";
 import type { ApiClient } from "../../client/api-client.ts";
 import { followStream } from "../follow.ts";
 import type { LogFlags } from "../log-flags.ts";
@@ -25,25 +25,35 @@ export interface LogOutput {
 export async function logs(nameOrId: string, options: LogsOptions): Promise<void> {
   using api = await connectApi(options.api);
   await api.findLeader();
-  const filterFor = ({ isTTY }: NodeJS.WriteStream) =>
-    isTTY && !options.raw ? terminalFilter() : (piece: Buffer) => piece;
-  const filters = { stdout: filterFor(process.stdout), stderr: filterFor(process.stderr) };
   // Remarks are easiest to notice after the log. A followed log has no end, so they come first there.
   if (options.follow) await remarkKills(api, nameOrId);
   await waitInterruptibly(
     () => "",
-    async (signal) => {
-      for await (const { bytes, stream } of readLog(api, nameOrId, options, signal))
-        await write(process[stream], filters[stream](bytes));
-    },
+    (signal) => printLog(readLog(api, nameOrId, options, signal), options),
   );
   if (!options.follow) await remarkKills(api, nameOrId);
 }
 
-/** Yields each byte of a container's log once, also when another scheduler has to continue the stream. */
-export async function* readLog(
+export async function printLog(
+  pieces: AsyncIterable<LogOutput>,
+  { raw }: Pick<LogFlags, "raw">,
+): Promise<void> {
+  const filterFor = ({ isTTY }: NodeJS.WriteStream) =>
+    isTTY && !raw ? terminalFilter() : (piece: Buffer) => piece;
+  const filters = { stdout: filterFor(process.stdout), stderr: filterFor(process.stderr) };
+  for await (const { bytes, stream } of pieces) await write(process[stream], filters[stream](bytes));
+}
+
+export const readLog = (
   api: ApiClient,
   nameOrId: string,
+  flags: Omit<LogFlags, "raw">,
+  signal: AbortSignal,
+): AsyncGenerator<LogOutput> => readLogOf((how) => api.stub.logs({ nameOrId, ...how }), flags, signal);
+
+/** Yields each byte of a log once, also when another scheduler has to continue the stream. */
+export async function* readLogOf(
+  call: (how: Omit<LogsRequest, "nameOrId">) => ClientReadableStream<LogsResponse>,
   flags: Omit<LogFlags, "raw">,
   signal: AbortSignal,
 ): AsyncGenerator<LogOutput> {
@@ -57,7 +67,7 @@ export async function* readLog(
   let again = { stdout: 0, stderr: 0 };
   const open = (): ClientReadableStream<LogsResponse> => {
     again = { ...shown };
-    return api.stub.logs({ nameOrId, follow, tail, timestamps: flags.timestamps || hasPeriod, fromOffset });
+    return call({ follow, tail, timestamps: flags.timestamps || hasPeriod, fromOffset });
   };
   for await (const message of followStream(open, signal)) {
     for (const stream of ["stdout", "stderr"] as const) {

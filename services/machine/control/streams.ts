@@ -17,6 +17,7 @@ import {
   AUDIT_HOLD_SUBJECT,
   AUDIT_STREAM,
   EVENT_STREAM,
+  JOB_OUTPUT_STREAM,
   LOG_STREAM,
   SCHEDULER_INBOX,
   SNAPSHOT_STORE,
@@ -29,6 +30,8 @@ import type { ControlPlane } from "./plane.ts";
 const SNAPSHOT_STREAM = `OBJ_${SNAPSHOT_STORE}`;
 /** While the cluster runs, the log must be copied after the streams derived from it, and before the images it names. */
 const STREAMS = [EVENT_STREAM, SNAPSHOT_STREAM, LOG_STREAM, IMAGE_STREAM];
+/** These streams are made for their first message, so a young cluster or one of 0.2 has none. */
+const LATER_STREAMS = { [AUDIT_STREAM]: "the audit trail", [JOB_OUTPUT_STREAM]: "the output of jobs" };
 const CHUNK_BYTES = 512 * 1024;
 /** nats-server times out after a few seconds without an ack, and a slow machine needs that long for the default 8 MB. */
 const WINDOW_BYTES = 256 * 1024;
@@ -143,12 +146,12 @@ async function save(connection: NatsConnection, name: string, folder: string): P
 export async function saveStreams(connection: NatsConnection, folder: string): Promise<void> {
   await holdingAudit(connection, async () => {
     await saveLog(connection, folder);
-    // The stream is made for the first segment, so a young cluster or one of 0.2 has none.
     const { streams } = await ask<{ streams: string[] | null }>(connection, "$JS.API.STREAM.NAMES", "");
-    if (streams?.includes(AUDIT_STREAM))
-      await patiently("this machine is too busy to copy the audit trail", PATIENCE_MS, () =>
-        save(connection, AUDIT_STREAM, folder),
-      );
+    for (const [name, what] of Object.entries(LATER_STREAMS))
+      if (streams?.includes(name))
+        await patiently(`this machine is too busy to copy ${what}`, PATIENCE_MS, () =>
+          save(connection, name, folder),
+        );
   });
   await patiently("this machine is too busy to copy the images", PATIENCE_MS, () =>
     save(connection, IMAGE_STREAM, folder),
@@ -218,5 +221,6 @@ export async function loadStreams(
   replicas: number,
 ): Promise<void> {
   for (const name of STREAMS) await load(connection, name, folder, replicas);
-  if (existsSync(`${folder}/${AUDIT_STREAM}.json`)) await load(connection, AUDIT_STREAM, folder, replicas);
+  for (const name of Object.keys(LATER_STREAMS))
+    if (existsSync(`${folder}/${name}.json`)) await load(connection, name, folder, replicas);
 }

@@ -90,7 +90,20 @@ import {
   RestoreDefinitionsRequest,
   SaveDefinitionsRequest,
 } from "./definitions.ts";
-import { JobChange, JobSpec } from "./job.ts";
+import {
+  ApplyJobsRequest,
+  ApplyJobsResponse,
+  JobChange,
+  JobInfo,
+  JobLogsRequest,
+  JobRef,
+  JobSpec,
+  ListJobsRequest,
+  ListJobsResponse,
+  RunJobResponse,
+  StopJobRequest,
+  SuspendJobRequest,
+} from "./job.ts";
 import {
   ListKeptRequest,
   ListKeptResponse,
@@ -364,6 +377,10 @@ export interface ContainerInfo {
   restartInMs: number;
   service: string;
   serviceRevision: number;
+  /** Name of the job that the container belongs to. */
+  job?:
+    | string
+    | undefined;
   /**
    * Name of the lost node that has the container's files, for which it waits. `message` says what can be
    * done.
@@ -3561,6 +3578,7 @@ function createBaseContainerInfo(): ContainerInfo {
     restartInMs: 0,
     service: "",
     serviceRevision: 0,
+    job: undefined,
     waitsFor: undefined,
     defaultLimits: undefined,
     zone: undefined,
@@ -3632,6 +3650,9 @@ export const ContainerInfo: MessageFns<ContainerInfo> = {
     }
     if (message.serviceRevision !== 0) {
       writer.uint32(992).uint32(message.serviceRevision);
+    }
+    if (message.job !== undefined) {
+      writer.uint32(14402).string(message.job);
     }
     if (message.waitsFor !== undefined) {
       writer.uint32(1842).string(message.waitsFor);
@@ -3830,6 +3851,14 @@ export const ContainerInfo: MessageFns<ContainerInfo> = {
             message.serviceRevision = reader.uint32();
             continue;
           }
+          case 1800: {
+            if (tag !== 14402) {
+              break;
+            }
+
+            message.job = reader.string();
+            continue;
+          }
           case 230: {
             if (tag !== 1842) {
               break;
@@ -3954,6 +3983,7 @@ export const ContainerInfo: MessageFns<ContainerInfo> = {
         : isSet(object.service_revision)
         ? globalThis.Number(object.service_revision)
         : 0,
+      job: isSet(object.job) ? globalThis.String(object.job) : undefined,
       waitsFor: isSet(object.waitsFor)
         ? globalThis.String(object.waitsFor)
         : isSet(object.waits_for)
@@ -4042,6 +4072,9 @@ export const ContainerInfo: MessageFns<ContainerInfo> = {
     if (message.serviceRevision !== 0) {
       obj.serviceRevision = Math.round(message.serviceRevision);
     }
+    if (message.job !== undefined) {
+      obj.job = message.job;
+    }
     if (message.waitsFor !== undefined) {
       obj.waitsFor = message.waitsFor;
     }
@@ -4093,6 +4126,7 @@ export const ContainerInfo: MessageFns<ContainerInfo> = {
     message.restartInMs = object.restartInMs ?? 0;
     message.service = object.service ?? "";
     message.serviceRevision = object.serviceRevision ?? 0;
+    message.job = object.job ?? undefined;
     message.waitsFor = object.waitsFor ?? undefined;
     message.defaultLimits = (object.defaultLimits !== undefined && object.defaultLimits !== null)
       ? DefaultLimits.fromPartial(object.defaultLimits)
@@ -18573,6 +18607,93 @@ export const GodwitService = {
     responseSerialize: (value: ServiceInfo): Buffer => Buffer.from(ServiceInfo.encode(value).finish()),
     responseDeserialize: (value: Buffer): ServiceInfo => ServiceInfo.decode(value),
   },
+  /** Applies all of the jobs or none, as ApplyServices does. Apply a job before the services that wait for it. */
+  applyJobs: {
+    path: "/godwit.v1.Godwit/ApplyJobs" as const,
+    requestStream: false as const,
+    responseStream: false as const,
+    requestSerialize: (value: ApplyJobsRequest): Buffer => Buffer.from(ApplyJobsRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): ApplyJobsRequest => ApplyJobsRequest.decode(value),
+    responseSerialize: (value: ApplyJobsResponse): Buffer => Buffer.from(ApplyJobsResponse.encode(value).finish()),
+    responseDeserialize: (value: Buffer): ApplyJobsResponse => ApplyJobsResponse.decode(value),
+  },
+  listJobs: {
+    path: "/godwit.v1.Godwit/ListJobs" as const,
+    requestStream: false as const,
+    responseStream: false as const,
+    requestSerialize: (value: ListJobsRequest): Buffer => Buffer.from(ListJobsRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): ListJobsRequest => ListJobsRequest.decode(value),
+    responseSerialize: (value: ListJobsResponse): Buffer => Buffer.from(ListJobsResponse.encode(value).finish()),
+    responseDeserialize: (value: Buffer): ListJobsResponse => ListJobsResponse.decode(value),
+  },
+  inspectJob: {
+    path: "/godwit.v1.Godwit/InspectJob" as const,
+    requestStream: false as const,
+    responseStream: false as const,
+    requestSerialize: (value: JobRef): Buffer => Buffer.from(JobRef.encode(value).finish()),
+    requestDeserialize: (value: Buffer): JobRef => JobRef.decode(value),
+    responseSerialize: (value: JobInfo): Buffer => Buffer.from(JobInfo.encode(value).finish()),
+    responseDeserialize: (value: Buffer): JobInfo => JobInfo.decode(value),
+  },
+  /** Sends a message at each change of the job or its runs, and ends when the job is removed. */
+  watchJob: {
+    path: "/godwit.v1.Godwit/WatchJob" as const,
+    requestStream: false as const,
+    responseStream: true as const,
+    requestSerialize: (value: JobRef): Buffer => Buffer.from(JobRef.encode(value).finish()),
+    requestDeserialize: (value: Buffer): JobRef => JobRef.decode(value),
+    responseSerialize: (value: JobInfo): Buffer => Buffer.from(JobInfo.encode(value).finish()),
+    responseDeserialize: (value: Buffer): JobInfo => JobInfo.decode(value),
+  },
+  /** Records a run and returns. It is refused if the job's rule for overlaps would skip it. */
+  runJob: {
+    path: "/godwit.v1.Godwit/RunJob" as const,
+    requestStream: false as const,
+    responseStream: false as const,
+    requestSerialize: (value: JobRef): Buffer => Buffer.from(JobRef.encode(value).finish()),
+    requestDeserialize: (value: Buffer): JobRef => JobRef.decode(value),
+    responseSerialize: (value: RunJobResponse): Buffer => Buffer.from(RunJobResponse.encode(value).finish()),
+    responseDeserialize: (value: Buffer): RunJobResponse => RunJobResponse.decode(value),
+  },
+  stopJob: {
+    path: "/godwit.v1.Godwit/StopJob" as const,
+    requestStream: false as const,
+    responseStream: false as const,
+    requestSerialize: (value: StopJobRequest): Buffer => Buffer.from(StopJobRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): StopJobRequest => StopJobRequest.decode(value),
+    responseSerialize: (value: JobInfo): Buffer => Buffer.from(JobInfo.encode(value).finish()),
+    responseDeserialize: (value: Buffer): JobInfo => JobInfo.decode(value),
+  },
+  /** Turns the job's schedule off or on. */
+  suspendJob: {
+    path: "/godwit.v1.Godwit/SuspendJob" as const,
+    requestStream: false as const,
+    responseStream: false as const,
+    requestSerialize: (value: SuspendJobRequest): Buffer => Buffer.from(SuspendJobRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): SuspendJobRequest => SuspendJobRequest.decode(value),
+    responseSerialize: (value: JobInfo): Buffer => Buffer.from(JobInfo.encode(value).finish()),
+    responseDeserialize: (value: Buffer): JobInfo => JobInfo.decode(value),
+  },
+  /** Stops the job's runs. The job and its output are removed with the last of its containers. */
+  removeJob: {
+    path: "/godwit.v1.Godwit/RemoveJob" as const,
+    requestStream: false as const,
+    responseStream: false as const,
+    requestSerialize: (value: JobRef): Buffer => Buffer.from(JobRef.encode(value).finish()),
+    requestDeserialize: (value: Buffer): JobRef => JobRef.decode(value),
+    responseSerialize: (value: JobInfo): Buffer => Buffer.from(JobInfo.encode(value).finish()),
+    responseDeserialize: (value: Buffer): JobInfo => JobInfo.decode(value),
+  },
+  /** Sends the output of one attempt, from its container or from what was kept of it. */
+  jobLogs: {
+    path: "/godwit.v1.Godwit/JobLogs" as const,
+    requestStream: false as const,
+    responseStream: true as const,
+    requestSerialize: (value: JobLogsRequest): Buffer => Buffer.from(JobLogsRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): JobLogsRequest => JobLogsRequest.decode(value),
+    responseSerialize: (value: LogsResponse): Buffer => Buffer.from(LogsResponse.encode(value).finish()),
+    responseDeserialize: (value: Buffer): LogsResponse => LogsResponse.decode(value),
+  },
   balanceStatus: {
     path: "/godwit.v1.Godwit/BalanceStatus" as const,
     requestStream: false as const,
@@ -18999,6 +19120,21 @@ export interface GodwitServer extends UntypedServiceImplementation {
   readServiceFailure: handleUnaryCall<ServiceFailureRequest, ServiceFailure>;
   /** Stops and removes the service's containers. The service is removed with the last of them. */
   removeService: handleUnaryCall<ServiceRef, ServiceInfo>;
+  /** Applies all of the jobs or none, as ApplyServices does. Apply a job before the services that wait for it. */
+  applyJobs: handleUnaryCall<ApplyJobsRequest, ApplyJobsResponse>;
+  listJobs: handleUnaryCall<ListJobsRequest, ListJobsResponse>;
+  inspectJob: handleUnaryCall<JobRef, JobInfo>;
+  /** Sends a message at each change of the job or its runs, and ends when the job is removed. */
+  watchJob: handleServerStreamingCall<JobRef, JobInfo>;
+  /** Records a run and returns. It is refused if the job's rule for overlaps would skip it. */
+  runJob: handleUnaryCall<JobRef, RunJobResponse>;
+  stopJob: handleUnaryCall<StopJobRequest, JobInfo>;
+  /** Turns the job's schedule off or on. */
+  suspendJob: handleUnaryCall<SuspendJobRequest, JobInfo>;
+  /** Stops the job's runs. The job and its output are removed with the last of its containers. */
+  removeJob: handleUnaryCall<JobRef, JobInfo>;
+  /** Sends the output of one attempt, from its container or from what was kept of it. */
+  jobLogs: handleServerStreamingCall<JobLogsRequest, LogsResponse>;
   balanceStatus: handleUnaryCall<BalanceStatusRequest, BalanceReport>;
   setBalance: handleUnaryCall<SetBalanceRequest, BalanceReport>;
   /** Returns the moves that the balancer would make now. */
@@ -20209,6 +20345,113 @@ export interface GodwitClient extends Client {
     options: Partial<CallOptions>,
     callback: (error: ServiceError | null, response: ServiceInfo) => void,
   ): ClientUnaryCall;
+  /** Applies all of the jobs or none, as ApplyServices does. Apply a job before the services that wait for it. */
+  applyJobs(
+    request: ApplyJobsRequest,
+    callback: (error: ServiceError | null, response: ApplyJobsResponse) => void,
+  ): ClientUnaryCall;
+  applyJobs(
+    request: ApplyJobsRequest,
+    metadata: Metadata,
+    callback: (error: ServiceError | null, response: ApplyJobsResponse) => void,
+  ): ClientUnaryCall;
+  applyJobs(
+    request: ApplyJobsRequest,
+    metadata: Metadata,
+    options: Partial<CallOptions>,
+    callback: (error: ServiceError | null, response: ApplyJobsResponse) => void,
+  ): ClientUnaryCall;
+  listJobs(
+    request: ListJobsRequest,
+    callback: (error: ServiceError | null, response: ListJobsResponse) => void,
+  ): ClientUnaryCall;
+  listJobs(
+    request: ListJobsRequest,
+    metadata: Metadata,
+    callback: (error: ServiceError | null, response: ListJobsResponse) => void,
+  ): ClientUnaryCall;
+  listJobs(
+    request: ListJobsRequest,
+    metadata: Metadata,
+    options: Partial<CallOptions>,
+    callback: (error: ServiceError | null, response: ListJobsResponse) => void,
+  ): ClientUnaryCall;
+  inspectJob(request: JobRef, callback: (error: ServiceError | null, response: JobInfo) => void): ClientUnaryCall;
+  inspectJob(
+    request: JobRef,
+    metadata: Metadata,
+    callback: (error: ServiceError | null, response: JobInfo) => void,
+  ): ClientUnaryCall;
+  inspectJob(
+    request: JobRef,
+    metadata: Metadata,
+    options: Partial<CallOptions>,
+    callback: (error: ServiceError | null, response: JobInfo) => void,
+  ): ClientUnaryCall;
+  /** Sends a message at each change of the job or its runs, and ends when the job is removed. */
+  watchJob(request: JobRef, options?: Partial<CallOptions>): ClientReadableStream<JobInfo>;
+  watchJob(request: JobRef, metadata?: Metadata, options?: Partial<CallOptions>): ClientReadableStream<JobInfo>;
+  /** Records a run and returns. It is refused if the job's rule for overlaps would skip it. */
+  runJob(request: JobRef, callback: (error: ServiceError | null, response: RunJobResponse) => void): ClientUnaryCall;
+  runJob(
+    request: JobRef,
+    metadata: Metadata,
+    callback: (error: ServiceError | null, response: RunJobResponse) => void,
+  ): ClientUnaryCall;
+  runJob(
+    request: JobRef,
+    metadata: Metadata,
+    options: Partial<CallOptions>,
+    callback: (error: ServiceError | null, response: RunJobResponse) => void,
+  ): ClientUnaryCall;
+  stopJob(request: StopJobRequest, callback: (error: ServiceError | null, response: JobInfo) => void): ClientUnaryCall;
+  stopJob(
+    request: StopJobRequest,
+    metadata: Metadata,
+    callback: (error: ServiceError | null, response: JobInfo) => void,
+  ): ClientUnaryCall;
+  stopJob(
+    request: StopJobRequest,
+    metadata: Metadata,
+    options: Partial<CallOptions>,
+    callback: (error: ServiceError | null, response: JobInfo) => void,
+  ): ClientUnaryCall;
+  /** Turns the job's schedule off or on. */
+  suspendJob(
+    request: SuspendJobRequest,
+    callback: (error: ServiceError | null, response: JobInfo) => void,
+  ): ClientUnaryCall;
+  suspendJob(
+    request: SuspendJobRequest,
+    metadata: Metadata,
+    callback: (error: ServiceError | null, response: JobInfo) => void,
+  ): ClientUnaryCall;
+  suspendJob(
+    request: SuspendJobRequest,
+    metadata: Metadata,
+    options: Partial<CallOptions>,
+    callback: (error: ServiceError | null, response: JobInfo) => void,
+  ): ClientUnaryCall;
+  /** Stops the job's runs. The job and its output are removed with the last of its containers. */
+  removeJob(request: JobRef, callback: (error: ServiceError | null, response: JobInfo) => void): ClientUnaryCall;
+  removeJob(
+    request: JobRef,
+    metadata: Metadata,
+    callback: (error: ServiceError | null, response: JobInfo) => void,
+  ): ClientUnaryCall;
+  removeJob(
+    request: JobRef,
+    metadata: Metadata,
+    options: Partial<CallOptions>,
+    callback: (error: ServiceError | null, response: JobInfo) => void,
+  ): ClientUnaryCall;
+  /** Sends the output of one attempt, from its container or from what was kept of it. */
+  jobLogs(request: JobLogsRequest, options?: Partial<CallOptions>): ClientReadableStream<LogsResponse>;
+  jobLogs(
+    request: JobLogsRequest,
+    metadata?: Metadata,
+    options?: Partial<CallOptions>,
+  ): ClientReadableStream<LogsResponse>;
   balanceStatus(
     request: BalanceStatusRequest,
     callback: (error: ServiceError | null, response: BalanceReport) => void,

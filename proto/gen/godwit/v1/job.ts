@@ -265,7 +265,7 @@ export interface Job {
     | undefined;
   /** Rises with every change of the specification. */
   version: number;
-  /** Rises with every change of the template. */
+  /** Rises with every change of the template that would replace the containers of a service. */
   revision: number;
   /** The last revision of which a run has succeeded. 0: none. */
   succeededRevision: number;
@@ -294,6 +294,8 @@ export interface JobRun {
   reason: string;
   /** Oldest first. */
   attempts: JobAttempt[];
+  /** Only a manual run has one, by which the request finds it. */
+  id: string;
 }
 
 /** One container of a run. */
@@ -316,8 +318,8 @@ export interface JobAttempt {
 
 export interface KeptOutput {
   bytes: number;
-  /** The output was longer, and only its end is kept. */
-  truncated: boolean;
+  /** Place of the first kept byte in the container's log. Above 0, the beginning is missing. */
+  offset: number;
   /** Why nothing is kept. Empty: it is. */
   lost: string;
 }
@@ -333,13 +335,18 @@ export interface JobsApplied {
 /** Somebody asks for a run. */
 export interface JobRunRequested {
   name: string;
+  id: string;
 }
 
-/** A time of the schedule has come. `version`: the job's version when that was calculated. */
+/**
+ * A time of the schedule has come. `version`: the job's version when that was calculated. `late_ms`: how long ago it
+ * was then.
+ */
 export interface JobDue {
   name: string;
   version: number;
   dueAtMs: number;
+  lateMs: number;
 }
 
 export interface JobAttemptCreated {
@@ -349,21 +356,24 @@ export interface JobAttemptCreated {
 }
 
 export interface JobAttemptTimedOut {
+  name: string;
   containerId: string;
 }
 
 /** The container has ended, or can no longer run. The state says how. */
 export interface JobAttemptEnded {
+  name: string;
   containerId: string;
 }
 
-/** The container of an ended attempt is no longer needed for its output, and is removed. */
+/** The container of an ended attempt is no longer needed for its output. */
 export interface JobOutputKept {
+  name: string;
   containerId: string;
   output: KeptOutput | undefined;
 }
 
-/** A run fails without a further attempt, because a dependency has. */
+/** A run fails without a further attempt, because it cannot begin one. */
 export interface JobRunGivenUp {
   name: string;
   run: number;
@@ -460,6 +470,8 @@ export interface JobInfo {
   createdAtMs: number;
   /** Why the last time of the schedule led to no run. Empty: it led to one. */
   skipped: string;
+  /** A run of the present revision has succeeded, so nothing waits for the job. */
+  succeeded: boolean;
 }
 
 export interface JobRunInfo {
@@ -509,6 +521,8 @@ export interface JobLogsRequest {
   /** Only this many lines from the end. Absent: all. */
   tail?: number | undefined;
   timestamps: boolean;
+  /** Continue from this offset, a next_offset of LogsResponse, instead of applying `tail`. */
+  fromOffset?: number | undefined;
 }
 
 function createBaseDependency(): Dependency {
@@ -1122,6 +1136,7 @@ function createBaseJobRun(): JobRun {
     result: RunResult.UNSPECIFIED,
     reason: "",
     attempts: [],
+    id: "",
   };
 }
 
@@ -1150,6 +1165,9 @@ export const JobRun: MessageFns<JobRun> = {
     }
     for (const v of message.attempts) {
       JobAttempt.encode(v!, writer.uint32(66).fork()).join();
+    }
+    if (message.id !== "") {
+      writer.uint32(74).string(message.id);
     }
     return writer;
   },
@@ -1231,6 +1249,14 @@ export const JobRun: MessageFns<JobRun> = {
             message.attempts.push(JobAttempt.decode(reader, reader.uint32()));
             continue;
           }
+          case 9: {
+            if (tag !== 74) {
+              break;
+            }
+
+            message.id = reader.string();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -1263,6 +1289,7 @@ export const JobRun: MessageFns<JobRun> = {
       attempts: globalThis.Array.isArray(object?.attempts)
         ? object.attempts.map((e: any) => JobAttempt.fromJSON(e))
         : [],
+      id: isSet(object.id) ? globalThis.String(object.id) : "",
     };
   },
 
@@ -1292,6 +1319,9 @@ export const JobRun: MessageFns<JobRun> = {
     if (message.attempts?.length) {
       obj.attempts = message.attempts.map((e) => JobAttempt.toJSON(e));
     }
+    if (message.id !== "") {
+      obj.id = message.id;
+    }
     return obj;
   },
 
@@ -1308,6 +1338,7 @@ export const JobRun: MessageFns<JobRun> = {
     message.result = object.result ?? RunResult.UNSPECIFIED;
     message.reason = object.reason ?? "";
     message.attempts = object.attempts?.map((e) => JobAttempt.fromPartial(e)) || [];
+    message.id = object.id ?? "";
     return message;
   },
 };
@@ -1504,7 +1535,7 @@ export const JobAttempt: MessageFns<JobAttempt> = {
 };
 
 function createBaseKeptOutput(): KeptOutput {
-  return { bytes: 0, truncated: false, lost: "" };
+  return { bytes: 0, offset: 0, lost: "" };
 }
 
 export const KeptOutput: MessageFns<KeptOutput> = {
@@ -1512,8 +1543,8 @@ export const KeptOutput: MessageFns<KeptOutput> = {
     if (message.bytes !== 0) {
       writer.uint32(8).uint64(message.bytes);
     }
-    if (message.truncated !== false) {
-      writer.uint32(16).bool(message.truncated);
+    if (message.offset !== 0) {
+      writer.uint32(16).uint64(message.offset);
     }
     if (message.lost !== "") {
       writer.uint32(26).string(message.lost);
@@ -1547,7 +1578,7 @@ export const KeptOutput: MessageFns<KeptOutput> = {
               break;
             }
 
-            message.truncated = reader.bool();
+            message.offset = longToNumber(reader.uint64());
             continue;
           }
           case 3: {
@@ -1573,7 +1604,7 @@ export const KeptOutput: MessageFns<KeptOutput> = {
   fromJSON(object: any): KeptOutput {
     return {
       bytes: isSet(object.bytes) ? globalThis.Number(object.bytes) : 0,
-      truncated: isSet(object.truncated) ? globalThis.Boolean(object.truncated) : false,
+      offset: isSet(object.offset) ? globalThis.Number(object.offset) : 0,
       lost: isSet(object.lost) ? globalThis.String(object.lost) : "",
     };
   },
@@ -1583,8 +1614,8 @@ export const KeptOutput: MessageFns<KeptOutput> = {
     if (message.bytes !== 0) {
       obj.bytes = Math.round(message.bytes);
     }
-    if (message.truncated !== false) {
-      obj.truncated = message.truncated;
+    if (message.offset !== 0) {
+      obj.offset = Math.round(message.offset);
     }
     if (message.lost !== "") {
       obj.lost = message.lost;
@@ -1598,7 +1629,7 @@ export const KeptOutput: MessageFns<KeptOutput> = {
   fromPartial(object: DeepPartial<KeptOutput>): KeptOutput {
     const message = createBaseKeptOutput();
     message.bytes = object.bytes ?? 0;
-    message.truncated = object.truncated ?? false;
+    message.offset = object.offset ?? 0;
     message.lost = object.lost ?? "";
     return message;
   },
@@ -1674,13 +1705,16 @@ export const JobsApplied: MessageFns<JobsApplied> = {
 };
 
 function createBaseJobRunRequested(): JobRunRequested {
-  return { name: "" };
+  return { name: "", id: "" };
 }
 
 export const JobRunRequested: MessageFns<JobRunRequested> = {
   encode(message: JobRunRequested, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
     if (message.name !== "") {
       writer.uint32(10).string(message.name);
+    }
+    if (message.id !== "") {
+      writer.uint32(18).string(message.id);
     }
     return writer;
   },
@@ -1706,6 +1740,14 @@ export const JobRunRequested: MessageFns<JobRunRequested> = {
             message.name = reader.string();
             continue;
           }
+          case 2: {
+            if (tag !== 18) {
+              break;
+            }
+
+            message.id = reader.string();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -1719,13 +1761,19 @@ export const JobRunRequested: MessageFns<JobRunRequested> = {
   },
 
   fromJSON(object: any): JobRunRequested {
-    return { name: isSet(object.name) ? globalThis.String(object.name) : "" };
+    return {
+      name: isSet(object.name) ? globalThis.String(object.name) : "",
+      id: isSet(object.id) ? globalThis.String(object.id) : "",
+    };
   },
 
   toJSON(message: JobRunRequested): unknown {
     const obj: any = {};
     if (message.name !== "") {
       obj.name = message.name;
+    }
+    if (message.id !== "") {
+      obj.id = message.id;
     }
     return obj;
   },
@@ -1736,12 +1784,13 @@ export const JobRunRequested: MessageFns<JobRunRequested> = {
   fromPartial(object: DeepPartial<JobRunRequested>): JobRunRequested {
     const message = createBaseJobRunRequested();
     message.name = object.name ?? "";
+    message.id = object.id ?? "";
     return message;
   },
 };
 
 function createBaseJobDue(): JobDue {
-  return { name: "", version: 0, dueAtMs: 0 };
+  return { name: "", version: 0, dueAtMs: 0, lateMs: 0 };
 }
 
 export const JobDue: MessageFns<JobDue> = {
@@ -1754,6 +1803,9 @@ export const JobDue: MessageFns<JobDue> = {
     }
     if (message.dueAtMs !== 0) {
       writer.uint32(24).int64(message.dueAtMs);
+    }
+    if (message.lateMs !== 0) {
+      writer.uint32(32).int64(message.lateMs);
     }
     return writer;
   },
@@ -1795,6 +1847,14 @@ export const JobDue: MessageFns<JobDue> = {
             message.dueAtMs = longToNumber(reader.int64());
             continue;
           }
+          case 4: {
+            if (tag !== 32) {
+              break;
+            }
+
+            message.lateMs = longToNumber(reader.int64());
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -1816,6 +1876,11 @@ export const JobDue: MessageFns<JobDue> = {
         : isSet(object.due_at_ms)
         ? globalThis.Number(object.due_at_ms)
         : 0,
+      lateMs: isSet(object.lateMs)
+        ? globalThis.Number(object.lateMs)
+        : isSet(object.late_ms)
+        ? globalThis.Number(object.late_ms)
+        : 0,
     };
   },
 
@@ -1830,6 +1895,9 @@ export const JobDue: MessageFns<JobDue> = {
     if (message.dueAtMs !== 0) {
       obj.dueAtMs = Math.round(message.dueAtMs);
     }
+    if (message.lateMs !== 0) {
+      obj.lateMs = Math.round(message.lateMs);
+    }
     return obj;
   },
 
@@ -1841,6 +1909,7 @@ export const JobDue: MessageFns<JobDue> = {
     message.name = object.name ?? "";
     message.version = object.version ?? 0;
     message.dueAtMs = object.dueAtMs ?? 0;
+    message.lateMs = object.lateMs ?? 0;
     return message;
   },
 };
@@ -1951,13 +2020,16 @@ export const JobAttemptCreated: MessageFns<JobAttemptCreated> = {
 };
 
 function createBaseJobAttemptTimedOut(): JobAttemptTimedOut {
-  return { containerId: "" };
+  return { name: "", containerId: "" };
 }
 
 export const JobAttemptTimedOut: MessageFns<JobAttemptTimedOut> = {
   encode(message: JobAttemptTimedOut, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.name !== "") {
+      writer.uint32(10).string(message.name);
+    }
     if (message.containerId !== "") {
-      writer.uint32(10).string(message.containerId);
+      writer.uint32(18).string(message.containerId);
     }
     return writer;
   },
@@ -1980,6 +2052,14 @@ export const JobAttemptTimedOut: MessageFns<JobAttemptTimedOut> = {
               break;
             }
 
+            message.name = reader.string();
+            continue;
+          }
+          case 2: {
+            if (tag !== 18) {
+              break;
+            }
+
             message.containerId = reader.string();
             continue;
           }
@@ -1997,6 +2077,7 @@ export const JobAttemptTimedOut: MessageFns<JobAttemptTimedOut> = {
 
   fromJSON(object: any): JobAttemptTimedOut {
     return {
+      name: isSet(object.name) ? globalThis.String(object.name) : "",
       containerId: isSet(object.containerId)
         ? globalThis.String(object.containerId)
         : isSet(object.container_id)
@@ -2007,6 +2088,9 @@ export const JobAttemptTimedOut: MessageFns<JobAttemptTimedOut> = {
 
   toJSON(message: JobAttemptTimedOut): unknown {
     const obj: any = {};
+    if (message.name !== "") {
+      obj.name = message.name;
+    }
     if (message.containerId !== "") {
       obj.containerId = message.containerId;
     }
@@ -2018,19 +2102,23 @@ export const JobAttemptTimedOut: MessageFns<JobAttemptTimedOut> = {
   },
   fromPartial(object: DeepPartial<JobAttemptTimedOut>): JobAttemptTimedOut {
     const message = createBaseJobAttemptTimedOut();
+    message.name = object.name ?? "";
     message.containerId = object.containerId ?? "";
     return message;
   },
 };
 
 function createBaseJobAttemptEnded(): JobAttemptEnded {
-  return { containerId: "" };
+  return { name: "", containerId: "" };
 }
 
 export const JobAttemptEnded: MessageFns<JobAttemptEnded> = {
   encode(message: JobAttemptEnded, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.name !== "") {
+      writer.uint32(10).string(message.name);
+    }
     if (message.containerId !== "") {
-      writer.uint32(10).string(message.containerId);
+      writer.uint32(18).string(message.containerId);
     }
     return writer;
   },
@@ -2053,6 +2141,14 @@ export const JobAttemptEnded: MessageFns<JobAttemptEnded> = {
               break;
             }
 
+            message.name = reader.string();
+            continue;
+          }
+          case 2: {
+            if (tag !== 18) {
+              break;
+            }
+
             message.containerId = reader.string();
             continue;
           }
@@ -2070,6 +2166,7 @@ export const JobAttemptEnded: MessageFns<JobAttemptEnded> = {
 
   fromJSON(object: any): JobAttemptEnded {
     return {
+      name: isSet(object.name) ? globalThis.String(object.name) : "",
       containerId: isSet(object.containerId)
         ? globalThis.String(object.containerId)
         : isSet(object.container_id)
@@ -2080,6 +2177,9 @@ export const JobAttemptEnded: MessageFns<JobAttemptEnded> = {
 
   toJSON(message: JobAttemptEnded): unknown {
     const obj: any = {};
+    if (message.name !== "") {
+      obj.name = message.name;
+    }
     if (message.containerId !== "") {
       obj.containerId = message.containerId;
     }
@@ -2091,22 +2191,26 @@ export const JobAttemptEnded: MessageFns<JobAttemptEnded> = {
   },
   fromPartial(object: DeepPartial<JobAttemptEnded>): JobAttemptEnded {
     const message = createBaseJobAttemptEnded();
+    message.name = object.name ?? "";
     message.containerId = object.containerId ?? "";
     return message;
   },
 };
 
 function createBaseJobOutputKept(): JobOutputKept {
-  return { containerId: "", output: undefined };
+  return { name: "", containerId: "", output: undefined };
 }
 
 export const JobOutputKept: MessageFns<JobOutputKept> = {
   encode(message: JobOutputKept, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.name !== "") {
+      writer.uint32(10).string(message.name);
+    }
     if (message.containerId !== "") {
-      writer.uint32(10).string(message.containerId);
+      writer.uint32(18).string(message.containerId);
     }
     if (message.output !== undefined) {
-      KeptOutput.encode(message.output, writer.uint32(18).fork()).join();
+      KeptOutput.encode(message.output, writer.uint32(26).fork()).join();
     }
     return writer;
   },
@@ -2129,11 +2233,19 @@ export const JobOutputKept: MessageFns<JobOutputKept> = {
               break;
             }
 
-            message.containerId = reader.string();
+            message.name = reader.string();
             continue;
           }
           case 2: {
             if (tag !== 18) {
+              break;
+            }
+
+            message.containerId = reader.string();
+            continue;
+          }
+          case 3: {
+            if (tag !== 26) {
               break;
             }
 
@@ -2154,6 +2266,7 @@ export const JobOutputKept: MessageFns<JobOutputKept> = {
 
   fromJSON(object: any): JobOutputKept {
     return {
+      name: isSet(object.name) ? globalThis.String(object.name) : "",
       containerId: isSet(object.containerId)
         ? globalThis.String(object.containerId)
         : isSet(object.container_id)
@@ -2165,6 +2278,9 @@ export const JobOutputKept: MessageFns<JobOutputKept> = {
 
   toJSON(message: JobOutputKept): unknown {
     const obj: any = {};
+    if (message.name !== "") {
+      obj.name = message.name;
+    }
     if (message.containerId !== "") {
       obj.containerId = message.containerId;
     }
@@ -2179,6 +2295,7 @@ export const JobOutputKept: MessageFns<JobOutputKept> = {
   },
   fromPartial(object: DeepPartial<JobOutputKept>): JobOutputKept {
     const message = createBaseJobOutputKept();
+    message.name = object.name ?? "";
     message.containerId = object.containerId ?? "";
     message.output = (object.output !== undefined && object.output !== null)
       ? KeptOutput.fromPartial(object.output)
@@ -3274,6 +3391,7 @@ function createBaseJobInfo(): JobInfo {
     suspended: false,
     createdAtMs: 0,
     skipped: "",
+    succeeded: false,
   };
 }
 
@@ -3311,6 +3429,9 @@ export const JobInfo: MessageFns<JobInfo> = {
     }
     if (message.skipped !== "") {
       writer.uint32(90).string(message.skipped);
+    }
+    if (message.succeeded !== false) {
+      writer.uint32(96).bool(message.succeeded);
     }
     return writer;
   },
@@ -3416,6 +3537,14 @@ export const JobInfo: MessageFns<JobInfo> = {
             message.skipped = reader.string();
             continue;
           }
+          case 12: {
+            if (tag !== 96) {
+              break;
+            }
+
+            message.succeeded = reader.bool();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -3449,6 +3578,7 @@ export const JobInfo: MessageFns<JobInfo> = {
         ? globalThis.Number(object.created_at_ms)
         : 0,
       skipped: isSet(object.skipped) ? globalThis.String(object.skipped) : "",
+      succeeded: isSet(object.succeeded) ? globalThis.Boolean(object.succeeded) : false,
     };
   },
 
@@ -3487,6 +3617,9 @@ export const JobInfo: MessageFns<JobInfo> = {
     if (message.skipped !== "") {
       obj.skipped = message.skipped;
     }
+    if (message.succeeded !== false) {
+      obj.succeeded = message.succeeded;
+    }
     return obj;
   },
 
@@ -3506,6 +3639,7 @@ export const JobInfo: MessageFns<JobInfo> = {
     message.suspended = object.suspended ?? false;
     message.createdAtMs = object.createdAtMs ?? 0;
     message.skipped = object.skipped ?? "";
+    message.succeeded = object.succeeded ?? false;
     return message;
   },
 };
@@ -4021,7 +4155,7 @@ export const SuspendJobRequest: MessageFns<SuspendJobRequest> = {
 };
 
 function createBaseJobLogsRequest(): JobLogsRequest {
-  return { name: "", run: 0, attempt: 0, follow: false, tail: undefined, timestamps: false };
+  return { name: "", run: 0, attempt: 0, follow: false, tail: undefined, timestamps: false, fromOffset: undefined };
 }
 
 export const JobLogsRequest: MessageFns<JobLogsRequest> = {
@@ -4043,6 +4177,9 @@ export const JobLogsRequest: MessageFns<JobLogsRequest> = {
     }
     if (message.timestamps !== false) {
       writer.uint32(48).bool(message.timestamps);
+    }
+    if (message.fromOffset !== undefined) {
+      writer.uint32(56).uint64(message.fromOffset);
     }
     return writer;
   },
@@ -4108,6 +4245,14 @@ export const JobLogsRequest: MessageFns<JobLogsRequest> = {
             message.timestamps = reader.bool();
             continue;
           }
+          case 7: {
+            if (tag !== 56) {
+              break;
+            }
+
+            message.fromOffset = longToNumber(reader.uint64());
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -4128,6 +4273,11 @@ export const JobLogsRequest: MessageFns<JobLogsRequest> = {
       follow: isSet(object.follow) ? globalThis.Boolean(object.follow) : false,
       tail: isSet(object.tail) ? globalThis.Number(object.tail) : undefined,
       timestamps: isSet(object.timestamps) ? globalThis.Boolean(object.timestamps) : false,
+      fromOffset: isSet(object.fromOffset)
+        ? globalThis.Number(object.fromOffset)
+        : isSet(object.from_offset)
+        ? globalThis.Number(object.from_offset)
+        : undefined,
     };
   },
 
@@ -4151,6 +4301,9 @@ export const JobLogsRequest: MessageFns<JobLogsRequest> = {
     if (message.timestamps !== false) {
       obj.timestamps = message.timestamps;
     }
+    if (message.fromOffset !== undefined) {
+      obj.fromOffset = Math.round(message.fromOffset);
+    }
     return obj;
   },
 
@@ -4165,6 +4318,7 @@ export const JobLogsRequest: MessageFns<JobLogsRequest> = {
     message.follow = object.follow ?? false;
     message.tail = object.tail ?? undefined;
     message.timestamps = object.timestamps ?? false;
+    message.fromOffset = object.fromOffset ?? undefined;
     return message;
   },
 };

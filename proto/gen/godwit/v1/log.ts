@@ -27,6 +27,22 @@ import {
   CheckpointStored,
   ContainerRestored,
 } from "./checkpoint.ts";
+import {
+  Job,
+  JobAttemptCreated,
+  JobAttemptEnded,
+  JobAttemptTimedOut,
+  JobDue,
+  JobOutputKept,
+  JobRemoved,
+  JobRemoveRequested,
+  JobRunGivenUp,
+  JobRunRequested,
+  JobsApplied,
+  JobStopRequested,
+  JobSuspended,
+  ServiceCleared,
+} from "./job.ts";
 import { HostAdmitted, HostInvited } from "./membership.ts";
 import {
   Addresses,
@@ -504,6 +520,19 @@ export interface Command {
     | { $case: "serviceContainerCreated"; value: ServiceContainerCreated }
     | { $case: "serviceContainerRetired"; value: ServiceContainerRetired }
     | { $case: "serviceContainerAmended"; value: ServiceContainerAmended }
+    | { $case: "jobsApplied"; value: JobsApplied }
+    | { $case: "jobRunRequested"; value: JobRunRequested }
+    | { $case: "jobDue"; value: JobDue }
+    | { $case: "jobAttemptCreated"; value: JobAttemptCreated }
+    | { $case: "jobAttemptTimedOut"; value: JobAttemptTimedOut }
+    | { $case: "jobAttemptEnded"; value: JobAttemptEnded }
+    | { $case: "jobOutputKept"; value: JobOutputKept }
+    | { $case: "jobRunGivenUp"; value: JobRunGivenUp }
+    | { $case: "jobStopRequested"; value: JobStopRequested }
+    | { $case: "jobSuspended"; value: JobSuspended }
+    | { $case: "jobRemoveRequested"; value: JobRemoveRequested }
+    | { $case: "jobRemoved"; value: JobRemoved }
+    | { $case: "serviceCleared"; value: ServiceCleared }
     | { $case: "nodeFenceSet"; value: NodeFenceSet }
     | { $case: "nodeFenced"; value: NodeFenced }
     | { $case: "failoverSet"; value: FailoverSet }
@@ -1241,6 +1270,8 @@ export interface State {
   nextNodeIndex: number;
   /** by name */
   services: { [key: string]: Service };
+  /** by name */
+  jobs: { [key: string]: Job };
   /**
    * Ids of requests that have taken effect and of containers that were removed, oldest first. Only a limited
    * number of the newest is kept.
@@ -1343,6 +1374,11 @@ export interface State_MigrationsEntry {
 export interface State_ServicesEntry {
   key: string;
   value: Service | undefined;
+}
+
+export interface State_JobsEntry {
+  key: string;
+  value: Job | undefined;
 }
 
 export interface State_CheckpointsEntry {
@@ -1624,6 +1660,8 @@ export interface Container {
   serviceRevision: number;
   /** its service no longer needs it */
   retiring: boolean;
+  /** job that the container belongs to */
+  job?: string | undefined;
   origins?:
     | Origins
     | undefined;
@@ -1724,7 +1762,11 @@ export interface Service {
   stableRevision: number;
   /** Oldest first, limited in number. The present and the stable revision are always included. */
   history: ServiceRevision[];
-  rollout: Rollout | undefined;
+  rollout:
+    | Rollout
+    | undefined;
+  /** The last revision whose dependencies have held; see ServiceCleared. */
+  clearedRevision?: number | undefined;
   removing: boolean;
   createdAtMs: number;
   /**
@@ -2069,6 +2111,45 @@ export const Command: MessageFns<Command> = {
         break;
       case "serviceContainerAmended":
         ServiceContainerAmended.encode(message.command.value, writer.uint32(1026).fork()).join();
+        break;
+      case "jobsApplied":
+        JobsApplied.encode(message.command.value, writer.uint32(14402).fork()).join();
+        break;
+      case "jobRunRequested":
+        JobRunRequested.encode(message.command.value, writer.uint32(14410).fork()).join();
+        break;
+      case "jobDue":
+        JobDue.encode(message.command.value, writer.uint32(14418).fork()).join();
+        break;
+      case "jobAttemptCreated":
+        JobAttemptCreated.encode(message.command.value, writer.uint32(14426).fork()).join();
+        break;
+      case "jobAttemptTimedOut":
+        JobAttemptTimedOut.encode(message.command.value, writer.uint32(14434).fork()).join();
+        break;
+      case "jobAttemptEnded":
+        JobAttemptEnded.encode(message.command.value, writer.uint32(14442).fork()).join();
+        break;
+      case "jobOutputKept":
+        JobOutputKept.encode(message.command.value, writer.uint32(14450).fork()).join();
+        break;
+      case "jobRunGivenUp":
+        JobRunGivenUp.encode(message.command.value, writer.uint32(14458).fork()).join();
+        break;
+      case "jobStopRequested":
+        JobStopRequested.encode(message.command.value, writer.uint32(14466).fork()).join();
+        break;
+      case "jobSuspended":
+        JobSuspended.encode(message.command.value, writer.uint32(14474).fork()).join();
+        break;
+      case "jobRemoveRequested":
+        JobRemoveRequested.encode(message.command.value, writer.uint32(14482).fork()).join();
+        break;
+      case "jobRemoved":
+        JobRemoved.encode(message.command.value, writer.uint32(14490).fork()).join();
+        break;
+      case "serviceCleared":
+        ServiceCleared.encode(message.command.value, writer.uint32(14498).fork()).join();
         break;
       case "nodeFenceSet":
         NodeFenceSet.encode(message.command.value, writer.uint32(1202).fork()).join();
@@ -2577,6 +2658,116 @@ export const Command: MessageFns<Command> = {
               $case: "serviceContainerAmended",
               value: ServiceContainerAmended.decode(reader, reader.uint32()),
             };
+            continue;
+          }
+          case 1800: {
+            if (tag !== 14402) {
+              break;
+            }
+
+            message.command = { $case: "jobsApplied", value: JobsApplied.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 1801: {
+            if (tag !== 14410) {
+              break;
+            }
+
+            message.command = { $case: "jobRunRequested", value: JobRunRequested.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 1802: {
+            if (tag !== 14418) {
+              break;
+            }
+
+            message.command = { $case: "jobDue", value: JobDue.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 1803: {
+            if (tag !== 14426) {
+              break;
+            }
+
+            message.command = { $case: "jobAttemptCreated", value: JobAttemptCreated.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 1804: {
+            if (tag !== 14434) {
+              break;
+            }
+
+            message.command = {
+              $case: "jobAttemptTimedOut",
+              value: JobAttemptTimedOut.decode(reader, reader.uint32()),
+            };
+            continue;
+          }
+          case 1805: {
+            if (tag !== 14442) {
+              break;
+            }
+
+            message.command = { $case: "jobAttemptEnded", value: JobAttemptEnded.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 1806: {
+            if (tag !== 14450) {
+              break;
+            }
+
+            message.command = { $case: "jobOutputKept", value: JobOutputKept.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 1807: {
+            if (tag !== 14458) {
+              break;
+            }
+
+            message.command = { $case: "jobRunGivenUp", value: JobRunGivenUp.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 1808: {
+            if (tag !== 14466) {
+              break;
+            }
+
+            message.command = { $case: "jobStopRequested", value: JobStopRequested.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 1809: {
+            if (tag !== 14474) {
+              break;
+            }
+
+            message.command = { $case: "jobSuspended", value: JobSuspended.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 1810: {
+            if (tag !== 14482) {
+              break;
+            }
+
+            message.command = {
+              $case: "jobRemoveRequested",
+              value: JobRemoveRequested.decode(reader, reader.uint32()),
+            };
+            continue;
+          }
+          case 1811: {
+            if (tag !== 14490) {
+              break;
+            }
+
+            message.command = { $case: "jobRemoved", value: JobRemoved.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 1812: {
+            if (tag !== 14498) {
+              break;
+            }
+
+            message.command = { $case: "serviceCleared", value: ServiceCleared.decode(reader, reader.uint32()) };
             continue;
           }
           case 150: {
@@ -3289,6 +3480,58 @@ export const Command: MessageFns<Command> = {
           $case: "serviceContainerAmended",
           value: ServiceContainerAmended.fromJSON(object.service_container_amended),
         }
+        : isSet(object.jobsApplied)
+        ? { $case: "jobsApplied", value: JobsApplied.fromJSON(object.jobsApplied) }
+        : isSet(object.jobs_applied)
+        ? { $case: "jobsApplied", value: JobsApplied.fromJSON(object.jobs_applied) }
+        : isSet(object.jobRunRequested)
+        ? { $case: "jobRunRequested", value: JobRunRequested.fromJSON(object.jobRunRequested) }
+        : isSet(object.job_run_requested)
+        ? { $case: "jobRunRequested", value: JobRunRequested.fromJSON(object.job_run_requested) }
+        : isSet(object.jobDue)
+        ? { $case: "jobDue", value: JobDue.fromJSON(object.jobDue) }
+        : isSet(object.job_due)
+        ? { $case: "jobDue", value: JobDue.fromJSON(object.job_due) }
+        : isSet(object.jobAttemptCreated)
+        ? { $case: "jobAttemptCreated", value: JobAttemptCreated.fromJSON(object.jobAttemptCreated) }
+        : isSet(object.job_attempt_created)
+        ? { $case: "jobAttemptCreated", value: JobAttemptCreated.fromJSON(object.job_attempt_created) }
+        : isSet(object.jobAttemptTimedOut)
+        ? { $case: "jobAttemptTimedOut", value: JobAttemptTimedOut.fromJSON(object.jobAttemptTimedOut) }
+        : isSet(object.job_attempt_timed_out)
+        ? { $case: "jobAttemptTimedOut", value: JobAttemptTimedOut.fromJSON(object.job_attempt_timed_out) }
+        : isSet(object.jobAttemptEnded)
+        ? { $case: "jobAttemptEnded", value: JobAttemptEnded.fromJSON(object.jobAttemptEnded) }
+        : isSet(object.job_attempt_ended)
+        ? { $case: "jobAttemptEnded", value: JobAttemptEnded.fromJSON(object.job_attempt_ended) }
+        : isSet(object.jobOutputKept)
+        ? { $case: "jobOutputKept", value: JobOutputKept.fromJSON(object.jobOutputKept) }
+        : isSet(object.job_output_kept)
+        ? { $case: "jobOutputKept", value: JobOutputKept.fromJSON(object.job_output_kept) }
+        : isSet(object.jobRunGivenUp)
+        ? { $case: "jobRunGivenUp", value: JobRunGivenUp.fromJSON(object.jobRunGivenUp) }
+        : isSet(object.job_run_given_up)
+        ? { $case: "jobRunGivenUp", value: JobRunGivenUp.fromJSON(object.job_run_given_up) }
+        : isSet(object.jobStopRequested)
+        ? { $case: "jobStopRequested", value: JobStopRequested.fromJSON(object.jobStopRequested) }
+        : isSet(object.job_stop_requested)
+        ? { $case: "jobStopRequested", value: JobStopRequested.fromJSON(object.job_stop_requested) }
+        : isSet(object.jobSuspended)
+        ? { $case: "jobSuspended", value: JobSuspended.fromJSON(object.jobSuspended) }
+        : isSet(object.job_suspended)
+        ? { $case: "jobSuspended", value: JobSuspended.fromJSON(object.job_suspended) }
+        : isSet(object.jobRemoveRequested)
+        ? { $case: "jobRemoveRequested", value: JobRemoveRequested.fromJSON(object.jobRemoveRequested) }
+        : isSet(object.job_remove_requested)
+        ? { $case: "jobRemoveRequested", value: JobRemoveRequested.fromJSON(object.job_remove_requested) }
+        : isSet(object.jobRemoved)
+        ? { $case: "jobRemoved", value: JobRemoved.fromJSON(object.jobRemoved) }
+        : isSet(object.job_removed)
+        ? { $case: "jobRemoved", value: JobRemoved.fromJSON(object.job_removed) }
+        : isSet(object.serviceCleared)
+        ? { $case: "serviceCleared", value: ServiceCleared.fromJSON(object.serviceCleared) }
+        : isSet(object.service_cleared)
+        ? { $case: "serviceCleared", value: ServiceCleared.fromJSON(object.service_cleared) }
         : isSet(object.nodeFenceSet)
         ? { $case: "nodeFenceSet", value: NodeFenceSet.fromJSON(object.nodeFenceSet) }
         : isSet(object.node_fence_set)
@@ -3626,6 +3869,32 @@ export const Command: MessageFns<Command> = {
       obj.serviceContainerRetired = ServiceContainerRetired.toJSON(message.command.value);
     } else if (message.command?.$case === "serviceContainerAmended") {
       obj.serviceContainerAmended = ServiceContainerAmended.toJSON(message.command.value);
+    } else if (message.command?.$case === "jobsApplied") {
+      obj.jobsApplied = JobsApplied.toJSON(message.command.value);
+    } else if (message.command?.$case === "jobRunRequested") {
+      obj.jobRunRequested = JobRunRequested.toJSON(message.command.value);
+    } else if (message.command?.$case === "jobDue") {
+      obj.jobDue = JobDue.toJSON(message.command.value);
+    } else if (message.command?.$case === "jobAttemptCreated") {
+      obj.jobAttemptCreated = JobAttemptCreated.toJSON(message.command.value);
+    } else if (message.command?.$case === "jobAttemptTimedOut") {
+      obj.jobAttemptTimedOut = JobAttemptTimedOut.toJSON(message.command.value);
+    } else if (message.command?.$case === "jobAttemptEnded") {
+      obj.jobAttemptEnded = JobAttemptEnded.toJSON(message.command.value);
+    } else if (message.command?.$case === "jobOutputKept") {
+      obj.jobOutputKept = JobOutputKept.toJSON(message.command.value);
+    } else if (message.command?.$case === "jobRunGivenUp") {
+      obj.jobRunGivenUp = JobRunGivenUp.toJSON(message.command.value);
+    } else if (message.command?.$case === "jobStopRequested") {
+      obj.jobStopRequested = JobStopRequested.toJSON(message.command.value);
+    } else if (message.command?.$case === "jobSuspended") {
+      obj.jobSuspended = JobSuspended.toJSON(message.command.value);
+    } else if (message.command?.$case === "jobRemoveRequested") {
+      obj.jobRemoveRequested = JobRemoveRequested.toJSON(message.command.value);
+    } else if (message.command?.$case === "jobRemoved") {
+      obj.jobRemoved = JobRemoved.toJSON(message.command.value);
+    } else if (message.command?.$case === "serviceCleared") {
+      obj.serviceCleared = ServiceCleared.toJSON(message.command.value);
     } else if (message.command?.$case === "nodeFenceSet") {
       obj.nodeFenceSet = NodeFenceSet.toJSON(message.command.value);
     } else if (message.command?.$case === "nodeFenced") {
@@ -3995,6 +4264,90 @@ export const Command: MessageFns<Command> = {
             $case: "serviceContainerAmended",
             value: ServiceContainerAmended.fromPartial(object.command.value),
           };
+        }
+        break;
+      }
+      case "jobsApplied": {
+        if (object.command?.value !== undefined && object.command?.value !== null) {
+          message.command = { $case: "jobsApplied", value: JobsApplied.fromPartial(object.command.value) };
+        }
+        break;
+      }
+      case "jobRunRequested": {
+        if (object.command?.value !== undefined && object.command?.value !== null) {
+          message.command = { $case: "jobRunRequested", value: JobRunRequested.fromPartial(object.command.value) };
+        }
+        break;
+      }
+      case "jobDue": {
+        if (object.command?.value !== undefined && object.command?.value !== null) {
+          message.command = { $case: "jobDue", value: JobDue.fromPartial(object.command.value) };
+        }
+        break;
+      }
+      case "jobAttemptCreated": {
+        if (object.command?.value !== undefined && object.command?.value !== null) {
+          message.command = { $case: "jobAttemptCreated", value: JobAttemptCreated.fromPartial(object.command.value) };
+        }
+        break;
+      }
+      case "jobAttemptTimedOut": {
+        if (object.command?.value !== undefined && object.command?.value !== null) {
+          message.command = {
+            $case: "jobAttemptTimedOut",
+            value: JobAttemptTimedOut.fromPartial(object.command.value),
+          };
+        }
+        break;
+      }
+      case "jobAttemptEnded": {
+        if (object.command?.value !== undefined && object.command?.value !== null) {
+          message.command = { $case: "jobAttemptEnded", value: JobAttemptEnded.fromPartial(object.command.value) };
+        }
+        break;
+      }
+      case "jobOutputKept": {
+        if (object.command?.value !== undefined && object.command?.value !== null) {
+          message.command = { $case: "jobOutputKept", value: JobOutputKept.fromPartial(object.command.value) };
+        }
+        break;
+      }
+      case "jobRunGivenUp": {
+        if (object.command?.value !== undefined && object.command?.value !== null) {
+          message.command = { $case: "jobRunGivenUp", value: JobRunGivenUp.fromPartial(object.command.value) };
+        }
+        break;
+      }
+      case "jobStopRequested": {
+        if (object.command?.value !== undefined && object.command?.value !== null) {
+          message.command = { $case: "jobStopRequested", value: JobStopRequested.fromPartial(object.command.value) };
+        }
+        break;
+      }
+      case "jobSuspended": {
+        if (object.command?.value !== undefined && object.command?.value !== null) {
+          message.command = { $case: "jobSuspended", value: JobSuspended.fromPartial(object.command.value) };
+        }
+        break;
+      }
+      case "jobRemoveRequested": {
+        if (object.command?.value !== undefined && object.command?.value !== null) {
+          message.command = {
+            $case: "jobRemoveRequested",
+            value: JobRemoveRequested.fromPartial(object.command.value),
+          };
+        }
+        break;
+      }
+      case "jobRemoved": {
+        if (object.command?.value !== undefined && object.command?.value !== null) {
+          message.command = { $case: "jobRemoved", value: JobRemoved.fromPartial(object.command.value) };
+        }
+        break;
+      }
+      case "serviceCleared": {
+        if (object.command?.value !== undefined && object.command?.value !== null) {
+          message.command = { $case: "serviceCleared", value: ServiceCleared.fromPartial(object.command.value) };
         }
         break;
       }
@@ -12610,6 +12963,7 @@ function createBaseState(): State {
     freeAddresses: [],
     nextNodeIndex: 0,
     services: {},
+    jobs: {},
     recentRequests: [],
     failoverOff: false,
     keepSeconds: 0,
@@ -12681,6 +13035,9 @@ export const State: MessageFns<State> = {
     }
     globalThis.Object.entries(message.services).forEach(([key, value]: [string, Service]) => {
       State_ServicesEntry.encode({ key: key as any, value }, writer.uint32(962).fork()).join();
+    });
+    globalThis.Object.entries(message.jobs).forEach(([key, value]: [string, Job]) => {
+      State_JobsEntry.encode({ key: key as any, value }, writer.uint32(14402).fork()).join();
     });
     for (const v of message.recentRequests) {
       writer.uint32(802).string(v!);
@@ -12898,6 +13255,17 @@ export const State: MessageFns<State> = {
             const entry120 = State_ServicesEntry.decode(reader, reader.uint32());
             if (entry120.value !== undefined) {
               message.services[entry120.key] = entry120.value;
+            }
+            continue;
+          }
+          case 1800: {
+            if (tag !== 14402) {
+              break;
+            }
+
+            const entry1800 = State_JobsEntry.decode(reader, reader.uint32());
+            if (entry1800.value !== undefined) {
+              message.jobs[entry1800.key] = entry1800.value;
             }
             continue;
           }
@@ -13290,6 +13658,20 @@ export const State: MessageFns<State> = {
           {},
         )
         : {},
+      jobs: isObject(object.jobs)
+        ? (globalThis.Object.entries(object.jobs) as [string, any][]).reduce(
+          (acc: { [key: string]: Job }, [key, value]: [string, any]) => {
+            globalThis.Object.defineProperty(acc, key, {
+              value: Job.fromJSON(value),
+              enumerable: true,
+              configurable: true,
+              writable: true,
+            });
+            return acc;
+          },
+          {},
+        )
+        : {},
       recentRequests: globalThis.Array.isArray(object?.recentRequests)
         ? object.recentRequests.map((e: any) => globalThis.String(e))
         : globalThis.Array.isArray(object?.recent_requests)
@@ -13653,6 +14035,15 @@ export const State: MessageFns<State> = {
         });
       }
     }
+    if (message.jobs) {
+      const entries = globalThis.Object.entries(message.jobs) as [string, Job][];
+      if (entries.length > 0) {
+        obj.jobs = {};
+        entries.forEach(([k, v]) => {
+          obj.jobs[k] = Job.toJSON(v);
+        });
+      }
+    }
     if (message.recentRequests?.length) {
       obj.recentRequests = message.recentRequests;
     }
@@ -13875,6 +14266,15 @@ export const State: MessageFns<State> = {
       (acc: { [key: string]: Service }, [key, value]: [string, Service]) => {
         if (value !== undefined) {
           acc[key] = Service.fromPartial(value);
+        }
+        return acc;
+      },
+      {},
+    );
+    message.jobs = (globalThis.Object.entries(object.jobs ?? {}) as [string, Job][]).reduce(
+      (acc: { [key: string]: Job }, [key, value]: [string, Job]) => {
+        if (value !== undefined) {
+          acc[key] = Job.fromPartial(value);
         }
         return acc;
       },
@@ -14459,6 +14859,91 @@ export const State_ServicesEntry: MessageFns<State_ServicesEntry> = {
     message.value = (object.value !== undefined && object.value !== null)
       ? Service.fromPartial(object.value)
       : undefined;
+    return message;
+  },
+};
+
+function createBaseState_JobsEntry(): State_JobsEntry {
+  return { key: "", value: undefined };
+}
+
+export const State_JobsEntry: MessageFns<State_JobsEntry> = {
+  encode(message: State_JobsEntry, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.key !== "") {
+      writer.uint32(10).string(message.key);
+    }
+    if (message.value !== undefined) {
+      Job.encode(message.value, writer.uint32(18).fork()).join();
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): State_JobsEntry {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseState_JobsEntry();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.key = reader.string();
+            continue;
+          }
+          case 2: {
+            if (tag !== 18) {
+              break;
+            }
+
+            message.value = Job.decode(reader, reader.uint32());
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  fromJSON(object: any): State_JobsEntry {
+    return {
+      key: isSet(object.key) ? globalThis.String(object.key) : "",
+      value: isSet(object.value) ? Job.fromJSON(object.value) : undefined,
+    };
+  },
+
+  toJSON(message: State_JobsEntry): unknown {
+    const obj: any = {};
+    if (message.key !== "") {
+      obj.key = message.key;
+    }
+    if (message.value !== undefined) {
+      obj.value = Job.toJSON(message.value);
+    }
+    return obj;
+  },
+
+  create(base?: DeepPartial<State_JobsEntry>): State_JobsEntry {
+    return State_JobsEntry.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<State_JobsEntry>): State_JobsEntry {
+    const message = createBaseState_JobsEntry();
+    message.key = object.key ?? "";
+    message.value = (object.value !== undefined && object.value !== null) ? Job.fromPartial(object.value) : undefined;
     return message;
   },
 };
@@ -18140,6 +18625,7 @@ function createBaseContainer(): Container {
     service: "",
     serviceRevision: 0,
     retiring: false,
+    job: undefined,
     origins: undefined,
     preemption: undefined,
     releasedEpoch: 0,
@@ -18200,6 +18686,9 @@ export const Container: MessageFns<Container> = {
     }
     if (message.retiring !== false) {
       writer.uint32(976).bool(message.retiring);
+    }
+    if (message.job !== undefined) {
+      writer.uint32(14402).string(message.job);
     }
     if (message.origins !== undefined) {
       Origins.encode(message.origins, writer.uint32(1042).fork()).join();
@@ -18370,6 +18859,14 @@ export const Container: MessageFns<Container> = {
             message.retiring = reader.bool();
             continue;
           }
+          case 1800: {
+            if (tag !== 14402) {
+              break;
+            }
+
+            message.job = reader.string();
+            continue;
+          }
           case 130: {
             if (tag !== 1042) {
               break;
@@ -18511,6 +19008,7 @@ export const Container: MessageFns<Container> = {
         ? globalThis.Number(object.service_revision)
         : 0,
       retiring: isSet(object.retiring) ? globalThis.Boolean(object.retiring) : false,
+      job: isSet(object.job) ? globalThis.String(object.job) : undefined,
       origins: isSet(object.origins) ? Origins.fromJSON(object.origins) : undefined,
       preemption: isSet(object.preemption) ? Preemption.fromJSON(object.preemption) : undefined,
       releasedEpoch: isSet(object.releasedEpoch)
@@ -18604,6 +19102,9 @@ export const Container: MessageFns<Container> = {
     if (message.retiring !== false) {
       obj.retiring = message.retiring;
     }
+    if (message.job !== undefined) {
+      obj.job = message.job;
+    }
     if (message.origins !== undefined) {
       obj.origins = Origins.toJSON(message.origins);
     }
@@ -18664,6 +19165,7 @@ export const Container: MessageFns<Container> = {
     message.service = object.service ?? "";
     message.serviceRevision = object.serviceRevision ?? 0;
     message.retiring = object.retiring ?? false;
+    message.job = object.job ?? undefined;
     message.origins = (object.origins !== undefined && object.origins !== null)
       ? Origins.fromPartial(object.origins)
       : undefined;
@@ -19388,6 +19890,7 @@ function createBaseService(): Service {
     stableRevision: 0,
     history: [],
     rollout: undefined,
+    clearedRevision: undefined,
     removing: false,
     createdAtMs: 0,
     releasedZone: undefined,
@@ -19419,6 +19922,9 @@ export const Service: MessageFns<Service> = {
     }
     if (message.rollout !== undefined) {
       Rollout.encode(message.rollout, writer.uint32(58).fork()).join();
+    }
+    if (message.clearedRevision !== undefined) {
+      writer.uint32(14400).uint32(message.clearedRevision);
     }
     if (message.removing !== false) {
       writer.uint32(64).bool(message.removing);
@@ -19510,6 +20016,14 @@ export const Service: MessageFns<Service> = {
             message.rollout = Rollout.decode(reader, reader.uint32());
             continue;
           }
+          case 1800: {
+            if (tag !== 14400) {
+              break;
+            }
+
+            message.clearedRevision = reader.uint32();
+            continue;
+          }
           case 8: {
             if (tag !== 64) {
               break;
@@ -19589,6 +20103,11 @@ export const Service: MessageFns<Service> = {
         ? object.history.map((e: any) => ServiceRevision.fromJSON(e))
         : [],
       rollout: isSet(object.rollout) ? Rollout.fromJSON(object.rollout) : undefined,
+      clearedRevision: isSet(object.clearedRevision)
+        ? globalThis.Number(object.clearedRevision)
+        : isSet(object.cleared_revision)
+        ? globalThis.Number(object.cleared_revision)
+        : undefined,
       removing: isSet(object.removing) ? globalThis.Boolean(object.removing) : false,
       createdAtMs: isSet(object.createdAtMs)
         ? globalThis.Number(object.createdAtMs)
@@ -19633,6 +20152,9 @@ export const Service: MessageFns<Service> = {
     if (message.rollout !== undefined) {
       obj.rollout = Rollout.toJSON(message.rollout);
     }
+    if (message.clearedRevision !== undefined) {
+      obj.clearedRevision = Math.round(message.clearedRevision);
+    }
     if (message.removing !== false) {
       obj.removing = message.removing;
     }
@@ -19670,6 +20192,7 @@ export const Service: MessageFns<Service> = {
     message.rollout = (object.rollout !== undefined && object.rollout !== null)
       ? Rollout.fromPartial(object.rollout)
       : undefined;
+    message.clearedRevision = object.clearedRevision ?? undefined;
     message.removing = object.removing ?? false;
     message.createdAtMs = object.createdAtMs ?? 0;
     message.releasedZone = object.releasedZone ?? undefined;

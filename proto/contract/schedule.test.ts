@@ -1,0 +1,97 @@
+import * as fc from "fast-check";
+import { expect, test } from "vitest";
+import { lastTime, nextTime, scheduleFault, timeZoneFault } from "./schedule.ts";
+
+function timesAfter(schedule: string, timeZone: string, from: string, count: number): string[] {
+  let atMs = Date.parse(from);
+  return Array.from({ length: count }, () => {
+    atMs = nextTime({ schedule, timeZone }, atMs) ?? NaN;
+    return new Date(atMs).toISOString().slice(5, 16);
+  });
+}
+
+test.each([
+  [
+    "a time that the clocks skip comes when they have changed",
+    "30 2 * * *",
+    "2027-03-27T12:00Z",
+    ["03-28T01:00", "03-29T00:30"],
+  ],
+  [
+    "a time that the clocks repeat comes once",
+    "30 2 * * *",
+    "2027-10-30T12:00Z",
+    ["10-31T00:30", "11-01T01:30"],
+  ],
+  [
+    "it does not come again for somebody who asks in between",
+    "30 2 * * *",
+    "2027-10-31T01:10Z",
+    ["11-01T01:30"],
+  ],
+  [
+    "a schedule for every hour goes on through the repeated hour",
+    "30 * * * *",
+    "2027-10-31T00:00Z",
+    ["10-31T00:30", "10-31T01:30", "10-31T02:30"],
+  ],
+  [
+    "a day and a weekday each count, as in cron",
+    "0 12 13 * fri",
+    "2027-01-09T00:00Z",
+    ["01-13T11:00", "01-15T11:00"],
+  ],
+  ["a word is in the time zone too", "@daily", "2027-07-01T00:00Z", ["07-01T22:00"]],
+])("%s", (_, schedule, from, times) => {
+  expect(timesAfter(schedule, "Europe/Berlin", from, times.length)).toEqual(times);
+});
+
+test("the last time after an outage is the one that stepping finds", () => {
+  const schedule = fc.constantFrom("*/20 * * * *", "30 2 * * *", "0,1 0-4 * * *");
+  fc.assert(
+    fc.property(
+      schedule,
+      fc.constantFrom("2027-03-27T22:00Z", "2027-10-30T22:00Z"),
+      fc.nat(6 * 3_600_000),
+      (schedule, from, ms) => {
+        const spec = { schedule, timeZone: "Europe/Berlin" };
+        const first = nextTime(spec, Date.parse(from)) ?? NaN;
+        let last = first;
+        for (let next = first; next <= first + ms; next = nextTime(spec, next) ?? Infinity) last = next;
+        expect(lastTime(spec, first, first + ms)).toBe(last);
+      },
+    ),
+    { numRuns: 40 },
+  );
+});
+
+test.each([
+  "",
+  "* * * *",
+  "* * * * * *",
+  "60 * * * *",
+  "0 0 30 2 *",
+  "@reboot",
+  "2027-01-01T00:00:00",
+  "? * * * *",
+  "*/0 * * * *",
+])("the schedule %j is refused", (schedule) =>
+  expect(scheduleFault(schedule)).toContain(JSON.stringify(schedule)),
+);
+
+test.each([
+  "@hourly",
+  "@midnight",
+  "@annually",
+  "0 0 29 2 *",
+  "*/15 9-17 * jan-jun MON-FRI",
+  "0 0 L * *",
+  "0 0 * * 7",
+])("the schedule %j is accepted", (schedule) => expect(scheduleFault(schedule)).toBeUndefined());
+
+test("a time zone must exist", () => {
+  expect([timeZoneFault("Asia/Kolkata"), timeZoneFault("Berlin")]).toEqual([
+    undefined,
+    expect.stringContaining('"Berlin"'),
+  ]);
+});

@@ -1,0 +1,184 @@
+/** Jobs: containers that run to their end, once or on a schedule. */
+
+import { GodwitError } from "../../../shared/error.ts";
+import { DEFAULT_PROJECT, projectOfSpec } from "../../../proto/contract/rights.ts";
+import { scheduleFault, timeZoneFault } from "../../../proto/contract/schedule.ts";
+import { encoded } from "../../../proto/encoded.ts";
+import {
+  type JobApplication,
+  type JobChange,
+  type JobInfo,
+  type JobOutputKept,
+  type JobsApplied,
+  JobSpec,
+  RunResult,
+} from "../../../proto/gen/godwit/v1/job.ts";
+import { Command } from "../../../proto/gen/godwit/v1/log.ts";
+import { ContainerSpec, RestartPolicy } from "../../../proto/gen/godwit/v1/spec.ts";
+import { checkCommandSize } from "../../model/command-size.ts";
+import { checkJobSpec } from "../../model/job-check.ts";
+import { resolveSpec } from "../../model/resolve-spec.ts";
+import { sameValue } from "../../model/service-policy.ts";
+import { command } from "../../plan/command.ts";
+import type { JobClock } from "../../plan/jobs.ts";
+import { isOpen } from "../../state/jobs.ts";
+import { hasSandboxes, SINCE, withDiskQuota, withNetworking } from "../../state/log-version.ts";
+import { allow, Operations } from "../operations.ts";
+import { secretsCheck } from "../secrets/commands.ts";
+import {
+  jobRemoved,
+  jobRemoveRequested,
+  jobsApplied,
+  jobsCheck,
+  jobSuspended,
+  serviceCleared,
+  startsRun,
+} from "./commands.ts";
+import { events } from "./events.ts";
+import {
+  jobAttemptCreated,
+  jobAttemptEnded,
+  jobAttemptTimedOut,
+  jobDue,
+  jobOutputKept,
+  jobRunGivenUp,
+  jobRunRequested,
+  jobStopRequested,
+} from "./run-commands.ts";
+import { jobInfo, progressOf } from "./view.ts";
+
+export class JobOperations extends Operations {
+  protected override readonly since = SINCE.v0_3;
+
+  get #clock(): JobClock {
+    return { nowMs: this.context.nowMs(), leaderSinceMs: this.context.reports()?.leaderSinceMs ?? Infinity };
+  }
+
+  /** Checks the job, and completes its template with what depends on its image and on the cluster. */
+  #resolved(given: JobSpec): JobSpec {
+    const { cluster, logVersion } = this;
+    const { name, schedule, timeZone } = given;
+    checkJobSpec(given);
+    const fault = schedule && (scheduleFault(schedule) ?? (timeZone && timeZoneFault(timeZone)));
+    if (fault) throw new GodwitError("invalid", `the schedule of ${name}: ${fault}`);
+    const wanted = ContainerSpec.fromPartial({ ...given.template, restart: RestartPolicy.NEVER });
+    allow(secretsCheck(cluster, wanted));
+    const image = cluster.state.images[wanted.image];
+    if (image === undefined)
+      throw new GodwitError(
+        "not-found",
+        `there is no image ${wanted.image}, which the job ${name} needs: "godwit image pull" gets it`,
+      );
+    const resolved = resolveSpec(wanted, image, hasSandboxes(cluster, logVersion));
+    const template = withDiskQuota(withNetworking(resolved, cluster, logVersion), cluster, logVersion);
+    return JobSpec.fromPartial({ ...given, template });
+  }
+
+  /** Returns the changes and the command that makes them, or throws what the log would reject it with now. */
+  #application(applications: readonly JobApplication[]): { changes: JobChange[]; applied: JobsApplied } {
+    this.requires(this.since);
+    const applied: JobsApplied = { jobs: [] };
+    const changes = applications.map(({ expectedVersion, spec = JobSpec.create() }): JobChange => {
+      const after = this.#resolved(spec);
+      const job = this.cluster.state.jobs[after.name];
+      const [version, runs] = [job?.version ?? 0, startsRun(job, after)];
+      const isSame = !runs && sameValue(job?.spec, after);
+      if (!isSame || job?.removing === true || (expectedVersion ?? version) !== version)
+        applied.jobs.push({ spec: after, expectedVersion: expectedVersion ?? version });
+      const action = job === undefined ? "create" : isSame ? "none" : "update";
+      return { name: after.name, action, runs, version, before: structuredClone(job?.spec), after };
+    });
+    // A repeated request would be refused because of the versions that it has raised itself.
+    if (applied.jobs.length > 0 && !this.isRequestDone) {
+      checkCommandSize(encoded(Command, command("jobsApplied", applied)));
+      allow(jobsCheck(this.cluster, applied));
+    }
+    return { changes, applied };
+  }
+
+  /** Returns what `apply` would change. Throws what `apply` would throw. */
+  plan(applications: readonly JobApplication[]): JobChange[] {
+    return this.#application(applications).changes;
+  }
+
+  /** Applies all of them or none. */
+  async apply(applications: readonly JobApplication[]): Promise<JobChange[]> {
+    const { applied, changes } = this.#application(applications);
+    if (applied.jobs.length > 0) await this.propose(command("jobsApplied", applied));
+    return changes;
+  }
+
+  /** Returns the number of the new run. A repeated request gets the same one. */
+  async run(name: string): Promise<number> {
+    const request = this.context.takeRequestId();
+    const id = request ?? this.context.newId();
+    await this.propose(command("jobRunRequested", { name, id }), request);
+    const run = this.cluster.state.jobs[name]?.runs.find((one) => one.id === id);
+    if (run === undefined) throw new GodwitError("not-found", `the run of ${name} has since been removed`);
+    return run.number;
+  }
+
+  /** Run 0 stands for all that have not ended. */
+  stop(name: string, run: number): Promise<void> {
+    return this.propose(command("jobStopRequested", { name, run }));
+  }
+
+  suspend(name: string, suspended: boolean): Promise<void> {
+    return this.propose(command("jobSuspended", { name, suspended }));
+  }
+
+  /** Resolves when the removal is recorded. The job is gone once its containers are. */
+  remove(name: string): Promise<void> {
+    return this.propose(command("jobRemoveRequested", { name }));
+  }
+
+  noteOutput(kept: JobOutputKept): Promise<void> {
+    return this.record(command("jobOutputKept", kept));
+  }
+
+  view(name: string): JobInfo | undefined {
+    const job = this.cluster.state.jobs[name];
+    return job && jobInfo(this.cluster, job, this.#clock);
+  }
+
+  /** Warns of runs that are stuck, of jobs whose last run has failed, and of skipped times. */
+  warnings(): { projects: string[]; text: string }[] {
+    return Object.keys(this.cluster.state.jobs)
+      .sort()
+      .flatMap((name) => {
+        const job = this.cluster.state.jobs[name];
+        if (job === undefined) return [];
+        const projects = [projectOfSpec(job.spec?.template) ?? DEFAULT_PROJECT];
+        const stuck = job.runs
+          .map((run) => progressOf(this.cluster, job, run, this.#clock))
+          .find((one) => one.stuck);
+        if (stuck !== undefined) return { projects, text: `job ${name} is held up: ${stuck.message}` };
+        const last = job.runs.findLast((run) => !isOpen(run));
+        if (last?.result === RunResult.FAILED && last.revision === job.revision)
+          return { projects, text: `job ${name} has failed in run ${last.number}: ${last.reason}` };
+        return job.skipped === ""
+          ? []
+          : { projects, text: `job ${name} has skipped its last time: ${job.skipped}` };
+      });
+  }
+}
+
+export const jobs = {
+  commands: {
+    jobAttemptCreated,
+    jobAttemptEnded,
+    jobAttemptTimedOut,
+    jobDue,
+    jobOutputKept,
+    jobRemoved,
+    jobRemoveRequested,
+    jobRunGivenUp,
+    jobRunRequested,
+    jobsApplied,
+    jobStopRequested,
+    jobSuspended,
+    serviceCleared,
+  },
+  events,
+  Operations: JobOperations,
+};
