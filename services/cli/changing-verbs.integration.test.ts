@@ -167,6 +167,7 @@ describe("commands that change something refuse an incomplete name", () => {
     diff: READS,
     ...{ "job ls": READS, "job inspect": READS, "job wait": READS, "job logs": READS },
     ...{ "job run": [job], "job stop": [job], "job suspend": [job], "job resume": [job], "job rm": [job] },
+    schema: READS,
     "service ls": READS,
     "service inspect": READS,
     "service ps": READS,

@@ -94,6 +94,13 @@ export function addApplicationVerbs(program: Command): void {
     const options = { ...flags, timeoutMs: flags.timeout, reading: readingOf(flags, false) };
     await (await import("./verb/application.ts")).down(pathsOf(given, flags), options);
   });
+  program
+    .command("schema")
+    .description("print the JSON schema of application files and service files, for editors")
+    .action(async () => {
+      const { jsonSchema } = await import("../application/native/schema.ts");
+      (await import("./output.ts")).printJson(jsonSchema());
+    });
   const app = program.command("app").description("look at applications: ls, inspect");
   app
     .command("ls")

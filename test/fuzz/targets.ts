@@ -26,12 +26,20 @@ const TARGETS: Readonly<Record<string, () => Promise<{ readonly target: Target }
   orders: () => import("./targets/orders.ts"),
   manifest: () => import("./targets/manifest.ts"),
   compose: () => import("./targets/compose.ts"),
+  application: () => import("./targets/application.ts"),
   words: () => import("./targets/words.ts"),
   spec: () => import("./targets/spec.ts"),
 };
 
 /** Targets with asynchronous readers. Calling the others is several times as fast. */
-export const WAITING: ReadonlySet<string> = new Set(["layer", "archive", "exec", "records", "report"]);
+export const WAITING: ReadonlySet<string> = new Set([
+  "layer",
+  "archive",
+  "exec",
+  "records",
+  "report",
+  "application",
+]);
 
 export const TARGET_NAMES = Object.keys(TARGETS);
 
